@@ -1,4 +1,4 @@
-/** Names of AssemblyScript's number types, for the constants both sides import from assembly/runtime. */
+/** Declares AssemblyScript's number types, so that TypeScript code can import constants from assembly/runtime. */
 declare type u32 = number;
 declare type i32 = number;
 declare type f64 = number;

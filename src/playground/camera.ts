@@ -10,12 +10,14 @@ import type { Scenario } from "../simulator/scenario/scenario.js";
 import { dotsOf, type Dots } from "./dots.js";
 import { coloursByRank } from "./rumor-film.js";
 
+/** A "dot" is a node that is drawn. Larger networks are sampled. */
 const DOTS_MAX = 2000;
 /** Reading a node takes up to 10 µs, so this many reads take about half a second. */
 const READS = 60_000;
+/** Bounds on the frame limit, which is otherwise READS divided by the number of dots. */
 const MOMENTS = { min: 48, max: 300 } as const;
 /** The animation continues past the last change by this fraction of its length. */
-const AFTER = 0.15;
+const TAIL_SHARE = 0.15;
 /**
  * A failure detector's beliefs stay stable for long periods and then change quickly. To catch those changes, `dots`
  * sample nodes are polled `perStride` times between regular frames.
@@ -33,11 +35,13 @@ type Value = Known[string] | undefined;
 interface Focus {
   readonly caption: string;
   readonly read: (known: Known) => Value;
+  /** Set if the value is a failure detector's opinion of a peer. */
   readonly isBelief?: true;
   /** Further values, which are written beside a node. */
   readonly noted?: readonly string[];
 }
 
+/** One frame of the animation. Its arrays have one entry per dot. */
 interface Moment {
   readonly tick: number;
   readonly values: readonly Value[];
@@ -57,12 +61,13 @@ export class Camera {
   /** The last tick to record. A failure detector may run for an hour to find false alarms; only its start is shown. */
   readonly #lastTick: number;
   #moments: Moment[] = [];
+  /** Ticks between regular frames. */
   #stride: number;
-  #next: number;
+  #nextFrameTick: number;
   #nextProbe = 0;
   /** When the next outage begins or ends. */
   #nextEvent: number;
-  readonly #from: number;
+  readonly #startMs: number;
   #focus: Focus | undefined;
 
   constructor(scenario: Scenario, trial: Prepared, kernels: Kernels) {
@@ -75,12 +80,13 @@ export class Camera {
     this.#momentsMax = Math.min(MOMENTS.max, Math.max(MOMENTS.min, moments));
     this.#lastTick = mostShownRounds(stop) * clock.periodTicks;
     const leadMs = protocol.leadMs?.(parameters, clock.tickMs * clock.periodTicks) ?? 0;
-    const isCalm = (scenario.network.environment?.outages ?? []).length === 0;
+    // Without outages, skip the protocol's idle lead-in, except for its last quarter period.
+    const hasNoOutages = (scenario.network.environment?.outages ?? []).length === 0;
     const lead =
-      clock.kind === "event" && isCalm ? leadMs / clock.tickMs - clock.periodTicks / 4 : 0;
-    this.#next = lead < this.#lastTick ? Math.max(0, lead) : 0;
+      clock.kind === "event" && hasNoOutages ? leadMs / clock.tickMs - clock.periodTicks / 4 : 0;
+    this.#nextFrameTick = lead < this.#lastTick ? Math.max(0, lead) : 0;
     this.#nextEvent = nextChange(trial.plan.environment, 0);
-    this.#from = this.#next * clock.tickMs;
+    this.#startMs = this.#nextFrameTick * clock.tickMs;
     // Reserve half of the frames for periods of change.
     const ticks =
       protocol.endless === true ? 2 * shownRounds(stop) * clock.periodTicks : clock.periodTicks;
@@ -95,13 +101,13 @@ export class Camera {
     if (tick > this.#lastTick && this.#moments.length > 0) return;
     const { environment } = this.#trial.plan;
     const isEvent = tick >= this.#nextEvent;
-    if (!isLast && !isEvent && tick < this.#next && !this.#hasProbeChanged(tick)) return;
+    if (!isLast && !isEvent && tick < this.#nextFrameTick && !this.#hasProbeChanged(tick)) return;
     if (isEvent) this.#nextEvent = nextChange(environment, tick);
     if (this.#moments.length >= this.#momentsMax && !isLast) {
       this.#moments = this.#moments.filter((_, index) => index % 2 === 0);
       this.#stride *= 2;
     }
-    this.#next = tick + this.#stride;
+    this.#nextFrameTick = tick + this.#stride;
     const { ids } = this.#dots;
     const { read, noted = [] } = (this.#focus ??= this.#chooseFocus());
     const paused = outagesAt(environment, "pause", tick);
@@ -135,8 +141,9 @@ export class Camera {
       (now, at) => at > 0 && now.some((state, dot) => state !== states[at - 1]![dot]),
     );
     const end = times.at(-1)!;
-    const from = this.#from < end ? this.#from : 0;
-    const span = last < 0 ? Infinity : Math.max((times[last]! - from) * (1 + AFTER), end / 100);
+    const from = this.#startMs < end ? this.#startMs : 0;
+    const span =
+      last < 0 ? Infinity : Math.max((times[last]! - from) * (1 + TAIL_SHARE), end / 100);
     return {
       caption: this.#focus!.caption,
       ...this.#dots,
@@ -205,7 +212,10 @@ export class Camera {
       };
     }
     const worst = (known: Known): Value =>
-      Object.values(known).reduce((a, b) => (lookOf(b) > lookOf(a) ? b : a), undefined as Value);
+      Object.values(known).reduce(
+        (a, b) => (displayStateOf(b) > displayStateOf(a) ? b : a),
+        undefined as Value,
+      );
     return { caption: "Each node's worst view of any peer", read: worst, isBelief: true };
   }
 }
@@ -226,7 +236,7 @@ function shownRounds({ isExtended, neededRounds, maxRounds }: Scenario["stop"]):
   return isExtended === true ? (neededRounds ?? maxRounds) : maxRounds;
 }
 
-const LOOKS: Readonly<Record<string, number>> = {
+const STATE_OF_WORD: Readonly<Record<string, number>> = {
   alive: STATE.good,
   up: STATE.good,
   leader: STATE.good,
@@ -236,8 +246,8 @@ const LOOKS: Readonly<Record<string, number>> = {
   down: STATE.bad,
 };
 
-function lookOf(value: Value): number {
-  return value === undefined ? STATE.waiting : (LOOKS[String(value)] ?? STATE.other);
+function displayStateOf(value: Value): number {
+  return value === undefined ? STATE.waiting : (STATE_OF_WORD[String(value)] ?? STATE.other);
 }
 
 type Coloured = Pick<Film, "legend" | "ramp"> & {
@@ -259,7 +269,7 @@ function assignColours(moments: readonly (readonly Value[])[]): Coloured {
     const nextSpareState = (): number =>
       STATE.other + (spareCount++ % (STATE.paused - STATE.other));
     const looks = new Map(
-      distinctValues.map((value) => [value, LOOKS[String(value)] ?? nextSpareState()]),
+      distinctValues.map((value) => [value, STATE_OF_WORD[String(value)] ?? nextSpareState()]),
     );
     const legend = [...looks].map(([value, look]) => {
       return [look, value === "down" ? "believed down" : String(value)] as const;

@@ -15,9 +15,9 @@ const RUMOR_NODES = 10_000;
 const MODEL_NODES = 64;
 
 /** Lists all models. As on the command line, a built-in scenario shadows a protocol or preset of the same name. */
-export async function modelsOf(own: readonly Protocol[]): Promise<Model[]> {
+export async function modelsOf(userProtocols: readonly Protocol[]): Promise<Model[]> {
   const names = builtinNames();
-  const ofProtocol = (group: Model["group"], prefix = "") => {
+  const modelMapper = (group: Model["group"], prefix = "") => {
     return ({ id, title, measures, usualNodes = Infinity }: Protocol): Model => {
       const nodes = Math.min(usualNodes, measures === undefined ? RUMOR_NODES : MODEL_NODES);
       return { group, name: `${prefix}${id}`, title, nodes };
@@ -36,8 +36,8 @@ export async function modelsOf(own: readonly Protocol[]): Promise<Model[]> {
     return { group: "Scenarios", name, title: sizedTitle(title, sizes), nodes: undefined };
   });
   return [
-    ...own.map(ofProtocol("Your protocols", "./")),
-    ...[...systems, ...protocols.map(ofProtocol("Protocols"))].filter(
+    ...userProtocols.map(modelMapper("Your protocols", "./")),
+    ...[...systems, ...protocols.map(modelMapper("Protocols"))].filter(
       ({ name }) => !names.includes(name),
     ),
     ...(await Promise.all(scenarios)),
@@ -50,7 +50,7 @@ export function describe({ suite, resolved }: ReadCommand, scenario: Scenario): 
   const { preset } = suite.scenarios.find(
     ({ settings }) => settings.name === scenario.name,
   )!.settings;
-  const given = PRESETS[String(preset)]?.parameters ?? {};
+  const presetValues = PRESETS[String(preset)]?.parameters ?? {};
   return {
     // Prefer the short title: a preset's full summary may quote values that the sliders have changed.
     title: isSuite ? scenario.title : (suite.shortTitle ?? suite.title),
@@ -65,7 +65,7 @@ export function describe({ suite, resolved }: ReadCommand, scenario: Scenario): 
       ...spec,
       name,
       value: parameters[name]!,
-      ofPreset: typeof given[name] === "number" ? given[name] : undefined,
+      ofPreset: typeof presetValues[name] === "number" ? presetValues[name] : undefined,
       isWorkload:
         name === (protocol.tracks ?? "subjects") || (protocol.workload ?? []).includes(name),
     })),

@@ -7,8 +7,8 @@ import type { Scenario } from "../simulator/scenario/scenario.js";
 export type Dots = Pick<Film, "ids" | "layout" | "nodes">;
 
 /**
- * At most about `most` nodes, evenly spread over the ids. Nodes with their own crash event are
- * always included.
+ * Picks up to about `most` nodes, evenly spread over the ids. Except on a large grid, a node that is the only target of
+ * an outage replaces the nearest pick below it, so that the outage is visible.
  */
 export function dotsOf({ nodes, network }: Scenario, most: number): Dots {
   const { description, cityPlaces, zones, environment } = network;
@@ -17,9 +17,9 @@ export function dotsOf({ nodes, network }: Scenario, most: number): Dots {
   }
   const count = Math.min(nodes, most);
   const ids = Uint32Array.from({ length: count }, (_, dot) => Math.floor((dot * nodes) / count));
-  for (const { nodes: who } of environment?.outages ?? []) {
-    if (who.kind !== "range" || who.end - who.first !== 1) continue;
-    ids[ids.findLastIndex((id) => id <= who.first)] = who.first;
+  for (const { nodes: targets } of environment?.outages ?? []) {
+    if (targets.kind !== "range" || targets.end - targets.first !== 1) continue;
+    ids[ids.findLastIndex((id) => id <= targets.first)] = targets.first;
   }
   const layout: Layout =
     cityPlaces !== undefined

@@ -15,7 +15,7 @@ import { CAN_WATCH } from "./stand-ins/ts.js";
 /** Runs that need more memory than this require confirmation, because they could crash the tab. */
 const BYTES_MAX = 512 * 2 ** 20;
 /** Up to this many nodes, the network is built without estimating its memory first. */
-const NODES_UNASKED = 20_000;
+const NODES_WITHOUT_ESTIMATE_MAX = 20_000;
 const PROGRESS_MS = 100;
 
 /** Thrown when a large run needs the user's confirmation. The message states its size. */
@@ -27,7 +27,7 @@ type Send = (reply: Reply) => void;
 export async function runJob({ command, wants, isAllowed }: Job, send: Send): Promise<void> {
   const read = await readCommand(command);
   const { nodes } = read.resolved;
-  if (!isAllowed && nodes > NODES_UNASKED)
+  if (!isAllowed && nodes > NODES_WITHOUT_ESTIMATE_MAX)
     requireConfirmationIfLarge(await guessBytes(command, nodes), nodes);
   const built = await read.resolved.build();
   // TypeScript runs only if the URL asks for it, because it gives the same results.

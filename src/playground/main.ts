@@ -10,8 +10,9 @@ import { runJob, Waiting } from "./job.js";
 import { useModules } from "./stand-ins/wasm.js";
 
 /** User-defined protocols, whose declarations the page prepends to this script. */
-const own = (globalThis as { hearsayProtocols?: readonly Protocol[] }).hearsayProtocols ?? [];
-for (const protocol of own) addProtocol({ ...protocol, built: protocol.id });
+const userProtocols =
+  (globalThis as { hearsayProtocols?: readonly Protocol[] }).hearsayProtocols ?? [];
+for (const protocol of userProtocols) addProtocol({ ...protocol, built: protocol.id });
 
 const send = (reply: Reply): void => postMessage(reply);
 
@@ -22,7 +23,7 @@ addEventListener("message", ({ data }: MessageEvent<{ job: Job; modules: Modules
 
 async function answer(job: Job): Promise<Reply> {
   try {
-    if (job.wants === "models") send({ kind: "models", models: await modelsOf(own) });
+    if (job.wants === "models") send({ kind: "models", models: await modelsOf(userProtocols) });
     else await runJob(job, send);
     return { kind: "done" };
   } catch (error) {

@@ -24,16 +24,16 @@ export function bytesOf(scenario: Scenario): number {
  */
 export async function guessBytes(command: Command, nodes: number): Promise<number | undefined> {
   // A fault may name a node that a small network does not have.
-  const calm = FAULT_NAMES.reduce((each, name) => withValues(each, name, []), command);
+  const withoutFaults = FAULT_NAMES.reduce((each, name) => withValues(each, name, []), command);
   const bytesAt = async (size: number): Promise<number> => {
-    const { resolved } = await readCommand(withValues(calm, "nodes", [String(size)]));
+    const { resolved } = await readCommand(withValues(withoutFaults, "nodes", [String(size)]));
     return bytesOf({ ...(await resolved.build()), workers: 1, observe: true });
   };
   try {
     const [small, large] = SAMPLES;
-    const less = await bytesAt(small);
-    const more = await bytesAt(large);
-    return more + ((more - less) * (nodes - large)) / (large - small);
+    const smallBytes = await bytesAt(small);
+    const largeBytes = await bytesAt(large);
+    return largeBytes + ((largeBytes - smallBytes) * (nodes - large)) / (large - small);
   } catch (error) {
     if (error instanceof InputError) return undefined;
     throw error;

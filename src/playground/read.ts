@@ -13,6 +13,7 @@ type Parser = (text: string, earlier: unknown) => unknown;
 /** The flags that change a scenario, by name. A flag that takes no value has no parser. */
 export function scenarioFlags(): ReadonlyMap<string, Parser | undefined> {
   const flags = new Map<string, Parser | undefined>();
+  // Stands in for a commander command, and records each option that is declared on it.
   const collector = {
     option(usage: string, _: string, parse?: Parser) {
       const name = /--([\w-]+)/.exec(usage)![1]!;
@@ -32,8 +33,9 @@ export interface ReadCommand {
 /** @throws InputError with the same message that the CLI would print */
 export async function readCommand(command: Command): Promise<ReadCommand> {
   const flagged = flagLayer(parsedFlags(command));
-  const own = findProtocol(command.name.replace(/^\.\//, ""));
-  const suite = own?.built === undefined ? await findSuite(command.name) : suiteOf(own);
+  const namedProtocol = findProtocol(command.name.replace(/^\.\//, ""));
+  const suite =
+    namedProtocol?.built === undefined ? await findSuite(command.name) : suiteOf(namedProtocol);
   const names = suite.scenarios.map(({ settings }) => settings.name ?? "");
   const part = checkChoice(PART, valuesOf(command, PART).at(-1) ?? names[0]!, names);
   return { suite, resolved: resolveScenario([suite.scenarios[names.indexOf(part)]!, flagged]) };
@@ -47,8 +49,8 @@ function parsedFlags({ flags }: Command): ScenarioFlags {
     if (name === PART) continue;
     if (!known.has(name)) {
       const nearest = nearestName(name, [...known.keys()]);
-      const meant = nearest === undefined ? "" : ` (Did you mean --${nearest}?)`;
-      throw new InputError(`unknown option '--${shown(name).slice(1, -1)}'${meant}`);
+      const hint = nearest === undefined ? "" : ` (Did you mean --${nearest}?)`;
+      throw new InputError(`unknown option '--${shown(name).slice(1, -1)}'${hint}`);
     }
     const parse = known.get(name);
     if (parse === undefined && text !== "") {

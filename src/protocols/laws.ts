@@ -1,6 +1,6 @@
 /**
- * The properties that a protocol or node declares. Every run checks the invariants (`always`); only a hunt checks the
- * others.
+ * Types for the correctness properties ("laws") that a protocol or node declares. Every run checks the invariants
+ * (`always`). The others are checked only by `hearsay hunt`, which searches for faults that break them.
  */
 
 export type LawKind = "always" | "eventually" | "eventuallyAlways" | "sometimes";
@@ -42,7 +42,7 @@ export interface Cluster {
   readonly tracked: () => readonly number[];
   /** One number of a node: `member(3, "peers", 2, "age")` is `peers[2].age` of node 3. true is 1, and null is -1. */
   readonly member: (node: number, name: string, ...path: readonly (number | string)[]) => number;
-  /** What the microscope shows of a node; see `knows`. */
+  /** A node's state as the message viewer (the "microscope") shows it; see `knows` in protocol.ts. */
   readonly view: (node: number) => Readonly<Record<string, string | number | boolean>>;
 }
 

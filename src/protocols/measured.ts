@@ -130,7 +130,7 @@ export function measuredDefaults(model: Model, declared: Declared): Defaults {
   };
 }
 
-/** The conditions of a model, each with its `ends`. */
+/** Validates a model's `until` conditions, and fills in the default for whether each one ends the trial. */
 function conditionsOf({ until = {}, measuredAs }: Model): Conditions {
   if (typeof until !== "object" || Array.isArray(until))
     throw new Error('until must name its conditions, as in until: { done: "all nodes are red" }');
@@ -143,7 +143,7 @@ function conditionsOf({ until = {}, measuredAs }: Model): Conditions {
   return Object.fromEntries(entries);
 }
 
-/** Adds the conditions of a model: their measures come first in its answer, and its trials wait for them. */
+/** Applies a model's `until` conditions: their measures lead the headline measures, and trials wait until they hold. */
 function applyConditions(
   defaults: Partial<Protocol>,
   model: Model,
@@ -186,13 +186,13 @@ function aggregationOf(name: string, given: Measured): (typeof AGGREGATIONS)[num
   );
 }
 
-function textOf(given: Measured, more: Partial<MeasureText>): MeasureText {
+function textOf(given: Measured, overrides: Partial<MeasureText>): MeasureText {
   const { of: _, ...text } = typeof given === "string" ? { meaning: given, of: "" } : given;
   const words = { label: text.meaning, says: `# ${text.meaning}` };
-  return { unit: "number", ...words, hasCurve: true, isDeclared: true, ...more, ...text };
+  return { unit: "number", ...words, hasCurve: true, isDeclared: true, ...overrides, ...text };
 }
 
-/** Adds the counts and gauges of a model to the offered measures. */
+/** Extends the standard measures in `base` with the model's own counts and gauges. */
 function withCountsAndGauges(base: Measures, { counts = {}, gauges = {} }: Model): Measures {
   const aggregations = Object.entries(gauges).map(
     ([name, given]) => [name, aggregationOf(name, given)] as const,

@@ -36,6 +36,7 @@ export function isModelEntry(name: string): boolean {
 
 /** @throws Error that names the entry */
 export function checkModel(model: Model): void {
+  // A "letter" is a message or a timer.
   const letters = lettersOf(model);
   const messages = letters.filter(({ isTimer }) => !isTimer).map(({ name }) => name);
   const timers = letters.filter(({ isTimer }) => isTimer).map(({ name }) => name);
@@ -47,9 +48,9 @@ export function checkModel(model: Model): void {
     }
     const sort = ENTRIES[entry as keyof Model];
     const names = sort === "mapping" ? Object.keys(value) : [];
-    const wrong = names.find((name) => !/^[A-Za-z_]\w*$/.test(name));
-    if (wrong !== undefined)
-      throw new Error(`${entry} must be a mapping with alphanumeric keys, got "${wrong}"`);
+    const invalidKey = names.find((name) => !/^[A-Za-z_]\w*$/.test(name));
+    if (invalidKey !== undefined)
+      throw new Error(`${entry} must be a mapping with alphanumeric keys, got "${invalidKey}"`);
     if (sort !== "messages" && sort !== "timers") continue;
     const known = sort === "timers" ? timers : messages;
     const noun = sort === "timers" ? "timer" : "message";

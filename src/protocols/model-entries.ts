@@ -16,6 +16,7 @@ export function modelEntries(model: Model, given: Protocol["fields"]): Entries {
   // The layout is computed lazily, because most commands use only one protocol.
   let laidOut: Layout | undefined;
   const layout = (): Layout => (laidOut ??= layoutOf(model));
+  // A "letter" is a message or a timer.
   const letters = lettersOf(model);
   const messageNames = letters.filter(({ isTimer }) => !isTimer).map(({ name }) => name);
   const timerNames = letters.filter(({ isTimer }) => isTimer).map(({ name }) => name);
@@ -51,10 +52,10 @@ export function modelEntries(model: Model, given: Protocol["fields"]): Entries {
 const OPEN_LIST_BYTES = 12_288;
 
 function scratchBytes({ scratch }: Layout, settings: SizeSettings): number {
-  const isOpen = scratch.slots.some(
+  const hasOpenList = scratch.slots.some(
     ({ type }) => type.sort === "list" && type.length === undefined,
   );
-  return valueOf(scratch.bytes, settings) + (isOpen ? OPEN_LIST_BYTES : 0);
+  return valueOf(scratch.bytes, settings) + (hasOpenList ? OPEN_LIST_BYTES : 0);
 }
 
 /** The words of the longest message after its header and first word; an even number if a message has an f64. */
@@ -114,8 +115,8 @@ function withColumns(
     const needed = fieldOf(column, settings);
     const field = sized.find(({ name }) => name === needed.name);
     if (field === undefined) return [needed];
-    const isOtherNumber = column.type.sort === "number" && field.type !== needed.type;
-    if (isOtherNumber || (field.count > 0 && fieldBytes(field) < fieldBytes(needed))) {
+    const hasWrongNumberType = column.type.sort === "number" && field.type !== needed.type;
+    if (hasWrongNumberType || (field.count > 0 && fieldBytes(field) < fieldBytes(needed))) {
       const [has, needs] = [field, needed].map(({ type, count }) => `${type}[${count}]`);
       throw new Error(`the field ${field.name} is ${has}, but the model needs ${needs}`);
     }

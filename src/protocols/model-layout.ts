@@ -26,6 +26,7 @@ export interface Layout {
   readonly columns: readonly Column[];
   readonly link: RecordType | undefined;
   readonly scratch: RecordType;
+  /** The messages and timers. */
   readonly letters: readonly (Letter & { readonly type: RecordType })[];
   /**
    * All size formulas that steps read. The base model's come first, so shared steps use the same indexes in every
@@ -169,7 +170,7 @@ function letterType(letter: Letter, names: Names, isMeasured: boolean): RecordTy
 export function layoutOf(model: Model, parameters?: readonly string[]): Layout {
   const models = lineage(model);
   const { names, sizes, groups, enums, types } = namesOf(models, parameters);
-  // A model may replace a field of its family.
+  // A model may replace a field of the model that it extends: the last declaration of a name wins.
   const declared = models.flatMap((each) => columnsOf(each, names));
   const columns = [...new Map(declared.map((column) => [column.field, column])).values()];
   const hasLinks = models.some(({ link }) => link !== undefined);

@@ -6,6 +6,7 @@ export interface Formula {
   readonly key: string;
   readonly value: (settings: SizeSettings) => number;
 }
+/** A size, offset or length: either a constant, or a formula of the settings. */
 export type Extent = number | Formula;
 
 interface Sized {
@@ -68,6 +69,7 @@ export function valueOf(extent: Extent, settings: SizeSettings): number {
   return typeof extent === "number" ? extent : extent.value(settings);
 }
 
+/** Lifts a binary operation to extents. Two constants give a constant; otherwise the result is a new formula. */
 function combine(name: string, rule: (a: number, b: number) => number) {
   return (a: Extent, b: Extent): Extent => {
     if (typeof a === "number" && typeof b === "number") return rule(a, b);
@@ -85,7 +87,7 @@ const larger = combine("larger", Math.max);
 const MEMBER =
   /^(\w+)(\?)?(?::(\d+))?((?:\[(?:<=\w+|\w*)\])*)(?: @(\d+)(?:\.(\d+))?)?((?: (?:durable|ahead|scratch))*)$/;
 const BITS: Readonly<Record<string, number>> = { u8: 8, u16: 16, f64: 64 };
-const SEEN_AS: Readonly<Record<string, string>> = { u8: "u32", u16: "u32", f32: "f64" };
+const TYPE_IN_STEPS: Readonly<Record<string, string>> = { u8: "u32", u16: "u32", f32: "f64" };
 export const NUMBERS = ["u8", "u16", "u32", "i32", "f32", "f64", "bool"];
 
 export interface Member {
@@ -128,7 +130,7 @@ function numberOf(base: string, isNullable: boolean, width: string | undefined):
   if (isNullable && (isSigned || base === "bool")) throw new Error(`${base} cannot be null`);
   const text = `${base}${isNullable ? "?" : ""}${width === undefined ? "" : `:${width}`}`;
   const bytes = bits <= 8 ? 1 : bits <= 16 ? 2 : Math.max(4, bits / 8);
-  const name = SEEN_AS[base] ?? base;
+  const name = TYPE_IN_STEPS[base] ?? base;
   return { sort: "number", text, name, bits, isNullable, bytes, alignment: Math.max(4, bytes) };
 }
 
@@ -215,11 +217,11 @@ export function recordOf(text: string, members: Members, names: Names, first = 0
 
 /** The formulas that steps need to compute addresses within a type. */
 export function formulasOf(type: Type): Formula[] {
-  const own: (Extent | undefined)[] = [type.bytes];
+  const extents: (Extent | undefined)[] = [type.bytes];
   if (type.sort === "record") {
-    own.push(...type.slots.flatMap((slot) => [slot.base, ...formulasOf(slot.type)]));
+    extents.push(...type.slots.flatMap((slot) => [slot.base, ...formulasOf(slot.type)]));
   }
-  if (type.sort === "list") own.push(type.length, ...formulasOf(type.entry));
-  if (type.sort === "set") own.push(type.length, type.words);
-  return own.filter((each) => typeof each === "object");
+  if (type.sort === "list") extents.push(type.length, ...formulasOf(type.entry));
+  if (type.sort === "set") extents.push(type.length, type.words);
+  return extents.filter((each) => typeof each === "object");
 }

@@ -15,7 +15,7 @@ import { checkBody, pack, unpack } from "./packed.js";
 export type FixedFilterKind = "binary-fuse" | "xor";
 
 export interface FixedFilterOptions {
-  /** Default: "binary-fuse": smaller, and no slower. */
+  /** Default: "binary-fuse", which is smaller than "xor" and no slower. */
   readonly kind?: FixedFilterKind;
   readonly backend?: BackendName;
 }
@@ -46,7 +46,7 @@ export class FixedFilter {
   #open: Workspace | undefined;
   readonly #backend: BackendName;
   readonly #shape: Shape;
-  readonly #at: number;
+  readonly #tableAt: number;
   readonly #seed: number;
 
   /**
@@ -58,14 +58,15 @@ export class FixedFilter {
     this.#open = workspace(options.backend ?? "wasm");
     this.#backend = this.#open.backend;
     this.kind = checkChoice("kind", options.kind ?? "binary-fuse", KINDS);
+    // Owns the temporary allocations, which are freed once the table is built.
     const scratch = {};
     const table = keys instanceof StoredTable ? keys : distinctHashes(this.#space, keys, scratch);
     this.items = table.count;
     this.#shape = this.kind === "xor" ? xorShape(this.items) : fuseShape(this.items);
     if ("body" in table) checkBody(table.body, this.bytes);
-    this.#at = this.#space.allocate(this, this.bytes);
+    this.#tableAt = this.#space.allocate(this, this.bytes);
     if ("body" in table) {
-      this.#space.u8.set(table.body, this.#at);
+      this.#space.u8.set(table.body, this.#tableAt);
       this.#seed = table.seed;
     } else {
       this.#seed = this.#build(table.at, scratch);
@@ -104,7 +105,7 @@ export class FixedFilter {
 
   /** Bytes for `FixedFilter.load`. */
   serialise(): Uint8Array {
-    const body = this.#space.u8.slice(this.#at, this.#at + this.bytes);
+    const body = this.#space.u8.slice(this.#tableAt, this.#tableAt + this.bytes);
     return pack({ kind: this.kind, numbers: [this.items, this.#seed, 0, 0], body });
   }
 
@@ -130,9 +131,9 @@ export class FixedFilter {
     const { kernels } = this.#space;
     const { width, starts } = this.#shape;
     if (this.kind === "xor") {
-      kernels.xorQuery(this.#at, width, this.#seed, hashesAt, count, resultsAt);
+      kernels.xorQuery(this.#tableAt, width, this.#seed, hashesAt, count, resultsAt);
     } else {
-      kernels.fuseQuery(this.#at, width, starts, this.#seed, hashesAt, count, resultsAt);
+      kernels.fuseQuery(this.#tableAt, width, starts, this.#seed, hashesAt, count, resultsAt);
     }
   }
 
@@ -152,7 +153,7 @@ export class FixedFilter {
       if (this.kind === "xor") kernels.xorPlaces(hashesAt, count, seed, width, placesAt, printsAt);
       else kernels.fusePlaces(hashesAt, count, seed, width, starts, placesAt, printsAt);
       this.#space.u8.fill(0, linksAt, linksAt + places * 12 + count * 4);
-      const filled = kernels.peelTriples(this.#at, places, placesAt, printsAt, count, linksAt);
+      const filled = kernels.peelTriples(this.#tableAt, places, placesAt, printsAt, count, linksAt);
       if (filled === 1) return seed;
     }
     throw new Error(`hearsay bug: no table for ${count} keys in ${ATTEMPTS} attempts`);

@@ -22,10 +22,12 @@ const ITEMS = { min: 1, max: 2 ** 30, integer: true };
 
 export class RotatingBloomFilter extends Filter {
   readonly items: number;
+  /** The number of 256-bit blocks per generation. */
   readonly #blocks: number;
   readonly #rate: number;
   #activeAt: number;
   #otherAt: number;
+  /** The number of keys in the active generation. */
   #held = 0;
   #turns = 0;
 
@@ -49,11 +51,11 @@ export class RotatingBloomFilter extends Filter {
     return this.#turns;
   }
 
-  /** Rate with both generations full: 1 - (1 - f)^2. */
+  /** The false-positive rate with both generations full: 1 - (1 - f)^2, where f is the rate of one generation. */
   expectedFalsePositiveRate(): number {
     const shape = { kind: "split-block", probes: 8, blockBits: 256 } as const;
-    const one = falsePositiveRate({ ...shape, bits: this.#blocks * 256 }, this.items);
-    return 1 - (1 - one) ** 2;
+    const generationRate = falsePositiveRate({ ...shape, bits: this.#blocks * 256 }, this.items);
+    return 1 - (1 - generationRate) ** 2;
   }
 
   clear(): void {
@@ -113,11 +115,11 @@ export class RotatingBloomFilter extends Filter {
         resultsAt + done,
       );
       this.#held += kernels.rotatingGained();
-      if (this.#held >= this.items) this.#turn();
+      if (this.#held >= this.items) this.#rotate();
     }
   }
 
-  #turn(): void {
+  #rotate(): void {
     [this.#activeAt, this.#otherAt] = [this.#otherAt, this.#activeAt];
     this.space.kernels.filterClear(this.#activeAt, this.bytes / 2);
     this.#held = 0;

@@ -27,9 +27,9 @@ export class ScalableBloomFilter {
   readonly #items: number;
   readonly #rate: number;
   readonly #backend: BackendName;
-  /** undefined after `dispose`. */
+  /** The slices, oldest first; undefined after `dispose`. */
   #open: BloomFilter[] | undefined = [];
-  #held = 0;
+  #keysInLastSlice = 0;
 
   constructor(options: ScalableBloomFilterOptions = {}) {
     warnOfUnknown("ScalableBloomFilter", options, ["items", "falsePositiveRate", "backend"]);
@@ -64,8 +64,8 @@ export class ScalableBloomFilter {
     if (this.has(key)) return false;
     const last = this.#slices.at(-1)!;
     last.add(key);
-    this.#held++;
-    if (this.#held >= last.items) this.#grow();
+    this.#keysInLastSlice++;
+    if (this.#keysInLastSlice >= last.items) this.#grow();
     return true;
   }
 
@@ -105,6 +105,6 @@ export class ScalableBloomFilter {
       );
     }
     this.#slices.push(new BloomFilter({ items, falsePositiveRate, backend: this.#backend }));
-    this.#held = 0;
+    this.#keysInLastSlice = 0;
   }
 }

@@ -8,6 +8,7 @@ import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
 
 const CHUNK = 8192;
+/** The initial number of slots ("places") in the hash table. A slot holds one pair, in 8 bytes. */
 const PLACES_MIN = 16_384;
 
 export class SeenSet {

@@ -31,7 +31,7 @@ export class StableBloomFilter extends Filter {
   readonly most: number;
   readonly fade: number;
   readonly #seed: number;
-  readonly #at: number;
+  readonly #cellsAt: number;
   #added = 0;
 
   constructor(options: StableBloomFilterOptions) {
@@ -50,12 +50,12 @@ export class StableBloomFilter extends Filter {
     this.most = checkNumber("most", most, { min: 1, max: 255, integer: true });
     this.fade = checkNumber("fade", fade, { min: 1, max: this.cells, integer: true });
     this.#seed = checkNumber("seed", seed, { min: 0, max: WORD_MAX, integer: true });
-    this.#at = this.space.allocate(this, this.cells);
+    this.#cellsAt = this.space.allocate(this, this.cells);
   }
 
   /** Share of cells that are zero. */
   zeroShare(): number {
-    return (this.space.kernels.zeroCells(this.#at, this.cells) >>> 0) / this.cells;
+    return (this.space.kernels.zeroCells(this.#cellsAt, this.cells) >>> 0) / this.cells;
   }
 
   /** The steady-state fraction of zero cells. In the paper's notation: (1 / (1 + 1 / (P (1/K - 1/m))))^Max. */
@@ -70,14 +70,14 @@ export class StableBloomFilter extends Filter {
   }
 
   clear(): void {
-    this.space.u8.fill(0, this.#at, this.#at + this.cells);
+    this.space.u8.fill(0, this.#cellsAt, this.#cellsAt + this.cells);
     this.#added = 0;
   }
 
   /** Bytes for `StableBloomFilter.load`. */
   serialise(): Uint8Array {
     const { probes, most, fade } = this;
-    const body = this.space.u8.slice(this.#at, this.#at + this.cells);
+    const body = this.space.u8.slice(this.#cellsAt, this.#cellsAt + this.cells);
     // `probes` and `most` are below 2^8, so one number holds both.
     const numbers = [probes * 256 + most, fade, this.#seed, this.#added] as const;
     return pack({ kind: "stable", numbers, body });
@@ -96,7 +96,7 @@ export class StableBloomFilter extends Filter {
       seed,
     };
     const filter = new StableBloomFilter({ ...options, ...settings, cells: body.length });
-    filter.space.u8.set(body, filter.#at);
+    filter.space.u8.set(body, filter.#cellsAt);
     filter.#added = checkNumber("filter: keys added", added, { min: 0, max: WORD_MAX });
     return filter;
   }
@@ -108,12 +108,12 @@ export class StableBloomFilter extends Filter {
   /** Unlike an insertion, a query does not decrement any cells. */
   protected override queryHashes(hashesAt: number, count: number, resultsAt: number): void {
     const { kernels } = this.space;
-    kernels.stableQuery(this.#at, this.cells, this.probes, hashesAt, count, resultsAt);
+    kernels.stableQuery(this.#cellsAt, this.cells, this.probes, hashesAt, count, resultsAt);
   }
 
   protected override addUnseenHashes(hashesAt: number, count: number, resultsAt: number): void {
     this.space.kernels.stableAddUnseen(
-      this.#at,
+      this.#cellsAt,
       this.cells,
       this.probes,
       this.most,

@@ -67,6 +67,7 @@ export class MerklePopulation {
   readonly #placement: KeyPlacement;
   /** undefined after `dispose`. */
   #open: Workspace | undefined;
+  /** Address of the shape descriptor that the kernels read; see `writeForm`. */
   readonly #formAt: number;
   readonly #treesAt: number;
 

@@ -189,11 +189,12 @@ function power(base: number, exponent: number): number {
   let binaryExponent = 0;
   for (; mantissa > Math.SQRT2; mantissa /= 2) binaryExponent++;
   for (; mantissa < Math.SQRT1_2; mantissa *= 2) binaryExponent--;
-  // ln m = 2 artanh(t), |t| <= 0.172; e^x = 2^whole e^rest, |rest| <= 0.35: both series by Horner.
+  // ln(mantissa) = 2 artanh(t), with |t| <= 0.172. The artanh series is evaluated by Horner's rule.
   const t = (mantissa - 1) / (mantissa + 1);
   let series = 0;
   for (let k = 25; k > 0; k -= 2) series = series * t * t + 1 / k;
   const exponentOf2 = exponent * (binaryExponent + (2 * t * series) / Math.LN2);
+  // The result is 2^whole * e^rest, with |rest| <= 0.35, so the Taylor series of e^rest converges quickly.
   const whole = Math.round(exponentOf2);
   const rest = (exponentOf2 - whole) * Math.LN2;
   let value = 1;

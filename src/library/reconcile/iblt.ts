@@ -106,7 +106,7 @@ export class Iblt {
     this.#space.u8.fill(0, this.#tableAt, this.#tableAt + this.cells * CELL_BYTES);
   }
 
-  /** The table as bytes: header, 12 bytes and a short count per cell that is not empty, checksum. */
+  /** The table as bytes for `Iblt.load`: a header, the cells (see cells.ts) and a checksum. */
   serialise(): Uint8Array {
     const writer = new MessageWriter();
     writer.word32(MAGIC).byte(VERSION).byte(this.hashes).varint(this.cells).word32(this.seed);
@@ -217,5 +217,6 @@ export class Iblt {
 
 /** The number of cells with which a difference of `ids` ids decodes in over 99 % of tables with 4 hashes. */
 export function cellsFor(ids: number): number {
-  return 2 * ids + 20; // eppstein-2011-iblt.json: 2 d fails in 0.1 % at 100, small d need more
+  // Two cells per id fail in 0.1 % of tables at 100 ids (eppstein-2011-iblt.json). Small differences need extra cells.
+  return 2 * ids + 20;
 }

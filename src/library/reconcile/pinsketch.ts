@@ -10,7 +10,7 @@ import { checkBits, ELEMENT_BYTES, Field, type FieldBits } from "./field.js";
 import { idArray, type Ids } from "./id-set.js";
 import { decodeSyndromes } from "./sketch-decoder.js";
 
-/** Decoding takes about 100 c^2 field multiplications: one second at capacity 1024 (measured), so four at this limit. */
+/** Decoding takes about 100 c^2 field multiplications: 1 s at capacity 1024 (measured), so 4 s at this limit. */
 export const CAPACITY_MAX = 2048;
 
 export interface PinSketchOptions {

@@ -32,6 +32,7 @@ export interface RangeTrace {
   readonly messagesToList: number;
 }
 
+/** The mode byte that follows a range's upper bound in a message. SKIP marks a range that is already reconciled. */
 const SKIP = 0;
 const FINGERPRINT = 1;
 const ID_LIST = 2;

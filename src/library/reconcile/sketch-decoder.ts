@@ -33,8 +33,8 @@ export function decodeSyndromes(
 }
 
 /**
- * Berlekamp-Massey over all syndromes: the even ones are squares, and their discrepancies are 0 (Massey
- * 1969; Berlekamp's binary case), so only every second step is taken.
+ * Finds the locator polynomial with Berlekamp-Massey (Massey 1969). In a binary field, the even power sums are squares
+ * of earlier ones and their discrepancies are 0, so every second step is skipped.
  * @returns the degree of the polynomial written to `outAt`, or -1 if it would exceed the capacity
  */
 function findLocator(

@@ -27,6 +27,7 @@ export class StrataEstimator {
   readonly backend: BackendName;
   /** undefined after `dispose`. */
   #open: readonly Iblt[] | undefined;
+  /** 1 for each stratum that is not empty. */
   readonly #holdsIds = new Uint8Array(STRATA);
 
   constructor(options: StrataOptions = {}) {

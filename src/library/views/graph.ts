@@ -53,19 +53,19 @@ export function outLinks(source: ViewSource): OutGraph {
   for (const node of live) total += source.sizeOf(node);
   const targets = new Uint32Array(total);
   const outOffsets = new Uint32Array(nodes + 1);
-  let kept = 0;
+  let liveLinks = 0;
   for (let node = 0; node < nodes; node++) {
     if (source.isAlive(node)) {
-      const end = kept + source.copyView(node, targets, kept);
-      for (let entry = kept; entry < end; entry++) {
+      const end = liveLinks + source.copyView(node, targets, liveLinks);
+      for (let entry = liveLinks; entry < end; entry++) {
         const target = targets[entry]!;
-        if (source.isAlive(target)) targets[kept++] = target;
+        if (source.isAlive(target)) targets[liveLinks++] = target;
       }
     }
-    outOffsets[node + 1] = kept;
+    outOffsets[node + 1] = liveLinks;
   }
-  const outTargets = targets.subarray(0, kept);
-  return { nodes, live, outOffsets, outTargets, deadLinks: total - kept };
+  const outTargets = targets.subarray(0, liveLinks);
+  return { nodes, live, outOffsets, outTargets, deadLinks: total - liveLinks };
 }
 
 export function liveNodes(source: Pick<ViewSource, "nodes" | "isAlive">): Uint32Array {

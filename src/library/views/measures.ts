@@ -35,17 +35,17 @@ export function inDegree({ live, inOffsets }: ViewGraph): InDegree {
   }
   const mean = sum / live.length;
   let squares = 0;
-  let near = 0;
+  let nearMeanCount = 0;
   let min = Infinity;
   for (let degree = 0; degree < histogram.length; degree++) {
     const count = (histogram[degree] ??= 0);
     squares += count * (degree - mean) ** 2;
-    if (Math.abs(degree - mean) <= 0.05 * mean) near += count;
+    if (Math.abs(degree - mean) <= 0.05 * mean) nearMeanCount += count;
     if (count > 0 && degree < min) min = degree;
   }
   const sd = Math.sqrt(squares / live.length);
   const max = histogram.length - 1;
-  return { mean, sd, min, max, histogram, shareWithin5Percent: near / live.length };
+  return { mean, sd, min, max, histogram, shareWithin5Percent: nearMeanCount / live.length };
 }
 
 /** The mean local clustering coefficient of the nodes in `sample` that have at least two neighbours. */
@@ -70,7 +70,7 @@ export function clustering(graph: ViewGraph, sample: Uint32Array): number {
         const other = outTargets[entry]!;
         if (mark[other] !== node + 1) continue;
         // Count a mutual link only once, from the node with the lower id.
-        if (other > peer || !knows(graph, other, peer)) links++;
+        if (other > peer || !hasLink(graph, other, peer)) links++;
       }
     }
     sum += links / ((neighbours.length * (neighbours.length - 1)) / 2);
@@ -94,8 +94,24 @@ export function pathLength(graph: ViewGraph, sources: Uint32Array): PathLength {
     for (let at = 0; at < end; at++) {
       const node = queue[at]!;
       const distance = distances[node]! + 1;
-      end = visit(graph.outTargets, graph.outOffsets, node, distance, distances, queue, end);
-      end = visit(graph.inSources, graph.inOffsets, node, distance, distances, queue, end);
+      end = enqueueUnvisited(
+        graph.outTargets,
+        graph.outOffsets,
+        node,
+        distance,
+        distances,
+        queue,
+        end,
+      );
+      end = enqueueUnvisited(
+        graph.inSources,
+        graph.inOffsets,
+        node,
+        distance,
+        distances,
+        queue,
+        end,
+      );
       sum += distance - 1;
     }
     reached += end - 1;
@@ -109,7 +125,7 @@ export function pathLength(graph: ViewGraph, sources: Uint32Array): PathLength {
 }
 
 /** Enqueues a node's unvisited neighbours from one adjacency list, and returns the new queue length. */
-function visit(
+function enqueueUnvisited(
   targets: Uint32Array,
   offsets: Uint32Array,
   node: number,
@@ -134,17 +150,17 @@ export function components({ live, outOffsets, outTargets }: OutGraph): Componen
 }
 
 /** Calls `see` for every link to or from a node. A link in both directions is visited twice. */
-function eachNeighbour(graph: ViewGraph, node: number, see: (peer: number) => void): void {
+function eachNeighbour(graph: ViewGraph, node: number, onPeer: (peer: number) => void): void {
   const { outOffsets, outTargets, inOffsets, inSources } = graph;
   for (let entry = outOffsets[node]!; entry < outOffsets[node + 1]!; entry++) {
-    see(outTargets[entry]!);
+    onPeer(outTargets[entry]!);
   }
   for (let entry = inOffsets[node]!; entry < inOffsets[node + 1]!; entry++) {
-    see(inSources[entry]!);
+    onPeer(inSources[entry]!);
   }
 }
 
-function knows({ outOffsets, outTargets }: ViewGraph, node: number, peer: number): boolean {
+function hasLink({ outOffsets, outTargets }: ViewGraph, node: number, peer: number): boolean {
   for (let entry = outOffsets[node]!; entry < outOffsets[node + 1]!; entry++) {
     if (outTargets[entry] === peer) return true;
   }

@@ -29,8 +29,9 @@ const CHUNK_VALUES = 15;
 
 export interface RowLayout {
   readonly rowBytes: number;
-  /** The number of id slots, or 0 if views are linked lists. `agesOffset` is 0 if entries have no age. */
+  /** The number of id slots, or 0 if views are linked lists. */
   readonly slots: number;
+  /** Byte offset of the ages within a row, or 0 if entries have no age. */
   readonly agesOffset: number;
 }
 
@@ -44,7 +45,7 @@ export function rowLayout({ protocol, view, parameters }: ViewSettings): RowLayo
   if (protocol === "scamp") return { rowBytes: LISTS_BYTES, slots: 0, agesOffset: 0 };
   if (protocol === "hyparview") {
     const [active = 0, passive = 0] = parameters;
-    // Ids are looked up four at a time.
+    // Two words with the sizes of both views precede the ids, which are looked up four at a time.
     const slots = roundUp(active + passive, 4);
     return { rowBytes: roundUp(4 * (2 + slots), 16), slots, agesOffset: 0 };
   }
@@ -52,6 +53,7 @@ export function rowLayout({ protocol, view, parameters }: ViewSettings): RowLayo
   return { rowBytes: 4 * slots + 2 * roundUp(view, 8), slots, agesOffset: 4 * slots };
 }
 
+/** Values for the context, the array of u32 words from which the kernels read their settings and addresses. */
 export type ContextWords = readonly (readonly [word: number, value: number])[];
 
 /** The words of the context that describe the rows, and the parameters of the protocol. */
@@ -71,7 +73,7 @@ export class ViewMemory {
   readonly context: number;
   readonly layout: RowLayout;
   readonly #owner: object;
-  readonly #alive: number;
+  readonly #aliveAt: number;
   readonly rows: Region;
   readonly #chunks: Region[] = [];
 
@@ -85,12 +87,12 @@ export class ViewMemory {
     const rowsBytes = nodesMax * this.layout.rowBytes;
     this.context = space.allocate(owner, contextBytes + SCRATCH_BYTES + aliveBytes + rowsBytes);
     const scratch = this.context + contextBytes;
-    this.#alive = scratch + SCRATCH_BYTES;
-    this.rows = { at: this.#alive + aliveBytes, bytes: rowsBytes };
+    this.#aliveAt = scratch + SCRATCH_BYTES;
+    this.rows = { at: this.#aliveAt + aliveBytes, bytes: rowsBytes };
     const words: ContextWords = [
       [NODES, nodesMax],
       [SEED, seed],
-      [ALIVE_AT, this.#alive],
+      [ALIVE_AT, this.#aliveAt],
       [SCRATCH_AT, scratch],
       [ROWS_AT, this.rows.at],
       ...rowWords(settings),
@@ -112,11 +114,11 @@ export class ViewMemory {
   }
 
   isAlive(node: number): boolean {
-    return ((this.space.u32[(this.#alive >>> 2) + (node >>> 5)]! >>> (node & 31)) & 1) === 1;
+    return ((this.space.u32[(this.#aliveAt >>> 2) + (node >>> 5)]! >>> (node & 31)) & 1) === 1;
   }
 
   setAlive(node: number, isAlive: boolean): void {
-    const word = (this.#alive >>> 2) + (node >>> 5);
+    const word = (this.#aliveAt >>> 2) + (node >>> 5);
     const bit = 1 << (node & 31);
     const { u32 } = this.space;
     if (isAlive) u32[word]! |= bit;
@@ -130,6 +132,7 @@ export class ViewMemory {
     region.at = this.space.allocate(this.#owner, region.bytes);
     const last = this.#chunks.at(-1);
     if (last !== undefined) {
+      // Move the unused chunks of the previous region to the free list.
       const end = last.at + last.bytes;
       for (let chunk = this.word(CHUNK_NEXT); chunk < end; chunk += CHUNK_BYTES) {
         this.space.u32[chunk >>> 2] = this.word(CHUNK_FREE);

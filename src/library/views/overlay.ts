@@ -17,7 +17,9 @@ export interface LiveViews {
   readonly view: number;
   /** Rounds that were run. */
   readonly rounds: number;
+  /** Bytes on the wire per message header and per view entry. */
   readonly wire: { readonly message: number; readonly entry: number };
+  /** The raw view memory, `rowBytes` per node. */
   readonly rows: Uint32Array;
 }
 
@@ -87,7 +89,7 @@ function resizePreset(name: OverlayName, nodes: number, view: number | undefined
   const length = view ?? Math.min(Number(preset["view"] ?? 20), nodes - 1);
   if (protocol !== "framework") return { ...preset, view: length };
   const half = Math.floor(length / 2);
-  // In the presets, H and S are either 0 or half a view.
+  // In the presets, `healer` and `swapper` are either 0 or half a view.
   const scaleToView = (field: "healer" | "swapper"): number => (preset[field] === 0 ? 0 : half);
   return {
     ...preset,

@@ -30,7 +30,9 @@ interface OverlayVariant {
 }
 
 export interface OverlayTrial {
+  /** One result per backend. */
   readonly arms: readonly OverlayVariant[];
+  /** The graph measurements at selected rounds before the crash. */
   readonly looks: readonly (readonly [round: number, measures: ViewMeasures])[];
   readonly healing: readonly HealingStep[];
   /** The number of live nodes at the end. */
@@ -38,7 +40,7 @@ export interface OverlayTrial {
   readonly bytesPerNode: number;
 }
 
-/** Maximum number of measured rounds. It is lower for large overlays, where each measurement takes seconds. */
+/** Maximum number of measured rounds. It is lower above MANY_NODES, where each measurement takes seconds. */
 const MEASUREMENTS_MAX = 30;
 const LARGE_MEASUREMENTS_MAX = 12;
 const MANY_NODES = 200_000;
@@ -47,10 +49,10 @@ const SOURCES = { min: 2, max: 20, visits: 2_000_000 };
 
 /** Chooses about `most` rounds to measure: every early round, then evenly spaced rounds up to the last. */
 export function roundsToMeasure(rounds: number, most: number = MEASUREMENTS_MAX): number[] {
-  const eachUntil = Math.floor(most / 3);
-  const stride = Math.max(1, Math.ceil((rounds - eachUntil) / (most - eachUntil)));
+  const lastEarlyRound = Math.floor(most / 3);
+  const stride = Math.max(1, Math.ceil((rounds - lastEarlyRound) / (most - lastEarlyRound)));
   const all = Array.from({ length: rounds + 1 }, (_, round) => round);
-  return all.filter((round) => round <= eachUntil || (rounds - round) % stride === 0);
+  return all.filter((round) => round <= lastEarlyRound || (rounds - round) % stride === 0);
 }
 
 /** The number of source nodes to use when measuring path lengths. */

@@ -23,7 +23,7 @@ const SPREAD_MS = 5000;
 const RETRY_MS = 60_000;
 /** The default group_interval. */
 const GROUP_INTERVAL_MS = 300_000;
-/** The peers whose departure the others notice, as in steps.ts. */
+/** The model detects failures of only this many peers, those with the lowest ids. Must match steps.ts. */
 const WATCHED_MAX = 64;
 const RETRANSMIT_MULT_MAX = 20;
 
@@ -173,7 +173,7 @@ export default defineProtocol({
     return { fanout: half, retransmitMult: half };
   },
   timing: {
-    // Until the next alert, and then the turn of the last peer.
+    // After a fault, wait for the next alert, and then for the last peer's turn to notify.
     settles: ({ nodes, parameters: given, periodMs }) => {
       const turnsMs = Math.min(nodes - 1, TURNS_MAX) * given.peerTimeout + given.receiverDelay;
       return (given.alertInterval + given.groupWait + turnsMs) / periodMs + given.settle;
@@ -183,11 +183,11 @@ export default defineProtocol({
   systems,
   outsideDomain: ({ nodes, parameters: given, pauseMs = 0, cutMs = 0, nodesHit = 0, hasChurn }) => {
     if (given.receiverFailsFor > GROUP_INTERVAL_MS)
-      return "real peers stop retrying after group_interval (5 min) and take new turns; the model keeps retrying";
+      return "real peers stop retrying after group_interval (5 min) and wait for their turn again; the model keeps retrying";
     if (nodes > WATCHED_MAX + 1 && (cutMs > 0 || nodesHit > WATCHED_MAX))
       return `the model detects failures of only the first ${WATCHED_MAX} peers, so in a real cluster later peers can notify sooner`;
     return pauseMs > 0 || hasChurn
-      ? "real peers move up a few seconds after a lower peer pauses or leaves; here they do so only after a crash or a partition"
+      ? "real peers move up in the notification order a few seconds after a peer ahead of them pauses or leaves; in the model this happens only after a crash or a partition"
       : undefined;
   },
   rests: () => true,
@@ -205,10 +205,11 @@ export default defineProtocol({
     node: {
       rows: {
         log: "Alerts ahead",
-        // Alerts whose turn has come, and of these the ones that the receiver has not accepted yet.
+        // Alerts for which this peer's turn has come.
         decided: "Alerts",
         startedAt: "u32?",
         lastTurn: "u32?",
+        // Alerts that this peer is notifying, and that the receiver has not accepted yet.
         sending: "Alerts",
         // The transmit count of each alert, as in shared/steps/countdown.ts.
         transmits: "u32[digits]",

@@ -11,15 +11,15 @@ import {
   Alerts, Entries, Node, addTallies, c, cells, count, countRedundant, now, period, scratch, settings, shard, sizes,
 } from "./model";
 
-/** Only a peer that was down or paused misses this many intervals. */
+/** A peer that misses this many gossip intervals was down or paused, and is treated as restarted. */
 const MISSED_INTERVALS = 8;
 /** The waits between attempts to notify. */
 const FIRST_WAIT_MS = 500.0;
 const WAIT_FACTOR = 1.5;
 const LONGEST_WAIT_MS = 60000.0;
-/** memberlist with Alertmanager's timers: about two probes of 1 s until one fails, and a suspicion of 4 s. */
+/** Time for memberlist to detect a failure with Alertmanager's timers: about two 1 s probes, then 4 s of suspicion. */
 const DETECTION_MS = 6000.0;
-/** Only the lowest peers are watched, so that a turn takes constant time. */
+/** Failures are detected for only this many peers, those with the lowest ids, so that a turn takes constant time. */
 const WATCHED_MAX = 64;
 
 /** One gossip interval. */
@@ -49,7 +49,10 @@ function restart(node: Node): void {
   node.waiting.clear();
 }
 
-/** A silent peer leaves the member list after a while. A peer that starts lists only those that it reaches. */
+/**
+ * Updates `departed`, the number of unreachable peers ahead of this one. An increase takes effect after DETECTION_MS,
+ * or at once on start-up, because a starting peer lists only the peers that it can reach.
+ */
 function watchPeers(node: Node, isStarting: bool): void {
   let silent = 0;
   if (!isFullyConnected(c)) {

@@ -5,7 +5,7 @@ import type { Measures, Series } from "../protocol.js";
 import { Counters } from "../shared/counters.js";
 import { f64s, lastOf, meanOf, mostOf, ratio } from "../shared/measure.js";
 
-/** Cells of the state, then sums since the start. */
+/** Counter names. STATE describes the current step; SUMS accumulate from the start of the trial. */
 const STATE = ["covered", "inSync", "lacking", "liveNodes", "elapsed", "born"] as const;
 const SUMS = [
   "overwritten",
@@ -27,6 +27,7 @@ export const tallies = f64s(SUMS);
 const BYTES = ["comparingBytes", "updateBytes", "rumorBytes"] as const;
 const DELIVERIES = ["byExchange", "byRumor"] as const;
 
+/** Measures that are above 0 when some nodes never got an update, so that the latency percentiles are incomplete. */
 const UNREACHED = ["overdueShare", "residue"];
 
 const counters = new Counters({

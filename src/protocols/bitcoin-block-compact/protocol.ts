@@ -50,6 +50,7 @@ const model: Model<keyof typeof parameters> = {
     tallies: f64s(["covered", ...TALLIES]),
     mining: { blocksFound: "u32", nextBlockAt: "u32" },
   },
+  // `known`: the blocks that the peer is known to have. `wantsAtOnce`: the peer asked for high-bandwidth mode.
   link: { known: "Blocks", wantsAtOnce: "bool" },
   scratch: { found: "Found" },
   messages: {
@@ -102,12 +103,12 @@ const measures: Measures = {
     const interval = parameterIn(settings, parameters, "interval");
     const miners = parameterIn(settings, parameters, "miners");
     // Until a miner hears of a block, it keeps mining a competing one with its share of the hash rate.
-    const unaware = (at("minerDelayMs") / at("minerChecks")) * (1 - 1 / miners);
+    const unawareMs = (at("minerDelayMs") / at("minerChecks")) * (1 - 1 / miners);
     return {
       ...deliveryTimes(settings),
       deliveredMsMean: at("delayMs") / at("deliveries"),
       staleShare: 1 - ratio(at("height"), at("found")),
-      staleExpected: miners === 1 ? 0 : 1 - Math.exp(-unaware / interval),
+      staleExpected: miners === 1 ? 0 : 1 - Math.exp(-unawareMs / interval),
     };
   },
   summary: lastValues(named),
@@ -136,7 +137,7 @@ export default defineProtocol({
     blocktxn: "missing transactions",
     sendcmpct: "requests to start or stop pushing blocks",
   },
-  // BLOCK_DOWNLOAD_TIMEOUT_BASE of net_processing.cpp: one interval.
+  // An unanswered request times out after one block interval (BLOCK_DOWNLOAD_TIMEOUT_BASE in net_processing.cpp).
   returns: { kind: "getdata", ms: 600_000 },
   timerTicks: ({ parameters: given, ticksPerMs }) => given.validationMs * ticksPerMs + 1,
   fields: () => [

@@ -49,7 +49,7 @@ function isNew(node: Node, link: Link, block: Found): bool {
   link.known.add(slotOf(block));
   return !node.have.has(slotOf(block));
 }
-/** The result is the same each time that a node receives this block. */
+/** Whether the node lacks some of the block's transactions. The draw is fixed per node and block. */
 function lacksTransactions(node: Node, block: Found): bool {
   return seeded.below(MISSING_STREAM, block.number, node, 1_000_000) < settings.missShare * 1_000_000.0;
 }

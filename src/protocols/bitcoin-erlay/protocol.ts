@@ -38,7 +38,7 @@ const parameters = {
   ),
 };
 
-/** A message carries the set in place of its sketch. Its size is that of the real message. */
+/** Simulated messages carry the whole set instead of a sketch, but are counted at the size of the real message. */
 const model: Model<keyof typeof parameters> = {
   extends: transactionModel,
   // The index of the dialled link that is reconciled next.

@@ -20,9 +20,9 @@ import { nextShare, sketchCapacity } from "./steps/sketch";
 export { onChecked, onDue, onGetdata, onInv, onTx } from "../shared/steps/transactions";
 
 const FIRST_ROUND_STREAM: u32 = 0x20000;
-/** q has 15 fractional bits on the wire. */
+/** The wire encoding of q = 1. q is the expected difference as a share of the smaller set; see steps/sketch.ts. */
 const Q_ONE: f64 = 32767.0;
-/** An element of a sketch, and a short id. */
+/** The size of a short transaction id, which is also that of a sketch element. */
 const SHORT_BYTES: u32 = 4;
 const REQUEST_BYTES: u32 = 4;
 

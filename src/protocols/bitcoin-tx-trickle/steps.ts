@@ -25,7 +25,7 @@ export function onCallersClock(node: Node): void {
   if (hasBacklog) runClocks(node);
 }
 /**
- * One inv with the queue of a link.
+ * Sends the ids in a link's queue as one `inv` message.
  * @returns whether the load limit leaves some ids in the queue
  */
 function announce(node: Node, link: Link): bool {

@@ -8,13 +8,16 @@ import { Counters } from "../shared/counters.js";
 import { f64s, ratio } from "../shared/measure.js";
 import { modelField } from "../shared/fields.js";
 
-/** Lost peers in a message, and peers in the first message over a connection. */
+/** Maximum dropped peers per message, and maximum peers in the first message over a connection. */
 const LOST_MAX = 50;
 const FIRST_MAX = 100;
 /** IPv4 and TCP. */
 const HEADER_BYTES = 40;
 const HOUR_PERIODS = 60;
-/** `parts` is the minimum over this many final steps, because a new leader takes minutes to reach all peers. */
+/**
+ * Connected components (`parts`) are counted by electing one leader in each; see steps/exchange.ts. News of a leader
+ * takes minutes to spread, so the measure is the minimum over this many final steps.
+ */
 const STEPS_TO_AGREE = 100;
 
 const parameters = {
@@ -70,6 +73,7 @@ const parameters = {
 } as const;
 type Name = keyof typeof parameters;
 
+/** Counters of the current state. Those in SUMS accumulate over the trial. */
 const NOW = [
   "observers",
   "members",
@@ -86,11 +90,11 @@ const session = {
   isMember: "bool:1",
   // Whether the timer dialDue is running.
   isDialling: "bool:1",
-  // This is null once the peer has had enough connections.
+  // The tick at which a measured newcomer joined; null once it has had enough connections.
   waitsSince: "u32?",
   connected: "u32",
   awaited: "u32",
-  // Candidates that may be dialled, and those that must wait.
+  // The number of candidates that may be dialled now (`known`), and that are backing off (`resting`).
   known: "u32",
   resting: "u32",
   boostsLeft: "u32",
@@ -115,7 +119,8 @@ const model: Model<Name> = {
     peerCapacity: ({ parameters: given }) => Math.min(given.connections, FIRST_MAX) + LOST_MAX,
   },
   types: {
-    // An awaited peer was dialled and has not answered. `hasList`: it got the list of all connections.
+    // A connection slot. `isAwaited`: the peer was dialled and has not answered. `hasList`: it was sent the full list
+    // of connections. `made` and `heard` are the ticks at which the connection began and was last heard from.
     Slot: {
       peer: "Node?:28",
       isAwaited: "bool:1",

@@ -20,7 +20,7 @@ import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { systems } from "./systems.js";
 import { ALARM_IS_RAISED, PHI_IS_TRUE } from "../shared/laws.js";
 
-/** Header, cluster name and partitioner of a SYN. The other messages need nearly as much. */
+/** Fixed bytes per message: a SYN's header, cluster name and partitioner. Other messages need nearly as many. */
 const MESSAGE_BYTES = 60;
 /** A version is generation * GENERATION + heartbeats. */
 const GENERATION = 2 ** 18;
@@ -32,10 +32,11 @@ type Values = readonly number[];
 const model: Model = {
   extends: arrivalModel,
   types: {
-    // The flags above the version: steps/versions.ts.
+    // steps/versions.ts defines the flag bits above the version.
     Entry: { version: "u32:26", _flags: "u32:6" },
     Entries: "Entry[subjects]",
-    // Endpoints that a node believes to be live or unreachable, and the subjects among the unreachable ones.
+    // How many endpoints a node believes to be live or unreachable. `downSubjects` counts the tracked nodes that it
+    // considers down, and `noticedShare` is the share of the real failures that it has noticed.
     View: { live: "f64", unreachable: "f64", noticedShare: "f64", downSubjects: "u32" },
   },
   // When a node last checked phi, and when it last noticed that it had been paused.
@@ -76,6 +77,7 @@ export function restartUp({ firstIsDown = [], firstBelievers = [] }: Series): nu
   return end < 0 ? null : end - start;
 }
 
+// Names that start with "first" describe node 0, whose heartbeats are used to measure how fast news spreads.
 const counters = new Counters({
   names: [...TALLIES, "firstVersion", "firstKnown", "firstBelievers", "firstDown"],
   maxima: ["firstVersion"],
@@ -171,7 +173,7 @@ export default defineProtocol({
   endless: true,
   length: detectorLength,
   timing: {
-    // No interval counts for more than two periods.
+    // The mean heartbeat interval is at most two periods, which bounds the time for phi to reach the threshold.
     settles: ({ parameters: given }) =>
       SPREAD_PERIODS + Math.max(2 * Math.LN10 * given.threshold, given.clientTimeout),
     calmNodeRounds: CALM_NODE_ROUNDS / 2,

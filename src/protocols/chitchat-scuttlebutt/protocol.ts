@@ -50,7 +50,7 @@ const parameters = {
     "bytes",
   ),
   entryBytes: whole("size of a key with its value and version", [100, 8, 1400], "bytes"),
-  // A datagram was full at 500 nodes in quickwit-oss/quickwit 6653.
+  // The default follows from issue 6653 of quickwit-oss/quickwit, where a digest of 500 nodes filled a datagram.
   digestBytes: whole("size of a node's entry in a digest", [130, 0, 1000], "bytes"),
   threshold,
   initialInterval: real(
@@ -192,7 +192,7 @@ const arrivals = arrivalMeasures({
   // A rate per hour would need the length of a step, which differs on a round clock.
   summary: (series) => ({ falseDownsPerPairHour: null, ...declared.summary(series) }),
 });
-/** Coverage counts versions, not beliefs. */
+/** Overrides `covered`, so that coverage is the share of nodes that have all writes, not a failure detector measure. */
 const measures: Measures = {
   ...arrivals,
   covered: arrivals.cells.findIndex(({ name }) => name === "covered"),

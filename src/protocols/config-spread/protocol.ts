@@ -1,4 +1,4 @@
-/** A versioned configuration; its steps are in steps.ts. */
+/** The spread of a versioned configuration, with canaries and rollback; its steps are in steps.ts. */
 import {
   allAgreeOn,
   choice,
@@ -11,7 +11,7 @@ import {
   type Measures,
 } from "hearsay/protocol";
 
-/** IPv4, UDP, kind, sender, revision, chunks held. */
+/** 28 bytes of IPv4 and UDP headers, and 20 for the message kind, sender, revision and mask of held chunks. */
 const HEADER_BYTES = 28 + 20;
 
 const rounds = (description: string, byDefault: number) =>
@@ -40,7 +40,7 @@ const parameters = {
   badChange: whole("which change is bad, counting from 1; 0 = none", [0, 0, 10_000], ""),
 };
 
-/** `derive` receives the values of the parameters in their declared order. */
+/** Looks up a parameter by name in the array that `derive` receives, which is in declaration order. */
 function parameter(values: readonly number[], name: keyof typeof parameters): number {
   return values[Object.keys(parameters).indexOf(name)]!;
 }
@@ -183,7 +183,7 @@ export default defineProtocol({
   measures,
   wireBytes: () => ({ rumor: HEADER_BYTES, control: HEADER_BYTES }),
   messages: { 1: "push", 2: "SYN", 3: "answer", 4: "chunks" },
-  // A push ends after some rounds, and only exchanges go on.
+  // Only the exchange method (index 1) guarantees agreement, because pushing stops after `activeRounds`.
   eventually: ({ method }) =>
     method === 1
       ? { "all live nodes have heard of the same revision": allAgreeOn("heard of") }

@@ -1,5 +1,5 @@
 /**
- * A versioned configuration spreads.
+ * Spreads a versioned configuration.
  * - Writers publish revisions. The last writer wins, and every node runs the newest revision that it has completely.
  * - Nodes either push the whole payload while it is new, or they compare their chunks and send the missing ones.
  * - A change may go to canaries first. Then it is promoted, or rolled back when it is bad (steps/revisions.ts).
@@ -89,8 +89,8 @@ function pickChunks(node: Node, chunks: u32): u32 {
 }
 
 /**
- * A node takes a revision and chunks of its change.
- * @returns whether either was new
+ * Stores a received revision number and chunks, and starts running the revision once it is complete.
+ * @returns whether the revision or any chunk was new
  */
 function take(node: Node, revision: u32, chunks: u32): bool {
   if (revision < node.newest || revision == 0) {

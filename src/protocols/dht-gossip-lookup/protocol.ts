@@ -46,14 +46,15 @@ const SUMS = [
   "asked",
   "upkeepBytes",
 ] as const;
-/** The last bin also counts longer paths. */
+/** The number of bins in the hop count histogram. The last bin also counts longer paths. */
 const HOPS = 16;
 const hopCells = Array.from({ length: HOPS }, (_, hop) => `hops${hop + 1}` as const);
 
+/** The index of "groups" among the choices of `method`. */
 const GROUPS = 1;
 /** About sqrt(nodes) groups minimise the contacts per node. */
 const groupCount = (nodes: number): number => Math.ceil(Math.sqrt(nodes));
-/** One row for each group, or for each length of a common prefix. The last row has all longer prefixes. */
+/** Routing table rows: one per group, or one per common prefix length. The last row also takes longer prefixes. */
 const rowCount = ({ nodes, parameters: given }: SizeSettings<Name>): number =>
   given.method === GROUPS ? groupCount(nodes) : 32 - Math.clz32(nodes);
 
@@ -94,7 +95,7 @@ const counters = new Counters({
     Object.fromEntries(hopCells.map((name) => [`${name}Share`, ratio(at(name), at("found"))])),
 });
 
-const time = (percent: number) =>
+const lookupTimePercentile = (percent: number) =>
   counters.percentile(percent, {
     unit: "ms",
     better: "lower",
@@ -121,9 +122,9 @@ const declared = counters.measures({
     population: "successful lookups",
     says: "a successful lookup takes # hops on average",
   }),
-  foundMsTo50: time(50),
-  foundMsTo90: time(90),
-  foundMsTo99: time(99),
+  foundMsTo50: lookupTimePercentile(50),
+  foundMsTo90: lookupTimePercentile(90),
+  foundMsTo99: lookupTimePercentile(99),
   staleShare: counters.share("stale", "absent", {
     better: "lower",
     meaning: "lookups that still found a node that is gone",

@@ -29,7 +29,7 @@ const parameters = {
     1,
   ),
   finality: choice(
-    "legacy: two thirds of the producers confirm, twice; savanna: they vote for every block",
+    "legacy: a block is final after two rounds of confirmation by two thirds of the producers; savanna: producers vote on every block",
     ["legacy", "savanna"],
     0,
   ),
@@ -193,7 +193,7 @@ const model: Model<Name> = {
     BlockVotes: { block: "u32", all: "bits[candidates]", strong: "bits[candidates]" },
   },
   node: {
-    // `seen` has a bit for each of the 64 numbers up to `highest`.
+    // `highest` is the highest block number received. `seen` marks which of the last 64 numbers were received.
     rows: { head: "u32 durable", highest: "u32 durable", seen: "bits[64] durable" },
     memory: {
       elections: "Elections",
@@ -203,7 +203,7 @@ const model: Model<Name> = {
       votes: "BlockVotes[votedBlocks]",
     },
   },
-  // The number of consecutive blocks that the peer had already.
+  // How many consecutive blocks the peer reported as duplicates, and whether the last one sent was among them.
   link: { nacks: "u32:3", hadLast: "bool:1" },
   firstShard: {
     chain: "Block[blocks] scratch",
@@ -228,7 +228,7 @@ const model: Model<Name> = {
   direct: ["directBlock", "directVote"],
 };
 
-/** Antelope's nodes refuse such an offset too: a block would be ready before its turn begins. */
+/** Rejects an offset longer than one turn, as Antelope's nodes do: a block would be ready before its turn begins. */
 function checkedOffset({ parameters: given, periodTicks, ticksPerMs }: SizeSettings<Name>): number {
   const { offset, repetitions } = given;
   const turnMs = (repetitions * periodTicks) / ticksPerMs;

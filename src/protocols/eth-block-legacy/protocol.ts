@@ -25,6 +25,7 @@ export default defineProtocol({
     ),
   },
   model: { extends: ethModel, timers: { imported: withItems } },
+  // 5000 ms is the timeout of a request; see ../shared/eth-relay.ts.
   timerTicks: ({ parameters: { waitMs, checkMs, importMs }, ticksPerMs }) =>
     (Math.max(waitMs, checkMs, importMs, 5000) + 1) * ticksPerMs,
 });

@@ -51,12 +51,12 @@ type Name = keyof typeof scoreParameters | "version" | "interval" | "items" | "h
 export const isScored = ({ scores, version }: Parameters<"scores" | "version">): boolean =>
   scores === 1 && version > 0;
 
-/** A note when scores cannot work with these settings. */
+/** Returns a warning if these settings leave hostile nodes unpunished, or make peer scoring punish honest ones. */
 export function scoreCaution(given: Parameters<Name>): string | undefined {
   const { hostile, version, interval, items, meshWeight, meshThreshold, meshActivationMs } = given;
   if (!isScored(given)) {
-    const isOpen = hostile > 0 && version > 0;
-    return isOpen
+    const couldDefend = hostile > 0 && version > 0;
+    return couldDefend
       ? "without scores hostile nodes stay in the mesh; --set scores=on adds v1.1's defence"
       : undefined;
   }

@@ -53,7 +53,7 @@ export function onPublish(node: Node, m: Publish): void {
   if (check == 0) passOn(node, m.link, m.items, m.hops);
   else node.inTicks.checked(check, { source: m.link, retired: retiredItems(c), items: m.items, hops: m.hops });
 }
-/** IDONTWANT is sent before the message is checked. */
+/** Sends IDONTWANT to the other mesh peers, without waiting for the message to be validated. */
 function refuseCopies(node: Node, source: Link, items: Items): void {
   if (settings.messageBytes < settings.dontWantFrom || !isChosen(c, node, SPEAKS_IDONTWANT, settings.adoption)) return;
   const bytes = idBytes(items);
@@ -66,8 +66,8 @@ export function onIdontwant(node: Node, m: Idontwant): void {
   m.link.known.addAll(m.items);
 }
 /**
- * nim-libp2p before e811c1ad3 (May 2025) stored IDONTWANT in the oldest window of its history, which the next heartbeat drops.
- * `known` also has the senders of a message, so the entries of messages that have arrived stay.
+ * Models nim-libp2p before e811c1ad3 (May 2025), which dropped all IDONTWANT entries at the next heartbeat. Entries for
+ * messages that the node already has are kept, because `known` also records who sent them.
  */
 function forgetRefusals(node: Node): void {
   for (const link of node.links) link.known.keepOnly(node.have);
@@ -145,7 +145,7 @@ export function onIhave(node: Node, m: Ihave): void {
   scratch.items.add(m.items.next(0)!);
   node.later.followup(PROMISE_MS, { source: m.link, retired: retiredItems(c), items: scratch.items });
 }
-/** A promise is kept when the message has come from any peer. */
+/** Penalises a peer that advertised a message which has still not arrived, from that peer or any other. */
 export function onFollowup(node: Node, m: Followup): void {
   openItems(c, m);
   if (!m.items.isEmpty() && !m.items.intersects(node.have)) punish(m.source);

@@ -35,13 +35,16 @@ const parameters = {
   payloadBytes: whole("size of a broadcast", [1024, 0, 1_000_000], "bytes"),
 } as const;
 
-/** Sums over all finished broadcasts, then values of the latest: live nodes, nodes that got it, copies sent, hops. */
+/**
+ * `owed` and `delivered` sum the live nodes and the nodes reached over all finished broadcasts. The rest describe the
+ * latest finished broadcast: live nodes, nodes that got it, copies sent, and total hops.
+ */
 const BROADCAST_COUNTS = ["owed", "delivered", "live", "got", "copies", "hops"] as const;
 const row = {
   // Requests for a connection that have no answer yet, and all attempts since the node's last turn.
   waiting: "u16",
   attempts: "u16",
-  // For each of the latest four broadcasts.
+  // For each of the latest four broadcasts: the earliest tick for the next GRAFT, and the hop count on arrival.
   nextGraft: "u32[4]",
   hopsOf: "u8[4]",
   active: "Slot[active]",
@@ -128,13 +131,13 @@ const measures: Measures = {
   cells: counters.cells,
   derive(cells) {
     const at = counters.read(cells);
-    const others = at("got") - 1;
+    const receivers = at("got") - 1;
     return {
       delivery: at("delivered") / at("owed"),
       deliveryLast: at("got") / at("live"),
-      redundancy: ratio(at("copies"), others) - 1,
-      hops: ratio(at("hops"), others),
-      lastHop: others > 0 ? at("lastHop") : NaN,
+      redundancy: ratio(at("copies"), receivers) - 1,
+      hops: ratio(at("hops"), receivers),
+      lastHop: receivers > 0 ? at("lastHop") : NaN,
       connections: at("connections") / at("observers"),
       aloneShare: at("alone") / at("observers"),
     };
@@ -142,10 +145,10 @@ const measures: Measures = {
   summary(series) {
     const finite = (name: string): number[] => (series[name] ?? []).filter(Number.isFinite);
     const last = Object.keys(named).map((name) => [name, finite(name).at(-1) ?? null] as const);
-    const each = finite("deliveryLast");
+    const reachPerBroadcast = finite("deliveryLast");
     return {
       ...(Object.fromEntries(last) as Record<string, number | null>),
-      deliveryLeast: each.length === 0 ? null : Math.min(...each),
+      deliveryLeast: reachPerBroadcast.length === 0 ? null : Math.min(...reachPerBroadcast),
     };
   },
 };

@@ -19,6 +19,7 @@ export {
 } from "./steps/membership";
 export { onCopy, onGraft, onHave, onMissing, onPrune } from "./steps/tree";
 
+/** Random stream that picks the sender of a broadcast, and the number of attempts to find a live one. */
 const SENDER: u32 = 0x80000004;
 const TRIES: u32 = 64;
 

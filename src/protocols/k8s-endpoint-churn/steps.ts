@@ -15,7 +15,7 @@ import { sampleChanges, noteTruth } from "./steps/truth";
 export { onList, onReport, onShare } from "./steps/hub";
 export { measure } from "./steps/measure";
 
-/** The phases of actions that are rarer than a period. */
+/** Ids for `isDue`, which gives each kind of infrequent action its own time offset at each node. */
 const SYNC_PHASE = 40;
 const REPORT_PHASE = 41;
 const SERVER_UP_PHASE = 43;

@@ -8,17 +8,19 @@ import { ratio } from "../shared/measure.js";
 import { modelField } from "../shared/fields.js";
 import { growingWork } from "../shared/work.js";
 
-/** By transport: IPv4 and UDP; IPv4, TCP, and the frames of Noise (18) and yamux (12). */
+/** Indexed by `transport`. udp: IPv4 and UDP. libp2p: IPv4 and TCP, plus Noise (18) and yamux (12) frames. */
 const HEADER_BYTES = [28, 70];
+/** The index of "libp2p" among the choices of `transport`. */
 const LIBP2P = 1;
 const MINUTE_MS = 60_000;
 /** The interval at which a node queries its oldest contact (libtorrent). */
 const OLDEST_MS = 5000;
+/** The index of "oldest" among the choices of `upkeep`. */
 const OLDEST = 2;
 /** The time that the last lookup gets to finish. */
 const REST_MS = 30_000;
 
-type Given = Readonly<Record<string, number>>;
+type ParameterValues = Readonly<Record<string, number>>;
 
 const parameters = {
   lookups: whole("number of measured lookups", [1000, 1, 10_000_000], "lookups"),
@@ -46,7 +48,10 @@ const parameters = {
     "whether a settled lookup also queries the rest of the K nearest nodes and waits for them",
     0,
   ),
-  transport: choice("bencoded datagrams, or protocol buffers over connections", ["udp", "libp2p"]),
+  transport: choice("message format: bencoded datagrams, or protocol buffers over connections", [
+    "udp",
+    "libp2p",
+  ]),
   slowMs: whole(
     "soft timeout after which a lookup queries one more node; 0 = off",
     [0, 0, 60_000],
@@ -55,7 +60,7 @@ const parameters = {
   timeoutMs: whole("query timeout", [2000, 100, 60_000], "ms"),
   failures: whole("failed queries in a row after which a contact is dropped", [3, 1, 30], ""),
   upkeep: choice(
-    "look up stale buckets, ask the oldest contact every 5 s, ping old contacts, or refresh as IPFS does",
+    "routing table maintenance: none, refresh stale buckets, query the oldest contact every 5 s, ping old contacts, or refresh as IPFS does",
     ["off", "buckets", "oldest", "contacts", "cycle"],
     1,
   ),
@@ -88,7 +93,7 @@ const counters = new Counters({
   }),
 });
 
-const time = (percent: number) =>
+const lookupTimePercentile = (percent: number) =>
   counters.percentile(percent, {
     unit: "ms",
     better: "lower",
@@ -124,9 +129,9 @@ const declared = counters.measures({
     meaning: "rounds of queries per lookup",
     population: "finished lookups",
   }),
-  foundMsTo50: time(50),
-  foundMsTo90: time(90),
-  foundMsTo99: time(99),
+  foundMsTo50: lookupTimePercentile(50),
+  foundMsTo90: lookupTimePercentile(90),
+  foundMsTo99: lookupTimePercentile(99),
   lookupMs: counters.mean("endMs", "finished", {
     unit: "ms",
     better: "lower",
@@ -159,7 +164,8 @@ const declared = counters.measures({
 });
 const measures: Measures = { ...declared, histograms: 1 };
 
-const periodMs = ({ upkeep }: Given): number => (upkeep === OLDEST ? OLDEST_MS : MINUTE_MS);
+const periodMs = ({ upkeep }: ParameterValues): number =>
+  upkeep === OLDEST ? OLDEST_MS : MINUTE_MS;
 
 export default defineProtocol({
   title: "Kademlia DHT",

@@ -28,16 +28,18 @@ export const SUMS = [
   "silent",
   "endMs",
 ] as const;
+/** Indexes of the choices `tables=lazy` and `upkeep=cycle`. */
 const LAZY = 1;
 const CYCLE = 4;
 
 export const isStored = ({ parameters }: Settings): boolean => parameters.tables !== LAZY;
 const buckets = ({ nodes }: Settings): number => 32 - Math.clz32(nodes);
-/** Nodes are sorted into bins of two to four. */
+/** The number of leading id bits that select a bin, chosen for two to four nodes per bin; see steps/ids.ts. */
 const binBits = (settings: Settings): number => Math.max(0, buckets(settings) - 2);
 const inTicks = (name: ParameterName) => (settings: Settings) =>
   Math.round(settings.parameters[name] * settings.ticksPerMs);
 
+/** The number of contact slots in a routing table, over all buckets. */
 function places(settings: Settings): number {
   const { k, wideBuckets } = settings.parameters;
   const capacities = Array.from({ length: buckets(settings) }, (_, bucket) =>
@@ -109,6 +111,7 @@ export const model: Model<ParameterName> = {
     Fate: ["unasked", "asked", "slow", "answered", "silent"],
   },
   types: {
+    // One packed word. `shortPeer` and `highStamp` are used below FEW_NODES, and `longPeer` otherwise.
     Contact: {
       word: "u32",
       shortPeer: "Node?:17 @0",

@@ -10,7 +10,7 @@ import {
 /** Stages are u8 and the last is 255, so counterMax + lastRounds must stay below it. */
 const STAGES_MAX = 120;
 
-/** The first stage of state C: the parameter, or ceil(ln ln n) + 2 if that is 0. */
+/** The stage at which a node enters its final spreading rounds (state C): `counterMax`, or ceil(ln ln n) + 2 if 0. */
 function firstOfC({ nodes, parameters }: ProtocolSettings): number {
   return parameters["counterMax"] || 2 + Math.max(1, Math.ceil(Math.log(Math.log(nodes))));
 }

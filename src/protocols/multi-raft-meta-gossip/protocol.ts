@@ -9,8 +9,9 @@ import { Counters } from "../shared/counters.js";
 import { f64s, parameterIn, ratio } from "../shared/measure.js";
 import { growingWork } from "../shared/work.js";
 
-/** The sizes of an info (length, type, key, origin, stamp, expiry), and of a message within a group without a value. */
+/** The size of an "info", a gossiped key-value pair: length, type, key, origin, timestamp and expiry. */
 const INFO_BYTES = 110;
+/** The size of a Raft message without its payload. */
 const CONTROL_BYTES = 60;
 
 const parameters = {
@@ -139,9 +140,9 @@ const model: Model<Name> = {
   },
   enums: { Role: ROLES },
   types: {
-    // The stamp is a tick plus 1; 0 for an info that the node lacks.
+    // `stamp` is the tick at which the info was created, plus 1. It is 0 if the node lacks the info.
     Info: { stamp: "u32", content: "u32" },
-    // A store in a group. It names the other stores by their positions in the group.
+    // A store's Raft state in one group. Stores are identified by their position in the group (`place`).
     Replica: {
       term: "u32",
       vote: "u32?",
@@ -171,7 +172,7 @@ const model: Model<Name> = {
     leaders: "Truth[ranges]",
     // Elections stop once this table is full.
     terms: "Term[ranges][16384] scratch",
-    // The writes that wait for their majority at a leader, by their index.
+    // Per replica, a ring buffer of the writes that it is replicating as leader, indexed by log position.
     pending: "u32[ranges][replicas][1024] scratch",
     // Only the shard of a write's client touches its entry.
     tries: "u8[writeCapacity]",

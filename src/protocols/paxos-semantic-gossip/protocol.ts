@@ -16,7 +16,7 @@ import { f64s, measure } from "../shared/measure.js";
 import { DECISION_ANSWERS } from "../shared/answers.js";
 import { decisionsArrive, minority } from "../shared/laws.js";
 
-/** Ballot, instance, value's name, sender. */
+/** The size of a vote: ballot, log index, value id and sender. */
 const VOTE_BYTES = 64;
 
 const parameters = {

@@ -1,5 +1,5 @@
 /**
- * Paxos for one entry after the other.
+ * Multi-Paxos: decides a sequence of log entries.
  * - Phase 1: an acceptor that sees no progress asks for promises. With those of a majority it leads (steps/ballots.ts).
  * - Phase 2: the leader proposes, acceptors vote, and a majority of votes decides (steps/proposals.ts).
  * - All messages are flooded over the links. Nodes filter and merge votes (steps/overlay.ts).

@@ -3,6 +3,7 @@ import { defineProtocol } from "../define.js";
 import { pbftParameters, pbftShared } from "../shared/pbft.js";
 import { DECISION_ANSWERS } from "../shared/answers.js";
 
+// Leave out the two parameters that apply only to pbft-gossip.
 const { voterFanout: _, mergeWait: __, ...parameters } = pbftParameters;
 
 export default defineProtocol({

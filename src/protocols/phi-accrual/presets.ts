@@ -11,7 +11,7 @@ const AKKA = {
     deviationMin: 0.1,
     windowSize: 1000,
     longest: 8,
-    // unreachable-nodes-reaper-interval. It also keeps the least deviation at 100 ms.
+    // Akka's unreachable-nodes-reaper-interval. `deviationMin` is relative to it, so 0.1 means 100 ms at any period.
     checkInterval: 1000,
   },
   network: DATA_CENTRE,

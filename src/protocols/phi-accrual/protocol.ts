@@ -25,6 +25,7 @@ import { ALARM_IS_RAISED, PHI_IS_TRUE } from "../shared/laws.js";
 /** UDP over IPv4, kind and sender. */
 const MESSAGE_BYTES = 28 + 8;
 const STEPS_PER_PERIOD = 10;
+/** Indexes of the choices `spreading=direct`, `law=exponential` and `law=akka`. */
 const DIRECT = 1;
 const EXPONENTIAL = 0;
 const AKKA = 2;

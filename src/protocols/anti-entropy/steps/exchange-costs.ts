@@ -15,16 +15,16 @@ const RATELESS: u32 = 4;
 const RANGE: u32 = 5;
 const PINSKETCH: u32 = 6;
 
-/** Headers of a message, bytes of an id, and a byte for the type of the next part. */
+/** Sizes in bytes: the IPv4 and UDP headers, an id, and the tag that gives the type of the next message part. */
 export const HEADER: f64 = 28;
 export const ID: f64 = 8;
 const TAG: f64 = 1;
 /** Bytes for the form of a tree (leaf bits, child bits, levels for each round trip), and for a hash. */
 export const FORM: f64 = 2;
 export const HASH: f64 = 8;
-/** Checksum of a set. */
+/** Bytes of a set's checksum. */
 const SUM: f64 = 8;
-/** Check and sum of a cell. */
+/** Bytes of an IBLT cell without its count: a 4-byte checksum and an 8-byte id sum. */
 const CELL: f64 = 12;
 const STRATA: u32 = 32;
 const STRATUM_CELLS: f64 = 80;
@@ -45,7 +45,7 @@ export function varintBytes(value: f64): f64 {
   for (let rest = value; rest >= 128.0; rest = rest / 128.0) bytes = bytes + 1.0;
   return bytes;
 }
-/** Rounds a number of bytes; sums of whole numbers do not depend on their order. */
+/** Rounds to whole bytes, so that floating-point totals are exact and do not depend on the order of addition. */
 export function roundBytes(bytes: f64): f64 {
   return toF64(toU32(bytes + 0.5));
 }

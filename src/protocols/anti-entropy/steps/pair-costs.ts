@@ -152,8 +152,8 @@ function distinctPrefixes(bits: u32): u32 {
 }
 
 /**
- * The number of runs of consecutive differing prefixes, except a run that starts at 0. Each needs a skip. `bits` is
- * above 0.
+ * Counts the skip entries in a range message: one before each run of consecutive differing prefixes, unless the run
+ * starts at prefix 0. `bits` must be above 0.
  */
 function skippedRanges(bits: u32): u32 {
   let prefixes: u32 = 0;

@@ -1,7 +1,7 @@
 /**
- * The peers that send blocks at once (BIP 152, high-bandwidth mode).
- * - A peer that brought a new block moves to the end of the list, and the first one is removed.
- * - The only dialled peer of the list is not replaced by an inbound peer.
+ * Maintains a node's list of "fast peers", which push new blocks without a request (BIP 152, high-bandwidth mode).
+ * - A peer that delivers a new block moves to the end of the list. If the list overflows, its first peer is evicted.
+ * - The list's only outbound ("dialled") peer is never evicted in favour of an inbound peer.
  */
 import { Link, Node, Sendcmpct, settings } from "../model";
 

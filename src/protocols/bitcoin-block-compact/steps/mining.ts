@@ -65,7 +65,7 @@ export function countDelivery(block: Found): void {
   shard.deliveries++;
   shard.delayMs += ms;
 }
-/** Counts how long a miner built on an older block. */
+/** If the node is a miner, records how long it kept mining on the previous block before it validated this one. */
 export function countMiner(node: Node, block: Found): void {
   if (now == block.born || node.callers.length == 0) return;
   // The last miner whose evenly spaced id is at most that of the node.

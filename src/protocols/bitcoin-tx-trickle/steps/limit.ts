@@ -1,12 +1,12 @@
 /**
  * The load limit of Bitcoin Core since mid-2026 (net_processing.cpp).
  * - A node releases a limited number of transactions a second to its inbound peers, and more to the peers that it dialled.
- * - Each direction has a bucket, which is full at the start. While it is empty, transactions stay in the queues of the links.
+ * - Each direction has a token bucket, which starts full. While it is empty, transactions stay in the links' queues.
  */
 import { toMs } from "../../../../assembly/internal";
 import { Bucket, Items, Link, Node, c, now, scratch, settings, sizes } from "../model";
 
-/** A bucket counts thousandths of a transaction. */
+/** Tokens per transaction. `bucket.lacks` is the number of tokens missing from a full bucket. */
 const MILLI: u32 = 1000;
 
 /**

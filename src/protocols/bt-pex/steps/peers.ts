@@ -156,8 +156,8 @@ export function wakeCandidates(node: Node): void {
   }
 }
 /**
- * The index of a random known peer.
- * @param number separates the random numbers of a tick
+ * The index of a random candidate that is ready to dial.
+ * @param number distinguishes the draws within one tick
  */
 export function pickCandidate(node: Node, number: u32): u32 {
   return seeded.below(CANDIDATE_STREAM, now ^ (number << 25), node, node.known);

@@ -1,4 +1,4 @@
-/** The size of a report, for the steps and for the comparison with captured messages. */
+/** Computes the wire size of a peer exchange (PEX) message. The result is also compared with captured messages. */
 
 /** Length, type and extension id (6 bytes), and the bencoded dictionary without its strings and their lengths (30). */
 const FIXED_BYTES: u32 = 36;

@@ -3,7 +3,7 @@ import { believersOf, isDownNow } from "../../../../assembly/internal";
 import { VERSION_MASK, measureVerdicts } from "../../shared/steps/arrivals";
 import { addTallies, c, cells, lastCells, nodes, now, period, shard, sizes } from "../model";
 
-/** Above this number of nodes the spread is read once in a period, not in each step: it costs a cache line for each node. */
+/** Larger clusters measure the spread once per period instead of every step, because it reads a cache line per node. */
 const EVERY_STEP_NODES_MAX = 131072;
 const STEPS_PER_PERIOD = 10;
 

@@ -71,7 +71,7 @@ function remove(node: Node, s: u32, time: u32): void {
   hear(node, s, REMOVED, time);
 }
 
-/** News about a removed endpoint is accepted again after a while. By then no node should have old news. */
+/** Accepts gossip about a removed endpoint again after its quarantine, when stale gossip should have died out. */
 function endQuarantine(node: Node, s: u32, time: u32): void {
   if (node.heard[s].version != REMOVED) return;
   if (silenceOf(node, s, time) > settings.quarantine * PERIOD_UNITS) hear(node, s, 0, 0);

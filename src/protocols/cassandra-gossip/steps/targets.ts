@@ -10,7 +10,7 @@ import { isSeed, seedNode } from "../../shared/steps/seeds";
 import { Node, View, c, settings, sizes } from "../model";
 import { REMOVED } from "./versions";
 
-/** Tries to find a live endpoint. When half of all nodes are down, all 64 fail with a chance of 2^-64. */
+/** Attempts to find a live endpoint. When half of all nodes are down, all 64 fail with a chance of 2^-64. */
 const TRIES = 64;
 /** Ids of independent random streams. Each is for a coin toss, and the id plus 1 is for the choice of a node. */
 const LIVE_STREAM = 0xfb000000;

@@ -55,6 +55,7 @@ export function writeEntries(entries: Entries, node: Node, chosen: Subjects, fla
     writeChosen(entries[s], node.heard[s], blockLength(s), chosen.words[s >>> 5], flag, 0, 0);
   }
 }
+/** Like `writeEntries`, but flags the `deltas` as DELTA and the `requests` as REQUEST. */
 export function writeAck(entries: Entries, node: Node, deltas: Subjects, requests: Subjects): void {
   for (let s = 0; s < sizes.subjects; s += BLOCK) {
     writeChosen(entries[s], node.heard[s], blockLength(s), deltas.words[s >>> 5], DELTA, requests.words[s >>> 5], REQUEST);

@@ -8,7 +8,7 @@ import { hasTombstones, keysResentOnReset } from "./tombstones";
 
 /**
  * Chooses up to `capacity` entries that the sender of `m` lacks.
- * @returns their number; `scratch.delta` then has them
+ * @returns the number of entries chosen, which are written to `scratch.delta`
  */
 export function chooseEntries(node: Node, m: Syn, capacity: u32): u32 {
   const chosen = scratch.chosen;
@@ -26,6 +26,7 @@ export function chooseEntries(node: Node, m: Syn, capacity: u32): u32 {
   return entries;
 }
 
+/** Divides a packet's capacity among the writers, by reducing the gaps in `scratch.chosen` until they fit. */
 function shareCapacity(capacity: u32): void {
   count.full++;
   scratch.lacking.copy(scratch.chosen);

@@ -10,9 +10,9 @@ import {
 } from "../../shared/steps/arrivals";
 import { Node, Syn, c, scratch, settings, sizes } from "../model";
 
-/** The weight of the initial interval in a mean. With the first sample of an empty window, the weight is five. */
+/** `initialInterval` enters the mean as this many samples. It also seeds an empty window, which makes five in all. */
 const PRIOR = 4.0;
-/** A share of the threshold that is safely below it, even after rounding. */
+/** Lowers the threshold slightly for the fast pre-check, so that rounding cannot hide an overdue writer. */
 const JUST_BELOW_ONE = 0.999999;
 
 /** A writer's heartbeat grows with every message that it receives, and once a round (lib.rs, update_self_heartbeat). */

@@ -64,7 +64,7 @@ export function onState(node: Node, m: State): void {
   link.precommits.addAll(m.precommits);
 }
 
-/** In another round a peer has no parts and no votes yet. */
+/** Records the peer's height and round. If either has changed, the peer is assumed to have no parts or votes yet. */
 export function movePeer(link: Link, height: u32, round: u32): void {
   if (link.height != height || link.round != round) resetPeer(link, height, round);
 }
@@ -90,7 +90,7 @@ export function isConnected(node: Node, link: Link): bool {
   else return true;
   return false;
 }
-/** The connection has lost a message, which the node already counts as known to the peer. */
+/** Called when a connection loses a message. Forces a reconnect, because the record of what the peer has is wrong. */
 export function onBroken(node: Node, m: Broken): void {
   for (const link of node.links) if (link.peer == m.peer) link.isBroken = true;
 }

@@ -7,7 +7,7 @@ import { noteBroken, noteValue } from "../../../../assembly/internal";
 import { Node, Step, Timeout, VoteSet, Voters, c, count, now, settings, sizes, world } from "../model";
 import { announce } from "./peers";
 
-/** This invariant's position in the declaration's `never`. */
+/** Identifies the invariant `twoBlocks`: its 1-based position under `never` in protocol.ts. */
 const TWO_BLOCKS = 1;
 
 /** More than two thirds of the validators. */
@@ -124,7 +124,7 @@ function castVote(node: Node, voters: Voters): void {
   announce(node, 1);
 }
 
-/** The next height begins after a wait for late precommits. */
+/** Commits a block and moves to the next height, whose first round begins after a wait for late precommits. */
 export function decide(node: Node, content: u32): void {
   noteDecision(node, content);
   node.lastCommit.copy(node.precommits.block);

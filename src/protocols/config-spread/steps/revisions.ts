@@ -7,7 +7,7 @@ import { type Node, period, seeded, settings } from "../model.js";
 /** Random stream that chooses the canaries. */
 const CANARY = 0xfc200000;
 
-/** Whether changes are tried and judged, so that each has two revisions. */
+/** Whether changes have a canary phase. Change n then has two revisions: 2n - 1 starts the phase, and 2n ends it. */
 function isStaged(): bool {
   return settings.canaryShare < 1 || settings.badChange > 0;
 }

@@ -8,9 +8,9 @@ import { isAway } from "../../shared/steps/presence";
 import { Node, Swap, Swapped, c, count, now, period, settings, sizes } from "../model";
 import { groupOf, isFresh, learn, rowStart, sharesGroup } from "./table";
 
-/** An id, an address with a port, a time. */
+/** The size of a contact in a message: an id, an address with a port, and a timestamp. */
 const ENTRY_BYTES: u32 = 28;
-/** One in this many turns goes to a random member. */
+/** Once in this many turns, the partner is a random live node instead of a known contact. */
 const SAMPLED_TURNS: u32 = 4;
 const TRIES: u32 = 16;
 /** Ids of independent random streams. */
@@ -50,7 +50,7 @@ function partnerOf(node: Node): Node | null {
   }
   return randomMember(node);
 }
-/** Replaces a peer sampling service. Without it, nodes that know only each other would stay apart. */
+/** Stands in for a peer sampling service. Without random partners, isolated cliques would never find the others. */
 function randomMember(node: Node): Node | null {
   for (let attempt = 0; attempt < TRIES; attempt++) {
     const other = seededNode(BOOTSTRAP, now ^ (attempt << 26), node) as Node;

@@ -7,7 +7,7 @@ import { Block, Election, Link, Node, count, nodes, now, period, seeded, setting
 
 /** Random stream that chooses the node that casts a vote. */
 const VOTERS = 0x80000001;
-/** Bytes of a transaction, in addition to a short message. */
+/** Bytes that a vote transaction adds to the size of a control message. */
 const ELECTION_EXTRA_BYTES = 129;
 
 /** More than two thirds of the producers. */
@@ -52,7 +52,7 @@ function spreadElection(node: Node, election: u32, source: Link | null): void {
   for (const link of node.links) if (link != source) node.send.election(link, { election }, { bytes: ELECTION_EXTRA_BYTES });
 }
 
-/** Writes the schedule of a new block, which begins as that of its parent. */
+/** Updates a new block's schedule, copied from its parent: activates a tally once it is final, and takes the next. */
 export function countElections(producer: Node, block: Block): void {
   block.voted.addAll(producer.elections);
   if (block.counted != block.active && block.final >= block.countedAt) {

@@ -5,7 +5,7 @@ import { ancestorAt, blockOf } from "./chain";
 import { nodeOf, quorum } from "./elections";
 import { keepsVotes, votesFor } from "./votes";
 
-/** This invariant's position in the declaration's `never`. */
+/** Identifies the invariant `twoFinalBlocks`: its 1-based position under `never` in protocol.ts. */
 const TWO_FINAL_BLOCKS = 1;
 
 /**

@@ -10,10 +10,10 @@ import { countElections, nodeOf, producerOf } from "./elections";
 import { noteFinal, settleLegacy, settleSavanna } from "./finality";
 import { afterBlock, sendToProducers } from "./relay";
 
-/** This invariant's position in the declaration's `never`. */
+/** Identifies the invariant `confirmsTwice`: its 1-based position under `never` in protocol.ts. */
 const CONFIRMS_TWICE = 2;
 
-/** Begins and ends blocks. All candidates share one clock. */
+/** Starts and finishes the block builds that are due in this tick. All candidates share one clock, without skew. */
 export function produce(): void {
   if (now == 0) for (let candidate = 0; candidate < sizes.candidates; candidate++) nodeOf(candidate).isCurrent = true;
   const repetitions = settings.repetitions;

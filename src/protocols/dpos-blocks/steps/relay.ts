@@ -11,9 +11,9 @@ import { candidateAt, needsDirect, nodeOf, producerOf } from "./elections";
 import { voteFor } from "./votes";
 
 const NACKS_MAX = 4;
-/** def_resp_expected_wait. */
+/** Timeout of a request for missing blocks (def_resp_expected_wait in net_plugin.cpp). */
 const ANSWER_WAIT_MS = 5000;
-/** Bytes of two ids, in addition to a short message. */
+/** Bytes that a notice's two block ids add to the size of a control message. */
 const NOTICE_EXTRA_BYTES = 40;
 
 export function onBlock(node: Node, m: BlockMessage): void {
@@ -100,7 +100,7 @@ function request(node: Node, link: Link): void {
   node.requestEnd = now + ticks(ANSWER_WAIT_MS);
   node.send.request(link, { block: node.head });
 }
-/** One message represents all missing blocks, and names the last. */
+/** Answers with a single message that names the node's head block, and has the size of all the missing blocks. */
 export function onRequest(node: Node, m: BlockMessage): void {
   m.link.nacks = 0;
   m.link.hadLast = false;

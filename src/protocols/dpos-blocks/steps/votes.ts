@@ -10,7 +10,7 @@ import {
 import { blockOf, extendsBlock } from "./chain";
 import { candidateAt, needsDirect, nodeOf, producerOf } from "./elections";
 
-/** Bytes of a key and a signature, in addition to a short message. */
+/** Bytes that a vote's key and signature add to the size of a control message. */
 const VOTE_EXTRA_BYTES = 284;
 
 export function voteFor(candidate: u32, block: u32): void {
@@ -64,7 +64,7 @@ function takeVote(node: Node, block: u32, voter: u32, strength: Strength, source
   }
 }
 
-/** A node keeps the votes for its last few blocks. */
+/** Whether the node still tracks votes for this block. In its ring buffer of votes, newer blocks evict older ones. */
 export function keepsVotes(node: Node, block: u32): bool {
   return node.votes[block % node.votes.length].block <= block;
 }

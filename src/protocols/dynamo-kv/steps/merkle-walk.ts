@@ -1,5 +1,5 @@
 /**
- * Counts the nodes that a comparison of two equal-shaped binary Merkle trees visits, without any tree. The keys show
+ * Counts the nodes that a comparison of two binary Merkle trees would visit, without building the trees. The keys show
  * which leaves differ. An inner node differs when a leaf below it differs, so the differing nodes are all nodes on
  * the paths to the differing leaves. A test compares the counts with trees of src/library/merkle.
  */

@@ -4,7 +4,7 @@
  */
 import { Get, Kind, MessageBatch, scratch, world } from "../model";
 
-/** Most messages need one cache line of their receiver. */
+/** Prefetches the one cache line of the receiver's state that most messages need. */
 export function previewMessages(batch: MessageBatch): void {
   let checksum: u32 = 0;
   for (const message of batch) {
@@ -16,6 +16,7 @@ export function previewMessages(batch: MessageBatch): void {
   scratch.touched = checksum;
 }
 
+/** Prefetches the key ranges listed in `scratch.looks`. */
 export function readLooks(length: u32): void {
   let checksum: u32 = 0;
   for (let i: u32 = 0; i < length; i++) {
@@ -26,6 +27,7 @@ export function readLooks(length: u32): void {
   scratch.touched = checksum;
 }
 
+/** Prefetches the open operations of the nodes listed in `scratch.waiting`. */
 export function readOperations(length: u32): void {
   let checksum: u32 = 0;
   for (let i: u32 = 0; i < length; i++) checksum ^= scratch.waiting[i].operation.state;

@@ -1,7 +1,11 @@
-/** Hostile and slow nodes, and how many of them are in the meshes of honest nodes. They are the same throughout a trial. */
+/**
+ * Decides which nodes are hostile, slow or listeners; these roles are fixed for a trial. Also measures how many hostile
+ * and slow nodes are in the meshes of honest nodes.
+ */
 import { isChosen, isHostile, itemAgeMs } from "../../../../assembly/internal";
 import { Attack, Items, Node, c, cells, count, settings, ticks } from "../model";
 
+/** Random stream that chooses the slow nodes. */
 const SLOW: u32 = 0x736c6f77;
 
 /** A hostile node publishes its own messages, and forwards no others. */

@@ -36,7 +36,7 @@ function deliveryPenalty(link: Link): f64 {
 export function noteJoin(link: Link): void {
   if (keepsScores()) link.seen[0].graftedAt = now;
 }
-/** Call it while the link is still in the mesh. */
+/** Carries a peer's P3 penalty over into P3b. Must be called while the link is still in the mesh. */
 export function noteLeave(link: Link): void {
   if (keepsScores()) link.seen[0].failures += deliveryPenalty(link);
 }

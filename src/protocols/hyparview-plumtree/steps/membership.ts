@@ -1,5 +1,6 @@
 /**
- * HyParView. A node has a few connections, which both ends know: its active view.
+ * HyParView's membership protocol. A node's active view holds its few open connections, which are symmetric. Its
+ * passive view holds backup peers.
  * - It replaces a broken connection by one to a node of its passive view (NEIGHBOR).
  * - A newcomer gets its connections at the ends of random walks (JOIN, FORWARDJOIN).
  * - Nodes refresh their passive views by exchanging entries with the end of a random walk (SHUFFLE).
@@ -64,7 +65,7 @@ export function repair(node: Node): void {
     } else forget(node, peer);
   }
 }
-/** A full node drops a random peer for the new one. */
+/** Connects to a peer. If the active view is full, a random peer is moved to the passive view first. */
 function connectAnyway(node: Node, peer: Node): void {
   if (connect(node, peer)) return;
   const slot = node.active[randomBelow(node, EVICTED, peer, settings.active)];

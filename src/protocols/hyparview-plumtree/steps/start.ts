@@ -8,6 +8,7 @@ import { seededNode } from "../../shared/steps/keyed-random";
 import { Node, nodes, seeded, settings } from "../model";
 import { connect, remember } from "./views";
 
+/** Random streams: the initial passive view, and the order of the nodes in each cycle. */
 const KNOWN: u32 = 0x80000002;
 const ORDER: u32 = 0x80000003;
 

@@ -11,7 +11,7 @@ import { Node, Slot, View, c, settings } from "../model";
 const STREAM: u32 = 0x5a000000;
 const REPLACED: u32 = 0;
 
-/** @param purpose, salt separate the random numbers of a tick */
+/** A random number below `bound`. A node's draws within one tick differ only if `purpose` or `salt` differs. */
 export function randomBelow(node: Node, purpose: u32, salt: u32, bound: u32): u32 {
   return freshBelow(node ^ ((salt + 1) * 0x9e3779b1), STREAM | purpose, bound);
 }
@@ -60,7 +60,7 @@ export function randomActive(node: Node, except: Node | null, purpose: u32, salt
   return randomPeer(node, node.active as u32 as View, connections(node) - excepted, except, purpose, salt);
 }
 /**
- * A new link is part of the tree.
+ * Adds a peer to the active view. A new link is eager (not lazy), so it starts out as part of the broadcast tree.
  * @returns false when the view is full
  */
 export function connect(node: Node, peer: Node): bool {
@@ -79,8 +79,8 @@ export function disconnect(slot: Slot): void {
 // --- The passive view
 
 /**
- * A passive slot has no flag, so a kernel can compare whole words. It also reads up to three words past the end of the
- * view.
+ * Finds a peer's slot in the passive view. A passive slot never sets `isLazy`, so its word is just the peer's id plus 1
+ * (0 for null). The kernel compares four words at a time, and may read up to three past the end of the view.
  */
 function passiveSlot(node: Node, peer: Node | null): Slot | null {
   const index = slotOf(node.passive as u32, (settings.passive + 3) & ~3, (peer as u32) + 1);

@@ -67,7 +67,7 @@ function countUnknown(first: u32, changes: u32, proxies: f64): void {
   for (let rest = changes; rest != 0; rest &= rest - 1) cells.unknown[first + lowestBit(rest)] += proxies;
 }
 
-/** Tracked nodes, by bit, whose endpoints are removed but still answer. */
+/** A bitmask of the tracked nodes that are draining: their endpoints are removed, but still answer requests. */
 function stillServing(): u32 {
   let serving = 0;
   for (let s = 0; s < settings.subjects; s++) {

@@ -8,7 +8,7 @@ import { MORTAL, getU32, isDownNow, isGone, isPaused, pushPullFactor, trackedNod
 import { LN_10 } from "../../shared/steps/phi";
 import { Mode, Pattern, c, nodes, now, period, seeded, settings, shard, sizes } from "../model";
 
-/** A rolling update replaces a quarter at a time, within a second. */
+/** A rolling update makes its changes in four batches, each spread over one second. */
 const BATCHES = 4;
 const BATCH_MS = 1000;
 /** Random streams: times, owners, services. */

@@ -1,4 +1,4 @@
-/** The size of a bucket, for the declaration and for the steps. */
+/** Computes the capacity of a routing table bucket. Both the memory layout (state.ts) and the steps use it. */
 
 /**
  * Few nodes share a long prefix, so the last buckets are smaller than K.

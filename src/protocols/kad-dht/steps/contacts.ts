@@ -2,7 +2,7 @@
  * How contacts enter and leave a table.
  * - A node adds each peer that it hears from, if the bucket has room.
  * - Old contacts come first. A full bucket pings its oldest silent contact, and replaces it after two missed pings.
- * - A contact is dropped after `failures` questions in a row without an answer, or after one if it has never answered.
+ * - A contact is dropped after `failures` unanswered queries in a row, or after one if it has never answered.
  */
 import { Contact, Kind, Message, Node, PingOver, Upkeep, settings, sizes } from "../model";
 import { countUpkeep, sizeOf } from "./messages";
@@ -61,7 +61,7 @@ export function hearOf(node: Node, peer: Node): void {
   if (free != null) addContact(node, bucket, free, peer, false);
 }
 
-/** @param newcomer waits for the contact's place */
+/** @param newcomer the peer that replaces the contact if the contact keeps failing to answer */
 export function ping(node: Node, contact: Contact, newcomer: Node | null): void {
   const peer = peerIn(contact);
   contact.isPinged = true;
@@ -92,7 +92,7 @@ export function onPingOver(node: Node, m: PingOver): void {
   else ping(node, contact, newcomer);
 }
 
-/** A peer did not answer a question. */
+/** Records that a query to a peer timed out, and drops the contact if it has failed too often. */
 export function noteSilence(node: Node, peer: Node): void {
   if (isLazy()) return;
   const place = placeOf(node, bucketFor(node, peer), peer);

@@ -1,5 +1,5 @@
 /**
- * Lookups.
+ * Kademlia's iterative lookups.
  * - A node asks the nearest nodes that it knows, `alpha` at a time. Each answers with its K nearest contacts.
  * - The lookup ends when the nearest nodes have answered. Nodes that were silent for a time-out do not count.
  * - With `followUp` it then asks the rest of the K nearest at once, and waits for them (runLookupWithFollowup of IPFS).
@@ -96,7 +96,7 @@ function addEntry(lookup: Lookup, peer: Node, hops: u32): void {
   entry.fate = Fate.unasked;
   entry.hops = hops;
 }
-/** Faster than `copy`, which is a call. */
+/** Copies field by field, which avoids the call overhead of the generic `copy`. */
 function moveEntry(to: Entry, from: Entry): void {
   to.distance = from.distance;
   to.peer = from.peer;

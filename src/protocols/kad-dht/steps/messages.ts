@@ -23,7 +23,7 @@ const PEER_BYTES: u32 = 2 + PEER_ID_BYTES + 70 + 2;
 export function isLibp2p(): bool {
   return settings.transport == Transport.libp2p;
 }
-/** The ping of libp2p is a question for the peer's own id (lookupCheck). */
+/** In libp2p, a ping is a FIND_NODE query for the peer's own id (lookupCheck), so its answer lists K nodes. */
 function protobufSize(kind: Kind, nodes: u32): u32 {
   if (kind == Kind.findNode || kind == Kind.ping) return PROTOBUF_BYTES + PEER_ID_BYTES;
   if (kind == Kind.getPeers) return PROTOBUF_BYTES + KEY_BYTES;

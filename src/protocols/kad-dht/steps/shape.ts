@@ -1,4 +1,7 @@
-/** Where each bucket begins among the contacts of a table. */
+/**
+ * The layout of a routing table. All buckets share one array of contacts, and a "place" is an index into it. A bucket
+ * occupies the places from `firstPlace` up to, but not including, `endPlace`.
+ */
 import { nodes, settings, shard, sizes } from "../model";
 import { bucketCapacity } from "./capacities";
 

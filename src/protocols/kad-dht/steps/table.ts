@@ -1,7 +1,7 @@
 /**
  * A stored routing table: contacts by bucket, when each was last heard from, and when each bucket last changed. Times
- * have 16 bits, in units of 4 s, and wrap after three days. With few nodes, half of a time is stored in the contact's
- * word.
+ * have 16 bits, in units of 4 s, and wrap after three days. In small networks, the high byte of a contact's timestamp
+ * is packed into the contact's own word. A "place" is an index into the contacts of all buckets.
  */
 import { exactTicks } from "../../shared/steps/milliseconds";
 import { Contact, Node, now, scratch, seeded, settings, sizes } from "../model";
@@ -11,6 +11,7 @@ import { isLazy } from "./presence";
 import { endPlace, firstPlace } from "./shape";
 
 const STAMP_MS: f64 = 4000;
+/** Random stream for the ages of contacts and buckets in a table that starts full. */
 const FIRST_AGE: u32 = 0x80000000;
 
 function hasFewNodes(): bool {
@@ -129,7 +130,7 @@ export function findNearest(node: Node, target: u32): u32 {
 }
 /**
  * Merges the contacts of a bucket into the `known` nearest.
- * @returns their new number
+ * @returns the new number of entries in scratch.nearest
  */
 function takeNearest(node: Node, id: u32, bucket: u32, target: u32, known: u32): u32 {
   const k = settings.k;

@@ -45,11 +45,11 @@ function join(node: Node): void {
   if (node.isJoining) return;
   const member = findMember(node);
   if (member == null && node.contactCount == 0) return;
-  // The lookup may end at once.
+  // Set the flag first, because the lookup may end at once and clear it.
   node.isJoining = true;
   if (!lookUp(node, idOf(node), Purpose.join, null, member, now)) node.isJoining = false;
 }
-/** A member that has been up for a while. Two nodes that have just joined could form a separate network. */
+/** Picks a bootstrap node that has been up for a while, because two fresh nodes could form a separate network. */
 function findMember(node: Node): Node | null {
   const since = now - Math.min(now, sizes.lostTicks);
   for (let attempt = 0; attempt < TRIES; attempt++) {

@@ -4,7 +4,7 @@ import { Done, Node, Refused, Retry, c, count, now, settings, shard, sizes, worl
 import { storeInfo } from "./infos";
 import { clientOf, storeOf } from "./stores";
 
-/** The index of this histogram in the declaration. */
+/** The index of the write latency histogram; see protocol.ts. */
 const WRITE_TIMES = 1;
 
 /** The attempt counter saturates at this value. */
@@ -33,13 +33,13 @@ function tryAt(client: Node, write: u32, place: u32): void {
   client.later.retry(settings.retryInterval, { write, tries: world.tries[write] });
 }
 
-/** Only the timer of the latest try counts. */
+/** Retries a write that timed out. Timers of earlier attempts, and of completed writes, are ignored. */
 export function onRetry(client: Node, m: Retry): void {
   if (world.tries[m.write] != m.tries) return;
   count.retries++;
   tryNext(client, m.write);
 }
-/** When the store knows no leader, the client waits for its timer. */
+/** Resends the write to the leader that the store names. If it names none, the client waits for its retry timer. */
 export function onRefused(client: Node, m: Refused): void {
   if (m.leader == null || world.tries[m.write] >= TRIES_MAX) return;
   storeInfo(client, m.write % settings.ranges, m.leader);

@@ -45,7 +45,7 @@ function restart(store: Node): void {
   }
 }
 
-/** The timers of all groups. */
+/** Runs the timers of all groups: restarts, renewal of the gossiped leader, heartbeats and election timeouts. */
 export function tendGroups(): void {
   if (getU32(c, MORTAL) == 1) {
     for (let store = 0; store < sizes.storeCount; store++) {
@@ -98,7 +98,7 @@ function campaign(replica: Replica): void {
 
 /**
  * Becomes a follower if the term is newer.
- * @returns false for an older one
+ * @returns false if the term is older than the replica's, so that the message must be ignored
  */
 export function enterTerm(replica: Replica, term: u32): bool {
   if (term <= replica.term) return term == replica.term;

@@ -6,7 +6,7 @@
 import { noteValue } from "../../../../assembly/internal";
 import { InfoMessage, Node, c, nodes, now, settings, sizes, ticks } from "../model";
 
-/** The index of this histogram in the declaration. */
+/** The index of the histogram of gossip delays; see protocol.ts. */
 const KNOWN_TIMES = 0;
 
 /** A prime that spreads the renewals of the keys over the interval. */

@@ -10,7 +10,7 @@ import { agreesAt, noteFinished, termAt } from "./terms";
 
 // --- The leader
 
-/** A store that does not lead answers with the leader. */
+/** The leader appends and replicates the write. Any other store refuses it, and names the leader if it knows one. */
 export function onWrite(store: Node, m: Write): void {
   const range = m.write % settings.ranges;
   const replica = world.groups[range][m.place];

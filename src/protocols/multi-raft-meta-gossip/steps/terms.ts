@@ -5,7 +5,7 @@
 import { noteBroken } from "../../../../assembly/internal";
 import { Replica, c, world } from "../model";
 
-/** The invariants' positions in the declaration's `never`. */
+/** Identify the invariants by their 1-based positions under `never` in protocol.ts. */
 const TWO_LEADERS = 1;
 const LOST_WRITE = 2;
 

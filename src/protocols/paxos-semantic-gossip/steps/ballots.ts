@@ -55,8 +55,8 @@ function leadIfMajority(acceptor: Acceptor, ballot: u32): void {
 }
 
 /**
- * For each entry the value of the newest ballot counts. An entry that any acceptor knows to be decided is not proposed
- * again.
+ * Collects the values that a new leader must re-propose: for each entry, the one accepted in the newest ballot. Entries
+ * that a promising acceptor knows to be decided are fetched from it instead.
  */
 function takeOver(leader: Acceptor): void {
   let bestInformed = leader;

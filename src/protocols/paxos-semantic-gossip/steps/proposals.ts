@@ -50,8 +50,8 @@ function accept(acceptor: Acceptor, entry: u32, ballot: u32, value: u32): void {
 }
 
 /**
- * Votes of an older ballot no longer count.
- * @returns false for a ballot that is too old itself
+ * Prepares a slot to count votes for `ballot`, discarding any votes for an older ballot.
+ * @returns false if the slot already counts votes for a newer ballot
  */
 function openVotes(slot: Slot, ballot: u32, value: u32): bool {
   if (ballot <= slot.ballot) return ballot == slot.ballot;

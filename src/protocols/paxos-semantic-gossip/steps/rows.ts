@@ -14,7 +14,7 @@ export function majority(): u32 {
 export function leaderOf(ballot: u32): Acceptor {
   return acceptors[(ballot - 1) % acceptors.length];
 }
-/** The first ballot of the acceptor after the one that it promised. */
+/** The lowest ballot that belongs to this acceptor and is above the ballot that it has promised. */
 export function nextBallot(acceptor: Acceptor): u32 {
   const size = acceptors.length;
   return acceptor.promised + 1 + ((acceptor + size - (acceptor.promised % size)) % size);
