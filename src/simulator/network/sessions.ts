@@ -1,7 +1,8 @@
 /**
- * Distributions of how long a node stays up or down, as tables that the portable code inverts. Heavy tails matter in
- * churn (Stutzbach, Rejaie 2006), so a table grows finer towards the tail: the survival probability halves every 32
- * entries, and is 2^-z (1 - s / 64) at entry 32 z + s.
+ * Builds the tables from which the engine samples session lengths (how long a node stays up or down) by inverse
+ * transform sampling. Each entry is the length that sessions exceed with a given probability, the survival probability.
+ * Heavy tails matter in churn (Stutzbach, Rejaie 2006), so a table is finer towards the tail: the survival probability
+ * halves every 32 entries, and is 2^-z (1 - s / 64) at entry 32 z + s.
  */
 
 export const SESSION_ENTRIES = 1025;
@@ -9,7 +10,7 @@ export const SESSION_ENTRIES = 1025;
 const GRID_PER_ENTRY = 64;
 
 export interface SessionTables {
-  /** Lengths as multiples of their mean. */
+  /** The length of a whole session, as a multiple of the mean length. */
   readonly whole: Float64Array;
   /**
    * The residual length of the session in progress at a random moment, in the same unit. By the renewal theorem, its
@@ -20,7 +21,7 @@ export interface SessionTables {
 
 /**
  * Caches the tables of recent shapes. Building them takes longer than a small trial, and every
- * memory of a run needs them.
+ * WASM memory in a run needs a copy.
  */
 const tablesByShape = new Map<number, SessionTables>();
 const CACHED_SHAPES_MAX = 16;
@@ -58,14 +59,15 @@ function sessionTables(length: (survival: number) => number): SessionTables {
   const mean = areas[points - 1]!;
   const whole = new Float64Array(SESSION_ENTRIES);
   const rest = new Float64Array(SESSION_ENTRIES);
+  // The CDF of the residual length is area / mean. Invert it by linear interpolation between grid points.
   let point = 0;
   for (let entry = 0; entry < SESSION_ENTRIES; entry++) {
     whole[entry] = lengths[entry * GRID_PER_ENTRY]! / mean;
-    const wanted = (1 - survivalAt(entry)) * mean;
-    while (point < points - 2 && areas[point + 1]! < wanted) point++;
+    const targetArea = (1 - survivalAt(entry)) * mean;
+    while (point < points - 2 && areas[point + 1]! < targetArea) point++;
     const width = areas[point + 1]! - areas[point]!;
-    const part = width > 0 ? Math.min(1, (wanted - areas[point]!) / width) : 1;
-    rest[entry] = (lengths[point]! + (lengths[point + 1]! - lengths[point]!) * part) / mean;
+    const fraction = width > 0 ? Math.min(1, (targetArea - areas[point]!) / width) : 1;
+    rest[entry] = (lengths[point]! + (lengths[point + 1]! - lengths[point]!) * fraction) / mean;
   }
   return { whole, rest };
 }

@@ -8,23 +8,26 @@ export type BuildNetwork = typeof buildRunNetwork;
  * The size limit of the per-trial graph cache. Every scenario requests the same seeds in the same order, so nothing is
  * evicted: once the cache is full, later graphs are rebuilt each time.
  */
-const KEPT_BYTES_MAX = 2 ** 27;
+const CACHE_BYTES_MAX = 2 ** 27;
 /** The estimated overhead of a graph, excluding its arrays. */
 const GRAPH_BYTES = 1024;
 
-/** Returns the same network for the same settings. Loss is only a number, so it is set for each scenario. */
+/**
+ * Returns a memoised `buildRunNetwork`. The loss ratio does not affect the graph, so it is left out of the cache key
+ * and set on each result.
+ */
 export function networkBuilder(): BuildNetwork {
   const built = new Map<string, Promise<Network>>();
-  let keptBytes = 0;
+  let cachedBytes = 0;
   const withGraphCache = (network: Network): Network => {
     const { graphs } = network;
     if (graphs === undefined) return network;
-    const kept = new Map<number, Graph>();
+    const graphsBySeed = new Map<number, Graph>();
     const of = (seed: number): Graph => {
-      const graph = kept.get(seed) ?? graphs.of(seed);
-      if (kept.has(seed) || keptBytes > KEPT_BYTES_MAX) return graph;
-      kept.set(seed, graph);
-      keptBytes += bytesOf(graph);
+      const graph = graphsBySeed.get(seed) ?? graphs.of(seed);
+      if (graphsBySeed.has(seed) || cachedBytes > CACHE_BYTES_MAX) return graph;
+      graphsBySeed.set(seed, graph);
+      cachedBytes += bytesOf(graph);
       return graph;
     };
     return { ...network, graphs: { ...graphs, of } };

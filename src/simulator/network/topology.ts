@@ -6,7 +6,7 @@ import { buildCsr, type Edges } from "./csr.js";
 import type { Csr } from "./network.js";
 import { seededStream } from "../../shared/seeded.js";
 
-/** Random streams, so that no two builders use the same stream. */
+/** Each builder has its own random stream, which these ids select. */
 const K_OUT_PURPOSE = 1;
 const SMALL_WORLD_PURPOSE = 2;
 const SCALE_FREE_PURPOSE = 3;
@@ -105,7 +105,8 @@ export function scaleFree(nodes: number, degree: number, seed: number): Csr {
     while (edge < first + degree) {
       const missing = first + degree - edge;
       for (let k = 0; k < missing; k++) {
-        // Ends below `first` are sources. The others are targets, which start at `count`; adding that gap needs no branch.
+        // Pick one of the 2 * first edge ends so far. Targets start at index `count` of `ends`, so the index is
+        // `end < first ? end : end + count - first`, computed here without a branch.
         const end = stream.below(2 * first);
         picked[k] = end + ((count - first) & ((first - 1 - end) >> 31));
       }
@@ -173,7 +174,7 @@ export function grid(nodes: number, options: { readonly torus: boolean }): Csr {
     const rowStart = node - column;
     const atRowEnd = column === width - 1 || node === nodes - 1;
     const atColumnEnd = node + width >= nodes;
-    // Without a torus the last of a row or column points at itself, which buildCsr drops.
+    // Without a torus, the last node of a row or column gets a self-loop, which buildCsr drops.
     sources[2 * node] = node;
     targets[2 * node] = atRowEnd ? (options.torus ? rowStart : node) : node + 1;
     sources[2 * node + 1] = node;
@@ -199,7 +200,7 @@ function emptyEdges(nodes: number, edges: number): Edges {
   return { nodes, sources: new Uint32Array(edges), targets: new Uint32Array(edges) };
 }
 
-/** Whether list[from .. to) holds `value`; at most 64 entries. */
+/** Whether list[from .. to) contains `value`. A linear search is enough, as ranges have at most 64 entries. */
 function includesIn(list: Uint32Array, from: number, to: number, value: number): boolean {
   for (let index = from; index < to; index++) if (list[index] === value) return true;
   return false;

@@ -71,6 +71,7 @@ function bandwidthOf(spec: TransportSpec, names: FieldNames): Bandwidth {
   const field = fieldIn("environment", names);
   const reader = new SettingsReader(ENVIRONMENT, spec, field);
   const defaults = ratesOf(spec, field, { uplinkKbps: 0, downlinkKbps: 0 });
+  // An omitted list passes the length check.
   const { length = 1 } = spec.nodeRates ?? {};
   if (length === 0 || length > NODE_RATES_MAX) {
     throw new InputError(
@@ -97,7 +98,7 @@ function ratesOf(spec: RatesSpec, field: Field, defaults: Rates): Rates {
   return { uplinkKbps: rate("uplinkKbps"), downlinkKbps: rate("downlinkKbps") };
 }
 
-/** Returns undefined for warm connections without a limit. */
+/** Returns undefined if connections are already open ("warm") and neither their window nor their number is limited. */
 function connectionsOf(spec: TransportSpec, field: Field): Connections | undefined {
   const reader = new SettingsReader(ENVIRONMENT, spec, field);
   const state = reader.choice("connections");

@@ -7,14 +7,14 @@ export interface ZoneSizes {
   readonly rack: number;
 }
 
-/** The sizes from which the portable code computes zones: data centre = node / dc, rack = node % dc / rack. */
+/** The sizes from which the engine computes a node's zones: data centre = node / dc, rack = node % dc / rack. */
 export function zoneSizes(nodes: number, zones: Zones | undefined): ZoneSizes {
   if (zones === undefined) return { dc: 0, rack: 0 };
   const dc = Math.ceil(nodes / zones.dcs);
   return { dc, rack: Math.ceil(dc / zones.racks) };
 }
 
-/** Range [first, end) of the nodes of data centre `dc`; empty when the nodes are used up before it. */
+/** Range [first, end) of the nodes of data centre `dc`; empty if the earlier data centres hold all nodes. */
 export function dcRange(nodes: number, zones: Zones, dc: number): [number, number] {
   const size = Math.ceil(nodes / zones.dcs);
   return [Math.min(nodes, dc * size), Math.min(nodes, (dc + 1) * size)];

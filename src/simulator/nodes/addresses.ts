@@ -5,38 +5,39 @@ import { running } from "./loop.js";
 
 /** 198.18.0.1, the address of node 0. */
 const FIRST_ADDRESS = 198 * 2 ** 24 + 18 * 2 ** 16 + 1;
-/** The range without its first and last address. */
+/** The size of the /15 range, without its network and broadcast addresses. */
 export const ADDRESSED_NODES_MAX = 2 ** 17 - 2;
 export const LOOPBACK = "127.0.0.1";
 export const ANY = "0.0.0.0";
 /** Linux's ephemeral port range. */
 const FREE_PORTS = { first: 32_768, count: 28_232 } as const;
 
-const addresses: string[] = [];
+const addressByNode: string[] = [];
 const nodes = new Map<string, number>();
 
 export function addressOf(node: number): string {
-  const known = addresses[node];
+  const known = addressByNode[node];
   if (known !== undefined) return known;
   if (!Number.isInteger(node) || node < 0 || node >= ADDRESSED_NODES_MAX)
     throw new RangeError(`addressOf() requires a node id, got ${String(node)}`);
   const word = FIRST_ADDRESS + node;
   const address = [24, 16, 8, 0].map((shift) => (word >>> shift) & 255).join(".");
   nodes.set(address, node);
-  return (addresses[node] = address);
+  return (addressByNode[node] = address);
 }
 
 export function hostnameOf(node: number): string {
   return `node-${node}`;
 }
 
-/** The node that has this address, as the running node sees it. */
+/** The id of the node with this address, if any. A local address such as 127.0.0.1 means the running node. */
 export function nodeOf(address: string): number | undefined {
   const { id, world } = running();
   const node = nodes.get(address) ?? (isLocal(address) ? id : nodeIdIn(address));
   return node >= 0 && node < world.nodes ? node : undefined;
 }
 
+/** The node id that an IPv4 address encodes. It may be out of range, and is -1 for any other kind of address. */
 function nodeIdIn(address: string): number {
   const plain = address.replace(/^::ffff:/, "");
   if (isIP(plain) !== 4) return -1;
@@ -112,7 +113,10 @@ export function notFound(hostname: string): Error {
   return Object.assign(error, { errno: -3008, syscall: "getaddrinfo", hostname });
 }
 
-/** @throws RangeError as Node does */
+/**
+ * Validates a port and returns it as a number.
+ * @throws RangeError as Node does
+ */
 export function checkPort(port: unknown, least: 0 | 1): number {
   const isGiven = typeof port === "number" || (typeof port === "string" && port.trim() !== "");
   const number = isGiven ? Number(port) : NaN;

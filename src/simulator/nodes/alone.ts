@@ -12,12 +12,12 @@ import { PatchSet } from "./patch-set.js";
 import { describeThrown } from "./stack.js";
 import type { World } from "./world.js";
 
-/** A module may wait for timers as it loads. The copy runs this many of them without waiting. */
+/** A module may wait for timers as it loads. The copy fires up to this many, skipping ahead to each one. */
 const ALARMS_MAX = 10_000;
 /** Any size works: the copy can only connect to itself. */
 const IDLE_WINDOW_BYTES = 2 ** 20;
 
-/** A world in which nothing that a node does has an effect on the trial. */
+/** A stub `World` (a node's interface to the simulator), through which nothing can affect the trial. */
 export function idleWorld(base: Pick<World, "nodes" | "patches" | "nowMs" | "skewMs">): World {
   const nothing = (): void => undefined;
   let count = 0;

@@ -29,6 +29,7 @@ export function replaceBuffers(patches: PatchSet): void {
     return bytes;
   }
   const copyToOwnPool = (bytes: Buffer): Buffer => {
+    // Node does not pool empty or large buffers, so they need no copy.
     if (bytes.length === 0 || bytes.length >= Buffer.poolSize >>> 1) return bytes;
     const copy = allocUnsafe(bytes.length);
     copy.set(bytes);

@@ -42,7 +42,10 @@ export function uptimeMs(): number {
 
 const hrtimeReadings = perNode(() => ({ count: 0 }));
 
-/** Each reading permanently adds a nanosecond, so readings are unique and no interval is shorter than its timer. */
+/**
+ * The monotonic clock for `hrtime`. Each reading permanently advances it by a nanosecond, so that readings are unique
+ * and a timer never appears to fire early. Readings made while the host only inspects the node do not advance it.
+ */
 function uptimeNs(): number {
   const readings = hrtimeReadings();
   const extraNs = running().isObserved ? readings.count : readings.count++;
@@ -71,6 +74,7 @@ export const SimulatedDate: DateConstructor = new Proxy(Date, {
     Reflect.construct(real, [timeOf(values)], target === SimulatedDate ? real : target) as object,
 });
 
+/** An entry of the performance timeline. */
 interface Entry {
   readonly name: string;
   readonly entryType: "mark" | "measure";
@@ -129,7 +133,7 @@ export const performance = {
   getEntries: () => entries(),
   getEntriesByName: entries,
   getEntriesByType: (type: string) => entries(undefined, type),
-  /** undici calls it for each fetch. */
+  /** A stub for undici (Node's `fetch`), which calls it for every request. */
   markResourceTiming: () => undefined,
   timerify: refused("performance.timerify", "use performance.now()"),
   eventLoopUtilization: () => ({ idle: uptimeMs(), active: 0, utilization: 0 }),

@@ -24,6 +24,7 @@ export function requireInConditions(name: string): unknown {
 requireInConditions.noteRefusal = requireModule.noteRefusal;
 requireInConditions.resolve = requireModule.resolve;
 
+/** Wraps a module so that its strict deep comparisons accept equal instances of a class from different nodes. */
 function acrossNodes(module: object): object {
   return new Proxy(module, {
     get(_, key): unknown {

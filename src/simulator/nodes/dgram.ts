@@ -56,6 +56,7 @@ interface Options {
   readonly sendBlockList?: BlockList;
 }
 
+/** Removes a trailing callback, and any `undefined` after it, from an argument list. Returns the callback. */
 export function takeCallback(values: unknown[]): Callback | undefined {
   while (values.length > 0 && values.at(-1) === undefined) values.pop();
   return typeof values.at(-1) === "function" ? (values.pop() as Callback) : undefined;
@@ -104,7 +105,7 @@ class Socket extends inheritable(EventEmitter) {
     else signal?.addEventListener("abort", close, { once: true });
   }
 
-  /** All network use starts here, so udp6 is rejected only now: packages may create an IPv6 socket and never use it. */
+  /** Rejects udp6 here and not in the constructor, because packages may create an IPv6 socket and never use it. */
   bind(...values: unknown[]): this {
     this.#checkOpen();
     if (this.type === "udp6") throw refusal("a socket of type udp6", "use udp4");
@@ -139,12 +140,12 @@ class Socket extends inheritable(EventEmitter) {
     if (nodeOf(address) !== running().id && !isGroup(address))
       return systemError("bind", "EADDRNOTAVAIL", { address, port: requestedPort });
     const { reuseAddr = false, reusePort } = this.#options;
-    const rival = bindings()
+    const conflicting = bindings()
       .get(requestedPort)
       ?.find((other) => !(reuseAddr && other.reuseAddr));
-    if (rival !== undefined && (reusePort || areApart(address, rival.address)))
+    if (conflicting !== undefined && (reusePort || areApart(address, conflicting.address)))
       return sharedPort(requestedPort);
-    if (port === undefined || rival !== undefined)
+    if (port === undefined || conflicting !== undefined)
       return systemError("bind", "EADDRINUSE", { address, port: requestedPort });
     const hear = inContext((packet: Packet) => this.#receive(packet));
     this.#local = { address, port, reuseAddr, memberships: this.#memberships, hear };
@@ -156,6 +157,7 @@ class Socket extends inheritable(EventEmitter) {
     const remote = this.#remote;
     if (this.#state === "closed") return;
     if (remote !== undefined && (remote.port !== port || nodeOf(remote.address) !== peer)) return;
+    // In a datagram, the `end` field holds a flag instead of a connection endpoint.
     const address = end === DATAGRAM_FLAG.loopback ? LOOPBACK : addressOf(peer);
     if (this.#options.receiveBlockList?.check(address) === true) return;
     this.emit("message", body, { address, family: "IPv4", port, size: body.length });
@@ -304,6 +306,7 @@ class Socket extends inheritable(EventEmitter) {
   }
 
   disconnect(): void {
+    // Throws if the socket is closed or not connected.
     this.remoteAddress();
     this.#remote = undefined;
   }

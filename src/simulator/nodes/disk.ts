@@ -41,7 +41,7 @@ export class Disk implements NodeDisk {
   }
 
   /**
-   * Stores at once.
+   * Stores a copy of the value, which is durable immediately.
    * @throws Error for a value that `structuredClone` cannot copy
    */
   set(key: string, value: unknown): void {

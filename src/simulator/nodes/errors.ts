@@ -57,7 +57,7 @@ export function refused(name: string, instead: string): () => never {
   };
 }
 
-/** What to use instead. */
+/** Common advice for the `instead` argument of `refusal` and `refused`. */
 export const INSTEAD = {
   network: "use HTTP/1.1, WebSocket, node:net or node:dgram",
   files: "store state with node:fs",

@@ -25,7 +25,7 @@ import { ownCopy } from "./stand-ins.js";
 import { timeoutSignal, timers } from "./timers.js";
 import { ofUndici, WEB_NAMES } from "./web/fetch.js";
 
-/** The globals that libraries tend to patch. Reading the others would load parts of Node that a trial does not need. */
+/** Globals to snapshot, as libraries tend to patch them. Reading every global would load unneeded parts of Node. */
 const PATCHED =
   `Object Function Array String Number Boolean Symbol BigInt RegExp Date Error Promise Map Set WeakMap WeakSet Math JSON
   Reflect ArrayBuffer DataView Uint8Array Iterator Buffer Event EventTarget AbortController AbortSignal
@@ -191,7 +191,7 @@ function snapshotSettings(patches: PatchSet): void {
   });
 }
 
-/** Intl and Temporal read the real clock themselves. */
+/** Patches Intl and Temporal, which read the real clock without going through `Date`. */
 function replaceCalendars(patches: PatchSet): void {
   const { prototype } = Intl.DateTimeFormat;
   const { format, formatToParts } = Object.getOwnPropertyDescriptors(prototype);
@@ -250,7 +250,7 @@ function redirectProcess(allowed: string[]): () => void {
     }
   };
   for (const name of FAILURES) events.removeAllListeners(name);
-  // With --unhandled-rejections=strict a rejection is an exception first.
+  // With --unhandled-rejections=strict, unhandled rejections also arrive here first.
   process.on("uncaughtException", (error) => {
     allowed.push("Immediate");
     runningOrNone()?.uncaught(error);

@@ -156,22 +156,25 @@ function zlibHandlePrototypes(): ZlibHandle[] {
  * Makes zlib streams work synchronously instead of in the thread pool.
  * @param later schedules the completion callback
  */
-export function replaceZlibWork(patches: PatchSet, later: (answer: () => void) => void): void {
-  const answers = new WeakMap<ZlibHandle, Method<ZlibHandle>>();
+export function replaceZlibWork(patches: PatchSet, later: (completion: () => void) => void): void {
+  const completions = new WeakMap<ZlibHandle, Method<ZlibHandle>>();
   for (const handle of zlibHandlePrototypes()) {
     const { init, writeSync } = handle;
     patches.replace(handle, {
       init(this: ZlibHandle, ...values: unknown[]) {
-        answers.set(this, values.find((each) => typeof each === "function") as Method<ZlibHandle>);
+        completions.set(
+          this,
+          values.find((each) => typeof each === "function") as Method<ZlibHandle>,
+        );
         return init.apply(this, values);
       },
       write(this: ZlibHandle, ...values: unknown[]) {
         const { onerror } = this;
-        let answer = (): unknown => answers.get(this)!.call(this);
-        this.onerror = (...error) => (answer = () => onerror.apply(this, error));
+        let completion = (): unknown => completions.get(this)!.call(this);
+        this.onerror = (...error) => (completion = () => onerror.apply(this, error));
         writeSync.apply(this, values);
         this.onerror = onerror;
-        later(answer);
+        later(completion);
       },
     });
   }
@@ -209,13 +212,13 @@ function servesHttp(): boolean {
 /** Tests that patched zlib streams complete a write without the thread pool. */
 function compressesAtOnce(patches: PatchSet): boolean {
   const zlib = process.getBuiltinModule("node:zlib");
-  const answers: (() => void)[] = [];
-  replaceZlibWork(patches, (answer) => answers.push(answer));
+  const completions: (() => void)[] = [];
+  replaceZlibWork(patches, (completion) => completions.push(completion));
   const streams = [zlib.createGunzip(), zlib.createBrotliDecompress(), zlib.createInflate()];
   streams[0]!.write(zlib.gzipSync("a"));
   streams[1]!.write(zlib.brotliCompressSync("b"));
   streams[2]!.on("error", () => undefined).write("no deflate");
-  for (const answer of answers) answer();
+  for (const completion of completions) completion();
   return streams.map((each) => String(each.errored ? "error" : each.read())).join() === "a,b,error";
 }
 
@@ -226,7 +229,7 @@ export const CHECKS: Readonly<Record<string, (patches: PatchSet) => boolean>> = 
 let isChecked = false;
 
 /**
- * Call it before a trial.
+ * Checks that the private APIs still work as expected in this version of Node. Call it before a trial.
  * @param patches is restored afterwards
  * @throws InputError
  */

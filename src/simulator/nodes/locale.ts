@@ -42,14 +42,14 @@ function withDefaults([locales, options]: unknown[], hasZone: boolean): unknown[
 }
 
 export function replaceLocale(patches: PatchSet): void {
-  /** @param at the index of the `locales` argument */
-  const wrap = (prototype: object, names: string, at = 0): void => {
+  /** @param localesIndex the index of the `locales` argument, 0 or 1 */
+  const wrap = (prototype: object, names: string, localesIndex = 0): void => {
     for (const name of names.split(" ")) {
       const real = Reflect.get(prototype, name) as Method;
       patches.replace(prototype, {
         [name](...values: unknown[]) {
-          const rest = withDefaults(values.slice(at), prototype === Date.prototype);
-          return at === 0 ? real.apply(this, rest) : real.call(this, values[0], ...rest);
+          const rest = withDefaults(values.slice(localesIndex), prototype === Date.prototype);
+          return localesIndex === 0 ? real.apply(this, rest) : real.call(this, values[0], ...rest);
         },
       });
     }

@@ -18,12 +18,12 @@ export type Callback = (...values: unknown[]) => unknown;
 /** Node code runs only inside a turn, so a single variable identifies the running node. */
 let runningLoop: Loop | undefined;
 
-/** The loop of the node that runs; undefined between turns. */
+/** The loop of the running node, or undefined between turns. */
 export function runningOrNone(): Loop | undefined {
   return runningLoop;
 }
 
-/** The loop of the node that runs. */
+/** The loop of the running node. Throws between turns. */
 export function running(): Loop {
   if (runningLoop === undefined) throw new Error("a node's code ran outside its trial");
   return runningLoop;
@@ -137,10 +137,10 @@ export class Loop {
     }
   }
 
-  /** The engine's alarm: runs the timers that are due. */
+  /** Runs the timers that are due. Called when an alarm, a wake-up that this loop requested from the engine, fires. */
   fireTimers(alarm: number): void {
     if (alarm !== this.#alarm) return;
-    // The engine's tick may be a rounding error short of this time.
+    // Rounding may leave the engine's time just before the alarm's, which would skip the timer that is due.
     const nowMs = Math.max(this.world.nowMs(), this.#alarmMs);
     this.#alarmMs = Infinity;
     enter(this);
@@ -159,7 +159,7 @@ export class Loop {
 
   /** Calls a function that only reads the node's state. Any work that it schedules waits for the next turn. */
   observe<T>(world: World, read: () => T): T {
-    const own = this.world;
+    const previousWorld = this.world;
     this.world = world;
     enter(this);
     try {
@@ -167,7 +167,7 @@ export class Loop {
     } finally {
       drain();
       enter(undefined);
-      this.world = own;
+      this.world = previousWorld;
     }
   }
 
@@ -208,8 +208,8 @@ export class Loop {
       const reported = promise === undefined ? error : rejectionError(error);
       this.events?.emit("uncaughtExceptionMonitor", reported, origin);
       if (this.events?.emit("uncaughtException", reported, origin) !== true) this.exit(error, 1);
-    } catch (second) {
-      this.fail(second);
+    } catch (listenerError) {
+      this.fail(listenerError);
     }
   }
 
@@ -221,8 +221,8 @@ export class Loop {
         if (this.events !== undefined) this.events.exitCode = code;
         this.events?.emit("exit", code);
       }
-    } catch (second) {
-      this.fail(second);
+    } catch (listenerError) {
+      this.fail(listenerError);
     }
     this.fail(error);
   }
@@ -240,6 +240,7 @@ export class Loop {
     return this.#input.length + this.#immediates.length + this.#closing.length > 0;
   }
 
+  /** Ends a turn: runs the queued callbacks, then sets an alarm for the next timer or for any work that is left. */
   #finish(): void {
     let rounds = 0;
     do {

@@ -26,7 +26,7 @@ type Members = Record<string, unknown>;
 /** Modules without clocks, randomness or I/O, which nodes can use unchanged. */
 const PURE =
   /^(assert|buffer|constants|events|path|punycode|querystring|readline|stream|string_decoder|url|util)(\/|$)/;
-/** Loading one of these changes the process, or fails in a thread. */
+/** Modules that are stubbed without being loaded, because loading them changes the process or fails in a worker. */
 const NEVER_LOADED =
   /^(_|cluster|domain|inspector|quic|repl|sea|sqlite|sys|test|trace_events|wasi)/;
 
@@ -80,6 +80,7 @@ const SIMULATED: Readonly<Record<string, () => object>> = {
     builtinModules,
   }),
   v8: () => pick("v8", /^(de)?serialize$/),
+  // Everything except the upper-case constants, which `refusedModule` copies.
   zlib: () => pick("zlib", /^(?![A-Z_\d]+$)/),
   async_hooks: () => ({
     ...pick("async_hooks", /^AsyncResource$|^executionAsync(Resource|Id)$/),

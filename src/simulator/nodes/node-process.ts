@@ -139,7 +139,7 @@ export class NodeProcess {
     return this.#inKernel(severed).length;
   }
 
-  /** The process has ended, so its kernel closes the sockets. */
+  /** Closes the sockets of a process that has ended, as its kernel would. */
   closeSockets(): void {
     this.#inKernel(() => remoteConnections().forEach((each) => each.closeAtExit()));
   }
@@ -156,8 +156,8 @@ export class NodeProcess {
   }
 
   /**
-   * Ends a supervised process whose event loop is empty, as Node does. A node without a supervisor stays up, because it
-   * may be only one part of an application.
+   * Ends the process if its event loop is empty, as Node does, but only if the definition has `restartAfter`. Any other
+   * node stays up, because it may be only one part of an application.
    */
   exitIfIdle(): void {
     const { loop } = this;

@@ -66,7 +66,10 @@ export class PatchSet {
     }
   }
 
-  /** @returns the name of the first property that could not be restored, because a node froze it */
+  /**
+   * Restores every recorded object and runs the cleanups.
+   * @returns the name of the first property that could not be restored, because a node froze it
+   */
   restore(): string | undefined {
     let frozen: string | undefined;
     for (const [object, descriptors] of this.#objects) {

@@ -46,7 +46,7 @@ const MEMORY = {
 };
 const user = (): number => USER;
 
-const OBJECTS = {
+const COPIED_PER_NODE = {
   versions: real.versions,
   release: real.release,
   features: real.features,
@@ -94,6 +94,7 @@ const SHARED = {
   [Symbol.toStringTag]: "process",
 };
 
+/** Defines a lazy property that the node may overwrite. */
 const onDemand = (name: string, get: () => unknown): [string, PropertyDescriptor] => {
   function set(this: object, value: unknown): void {
     Object.defineProperty(this, name, { value, writable: true });
@@ -104,13 +105,15 @@ const onDemand = (name: string, get: () => unknown): [string, PropertyDescriptor
 /** Lazily created members of `process`. The getters are own properties, so that `import { stdout }` finds them. */
 const ON_DEMAND = Object.fromEntries([
   ...(["stdin", "stdout", "stderr"] as const).map((name) => onDemand(name, () => ownStdio()[name])),
-  ...Object.entries(OBJECTS).map(([name, value]) => onDemand(name, () => ownCopy(name, value))),
+  ...Object.entries(COPIED_PER_NODE).map(([name, value]) =>
+    onDemand(name, () => ownCopy(name, value)),
+  ),
 ]);
 
 /** The environment variables that the node read while they were unset. */
 export const unsetVariables = perNode(() => new Set<PropertyKey>());
 
-/** As in Node, each value becomes a string. */
+/** The handler behind `process.env`. It records reads of unset variables and, as Node does, stores only strings. */
 const ENV: ProxyHandler<Record<PropertyKey, unknown>> = {
   get: (values, name) => values[name] ?? void unsetVariables().add(name),
   set: (values, name, value) => Reflect.set(values, name, String(value)),
@@ -126,8 +129,8 @@ export function newProcess(getBuiltinModule: (name: string) => unknown): object 
     const text = (getBuiltinModule("fs") as typeof Fs).readFileSync(path, "utf8");
     Object.assign(env, { ...parseEnv(text), ...env });
   };
-  const own = { env, argv, execArgv: [], getBuiltinModule, loadEnvFile };
-  return Object.defineProperties(Object.assign(events, SHARED, own), ON_DEMAND);
+  const perProcess = { env, argv, execArgv: [], getBuiltinModule, loadEnvFile };
+  return Object.defineProperties(Object.assign(events, SHARED, perProcess), ON_DEMAND);
 }
 
 /** Created on demand: a Console and its streams cost 10 kB and make logging much slower, and most nodes need neither. */

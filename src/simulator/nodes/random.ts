@@ -9,9 +9,9 @@ export function randomUnit(): number {
 
 export function fillRandom<T extends Uint8Array>(bytes: T): T {
   const { world } = running();
-  for (let at = 0, word = 0; at < bytes.length; at++, word >>>= 8) {
-    if ((at & 3) === 0) word = world.random();
-    bytes[at] = word;
+  for (let index = 0, word = 0; index < bytes.length; index++, word >>>= 8) {
+    if ((index & 3) === 0) word = world.random();
+    bytes[index] = word;
   }
   return bytes;
 }

@@ -2,6 +2,7 @@
 
 export interface Scheduled {
   dueMs: number;
+  /** A sequence number that breaks ties between equal due times. */
   order: number;
   /** The index in the heap, or -1 if not scheduled. */
   index: number;

@@ -51,7 +51,7 @@ export function withSources(bundle: NodeBundle, text: string): string {
     .replace(PLACE, (all, line, column) => placeIn(bundle, Number(line), Number(column)) ?? all);
 }
 
-/** The stack of the running code, whatever a library has done to the settings of `Error`. */
+/** The current stack trace, even if a library has changed `Error.prepareStackTrace` or `Error.stackTraceLimit`. */
 export function currentStack(): string {
   const prepareStackTrace: unknown = Reflect.get(Error, "prepareStackTrace");
   const { stackTraceLimit } = Error;
@@ -75,7 +75,7 @@ export function withCaller(message: string, bundle: NodeBundle, stack: string): 
 export interface Thrown {
   /** The error and its location, preferably outside node_modules: "TypeError: … at swim.node.ts:12:5". */
   readonly cause: string;
-  /** "onMessage (swim.node.ts:12:5)", the innermost first. */
+  /** Stack frames such as "onMessage (swim.node.ts:12:5)", innermost first. */
   readonly stack: readonly string[];
 }
 

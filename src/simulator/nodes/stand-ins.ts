@@ -8,10 +8,13 @@ type Members = Record<string, unknown>;
 type Class = new (...values: never[]) => object;
 
 const IS_INHERITABLE = Symbol("inheritable");
-/** The object that `Server.call(this)` initialises. */
+/** During an ES5-style super call such as `Server.call(this)`, the existing object that must be initialised. */
 let pendingThis: object | undefined;
 
-/** A base class whose subclasses, private fields included, also work with `util.inherits`. */
+/**
+ * Wraps a base class so that its subclasses also support ES5-style inheritance (`util.inherits`). The wrapper returns
+ * `pendingThis` from `super()`, so the subclass's fields, including private ones, are added to that existing object.
+ */
 export function inheritable<Base extends Class>(base: Base): Base {
   function Inheritable(this: object, ...values: unknown[]): object {
     const self = pendingThis ?? this;
@@ -23,6 +26,7 @@ export function inheritable<Base extends Class>(base: Base): Base {
   return Object.setPrototypeOf(Inheritable, base) as Base;
 }
 
+/** A copy of an `inheritable` subclass that works with `new`, without `new`, and as `Class.call(this)`. */
 function copyOfClass(original: Class): object {
   // The object literal gives the function the name of the class.
   const { [original.name]: copy } = {
@@ -63,6 +67,7 @@ export function ownCopy(name: string, value: unknown): unknown {
   else if (typeof value === "function") copy = copyOfFunction(value as Callback);
   else if (value.constructor === Object) copy = withOwnCopies(value);
   if (copy === undefined) return value;
+  // Map the copy to itself too, so that it is never copied again.
   copies().set(value, copy).set(copy, copy);
   return copy;
 }

@@ -14,7 +14,7 @@ const state = perNode(() => ({
   lastNumber: 0,
 }));
 
-/** What timeouts and immediates have in common. */
+/** The `ref` and `unref` methods that timeouts and immediates share. */
 class Referenced {
   #hasRef = true;
 
@@ -163,7 +163,7 @@ const wait = <T>(delay?: number, value?: T, options?: Options): Promise<T | unde
 const waitImmediate = <T>(value?: T, options?: Options): Promise<T | undefined> =>
   timerPromise((done) => new Immediate(done, []), value, options);
 
-/** Periods that pass while the consumer is busy are yielded afterwards, as in Node. */
+/** The promise form of `setInterval`. As in Node, periods that pass while the consumer is busy are yielded later. */
 async function* every<T>(delay?: number, value?: T, { signal }: Options = {}) {
   let periods = 0;
   let wake = (): void => undefined;
@@ -211,7 +211,7 @@ export const timers = {
   },
 };
 
-/** AbortSignal.timeout */
+/** Replaces `AbortSignal.timeout`. */
 export function timeoutSignal(delay: number): AbortSignal {
   checkInteger(delay, "delay", 0, 2 ** 32 - 1);
   const controller = new AbortController();

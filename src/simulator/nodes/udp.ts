@@ -96,6 +96,7 @@ export function sendToSelf(packet: Packet, overLoopback: boolean): void {
   running().onInput(() => receiveDatagram(copy));
 }
 
+/** Sends a broadcast or multicast datagram to every other node. All but the first are flagged as copies. */
 export function sendToOthers(packet: Packet): void {
   const loop = running();
   let end = 0;

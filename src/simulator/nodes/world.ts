@@ -65,7 +65,7 @@ export interface World {
   random(): number;
   /** Sends a copy of the packet. */
   send(packet: Packet): void;
-  /** Asks for a call of `fireTimers(id)`, not before this time. */
+  /** Asks the engine to call `Loop.fireTimers(id)` at `atMs` or later. */
   setAlarm(id: number, atMs: number): void;
   /** Allocates the id of a new connection's first endpoint: an even number that is unique within the trial. */
   newConnection(): number;
@@ -80,6 +80,6 @@ export interface World {
   serve?(server: unknown): void;
   /** Adds text to the log. It may contain several lines, or a part of one. */
   print(text: string): void;
-  /** A node used something that is not simulated. */
+  /** Records that the node used an API that is not simulated. */
   noteRefusal(message: string): void;
 }

@@ -40,14 +40,18 @@ export class Beliefs {
     this.#verdicts.fill(0, WORDS * node, WORDS * (node + 1));
   }
 
-  /** Counts the shard's nodes [first, end) that believe a tracked node down. */
+  /** For each tracked node, counts how many of the nodes in [first, end) believe that it is down. */
   measure(first: number, end: number): void {
     const { kernels, context } = this.#engine;
     kernels.forgetBelievers(context, this.#trackedCount);
     for (let word = WORDS * first; word < WORDS * end; word++) {
       const base = (word % WORDS) * WORD_BITS;
-      for (let left = this.#verdicts[word]!; left !== 0; left &= left - 1) {
-        const bit = 31 - Math.clz32(left & -left); // The index of the lowest set bit.
+      for (
+        let remainingBits = this.#verdicts[word]!;
+        remainingBits !== 0;
+        remainingBits &= remainingBits - 1
+      ) {
+        const bit = 31 - Math.clz32(remainingBits & -remainingBits); // The index of the lowest set bit.
         kernels.countBeliever(context, this.#trackedCount, base + bit);
       }
     }

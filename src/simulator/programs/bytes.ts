@@ -22,7 +22,7 @@ export function copy(to: Bytes, at: number, from: Bytes, start: number, length: 
     return;
   }
   let done = 0;
-  // Shifts, because a division would use doubles.
+  // Copy whole words if both offsets are aligned. Shifts replace division, which would use floating point.
   if (((at | start) & 3) === 0) {
     const toWords = to.words;
     const fromWords = from.words;

@@ -41,7 +41,7 @@ export class Calls {
   readonly log: string[] = [];
   /** Receives every log line, whereas `log` keeps only the most recent ones. */
   onLog: ((atMs: number, node: number, text: string) => void) | undefined;
-  /** Called just before the engine gets a packet. */
+  /** Called just before a packet is handed to the engine. `place` is the offset of its payload in `Payloads`. */
   onPost: ((place: number, length: number) => void) | undefined;
   readonly skews: Skews;
   usesDatagrams = false;
@@ -153,6 +153,7 @@ export class Calls {
       kernels.sendPacket(context, self, to, place, length);
       return;
     }
+    // Tag the payload with the receiver's generation, so that a restart before it arrives can be detected.
     payloads.mark(place, length, this.#parts.lives[to]!);
     const after = Math.max(0, (this.#streams.get(stream) ?? 0) - tick);
     // Payload offsets are aligned, so the low bit can carry the STREAM flag.
@@ -177,10 +178,10 @@ export class Calls {
   setting(name: string, otherwise: number): number {
     const { declared, settings } = this.#engine.program;
     // A TypeScript node's defaults are discovered once, in a small trial, so they must not vary.
-    const first = Object.hasOwn(settings, name) ? settings[name] : this.settings[name];
-    if (declared !== undefined && first !== undefined && first !== otherwise) {
+    const knownDefault = Object.hasOwn(settings, name) ? settings[name] : this.settings[name];
+    if (declared !== undefined && knownDefault !== undefined && knownDefault !== otherwise) {
       throw new NodeFault(
-        `setting "${name}" must have one constant default, got ${first} and ${otherwise}`,
+        `setting "${name}" must have one constant default, got ${knownDefault} and ${otherwise}`,
       );
     }
     this.settings[name] ??= otherwise;

@@ -12,7 +12,7 @@ import { callSeconds, returnsInTime } from "./deadline.js";
 import { checkMemory, INSTANCES_MAX, touchedBytes } from "./instances.js";
 import { isBundle } from "./interface.js";
 
-/** @throws TrialFailure for a program that does not return */
+/** @throws TrialFailure if the program's `start` hangs */
 export function defaultsAt(program: Program, nodes: number): Readonly<Record<string, number>> {
   const defaults: Record<string, number> = { ...program.settings };
   for (const { module } of [...(program.mixed ?? []), program])

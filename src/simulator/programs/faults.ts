@@ -11,7 +11,7 @@ export interface FaultsOutput {
   readonly waitedForDisk?: true;
 }
 
-/** An outage, and its bit in the field `outageHits`. */
+/** A planned fault, and its bit in `outageHits`, the engine's per-node mask of the faults that target the node. */
 type MarkedOutage = PlannedOutage & { readonly bit: number };
 
 export class NodeFaults {
@@ -43,7 +43,7 @@ export class NodeFaults {
     const now = this.#engine.at(CONTEXT.OUTAGES_NOW);
     return [...this.#outages.values()]
       .flat()
-      .some((each) => each.diskLost && (now & each.bit) !== 0 && this.#hits(each, node));
+      .some((each) => each.diskLost && (now & each.bit) !== 0 && this.#targets(each, node));
   }
 
   /** Applies the `reset` faults that start in this tick to the current shard's connections. */
@@ -53,7 +53,7 @@ export class NodeFaults {
       if (nextBeginning(outage, engine.tick - 1) !== engine.tick) continue;
       const { first, end } = outage.others ?? { first: 0, end: engine.plan.nodes };
       const reaches = (node: number, peer: number): boolean =>
-        this.#hits(outage, node) && peer !== node && first <= peer && peer < end;
+        this.#targets(outage, node) && peer !== node && first <= peer && peer < end;
       for (let node = engine.at(CONTEXT.FIRST); node < engine.at(CONTEXT.END); node++) {
         const isPeer = (peer: number): boolean => reaches(node, peer) || reaches(peer, node);
         if (this.#scripts.reset(node, isPeer) > 0) this.output.resetConnection = true;
@@ -71,11 +71,11 @@ export class NodeFaults {
   #activeOn(effect: PlannedOutage["effect"], node: number): MarkedOutage[] {
     const outages = this.#outages.get(effect) ?? [];
     return outages.filter(
-      (each) => this.#hits(each, node) && ticksLeft(each, this.#engine.tick) > 0,
+      (each) => this.#targets(each, node) && ticksLeft(each, this.#engine.tick) > 0,
     );
   }
 
-  #hits({ bit }: MarkedOutage, node: number): boolean {
+  #targets({ bit }: MarkedOutage, node: number): boolean {
     const engine = this.#engine;
     return (engine.words[engine.fieldAt("outageHits")! + node]! & bit) !== 0;
   }

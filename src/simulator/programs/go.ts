@@ -118,12 +118,12 @@ class GoRuntime {
   readonly #files: Record<string, unknown>;
   readonly #system: System | undefined;
   #printed = "";
-  /** The first line of a panic, and the function in it. */
+  /** The first line of a panic, followed by the function that panicked. */
   #panic = "";
   /** The due time of each pending Go timeout, by id. */
   readonly #timeouts = new Map<number, number>();
   #lastTimeoutId = 0;
-  /** Time of the next alarm of the host. */
+  /** When the timer that was requested from the host fires next. */
   #alarmUs = Infinity;
 
   constructor(host: Host, seed: number, node: number) {
@@ -150,7 +150,7 @@ class GoRuntime {
       Array: new Maker((size) => new Array<unknown>(size).fill(undefined)),
       Uint8Array: new Maker((size) => new Uint8Array(size)),
       Date: new Maker(() => ({ getTimezoneOffset: () => 0 })),
-      crypto: { getRandomValues: (to: Uint8Array) => this.#fill(to) },
+      crypto: { getRandomValues: (to: Uint8Array) => this.#fillRandom(to) },
       fs: this.#files,
       process: this.#system?.process ?? { pid: 1, ppid: 1 },
       path: this.#system?.path ?? { resolve: (name: string) => name },
@@ -183,7 +183,7 @@ class GoRuntime {
           return place;
         };
         const places = [...["go", ...args].map(put), 0, ...env.map(put)];
-        for (const [index, place] of places.entries()) this.#setInt(at + 8 * index, place);
+        for (const [index, place] of places.entries()) this.#writeInt64(at + 8 * index, place);
         go.run(1 + args.length, at);
       },
       buffer: (length) => call("buffer", length) as number,
@@ -208,7 +208,7 @@ class GoRuntime {
       throw fault;
     },
     "runtime.wasmWrite": (sp) => {
-      const at = this.#int(sp + 16);
+      const at = this.#readInt64(sp + 16);
       const length = this.#view.getInt32(sp + 24, true);
       this.#print(new Uint8Array(this.#exports.mem.buffer, at, length));
     },
@@ -216,16 +216,16 @@ class GoRuntime {
       this.#view = new DataView(this.#exports.mem.buffer);
     },
     "runtime.nanotime1": (sp) => {
-      this.#setInt(sp + 8, (this.#now() + UPTIME_US) * NS_PER_US);
+      this.#writeInt64(sp + 8, (this.#now() + UPTIME_US) * NS_PER_US);
     },
     "runtime.walltime": (sp) => {
       const now = this.#host["now"]!() as number;
-      this.#setInt(sp + 8, EPOCH_S + Math.floor(now / US_PER_S));
+      this.#writeInt64(sp + 8, EPOCH_S + Math.floor(now / US_PER_S));
       // Offset each node by a few nanoseconds, because programs seed random generators from the clock.
       this.#view.setInt32(sp + 16, (now % US_PER_S) * NS_PER_US + (this.#node % NS_PER_US), true);
     },
     "runtime.scheduleTimeoutEvent": (sp) => {
-      this.#timeouts.set(++this.#lastTimeoutId, this.#now() + this.#int(sp + 8) * US_PER_MS);
+      this.#timeouts.set(++this.#lastTimeoutId, this.#now() + this.#readInt64(sp + 8) * US_PER_MS);
       this.#view.setInt32(sp + 16, this.#lastTimeoutId, true);
       this.#setAlarm();
     },
@@ -233,7 +233,7 @@ class GoRuntime {
       this.#timeouts.delete(this.#view.getInt32(sp + 8, true));
     },
     "runtime.getRandomData": (sp) => {
-      this.#fill(this.#slice(sp + 8));
+      this.#fillRandom(this.#slice(sp + 8));
     },
     "syscall/js.finalizeRef": (sp) => {
       const id = this.#view.getUint32(sp + 8, true);
@@ -257,10 +257,10 @@ class GoRuntime {
       Reflect.deleteProperty(object, this.#text(sp + 16));
     },
     "syscall/js.valueIndex": (sp) => {
-      this.#store(sp + 24, (this.#load(sp + 8) as unknown[])[this.#int(sp + 16)]);
+      this.#store(sp + 24, (this.#load(sp + 8) as unknown[])[this.#readInt64(sp + 16)]);
     },
     "syscall/js.valueSetIndex": (sp) => {
-      (this.#load(sp + 8) as unknown[])[this.#int(sp + 16)] = this.#load(sp + 24);
+      (this.#load(sp + 8) as unknown[])[this.#readInt64(sp + 16)] = this.#load(sp + 24);
     },
     "syscall/js.valueCall": (sp) => {
       const name = this.#text(sp + 16);
@@ -275,12 +275,12 @@ class GoRuntime {
       this.#apply(make, "class", { args: sp + 16, result: 40 });
     },
     "syscall/js.valueLength": (sp) => {
-      this.#setInt(sp + 16, (this.#load(sp + 8) as unknown[]).length);
+      this.#writeInt64(sp + 16, (this.#load(sp + 8) as unknown[]).length);
     },
     "syscall/js.valuePrepareString": (sp) => {
       const bytes = new TextEncoder().encode(String(this.#load(sp + 8)));
       this.#store(sp + 16, bytes);
-      this.#setInt(sp + 24, bytes.length);
+      this.#writeInt64(sp + 24, bytes.length);
     },
     "syscall/js.valueLoadString": (sp) => {
       this.#slice(sp + 16).set(this.#load(sp + 8) as Uint8Array);
@@ -296,7 +296,7 @@ class GoRuntime {
     },
   };
 
-  #fill(to: Uint8Array): void {
+  #fillRandom(to: Uint8Array): void {
     for (let i = 0; i < to.length; i++) {
       to[i] = threefry(this.#seed, GO_STREAM, this.#node, this.#randomCount++);
     }
@@ -343,8 +343,8 @@ class GoRuntime {
     at: { readonly args: number; readonly result: number },
   ): void {
     const isCallable = typeof call === "function";
-    const from = this.#int(at.args);
-    const count = this.#int(at.args + 8);
+    const from = this.#readInt64(at.args);
+    const count = this.#readInt64(at.args + 8);
     const args = Array.from({ length: count }, (_, i) => this.#load(from + 8 * i));
     const value = isCallable ? (call as Call)(...args) : notImplemented(name);
     // Reload the stack pointer: the call may have re-entered Go and moved its stack.
@@ -359,26 +359,27 @@ class GoRuntime {
     if (!isBytes) return;
     const part = from.subarray(0, to.length);
     to.set(part);
-    this.#setInt(sp + 40, part.length);
+    this.#writeInt64(sp + 40, part.length);
   }
 
-  #int(at: number): number {
+  #readInt64(at: number): number {
     return this.#view.getUint32(at, true) + this.#view.getInt32(at + 4, true) * WORD;
   }
 
-  #setInt(at: number, value: number): void {
+  #writeInt64(at: number, value: number): void {
     this.#view.setUint32(at, value % WORD, true);
     this.#view.setUint32(at + 4, Math.floor(value / WORD), true);
   }
 
   #slice(at: number): Uint8Array {
-    return new Uint8Array(this.#exports.mem.buffer, this.#int(at), this.#int(at + 8));
+    return new Uint8Array(this.#exports.mem.buffer, this.#readInt64(at), this.#readInt64(at + 8));
   }
 
   #text(at: number): string {
     return DECODER.decode(this.#slice(at));
   }
 
+  /** Reads a JavaScript value from Go's memory: a plain number, or a NaN-boxed id. */
   #load(at: number): unknown {
     const value = this.#view.getFloat64(at, true);
     if (value === 0) return undefined;

@@ -17,7 +17,7 @@ export class HeldBytes {
   readonly #engine: EngineState;
   readonly #lives: Uint32Array;
   /** The last tick at which a fault begins or ends. */
-  readonly #calmFrom: number;
+  readonly #faultsEndTick: number;
   /** Packets in flight, by their offset in `Payloads`. */
   readonly #inFlight = new Map<number, HeldPacket>();
   /** The bytes of each stream that have not left its send buffer yet. */
@@ -32,13 +32,13 @@ export class HeldBytes {
       ...outages.flatMap(({ from, until, ends = 0 }) => [from, until, ends]),
       ...partitions.flatMap(({ from, until }) => [from, until]),
     ];
-    this.#calmFrom = Math.max(0, ...edges.filter((tick) => tick < NEVER));
+    this.#faultsEndTick = Math.max(0, ...edges.filter((tick) => tick < NEVER));
   }
 
   /** The tick by which the held bytes have arrived and backoff has ended. A lower bound while some are in flight. */
   get until(): number {
     const { kernels, context, tick } = this.#engine;
-    if (tick < this.#calmFrom) return this.#until;
+    if (tick < this.#faultsEndTick) return this.#until;
     for (const [place, { from, to, lives }] of this.#inFlight) {
       // A node that is still paused now will never resume.
       const isPaused = kernels.isPaused(context, from) + kernels.isPaused(context, to) > 0;
@@ -51,24 +51,25 @@ export class HeldBytes {
 
   /** Records how many bytes are waiting in a stream's send buffer because its window is full. */
   noteBuffered(stream: number, bytes: number): void {
-    if (this.#engine.tick < this.#calmFrom) this.#buffered.set(stream, bytes);
+    if (this.#engine.tick < this.#faultsEndTick) this.#buffered.set(stream, bytes);
   }
 
   /**
-   * The running node has sent a packet.
+   * Records a packet that the running node has sent.
    * @param due the earliest tick at which it arrives
    */
   noteSent(to: number, place: number, length: number, stream: number, due: number): void {
     const { kernels, context, self, tick } = this.#engine;
     const buffered = this.#buffered.get(stream) ?? 0;
+    // After the last fault, track only the bytes that were already buffered before it ended.
     if (buffered > 0 && length > 0) this.#buffered.set(stream, buffered - length);
-    else if (tick >= this.#calmFrom) return;
+    else if (tick >= this.#faultsEndTick) return;
     this.#until = Math.max(this.#until, due, kernels.stalledUntil(context, self, to));
     if (kernels.isUp(context, to) === 0) return;
     this.#inFlight.set(place, { from: self, to, lives: this.#lives[self]! + this.#lives[to]! });
   }
 
-  /** A packet has reached its receiver, or has come back to its sender. */
+  /** Records that a packet has reached its receiver, or has bounced back to its sender. */
   noteTaken(place: number): void {
     if (this.#inFlight.size === 0) return;
     const sent = this.#inFlight.get(place);

@@ -9,7 +9,7 @@ import type { Program } from "../../protocols/program.js";
 import { bytesOf, copy, WORD_BYTES, type Bytes } from "./bytes.js";
 import type { NodeExports } from "./interface.js";
 
-/** Each memory reserves address space, and a process can hold 16,000 of them (measured with Node 26 on x86-64). */
+/** Each WASM memory reserves address space, so a process can hold only 16,000 (measured with Node 26 on x86-64). */
 export const INSTANCES_MAX = 15_000;
 /** The measured overhead per instance, excluding its linear memory. */
 const INSTANCE_BYTES = 8192;
@@ -48,6 +48,7 @@ export interface Instances {
 }
 
 /**
+ * Checks that nodes of `bytes` bytes each fit in `free` bytes of memory.
  * @param trials the number of concurrent trials
  * @param instances the maximum number of instances per process
  * @throws InputError if the nodes do not fit
@@ -127,11 +128,13 @@ export class SharedInstance implements Instances {
   /** Start and length of the state, extended to whole words. */
   readonly #low: number;
   readonly #bytes: number;
+  /** The saved state of every node, back to back. */
   readonly #images: Bytes;
   /** The state before a node starts. */
   readonly #initialState: Uint8Array;
   #exports: NodeExports;
   #memory: Bytes;
+  /** The node whose state is in the instance, or -1. */
   #current = -1;
 
   constructor(make: Make, nodes: number, state: readonly [number, number]) {

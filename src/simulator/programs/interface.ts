@@ -50,7 +50,7 @@ export interface NodeExports {
   spreads?(): boolean;
 }
 
-/** @throws InputError in one line for a module that is not a node */
+/** @throws InputError if the module's imports or exports do not match the node interface */
 export function checkInterface(file: string, module: WebAssembly.Module): void {
   for (const { module: from, name } of WebAssembly.Module.imports(module)) {
     const version = /^hearsay_(\d+)$/.exec(from)?.[1];

@@ -112,8 +112,8 @@ export class NodeLifecycle {
   followChurn(node: number): void {
     const { kernels, context, words, tick } = this.#engine;
     this.#follow(node);
-    // The churn of a node is not updated while an outage has it down.
-    // Its word holds the tick of the next change, above a bit for up or down.
+    // A node's churn word is (tick of the next change << 1) | up-or-down bit. It is not updated during an outage of the
+    // node, so that tick may be in the past. In that case, check again in the next tick.
     const nextChange = words[this.#engine.at(CONTEXT.LIVES_AT) / 4 + node]! >>> 1;
     const ticks = nextChange > tick ? nextChange - tick : 1;
     if (ticks < TICKS_MAX) kernels.setAlarm(context, node, CHANGE, 0, ticks, 0);
@@ -139,14 +139,17 @@ export class NodeLifecycle {
     }
   }
 
-  /** Gives each held node one turn for everything that has reached it in this tick. */
+  /** Gives one turn to each node whose events were queued by `Runner.hold`, to handle this tick's backlog. */
   wakeHeld(): void {
     const runner = this.#runner;
     if (!runner.held?.size) return;
     for (const node of runner.held.keys()) this.call(node, CALL.wake, () => runner.wake!(node));
   }
 
-  /** @param at the index of the timer's message */
+  /**
+   * Handles an engine alarm: a node's timer, a supervisor restart or an upgrade.
+   * @param at the word index of the alarm's message
+   */
   fireTimer(node: number, at: number): void {
     const { kernels, context, words } = this.#engine;
     const id = words[at + MESSAGE_PAYLOAD]!;
@@ -209,7 +212,7 @@ export class NodeLifecycle {
     this.#runner.afterCall?.(node);
   }
 
-  /** A rolling upgrade: see mix.ts. */
+  /** Sets an alarm for each of the node's restarts in a rolling upgrade; see mix.ts. */
   #planUpgrades(node: number): void {
     const { kernels, context, program, seed } = this.#engine;
     for (const ms of restartsMs(program, seed, node)) {

@@ -1,8 +1,9 @@
 /** Stores the payloads of messages in flight, in power-of-two blocks. A payload's handle is the offset of its block. */
 import { bytesOf, copy, type Bytes } from "./bytes.js";
 
-const LEAST_SHIFT = 4;
+const BLOCK_SHIFT_MIN = 4;
 const START_BYTES = 2 ** 14;
+/** The hash multiplier: a prime close to 2^32 divided by the golden ratio. */
 const GOLDEN = 0x9e3779b1;
 
 export class Payloads {
@@ -10,6 +11,7 @@ export class Payloads {
   kept = bytesOf(new ArrayBuffer(START_BYTES));
   readonly #headBytes: number;
   #end = 0;
+  /** The offsets of the free blocks, indexed by log2 of the block size. */
   readonly #free: number[][] = Array.from({ length: 32 }, () => []);
 
   /** @param headBytes the size of a header before each payload: whole words, not included in `length` */
@@ -32,7 +34,7 @@ export class Payloads {
     return place;
   }
 
-  /** Stores a number after the bytes. */
+  /** Stores a 32-bit tag in the spare word after the payload. `markOf` reads it back. */
   mark(place: number, length: number, value: number): void {
     this.kept.words[(place + this.#headBytes + length + 3) >>> 2] = value;
   }
@@ -80,5 +82,5 @@ export class Payloads {
 
 /** log2 of the block size, which leaves room for one word after the payload. */
 function shiftOf(length: number): number {
-  return Math.max(LEAST_SHIFT, 32 - Math.clz32(length + 3));
+  return Math.max(BLOCK_SHIFT_MIN, 32 - Math.clz32(length + 3));
 }

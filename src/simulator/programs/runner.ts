@@ -25,7 +25,10 @@ export interface Death {
   readonly restartMs?: number;
 }
 
-/** What stops. After "process" the kernel closes the sockets and keeps the page cache. "machine" is a power failure. */
+/**
+ * How a node stops. With "process", only the process ends: the kernel closes its sockets and keeps the page cache.
+ * "machine" is a power failure.
+ */
 export type Ending = "process" | "machine";
 
 /** An outgoing packet. Only packets from TypeScript nodes have a port. */
@@ -66,9 +69,9 @@ export interface Runner {
    * @param isEarly whether it bounced before the connection timed out
    */
   returned?(node: number, place: number, length: number, isEarly: boolean): void;
-  /** A packet of a stream reached a node that is up, but has not started yet. */
+  /** Handles a stream packet for a node whose machine is up, but whose process has not started yet. */
   early?(node: number, from: number, place: number, length: number): void;
-  /** A packet of a stream reached a machine whose process has exited. */
+  /** Handles a stream packet for a node whose machine is up, but whose process has exited. */
   refuse?(node: number, from: number, place: number): void;
   timer(node: number, id: number): void;
   inform(node: number): void;
@@ -118,10 +121,10 @@ export class ModuleRunner implements Runner {
     const make = (node: number): { readonly exports: object } => {
       const module = moduleOf(program, seed, node, engine.now / US_PER_MS);
       const { imports, note, print } = calls;
-      const open = (own: WebAssembly.Imports): { readonly exports: object } =>
+      const open = (nodeImports: WebAssembly.Imports): { readonly exports: object } =>
         instantiate(
           module,
-          { imports: own, note, print, steadyNow: () => engine.now },
+          { imports: nodeImports, note, print, steadyNow: () => engine.now },
           { seed, node },
         );
       return tape === undefined ? open(imports) : tape.make(node, imports, open);
@@ -162,7 +165,7 @@ export class ModuleRunner implements Runner {
     return { body: this.#parts.payloads.kept.bytes.subarray(place, place + length) };
   }
 
-  /** A stream ends when its receiver stops or restarts. */
+  /** Drops stream data if the receiver has stopped or restarted since it was sent, because that ends the stream. */
   hears(node: number, place: number, length: number, how: number): boolean {
     const { payloads, lives } = this.#parts;
     return how !== STREAM || payloads.markOf(place, length) === lives[node];

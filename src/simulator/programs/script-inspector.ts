@@ -21,8 +21,8 @@ export class ScriptInspector {
   readonly #started = new Set<number>();
   /** Cached views, shared by all properties in a step unless a node runs or ends in between. */
   #cached: { readonly tick: number; readonly views: readonly unknown[] } | undefined;
-  /** The copy of the modules in which properties run. */
-  #alone: NodeProcess | undefined;
+  /** A separate copy of the node's code, outside the cluster, in which properties are evaluated. */
+  #propertyProcess: NodeProcess | undefined;
 
   /** @param processes the runner's live list, with undefined for a node that is down */
   constructor(parts: RunnerParts, world: World, processes: readonly (NodeProcess | undefined)[]) {
@@ -31,11 +31,11 @@ export class ScriptInspector {
     this.#idle = {
       ...idleWorld(world),
       // Properties run as node 0, but must not see that node's clock skew.
-      skewMs: (node) => (running() === this.#alone?.loop ? 0 : world.skewMs(node)),
+      skewMs: (node) => (running() === this.#propertyProcess?.loop ? 0 : world.skewMs(node)),
       setting: (name, otherwise) => world.setting(name, otherwise),
       noteRefusal: (message) => world.noteRefusal(message),
       print: (text) =>
-        world.print(running() === this.#alone?.loop ? `in a property: ${text}` : text),
+        world.print(running() === this.#propertyProcess?.loop ? `in a property: ${text}` : text),
     };
   }
 
@@ -50,7 +50,7 @@ export class ScriptInspector {
 
   /** The node definition, from a separate copy of the modules that does not run as a node. */
   definition(): NodeDefinition {
-    return this.#loadedAlone().definition!;
+    return this.#loadPropertyProcess().definition!;
   }
 
   /** Each node's view: undefined while the node is down or starting, and null if it has none. */
@@ -88,26 +88,26 @@ export class ScriptInspector {
 
   /** Runs code of the definition, such as a property. It sees the simulated time, and has no effect on the trial. */
   evaluate<T>(read: () => T, what?: () => string): T {
-    return this.#observe(this.#loadedAlone(), read, undefined, what);
+    return this.#observe(this.#loadPropertyProcess(), read, undefined, what);
   }
 
   /** The bundle whose code is running, either as a node or to evaluate a property. */
   runningBundle(): NodeBundle {
     const nodeProcess = this.#processes[running().id];
-    return (nodeProcess?.loop === running() ? nodeProcess : this.#alone!).bundle;
+    return (nodeProcess?.loop === running() ? nodeProcess : this.#propertyProcess!).bundle;
   }
 
-  #loadedAlone(): NodeProcess {
+  #loadPropertyProcess(): NodeProcess {
     const { engine } = this.#parts;
-    if (this.#alone !== undefined) return this.#alone;
+    if (this.#propertyProcess !== undefined) return this.#propertyProcess;
     engine.openCall(0, CALL.law);
-    this.#alone = loadAlone(
+    this.#propertyProcess = loadAlone(
       engine.program.module as NodeBundle,
       engine.plan.nodes,
       this.#idle.patches,
     );
     engine.closeCall();
-    return this.#alone;
+    return this.#propertyProcess;
   }
 
   /** @throws TrialFailure when `read` throws */

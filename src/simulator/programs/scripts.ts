@@ -68,10 +68,11 @@ export class ScriptHost implements Runner {
   readonly #bridge: EngineBridge;
   readonly #processes: (NodeProcess | undefined)[];
   readonly #disks: (Disk | undefined)[] = [];
+  /** Stream packets that arrived before their node started, by node. */
   readonly #early = new Map<number, Packet[]>();
   /** The nodes whose process has ended, and whose machine answers with resets. */
   readonly #withoutProcess = new Set<number>();
-  readonly #restarts = new Set<string>();
+  readonly #restartCauses = new Set<string>();
   readonly #memory = new HeldMemory();
   #checkedMs = 0;
   #listener: StateListener | undefined;
@@ -135,7 +136,7 @@ export class ScriptHost implements Runner {
     this.#listener?.(this.#parts.engine.now / US_PER_MS, node);
   }
 
-  /** What a node stores survives its restarts, unless this disk is cleared. */
+  /** The node's disk, which is created on first use and survives restarts. */
   diskOf(node: number): Disk {
     return (this.#disks[node] ??= new Disk(checkNotExited));
   }
@@ -215,7 +216,8 @@ export class ScriptHost implements Runner {
       this.#processes[peer] === undefined || payloads.markOf(place, length) !== lives[peer];
     const hasRestarted = hasNewProcess && engine.kernels.isUp(engine.context, peer) === 1;
     const silence = isEarly ? "down" : "silent";
-    const fate = hasRestarted ? "restarted" : this.#withoutProcess.has(peer) ? "killed" : silence;
+    const fateWithoutRestart = this.#withoutProcess.has(peer) ? "killed" : silence;
+    const fate = hasRestarted ? "restarted" : fateWithoutRestart;
     nodeProcess.takeBack(packet, fate);
     if (!this.held.has(node)) nodeProcess.wake();
     this.#finishTurn(nodeProcess);
@@ -284,7 +286,7 @@ export class ScriptHost implements Runner {
       instanceBytes,
       ...(work && { work }),
       ...(refusals.length > 0 && { refusals }),
-      ...(this.#restarts.size > 0 && { restarts: [...this.#restarts] }),
+      ...(this.#restartCauses.size > 0 && { restarts: [...this.#restartCauses] }),
       ...diskUse(this.#disks),
       ...this.streams.output(),
     };
@@ -308,7 +310,7 @@ export class ScriptHost implements Runner {
     calls.print([death.cause, ...death.stack].join("\n    at "));
     const restartMs = loop.failure.error instanceof NodeFault ? undefined : nodeProcess.restartMs();
     if (restartMs === undefined) throw new ScriptDeath(death);
-    if (this.#restarts.size < NOTES_MAX) this.#restarts.add(death.cause);
+    if (this.#restartCauses.size < NOTES_MAX) this.#restartCauses.add(death.cause);
     calls.print(`\nthe supervisor restarts the node in ${restartMs} ms`);
     throw new ScriptDeath({ ...death, restartMs });
   }

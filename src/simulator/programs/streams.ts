@@ -75,6 +75,7 @@ export class Streams implements StreamRules {
   }
 
   noteBreak(end: number): void {
+    // The two endpoint ids of a connection differ only in their lowest bit, so this counts it once.
     this.#broken.add(end >>> 1);
   }
 

@@ -30,6 +30,7 @@ export class Tape {
   readonly calls: TapedCall[] = [];
   /** The number of packets that the node sent during these calls. */
   sent = 0;
+  /** The packets sent in the current call. They are added to `sent` when it returns. */
   #sending = 0;
 
   constructor(node: number) {

@@ -42,9 +42,10 @@ export function wasiCalls({
   const view = (): DataView => new DataView(memory().buffer);
   const bytes = (at: number, length: number): Uint8Array =>
     new Uint8Array(memory().buffer, at >>> 0, length >>> 0);
-  const zero = (at: number, length: number): number => (bytes(at, length).fill(0), SUCCESS);
-  const noStrings: Call = (countAt, sizeAt) => zero(countAt, 4) + zero(sizeAt, 4);
-  const time = (at: number, ns: number): number => {
+  const writeZeros = (at: number, length: number): number => (bytes(at, length).fill(0), SUCCESS);
+  // Reports an empty argument list or environment: zero strings, of zero bytes in total.
+  const noStrings: Call = (countAt, sizeAt) => writeZeros(countAt, 4) + writeZeros(sizeAt, 4);
+  const writeTime = (at: number, ns: number): number => {
     view().setBigUint64(at >>> 0, BigInt(Math.round(ns)), true);
     return SUCCESS;
   };
@@ -64,7 +65,7 @@ export function wasiCalls({
       words.setUint32(writtenAt >>> 0, written, true);
       return SUCCESS;
     },
-    fd_read: (fd, _list, _count, readAt) => (fd === 0 ? zero(readAt, 4) : BAD_DESCRIPTOR),
+    fd_read: (fd, _list, _count, readAt) => (fd === 0 ? writeZeros(readAt, 4) : BAD_DESCRIPTOR),
     fd_fdstat_get: (fd, at) => {
       if (fd >>> 0 > STDERR) return BAD_DESCRIPTOR;
       bytes(at, FDSTAT_BYTES).fill(0)[0] = CHARACTER_DEVICE;
@@ -79,8 +80,8 @@ export function wasiCalls({
     environ_sizes_get: noStrings,
     environ_get: () => SUCCESS,
     clock_time_get: (clock, _precision, at) =>
-      time(at, (clock === REALTIME ? now() : steadyNow()) * NS_PER_US),
-    clock_res_get: (_clock, at) => time(at, NS_PER_US),
+      writeTime(at, (clock === REALTIME ? now() : steadyNow()) * NS_PER_US),
+    clock_res_get: (_clock, at) => writeTime(at, NS_PER_US),
     random_get: (at, length) => {
       const target = bytes(at, length);
       for (let index = 0, word = 0; index < target.length; index++) {

@@ -8,7 +8,7 @@ import { queueName, SIZES_MIB, TRIAL_QUEUE, type TrialJob, type TrialOutcome } f
 
 export type Claim = Job<TrialJob>;
 
-/** A claim expires after `heartbeatSeconds` without a heartbeat. */
+/** A claim expires after `heartbeatSeconds` without a heartbeat, so six are sent in that time. */
 const BEAT_MS = (TRIAL_QUEUE.heartbeatSeconds * 1000) / 6;
 
 export class Claims {

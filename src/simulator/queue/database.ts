@@ -1,6 +1,6 @@
 /**
- * The queue in PostgreSQL: pg-boss with its own schema. When the database becomes unreachable, the program waits for
- * it. When it comes back without the queue, the queue is created again.
+ * Connects to the trial queue, which pg-boss keeps in its own PostgreSQL schema. If the database becomes unreachable,
+ * operations wait and retry. If the database comes back without the queue, the queue is recreated.
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { ClientConfig } from "pg";
@@ -11,7 +11,7 @@ import { statementFailure } from "../../shared/postgres/failure.js";
 import { PARCEL_QUEUE, PARCEL_QUEUE_OPTIONS, queueName, SIZES_MIB, TRIAL_QUEUE } from "./jobs.js";
 import { hasQueue, SCHEMA } from "./schema.js";
 
-/** Time between two searches for lost runners. */
+/** The interval, in seconds, at which pg-boss checks for runners that have stopped sending heartbeats. */
 const WATCH_S = 5;
 const RETRY_MS = 1000;
 /** The size of this process's connection pool, shared by our statements and pg-boss's own. */
@@ -76,6 +76,7 @@ export class QueueDatabase implements QueueAccess {
   static async open(address: string, user: QueueUser): Promise<QueueDatabase> {
     const { client, config } = await connect("--queue", address);
     try {
+      // Called only because it throws if the schema is not hearsay's.
       await hasQueue(client);
       return new QueueDatabase(config, user, await startBoss(config, user));
     } catch (error) {

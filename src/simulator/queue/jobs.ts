@@ -25,7 +25,7 @@ export interface Parcels {
 export interface TrialJob {
   /** The key of the combination of settings. */
   readonly key: string;
-  /** "fanout 3, 5 % loss", or the scenario's name: for `hearsay queue`. */
+  /** The label that `hearsay queue` shows: the scenario's name, or settings such as "fanout 3, 5 % loss". */
   readonly title: string;
   readonly settings: PlainSettings;
   readonly trial: number;
@@ -35,8 +35,9 @@ export interface TrialJob {
 }
 
 /**
- * `failure` is the reason, for a trial that can never succeed. `examined` is the outcome of a case of a hunt. It is JSON
- * text, because PostgreSQL changes the order of keys, and refuses some characters that a view may have.
+ * The result of a job: a trial's record, the outcome of a hunt case (`examined`), or the reason why the trial can never
+ * succeed (`failure`). `examined` is JSON text, because PostgreSQL would reorder an object's keys and reject some
+ * characters that a node's view may contain.
  */
 export type TrialOutcome =
   | { readonly trial: TrialRecord }
@@ -88,7 +89,7 @@ export function queueName(engine: string, sizeMib: number): string {
   return `${engine}/${sizeMib}`;
 }
 
-/** @returns undefined for more memory than any runner can have */
+/** The smallest of `SIZES_MIB` that holds this many bytes, or undefined if none does. */
 export function sizeOf(bytes: number): number | undefined {
   return SIZES_MIB.find((size) => bytes <= size * 2 ** 20);
 }

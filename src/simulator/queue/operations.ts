@@ -1,4 +1,4 @@
-/** The database operations of `queue` and `runner`. Commands get them from their host, and tests replace them. */
+/** The database operations behind the `queue` and `runner` commands. They are injected, so tests can replace them. */
 import { QueueDatabase, readQueue } from "./database.js";
 import { engineName } from "./jobs.js";
 import { serveQueue } from "./runner.js";

@@ -6,10 +6,10 @@ import { PARCEL_QUEUE, SIZES_MIB } from "./jobs.js";
 export const SCHEMA = "hearsay_queue";
 
 /** Columns that every version of pg-boss has. */
-const MARKS = ["version.cron_on", "queue.policy", "job.singleton_key"];
+const PG_BOSS_COLUMNS = ["version.cron_on", "queue.policy", "job.singleton_key"];
 
 /**
- * Writes nothing.
+ * Checks, without writing, whether the database contains hearsay's queue.
  * @returns false when there is no queue yet
  * @throws InputError when the schema has tables or queues that hearsay did not make
  */
@@ -26,7 +26,7 @@ export async function hasQueue(client: Client): Promise<boolean> {
     queue.startsWith("__pgboss__") ||
     SIZES_MIB.some((size) => queue.endsWith(`/${size}`));
   if (
-    MARKS.every((mark) => columns.includes(mark)) &&
+    PG_BOSS_COLUMNS.every((mark) => columns.includes(mark)) &&
     (await names(`SELECT name FROM ${SCHEMA}.queue`)).every(isOwn)
   ) {
     return true;

@@ -39,6 +39,7 @@ export class Sender {
   constructor(database: QueueDatabase, engine: string, note: (line: string) => void) {
     this.engine = engine;
     this.#database = database;
+    // Do not print the same note twice in a row.
     let printed = "";
     this.#note = (line) => {
       if (line !== printed) note(line);
@@ -138,12 +139,13 @@ export class Sender {
   async checkStalled(jobs: readonly Queued[]): Promise<void> {
     // A database that was restored from an older copy may lack some trials.
     await this.put(jobs);
+    // A queue's name is "ENGINE/MIB"; see `queueName`.
     const sizes = [...byQueue(jobs).keys()].map((name) => Number(name.split("/")[1]));
     const needed = Math.max(...sizes);
     const runners = await connectedRunners(this.#database);
-    const fitting = runners.filter(({ engine }) => engine === this.engine);
-    const largest = Math.max(0, ...fitting.map(({ memoryMib }) => memoryMib));
-    if (fitting.length === 0) {
+    const sameVersion = runners.filter(({ engine }) => engine === this.engine);
+    const largest = Math.max(0, ...sameVersion.map(({ memoryMib }) => memoryMib));
+    if (sameVersion.length === 0) {
       const others = new Set(runners.map(({ engine }) => engine));
       const other =
         others.size === 0

@@ -18,13 +18,17 @@ export interface FailedTrial {
 }
 
 const REASONS_MAX = 10;
-/** pg-boss has no state for a trial that can never succeed. Such a job is completed, and its result is the reason. */
+/**
+ * SQL that maps a pg-boss state to a `QueueState`. pg-boss has no state for a trial that can never succeed, so such a
+ * job is stored as completed, with a `failure` key in its output.
+ */
 const STATE = `CASE
   WHEN state IN ('created', 'retry') THEN 'waiting'
   WHEN state = 'active' THEN 'running'
   WHEN state = 'cancelled' THEN 'cancelled'
   WHEN state = 'failed' OR output ? 'failure' THEN 'failed'
   ELSE 'done' END`;
+/** SQL that selects trial jobs. Only trial queues have a slash in their name; see `queueName`. */
 const TRIALS = `${SCHEMA}.job WHERE name LIKE '%/%'`;
 
 export async function versionStates(database: QueueAccess): Promise<readonly VersionState[]> {

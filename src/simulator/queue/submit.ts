@@ -54,7 +54,7 @@ export function submitTo(database: QueueDatabase, submission: Submission): RunTr
       }
       await sender.put(fresh);
     };
-    let silent = 0;
+    let silentPolls = 0;
     try {
       for (await fill(); pending.size > 0;) {
         signal?.throwIfAborted();
@@ -68,10 +68,10 @@ export function submitTo(database: QueueDatabase, submission: Submission): RunTr
           }
         }
         if (finished.length > 0) {
-          silent = 0;
+          silentPolls = 0;
           await fill();
-        } else if (++silent === SILENT_POLLS) {
-          silent = 0;
+        } else if (++silentPolls === SILENT_POLLS) {
+          silentPolls = 0;
           await sender.checkStalled([...pending.values()].map(({ job }) => job));
         } else await delay(POLL_MS);
       }

@@ -1,4 +1,4 @@
-/** Runs the first trial of newly compiled steps under a watchdog, in case they contain an infinite loop. */
+/** Runs the first trial of a newly compiled protocol under a watchdog, in case its code contains an infinite loop. */
 import { isDebugged } from "../../shared/debugged.js";
 import { Hangs } from "../../shared/errors.js";
 import { announceWarnings } from "../../shared/step-findings.js";

@@ -19,34 +19,38 @@ const REPEATS_MAX = 30;
 
 export function eventsOf({ nodes, network, clock }: Scenario): Event[] {
   const { partitions = [], outages: parts = [] } = network.environment ?? {};
+  // A rolling restart is split into one outage per batch. List the whole restart once.
   const outages = [...new Set(parts.map((outage) => outage.partOf ?? outage))];
-  const at = (time: Duration): number => onAxis(time, clock);
-  const cuts = partitions.map((partition) =>
-    spanOf(partitionName(partition, nodes), partition, at),
+  const toAxis = (time: Duration): number => onAxis(time, clock);
+  const partitionSpans = partitions.map((partition) =>
+    spanOf(partitionName(partition, nodes), partition, toAxis),
   );
-  const downs = outages.flatMap((outage) => {
+  const outageSpans = outages.flatMap((outage) => {
     const first = spanOf(
       outageName(outage, nodes),
       { ...outage, until: lastSpan(outage).until },
-      at,
+      toAxis,
     );
     const { every } = outage;
     if (every === null || first.until === null) return [first];
     return Array.from({ length: REPEATS_MAX }, (_, index) => ({
       name: index === 0 ? first.name : "",
-      from: first.from + index * at(every),
-      until: first.until! + index * at(every),
+      from: first.from + index * toAxis(every),
+      until: first.until! + index * toAxis(every),
     }));
   });
-  return [...cuts, ...(outages.length > OUTAGES_MAX ? [mergeSpans(downs)] : downs)];
+  return [
+    ...partitionSpans,
+    ...(outages.length > OUTAGES_MAX ? [mergeSpans(outageSpans)] : outageSpans),
+  ];
 }
 
 function spanOf(
   name: string,
   { from, until }: { readonly from: Duration; readonly until: Duration | null },
-  at: (time: Duration) => number,
+  toAxis: (time: Duration) => number,
 ): Event {
-  return { name, from: at(from), until: until === null ? null : at(until) };
+  return { name, from: toAxis(from), until: until === null ? null : toAxis(until) };
 }
 
 function mergeSpans(events: readonly Event[]): Event {

@@ -1,4 +1,4 @@
-/** Gathers the evidence on each goal from a run's trials, for metrics/goals.ts to judge. */
+/** Collects from a run's trials the evidence on each goal (a limit on a measure), which metrics/goals.ts judges. */
 import type { GoalRecord, TrialRecord } from "../../records/run/record.js";
 import { isUpper, type Goal } from "../metrics/goal-statistics.js";
 import { judgeGoals, type GoalResult, type TrialEvidence } from "../metrics/goals.js";
@@ -61,7 +61,7 @@ function leastValue(scenario: Scenario, trial: TrialRecord, goal: Goal): number 
   const changes = eventsOf(scenario).flatMap(({ name, from, until }) =>
     name === "" ? [] : [from, until ?? from],
   );
-  // Coverage times are measured from the first news. Other times may start as late as the last event.
+  // Coverage times are measured from when spreading starts. Other times may start as late as the last event.
   const start = goal.measure.startsWith("timeTo")
     ? (protocol.leadMs?.(parameters, clock.tickMs * clock.periodTicks) ?? 0)
     : Math.max(0, ...changes);
@@ -71,7 +71,7 @@ function leastValue(scenario: Scenario, trial: TrialRecord, goal: Goal): number 
 }
 
 /**
- * Everything that the judge needs to know about a trial.
+ * Everything that `judgeGoals` needs to know about a trial.
  * @param isLongEnough whether the caller has chosen the length of the trials for these goals
  */
 export function evidenceOf(

@@ -11,14 +11,14 @@ import { inTicks } from "../network/duration.js";
 import type { TrialSettings } from "../scenario/scenario.js";
 import type { FinishedTrial } from "../workers/jobs.js";
 
-/** The run gets a note when rates apply to less than this share of the counted bytes. */
+/** A run gets a note if its bandwidth limits apply to less than this share of the bytes that the model counts. */
 const CARRIED_MIN = 0.8;
 /** Up to this loss rate, even the tail latencies of connections match measurements on Linux. */
 const MEASURED_LOSS_MAX = 0.05;
-/** Up to this size, which is the first window, the mean delay under loss agrees with that of Linux. */
+/** Up to this message size, TCP's initial window, the mean delay under loss agrees with that of Linux. */
 const MEASURED_BYTES_MAX = 14_600;
 
-/** One sentence for each such setting. */
+/** Returns a one-sentence note for each setting that had no effect, or only a partial one. */
 export function idleSettings(settings: TrialSettings, result: FinishedTrial): string[] {
   return [
     ...idleFaults(settings),

@@ -1,6 +1,6 @@
 /**
- * A gate benchmark for the time that a user's program takes per message. It replays the inputs that
- * one node received in a trial. Built into dist/measure/program.js, which the gate loads.
+ * Benchmarks the time that a user's program takes per message, by replaying the inputs that one node received in a
+ * trial. This file is built into dist/measure/program.js, which the performance gate (src/gate) loads.
  */
 import { join } from "node:path";
 import { compileWasm, wasmBackend } from "../../shared/kernels/wasm.js";

@@ -18,10 +18,11 @@ const TRIALS_IF_DYING = 100;
 /** Rough costs in ms on both backends together, fitted to all built-in models with 50 nodes, and to rumors up to 1e5. */
 const COST_MS = {
   trial: 3,
+  /** Per message: on the bit-level fast path, in any other plain rumor model, and in a model with its own measures. */
   messageOfBits: 0.000_05,
   messageOfRumor: 0.000_5,
   message: 0.002,
-  /** Cheaper, because a single shard skips idle ticks. */
+  /** Per tick of a trial with one shard. That is cheaper than `tickOfShard`, because idle ticks are skipped. */
   tickAlone: 0.000_2,
   tickOfShard: 0.000_4,
   stateByteInRound: 0.000_005,
@@ -41,12 +42,14 @@ export function trialsInAll(scenario: Scenario, first: readonly TrialRecord[]): 
   if (spareMs === 0 || first.length < trials) return trials;
   // Plan for one worker, so that the estimate does not depend on the worker count.
   const plan = planTrial({ ...scenario, workers: 1, observe: false });
-  const eachMs = sum(first, (trial) => costMs(scenario, plan, trial)) / trials;
+  const msPerTrial = sum(first, (trial) => costMs(scenario, plan, trial)) / trials;
   const mayDie =
     first[0]!.metrics["diedOut"] !== undefined &&
     first.some(({ stopped }) => plan.dies || stopped === "quiescent");
   const wanted = wantedCounts(scenario, mayDie);
-  return wanted.find((count) => count > trials && (count - trials) * eachMs <= spareMs) ?? trials;
+  return (
+    wanted.find((count) => count > trials && (count - trials) * msPerTrial <= spareMs) ?? trials
+  );
 }
 
 /** An upper bound on `trialsInAll`, known before any trial has run. */

@@ -73,7 +73,10 @@ async function probedCopy(
   }
 }
 
-/** The messages of each step, and what the clients saw. Bytes may differ, because replies use up message ids. */
+/**
+ * What must be equal in the original and the copy: the message count per step, and what the clients saw. Byte counts
+ * may differ, because replies to probes use up message ids.
+ */
 function behaviourOf({ series, output }: FinishedTrial) {
   const { metrics, set } = output!.clients!;
   const names = ["operations", "availability", ...["stable", "answer"].flatMap(measuresOfTime)];

@@ -6,7 +6,7 @@ import type { Scenario } from "../scenario/scenario.js";
 
 /** The most numbers in all series of a record. Each takes 3 to 8 characters, and records/json-text.ts reads up to 2^28. */
 export const NUMBERS_MAX = 40_000_000;
-/** The series common to all models: time, coverage, messages, live nodes, and traffic between data centres. */
+/** The number of series that all models have: time, coverage, messages, live nodes, and traffic between data centres. */
 const SERIES = 5;
 
 /** A series longer than STEPS_MAX is downsampled to about POINTS points, which is enough for any chart. */
@@ -28,7 +28,8 @@ export function stepsPerPoint({
 }
 
 /**
- * The size of an endless model's record is known before the first trial, because it always runs to the last round.
+ * Rejects a run whose record would be too large. Only endless models are checked: they always run to the round limit,
+ * so their record's size is known in advance.
  * @throws InputError with the number of trials that would fit
  */
 export function checkRecordSize({
@@ -51,10 +52,10 @@ export function checkRecordSize({
   const points = Math.ceil(steps / stepsPerPoint({ protocol, clock, stop }));
   const numbersPerTrial = points * (SERIES + Object.keys(modelSeries).length) * backends.length;
   if (numbersPerTrial * trials <= NUMBERS_MAX) return;
-  const fitting = Math.floor(NUMBERS_MAX / numbersPerTrial);
+  const trialsThatFit = Math.floor(NUMBERS_MAX / numbersPerTrial);
   throw new InputError(
     `a record holds at most ${formatCount(NUMBERS_MAX)} numbers, but ${trials} trials of ${stop.maxRounds} rounds produce ` +
       `${formatCount(numbersPerTrial * trials)}: ` +
-      `--trials ${fitting} fits`,
+      `--trials ${trialsThatFit} fits`,
   );
 }

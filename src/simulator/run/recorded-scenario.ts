@@ -32,13 +32,14 @@ export async function scenarioFrom(
     stop,
   };
   // Prefer the default round limit if it matches, because only a default limit can extend a trial.
-  const usual = await build(settings).catch(() => undefined);
+  const withDefaultLimit = await build(settings).catch(() => undefined);
   const scenario =
-    usual !== undefined && usual.stop.maxRounds === (maxRounds ?? usual.stop.maxRounds)
-      ? usual
+    withDefaultLimit !== undefined &&
+    withDefaultLimit.stop.maxRounds === (maxRounds ?? withDefaultLimit.stop.maxRounds)
+      ? withDefaultLimit
       : await build({ ...settings, stop: { ...stop, maxRounds } });
   const rebuilt = scenarioRecord(scenario);
-  const lost = [
+  const unreproducible = [
     ...network.flatMap(([name]) =>
       name in rebuilt.network || networkFields.includes(name) ? [] : `network.${name}`,
     ),
@@ -47,8 +48,8 @@ export async function scenarioFrom(
       typeof value === "number" && rebuilt.parameters[name] !== value ? `parameters.${name}` : [],
     ),
   ];
-  if (lost.length === 0) return scenario;
+  if (unreproducible.length === 0) return scenario;
   throw new InputError(
-    `the scenario of this record cannot be run again: it describes ${lost.join(", ")}, but not the underlying settings; pass the original settings instead`,
+    `the scenario of this record cannot be run again: it describes ${unreproducible.join(", ")}, but not the underlying settings; pass the original settings instead`,
   );
 }

@@ -31,8 +31,9 @@ function waitedShareOf({ elapsedMs, waitedMs }: BackendTimes): number {
 }
 
 /**
- * Longer trials are interrupted more often, so waiting biases the ratio instead of only adding noise. It cannot
- * simply be subtracted, because threads also wait for each other. So the interval grows to include the ratio without it.
+ * Widens the confidence interval to include the ratio that trials would have had without waiting for a core. Longer
+ * trials are interrupted more often, so waiting biases the ratio instead of only adding noise. The waiting time cannot
+ * simply be subtracted, because threads also wait for each other.
  */
 function widen([low, high]: Interval, wasm: BackendTimes, ts: BackendTimes): Interval {
   if (low === null || high === null) return [low, high];

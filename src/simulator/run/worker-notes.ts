@@ -18,7 +18,7 @@ export function workerNotes(scenario: Scenario, cores = availableParallelism()):
   }
   if (shards < workers) return [`only ${shards} of ${workers} workers can be used: ${division}`];
   // On the mailbox path each worker owns whole shards, so the worker with the most sets the pace.
-  const enough = Math.ceil(shards / Math.ceil(shards / workers));
-  if (plan.path !== "mailbox" || enough === workers) return [];
-  return [`${workers} workers are no faster than ${enough}: ${division}`];
+  const equallyFastWorkers = Math.ceil(shards / Math.ceil(shards / workers));
+  if (plan.path !== "mailbox" || equallyFastWorkers === workers) return [];
+  return [`${workers} workers are no faster than ${equallyFastWorkers}: ${division}`];
 }

@@ -1,6 +1,6 @@
 /**
- * Validates measure names in `answer`, and checks that a user's measures do not clash with built-in
- * ones.
+ * Validates the names in a scenario's `answer` (its list of headline measures), and checks that a user's measures do
+ * not clash with built-in ones.
  */
 import { meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -30,7 +30,7 @@ export function checkAnswerName(field: string, name: string, protocol: Protocol)
   );
 }
 
-/** The engine stores its own values under these names, after those of the model. */
+/** The engine stores its own values under these names, which would overwrite a model's measure of the same name. */
 const OVERWRITTEN = ["rounds", "elapsedMs", "nsPerNodeRound", "live"];
 
 function declaredNames({ measures }: Protocol): string[] {
@@ -49,7 +49,10 @@ export function checkGaugeNames(protocol: Protocol, file: string): void {
     );
 }
 
-/** A line for each gauge or count that hides a measure of every run. Released protocols may have such names. */
+/**
+ * A note for each gauge or count that shadows a common built-in measure. This is not an error, because existing
+ * protocols may use such names.
+ */
 export function hiddenMeasureNotes(protocol: Protocol): string[] {
   return declaredNames(protocol)
     .filter((name) => COMMON_MEASURES.some((measure) => measure.name === name))
@@ -60,7 +63,8 @@ export function hiddenMeasureNotes(protocol: Protocol): string[] {
 }
 
 /**
- * A condition must not hide a measure that every run has, and `sameAs` must name a time of a built-in protocol.
+ * Checks a protocol's `until` conditions. None may shadow a common built-in measure, and `sameAs` must name a time
+ * that a built-in protocol measures.
  * @throws InputError
  */
 export function checkConditionNames(protocol: Protocol, file: string): void {

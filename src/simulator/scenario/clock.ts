@@ -1,4 +1,4 @@
-/** The clock of a scenario: its kind, tick and period, and the effect of a period on the times of a model. */
+/** Resolves a scenario's clock: its kind, tick and gossip period. A custom period may scale all of a model's times. */
 import { FAULT_NAMES, type ShortFaults } from "../settings/faults.js";
 import { checkChoice } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -38,8 +38,8 @@ export function resolveClock(
     return { clock: { kind, ...rounds }, notes: [] };
   }
   const tickMs = clock.tickMs ?? CLOCK.tickMs.default;
-  const ownMs = protocol.periodMs?.(given.parameters);
-  const periodMs = clock.periodMs ?? ownMs ?? CLOCK.periodMs.default;
+  const modelPeriodMs = protocol.periodMs?.(given.parameters);
+  const periodMs = clock.periodMs ?? modelPeriodMs ?? CLOCK.periodMs.default;
   const periodTicks = Math.round(periodMs / tickMs);
   if (periodTicks < 1 || Math.abs(periodTicks * tickMs - periodMs) > 1e-9 * periodMs) {
     throw new InputError(
@@ -47,12 +47,12 @@ export function resolveClock(
     );
   }
   const timer = clock.timer ?? CLOCK.timer.default;
-  const scaling = scalingNotes(protocol, given, ownMs, label);
+  const scaling = scalingNotes(protocol, given, modelPeriodMs, label);
   const faultTimes = faultNotes(given.settings, periodMs, label);
   return { clock: { kind, tickMs, periodTicks, timer }, notes: [...scaling, ...faultTimes] };
 }
 
-/** Older files may have a period without effect, so it is accepted there. A flag without effect is refused. */
+/** Rejects an inapplicable period if it comes from a flag. In a file it is accepted, so that older files still run. */
 function refuseFlag(periodMs: number | undefined, label: Label, why: string): void {
   const field = label("clock.periodMs");
   if (periodMs !== undefined && field.startsWith("--")) throw new InputError(`${field} ${why}`);
@@ -62,10 +62,10 @@ function refuseFlag(periodMs: number | undefined, label: Label, why: string): vo
 function scalingNotes(
   protocol: Protocol,
   { settings: { clock = {} }, parameters }: Given,
-  ownMs: number | undefined,
+  modelPeriodMs: number | undefined,
   label: Label,
 ): string[] {
-  if (clock.periodMs === undefined || ownMs === undefined) return [];
+  if (clock.periodMs === undefined || modelPeriodMs === undefined) return [];
   const name = periodParameter(protocol, parameters);
   if (name !== undefined) {
     refuseFlag(
@@ -74,18 +74,23 @@ function scalingNotes(
       `is set by a parameter of ${protocol.id}: --set ${name}=${clock.periodMs}`,
     );
   }
-  if (clock.periodMs === ownMs) return [];
+  if (clock.periodMs === modelPeriodMs) return [];
   const given = `${label("clock.periodMs")} ${clock.periodMs}`;
   if (protocol.timesInMs === true) {
-    return name === undefined ? [] : [`${given} replaces ${name} ${ownMs} of ${protocol.id}`];
+    return name === undefined
+      ? []
+      : [`${given} replaces ${name} ${modelPeriodMs} of ${protocol.id}`];
   }
   const what = name ?? "period";
   return [
-    `${given} scales all times of ${protocol.id}: its ${what} of ${ownMs} ms lasts ${clock.periodMs} ms`,
+    `${given} scales all times of ${protocol.id}: its ${what} of ${modelPeriodMs} ms lasts ${clock.periodMs} ms`,
   ];
 }
 
-/** The parameter that sets the period. Where times count in ms, it is the period itself. */
+/**
+ * Finds the parameter that sets the period, by changing each one in turn. For a model with `timesInMs`, the parameter's
+ * value must also equal the period.
+ */
 function periodParameter(protocol: Protocol, parameters: Parameters): string | undefined {
   const { periodMs, timesInMs } = protocol;
   const currentMs = periodMs?.(parameters);
@@ -97,23 +102,24 @@ function periodParameter(protocol: Protocol, parameters: Parameters): string | u
 }
 
 /**
- * Parameters with the times that were really used. When the period of a file differs from the parameter that sets it,
- * all times of the model are scaled. These parameters with that period give the same trial.
+ * The parameter values that were in effect. If the clock's period differs from the model's own, the model's times and
+ * rates are scaled accordingly. Running the returned parameters with that period gives the same trial.
  */
 export function ranParameters({
   protocol,
   parameters,
   clock,
 }: Pick<Scenario, "protocol" | "parameters" | "clock">): Record<string, number> {
-  const ownMs = protocol.periodMs?.(parameters);
-  if (ownMs === undefined || clock.kind === "round") return { ...parameters };
-  const scale = (clock.tickMs * clock.periodTicks) / ownMs;
+  const modelPeriodMs = protocol.periodMs?.(parameters);
+  if (modelPeriodMs === undefined || clock.kind === "round") return { ...parameters };
+  const scale = (clock.tickMs * clock.periodTicks) / modelPeriodMs;
   const name = periodParameter(protocol, parameters);
   if (Math.abs(scale - 1) < 1e-9 || name === undefined) return { ...parameters };
-  if (protocol.timesInMs === true) return { ...parameters, [name]: ownMs * scale };
+  if (protocol.timesInMs === true) return { ...parameters, [name]: modelPeriodMs * scale };
   const entries = Object.entries(parameters).map(([each, value]) => {
     const unit = protocol.parameters[each]?.unit ?? "";
-    return [each, unit === "ms" ? value * scale : unit.endsWith("/s") ? value / scale : value];
+    if (unit === "ms") return [each, value * scale];
+    return [each, unit.endsWith("/s") ? value / scale : value];
   });
   return Object.fromEntries(entries) as Record<string, number>;
 }

@@ -9,10 +9,10 @@ export function outsideDomain(scenario: Scenario): string | undefined {
   return scenario.protocol.outsideDomain?.({ ...scenario, ...faultsOf(scenario) });
 }
 
-/** The duration of a fault that the scenario lacks is 0. */
+/** Summarises the scenario's faults. Each duration is that of the longest fault of its kind, or 0 if there is none. */
 function faultsOf({ network, clock, nodes, protocol, parameters }: Scenario) {
   const { partitions = [], outages = [], churn } = network.environment ?? {};
-  // A round clock has no milliseconds. Its round stands for the period that an event clock would have.
+  // A round has no length in ms, so use the period that the model would have on an event clock.
   const roundMs =
     clock.kind === "round"
       ? (protocol.periodMs?.(parameters) ?? CLOCK.periodMs.default)
@@ -30,7 +30,7 @@ function faultsOf({ network, clock, nodes, protocol, parameters }: Scenario) {
     return (hit.kind === "role" ? hit.count : undefined) ?? Math.ceil((hit.share ?? 1) * nodes);
   };
   const faults = [...crashes, ...partitions];
-  // A crash that repeats can fall into any other fault.
+  // A repeating crash may overlap any other fault.
   const mayOverlap = faults.length > 1 && crashes.some(({ every }) => every !== null);
   const isWithin = (time: number, { from, until }: Pick<Outage, "from" | "until">): boolean =>
     ms(from) < time && (until === null || time < ms(until));

@@ -33,7 +33,7 @@ export async function loadBuiltin(name: string): Promise<LoadedSuite> {
   return { ...suite, scenarios, isBuiltin: true };
 }
 
-/** Whether the name belongs to something in the package, and needs no file of the user's. */
+/** Whether the name is that of a built-in scenario, protocol or system preset. */
 export function isShipped(name: string): boolean {
   return (
     builtinNames().includes(name) ||

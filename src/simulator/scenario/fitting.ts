@@ -15,7 +15,7 @@ interface Layer {
 
 type Group = "network" | "parameters" | "environment";
 
-/** Whether a field comes from an earlier layer than the number of nodes. */
+/** Whether a field may be scaled down ("loose"), because it is set in an earlier layer than the number of nodes. */
 export type IsLoose = (group: Group, name: string) => boolean;
 
 export function looseFields(layers: readonly Layer[]): IsLoose {
@@ -60,8 +60,9 @@ export function fitToCluster(
 type Network = NonNullable<PlainSettings["network"]>;
 
 /**
- * In a sweep over topologies, a setting such as the degree applies to those that have it. A setting that none of them
- * reads is kept, and is then refused. The same holds for latency models and peer selections.
+ * Removes from one variant of a sweep the network settings that only other variants use. For example, in a sweep over
+ * topologies, `degree` is dropped for topologies without one. A setting that no variant uses is kept, so that
+ * validation rejects it. Latency models and peer selections work the same way.
  */
 export function withoutUnread(
   variant: PlainSettings,
@@ -84,7 +85,7 @@ export function withoutUnread(
   };
 }
 
-/** Each data centre and rack has at least one node, and a node dials each peer once. */
+/** Reduces `dcs` and `racks` so that each has at least one node, and `degree` so that there are enough peers. */
 function fittedNetwork(network: Network, nodes: number, isLoose: IsLoose): Network {
   const atMost = (name: "dcs" | "racks" | "degree", most: number): Partial<Network> => {
     const value = network[name];
@@ -136,11 +137,12 @@ function withinNetwork<Event extends Partition>(event: Event, nodes: number, dcs
   };
 }
 
-/** A batch has at least one node. */
+/** Reduces the number of batches so that each has at least one node. */
 function fittedBatches(outage: Outage, nodes: number): Outage {
   const { batches, ...unbatched } = outage;
   if (batches === undefined || outage.share === undefined) return outage;
   const first = typeof outage.first === "number" ? outage.first : 0;
+  // A `first` below 1 is a share of the cluster, not a node id.
   const nodesBefore = first < 1 ? Math.round(first * nodes) : first;
   const affected = Math.min(nodes - nodesBefore, Math.round(outage.share * nodes));
   return affected < 2 ? unbatched : { ...unbatched, batches: Math.min(batches, affected) };

@@ -4,7 +4,7 @@ import { sha256 } from "../../shared/sha256.js";
 import type { PlainSettings } from "./schema.js";
 
 /**
- * 32 hex digits. Equal keys give equal results.
+ * Hashes the settings and their input files to 32 hex digits. Scenarios with equal keys give equal results.
  * @param engine identifies the version of the package and of the models
  */
 export function jobKey(settings: PlainSettings, engine: string): string {

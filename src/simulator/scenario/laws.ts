@@ -33,7 +33,7 @@ export interface DeclaredLaws {
    * plans.
    */
   readonly from: number;
-  /** Kinds of faults that it does not claim to survive, or that cannot act on it. */
+  /** Kinds of faults that the protocol does not claim to survive, or that cannot affect it. */
   readonly excludedFaults: readonly string[];
 }
 
@@ -66,7 +66,7 @@ export function lawsOf(
           excluded.some((each) => each === FAULTS[faultName(kind)].excludedWith),
         ),
         ...FAULT_KINDS.filter((kind) => lackedBy(scenario, kind) !== undefined),
-        // A connection delivers once, and on a round clock it resends within the round.
+        // Connections hide duplicates. On a round clock they also hide loss, by resending within the round.
         ...(isConnected ? ["duplicates"] : []),
         ...(isConnected && clock.kind === "round" ? ["loss"] : []),
       ]),

@@ -1,6 +1,7 @@
 /**
- * How long the trials of a scenario last: until every planned event has happened, all work of the model is done, and
- * its timers have expired. engine/ending.ts decides when each trial ends. A model declares what it needs in `length` and `timing`.
+ * Plans how long a scenario's trials last: until every event (outage or partition) has happened, the model's work (such
+ * as writes or blocks) is done, and its timers have expired. A model declares its needs in `length` and `timing`.
+ * engine/ending.ts decides when each trial actually ends.
  */
 import { checkTime } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -18,11 +19,11 @@ type Planned = Pick<Scenario, "protocol" | "parameters" | "nodes" | "network" | 
 
 /** The longest time to which a trial without events is extended, to find false alarms. */
 const CALM_MS = 3_600_000;
-/** A trial whose answer still changes gets this many times the usual time. */
+/** A trial whose result is still changing may run up to this many times its usual length. */
 const OVERRUN_FACTOR_MAX = 10;
 /** The shortest default deadline for a liveness property. */
 const WITHIN_ROUNDS = 60;
-/** A step of an event clock: the nodes that an event hits are counted at its end. */
+/** The length of one measurement step on an event clock. An event's effect is counted only at the end of its step. */
 const STEP_ROUNDS = 0.1;
 
 /** Times in rounds. For an outage that repeats, the first occurrence counts. */
@@ -30,7 +31,9 @@ interface Events {
   readonly lastStart: number;
   /** The last start or end. */
   readonly last: number;
+  /** Whether any outage or partition ends. */
   readonly hasReturns: boolean;
+  /** Whether outages that never end may hit more than one node. */
   readonly hasManyDown: boolean;
 }
 
@@ -60,7 +63,7 @@ function timedRun(planned: Planned, events: Events | undefined): TimedRun {
   const { protocol, nodes, clock } = planned;
   const isInMs = protocol.timesInMs === true;
   const parameters = isInMs ? ranParameters(planned) : planned.parameters;
-  // A period other than its own scales all times of a model, unless they count in ms.
+  // A custom period scales all of a model's times, so count in the model's own period, unless it has `timesInMs`.
   const ownMs = isInMs ? undefined : protocol.periodMs?.(parameters);
   const periodMs = clock.kind === "round" ? 1 : (ownMs ?? clock.tickMs * clock.periodTicks);
   const { hasReturns = false, hasManyDown = false } = events ?? {};
@@ -68,7 +71,8 @@ function timedRun(planned: Planned, events: Events | undefined): TimedRun {
 }
 
 /**
- * Adds work to the parameters if an event would come after all work, because it would then have no effect.
+ * Raises the parameter that counts the model's work items, such as writes or blocks, if an event would otherwise come
+ * after the last item and so have no effect.
  * @param chosen parameters that the user chose; they are not changed
  */
 export function withEnoughWork(planned: Planned, chosen: object): Planned["parameters"] {
@@ -122,13 +126,16 @@ export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}):
   const timeline = timelineOf(planned);
 
   const neededRounds = clampRounds(planned, timelineEnd(timeline));
-  const calm = timeline.events === undefined ? calmRounds(planned) : 0;
-  const defaultLimit = Math.max(givenMin, usualRounds(planned.protocol, neededRounds, calm));
+  const falseAlarmRounds = timeline.events === undefined ? calmRounds(planned) : 0;
+  const defaultLimit = Math.max(
+    givenMin,
+    usualRounds(planned.protocol, neededRounds, falseAlarmRounds),
+  );
   const maxRounds = given.maxRounds ?? clampRounds(planned, defaultLimit);
   checkLimits(planned, givenMin, maxRounds);
 
   const goesOn = hasDefaultLimit ? allowedOverrun(planned, maxRounds, timeline) : undefined;
-  const isExtended = hasDefaultLimit && calm > neededRounds;
+  const isExtended = hasDefaultLimit && falseAlarmRounds > neededRounds;
   const minRounds = Math.max(givenMin, earliestEnd(planned, timeline, { coverage, maxRounds }));
   return {
     coverage,
@@ -247,11 +254,11 @@ export function fullRounds({ protocol, stop }: Pick<Scenario, "protocol" | "stop
   return Math.max(stop.neededRounds ?? 0, protocol.endless === true ? 0 : STOP.maxRounds.default);
 }
 
-/** A model with a length runs to its limit. Others end by themselves, so their limit can be generous. */
-function usualRounds({ length }: Protocol, needed: number, calm: number): number {
+/** The default round limit. A model with a `length` runs until the limit. Others end earlier, so it can be generous. */
+function usualRounds({ length }: Protocol, needed: number, falseAlarmRounds: number): number {
   return length === undefined
     ? Math.max(STOP.maxRounds.default, 2 * needed)
-    : Math.max(needed, calm);
+    : Math.max(needed, falseAlarmRounds);
 }
 
 /** How long a trial without faults runs to look for false alarms. */

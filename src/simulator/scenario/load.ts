@@ -40,7 +40,7 @@ export const SCENARIO_EXTENSIONS = [
   ".mjs",
 ] as const;
 
-/** The message for a user who gives a script as the program of a node. */
+/** The hint for a user who tries to run an ordinary script as a node. */
 export const SCRIPT_IS_NO_NODE =
   "A script runs as a node only if its name ends in .node.ts (docs/typescript-nodes.md)";
 
@@ -49,7 +49,7 @@ export function isScript(name: string): boolean {
   return /\.[cm]?[jt]sx?$/i.test(name);
 }
 
-/** true for a name with a folder in it. It means that file or folder, never something of the package. */
+/** Whether the name is a path. A path always means the user's file or folder, never a built-in. */
 export function isPath(name: string): boolean {
   return /[/\\]|^\.\.?$/.test(name);
 }
@@ -126,7 +126,7 @@ function parseJson(file: string, text: string): unknown {
   }
 }
 
-/** A top-level key that is not a field may hold the anchors of a file, as in `defaults: &defaults`. */
+/** Parses a YAML scenario. Unknown top-level keys that hold anchors, as in `defaults: &defaults`, are dropped. */
 async function readYaml(file: string, text: string): Promise<Content> {
   const { parseYaml } = await import("../../shared/text/yaml.js");
   const { scenarioSettingsSchema } = await import("./schema.js");

@@ -58,7 +58,7 @@ export function withoutUnits(
   return Object.fromEntries(entries) as Record<string, OrList<number | string>>;
 }
 
-/** Switches as configurations write them. */
+/** Configuration files often write an on/off parameter as true or false. */
 const SWITCHES: Readonly<Record<string, string>> = { true: "on", false: "off" };
 
 /** A value in the unit of its parameter. A switch also takes true and false. */
@@ -72,7 +72,11 @@ export function plainValue(
   return choice ?? quantityIn(isShare ? "share" : (spec?.unit ?? ""), value) ?? value;
 }
 
-/** When a large group crashes, more nodes are tracked than by default. */
+/**
+ * If a group of nodes crashes, raises `subjects` (how many nodes a failure detector's measures track) to its maximum,
+ * unless the user has set it. Modifies `parameters`.
+ * @returns a note if some nodes are still not tracked
+ */
 export function trackingNotes(
   { parameters: { subjects } }: Protocol,
   { parameters, asked }: Resolving,

@@ -1,4 +1,4 @@
-/** Latency, loss, links and churn of typical places. The values are plausible, not measured. */
+/** Presets for typical deployments: latency, loss, bandwidth and churn. The values are plausible, not measured. */
 import type { Presets } from "../settings/preset.js";
 
 export const PLACES: Presets = {

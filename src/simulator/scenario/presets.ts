@@ -1,6 +1,6 @@
 /**
- * Named settings for network and environment, so that results can be compared. Settings of the scenario replace them.
- * The presets of a real system are in presets.ts beside its model.
+ * Lists all presets: named network and environment settings that make results comparable. A scenario's own settings
+ * override them. The presets of a real system are defined in the presets.ts next to its model.
  */
 import { presetsByModel } from "../../protocols/all-presets.js";
 import type { Preset } from "../settings/preset.js";

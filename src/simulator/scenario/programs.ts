@@ -26,7 +26,7 @@ export function programNotes(
   ];
 }
 
-/** @throws InputError for a fault of a disk, a socket or a clock that the nodes do not have */
+/** @throws InputError if a fault needs a disk, sockets or a wall clock, and the nodes have none */
 export function checkFaultsFit(
   { id, program }: Protocol,
   { outages = [] }: EnvironmentSpec,
@@ -56,7 +56,7 @@ export function checkFaultsFit(
   }
 }
 
-/** A program starts again after an outage, like a process: its memory is lost. */
+/** Sets `state: "lost"` on crashes and churn, because a program restarts like a process, without its memory. */
 export function withRestarts(spec: EnvironmentSpec, names?: FieldNames): EnvironmentSpec {
   const { outages = [], churn } = spec;
   const withStateLost = <T extends { readonly state?: unknown }>(each: T, group: string): T => {

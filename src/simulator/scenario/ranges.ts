@@ -1,4 +1,4 @@
-/** Settings with more than one value: each combination of the values is a scenario of its own. */
+/** Expands a sweep. A setting with several values is a "range", and each combination of values is a "variant". */
 import { InputError } from "../../shared/errors.js";
 import type { ParameterSpec } from "../../protocols/protocol.js";
 import { shown } from "../../shared/check.js";
@@ -66,7 +66,7 @@ function faultRange(field: FaultFlag, texts: readonly string[]): Range[] {
 }
 
 function rangeOf(field: string, value: unknown): Range[] {
-  // An empty list is a list of mappings, such as `outages: []`.
+  // An empty list, such as `outages: []`, or a list of mappings is a single value, not a range.
   if (!Array.isArray(value) || value.length === 0) return [];
   if (value.some((each) => typeof each === "object")) return [];
   return [{ field, values: [...new Set(value as readonly Value[])] }];

@@ -57,7 +57,7 @@ export function curveOf(name: string | undefined): Curve {
 export const numberOf = (bytes: Buffer): bigint => BigInt(`0x0${bytes.toString("hex")}`);
 
 /**
- * Big-endian.
+ * Encodes a number as big-endian bytes.
  * @param length default: as few bytes as possible
  */
 export function bytesOf(number: bigint, length = 0): Buffer {
@@ -67,13 +67,13 @@ export function bytesOf(number: bigint, length = 0): Buffer {
 
 /** The modular inverse, by the extended Euclidean algorithm. */
 export function inverse(number: bigint, modulus: bigint): bigint {
-  let rest = modulus;
-  let nextRest = number % modulus;
+  let remainder = modulus;
+  let nextRemainder = number % modulus;
   let factor = 0n;
   let nextFactor = 1n;
-  while (nextRest !== 0n) {
-    const quotient = rest / nextRest;
-    [rest, nextRest] = [nextRest, rest - quotient * nextRest];
+  while (nextRemainder !== 0n) {
+    const quotient = remainder / nextRemainder;
+    [remainder, nextRemainder] = [nextRemainder, remainder - quotient * nextRemainder];
     [factor, nextFactor] = [nextFactor, factor - quotient * nextFactor];
   }
   return (factor + modulus) % modulus;
@@ -92,7 +92,7 @@ export function pointOf({ names, bytes }: Curve, scalar: Buffer): readonly [Buff
   return [point.subarray(1, 1 + bytes), point.subarray(1 + bytes)];
 }
 
-/** crypto.createECDH */
+/** Replaces `crypto.createECDH`. Its `generateKeys` uses the node's seeded random numbers. */
 export function seededEcdh(name: string): ECDH {
   const pair = createECDH(name);
   const generateKeys = (...form: ["hex"]): unknown => {
@@ -102,6 +102,7 @@ export function seededEcdh(name: string): ECDH {
   return Object.assign(pair, { generateKeys });
 }
 
+/** Builds a private key from the text fields (`head`) and the binary fields (`parts`) of a JSON Web Key. */
 function fromParts(head: Record<string, string>, parts: Record<string, Buffer>): KeyObject {
   const texts = Object.entries(parts).map(
     ([name, bytes]) => [name, bytes.toString("base64url")] as const,
@@ -109,7 +110,7 @@ function fromParts(head: Record<string, string>, parts: Record<string, Buffer>):
   return createPrivateKey({ format: "jwk", key: { ...head, ...Object.fromEntries(texts) } });
 }
 
-/** The top two bits are set, so that the product of two such primes has the full length. */
+/** A random RSA prime. Its top two bits are set, so that the product of two such primes has the full length. */
 function randomPrime(bits: number, exponent: bigint): bigint {
   for (;;) {
     const random = BigInt.asUintN(bits, numberOf(randomBuffer(Math.ceil(bits / 8))));
@@ -118,7 +119,7 @@ function randomPrime(bits: number, exponent: bigint): bigint {
   }
 }
 
-/** RFC 8017, section 3.2. */
+/** Generates an RSA private key. The variable names are those of RFC 8017, section 3.2. */
 function rsaKey(bits: number, e: bigint): KeyObject {
   const p = randomPrime(Math.ceil(bits / 2), e);
   const q = randomPrime(bits >> 1, e);

@@ -21,12 +21,12 @@ function randomFillSync<T extends ArrayBufferView | ArrayBuffer>(
   offset = 0,
   size?: number,
 ): T {
-  const unit = (target as { BYTES_PER_ELEMENT?: number }).BYTES_PER_ELEMENT ?? 1;
+  const elementBytes = (target as { BYTES_PER_ELEMENT?: number }).BYTES_PER_ELEMENT ?? 1;
   const bytes = viewOf(target);
-  const end = size === undefined ? bytes.length : unit * (offset + size);
-  if (end > bytes.length || unit * offset > end)
+  const end = size === undefined ? bytes.length : elementBytes * (offset + size);
+  if (end > bytes.length || elementBytes * offset > end)
     throw coded("ERR_OUT_OF_RANGE", 'The value of "size + offset" is out of range', RangeError);
-  fillRandom(bytes.subarray(unit * offset, end));
+  fillRandom(bytes.subarray(elementBytes * offset, end));
   return target;
 }
 
@@ -57,11 +57,11 @@ function generateKeyPairSync(type: string, options: PairOptions = {}) {
   };
 }
 
-const pairLater = withCallback(generateKeyPairSync);
+const generatePairWithCallback = withCallback(generateKeyPairSync);
 
 function generateKeyPair(...values: unknown[]): void {
   const done = values.pop() as (...results: unknown[]) => void;
-  pairLater(...values, (error: unknown, pair?: object) =>
+  generatePairWithCallback(...values, (error: unknown, pair?: object) =>
     done(error, ...(Object.values(pair ?? {}) as unknown[])),
   );
 }
@@ -71,9 +71,12 @@ const generateKeySync = (_: string, { length }: { length: number }): KeyObject =
 
 let privateKeyPrototype: KeyObject | undefined;
 
-/** The prototype of private keys, and an `export` that rejects passphrases, whose salt would be random. */
+/**
+ * Returns the arguments for `PatchSet.replace` that make private keys refuse to be exported with a passphrase, because
+ * the salt would not be reproducible.
+ */
 export function privateKeys(): readonly [object, object] {
-  // Any private key has that prototype. This is an Ed25519 key of zeros, in PKCS #8.
+  // Get the prototype from a dummy key: an all-zero Ed25519 key in PKCS #8.
   const seed = Buffer.from(`302e020100300506032b657004220420${"00".repeat(32)}`, "hex");
   const prototype = (privateKeyPrototype ??= Object.getPrototypeOf(
     real.createPrivateKey({ key: seed, format: "der", type: "pkcs8" }),
@@ -100,7 +103,9 @@ export const crypto: object = {
   generateKeySync,
   generateKey: withCallback(generateKeySync),
   generateKeyPairSync,
-  generateKeyPair: Object.assign(generateKeyPair, { [promisify.custom]: promisify(pairLater) }),
+  generateKeyPair: Object.assign(generateKeyPair, {
+    [promisify.custom]: promisify(generatePairWithCallback),
+  }),
   createECDH: seededEcdh,
   createSign: seededSigner,
   sign: withCallback(seededSign),

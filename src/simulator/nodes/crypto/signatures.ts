@@ -50,7 +50,7 @@ function derInteger(number: bigint): Buffer {
   return derValue(DER_TAG.integer, bytes[0]! < 128 ? bytes : Buffer.concat([Buffer.of(0), bytes]));
 }
 
-/** SEC 1, version 2, section 4.1.3. */
+/** Signs a digest with ECDSA and a seeded nonce (SEC 1, version 2, section 4.1.3). */
 function ecdsa(digest: Buffer, key: KeyObject, { dsaEncoding }: KeyWithOptions): Buffer {
   const curve = curveOf(key.asymmetricKeyDetails!.namedCurve);
   const { order, bytes } = curve;
@@ -64,7 +64,7 @@ function ecdsa(digest: Buffer, key: KeyObject, { dsaEncoding }: KeyWithOptions):
   return derValue(DER_TAG.sequence, Buffer.concat([derInteger(r), derInteger(s)]));
 }
 
-/** crypto.sign, without a callback. */
+/** Replaces the synchronous form of `crypto.sign`. */
 export function seededSign(
   hash: string | null | undefined,
   data: Uint8Array,
@@ -81,7 +81,7 @@ export function seededSign(
   );
 }
 
-/** crypto.createSign */
+/** Replaces `crypto.createSign`. The key type is unknown until `sign`, so data goes to both a real signer and a hash. */
 export function seededSigner(name: string): Sign {
   const signer = createSign(name);
   const hash = createHash(name);

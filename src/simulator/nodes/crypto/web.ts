@@ -71,7 +71,7 @@ function keyObjectFor(key: CryptoKey, { name }: Algorithm, use: KeyUsage): real.
   throw new DOMException(`Unable to use this key to ${use}`, "InvalidAccessError");
 }
 
-/** The bits of a new secret key. */
+/** The length of a new secret key in bits. For HMAC it defaults to the block size of the hash. */
 function secretBits({ name, length, hash }: Algorithm): number {
   return length ?? (name === "HMAC" && /384|512/.test(hashOf(hash)) ? 1024 : 512);
 }
@@ -276,7 +276,7 @@ function getRandomValues<T extends ArrayBufferView>(view: T): T {
   return view;
 }
 
-/** RFC 9562, section 5.4. */
+/** A version 4 UUID: random bytes, except for the version and variant bits (RFC 9562, section 5.4). */
 function randomUUID(): string {
   const bytes = randomBuffer(16);
   bytes[6] = (bytes[6]! & 0x0f) | 0x40;

@@ -55,7 +55,7 @@ const NO_WATCH = "a node is the only writer of its files";
 
 const attachment = perNode((): { disk?: Disk; bundle?: NodeBundle } => ({}));
 
-/** Call this in a process's first turn. The volume is created on first use. */
+/** Connects the running node's `fs` to its disk. Call this as the node starts. The volume is created on first use. */
 export function attachDisk(disk: Disk, bundle: NodeBundle): void {
   Object.assign(attachment(), { disk, bundle });
   disk.volume?.restart();
@@ -71,7 +71,10 @@ const bytesOf = (data: string | ArrayBufferView, encoding?: string): Buffer =>
     ? Buffer.from(data, encoding as BufferEncoding)
     : Buffer.from(data.buffer, data.byteOffset, data.byteLength);
 
-/** The running node's memfs. Its promise API calls its callback API, so the latter is replaced with our delayed one. */
+/**
+ * The running node's memfs; `plain` holds its synchronous functions by name. The promise API of memfs calls its
+ * callback API, so replacing the callback API with the delayed one delays both.
+ */
 const ownFs = perNode(() => {
   const { disk, bundle } = attachment();
   const volume = (disk!.volume ??= new Volume(disk!.created)) as Volume;
@@ -85,7 +88,7 @@ const ownFs = perNode(() => {
   return { volume, plain, promises: memfs.promises as unknown as Functions };
 });
 
-/** One system call. */
+/** Performs one system call immediately. Descriptors 0, 1 and 2 are stdin, stdout and stderr. */
 function call(name: string, ...values: unknown[]): unknown {
   checkNotExited();
   const file = (values[0] = fileOf(values[0]));
@@ -165,6 +168,7 @@ function syncFunction(name: string): Callback {
   };
 }
 
+/** Builds the callback form of an fs function, which runs each of its system calls after a simulated delay. */
 function callbackFunction(name: string): Callback {
   const steps = stepsOf(name === "cp" ? CP_ASYNC : name);
   return (...values) => {
@@ -199,7 +203,7 @@ function callbackFunction(name: string): Callback {
       if (name in BYTE_COUNT_FIELDS) return done(null, step.value, values[1]);
       return step.value === undefined ? done(null) : done(null, step.value);
     };
-    // Wrong arguments throw here, as in Node.
+    // Take the first step outside `advance`, so that invalid arguments throw synchronously, as in Node.
     return wait(run.next().value as number);
   };
 }

@@ -28,7 +28,7 @@ const FIRST_FD = 17;
 const O_CREAT = 0o100;
 const O_DSYNC = 0o10000;
 
-/** A write, or a truncation at `at`. */
+/** An undo record for a write or a truncation at the file offset `at`. */
 interface DataChange {
   readonly atMs: number;
   readonly inode: Inode;
@@ -40,6 +40,7 @@ interface DataChange {
   isSynced: boolean;
 }
 
+/** An undo record for adding, removing or renaming a directory entry. */
 interface NameChange {
   readonly atMs: number;
   readonly removed?: Link;
@@ -74,6 +75,7 @@ export class Volume implements Files {
   #dataChanges: DataChange[] = [];
   #nameChanges: NameChange[] = [];
   readonly #unsynced = new WeakMap<Inode, DataChange[]>();
+  /** Files that still share their bytes with the bundle. They are copied on the first write. */
   readonly #shared = new WeakSet<Inode>();
   #isRecording = false;
   #powerLostMs: number | undefined;
@@ -131,6 +133,7 @@ export class Volume implements Files {
     if (lostMs === undefined) return;
     this.#powerLostMs = undefined;
     this.#isRecording = false;
+    // A random prefix of the uncommitted directory changes survives. Undo the others, newest first.
     const names = this.#nameChanges.filter(({ atMs }) => atMs + COMMIT_MS > lostMs);
     for (const change of names.slice(randomUpTo(names.length)).reverse()) change.undo();
     const dirty = this.#dataChanges.filter(
@@ -154,6 +157,7 @@ export class Volume implements Files {
     return typeof fd === "number" && ((this.#core.fds[fd]?.flags ?? 0) & O_DSYNC) !== 0;
   }
 
+  /** Adds the bundle's data files to the volume. */
   #install(bundle: NodeBundle): void {
     const files = Object.entries(bundle.files ?? {});
     if (!decodedFiles.has(bundle))

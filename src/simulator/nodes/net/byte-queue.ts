@@ -4,7 +4,7 @@ export class ByteQueue {
   length = 0;
   readonly #parts: Buffer[] = [];
 
-  /** The queue owns the bytes from now on. */
+  /** Appends the bytes without copying them, so the caller must not modify them afterwards. */
   push(bytes: Buffer): void {
     if (bytes.length === 0) return;
     this.#parts.push(bytes);
@@ -18,14 +18,14 @@ export class ByteQueue {
     this.length -= length;
     if (parts[0]?.length === length) return parts.shift()!;
     const bytes = Buffer.alloc(length);
-    let used = 0;
-    for (let at = 0; at < length;) {
-      const copied = parts[used]!.copy(bytes, at);
-      at += copied;
-      if (copied === parts[used]!.length) used++;
-      else parts[used] = parts[used]!.subarray(copied);
+    let consumedParts = 0;
+    for (let offset = 0; offset < length;) {
+      const copied = parts[consumedParts]!.copy(bytes, offset);
+      offset += copied;
+      if (copied === parts[consumedParts]!.length) consumedParts++;
+      else parts[consumedParts] = parts[consumedParts]!.subarray(copied);
     }
-    parts.splice(0, used);
+    parts.splice(0, consumedParts);
     return bytes;
   }
 }

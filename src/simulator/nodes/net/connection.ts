@@ -11,7 +11,7 @@ import { Timeout } from "../timers.js";
 import { PACKET, type Packet } from "../world.js";
 import { ByteQueue } from "./byte-queue.js";
 
-/** Node reads at most this much at a time. A packet is no larger. */
+/** The most that Node reads at a time, and also the largest packet body. */
 const READ_BYTES_MAX = 2 ** 16;
 /** libuv reads a socket again while the reads are full, up to this many times in one poll. */
 const READS_MAX = 32;
@@ -30,7 +30,7 @@ export type Break = "ECONNREFUSED" | "ECONNRESET" | "ETIMEDOUT";
 /** Why the engine could not deliver a packet. "down" means that the peer is silent, but TCP is still retrying. */
 export type PeerFate = "silent" | "down" | "restarted" | "killed";
 
-/** The socket of a connection. */
+/** The callbacks through which a connection notifies its socket. */
 export interface Owner {
   opened(): void;
   /** @param bytes null at the end of the stream */
@@ -98,6 +98,7 @@ export class Connection {
   #writesInTurn = 0;
   #isFlushing = false;
   #sentPackets = 0;
+  /** The state of this side's FIN, which waits until all data has been sent. `#peerEnd` tracks the peer's FIN. */
   #ownEnd: "none" | "waiting" | "sent" = "none";
 
   readonly #unread = new ByteQueue();
@@ -212,6 +213,7 @@ export class Connection {
     this.#keepAlive = new Timeout(probe, idleMs, [], false);
   }
 
+  /** Handles a packet from the peer. */
   take(packet: Packet): void {
     const { kind } = packet;
     if (kind === PACKET.reset) return this.#takeReset();

@@ -127,7 +127,7 @@ export class Socket extends inheritable(Duplex) {
       );
     const port = checkPort(options.port, 0);
     const { host = "" } = options;
-    // Record the note before the asynchronous lookup, while the caller is still on the stack.
+    // Report an unreachable address before the asynchronous lookup, while the caller is still on the stack.
     if (isIP(host) !== 0 && nodeOf(host) === undefined) noteUnreachable(host);
     if (this.destroyed) this.#reuse();
     if (listener !== undefined) this.once("connect", listener);

@@ -34,7 +34,7 @@ function compileUndici(): Callback {
 
 const exported = perNode((): { exports?: Record<string, unknown> } => ({}));
 
-/** A member of the running node's undici. */
+/** Returns an export of undici, such as `fetch`. The running node's copy of undici is evaluated on first use. */
 export function ofUndici(name: string, require: unknown, global: object): unknown {
   const module = exported();
   if (module.exports !== undefined) return module.exports[name];

@@ -37,6 +37,10 @@ class Client implements Progress {
   }
 }
 
+/**
+ * Builds an HTTP server class on top of a simulated TCP or TLS server.
+ * @param event the event with which `Base` announces a socket that is ready for requests
+ */
 function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
   return class Server extends Base {
     declare timeout: number;
@@ -44,7 +48,7 @@ function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
     declare requestTimeout: number;
     declare connectionsCheckingInterval: number;
     readonly #clients = new Map<Socket, Client>();
-    #checks: Timeout | undefined;
+    #timeoutChecks: Timeout | undefined;
 
     constructor(...values: unknown[]) {
       const listener = takeCallback(values);
@@ -65,9 +69,9 @@ function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
       });
       this.on("tlsClientError", (error, socket) => this.emit("clientError", error, socket));
       this.on("listening", () => {
-        this.#checks?.close();
-        this.#checks = new Timeout(
-          () => this.#expire(),
+        this.#timeoutChecks?.close();
+        this.#timeoutChecks = new Timeout(
+          () => this.#expireRequests(),
           this.connectionsCheckingInterval,
           [],
           true,
@@ -75,7 +79,7 @@ function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
       });
     }
 
-    #expire(): void {
+    #expireRequests(): void {
       for (const [socket, { sinceMs, request }] of this.#clients) {
         if (!isServed(socket) || request?.complete === true) continue;
         const isOver = (ms: number): boolean => ms > 0 && uptimeMs() - sinceMs > ms;
@@ -86,7 +90,7 @@ function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
 
     override close(listener?: Callback): this {
       this.closeIdleConnections();
-      this.#checks?.close();
+      this.#timeoutChecks?.close();
       return super.close(listener);
     }
 

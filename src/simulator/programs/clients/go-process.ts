@@ -102,12 +102,13 @@ export function startGo(bundle: NodeBundle, path: string, isQuiet: boolean): Std
   return (line) => files.feed(line);
 }
 
+/** The arguments of `fs.read` and `fs.write`. */
 type Transfer = [
   file: number,
   bytes: Uint8Array,
-  at: number,
+  offset: number,
   length: number,
-  place: unknown,
+  position: unknown,
   done: Callback,
 ];
 

@@ -29,7 +29,9 @@ interface ProbedNode {
   /** Indexed by value: 1 if the node's last reply contained that value. */
   has: Uint8Array;
   probedMs: number;
+  /** Whether the node has run since its last probe. */
   hasRun: boolean;
+  /** The node's generation, which changes with each restart. */
   life: number;
 }
 
@@ -38,9 +40,9 @@ export class Probes {
   readonly #read: ReadNode;
   readonly #nodes: readonly ProbedNode[];
   readonly #byId: ReadonlyMap<number, ProbedNode>;
-  /** For each value that is not everywhere, the index of the first node that may lack it. */
+  /** For each value that has not reached every node, the index of the first node that may lack it. */
   readonly #spreading = new Map<number, number>();
-  /** These nodes may have lost values. */
+  /** Nodes that have restarted since their last probe, and so may have lost values. */
   readonly #restarted = new Set<ProbedNode>();
   #cost = 0;
 
@@ -106,11 +108,12 @@ export class Probes {
   #probe(node: ProbedNode, nowMs: number): void {
     const values = this.#read(node.id);
     node.probedMs = nowMs;
-    // Trying again costs nothing while a node cannot be read.
+    // A failed read costs nothing, so keep an unreadable node on the faster polling interval.
     node.hasRun = values === undefined;
     if (values === undefined) return;
     const has = new Uint8Array(this.#log.values.length);
     for (const value of values) if (typeof value === "number") has[value] = 1;
+    // A value that the node has lost must be tracked again.
     for (let value = 0; value < node.has.length; value++)
       if (node.has[value]! > has[value]!) this.#follow(value);
     node.has = has;

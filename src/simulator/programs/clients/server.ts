@@ -36,7 +36,7 @@ export type Deliver = (request: Message) => void;
 export interface ReplySink {
   /**
    * Takes a message for a client.
-   * @param line what the node printed, if it is a program
+   * @param line the raw line, if the node is a Maelstrom program that prints its replies
    */
   reply(node: number, message: Message, line?: string): void;
   /** Validates a reply to a request of this type. If it is malformed, fails the trial and returns false. */

@@ -63,7 +63,10 @@ function baseOf(spreads: boolean, { reportsMembers, workload }: DeclaredNode): M
   return reportsMembers ? detectorMeasures() : { ...COVERAGE_MEASURES, spreadsNothing: true };
 }
 
-/** The headline measures. They use the time from which a property stays true, not the time when it first held. */
+/**
+ * The headline measures, per kind of fault (`calm` means no faults). For a property, they use the time from which it
+ * stays true, not the time when it first held.
+ */
 function answersOf(
   spreads: boolean,
   { eventually, reportsMembers, workload }: DeclaredNode,

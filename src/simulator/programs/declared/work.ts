@@ -89,7 +89,10 @@ function takeBlocks(): number {
 
 type Owner = Pick<HotFunction, "name" | "place">;
 
-/** A sample belongs to the innermost function of the bundle on its stack. `outer` owns the samples of the caller. */
+/**
+ * The function to which a frame's samples are attributed: the innermost function of the bundle on its stack.
+ * @param outer the result for the calling frame
+ */
 function ownerOf(
   frame: Profiler.ProfileNode["callFrame"],
   outer: Owner,

@@ -22,10 +22,10 @@ import {
 
 /** The relative tolerance within which two means agree. */
 const SHARE_MAX = 0.1;
-/** A few trials can show that means agree. Only many can show that they differ. */
+/** The trial counts to try in turn. A few trials can show that means agree, but only many can show that they differ. */
 const TRIALS = [2, 8, 32] as const;
 /** A difference must exceed the tolerance by this many standard errors, for a false alarm rate below 1 in 10,000. */
-const ERRORS = 4;
+const STANDARD_ERRORS = 4;
 
 /** The names of a run's headline measures and of its traffic measure. */
 export function mainNames({ scenario, trials }: Run): string[] {
@@ -72,7 +72,7 @@ function differingMean(one: Run, other: Run, errors: number): string | undefined
   return undefined;
 }
 
-/** Compares the means of each base with those after a change. */
+/** Runs each of the `bases` settings with and without `change`, and compares the means of their main measures. */
 export async function sameMeans(
   subject: Subject,
   bases: readonly Settings[],
@@ -85,7 +85,7 @@ export async function sameMeans(
       const changed = base && (await subject.runLike(base, change));
       if (base === undefined || changed === undefined) break;
       const isLast = trials === TRIALS.at(-1);
-      const difference = differingMean(base, changed, isLast ? ERRORS : 0);
+      const difference = differingMean(base, changed, isLast ? STANDARD_ERRORS : 0);
       if (difference !== undefined && isLast) return brokenBy(changed, difference);
       finding = HELD;
       if (difference === undefined) break;

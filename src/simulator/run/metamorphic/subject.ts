@@ -1,6 +1,6 @@
 /**
- * Runs a protocol in small scenarios, so that a metamorphic relation can try changes that should be
- * harmless.
+ * Runs the protocol under test (the "subject") in small scenarios for metamorphic testing. A metamorphic relation makes
+ * a change that should be harmless, and checks that the results still agree.
  */
 import type { Protocol } from "../../../protocols/protocol.js";
 import { TrialFailure } from "../../../shared/errors.js";
@@ -29,7 +29,10 @@ export interface Run {
   readonly first: Trial;
 }
 
-/** `refused`: the protocol accepts none of the relation's settings. `broken` has the settings of the changed run. */
+/**
+ * The result of testing a relation. "refused" means that the protocol accepts none of the relation's settings. If the
+ * relation is "broken", `settings` are those of the changed run.
+ */
 export type Finding =
   | { readonly state: "held" | "refused" }
   | { readonly state: "broken"; readonly difference: string; readonly settings: Settings };
@@ -69,7 +72,7 @@ export class Subject {
   readonly protocol: Protocol;
   readonly clock: "round" | "event";
   readonly seed: number;
-  readonly #plain: Settings;
+  readonly #baseSettings: Settings;
   readonly #runAll: RunAll;
 
   /** @param more overrides for the default settings */
@@ -93,7 +96,7 @@ export class Subject {
       network: clock === "event" ? { latency: "constant", latencyMs: LATENCY_MS } : {},
       clock: { kind: clock },
     };
-    this.#plain = merged(plain, more);
+    this.#baseSettings = merged(plain, more);
   }
 
   /**
@@ -102,7 +105,7 @@ export class Subject {
    */
   run(added: Settings = {}): Promise<Run | undefined> {
     return unlessRefused(async () => {
-      const asked = merged(this.#plain, added);
+      const asked = merged(this.#baseSettings, added);
       const maxRounds = asked.stop?.maxRounds ?? enoughRounds(await scenarioOf(asked));
       const settings = merged(asked, { stop: { maxRounds } });
       const scenario = await scenarioOf(settings);

@@ -1,8 +1,8 @@
 /**
- * Metamorphic tests of network conditions. They check that:
+ * Metamorphic tests of network conditions and faults (a protocol's "surroundings"). They check that:
  * - each network or fault setting changes the result, is rejected, or is noted as having no effect
  * - the share of lost datagrams matches the configured loss
- * - duplicates reach the steps
+ * - duplicated messages reach the protocol's code
  * - no message arrives sooner than its size and bandwidth allow
  */
 import type { Protocol } from "../../../protocols/protocol.js";
@@ -110,6 +110,7 @@ interface Trial {
   readonly result: TrialResult;
 }
 
+/** Runs variations of one base scenario. */
 class Trials {
   readonly #plain: Settings;
   readonly #run: RunFirst;
@@ -154,6 +155,7 @@ function messagesOf({ series }: TrialResult): number {
   return sum(series.sent) + sum(series.requests);
 }
 
+/** Finds a condition that changes the result for none of the seeds, although no note says that it has no effect. */
 async function idleSurrounding(trials: Trials): Promise<BrokenSurrounding | undefined> {
   for (const [name, added] of Object.entries(SURROUNDINGS)) {
     for (let seedOffset = 0; seedOffset < SEEDS; seedOffset++) {
@@ -210,7 +212,7 @@ function watchedDatagrams({ datagrams, lost }: Deliveries): Datagrams {
   return { sent: datagrams + lost, left: datagrams };
 }
 
-/** A protocol may ignore a second copy, so its result need not change. But its steps must receive the copy. */
+/** Checks that duplicates are delivered. A protocol may ignore them, so comparing results would not show this. */
 async function missingDuplicates(
   trials: Trials,
   watch: Watch,
@@ -225,6 +227,7 @@ async function missingDuplicates(
   return { difference, settings: trial.settings };
 }
 
+/** Finds a message that arrives sooner than a slow uplink or downlink allows. */
 async function fastMessage(
   trials: Trials,
   { scenario, result }: Trial,

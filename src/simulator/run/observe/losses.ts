@@ -62,7 +62,10 @@ function rangesOf(hits: Uint32Array, outage: number): { first: number; end: numb
   return ranges.length <= RANGES_MAX ? ranges : [];
 }
 
-/** Encodes each node's up/down changes as a zero-terminated list of steps. Two changes in one step cancel out. */
+/**
+ * Encodes each node's up/down changes as a zero-terminated list of steps. Two changes in one step cancel out.
+ * `cutNodes` counts the nodes whose list is full, and so may be truncated.
+ */
 function packChanges(
   changes: Uint32Array,
   { stepOf }: PictureTime,

@@ -16,6 +16,7 @@ type Observable = Pick<Scenario, "nodes" | "clock" | "network">;
 type Traced = Pick<TrialExecutor, "plan" | "field">;
 
 export function observe(scenario: Observable, executor: Traced, result: TrialResult): Observed {
+  // For each node, the time at which it was informed, or 0 if it never was.
   const since = executor.field("since") as Uint32Array;
   const hops = executor.field("hops") as Uint16Array;
   const observed: Observed = {
@@ -60,15 +61,16 @@ function linksOf(
   const { offsets, targets } = topology.csr;
   const degrees = new Uint32Array(topology.nodes);
   for (let link = 0; link < targets.length; link++) degrees[targets[link]!]!++;
-  const most = degrees.reduce((max, degree) => Math.max(max, degree), 0);
-  const histogram = new Array<number>(most + 1).fill(0);
+  const degreeMax = degrees.reduce((max, degree) => Math.max(max, degree), 0);
+  const histogram = new Array<number>(degreeMax + 1).fill(0);
   for (const degree of degrees) histogram[degree]!++;
-  const degreeHistogram = most < DEGREES_MAX ? { degreeHistogram: histogram } : {};
+  const degreeHistogram = degreeMax < DEGREES_MAX ? { degreeHistogram: histogram } : {};
   if (topology.nodes > SHOWN_NODES_MAX || targets.length > SHOWN_LINKS_MAX) return degreeHistogram;
   const links: number[] = [];
   for (let node = 0; node < topology.nodes; node++) {
     for (const peer of targets.subarray(offsets[node], offsets[node + 1])) {
       const goesBack = targets.subarray(offsets[peer], offsets[peer + 1]).includes(node);
+      // List a two-way link only once.
       if (!goesBack || node < peer) links.push(node, peer);
     }
   }

@@ -12,7 +12,7 @@ export interface Raster {
   readonly time: PictureTime;
 }
 
-/** How stamps (rounds or ticks plus one, 0 = never) become steps of a picture. */
+/** Maps timestamps to the picture's steps. A timestamp ("stamp") is the round or tick plus one, and 0 means never. */
 export interface PictureTime {
   readonly isEvent: boolean;
   readonly steps: number;

@@ -15,7 +15,7 @@ import { meanInterval } from "../../../shared/statistics/interval.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
 export interface RaceTrial extends TrialEvidence {
-  /** null where the event did not happen. Such a setting cannot be chosen. */
+  /** The measure to optimise, or null if the trial has no value for it. Such a setting cannot be chosen. */
   readonly cost: number | null;
 }
 
@@ -33,6 +33,7 @@ export interface RaceOptions {
   readonly trialsMax: number;
 }
 
+/** The results of one setting so far. A setting is identified by its index. */
 export interface Standing {
   readonly setting: number;
   readonly trials: number;
@@ -140,6 +141,7 @@ export class Race {
       .find(({ setting }) => this.#begun[setting]! < trialsMin)?.setting;
   }
 
+  /** The cost, signed so that lower is always better. */
   #rank({ cost }: Standing): number {
     return cost === null ? Infinity : cost * this.#options.direction;
   }
@@ -155,15 +157,15 @@ export class Race {
   /** Standard deviation of the cost divided by its mean, pooled over all settings with two trials or more. */
   #spread(): number {
     let squares = 0;
-    let freedom = 0;
+    let degreesOfFreedom = 0;
     for (const trials of this.#trials) {
       if (trials.length < 2) continue;
       const { mean, stddev } = meanInterval(trials.map(({ cost }) => cost ?? 0));
       if (mean === 0 || stddev === null) continue;
       squares += (trials.length - 1) * (stddev / mean) ** 2;
-      freedom += trials.length - 1;
+      degreesOfFreedom += trials.length - 1;
     }
-    return freedom === 0 ? SPREAD_AT_FIRST : Math.sqrt(squares / freedom);
+    return degreesOfFreedom === 0 ? SPREAD_AT_FIRST : Math.sqrt(squares / degreesOfFreedom);
   }
 
   #judge(setting: number): Standing {
@@ -183,6 +185,7 @@ export class Race {
     };
   }
 
+  /** Keeps a goal undecided until the setting has had `trialsMin` trials, unless its verdict is already final. */
   #withMinimumTrials(result: GoalResult): GoalResult {
     if (result.trials >= this.#options.trialsMin || result.value === null) return result;
     // An early miss is final if a node died, or if the goal is on the mean or on the worst trial.

@@ -16,7 +16,7 @@ import { sum } from "../../../shared/statistics/sum.js";
 export interface SweepTask {
   readonly key: string;
   readonly values: SweptRun["values"];
-  /** All settings that were given. resolveScenario makes the scenario from them on any machine. */
+  /** All given settings, from which `resolveScenario` can rebuild the scenario on any machine. */
   readonly settings: PlainSettings;
   readonly scenario: Scenario;
 }
@@ -39,7 +39,7 @@ export async function runSweepTasks(
   interface Wanted {
     readonly scenario: Scenario;
     readonly trial: number;
-    readonly of: PendingTask;
+    readonly owner: PendingTask;
   }
   const trialCount = sum(tasks, ({ scenario }) => scenario.trials);
   const trialCountMax = sum(tasks, ({ scenario }) => trialsAtMost(scenario));
@@ -48,27 +48,29 @@ export async function runSweepTasks(
   const next = (last: Wanted | undefined): Wanted | undefined => {
     // Prefer the slot's previous scenario, to reuse its memory. Otherwise start a new scenario, and when none are left,
     // help with an unfinished one.
-    const previous = last !== undefined && hasTrialsLeft(last.of) ? last.of : undefined;
-    const of = previous ?? pending[nextUnstarted++] ?? pending.find(hasTrialsLeft);
-    return of === undefined ? undefined : { scenario: of.task.scenario, trial: of.begun++, of };
+    const previous = last !== undefined && hasTrialsLeft(last.owner) ? last.owner : undefined;
+    const owner = previous ?? pending[nextUnstarted++] ?? pending.find(hasTrialsLeft);
+    if (owner === undefined) return undefined;
+    return { scenario: owner.task.scenario, trial: owner.begun++, owner };
   };
   await runTrials<Wanted>(tasks[0]?.scenario.workers ?? 1, {
     nodesMax: Math.max(...tasks.map(({ scenario }) => scenario.nodes)),
     next,
-    keep({ trial, of }, record) {
-      of.trials[trial] = record;
-      const { scenario } = of.task;
+    keep({ trial, owner }, record) {
+      owner.trials[trial] = record;
+      const { scenario } = owner.task;
       // A combination gets the same trials as it would alone, and so the same verdict.
-      if (++of.finished === scenario.trials) of.planned = trialsInAll(scenario, of.trials);
-      if (of.finished < of.planned) return;
-      keep(sweptRun(of.task, of.trials, trialCount, trialCountMax));
-      of.trials.length = 0;
+      if (++owner.finished === scenario.trials) owner.planned = trialsInAll(scenario, owner.trials);
+      if (owner.finished < owner.planned) return;
+      keep(sweptRun(owner.task, owner.trials, trialCount, trialCountMax));
+      owner.trials.length = 0;
     },
     signal,
   });
 }
 
 /**
+ * Summarises the trials of one combination for the sweep's record. Large sweeps keep less detail.
  * @param trialCount the number of trials of all combinations
  * @param trialCountMax an upper bound that includes automatically added trials
  */

@@ -1,4 +1,4 @@
-/** A sweep that measures time. Its combinations run one after another, each as a run of its own. */
+/** Runs a sweep that measures real run time. Its combinations run one at a time, so they do not slow each other. */
 import type { RunRecord } from "../../../records/run/record.js";
 import type { SweptRun, SweptTiming } from "../../../records/sweep/record.js";
 import { TrialFailure } from "../../../shared/errors.js";

@@ -12,6 +12,7 @@ import type { Scenario } from "../../scenario/scenario.js";
 
 export interface TuneOptions {
   readonly tasks: readonly SweepTask[];
+  /** The cost to optimise. It is minimised, unless higher values of this measure are better. */
   readonly least: Measure;
   readonly trialsMin: number;
   readonly trialsMax: number;
@@ -50,25 +51,25 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
     race.keep(setting, raceTrial(scenario, least.name, record));
     options.onTrial(race);
   });
-  const over = new AbortController();
-  const either = AbortSignal.any([signal, over.signal]);
+  const raceFinished = new AbortController();
+  const stopSignal = AbortSignal.any([signal, raceFinished.signal]);
   try {
     await runTrials<Wanted>(workers, {
       ahead: AHEAD,
       nodesMax: Math.max(...scenarios.map(({ nodes }) => nodes)),
       next() {
-        const next = either.aborted ? undefined : ahead.next();
+        const next = stopSignal.aborted ? undefined : ahead.next();
         return next && { ...next, scenario: scenarios[next.setting]! };
       },
       keep(step, record) {
         ahead.keep(step, record);
-        if (ahead.isOver) over.abort();
+        if (ahead.isOver) raceFinished.abort();
       },
-      signal: either,
+      signal: stopSignal,
     });
   } catch (error) {
     // The race has finished or its time is over, so the result uses the trials so far.
-    if (!either.aborted) throw error;
+    if (!stopSignal.aborted) throw error;
   }
   // Use the race's stricter verdicts, because a few passing trials do not prove that a goal is met.
   const decided = new Map(race.standings().map((each) => [each.setting, each.goals]));
