@@ -35,7 +35,7 @@ interface Observations {
 
 /** An outcome never seen in this many trials has a probability below 10 %, with 95 % confidence. */
 export const UNANIMOUS_TRIALS_MIN = 30;
-/** The limit for `trialsNeeded`. A larger estimate only means that the value is indistinguishable from the goal's limit. */
+/** Caps `trialsNeeded`. A larger estimate only means that the value is indistinguishable from the goal's limit. */
 const TRIALS_NEEDED_MAX = 1_000_000;
 
 export const PROBABILITIES = { min: 0, p50: 0.5, p90: 0.9, p99: 0.99, max: 1 } as const;

@@ -54,16 +54,16 @@ export function fatesOf(trials: readonly EndedTrial[]): Fate[] | undefined {
 }
 
 /**
- * Upper confidence bound on the probability of an outcome that no trial had: about 3 / trials at 95
- * %.
+ * Upper confidence bound on the probability of an outcome that no trial had. At a level of 95 %, it is about
+ * 3 / trials.
  */
 export function unseenChance(trials: number, level = 0.95): number {
   return 1 - (1 - level) ** (1 / trials);
 }
 
 /**
- * @param values one for each trial; those that are null are left out
- * @param fates of the same trials
+ * @param values the measure's value in each trial; nulls are ignored
+ * @param fates how the rumor ended in each of these trials
  */
 export function trialInterval(
   { name, unit }: { readonly name: string; readonly unit: string },
@@ -75,7 +75,8 @@ export function trialInterval(
   if (known.length < 2) return [null, null];
   if (name === "diedOut") return binomialInterval(sum(known), known.length, level);
   const { mean, margin } = meanAndMargin(known, level);
-  // Another trial might differ by a round. Trial lengths and times of 0 are exempt, as they are often fixed.
+  // If all trials took the same number of rounds, widen the interval, because another trial might differ by a round.
+  // Trial lengths and times of 0 are exempt, as they are often fixed.
   if (
     margin === 0 &&
     unit === "rounds" &&

@@ -1,4 +1,4 @@
-/** Messages and bytes that a node sends of each kind, for protocols that declare kinds. */
+/** Measures the messages and bytes per node for each message kind, for protocols that declare kinds. */
 import type { MeasureText } from "../../protocols/measure-text.js";
 import { capitalised } from "../../shared/capital.js";
 import type { Metrics } from "./counts.js";

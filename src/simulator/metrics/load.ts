@@ -25,7 +25,7 @@ const TOP = 0.01;
 /**
  * Messages that each node sent and received in the finished rounds.
  * @param rows   u32[3 * nodes], as assembly/runtime/rumor/infection.ts writes them
- * @param rounds how many finished; Infinity on an event clock, where all that was sent counts
+ * @param rounds the number of finished rounds; Infinity on an event clock, where every message counts
  */
 export function loadOfNodes(rows: Uint32Array, rounds: number): Uint32Array {
   return Uint32Array.from({ length: rows.length / 3 }, (_, node) => {

@@ -31,7 +31,7 @@ export function modelMeasures(protocol: ModelDeclaration): Measure[] {
 
 type ModelDeclaration = Pick<Protocol, "measures" | "kinds" | "program">;
 
-/** Only the program itself knows which of its messages contain the news. */
+/** The measures of programs. Their message counts cover all messages, since the engine cannot tell which carry news. */
 export const PROGRAM_TEXTS: Readonly<Record<string, MeasureText>> = {
   messagesPerNode: {
     label: "messages per node",
@@ -100,7 +100,7 @@ function programTexts({ declared, watch }: Program): Readonly<Record<string, Mea
   return {
     ...PROGRAM_TEXTS,
     ...(declared !== undefined && SOCKET_TEXTS),
-    // Counting and sampling slow the code down.
+    // CPU time is not reported in a profiled run, because counting and sampling slow the code down.
     ...(declared !== undefined && watch === undefined && { cpuMsPerNode }),
     ...(watch === "count" && { workPerNode }),
   };
@@ -264,7 +264,7 @@ export function storedTime(name: string, clock: "round" | "event"): string | und
   return STORED_TIMES.find((each) => each.standsFor === name && each.unit === unit)?.name;
 }
 
-/** The unit of a time's `from`, as the contract of `MeasureText.from` defines it. */
+/** Infers from a source metric's name whether it counts ticks or steps; see `MeasureText.from`. */
 export function countedIn(from: string): "ticks" | "steps" | undefined {
   if (/Ticks(?=$|[A-Z])/.test(from)) return "ticks";
   return /Steps(?=$|[A-Z])/.test(from) ? "steps" : undefined;

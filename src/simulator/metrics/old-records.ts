@@ -1,6 +1,6 @@
 /**
- * Old records do not store their main measures, and old sweeps do not explain their measures. No record stores the causes of
- * missing failovers. This file takes all three from the built-in model.
+ * Fills in what stored records lack, from the built-in model's declaration: the headline measures of old records, the
+ * measure descriptions of old sweeps, and the causes of missing failovers, which no record stores.
  */
 import { findProtocol } from "../../protocols/registry.js";
 import type { RunRecord } from "../../records/run/record.js";

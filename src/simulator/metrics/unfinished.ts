@@ -7,7 +7,7 @@
 import { STORED_TIMES, type Measure } from "./common.js";
 import type { Metrics } from "./counts.js";
 
-/** A little work is still in flight when any trial ends. */
+/** The share of unfinished work that is ignored, because a little is still in flight when any trial ends. */
 export const TOLERATED_SHARE = 0.01;
 /** Tolerance for floating-point error: 1 - 0.99 is not exactly 0.01. */
 const ROUNDING = 1e-9;
@@ -48,7 +48,7 @@ export function withUnfinished(
   return { metrics, lowerBounds };
 }
 
-/** The times to coverage of a stream leave out the deliveries that never arrived. */
+/** For a stream, sets `residue` as the unfinished work of a time to coverage, which omits missing deliveries. */
 export function asStreamMeasure(measure: Measure): Measure {
   const isTimeToCoverage = STORED_TIMES.some(({ standsFor }) => standsFor === measure.name);
   return isTimeToCoverage ? { ...measure, unfinished: ["residue"] } : measure;

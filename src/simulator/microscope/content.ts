@@ -1,6 +1,6 @@
 /**
- * Describes a packet of a program or TypeScript node for the microscope: a short label for its
- * arrow, its port, its size and its first bytes.
+ * Describes a packet of a program or TypeScript node for the microscope, the page that draws each message as an arrow:
+ * a short label, its port, its size and its first bytes.
  */
 import { CONTENT_BYTES_MAX, type SeenMessage } from "../../records/microscope/record.js";
 import { jsonIn } from "../../shared/json.js";
@@ -25,7 +25,7 @@ const CONTROL_CHARACTER = /[^\P{Cc}\t\r\n]/u;
 const NAME_FIELDS = ["type", "kind", "method", "op", "cmd", "command", "action", "event", "t"];
 const NAME_FIELD = new RegExp(`"(?:${NAME_FIELDS.join("|")})"\\s*:\\s*"([^"\\\\]+)"`);
 
-/** @param frames of a packet on a WebSocket. Their headers are shown first, and then their payloads */
+/** @param frames the packet's WebSocket frames, if any. Their headers are shown first, and then their payloads */
 export function contentOf({ body, port, signal, end }: SentPacket, frames?: Frames): Content {
   const facts = {
     ...(port !== undefined && { port }),
@@ -104,7 +104,7 @@ function nameOf(text: string): string {
   return NAME_FIELD.exec(text)?.[1] ?? /^[a-z][\w-]+(?=[\s:,;|]|$)/i.exec(line)?.[0] ?? UNNAMED;
 }
 
-/** Maelstrom and others put the message in a `body`. */
+/** The message name in parsed JSON. It also looks in `body`, where Maelstrom and others put the message. */
 function nameIn(json: unknown): string | undefined {
   if (typeof json !== "object" || json === null) return undefined;
   if (Array.isArray(json))

@@ -1,4 +1,7 @@
-/** Watches each message of a trial, counts duplicates and losses, and finds a message that arrives sooner than its size and a link allow. */
+/**
+ * Watches each message of a trial, counts duplicates and losses, and detects a message that arrives sooner than its
+ * size and the link's bandwidth allow.
+ */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import {
   CONNECTED,
@@ -44,6 +47,7 @@ interface Sent {
   readonly neededMs: number;
 }
 
+/** Thrown to end the trial once the watch has seen enough. */
 class WatchOver extends Error {}
 
 /** @param neededMs the least time for a message of this many bytes */
@@ -70,6 +74,7 @@ export function watchDeliveries(
   });
 }
 
+/** In the Witness methods, `c` is the address of the worker's context, and `m` the address of the message. */
 class DeliveryWatch implements Witness {
   readonly deliveries: Deliveries = { count: 0, duplicates: 0, datagrams: 0, lost: 0 };
   readonly #words: Uint32Array;

@@ -139,7 +139,7 @@ export async function recordOn<T>(
     try {
       return { result: run(withInspection(backend, look, memory, onlyMessages), backend.host) };
     } catch (error) {
-      // The nodes exist only within this call.
+      // Read the final states now, because the nodes exist only within `backend.run`.
       states?.readAllAgain();
       if (states && (error instanceof BrokenLaw || error instanceof RecordingOver))
         recorder.askAll(nodes);
@@ -191,7 +191,10 @@ function withDeaths(events: readonly SeenEvent[], crashes: readonly Crash[]): re
   );
 }
 
-/** On a round clock a trial ends when the next round begins, so the messages of that round are never received. */
+/**
+ * The events up to `until`, followed by the violation, if any. Without one, messages sent exactly at `until` are
+ * dropped: on a round clock a trial ends as the next round begins, so they are never received.
+ */
 function eventsUntil(events: readonly SeenEvent[], until: number, broken?: SeenEvent): SeenEvent[] {
   const seen = events.filter((event) => {
     const isNeverReceived =
@@ -210,7 +213,7 @@ function breachOf(error: unknown): SeenEvent | undefined {
   return { at, ...(node === undefined ? {} : { node }), broken: law };
 }
 
-/** The same steps, but they also inspect all nodes at the start and after all nodes have acted. */
+/** Wraps a backend so that its steps call `look` in each tick, after all nodes have acted. */
 function withInspection(
   backend: Backend,
   look: (c: number, tick: number) => void,

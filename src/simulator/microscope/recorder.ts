@@ -1,7 +1,7 @@
 /**
  * Records the events that a trial's portable code reports (assembly/runtime/witness.ts): each
  * message, whether it arrived, how it changed the receiver's state, and the replies. The trial has
- * one shard and runs tick by tick.
+ * one shard and runs tick by tick. `c` is the address of the worker's context, and `m` the address of a message.
  */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import {
@@ -35,7 +35,7 @@ interface InFlightMessage {
   readonly key: string;
 }
 
-/** The trial stops at this number of messages, because a page with more is slow to open. */
+/** Thrown to stop the trial at the limit of messages or events, because a page with more is slow to open. */
 export class RecordingFull extends Error {}
 
 /** Events need their own limit, because nodes may log or change state without sending messages. */
@@ -43,7 +43,7 @@ const EVENTS_MAX = 4 * RECORDED_MESSAGES_MAX;
 /** With `keepsEnd`, the recording is trimmed to this many events whenever it reaches twice as many. */
 const LAST_EVENTS = 20_000;
 
-/** Each kind has a button on the page. Names that contain an id would give thousands. */
+/** Limits the distinct message names. Each has a button on the page, and names with an id would give thousands. */
 const NAMES_MAX = 40;
 
 /** The placeholder kind of a lost push, which `finish` fills in. */
@@ -178,13 +178,17 @@ export class Recorder implements Witness {
     this.events = lastPart(this.events, this.from);
   }
 
+  /** Records the state changes of all nodes. */
   askAll(nodes: number): void {
     if (!this.#knowledge.hasChanged()) return;
     for (let node = 0; node < nodes; node++)
       this.#recordState(this.lastTick, node, this.#unread.get(node));
   }
 
-  /** @param isStream whether this is stream data, which is read only after all of the tick's packets arrive */
+  /**
+   * Stores the content of the packet that the engine reports next.
+   * @param isStream whether this is stream data, which is read only after all of the tick's packets arrive
+   */
   posted(content: Content, isStream: boolean): void {
     if (isStream) this.#streamMessages.add(this.#count + 1);
     if (this.#names.size < NAMES_MAX) this.#names.add(content.kind);

@@ -1,4 +1,7 @@
-/** Follows the TCP connections that upgrade to WebSocket, and separates frame headers from unmasked payloads (RFC 6455, 5.2). */
+/**
+ * Follows the TCP connections that upgrade to WebSocket, and separates frame headers from unmasked payloads (RFC 6455,
+ * 5.2).
+ */
 import type { SentPacket } from "../programs/runner.js";
 
 const UPGRADE = /^HTTP\/1\.1 101 .*\r\n(?:.+\r\n)*?upgrade: *websocket\r\n(?:.+\r\n)*\r\n/i;
@@ -53,11 +56,11 @@ class FrameReader {
 }
 
 export class WebSockets {
-  /** By the sending end of a connection. */
+  /** Keyed by the sending end. The two ends of a connection are numbered 2k and 2k + 1, so `end ^ 1` is the other. */
   readonly #readers = new Map<number, FrameReader>();
 
   /**
-   * Call it for every packet, in the order of sending.
+   * Splits a packet into frames. Must be called for every packet, in the order of sending.
    * @returns undefined unless the packet's connection has upgraded. The upgrade's response counts as payload
    */
   read({ body, end }: SentPacket): Frames | undefined {
@@ -67,9 +70,9 @@ export class WebSockets {
     const [response] =
       UPGRADE.exec(new TextDecoder("latin1").decode(body.subarray(0, HEADERS_BYTES_MAX))) ?? [];
     if (response === undefined) return undefined;
-    const ofServer = new FrameReader();
-    const { headers, payload } = ofServer.read(body.subarray(response.length));
-    this.#readers.set(end, ofServer).set(end ^ 1, new FrameReader());
+    const serverReader = new FrameReader();
+    const { headers, payload } = serverReader.read(body.subarray(response.length));
+    this.#readers.set(end, serverReader).set(end ^ 1, new FrameReader());
     const joined = new Uint8Array(response.length + payload.length);
     joined.set(body.subarray(0, response.length));
     joined.set(payload, response.length);

@@ -29,21 +29,21 @@ export class AliasRows {
    * @param first where the row starts, in items
    * @param weightOf returns the positive, finite weight at an index in the row
    */
-  build(first: number, count: number, weightOf: (place: number) => number): void {
+  build(first: number, count: number, weightOf: (index: number) => number): void {
     if (count === 0) return;
     let total = 0;
-    for (let place = 0; place < count; place++) {
-      total += this.#remainingWeights[place] = weightOf(place);
+    for (let index = 0; index < count; index++) {
+      total += this.#remainingWeights[index] = weightOf(index);
     }
     invariant(total > 0 && Number.isFinite(total), "weights of a row do not add up");
     const perWeight = count / total;
     // One worklist holds underfull (light) columns at its front, and overfull (heavy) ones at its back.
     let lights = 0;
     let heavies = count;
-    for (let place = 0; place < count; place++) {
-      this.#remainingWeights[place]! *= perWeight;
-      if (this.#remainingWeights[place]! < 1) this.#worklist[lights++] = place;
-      else this.#worklist[--heavies] = place;
+    for (let index = 0; index < count; index++) {
+      this.#remainingWeights[index]! *= perWeight;
+      if (this.#remainingWeights[index]! < 1) this.#worklist[lights++] = index;
+      else this.#worklist[--heavies] = index;
     }
     while (lights > 0 && heavies < count) {
       const light = this.#worklist[--lights]!;

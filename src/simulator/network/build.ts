@@ -98,6 +98,7 @@ export async function buildRunNetwork(
   };
 }
 
+/** Builds the network for `firstSeed`, and a function that builds its graph for any other seed. */
 async function buildFirst(
   spec: NetworkSpec,
   nodes: number,
@@ -297,7 +298,7 @@ function generateGraph(
   }
 }
 
-/** The degree that was set, checked; otherwise the default, or the largest degree that a small network allows. */
+/** Validates the user's degree. Without one, returns the default, capped at what a small network allows. */
 function degreeOf(spec: NetworkSpec, reader: Reader, nodes: number, degreeMax: number): number {
   const widest = NETWORK.degree.range.max;
   const max = Math.min(widest, degreeMax);

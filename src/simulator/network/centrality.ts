@@ -69,15 +69,15 @@ export function pagerank({ offsets, targets }: Csr): Float64Array {
   let next = new Float64Array(nodes);
   for (let pass = 0; pass < PAGERANK_PASSES; pass++) {
     next.fill(0);
-    let stray = 0;
+    let danglingRank = 0;
     for (let node = 0; node < nodes; node++) {
       const degree = offsets[node + 1]! - offsets[node]!;
-      if (degree === 0) stray += ranks[node]!;
+      if (degree === 0) danglingRank += ranks[node]!;
       const share = ranks[node]! / degree;
       for (let edge = offsets[node]!; edge < offsets[node + 1]!; edge++)
         next[targets[edge]!]! += share;
     }
-    const base = 1 - DAMPING + (DAMPING * stray) / nodes;
+    const base = 1 - DAMPING + (DAMPING * danglingRank) / nodes;
     let change = 0;
     for (let node = 0; node < nodes; node++) {
       next[node] = base + DAMPING * next[node]!;
@@ -92,7 +92,7 @@ export function pagerank({ offsets, targets }: Csr): Float64Array {
 /**
  * 1 + betweenness, estimated from shortest paths that start at `sources` nodes sampled without repetition and scaled to
  * all: Brandes 2001, A Faster Algorithm for Betweenness Centrality; Brandes, Pich 2007, Centrality Estimation in Large
- * Networks. O(sources * edges). The 1 gives leaves a chance to be chosen.
+ * Networks. O(sources * edges). Adding 1 lets leaf nodes, whose betweenness is 0, be chosen too.
  */
 export function betweenness(csr: Csr, sources: number, seed: number): Float64Array {
   const nodes = csr.offsets.length - 1;

@@ -21,6 +21,7 @@ export interface ChurnTrace {
 }
 
 const HEADER = "node,up_s,down_s";
+/** The down time of a session that has not ended. */
 const STILL_UP = -1;
 const HEAD_CHARS = 2 ** 20;
 const SAMPLE_ROWS = 100;
@@ -36,6 +37,7 @@ const WORDS = {
 } as const;
 const DATE = /^\d{4}[-/]\d\d[-/]\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(Z|[-+]\d\d:?\d\d)?)?$/;
 
+/** Matches dates in other formats, which are rejected as ambiguous. */
 const OTHER_DATE = /^\d{1,4}([-./ ])(?:\d\d?|[a-z]{3,9})\1\d{1,4}\b|^[a-z]{3,9}\.? \d/i;
 /** Labels that spreadsheets give to a totals row. */
 const SUMS = /^(?:(?:grand |sub)?totals?|sum|summe|gesamt|average|mean):?$/i;

@@ -24,7 +24,7 @@ interface Rows extends Required<Omit<Csr, "latencyMs">> {
 const NO_NODE = 0x7fff_ffff;
 /** The longest row to sort by insertion. Longer rows use the built-in sort. */
 const INSERTED_MAX = 48;
-/** Rows that keep at least this share of their entries are not copied. */
+/** If at least this share of the entries survives deduplication, the array is not copied to a smaller one. */
 const FITTED_SHARE = 15 / 16;
 
 /**
@@ -84,7 +84,7 @@ function sortRange(list: Uint32Array, first: number, end: number): void {
 
 /**
  * Merges the listed and the mirrored entries of each row in place, without loops and repeats, and marks the callers.
- * @returns entries that are kept
+ * @returns the number of entries that are kept
  */
 function mergeRows({ offsets, targets, callers, middles }: Rows): number {
   let listed = new Int32Array(INSERTED_MAX);

@@ -112,12 +112,10 @@ async function readEdges(
   if (document !== undefined) return readDocument(document, chunks, label, latency);
   const matrix = matrixLayout(start, isWhole);
   const kind = matrix === undefined ? adjacencyKinds(label, start, isWhole)[attempt] : undefined;
-  const parser =
-    matrix !== undefined
-      ? new MatrixParser(label, matrix, latency)
-      : kind !== undefined
-        ? new AdjacencyParser(label, kind, latency)
-        : new EdgeLineParser(label, tableLayout(label, start, latency));
+  let parser: MatrixParser | AdjacencyParser | EdgeLineParser;
+  if (matrix !== undefined) parser = new MatrixParser(label, matrix, latency);
+  else if (kind !== undefined) parser = new AdjacencyParser(label, kind, latency);
+  else parser = new EdgeLineParser(label, tableLayout(label, start, latency));
   for await (const chunk of chunks) parser.push(chunk);
   return parser.finish();
 }

@@ -39,8 +39,11 @@ export interface DescribedEnvironment {
 }
 
 /** @throws InputError "environment.FIELD must be …, got …" */
-export function buildEnvironment(spec: EnvironmentSpec, place: Surroundings): DescribedEnvironment {
-  const reader = new SettingsReader(ENVIRONMENT, spec, fieldIn("environment", place));
+export function buildEnvironment(
+  spec: EnvironmentSpec,
+  surroundings: Surroundings,
+): DescribedEnvironment {
+  const reader = new SettingsReader(ENVIRONMENT, spec, fieldIn("environment", surroundings));
   const duplicateRatio = reader.number("duplicateRatio");
   const duplicatesAll = reader.choice("duplicated") === "all";
   const hasSpans = spec.outages?.some((each) => effectOf(each) === "duplicate") === true;
@@ -48,15 +51,15 @@ export function buildEnvironment(spec: EnvironmentSpec, place: Surroundings): De
     throw new InputError(`${reader.field("duplicated")} has no effect without duplicateRatio`);
   }
   const partitions = (spec.partitions ?? []).map((partition, index) =>
-    partitionOf(partition, fieldIn(`environment.partitions[${index}]`, place), place),
+    partitionOf(partition, fieldIn(`environment.partitions[${index}]`, surroundings), surroundings),
   );
   const described = (spec.outages ?? []).map((outage, index) =>
-    outageOf(outage, fieldIn(`environment.outages[${index}]`, place), place),
+    outageOf(outage, fieldIn(`environment.outages[${index}]`, surroundings), surroundings),
   );
-  const sleep = sleepOf(spec, place);
+  const sleep = sleepOf(spec, surroundings);
   const outages = withBatches(described, sleep.outages, reader.field);
-  const churn = spec.churn === undefined ? undefined : churnOf(spec.churn, place);
-  const { description: ofTransport, ...transport } = transportOf(spec, place);
+  const churn = spec.churn === undefined ? undefined : churnOf(spec.churn, surroundings);
+  const { description: transportDescription, ...transport } = transportOf(spec, surroundings);
   return {
     environment: {
       duplicateRatio,
@@ -72,10 +75,10 @@ export function buildEnvironment(spec: EnvironmentSpec, place: Surroundings): De
       ...((duplicateRatio > 0 || hasSpans) && duplicatesAll ? { duplicated: "all" } : {}),
       ...(partitions.length > 0 ? { partitions: partitions.map(partitionText).join("; ") } : {}),
       ...(described.length > 0
-        ? { outages: described.map((each) => outageText(each, place)).join("; ") }
+        ? { outages: described.map((each) => outageText(each, surroundings)).join("; ") }
         : {}),
       ...(churn === undefined ? {} : { churn: churnText(churn, spec.churn!) }),
-      ...ofTransport,
+      ...transportDescription,
       ...sleep.description,
     },
   };
@@ -84,11 +87,11 @@ export function buildEnvironment(spec: EnvironmentSpec, place: Surroundings): De
 /** Duty cycles and the energy that they save. */
 function sleepOf(
   spec: EnvironmentSpec,
-  place: Surroundings,
+  surroundings: Surroundings,
 ): { outages: Outage[]; energy?: Energy; description: Record<string, string | number> } {
-  const { nodes, clock } = place;
+  const { nodes, clock } = surroundings;
   const { wakeEvery, awakeMilliwatts, sendMicrojoules } = spec;
-  const reader = new SettingsReader(ENVIRONMENT, spec, fieldIn("environment", place));
+  const reader = new SettingsReader(ENVIRONMENT, spec, fieldIn("environment", surroundings));
   const awakeShare = reader.number("awakeShare");
   const sleeps = awakeShare < 1;
   if (sleeps !== (wakeEvery !== undefined)) {
@@ -126,15 +129,15 @@ function sleepOf(
   };
 }
 
-function churnOf(spec: ChurnSpec, place: Surroundings): Churn {
-  const reader = new SettingsReader(CHURN, spec, fieldIn("environment.churn", place));
+function churnOf(spec: ChurnSpec, surroundings: Surroundings): Churn {
+  const reader = new SettingsReader(CHURN, spec, fieldIn("environment.churn", surroundings));
   const law = reader.choice("law");
   const stateLost = reader.choice("state") === "lost";
   const time = (name: "session" | "downtime" | "hour"): Duration => {
     const value = spec[name];
     if (value === undefined)
       throw new InputError(`${reader.field(name)} is required for ${law} churn`);
-    return parseDuration(reader.field(name), value, place.clock);
+    return parseDuration(reader.field(name), value, surroundings.clock);
   };
   reader.refuseUnused();
   if (law === "trace") {

@@ -44,15 +44,19 @@ export interface Surroundings extends FieldNames {
   readonly roleSizes?: Readonly<Record<string, number>> | undefined;
 }
 
-export function partitionOf(spec: PartitionSpec, field: Field, place: Surroundings): Partition {
+export function partitionOf(
+  spec: PartitionSpec,
+  field: Field,
+  surroundings: Surroundings,
+): Partition {
   const reader = new SettingsReader(PARTITION, spec, field);
   const direction = reader.choice("direction");
-  const span = spanOf(spec, field, place);
-  const side = cutOff(spec, field, place);
+  const span = spanOf(spec, field, surroundings);
+  const side = cutOff(spec, field, surroundings);
   return {
     ...span,
     ...side,
-    ...othersOf(spec, side, field, place),
+    ...othersOf(spec, side, field, surroundings),
     ...(direction === "both" ? {} : { direction }),
     ...(reader.choice("transport") === "all" ? {} : { isOfDatagrams: true }),
   };
@@ -62,18 +66,18 @@ export function partitionOf(spec: PartitionSpec, field: Field, place: Surroundin
 function cutOff(
   spec: PartitionSpec,
   field: Field,
-  place: Surroundings,
+  surroundings: Surroundings,
 ): Pick<Partition, "first" | "end" | "holders"> {
   if (spec.role !== undefined) {
-    return { first: 0, end: 0, holders: withRole(spec, spec.role, field, place) };
+    return { first: 0, end: 0, holders: withRole(spec, spec.role, field, surroundings) };
   }
   checkOneOf({ share: spec.share, dc: spec.dc, first: spec.first }, field);
   if (spec.first === undefined && spec.count !== undefined) {
     throw new InputError(`${field("count")} has no effect without "first": leave it out`);
   }
-  if (spec.first === undefined) return rangeOf(spec, field, place);
-  const { first, end } = consecutiveIds(spec, field, place);
-  if (end - first < place.nodes) return { first, end };
+  if (spec.first === undefined) return rangeOf(spec, field, surroundings);
+  const { first, end } = consecutiveIds(spec, field, surroundings);
+  if (end - first < surroundings.nodes) return { first, end };
   throw new InputError(`${field("count")} must leave a node on the other side, got ${end - first}`);
 }
 
@@ -85,7 +89,7 @@ function othersOf(
   { otherFirst, otherCount }: Pick<PartitionSpec, "otherFirst" | "otherCount">,
   firstGroup: Partial<Ids>,
   field: Field,
-  place: Surroundings,
+  surroundings: Surroundings,
 ): { others?: Ids } {
   if (otherFirst === undefined) {
     if (otherCount === undefined) return {};
@@ -95,7 +99,7 @@ function othersOf(
   const { first, end } = consecutiveIds(
     { first: otherFirst, count: otherCount },
     field,
-    place,
+    surroundings,
     names,
   );
   const shared = Math.max(first, firstGroup.first ?? 0);
@@ -144,7 +148,7 @@ function rangeOf({ share, dc }: PartitionSpec, field: Field, { nodes, zones }: S
   return { first, end };
 }
 
-export function outageOf(spec: OutageSpec, field: Field, place: Surroundings): Outage {
+export function outageOf(spec: OutageSpec, field: Field, surroundings: Surroundings): Outage {
   const reader = new SettingsReader(OUTAGE, { ...spec, effect: effectOf(spec) }, field);
   const state = reader.choice("state");
   const stateLost = state !== "kept";
@@ -157,25 +161,25 @@ export function outageOf(spec: OutageSpec, field: Field, place: Surroundings): O
       `${field("until")} must be set, because a wiped disk only affects a node that restarts`,
     );
   }
-  if (place.clock === "round" && FAULTS[effect].needs !== undefined) {
+  if (surroundings.clock === "round" && FAULTS[effect].needs !== undefined) {
     throw new InputError(
       `${field("effect")} ${effect} requires an event clock, got a round clock: set a latency`,
     );
   }
   reader.refuseUnused();
-  const given = spanOf(spec, field, place);
+  const given = spanOf(spec, field, surroundings);
   const { isInstant } = EFFECTS[effect];
   if (isInstant && given.until !== null)
     throw new InputError(
       `${field("until")} has no effect, because a ${effect} is instantaneous: leave it out`,
     );
   const span = isInstant ? { ...given, until: given.from } : given;
-  const every = everyOf(spec, span, field, place);
-  const notice = noticeOf(spec, effect, field, place);
+  const every = everyOf(spec, span, field, surroundings);
+  const notice = noticeOf(spec, effect, field, surroundings);
   const nodes = isOfLinks(effect)
     ? noNodes(spec, effect, field)
-    : affectedNodes(spec, field, place);
-  const batches = batchesOf(spec, { ...given, every, nodes }, field, place);
+    : affectedNodes(spec, field, surroundings);
+  const batches = batchesOf(spec, { ...given, every, nodes }, field, surroundings);
   const tracked = spec.tracked ?? OUTAGE.tracked.default;
   return {
     ...span,
@@ -187,7 +191,7 @@ export function outageOf(spec: OutageSpec, field: Field, place: Surroundings): O
     nodes,
     tracked,
     ...batches,
-    ...othersOf(spec, nodes.kind === "range" ? nodes : {}, field, place),
+    ...othersOf(spec, nodes.kind === "range" ? nodes : {}, field, surroundings),
     ...amountOf(effect)?.read(spec, field),
   };
 }
@@ -232,6 +236,7 @@ function offsetOf({ offset }: OutageSpec, field: Field): number {
   );
 }
 
+/** The empty node range of an effect on all links. Rejects any setting that selects nodes. */
 function noNodes(spec: OutageSpec, effect: Effect, field: Field): Outage["nodes"] {
   const ways = ["share", "of", "dc", "first", "role", "count", "batches", "batchSize"] as const;
   const given = ways.find((name) => spec[name] !== undefined);
@@ -264,7 +269,9 @@ function noticeOf(
     );
   }
   if (role !== undefined) {
-    throw new InputError(`${field("notice")} needs nodes that are known in advance, got a role`);
+    throw new InputError(
+      `${field("notice")} cannot be used with a role, because its nodes are not known in advance`,
+    );
   }
   return parseDuration(field("notice"), notice, clock);
 }
@@ -288,21 +295,26 @@ function everyOf(
 }
 
 /** The nodes that an outage names: a data centre, consecutive ids, or a share of all units. */
-function affectedNodes(spec: OutageSpec, field: Field, place: Surroundings): Outage["nodes"] {
+function affectedNodes(
+  spec: OutageSpec,
+  field: Field,
+  surroundings: Surroundings,
+): Outage["nodes"] {
   const { dc, first, share, role } = spec;
-  if (role !== undefined) return withRole(spec, role, field, place);
+  if (role !== undefined) return withRole(spec, role, field, surroundings);
   if (first !== undefined && share !== undefined && dc === undefined) {
-    return consecutiveShare(spec, field, place);
+    return consecutiveShare(spec, field, surroundings);
   }
   checkOneOf({ share, dc, first }, field);
   if (spec.of !== undefined && share === undefined) {
     throw new InputError(`${field("of")} has no effect without "share": leave it out`);
   }
-  if (dc !== undefined) return { kind: "range", ...rangeOf({ from: spec.from, dc }, field, place) };
-  if (first !== undefined) return { kind: "range", ...consecutiveIds(spec, field, place) };
+  if (dc !== undefined)
+    return { kind: "range", ...rangeOf({ from: spec.from, dc }, field, surroundings) };
+  if (first !== undefined) return { kind: "range", ...consecutiveIds(spec, field, surroundings) };
   const reader = new SettingsReader(OUTAGE, spec, field);
   const of = reader.choice("of");
-  if (of !== "nodes" && place.zones === undefined) {
+  if (of !== "nodes" && surroundings.zones === undefined) {
     throw new InputError(`${field("of")} ${of} needs network.dcs or network.racks, got neither`);
   }
   return { kind: "share", share: reader.number("share"), of };
@@ -313,9 +325,9 @@ function withRole(
   spec: Pick<OutageSpec, "dc" | "first" | "of" | "share" | "count">,
   name: string,
   field: Field,
-  place: Surroundings,
+  surroundings: Surroundings,
 ): Outage["nodes"] & { kind: "role" } {
-  const { roles = [], nodes } = place;
+  const { roles = [], nodes } = surroundings;
   if (roles.length === 0) {
     throw new InputError(`${field("role")} is ${shown(name)}, but the protocol declares no roles`);
   }
@@ -333,19 +345,24 @@ function withRole(
 }
 
 /** A range of consecutive ids, at least one, whose length is a share of the nodes. */
-function consecutiveShare(spec: OutageSpec, field: Field, place: Surroundings): Outage["nodes"] {
+function consecutiveShare(
+  spec: OutageSpec,
+  field: Field,
+  surroundings: Surroundings,
+): Outage["nodes"] {
   for (const name of ["count", "of"] as const) {
     if (spec[name] === undefined) continue;
     throw new InputError(
       `${field(name)} cannot be used together with "first" and "share": leave it out`,
     );
   }
-  const first = firstId(spec, field, place);
+  const first = firstId(spec, field, surroundings);
   const share = new SettingsReader(OUTAGE, spec, field).number("share");
-  const count = Math.max(1, Math.round(share * place.nodes));
-  return { kind: "range", first, end: Math.min(place.nodes, first + count) };
+  const count = Math.max(1, Math.round(share * surroundings.nodes));
+  return { kind: "range", first, end: Math.min(surroundings.nodes, first + count) };
 }
 
+/** Resolves `first`, which is a node id, a node's name from a network file, or a fraction of the id range. */
 function firstId(
   { first }: Pick<OutageSpec, "first">,
   field: Field,
@@ -368,11 +385,11 @@ function firstId(
 function consecutiveIds(
   spec: Pick<OutageSpec, "first" | "count">,
   field: Field,
-  place: Surroundings,
+  surroundings: Surroundings,
   names: readonly [first: string, count: string] = ["first", "count"],
 ): Ids {
-  const first = firstId(spec, field, place, names[0]);
-  const range = { min: 1, max: place.nodes - first, integer: true };
+  const first = firstId(spec, field, surroundings, names[0]);
+  const range = { min: 1, max: surroundings.nodes - first, integer: true };
   return { first, end: first + checkNumber(field(names[1]), spec.count ?? 1, range) };
 }
 
@@ -424,12 +441,12 @@ function affectedText({ effect, nodes }: Outage, { names }: Surroundings): strin
   return `nodes ${nameOf(nodes.first)} to ${nameOf(nodes.end - 1)}`;
 }
 
-export function outageText(outage: Outage, place: Surroundings): string {
+export function outageText(outage: Outage, surroundings: Surroundings): string {
   const { stateLost, batches = 1 } = outage;
-  const who = affectedText(outage, place);
+  const who = affectedText(outage, surroundings);
   const again = outage.every === null ? "" : `, again every ${durationText(outage.every)}`;
-  const kept = outage.diskLost === true ? "wiped" : stateLost ? "lost" : "kept";
-  const state = EFFECTS[outage.effect].endsProcess ? `, state ${kept}` : "";
+  const stateWord = outage.diskLost === true ? "wiped" : stateLost ? "lost" : "kept";
+  const state = EFFECTS[outage.effect].endsProcess ? `, state ${stateWord}` : "";
   const notice = outage.notice === null ? "" : `, announced ${durationText(outage.notice)} before`;
   const size = outage.batchSize === undefined ? "" : ` of ${outage.batchSize}`;
   const rolling = batches === 1 ? "" : ` in ${batches} batches${size}, the first`;

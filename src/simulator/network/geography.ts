@@ -93,10 +93,10 @@ export function dotIndex(dot: number): number {
 }
 
 /**
- * Latency of kind "distance" over `places`. The table holds the delay at the middle of the distances that share an
- * entry: off by at most k * 0.3 ms (60 km) below 100 km and near the antipode, where entries are widest, and by less
- * than k * 0.02 ms between 1,500 and 18,500 km. The factors' median is 1; they are cut off below so that no delay is
- * shorter than that of light.
+ * Builds the "distance" latency for `places`. Each table entry covers a range of distances, and holds the delay at its
+ * midpoint. With the route factor k, the error is at most k * 0.3 ms (60 km) below 100 km and near the antipode, where
+ * entries are widest, and less than k * 0.02 ms between 1,500 and 18,500 km. The inflation factors have a median of 1,
+ * and a lower bound that keeps every delay above that of light in fibre.
  * @param places i16[4 * nodes], kept, not copied
  */
 export function distanceLatency(

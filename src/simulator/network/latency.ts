@@ -5,6 +5,7 @@
 import type { Latency } from "./network.js";
 
 type Quantiles = Extract<Latency, { kind: "quantiles" }>;
+/** A distribution without an upper limit, which therefore has tail tables. */
 export type Unbounded = Required<Quantiles>;
 
 /** The entries in a quantile table, enough to resolve the 99.9th percentile. */
@@ -33,10 +34,11 @@ export function logNormalLatency(options: { medianMs: number; sigma: number }): 
   };
 }
 
-/** SimBlock's distribution: Pareto with a shape of a fifth of the mean in ms, and no delay below the mean minus 5 ms. */
+/** The smallest allowed mean of `paretoLatency`. The distribution has a finite mean only above 5 ms. */
 export const PARETO_MS_MIN = 5.5;
 /**
- * Each entry is the mean of its part of the distribution, so that the heavy tail counts in full.
+ * SimBlock's distribution: Pareto with a shape of a fifth of the mean in ms, and no delay below the mean minus 5 ms.
+ * Each table entry is the mean of its part of the distribution, so that the heavy tail counts in full.
  * @param meanMs PARETO_MS_MIN or more
  */
 export function paretoLatency(meanMs: number): Unbounded {
@@ -116,7 +118,7 @@ const TAIL_BOTTOM = [
   7.784695709041462e-3, 3.224671290700398e-1, 2.445134137142996, 3.754408661907416, 1,
 ];
 
-/** Each entry is the median of its part of the distribution. */
+/** Exponential delays. Each table entry is the median of its part of the distribution. */
 export function exponentialLatency(meanMs: number): Unbounded {
   return {
     ...fromQuantile((probability) => -meanMs * Math.log1p(-probability)),

@@ -40,7 +40,7 @@ export interface Zones {
  * One-way delay of a message.
  * `round`: no time, every message takes one tick of a round clock.
  * `quantiles`: sampled per message; quantilesMs[i] is the delay at probability (i + 0.5) / length. A distribution
- * without an upper limit has `tailMs` too: a table that divides the last entry, and one that divides its last entry.
+ * without an upper limit also has `tailMs`: two finer tables, each of which subdivides the previous table's last entry.
  * `zones`: two such tables, for messages within a data centre and for those between two (needs zones).
  * `edge`: the delay of the edge that is used (needs csr.latencyMs).
  * `distance`: from places on the globe, see geography.ts.
@@ -183,7 +183,7 @@ export interface Connections {
   readonly windowBytes: number;
   /** Default: the window slides. */
   readonly windowUpdates?: "whole";
-  /** Connections that a node keeps. Without it the engine chooses the number. */
+  /** The number of connections that a node keeps open. By default the engine chooses it. */
   readonly kept?: number;
 }
 

@@ -18,7 +18,7 @@ export function batchesOf(
   given: RollingSpec,
   outage: Pick<Outage, "until" | "every" | "nodes">,
   field: Field,
-  place: ClusterSizes,
+  cluster: ClusterSizes,
 ): Rolling {
   const { until, every, nodes } = outage;
   const name = given.batches === undefined ? "batchSize" : "batches";
@@ -35,7 +35,8 @@ export function batchesOf(
       `${field(name)} requires "until" and ${who}, and cannot be used with "every", got ${shown(given[name])}`,
     );
   }
-  const affectedMax = nodes.kind === "range" ? nodes.end - nodes.first : mostHolders(nodes, place);
+  const affectedMax =
+    nodes.kind === "range" ? nodes.end - nodes.first : mostHolders(nodes, cluster);
   const range =
     name === "batches" ? { min: 2, max: affectedMax, integer: true } : OUTAGE.batchSize.range;
   const value = checkNumber(field(name), given[name], range);

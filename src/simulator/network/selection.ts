@@ -114,7 +114,10 @@ function graphFor(
   );
 }
 
-/** @returns the number of nodes */
+/**
+ * Checks that the topology is complete, as this selection requires.
+ * @returns the number of nodes
+ */
 function completeFor(reader: Reader, name: SelectionName, topology: Topology): number {
   if (topology.kind === "complete") return topology.nodes;
   throw new InputError(
@@ -150,7 +153,7 @@ function weightedRule(
   const rows = new AliasRows(targets.length, longest);
   for (let node = 0; node < nodes; node++) {
     const first = offsets[node]!;
-    rows.build(first, offsets[node + 1]! - first, (place) => weights[targets[first + place]!]!);
+    rows.build(first, offsets[node + 1]! - first, (index) => weights[targets[first + index]!]!);
   }
   return { kind: "weighted", table: rows.table };
 }
@@ -192,9 +195,9 @@ function byDistance(reader: Reader, spec: NetworkValues, nodes: number): Describ
   const rows = new AliasRows(nodes - 1, nodes - 1);
   const weights = weightsByDistance(nodes, rho);
   const rowCount = nodes / rowNodes;
-  rows.build(0, nodes - 1, (place) => {
-    const right = (place + 1) % rowNodes;
-    const down = (place + 1 - right) / rowNodes;
+  rows.build(0, nodes - 1, (index) => {
+    const right = (index + 1) % rowNodes;
+    const down = (index + 1 - right) / rowNodes;
     return weights[Math.min(right, rowNodes - right) + Math.min(down, rowCount - down)]!;
   });
   const rule = { kind: "spatial", table: rows.table, rowNodes } as const;

@@ -87,7 +87,7 @@ export class BitLives {
     if (churnForgets || outages !== 0) this.#forgetAll(outages);
   }
 
-  /** Does the same after the merge, because a node may be informed by a call and then lose its state as the round ends. */
+  /** Does the same after the merge, because a call may inform a node that then loses its state as the round ends. */
   forgetAtEnd(): void {
     const outages = this.#forgetting[ANSWERS_ARRIVE];
     if (outages !== 0) this.#forgetAll(outages);

@@ -1,4 +1,4 @@
-/** Plans the memory for histograms and for a failure detector's verdict times; see assembly/runtime/layout/measures.ts. */
+/** Plans the memory for histograms and a failure detector's verdict times; see assembly/runtime/layout/measures.ts. */
 import {
   HISTOGRAM_DOUBLES,
   VERDICT_ROWS,

@@ -41,7 +41,7 @@ export interface MatrixLayout extends Shape, Dialect {
 
 /** Rows that are examined in a file above a megabyte. */
 const SAMPLE_ROWS = 200;
-/** No edge list has this many columns of numbers. */
+/** An edge list is assumed to have at most this many columns of numbers. */
 const EDGE_COLUMNS_MAX = 16;
 /** A table with a larger share of non-numeric cells is not a matrix, not even one with typing errors. */
 const NON_NUMERIC_SHARE_MAX = 0.25;
@@ -158,7 +158,7 @@ function plainShape(
 ): Shape | undefined {
   const [firstRow] = sample.rows;
   if (firstRow === undefined) return undefined;
-  // NA may be a name.
+  // Ignore missing values when deciding whether the first row is a header, because "NA" may be a name.
   const written = firstRow.cells.slice(from + 1, to).filter((cell) => !isMissing(cell));
   const header = nonNumericShare(written) > 0.5 ? firstRow : undefined;
   if (header !== undefined && endsByWord(header.cells) !== undefined) return undefined;

@@ -101,6 +101,7 @@ export function tableLayout(label: string, head: string, wantsLatency: boolean):
   };
 }
 
+/** The fixed layout of a DIMACS or Pajek file, or undefined for any other file. */
 function sectionLayout(
   label: string,
   head: string,
@@ -183,6 +184,7 @@ function commentHeader({ commentAbove }: Sample, first: Row | undefined): Header
   return isHeader ? { names, rows: 0 } : undefined;
 }
 
+/** Finds the two endpoint columns. If they have to be guessed, it may add a note to `notes`. */
 function endsOf(
   label: string,
   edges: readonly Row[],

@@ -43,7 +43,10 @@ export interface SampleOptions {
 /** The maximum number of rows, such as export metadata, that may precede the header. */
 export const ROWS_ABOVE_HEADER_MAX = 8;
 
-/** Also matches blank lines, and the header rule of Markdown or psql. Spreadsheet errors such as #N/A are not comments. */
+/**
+ * Whether a line is a comment, blank, or the rule below a Markdown or psql header. Spreadsheet errors such as #N/A are
+ * not comments.
+ */
 export function isComment(line: string): boolean {
   return /^\s*(#(?!N\/A|DIV\/0!|REF!|VALUE!|NUM!)|%|\/\/|```|[|+: ]*---[-|+: ]*\r?$|$)/.test(line);
 }

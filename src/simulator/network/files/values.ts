@@ -54,6 +54,7 @@ export function quantityOf(cell: string): Quantity | undefined {
 }
 
 /**
+ * Rejects a number whose comma or point could be either a decimal mark or a thousands separator.
  * @param place names the cell
  * @throws InputError for a number such as 1,250, unless its mark is the table's decimal mark
  */
