@@ -1,6 +1,6 @@
 /**
- * Measures how long the main thread waited for a CPU, as reported by Linux. Other programs add this time to a block,
- * so it is subtracted.
+ * Measures how long the main thread waited for a CPU, as reported by Linux. Other programs cause these waits, so they
+ * are subtracted from a benchmark's time.
  */
 import { waitedNs } from "../../shared/core-wait.js";
 
@@ -31,6 +31,6 @@ export function runningMs({ ms, waitedNs: waited } = moment()): number {
 /** Share of the time between two moments in which the thread could run. */
 export function ranShare(from: Moment, to: Moment): number {
   const share = 1 - (to.waitedNs - from.waitedNs) / ((to.ms - from.ms) * 1e6);
-  // The two clocks may differ slightly.
+  // The two clocks may disagree slightly, which can give a share near or below zero. Then ignore the wait.
   return share > 0.01 ? share : 1;
 }

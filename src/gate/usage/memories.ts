@@ -11,6 +11,7 @@ const PROBE_PAGES = 16;
  */
 export function watchMemories(): () => number {
   const { Memory, Instance } = WebAssembly;
+  // Allocate a small memory to see whether this V8 counts it.
   const before = getHeapStatistics().external_memory;
   const probe = new Memory({ initial: PROBE_PAGES }).buffer;
   if (getHeapStatistics().external_memory - before > probe.byteLength - PAGE_BYTES) return () => 0;

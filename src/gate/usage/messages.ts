@@ -1,4 +1,7 @@
-/** The messages for measuring one task's memory use and load time. */
+/**
+ * The messages for measuring one task's memory use and load time. The task's calls run in two equal halves: the first
+ * warms up, and the second is measured.
+ */
 import type { UsageName } from "../../records/timing/usage.js";
 import type { VariantSource } from "../processes/messages.js";
 

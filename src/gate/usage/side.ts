@@ -10,7 +10,7 @@ import { moment, ranShare, type Moment } from "../timing/waiting.js";
 import { watchMemories } from "./memories.js";
 import type { Usage, UsageRequest } from "./messages.js";
 
-/** Rows whose calls leave memory behind must not fill the heap. */
+/** Limits for the first half, so that a task that leaks memory does not fill the heap. */
 const CALLS_MAX = 2 ** 18;
 const GROWTH_MAX_BYTES = 2 ** 26;
 /** The second half has this many parts. Each is measured, and V8 may still optimise during the first ones. */
@@ -52,7 +52,7 @@ export async function measureUsage(
   }
 }
 
-/** Without the time in which the thread waited for a processor. */
+/** The nanoseconds since `start`, without the time in which the thread waited for a CPU. */
 function nsSince(start: Moment): number {
   const end = moment();
   return (end.ms - start.ms) * ranShare(start, end) * 1e6;
@@ -109,7 +109,7 @@ function usedBytes(): number {
   return used_heap_size + external_memory;
 }
 
-/** Waiting callbacks and weak references keep their objects until the next turn of the event loop. */
+/** Live bytes after one turn of the event loop. Until then, pending callbacks and weak references keep objects alive. */
 async function settledBytes(): Promise<number> {
   await nextTurn();
   return liveBytes();

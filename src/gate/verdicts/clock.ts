@@ -34,7 +34,7 @@ export function needsClock({ kind, status, work }: TimingRow): boolean {
 
 /**
  * @param counted the verdict that the counts alone give
- * @param level of the tests for a clear change
+ * @param level the significance level of the early tests for a large change (clear.ts)
  */
 export function checkedByClock(row: TimingRow, counted: Verdict, level: number): Checked {
   const rounds = row.rounds.map(roundLogRatio);
@@ -103,7 +103,7 @@ function compareWithClock(
   if (rounds.length < 3) return "open";
   const { mean, standardError, count } = trimmedEstimate(rounds);
   const halfWidthAt = (level: number): number => studentTQuantile(level, count - 1) * standardError;
-  // The clock proves the counted direction by itself, although with a smaller size.
+  // The timing also agrees if it proves a change in the counted direction, even a smaller one than expected.
   const sign = state === "regressed" ? 1 : state === "improved" ? -1 : 0;
   if (isInside(mean, halfWidthAt(0.95)) || sign * mean - halfWidthAt(0.95) > Math.log1p(floor)) {
     return "agrees";

@@ -42,16 +42,16 @@ function rowOf(
   const delta = Math.log(ratio);
   const [low, high] = ci95;
   if (low === null || high === null) return { ...shared, delta, ci95: null, reading: "undecided" };
-  const margin = 1 + floor;
-  const reading =
-    low > margin
-      ? "slower"
-      : high < 1 / margin
-        ? "faster"
-        : low > 1 / margin && high < margin
-          ? "within"
-          : "undecided";
+  const reading = readingOf(low, high, floor);
   return { ...shared, delta, ci95: [Math.log(low), Math.log(high)], reading };
+}
+
+/** `low` and `high` are the ends of the confidence interval of head / base. */
+function readingOf(low: number, high: number, floor: number): ForeignRow["reading"] {
+  const margin = 1 + floor;
+  if (low > margin) return "slower";
+  if (high < 1 / margin) return "faster";
+  return low > 1 / margin && high < margin ? "within" : "undecided";
 }
 
 function figuresOf({ count, meanNs, stddevNs }: ForeignBench) {

@@ -5,7 +5,7 @@
 import type { TimingRecord, TimingRow } from "../../records/timing/record.js";
 import { canariesOf, withVerdicts } from "./verdicts.js";
 
-/** Judges the record again from its quads. A record that was measured in one run does not change. */
+/** Recomputes the verdicts from the raw timings. A record that was measured in one run does not change. */
 export function judgedAgain({ header, rows }: TimingRecord): TimingRecord {
   const canaries = canariesOf(rows);
   if (header.parts === undefined) {

@@ -1,4 +1,4 @@
-/** Compares results before times. Variants with different results are not compared. */
+/** Checks that all variants of a benchmark give the same result. Otherwise comparing their times would mean nothing. */
 import { TrialFailure } from "../../shared/errors.js";
 
 /** @throws TrialFailure unless all digests are the same */

@@ -27,7 +27,7 @@ export interface Compiled {
   readonly types: string;
 }
 
-/** A release as `asinit` configures it, with SIMD allowed. The runtime is exported to allocate inputs. */
+/** The flags of `asinit`'s release build, with SIMD allowed. The runtime is exported so that inputs can be allocated. */
 const FLAGS = ["-O3", "--enable", "simd", "--exportRuntime", "--bindings", "raw"];
 
 /** The command that installs the version that this package was tested with. */
@@ -96,11 +96,11 @@ function sourcesOf(file: string, found: Set<string>): Set<string> {
     /(?:from|import)\s*["']([^"']+)["']/g,
   )) {
     const stem = resolve(dirname(file), path.replace(/\.[jt]s$/, ""));
-    const own = [`${stem}.ts`, join(stem, "index.ts")].find((each) => existsSync(each));
+    const sourceFile = [`${stem}.ts`, join(stem, "index.ts")].find((each) => existsSync(each));
     const installed = path.startsWith(".")
       ? null
       : folderOf(/^(@[^/]+\/)?[^/]+/.exec(path)![0], file);
-    if (own !== undefined) sourcesOf(own, found);
+    if (sourceFile !== undefined) sourcesOf(sourceFile, found);
     else if (installed !== null) found.add(join(installed, "package.json"));
   }
   return found;
@@ -117,14 +117,14 @@ for (const { args, log } of runs) {
 }`;
 
 /**
- * A folder is renamed into place when it is complete, because several processes may compile the
- * same file.
+ * Compiles each job in a temporary folder, which is renamed into the cache when it is complete. Several processes may
+ * compile the same file at once.
  */
 function compile(compiler: string, file: string, jobs: readonly Job[]): void {
   mkdirSync(dirname(jobs[0]!.folder), { recursive: true });
-  const works = jobs.map(({ folder }) => mkdtempSync(`${folder}-`));
+  const workFolders = jobs.map(({ folder }) => mkdtempSync(`${folder}-`));
   try {
-    const runs = jobs.map((job, at) => prepareRun(file, job, works[at]!));
+    const runs = jobs.map((job, at) => prepareRun(file, job, workFolders[at]!));
     const { stderr } = spawnSync(process.execPath, ["--input-type=module", "-e", COMPILER_SCRIPT], {
       cwd: dirname(file),
       encoding: "utf8",
@@ -135,22 +135,27 @@ function compile(compiler: string, file: string, jobs: readonly Job[]): void {
       const errors = existsSync(log)
         ? readFileSync(log, "utf8")
         : stderr || "the compiler exited early";
-      if (errors === "") keep(works[at]!, job.folder);
+      if (errors === "") moveIntoCache(workFolders[at]!, job.folder);
       else job.failure = firstError(file, errors);
     }
   } finally {
-    for (const work of works) rmSync(work, { recursive: true, force: true });
+    for (const workFolder of workFolders) rmSync(workFolder, { recursive: true, force: true });
   }
 }
 
-function prepareRun(file: string, { flags, addedSource }: Job, work: string) {
+function prepareRun(file: string, { flags, addedSource }: Job, workFolder: string) {
   // A user's asconfig.json may name output files, which must not be overwritten.
-  writeFileSync(join(work, "asconfig.json"), "{}");
-  const added = addedSource === "" ? [] : [join(work, "added.ts")];
+  writeFileSync(join(workFolder, "asconfig.json"), "{}");
+  const added = addedSource === "" ? [] : [join(workFolder, "added.ts")];
   for (const path of added) writeFileSync(path, addedSource);
-  const paths = ["--config", join(work, "asconfig.json"), "--outFile", join(work, "module.wasm")];
+  const paths = [
+    "--config",
+    join(workFolder, "asconfig.json"),
+    "--outFile",
+    join(workFolder, "module.wasm"),
+  ];
   const args = [basename(file), ...added, ...paths, "--noColors", ...flags];
-  return { args, log: join(work, "errors.txt") };
+  return { args, log: join(workFolder, "errors.txt") };
 }
 
 function firstError(file: string, errors: string): string {
@@ -159,14 +164,14 @@ function firstError(file: string, errors: string): string {
   return `${place ?? basename(file)} does not compile: ${error}`;
 }
 
-function keep(work: string, folder: string): void {
-  renameSync(join(work, "module.js"), join(work, "module.mjs"));
-  const named = readFileSync(join(work, "module.wasm"));
-  writeFileSync(join(work, "module.named.wasm"), named);
+function moveIntoCache(workFolder: string, folder: string): void {
+  renameSync(join(workFolder, "module.js"), join(workFolder, "module.mjs"));
+  const named = readFileSync(join(workFolder, "module.wasm"));
+  writeFileSync(join(workFolder, "module.named.wasm"), named);
   // Names would add to the size and to the time to load.
-  writeFileSync(join(work, "module.wasm"), new WasmModule(named).withoutNames());
+  writeFileSync(join(workFolder, "module.wasm"), new WasmModule(named).withoutNames());
   try {
-    renameSync(work, folder);
+    renameSync(workFolder, folder);
   } catch (error) {
     if (!existsSync(folder)) throw error;
   }

@@ -51,7 +51,7 @@ export async function hookedBindings(
       created.instead === null ? raw(...passed) : created.instead(...passed);
     return { exports: Object.freeze({ ...exports, [name]: call }) };
   };
-  // The bindings instantiate the module before their first await.
+  // The patch can be undone right away, because the bindings instantiate the module before their first await.
   if (parameters.some(isReference))
     Object.assign(WebAssembly, { instantiate: instantiateWithHook });
   const pending = glue.instantiate(compiled, imports);
@@ -59,7 +59,10 @@ export async function hookedBindings(
   return { exports: await pending, hook };
 }
 
-/** @param work the function of the bindings */
+/**
+ * Makes glue that calls through the bindings, and copies back the arguments that the call changes.
+ * @param work the function that the bindings export
+ */
 export function withBindings(work: Work, hook: Hook): Glue {
   const { raw, exports, parameters } = hook;
   const referenceIndexes = [...parameters.keys()].filter((at) => isReference(parameters[at]!));

@@ -67,6 +67,7 @@ export function crossing(
   return { wasmFaster: ts.c1 > wasm.c1 ? "above" : "below", bytes };
 }
 
+/** The smallest size from which WASM is faster at every measured size, by the confidence interval; null if none. */
 function surelyFasterFrom(points: readonly Point[]): number | null {
   let from: number | null = null;
   for (const { bytes, tsOverWasm } of points.toReversed()) {
@@ -80,12 +81,12 @@ function surelyFasterFrom(points: readonly Point[]): number | null {
 function exponentsOf(points: readonly Point[]): Boundary["exponents"] {
   const large = points.filter(({ bytes }) => bytes >= GROWTH_BYTES_MIN);
   if (large.length < GROWTH_SIZES_MIN) return null;
-  const of = (name: "wasm" | "ts"): { b: number; ci95: BoundaryLine["c1Ci95"] } => {
+  const exponentOf = (name: "wasm" | "ts"): { b: number; ci95: BoundaryLine["c1Ci95"] } => {
     const line = leastSquares(
       large.map(({ bytes }) => Math.log(bytes)),
       large.map((point) => Math.log(timesOf(point, name).median)),
     )!;
     return { b: line.slope, ci95: line.ci95 };
   };
-  return { wasm: of("wasm"), ts: of("ts") };
+  return { wasm: exponentOf("wasm"), ts: exponentOf("ts") };
 }

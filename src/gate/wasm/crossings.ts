@@ -16,6 +16,7 @@ export interface Watched {
 export const crossings = {
   instances: [] as Watched[],
   calls: 0,
+  /** The calls other than those to an allocator, and their total time. */
   timedCalls: 0,
   insideMs: 0,
   depth: 0,
@@ -87,7 +88,7 @@ export function watchCrossings(): void {
       exports: { value: Object.fromEntries(wrapped) as object, enumerable: true },
     }) as WebAssembly.Instance;
   };
-  const both = (
+  const instantiateSource = (
     source: BufferSource | WebAssembly.Module,
     imports?: WebAssembly.Imports,
     ...options: []
@@ -104,9 +105,10 @@ export function watchCrossings(): void {
     }),
     compile: (...args: Parameters<typeof compile>) =>
       Promise.resolve().then(() => compile(...args)),
-    instantiate: (...args: Parameters<typeof both>) => Promise.resolve().then(() => both(...args)),
+    instantiate: (...args: Parameters<typeof instantiateSource>) =>
+      Promise.resolve().then(() => instantiateSource(...args)),
     compileStreaming: async (response: Response) => compile(await bytesOf(response)),
     instantiateStreaming: async (response: Response, imports?: WebAssembly.Imports) =>
-      both(await bytesOf(response), imports),
+      instantiateSource(await bytesOf(response), imports),
   });
 }

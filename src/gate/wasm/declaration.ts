@@ -34,7 +34,7 @@ export const PLAIN_ENDING = "Plain";
 
 /** The code between a caller in JavaScript and a function. */
 export interface Glue {
-  /** Looks for arguments that the call has changed, and copies them back. */
+  /** Calls the function, detects which arguments it changed, and copies those back. */
   readonly checked: Work;
   /**
    * The function for timed calls. It copies back only the arguments that a checked call has changed.
@@ -47,7 +47,7 @@ export interface Glue {
   addsCopyBack?(): boolean;
 }
 
-/** Calls without copying. */
+/** A way to call the function without copying: its arguments stay in the module's memory between calls. */
 interface Resident {
   /** Takes what `place` returns. Its result stays in the module. */
   readonly call: Work;

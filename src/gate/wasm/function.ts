@@ -23,7 +23,7 @@ export interface FunctionPlan extends Omit<WhyPlan, "onStep"> {
   /** Whether to find the cause of the ratio at the largest size. */
   readonly asksWhy: boolean;
   readonly parts: readonly WasmPart[];
-  /** The number of processes for each start. */
+  /** The number of processes per side in which the start-up time is measured. */
   readonly samples: number;
   onStep(name: string, done: number, planned: number): void;
 }

@@ -93,8 +93,8 @@ function bodyOf(type: HeapType, valueAt: ValueAt): string {
     }
     case "record": {
       const lines = type.fields.map(
-        ({ name, type: own, offset }) =>
-          `into.${name} = ${valueAt(own, `at + ${offset}`, `into.${name}`)};`,
+        ({ name, type: fieldType, offset }) =>
+          `into.${name} = ${valueAt(fieldType, `at + ${offset}`, `into.${name}`)};`,
       );
       return `into ??= {}; ${lines.join(" ")} return into;`;
     }

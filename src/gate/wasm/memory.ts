@@ -1,4 +1,7 @@
-/** Measures the memory of a large batch on both backends, with a new process for each sample, in random order. */
+/**
+ * Measures the memory that each of hearsay's kernels needs for a large batch, in WASM and in TypeScript. Each sample
+ * gets a new process, in random order.
+ */
 import type { MemoryRow } from "../../records/wasm/record.js";
 import { childSeed, shuffled, uniform } from "../timing/random.js";
 import { untilStopped, type askOnce } from "./child-process.js";
@@ -29,7 +32,7 @@ export async function measureMemory(plan: MemoryPlan): Promise<MemoryRow[]> {
     for (const job of shuffled(jobs, random)) {
       if (plan.signal.aborted) break;
       await untilStopped(plan.signal, async () => {
-        job.replies.push(await once(job.id, job.backend, plan));
+        job.replies.push(await sampleMemory(job.id, job.backend, plan));
       });
     }
   }
@@ -47,7 +50,7 @@ export async function measureMemory(plan: MemoryPlan): Promise<MemoryRow[]> {
   });
 }
 
-async function once(
+async function sampleMemory(
   kernel: string,
   backend: TimedBackend,
   { ask }: MemoryPlan,

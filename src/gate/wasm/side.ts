@@ -1,4 +1,4 @@
-/** Finds the files of one side, and loads it in Node. */
+/** Finds the files of one side of a user's function (its WASM or TypeScript version), and loads it in Node. */
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, resolve } from "node:path";
@@ -16,7 +16,7 @@ export interface Side {
 const sides = new Map<string, Side>();
 
 /**
- * Compiles AssemblyScript now, so that `load` does only what a program would.
+ * Compiles any AssemblyScript source at once, so that `load` does only what the user's program would do at start-up.
  * @throws Error, one line
  */
 export function findSide(inputs: WasmInputs, variant: TimedBackend): Side {
@@ -30,8 +30,8 @@ export function findSide(inputs: WasmInputs, variant: TimedBackend): Side {
       import:
         kind === "AssemblyScript" ? (path) => import(pathToFileURL(path).href) : inputs.importFile,
     };
-    let once: Promise<Loaded> | undefined;
-    sides.set(key, { kind, load: () => (once ??= openSide(inputs, variant, source, files)) });
+    let loading: Promise<Loaded> | undefined;
+    sides.set(key, { kind, load: () => (loading ??= openSide(inputs, variant, source, files)) });
   }
   return sides.get(key)!;
 }

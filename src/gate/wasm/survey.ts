@@ -1,6 +1,6 @@
 /**
- * Surveys a user's function in the child: what it is, how long it takes to start, and where its
- * time goes.
+ * Runs in a child process of `hearsay wasm`, and answers questions about a user's function: what its wasm-inputs file
+ * declares, how long it takes to start, and how its time divides into computing, copying and calling.
  */
 import { join } from "node:path";
 import type { Shares } from "../../records/wasm/record.js";
@@ -73,7 +73,10 @@ async function startOf(
   return { loadNs: side.kind === "given" ? null : Math.max(0, loaded - start) * 1e6, firstCallNs };
 }
 
-/** (module (func (export "f") (param i32 i32) (result i32) block end local.get 0)): V8 does not inline a block. */
+/**
+ * A function that does nothing, to measure the cost of a call. Its `block` keeps V8 from inlining it:
+ * (module (func (export "f") (param i32 i32) (result i32) block end local.get 0))
+ */
 const EMPTY_MODULE =
   "0061736d0100000001070160027f7f017f03020100070501016600000a0901070002400b20000b";
 const BLOCK_LENGTH = { blockNs: 1e6, settledNs: 3e7 };
@@ -116,7 +119,7 @@ async function measureCrossings(inputs: WasmInputs): Promise<NonNullable<SurveyR
     options: {},
   });
   const shares: (Shares | null)[] = [];
-  // This comes first: memory that other calls have reserved would hide a leak.
+  // Check for a leak first, because memory that other calls have reserved would hide it.
   const memoryBytes = (): number =>
     sum(crossings.instances, ({ memory }) => memory?.buffer.byteLength ?? 0);
   const largest = await prepareTask(taskOf(inputs, "wasm", inputs.sizes.at(-1)!));
@@ -125,7 +128,7 @@ async function measureCrossings(inputs: WasmInputs): Promise<NonNullable<SurveyR
   const used = new Set<(typeof crossings.instances)[number]>();
   for (const size of inputs.sizes) {
     const sampleCall = await makeSampler(taskOf(inputs, "wasm", size));
-    // Node itself uses WebAssembly while it loads files.
+    // Forget earlier calls, because Node itself uses WebAssembly while it loads files.
     for (const instance of crossings.instances) instance.calls = 0;
     const found: (Shares | null)[] = [];
     for (let block = 0; block < BLOCKS; block++) {

@@ -45,6 +45,7 @@ const PROBES = { min: 1, max: 32, integer: true };
 export class BloomFilter extends Filter {
   readonly shape: BloomShape;
   readonly items: number;
+  /** The address of the filter's bits in kernel memory. */
   readonly #at: number;
   readonly #bytes: number;
 
@@ -87,11 +88,11 @@ export class BloomFilter extends Filter {
    * @throws InputError unless both filters have the same shape
    */
   union(other: BloomFilter): void {
-    const own = shapeText(this.shape);
-    const theirs = shapeText(other.shape);
-    if (own !== theirs) {
+    const ownShape = shapeText(this.shape);
+    const otherShape = shapeText(other.shape);
+    if (ownShape !== otherShape) {
       throw new InputError(
-        `union: both filters must have the same shape, got ${own} and ${theirs}`,
+        `union: both filters must have the same shape, got ${ownShape} and ${otherShape}`,
       );
     }
     if (other.space === this.space) {

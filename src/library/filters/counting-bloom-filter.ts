@@ -20,6 +20,7 @@ export class CountingBloomFilter extends Filter {
   readonly items: number;
   /** The shape of a classic filter, with one counter in place of each bit. */
   readonly shape: BloomShape;
+  /** The address of the counters in kernel memory. */
   readonly #at: number;
 
   constructor(options: CountingBloomFilterOptions) {

@@ -30,6 +30,7 @@ export class CuckooFilter extends Filter {
   readonly room: number;
   readonly fingerprintBits: 8 | 16;
   readonly #buckets: number;
+  /** The addresses of the buckets and of the scratch memory, in kernel memory. */
   readonly #at: number;
   readonly #pathAt: number;
   #held = 0;

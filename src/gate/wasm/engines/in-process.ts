@@ -1,4 +1,4 @@
-/** The entry of the script in Node and Bun. Built into dist/measure/engine-process.js. */
+/** Entry point of the measuring script (script.ts) in Node and Bun. Built into dist/measure/engine-process.js. */
 import { readFileSync } from "node:fs";
 import { setFlagsFromString } from "node:v8";
 import { runningMs } from "../../timing/waiting.js";
@@ -11,7 +11,7 @@ function send(message: Message): Promise<unknown> {
 }
 
 export function start(bundled: Bundled): Promise<void> {
-  // On the command line, a flag that this version lacks would be fatal.
+  // Set the flag here: on the command line, it would be fatal for a version of Node that does not know it.
   if (process.versions["bun"] === undefined) setFlagsFromString(V8_FLAG);
   const job = JSON.parse(process.env["HEARSAY_ENGINE_JOB"]!) as Job;
   return runJob(bundled, job, { now: runningMs, send, read: readFileSync });

@@ -68,13 +68,13 @@ function rowOf(runs: Runs, sizes: readonly number[], seed: number): EngineRow {
   const points = sizes.flatMap((size) => {
     const samples = timed.flatMap(({ times }) => times.filter((each) => each.size === size));
     if (samples.length === 0) return [];
-    const of = (field: "wasmNs" | "tsNs" | "tsOverWasm"): number[] =>
+    const valuesOf = (field: "wasmNs" | "tsNs" | "tsOverWasm"): number[] =>
       samples.map((each) => each[field]);
     return {
       size,
-      wasm: sampled(of("wasmNs"), seed, `${label} ${size} wasm`),
-      ts: sampled(of("tsNs"), seed, `${label} ${size} ts`),
-      tsOverWasm: meanRatio(of("tsOverWasm").map(Math.log)),
+      wasm: sampled(valuesOf("wasmNs"), seed, `${label} ${size} wasm`),
+      ts: sampled(valuesOf("tsNs"), seed, `${label} ${size} ts`),
+      tsOverWasm: meanRatio(valuesOf("tsOverWasm").map(Math.log)),
     };
   });
   return { ...empty, status: "timed", inputs: timed[0]!.inputs, points };

@@ -56,10 +56,10 @@ async function measure(bundled: Bundled, job: Job, host: EngineHost): Promise<Ou
   let inputs = Infinity;
   for (const pair of pairs) {
     let compared = 0;
-    for (const count of comparedInputs(job.comparesAll)) {
-      const reason = await differenceAt(pair, count);
+    for (const inputNumber of comparedInputs(job.comparesAll)) {
+      const reason = await differenceAt(pair, inputNumber);
       if (reason !== null) return { status: "differs", reason };
-      compared = count;
+      compared = inputNumber;
       await beat();
     }
     inputs = Math.min(inputs, compared);
@@ -72,6 +72,7 @@ async function measure(bundled: Bundled, job: Job, host: EngineHost): Promise<Ou
   // Earlier sizes affect how code is optimised. A random order makes the confidence interval cover that.
   for (const pair of shuffled(pairs, uniform(job.seed))) {
     const timers = [await timerOf(pair.wasm, now, beat), await timerOf(pair.ts, now, beat)];
+    // The TypeScript side (index 1) is still cold at the first size, and needs a longer warm-up.
     const coldSides = times.length === 0 ? [1] : [];
     const [wasm, ts] = await timePaired(timers, { ...plan, coldSides });
     if (!wasm?.isSettled || !ts?.isSettled) continue;
@@ -99,11 +100,11 @@ async function loadPairs(bundled: Bundled, host: EngineHost): Promise<Pair[]> {
 }
 
 /** @returns null when both sides give the same result for this input */
-async function differenceAt({ ts, wasm }: Pair, count: number): Promise<string | null> {
+async function differenceAt({ ts, wasm }: Pair, inputNumber: number): Promise<string | null> {
   const shapes: Partial<Record<TimedBackend, Shape>> = {};
   // Alternate the order: with a shared output buffer, the first side would mask missing writes by the second.
-  for (const subject of count % 2 === 1 ? [ts, wasm] : [wasm, ts]) {
-    const result = await resultOf(subject, count);
+  for (const subject of inputNumber % 2 === 1 ? [ts, wasm] : [wasm, ts]) {
+    const result = await resultOf(subject, inputNumber);
     if (result === undefined && subject === ts)
       throw new Error("digest must return data, got undefined");
     shapes[subject.backend] = shapeOf(result);
@@ -111,7 +112,7 @@ async function differenceAt({ ts, wasm }: Pair, count: number): Promise<string |
   const found = firstDifference(shapes.ts, shapes.wasm);
   if (found === null) return null;
   const place = found.path === "" ? "" : `, at result${found.path}`;
-  return `results differ in ${callText(ts, count)}${place}: ts gives ${found.values[0]}, wasm gives ${found.values[1]}`;
+  return `results differ in ${callText(ts, inputNumber)}${place}: ts gives ${found.values[0]}, wasm gives ${found.values[1]}`;
 }
 
 /** A browser's clock is too coarse to time single calls, so modified arguments are restored in bulk after each cycle. */
@@ -135,7 +136,7 @@ async function timerOf(
         unused = originals.length;
       }
       const batch = Math.min(left, unused);
-      // Short batches use the plain clock: Node's makes a system call.
+      // Short batches use the plain clock, because in Node `now` makes a system call.
       const clock = batch < calls ? plainClock : now;
       const start = clock();
       const sum = loop(task.run, batch);

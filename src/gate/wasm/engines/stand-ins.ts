@@ -32,12 +32,12 @@ export function isDeepStrictEqual(
   if (Object.getPrototypeOf(a) !== Object.getPrototypeOf(b)) return false;
   if (seen.get(a) === b) return true;
   seen.set(a, b);
-  const own = partsOf(a);
-  const other = partsOf(b);
-  for (let at = 0; at < own.length; at++) {
-    if (!isDeepStrictEqual(own[at], other[at], seen)) return false;
+  const partsOfA = partsOf(a);
+  const partsOfB = partsOf(b);
+  for (let at = 0; at < partsOfA.length; at++) {
+    if (!isDeepStrictEqual(partsOfA[at], partsOfB[at], seen)) return false;
   }
-  return own.length === other.length;
+  return partsOfA.length === partsOfB.length;
 }
 
 function partsOf(value: object): ArrayLike<unknown> {

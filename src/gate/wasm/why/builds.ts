@@ -16,10 +16,10 @@ export async function buildChanges(
   const written = settingsOf(inputs);
   const side = await findSide(inputs, "wasm").load();
   const copies = argumentsOf(inputs, inputs.sizes.at(-1)!, 1).some(needsCopy);
-  const canStay = copies && side.resident !== undefined && RESIDENT.apply(written) !== null;
+  const canBeResident = copies && side.resident !== undefined && RESIDENT.apply(written) !== null;
   const resident: BuiltChange = { id: RESIDENT.id, status: "timed", failure: null };
   const compiled = written.source === null ? [] : compileChanges(written.source, written);
-  return { written, built: [...compiled, ...(canStay ? [resident] : [])] };
+  return { written, built: [...compiled, ...(canBeResident ? [resident] : [])] };
 }
 
 function compileChanges(source: string, written: Settings): BuiltChange[] {

@@ -33,7 +33,7 @@ const AFTER_CALL = { incremental: undefined, minimal: "__collect", stub: RESET }
 const EXPORT_RUNTIME = "--exportRuntime";
 const LEVEL_FLAG = /^-O[0-3]?[sz]?$|^--optimize$/;
 
-/** `--flag value` and `--flag=value` become pairs, so that both are found. */
+/** Splits `--flag=value` into `--flag` and `value`, so that both spellings can be handled alike. */
 function splitFlags(flags: readonly string[] = []): string[] {
   return flags.flatMap((flag) => /^(--\w+)=(.*)$/s.exec(flag)?.slice(1) ?? flag);
 }
@@ -119,7 +119,7 @@ export const UNCHECKED: Change = {
   },
 };
 
-/** A reset of the heap would free the arguments that stay in the module. */
+/** The stub runtime with a heap reset after each call. It excludes RESIDENT, whose arguments the reset would free. */
 export const RESETTING = runtimeChange(
   "stub",
   `Your program must call ${RESET}() after each call. That frees every object of the module, global ones too.`,

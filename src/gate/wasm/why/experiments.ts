@@ -220,7 +220,7 @@ async function compareSmallerSizes({ file, sizes, plan }: Subject, task: string)
   });
 }
 
-/** The best step that copies as before, and the best one that leaves the data in the module. */
+/** The best step that still copies the arguments on each call, and the best one that leaves them in the module. */
 function recommendedSteps(steps: readonly WhyStep[]): WhyStep[] {
   return [false, true].flatMap(
     (wantsResident) =>
