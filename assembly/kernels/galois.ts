@@ -5,11 +5,11 @@
  * Twin: src/shared/kernels/galois.ts.
  */
 
-/** Bytes of the sixteen entries for four bits of the input. */
+/** Table size in bytes per input nibble: sixteen u64 entries. */
 const WINDOW_BYTES: u32 = 128;
 
 /**
- * Writes the table of "times the element at factorAt".
+ * Builds the lookup table for multiplying by the element at `factorAt`.
  * @param tableAt u64[256]
  */
 export function gfTimesTable(tableAt: u32, factorAt: u32, bits: u32): void {
@@ -61,7 +61,7 @@ export function gfDot(outAt: u32, aAt: u32, bLastAt: u32, count: u32, bits: u32)
 }
 
 /**
- * 1 / a = a^(2^bits - 2) by Itoh and Tsujii: a^(2^k - 1) for k from the leading bits of bits - 1.
+ * Computes 1 / a = a^(2^bits - 2) by the Itoh-Tsujii method, which builds up a^(2^k - 1) until k = bits - 1.
  * @param aAt an element other than 0
  * @param squareAt table of squaring
  */

@@ -1,8 +1,9 @@
 /**
- * Rateless IBLT (Yang, Gilad, Alizadeh, SIGCOMM 2024): an endless sequence of coded symbols, each a cell of 16 bytes {
- * i32 count, u32 checkSum, u64 idSum }. Symbol i contains an id with probability 1 / (1 + i/2). The skip sampler of the
- * paper (section 4.2) chooses the next symbol of an id, from a generator that the id's hash seeds. A source has 24 bytes
- * { u64 id, u64 state, u32 next, u32 check }. Twin: src/shared/kernels/iblt-rateless.ts.
+ * Rateless IBLT (Yang, Gilad, Alizadeh, SIGCOMM 2024): an endless sequence of coded symbols, each a 16-byte cell
+ * { i32 count, u32 checkSum, u64 idSum }. Symbol i contains an id with probability 1 / (1 + i/2). The paper's skip
+ * sampler (section 4.2) chooses an id's next symbol, using a generator seeded with the id's hash. A "source" tracks
+ * one id's progress through the sequence in 24 bytes: { u64 id, u64 state, u32 next, u32 check }.
+ * Twin: src/shared/kernels/iblt-rateless.ts.
  */
 import { xxh64Of8, xxh64High } from "./xxhash";
 
@@ -28,7 +29,7 @@ export function ratelessPrepare(sourcesAt: u32, idsAt: u32, count: u32, seed: u3
 /**
  * Adds (sign 1) or removes (sign -1) sources in the symbols start .. end - 1 and moves them past `end`.
  * @param cellsAt cells[end - start], symbol `start` first
- * @param sourcesAt sources that stand at `start` or later
+ * @param sourcesAt sources whose next symbol is `start` or later
  */
 export function ratelessEncode(
   cellsAt: u32, start: u32, end: u32, sourcesAt: u32, count: u32, sign: i32,
@@ -58,11 +59,11 @@ export function ratelessEncode(
  * Adds the symbols from .. end - 1 one by one and recovers ids, until symbol 0, which contains every id, is empty.
  * Recovered ids are removed from all symbols below `end`.
  * @param cellsAt cells[end], symbol 0 first: differences of two sets' symbols
- * @param plusAt sources[end] of the ids with count 1; those found before stand first
+ * @param plusAt sources[end] of the ids with count 1; new ones are appended to those found earlier
  * @param minusAt sources[end] of the ids with count -1
  * @param foundAt u32[2]: numbers of plus and minus sources, read and written
  * @param stackAt u32[end], overwritten
- * @returns symbols taken in when all was recovered, 0 when more are needed
+ * @returns the number of symbols used when all ids were recovered, 0 when more are needed
  */
 export function ratelessDecode(
   cellsAt: u32, from: u32, end: u32, plusAt: u32, minusAt: u32, foundAt: u32, stackAt: u32,

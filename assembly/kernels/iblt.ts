@@ -105,7 +105,7 @@ function isSingle(cell: u32): bool {
   return count * count == 1;
 }
 
-/** Finaliser of MurmurHash3. The words of an id differ by a constant, and still give unrelated cells. */
+/** The MurmurHash3 finaliser. It decorrelates the cells of one id, whose input words differ only by a fixed step. */
 function mixWord(word: u32): u32 {
   let h = word;
   h = (h ^ (h >>> 16)) * 0x85ebca6b;

@@ -6,7 +6,7 @@
  */
 import { threefry, threefrySecond } from "./random";
 
-/** Purpose of the keys of an order. Each epoch and node has its own key. */
+/** Random stream id for permutation keys. Each (epoch, node) pair has its own key. */
 const ORDER: u32 = 0xd0000000;
 /** Feistel rounds, half for each side. This many are enough for pairs of positions to pass a chi-square test (measured). */
 const ROUNDS: u32 = 8;
@@ -97,8 +97,8 @@ export function orderedPeers(
 }
 
 /**
- * The same for nodes of a list, each at its own place, four at a time. The epoch follows from the place.
- * @param placesAt u32[count rounded up to 4]: places of all epochs; each is replaced by the peer
+ * Like orderedPeers, for a list of nodes that are each at a different position. Handles four nodes at a time.
+ * @param placesAt u32[count rounded up to 4]: epoch * bound + position; overwritten with the peers
  * @param nodesAt  u32[count rounded up to 4]
  */
 export function orderedPeersOf(placesAt: u32, nodesAt: u32, count: u32, bound: u32, seed: u32): void {
@@ -141,7 +141,7 @@ function shiftIn(lanes: v128, word: u32): v128 {
 }
 
 /**
- * Peers over the rows of a graph: epoch and place follow from `index` and the node's degree.
+ * Like orderedPeers, for graph neighbours. The epoch is `index` / degree, and the position is the remainder.
  * @param outAt     u32[count]; receives `none` for a node without neighbours
  * @param offsetsAt u32[nodes + 1]
  * @param targetsAt u32[offsets[nodes]]

@@ -1,6 +1,6 @@
 /**
- * Helpers of the bit path that process 32 callers at once. Bit i of a word belongs to caller i, whose peer is element i
- * of the u32[32] at `calls`.
+ * Helpers for bitmap-based rumor rounds that process 32 calling nodes at once. Bit i of a word belongs to caller i,
+ * whose peer is element i of the u32[32] at `calls`.
  * Twin: src/shared/kernels/rumor-words.ts.
  */
 import { drawBelow, rejectBelow } from "./random";
@@ -13,7 +13,7 @@ export function isBlank(at: u32): bool {
   return !v128.any_true(any);
 }
 
-/** Bit i of the result: word i of u32[32] at `at` lies below `below`. */
+/** Returns a mask in which bit i is set if random word i at `at` is less than the loss threshold `below`. */
 export function lossMask(at: u32, below: u32): u32 {
   const limit = i32x4.splat(below);
   let mask: u32 = 0;
@@ -23,7 +23,7 @@ export function lossMask(at: u32, below: u32): u32 {
   return mask;
 }
 
-/** Bit i of the result: peer i has its bit in both fields. */
+/** Returns a mask in which bit i is set if peer i is in both bitmaps. */
 export function peersInBoth(oneAt: u32, otherAt: u32, calls: u32): u32 {
   let bits: u32 = 0;
   for (let end = calls + 128; end != calls;) {

@@ -25,10 +25,10 @@ const LOSSY_PULL: u32 = 2;
  * @param push       1: informed nodes send to their peers
  * @param pull       1: every node asks its peers, informed peers answer. 2: the same, and requests can be lost
  * @param fanout     distinct peers per node, 1 .. 64
- * @param lossBelow  a transmission is lost when its word lies below; 0 = no loss
+ * @param lossBelow  a transmission is lost when its random word is below this value; 0 = no loss
  * @param scratchAt  u32[(fanout + 2) * 1024], this worker's own
  * @param resultAt   f64[3]: pushes sent, replies sent, transmissions lost
- * @param marksAt    marks of the nodes' groups; 0 = there are none
+ * @param marksAt    the summary bitmap of rumor-marks.ts; 0 = there is none
  * @param bucketsAt  buckets in which the contacts of these nodes were processed; 0 = they are processed now
  */
 export function rumorRound(
@@ -81,7 +81,7 @@ export function rumorRound(
         store<u32>(ownAt, load<u32>(ownAt) | answers);
       }
     }
-    // Word counters are folded into f64 before they can overflow: 64 slots of 1024 nodes a block.
+    // Add the u32 counters to the f64 totals after each block, so that they cannot overflow.
     addF64(resultAt, PUSHED, <f64>pushed);
     addF64(resultAt, REPLIED, <f64>replied);
     addF64(resultAt, LOST, <f64>lost);
@@ -186,7 +186,7 @@ export function rumorRoundBucketed(
   for (let first = from; first < to;) {
     openBuckets(bucketsAt, nodes, bucketShift, capacity);
     let end = first;
-    // All contacts of a block may fall into one bucket.
+    // Sort only as many blocks as would fit even if all their contacts fell into the fullest bucket.
     for (let blocks = capacity / (fanout << 10); blocks > 0 && end < to;) {
       const size = min<u32>(BLOCK_WORDS, to - end);
       sortBlock(informedAt, end, size, nodes, push, pull, fanout, seed, tick, lossBelow, scratchAt, bucketsAt);

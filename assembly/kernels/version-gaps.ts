@@ -1,9 +1,9 @@
 /**
- * Rows of versions, u16 each, and their gaps to other versions. A gap is 0 when the other version is not smaller. A
- * digest is a copy of a row. Twin: src/shared/kernels/version-gaps.ts.
+ * Compares version vectors (rows of u16). A "digest" is a copy of a row, and a "gap" is how far one version is ahead of
+ * another, or 0 if it is not ahead. Twin: src/shared/kernels/version-gaps.ts.
  */
 
-/** Writes the digest of a row. An odd count gets a last u16 of zero. */
+/** Writes the digest of a row. If `count` is odd, a zero u16 pads it to a whole word. */
 export function writeDigest(digest: u32, row: u32, count: u32): void {
   let i: u32 = 0;
   for (; i + 8 <= count; i += 8) v128.store(digest + (i << 1), v128.load(row + (i << 1)));
@@ -34,24 +34,24 @@ export function writeGaps(gaps: u32, row: u32, digest: u32, count: u32): u32 {
 }
 
 /**
- * How far up to 32,768 versions are behind `newest`.
+ * Measures how far the versions of a row are behind `newest`. `count` is at most 32,768.
  * @param out u32[3]: the sum of the gaps, the number of gaps above 0, the widest gap
  */
 export function gapsBelow(out: u32, row: u32, count: u32, newest: u32): void {
   const newests = i16x8.splat(<i16>newest);
   const ones = i16x8.splat(1);
   let sums = i32x4.splat(0);
-  let numbers = sums;
+  let gapCounts = sums;
   let widests = sums;
   let i: u32 = 0;
   for (; i + 8 <= count; i += 8) {
     const gap = i16x8.sub_sat_u(newests, v128.load(row + (i << 1)));
     sums = i32x4.add(sums, i32x4.extadd_pairwise_i16x8_u(gap));
-    numbers = i16x8.add(numbers, i16x8.min_u(gap, ones));
+    gapCounts = i16x8.add(gapCounts, i16x8.min_u(gap, ones));
     widests = i16x8.max_u(widests, gap);
   }
   let sum = sumOf(sums);
-  let number = sumOf(i32x4.extadd_pairwise_i16x8_u(numbers));
+  let number = sumOf(i32x4.extadd_pairwise_i16x8_u(gapCounts));
   let widest = largestOf(i32x4.max_u(i32x4.extend_low_i16x8_u(widests), i32x4.extend_high_i16x8_u(widests)));
   for (; i < count; i++) {
     const gap = newest - min<u32>(newest, load<u16>(row + (i << 1)));
@@ -64,7 +64,7 @@ export function gapsBelow(out: u32, row: u32, count: u32, newest: u32): void {
   store<u32>(out, widest, 8);
 }
 
-/** Index of the widest of up to 32 gaps, u32 each; of equal gaps the first. */
+/** Index of the widest of up to 32 gaps (u32 each). Ties go to the first. */
 export function widestGap(gaps: u32, count: u32): u32 {
   // Pack each gap with its reversed index, so that the maximum is the first of the widest gaps.
   let places = i32x4(31, 30, 29, 28);

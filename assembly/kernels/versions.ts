@@ -1,7 +1,7 @@
 /**
- * Rows of versions, for models that compare the knowledge of nodes. Many versions are compared at once, and the result
- * has a bit for each. A word of `heard` packs a 26-bit version above six bits of time; one of `words` has the version
- * in its low 26 bits, below any flags. `count` is 1 .. 32 when the result is bits.
+ * Compares the versions that a node has heard with those in a message. Each word of `heard` packs a 26-bit version
+ * above 6 timestamp bits. Each word of `words` has a version in its low 26 bits, and flags above them. The *Bits
+ * functions compare `count` (1 .. 32) entries and return one bit per entry.
  * Twin: src/shared/kernels/versions.ts.
  */
 const TIME_BITS: u32 = 6;
@@ -93,8 +93,8 @@ export function writeVersions(to: u32, heard: u32, count: u32): void {
 }
 
 /**
- * Writes u32[count] to `to`: the version heard with `flag` where `chosen` has its bit, with `otherFlag` where `others`
- * has it, else 0. No bit is in both.
+ * Writes u32[count] to `to`. Entry i is the version heard plus `flag` if bit i of `chosen` is set, the version plus
+ * `otherFlag` if bit i of `others` is set, and otherwise 0. `chosen` and `others` must not overlap.
  */
 export function writeChosen(
   to: u32, heard: u32, count: u32, chosen: u32, flag: u32, others: u32, otherFlag: u32,
@@ -118,10 +118,10 @@ export function writeChosen(
 }
 
 /**
- * 1 when a known tracked node has been silent for more than `limit` times the mean of its window, to which `prior` intervals
- * with the sum `priorSum` are added; else 0. It needs no division.
- * @param heard   u32[count]; its low six bits are the top bits of when a version came
- * @param last    u16[count], the low bits
+ * Returns 1 if any known node has been silent for more than `limit` times its mean interval between versions, else 0.
+ * The mean covers the node's window, plus `prior` assumed intervals that sum to `priorSum`.
+ * @param heard   u32[count]; the low 6 bits are the top bits of the last version's 22-bit arrival time
+ * @param last    u16[count], the low 16 bits of that time
  * @param windows u32[count]
  */
 export function isAnySilent(

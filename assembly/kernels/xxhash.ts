@@ -28,7 +28,7 @@ export function xxh64(at: u32, bytes: u32, seedLow: u32, seedHigh: u32): u32 {
 }
 
 /**
- * Starts a hash of at least 32 bytes that come in pieces.
+ * Starts a streaming hash. The total input must be at least 32 bytes.
  * @param stateAt u64[4], aligned to 8: the hash so far
  */
 export function xxh64Start(stateAt: u32, seedLow: u32, seedHigh: u32): void {
@@ -56,8 +56,8 @@ export function xxh64Absorb(stateAt: u32, at: u32, bytes: u32): void {
 }
 
 /**
- * Hash of the pieces and of the `rest` bytes at `at`, fewer than 32.
- * @param bytes of all together
+ * Finishes a streaming hash with the last `rest` bytes (fewer than 32) at `at`.
+ * @param bytes the total length
  * @returns low word; the high word through xxh64High
  */
 export function xxh64End(stateAt: u32, at: u32, rest: u32, bytes: u32): u32 {
@@ -86,7 +86,7 @@ function word64(low: u32, high: u32): u64 {
   return <u64>low | (<u64>high << 32);
 }
 
-/** Adds the length, absorbs what no stripe took, fewer than 32 bytes, and mixes. */
+/** Adds the length, absorbs the last bytes (fewer than 32), and mixes. */
 function finalHash(hash: u64, at: u32, rest: u32, bytes: u32): u32 {
   const end = at + rest;
   let p = at;

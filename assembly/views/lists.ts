@@ -1,6 +1,7 @@
 /**
  * Growable u32 lists, for views of unbounded size. A list is two words: its length and its last chunk. A chunk is
  * 16 words: a link to the previous chunk, and 15 values. Empty chunks are reused.
+ * `c` is the address of the service's context (context.ts).
  */
 import { div32, getU32, setU32 } from "../memory";
 import {

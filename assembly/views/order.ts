@@ -1,6 +1,7 @@
 /**
  * The order in which nodes act: a random permutation of 0 .. nodes - 1 that is new in each round and never
  * stored.
+ * `c` is the address of the service's context (context.ts).
  */
 import { getU32, setU32 } from "../memory";
 import { permute, permuteRun } from "../kernels/permutation";

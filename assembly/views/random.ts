@@ -1,6 +1,7 @@
 /**
  * Random streams for events such as joins and walks, which need an unknown number of values. Each stream is keyed
  * by event type, round and node, and has its own counter.
+ * `c` is the address of the service's context (context.ts).
  */
 import { getU32, setU32 } from "../memory";
 import { drawBelow, threefry, threefrySecond } from "../kernels/random";

@@ -1,6 +1,8 @@
 /**
- * Rows of views. The row of node v is at ROWS_AT + v * ROW_BYTES. It contains u32 ids[SLOTS], then u16 ages[SLOTS
- * rounded up to 8]. Entries use the first slots; free slots contain NO_PEER.
+ * Stores the views of a peer sampling service, one "row" per node. The row of node v is at ROWS_AT + v * ROW_BYTES.
+ * It contains u32 ids[SLOTS], then u16 ages[SLOTS rounded up to 8]. Entries use the first slots; free slots contain
+ * NO_PEER.
+ * `c` is the address of the service's context (context.ts).
  */
 import { getBit, getU16, getU32, mul32, setU16, setU32 } from "../memory";
 import { readRows } from "../kernels/read-ahead";
@@ -12,7 +14,7 @@ import { listInOrder } from "./order";
 
 /** Nodes whose rows are fetched ahead of their turn; a multiple of 4. */
 export const BATCH: u32 = 64;
-/** Scratch: nodes of a batch, peers they will contact, a word; then what a protocol keeps there. */
+/** Scratch layout: the batch's nodes, their peers, and the prefetch checksum. Protocol data starts at BATCH_BYTES. */
 export const BATCH_PEERS: u32 = BATCH << 2;
 const FETCHED: u32 = BATCH_PEERS << 1;
 export const BATCH_BYTES: u32 = FETCHED + 128;

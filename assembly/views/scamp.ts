@@ -3,6 +3,7 @@
  * knows, and `copies` more. Each copy walks until a node keeps it, with probability 1 / (1 + size of its view). Every
  * node has two lists: the nodes that it knows, and the nodes that know it. Parameters: P0 = copies (c), P1 = rounds
  * of a lease, 0 for subscriptions that never end.
+ * `c` is the address of the service's context (context.ts).
  */
 import { getU32, mul32, setU32 } from "../memory";
 import { drawBelow } from "../kernels/random";
@@ -46,7 +47,7 @@ export function scampJoin(c: u32, first: u32, end: u32): u32 {
   return end;
 }
 
-/** Enough chunks for all copies of a subscription, in a list on either side. */
+/** Whether enough chunks are free for a subscription. Each of its copies may grow two lists. */
 function hasRoom(c: u32, contact: u32): bool {
   return getU32(c, CHUNKS_LEFT) >= (listLength(scampView(c, contact)) + getU32(c, EXTRA_COPIES) + 2) << 1;
 }
@@ -94,7 +95,7 @@ function fetchLists(c: u32, walkers: u32, count: u32): void {
   for (let k: u32 = 0; k < count; k++) {
     sum = sum ^ getU32(getU32(scampView(c, getU32(walkers, k)), 1), 0);
   }
-  // Kept, so that no compiler leaves the reading out.
+  // Store the checksum, so that no compiler removes the loads.
   setU32(walkers, WALKERS_MAX, sum);
 }
 
@@ -131,8 +132,8 @@ function unlink(c: u32, from: u32, to: u32): void {
 }
 
 /**
- * A node unsubscribes. copies + 1 of the nodes that know it forget it. Each of the others replaces it by a node that it
- * knew. So links and nodes shrink together.
+ * Unsubscribes a node. Of the nodes that know it, copies + 1 simply forget it. The others replace it with an entry from
+ * its view, so that the number of links shrinks in step with the number of nodes.
  * @returns 0 when too few chunks were free and nothing was done, else 1
  */
 export function scampLeave(c: u32, node: u32): u32 {

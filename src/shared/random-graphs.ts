@@ -36,6 +36,7 @@ export function isRandom({
   nodes,
   network: { topology, rewire, sources },
 }: RecordedNetwork): boolean {
+  // With `rewire` 0, a small world is a plain lattice and so not random.
   const isSampled = typeof sources === "number" && sources < nodes;
   return isSampled || (rewire !== 0 && RANDOM_TOPOLOGIES.some((name) => name === topology));
 }

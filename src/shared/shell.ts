@@ -13,6 +13,7 @@ export function shellWord(text: string, platform: NodeJS.Platform = process.plat
   return /["$`]|\\$/.test(text) ? `'${text.replaceAll("'", "''")}'` : `"${text}"`;
 }
 
+/** One argument: double-quoted, single-quoted (with POSIX or PowerShell escapes), or bare. */
 const WORD = /"[^"]*"|(?:'[^']*'(?:\\')?)+|\S+/g;
 const POSIX_QUOTED = /^'[^']*'(?:\\''[^']*')*$/;
 

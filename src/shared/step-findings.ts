@@ -28,6 +28,7 @@ export function announceWarnings(warnings: Warnings = {}): void {
   else emit(warnings);
 }
 
+/** Runs `work`, and prints each distinct warning that is announced meanwhile. */
 export async function withWarnings<T>(
   print: (text: string) => void,
   work: () => T,

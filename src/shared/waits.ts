@@ -7,6 +7,7 @@ export function announceWait(line: string): void {
   WAITS.publish(line);
 }
 
+/** Runs `work`, and prints each notice that is announced meanwhile. */
 export async function withWaits<T>(
   print: (line: string) => void,
   work: () => T,

@@ -1,9 +1,9 @@
 /**
- * A node of hearsay in AssemblyScript, the TypeScript that compiles to WebAssembly: extend Node, hand an instance to `run`,
- * and export the calls of this file. Times are microseconds of simulated time. Version 1 of the interface.
+ * The API (version 1) for hearsay nodes in AssemblyScript, a TypeScript dialect that compiles to WebAssembly. Extend
+ * Node, pass an instance to `run`, and re-export the entry points below. Times are microseconds of simulated time.
  */
 
-/** How a message travels: alone, and perhaps lost; or in order after those before it, and never lost on the way. */
+/** How a message travels. A datagram may be lost. Stream messages arrive in order, and are never lost in transit. */
 export const DATAGRAM: u32 = 0;
 export const STREAM: u32 = 1;
 
@@ -12,7 +12,7 @@ export const INFORMED: u32 = 1;
 export const UP: u32 = 2;
 export const DOWN: u32 = 3;
 export const BROKEN: u32 = 4;
-/** For a hunt, with a number of your own: a liveness property; something that must happen in some case. */
+/** For hunts; you choose the subject. PENDING/HOLDS: a liveness property. EXPECTED/REACHED: must occur in some case. */
 export const LAW_PENDING: u32 = 5;
 export const LAW_HOLDS: u32 = 6;
 export const LAW_EXPECTED: u32 = 7;
@@ -35,11 +35,11 @@ declare function logText(at: usize, length: u32): void;
 
 /** What a node does. */
 export abstract class Node {
-  /** The node with the number `self` starts, one of `nodes`. */
+  /** Called when the node starts. `self` is its id, and `nodes` is the number of nodes. */
   abstract start(self: u32, nodes: u32): void;
   abstract message(from: u32, bytes: Uint8Array, how: u32): void;
   abstract timer(id: u32): void;
-  /** Only for a program that spreads a rumor: it begins at this node. */
+  /** Called on the node where the rumor starts. Only programs that spread a rumor need it. */
   inform(): void {}
 }
 
@@ -59,12 +59,12 @@ export function log(line: string): void {
 let node: Node | null = null;
 let inbox: Uint8Array = new Uint8Array(0);
 
-/** The node of this instance; call it where your file begins. */
+/** Registers the node that this WebAssembly instance runs. Call it at the top level of your file. */
 export function run(own: Node): void {
   node = own;
 }
 
-/** Calls of the host: export them from your file. */
+/** The entry points that the simulator calls. Re-export them from your file. */
 export function buffer(length: u32): usize {
   inbox = new Uint8Array(length);
   return inbox.dataStart;

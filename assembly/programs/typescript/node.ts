@@ -1,4 +1,4 @@
-/** Push-pull of one rumor: once in a period a node calls a random peer; caller and callee pass the rumor on. */
+/** An example push-pull node: each period it sends the rumor to a random peer, or asks that peer for it. */
 import { INFORMED, Node, random, report, run, send, setTimer, setting } from "./hearsay";
 export { buffer, inform, message, start, timer } from "./hearsay";
 

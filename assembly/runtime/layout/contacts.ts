@@ -3,7 +3,7 @@
 export const CONTACT_BYTES: u32 = 8;
 /** Drafts in a block. */
 export const DRAFTS: u32 = 512;
-/** After the drafts comes a list for each tick of the stretch. */
+/** Byte offset in the scratch, after the drafts, of one list per tick of the current window ("stretch"). */
 export const SORTED_LISTS: u32 = 8192;
 
 // @offsets contact u32[CONTACT_BYTES / 4]
@@ -12,7 +12,7 @@ export const CONTACT_TO: u32 = 0;
 export const CONTACT_INFO: u32 = 1;
 
 // @bits contact
-/** The contact asks for an answer; it carries the rumor. A draft with neither is only counted. */
+/** ASKS: the contact asks for an answer. CARRIES: it carries the rumor. A draft with neither is only counted. */
 export const ASKS: u32 = 1;
 export const CARRIES: u32 = 2;
 

@@ -3,7 +3,9 @@
 export const COUNTERS: u32 = 56;
 
 // @offsets counters f64[COUNTERS]
+/** Newly informed nodes. */
 export const INFORMED: u32 = 0;
+/** SENT and LOST count messages that carry what is spread. The REQUEST counters count all other messages. */
 export const SENT: u32 = 1;
 export const REQUESTED: u32 = 2;
 export const LOST: u32 = 3;
@@ -32,5 +34,5 @@ export const CARRIED: u32 = 16;
 export const WAITING: u32 = 17;
 /** Messages that entered the wheel, less those that left it. Timers do not count. */
 export const UNDER_WAY: u32 = 18;
-/** With links: messages and bytes sent of each kind, two doubles a kind. */
+/** With links: two doubles per message kind, the messages and the bytes sent. */
 export const KIND_COUNTS: u32 = 24; // length 2 * 16

@@ -10,7 +10,7 @@ export const TRAFFIC_WORDS: u32 = 16;
 export const CONNECTION_WORDS: u32 = 4;
 export const NUMBERED_CONNECTION_WORDS: u32 = 7;
 
-// A further partition.
+// A partition ("cut") other than the one at BLOCK_FIRST in the context.
 // @offsets cut u32[CUT_WORDS]
 /** Its range of ids, or the bit of the outage that marks the nodes of its role. */
 export const FIRST_ID: u32 = 0;
@@ -44,7 +44,7 @@ export const CLASS_RATES: u32 = 4;
 /** When its small messages will have left; when its open burst starts. */
 export const SMALL_BUSY: u32 = 0;
 export const BURST_START: u32 = 1;
-/** Bytes that each open transfer to the node has got, modulo SERVED_WRAP; when its downlink will have received all. */
+/** Running total of bytes served per open transfer, modulo SERVED_WRAP; and when the node's downlink will be idle. */
 export const SERVED: u32 = 2;
 export const DRAINED: u32 = 3;
 // @offsets traffic u32[TRAFFIC_WORDS]
@@ -92,13 +92,13 @@ export const BREAKS_AT: u32 = 7;
 
 // How a lost segment is recovered; see resends.ts. Each word is a tick, or NO_TICK when that never happens.
 // @offsets recovery u32[RECOVERY_WORDS]
-/** The first transmission that arrives leaves. */
+/** The send time of the first transmission that reaches the receiver. */
 export const GETS_THROUGH: u32 = 0;
 /** The acknowledgement reaches the sender. Without one the connection breaks. */
 export const ACKNOWLEDGED: u32 = 1;
 /** The sender stops sending new segments. */
 export const STOPS_SENDING: u32 = 2;
-/** A later segment leaves whose own acknowledgement is lost. The sender measures its round trip until ACKNOWLEDGED. */
+/** The send time of a later segment whose acknowledgement is lost. Its round trip is measured up to ACKNOWLEDGED. */
 export const TIMED_SEGMENT: u32 = 3;
 
 // The busy connections that a node's full table has closed.

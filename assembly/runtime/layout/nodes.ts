@@ -39,7 +39,7 @@ export const PHASE_FIRST: u32 = 0;
 export const PHASE_END: u32 = 1;
 
 // @offsets turn u32[TURN_WORDS]
-/** The tick + 1 and the interval for which it holds, and the phase that is due. */
+/** A cache entry of duePhase (peers/members.ts). Its key is tick + 1 and the interval; its value is the due phase. */
 export const TURN_TICK: u32 = 0;
 export const TURN_PERIODS: u32 = 1;
 export const TURN_DUE: u32 = 2;

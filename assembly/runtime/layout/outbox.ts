@@ -1,6 +1,6 @@
 /** The outbox of a worker (stages/outbox.ts), and the other tables in its memory. */
 // @values
-/** The outbox is sent when it has a batch. It has space for the peers of one more node. */
+/** The outbox is flushed at BATCH entries. Its capacity, OUTBOX_ENTRIES, leaves room for one more node's peers. */
 export const BATCH: u32 = 252;
 export const OUTBOX_ENTRIES: u32 = 320;
 export const FRESH_BITS: u32 = 16384;
@@ -22,7 +22,7 @@ export const POST_EDGE: u32 = 6400; // length 4 * OUTBOX_ENTRIES
 export const POST_DELAY: u32 = 7680; // length 4 * OUTBOX_ENTRIES
 export const POST_RANDOM: u32 = 8960; // length 4 * OUTBOX_ENTRIES
 export const POST_ROW: u32 = 10240; // length 4 * OUTBOX_ENTRIES
-/** u32 messages and f64 bytes of each kind with its flags, and a list that is always full. */
+/** Message counts (u32) and byte totals (f64), indexed by kind and counting flags. Then a list that is always full. */
 export const POST_TALLIES: u32 = 11520; // length 4 * 256
 export const POST_SIZES: u32 = 12544; // length 8 * 256
 export const POST_FULL_LIST: u32 = 14592; // length LIST_BYTES

@@ -1,9 +1,10 @@
 /**
- * Steps send with `post`. They name sender, receiver, kind, words and size. The engine counts the message, and applies
- * loss, delay, cuts and rates. Nodes that are down lose it on arrival (network/arrival.ts).
+ * The functions with which a protocol's steps send messages. The engine counts each message, and applies loss, delay,
+ * partitions and rate limits. A message to a node that is down is lost on arrival (network/arrival.ts).
  *
- * Each function returns an address for the payload (MESSAGE_PAYLOAD) and the protocol's own words. The address is valid until the next
- * message or timer. It does not show whether the message is lost.
+ * Each function returns the address at which to write the payload (MESSAGE_PAYLOAD) and the protocol's own words. It is
+ * valid until the next message or timer is sent, and does not reveal whether the message is lost.
+ * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32 } from "../../memory";
 import { LATENCY, OUTBOX_COUNT, PEER_STAGING, REPLY_STAGING, STAGING, TARGETS_AT } from "../layout/context";

@@ -1,6 +1,7 @@
 /**
  * Writes one message or timer into the timing wheel. Callers must flush the outbox first, to preserve the send
  * order.
+ * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, setU32 } from "../../memory";
 import {
@@ -42,7 +43,7 @@ export function writeMessage(c: u32, to: u32, from: u32, word: u32, ticks: u32, 
   const due = getU32(c, TICK) + ticks;
   const list = getU32(c, LISTS_AT) + listOffset(c, due, shardOf(c, to));
   let m = getU32(list, LIST_FREE);
-  // Most messages need no call of place.
+  // Inlined fast path of `place`: the list is for a near tick, and its last chunk has room.
   if (due < getU32(c, NEAR_END) && m != getU32(list, LIST_END)) setU32(list, LIST_FREE, m + bytes);
   else m = place(c, to, ticks);
   if (m != 0) writeHeader(c, m, to, from, word, ticks, payload);

@@ -1,4 +1,7 @@
-/** The histograms from which all models take their percentiles. src/simulator/engine/results/histograms.ts reads them. */
+/**
+ * The histograms from which all models take their percentiles. src/simulator/engine/results/histograms.ts reads them.
+ * `c` is the address of the worker's context (layout/context.ts).
+ */
 import { addF64, getU32, leadingZeros, mul32, toU32 } from "../../memory";
 import { HISTOGRAMS_AT, SHARD, SHARDS } from "../layout/context";
 import { GROUP_BINS, GROUP_COUNTS, HISTOGRAM_DOUBLES, VALUES_COUNT, VALUES_SUM, VALUE_BINS } from "../layout/measures";

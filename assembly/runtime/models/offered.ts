@@ -1,12 +1,14 @@
 /**
  * Updates the counters ("cells") behind the standard measures that a model selects with `measuredAs`.
  * src/protocols/shared/offered.ts defines their order.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { clearBit, getBit, setBit, toF64 } from "../../memory";
 import { countBeliever, countRetraction, countVerdict, trackedNode, trackedIndex } from "./tracked";
 import { addCell, isWithin, lowerCell, raiseCell } from "./values";
 
 const NOBODY: u32 = 0xffffffff;
+/** Cell indexes. After COVERED, estimates and elections use the same indexes for different cells. */
 const COVERED: u32 = 0;
 const ESTIMATES: u32 = 1;
 const ERROR_SQUARES: u32 = 2;
@@ -24,6 +26,7 @@ export function noteEstimate(c: u32, estimate: f64, truth: f64, tolerance: f64):
   addCell(c, ERROR_SQUARES, error * error);
 }
 
+/** Counts the leader that a node follows in an election, which may be NOBODY. */
 export function noteFollower(c: u32, node: u32, leader: u32): void {
   addCell(c, COVERED, 1.0);
   if (leader == NOBODY) return;
@@ -34,8 +37,8 @@ export function noteFollower(c: u32, node: u32, leader: u32): void {
 }
 
 /**
- * Counts what a node believes of a tracked node.
- * @param verdicts the tracked nodes that it believed down at the last step
+ * Counts what a node believes about the tracked node with index `s` (see tracked.ts).
+ * @param verdicts bit set of the tracked nodes that it believed to be down at the last step; updated here
  */
 export function noteVerdict(c: u32, trackedCount: u32, node: u32, s: u32, verdicts: u32, isDown: bool): void {
   if (getBit(verdicts, s) == 1) {

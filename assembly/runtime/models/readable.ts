@@ -1,4 +1,8 @@
-/** Runtime support for lowered steps: sizes, `Math`, `seeded` and some node members. See src/simulator/compile/lower. */
+/**
+ * Helpers that the compiler (src/simulator/compile/lower) calls from the code that it generates for a protocol's steps:
+ * sizes, `Math`, `seeded` and some node members.
+ * `c` is the address of the worker's context (layout/context.ts).
+ */
 import { div32, getU32, setU32, toF64, toU32 } from "../../memory";
 import { permute, permuteInverse } from "../../kernels/permutation";
 import { threefry, threefrySecond } from "../../kernels/random";
@@ -12,7 +16,8 @@ import { since } from "../rumor/infection";
 const CALLS: u32 = 0x88000000;
 
 /**
- * A new random number between 0 and 1, both excluded. A shard's steps run in one order, with any number of workers.
+ * A new random number between 0 and 1, both excluded. It is keyed by the shard's call count, which does not depend on
+ * the number of workers.
  * @public Only users' translated steps call it.
  */
 export function nextRandom(c: u32): f64 {

@@ -1,4 +1,7 @@
-/** Initial node values for aggregation protocols, and access to the cells in which measures accumulate. */
+/**
+ * Initial node values for aggregation protocols, and access to the cells in which measures accumulate.
+ * `c` is the address of the worker's context (layout/context.ts).
+ */
 import { addF64, getF64, getU32, setF64, toF64 } from "../../memory";
 import { threefry } from "../../kernels/random";
 import { CELLS_AT, FIRST_CELLS_AT, LAST_CELLS_AT, NODES, ORIGIN, SEED } from "../layout/context";

@@ -1,6 +1,7 @@
 /**
- * Partitions and zones on the bit path (bit-calls.ts), for 32 callers at once. Bit i of a word belongs to the caller
- * `node + i`, whose peer is word i at `calls`.
+ * Applies partitions and counts cross-zone traffic in bitmap-based rumor rounds (bit-calls.ts), for 32 callers at once.
+ * Bit i of a mask belongs to the caller `node + i`, whose peer is word i at `calls`.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { addF64, getU32, popcount, toF64 } from "../../memory";
 import { lossMask } from "../../kernels/rumor-words";
@@ -25,7 +26,7 @@ export function blockedCalls(c: u32, node: u32, calls: u32, isAnswer: bool): u32
   }
   return blocked;
 }
-/** The calls with an end in the second group of a partial partition; all calls for another partition. */
+/** A mask of the calls with an endpoint in the second group of a partial partition; all ones if it is not partial. */
 function reachingOthers(first: u32, end: u32, node: u32, calls: u32): u32 {
   if (end == 0) return 0xffffffff;
   return (callersBelow(node, end) & ~callersBelow(node, first)) | peersWithin(calls, first, end);
@@ -39,7 +40,7 @@ function blockedBy(first: u32, end: u32, passes: u32, node: u32, calls: u32, isA
   return (callers ^ peers) & (outward | inward);
 }
 
-/** Counts bytes as countCarried of zones.ts does. The last three arguments are the messages that the network takes. */
+/** Counts bytes as countCarried of zones.ts does. The last three arguments are masks of the messages not lost. */
 export function countCrossings(c: u32, resultAt: u32, node: u32, calls: u32, requests: u32, copies: u32, answers: u32): void {
   let outsideDc: u32 = 0;
   let outsideRack: u32 = 0;

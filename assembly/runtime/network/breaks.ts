@@ -1,6 +1,7 @@
 /**
  * Handles messages that a connection delays or gives up on. A held message is lost if either node goes down in the
  * meantime. If BREAK_KIND is set, the sender gets a timer for each lost message, with the peer as its payload.
+ * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, setU32 } from "../../memory";
 import {
@@ -20,7 +21,8 @@ import { DROPPED } from "./links";
 import { beginsWithin, longestCut } from "./partitions";
 
 /**
- * The departure over a connection on a round clock. A cut holds the message, unless it is long enough to break the connection.
+ * Sends over a connection on a round clock. A partition ("cut") holds the message back, or breaks the connection if it
+ * lasts long enough.
  * @returns as `departure`
  */
 export function leaveInRound(c: u32, from: u32, to: u32, latency: u32): u32 {
@@ -32,8 +34,8 @@ export function leaveInRound(c: u32, from: u32, to: u32, latency: u32): u32 {
 }
 
 /**
- * The departure of a message whose connection will break. It counts as lost at once. When the cause may be a cut that has
- * not begun, it stays in the wheel until the break, so that the cut changes no earlier count.
+ * Handles a departing message whose connection will break. It normally counts as lost at once. If the cause may be a
+ * future cut, the message instead stays in the wheel until the break, so that the cut affects no earlier count.
  * @returns as `departure`
  */
 export function abandon(c: u32, from: u32, to: u32, latency: u32): u32 {
@@ -64,7 +66,7 @@ export function isHeldMessage(m: u32): bool {
   return (info & (MARKED | WAITED)) >>> 0 == MARKED && (info & COUNTING_FLAGS) != 0;
 }
 /**
- * Removes the marks.
+ * Clears the marks that markHeld set.
  * @returns false when the connection broke while it held the message
  */
 export function release(c: u32, m: u32): bool {

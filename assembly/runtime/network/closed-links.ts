@@ -1,6 +1,7 @@
 /**
  * Handles the control messages that open and close links between peers, and returns unanswered requests to their
  * senders.
+ * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, setU32 } from "../../memory";
 import { END, FIRST, MESSAGE_BYTES, OUTBOX_COUNT, RETURN_TICKS, STRETCH_TICKS } from "../layout/context";
@@ -77,7 +78,7 @@ export function returnAfter(c: u32, m: u32, ticks: u32): void {
   for (let word = HEADER_WORDS; word < getU32(c, MESSAGE_BYTES) >>> 2; word++) setU32(back, word, getU32(m, word));
 }
 
-/** Writes a message behind those that were posted before it. */
+/** Flushes the outbox to preserve the send order, then writes a message into the wheel. */
 function writeAfterPosted(c: u32, to: u32, from: u32, word: u32, ticks: u32, payload: u32): u32 {
   if (getU32(c, OUTBOX_COUNT) != 0) sendPostedFirst(c);
   return writeMessage(c, to, from, word, ticks, payload);

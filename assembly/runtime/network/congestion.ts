@@ -1,6 +1,7 @@
 /**
  * Congestion control: a loss within a large message shrinks the connection's window, which also slows later large
  * messages.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, setU32, toF64, toU32 } from "../../memory";
 import { LARGEST_UNDER_LOSS, LOSS_WINDOW } from "../layout/context";
@@ -14,9 +15,10 @@ const WINDOW_LEAST: f64 = 2920.0;
 const WINDOW_MAX: f64 = 1073741824.0;
 
 /**
- * Sends a large message with the window that earlier losses have left. Each full round adds a segment to it.
+ * Models sending a large message with the window that earlier losses have left, and updates that window. Each round
+ * trip ("round") that fills the window grows it by one segment.
  * @param bytesUntilLoss bytes before the first lost segment; `size` or more when none is lost
- * @returns the rounds that this window adds until that segment, or the last one, leaves
+ * @returns the extra round trips before the lost segment leaves, or before the last segment if none is lost
  */
 export function addedRounds(c: u32, connection: u32, size: f64, bytesUntilLoss: f64): f64 {
   if (size > toF64(getU32(c, LARGEST_UNDER_LOSS))) setU32(c, LARGEST_UNDER_LOSS, toU32(size < WINDOW_MAX ? size : WINDOW_MAX));

@@ -2,6 +2,7 @@
  * Aborts transfers when a node crashes. A message over a connection is lost if its sender goes down before the
  * last byte has left, or if its receiver goes down while the bytes arrive. Call these functions only while
  * LAST_SENT_AT is set.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getF64, getU32, setF64, setU32, toF64 } from "../../memory";
 import { LAST_SENT_AT, TICK, UPLINK_AT } from "../layout/context";

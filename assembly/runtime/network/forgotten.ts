@@ -2,6 +2,7 @@
  * Preserves message order when a node has more busy connections than its table holds. On evicting a connection, the
  * node records when its last message arrives, and later messages to that peer wait until then. In a large network peers
  * share cells, as in a count-min sketch. A full table can therefore delay a message, but never reorder it.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, mul32, mulHigh, setU32 } from "../../memory";
 import { BUSY_CLOSED, FORGOTTEN_AT, FORGOTTEN_WORDS, HAS_TAILS, NODES } from "../layout/context";
@@ -22,7 +23,7 @@ export function noteForgotten(c: u32, node: u32, peer: u32, last: u32): void {
 
 /** @returns `tick`, or the later one before which no message to this peer may arrive @inline */
 export function behindForgotten(c: u32, node: u32, peer: u32, tick: u32): u32 {
-  // A node stays with its worker, so the worker's count shows that nothing was closed.
+  // A node always runs on the same worker, so if this worker has evicted no busy connection, neither has the node.
   return getU32(c, BUSY_CLOSED) == 0 ? tick : behindCells(c, node, peer, tick);
 }
 function behindCells(c: u32, node: u32, peer: u32, tick: u32): u32 {

@@ -2,6 +2,7 @@
  * Handles a partition ("cut") that begins while a message is still being sent. The rest of the message follows
  * once a retransmission is acknowledged, or is lost if the connection breaks first. The first bytes keep their
  * arrival time, so a cut never affects earlier ticks.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, setU32 } from "../../memory";
 import { BREAK_TICKS, DOWNLINK_AT, TICK } from "../layout/context";
@@ -16,11 +17,11 @@ import { acknowledgedAfterCut } from "./resends";
 import { stallOf } from "./stalls";
 
 /**
- * Called while ALL_CUTS is set.
+ * Computes when a message is complete, given the cuts that begin during its transfer. Only while ALL_CUTS is set.
  * @param first the tick at which the first byte arrives without a cut
  * @param last the same for the last byte
  * @param bytes that the receiver's downlink must take
- * @returns the tick at which the last byte arrives; or NEVER_COMPLETE and the tick of the break
+ * @returns the tick at which the last byte arrives; or NEVER_COMPLETE plus the tick at which the connection breaks
  */
 export function throughCuts(c: u32, from: u32, to: u32, first: u32, last: u32, bytes: f64): u32 {
   const earlierBreak = pendingBreak(c, from, to);

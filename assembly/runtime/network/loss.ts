@@ -2,6 +2,7 @@
  * Decides losses before a message is sent. Calls and their answers are keyed by the caller's peer slot, to match
  * the bit path (bit-calls.ts). Steps can also ask whether a message will be lost. carry.ts decides the loss of all
  * other datagrams.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, mul32, setU32 } from "../../memory";
 import { BLOCK_WORDS, rawBlock, threefry } from "../../kernels/random";
@@ -33,7 +34,7 @@ export function isReplyLost(c: u32, node: u32, slot: u32): u32 {
   if (getU32(c, LOSS_BELOW) == 0) return 0;
   return isSlotLost(c, node, slot, LOSS_OF_REPLY, DRAWN_REPLY_LOSS, getU32(c, SLOTS) << 1);
 }
-/** Flags for the kind of a call. The bit path decides the loss of a call and of its answer by the caller's slot. */
+/** Decides the loss of a call and of its answer in advance, as DOOMED or SPARED flags for the call's kind. */
 export function slotFates(c: u32, from: u32, slot: u32): u32 {
   if (getU32(c, LOSS_BY_SLOT) == 0) return 0;
   const answer = isReplyLost(c, from, slot) == 1 ? DOOMED : SPARED;
@@ -41,9 +42,9 @@ export function slotFates(c: u32, from: u32, slot: u32): u32 {
 }
 
 /**
- * Loss of slot `slot`. Each slot has a scratch block of its own, from block `first` on: nodes ask for all their slots in
- * turn, and a shared block would be generated anew for every message.
- * @param sampled field that counts the slots whose words are in the scratch
+ * 1 when the message in `slot` is lost. Each slot caches its random words in its own scratch block, from block `first`
+ * on. Nodes go through all their slots in turn, so a shared block would be regenerated for every message.
+ * @param sampled index of the context word that counts the cached slots
  */
 function isSlotLost(c: u32, node: u32, slot: u32, purpose: u32, sampled: u32, first: u32): u32 {
   const below = getU32(c, LOSS_BELOW);

@@ -1,6 +1,7 @@
 /**
  * Decides which messages a partition ("cut") drops, and which nodes it isolates. No partition is active while the
  * context's partition words are 0.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, mul32 } from "../../memory";
 import {
@@ -33,8 +34,9 @@ export function isCut(c: u32, from: u32, to: u32): bool {
 }
 
 /**
- * @param outward flags of a partition with which a message may leave it
- * @param inward the same to enter it
+ * true when a partition other than the one at BLOCK_FIRST blocks the message.
+ * @param outward PASSES_* flags, any of which lets a message out of a partition
+ * @param inward the flags that let a message in
  */
 function crossesFurtherCut(c: u32, from: u32, to: u32, outward: u32, inward: u32): bool {
   for (let index: u32 = 0; index < getU32(c, FURTHER_CUTS); index++) {

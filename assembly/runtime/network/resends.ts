@@ -5,6 +5,7 @@
  *
  * The whole recovery is computed when the segment first leaves. The times of later messages are not known then. So they
  * are assumed to follow at the same interval as the last two.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { div32, getF64, getU32, setU32, toU32 } from "../../memory";
 import {
@@ -30,10 +31,14 @@ const WINDOW_FIRST: u32 = 10;
 const WINDOW_LEAST: u32 = 2;
 /** The longest timeout (TCP_RTO_MAX of Linux). */
 const TIMEOUT_MS_MAX: f64 = 120000.0;
-/** Purposes of postWord from here on number the transmissions of a recovery. */
+/** Each transmission of a recovery draws its random word from postWord with its own purpose, counted from this one. */
 const FIRST_ATTEMPT: u32 = 2;
 
-/** @param oneWay ticks until the acknowledgement leaves @param word random @inline */
+/**
+ * The outcome of one transmission at `tick`: SEGMENT_LOST, ACK_LOST or ACKED.
+ * @param oneWay ticks until the acknowledgement leaves
+ * @param word random
+ * @inline */
 export function fateOf(c: u32, from: u32, to: u32, tick: u32, oneWay: u32, word: u32): u32 {
   const hasCuts = getU32(c, ALL_CUTS) != 0;
   const fate = word < getU32(c, UNACKED_BELOW) ? randomFate(c, tick, word) : ACKED;
@@ -143,7 +148,8 @@ function doubleTimeout(c: u32, timeout: u32): u32 {
 }
 
 /**
- * A cut drops a whole window from `start` on, so only timeouts resend. Random loss is left out.
+ * Simulates recovery from a cut that drops a whole window from `start` on, so that only timeouts resend. It ignores
+ * random loss.
  * @returns the tick of the first acknowledgement, or NO_TICK when the connection breaks first
  */
 export function acknowledgedAfterCut(c: u32, from: u32, to: u32, start: u32, roundTrip: u32, firstTimeout: u32): u32 {
@@ -157,7 +163,7 @@ export function acknowledgedAfterCut(c: u32, from: u32, to: u32, start: u32, rou
   return NO_TICK;
 }
 
-/** Losses shrink the window, and it grows only while the sender fills it. So it is about what the sender has in flight. */
+/** Estimates the window in segments. Under loss it stays near the amount in flight, as only a full window grows. */
 function windowSegments(c: u32, roundTrip: u32, gap: u32): u32 {
   if (getU32(c, LOSS_BELOW) == 0) return WINDOW_FIRST;
   const used = WINDOW_LEAST + div32(roundTrip, gap == 0 ? 1 : gap);

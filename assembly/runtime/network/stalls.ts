@@ -1,6 +1,8 @@
 /**
- * A connection *stalls* while its window is full, or its sender waits for timeouts (resends.ts). New messages then wait at the sender, and leave
- * together when an acknowledgement has come. When none comes in time, the connection breaks, and they are lost.
+ * Models stalled TCP connections. A connection stalls while its window is full, or while its sender waits for timeouts
+ * (resends.ts). New messages then wait at the sender, and leave together once an acknowledgement arrives. If none
+ * arrives in time, the connection breaks and they are lost.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { div32, getU32, setU32, toF64, toU32 } from "../../memory";
 import { BREAK_TICKS, CONNECTION_BYTES, LEAVING_BREAK, LOSS_WINDOW, RECOVERS, TICK, UPLINK_AT } from "../layout/context";
@@ -105,7 +107,10 @@ export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size:
   return willBreak(stall) ? loseWaiting(c, stall, roundTrip) : startWaiting(c, from, stall, size - SEGMENT_BYTES, roundTrip);
 }
 
-/** The cut that interrupts an earlier message has begun. The connection has one timer, so it stalls as long as that message. */
+/**
+ * Stalls the connection once the cut that interrupts an earlier message has begun. A connection has a single
+ * retransmission timer, so the stall lasts until that message resumes.
+ */
 function stallBehindInterrupted(c: u32, from: u32, to: u32, stall: u32): void {
   const now = getU32(c, TICK);
   const until = getU32(stall, INTERRUPTED_UNTIL) & DUE_TICK;
@@ -127,9 +132,9 @@ function willBreak(stall: u32): bool {
 }
 
 /**
- * The first timeout of a recovery. The sender measures round trips by segments that it sent only once. When such a segment is
- * acknowledged only after a stall, the result is far too long. The variation then takes the place of the 200 ms, and fades with
- * each later measurement (RFC 6298, 2.3).
+ * The first retransmission timeout of a recovery. The sender samples the round-trip time from segments that it sent
+ * only once, so one that is acknowledged after a stall gives a far too long sample. The resulting variance replaces the
+ * usual 200 ms margin, and decays with each later sample (RFC 6298, 2.3).
  */
 function firstTimeout(c: u32, stall: u32, tick: u32, roundTrip: u32, gap: u32): u32 {
   const usual = timeoutTicks(c, roundTrip);
@@ -181,7 +186,7 @@ function loseWaiting(c: u32, stall: u32, roundTrip: u32): u32 {
 }
 
 /**
- * The message is the first that waits for the end of the stall.
+ * Starts a new queue of messages that wait for the end of the stall, with this message first.
  * @returns as joinWaiting
  */
 function startWaiting(c: u32, from: u32, stall: u32, size: f64, roundTrip: u32): u32 {
@@ -191,7 +196,7 @@ function startWaiting(c: u32, from: u32, stall: u32, size: f64, roundTrip: u32):
 }
 
 /**
- * After a timeout the waiting bytes leave in slow start, and no faster than the uplink allows.
+ * Adds a message to that queue. After a timeout, the queue drains in slow start, and no faster than the uplink allows.
  * @returns the tick at which the last byte of the message leaves
  */
 function joinWaiting(c: u32, from: u32, stall: u32, size: f64, roundTrip: u32): u32 {

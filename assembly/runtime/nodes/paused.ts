@@ -2,6 +2,7 @@
  * Parks messages and timers for paused nodes, and on a round clock also messages that wait for a cut to end. Each
  * shard keeps one list in arrival order. When a pause ends, the shard reads this list before its inbox, so new
  * messages cannot overtake parked ones.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, setU32 } from "../../memory";
 import {

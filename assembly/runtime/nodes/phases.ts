@@ -1,6 +1,7 @@
 /**
  * Iterates over a shard's awake nodes whose period began `lag` ticks ago, by index into the phase-sorted list. It keeps
  * no cursor in the context, so iterations can be nested or run during a turn.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32 } from "../../memory";
 import { EVENT_CLOCK, MORTAL, PAUSES_NOW, PERIOD, PHASE_NODES_AT, ROWS, TIMER_KIND } from "../layout/context";
@@ -21,7 +22,10 @@ export function endOfPhase(c: u32, lag: u32): u32 {
   return hasPhase ? getU32(lateRow(c, lag), PHASE_END) : 0;
 }
 
-/** @param end the result of endOfPhase */
+/**
+ * The index of the first awake node of the phase, or `end` if there is none.
+ * @param end the result of endOfPhase
+ */
 export function firstAtPhase(c: u32, lag: u32, end: u32): u32 {
   if (end == 0) return 0;
   const first = getU32(lateRow(c, lag), PHASE_FIRST);

@@ -2,6 +2,7 @@
  * Messages and timers for nodes that are user programs. The host runs the programs and stores the message
  * contents; see src/simulator/programs. A message refers to its contents by a handle, which stays the same if the
  * message returns undelivered.
+ * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { addF64, getF64, getU32, setU32, toF64 } from "../../memory";
 import { BANDWIDTH_AT, BYTES_LEFT, DC_SIZE, DOWNLINK_AT, SLOW_NOW, UPLINK_AT } from "../layout/context";
@@ -32,9 +33,10 @@ export function sendPacket(c: u32, from: u32, to: u32, handle: u32, bytes: u32):
 }
 
 /**
- * Bytes of a stream: they arrive in order, late after a loss or a cut. They return to their sender when the connection breaks.
- * @param after ticks until the stream's last bytes arrive
- * @returns the same for the next bytes of the stream
+ * Sends bytes on a stream. They arrive in order, and a loss or a partition delays them. They return to their sender if
+ * the connection breaks.
+ * @param after ticks until the bytes sent earlier on this stream arrive
+ * @returns the value of `after` for the stream's next call
  */
 export function sendOnStream(c: u32, from: u32, to: u32, handle: u32, bytes: u32, after: u32): u32 {
   const kind = PACKET | COPY | OVER_TCP;

@@ -1,4 +1,7 @@
-/** Samples the waiting times of random timers (timers.ts), for one node or for a whole batch. */
+/**
+ * Samples the waiting times of random timers (timers.ts), for one node or for a whole batch.
+ * `c` is the address of the worker's context (layout/context.ts).
+ */
 import { clear, div32, getU32, loadU32, mul32, storeU32, toF64, toU32 } from "../../memory";
 import { roundExponentials } from "../../kernels/batch";
 import { drawBelow, threefry, threefryOfNodes } from "../../kernels/random";
@@ -33,7 +36,7 @@ function poissonWait(c: u32, node: u32): u32 {
 
 /**
  * A wait longer than a message can store is cut into stages.
- * @returns the first; the payload holds what remains
+ * @returns the ticks of the first stage; the caller stores the rest in the timer's payload
  */
 export function firstStage(ticks: u32): u32 {
   return ticks < WAIT_MAX ? ticks : WAIT_MAX;

@@ -1,6 +1,6 @@
 /**
- * Functions whose library versions may differ in the last bit between engines, written in one order
- * of f64 operations so that both backends agree. Errors are stated per function.
+ * Logarithm, exponential and normal CDF. Built-in versions may differ in the last bit between engines, so these use a
+ * fixed order of f64 operations, which gives the same bits on both backends. Each function states its error.
  */
 import { leadingZeros, toF64, toU32 } from "../../memory";
 

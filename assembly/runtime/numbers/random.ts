@@ -1,6 +1,7 @@
 /**
  * Random numbers for the protocol's own use. The protocol numbers its streams from 0 to 255, and the engine uses none
  * of them. The same node, number and round always give the same value.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, toF64 } from "../../memory";
 import { drawBelow, threefry } from "../../kernels/random";
@@ -16,7 +17,7 @@ export function draw(c: u32, number: u32, node: u32): f64 {
 }
 /**
  * true for a share of the nodes, or of other numbered things. The choice is the same during the whole trial.
- * @param what number of the choice; other numbers choose other nodes
+ * @param what an id for this choice; different ids select independent subsets
  */
 export function isChosen(c: u32, index: u32, what: u32, share: f64): bool {
   return toF64(mixed(getU32(c, SEED), what, index, what) >>> 0) < share * 4294967296.0;

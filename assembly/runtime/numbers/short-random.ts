@@ -1,6 +1,7 @@
 /**
  * Random words for the messages of an event clock. Each is a hash of the trial's keys, the tick and two words, and
  * costs a third of a Threefry word. It depends only on these inputs, not on earlier calls.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, mul32, mulHigh } from "../../memory";
 import { rejectBelow } from "../../kernels/random";
@@ -31,7 +32,7 @@ export function shortWord(c: u32, a: u32, b: u32): u32 {
 
 /**
  * A random word of the current message.
- * @param purpose 0 is the loss of datagrams
+ * @param purpose separates the words of one message; 0 decides the loss of a datagram
  */
 export function postWord(c: u32, from: u32, purpose: u32): u32 {
   return mixed(firstKey(c), secondKey(c) ^ mul32(purpose, 0xc2b2ae35), from, POST_NUMBERS | getU32(c, POSTED)) >>> 0;
@@ -46,7 +47,7 @@ export function mixedBelow(first: u32, second: u32, a: u32, b: u32, bound: u32):
   while (true) {
     const word = mixed(first, second, a, b | (attempt << 8));
     const low = mul32(word, bound);
-    // The limit is below `bound`, so few words need to compute it.
+    // The rejection threshold is below `bound`, so testing `bound` first usually avoids a slow division.
     if (low >= bound || low >= rejectBelow(bound)) return mulHigh(word, bound);
     attempt++;
   }

@@ -1,6 +1,7 @@
 /**
  * Uniform random choices for SWIM-based protocols, where every member knows all others: gossip partners, state-exchange
  * partners and exchange times.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { div32, getU32, mul32, mulHigh, setU32, toF64, toU32 } from "../../memory";
 import { drawBelow } from "../../kernels/random";

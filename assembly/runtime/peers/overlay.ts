@@ -3,6 +3,7 @@
  * peer, mirror (the half-link at the other end), then the protocol's own words. The peers that the node dialled come
  * first, then those that called it. A link is identified by the index of a half-link. A message has the index of the
  * receiver's half-link, so the receiver need not search.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { div32, getU32, mul32, setU32 } from "../../memory";
 import { END, ENDS_AT, FIRST, FIRST_LINKS_AT, LINKS_AT, LINK_WORDS, TICK } from "../layout/context";
@@ -60,7 +61,7 @@ export function clearLinks(c: u32): void {
 }
 
 /**
- * Puts bytes into a queue of limited rate: that of a link, in two of its own words.
+ * Adds bytes to a rate-limited queue, which a protocol keeps in two of its words of a link.
  * @param queue address of two words: the tick until which it is busy, and bytes of that tick that are taken
  * @param perTick bytes that leave it in a tick, 1 or more
  * @returns ticks until the last of these bytes has left, rounded down

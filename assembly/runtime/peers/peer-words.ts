@@ -1,4 +1,4 @@
-/** Random stream ids for a round's calls. The bit path and the message path use the same streams. */
+/** Random stream ids for a round's calls. Bitmap-based and message-based rounds use the same streams. */
 
 /** The low byte numbers the slot, bits 8..17 count attempts, 18..27 repeats. */
 export const NEIGHBOUR: u32 = 0x40000000;

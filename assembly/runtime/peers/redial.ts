@@ -1,11 +1,11 @@
 /**
- * Links close when a node goes down. The nodes that dialled it dial another random node that is up and can be
- * dialled. A node that returns and finds its place taken does the same. A node accepts as many callers as it had at
- * the start; callers that are down free their places.
+ * Replaces links that close when a node goes down. Each node that had dialled it dials another random node that is up
+ * and accepts callers. So does a node that comes back and finds its place taken. A node accepts as many callers as it
+ * had at the start; callers that are down free their places.
  *
- * This file is used only when nodes can be down. network/closed-links.ts calls it before a node handles a message. HELLO gives the
- * new peer the index of its caller's half-link. Messages that are sent before it arrives have no index, so their
- * receiver searches for the peer.
+ * network/closed-links.ts calls this file, and only when nodes can be down. HELLO tells the new peer the index of its
+ * caller's half-link (see overlay.ts). Messages sent before HELLO arrives lack that index, so their receiver searches.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32 } from "../../memory";
 import { drawBelow } from "../../kernels/random";
@@ -16,6 +16,7 @@ import { closeLink, endLink, firstCaller, firstLink, mirrorOf, peerOf, setLink }
 /** Control message kinds, numbered above the protocols' own: "link opened" and "no such link". */
 export const HELLO: u32 = 62;
 export const NO_SUCH_LINK: u32 = 63;
+/** Sentinel for "no link" or "no peer". */
 export const NOWHERE_TO: u32 = 0xffffffff;
 
 const REDIALS: u32 = 0x83000000;
@@ -47,7 +48,7 @@ export function lastEndWith(c: u32, node: u32, peer: u32, named: u32): u32 {
   }
   return closed;
 }
-/** The other end reports that there is no such link. */
+/** Closes the node's end of its link with `peer`, after the peer has reported that there is no such link. */
 export function closeEnd(c: u32, node: u32, peer: u32): void {
   const link = endWith(c, node, peer, NOWHERE_TO);
   if (link != NOWHERE_TO) closeLink(c, link);
@@ -62,7 +63,8 @@ export function nextBroken(c: u32, node: u32, link: u32): u32 {
   return NOWHERE_TO;
 }
 /**
- * Closes a broken link, or dials another peer for one that was closed a period ago: by then all that was under way has arrived.
+ * Closes a broken link, or dials a new peer if the link is already closed. The period between those two calls lets
+ * messages in flight arrive.
  * @returns the peer; NOWHERE_TO when none is dialled now
  */
 export function redial(c: u32, node: u32, link: u32): u32 {
@@ -81,7 +83,7 @@ export function redial(c: u32, node: u32, link: u32): u32 {
 }
 
 /**
- * Another node dialled this one.
+ * Accepts a link from a node that has dialled this one.
  * @param mirror the caller's end
  * @returns false when the node has no free place
  */

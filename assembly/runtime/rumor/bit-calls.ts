@@ -2,6 +2,7 @@
  * Simulates a round of rumor spreading with bit operations, for scenarios with a graph, faults or zones.
  * kernels/rumor.ts handles the plain complete graph. Both choose the same peers and losses as the message path
  * (peers.ts).
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { addF64, getBit, getU32, loadU32, lowestBit, mul32, popcount, setU32, toF64 } from "../../memory";
 import { BLOCK_WORDS, drawBelow, peerBlock, rawBlock } from "../../kernels/random";
@@ -88,7 +89,7 @@ export function callRound(
 
 /**
  * Writes a neighbour for each caller of the block [first, end), other than those of its earlier slots.
- * @param freeAt the two blocks of losses, which are not needed yet
+ * @param freeAt the two blocks of loss words, which are not filled yet and so serve as scratch space
  */
 function neighbourBlock(
   peersAt: u32, freeAt: u32, first: u32, end: u32, slot: u32, fanout: u32, seed: u32, round: u32, graphAt: u32, targetsAt: u32,

@@ -1,7 +1,8 @@
 /**
- * Stores contacts (the compact messages of contacts.ts) in the timing wheel. All contacts due in one stretch of
- * ticks go into the list for its first tick, so that few lists are written at a time. The receiver then sorts them
- * by tick, within its own cache.
+ * Stores contacts (the compact messages of contacts.ts) in the timing wheel; a "draft" is a contact not yet sent. All
+ * contacts due in one window of ticks ("stretch") go into the list for its first tick, so that few lists are written at
+ * a time. The receiver then sorts them by tick, within its own cache.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { clear, div32, getU32, getU8, leadingZeros, loadU32, mul32, setU32, storeU32, toF64 } from "../../memory";
 import { mixWords } from "../../kernels/random";
@@ -127,7 +128,7 @@ export function post(c: u32, count: u32): void {
   }
 }
 
-/** Replaces the random word of each draft by the ticks until its stretch, and its kind by the second word of its contact. */
+/** Overwrites each draft's DRAFT_RANDOM with the ticks until its stretch, and its DRAFT_KIND with its CONTACT_INFO. */
 function addDelays(c: u32, drafts: u32, end: u32): void {
   // A constant delay is a table with one entry.
   const table = getU32(c, DELAY_TABLE_AT) == 0 ? c + (DELAY_TICKS << 2) : getU32(c, DELAY_TABLE_AT);

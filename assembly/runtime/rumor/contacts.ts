@@ -5,6 +5,7 @@
  *
  * Whether a node is informed is unpredictable, so the loops never branch on it. They work on blocks in separate passes:
  * first list the outgoing messages ("drafts") by receiver, sender and kind, then assign all delays.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getBit, getU32, loadU32, mul32, mulHigh, setBit, setU32, storeU32, toF64 } from "../../memory";
 import { mixWords } from "../../kernels/random";
@@ -25,7 +26,7 @@ import { dueContacts, endOfChunk, post, senderShift } from "./contact-lists";
 
 const INFORMED_FIELD: u32 = 0;
 
-/** Receives all contacts that are due in this shard. */
+/** Receives all contacts (calls and answers; see layout/contacts.ts) that are due in this shard. */
 export function receiveContacts(c: u32): void {
   const list = dueContacts(c);
   const first = getU32(list, LIST_FIRST);
@@ -111,7 +112,7 @@ export function callPeers(c: u32, pushes: u32, pulls: u32): void {
 }
 
 /**
- * The `count` nodes in the list at `nodes` call.
+ * Sends the calls of the `count` nodes listed at `nodes`.
  * @returns how many of them know the rumor
  */
 function callBlock(c: u32, nodes: u32, count: u32, uninformedKind: u32, informedKind: u32): u32 {

@@ -1,6 +1,7 @@
 /**
  * State of one rumor, shared by the protocols that spread one: which nodes are informed, since when and over how many
  * hops, and how many messages each node handled. Field order: src/protocols/shared/rumor.ts.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { clear, getBit, getU16, getU32, mul32, setBit, setU16, setU32 } from "../../memory";
 import { ARRIVAL_ROUND, EVENT_CLOCK, FRESH_TICK, ORIGIN, OUTBOX_AT, PERIOD, ROUND, TICK } from "../layout/context";
@@ -49,8 +50,8 @@ export function isActive(c: u32, node: u32, activeRounds: u32): bool {
 
 /** Length of the path over which `node` was informed. */
 export function hops(c: u32, node: u32): u32 {
-  const kept = field(c, HOPS_FIELD);
-  return kept == 0 ? 0 : getU16(kept, node);
+  const hopsAt = field(c, HOPS_FIELD);
+  return hopsAt == 0 ? 0 : getU16(hopsAt, node);
 }
 
 /**
@@ -81,6 +82,7 @@ export function gainRumor(c: u32, node: u32, hopsOfSender: u32): u32 {
   return 1;
 }
 
+/** Marks the node in a small bitmap, indexed by id modulo its size, of the nodes informed in this tick. */
 function noteFresh(c: u32, node: u32): void {
   const fresh = getU32(c, OUTBOX_AT) + POST_FRESH;
   if (getU32(c, FRESH_TICK) != getU32(c, TICK) + 1) clear(fresh, FRESH_BITS >>> 3);
@@ -89,8 +91,8 @@ function noteFresh(c: u32, node: u32): void {
 }
 
 /**
- * true when a node knew the rumor as this round began, or this tick of an event clock. A small table of bits
- * names the few nodes that may have got it in this tick, so that the others need no load from main memory.
+ * true when a node knew the rumor at the start of this round, or of this tick on an event clock. noteFresh's bitmap
+ * rules out most nodes, which avoids a cache miss on their `since` timestamp.
  */
 export function knewAtStart(c: u32, node: u32): bool {
   if (getBit(field(c, INFORMED_FIELD), node) == 0) return false;

@@ -3,6 +3,7 @@
  * They are neither counted nor lost, but must enter the wheel after the messages posted before them. They are
  * stored as *items* in a second set of outbox columns, which the same kernels can read. An item is identified by
  * its address in the first column. Its POST_EDGE holds the outbox entry that it must precede.
+ * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, loadU32, mul32, setU32, storeU32 } from "../../memory";
 import { writeColumns, writeHeaders } from "../../kernels/batch";
@@ -28,7 +29,11 @@ export function mayDeferCopy(c: u32): bool {
   return getU32(c, MESSAGE_BYTES) <= HEADER_BYTES + DEFERRED_BYTES && mayDefer(c);
 }
 
-/** @param ticks 0 for a random timer: stageWaits gives it its ticks and its payload @returns the item @inline */
+/**
+ * Appends an item.
+ * @param ticks 0 for a random timer, whose delay and payload stageWaits fills in later
+ * @returns the item
+ * @inline */
 export function defer(c: u32, from: u32, to: u32, kind: u32, ticks: u32): u32 {
   const item = endOfDeferred(c);
   const entry = getU32(c, OUTBOX_AT) + (getU32(c, OUTBOX_COUNT) << 2);
@@ -62,8 +67,8 @@ function wordsOfItem(c: u32, item: u32): u32 {
 }
 
 /**
- * Entries of the outbox have moved: what was `entry` is now `kept`.
- * @returns the first item behind that entry
+ * Updates the items from `from` on that must precede the outbox entry `entry`, which has moved to `kept`.
+ * @returns the first item that was not updated
  */
 export function moveDeferred(c: u32, from: u32, entry: u32, kept: u32): u32 {
   let item = from;

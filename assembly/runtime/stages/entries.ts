@@ -1,6 +1,7 @@
 /**
  * Reads and writes outbox entries (outbox.ts). The outbox is stored by column, and an entry is identified by its
  * address in the first column.
+ * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, loadU32, mul32, setU32, storeU32 } from "../../memory";
 import { writeColumns } from "../../kernels/batch";
@@ -32,14 +33,14 @@ export function edgeOfPost(entry: u32): u32 {
 }
 
 /**
- * The row of an entry. It has the payload and the protocol's own words at their places in a message, and steps may write
- * both. Rows without own words overlap, so that their payloads are the column POST_PAYLOAD.
+ * Address of an entry's row, which steps may write. It holds the payload and the protocol's own words at the same
+ * offsets as a message. Without own words, rows overlap so that their payloads form the column POST_PAYLOAD.
  */
 export function wordsOfPost(c: u32, index: u32): u32 {
   return getU32(c, POST_ROWS_AT) + mul32(index, getU32(c, POST_ROW_BYTES));
 }
 
-/** A free row for a message that is lost at once, or has no receiver. Steps may read its payload, such as the length of a list. */
+/** A dummy row for a message that is lost at once or has no receiver. Steps may still read back its payload. */
 export function unsentRow(c: u32, index: u32, payload: u32): u32 {
   const row = wordsOfPost(c, index);
   setU32(row, MESSAGE_PAYLOAD, payload);

@@ -1,6 +1,7 @@
 /**
  * The outbox buffers posted messages, and sends them to the timing wheel in batches (stages.ts). The result is
  * identical to sending each message immediately (carry.ts), so the engine can switch between the two at any time.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, loadU32, setU32 } from "../../memory";
 import {

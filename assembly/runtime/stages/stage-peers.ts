@@ -1,6 +1,7 @@
 /**
  * The first batch stage (see stages.ts): chooses the receivers of messages flagged ANY_PEER, with the same results
  * as choosePeers.
+ * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, loadU32, mul32, mulHigh, storeU32 } from "../../memory";
 import { hasRepeats, readEdgeRows, readTargets, takeAnyEdges, takeAnyPeers, takeWordsOfBlock } from "../../kernels/batch";
@@ -27,7 +28,7 @@ export function stagePeers(c: u32, first: u32, end: u32, allNeedPeers: bool): u3
   if (getU32(c, EVENT_CLOCK) == 1) {
     mixWords(first + POST_RANDOM, first + POST_FROM, first + POST_TO, (end - first) >>> 2, firstKey(c), secondKey(c));
   } else {
-    // On the complete graph the words of a round are peers already.
+    // On the complete graph, a round's random blocks already hold peer ids.
     takeBlockWords(c, first, end, isGraph ? POST_RANDOM : POST_TO);
     if (!isGraph) return end;
   }

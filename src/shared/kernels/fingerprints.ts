@@ -8,6 +8,7 @@ import { xxh64High, xxh64Of8 } from "./xxhash.js";
 
 /** Maximum evictions per insertion, as in the reference cuckoo filter implementation. */
 const KICKS_MAX = 500;
+/** 2^32 divided by the golden ratio, the multiplier of Fibonacci hashing. */
 const GOLDEN = 0x9e3779b9;
 
 /** Returns a fingerprint in 1 .. 2^bits - 1, because 0 marks an empty slot. */
@@ -202,6 +203,7 @@ function xorPlace(low: number, high: number, third: number, part: number): numbe
   return 2 * third + scaled((low << 10) | (high >>> 22), third);
 }
 
+/** The second (`part` 1) or third (`part` 2) slot of a key in a binary fuse filter. `start` is its first slot. */
 function fusePlace(low: number, high: number, start: number, length: number, part: number): number {
   // As in the paper, the offsets in the second and third segments come from other bits of the hash.
   const offset = part === 1 ? (low >>> 18) | (high << 14) : low;
@@ -210,6 +212,7 @@ function fusePlace(low: number, high: number, start: number, length: number, par
 
 /**
  * Computes each hash's three slots and fingerprint for peelTriples. Sorted hashes give sorted first slots.
+ * @param third the number of slots in one third of the filter
  * @param placesAt u32[3 * count]
  * @param printsAt u8[count]
  */
@@ -236,6 +239,7 @@ export function xorPlaces(
 /**
  * Like xorPlaces for a binary fuse filter.
  * @param length the length of a segment, a power of two
+ * @param starts the number of slots that can be a key's first slot
  */
 export function fusePlaces(
   hashesAt: number,
@@ -354,6 +358,7 @@ export function xorQuery(
   return hits;
 }
 
+/** Like xorQuery, for a binary fuse filter. See fusePlaces for `length` and `starts`. */
 export function fuseQuery(
   filterAt: number,
   length: number,

@@ -47,7 +47,7 @@ export function ratelessPrepare(
 /**
  * Adds (sign 1) or removes (sign -1) sources in the symbols start .. end - 1 and moves them past `end`.
  * @param cellsAt cells[end - start], symbol `start` first
- * @param sourcesAt sources that are at `start` or later
+ * @param sourcesAt sources whose next symbol is `start` or later
  */
 export function ratelessEncode(
   cellsAt: number,
@@ -88,7 +88,7 @@ export function ratelessEncode(
  * Adds the symbols from .. end - 1 one by one and recovers ids, until symbol 0, which contains every id, is empty.
  * Recovered ids are removed from all symbols below `end`.
  * @param cellsAt cells[end], symbol 0 first: differences of two sets' symbols
- * @param plusAt sources[end] of the ids with count 1; those found before are first
+ * @param plusAt sources[end] of the ids with count 1; new ones are appended to those found earlier
  * @param minusAt sources[end] of the ids with count -1
  * @param foundAt u32[2]: numbers of plus and minus sources, read and written
  * @param stackAt u32[end], overwritten

@@ -6,6 +6,7 @@
  */
 import { u32 } from "./memory.js";
 
+/** Word offsets of the header fields. The buckets' cursors follow the header. */
 const SHIFT = 0;
 const BUCKETS = 1;
 const CAPACITY = 2;

@@ -1,6 +1,7 @@
 /**
- * Runtime checks that src/simulator/compile/lower/checks.ts inserts into steps. Only TypeScript backend bundles include
- * them. `place` is the file, line and source text of the checked expression.
+ * Runtime checks that src/simulator/compile/lower/checks.ts inserts into a protocol's handlers ("steps"). Only
+ * TypeScript backend bundles include them. Most checks return their first argument or the node id, so that they can
+ * wrap an expression. `place` is the file, line and source text of the checked expression.
  */
 
 const NULL = 0xffffffff;
@@ -16,6 +17,7 @@ let warnings: Record<string, string> = {};
 const draws = new Set<number>();
 let drawTick = -1;
 let actor = NULL;
+/** A ring buffer of the most recently moved address ranges, as (from, end) pairs. */
 const moves = new Uint32Array(2 * MOVES_MAX);
 let moveCount = 0;
 
@@ -146,7 +148,7 @@ export function changed(nodeId: number, place: string): number {
   return nodeId;
 }
 
-/** The records between two addresses have moved, or were removed. */
+/** Notes that the records between two addresses have moved or were removed, so that `unmoved` can detect stale uses. */
 export function moved(from: number, end: number): void {
   const at = 2 * (moveCount++ % MOVES_MAX);
   [moves[at], moves[at + 1]] = [from, end];

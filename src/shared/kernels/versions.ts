@@ -7,7 +7,9 @@ import { u16, u32 } from "./memory.js";
 
 const TIME_BITS = 6;
 const VERSION_MASK = 0x3ffffff;
+/** A full timestamp has 22 bits, and wraps around. */
 const TIME_MASK = 0x3fffff;
+/** An interval window packs the number of intervals into the high bits, and their sum into the low SUM_BITS. */
 const SUM_BITS = 22;
 const SUM_MASK = 0x3fffff;
 

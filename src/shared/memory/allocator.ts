@@ -12,6 +12,7 @@ interface Range {
 export class Allocator {
   /** Free ranges by ascending address; no two touch. */
   readonly #free: Range[] = [];
+  /** The size in bytes of each allocated range, by address. */
   readonly #taken = new Map<number, number>();
   #end: number;
 

@@ -23,6 +23,7 @@ export function mayHavePassword(text: string): boolean {
 
 /** Whether a --store value appears to name a server, even if it is malformed, such as "ci:word@db/app". */
 export function isServer(text: string): boolean {
+  // The pattern matches any "://", or USER:PASSWORD@ unless it starts with a Windows drive such as "c:\".
   return (
     isAddress(text) || mayHavePassword(text) || /:\/\/|^(?![a-z]:[/\\])[^/\\]+:.*@/is.test(text)
   );

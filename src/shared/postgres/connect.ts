@@ -24,7 +24,7 @@ export interface Connection {
 }
 
 /**
- * @param flag names the address in messages
+ * @param flag the command-line flag that supplied the address; messages show it instead of the address
  * @throws InputError, one line without the address; no socket stays open
  */
 export async function connect(flag: string, address: string): Promise<Connection> {
@@ -67,6 +67,7 @@ function noteUnchecked(flag: string, mode: string): void {
 
 interface Tls {
   readonly url: string;
+  /** Whether to retry without TLS if the server does not support it. */
   readonly isOptional: boolean;
   /** The sslmode to warn about: one that skips certificate verification without its name saying so. */
   readonly unchecked: string | null;

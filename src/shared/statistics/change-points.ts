@@ -33,6 +33,7 @@ export const SIDE_POINTS_MIN = 3;
 /** Fewer points can neither show a change nor rule one out. */
 export const POINTS_MIN = 2 * SIDE_POINTS_MIN;
 const WELCH_P_MAX = 0.001;
+/** The number of break penalties that chosenFit tries. */
 const GRID_VALUES = 20;
 /** Smallest penalty of the grid, as a share of the cost without a break. */
 const GRID_LEAST = 1e-4;
@@ -94,6 +95,7 @@ export function penalisedFit(points: readonly SeriesPoint[], gamma: number): Fit
 
 function fitOf(costs: readonly Float64Array[], gamma: number): Fit {
   const count = costs.length;
+  // best[n] is the lowest penalised cost of the first n points, and from[n] is where that fit's last segment starts.
   const best = new Float64Array(count + 1);
   const from = new Int32Array(count + 1);
   for (let right = 1; right <= count; right++) {

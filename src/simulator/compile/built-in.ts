@@ -1,6 +1,6 @@
 /**
- * Lowers the steps of the built-in protocols to the portable subset. Used by the build, and by tools that mutate a
- * rule.
+ * Translates ("lowers") the steps of the built-in protocols to the portable subset, which is valid as both TypeScript
+ * and AssemblyScript. Used by the build, and by tools that mutate a rule.
  */
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -11,7 +11,7 @@ import type { Vocabulary } from "./vocabulary/shapes.js";
 import { vocabularyOf, type Declaration } from "./vocabulary/vocabulary.js";
 
 const FOLDER = "src/protocols";
-/** As deep as FOLDER, so that relative imports of assembly/ stay right. */
+/** The output folder. It is as deep as FOLDER, so that relative imports of assembly/ still resolve. */
 export const LOWERED = "lowered/protocols";
 
 export interface BuiltIn {

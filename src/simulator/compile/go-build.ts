@@ -115,14 +115,14 @@ if fd == 0 && len(b) > 0 {
 async function writeOverlay(root: string, folder: string): Promise<string> {
   const replaced: Record<string, string> = {};
   for (const [name, patches] of Object.entries(PATCHES)) {
-    const own = join(root, "src", name);
+    const original = join(root, "src", name);
     const copy = join(folder, basename(name));
-    const source = await readFile(own, "utf8");
+    const source = await readFile(original, "utf8");
     await writeFile(
       copy,
       patches.reduce((text, [old, changed]) => text.replace(old, changed), source),
     );
-    replaced[own] = copy;
+    replaced[original] = copy;
   }
   const overlay = join(folder, "overlay.json");
   await writeFile(overlay, JSON.stringify({ Replace: replaced }));

@@ -4,6 +4,7 @@
  *
  * An integer result has `code` for its low 32 bits, `exact` for its full value as an f64, and a
  * `range`. `whole` (whole.ts) drops `exact` when the range proves that 32 bits are enough.
+ * `acts` marks a value whose code may have side effects.
  */
 import { withoutNull } from "../vocabulary/shapes.js";
 import { checkedNumber } from "./checks.js";

@@ -1,4 +1,4 @@
-/** Lowers assignments, `++` and `--`, both as statements and as values. */
+/** Translates ("lowers") assignments, `++` and `--` to portable code, both as statements and as values. */
 import { compute } from "./arithmetic.js";
 import {
   checkedOwner,
@@ -114,6 +114,7 @@ function targetOf(
     file.fail(target, `a callback cannot change ${name}; use a loop with for … of`);
   if (local?.isFixed !== false)
     return file.fail(target, `${name} cannot be changed${local ? "; declare it with let" : ""}`);
+  // `guess` is the variable's inferred type, if it has one. An assignment may widen it.
   const { guess } = local;
   return {
     old,

@@ -23,8 +23,8 @@ const bool = (code: string, ...from: Value[]): Value => ({
 });
 
 /**
- * `a && b` or `a || b` of two bools. If asc can compute `a` at compile time, it drops `a` with the assignments in it.
- * It keeps those in the condition of `?:`.
+ * `a && b` or `a || b` of two bools. If `a` has side effects (`acts`), this emits `?:` instead. With `&&` or `||`,
+ * asc drops an `a` that it can compute at compile time, including the assignments in it.
  */
 function shortCircuit(a: Value, sign: string, b: Value): Value {
   if (a.acts !== true) return bool(`(${a.code} ${sign} ${b.code})`, a, b);
@@ -147,6 +147,7 @@ export function logical(frame: Frame, node: Ast): Value {
   );
 }
 
+/** Lowers `a ?? b`, where `a` may be an optional chain. */
 function orElse(frame: Frame, node: Ast): Value {
   const { guard, value } =
     node.left.kind === "Chain"

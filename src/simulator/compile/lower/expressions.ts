@@ -1,4 +1,7 @@
-/** Lowers expressions. Functions declare their types, so the type of each expression follows in one pass. */
+/**
+ * Translates ("lowers") the expressions of a protocol's steps to portable code. Functions declare their types, so the
+ * type of each expression follows in one pass. A file's `words` are its model's vocabulary; portable files have none.
+ */
 import { meantName } from "../../../shared/check.js";
 import {
   PLAIN,
