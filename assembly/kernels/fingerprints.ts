@@ -1,6 +1,7 @@
 /**
- * Filters of fingerprints, over batches of 64-bit hashes (u32 pairs, low word first): cuckoo (Fan et al.
- * 2014), and for sets that never change xor (Graf, Lemire 2020) and binary fuse (Graf, Lemire 2022).
+ * Membership filters that store fingerprints, over batches of 64-bit hashes (u32 pairs, low word first): cuckoo
+ * filters (Fan et al. 2014) and, for static sets, xor filters (Graf, Lemire 2020) and binary fuse filters (Graf,
+ * Lemire 2022).
  * Twin: src/shared/kernels/fingerprints.ts.
  */
 import { xxh64High, xxh64Of8 } from "./xxhash";
@@ -14,7 +15,7 @@ function scaleBelow(word: u32, bound: u32): u32 {
   return <u32>((<u64>word * <u64>bound) >>> 32);
 }
 
-/** 1 .. 2^bits - 1: 0 stands for an empty slot. */
+/** A fingerprint from 1 to 2^bits - 1. It is never 0, which marks an empty slot. */
 function cuckooFingerprint(low: u32, bits: u32): u32 {
   return 1 + scaleBelow(low, (<u32>1 << bits) - 1);
 }
@@ -85,7 +86,7 @@ function insertByEviction(
 ): u32 {
   let bucket = start, state = seed;
   for (let step: u32 = 0; step < KICKS_MAX; step++) {
-    state = state * 1664525 + 1013904223; // Numerical Recipes; only its two top bits are used
+    state = state * 1664525 + 1013904223; // The LCG of Numerical Recipes; its top two bits pick the slot.
     const slot = (bucket << 2) + (state >>> 30);
     const moved = slotValue(filterAt, slot, bits);
     setSlot(filterAt, slot, bits, carried);

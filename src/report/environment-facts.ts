@@ -8,7 +8,7 @@ export function environmentFacts(environment: Environment): Facts {
   const { memoryBytes, commit, dirty, flags, wasmHash, machine, ...named } = environment;
   const { class: kind, ...rest } = named;
   // Load and CPU steal are transient, so they do not describe the machine.
-  const { load: _load, steal: _steal, ...lasting } = machine ?? {};
+  const { load: _load, steal: _steal, ...stableFacts } = machine ?? {};
   const changes = dirty === null ? "unknown" : dirty ? "uncommitted changes" : "none";
   return new Map<string, string | number | boolean>([
     ...Object.entries(rest),
@@ -18,6 +18,6 @@ export function environmentFacts(environment: Environment): Facts {
     ["flags", flags.length === 0 ? "none" : flags.join(" ")],
     ["WASM module", wasmHash],
     ["class", kind],
-    ...Object.entries(lasting).map(([key, value]) => [key, value ?? "unknown"] as const),
+    ...Object.entries(stableFacts).map(([key, value]) => [key, value ?? "unknown"] as const),
   ]);
 }

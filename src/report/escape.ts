@@ -29,7 +29,7 @@ export function unescape(html: string): string {
   );
 }
 
-/** JSON for a script element: no `<` is left that could end it or open a comment, and no control code. */
+/** JSON for a script element. Escapes control codes, and every `<`, which could end the element or open a comment. */
 export function escapeJson(value: unknown): string {
   const escaped = (character: string): string =>
     `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;

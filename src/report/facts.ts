@@ -28,7 +28,7 @@ export interface Reading {
   readonly of?: string | undefined;
 }
 
-/** changed: neither direction is better. undecided: the intervals prove nothing. */
+/** "changed": the value differs, but neither direction is better. "undecided": the result may be chance. */
 export type Verdict = "better" | "worse" | "changed" | "same" | "undecided" | "met" | "missed";
 
 export interface Fact extends Reading {
@@ -37,6 +37,7 @@ export interface Fact extends Reading {
   /** The name of the measure, for programs. */
   readonly measure?: string | undefined;
   readonly unit: FactUnit;
+  /** The earlier or baseline value that this one is compared with. */
   readonly before?: Reading | undefined;
   readonly verdict?: Verdict | undefined;
   /** The goal that the verdict is about, as the user wrote it. */
@@ -49,7 +50,7 @@ export interface Fact extends Reading {
   readonly note?: string | undefined;
 }
 
-/** More facts than this are not read at a glance. */
+/** The most facts that a report shows. A reader cannot take in more at a glance. */
 export const FACTS_MAX = 4;
 
 /** "7.9 s", "2.9×", "not reached". */
@@ -104,7 +105,7 @@ function isAbove(one: string, other: string): boolean {
   return a?.[2] === b?.[2] && Number(a?.[1]) > Number(b?.[1]);
 }
 
-/** "1.7 times as much" from 1.5 on, "25 times less" from 10 on, else "45 % more". */
+/** A ratio in words: "1.7 times as much" at 1.5 or above, "25 times less" at 0.1 or below, otherwise "45 % more". */
 export function changeWords(ratio: number): string {
   const digits = (value: number): string => trimmed(Number(value.toPrecision(2)));
   if (ratio >= 1.5) return `${digits(ratio)} times as much`;

@@ -74,6 +74,7 @@ export function formatMean(mean: number, half: number, format: Format): string {
   return half <= 0 ? text : `${text} ± ${halfText(mean, half, format)}`;
 }
 
+/** An interval's half-width as a bare number, in the unit in which the mean is shown. */
 export function halfText(mean: number, half: number, format: Format): string {
   const found = /^([\d.,]+)(\D*)$/.exec(formatValue(mean, format));
   const shown = Number(found?.[1]?.replaceAll(",", ""));
@@ -102,6 +103,7 @@ export function formatRounded(
   if (half === null || half <= 0 || mean === 0 || found === null) return [text, ""];
   // For a share close to 100 %, the last digits matter.
   if (format !== "percent" && half < SPREAD_SHOWN_MIN * Math.abs(mean)) return [text, ""];
+  // Infer the unit conversion from the formatted mean, in order to apply it to the half-width too.
   const ratio = Number(found[1]!.replaceAll(",", "")) / mean;
   const factor = FACTORS.find((each) => Math.abs(each / ratio - 1) < 0.02);
   if (factor === undefined) return [text, formatValue(half, format)];

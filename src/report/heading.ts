@@ -10,7 +10,7 @@ export interface Origin {
   readonly command: string;
 }
 
-/** undecided: the measurements prove nothing. */
+/** The symbol for each state of a report. "undecided" means that the measurements prove nothing. */
 export const MARKS = { wrong: "✗", missed: "✕", partial: "△", undecided: "?", fine: "✓" } as const;
 
 /** Further commands are collapsed, so that the results come first. */
@@ -30,7 +30,7 @@ export function machineLine(environment: Environment): string {
   return printable(parts.join(" · "));
 }
 
-/** Warnings that come before all figures. */
+/** A warning if any record was measured with --quick. */
 export function quickNotes(records: readonly Origin[]): string[] {
   const isQuick = records.some(({ command }) => argumentsOf(command).includes("--quick"));
   return isQuick ? ["This was measured with --quick, which is too short for a verdict."] : [];

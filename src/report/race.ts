@@ -19,9 +19,9 @@ export function raceMarkup({ rows, series, reference }: DotsModel): string {
   const longest = Math.max(at, ...known.map(([ratio]) => ratio));
   const end = Math.min(REACH_MAX * longest, Math.max(longest, ...known.map(([, , high]) => high)));
   const place = (value: number): string => `${Math.min(100, (100 * value) / end).toFixed(1)}%`;
-  /** @param free the value at which the error bar starts, which limits the room for the label */
-  const bar = (look: string, name: string, value: number, free = value): string => {
-    const isInside = free / end >= name.length * LETTER_SHARE;
+  /** @param labelEnd the value at which the error bar starts, which limits the room for the label */
+  const bar = (look: string, name: string, value: number, labelEnd = value): string => {
+    const isInside = labelEnd / end >= name.length * LETTER_SHARE;
     // A label that does not fit goes after the bar, unless it would collide with the error bar.
     const text = `<text ${isInside ? 'x="8"' : 'x="100%" dx="6"'} y="50%">${escape(name)}</text>`;
     return `<svg class="${look}" width="${place(value)}">${isInside || look === "race-other" ? text : ""}</svg>`;

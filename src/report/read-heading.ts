@@ -1,4 +1,4 @@
-/** Reads the metadata of a written page. For older pages without it, reads the heading. */
+/** Reads a saved report's question, answer and state from its meta tag or, in older pages, from its heading. */
 import { jsonIn } from "../shared/json.js";
 import type { PageAbout } from "./document.js";
 import { unescape } from "./escape.js";

@@ -4,7 +4,7 @@ import { withTable } from "./chart-table.js";
 import type { DotsModel } from "./chart.js";
 import { dotOf, ratioDots, type NamedRatio } from "./ratio-words.js";
 
-/** The same name and colour on every page. */
+/** Each backend's label and chart style, so that it looks the same on every page. */
 export const BACKEND_LOOKS = {
   wasm: { label: "WASM", style: 0 },
   ts: { label: "TypeScript", style: 1 },
@@ -40,7 +40,7 @@ export function speedupsChart(ratios: readonly NamedRatio[], method: string) {
 
 export const SPEEDUP_AXIS = "TypeScript time ÷ WASM time";
 
-/** More rows get thin marks instead of large bars. */
+/** A chart with more rows than this draws thin marks instead of large bars. */
 const BARS_MAX = 6;
 
 /** A row for each ratio of TypeScript to WASM. */

@@ -1,7 +1,7 @@
 /**
- * A drawing context that writes SVG: the part of CanvasRenderingContext2D that Chart.js and the plugins of
- * this page use. Text stays text. Transformations may move and turn, not scale. No style attributes, which
- * the page's policy refuses.
+ * A drawing context that writes SVG. It implements the part of CanvasRenderingContext2D that Chart.js and hearsay's
+ * chart plugins use. Text is written as text elements. Transformations may translate and rotate, but not scale.
+ * It writes no style attributes, because the page's Content Security Policy forbids them.
  */
 import { escape } from "./escape.js";
 
@@ -105,16 +105,16 @@ export class SvgContext {
   }
 
   moveTo(x: number, y: number): void {
-    this.#path += `M${this.#at(x, y)}`;
+    this.#path += `M${this.#transformedPoint(x, y)}`;
   }
 
   lineTo(x: number, y: number): void {
     if (this.#path === "") return this.moveTo(x, y);
-    this.#path += `L${this.#at(x, y)}`;
+    this.#path += `L${this.#transformedPoint(x, y)}`;
   }
 
   bezierCurveTo(ax: number, ay: number, bx: number, by: number, x: number, y: number): void {
-    this.#path += `C${this.#at(ax, ay)} ${this.#at(bx, by)} ${this.#at(x, y)}`;
+    this.#path += `C${this.#transformedPoint(ax, ay)} ${this.#transformedPoint(bx, by)} ${this.#transformedPoint(x, y)}`;
   }
 
   closePath(): void {
@@ -139,7 +139,7 @@ export class SvgContext {
     this.lineTo(...at(from));
     // Draw two halves, because an SVG arc that ends where it begins is empty.
     for (const share of [0.5, 1]) {
-      const end = this.#at(...at(from + sign * turn * share));
+      const end = this.#transformedPoint(...at(from + sign * turn * share));
       this.#path += `A${twoDecimals(radius)} ${twoDecimals(radius)} 0 0 ${isBack ? 0 : 1} ${end}`;
     }
   }
@@ -232,7 +232,7 @@ export class SvgContext {
     this.#parts.push(part);
   }
 
-  #at(x: number, y: number): string {
+  #transformedPoint(x: number, y: number): string {
     const [a, b, c, d, e, f] = this.#matrix;
     return `${twoDecimals(a * x + c * y + e)} ${twoDecimals(b * x + d * y + f)}`;
   }

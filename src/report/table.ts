@@ -148,7 +148,7 @@ function renderLegend({ caption, columns, rows }: Table): string {
   const words = legendOf(
     columns.map(({ title }) => title),
     rows.map((row) => row.map(wholeText)),
-    // A caption that contains this sign explains it, and may give it another meaning.
+    // Omit the entry for ± if the caption explains that sign, where it may have another meaning.
   ).filter(([word]) => word !== "±" || !caption.includes("±"));
   if (words.length === 0) return "";
   const list = `<dl class="legend">${words
@@ -186,7 +186,7 @@ export function htmlTable(table: Table): string {
           ? `<th scope="row" class="${columns[0]!.align === "right" ? "figure" : "text"}${text.length > LONG_NAME ? " long" : ""}">${breakable(text)}</th>`
           : `<td${alignment[index] ?? ""}>${escape(text)}</td>`,
       );
-    // Rows of one name are a group.
+    // Mark a row that has the same name as the previous one, so that they can be styled as a group.
     const again = rows[at - 1]?.[0] === row[0] ? ' class="again"' : "";
     return `<tr${again}>${cells.join("")}</tr>`;
   });

@@ -1,6 +1,6 @@
 /**
- * Supports properties written with `assert` or `expect`. A failed assertion counts as false, and its message is
- * reported.
+ * Supports users' properties (invariants) that are written with `assert` or `expect`. A failed assertion counts as
+ * false, and its message is reported.
  */
 import { AssertionError } from "node:assert";
 import { stripVTControlCharacters } from "node:util";
@@ -16,7 +16,7 @@ const LINE_CHARS_MAX = 200;
 const ASSERTS = /[aA]ssert(?![a-z])|[eE]xpect(?![a-z])\w*(?:\.soft)?\)?\(|import_strict/;
 /** How Node says that two values differ only in their prototypes. */
 const SAME_STRUCTURE = "same structure but";
-const OWN_CLASSES = "Each node has its own copy of a class, so compare plain data.";
+const CLASS_COPY_HINT = "Each node has its own copy of a class, so compare plain data.";
 
 /**
  * Evaluates a property. A property that uses assertions holds if it returns without throwing. Otherwise it must return
@@ -24,16 +24,16 @@ const OWN_CLASSES = "Each node has its own copy of a class, so compare plain dat
  * @returns the boolean result, the assertion error, or `{ other }` for any other return value
  */
 export function answerOf<Given extends unknown[]>(
-  law: (...given: Given) => unknown,
+  property: (...given: Given) => unknown,
   ...given: Given
 ): boolean | Error | { readonly other: unknown } {
   try {
-    const answer = law(...given);
+    const answer = property(...given);
     if (typeof answer === "boolean") return answer;
     // The matchers of Chai and Vitest return their assertion.
     const returnedNothing =
       answer === undefined || Object.hasOwn(Object(answer) as object, "__flags");
-    if (returnedNothing && ASSERTS.test(String(law))) return true;
+    if (returnedNothing && ASSERTS.test(String(property))) return true;
     return { other: answer };
   } catch (error) {
     const isJestError = Object.hasOwn(Object(error) as object, "matcherResult");
@@ -48,7 +48,7 @@ export function assertionLines(error: Error): string[] {
     .split("\n")
     .filter((line) => line.trim() !== "")
     .map((line) => (line.length > LINE_CHARS_MAX ? `${line.slice(0, LINE_CHARS_MAX)}…` : line));
-  if (lines[0]?.includes(SAME_STRUCTURE) === true) lines.splice(1, 0, OWN_CLASSES);
+  if (lines[0]?.includes(SAME_STRUCTURE) === true) lines.splice(1, 0, CLASS_COPY_HINT);
   const more = lines.length - LINES_MAX;
   return more > 0 ? [...lines.slice(0, LINES_MAX), `… ${more} more lines`] : lines;
 }

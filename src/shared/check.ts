@@ -78,6 +78,7 @@ export function firstNames(names: readonly string[]): string {
   const omitted = names.length - shownNames.length;
   return omitted === 0 ? shownNames.join(", ") : `${shownNames.join(", ")} and ${omitted} more`;
 }
+/** The list in a message stops growing once it is longer than this many characters. */
 const NAMES_CHARS = 600;
 
 /** The end of a message about an unknown name: `; did you mean NEAREST?`, or nothing. */

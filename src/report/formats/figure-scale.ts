@@ -11,7 +11,7 @@ export interface Scale {
 }
 
 const TICKS_MAX = 6;
-/** With more ticks than this, four-digit labels would overlap. */
+/** The limit when every data value gets its own tick. With more, four-digit labels would overlap. */
 const OWN_TICKS_MAX = 10;
 
 /**

@@ -8,7 +8,7 @@ import { scaleOf, type Scale } from "./figure-scale.js";
 
 export interface Figure {
   readonly title: string | undefined;
-  /** With rows, `at` is the index of a row, and values run from left to right. */
+  /** The x axis, or labelled rows. With rows, a point's `at` is its row index, and values run from left to right. */
   readonly along: FigureAxis | { readonly rows: readonly string[] };
   readonly value: FigureAxis;
   readonly series: readonly FigureSeries[];
@@ -50,9 +50,11 @@ export interface FigurePoint {
 const WIDTH = 238;
 const PLOT_HEIGHT = 125;
 const RIGHT = WIDTH - 10;
+/** The height of a line of text. */
 const LINE = 10;
 /** Mean width of a character of the font, with some room. */
 const CHARACTER = 4.3;
+/** The width of the line sample in front of a legend label. */
 const SWATCH = 24;
 /** Dark enough for print, and distinct for colour-blind readers. */
 const COLOURS = ["#000000", "#0072b2", "#d55e00", "#009e73", "#882255", "#666666", "#997700"];

@@ -15,8 +15,8 @@ export interface JunitCase {
 export function renderJunit(name: string, cases: readonly JunitCase[]): string {
   const suites = [...new Set(cases.map(({ suite }) => suite))];
   const body = suites.map((suite) => {
-    const own = cases.filter((each) => each.suite === suite);
-    return `  <testsuite name="${escape(suite)}" ${countsOf(own)}>\n${own.map(caseOf).join("")}  </testsuite>\n`;
+    const suiteCases = cases.filter((each) => each.suite === suite);
+    return `  <testsuite name="${escape(suite)}" ${countsOf(suiteCases)}>\n${suiteCases.map(caseOf).join("")}  </testsuite>\n`;
   });
   return `<?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="${escape(name)}" ${countsOf(cases)}>

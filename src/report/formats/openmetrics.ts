@@ -1,7 +1,7 @@
 /** Renders gauges in the OpenMetrics 1.0 text format. Missing values are omitted, because the format has no null. */
 
 export interface Family {
-  /** It ends with its unit, if it has one: "seconds", "bytes" or "ratio". */
+  /** The metric's name. It ends with the unit, if there is one: "seconds", "bytes" or "ratio". */
   readonly name: string;
   readonly help: string;
   readonly samples: readonly Sample[];

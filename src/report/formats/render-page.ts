@@ -87,12 +87,13 @@ function renderFirst(content: PageContent): string {
   const { notes, aside = [], picture = "", facts = [], origins } = content;
   const goals = content.goals.filter((goal) => factOfGoal(goal, facts) === undefined);
   const chart = isWorthDrawing(content.chart) ? content.chart : undefined;
+  // The node picture and the race chart use the "stage" layout instead of the ordinary chart layout.
   const isStage = picture !== "" || isRace(chart);
-  const why = `${chart === undefined ? "" : renderChart(chart, "h2")}${picture}`;
+  const visuals = `${chart === undefined ? "" : renderChart(chart, "h2")}${picture}`;
   const beside = [...notes.slice(NOTES_ABOVE), ...aside].map((note) => `<li>${escape(note)}</li>`);
-  return `<div class="first${why === "" ? " alone" : isStage ? " staged" : ""}">
+  return `<div class="first${visuals === "" ? " alone" : isStage ? " staged" : ""}">
 ${goals.length === 0 ? "" : `<ul class="goals">${goalItems(goals)}</ul>`}
-${why === "" ? "" : `<div class="${isStage ? "stages" : "charts"} why">${why}</div>`}
+${visuals === "" ? "" : `<div class="${isStage ? "stages" : "charts"} why">${visuals}</div>`}
 <div class="side">
 ${renderCommands(origins)}
 ${beside.length === 0 ? "" : `<ul class="also">${beside.join("")}</ul>`}
@@ -119,9 +120,9 @@ function renderBlock(block: Block, shown: string | undefined): string {
     case "diff":
       return diffMarkup(block.lines);
     case "charts": {
-      const left = block.charts.filter(({ model }) => model.id !== shown);
-      if (left.length === 0) return "";
-      return `<div class="charts ${block.layout}">${left.map((chart) => renderChart(chart)).join("\n")}</div>`;
+      const remaining = block.charts.filter(({ model }) => model.id !== shown);
+      if (remaining.length === 0) return "";
+      return `<div class="charts ${block.layout}">${remaining.map((chart) => renderChart(chart)).join("\n")}</div>`;
     }
     case "folded": {
       const inner = block.blocks.map((each) => renderBlock(each, shown)).join("\n");

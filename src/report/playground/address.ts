@@ -127,7 +127,10 @@ export function withValues(command: Command, key: string, values: readonly strin
   return { name: command.name, flags };
 }
 
-/** How the pinned run differs: its name, "loss=0.1", or "crash=" for a flag that it does not have. */
+/**
+ * Encodes how the pinned (comparison) run differs from the command, one entry per `vs=` in the address: its name,
+ * a changed flag such as "loss=0.1", or "crash=" for a flag that it does not have.
+ */
 function changesTo(command: Command, pinned: Command): string[] {
   const keys = new Set([...command.flags, ...pinned.flags].map(keyOf));
   const changes = [...keys].flatMap((key) => {
@@ -138,6 +141,7 @@ function changesTo(command: Command, pinned: Command): string[] {
   return pinned.name === command.name && changes.length > 0 ? changes : [pinned.name, ...changes];
 }
 
+/** The inverse of `changesTo`: rebuilds the pinned run. */
 function applyChanges(command: Command, changes: readonly string[]): Command {
   const name = changes.findLast((change) => /^[^=]+$/.test(change)) ?? command.name;
   const given = { name, flags: changes.filter((change) => change.includes("=")).map(splitFlag) };

@@ -26,12 +26,12 @@ function packedScript(name: string): string {
 let engine: string | undefined;
 
 /** The simulator with all built-in WASM models, plus the given user-defined protocols. */
-export function packedEngine(own: readonly OwnModule[] = []): string {
+export function packedEngine(userModules: readonly OwnModule[] = []): string {
   engine ??= [
     packedScript("worker"),
     packedElement('data-module=""', readFileSync(artifact("hearsay.browser.wasm"))),
   ].join("\n");
-  const added = own.flatMap(({ id, declaration, wasm }) => [
+  const added = userModules.flatMap(({ id, declaration, wasm }) => [
     packedElement("data-worker", declaration),
     packedElement(`data-module="${escape(id)}"`, wasm),
   ]);

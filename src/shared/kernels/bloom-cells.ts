@@ -162,7 +162,7 @@ export function stableQuery(
   return hits;
 }
 
-/** Cells that are zero. */
+/** Counts the cells that are zero. */
 export function zeroCells(filterAt: number, cells: number): number {
   let zeros = 0;
   for (let at = filterAt; at < filterAt + cells; at++) if (u8[at] === 0) zeros++;

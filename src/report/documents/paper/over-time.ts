@@ -1,4 +1,4 @@
-/** `hearsay report --x time`: a measure over time, as a figure or as CSV. A `Course` is one run's curve of a measure. */
+/** `hearsay report --x time`: a measure over time, as a figure or as CSV. A `Course` is one run's curve. */
 import { meantName } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
 import { listInWords } from "../../../shared/words.js";

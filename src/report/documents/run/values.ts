@@ -260,7 +260,7 @@ export function cellText(run: Measured, name: string): string {
 
 /**
  * A measure's value as a phrase: "all nodes know of a crash after 7.9 s".
- * @param isFirst whether to prefer the measure's headline wording (`leads`)
+ * @param isFirst whether the phrase starts a sentence, for which some measures have a separate wording
  */
 export function phraseOf(run: Measured, name: string, isFirst = false): string {
   const measure = textOf(run.record, name);

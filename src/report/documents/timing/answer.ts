@@ -23,7 +23,7 @@ import { suspectsOf, suspectWords } from "./suspects.js";
 import { grownUsage, usageText } from "./usage.js";
 import { CLOCK_CHECK, COUNT_LIMITS } from "./work.js";
 
-/** The opening sentences of every format. `findings` follow the answer, and `notes` are about the measurement's quality. */
+/** The opening sentences of every format. `findings` follow the answer, and `notes` qualify the measurement. */
 export function wordsOf(
   records: readonly TimingRecord[],
   all: readonly Measured[],

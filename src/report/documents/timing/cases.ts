@@ -60,26 +60,34 @@ function outcomeOf(
     case "same":
       return ["passed", ""];
     case "regressed": {
-      const excuse = accepted.find((one) => one.row === row && one.outcome === "accepted");
+      const acceptance = accepted.find((one) => one.row === row && one.outcome === "accepted");
       const change = changeText(verdict.delta);
       const cause = causeWords({ row });
-      const message =
-        row.kind === "usage" || row.kind === "cluster"
-          ? { usage: usageText, cluster: clusterText }[row.kind](row)
-          : row.kind === "size"
-            ? `${values}, ${change}, ${reason}`
-            : `${change} ${isOfSteps(row) ? "steps" : `time, 95 % interval ${intervalText(verdict.ci95)}`}, floor ±${formatValue(verdict.floor, "percent")}${cause ? `, with ${cause}` : ""}`;
-      return excuse === undefined
+      const describeRegression = (): string => {
+        if (row.kind === "usage") return usageText(row);
+        if (row.kind === "cluster") return clusterText(row);
+        if (row.kind === "size") return `${values}, ${change}, ${reason}`;
+        const quantity = isOfSteps(row)
+          ? "steps"
+          : `time, 95 % interval ${intervalText(verdict.ci95)}`;
+        return `${change} ${quantity}, floor ±${formatValue(verdict.floor, "percent")}${cause ? `, with ${cause}` : ""}`;
+      };
+      const message = describeRegression();
+      return acceptance === undefined
         ? ["failure", message]
-        : ["skipped", `${message}; ${acceptedText(excuse)}`];
+        : ["skipped", `${message}; ${acceptedText(acceptance)}`];
     }
     case "behaviour-changed":
       return ["skipped", `behaviour changed: ${values}`];
     case "inconclusive":
     case "advisory": {
       const { detectable } = verdict;
-      const finds = detectable === null ? "" : `can detect ${formatValue(detectable, "percent")}`;
-      return ["skipped", [verdict.state, reason, finds].filter((text) => text !== "").join(": ")];
+      const detectableText =
+        detectable === null ? "" : `can detect ${formatValue(detectable, "percent")}`;
+      return [
+        "skipped",
+        [verdict.state, reason, detectableText].filter((text) => text !== "").join(": "),
+      ];
     }
   }
 }

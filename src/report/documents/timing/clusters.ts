@@ -1,4 +1,4 @@
-/** Reports the gate's results for simulated clusters of TypeScript nodes. */
+/** Reports the regression gate's results for simulated clusters of TypeScript nodes: each measure in base and head. */
 import type { TimingRow } from "../../../records/timing/record.js";
 import { section, table, text, type Section } from "../../content.js";
 import { formatValue, plural, type Format } from "../../format.js";
@@ -61,9 +61,9 @@ export function clusterWords(all: readonly TimingRow[]): string | undefined {
     const more = others.length === 0 ? "" : `${others.length + 1} cluster measures are worse, and `;
     return `${more}the ${first.id.replace("/", " ")} ${verb}: ${clusterText(first)}`;
   }
-  const open = rows.filter((row) => stateOf(row) === "inconclusive").length;
-  if (open === 0) return `no cluster measure rose (${rows.length} compared)`;
-  return `${open} of ${rows.length} cluster measures could not be decided`;
+  const undecided = rows.filter((row) => stateOf(row) === "inconclusive").length;
+  if (undecided === 0) return `no cluster measure rose (${rows.length} compared)`;
+  return `${undecided} of ${rows.length} cluster measures could not be decided`;
 }
 
 export function clusterListing(all: readonly TimingRow[]): Listing[] {

@@ -1,6 +1,6 @@
 /**
  * Renders timing records as one Markdown comment for a pull request. It always fits: GitHub refuses a
- * comment of more than 65 536 characters, so each text has a limit, and the full table takes what is left.
+ * comment of more than 65 536 characters, so each text has a limit, and the full table gets the remaining space.
  */
 import { escapeMarkdown, printable } from "../../escape.js";
 import { plural } from "../../format.js";
@@ -106,8 +106,9 @@ function endingText(
 /** The rows that changed most, in the order of the table. */
 function mostMoved(rows: readonly Measured[]): readonly Measured[] {
   const distance = ({ row }: Measured): number => {
-    const place = rank(row);
-    return place === -Infinity ? -1 : Math.abs(place);
+    const sortKey = rank(row);
+    // A row without an estimate has the rank -Infinity, and must come last.
+    return sortKey === -Infinity ? -1 : Math.abs(sortKey);
   };
   const chosen = new Set(rows.toSorted((a, b) => distance(b) - distance(a)).slice(0, ROWS_MAX));
   return rows.filter((row) => chosen.has(row));

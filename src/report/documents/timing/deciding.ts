@@ -18,10 +18,11 @@ const ROUNDS_ADVISED_MAX = 60;
 const CANARY_ROUNDS = 16;
 /** A margin for the session's reserve, and for a machine that is busier next time. */
 const MARGIN = 1.3;
+/** The assumed duration of a round, if the record has none. */
 const USUAL_ROUND_MS = 1500;
 
 export function decidingWords(rows: readonly Measured[]): string[] {
-  const open = rows.filter(({ row }) => isOpen(row));
+  const open = rows.filter(({ row }) => needsMoreRounds(row));
   if (open.length === 0) return [];
   // If there were too few rounds for a first verdict, blame the budget, even on a noisy machine.
   const isHopeless = ({ row, record }: Measured): boolean =>
@@ -51,7 +52,7 @@ function isUnstable({ verdict }: TimingRow, { header }: TimingRecord): boolean {
 }
 
 /** Whether more rounds could decide the row. They cannot reveal deferred work or fix a flawed benchmark. */
-function isOpen(row: TimingRow): boolean {
+function needsMoreRounds(row: TimingRow): boolean {
   const isUndecidable = isDeferring(row.work) || voidingFlaw(row) !== undefined;
   // The note of a skipped row has its own advice.
   return (
@@ -62,6 +63,7 @@ function isOpen(row: TimingRow): boolean {
   );
 }
 
+/** The log ratio of head to base in each round, excluding confirmation rounds. */
 function ratiosOf({ rounds }: TimingRow): number[] {
   return rounds.filter(({ confirms }) => !confirms).map(roundLogRatio);
 }
@@ -86,10 +88,13 @@ function roundsFor(row: TimingRow): number {
 function flagsFor({ header, rows }: TimingRecord, open: readonly TimingRow[]): string {
   const roundsNeeded = Math.max(ROUNDS_MIN, ...open.map(roundsFor));
   const hadBudget = flagsOf(argumentsOf(header.command), ["--budget"]).length > 0;
+  // `looks` lists the round counts after which verdicts are checked, so its last entry is the run's round limit.
   const setsRoundsFlag = roundsNeeded > header.looks.at(-1)! || !hadBudget;
   const timed = rows.filter(
     (row) =>
-      row.metric === "wall" && row.scope !== "canary" && (row.rounds.length > 0 || isOpen(row)),
+      row.metric === "wall" &&
+      row.scope !== "canary" &&
+      (row.rounds.length > 0 || needsMoreRounds(row)),
   );
   const meanMs = (of: readonly TimingRow[]): number | undefined => {
     const rounds = of.flatMap((row) => row.rounds);

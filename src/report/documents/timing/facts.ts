@@ -45,17 +45,18 @@ export function factsOf(all: readonly Measured[]): readonly Fact[] {
     ...rises,
     ...byWeight(inState("improved")).map(changeFact),
   ];
+  // If every benchmark is among the changes, there is nothing left to count.
   if (changes.length - rises.length === rows.length) return changes.slice(0, FACTS_MAX);
-  const fine = inState("equivalent").length + inState("improved").length;
+  const notSlower = inState("equivalent").length + inState("improved").length;
   // Next to a regression, "0 of 140" would read as if every row were slower.
-  if (fine === 0 && inState("regressed").length > 0) return changes.slice(0, FACTS_MAX);
+  if (notSlower === 0 && inState("regressed").length > 0) return changes.slice(0, FACTS_MAX);
   const count: Fact = {
     name: "Benchmarks that are not slower",
     unit: "count",
-    value: fine,
+    value: notSlower,
     total: rows.length,
     verdict:
-      fine === rows.length ? "met" : inState("regressed").length > 0 ? undefined : "undecided",
+      notSlower === rows.length ? "met" : inState("regressed").length > 0 ? undefined : "undecided",
   };
   return [...changes.slice(0, FACTS_MAX - 1), count];
 }

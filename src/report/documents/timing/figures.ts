@@ -25,19 +25,19 @@ const RATIOS: readonly (readonly [
     "change",
     "change",
     "Time of the head divided by time of the base, minus 1: 0.02 is 2 % slower.",
-    ({ delta }) => share(delta),
+    ({ delta }) => relativeChange(delta),
   ],
   [
     "ci95_low",
     "change_low",
     "Lower end of the change's 95 % interval.",
-    ({ ci95 }) => share(ci95?.[0]),
+    ({ ci95 }) => relativeChange(ci95?.[0]),
   ],
   [
     "ci95_high",
     "change_high",
     "Upper end of the change's 95 % interval.",
-    ({ ci95 }) => share(ci95?.[1]),
+    ({ ci95 }) => relativeChange(ci95?.[1]),
   ],
   ["floor", "floor", "Smallest change that counts.", ({ floor }) => floor],
   [
@@ -48,7 +48,7 @@ const RATIOS: readonly (readonly [
   ],
 ];
 
-function share(logRatio: number | null | undefined): number | null {
+function relativeChange(logRatio: number | null | undefined): number | null {
   return logRatio === null || logRatio === undefined ? null : changeOf(logRatio);
 }
 

@@ -1,5 +1,5 @@
 /**
- * Forest plots of measured changes, with one row per bench. The first plot has the rows that
+ * Forest plots of measured changes, with one row per benchmark. The first plot has the rows that
  * changed most.
  */
 import type { ChartWithTable, ForestRow } from "../../chart.js";
@@ -28,7 +28,7 @@ const NEXT_ROWS = 40;
 const AXIS_QUANTILE = 0.95;
 const AXIS_LIMIT_MAX = 9;
 
-/** Rows without a change are left out; in each chart the slowest is first. */
+/** Omits rows that have no estimated change or gave wrong results. Each chart lists the largest slowdown first. */
 export function forestCharts(all: readonly Measured[]): readonly ChartWithTable[] {
   const rows = byWeight(all).filter(
     ({ row }) => row.verdict.delta !== null && stateOf(row) !== "wrong",

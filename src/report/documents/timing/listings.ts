@@ -10,8 +10,8 @@ import { usageListing } from "./usage.js";
 const FUNCTIONS = 3;
 
 /**
- * true for a section or function of a module. These rows are for readers, not for tracking
- * services.
+ * Whether the row is the size of one section or function of a WASM module. Reports show these rows, but exports for
+ * tracking services leave them out.
  */
 export function isPartOfFile({ metric }: Pick<TimingRow, "metric">): boolean {
   return /^(section|function) /.test(metric);

@@ -15,6 +15,7 @@ import {
 
 /** In base64 characters. Keeps a page with 200 benchmarks under 2 MB. */
 const RAW_MAX = 1_200_000;
+/** The most important rows get both their quads and their warm-ups before any other row gets space. */
 const WHOLE_ROWS = 12;
 
 interface LocatedRow {
@@ -39,20 +40,21 @@ export function packRaw(records: readonly TimingRecord[], limit: number = RAW_MA
 function packRows(records: readonly TimingRecord[], limit: number, isExact: boolean): PackedRaw {
   const places = placesOf(records);
   let room = limit;
-  const fit = (text: string): string | null => {
+  const takeSpace = (text: string): string | null => {
     if (text.length > room) return null;
     room -= text.length;
     return text;
   };
+  // Passing 0 as the calls per block makes the encoder keep the times unrounded.
   const calls = (row: TimingRow): number => (isExact ? 0 : row.blockCalls);
   const quads = new Map<number, string | null>();
   const warmUps = new Map<number, string | null>();
   const addQuads = ({ row }: LocatedRow, index: number): void => {
-    if (!quads.has(index)) quads.set(index, fit(pack(slimRow(row, calls(row)))));
+    if (!quads.has(index)) quads.set(index, takeSpace(pack(slimRow(row, calls(row)))));
   };
   const addWarmUps = ({ row }: LocatedRow, index: number): void => {
     if (quads.get(index) === null || warmUps.has(index)) return;
-    warmUps.set(index, fit(pack(warmUpsOf(row, calls(row)))));
+    warmUps.set(index, takeSpace(pack(warmUpsOf(row, calls(row)))));
   };
   // The most important rows get all their data.
   places.slice(0, WHOLE_ROWS).forEach((place, index) => {

@@ -101,6 +101,7 @@ function profileChart(profile: ShownProfile, index: number): ChartWithTable {
   };
 }
 
+/** @param firstChart the index of the first profile to chart; 1 if the page already shows the first at its top */
 export function profileSection(
   profiles: readonly ShownProfile[],
   firstChart = 0,
@@ -156,7 +157,7 @@ export function profileContent(profiles: readonly ShownProfile[]): PageContent {
     chart,
     sections: profileSection(profiles, 1),
     terminal: () => profileBlocks(profiles),
-    // The script of the page reads this list.
+    // The page's script expects this element, even if it is empty.
     data: { records: [] },
     client: "client",
   };

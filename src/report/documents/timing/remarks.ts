@@ -16,7 +16,7 @@ import { workFindings, workRemarks } from "./work.js";
 /** The terminal lists at most this many changed protocols or files. The page lists them all. */
 const CHANGES_MAX = 10;
 
-/** A line for each row, those that changed most first. */
+/** The terminal output: tables of the notable benchmarks, the largest change first, then remarks and profiles. */
 export function terminalBlocks(
   records: readonly TimingRecord[],
   all: readonly Measured[],
@@ -38,7 +38,7 @@ export function terminalBlocks(
   );
   const suspect = isFailed ? null : suspectWords(all);
   return [
-    // The run passes, so this line must not be overlooked.
+    // A suspected slowdown does not fail the run, so it goes first, where it cannot be overlooked.
     ...(suspect === null ? [] : [text(`? ${asSentence(suspect)}.`)]),
     ...table(verdictTable(timedRows(listed))),
     ...table(countTable(listed.filter(({ row }) => row.kind === "count"))),
@@ -71,7 +71,7 @@ export function remarkBlocks(judged: readonly Measured[], accepted: readonly Acc
 
 /** Lists each reason once, with the benchmark's name or the number of benchmarks affected. */
 function reasonLines(rows: readonly Measured[]): string[] {
-  // What is wrong with the row matters more than that it has too few rounds.
+  // The row's own note says what went wrong, so it takes priority over the verdict's note.
   const reasonOf = ({ row }: Measured): string | null =>
     // Skip verdict notes that the step-count remarks or warnings explain better.
     row.note ?? (isByCounts(row) || voidingFlaw(row) !== undefined ? null : row.verdict.note);
@@ -93,11 +93,11 @@ function growthOf({ row, name }: Measured): string[] {
 
 /** A user's suite may have no digest. Then a faster but wrong result goes unnoticed. */
 export function digestLines(rows: readonly TimingRow[]): string[] {
-  const bare = rows.filter(
+  const withoutDigest = rows.filter(
     (row) => row.rounds.length > 0 && row.digests.head === null && !resultFlaw(row),
   );
-  if (bare.length === 0) return [];
+  if (withoutDigest.length === 0) return [];
   return [
-    `Results of ${plural(bare.length, "benchmark")} were not compared: no digest is defined.`,
+    `Results of ${plural(withoutDigest.length, "benchmark")} were not compared: no digest is defined.`,
   ];
 }

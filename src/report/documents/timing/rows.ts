@@ -17,7 +17,7 @@ import { formatValue, type Format } from "../../format.js";
 export interface Measured {
   readonly row: TimingRow;
   readonly record: TimingRecord;
-  /** Unique in the page: its id, with metric and record where these are needed. */
+  /** The row's ID, plus its metric and record where these are needed to make it unique in the page. */
   readonly name: string;
   /** Whether the accept file permits this benchmark's slowdown. */
   readonly isAccepted: boolean;
@@ -129,7 +129,7 @@ export function isUndecided(timed: readonly Measured[]): boolean {
 }
 
 /**
- * Rows that a reader should look at, the most important first: changes, then other large estimates.
+ * Sorts rows by importance to a reader: confirmed changes first, then the others by the size of their estimate.
  */
 export function byWeight(rows: readonly Measured[]): readonly Measured[] {
   const weight = ({ row }: Measured): number => {
@@ -170,7 +170,7 @@ export function sidesText(row: TimingRow): string | null {
   return `${formatValue(base, format)} → ${formatValue(head, format)}`;
 }
 
-/** Blocks hold times, except in the rows that `--also` adds. */
+/** The number format of a row's values. They are times, except in the rows for extra metrics that `--also` adds. */
 export function formatOf({ unit }: TimingRow): Format {
   if (unit.startsWith("bytes")) return "bytes";
   return unit.startsWith("ns") ? "nanoseconds" : "number";

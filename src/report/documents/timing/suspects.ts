@@ -30,9 +30,11 @@ export function suspectsOf(all: readonly Measured[]): readonly Suspect[] {
       if (row.status !== "measured" || (state !== "inconclusive" && state !== "advisory"))
         return [];
       if (voidingFlaw(row) !== undefined) return [];
-      const clock = row.kind === "count" ? clockChange(row) : null;
-      const { delta, ci95 } = clock === null ? estimateOf(row) : { ...row.verdict, delta: clock };
-      const margin = Math.log1p(floor) + (clock !== null && isOfSteps(row) ? CLOCK_TOLERANCE : 0);
+      const timedChange = row.kind === "count" ? clockChange(row) : null;
+      const { delta, ci95 } =
+        timedChange === null ? estimateOf(row) : { ...row.verdict, delta: timedChange };
+      const margin =
+        Math.log1p(floor) + (timedChange !== null && isOfSteps(row) ? CLOCK_TOLERANCE : 0);
       // A row without any round has only its counts.
       const change = delta ?? (row.work?.isRepeatable === true ? workDelta(row.work) : null);
       const isTime = row.rounds.length > 0;

@@ -40,7 +40,7 @@ const CELLS: readonly Cell<Measured>[] = [
   ["Work", workText],
   ["Change", ({ row }) => changeText(estimateOf(row).delta)],
   ["95 % interval", ({ row }) => intervalText(estimateOf(row).ci95)],
-  ["Detectable", ({ row }) => findsText(row.verdict)],
+  ["Detectable", ({ row }) => detectableText(row.verdict)],
   ["Verdict", verdictText, "text"],
   ["Floor", ({ row }) => `±${formatValue(row.verdict.floor, "percent")}`],
   ["p slower", ({ row }) => probability(row.verdict.pRegressed)],
@@ -56,7 +56,7 @@ export function cellsOf(...titles: readonly string[]): readonly Cell<Measured>[]
 }
 
 /** The detectable change as text. A very large one shows only that there were too few rounds. */
-function findsText({ detectable }: Verdict): string {
+function detectableText({ detectable }: Verdict): string {
   return detectable !== null && detectable >= 10 ? "> 999 %" : formatValue(detectable, "percent");
 }
 
@@ -127,7 +127,7 @@ export function countTable(rows: readonly Measured[]): Table {
   ]);
 }
 
-/** Four decimals; a smaller value is marked as smaller. */
+/** Formats a p-value to four decimals. */
 function probability(p: number | null): string {
   if (p === null) return "–";
   return p < 1e-4 ? "< 0.0001" : String(Number(p.toFixed(4)));

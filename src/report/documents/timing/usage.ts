@@ -1,4 +1,4 @@
-/** Reports the gate's results for memory use and load time. */
+/** Reports the regression gate's results for memory use and load time. */
 import type { TimingRow } from "../../../records/timing/record.js";
 import { USAGE_METRICS, type UsageName } from "../../../records/timing/usage.js";
 import { formatValue, plural } from "../../format.js";

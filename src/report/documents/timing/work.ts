@@ -1,4 +1,8 @@
-/** Explains step-count results: which functions do more work, what counts can miss, and which benchmarks were edited. */
+/**
+ * Explains step-count results: which functions do more work, what counts can miss, and which benchmarks were edited.
+ * "Work" is the number of steps (executed JavaScript tokens or WASM instructions) per call, and a benchmark's
+ * "floor" is the smallest change that counts.
+ */
 import { voidingFlaw } from "../../../records/timing/flaws.js";
 import {
   isSameWork,
@@ -179,6 +183,7 @@ const OUTSIDE_WORDS = {
   after: "ran after the call had returned, so the time of a call may not show all of this change",
 } as const;
 
+/** Remarks on functions that ran outside the timed part of a call. */
 function outsideRemarks({ row: { work } }: Measured): string[] {
   return [...Map.groupBy(work?.outside ?? [], ({ when }) => when)].map(([when, functions]) => {
     // A function without a name is usually a part of a named one.
@@ -187,6 +192,7 @@ function outsideRemarks({ row: { work } }: Measured): string[] {
   });
 }
 
+/** At most one remark on why the step counts alone do not settle this benchmark. */
 function countRemarks(measured: Measured): string[] {
   const { work, kind, verdict, rounds } = measured.row;
   if (work === undefined || isSameWork(work) || voidingFlaw(measured.row) !== undefined) return [];

@@ -47,7 +47,7 @@ function publishedChart(
 ): ChartWithTable | undefined {
   const points = cases.flatMap((each): Point[] => {
     const at = numberOf(each.parameters[axis]);
-    const measure = each.measures.find((own) => own.name === name);
+    const measure = each.measures.find((candidate) => candidate.name === name);
     if (at === undefined || measure === undefined || measure.measured === null) return [];
     const group = groupOf(each, axis, cases);
     return [{ group, at, published: measure.expected, measured: measure.measured }];
@@ -58,18 +58,18 @@ function publishedChart(
   if (groups.length === 0) return undefined;
   const shown = points.filter(({ group }) => groups.includes(group));
   const series = groups.flatMap((group, index): LineSeries[] => {
-    const own = shown.filter((point) => point.group === group).sort((a, b) => a.at - b.at);
+    const groupPoints = shown.filter((point) => point.group === group).sort((a, b) => a.at - b.at);
     const suffix = group === "" ? "" : `, ${group}`;
     return [
       {
         label: `published${suffix}`,
         style: 2 * index,
-        points: own.map(({ at, published }) => [at, published]),
+        points: groupPoints.map(({ at, published }) => [at, published]),
       },
       {
         label: `hearsay${suffix}`,
         style: 2 * index + 1,
-        points: own.map(({ at, measured }) => [at, measured]),
+        points: groupPoints.map(({ at, measured }) => [at, measured]),
       },
     ];
   });
@@ -150,6 +150,7 @@ export function deviationChart(
   const rows = cases.flatMap(({ label, measures }) =>
     measures.flatMap(({ name, expected, expectedError = 0, measured, standardError, reach }) => {
       if (reach === null || reach === 0 || measured === null) return [];
+      // `reach` is the tolerance: how far the measured value may lie from the expected one.
       const off = (measured - expected) / reach;
       const error = (1.96 * Math.hypot(standardError, expectedError)) / reach;
       return [{ label: `${label}: ${name}`, off, low: off - error, high: off + error }];

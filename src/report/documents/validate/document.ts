@@ -69,21 +69,21 @@ function answerOf(
   within: string,
 ): Pick<ReportContent, "answer" | "facts"> {
   const judged = cases.filter(({ acceptance }) => acceptance !== "reference-only");
-  const having = (...verdicts: string[]) =>
+  const withVerdict = (...verdicts: string[]) =>
     judged.filter(({ verdict }) => verdicts.includes(verdict));
-  const measured = having("pass", "open", "off", "fail");
-  const passed = having("pass");
-  const failed = having("fail");
+  const measured = withVerdict("pass", "open", "off", "fail");
+  const passed = withVerdict("pass");
+  const failed = withVerdict("fail");
   const kinds = (["hard", "soft"] as const).flatMap((acceptance): Fact[] => {
-    const own = measured.filter((each) => each.acceptance === acceptance);
+    const ofKind = measured.filter((each) => each.acceptance === acceptance);
     const value = passed.filter((each) => each.acceptance === acceptance).length;
     const name = `${capitalised(CASE_KINDS[acceptance])} cases that pass`;
-    return own.length === 0 ? [] : [{ name, unit: "count", value, total: own.length }];
+    return ofKind.length === 0 ? [] : [{ name, unit: "count", value, total: ofKind.length }];
   });
   const rest = Object.entries({
     Failed: failed,
-    Undecided: having("open"),
-    Skipped: having("skipped"),
+    Undecided: withVerdict("open"),
+    Skipped: withVerdict("skipped"),
   })
     .filter(([, some]) => some.length > 0 || some === failed)
     .map(([name, { length }]): Fact => ({ name, unit: "count", value: length }));
@@ -121,7 +121,7 @@ function differences(cases: readonly ValidatedCase[]): Block[] {
   const parts = [...new Set(notes.flatMap((note) => note.split("; ")))];
   const unmeasured =
     parts.length === 0 ? [] : [`These settings were not measured as stated. ${parts.join("; ")}.`];
-  const remarks = new Set(cases.flatMap(({ remarks: own = [] }) => own));
+  const remarks = new Set(cases.flatMap((each) => each.remarks ?? []));
   return [...unmeasured, ...remarks].map((sentence) => text(sentence, "note"));
 }
 
@@ -135,10 +135,10 @@ function terminalBlocks(
   const isMany = sources.size > SOURCES_OPEN;
   return [
     ...(isMany ? table(sourceTable([...sources.keys()], cases)) : []),
-    ...[...sources].flatMap(([id, own]) => {
-      const shown = isMany ? own.filter(isMissed) : own;
+    ...[...sources].flatMap(([id, sourceCases]) => {
+      const shown = isMany ? sourceCases.filter(isMissed) : sourceCases;
       if (shown.length === 0) return [];
-      const { citation, sides } = sourceOf(records, id, own, words);
+      const { citation, sides } = sourceOf(records, id, sourceCases, words);
       const rows = table(caseTable(id, shown, sides));
       return [text(`${id}: ${citation}`, "lead"), ...rows, ...differences(shown)];
     }),
@@ -154,19 +154,19 @@ function sectionsOf(
   const ids = [...sources.keys()];
   return [
     ...(ids.length < 2 ? [] : section("overview", "Sources", table(sourceTable(ids, cases)))),
-    ...[...sources].flatMap(([id, own]) => {
+    ...[...sources].flatMap(([id, sourceCases]) => {
       const title = sourceTitle(id);
-      const { citation, sides } = sourceOf(records, id, own, words);
+      const { citation, sides } = sourceOf(records, id, sourceCases, words);
       return section(id, title, [
         text(citation),
-        ...differences(own),
-        ...charts("narrow", publishedCharts(title, own)),
-        ...(ids.length < 2 ? [] : charts("wide", [deviationChart(title, own, sides)])),
+        ...differences(sourceCases),
+        ...charts("narrow", publishedCharts(title, sourceCases)),
+        ...(ids.length < 2 ? [] : charts("wide", [deviationChart(title, sourceCases, sides)])),
         {
           kind: "folded",
-          title: plural(own.length, "case"),
-          isOpen: ids.length <= SOURCES_OPEN || own.some(isMissed),
-          blocks: table(caseTable(title, own, sides)),
+          title: plural(sourceCases.length, "case"),
+          isOpen: ids.length <= SOURCES_OPEN || sourceCases.some(isMissed),
+          blocks: table(caseTable(title, sourceCases, sides)),
         },
       ]);
     }),

@@ -1,4 +1,4 @@
-/** The table of a validation, as data. */
+/** The tables of a validation report: verdict counts per source, and expected against measured values per case. */
 import { CASE_VERDICTS, type ValidatedCase } from "../../../records/validate/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import { tableOf, type Cell, type Table } from "../../table.js";

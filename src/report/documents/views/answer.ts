@@ -42,6 +42,7 @@ export function answerOf(
     .map(hasCrash ? healingFact : evennessFact)
     .sort((a, b) => score(a) - score(b) || 0);
   const [best, ...others] = facts as [Fact, ...Fact[]];
+  // The best overlay is clearly ahead if its whole interval lies below those of all the others.
   const isAhead =
     others.length > 0 &&
     others.every(

@@ -19,13 +19,13 @@ type Point = readonly [x: number, y: number];
 interface Curve {
   readonly id: string;
   readonly title: string;
-
+  /** The labels of the two axes. */
   readonly x: string;
   readonly y: string;
   readonly format: Format;
   readonly scale: Axis["scale"];
   readonly points: (trial: ViewTrial) => readonly Point[];
-  /** Words before and after the last value of a line. */
+  /** The words before and after a line's last value in the chart's summary. */
   readonly phrase: readonly [before: string, after: string];
 }
 

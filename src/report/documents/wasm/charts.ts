@@ -48,17 +48,17 @@ export function firstResultText(starts: readonly WasmStart[]): string {
 export function startCharts(starts: readonly WasmStart[]): ChartWithTable[] {
   const kernels = [...new Set(starts.map(({ kernel }) => kernel))];
   return kernels.map((kernel) => {
-    const own = starts.filter((start) => start.kernel === kernel);
+    const kernelStarts = starts.filter((start) => start.kernel === kernel);
     const model: BarsModel = {
       id: `start-${kernel}`,
       title: `Time to first result: ${kernel}`,
-      summary: `${firstResultText(own)}. Times are medians over cold starts. See the table for warm calls.`,
+      summary: `${firstResultText(kernelStarts)}. Times are medians over cold starts. See the table for warm calls.`,
       kind: "bars",
       x: zeroAxis("time (sum of medians)", "duration"),
-      rows: own.map(startLabel),
+      rows: kernelStarts.map(startLabel),
       parts: START_PARTS.map(({ label, phases }) => ({
         label,
-        values: own.map((start) => medianMs(start, phases)),
+        values: kernelStarts.map((start) => medianMs(start, phases)),
       })),
     };
     return withTable(model, "Start");
@@ -75,9 +75,11 @@ export function scopesChart(scopes: readonly ScopeRow[]): ChartWithTable | undef
       dotOf(scopes.find((row) => row.kernel === kernel && row.scope === scope)?.tsOverWasm),
     ),
   }));
-  const whole = headlineScopes(scopes);
-  const faster = whole.filter(({ tsOverWasm: { ci95 } }) => ci95[0] !== null && ci95[0] > 1).length;
-  const summary = `End to end, WASM is faster in ${faster} of ${whole.length} kernels. ${DECIDED_BY}`;
+  const endToEnd = headlineScopes(scopes);
+  const faster = endToEnd.filter(
+    ({ tsOverWasm: { ci95 } }) => ci95[0] !== null && ci95[0] > 1,
+  ).length;
+  const summary = `End to end, WASM is faster in ${faster} of ${endToEnd.length} kernels. ${DECIDED_BY}`;
   const texts = { id: "scopes-ratios", title: "WASM speed-up by scope", summary };
   return withTable(ratioDots({ ...texts, rows: kernels, series }, SPEEDUP_AXIS), "Kernel");
 }

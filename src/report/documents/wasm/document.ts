@@ -56,7 +56,7 @@ export function wasmContent(
   return content;
 }
 
-/** `first` gives the answer, and its sections precede the others. */
+/** Merges two reports. `first` supplies the answer, and its sections precede those of `rest`. */
 function withFirst(first: Pick<ReportContent, "sections">, rest: ReportContent): ReportContent {
   const sections = [...first.sections, ...rest.sections];
   return { ...rest, ...first, sections, tables: tablesOf(sections) };
@@ -138,8 +138,8 @@ function answerOf(parts: WasmParts): Pick<ReportContent, "answer" | "facts"> {
   const { scopes, size, starts, boundary } = parts;
   const named = (rows: readonly Pick<ScopeRow, "kernel" | "tsOverWasm">[]) =>
     rows.map(({ kernel, tsOverWasm }) => ({ name: kernelName(kernel), ...tsOverWasm }));
-  const ends = headlineScopes(scopes);
-  if (ends.length > 0) return kernelsAnswer(named(ends), "end to end");
+  const endToEnd = headlineScopes(scopes);
+  if (endToEnd.length > 0) return kernelsAnswer(named(endToEnd), "end to end");
   const largest = boundary.flatMap(({ kernel, points }) =>
     kernel === NO_WORK ? [] : points.slice(-1).map((point) => ({ kernel, ...point })),
   );
@@ -153,8 +153,8 @@ function answerOf(parts: WasmParts): Pick<ReportContent, "answer" | "facts"> {
     return { answer: `The module is ${raw} (${brotli} with brotli).` };
   }
   if (starts.length > 0) {
-    const own = starts.filter(({ kernel }) => kernel === starts[0]!.kernel);
-    return { answer: `${firstResultText(own)}.` };
+    const kernelStarts = starts.filter(({ kernel }) => kernel === starts[0]!.kernel);
+    return { answer: `${firstResultText(kernelStarts)}.` };
   }
   const [alone] = boundary;
   return { answer: alone ? `${boundaryFinding(alone)}.` : "Nothing was timed." };

@@ -9,6 +9,7 @@ import type { Fact } from "../../facts.js";
 import { factorText } from "../../format.js";
 import { isSure } from "../../ratio-words.js";
 
+/** One measured size. For a user's function, `bytes` is the input size in the function's own unit. */
 type Point = Pick<Boundary["points"][number], "bytes" | "tsOverWasm">;
 
 /** Returns null if the difference is not significant. */
@@ -68,7 +69,7 @@ type Sized = WasmFunction["sizes"][number];
 /** Time shares are estimates, so "WASM cannot win" requires the best possible speed-up to be below this. */
 const BOUND_MAX = 0.85;
 
-/** The sizes at which crossing the boundary alone takes longer than the whole call of TypeScript. */
+/** A tile for the sizes at which crossing the JavaScript-WASM boundary alone takes longer than the TypeScript call. */
 export function boundFacts(points: readonly Point[], { sizes, unit, why }: WasmFunction): Fact[] {
   const best = why?.steps.findLast((step) => step.tsOverWasm !== null && !step.isResident);
   const hopeless = points.flatMap(({ bytes, tsOverWasm: { ratio, ci95 } }, at) => {

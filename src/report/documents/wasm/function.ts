@@ -101,7 +101,7 @@ function wins({ ratio, ci95 }: Ratio): boolean {
   return (ci95[0] ?? ratio) > 1;
 }
 
-/** The command has no-break spaces, so that it stays on one line. */
+/** Suggests the --why command, written with no-break spaces so that it stays on one line. */
 function whyHint({ path, folder }: WasmFunction): string {
   const command = commandText(["wasm", path ?? `./${folder}`, "--why"]);
   return `To find the cause: ${command.replaceAll(" ", "\u00a0")}`;
@@ -146,9 +146,9 @@ function sectionsOf(record: WasmRecord, number: number): Section[] {
       ...charts("", [timesChart(points, fn.unit, suffix), sharesChart(fn, suffix)]),
       ...table(sizesTable(record)),
       ...table(ratesTable(record)),
-      text(SHARES),
+      text(SHARES_NOTE),
     ]),
-    ...part("start", "Start-up", [...table(startsTable(record)), text(START)]),
+    ...part("start", "Start-up", [...table(startsTable(record)), text(START_NOTE)]),
     ...part("space", "Memory and module", [
       ...table(spaceTable(record)),
       ...(size === null ? [] : moduleBlocks(size.module, size.against)),
@@ -156,9 +156,9 @@ function sectionsOf(record: WasmRecord, number: number): Section[] {
   ];
 }
 
-const SHARES =
+const SHARES_NOTE =
   "Computing is the time within the module. Calling is the cost of entering it. Copying is everything the glue code does: it converts and copies arguments and results, and allocates memory for them. The shares are measured in a separate process, and are estimates below 100 ns. The best possible ratio assumes that computing takes no time.";
-const START =
+const START_NOTE =
   "Each sample is a new process. Loading imports the side, and reads, compiles and instantiates its module. For a TypeScript file it includes removing the types.";
 const PARTS = ["computing", "copying", "calling"] as const;
 

@@ -2,6 +2,7 @@
 import type { ModuleSize, ScopeRow, WasmRecord } from "../../../records/wasm/record.js";
 import { KERNEL_NAMES } from "../../speedups.js";
 
+/** The ID of the no-op kernel, which measures only the overhead of a call. */
 export const NO_WORK = "boundary";
 
 export type WasmParts = Pick<

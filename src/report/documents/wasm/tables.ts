@@ -22,7 +22,7 @@ import { ratioCells } from "../../ratio-words.js";
 import { BACKEND_LOOKS } from "../../speedups.js";
 
 /** The most functions that a table lists. */
-const TOP = 20;
+const FUNCTIONS_MAX = 20;
 
 export const SCOPE_LABELS: Readonly<Record<WasmScope, MarkedText>> = {
   compute: { text: "compute", detail: ": data in memory" },
@@ -74,12 +74,12 @@ export function phasesTable(starts: readonly WasmStart[]): Table {
 export function tiersTable(starts: readonly WasmStart[], variants: readonly WasmVariant[]): Table {
   const caption =
     "V8 tiers: steady-state time relative to the default, paired by round. Only production flags are compared with TypeScript";
-  const own = starts.filter(({ arm: backend }) => backend === "wasm");
+  const wasmStarts = starts.filter(({ arm: backend }) => backend === "wasm");
   const flags = ({ variant }: WasmStart): string =>
     variants.find(({ name }) => name === variant)?.flags.join(" ") || "none";
   const overDefault = (start: WasmStart): Ratio | null =>
     start.variant === "default" ? { ratio: 1, ci95: [null, null] } : start.overDefault;
-  return tableOf(caption, own, [
+  return tableOf(caption, wasmStarts, [
     KERNEL,
     ["Start", ({ variant }) => variant, "text", "start"],
     ["Flags", flags, "text"],
@@ -208,7 +208,7 @@ export function sizeTable(size: ModuleSize, against: ModuleSize | null): Table {
 }
 
 export function functionsTable({ functions, file, rawBytes }: ModuleSize): Table {
-  const shown = functions.slice(0, TOP);
+  const shown = functions.slice(0, FUNCTIONS_MAX);
   return tableOf(
     `Largest ${shown.length} of ${formatCount(functions.length)} functions of ${file}`,
     shown,
@@ -222,7 +222,7 @@ export function functionsTable({ functions, file, rawBytes }: ModuleSize): Table
 
 export function moversTable(before: ModuleSize, after: ModuleSize): Table {
   const movers = moversOf(before, after);
-  const shown = movers.slice(0, TOP);
+  const shown = movers.slice(0, FUNCTIONS_MAX);
   const caption = `Functions that changed size from ${before.file} to ${after.file}: the first ${shown.length} of ${formatCount(movers.length)}`;
   return tableOf(caption, shown, [
     ["Function", ({ name }) => name, "text", "function"],

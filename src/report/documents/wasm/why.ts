@@ -17,6 +17,7 @@ import { isSure, ratioCells, ratioFact } from "../../ratio-words.js";
 import { tableOf, type Table } from "../../table.js";
 import { sizeText, winnerText } from "./function-answer.js";
 
+/** A recommended build: a set of changes whose speed-up over TypeScript was measured. */
 interface Advised extends WhyStep {
   readonly tsOverWasm: Ratio;
   /** Its name in a chart. */
