@@ -100,7 +100,7 @@ export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): strin
   const lanes = nodeIds.map((node) => line("lane", node, top - ROW.labelled, node, end));
   const faults = faultSpans(placed, nodes, end)
     .filter(({ until }) => until > top)
-    .map(({ look: cssClass, node, from, until }) =>
+    .map(({ cssClass, node, from, until }) =>
       line(cssClass, node, Math.max(from, top - ROW.labelled), node, until),
     );
   return `<div class="sequence" tabindex="0" role="group" aria-label="The last messages and changes"><div>
@@ -164,7 +164,7 @@ function isSameSend(last: Step | undefined, step: Step): boolean {
 }
 
 /** @returns the event's CSS class, label and optional detail */
-function wordsOf(step: Step): [look: string, name: string, rest?: string] {
+function wordsOf(step: Step): [cssClass: string, name: string, rest?: string] {
   if ("label" in step) return ["bad", step.label];
   if ("message" in step) return ["sent", step.kind, briefContent(step)];
   if ("knows" in step) return ["change", knownText(step.knows)];
@@ -180,12 +180,12 @@ function wordsOf(step: Step): [look: string, name: string, rest?: string] {
 
 /** The rows in which a node is down, paused or cut off. */
 function faultSpans(placed: readonly Placed[], nodes: number, end: number) {
-  const spans: { look: string; node: number; from: number; until: number }[] = [];
+  const spans: { cssClass: string; node: number; from: number; until: number }[] = [];
   const open = new Map<string, (typeof spans)[number]>();
   const set = (cssClass: string, node: number, isOn: boolean, y: number): void => {
     const key = `${cssClass} ${node}`;
     const span = open.get(key);
-    if (isOn && span === undefined) open.set(key, { look: cssClass, node, from: y, until: end });
+    if (isOn && span === undefined) open.set(key, { cssClass, node, from: y, until: end });
     if (isOn || span === undefined) return;
     spans.push({ ...span, until: y });
     open.delete(key);
