@@ -237,7 +237,7 @@ describe("the provider", () => {
       [3, 5],
     ]);
     expect(lines[0]).toBe(
-      "hearsay: bb takes 2.000 of a (2.000 to 2.000), 5 rounds of fresh processes",
+      "hearsay: bb takes 2.000 times as long as a (2.000 to 2.000), 5 rounds of fresh processes",
     );
     const [name] = readdirSync(out);
     const { rows } = parseTimingRecord(name!, readFileSync(join(out, name!), "utf8"));

@@ -24,7 +24,7 @@ const LOOKS = [8, 24] as const;
 /** A smaller change of a cluster's cost is seldom intended, or worth a failed job. */
 const FLOOR_MIN = 0.05;
 const OUTPUT_BYTES_MAX = 2 ** 28;
-/** Some changes show only with packet loss and a crash. Node 1 crashes, because the others often join through node 0. */
+/** Some changes show only with loss and a crash. Node 0 stays up, because the others often join through it. */
 const CRASH = { withDetector: "1@20s", withoutDetector: "1@10s..15s" } as const;
 const LOSS = ["--loss", "0.01"];
 const LATENCY = ["--latency", "uniform:5:50"];

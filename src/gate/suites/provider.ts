@@ -234,7 +234,9 @@ function resultsOf(names: readonly string[], rows: readonly TimingRow[]): Paired
     const rounds = row.rounds.length;
     const interval = ci95 === null ? "" : ` (${ci95.map((end) => end.toFixed(3)).join(" to ")})`;
     const basis = rounds === 1 ? "one round: no verdict" : `${rounds} rounds of fresh processes`;
-    console.log(`hearsay: ${name} takes ${ratio.toFixed(3)} of ${first}${interval}, ${basis}`);
+    console.log(
+      `hearsay: ${name} takes ${ratio.toFixed(3)} times as long as ${first}${interval}, ${basis}`,
+    );
     const paired = { over: first!, ratio, ci95, rounds };
     return { ...resultOf(name, msOf(row, "B"), centre * ratio), paired };
   });

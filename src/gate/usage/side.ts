@@ -109,7 +109,7 @@ function usedBytes(): number {
   return used_heap_size + external_memory;
 }
 
-/** Live bytes after one turn of the event loop. Until then, pending callbacks and weak references keep objects alive. */
+/** Live bytes after one event loop turn. Until then, pending callbacks and weak references keep objects alive. */
 async function settledBytes(): Promise<number> {
   await nextTurn();
   return liveBytes();

@@ -27,7 +27,7 @@ export interface Compiled {
   readonly types: string;
 }
 
-/** The flags of `asinit`'s release build, with SIMD allowed. The runtime is exported so that inputs can be allocated. */
+/** The flags of `asinit`'s release build, with SIMD allowed. The runtime is exported to allocate inputs. */
 const FLAGS = ["-O3", "--enable", "simd", "--exportRuntime", "--bindings", "raw"];
 
 /** The command that installs the version that this package was tested with. */

@@ -73,7 +73,7 @@ export async function measureFunction(
   for (const size of sizes) {
     await unlessStopped(async () => comparedInputCounts.push(await compareSize(file, size, plan)));
   }
-  if (isSurveyed) onStep("shares, memory and module");
+  if (isSurveyed) onStep("time breakdown, memory and module size");
   const crossed = isSurveyed
     ? await unlessStopped(async () => (await ask(file, "shares", plan)).crossed)
     : undefined;
@@ -212,7 +212,7 @@ async function measureStarts(
   }));
   const random = uniform(childSeed(plan.seed, "starts"));
   for (let sample = 0; sample < samples && !plan.signal.aborted; sample++) {
-    plan.onStep(`start ${sample + 1} of ${samples}`);
+    plan.onStep(`start-up sample ${sample + 1} of ${samples}`);
     for (const { backend, replies } of shuffled(variants, random)) {
       await untilStopped(
         plan.signal,
