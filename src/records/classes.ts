@@ -1,7 +1,7 @@
 /**
- * Times are comparable within one class of environment: the same CPU model, Node, V8 and flags (environment.ts). All
- * code that compares the times of two records uses this rule. Shards of a run and trends do not need it: their sides
- * were measured alternately on one machine.
+ * Checks that two records come from the same environment class, so that their times are comparable. A class is one
+ * combination of CPU model, Node, V8 and flags (environment.ts). Merging shards and computing trends need no such
+ * check: they combine ratios whose base and head were measured alternately on one machine.
  */
 import { InputError } from "../shared/errors.js";
 

@@ -11,7 +11,8 @@ import { sum } from "../shared/statistics/sum.js";
 type Trial = Pick<TrialRecord, "series" | "stopped">;
 
 /**
- * The one series that every trial has. If a trial ends by itself, its last coverage is final: no more nodes can learn.
+ * The name of the one series that every trial has. If a trial ends by itself, no more nodes can be reached, so its last
+ * coverage is final and the median curve need not stop.
  */
 export const COVERAGE = "coverage";
 
@@ -36,7 +37,7 @@ export function timeCurve(
   const ends = trialSeries.map(({ time }) => time.at(-1)!);
   // Nothing is known after the end of a trial that was stopped.
   const cutOffEnds = ends.filter(
-    (_, at) => !["coverage", "quiescent"].includes(trials[at]!.stopped),
+    (_, index) => !["coverage", "quiescent"].includes(trials[index]!.stopped),
   );
   const sortedEnds = ends.toSorted((a, b) => a - b);
   const curveEnd = cutOffEnds.reduce((least, end) => Math.min(least, end), sortedEnds.at(-1)!);
@@ -47,9 +48,9 @@ export function timeCurve(
   const cursors = trialSeries.map(() => 0);
   const curve: TimeCurve = { time: [], median: [], mean: [], low: [], high: [], running: [] };
   for (const time of thinTimes(times, medianEnd, pointsMax)) {
-    const values = trialSeries.flatMap((trial, at) => {
-      while ((trial.time[cursors[at]! + 1] ?? Infinity) <= time) cursors[at]!++;
-      return trial.values[cursors[at]!] ?? [];
+    const values = trialSeries.flatMap((trial, index) => {
+      while ((trial.time[cursors[index]! + 1] ?? Infinity) <= time) cursors[index]!++;
+      return trial.values[cursors[index]!] ?? [];
     });
     // A value such as Infinity is stored as null. The other trials alone would give a wrong median.
     if (values.length < trialSeries.length) {
@@ -71,10 +72,11 @@ export function timeCurve(
 const roundOffNoise = (value: number): number => Number(value.toPrecision(15));
 
 /** Picks evenly spaced times in ascending order, always including the first, the last and `kept`. */
-function thinTimes(times: ReadonlySet<number>, kept: number, countMax: number): number[] {
+function thinTimes(times: ReadonlySet<number>, requiredTime: number, countMax: number): number[] {
   const ascending = [...times].sort((a, b) => a - b);
   const stride = Math.ceil(ascending.length / countMax) || 1;
   return ascending.filter(
-    (time, at) => at % stride === 0 || at === ascending.length - 1 || time === kept,
+    (time, index) =>
+      index % stride === 0 || index === ascending.length - 1 || time === requiredTime,
   );
 }

@@ -10,7 +10,7 @@ const POLL_MS = 10;
 const STALE_MS = 10_000;
 
 /**
- * Creates the folder. Calls must not be nested.
+ * Runs `work` while holding the folder's lock, and creates the folder if needed. Calls must not be nested.
  * @throws InputError when the folder cannot be written
  */
 export function withFolderLock<T>(folder: string, work: () => T): T {
@@ -27,13 +27,14 @@ export function withFolderLock<T>(folder: string, work: () => T): T {
 }
 
 function acquire(lock: string): void {
-  let seen: number | undefined;
+  let lastChangedAt: number | undefined;
   let waitedMs = 0;
   while (!create(lock)) {
     const changedAt = lstatSync(lock, { throwIfNoEntry: false })?.mtimeMs;
-    waitedMs = changedAt === seen ? waitedMs + POLL_MS : 0;
-    seen = changedAt;
-    // The second check is for an owner that released the lock just before it exited.
+    waitedMs = changedAt === lastChangedAt ? waitedMs + POLL_MS : 0;
+    lastChangedAt = changedAt;
+    // isAbandoned runs twice on purpose. During the first call the owner may have released the lock and exited, and the
+    // file may now be another process's lock.
     if (waitedMs > STALE_MS || (isAbandoned(lock) && isAbandoned(lock))) {
       rmSync(lock, { force: true });
     }

@@ -1,4 +1,4 @@
-/** The fields of all records: the name of their format, and the machine that they were made on. */
+/** The header fields that all records (hearsay's JSON result files) share: format version, identity and environment. */
 import * as z from "zod";
 import { machineSchema } from "./machine.js";
 
@@ -26,7 +26,7 @@ export const environmentSchema = z.strictObject({
 
 export type Environment = z.infer<typeof environmentSchema>;
 
-/** The facts of the answer, present only in the output of `--json`. A report derives them again. */
+/** The headline results in machine-readable form. Only `--json` output has them; a report recomputes them. */
 export const printedFactsSchema = z.array(z.looseObject({ name: z.string() })).optional();
 
 /** The first fields of a record, after its schema and kind. */

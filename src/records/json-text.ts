@@ -1,6 +1,6 @@
 /**
- * Parses untrusted JSON. Size, depth and duplicate keys are checked first. So a report shows all that the file
- * contains, and nothing overflows later.
+ * Parses untrusted JSON. It limits size and depth, so that later code cannot overflow, and rejects duplicate keys,
+ * which would silently hide part of the file.
  */
 import type { ZodType } from "zod";
 import { InputError } from "../shared/errors.js";
@@ -102,8 +102,8 @@ function countKeys(value: unknown): number {
 }
 
 /**
- * The value, if it fits the schema.
- * @param whole its name, in place of a field
+ * Validates a value against a schema, and returns the parsed result.
+ * @param whole what the message calls the value if the problem is not in one of its fields
  * @throws InputError "PLACE: FIELD: PROBLEM"
  */
 export function checked<T>(

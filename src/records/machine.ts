@@ -16,7 +16,7 @@ export const machineSchema = z.strictObject({
   smt: z.boolean().nullable(),
   /** A guess: "docker", "kubernetes" or "virtual machine". Null when there is no sign of one. */
   container: text,
-  /** The hash of package-lock.json, because other dependencies make another program. */
+  /** The hash of package-lock.json, because different dependencies can change the times. */
   lockfile: text,
   assemblyScript: text,
   /** Options of the release target in asconfig.json. */

@@ -2,7 +2,7 @@
 import { closeSync, lstatSync, openSync, readSync } from "node:fs";
 import { extname } from "node:path";
 
-/** Every file of hearsay declares its kind within this many bytes. A page's heading is right after its style. */
+/** Every file that hearsay writes identifies itself within this many bytes, even an HTML page that starts with CSS. */
 export const HEAD_BYTES = 65_536;
 
 /**
@@ -10,9 +10,12 @@ export const HEAD_BYTES = 65_536;
  * @param mayReplace gets the path of a regular file
  */
 export function ownName(file: string, mayReplace: (file: string) => boolean = () => false): string {
-  const end = extname(file);
+  const extension = extname(file);
   for (let number = 1; ; number++) {
-    const name = number === 1 ? file : `${file.slice(0, file.length - end.length)}-${number}${end}`;
+    const name =
+      number === 1
+        ? file
+        : `${file.slice(0, file.length - extension.length)}-${number}${extension}`;
     const found = lstatSync(name, { throwIfNoEntry: false });
     if (found === undefined || (found.isFile() && mayReplace(name))) return name;
   }

@@ -1,6 +1,6 @@
 /**
- * Writes records as JSON in pieces, because V8 holds no string of more than 2^29 characters, and many long trials need
- * more. They are indented as by JSON.stringify, but a list of numbers takes one line. This needs a third of the length.
+ * Serialises a record to JSON in chunks, because many long trials can exceed V8's string limit of 2^29 characters. The
+ * text is indented like JSON.stringify's, except that a list of numbers stays on one line, which cuts it to a third.
  */
 import type { TrialRecord } from "./run/record.js";
 
@@ -24,21 +24,21 @@ export function* recordText(value: unknown): Generator<string> {
   yield `${gathered}\n`;
 }
 
-/** @param line a line end, and the indentation of the value's parent */
-function* pieces(value: unknown, line: string): Generator<string> {
+/** @param newline a line break, followed by the indentation of the line on which the value starts */
+function* pieces(value: unknown, newline: string): Generator<string> {
   const entries = entriesOf(value);
   if (entries === undefined) {
     yield JSON.stringify(value) ?? "null";
     return;
   }
   const [open, close] = Array.isArray(value) ? "[]" : "{}";
-  let before = `${open}${line} `;
+  let before = `${open}${newline} `;
   for (const [name, each] of entries) {
     yield `${before}${name}`;
-    yield* pieces(each, `${line} `);
-    before = `,${line} `;
+    yield* pieces(each, `${newline} `);
+    before = `,${newline} `;
   }
-  yield `${line}${close}`;
+  yield `${newline}${close}`;
 }
 
 /** The entries of a value that takes several lines, each with its key as written. Undefined for a value on one line. */

@@ -1,4 +1,4 @@
-/** Atomic writes: a file is complete or absent, also after a killed process, a full disk or a power failure. */
+/** Atomic writes: a file is complete or absent, even after a killed process, a full disk or a power failure. */
 import { randomBytes } from "node:crypto";
 import {
   closeSync,
@@ -76,7 +76,7 @@ function replaceFile(file: string, pieces: Iterable<string>): void {
   if (process.platform !== "win32") withFile(folder, "r", fsyncSync);
 }
 
-/** A new name for a temporary file. Processes in different containers may have the same id. */
+/** A new name for a temporary file. It has a random part, because processes in different containers can share a pid. */
 export function unfinishedName(folder: string): string {
   return join(folder, `.hearsay-${process.pid}-${randomBytes(4).toString("hex")}.tmp`);
 }
@@ -101,7 +101,7 @@ function writePieces(handle: number, pieces: Iterable<string>): void {
 
 const swept = new Set<string>();
 /** The age at which a temporary file counts as abandoned. Younger ones may belong to a process on another machine. */
-const LEFT_MS = 3_600_000;
+const ABANDONED_AFTER_MS = 3_600_000;
 
 /**
  * Removes temporary files of killed processes, once per folder.
@@ -115,10 +115,10 @@ function sweepUnfinished(folder: string, now: number): void {
     if (pid === undefined || isRunning(Number(pid))) continue;
     const file = join(folder, name);
     const { mtimeMs = Infinity } = statSync(file, { throwIfNoEntry: false }) ?? {};
-    if (now - mtimeMs > LEFT_MS) rmSync(file, { force: true });
+    if (now - mtimeMs > ABANDONED_AFTER_MS) rmSync(file, { force: true });
   }
 }
-/** Whether a process exists, also one of another user. */
+/** Whether a process exists, even if it belongs to another user. */
 export function isRunning(pid: number): boolean {
   try {
     process.kill(pid, 0);

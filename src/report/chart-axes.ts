@@ -8,7 +8,8 @@ export const LINEAR_FACTOR_MAX = 20;
 /** Whether there are at least three values, each about double the previous one or more. These suit a log scale. */
 export function isDoubling(values: readonly number[]): boolean {
   const [first = 0, ...others] = [...new Set(values)].sort((a, b) => a - b);
-  const doubles = (value: number, at: number): boolean => value >= 1.8 * (others[at - 1] ?? first);
+  const doubles = (value: number, index: number): boolean =>
+    value >= 1.8 * (others[index - 1] ?? first);
   return first > 0 && others.length >= 2 && others.every(doubles);
 }
 

@@ -16,7 +16,10 @@ const HEIGHTS = [
   { rows: 40, height: 86, wide: 64, thin: 51 },
 ];
 
-/** @param isThin the names are always beside the rows */
+/**
+ * The CSS class for a chart with `count` rows.
+ * @param isThin true for a forest plot, whose labels are always beside the rows
+ */
 export function heightClass(count: number, isThin: boolean): string {
   const { rows } = HEIGHTS.find((each) => each.rows >= count) ?? HEIGHTS.at(-1)!;
   return `${isThin ? "thin-" : ""}rows-${rows}`;

@@ -58,8 +58,8 @@ function plotMarkup(model: ChartModel): string {
   const plot = (names: string): string =>
     `<div class="chart ${height}"><canvas role="img" tabindex="0" data-chart="${id}" aria-labelledby="${names}" aria-describedby="${id}-summary" aria-details="${id}-data"></canvas></div>`;
   const panels = panelsOf(model).map((name, index) => {
-    const own = `${id}-panel-${index}`;
-    return `<div><p id="${own}">${escape(name)}</p>${plot(`${id}-title ${own}`)}</div>`;
+    const panelId = `${id}-panel-${index}`;
+    return `<div><p id="${panelId}">${escape(name)}</p>${plot(`${id}-title ${panelId}`)}</div>`;
   });
   if (panels.length === 0) return plot(`${id}-title`);
   return `<div class="panels live-only">${panels.join("\n")}</div>`;

@@ -13,6 +13,7 @@ import { figureColumns, type Table } from "./table.js";
 
 /** A long curve is sampled at this many evenly spaced points. */
 const TABLE_ROWS = 24;
+/** A curve with at most this many points is listed in full. */
 const WHOLE_ROWS_MAX = 60;
 
 type Tabled = LinesModel | BarsModel | DotsModel;

@@ -56,6 +56,7 @@ export interface ReportContent extends PageContent {
   readonly tables: readonly (readonly [heading: string, table: Table])[];
   /** The records, for JSON output. */
   readonly records: readonly object[];
+  /** The data for the CSV, JUnit (`cases`) and OpenMetrics (`families`) formats. */
   readonly csv: () => Csv;
   readonly cases: () => readonly JunitCase[];
   readonly families: () => readonly Family[];
@@ -140,7 +141,7 @@ export function tablesOf(sections: readonly Section[]): ReportContent["tables"] 
   );
 }
 
-/** The parts that are the same in the reports of most kinds of records. */
+/** Default values for the ReportContent fields that most kinds of report fill in the same way. */
 export function ofRecords(
   records: readonly (Origin & { readonly kind: string; readonly id: string })[],
   sections: readonly Section[],

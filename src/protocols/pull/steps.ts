@@ -1,7 +1,7 @@
 /**
  * Pull (Demers et al. 1987).
  * - In each round every node calls `fanout` peers.
- * - A peer that knew the rumor as the round or the tick began answers with it.
+ * - A peer answers with the rumor if it already knew it at the start of the round (on an event clock: of the tick).
  */
 import { type Call, type Node, type Rumor, settings } from "./model.js";
 

@@ -97,7 +97,7 @@ const CELLS = [
 ] as const;
 type Counter = (typeof CELLS)[number]["name"];
 
-function reader(cells: readonly number[]): (counter: Counter) => number {
+function counterReader(cells: readonly number[]): (counter: Counter) => number {
   return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
 }
 
@@ -107,13 +107,18 @@ function reader(cells: readonly number[]): (counter: Counter) => number {
  * @param aggregate the index of the choice: average, max or min
  */
 function initialSquaredErrors(
-  at: (counter: Counter) => number,
+  counterValue: (counter: Counter) => number,
   nodes: number,
   aggregate: number,
 ): number {
-  const trueValue = [at("sums") / nodes, at("most"), at("least")][aggregate]!;
-  const ofAllNodes = at("squares") - 2 * trueValue * at("offsets") + nodes * trueValue * trueValue;
-  return (Math.max(0, ofAllNodes) * at("living")) / nodes;
+  const trueValue = [counterValue("sums") / nodes, counterValue("most"), counterValue("least")][
+    aggregate
+  ]!;
+  const ofAllNodes =
+    counterValue("squares") -
+    2 * trueValue * counterValue("offsets") +
+    nodes * trueValue * trueValue;
+  return (Math.max(0, ofAllNodes) * counterValue("living")) / nodes;
 }
 
 /** Mean over the second half of a series, where the start no longer matters. */
@@ -153,7 +158,7 @@ export default defineProtocol({
   traffic,
   model: {
     node: { value: "f64", epoch: "u32", result: "f64" },
-    // The value of an answer is half the difference, or with max and min the called node's value.
+    // When averaging, an answer carries half the difference of the values. For max and min, it carries the callee's.
     messages: { call: { fails: "bool:1", epoch: "u32:31", value: "f64" }, answer: "call" },
     copies: ["call", "answer"],
   },
@@ -162,22 +167,23 @@ export default defineProtocol({
     named,
     cells: CELLS,
     derive(cells, first, { nodes, parameters: given }) {
-      const at = reader(cells);
-      const atStart = reader(first);
+      const counterValue = counterReader(cells);
+      const initialValue = counterReader(first);
+      // `first` holds the counters of the first sample, so `cells === first` identifies that sample.
       const squaredErrors =
         cells === first
-          ? initialSquaredErrors(at, nodes, parameter(given, "aggregate"))
-          : at("misses");
-      const offsets = at("offsets");
+          ? initialSquaredErrors(counterValue, nodes, parameter(given, "aggregate"))
+          : counterValue("misses");
+      const offsets = counterValue("offsets");
       return {
-        estimateMean: at("shown") / at("living"),
-        estimateMin: at("least"),
-        estimateMax: at("most"),
-        variance: Math.max(0, at("squares") - (offsets * offsets) / nodes) / (nodes - 1),
-        sumDrift: (at("sums") - at("due")) / atStart("sums") - 1,
+        estimateMean: counterValue("shown") / counterValue("living"),
+        estimateMin: counterValue("least"),
+        estimateMax: counterValue("most"),
+        variance: Math.max(0, counterValue("squares") - (offsets * offsets) / nodes) / (nodes - 1),
+        sumDrift: (counterValue("sums") - counterValue("due")) / initialValue("sums") - 1,
         // With initial=peak, one node starts at 1 and all others at 0, so the estimates converge to 1 / nodes.
-        sizeMean: at("living") / at("shown"),
-        trackingError: Math.sqrt(squaredErrors / at("living")),
+        sizeMean: counterValue("living") / counterValue("shown"),
+        trackingError: Math.sqrt(squaredErrors / counterValue("living")),
       };
     },
     summary: ({ variance = [], sumDrift = [], sizeMean = [], trackingError = [] }) => ({

@@ -1,9 +1,9 @@
 /**
  * Push-pull averaging (Jelasity, Montresor, Babaoglu 2005).
- * - In each round a node calls a peer with its value. Both move by half the difference, so a pair keeps its sum also when
- *   the caller's value has changed meanwhile. A lost call changes nothing, and a lost answer breaks the sum.
+ * - In each round a node calls a peer with its value. Both move by half the difference, which preserves their sum even
+ *   if the caller's value has changed meanwhile. A lost call changes nothing, but a lost answer changes the sum.
  * - With `max` or `min` both take the larger or the smaller value.
- * - With epochs all nodes start again from their input at a fixed interval, and show the result of the epoch before.
+ * - With epochs all nodes restart from their input at a fixed interval, and report the previous epoch's result.
  */
 import {
   type Call, type Node, Aggregate, Initial, Pairing, arrivalRound, cells, firstCells, hasRounds, lastCells, nodes, now,
@@ -62,27 +62,27 @@ export function onCall(node: Node, m: Call): void {
   const isAverage = settings.aggregate == Aggregate.average;
   const value = isAverage ? (node.value - m.value) / 2 : node.value;
   m.reply.answer({ fails: false, epoch: m.epoch, value });
-  take(node, isAverage ? 0.0 - value : m.value);
+  applyExchange(node, isAverage ? 0.0 - value : m.value);
 }
 
 export function onAnswer(node: Node, m: Call): void {
-  if (isOfThisEpoch(node, m)) take(node, m.value);
+  if (isOfThisEpoch(node, m)) applyExchange(node, m.value);
 }
 
 /** Averages: moves the value by `amount`. Extremes: keeps the larger or the smaller. */
-function take(node: Node, amount: f64): void {
+function applyExchange(node: Node, amount: f64): void {
   if (settings.aggregate == Aggregate.average) node.value += amount;
   else if (settings.aggregate == Aggregate.max ? amount > node.value : amount < node.value) node.value = amount;
 }
 
-/** An answer of the last round belongs to the epoch of that round. */
+/** Enters the epoch in which the message arrived, and tests whether the message was sent in that epoch too. */
 function isOfThisEpoch(node: Node, m: Call): bool {
   const epoch = epochOf(hasRounds ? arrivalRound : roundNumber());
   enterEpoch(node, epoch);
   return m.epoch == epoch;
 }
 
-/** The round that begins now, or on an event clock the period. */
+/** The number of the current round, or of the current period on an event clock. */
 function roundNumber(): u32 {
   return Math.floor(now / period);
 }

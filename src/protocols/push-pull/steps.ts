@@ -1,8 +1,8 @@
 /**
  * Push-pull (Karp et al. 2000).
  * - In each round every node calls `fanout` peers. The call of an informed node carries the rumor.
- * - A peer that knew the rumor as the round or the tick began answers with it. So a contact of two informed nodes costs
- *   two copies, as Karp et al. count them.
+ * - A peer answers with the rumor if it already knew it at the start of the round (on an event clock: of the tick).
+ *   So a contact between two informed nodes costs two copies, which is how Karp et al. count them.
  */
 import { type Call, type Node, type Rumor, settings, stayActive } from "./model.js";
 

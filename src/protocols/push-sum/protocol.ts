@@ -35,7 +35,7 @@ const CELLS = [
 ] as const;
 type Counter = (typeof CELLS)[number]["name"];
 
-function reader(cells: readonly number[]): (counter: Counter) => number {
+function counterReader(cells: readonly number[]): (counter: Counter) => number {
   return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
 }
 
@@ -83,25 +83,29 @@ export default defineProtocol({
     named,
     cells: CELLS,
     derive(cells, first) {
-      const at = reader(cells);
-      const atStart = reader(first);
-      const truth = atStart("sums") / atStart("weights");
-      const defined = at("defined");
+      const counterValue = counterReader(cells);
+      const initialValue = counterReader(first);
+      const truth = initialValue("sums") / initialValue("weights");
+      const defined = counterValue("defined");
       // The first sample measures deviations from 0, and later samples from the true value.
       const isFirst = cells === first;
-      const meanError = at("errors") / defined - (isFirst ? truth : 0);
+      const meanError = counterValue("errors") / defined - (isFirst ? truth : 0);
       const meanSquare = isFirst
-        ? at("squares") / defined - (2 * truth * at("errors")) / defined + truth * truth
-        : at("squares") / defined;
+        ? counterValue("squares") / defined -
+          (2 * truth * counterValue("errors")) / defined +
+          truth * truth
+        : counterValue("squares") / defined;
       return {
         estimateMean: truth + meanError,
-        estimateMin: at("least"),
-        estimateMax: at("most"),
+        estimateMin: counterValue("least"),
+        estimateMax: counterValue("most"),
         errorSquareMean: Math.max(0, meanSquare),
         errorRelativeRms: Math.sqrt(Math.max(0, meanSquare)) / Math.abs(truth),
-        potential: isFirst ? at("potential") - truth * truth * at("weights") : at("potential"),
-        sumDrift: at("sums") / atStart("sums") - 1,
-        weightDrift: at("weights") / atStart("weights") - 1,
+        potential: isFirst
+          ? counterValue("potential") - truth * truth * counterValue("weights")
+          : counterValue("potential"),
+        sumDrift: counterValue("sums") / initialValue("sums") - 1,
+        weightDrift: counterValue("weights") / initialValue("weights") - 1,
       };
     },
     summary: ({ potential = [], errorRelativeRms = [], sumDrift = [], weightDrift = [] }) => ({

@@ -13,7 +13,7 @@ import {
   type Measures,
 } from "hearsay/protocol";
 
-/** A cell for each bin. */
+/** The limit of the `bins` parameter. Each possible bin has its own measurement counter. */
 const BINS_MAX = 128;
 
 const parameters = {
@@ -51,7 +51,7 @@ const CELLS = [
 ] as const;
 type Counter = (typeof CELLS)[number]["name"];
 
-function reader(cells: readonly number[]): (counter: Counter) => number {
+function counterReader(cells: readonly number[]): (counter: Counter) => number {
   return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
 }
 
@@ -94,20 +94,22 @@ export default defineProtocol({
     named,
     cells: [...CELLS, ...sums(Array.from({ length: BINS_MAX }, (_, index) => `bin${index}`))],
     derive(cells, first, { nodes, parameters: given }) {
-      const at = reader(cells);
+      const counterValue = counterReader(cells);
       const bins = cells.slice(CELLS.length);
       const firstBins = first.slice(CELLS.length);
       const truth = quantileOf(firstBins, parameter(given, "bins"), parameter(given, "level"));
       // The first sample measures deviations from 0, and later samples from the true value.
-      const square =
+      const squaredErrors =
         cells === first
-          ? at("squares") - 2 * truth * at("estimates") + at("defined") * truth * truth
-          : at("squares");
+          ? counterValue("squares") -
+            2 * truth * counterValue("estimates") +
+            counterValue("defined") * truth * truth
+          : counterValue("squares");
       return {
-        estimateMean: at("estimates") / at("defined"),
-        estimateMin: at("least"),
-        estimateMax: at("most"),
-        errorRms: Math.sqrt(Math.max(0, square) / at("defined")),
+        estimateMean: counterValue("estimates") / counterValue("defined"),
+        estimateMin: counterValue("least"),
+        estimateMax: counterValue("most"),
+        errorRms: Math.sqrt(Math.max(0, squaredErrors) / counterValue("defined")),
         massDrift: bins.reduce((sum, mass) => sum + mass, 0) / nodes - 1,
       };
     },

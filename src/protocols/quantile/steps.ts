@@ -81,6 +81,6 @@ function quantileOf(shares: Histogram): f64 {
     if (share > 0 && below + share >= level) return (bin + (level - below) / share) / settings.bins;
     below += share;
   }
-  // Rounding left the level just above the sum, or the histogram is empty.
+  // Rounding left the level just above the sum, or the histogram is empty, in which case 0 / 0 gives NaN.
   return total > 0 ? 1.0 : 0.0 / total;
 }

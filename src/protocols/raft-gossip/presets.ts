@@ -33,7 +33,7 @@ export const presets: Presets = {
       followerTimer: "polled",
       leaderLease: 2500,
       tellCommits: "with the next message",
-      // Consul with the key raft_prevote_disabled has pre-votes. Older releases have none.
+      // Pre-votes are on by default in Consul releases that know raft_prevote_disabled. Older releases have none.
       preVote: "on",
     },
     network: DATA_CENTRE,

@@ -51,7 +51,7 @@ export function onMessage(node: Node, m: Message): void {
 }
 function receiveAsVoter(voter: Voter, m: Message): void {
   startIfNew(voter);
-  // No single message makes a follower the leader.
+  // Only a leader's bytes are counted. No single message makes a follower the leader, so a follower needs no mark.
   const mark = voter.role == Role.follower ? 0.0 : bytesMark();
   deliver(voter, m);
   if (voter.role == Role.leader) countLeaderBytes(mark);
@@ -75,7 +75,7 @@ function onAlarm(voter: Voter): void {
   else onElectionTimeout(voter);
   if (voter.role == Role.leader) countLeaderBytes(mark);
 }
-/** A cluster that has run for a while has a leader. One that has just started elects it. */
+/** Starts the voters with an established leader, or with start=nobody leaves them to elect one. */
 function startVoters(): void {
   for (const voter of voters) startIfNew(voter);
   if (settings.start == Start.nobody) {

@@ -1,6 +1,6 @@
 /**
- * Flags of etcd 3.4 to 3.6, whose Config.Validate (server/embed/config.go) has the limits. Keys of Consul's servers:
- * agent/config/builder.go.
+ * Maps the configuration of etcd and Consul to the model's parameters. The flags and limits of etcd 3.4 to 3.6 are from
+ * Config.Validate in server/embed/config.go. The keys of Consul's servers are from agent/config/builder.go.
  */
 import type { System } from "../system.js";
 

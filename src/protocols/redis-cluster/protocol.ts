@@ -20,14 +20,14 @@ import { BURST_TOTAL, columnsOf, fields, model, TALLIES, type ParameterName } fr
 import { systems } from "./systems.js";
 import { ALARM_IS_RAISED, LIVE_ARE_UP } from "../shared/laws.js";
 
-/** Columns of a table: 4096^2 cells are 250 MB. */
+/** The most peers ("columns", see state.ts) in a node's table. 4096 tables of 4096 columns take 250 MB. */
 const COLUMNS_MAX = 4096;
 /** Redis is designed for clusters of about this many nodes. */
 const DESIGN_NODES = 1000;
-/** repl-ping-replica-period. */
+/** How often a master pings its replicas: Redis's repl-ping-replica-period. */
 const PING_MS = 10_000;
 const CRON_RUNS_PER_SECOND = 10;
-/** Further elections that a trial leaves time for. */
+/** A trial is long enough for this many election retries. */
 const RETRIES = 2;
 /** cluster_legacy.h: the header of every message. */
 const HEADER_BYTES = 2256;
@@ -49,8 +49,11 @@ function traffic(settings: ProtocolSettings<ParameterName>): TrafficBounds {
   };
 }
 
-const OWN = ["suspected", "wrongly", ...TALLIES] as const;
-/** Counts of groups and of their initial masters; see steps/measure.ts. */
+const PLAIN_COUNTERS = ["suspected", "wrongly", ...TALLIES] as const;
+/**
+ * Counters that steps/measure.ts fills. A group is a master with its replicas, and its "first" is its initial master.
+ * A group is "followed" if it has a column, "served" if it has a live master, and "lost" if all its nodes are down.
+ */
 const GROUP_COUNTERS = [
   "followedGroups",
   "servedGroups",
@@ -58,11 +61,11 @@ const GROUP_COUNTERS = [
   "firstsDown",
   "lostGroups",
 ] as const;
-const counters = new Counters({ names: [...OWN, ...GROUP_COUNTERS, "staleReplicas"] });
+const counters = new Counters({ names: [...PLAIN_COUNTERS, ...GROUP_COUNTERS, "staleReplicas"] });
 
 /**
- * Scales a number of groups that have a column up to the whole cluster, by the initial masters that are down. It is exact
- * with a full table.
+ * Extrapolates a count from the followed groups to the whole cluster. The factor is the ratio of all initial masters
+ * that are down to the followed ones that are down. With a full table the count is already exact.
  */
 function extrapolate(groups: number, at: Read<(typeof GROUP_COUNTERS)[number]>): number {
   const scale = at("firstsDown") / Math.max(1, at("followedFirstsDown"));
@@ -74,7 +77,7 @@ function waitingShards(withoutAMaster = 0, lost = 0): number {
   return Math.max(0, withoutAMaster - lost);
 }
 
-/** The crash of a replica leaves every shard with its master. */
+/** Options shared by the failover times. These do not apply if only replicas crash, since no master is lost. */
 const FAILOVER = {
   needs: "crash",
   otherwise: "no new master is needed",
@@ -136,7 +139,7 @@ const measures: Measures = (() => {
     derive(cells) {
       const at = counters.read(cells);
       return {
-        ...Object.fromEntries(OWN.map((name) => [name, at(name)])),
+        ...Object.fromEntries(PLAIN_COUNTERS.map((name) => [name, at(name)])),
         shardsWithoutMaster: extrapolate(at("followedGroups") - at("servedGroups"), at),
         shardsLost: extrapolate(at("lostGroups"), at),
         staleReplicas: at("staleReplicas"),
@@ -336,13 +339,12 @@ const redisCluster = defineProtocol({
   knows: (state) => {
     const { node, nodes, member } = state;
     const columns = columnsOf(state);
+    const beliefAbout = (column: number): string => {
+      if (member("fails", column) === 1) return "dead";
+      return member("pfails", column) === 1 ? "suspected" : "alive";
+    };
     const beliefs = Array.from({ length: columns }, (_, column) => {
-      const belief =
-        member("fails", column) === 1
-          ? "dead"
-          : member("pfails", column) === 1
-            ? "suspected"
-            : "alive";
+      const belief = beliefAbout(column);
       return [columns === nodes ? column : member("columnNodes", column), belief] as const;
     });
     return Object.fromEntries(beliefs.filter(([other]) => other !== node));

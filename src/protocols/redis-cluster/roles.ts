@@ -2,7 +2,7 @@
 import type { Roles, RoleState } from "../protocol.js";
 import { columnsOf, type ParameterName } from "./state.js";
 
-/** The column of a node; -1 when it has none. */
+/** The index of a node in the cluster table (see state.ts), or -1 if a reduced table leaves it out. */
 function columnOf(state: RoleState<ParameterName>, node: number): number {
   const columns = columnsOf(state);
   if (columns === state.nodes) return node;
@@ -19,10 +19,11 @@ function columnOf(state: RoleState<ParameterName>, node: number): number {
 
 function isMaster(state: RoleState<ParameterName>): boolean {
   const { node, nodes, parameters, member } = state;
-  // See steps/seats.ts.
+  // A seat is `group * groupSize + position in the group`. With a reduced table it equals the id (steps/seats.ts).
   const hasSeats = columnsOf(state) === nodes;
   const seat = hasSeats ? member("seats", node) : node;
   const place = seat % (parameters.replicas + 1);
+  // The column of the group's initial master records which position owns the slots.
   const column = columnOf(state, hasSeats ? member("seated", seat - place) : seat - place);
   return place === (column < 0 ? 0 : member("owners", column, "member"));
 }

@@ -27,7 +27,7 @@ interface Cluster {
   readonly parameters: Parameters<ParameterName>;
 }
 
-/** Each row begins at a cache line. */
+/** The 32-bit words in a cache line. Each node's row is padded to a multiple of this. */
 const LINE_WORDS = 16;
 /** The cluster-wide message budget per cron run, and the minimum budget per node. */
 export const BURST_TOTAL = 262_144;
@@ -148,8 +148,9 @@ export const model: Model<ParameterName> = {
     ReportTimes: "Times[columns]",
     ReportMarks: "Marks[columns]",
     ReportCounts: "Counts[columns]",
-    // `wellColumn` is the column of an entry that is not FAIL, for the fast loops.
+    // `wellColumn` overlays `column` and `isFail`. It equals `column` unless the entry is FAIL, and needs no masking.
     Entry: { column: "u32:15", isFail: "bool:1", pong: "u16", wellColumn: "u16 @0" },
+    // The body of a ping or pong: the sender's claim to its slots, and a gossip section.
     Beat: {
       isMaster: "bool:1",
       configEpoch: "u32:31",
@@ -193,7 +194,7 @@ export const model: Model<ParameterName> = {
 
 /** The fields of the nodes. Some of their flags depend on the settings, which a model cannot express. */
 export function fields(settings: ProtocolSettings<ParameterName>): ReturnType<Protocol["fields"]> {
-  // Short rows are read ahead. In a long row a message needs only a few places.
+  // Prefetch only the short rows of a reduced table. A message touches little of a full table's row.
   const ahead = columnsOf(settings) < settings.nodes;
   return [
     believerField(settings),

@@ -50,7 +50,7 @@ export function onTurn(node: Node): void {
 
 // --- The start, and the other runs of the cron
 
-/** The cluster has run for a long time: pongs have any age below half of the timeout. */
+/** Starts in the steady state: each last pong has a random age of up to half the timeout. */
 export function start(): void {
   listColumns();
   dealSeats();

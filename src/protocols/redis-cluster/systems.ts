@@ -1,4 +1,4 @@
-/** Directives of redis.conf and valkey.conf: src/config.c of each. */
+/** Maps the directives of redis.conf and valkey.conf to the model's parameters, following each project's config.c. */
 import type { System } from "../system.js";
 
 const keys = { "cluster-node-timeout": { sets: "nodeTimeout" } };

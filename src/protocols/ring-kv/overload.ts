@@ -18,7 +18,7 @@ type Unsure = NonNullable<Measures["unsure"]>;
 /** A node receives each entry about 8 times, so a drop rate below this barely delays it. */
 const DROPPED_SHARE_MAX = 0.01;
 
-/** The default of `subjects`: all instances, when that is possible and they may be overloaded. */
+/** Overrides the default of `subjects` to track every instance, if the ring may be overloaded and is small enough. */
 export function trackedForOverload(
   nodes: number,
   given: Parameters<ParameterName>,
@@ -32,7 +32,10 @@ export function trackedForOverload(
   return hasRoom || nodes > subjects.max ? {} : { subjects: nodes };
 }
 
-/** @param names of the model's own measures */
+/**
+ * Flags the measures as unreliable if the ring may be overloaded and only some of its instances are tracked.
+ * @param names the names of the model's own measures
+ */
 export function unsureUnderOverload(
   names: readonly string[],
   { droppedShare }: Readonly<Record<string, number | null | undefined>>,

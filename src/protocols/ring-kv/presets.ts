@@ -2,7 +2,7 @@
 import type { Preset, Presets } from "../../simulator/settings/preset.js";
 import { DATA_CENTRE } from "../shared/presets.js";
 
-/** The model has dskit's defaults. */
+/** Settings that all presets share. A parameter that a preset leaves out keeps dskit's default. */
 const RING = {
   network: DATA_CENTRE,
   usualNodes: 30,

@@ -21,9 +21,9 @@ const QUEUE_PLACE = 0xfc100001;
 
 /** One gossip interval. */
 export function onTurn(node: Node): void {
-  const own = trackedIndex(c, settings.subjects, node);
-  if (own < settings.subjects) heartbeat(node, own);
-  let queued = expireEntries(node, own);
+  const ownIndex = trackedIndex(c, settings.subjects, node);
+  if (ownIndex < settings.subjects) heartbeat(node, ownIndex);
+  let queued = expireEntries(node, ownIndex);
   watchPartitions(node);
   const forgotten = memberToRejoin(node);
   if (forgotten != null) exchange(node, forgotten);
@@ -39,11 +39,11 @@ export function onTurn(node: Node): void {
   }
 }
 
-function heartbeat(node: Node, own: u32): void {
-  const entry = node.entries[own];
-  if (own == leaver() && leaverHasLeft()) {
+function heartbeat(node: Node, ownIndex: u32): void {
+  const entry = node.entries[ownIndex];
+  if (ownIndex == leaver() && leaverHasLeft()) {
     if (entry.beats != 0 && !entry.hasLeft) rewrite(entry, entry.beats, true);
-  } else if (beatsByNow(own) > entry.beats) rewrite(entry, beatsByNow(own), false);
+  } else if (beatsByNow(ownIndex) > entry.beats) rewrite(entry, beatsByNow(ownIndex), false);
 }
 function rewrite(entry: Entry, beats: u32, hasLeft: bool): void {
   entry.beats = beats;
@@ -56,7 +56,7 @@ function rewrite(entry: Entry, beats: u32, hasLeft: bool): void {
  * Removes expired tombstones, and finds instances that have been silent for too long.
  * @returns entries with transmits left
  */
-function expireEntries(node: Node, own: u32): u32 {
+function expireEntries(node: Node, ownIndex: u32): u32 {
   const timeout = ticksOf(settings.heartbeatTimeout);
   const isTombstoneOver = now > ticksOf(settings.leaveAt + settings.tombstone);
   // A shortcut: heartbeats from this number on cannot have timed out, whatever their phase. Heartbeat n is sent between
@@ -69,7 +69,7 @@ function expireEntries(node: Node, own: u32): u32 {
     const entry = entries[s];
     if (isTombstoneOver && entry.hasLeft) entry.clear();
     if (entry.transmits > 0) queued++;
-    if (entry.beats >= oldestSafeBeat || entry.beats == 0 || s == own || entry.hasLeft || entry.isUnhealthy) continue;
+    if (entry.beats >= oldestSafeBeat || entry.beats == 0 || s == ownIndex || entry.hasLeft || entry.isUnhealthy) continue;
     if (now - beatTick(s, entry.beats) <= timeout) continue;
     entry.isUnhealthy = true;
     convict(c, subjects, node, s);
@@ -157,7 +157,7 @@ function merge(node: Node, m: Entries, share: f64): bool {
   rediscover(node, m.from);
   const entries = node.entries;
   const subjects = settings.subjects;
-  const own = trackedIndex(c, subjects, node);
+  const ownIndex = trackedIndex(c, subjects, node);
   let isNew = false;
   for (let s = 0; s < subjects; s++) {
     const beats = m.beats[s];
@@ -165,7 +165,7 @@ function merge(node: Node, m: Entries, share: f64): bool {
     if (share < 1.0 && coin(c, QUEUE_PLACE | (s << 1), node) >= share) continue;
     const entry = entries[s];
     const hasLeft = m.leaverHasLeft && s == leaver();
-    if (s == own || !(beats > entry.beats || (hasLeft && !entry.hasLeft))) continue;
+    if (s == ownIndex || !(beats > entry.beats || (hasLeft && !entry.hasLeft))) continue;
     // A node that has removed a tombstone does not take it again.
     if (hasLeft && entry.beats == 0) continue;
     isNew = true;

@@ -1,4 +1,4 @@
-/** Keys of the systems that keep a ring with dskit: its kv/memberlist, and the ingester of each. */
+/** Maps the memberlist and ingester settings of Loki, Mimir and Tempo, which all use dskit, to model parameters. */
 import { section, type System } from "../system.js";
 
 const memberlist = section("memberlist", {

@@ -10,9 +10,9 @@ import { RUMOR_ANSWERS } from "../shared/answers.js";
 /** Parameters that memory depends on. */
 type ParameterName = "connectionLimit" | "judgement";
 
-/** Retries within one round; a round has ticks for a call, an answer to each and the feedback. */
+/** The most retries after a refusal in one round. A round needs two ticks per attempt, plus one for the feedback. */
 const HUNTS_MAX = 7;
-/** Counters are u8, 255 means removed. */
+/** The limit of `k`. A node's counter is a u8, and 255 marks a node that has stopped spreading. */
 const K_MAX = 254;
 
 /** The memory fields. Those for the connection limit and for sequential judgement are allocated only if needed. */
@@ -50,7 +50,7 @@ const model: Model = {
     // Contacts and accepted connections since its last turn.
     contacts: "Contacts",
     admitted: "u8",
-    // Calls of this tick that are not decided yet, and copies that may be the first.
+    // Of this tick's incoming calls: those not yet admitted or refused, and those that may bring the first copy.
     openCalls: "u32",
     bearers: "u32",
   },

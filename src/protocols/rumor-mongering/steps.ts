@@ -77,7 +77,7 @@ export function onFeedback(node: Node, m: Call): void {
   noteContact(node, m.from, m.verdict == Verdict.needed, counterIn(m));
 }
 
-/** After a refusal: another peer, while the hunt limit allows. */
+/** Calls another peer after a refusal, up to `huntLimit` times. */
 function hunt(node: Node, m: Call): void {
   const attempt = m.attempt + 1;
   if (attempt > settings.huntLimit) return;
@@ -99,8 +99,8 @@ function counterIn(m: Call): u32 | null {
   return m.isInfective ? m.counter : null;
 }
 
-function isInfectiveIn(node: Node, number: u32): bool {
-  return node.counter != REMOVED && knewAt(c, node, number);
+function isInfectiveIn(node: Node, roundNumber: u32): bool {
+  return node.counter != REMOVED && knewAt(c, node, roundNumber);
 }
 
 function isBlind(): bool {

@@ -24,7 +24,7 @@ export interface ExactOutcome {
   /** For each event, the time from its creation until the last node delivered it. Infinity when not all did. */
   readonly spreadMs: readonly number[];
   readonly deliveredShare: number;
-  /** Copies of events that arrived in packets, for each delivery. */
+  /** Gossiped copies received per delivery. */
   readonly copiesPerDelivery: number;
   readonly tooOld: number;
   readonly queueDepthMax: number;
@@ -64,15 +64,16 @@ class ExactRun {
   readonly #settings: ExactSettings;
   readonly #stream: Stream;
   readonly #members: readonly Member[];
-  readonly #born: number[] = [];
-  readonly #latest: number[] = [];
+  /** By event id: the time of its creation, and of its latest delivery. */
+  readonly #createdAt: number[] = [];
+  readonly #lastDeliveredAt: number[] = [];
   /** The deliveries of each millisecond. */
   readonly #due: Delivery[][] = [];
   #now = 0;
   #copies = 0;
   #tooOld = 0;
   #order = 0;
-  #deepest = 0;
+  #queueDepthMax = 0;
 
   constructor(settings: ExactSettings, seed: number) {
     const { nodes, bufferTimes, gossipMs, pushPullMs } = settings;
@@ -104,25 +105,25 @@ class ExactRun {
 
   outcome(): ExactOutcome {
     const { nodes } = this.#settings;
-    const reached = this.#born.map(
+    const reached = this.#createdAt.map(
       (_, id) => this.#members.filter(({ delivered }) => delivered.has(id)).length,
     );
     const deliveries = reached.reduce((sum, count) => sum + count, 0);
     return {
-      spreadMs: this.#born.map((at, id) =>
-        reached[id] === nodes ? this.#latest[id]! - at : Infinity,
+      spreadMs: this.#createdAt.map((at, id) =>
+        reached[id] === nodes ? this.#lastDeliveredAt[id]! - at : Infinity,
       ),
-      deliveredShare: deliveries / (nodes * this.#born.length),
+      deliveredShare: deliveries / (nodes * this.#createdAt.length),
       copiesPerDelivery: this.#copies / deliveries,
       tooOld: this.#tooOld,
-      queueDepthMax: this.#deepest,
+      queueDepthMax: this.#queueDepthMax,
     };
   }
 
   #fire(id: number): void {
     const member = this.#members[this.#stream.below(this.#settings.nodes)]!;
     const event = { id, time: member.clock };
-    this.#born[id] = this.#now;
+    this.#createdAt[id] = this.#now;
     this.#handle(member, event);
     this.#enqueue(member, event);
   }
@@ -136,7 +137,7 @@ class ExactRun {
   }
 
   /**
-   * Serf's handleUserEvent.
+   * Delivers an event unless it is too old or a duplicate, like Serf's handleUserEvent.
    * @returns true for an event that is new
    */
   #handle(member: Member, event: UserEvent): boolean {
@@ -155,13 +156,13 @@ class ExactRun {
       member.buffer[place] = { time: event.time, events: [event] };
     }
     member.delivered.add(event.id);
-    this.#latest[event.id] = this.#now;
+    this.#lastDeliveredAt[event.id] = this.#now;
     return true;
   }
 
   #enqueue(member: Member, event: UserEvent): void {
     member.queue.push({ event, order: this.#order++, transmits: 0 });
-    this.#deepest = Math.max(this.#deepest, member.queue.length);
+    this.#queueDepthMax = Math.max(this.#queueDepthMax, member.queue.length);
   }
 
   /** memberlist's GetBroadcasts: fewest transmits first, and among those the newest. All events have the same size. */

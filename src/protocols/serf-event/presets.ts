@@ -14,7 +14,7 @@ export const presets: Presets = {
     },
     network: DATA_CENTRE,
   },
-  // An intent of 34 bytes, and memberlist's news of the death with 57. Consul's LeavePropagateDelay is 3 s.
+  // A leave is 91 bytes: 34 for Serf's intent, 57 for memberlist's dead message. Consul's LeavePropagateDelay is 3 s.
   "consul-leaves": {
     summary: "150 Consul agents leave within 3 s: their intents wait in Serf's queues",
     parameters: {

@@ -15,13 +15,13 @@ import { evenWork } from "../shared/work.js";
 
 /** IPv4 and UDP headers; everything else varies, and is counted as it is sent. */
 const HEADER_BYTES = 28;
-/** memberlist's net.go: a compound message, the length of each part, and the mark of a user's message. */
+/** Overheads from memberlist's net.go: a compound message's header, each part's length, and a user message's tag. */
 const COMPOUND_BYTES = 2;
 const LENGTH_BYTES = 2;
 const USER_BYTES = 1;
 const SLOTS_MAX = 256;
 
-/** A power of two that holds the events with a slot. */
+/** The number of events that the model tracks at once, each in its own slot. It is a power of two. */
 function slotCount({ events, activeEvents }: Parameters<Name>): number {
   let slots = 32;
   while (slots < Math.min(events, activeEvents, SLOTS_MAX)) slots *= 2;
@@ -29,7 +29,9 @@ function slotCount({ events, activeEvents }: Parameters<Name>): number {
 }
 type Sized = Pick<SizeSettings<Name>, "nodes" | "parameters">;
 const transmits = (settings: Sized): number => Math.min(TRANSMITS_MAX, retransmitLimit(settings));
+/** The bits of an event's transmit counter. */
 const digits = (settings: Sized): number => 32 - Math.clz32(transmits(settings));
+/** A member stores its events in cells of 32 slots. */
 const cellCount = ({ parameters: given }: Sized): number => slotCount(given) / 32;
 // The MessagePack sizes of shared/memberlist.ts. Serf's acks carry a coordinate.
 const pingBytes = ({ parameters: given }: Sized): number => 46 + 2 * given.nameBytes;
@@ -64,6 +66,7 @@ const LEAVE_TALLIES = [
   "leavesEnded",
   "unaware",
 ] as const;
+/** The coverage milestones whose times are measured, in percent of the members. */
 const SHARES = ["50", "99", "99_9", "100"] as const;
 /** For each share of the members: the periods that events took to reach it, and the number of these events. */
 const SPREAD_TALLIES = SHARES.flatMap((share) => [`spread${share}`, `reached${share}`] as const);
@@ -290,7 +293,7 @@ const model: Model<Name> = {
     mayHaveQueue: "bool scratch",
   },
   shard: {
-    // The events that are over, and those that were created, by this tick.
+    // `over` counts the events that have lost their slot by this tick, and `born` those that have been created.
     figures: {
       over: "u32 scratch",
       born: "u32",
@@ -329,7 +332,7 @@ const model: Model<Name> = {
   connections: ["exchange", "exchangeAnswer"],
 };
 
-/** A leave must end before a later one takes its slot. */
+/** Returns an error message if a leave could still be in progress when a later one takes its slot. */
 function tooManyLeaves({
   parameters: given,
 }: {

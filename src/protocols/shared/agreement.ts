@@ -19,6 +19,8 @@ export const AGREEMENT: MeasureText = measure(
 /**
  * Mean steps for a heartbeat of node 0 (and any state it carries, such as the schema version) to reach every node; null
  * if none did.
+ * @param version node 0's newest heartbeat number, per step
+ * @param known the newest of its heartbeat numbers that all nodes have, per step
  */
 export function agreement(version: readonly number[], known: readonly number[]): number | null {
   return finiteOrNull(meanOf(changesOf(version, known).map(({ delay }) => delay)));
@@ -34,7 +36,10 @@ export const OVERDUE: MeasureText = measure(
   },
 );
 
-/** The last changes are still spreading when a trial ends. One is overdue after twice the longest delay of the others. */
+/**
+ * The share of changes that never reach all nodes. The last changes of a trial are still spreading, so an unfinished
+ * change counts only if it is older than twice the longest delay of a finished one.
+ */
 export function overdueShare(version: readonly number[], known: readonly number[]): number {
   const changes = changesOf(version, known);
   const patience = 2 * mostOf(changes.map(({ delay }) => delay));
@@ -44,7 +49,7 @@ export function overdueShare(version: readonly number[], known: readonly number[
   return ratio(overdue.length, changes.length);
 }
 
-/** The delay of a change that has not reached all nodes is NaN. */
+/** Lists the step of each change, and the steps until all nodes had it (NaN if they never did). */
 function changesOf(version: readonly number[], known: readonly number[]) {
   return version.flatMap((value, step) => {
     if (step === 0 || value === version[step - 1] || value === 0) return [];

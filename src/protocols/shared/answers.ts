@@ -1,4 +1,7 @@
-/** Headline measures that several models share; see `Answers` in ../measure-text.ts. */
+/**
+ * The headline measures that a report shows first, by scenario ("calm" means no faults). Several models share these
+ * lists; see `Answers` in ../measure-text.ts.
+ */
 import type { Answers } from "../measure-text.js";
 
 /** For a single rumor. Nodes that were temporarily away learn it last, so pauses report the time to reach all nodes. */

@@ -15,6 +15,7 @@ type Values = Readonly<Record<string, number>>;
 
 /** The cell that counts the nodes that are up. */
 export const ASKED = "askedNodes";
+/** The keys that a condition may have. */
 const ENTRIES = [
   "meaning",
   "share",
@@ -24,7 +25,7 @@ const ENTRIES = [
   "promised",
 ] satisfies (keyof Condition)[];
 
-/** The measures that answer a run, the most important first. A run without faults has no time after a fault. */
+/** The headline measures of a run, most important first. The "after a fault" times apply only to runs with faults. */
 export function conditionAnswers(conditions: Conditions): string[] {
   const all = Object.entries(conditions);
   // The name that built-in models share must come first, because the first measure decides what can be compared.
@@ -113,7 +114,10 @@ export function guarded(known: Values, sort: string): Values {
   });
 }
 
-/** @throws TrialFailure where a misspelt name would make the condition false for ever */
+/**
+ * Calls a condition's `when`. Unknown names are errors, because a typo would otherwise make it false for ever.
+ * @throws TrialFailure if `when` throws, reads an unknown name or returns a non-boolean
+ */
 function evaluateWhen(
   name: string,
   when: NonNullable<Condition["when"]>,

@@ -1,4 +1,4 @@
-/** Consul's keys for memberlist, since July 2018: agent/config/default.go. */
+/** Maps Consul's gossip settings (agent/config/default.go, since July 2018) to the parameters of a model. */
 import type { System } from "../system.js";
 
 const KEYS: System["keys"] = {
@@ -16,7 +16,7 @@ const KEYS: System["keys"] = {
   retransmit_mult: { sets: "retransmitMult" },
 };
 
-/** @param parameters those of a model; keys for other parameters are left out */
+/** Describes Consul's configuration for a model. Keys are left out if they set a parameter that the model lacks. */
 export function consul(parameters: object): System {
   const keys = Object.entries(KEYS).filter(([, { sets }]) => sets in parameters);
   const pools = ["gossip_lan", "gossip_wan"].flatMap((pool) =>

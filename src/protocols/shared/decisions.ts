@@ -53,7 +53,7 @@ export const decisionModel: Model<Name> = {
   node: { decided: "u32 durable" },
   firstShard: { alarms: { earliestAlarm: "u32", alarm: "u32[committee]" } },
   tallies: { decisionTallies: f64s(TALLIES) },
-  // The receiver of news must know `known` entries already.
+  // News carries the entries from `known` up to `decided`, so its receiver must already have the first `known`.
   messages: { news: { decided: "u32", known: "u32" }, pull: { known: "u32" } },
   numbers: { news: 62, pull: 63 },
   copies: ["news"],

@@ -1,6 +1,6 @@
 /**
- * Collects the properties of a model, a user's protocol or a TypeScript node into one list. A WebAssembly program
- * declares its properties at run time instead.
+ * Collects the safety and liveness properties ("laws") of a model, a user's protocol or a TypeScript node into one
+ * list. A WebAssembly program declares its properties at run time instead.
  */
 import { answerOf } from "../../shared/assertions.js";
 import { shown } from "../../shared/check.js";

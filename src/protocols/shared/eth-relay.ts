@@ -15,7 +15,7 @@ import {
 } from "./items.js";
 import { onOff, share, whole } from "./parameters.js";
 
-/** RLPx: header 16, its code 16, code of the frame 16, id of the message 1. */
+/** The overhead of an RLPx frame: header (16 bytes), header MAC (16), frame MAC (16) and message id (1). */
 const FRAME_BYTES = 49;
 
 /** The leading parameters of every protocol in this family. */

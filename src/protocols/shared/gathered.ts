@@ -1,4 +1,7 @@
-/** Gauges that need the values of all nodes at once. The steps write each node's value into a field, and NaN for a node that is down. */
+/**
+ * Statistics, such as the median, that need the values of all nodes at once instead of a running sum. The steps write
+ * each node's value of a gauge into a field, and NaN for a node that is down.
+ */
 
 /** Each statistic takes the live nodes' values as a non-empty, ascending array. */
 const STATISTICS = {

@@ -1,4 +1,4 @@
-/** Functions that describe a node's knowledge for the microscope. Several declarations share them. */
+/** Shared `knows` functions, which describe a node's state for the microscope, the step-by-step view of a trial. */
 import type { NodeState, Protocol } from "../protocol.js";
 
 type Knows = NonNullable<Protocol["knows"]>;
@@ -14,7 +14,7 @@ export function believes(belief: (state: NodeState, s: number) => string): Knows
   };
 }
 
-/** A bit for each tracked node that the node believes to be down. */
+/** For detectors that store one bit per tracked node in `downs`. */
 export const believesDown: Knows = believes(({ member }, s) =>
   member("downs", s) === 1 ? "down" : "up",
 );

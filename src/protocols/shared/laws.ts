@@ -1,4 +1,7 @@
-/** Liveness properties shared by several models. Hunts check them; see docs/model-properties.md. */
+/**
+ * Liveness properties ("laws") shared by several models. `hearsay hunt` checks them under random faults; see
+ * docs/model-properties.md.
+ */
 import type { Cluster, ClusterLaws } from "../laws.js";
 
 /** Once the faults are over, a detector retracts every false alarm. */
@@ -110,5 +113,6 @@ export function decisionsArrive(
 /** The time allowed for stalled connections to recover and a new leader to take over, on top of the remaining work. */
 export const RECOVERY_MS = 60_000;
 
+/** How many faulty voters a committee tolerates: a minority if they crash, and under a third if they may lie. */
 export const minority = (voters: number): number => Math.floor((voters - 1) / 2);
 export const underAThird = (voters: number): number => Math.floor((voters - 1) / 3);

@@ -92,7 +92,10 @@ const PART_BYTES = 2;
 const CONFIRMATIONS_MAX = 7;
 
 type Sized = Pick<TimedRun<Name>, "nodes" | "parameters">;
-/** suspicion.go: two less than the multiplier, and none in a group that has too few accusers. */
+/**
+ * The confirmations that shorten a suspicion to its minimum timeout (suspicion.go): suspicionMult - 2, or 0 if the
+ * cluster has too few nodes to supply them.
+ */
 function confirmations({ nodes, parameters }: Sized): number {
   const wanted = Math.max(0, parameters.suspicionMult - 2);
   return nodes < wanted + 2 ? 0 : Math.min(wanted, CONFIRMATIONS_MAX);
@@ -112,8 +115,11 @@ export const memberlistState: Model<Name> = {
     hasTcpPings: ({ parameters }) => parameters.tcpPings,
     healthMax: ({ parameters }) => parameters.awarenessMaxMultiplier - 1,
     confirmations,
-    markBits: (settings) =>
-      confirmations(settings) <= 2 ? 16 : confirmations(settings) <= 4 ? 8 : 4,
+    markBits(settings) {
+      const count = confirmations(settings);
+      if (count <= 2) return 16;
+      return count <= 4 ? 8 : 4;
+    },
     gossipTicks: (settings) => ticksOf(settings.parameters.gossipInterval, settings),
     gossipNodes: ({ parameters }) => parameters.gossipNodes,
     gossipToDeadTicks: (settings) => ticksOf(settings.parameters.gossipToTheDeadTime, settings),

@@ -22,7 +22,7 @@ export function share(description: string, byDefault = 0): ParameterSpec {
   return real(description, [byDefault, 0, 1]);
 }
 
-/** One of these names; the first is 0. */
+/** One of several named options. The parameter's value, and `byDefault`, are indexes in `choices`. */
 export function choice(
   description: string,
   choices: readonly string[],

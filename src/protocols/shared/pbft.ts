@@ -14,7 +14,7 @@ import { roles } from "./pbft-roles.js";
 import { f64s, measure } from "./measure.js";
 import { decisionsArrive, underAThird } from "./laws.js";
 
-/** A vote: kind, view, number, digest, signature. A request has the same overhead. */
+/** The size of a vote: kind, view, sequence number, digest and signature. A request has the same overhead. */
 const VOTE_BYTES = 128;
 
 /** The parameters of gossip come last. Without gossip they are 0, and each message is sent to all validators. */
@@ -110,7 +110,7 @@ export const pbftModel: Model<Name> = {
   types: {
     Votes: "bits[validators]",
     Merged: "bits[mergedMax]",
-    // An entry in progress. Contents are numbers above 0.
+    // An entry in progress. A "content" is a number above 0 that identifies a proposal; 0 means none.
     Slot: {
       entry: "u32?",
       proposed: "u32",
@@ -141,6 +141,7 @@ export const pbftModel: Model<Name> = {
           cursor: "u32",
           // The tick at which it sends its merged votes; 0 while it has none.
           mergeAt: "u32",
+          // The tick at which its view-change timer expires.
           patienceEnd: "u32",
           // The last view whose proof it has asked for.
           askedView: "u32",

@@ -14,7 +14,8 @@ import { Counters } from "./counters.js";
 import { lastOf, measure, mostOf } from "./measure.js";
 import { TALLIES } from "./swim-model.js";
 
-const OWN = ["healthScores", "unhealthyNodes", "spreaders"] as const;
+/** Counters that are recomputed in each step, unlike the cumulative TALLIES. */
+const GAUGES = ["healthScores", "unhealthyNodes", "spreaders"] as const;
 /** IPv4 and UDP headers, and a message with only type and sequence number. */
 export const DATAGRAM_BYTES = 28 + 13;
 
@@ -148,9 +149,9 @@ const SWIM_MEASURES: Measures["named"] = {
   unhealthyNodesMax: measure("number", "peak number of nodes with a local health score above 0"),
 };
 
-const COUNTERS = [...TALLIES, ...OWN];
+const COUNTERS = [...TALLIES, ...GAUGES];
 const counters = new Counters({ names: COUNTERS });
-/** `probes` is `kept`, so `derive` must not read it. */
+/** The counters that `derive` returns. `probes` is left out because `kept` below already stores it as a series. */
 const DERIVED = COUNTERS.filter((name) => name !== "probes");
 
 export const swimMeasures: Measures = (() => {

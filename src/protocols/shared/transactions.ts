@@ -21,7 +21,7 @@ import { Counters } from "./counters.js";
 import { measure, parameterIn } from "./measure.js";
 import { modelField } from "./fields.js";
 
-/** BIP 324: length 3, header 1, type 1, tag 16. */
+/** The overhead of a message under BIP 324: length (3 bytes), header (1), type (1) and authentication tag (16). */
 const FRAME_BYTES = 21;
 
 /** The leading parameters of every protocol in this family. */
@@ -60,6 +60,7 @@ export const transactionModel: Model<Name> = {
   // The number of dialled links whose clock runs, and whether the clock of the inbound peers runs.
   node: { rows: { dialledClocks: "u16", hasCallersClock: "bool:1", ...itemSets } },
   shard: {
+    // Traffic is counted separately for "reachable" nodes, which have inbound peers, and for the others.
     relayed: {
       atOthers: "Traffic",
       atReachable: "Traffic",

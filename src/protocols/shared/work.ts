@@ -1,11 +1,12 @@
 /** Trial timing for models whose work items, such as requests or blocks, start at regular intervals. */
 import type { Timing } from "../protocol.js";
 
-/** Rounds of new work after an event, which show its effect. */
+/** The workload continues for this many rounds after a fault, so that the fault's effect shows. */
 const AFTER_ROUNDS = 10;
 
 /**
- * @param count name of the parameter that counts the pieces
+ * The timing of a fixed number of evenly spaced work items.
+ * @param count name of the parameter with the number of items
  * @param interval name of the parameter with the ms between two of them
  * @param start name of the parameter with the ms before the first
  */

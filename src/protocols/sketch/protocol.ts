@@ -1,4 +1,4 @@
-/** Size and sum by a sketch; its steps are in steps.ts. */
+/** Estimates the number of nodes, or the sum of their values, from gossiped random minima. See steps.ts. */
 import {
   choice,
   defineProtocol,
@@ -9,7 +9,7 @@ import {
   type Measures,
 } from "hearsay/protocol";
 
-/** A cell for each variate. For more variates, averaging is the better method. */
+/** The limit of `variates`; each has its own measurement counter. For more precision, averaging works better. */
 const VARIATES_MAX = 256;
 
 /** The counters that `measure` in steps.ts fills. The cells of the variates follow them. */
@@ -29,7 +29,7 @@ const CELLS = [
 ] as const;
 type Counter = (typeof CELLS)[number]["name"];
 
-function reader(cells: readonly number[]): (counter: Counter) => number {
+function counterReader(cells: readonly number[]): (counter: Counter) => number {
   return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
 }
 
@@ -84,22 +84,22 @@ export default defineProtocol({
       })),
     ],
     derive(cells, first) {
-      const at = reader(cells);
-      const atStart = reader(first);
-      const truth = atStart("values");
-      const living = at("living");
+      const counterValue = counterReader(cells);
+      const initialValue = counterReader(first);
+      const truth = initialValue("values");
+      const living = counterValue("living");
       // The first sample measures deviations from 0, and later samples from the true value.
-      const square =
+      const squaredErrors =
         cells === first
-          ? at("squares") - 2 * truth * at("estimates") + living * truth * truth
-          : at("squares");
+          ? counterValue("squares") - 2 * truth * counterValue("estimates") + living * truth * truth
+          : counterValue("squares");
       return {
-        convergedShare: at("converged") / living,
-        estimateMean: at("estimates") / living,
-        estimateMin: at("least"),
-        estimateMax: at("most"),
-        errorRelative: at("estimates") / living / truth - 1,
-        errorRelativeRms: Math.sqrt(Math.max(0, square) / living) / truth,
+        convergedShare: counterValue("converged") / living,
+        estimateMean: counterValue("estimates") / living,
+        estimateMin: counterValue("least"),
+        estimateMax: counterValue("most"),
+        errorRelative: counterValue("estimates") / living / truth - 1,
+        errorRelativeRms: Math.sqrt(Math.max(0, squaredErrors) / living) / truth,
       };
     },
     summary: ({ errorRelative = [], errorRelativeRms = [] }) => ({

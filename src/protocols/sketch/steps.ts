@@ -74,7 +74,7 @@ export function measure(): void {
   }
 }
 
-/** The minima of all nodes together: the final state of every node. */
+/** Records the true sum, and the global minima (the largest inverses), to which every node converges. */
 function measureStart(): void {
   for (const node of shard.nodes) {
     cells.values += valueOf(node);

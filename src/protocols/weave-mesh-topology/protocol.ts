@@ -38,7 +38,10 @@ const parameters = {
 };
 type Name = keyof typeof parameters;
 
-/** local_peer.go, deferTopologyUpdateDuration; routes.go, recalcDeferTime. */
+/**
+ * The delays before a peer broadcasts a change (local_peer.go, deferTopologyUpdateDuration), and before it recomputes
+ * its routes (routes.go, recalcDeferTime).
+ */
 const UPDATE_MS = 1000;
 const ROUTES_MS = 100;
 
@@ -49,6 +52,7 @@ const rowWords = (links: number): number => Math.ceil(links / 2);
 
 const model: Model<Name> = {
   sizes: {
+    // A record is a peer's versioned list of links. Only the records of the two ends of each tracked link are stored.
     records: ({ parameters: given }) => 2 * given.links,
     rowWords: ({ parameters: given }) => rowWords(given.links),
     rowBytes: ({ parameters: given }) => 4 * rowWords(given.links),
@@ -61,7 +65,7 @@ const model: Model<Name> = {
     routesTicks: ({ periodTicks }) => ticksOf(ROUTES_MS, periodTicks),
   },
   types: { Versions: "u8[rowBytes]", Words: "u32[rowWords]", Records: "bits[32]" },
-  // `routes` is the tick at which the peer has computed its routes.
+  // `routes` is the tick at which the peer's latest route computation finishes.
   node: { versions: "Versions", routes: "u32 scratch" },
   // The tick at which the peer of a record broadcasts its change.
   shard: { pending: "u32?[records] scratch" },

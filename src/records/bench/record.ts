@@ -1,6 +1,7 @@
 /**
- * The record of a bench of kernels: raw times in the order of the rounds, and the digests of the results. Times are
- * nanoseconds for one operation. A ratio is the time of a variant divided by that of WASM.
+ * The record of `hearsay bench`, which times each kernel in several implementations ("variants"). It holds the raw
+ * times in round order, in nanoseconds per operation, and the digests of the results. A ratio is a variant's time
+ * divided by WASM's.
  */
 import * as z from "zod";
 import { measuredFields, RECORD_SCHEMAS } from "../head.js";
@@ -8,7 +9,7 @@ import { measuredFields, RECORD_SCHEMAS } from "../head.js";
 const time = z.number().positive();
 
 const benchVariantSchema = z.strictObject({
-  /** "wasm", "ts", "c", or a peer's package and version. */
+  /** "wasm", "ts", "c", or the package name and version of another library. */
   name: z.string(),
   /**
    * A variant is "wrong" if its result differs, in which case it is not timed, and "missing" if it is not installed.

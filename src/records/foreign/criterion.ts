@@ -1,7 +1,9 @@
 /**
- * Criterion.rs in two forms. cargo-criterion's `--message-format=json`: one message a line, of which
- * "benchmark-complete" carries samples (Criterion.rs book, "External Tools"). And the folder target/criterion with
- * NAME/new/{benchmark,estimates,sample}.json, which Criterion.rs calls private; cargo bench writes nothing else.
+ * Reads Criterion.rs results, in either of two forms:
+ * - The output of `cargo criterion --message-format=json`, one message per line. The "benchmark-complete" messages
+ *   carry the samples (Criterion.rs book, "External Tools").
+ * - target/criterion/NAME/new/{benchmark,estimates,sample}.json. This format is private, but is all that `cargo bench`
+ *   writes.
  */
 import * as z from "zod";
 import { InputError } from "../../shared/errors.js";
@@ -75,13 +77,13 @@ function benchOf(
   id: string,
   calls: readonly number[],
   values: readonly number[],
-  ns: number,
+  nsPerUnit: number,
 ): ForeignBench {
   if (calls.length !== values.length || calls.length === 0) {
     throw new InputError(`${place}: ${calls.length} iteration counts for ${values.length} times`);
   }
   return fromSamples(
     id,
-    values.map((value, index) => (value * ns) / calls[index]!),
+    values.map((value, index) => (value * nsPerUnit) / calls[index]!),
   );
 }

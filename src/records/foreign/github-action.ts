@@ -1,4 +1,4 @@
-/** github-action-benchmark's own format, which `hearsay export` writes, too: a list of name, unit and value. */
+/** Reads github-action-benchmark's format, a list of `{ name, unit, value }`. `hearsay export` also writes it. */
 import * as z from "zod";
 import { InputError } from "../../shared/errors.js";
 import { checked } from "../json-text.js";

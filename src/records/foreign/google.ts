@@ -1,6 +1,6 @@
 /**
- * Google Benchmark, `--benchmark_format=json` (google/benchmark docs/user_guide.md, "Output Formats"): repetitions of
- * a benchmark are its samples; when only aggregates were kept, those are used.
+ * Reads Google Benchmark's `--benchmark_format=json` (google/benchmark docs/user_guide.md, "Output Formats"). Each
+ * repetition of a benchmark becomes a sample. If the file has only aggregates, such as the mean, these are used.
  */
 import * as z from "zod";
 import { InputError } from "../../shared/errors.js";

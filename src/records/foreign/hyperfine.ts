@@ -1,4 +1,4 @@
-/** hyperfine 1 and 2, `--export-json` (sharkdp/hyperfine): whole processes. */
+/** Reads the `--export-json` output of hyperfine 1 and 2 (sharkdp/hyperfine), which times whole processes. */
 import * as z from "zod";
 import { InputError } from "../../shared/errors.js";
 import { checked } from "../json-text.js";

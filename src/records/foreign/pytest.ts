@@ -1,4 +1,7 @@
-/** pytest-benchmark, `--benchmark-json`: seconds; samples only with `--benchmark-save-data` or in plain JSON. */
+/**
+ * Reads pytest-benchmark's JSON, whose times are in seconds. It has raw samples only if it was written with
+ * `--benchmark-json` or `--benchmark-save-data`; otherwise its statistics are used.
+ */
 import * as z from "zod";
 import { checked } from "../json-text.js";
 import { fromSamples, fromStatistics, type ForeignBench, type ToolResults } from "./record.js";

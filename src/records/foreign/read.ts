@@ -13,7 +13,7 @@ import { isTinybenchTable, printedRows, readTinybenchTable } from "./tinybench-t
 import { readTinybench, readVitestOutput, readVitestReport } from "./tinybench.js";
 
 /**
- * For each tool, the fields that identify its files. The last of them is a list, whose entries must have a given field.
+ * A tool's file is recognised by its top-level `fields`. The last of them is a list, whose first entry has `inner`.
  */
 const READERS: readonly {
   readonly fields: readonly string[];

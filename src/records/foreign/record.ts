@@ -1,6 +1,6 @@
 /**
- * The common form of other tools' results. These tools measure one program after the other. The order of the times is
- * lost, so drift of the machine is unknown. Such a result cannot fail a gate.
+ * The common format of results imported from other benchmark tools. These tools measure one program after the other
+ * instead of alternating, so machine drift cannot be told from a real change. Such a result never fails a CI gate.
  */
 import * as z from "zod";
 import { InputError } from "../../shared/errors.js";
@@ -85,7 +85,10 @@ export function fromSamples(id: string, samplesNs: readonly number[]): ForeignBe
   };
 }
 
-/** @throws InputError for a unit that is not a time */
+/**
+ * The number of nanoseconds in one `unit`.
+ * @throws InputError for a unit that is not a time
+ */
 export function nsOf(place: string, unit: string): number {
   if (shortUnitMs(unit) !== undefined) return quantityIn("ns", `1 ${unit}`)!;
   throw new InputError(`${place}: the unit must be ns, us, ms or s`);

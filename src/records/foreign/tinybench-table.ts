@@ -1,5 +1,6 @@
 /**
- * `bench.table()` of tinybench 2 to 6: as JSON, or as console.table prints it. Its texts are rounded, such as "1327.5 ± 0.92%".
+ * Reads the result of `bench.table()` in tinybench 2 to 6, either as JSON or as printed by console.table. Its cells are
+ * rounded text, such as "1327.5 ± 0.92%".
  */
 import { InputError } from "../../shared/errors.js";
 import { fromStatistics, type ForeignBench, type ToolResults } from "./record.js";

@@ -1,6 +1,6 @@
 /**
- * tinybench and the tools that use it: a list of tasks (name and result, as tinybench 2 to 6 has them), vitest 1 to 4
- * (`vitest bench --outputJson`) and vitest 5 (`vitest bench --reporter=json`). Milliseconds; calls timed one by one.
+ * Reads three formats based on tinybench: the task list of tinybench 2 to 6, `vitest bench --outputJson` (vitest 1 to
+ * 4), and `vitest bench --reporter=json` (vitest 5). Their times are in milliseconds, and each sample is one call.
  */
 import * as z from "zod";
 import { InputError } from "../../shared/errors.js";
@@ -33,20 +33,20 @@ const task = z.union([named.extend({ latency }), named.extend({ result }), named
 
 export function readTinybench(name: string, value: unknown): ToolResults {
   const tasks = checked(name, z.array(task).min(1), value).map((each) => {
-    const found = "result" in each ? each.result.latency : "latency" in each ? each.latency : null;
-    return { id: each.name, found };
+    const stats = "result" in each ? each.result.latency : "latency" in each ? each.latency : null;
+    return { id: each.name, stats };
   });
-  return { tool: "tinybench", ...foundOf(name, tasks) };
+  return { tool: "tinybench", ...splitByResult(name, tasks) };
 }
 
-/** Tasks with figures, and the names of the others. */
-function foundOf(
+/** Converts the tasks that have statistics to benches, and lists the names of those that have none. */
+function splitByResult(
   name: string,
-  tasks: readonly { readonly id: string; readonly found: Latency | null }[],
+  tasks: readonly { readonly id: string; readonly stats: Latency | null }[],
 ): Pick<ToolResults, "benches" | "empty"> {
   return {
-    benches: tasks.flatMap(({ id, found }) => (found === null ? [] : [benchOf(name, id, found)])),
-    empty: tasks.flatMap(({ id, found }) => (found === null ? [id] : [])),
+    benches: tasks.flatMap(({ id, stats }) => (stats === null ? [] : [benchOf(name, id, stats)])),
+    empty: tasks.flatMap(({ id, stats }) => (stats === null ? [id] : [])),
   };
 }
 
@@ -69,10 +69,10 @@ export function readVitestOutput(name: string, value: unknown): ToolResults {
   const groups = checked(name, outputJson, value).files.flatMap((each) => each.groups);
   const tasks = groups.flatMap(({ fullName, benchmarks }) =>
     benchmarks.map((each) => {
-      return { id: `${fullName} > ${each.name}`, found: "mean" in each ? each : null };
+      return { id: `${fullName} > ${each.name}`, stats: "mean" in each ? each : null };
     }),
   );
-  return { tool: "vitest", ...foundOf(name, tasks) };
+  return { tool: "vitest", ...splitByResult(name, tasks) };
 }
 
 const reported = z.object({
@@ -98,13 +98,13 @@ export function readVitestReport(name: string, value: unknown): ToolResults {
       one.tasks.map((each) => {
         return {
           id: `${fullName} > ${each.name}`,
-          found: "latency" in each ? each.latency : null,
+          stats: "latency" in each ? each.latency : null,
         };
       }),
     ),
   );
   const createdAt = startTime === undefined ? null : isoDate(name, startTime);
-  return { tool: "vitest", createdAt, ...foundOf(name, tasks) };
+  return { tool: "vitest", createdAt, ...splitByResult(name, tasks) };
 }
 
 function isoDate(name: string, ms: number): string {
@@ -113,23 +113,23 @@ function isoDate(name: string, ms: number): string {
   return new Date(ms).toISOString();
 }
 
-function benchOf(name: string, id: string, found: Latency): ForeignBench {
-  const samples = found.samples ?? [];
-  // A clock that is too coarse gives zeros: their figures are kept, but not their samples.
+function benchOf(name: string, id: string, stats: Latency): ForeignBench {
+  const samples = stats.samples ?? [];
+  // A coarse clock gives samples of 0. In that case, use the tool's statistics instead of the samples.
   if (samples.length > 0 && samples.every((ms) => ms > 0)) {
     return fromSamples(
       id,
       samples.map((ms) => ms * 1e6),
     );
   }
-  const count = found.samplesCount ?? found.sampleCount ?? samples.length;
+  const count = stats.samplesCount ?? stats.sampleCount ?? samples.length;
   if (count === 0) throw new InputError(`${name}: ${id} has no sample count`);
-  const median = found.p50 ?? found.median ?? 0;
+  const median = stats.p50 ?? stats.median ?? 0;
   return fromStatistics(id, count, {
-    meanNs: found.mean * 1e6,
-    stddevNs: found.sd * 1e6,
+    meanNs: stats.mean * 1e6,
+    stddevNs: stats.sd * 1e6,
     medianNs: median > 0 ? median * 1e6 : null,
-    minNs: found.min * 1e6,
-    maxNs: found.max > 0 ? found.max * 1e6 : null,
+    minNs: stats.min * 1e6,
+    maxNs: stats.max > 0 ? stats.max * 1e6 : null,
   });
 }

@@ -1,4 +1,4 @@
-/** The indexed data of a record: its entry, and the result of each row. */
+/** Extracts what the history's index stores about a timing record (its "findings"): a summary and row results. */
 import { rowName, type TimingRecord } from "../timing/record.js";
 
 /** A record as the history lists it. */
@@ -12,7 +12,7 @@ export interface HistoryEntry {
   readonly head: string | null;
   /** Class of its environment. */
   readonly class: string;
-  /** The number of rows, without canaries. */
+  /** The number of rows, not counting canaries, which only test the measurement itself. */
   readonly rows: number;
 }
 

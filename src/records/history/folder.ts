@@ -21,7 +21,7 @@ import type { HistoryStorage } from "./store.js";
 
 const INDEX = "index.sqlite";
 
-/** The statements as SQLite stores them. All versions have created the tables with this text. */
+/** The CREATE statements exactly as SQLite stores them. A table counts as hearsay's only if its statement matches. */
 const STATEMENTS = new Map(
   Object.entries(INDEX_TABLES).map(([table, columns]) => [
     table,
@@ -55,8 +55,8 @@ export async function setDamagedIndexAside(folder: string): Promise<void> {
   if ((await folderArchive(join(folder, "records")).keys()).length === 0)
     throw foreignFileError(file);
   const aside = ownName(`${file}.damaged`);
-  for (const end of ["-wal", "-shm", ""])
-    if (existsSync(file + end)) writing(file, () => renameSync(file + end, aside + end));
+  for (const suffix of ["-wal", "-shm", ""])
+    if (existsSync(file + suffix)) writing(file, () => renameSync(file + suffix, aside + suffix));
 }
 
 async function isDamaged(file: string): Promise<boolean> {
@@ -88,7 +88,7 @@ async function readIndex(name: string, file: string): Promise<readonly Findings[
     // A writer may have changed the file meanwhile.
     if (version <= INDEX_VERSION) return changedAt() === before ? all : [];
   } catch (error) {
-    // The records contain all data of the unreadable index.
+    // An unreadable index is treated as empty, because all its data can be read from the records.
     if (!(error instanceof InputError)) throw error;
   } finally {
     await database?.close();

@@ -1,9 +1,9 @@
-/** The tables of the index, the same in SQLite and PostgreSQL: their columns, and all statements on them. */
+/** The tables of the history's index, and all SQL statements on them. Both are the same in SQLite and PostgreSQL. */
 import { InputError } from "../../shared/errors.js";
 import type { Database, SqlValue } from "./database.js";
 import type { Findings, HistoryEntry, HistoryFigure, HistoryPoint, Placed } from "./findings.js";
 
-/** Raised when the tables change: an older index is filled again. Version 1 has no table of figures. */
+/** Increment this when the tables change, so that older indexes are rebuilt. Version 1 lacks the `figures` table. */
 export const INDEX_VERSION = 2;
 
 /** A table is recognised by this text, so a change needs a migration. PostgreSQL has DOUBLE PRECISION for REAL. */
@@ -32,20 +32,22 @@ export function checkVersion(name: string, version: number): void {
   throw new InputError(`${name} was written by a newer version of hearsay: update hearsay`);
 }
 
-/** Use it only for tables that were recognised as hearsay's own. */
+/** Reads and writes the index. The caller must first check that the tables are hearsay's own. */
 export class IndexTables {
   readonly #database: Database;
-  readonly #at: string;
+  readonly #tablePrefix: string;
 
-  /** @param at the prefix of each table's name: a quoted schema and a dot, or nothing */
-  constructor(database: Database, at = "") {
+  /** @param prefix the prefix of each table's name: a quoted schema and a dot, or nothing */
+  constructor(database: Database, prefix = "") {
     this.#database = database;
-    this.#at = at;
+    this.#tablePrefix = prefix;
   }
 
   /** Returns 0 for an index whose creation did not complete. */
   async version(): Promise<number> {
-    const [row] = await this.#database.all(`SELECT max(version) AS top FROM ${this.#at}versions`);
+    const [row] = await this.#database.all(
+      `SELECT max(version) AS top FROM ${this.#tablePrefix}versions`,
+    );
     return Number(row?.["top"]);
   }
 
@@ -119,19 +121,19 @@ export class IndexTables {
 
   #insert(table: string, values: readonly SqlValue[]): Promise<void> {
     const marks = values.map(() => "?").join(", ");
-    const sql = `INSERT INTO ${this.#at}${table} VALUES (${marks}) ON CONFLICT DO NOTHING`;
+    const sql = `INSERT INTO ${this.#tablePrefix}${table} VALUES (${marks}) ON CONFLICT DO NOTHING`;
     return this.#database.run(sql, values);
   }
 
   async #clear(): Promise<void> {
     for (const table of ["points", "figures", "records"]) {
-      await this.#database.run(`DELETE FROM ${this.#at}${table}`);
+      await this.#database.run(`DELETE FROM ${this.#tablePrefix}${table}`);
     }
   }
 
   /** The columns have the names and types of the fields. */
   async #select<Row>(columns: string, from: string): Promise<Row[]> {
-    const rows = await this.#database.all(`SELECT ${columns} FROM ${this.#at}${from}`);
+    const rows = await this.#database.all(`SELECT ${columns} FROM ${this.#tablePrefix}${from}`);
     return rows.map((row) => ({ ...row }) as Row);
   }
 }

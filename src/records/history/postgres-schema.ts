@@ -1,6 +1,6 @@
 /**
- * Finds the tables of a history in PostgreSQL. They have a schema of their own. Earlier versions put them into the
- * current schema, beside the user's tables; there they are recognised by their columns and by the hashes of the records.
+ * Finds, creates and migrates the history's tables in PostgreSQL, which have their own schema. Earlier versions put
+ * them beside the user's tables in the current schema, where they are recognised by their columns and record hashes.
  * No table is ever dropped.
  */
 import { InputError } from "../../shared/errors.js";
@@ -268,7 +268,10 @@ async function createMissingTables(database: Database, schema: string): Promise<
   }
 }
 
-/** @param acl a query for a list of rights, with one value */
+/**
+ * Lists the privileges in an access control list, and the roles that hold them.
+ * @param acl a query that selects the list; `value` fills its one placeholder
+ */
 async function listGrants(
   database: Database,
   acl: string,

@@ -1,6 +1,7 @@
 /**
- * The history: an archive of records, and an index of their findings. The index only saves time. Findings that it lacks
- * are read from the records, so a reader writes nothing, and a process that is killed while it adds leaves nothing to repair.
+ * The benchmark history: an archive of timing records, plus an index of their results (findings.ts). The index is only
+ * a cache: whatever it lacks is read from the records. So readers never write, and a writer that is killed midway
+ * leaves nothing to repair.
  */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";

@@ -1,7 +1,7 @@
 /**
- * The recording that the microscope shows: all events of a small cluster, in order of time. A simulated trial makes one,
- * and so can any program that sees the messages. As a file it has the heading on the first line and an event on each
- * further one; docs/microscope.md describes it.
+ * The recording format of the microscope, which draws a small cluster's messages as a diagram. A recording lists all
+ * events in time order, and can come from a simulated trial or from any program that sees the messages. The file is
+ * JSON Lines: a heading, then one event per line. docs/microscope.md describes it.
  */
 import * as z from "zod";
 import { shown } from "../../shared/check.js";
@@ -93,6 +93,7 @@ const changeSchema = z.strictObject({
   after: message.optional(),
 });
 
+/** A node goes down, pauses or comes back up. */
 const fateSchema = z.strictObject({
   at: time,
   node,
@@ -153,6 +154,12 @@ export function parseRecording(file: string, text: string): Recording {
   return { heading, events };
 }
 
+/** The nodes that an event refers to. */
+function nodesIn(event: SeenEvent): readonly number[] {
+  if ("message" in event) return [event.from, event.to];
+  return "apart" in event ? event.apart : [event.node ?? 0];
+}
+
 /** Checks that events are in order of time, and refer to existing nodes and messages. */
 function checkEvents(
   file: string,
@@ -163,13 +170,7 @@ function checkEvents(
   let last = 0;
   for (const [index, event] of events.entries()) {
     const where = `${file}: line ${index + 2}`;
-    const named =
-      "message" in event
-        ? [event.from, event.to]
-        : "apart" in event
-          ? event.apart
-          : [event.node ?? 0];
-    const unknown = named.find((each) => each >= nodes);
+    const unknown = nodesIn(event).find((each) => each >= nodes);
     if (unknown !== undefined) throw new InputError(`${where}: there is no node ${unknown}`);
     if (event.at < last)
       throw new InputError(`${where}: "at" must not be earlier than on the previous line`);

@@ -10,13 +10,13 @@ const ROUNDS_MAX = 1e6;
 /** The --max-rounds to suggest when trials stopped too early: enough for all timers, or twice as many. */
 export function roundsToTry({ maxRounds, neededRounds }: Stop): number {
   const rounds = neededRounds > maxRounds ? neededRounds : 2 * maxRounds;
-  // Two digits are easier to type.
+  // Round up to two significant digits, which is easier to type.
   const unit = 10 ** Math.max(0, Math.floor(Math.log10(rounds)) - 1);
   return Math.min(ROUNDS_MAX, Math.ceil(rounds / unit) * unit);
 }
 
 /**
- * Explains a measure that some trial lacks: the time at which the round limit stopped trials, and a limit to try.
+ * Returns when the round limit stopped trials, and a higher limit to try. Reports use it to explain a missing measure.
  * @returns `end` in the unit of the series' time; undefined when no trial stopped at the limit
  */
 export function cutShort(record: FinishedRun): { end: number; tryMaxRounds: number } | undefined {

@@ -1,4 +1,7 @@
-/** Stores the record of a sweep or a search. The same command has the same file, so a stopped run must not replace a finished one. */
+/**
+ * Writes the record of a sweep or a parameter search. Repeating a command gives the same file name, so this takes care
+ * that an interrupted run does not overwrite a more complete one.
+ */
 import { readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { withFolderLock } from "../folder-lock.js";
@@ -35,7 +38,7 @@ function readSweep(file: string): SweepRecord | undefined {
   try {
     return sweepRecordSchema.safeParse(JSON.parse(readFileSync(file, "utf8"))).data;
   } catch {
-    // Somebody has changed the file, so it is kept.
+    // An unreadable or hand-edited file must not be replaced.
     return undefined;
   }
 }

@@ -1,4 +1,7 @@
-/** The outcome of a paired measurement, in one word: one rule for exit codes, comments and outputs of CI. */
+/**
+ * Reduces a comparison of base and head to a one-word outcome, from which exit codes, pull request comments and CI
+ * outputs are all derived. A "canary" is a row that compares identical code, to detect a noisy machine.
+ */
 import type { Accepted } from "./accept.js";
 import type { TimingRecord, TimingRow } from "./record.js";
 

@@ -1,4 +1,7 @@
-/** Estimates how much longer one side of a pair takes, without a verdict. */
+/**
+ * Estimates a benchmark's time, and the ratio of head to base, each with its confidence interval but without a verdict.
+ * record.ts explains rounds, quads and blocks.
+ */
 import type { TimingRow } from "./record.js";
 import { studentTQuantile } from "../../shared/statistics/distributions.js";
 import { meanInterval } from "../../shared/statistics/interval.js";

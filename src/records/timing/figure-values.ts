@@ -2,7 +2,7 @@
 import { meanInterval } from "../../shared/statistics/interval.js";
 import type { MeasuredRound, TimingRow } from "./record.js";
 
-/** The values of the base and the head in one round of such a row. */
+/** The values of the base and the head in one round. Such a row stores them in place of its first two block times. */
 export function valuesOf({ quads: [quad] }: MeasuredRound): readonly [base: number, head: number] {
   return [quad!.ns[0], quad!.ns[1]];
 }

@@ -1,6 +1,6 @@
 /**
- * The stored form of a flaw. It has its own file because pages import flaws.ts and must not contain
- * zod.
+ * The schema of a flaw: a sign that a benchmark does not measure what it claims. It is separate from flaws.ts, because
+ * browser bundles import that file and must not include zod.
  */
 import * as z from "zod";
 

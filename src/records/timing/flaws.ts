@@ -1,4 +1,4 @@
-/** Signs that a row does not measure what it claims. */
+/** Interprets a benchmark row's flaws: signs that it does not measure what it claims. See flaw-schema.ts. */
 import type { Flaw } from "./flaw-schema.js";
 
 interface Checked {
@@ -17,14 +17,14 @@ const CAUSES: Readonly<Record<Flaw["kind"], string>> = {
 
 export const causeOfFlaw = ({ kind }: Flaw): string => CAUSES[kind];
 
-/** A changed result may be intended, so it only gets a warning. */
+/** Finds the flaw that the head returns a different value. That may be intended, so it causes only a warning. */
 export function resultFlaw({ flaws }: Checked): Flaw | undefined {
   return flaws?.find(({ kind }) => kind === "result");
 }
 
 /**
- * @returns the flaw that invalidates the row's ratio. A head that adds a flaw and is slower still
- * regresses.
+ * Finds the flaw that invalidates the row's ratio. For a regression, only the base's flaws count, so that a head cannot
+ * escape the verdict by adding one.
  */
 export function voidingFlaw({ flaws = [], verdict }: Checked): Flaw | undefined {
   const spoiling = flaws.filter(({ kind }) => kind !== "result");

@@ -1,6 +1,6 @@
 /**
- * Floors from A/A runs: ratios of two builds of one commit, by row, for one class of machine. A row's floor is
- * three robust standard deviations of its ratios for equal code.
+ * Noise floors: the smallest change of a benchmark that counts as real. They come from A/A runs, which compare two
+ * builds of the same commit on one class of machine. A floor is three robust standard deviations of these log ratios.
  */
 import * as z from "zod";
 import { InputError } from "../../shared/errors.js";
@@ -51,7 +51,7 @@ export function withRun(
   return { class: environmentClass, rows: Object.fromEntries(rows) };
 }
 
-/** A row's name may equal a property of Object.prototype. */
+/** A row's past log ratios. It uses hasOwn, because a row may have a name such as "constructor". */
 function pastOf(floors: Floors | null, id: string): readonly number[] {
   return floors !== null && Object.hasOwn(floors.rows, id) ? floors.rows[id]! : [];
 }

@@ -1,6 +1,7 @@
 /**
  * Merges the shards of a run, when all are present and belong to the same run. Also splits one record into parts. This
- * file changes no verdict: rows are judged together after the merge.
+ * file changes no verdict: rows are judged together after the merge. A "canary" is a row that compares identical code,
+ * and the "plan" lists the ids of all rows of the whole run.
  */
 import { InputError } from "../../shared/errors.js";
 import { sha256 } from "../../shared/sha256.js";

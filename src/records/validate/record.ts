@@ -5,7 +5,7 @@
 import * as z from "zod";
 import { measuredFields, RECORD_SCHEMAS } from "../head.js";
 
-/** The verdicts of a case, the best first. A measure can have all except the last. */
+/** The verdicts of a case, the best first. A single measure can have any of them except "skipped". */
 export const CASE_VERDICTS = ["pass", "open", "off", "fail", "shown", "skipped"] as const;
 const [pass, open, off, fail, shown] = CASE_VERDICTS;
 

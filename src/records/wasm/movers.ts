@@ -1,4 +1,4 @@
-/** Differences between the sizes of two modules. */
+/** Finds the "movers" between two WebAssembly modules: the functions whose size in bytes changed. */
 import type { ModuleSize } from "./record.js";
 
 export interface Mover {
@@ -12,12 +12,12 @@ const UNNAMED = "(unnamed functions)";
 /** Functions whose size changed, the largest change first; those without a name count together. */
 export function moversOf(before: ModuleSize, after: ModuleSize): Mover[] {
   const sums = [before, after].map(({ functions }) => {
-    const found = new Map<string, number>();
+    const bytesByName = new Map<string, number>();
     for (const { name, bytes } of functions) {
       const key = name ?? UNNAMED;
-      found.set(key, (found.get(key) ?? 0) + bytes);
+      bytesByName.set(key, (bytesByName.get(key) ?? 0) + bytes);
     }
-    return found;
+    return bytesByName;
   });
   const names = new Set(sums.flatMap((sum) => [...sum.keys()]));
   return [...names]

@@ -1,6 +1,6 @@
 /**
- * The record of a comparison of WASM with TypeScript: start-up phases, V8 tiers, three scopes, the
- * boundary, memory and the module's size. Times are in nanoseconds and sizes in bytes.
+ * The record of `hearsay wasm`, which compares WASM with TypeScript: start-up phases, V8 tiers, speed at three scopes
+ * (WASM_SCOPES), the cost of crossing the JS-WASM boundary, memory and module size. Times are in ns, sizes in bytes.
  * Each figure is stored with its raw samples.
  */
 import * as z from "zod";
@@ -73,6 +73,7 @@ const scopeRowSchema = z.strictObject({
   tsOverWasm: ratioSchema,
 });
 
+/** A line fitted to the times of a call: time = c0 + c1 * bytes. */
 const lineSchema = z.strictObject({
   /** The fixed cost of a call, in nanoseconds. */
   c0: z.number(),

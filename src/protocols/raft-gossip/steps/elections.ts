@@ -1,6 +1,7 @@
 /**
- * Elections (section 3.4 of the thesis). A voter that hears no leader asks for votes in a new term. A voter has one vote
- * a term, for a candidate whose log is not behind its own. Pre-votes and leases are those of etcd's raft.go.
+ * Raft elections (section 3.4 of Ongaro's thesis). A voter that hears from no leader asks for votes in a new term. Each
+ * voter casts one vote per term, and only for a candidate whose log is not behind its own. Pre-votes and leases follow
+ * etcd's raft.go.
  */
 import { AskPreVote, PreVote, Role, Voter, count, now, settings, voters, world } from "../model";
 import { lead } from "./leader";

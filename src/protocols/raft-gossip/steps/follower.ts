@@ -20,7 +20,7 @@ export function onAppend(voter: Voter, m: Append): void {
     return;
   }
   follow(voter, m.term);
-  // Old rumors must not keep a dead leader alive: only a newer round counts.
+  // Only a newer round resets the election timer. Otherwise, old relayed messages would hide a dead leader.
   if (!settings.relay || m.round > voter.heard) {
     voter.heard = m.round;
     watchAgreement();
@@ -40,7 +40,7 @@ export function onAppend(voter: Voter, m: Append): void {
 }
 
 /**
- * Later entries of the log stay, unless another leader wrote them.
+ * Stores the message's entries and advances the commit index. A longer log is truncated only if it conflicts with them.
  * @returns whether any entry was new
  */
 function appendEntries(voter: Voter, m: Append): bool {

@@ -62,7 +62,7 @@ function takeRequests(leader: Voter): bool {
   return requested > logged;
 }
 
-/** A heartbeat. With `quorumCheck` or `leaderLease` a leader steps down when no majority answers. */
+/** Sends a heartbeat if due. With `quorumCheck` or `leaderLease` a leader steps down when no majority answers. */
 export function onLeaderAlarm(leader: Voter): void {
   if (settings.leaderLease > 0 && votersInLease(leader) < majority()) {
     follow(leader, leader.term);
@@ -81,7 +81,10 @@ export function onLeaderAlarm(leader: Voter): void {
   }
   setAlarm(leader, leader.beatAt);
 }
-/** hashicorp/raft, checkLeaderLease. A pause of the leader itself also ends its lease. */
+/**
+ * Counts the leader and the voters that answered within the lease, like checkLeaderLease in hashicorp/raft. A pause of
+ * the leader itself also ends its lease.
+ */
 function votersInLease(leader: Voter): u32 {
   let found = 1;
   for (const other of voters) {

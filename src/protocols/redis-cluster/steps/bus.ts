@@ -52,7 +52,10 @@ export function onPong(node: Node, m: Pong): void {
   readBeat(node, m.from, m.beat, time);
 }
 
-/** Any data delays the timeout of an open ping. If the link was given up before, the ping is sent again. */
+/**
+ * Any message from a peer restarts the timeout of an unanswered ping to it. After half a timeout of silence Redis has
+ * closed the link, so the ping is then sent again.
+ */
 export function hearFrom(node: Node, peer: Node): void {
   const column = columnOf(peer);
   if (column == null || !node.awaited.has(column)) return;

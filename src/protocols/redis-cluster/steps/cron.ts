@@ -11,7 +11,7 @@ import { ageOf, columnNode, columnOf, isMaster, isReduced, stampOf, suspect } fr
 
 /** Each second, a node samples this many peers and pings the one with the oldest pong. */
 const SAMPLES = 5;
-/** Random streams: sampled nodes, their stand-ins, nodes of a block, others. */
+/** Random streams for the sampled peers, the columns that they borrow, and the targets of pingBlock and pingOwed. */
 const SAMPLE = 0xfc000000;
 const STAND_IN = 0xfc000010;
 const BLOCK = 0xfc000040;
@@ -61,7 +61,10 @@ export function watchPongs(node: Node, run: u32, time: u32): void {
   if (isReduced()) pingOwed(node, capacity);
 }
 
-/** @returns pings sent, at most `capacity` */
+/**
+ * Checks the block of 32 columns with the index `word`, and sends the pings that are due.
+ * @returns the number of pings sent, at most `capacity`
+ */
 function watchColumns(node: Node, word: u32, run: u32, time: u32, capacity: u32): u32 {
   const ownColumn = columnOf(node);
   const stamp = stampOf(time);
@@ -88,7 +91,10 @@ function watchColumns(node: Node, word: u32, run: u32, time: u32, capacity: u32)
   return pinged;
 }
 
-/** After half of the timeout the link is opened again. A ping goes over it once the other node can be reached. */
+/**
+ * Checks an unanswered ping. After half the timeout Redis reconnects, so the ping is resent each second if the peer is
+ * reachable. After the whole timeout the peer is suspected.
+ */
 function watchOpenPing(node: Node, column: u32, run: u32, time: u32): void {
   const silence = ageOf(stampOf(time), node.pings[column]);
   if (silence > sizes.halfTimeout && run == 0 && !isGone(c, node, columnNode(column))) ping(node, columnNode(column));

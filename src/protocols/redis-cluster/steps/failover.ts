@@ -11,7 +11,7 @@ import {
   adopt, ageOf, columnNode, columnOf, configEpochOf, isMaster, markFail, slotsColumn, stampOf, tenths,
 } from "./table";
 
-/** The name of the node that is FAIL. */
+/** The payload of a FAIL message: the failed node's name. */
 const FAIL_BYTES = 40;
 /** A replica waits 500 ms, up to 500 ms at random, and 1000 ms for each replica before it. */
 const DELAY_MS = 500;
@@ -124,7 +124,7 @@ export function broadcast(node: Node): void {
   }
 }
 
-/** Without another broadcast, the node starts to broadcast the next FAIL. */
+/** Whether the node has something to broadcast. If no broadcast is in progress, this starts the next pending FAIL. */
 function hasBroadcast(node: Node): bool {
   if (node.hasWon || node.isAsking || node.announcedFail != null) return true;
   const column = node.unannounced.next(0);

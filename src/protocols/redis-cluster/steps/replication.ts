@@ -5,7 +5,7 @@ import { Node, c, settings, shard, sizes } from "../model";
 import { mateOf } from "./seats";
 import { slotsColumn, tenths } from "./table";
 
-/** A process that starts has never had a link, so its data has no known age. */
+/** A value of `unlinkedAt`: the node has not reached its master since it restarted, so its data has no known age. */
 const NEVER_LINKED = 1;
 /** repl-ping-replica-period, in tenths of a second. */
 const PING_PERIOD = 100;

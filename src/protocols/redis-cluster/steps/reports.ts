@@ -109,7 +109,7 @@ function uncountReport(node: Node, column: u32, master: Node): void {
 function coin(node: Node, column: u32, master: Node): f64 {
   return threefry(getU32(c, SEED), (now * 0x9e3779b1) ^ (COIN | column), master, node) / TWO_TO_32;
 }
-/** True for one in `countUnit` reports. It reads the second word of the last coin. */
+/** True with probability 1 / `countUnit`. It uses the second random word of the preceding `coin` call. */
 function isWholeUnit(): bool {
   return (threefrySecond() as f64) * sizes.countUnit < TWO_TO_32;
 }

@@ -22,6 +22,7 @@ const FIRST_TIME = 665350;
 const FIRST_REPEAT = 720885;
 const EPOCH_MAX = 4095;
 
+/** The current time in tenths of a second, offset by FIRST_TIME. */
 export function tenths(): u32 {
   const phase = settings.randomPhase ? getU32(c, SEED) % RUNS : 0;
   return FIRST_TIME + phase + Math.floor(((now as f64) * RUNS) / period);
@@ -124,7 +125,7 @@ export function configEpochOf(node: Node): u32 {
   const slots = slotsColumn(node);
   return slots == null ? 0 : node.owners[slots].epoch;
 }
-/** The higher epoch owns the slots. */
+/** Records `member` as the owner of a group's slots, if its epoch is higher than the known owner's. */
 export function adopt(owner: Owner, epoch: u32, member: u32): void {
   if (epoch <= owner.epoch || epoch > EPOCH_MAX) return;
   owner.epoch = epoch;

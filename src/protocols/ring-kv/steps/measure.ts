@@ -4,11 +4,12 @@ import { Entry, Node, addTallies, c, cells, now, scratch, settings, shard } from
 import { waitingNow } from "./queue";
 import { beatTick, beatTicks, leaver, leaverHasLeft } from "./times";
 
-/** The nodes of a shard whose oldest heartbeat is measured. */
+/** The age of the oldest heartbeat is sampled on this many nodes per shard. */
 const WATCHERS = 8;
 
 export function measureRing(): void {
   forgetBelievers(c, settings.subjects);
+  // `unknowing[s]` counts the nodes that lack a heartbeat of instance s. The ages omit the instances in `ageless`.
   scratch.unknowing.clear();
   scratch.ageless.clear();
   for (let s = 0; s < settings.subjects; s++) if (!hasAge(s)) scratch.ageless.add(s);

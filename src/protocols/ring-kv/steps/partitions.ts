@@ -6,11 +6,14 @@
 import { SEED, cutRanges, drawBelow, getU32, isDue, rangeEnd, rangeFirst } from "../../../../assembly/internal";
 import { Node, Split, c, nodes, now, settings, sizes } from "../model";
 
+/** Random streams: the phase of a node's rejoin timer, the member that it contacts, and that member's partition. */
 const REJOIN_PHASE = 2;
-/** Random stream for the choice of a member. */
 const REJOIN = 0xfc110000;
 const REJOIN_SPLIT = 0xfc120000;
-/** dskit's memberlist: a probe at the worst local health, the shortest suspicion of up to 10 members, gossip to the dead. */
+/**
+ * Timings of dskit's memberlist: the probe interval at the worst local health score, the minimum suspicion timeout with
+ * up to 10 members, and how long dead members still receive gossip.
+ */
 const PROBE_MS = 40000.0;
 const SUSPICION_MS = 20000.0;
 const GOSSIP_TO_DEAD_MS = 30000.0;
@@ -79,7 +82,7 @@ export function rediscover(node: Node, sender: Node): void {
   }
 }
 
-/** A random member of a forgotten side, once in a rejoin interval. */
+/** Returns a random member of a forgotten side once per rejoin interval, and null at all other times. */
 export function memberToRejoin(node: Node): Node | null {
   if (node.splitCount == 0 || !isDue(c, node, sizes.rejoinPeriods, REJOIN_PHASE)) return null;
   const start = drawBelow(getU32(c, SEED), REJOIN_SPLIT, now, node, node.splitCount);

@@ -2,6 +2,7 @@
 import { phaseWord, ticksPerMs } from "../../../../assembly/internal";
 import { c, nodes, now, settings, sizes } from "../model";
 
+/** Random streams for phaseOf: each instance's own draw, and the common offset of the evenly spaced phases. */
 const BEAT_PHASE = 1;
 const EVEN_PHASE = 2;
 
@@ -29,7 +30,7 @@ function phaseOf(s: u32): f64 {
   const even = phaseWord(c, EVEN_PHASE, 0) / 4294967296.0 + (s * sizes.phaseStride) / settings.subjects;
   return even - Math.floor(even);
 }
-/** The instances that a tracked one represents. */
+/** w: the number of instances that each tracked instance represents. */
 export function weight(): f64 {
   return nodes.length / settings.subjects;
 }

@@ -2,7 +2,7 @@
 import { GRAPH, drawTick, getU32 } from "../../../../assembly/internal";
 import { Node, c, nodes, seeded } from "../model";
 
-/** Random stream for the words; the low byte numbers the attempt, bits 8..17 count rejected words. */
+/** Random stream for the choice of a peer. The low byte is the attempt; bits 8..17 belong to rejection sampling. */
 const HUNT = 0x3b000000;
 
 /**

@@ -11,7 +11,7 @@ const NODE_SALT = 0x9e3779b1;
 /** Words of a block of a split-block filter. */
 const BLOCK_WORDS = 8;
 
-/** Sets `isUnseen` for each of the first copies of the batch, and adds these copies to the filters of their nodes. */
+/** For the first `copies` entries of the batch: sets `isUnseen`, and adds the rumor to its receiver's filter. */
 export function askFilters(copies: u32): void {
   if (settings.filter == Filter.exact) return;
   const salt = seeded.word(TRIAL_SALT, 0, 0);

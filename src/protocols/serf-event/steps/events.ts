@@ -17,7 +17,7 @@ export function senderOf(event: u32): Node {
   if (event == 0 || settings.source == Source.one) return origin;
   return seeded.below(SENDERS, event, 0, nodes.length) as Node;
 }
-/** An event starts, unless its sender is down. */
+/** Creates an event at its sender. If the sender is down, the event gets the time 0 and is never sent. */
 export function giveBirth(event: u32): void {
   const node = senderOf(event);
   if (!shard.has(node)) return;
@@ -39,8 +39,9 @@ function isTooOld(node: Node, event: u32): bool {
 }
 
 /**
- * Reads the events of a message, the newest first, as a packet has them. A newer one can make an older one too old.
- * @param first the oldest event that had a slot when it was sent
+ * Handles a message's events newest first, as in a real packet. Order matters: a newer event advances the Lamport
+ * clock, which can make an older one too old.
+ * @param first the oldest event that had a slot when the message was sent
  * @returns whether one was new
  */
 export function takeCopies(node: Node, first: u32, events: Events, isExchange: bool): bool {
@@ -106,7 +107,7 @@ export function bufferedEvents(node: Node, events: Events): void {
   for (const slot of events) if (isTooOld(node, eventInSlot(slot, shard.over))) events.delete(slot);
 }
 
-/** A later event needs the slot. Counts the members that this event has reached, and frees the slot. */
+/** Frees an event's slot for a later event, after counting the members that it has reached. */
 export function retire(event: u32): void {
   const slot = slotOf(event);
   const wasSent = timeOf(event) > 0;

@@ -9,7 +9,7 @@ import { senderOf } from "./events";
 import { isQueued } from "./queue";
 import { ageOf, bornBefore, reachedShare, slotOf, timeOf } from "./spread";
 
-/** Follows the leaves of the shard's members, once in a step. */
+/** Advances each leave of the shard's members to its next stage, if due. Runs once per measurement step. */
 export function followLeaves(): void {
   shard.openLeaves = 0;
   const end = bornBefore(now);

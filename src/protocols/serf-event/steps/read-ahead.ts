@@ -1,6 +1,6 @@
 /**
- * Prefetches the rows that the next steps need, so that cache misses overlap. Most gossip intervals and pings need
- * none.
+ * Prefetches the state (the "rows") of the members in a batch, so that cache misses overlap. Idle members and the
+ * receivers of empty pings, which are the majority, are skipped.
  */
 import { readRows } from "../../../../assembly/kernels/read-ahead";
 import { TOUCHED, field, getU32, setU32 } from "../../../../assembly/internal";

@@ -14,6 +14,7 @@ export function openCarried(carried: Carried, term: u32, informed: Node): void {
   carried.informed = informed;
   carried.choices.clear();
 }
+/** Records a responder's vote for an entry, unless a vote of the same or a later term is already recorded. */
 export function carry(carried: Carried, entry: u32, term: u32, content: u32): void {
   const choice = carried.choices[entry - carried.first];
   if (term <= choice.term) return;

@@ -6,28 +6,29 @@ import { getU32, setU32 } from "../../../../assembly/internal";
 
 /**
  * Sets the counter selected by the mask `bit`.
- * @param at u32[words], value < 2^words
+ * @param address the start of the counters, a u32[words]
+ * @param value must be below 2^words
  */
-export function setCountdown(at: u32, words: u32, bit: u32, value: u32): void {
+export function setCountdown(address: u32, words: u32, bit: u32, value: u32): void {
   for (let word: u32 = 0; word < words; word++) {
-    const others = getU32(at, word) & ~bit;
-    setU32(at, word, ((value >>> word) & 1) == 1 ? others | bit : others);
+    const others = getU32(address, word) & ~bit;
+    setU32(address, word, ((value >>> word) & 1) == 1 ? others | bit : others);
   }
 }
 
 /** The mask of the non-zero counters. */
-export function countingDown(at: u32, words: u32): u32 {
-  let above: u32 = 0;
-  for (let word: u32 = 0; word < words; word++) above = above | getU32(at, word);
-  return above;
+export function countingDown(address: u32, words: u32): u32 {
+  let nonZero: u32 = 0;
+  for (let word: u32 = 0; word < words; word++) nonZero = nonZero | getU32(address, word);
+  return nonZero;
 }
 
 /** The largest counter in the mask `among`; 0 if the mask is empty. */
-export function highestCount(at: u32, words: u32, among: u32): u32 {
+export function highestCount(address: u32, words: u32, among: u32): u32 {
   let remaining = among;
   let number: u32 = 0;
   for (let word = words; word > 0; word--) {
-    const higher = remaining & getU32(at, word - 1);
+    const higher = remaining & getU32(address, word - 1);
     if (higher == 0) continue;
     remaining = higher;
     number = number | (1 << (word - 1));
@@ -35,25 +36,25 @@ export function highestCount(at: u32, words: u32, among: u32): u32 {
   return number;
 }
 /** The mask of the counters in `among` that equal `number`. */
-export function equalTo(at: u32, words: u32, number: u32, among: u32): u32 {
+export function equalTo(address: u32, words: u32, number: u32, among: u32): u32 {
   let remaining = among;
   for (let word: u32 = 0; word < words; word++) {
-    const digit = getU32(at, word);
+    const digit = getU32(address, word);
     remaining = remaining & (((number >>> word) & 1) == 1 ? digit : ~digit);
   }
   return remaining;
 }
 
 /** Decrements every non-zero counter. */
-export function countDown(at: u32, words: u32): void {
-  decrement(at, words, countingDown(at, words));
+export function countDown(address: u32, words: u32): void {
+  decrement(address, words, countingDown(address, words));
 }
 /** Decrements the counters in the mask `bits`, which must all be non-zero. */
-export function decrement(at: u32, words: u32, bits: u32): void {
+export function decrement(address: u32, words: u32, bits: u32): void {
   let borrow = bits;
   for (let word: u32 = 0; word < words; word++) {
-    const digit = getU32(at, word);
-    setU32(at, word, digit ^ borrow);
+    const digit = getU32(address, word);
+    setU32(address, word, digit ^ borrow);
     borrow = borrow & ~digit;
   }
 }

@@ -6,7 +6,7 @@ import { NONE, bornBy, bornTick, noteBroken, ticksPerMs, noteValue } from "../..
 import { Ledger, News, Node, Pull, c, cells, count, countRedundant, now, settings, shard } from "./decision.model";
 import { postedBytes } from "./posted-bytes";
 
-/** The histograms of ../decisions.ts. */
+/** Indexes of the latency histograms that ../decisions.ts reads. */
 const DECISION_TIMES = 0;
 const LEARNED_TIMES = 1;
 
@@ -99,7 +99,7 @@ export function hasNewRequests(ledger: Ledger): bool {
   return ledger.born != before;
 }
 
-/** The engine's current count of bytes. The two functions below count from this mark. */
+/** The engine's current count of sent bytes, to be passed to countLeaderBytes after the leader has acted. */
 export function bytesMark(): f64 {
   return postedBytes(c);
 }

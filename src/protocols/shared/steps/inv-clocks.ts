@@ -2,7 +2,7 @@
  * The Poisson clocks that trigger inv messages in Bitcoin Core. A link's queue holds the ids that the node has and the
  * peer does not know. Each outbound link has its own clock. All inbound peers share one, so an observer learns nothing
  * from extra links. A clock runs only while its queue is non-empty, and k outbound clocks are simulated by one timer at
- * k times the rate.
+ * k times the rate. In the names below, outbound links are "dialled" and inbound peers are "callers".
  */
 import { countQueuedDialled, drawWait } from "../../../../assembly/internal";
 import { Items, Link, Node, c, settings } from "./transaction.model";
@@ -39,14 +39,14 @@ export function firedLink(node: Node, clocks: u32): Link | null {
   }
   return null;
 }
-/** After such a timer: starts clocks for the queues that are left. */
+/** After a timer for `clocks` dialled links has fired, starts new clocks for the queues that are still non-empty. */
 export function restartDialledClocks(node: Node, clocks: u32): void {
   if (node.dialledClocks >= clocks) node.dialledClocks -= clocks;
   runDialledClocks(node);
 }
 /**
- * The callers' clock has fired. At a node that is down it starts again.
- * @returns whether the queues are sent
+ * Handles the expiry of the inbound peers' shared clock. If the node is down, the clock only restarts.
+ * @returns whether the node should now send its inbound queues
  */
 export function fireCallersClock(node: Node): bool {
   node.hasCallersClock = false;

@@ -4,14 +4,14 @@
 import { FIRST_KEY, SECOND_KEY, firstKey, getU32, mixed, mixedBelow, secondKey } from "../../../../assembly/internal";
 import { Node, c, nodes, seeded } from "./plain.model";
 
-/** A word that stays the same during a trial. For one purpose, different numbers get different words. */
+/** A random u32 that is constant during a trial. For one purpose, different numbers get different words. */
 export function fixedWord(number: u32, purpose: u32): u32 {
   return mixed(getU32(c, FIRST_KEY), getU32(c, SECOND_KEY), number, purpose);
 }
 export function fixedBelow(number: u32, purpose: u32, bound: u32): u32 {
   return mixedBelow(getU32(c, FIRST_KEY), getU32(c, SECOND_KEY), number, purpose, bound);
 }
-/** A number that is new in each tick. */
+/** A random number below `bound` that is drawn afresh in each tick. */
 export function freshBelow(number: u32, purpose: u32, bound: u32): u32 {
   return mixedBelow(firstKey(c), secondKey(c), number, purpose, bound);
 }

@@ -11,7 +11,10 @@ import { isGossip, spreadNewView, spreadViewChange } from "./pbft-spread";
 import { prepare, propose, requiredContent } from "./pbft-votes";
 import { NewView, Node, Validator, ViewChange, count, settings, validators } from "./pbft.model";
 
-/** The timer of a view change starts when a quorum has asked. Until then the validator repeats its request. A primary has no timer. */
+/**
+ * Requests the next view, with two exceptions. A primary never times out in its own view. And a pending view change
+ * times out only once a quorum has asked for it; until then, the validator repeats its request.
+ */
 export function onViewTimeout(replica: Validator): void {
   const hasTimedOut = replica.isChanging ? countRequestsFrom(replica, replica.view) >= quorum() : primaryOf(replica.view) != replica;
   if (hasTimedOut) requestView(replica, replica.view + 1);

@@ -127,7 +127,7 @@ function checkQuorums(replica: Validator, slot: Slot): void {
   advance(replica);
 }
 
-/** Entries are executed in their order. */
+/** Executes the decided entries in order, up to the first undecided one. */
 export function advance(replica: Validator): void {
   const known = replica.decided;
   let next = known;

@@ -14,7 +14,7 @@ const FAR: f64 = 3.0;
 const EARLY: f64 = -5.0;
 
 /**
- * Intervals are exponential (Cassandra): phi = silence / (mean ln 10).
+ * Phi for exponentially distributed intervals, as in Cassandra: silence / (mean * ln 10).
  * @param mean in the unit of silence, > 0
  */
 export function phiExponential(silence: f64, mean: f64): f64 {
@@ -22,7 +22,7 @@ export function phiExponential(silence: f64, mean: f64): f64 {
 }
 
 /**
- * Intervals are normal.
+ * Phi for normally distributed intervals.
  * @param deviation standard deviation, > 0
  */
 export function phiNormal(silence: f64, mean: f64, deviation: f64): f64 {
@@ -52,8 +52,8 @@ function tailOverDensity(z: f64): f64 {
 }
 
 /**
- * Akka's logistic approximation of the normal distribution (PhiAccrualFailureDetector). It reaches 8 at 5.2 deviations,
- * not 5.6.
+ * Akka's logistic approximation of the normal distribution (PhiAccrualFailureDetector). Its phi reaches 8 at 5.2
+ * standard deviations, and the exact phi at 5.6.
  */
 export function phiLogistic(silence: f64, mean: f64, deviation: f64): f64 {
   const z = (silence - mean) / deviation;

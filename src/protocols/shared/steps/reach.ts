@@ -26,7 +26,7 @@ export function isFullyConnected(c: u32): bool {
 
 /**
  * Number of nodes that `node` cannot reach. For nodes that are both down and cut off it uses the expected number.
- * @param memo two words of the running shard
+ * @param memo the address of two words of cache that belong to the current shard
  */
 export function countUnreachable(c: u32, memo: u32, node: u32): f64 {
   const nodes = toF64(getU32(c, NODES));

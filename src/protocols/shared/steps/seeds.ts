@@ -1,7 +1,7 @@
 /** Places the seed nodes: the ids are split into equal ranges, with one seed in the middle of each. */
 import { Node, nodes } from "./plain.model";
 
-/** @param seeds how many there are, above 0 */
+/** The seed node with this index, out of `seeds` (at least 1). */
 export function seedNode(seeds: u32, index: u32): Node {
   const stride = Math.floor(nodes.length / seeds);
   return nodes[index * stride + (stride >>> 1)];

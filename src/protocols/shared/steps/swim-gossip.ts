@@ -23,7 +23,7 @@ const MIB = 1048576.0;
 /** `States` packs three members per word, each with a 2-bit status and an 8-bit incarnation. */
 const STATE_BITS = 10;
 
-/** Sets the timer for the node's next beat, when it has news and no timer. */
+/** Schedules the node's next gossip interval, if it has queued updates and none is scheduled. */
 export function setGossipTimer(node: Node): void {
   if (!node.busy || node.queued.isEmpty() || node.gossipDue != 0 || sizes.gossipTicks == 0) return;
   const phase = phaseWord(c, GOSSIP_PHASE, node) % sizes.gossipTicks;
@@ -120,7 +120,7 @@ export function onExchangeAnswer(node: Node, m: Exchange): void {
   if (sizes.refusedMiB > 0) count.exchangesRefused++;
   if (sizes.refusedMiB > 0 || !mergeStates(node, m.states)) countRedundant();
 }
-/** A node that refuses an exchange closes the connection at its limit. */
+/** The bytes of a full state exchange. A refused one counts only up to the limit, where the receiver disconnects. */
 function stateSize(): u32 {
   return wireSize(c, sizes.refusedMiB > 0 ? sizes.refusedMiB * MIB : 1.0 * nodes.length * sizes.memberBytes);
 }
@@ -135,8 +135,9 @@ function writeStates(node: Node, m: Exchange | null): void {
   }
 }
 /**
- * Suspected and dead members become suspects, so that they can refute. A member that has left keeps that
- * status.
+ * Applies a peer's full state. Members that it lists as suspected or dead only become suspects, so that they can
+ * refute. A member that has left keeps that status.
+ * @returns whether anything was new
  */
 function mergeStates(node: Node, states: States): bool {
   let isNew = false;

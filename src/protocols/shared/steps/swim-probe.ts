@@ -21,7 +21,7 @@ import {
 const TARGETS = 0xed000000;
 const HELPERS = 0xe9000000;
 const ORDER = 0xd0000000;
-/** Numbers of a node's packets within a tick. */
+/** Ids for the packets that a node sends in one tick, so that `pack` draws separate random numbers for each. */
 const PING_PACKET = 0;
 const FIRST_REQUEST_PACKET = 1;
 const ACK_PACKET = 9;
@@ -77,7 +77,7 @@ function endProbe(node: Node, sequence: u32): void {
   if (probe.health > 0) probe.health--;
 }
 
-/** Helpers that sent no nack count against the node's own health. */
+/** Ends an unanswered probe and accuses the target. Each missing nack also worsens the node's own health. */
 function failProbe(node: Node): void {
   const probe = node.probe;
   // A node that was paused at the timeout asks now, too late for any answer.

@@ -46,7 +46,10 @@ function resumeTimers(node: Node): void {
   node.busy = hasNews || hasTimers || node.probe.health > 0 || node.relays.some((relay) => relay.sequence != 0);
 }
 
-/** Any message may bring news. onGossip sets the timer itself, and only then reads the node's row. */
+/**
+ * Any message may bring news, so the gossip timer is set afterwards. onGossip does that itself, and only if there was
+ * news, which saves reading the node's row for redundant gossip.
+ */
 export function onMessage(node: Node, m: Message): void {
   if (m.kind == Kind.gossip) {
     onGossip(node, m as Gossip);

@@ -20,6 +20,7 @@ const REMARKS = { value: "keep the rest of the line", variable: "change this whe
 export function diffLines(hunks: readonly Hunk[], nameOf: NameOf): string[] {
   const nameAt = (file: number): string => nameOf(file) ?? `file ${file}`;
   const lineHunks = mergeAdjacent(hunks.filter(({ kind }) => kind === "lines"));
+  // The net number of lines that earlier hunks have added to the current file.
   let shift = 0;
   const patchLines = lineHunks.flatMap((hunk, index) => {
     const startsFile = hunk.file !== lineHunks[index - 1]?.file;
@@ -32,12 +33,10 @@ export function diffLines(hunks: readonly Hunk[], nameOf: NameOf): string[] {
   const manualEdits = hunks.flatMap(({ kind, file, line, removed, added, target }) => {
     if (kind === "lines") return [];
     if (kind === "command") return added;
+    const headWithoutFile =
+      kind === "variable" ? REMARKS.variable : `add to ${target ?? "the configuration"}`;
     const head =
-      file !== null
-        ? `${nameAt(file).trimEnd()}, line ${line}: ${REMARKS[kind]}`
-        : kind === "variable"
-          ? REMARKS.variable
-          : `add to ${target ?? "the configuration"}`;
+      file === null ? headWithoutFile : `${nameAt(file).trimEnd()}, line ${line}: ${REMARKS[kind]}`;
     return [`@@ ${head} @@`, ...prefixLines("-", removed), ...prefixLines("+", added)];
   });
   return [...patchLines, ...manualEdits];

@@ -47,7 +47,7 @@ export function adviceContent(
   if (records.length > 1)
     throw new InputError(`a report can show only one advice record, got ${records.length}`);
   const record = records[0]!;
-  const { read, outcome, status, answers, change } = record;
+  const { read, answers, change } = record;
   const nameOf: FileName = (file) => files?.[file - 1] ?? record.fileNames?.[file - 1] ?? undefined;
   const notes = record.notes.map((note) =>
     note.file === null ? note.text : `${placeText(note, nameOf)}: ${note.text}`,
@@ -62,7 +62,6 @@ export function adviceContent(
   const [answer = "", ...explanations] = [...texts, ...hostNotes(record)];
   const [chart, ...otherCharts] = chartsOf(record);
   const sections = sectionsOf(record, nameOf, otherCharts);
-  const needsChange = outcome === "missed" || outcome === "impossible" || risks.length > 0;
   const cluster = `${formatCount(read.nodes)} ${read.preset === "consul-raft" ? "servers" : "nodes"}${read.preset === "consul-wan" ? " in the WAN pool" : ""}`;
   return {
     ...ofRecords(records, sections),
@@ -73,14 +72,7 @@ export function adviceContent(
     notes: [...explanations, ...causeNotes(record), ...stallNotes(record), ...notes],
     // With a change, the answer is about the changed settings.
     goals: change === null ? goalsOf(answers) : goalsOf(change.answers, "with the change"),
-    state:
-      status === "partial"
-        ? "partial"
-        : needsChange
-          ? "missed"
-          : outcome === "undecided"
-            ? outcome
-            : "fine",
+    state: stateOf(record, risks.length > 0),
     status: `${read.system} with ${cluster}: ${plural(answers.trials, "trial")} of ${read.protocol} from seed ${record.seed}.`,
     chart,
     terminal: () => terminalBlocks(record, names, patch),
@@ -88,13 +80,20 @@ export function adviceContent(
   };
 }
 
-/** The chart that answers the question is the first. */
+function stateOf({ status, outcome }: AdviceRecord, hasHostRisks: boolean): ReportContent["state"] {
+  if (status === "partial") return "partial";
+  if (outcome === "missed" || outcome === "impossible" || hasHostRisks) return "missed";
+  return outcome === "undecided" ? "undecided" : "fine";
+}
+
+/** The report's charts, starting with the one that best supports the answer. */
 function chartsOf(record: AdviceRecord): ChartWithTable[] {
   const { goals } = record.answers;
   const times = timesChart(record);
   const pauses = pauseChart(record);
-  const isOfTimes = goals.length > 0 && goals.every(({ measure }) => measure !== "longestPause");
-  return [tradeOffChart(record), ...(isOfTimes ? [times, pauses] : [pauses, times])].filter(
+  const hasOnlyTimeGoals =
+    goals.length > 0 && goals.every(({ measure }) => measure !== "longestPause");
+  return [tradeOffChart(record), ...(hasOnlyTimeGoals ? [times, pauses] : [pauses, times])].filter(
     isWorthDrawing,
   );
 }

@@ -11,11 +11,12 @@ type Head = Pick<Fact, "name" | "unit" | "measure" | "note">;
 
 export function factsOf(record: AdviceRecord): Fact[] {
   const { answers, change, words } = record;
-  const last = change?.answers ?? answers;
+  const advised = change?.answers ?? answers;
   const fact = factMaker(record);
   const { label, measure } = answers.times[0]!;
-  const clear = clearPoint(last);
-  const zone = last.losses?.[0];
+  const clear = clearPoint(advised);
+  const zone = advised.losses?.[0];
+  // Show the pause that the timers prove safe, unless it is at most half of the longest that passed the trials.
   const isProved = (answers.pause?.safeMs ?? 0) > (answers.longestPauseMs ?? 0) / 2;
   return [
     ...fact(
@@ -86,14 +87,14 @@ function firstLoss({ losses }: Answers): Reading {
 
 /** Returns a function that builds a tile from the values before and after the change. A missing value yields no tile. */
 function factMaker({ answers, change }: AdviceRecord) {
-  const last = change?.answers ?? answers;
+  const advised = change?.answers ?? answers;
   return (
     head: Head,
     better: "lower" | "higher",
     read: (side: Answers) => Reading | undefined,
   ): Fact[] => {
     const before = read(answers);
-    const now = read(last);
+    const now = read(advised);
     if (now === undefined) return [];
     return [
       change === null || before === undefined

@@ -22,6 +22,7 @@ export interface Names {
   readonly addresses?: readonly Address[] | undefined;
 }
 
+/** At most this many critical hosts are described. The rest are only counted. */
 const RISKS_MAX = 3;
 
 /** The address of the node on a source line. Undefined if several nodes share the line, as in a JSON string. */

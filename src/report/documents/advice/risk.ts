@@ -13,12 +13,12 @@ import { formatValue, plural } from "../../format.js";
 import { tableOf, type Table } from "../../table.js";
 import { sidesOf, timeText, victimText } from "./words.js";
 
-/** Two significant digits. */
+/** Rounds to two significant digits. */
 export const twoDigits = (value: number): number => Number(value.toPrecision(2));
-/** A share is never rounded to 100 %. */
+/** Formats a share as a percentage, without rounding a share below 1 up to 100 %. */
 const percent = (share: number): string =>
   `${share > 0.99 && share < 1 ? Math.floor(1000 * share) / 10 : twoDigits(100 * share)} %`;
-/** An upper bound is rounded up. */
+/** Formats an upper bound as a percentage. It rounds up, so that the bound stays true. */
 const upperBoundText = (share: number): string => {
   const unit = 10 ** (Math.floor(Math.log10(share)) - 1);
   return percent(Math.min(1, Math.ceil(share / unit - 1e-9) * unit));
@@ -45,6 +45,7 @@ export function clearPoint({ pause, longestPauseMs }: Answers): PausePoint | und
 }
 
 function pauseTable(record: AdviceRecord): Table {
+  // Each row is [settings, pause length, alarms, risk].
   const rows = sidesOf(record).flatMap(([side, { pause }]) => [
     ...(pause?.safeMs
       ? [[side, `up to ${timeText(pause.safeMs)}`, "", "none, proved by the timers"]]
@@ -190,7 +191,7 @@ export function stallNotes({ stalls, answers, change, words }: AdviceRecord): st
     `Read ${plural(Math.round(count), "stall")} from ${plural(nodes, "node")} in ${spanText(overMs)}, ${longest}. hearsay assumes that ${who} as often as ${nodes === 1 ? "that node" : "one of them"}.`,
     unbounded > 0
       ? "Stalls above the last bucket count as alarms, because their length is unknown."
-      : // When three events are expected, the chance to see none is 5 %.
+      : // The rule of three: if no event was seen, the 95 % upper bound of the expected count is 3.
         `The file may have missed rare, longer stalls. It shows only that the cluster has fewer than ${weekText(3 * weekly)} of them per week.`,
     form === "histogram" &&
       "The estimate assumes that stalls are spread evenly within each bucket. The bounds use the bucket's edges.",

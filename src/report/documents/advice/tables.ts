@@ -21,7 +21,7 @@ import {
 
 /** The series style whose marker is a cross. */
 const GOAL_STYLE = 4;
-/** A shorter time without an alarm shows nothing about a rare event. */
+/** An alarm rate of 0 is shown only if at least this many node-hours were simulated. Less would prove nothing. */
 const CALM_HOURS_MIN = 1;
 const UNSEEN = "not in the trial";
 

@@ -25,7 +25,7 @@ export function placeText({ file, line }: Pick<Hunk, "file" | "line">, nameOf: F
 export const lostText = ({ of, unit, isRead }: Loss): string =>
   `1 of ${plural(of, unit)}${isRead ? "" : " (assumed layout)"}`;
 
-/** null when a trial did not see the event. */
+/** The mean time until an event, or null unless the event happened in every trial. */
 export function meanOf({ trials }: Answers, { ms }: Answers["times"][number]): number | null {
   return ms.count < trials ? null : ms.mean;
 }

@@ -17,8 +17,8 @@ export const ROUND_KERNELS: ReadonlyMap<string, string> = new Map([
 
 /** The measured results for ROUND_KERNELS, in that order. */
 export function mainRows(rows: readonly BenchRow[]): BenchRow[] {
-  const judged = headlineRows(rows);
-  return [...ROUND_KERNELS.keys()].flatMap((id) => judged.filter((row) => row.id === id));
+  const atHeadlineSize = headlineRows(rows);
+  return [...ROUND_KERNELS.keys()].flatMap((id) => atHeadlineSize.filter((row) => row.id === id));
 }
 
 /** The speed-ups of ROUND_KERNELS and of the whole round. */
@@ -42,12 +42,12 @@ export function kernelRatioChart(
   rows: readonly BenchRow[],
   id = "kernel-ratios",
 ): ChartWithTable | undefined {
-  const judged = headlineRows(rows);
+  const atHeadlineSize = headlineRows(rows);
   const series = ["ts", "c"]
     .map((name) => ({
       label: variantLabel(name),
       style: styleOf(name, 2),
-      values: judged.map((row) => dotOf(findVariant(row, name)?.overWasm)),
+      values: atHeadlineSize.map((row) => dotOf(findVariant(row, name)?.overWasm)),
     }))
     .filter(({ values }) => values.some((value) => value !== null));
   if (series.length === 0) return undefined;
@@ -56,7 +56,7 @@ export function kernelRatioChart(
   const summary = `WASM is faster than TypeScript in ${faster} of ${ts.length} benchmarks. ${DECIDED_BY}`;
   const texts = { id, title: "Time relative to WASM", summary };
   const model = ratioDots(
-    { ...texts, rows: judged.map((row) => row.id), series },
+    { ...texts, rows: atHeadlineSize.map((row) => row.id), series },
     "time ÷ WASM time",
   );
   return withTable(model, "Benchmark");
@@ -72,15 +72,17 @@ export function tsRatios(rows: readonly BenchRow[]): NamedRatio[] {
 
 /** Times of one bench against its size, all variants; undefined where only one size was measured. */
 export function kernelSizeChart(id: string, rows: readonly BenchRow[]): ChartWithTable | undefined {
-  const own = rows.filter((row) => row.id === id);
-  const first = own[0];
-  if (first === undefined || own.length < 2) return undefined;
-  const names = [...new Set(own.flatMap(({ arms: variants }) => variants.map(({ name }) => name)))];
+  const benchRows = rows.filter((row) => row.id === id);
+  const first = benchRows[0];
+  if (first === undefined || benchRows.length < 2) return undefined;
+  const names = [
+    ...new Set(benchRows.flatMap(({ arms: variants }) => variants.map(({ name }) => name))),
+  ];
   const series: LineSeries[] = names
     .map((name, place) => ({
       label: variantLabel(name),
       style: styleOf(name, place),
-      points: own.flatMap((row): [number, number][] => {
+      points: benchRows.flatMap((row): [number, number][] => {
         const summary = findVariant(row, name)?.summary;
         return summary ? [[row.size, summary.p50]] : [];
       }),
@@ -93,7 +95,7 @@ export function kernelSizeChart(id: string, rows: readonly BenchRow[]): ChartWit
     title: first.title,
     summary: sizeSummary(first, series),
     kind: "lines",
-    x: spanAxis("size", "count", [first.size, own.at(-1)!.size]),
+    x: spanAxis("size", "count", [first.size, benchRows.at(-1)!.size]),
     y: logAxis(`ns per ${first.operation}`, "number", times),
     series,
   });

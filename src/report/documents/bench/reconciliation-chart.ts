@@ -1,4 +1,4 @@
-/** The bytes needed to find the difference of two sets, by the number of differences. */
+/** Charts the bytes that each method needs to find the difference of two sets, against the number of differences. */
 import type { ReconcileRow } from "../../../records/bench/record.js";
 import { logAxis, spanAxis } from "../../chart-axes.js";
 import { reconcileTable } from "./tables.js";

@@ -45,6 +45,7 @@ export function overviewVariants(row: BenchRow): BenchVariant[] {
   );
 }
 
+/** Whether a variant's ratio may be due to chance, and so gets the CHANCE mark. */
 export function isChance({ status, overWasm }: BenchVariant): boolean {
   if (status === "wrong" || overWasm === null) return false;
   return !isSure(overWasm) || overWasm.ci95[1]! > REACH_MAX * overWasm.ratio;

@@ -1,4 +1,4 @@
-/** The table and charts for the whole-round benchmark, by node count and worker count. */
+/** The table and charts for the benchmark of a whole gossip round of replica-sync, by node count and worker count. */
 import type { BenchRow } from "../../../records/bench/record.js";
 import { formatBytes, formatCount } from "../../../shared/units.js";
 import { fittingAxis, spanAxis } from "../../chart-axes.js";

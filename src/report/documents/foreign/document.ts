@@ -110,7 +110,7 @@ function importTable({ tool, benches }: ForeignRun): Table {
   ]);
 }
 
-/** The shortest and the longest mean. The tools do not pair their samples, so nothing is called faster. */
+/** The headline gives the shortest and the longest mean. It names no winner, because the samples are not paired. */
 function answerOf(
   benches: ForeignRun["benches"],
   tools: string,

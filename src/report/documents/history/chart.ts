@@ -47,7 +47,7 @@ export function trendChart(series: TrendSeries, id: string, name: string): Chart
   };
 }
 
-/** The points are at 1, 2, 3 and so on. */
+/** An x axis that labels the positions 1, 2, 3 and so on with the points' commits. */
 export function commitAxis(points: readonly { readonly commit: string }[]): Axis {
   const names = points.map(({ commit }) => shortCommit(commit).slice(0, 7));
   return { label: "measured commits, oldest first", format: "count", scale: "linear", names };
@@ -58,12 +58,12 @@ function levels({ points, breaks }: TrendSeries): ScatterLine[] {
   // Only the latest points are searched for breaks, so draw no level through older ones.
   const first = Math.max(0, points.length - SERIES_POINTS_MAX);
   const starts = [first, ...breaks.map(({ index }) => index)];
-  return starts.map((start, at) => {
-    const end = starts[at + 1] ?? points.length;
+  return starts.map((start, levelIndex) => {
+    const end = starts[levelIndex + 1] ?? points.length;
     const level = Math.expm1(levelOf(points.slice(start, end)));
     return {
-      label: at === 0 ? "" : changeText(breaks[at - 1]!.size),
-      style: at === 0 ? 6 : 1,
+      label: levelIndex === 0 ? "" : changeText(breaks[levelIndex - 1]!.size),
+      style: levelIndex === 0 ? 6 : 1,
       points: [
         [start + 0.5, level],
         [end + 0.5, level],

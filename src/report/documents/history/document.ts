@@ -48,14 +48,14 @@ export function trendContent(
   const work = trend.figures.filter(isWork);
   const counts = workCharts(work);
   const first = trends[0] ?? counts[0];
-  const isCounted = named.length === 0 && work.length > 0;
-  const found = isCounted ? workAnswer(work, options.timingOf) : answerOf(named);
+  const hasOnlyCounts = named.length === 0 && work.length > 0;
+  const found = hasOnlyCounts ? workAnswer(work, options.timingOf) : answerOf(named);
   const sections = [
     ...section("changes", ["Changes", "Step changes"], changeBlocks(named, options)),
     ...section("trends", "Trends", charts("narrow", trends.slice(1))),
     ...section("rows", "All benchmarks", table(rowsTable(named))),
     ...section("work", "Counted work", [
-      ...(isCounted ? [] : [text(COUNT_LIMITS, "lead")]),
+      ...(hasOnlyCounts ? [] : [text(COUNT_LIMITS, "lead")]),
       ...table(workTable(work, options.timingOf)),
       ...charts(
         "narrow",
@@ -75,7 +75,7 @@ export function trendContent(
       ...found.notes,
       ...(work.length === 0
         ? []
-        : [isCounted ? COUNT_LIMITS : workAnswer(work, options.timingOf).answer]),
+        : [hasOnlyCounts ? COUNT_LIMITS : workAnswer(work, options.timingOf).answer]),
     ],
     goals: [],
     state: "fine",
@@ -89,7 +89,7 @@ export function trendContent(
   };
 }
 
-const WITHIN =
+const SAME_COMMIT_NOTE =
   "A change within one commit comes from the machine or its packages, not from the code.";
 
 function terminalBlocks({ series, others, ...trend }: Trend, options: TrendOptions): Block[] {
@@ -101,7 +101,7 @@ function terminalBlocks({ series, others, ...trend }: Trend, options: TrendOptio
   return [
     ...table(rowsTable(named)),
     ...changeBlocks(named, options),
-    ...(isWithin ? [text(WITHIN)] : []),
+    ...(isWithin ? [text(SAME_COMMIT_NOTE)] : []),
     ...table(workTable(trend.figures.filter(isWork), options.timingOf)),
     ...table(figuresTable(options.isChosen === true ? figures : changed)),
     ...(steady === 0 ? [] : [text(`${plural(steady, "exact figure")} never changed.`)]),
@@ -159,7 +159,7 @@ function answerOf(named: readonly NamedSeries[]): Pick<PageContent, "answer" | "
     return { answer: "Nothing has been measured against a reference yet.", notes: [] };
   const changes = changesOf(named);
   const judged = named.filter(({ series }) => series.points.length >= POINTS_MIN).length;
-  const short = named.length - judged;
+  const tooShortCount = named.length - judged;
   const counts: Fact[] = [
     {
       name: "Step changes",
@@ -170,7 +170,9 @@ function answerOf(named: readonly NamedSeries[]): Pick<PageContent, "answer" | "
     { name: "Benchmarks with enough points", unit: "count", value: judged, total: named.length },
   ];
   const notes =
-    short === 0 ? [] : [`A benchmark needs at least ${POINTS_MIN} points to show a change.`];
+    tooShortCount === 0
+      ? []
+      : [`A benchmark needs at least ${POINTS_MIN} points to show a change.`];
   const [first] = changes;
   const unconfirmed = unconfirmedSentences(named);
   if (unconfirmed.length > 0)
@@ -179,12 +181,8 @@ function answerOf(named: readonly NamedSeries[]): Pick<PageContent, "answer" | "
     const [latest, ...others] = unconfirmed;
     if (latest !== undefined)
       return { answer: latest, facts: counts, notes: [...others, ...notes] };
-    const rows =
-      short > 0
-        ? `${judged} of ${named.length} benchmarks`
-        : judged === 1
-          ? named[0]!.name
-          : `${judged} benchmarks`;
+    const allRows = judged === 1 ? named[0]!.name : `${judged} benchmarks`;
+    const rows = tooShortCount > 0 ? `${judged} of ${named.length} benchmarks` : allRows;
     const answer =
       judged === 0
         ? "There are too few points to detect a change."

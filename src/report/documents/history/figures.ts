@@ -1,6 +1,6 @@
 /**
- * The behaviour of protocols and the sizes of built files, commit by commit. They are exact, so
- * every difference counts.
+ * Builds the commit-by-commit series of the history's exact "figures": protocol results with a fixed seed, sizes of
+ * built files, and step counts. They have no noise, so every difference counts.
  */
 import { rowName } from "../../../records/timing/record.js";
 import { WORK_UNIT } from "../../../records/timing/work.js";

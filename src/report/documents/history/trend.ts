@@ -33,6 +33,7 @@ export interface TrendPoint {
   readonly high: number;
 }
 
+/** A step change in a benchmark's time. */
 export interface TrendBreak {
   /** First point of the new level. */
   readonly index: number;
@@ -95,7 +96,7 @@ export function namedSeries(all: readonly TrendSeries[]): readonly NamedSeries[]
 const NOISE_FLOOR = 1.5;
 
 /**
- * The chain of pinned references.
+ * The chain of pinned references. Each "anchor" record, which times a new reference against the last, extends it.
  * @param entries oldest first
  */
 export function referencesOf(entries: readonly HistoryEntry[]): readonly Reference[] {
@@ -117,11 +118,11 @@ export function trendOf({ entries, points, figures }: Findings, orderOf: OrderOf
     ({ purpose, base }) => purpose !== "calibrate" && base !== null && pinned.includes(base),
   );
   const byKey = Map.groupBy(points, ({ key }) => key);
-  const found = new Map<string, SeriesDraft[]>();
+  const draftsByName = new Map<string, SeriesDraft[]>();
   for (const entry of used) {
-    for (const point of byKey.get(entry.key) ?? []) addPoint(found, entry, point, pinned);
+    for (const point of byKey.get(entry.key) ?? []) addPoint(draftsByName, entry, point, pinned);
   }
-  const series = [...found.values()]
+  const series = [...draftsByName.values()]
     .flat()
     .map((one) => finishSeries(one, orderOf))
     .sort((a, b) => a.row.localeCompare(b.row) || a.class.localeCompare(b.class));
@@ -146,7 +147,7 @@ interface SeriesDraft {
 
 /** @param pinned the references, oldest first */
 function addPoint(
-  found: Map<string, SeriesDraft[]>,
+  draftsByName: Map<string, SeriesDraft[]>,
   entry: HistoryEntry,
   point: HistoryPoint,
   pinned: readonly string[],
@@ -154,7 +155,7 @@ function addPoint(
   const { base, head, key, createdAt, class: environmentClass, purpose } = entry;
   if (base === null || head === null) return;
   const name = JSON.stringify([point.row, environmentClass]);
-  const earlier = found.get(name) ?? [];
+  const earlier = draftsByName.get(name) ?? [];
   let draft = earlier.findLast(({ offsets }) => offsets.has(base));
   if (draft === undefined) {
     // This reference is not linked to an existing series. Start a new series if it is newer; otherwise drop the point.
@@ -168,7 +169,7 @@ function addPoint(
       offsets: new Map([[base, 0]]),
       floor: 0,
     };
-    found.set(name, [...earlier, draft]);
+    draftsByName.set(name, [...earlier, draft]);
   }
   const offset = draft.offsets.get(base)!;
   const [value, low, high] = [point.delta, point.low, point.high].map((each) => each + offset) as [

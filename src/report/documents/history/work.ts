@@ -66,6 +66,7 @@ function isUnexplained({ size, time }: WorkChange): boolean {
   return Math.abs(size) > 2 * TIME_CHANGE_MIN && Math.sign(size) * time < TIME_CHANGE_MIN / 2;
 }
 
+/** The log ratio that ranks a change: that of the time if it disagrees with the steps, else that of the steps. */
 function growthOf(change: WorkChange): number {
   return isUnexplained(change) ? change.time! : change.size;
 }
@@ -104,14 +105,17 @@ export function workAnswer(
       notes: [],
     };
   }
-  const amount = (size: number): string => changeWords(Math.exp(size));
   const since = `since ${facts[0]!.of}`;
-  const answer = isUnexplained(first)
-    ? Math.abs(first.time!) > TIME_CHANGE_MIN
-      ? `${first.name} takes ${amount(first.time!)} time ${since}, which its counted work does not explain.`
-      : `${first.name} does ${amount(first.size)} work ${since}, in about the same time.`
-    : `${first.name} does ${amount(first.size)} work ${since}.`;
-  return { answer, facts: [...facts, count], notes: [] };
+  return { answer: changeSentence(first, since), facts: [...facts, count], notes: [] };
+}
+
+function changeSentence(change: WorkChange, since: string): string {
+  const { name, size, time } = change;
+  const amount = (logRatio: number): string => changeWords(Math.exp(logRatio));
+  if (!isUnexplained(change)) return `${name} does ${amount(size)} work ${since}.`;
+  return Math.abs(time!) > TIME_CHANGE_MIN
+    ? `${name} takes ${amount(time!)} time ${since}, which its counted work does not explain.`
+    : `${name} does ${amount(size)} work ${since}, in about the same time.`;
 }
 
 export function workTable(all: readonly FigureSeries[], timingOf?: TimingOf): Table {

@@ -90,6 +90,11 @@ function failureSection(failure: Failure, index: number, closeup: Closeup): Sect
   };
 }
 
+function keptOutcomeText(kept: HuntResult["kept"][number]): string {
+  if (kept.outcome === "fails") return `reproduces failure ${kept.failure + 1}`;
+  return kept.outcome === "passes" ? "passes" : `no longer applies: ${kept.reason}`;
+}
+
 function triedSection(result: HuntResult): Section {
   const { laws, tried, failures, kept } = result;
   const cases = (law: string): string => {
@@ -140,16 +145,7 @@ function triedSection(result: HuntResult): Section {
         result.keptIn === undefined || result.keptIn.isReplay ? [] : kept,
         [
           ["Case", (_, index) => String(index + 1)],
-          [
-            "Result",
-            (each) =>
-              each.outcome === "fails"
-                ? `reproduces failure ${each.failure + 1}`
-                : each.outcome === "passes"
-                  ? "passes"
-                  : `no longer applies: ${each.reason}`,
-            "text",
-          ],
+          ["Result", keptOutcomeText, "text"],
         ],
       ),
     ),

@@ -25,9 +25,9 @@ const LOG_LINES = 40;
 export function failureMarkup(failure: Failure, closeup: Closeup): string {
   const { at, message } = failure;
   const { unit } = failure.case;
-  const [broke = message, ...details] = violationLines(failure);
+  const [violation = message, ...details] = violationLines(failure);
   const when = at === undefined ? "" : ` at ${timeText(at, unit)}`;
-  const story = [...doneLines(failure), broke].map((line) => `<li>${escape(line)}</li>`);
+  const story = [...doneLines(failure), violation].map((line) => `<li>${escape(line)}</li>`);
   const trace = "recording" in closeup ? traceOf(closeup.recording) : undefined;
   const log = (trace?.log ?? []).slice(-LOG_LINES).map(({ line }) => logLine(line, unit));
   const views = stateTexts(failure).map((view, node) => `node ${node}  ${view}`);

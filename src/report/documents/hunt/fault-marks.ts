@@ -13,6 +13,7 @@ const idsOf = ({ first, count }: Group): number[] =>
   Array.from({ length: count }, (_, index) => first + index);
 
 export function faultMarks({ faults, unit }: Pick<Case, "faults" | "unit">): FaultMark[] {
+  // The nodes on either side of any partial partition that is active at a given time.
   const unlinkedAt = (at: number): number[] =>
     faults
       .filter(({ kind, from, until = Infinity }) => kind === "partial" && from <= at && at < until)
@@ -29,7 +30,7 @@ export function faultMarks({ faults, unit }: Pick<Case, "faults" | "unit">): Fau
         sentence: faultText(fault, unit),
         ...(kind === "partial" && { unlinked: unlinkedAt(at) }),
       });
-      // A restart has an event of its own.
+      // A fault that ends with a restart needs no end mark, because the recording already shows the restart.
       const hasEnd = until !== undefined && adds !== "crash" && !effect?.endsProcess;
       return [mark(from, words[0]), ...(hasEnd ? [mark(until, `${words[0]} ends`)] : [])];
     });

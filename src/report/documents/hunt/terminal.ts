@@ -52,10 +52,10 @@ function nextLines({ failures, keptIn }: HuntResult): string[] {
 function failureLines(failure: Failure, index: number): string[] {
   const indented = (lines: readonly string[]): string[] =>
     lines.flatMap((line) => wrap(line, INDENT));
-  const [broke = [], ...details] = violationLines(failure);
+  const [violation = [], ...details] = violationLines(failure);
   return [
     ...wrap(failureTitle(failure), `${index + 1}. `),
-    ...indented(doneLines(failure).concat(broke)),
+    ...indented(doneLines(failure).concat(violation)),
     // Not wrapped, because whitespace is significant in a diff.
     ...details.map((line) => `${INDENT}${printable(line)}`.trimEnd()),
     ...stateLines(failure),

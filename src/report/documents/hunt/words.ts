@@ -22,12 +22,11 @@ export const faultWords = (kind: FaultKind): readonly [one: string, many: string
 export const timeText = (time: number, unit: TimeUnit): string =>
   unit === "ms" ? `${Number((time / 1000).toFixed(6))}\u00a0s` : `round\u00a0${time}`;
 
-export const spanText = (span: number, unit: TimeUnit): string =>
-  unit === "rounds"
-    ? plural(span, "round")
-    : span >= HOUR_MS
-      ? `${trimmed(span / HOUR_MS)} h`
-      : formatDuration(span);
+/** A rounded length of simulated time. */
+export const spanText = (span: number, unit: TimeUnit): string => {
+  if (unit === "rounds") return plural(span, "round");
+  return span >= HOUR_MS ? `${trimmed(span / HOUR_MS)} h` : formatDuration(span);
+};
 
 export function headline(result: HuntResult): string {
   const { subject, seed, verdict, failures, tried, kept, keptIn } = result;
@@ -153,7 +152,7 @@ export function foundLines({
   count,
   isSmallest,
   repeats,
-  case: own,
+  case: shrunkCase,
   excluded = [],
 }: Failure): string[] {
   if (found.isKept) return [];
@@ -170,7 +169,7 @@ export function foundLines({
     ...(excluded.length === 0
       ? []
       : [`excludedFaults lists ${excluded.join(", ")}, but --faults overrides it.`]),
-    ...(own.faults.some(({ kind }) => kind === "wipe") && !excluded.includes("wipe")
+    ...(shrunkCase.faults.some(({ kind }) => kind === "wipe") && !excluded.includes("wipe")
       ? ['If the nodes need not survive a lost disk, declare excludedFaults:\u00a0["wipe"].']
       : []),
   ];

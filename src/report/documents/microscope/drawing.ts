@@ -121,17 +121,19 @@ export class Drawing {
 
   // --- Positions
 
+  /** The pixel position of a time on the time axis. */
   #along(time: number): number {
     const { isTall, scale, offset } = this.#viewport;
     return (isTall ? START.tall : START.wide) + time * scale - offset;
   }
+  /** The pixel position of a node's line on the other axis. A fractional `node` lies between two lines. */
   #across(node: number): number {
     const { isTall, width, height } = this.#viewport;
     const [first, last] = isTall ? [56, width - 18] : [38, height - 16];
     const { nodes } = this.#trace.heading;
     return nodes === 1 ? (first + last) / 2 : first + ((last - first) * node) / (nodes - 1);
   }
-  #at(time: number, node: number): Point {
+  #pointAt(time: number, node: number): Point {
     return this.#viewport.isTall
       ? [this.#across(node), this.#along(time)]
       : [this.#along(time), this.#across(node)];
@@ -168,7 +170,7 @@ export class Drawing {
     for (let step = Math.ceil(this.#from / every); step * every <= this.#until; step++) {
       const time = step * every;
       this.#begin(this.#colours.rule, 1);
-      this.#line(this.#at(time, -0.4), this.#at(time, nodes - 0.6));
+      this.#line(this.#pointAt(time, -0.4), this.#pointAt(time, nodes - 0.6));
       pen.stroke();
       pen.fillStyle = this.#colours.muted;
       const text = unit === "rounds" ? String(step * every) : shortTime(time, unit);
@@ -185,8 +187,8 @@ export class Drawing {
     for (const [index, { at, apart }] of cuts.entries()) {
       const until = cuts[index + 1]?.at ?? heading.until;
       for (const [first, last] of rangesOf(apart)) {
-        const [x, y] = this.#at(at, first - 0.45);
-        const [right, bottom] = this.#at(until, last + 0.45);
+        const [x, y] = this.#pointAt(at, first - 0.45);
+        const [right, bottom] = this.#pointAt(until, last + 0.45);
         this.#begin(this.#colours.doubt, 1, 0.13);
         this.#pen.fillRect(x, y, right - x, bottom - y);
       }
@@ -197,8 +199,8 @@ export class Drawing {
   #drawNodeLines(): void {
     for (const { node, from, until, tone, fate } of this.#trace.spans) {
       if (fate === "down" || until < this.#from || from > this.#until) continue;
-      const first = this.#at(Math.max(from, this.#from), node);
-      const last = this.#at(Math.min(until, this.#until), node);
+      const first = this.#pointAt(Math.max(from, this.#from), node);
+      const last = this.#pointAt(Math.min(until, this.#until), node);
       if (tone !== "plain") {
         this.#begin(this.#colours[tone], Math.min(5, this.#gap / 2), 0.3);
         this.#line(first, last);
@@ -212,7 +214,7 @@ export class Drawing {
     }
   }
 
-  /** One path for each colour. */
+  /** Draws the message arrows, batched into one path per colour, and a cross where a message was lost. */
   #drawMessages(lines: readonly Line[]): void {
     const { bad } = this.#colours;
     const ordinary = lines.filter(({ news }) => news === undefined);
@@ -227,7 +229,7 @@ export class Drawing {
     if (!this.#isDetailed) return;
     this.#begin(bad, 1.6);
     for (const { seen, end, target } of lines) {
-      if (seen.lost !== undefined) this.#cross(this.#at(end, target), 3);
+      if (seen.lost !== undefined) this.#cross(this.#pointAt(end, target), 3);
     }
     this.#pen.stroke();
   }
@@ -236,14 +238,14 @@ export class Drawing {
     if (lines.length === 0) return;
     this.#begin(colour, width, opacity);
     for (const { seen, end, target } of lines) {
-      this.#line(this.#at(seen.at, seen.from), this.#at(end, target));
+      this.#line(this.#pointAt(seen.at, seen.from), this.#pointAt(end, target));
     }
     this.#pen.stroke();
     if (!this.#isDetailed) return;
     this.#pen.beginPath();
     for (const { seen, end, target } of lines) {
       if (seen.lost === undefined)
-        this.#arrowhead(this.#at(seen.at, seen.from), this.#at(end, target), head);
+        this.#arrowhead(this.#pointAt(seen.at, seen.from), this.#pointAt(end, target), head);
     }
     this.#pen.fill();
   }
@@ -274,7 +276,7 @@ export class Drawing {
       const tone = toneOfNews(step.knows);
       const about = Object.keys(step.knows).find(isNode);
       const isNumbered = about !== undefined && this.#isDetailed && large > 6;
-      const [x, y] = this.#at(step.at, step.node);
+      const [x, y] = this.#pointAt(step.at, step.node);
       this.#begin(this.#colours[tone], 1);
       pen.arc(x, y, isNumbered ? large : Math.min(3.5, large), 0, FULL_CIRCLE);
       pen.fill();
@@ -306,12 +308,15 @@ export class Drawing {
       // Candidate positions are midway between node lines, starting at the receiver.
       const places = Array.from({ length: lanes }, (_, lane) => 1 - (lane + 0.5) / lanes).map(
         (share) =>
-          this.#at(seen.at + share * (end - seen.at), seen.from + share * (target - seen.from)),
+          this.#pointAt(
+            seen.at + share * (end - seen.at),
+            seen.from + share * (target - seen.from),
+          ),
       );
       const place = places.find(([x, y]) =>
         taken.every(
-          ([a, b, other]) =>
-            Math.abs(x - a) > (width + other) / 2 || Math.abs(y - b) > LABEL.height,
+          ([otherX, otherY, otherWidth]) =>
+            Math.abs(x - otherX) > (width + otherWidth) / 2 || Math.abs(y - otherY) > LABEL.height,
         ),
       );
       if (place === undefined) continue;
@@ -331,14 +336,18 @@ export class Drawing {
       if (!isBad || step.at < this.#from || step.at > this.#until) continue;
       // A cluster-wide invariant marks every node.
       const nodes = step.node === undefined ? this.#trace.first.keys() : [step.node];
-      const [x, y] = this.#at(step.at, step.node ?? 0);
+      const [x, y] = this.#pointAt(step.at, step.node ?? 0);
       this.#begin(colour, 3);
-      for (const node of nodes) this.#cross(this.#at(step.at, node), Math.min(6, this.#gap / 2));
+      for (const node of nodes)
+        this.#cross(this.#pointAt(step.at, node), Math.min(6, this.#gap / 2));
       this.#pen.stroke();
       if (this.#gap < 12) continue;
-      const isLast = x > this.#viewport.width - 90;
-      const place: Point = [isLast ? x - 10 : x + 10, y + (this.#viewport.isTall ? 4 : -7)];
-      const look = { colour, size: 12, align: isLast ? "right" : "left" };
+      const isNearRightEdge = x > this.#viewport.width - 90;
+      const place: Point = [
+        isNearRightEdge ? x - 10 : x + 10,
+        y + (this.#viewport.isTall ? 4 : -7),
+      ];
+      const look = { colour, size: 12, align: isNearRightEdge ? "right" : "left" };
       this.#text("broken" in step ? "violation" : "down", place, look);
     }
   }
@@ -349,10 +358,10 @@ export class Drawing {
     const step = index === undefined ? undefined : steps[index];
     if (step === undefined) return;
     const { now } = this.#colours;
-    const led = [...(causes ?? [])].map((message) => lines[message - 1]!);
-    this.#arrows(led, now, [2.2, 0.75]);
+    const causingLines = [...(causes ?? [])].map((message) => lines[message - 1]!);
+    this.#arrows(causingLines, now, [2.2, 0.75]);
     this.#begin(now, 1.5, 0.7);
-    this.#line(this.#at(step.at, -0.5), this.#at(step.at, heading.nodes - 0.5));
+    this.#line(this.#pointAt(step.at, -0.5), this.#pointAt(step.at, heading.nodes - 0.5));
     this.#pen.stroke();
     this.#highlightStep(step, now);
   }
@@ -361,7 +370,7 @@ export class Drawing {
       this.#arrows([this.#trace.lines[step.message - 1]!], colour, [3.5, 1], 8);
     if (!("node" in step) || step.node === undefined) return;
     this.#begin(colour, 2.5);
-    this.#pen.arc(...this.#at(step.at, step.node), 11, 0, FULL_CIRCLE);
+    this.#pen.arc(...this.#pointAt(step.at, step.node), 11, 0, FULL_CIRCLE);
     this.#pen.stroke();
   }
 
