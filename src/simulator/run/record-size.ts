@@ -6,7 +6,7 @@ import type { Scenario } from "../scenario/scenario.js";
 
 /** The most numbers in all series of a record. Each takes 3 to 8 characters, and records/json-text.ts reads up to 2^28. */
 export const NUMBERS_MAX = 40_000_000;
-/** The number of series that all models have: time, coverage, messages, live nodes, and traffic between data centres. */
+/** How many series every model has: time, coverage, messages, live nodes, and traffic between data centres. */
 const SERIES = 5;
 
 /** A series longer than STEPS_MAX is downsampled to about POINTS points, which is enough for any chart. */

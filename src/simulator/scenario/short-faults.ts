@@ -69,7 +69,7 @@ export function withShortFaults(
   return { spec, sources };
 }
 
-/** Partitions are listed by time, and flags may come in any order. */
+/** Where to insert a partition to keep the list sorted by start time, since flags may come in any order. */
 function insertionIndex({ from }: PartitionSpec, cuts: readonly { spec: PartitionSpec }[]): number {
   const amount = (time: DurationText): number =>
     typeof time === "number" ? time : (quantityIn("ms", time) ?? NaN);
@@ -77,7 +77,7 @@ function insertionIndex({ from }: PartitionSpec, cuts: readonly { spec: Partitio
   return next < 0 ? cuts.length : next;
 }
 
-/** Returns undefined when the text does not have the form of its flag. */
+/** Parses TARGET@FROM[..UNTIL]. Returns undefined if the text does not have the form that this flag requires. */
 export function parseFault(
   name: FaultFlag,
   text: string,
@@ -113,6 +113,7 @@ export function parseFault(
       : mergeIfParsed(parseRolling(firstGroup, cluster), outage);
   if (amount === undefined) return mergeIfParsed(parseNodes(firstGroup, cluster), outage);
   if (isOfLinks(effect)) return mergeIfParsed(parseRatio(firstGroup), { ...span, effect });
+  // The remaining form is NODES:TIME, such as "7:200ms" or "7:+5s".
   const [, who = "", time = ""] = /^(.+):([+-]?\d[^:]*[a-z])$/.exec(firstGroup) ?? [];
   return mergeIfParsed(parseNodes(who, cluster), { ...outage, [amount]: time });
 }
@@ -154,7 +155,10 @@ function timeOf(text: string): DurationText {
   return /^\d+$/.test(text) ? Number(text) : text;
 }
 
-/** If the network's file names its nodes, a number is read as a name, and a name takes priority over a role. */
+/**
+ * Parses a selection of nodes: "17", "3..7", "30%", "dc:1", "host:2", "leader", "followers:2" or "masters:50%". If the
+ * network's file names its nodes, a number is read as a name, and a name takes priority over a role.
+ */
 function parseNodes(text: string, cluster: Cluster): NodeSelection | undefined {
   const { names, roles = [] } = cluster;
   const [, percent, dc, host] = /^(?:([\d.]+)%|(?:dc|zone):(\d+)|host:(\d+))$/.exec(text) ?? [];

@@ -1,11 +1,11 @@
-/** `latency: 1ms` in a scenario file means what `--latency 1ms` means. */
+/** Expands the shorthand of the `--latency` flag, so that a scenario file can use it too, as in `latency: 1ms`. */
 import { isMapping, type Mapping } from "../../shared/json.js";
 import { readersOf } from "../settings/setting.js";
 import { NETWORK } from "../settings/table.js";
 
 const isTime = (value: unknown): boolean =>
   typeof value === "number" || (typeof value === "string" && /^[-+.\d]/.test(value));
-/** An empty text is not a number, although `Number` reads it as 0. */
+/** Converts numeric text to a number, and leaves other text unchanged, including "", which `Number` reads as 0. */
 const valueOf = (text: unknown): unknown =>
   String(text).trim() === "" || Number.isNaN(Number(text)) ? text : Number(text);
 
@@ -28,16 +28,16 @@ function fieldsOf(latency: unknown): Mapping | undefined {
   };
 }
 
-/** The content of a file, with each short latency as its fields. The schema checks them, and refuses all other forms. */
+/** Replaces each latency shorthand in a file's content with separate fields. Invalid forms are left to the schema. */
 export function withLatencyFields(content: unknown): unknown {
   if (!isMapping(content)) return content;
   const { scenarios, network } = content;
   if (Array.isArray(scenarios)) return { ...content, scenarios: scenarios.map(withLatencyFields) };
   if (!isMapping(network)) return content;
   const fields = fieldsOf(network["latency"]);
-  // A field that the file has already must not be replaced.
-  const isFree = Object.keys(fields ?? {}).every(
+  // Do not expand a shorthand that would overwrite a field that the file sets explicitly.
+  const hasNoConflict = Object.keys(fields ?? {}).every(
     (name) => name === "latency" || !(name in network),
   );
-  return isFree ? { ...content, network: { ...network, ...fields } } : content;
+  return hasNoConflict ? { ...content, network: { ...network, ...fields } } : content;
 }

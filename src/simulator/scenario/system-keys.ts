@@ -1,6 +1,6 @@
 /**
- * Translates a system's own keys, such as cluster-node-timeout, to parameters, and checks the values that the system
- * accepts.
+ * Translates a real system's configuration keys, such as Redis's cluster-node-timeout, to the parameters of its model,
+ * and checks that the real system would accept the values.
  */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";

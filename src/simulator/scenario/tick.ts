@@ -14,7 +14,7 @@ const TICKS_MS = [1, 0.5, 0.2, 0.1, 0.05, 0.02, 0.01, 0.005, 0.002, 0.001] as co
 
 type Distances = Pick<Network, "latency" | "topology">;
 
-/** Share of latencies that may be shorter than a tick, and then take one tick: the tail of a distribution. */
+/** The share of latencies that may be shorter than a tick. They are rounded up to one tick. */
 const SHORT_SHARE_MAX = 0.1;
 
 /**
@@ -24,14 +24,14 @@ const SHORT_SHARE_MAX = 0.1;
 const LINK_ERROR = { tolerated: 0.03, aim: 0.01 } as const;
 /** A node often sends about this many messages at once, and their times on its link add up. */
 const BURST_MESSAGES = 10;
-/** Stands for a message whose size only the steps know: a full packet. */
+/** The assumed size of a message whose size is only known at run time: a full packet. */
 const UNKNOWN_BYTES = 1500;
-/** The most ticks per period that link rates can cause. Sharded trials cannot skip empty ticks. */
+/** Link rates may shorten the tick only to this many per period, because sharded trials cannot skip empty ticks. */
 const LINK_TICKS_MAX = 100_000;
 
 type Linked = Pick<Scenario, "protocol" | "parameters" | "network" | "clock">;
 
-/** The clock of a scenario without a given tick, with a shorter tick where the rates of its links need one. */
+/** Shortens the tick if rounding would distort transmission times. Use it only if the user has not set a tick. */
 export function withTickForRates(scenario: Linked): ClockSettings {
   const { clock, protocol, network } = scenario;
   if (protocol.endless === true || linkError(scenario, clock.tickMs) <= LINK_ERROR.tolerated)
@@ -82,8 +82,8 @@ function medianOf(values: ArrayLike<number>): number {
 }
 
 /**
- * The clock of a scenario without a given tick, with a tick that is not longer than the latencies. Models that monitor
- * nodes for seconds keep the usual tick, because a shorter one would only take more time.
+ * Shortens the tick to suit the network's latencies. Use it only if the user has not set a tick. Endless models, such
+ * as failure detectors, keep the default tick: their timers take seconds, so a shorter one would only be slower.
  */
 export function withFineTick(
   clock: ClockSettings,
@@ -105,7 +105,7 @@ export function withFineTick(
  */
 function tickFor(network: Network, periodMs: number, label: Label): number {
   const usable = usableTicks(network, periodMs);
-  // Some links of a user's network may take no time at all. No tick is as short as that.
+  // Ignore links with zero latency, which a user's network may have, because no tick is short enough for them.
   const ignoredUpToMs = network.latency.kind === "constant" ? -1 : 0;
   const fitting = usable.find((ms) => {
     return isOnTick(network, ms) && shareShorter(network, ms, ignoredUpToMs) <= SHORT_SHARE_MAX;
@@ -118,7 +118,7 @@ function tickFor(network: Network, periodMs: number, label: Label): number {
   );
 }
 
-/** The ticks that divide the period, and in which the longest latency can be counted. */
+/** The tick lengths that divide the period, and with which the longest latency fits in DELAY_TICKS_MAX ticks. */
 function usableTicks(network: Network, periodMs: number): number[] {
   const longest = Math.max(0, ...latenciesOf(network).map(largest));
   return TICKS_MS.filter((ms) => {
@@ -136,7 +136,7 @@ function isOnTick({ latency }: Network, tickMs: number): boolean {
   return latency.kind !== "constant" || isNearlyWhole(latency.ms / tickMs, 0.01);
 }
 
-/** Note for the user when the tick is longer than latencies, and the user chose one of them. */
+/** A note if many latencies are shorter than the tick. Given only if the user has set the tick or the latency. */
 export function tickCaution({
   clock,
   network,
@@ -149,7 +149,7 @@ export function tickCaution({
   return `${percent} % of the latencies are shorter than the tick of ${clock.tickMs} ms and are rounded up`;
 }
 
-/** Note for the user when the tick is too long for the rates of links, and the user chose one of them. */
+/** A note if the tick is too long for the link rates. Given only if the user has set the tick or the latency. */
 export function linkCaution(
   scenario: Linked & Pick<Scenario, "hasShippedTimes">,
 ): string | undefined {
@@ -162,7 +162,7 @@ export function linkCaution(
   );
 }
 
-/** Largest share, of any table, of latencies that are shorter than a tick and longer than `above`. */
+/** The share of latencies that are longer than `above` but shorter than a tick, in the table where it is largest. */
 function shareShorter(network: Distances, tickMs: number, above = -1): number {
   const shares = latenciesOf(network).map((values) => {
     let shorter = 0;
@@ -175,7 +175,7 @@ function shareShorter(network: Distances, tickMs: number, above = -1): number {
 }
 
 /**
- * Tables of the latencies of a network. There are none between places on the globe, where latencies are hardly ever as
+ * The network's tables of latencies, in ms. A geographic network gives none, because its latencies are hardly ever as
  * short as a tick.
  */
 function latenciesOf({ latency, topology }: Distances): ArrayLike<number>[] {

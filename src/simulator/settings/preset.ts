@@ -6,12 +6,12 @@ import type { CLOCK, NETWORK } from "./table.js";
 export interface Preset {
   /** One sentence. */
   readonly summary: string;
-  /** Parameters of the model in whose folder the preset is. */
+  /** Parameter values for the model that the preset belongs to. */
   readonly parameters?: Readonly<Record<string, number | string>>;
   readonly network?: ValuesOf<typeof NETWORK>;
   readonly environment?: ValuesOf<typeof ENVIRONMENT> & { readonly churn?: ValuesOf<typeof CHURN> };
   readonly clock?: ValuesOf<typeof CLOCK>;
-  /** Nodes of `hearsay run NAME` without --nodes, for a system whose clusters are small. */
+  /** The default cluster size of `hearsay run NAME`, for a system whose clusters are small. */
   readonly usualNodes?: number;
 }
 

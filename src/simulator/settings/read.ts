@@ -13,15 +13,15 @@ type Given<T> = { readonly [N in keyof T]?: unknown };
 
 /** How messages name fields such as "network.degree". By default they have that path. */
 export interface FieldNames {
-  /** The flag or the line that has set the field with which a message begins. */
+  /** Names the field at the start of a message, by the flag or the file line that set it. */
   readonly label?: ((path: string) => string) | undefined;
-  /** The same for a field that a message mentions later. */
+  /** Like `label`, for a field that is mentioned later in a message. */
   readonly later?: FieldNames["label"];
   /** The flag and text behind a whole group such as "environment.outages[2]". */
   readonly sources?: ReadonlyMap<string, string>;
 }
 
-/** Names a field of a group in a message, or else the group. */
+/** Returns the name of a field for a message, or the name of its group if `name` is omitted. */
 export type Field = (name?: string, place?: "later") => string;
 
 /** @param group "network", "environment.churn" */
@@ -76,6 +76,7 @@ export class SettingsReader<const T extends Settings> {
     }
   }
 
+  /** The current value of a "chooser": a choice setting, such as `topology`, on which other settings depend. */
   #chosen(chooser: string): string | undefined {
     const setting = this.#table[chooser];
     const fallback = setting?.kind === "choice" ? setting.default : undefined;
@@ -83,7 +84,7 @@ export class SettingsReader<const T extends Settings> {
     return typeof value === "string" ? value : undefined;
   }
 
-  /** Where a default depends on a choice, the one for what is chosen. */
+  /** A numeric setting's default, which may depend on a choice, as that of `degree` depends on `topology`. */
   #defaultOf(name: string): number | undefined {
     const setting = this.#table[name];
     if (setting?.kind !== "number") return undefined;

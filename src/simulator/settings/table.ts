@@ -88,7 +88,7 @@ export const NETWORK = {
   degree: {
     kind: "number",
     flag: "--degree <count>",
-    // Larger than any fanout in use. The limit exists because k-out compares a peer with all earlier peers of its node.
+    // 64 exceeds any practical fanout. It is capped because k-out compares each new peer with a node's earlier ones.
     range: { min: 1, max: 64, integer: true },
     default: {
       "k-out": 8,
@@ -307,7 +307,7 @@ export const NETWORK = {
   },
   candidates: {
     kind: "number",
-    // The number of an attempt has ten bits, which include repeated attempts.
+    // Capped because each sampling attempt, including retries, is numbered in ten bits.
     range: { min: 2, max: 16, integer: true },
     default: 2,
     of: { selection: ["nearest"] },
@@ -394,7 +394,7 @@ export const STOP = {
   },
 } as const satisfies Settings;
 
-/** Groups of settings. In a scenario file they are below the name of their group, and those of RUN are at the top. */
+/** The groups of settings, by their key in a scenario file. The settings of RUN are at the top level instead. */
 export const GROUPS = {
   network: NETWORK,
   clock: CLOCK,

@@ -10,7 +10,7 @@ export interface Change {
   readonly part: string;
 }
 
-/** The limit per field: enough to aim faults at, and cheap to send between threads. */
+/** The most changes kept per field: enough for a hunt to time its faults by, and cheap to send between threads. */
 const CHANGES_MAX = 200;
 const PARTS_MAX = 32;
 

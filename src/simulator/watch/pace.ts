@@ -17,7 +17,7 @@ export class Pace {
     this.#stepsMax = stepsMax;
   }
 
-  /** Call it once in each step. */
+  /** Whether an inspection may run in this step. Call it once per step. */
   isDue(): boolean {
     if (++this.#waited < Math.min(this.#stepsMax, this.#reads / READS_PER_STEP)) return false;
     this.#reads = 0;

@@ -43,12 +43,10 @@ export class StateHashes {
   }
 
   #addItems(value: object, depth: number): void {
-    const items: ArrayLike<unknown> =
-      Array.isArray(value) || value instanceof Uint8Array
-        ? value
-        : value instanceof Map || value instanceof Set
-          ? [...value.values()]
-          : Object.values(value);
+    let items: ArrayLike<unknown>;
+    if (Array.isArray(value) || value instanceof Uint8Array) items = value;
+    else if (value instanceof Map || value instanceof Set) items = [...value.values()];
+    else items = Object.values(value);
     this.#mix(items.length);
     if (depth === DEPTH_MAX) return;
     const first = Math.max(0, items.length - ITEMS_MAX);

@@ -53,8 +53,8 @@ function startThreads(count: number): Threads {
 }
 
 /**
- * The gate calls `runTrial` in builds of other commits (src/gate/processes/trial-side.ts), so its signature must not
- * change.
+ * Runs trials on worker threads. The performance gate (src/gate/processes/trial-side.ts) calls `runTrial` in builds of
+ * other commits, so its signature must not change.
  */
 export class WorkerPool {
   static readonly supportsPacing = true;
@@ -76,7 +76,8 @@ export class WorkerPool {
 
   /**
    * Runs one trial with `plan.workers` threads, which share the job's memory.
-   * @throws TrialFailure within a second after a worker died; TrialAborted within a second after an abort. Workers that are still in a long step are left alone until the pool is closed.
+   * @throws TrialFailure within a second after a worker died; TrialAborted within a second after an abort. Workers that
+   * are still in a long step are left alone until the pool is closed.
    */
   async runTrial(
     job: Omit<TrialJob, "worker">,
@@ -106,7 +107,7 @@ export class WorkerPool {
       }
     });
     try {
-      const result = await this.#lead(tasks, signal);
+      const result = await this.#awaitWorkers(tasks, signal);
       if (program === undefined) this.#unclean--;
       return result;
     } finally {
@@ -167,7 +168,7 @@ export class WorkerPool {
    * Waits for all tasks. The first failure is the cause, because the other workers are stopped only after it. They are
    * abandoned if they do not stop within ABORT_GRACE_MS.
    */
-  async #lead(
+  async #awaitWorkers(
     tasks: readonly Promise<FinishedTrial | undefined>[],
     signal: AbortSignal | undefined,
   ): Promise<FinishedTrial> {

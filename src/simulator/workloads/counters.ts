@@ -41,12 +41,12 @@ function wrongSum(history: readonly Operation[]): Violation | undefined {
     (op) => op.isFinal && op.outcome === "ok" && !isPossible(op.reply!["value"] as number),
   );
   if (read === undefined) return undefined;
-  const doubt =
+  const unknownNote =
     unknown.length === 0
       ? ""
       : `, and no subset of the ${unknown.length} with an unknown outcome makes up the difference`;
   return {
-    message: `node ${read.node} reads ${String(read.reply!["value"])} at the end, but the ${certain.length} acknowledged additions sum to ${sum(certain)}${doubt}`,
+    message: `node ${read.node} reads ${String(read.reply!["value"])} at the end, but the ${certain.length} acknowledged additions sum to ${sum(certain)}${unknownNote}`,
     proof: [read],
   };
 }

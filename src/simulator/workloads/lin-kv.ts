@@ -58,6 +58,7 @@ export function checkKeys(
   return undecided;
 }
 
+/** Converts an operation to a register access, or to none if it says nothing about the register's value. */
 function accessOf(operation: Operation): (Access & { operation: Operation })[] {
   const { request, reply, outcome, start } = operation;
   const span = { operation, start, end: outcome === "unknown" ? Infinity : operation.end };

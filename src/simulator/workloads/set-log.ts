@@ -35,6 +35,7 @@ export class SetLog {
   /** The total length of all reads. */
   valuesRead = 0;
   readonly #names: SetNames;
+  /** The first read of a value that no client ever added. */
   #invented: Violation | undefined;
 
   constructor(names: SetNames) {
@@ -69,11 +70,11 @@ export class SetLog {
     }
     const values = this.valuesIn(reply);
     this.valuesRead += values.length;
-    this.#fold(operation, values);
+    this.#recordRead(operation, values);
     return { ...reply, [elements]: values.slice(0, VALUES_KEPT) };
   }
 
-  #fold(read: Operation, values: readonly unknown[]): void {
+  #recordRead(read: Operation, values: readonly unknown[]): void {
     const present = new Uint8Array(this.values.length);
     for (const value of values) {
       if (typeof value === "number" && this.values[value] !== undefined) present[value] = 1;
@@ -91,6 +92,7 @@ export class SetLog {
     }
   }
 
+  /** Finds a value that was read although its write failed or never happened. */
   unwritten(): Violation | undefined {
     const failed = this.#known().find(({ add }) => add.outcome === "failed");
     if (failed === undefined) return this.#invented;

@@ -1,4 +1,7 @@
-/** `broadcast` and `g-set`: clients add distinct integers to a set, and read it. The two differ only in the names of their messages. */
+/**
+ * The `broadcast` and `g-set` workloads: clients add distinct integers to a set, and read it. The two differ only in
+ * their message names, and in that `broadcast` also sends a `topology` request.
+ */
 import type { BuiltInWorkload } from "./built-in.js";
 import { SetLog, type SetNames } from "./set-log.js";
 

@@ -81,7 +81,7 @@ export function seededSign(
   );
 }
 
-/** Replaces `crypto.createSign`. The key type is unknown until `sign`, so data goes to both a real signer and a hash. */
+/** Replaces `crypto.createSign`. The key type is unknown until `sign`, so data feeds both a real signer and a hash. */
 export function seededSigner(name: string): Sign {
   const signer = createSign(name);
   const hash = createHash(name);
