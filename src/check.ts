@@ -1,6 +1,6 @@
 /**
- * `check()` runs a hunt from a test. It throws unless the hunt passes, so a test cannot overlook a
- * failure.
+ * `check()` runs a hunt (a search for bugs under random faults) from a test. It throws unless the hunt passes, so a
+ * test cannot overlook a failure.
  */
 import { relative } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -15,9 +15,9 @@ import { RUN } from "./simulator/settings/table.js";
 export interface CheckOptions {
   /** Default: 1, so that a test gives the same result each time. */
   readonly seed?: number | undefined;
-  /** Random cases. Default: 100, unless `budgetMs` is given. With 0 only the kept failures run. */
+  /** Random cases. Default: 100, unless `budgetMs` is given. With 0, only saved failing cases run. */
   readonly cases?: number | undefined;
-  /** Real time for the search. The result then depends on the machine. */
+  /** A wall-clock time limit for the search. The result then depends on the machine. */
   readonly budgetMs?: number | undefined;
   readonly faults?: readonly (FaultKind | FaultName)[] | "all" | undefined;
   /** The size of the cluster, or the sizes to choose from. */
@@ -26,11 +26,11 @@ export interface CheckOptions {
   readonly settings?:
     | Pick<PlainSettings, "preset" | "parameters" | "network" | "environment" | "clock">
     | undefined;
-  /** Default: true, the hunt ends with its first failure. */
+  /** Whether to stop at the first failure. Default: true. */
   readonly failFast?: boolean | undefined;
-  /** Whether failures are added to the file of kept failures. */
+  /** Whether to save failing cases to a file, so that later hunts run them first. */
   readonly keep?: boolean | undefined;
-  /** Cases at a time. Default: all cores. */
+  /** The number of cases to run in parallel. Default: one per core. */
   readonly workers?: number | undefined;
   /** Ends the hunt. `check` then throws the failures so far, or else the reason of the signal. */
   readonly signal?: AbortSignal | undefined;
@@ -62,7 +62,7 @@ const OPTIONS = [
 ];
 
 /**
- * Hunts as `hearsay hunt SUBJECT` does, with the kept failures first. It writes no page.
+ * Does what `hearsay hunt SUBJECT` does, starting with the saved failing cases, but writes no HTML report.
  * @param subject a node, a program, the folder of a protocol, or a built-in model. Paths are
  * relative to the working directory
  * @throws HuntFailure for a failure, and for an inconclusive hunt

@@ -44,6 +44,7 @@ export interface AdviseOptions {
 
 /** The seed offset between the search and each confirmation. It exceeds any study's trial count, so seeds never overlap. */
 const SEED_STRIDE = 100_000;
+/** Confirmation seeds wrap around at this value, which leaves room for their trials below 2^32. */
 const SEEDS = 2 ** 32 - SEED_STRIDE;
 const STEPS = ["crashes, pauses and loss", "larger clusters", "search for a change", "trade-off"];
 /** Indexes into STEPS. */
@@ -80,25 +81,29 @@ class Studies {
     return study;
   }
 
+  /** A full-size study on unused seeds, to confirm a candidate that the search found. */
   fresh(values: Values): Study {
     const seed = (this.#question.seed + SEED_STRIDE * ++this.#confirmations) % SEEDS;
     return this.of(values, "answer", this.#nodes, seed);
   }
 }
 
-/** @throws InputError for an unsupported size or goal; Interrupted if aborted before the first results */
+/**
+ * Simulates the current settings and larger clusters, then searches for a change if the goals are not met.
+ * @throws InputError for an unsupported size or goal; Interrupted if aborted before the first results
+ */
 export async function advise(givenQuestion: Question, options: AdviseOptions): Promise<Findings> {
   const { configuration, seed, stalls } = givenQuestion;
   const { signal, onProgress } = options;
   const nodes = checkedNodeCount(configuration);
   const question = checkQuestion(givenQuestion, nodes);
-  const searches =
+  const maySearch =
     options.searches && (question.goals.length > 0 || question.pauseMs !== undefined);
-  const lastStep = stalls !== undefined ? TRADE_OFF_STEP : searches ? SEARCH_STEP : GROWTH_STEP;
+  const lastStep = stalls !== undefined ? TRADE_OFF_STEP : maySearch ? SEARCH_STEP : GROWTH_STEP;
   let step = 0;
-  let done = 0;
+  let trialsDone = 0;
   const pool = new TrialPool();
-  pool.onTrial = () => onProgress?.(`${STEPS[step]}: trial ${++done}`, step, lastStep + 1);
+  pool.onTrial = () => onProgress?.(`${STEPS[step]}: trial ${++trialsDone}`, step, lastStep + 1);
   const studies = new Studies(pool, question, nodes);
   try {
     pool.signal = signal;
@@ -129,7 +134,7 @@ export async function advise(givenQuestion: Question, options: AdviseOptions): P
       of: (values) => studies.of(values, "search"),
       fresh: (values) => studies.fresh(values),
     });
-    const needsSearch = searches && findings.outcome !== "met";
+    const needsSearch = maySearch && findings.outcome !== "met";
     let found = findings;
     try {
       const [result, advised] = needsSearch
@@ -286,6 +291,7 @@ function namedParameters(
   );
 }
 
+/** The record's `read` section: each setting with its value and origin, and the keys that are not modelled. */
 export function readOf(configuration: Configuration, nodes: number): Findings["read"] {
   const { system, protocol, preset, settings, facts, size, unmodelled } = configuration;
   const row = (key: string, value: string, parameter: string, at?: Text, flag?: string) => {

@@ -13,19 +13,21 @@ import { Servers } from "./read/servers.js";
 import { placeOf, type Entry } from "./read/text.js";
 import { valueText } from "./read/values.js";
 
+/** Matches text that has only punctuation and the formats' own keywords, and is therefore safe to show. */
 const ONLY_SYNTAX =
   /^(?:[\s"'=:,\\{}[\]-]|export|Environment|ENV|value|gossip_[lw]an|performance)*$/;
 /** Matches the text that may come before the first entry of a line. */
 const LINE_HEAD = /^(\s*(?:- +(?:name: +)?|export +|Environment=|ENV +)?)(["']?)$/;
 
-const OWN_FILES = {
+/** Where to add a key if the input has no suitable place for it, and (below) the syntax of that file. */
+const FALLBACK_FILES = {
   consul: "a .hcl file in the -config-dir folder",
   redis: "the configuration file of each server",
   etcd: "the --config-file file, or as a flag",
   cassandra: "cassandra.yaml",
 };
 
-const OWN_SYNTAXES = {
+const FALLBACK_SYNTAXES = {
   consul: "hcl",
   redis: "directive",
   etcd: "yaml",
@@ -55,13 +57,14 @@ export function diffOf(configuration: Configuration, values: Values): Hunk[] {
   const replaced = changed.flatMap((setting) =>
     setting.sources.map((source) => replacement(setting, source, textOf(setting, source.text))),
   );
+  // A value that was given with --set has no line in a file.
   const stated = changed
     .filter(({ isStated }) => isStated)
     .map((each) => {
       const old = valueText(each.spec.form ?? "whole", each.value);
-      const fresh = textOf(each);
+      const updated = textOf(each);
       const name = shortName(each.key);
-      return hunkWithoutLine("variable", [`${name} ${old}`], [`${name} ${fresh}`]);
+      return hunkWithoutLine("variable", [`${name} ${old}`], [`${name} ${updated}`]);
     });
   const missing = changed.filter(({ sources, isStated }) => sources.length === 0 && !isStated);
   const items = missing.map((each): Item => [
@@ -107,10 +110,10 @@ function replacement({ key, spec, value }: Setting, source: Source, text: string
   });
   const head = at.lineHead;
   const tail = at.lineTail;
-  const written = entry.key.text;
+  const writtenKey = entry.key.text;
   const isGiven = by === "--env" || at.file.path === GIVEN;
   // Show a variable's name only if it is derived from the key's name.
-  const rest = (head + tail).replaceAll(written, "").replace(variableForm(name), "");
+  const rest = (head + tail).replaceAll(writtenKey, "").replace(variableForm(name), "");
   if (
     !isGiven &&
     at.plain === source.text &&
@@ -128,13 +131,13 @@ function replacement({ key, spec, value }: Setting, source: Source, text: string
   const open = quoteOf(between[0]);
   const close = quoteOf(between.at(-1));
   const line = (shown: string): string =>
-    isNear ? open + written + between + shown + close : `${written} ${shown}`;
+    isNear ? open + writtenKey + between + shown + close : `${writtenKey} ${shown}`;
   return hunk("value", line, at.text);
 }
 
 /**
- * Adds the missing keys to each container, before another entry in the same block or, failing that, any key of the
- * system.
+ * The hunks that add keys which the input does not set yet. In each container they go before an "anchor": an entry in
+ * the same block or, failing that, any other key of the system.
  */
 function additions(
   configuration: Configuration,
@@ -185,8 +188,10 @@ function additions(
     return [{ ...hunkWithoutLine("value", [], added), target }];
   }
   if (anchors.length === 0) {
-    const added = blockLines(OWN_SYNTAXES[configuration.family], newBlock, items);
-    return [{ ...hunkWithoutLine("value", [], added), target: OWN_FILES[configuration.family] }];
+    const added = blockLines(FALLBACK_SYNTAXES[configuration.family], newBlock, items);
+    return [
+      { ...hunkWithoutLine("value", [], added), target: FALLBACK_FILES[configuration.family] },
+    ];
   }
   return anchors.map((anchor) => {
     const hasEmptyBlock =

@@ -6,9 +6,11 @@ export type Purpose = "answer" | "search" | "row";
 export interface Effort {
   /** Trials with a crash. */
   readonly crashes: number;
-  /** Trials per pause length: on the rising part of the risk curve, at its start, and for --longest-pause. */
+  /** Trials per pause length on the rising part of the risk curve (false alarm probability by pause length). */
   readonly rise: number;
+  /** Trials per pause length at the start of that curve, where the first alarms occur. */
   readonly start: number;
+  /** Trials for the pause length given with --longest-pause. */
   readonly goal: number;
   /** Trials that simulate the loss of a zone or host; 0 if a single trial would take too long. */
   readonly losses: number;
@@ -29,17 +31,15 @@ export interface Cost {
 export const CRASHES_MAX = 30;
 const CRASHES_MIN = 4;
 const PAUSES_MAX = 300;
-/**
- * The CPU budget for one set of values, for small and large clusters. On two cores, advice with a change takes twice
- * this.
- */
+/** Clusters of up to this size get the small budget. */
 const SMALL_NODES = 100;
+/** The CPU budgets for one set of values. On two cores, advice that includes a change takes twice as long. */
 const SMALL_MS = 12_000;
 const LARGE_MS = 50_000;
 /** Above this size, a search with pause trials uses half of the budget, leaving fewer trials for the risk curves. */
 const CHEAP_NODES = 25;
 const SHARES: Readonly<Record<Purpose, number>> = { answer: 1, search: 0.15, row: 0.05 };
-/** Shares of the budget for crash trials, for those of a table row, and for zone loss trials. */
+/** Shares of the budget for crash trials, for the crash trials of a table row, and for zone loss trials. */
 const CRASH_SHARE = 0.3;
 const ROW_CRASH_SHARE = 0.08;
 const LOSS_SHARE = 0.15;

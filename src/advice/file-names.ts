@@ -1,4 +1,4 @@
-/** Decides whether a record may show a file's name. It must consist of common words, so that no host name leaks. */
+/** Decides whether a record may show a file's name. Only names made of common words, so no host name leaks. */
 import { basename } from "node:path";
 
 const WORDS = new Set(
@@ -10,6 +10,7 @@ const WORDS = new Set(
   ].flatMap((line) => line.split(" ")),
 );
 
+/** The file's base name, or null if it contains a word that is not in `WORDS`. */
 export function usualName(path: string): string | null {
   const name = basename(path);
   return name.split(/[-_.]/).every((word) => WORDS.has(word)) ? name : null;

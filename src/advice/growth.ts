@@ -36,6 +36,7 @@ export async function growthOf(
       .slice(studies.length)
       .map((nodes) => figuresOf(largest, nodes, profile.grows(largest.cluster, nodes))),
   ]);
+  // Each limit is listed only at the first size that exceeds it.
   const seen = new Set<string>();
   return rows.map(({ missed, ...row }, index) => {
     const missesPause = pauseMs !== undefined && (row.longestPauseMs ?? Infinity) < pauseMs;
@@ -58,23 +59,24 @@ export async function growthOf(
 /** The extrapolation for a size that was simulated: no added time, and traffic times 1. */
 const NO_GROWTH = { ms: 0, pauseMs: 0, bytes: 1 };
 
-async function figuresOf(study: Study, nodes: number, grown = NO_GROWTH): Promise<Figures> {
+/** @param growth the extrapolation from the study's own size to `nodes` */
+async function figuresOf(study: Study, nodes: number, growth = NO_GROWTH): Promise<Figures> {
   const pending = [study.times(), study.longestPause(), study.bytes(), study.goals()] as const;
   const [times, pauseMs, bytes, goals] = await Promise.all(pending);
   const missed = goals.filter((goal) => {
-    if (grown === NO_GROWTH || goal.value === null) return goal.state === "missed";
+    if (growth === NO_GROWTH || goal.value === null) return goal.state === "missed";
     const isTime = times.some(({ measure }) => measure === goal.measure);
-    const factor = goal.measure === "bytesPerNodeSecond" ? grown.bytes : 1;
-    return !holds(goal, goal.value * factor + (isTime ? grown.ms : 0));
+    const factor = goal.measure === "bytesPerNodeSecond" ? growth.bytes : 1;
+    return !holds(goal, goal.value * factor + (isTime ? growth.ms : 0));
   });
   const { mean, count } = times[0]!.ms;
   return {
     nodes,
-    by: grown === NO_GROWTH ? "trials" : "formula",
-    ms: mean === null || count < study.effort.crashes ? null : mean + grown.ms,
-    longestPauseMs: pauseMs === null ? null : pauseMs + grown.pauseMs,
+    by: growth === NO_GROWTH ? "trials" : "formula",
+    ms: mean === null || count < study.effort.crashes ? null : mean + growth.ms,
+    longestPauseMs: pauseMs === null ? null : pauseMs + growth.pauseMs,
     pauseTrials: study.effort.start,
-    bytesPerNodeSecond: bytes * grown.bytes,
+    bytesPerNodeSecond: bytes * growth.bytes,
     missed: missed.map(({ text }) => text),
   };
 }

@@ -44,6 +44,7 @@ export function nodesOf({ entries }: Configuration) {
 export function layoutOf(configuration: Configuration): Layout | undefined {
   const nodes = nodesOf(configuration);
   const { size, facts } = configuration;
+  // "-" is the master id of a node that has no master.
   const ids = new Set(["-", ...nodes.map(({ id }) => id)]);
   const live = nodes.filter(({ isDown }) => !isDown);
   const isComplete =
@@ -58,7 +59,7 @@ export function layoutOf(configuration: Configuration): Layout | undefined {
       shardMaster,
       ...nodes.filter(({ master, isDown }) => master === shardMaster.id && !isDown),
     ]);
-  // The only fact of Redis is its replica count. --replicas describes another layout than the real one.
+  // For Redis, `facts[0]` is the replica count. If --replicas overrides it, the real layout no longer applies.
   const hasReplicasFlag = facts[0]?.flag !== undefined;
   return isComplete && shards.length > 0 && !hasReplicasFlag ? shards : undefined;
 }
@@ -69,7 +70,7 @@ export function lossesOf(layout: Layout) {
   hosts.delete("");
   const losses = [...hosts].map(([host, nodes]) => {
     const leaderless = layout.filter(([master]) => master!.isDown || master!.host === host);
-    // The live replicas of each shard that needs a new master.
+    // For each shard that needs a new master, the number of replicas that survive.
     const spare = leaderless.map(
       (shard) => shard.slice(1).filter((node) => node.host !== host).length,
     );
@@ -106,7 +107,7 @@ export function balanceMasters(layout: Layout): Layout {
     }
     return false;
   };
-  // CLUSTER FAILOVER needs the old master.
+  // CLUSTER FAILOVER needs the old master to be up, so plan nothing if any master is down.
   if (layout.some(([master]) => master!.isDown)) return layout;
   for (const { host } of lossesOf(layout))
     while (mastersOn(host) > mastersPerHostMax && relieve(host, new Set([host])));

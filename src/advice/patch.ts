@@ -14,8 +14,8 @@ const SETTING =
   /^[\s"'-]*([A-Za-z][A-Za-z_-]{0,50})["']?(?:\s*[:=]\s*|\s+)["']?(yes|no|true|false|[\d.]{1,7}m?s?)["']?[\s,\\]*$/;
 
 /**
- * Whether a line cannot contain a secret. A number could be a password, so it is allowed only for keys that are printed
- * anyway.
+ * Whether a line is safe to print because it cannot contain a secret. A number could be a password, so numeric values
+ * are allowed only for keys whose values the advice prints anyway.
  */
 export function isHarmless(line: string, { settings }: Configuration): boolean {
   if (line.length > 200) return false;
@@ -47,7 +47,7 @@ export function asStored(hunks: readonly Hunk[], configuration: Configuration): 
     if (line !== file.text.slice(...file.spanOf(hunk.line!))) return byHand;
     let { removed, added } = hunk;
     if (bom !== "") {
-      // The mark must stay at the start of the file, so a new first line replaces the old one.
+      // The byte-order mark must stay at the start of the file, so the hunk has to rewrite the first line.
       if (removed.length === 0 && !isHarmless(line, configuration)) return byHand;
       added = removed.length === 0 ? [...added, line] : added;
       removed = [bom + line];
@@ -60,7 +60,7 @@ export function asStored(hunks: readonly Hunk[], configuration: Configuration): 
       isHarmless(contextLine, configuration) &&
       (contextLine.endsWith("\r\n") === crlf || !contextLine.endsWith("\n"));
     // Whether the hunk reaches the end of a file that lacks a final line ending.
-    const open = hasContext
+    const lacksFinalNewline = hasContext
       ? !contextLine.endsWith("\n")
       : removed.length > 0 && !storedLine.endsWith("\n");
     return {
@@ -68,7 +68,7 @@ export function asStored(hunks: readonly Hunk[], configuration: Configuration): 
       removed,
       added,
       ...(hasContext && { context: withoutEnding(contextLine) }),
-      ...((crlf || open) && { ends: { crlf, open } }),
+      ...((crlf || lacksFinalNewline) && { ends: { crlf, open: lacksFinalNewline } }),
     };
   });
 }
@@ -82,14 +82,14 @@ export function patchPathsOf(
   const changed = files
     .filter(({ number, path }) => hunks.some(({ file }) => file === number) && isFile(path))
     .map(({ number, path }) => [number, realpathSync(path)] as const);
-  const holdsAll = (folder: string): boolean =>
+  const containsAll = (folder: string): boolean =>
     changed.every(([, path]) => {
       const fromFolder = relative(folder, path);
       return !isAbsolute(fromFolder) && fromFolder.split(sep)[0] !== "..";
     });
   const here = realpathSync(".");
-  let folder = holdsAll(here) ? here : dirname(changed[0]![1]);
-  while (!holdsAll(folder) && dirname(folder) !== folder) folder = dirname(folder);
+  let folder = containsAll(here) ? here : dirname(changed[0]![1]);
+  while (!containsAll(folder) && dirname(folder) !== folder) folder = dirname(folder);
   const paths = changed.map(
     ([number, path]) => [number, relative(folder, path).replaceAll(sep, "/")] as const,
   );

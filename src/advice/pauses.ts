@@ -23,16 +23,16 @@ export interface PauseTrials {
   readonly alarmsAt: (ms: number, trials: number) => Promise<number>;
 }
 
-/** A point with one-sided Clopper-Pearson bounds (1934). */
+/** A point of the risk curve, with one-sided Clopper-Pearson bounds (1934). */
 export function pointOf(ms: number, alarms: number, trials: number): PausePoint {
-  const highest = (seen: number): number =>
+  const upperBound = (seen: number): number =>
     Number(highestChance(seen, trials, 1 - ERROR_RATE, 1e-7).toPrecision(4));
   return {
     ms,
     alarms,
     trials,
-    low: Number((1 - highest(trials - alarms)).toPrecision(4)),
-    high: highest(alarms),
+    low: Number((1 - upperBound(trials - alarms)).toPrecision(4)),
+    high: upperBound(alarms),
   };
 }
 
@@ -121,6 +121,7 @@ export function harmlessMs(curve: PauseCurve): number {
   return Math.max(curve.safeMs, roundDown(HARMLESS_SHARE * clearMs(curve)));
 }
 
+/** The estimated probability of an alarm (`share`), and its confidence bounds. */
 export interface Risk {
   readonly share: number;
   readonly low: number;

@@ -28,7 +28,9 @@ export interface Dial {
 }
 
 export interface Profile {
+  /** The system's own terms, for use in the printed advice. */
   readonly words: Readonly<Record<"victim" | "alarm" | "alarms" | "needless", string>>;
+  /** The supported cluster sizes. */
   readonly nodes: readonly [min: number, max: number];
   /** The node that crashes or pauses, in the syntax of --crash. */
   readonly victim: string;
@@ -59,8 +61,10 @@ export interface Profile {
   readonly simulatedMax: number;
   /** Extrapolates a simulated cluster to `nodes`. Returns offsets in ms for times and pauses, and a traffic multiplier. */
   readonly grows: (from: Cluster, nodes: number) => Grown;
+  /** A message for each size limit that the cluster exceeds. `false` items are dropped, also in `notes`. */
   readonly limits: (cluster: Cluster, system: string) => readonly (string | false)[];
   readonly dials: readonly Dial[];
+  /** Caveats to print with the results. */
   readonly notes: (cluster: Cluster, system: string) => readonly (string | false)[];
 }
 
@@ -120,7 +124,7 @@ const DETECTOR = {
 
 /** HashiCorp's sizing guidelines for one datacenter. */
 const CONSUL_AGENTS = 5000;
-/** The model was compared with real agents only from this interval on. */
+/** The shortest probe interval at which the model was compared with real agents. */
 const PROBE_MS_MIN = 500;
 
 /** Bytes per second for probes, their acks and push/pull exchanges, which become less frequent above 32 nodes. */
@@ -184,8 +188,9 @@ const consul: Profile = {
   ],
 };
 
+/** The interval of Redis's cluster timer. */
 const CRON_MS = 100;
-/** In a larger cluster a zone has so many masters that their elections often begin in the same tick. */
+/** Above this size, a zone has so many masters that the elections after its loss often begin in the same tick. */
 const SPLIT_VOTES_NODES = 24;
 
 const mastersOf = ({ nodes, parameters }: Cluster): number =>

@@ -1,7 +1,8 @@
 /**
- * Searches for the smallest change that meets the goals: one key if possible, otherwise two. Along a key's values,
- * detection times and tolerated pauses rise while traffic and alarms fall, so bisection finds the nearest sufficient
- * value. It must meet the goals with a margin, and is then confirmed on fresh seeds.
+ * Searches for the smallest change that meets the goals: one key if possible, otherwise two. Each adjustable key (a
+ * "dial") has a list of values, from the fastest crash detection to the slowest. Along that list, detection times and
+ * tolerated pauses rise while traffic and alarms fall, so bisection finds the nearest sufficient value. That value must
+ * meet the goals with a margin, and is then confirmed on fresh seeds.
  */
 import type { GoalRecord } from "../records/run/record.js";
 import { lacksOnlyTrials } from "../simulator/metrics/goals.js";
@@ -96,7 +97,7 @@ export class Search {
         found !== undefined;
         found = await this.#smallestChange()
       ) {
-        // The user's own values missed a goal, or left it undecided.
+        // The user's own values are no change to recommend: they already missed a goal, or left it undecided.
         if (found === this.#base) break;
         const study = this.#studies.fresh(found.values);
         const missed = await Promise.all(
@@ -162,18 +163,18 @@ export class Search {
 
   /** The values of a key beyond the present one, the nearest first. */
   #valuesBeyond(from: Values, { key, values }: Dial, direction: Direction): number[] {
-    const now = from[this.#keys.get(key)!]!;
+    const current = from[this.#keys.get(key)!]!;
     // 1 if the key's value rises in this direction, -1 if it falls. `values` is ordered from fastest to slowest.
     const sign = Math.sign(values[1]! - values[0]!) * (direction === "slower" ? 1 : -1);
-    return values.filter((value) => sign * (value - now) > 0).sort((a, b) => sign * (a - b));
+    return values.filter((value) => sign * (value - current) > 0).sort((a, b) => sign * (a - b));
   }
 
   /** The values with one key changed; undefined when the system or the model refuses them. */
   #withValue(from: Values, { key, along }: Dial, value: number): Values | undefined {
-    const short = Object.fromEntries(
+    const byShortName = Object.fromEntries(
       [...this.#keys].map(([name, fullName]) => [name, from[fullName]!]),
     );
-    const changed = { ...short, [key]: value };
+    const changed = { ...byShortName, [key]: value };
     const all = Object.entries({ ...changed, ...along?.(changed) });
     const values = Object.fromEntries(all.map(([name, each]) => [this.#keys.get(name)!, each]));
     return refusal(this.#question.configuration, values) === undefined ? values : undefined;
@@ -205,7 +206,8 @@ export class Search {
   async #neededChange(values: Values): Promise<NeededChange> {
     const faster = await this.#needsChange(values, "faster");
     const slower = await this.#needsChange(values, "slower");
-    return faster && slower ? "both" : faster ? "faster" : slower ? "slower" : "nothing";
+    if (faster) return slower ? "both" : "faster";
+    return slower ? "slower" : "nothing";
   }
 
   async #needsChange(values: Values, direction: Direction): Promise<boolean> {
@@ -245,8 +247,8 @@ export class Search {
   }
 
   /**
-   * Chooses the change with the fewest keys, then with the fewest bytes if a pause is required,
-   * else with the longest pause.
+   * Chooses the change with the fewest keys. Ties go to the least traffic if there is a pause goal, and then to the
+   * longest tolerated pause.
    */
   async #cheapest(studies: readonly Study[]): Promise<Study | undefined> {
     const fewest = Math.min(...studies.map((study) => this.#changedKeyCount(study)));

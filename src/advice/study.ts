@@ -27,6 +27,7 @@ import { isNeedlessGoal, judgeNeedless, needlessOf } from "./stalls/needless.js"
 import type { Stalls } from "./stalls/stalls.js";
 import { Once, type Setup, type Trials } from "./trials.js";
 
+/** What the user asks of `advise`: the configuration, the goals and the options. */
 export interface Question {
   readonly configuration: Configuration;
   readonly goals: readonly string[];
@@ -50,7 +51,8 @@ export interface Machines {
 
 /** --longest-pause is met only if the risk is shown to be below this, which takes 59 alarm-free trials. */
 const RISK_MAX = 0.05;
-const LOSSES = [0, 0.01, 0.05];
+/** The packet loss ratios at which the false alarm rate is measured. */
+const LOSS_RATIOS = [0, 0.01, 0.05];
 /** The cost of a zone loss trial relative to a crash trial: it runs longer and spreads more updates. */
 const LOSS_COST = 6;
 /** Up to this size every zone is tried, because one extra master in a zone can cost the majority. */
@@ -105,7 +107,7 @@ export class Study {
       this.times(),
       this.curve(),
       this.bytes(),
-      Promise.all(LOSSES.map((loss) => this.#alarms(loss))),
+      Promise.all(LOSS_RATIOS.map((loss) => this.#alarms(loss))),
       this.goals(),
       this.#losses(),
       this.needless(),
@@ -166,7 +168,10 @@ export class Study {
     return ms <= this.safeMs ? null : testPause(this.#pauseTrials(this.effort.goal), ms);
   }
 
-  /** @param untilMs the risk of longer pauses is not needed */
+  /**
+   * The risk curve: the probability of a false alarm, by pause length.
+   * @param untilMs the longest pause whose risk is needed
+   */
   curve(untilMs = Infinity): Promise<PauseCurve> {
     return this.#once.of(`curve ${untilMs}`, async () => {
       const { safeMs } = this;
@@ -180,7 +185,10 @@ export class Study {
     });
   }
 
-  /** @param stretch each stall counts as longer by this factor */
+  /**
+   * The needless failovers per week that the measured stalls would cause.
+   * @param stretch a safety factor for each stall's duration
+   */
   async needless(stretch = 1): Promise<Needless | undefined> {
     const { stalls } = this.#question;
     if (stalls === undefined) return undefined;
@@ -229,10 +237,10 @@ export class Study {
       if (alarmMs === Infinity) return undefined;
       const found = await firstAlarms(this.#pauseTrials(this.effort.start), alarmMs);
       const firstMs = found.find(({ alarms }) => alarms > 0)?.ms ?? alarmMs;
-      const clear = clearMs({ safeMs: this.safeMs, points: found });
+      const alarmFreeMs = clearMs({ safeMs: this.safeMs, points: found });
       // Include the requested pause in the curve if it caused alarms or moves the curve's start.
       const belongs =
-        asked !== null && (asked.alarms > 0 || (asked.ms > clear && asked.ms < firstMs));
+        asked !== null && (asked.alarms > 0 || (asked.ms > alarmFreeMs && asked.ms < firstMs));
       if (!belongs) return found;
       const others = found.filter(
         ({ ms, alarms }) => ms !== asked.ms && (alarms > 0 || asked.alarms > 0),
@@ -253,7 +261,10 @@ export class Study {
     };
   }
 
-  /** Whether a pause causes an alarm. Until it ends, a pause looks like a crash, so the crash trial often tells. */
+  /**
+   * Whether a pause causes an alarm. Until it ends, a pause looks like a crash, so the detection time in the matching
+   * crash trial often gives the answer without another simulation.
+   */
   async #hasAlarm(ms: number, trial: number): Promise<boolean> {
     const { verdict, alarms, pauses } = this.#profile;
     const isDecidedByCrash = pauses.blurMs !== undefined;
@@ -343,8 +354,8 @@ export class Study {
   }
 
   /**
-   * Simulates losing a real host. The model's shards are equal in size, so crash enough replicas to leave the real
-   * number.
+   * Simulates losing a real host: `lost`, or by default the one whose loss is worst. The model's shards are equal in
+   * size, so each affected shard loses enough replicas to leave as many as would really survive.
    */
   async #realLoss(layout: Layout, lost?: string): Promise<Loss[]> {
     const losses = lossesOf(layout);
@@ -393,7 +404,7 @@ export class Study {
     return { unit, of: unitCount, nodes: size, ...(await this.#simulateLoss(setup)) };
   }
 
-  /** Whether some failover never happened. If so, the time of the others is not a recovery time. */
+  /** Whether some failover never happened. If so, the cluster did not recover, however fast the others were. */
   async #hasFailed(setup: Setup, trial: number): Promise<boolean> {
     const record = await this.#trials.one(setup, trial);
     return causesOf(await this.#trials.scenario(setup), [record])[0]?.lateMs === null;
@@ -419,7 +430,7 @@ export class Study {
     return this.#profile.role ?? this.#profile.victim;
   }
 
-  /** Trials that end early without a result are repeated with the model's default length. */
+  /** Runs the crash trials. If a shortened trial ends without a result, all are rerun at the model's default length. */
   #crashes(count = this.effort.crashes): Promise<Crashes> {
     return this.#once.of(`crashes ${count}`, async () => {
       const { endsEarly, reactionMs, times } = this.#profile;

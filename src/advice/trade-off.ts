@@ -8,12 +8,13 @@ import type { Study } from "./study.js";
 const POINTS = 5;
 const RANGE_FACTOR = 1.6;
 
-/** @param studyOf makes a study with few trials */
+/** @param studyOf creates a cheap study, with few trials, for an extra point */
 export async function tradeOffOf(
   search: Search,
   { base, advised }: { readonly base: Study; readonly advised: Study | undefined },
   studyOf: (values: Values) => Study,
 ): Promise<TradeOff> {
+  // `ladder` has one set of values for each candidate value of `key`.
   const { key, ladder, textOf } = search.ladder(advised?.values);
   const marked = [base, ...(advised === undefined ? [] : [advised])];
   const markedValues = marked.map(({ values }) => values[key]!);
@@ -25,11 +26,11 @@ export async function tradeOffOf(
       !markedValues.includes(value!)
     );
   });
-  const picks = Array.from(
+  const evenlySpaced = Array.from(
     { length: POINTS },
     (_, index) => inRange[Math.round((index * (inRange.length - 1)) / (POINTS - 1))],
   );
-  const others = [...new Set(picks)].filter((values) => values !== undefined).map(studyOf);
+  const others = [...new Set(evenlySpaced)].filter((values) => values !== undefined).map(studyOf);
   const studies = [...marked, ...others].sort((a, b) => a.values[key]! - b.values[key]!);
   const points = studies.map(async (study) => {
     const { mean, count } = (await study.times())[0]!.ms;

@@ -54,7 +54,7 @@ export function valueAxis(
 /** Custom ticks, where the chart library's decimal steps would be hard to read. */
 function customTicks({ scale, format, gutter, min, max }: Axis): object {
   if (gutter !== undefined) {
-    // An extra position near the lower end of a log axis stands for "none", otherwise for "never".
+    // A gutter in the lower half of a log axis stands for "none". Any other gutter stands for "never".
     // On a log axis, the middle is the geometric mean of min and max.
     const isLow =
       scale === "log" && min !== undefined && max !== undefined && gutter.at ** 2 < min * max;
@@ -70,9 +70,11 @@ function customTicks({ scale, format, gutter, min, max }: Axis): object {
     };
   }
   if (scale === "log") {
-    const make: typeof logTicks = format === "bytes" ? byteLogTicks : logTicks;
+    const ticksOf: typeof logTicks = format === "bytes" ? byteLogTicks : logTicks;
     const end = format === "count" ? max : undefined;
-    return { afterBuildTicks: (axis: Scale) => void (axis.ticks = make(axis.min, axis.max, end)) };
+    return {
+      afterBuildTicks: (axis: Scale) => void (axis.ticks = ticksOf(axis.min, axis.max, end)),
+    };
   }
   if (format !== "bytes") return {};
   return { afterBuildTicks: (axis: Scale) => void (axis.ticks = byteTicks(axis.max)) };
@@ -117,6 +119,7 @@ function logTicks(min: number, max: number, end?: number): { value: number }[] {
   return ticks.length > 0 ? ticks : [{ value: min }, { value: max }];
 }
 
+/** Whether a tick on a log axis gets a label: the gutter, a bound, or 1, 2, 3 or 5 times a power of ten. */
 function isRoundTick(value: number, { gutter, min, max }: Axis): boolean {
   if (gutter?.at === value || value === min || value === max) return true;
   const mantissa = value / 10 ** Math.floor(Math.log10(value) + 1e-9);

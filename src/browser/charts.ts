@@ -86,9 +86,9 @@ function nextTask(): Promise<void> {
 }
 
 /** Adds a chart to a loaded page. Returns a function that removes it. */
-export function showChart(place: HTMLElement, chart: ChartWithTable): () => void {
-  place.innerHTML = renderChart(chart);
-  return mountChart(place.querySelector("figure")!).remove;
+export function showChart(container: HTMLElement, chart: ChartWithTable): () => void {
+  container.innerHTML = renderChart(chart);
+  return mountChart(container.querySelector("figure")!).remove;
 }
 
 function mountChart(figure: HTMLElement): Mounted {
@@ -133,7 +133,7 @@ function plotsOf(model: ChartModel): ChartModel[] {
 }
 
 /** Export size for HTML bar charts, which have no canvas. They are exported as dots with error bars. */
-const BARS_SAVED = { left: 0, top: 0, width: 720, height: 300 };
+const BARS_EXPORT_BOX = { left: 0, top: 0, width: 720, height: 300 };
 
 /** The current chart as SVG. */
 function svgOf(model: ChartModel, canvases: readonly HTMLCanvasElement[]): string {
@@ -141,8 +141,8 @@ function svgOf(model: ChartModel, canvases: readonly HTMLCanvasElement[]): strin
   const key = document.createElement("ul");
   const boxes = canvases.map((canvas) => canvas.getBoundingClientRect());
   const plots = plotsOf(model).map((plot, at): Plot => {
-    const { left, top, width, height } = boxes[at] ?? BARS_SAVED;
-    const first = boxes[0] ?? BARS_SAVED;
+    const { left, top, width, height } = boxes[at] ?? BARS_EXPORT_BOX;
+    const first = boxes[0] ?? BARS_EXPORT_BOX;
     return {
       config: configOf(plot, theme, key),
       name: panelsOf(model)[at] ?? "",
@@ -159,6 +159,7 @@ function configOf(model: ChartModel, theme: Theme, key: HTMLElement): ChartConfi
   return withMarks(configOfKind(model, theme, key), model, theme);
 }
 
+/** @param key the HTML legend, which is hidden when all labels fit inside the plot */
 function configOfKind(model: ChartModel, theme: Theme, key: HTMLElement): ChartConfiguration {
   switch (model.kind) {
     case "lines":
@@ -177,6 +178,7 @@ function configOfKind(model: ChartModel, theme: Theme, key: HTMLElement): ChartC
   }
 }
 
+/** In a forest plot, the up and down keys act as left and right. */
 const FOREST_KEYS: Readonly<Record<string, string>> = {
   ArrowDown: "ArrowRight",
   ArrowUp: "ArrowLeft",
@@ -184,14 +186,15 @@ const FOREST_KEYS: Readonly<Record<string, string>> = {
 
 /** Keyboard navigation: left and right move along a series, up and down switch series, Escape deselects. */
 function walkByKeyboard(canvas: HTMLCanvasElement, model: ChartModel, current: () => Chart): void {
-  const reading = byId(`${model.id}-reading`);
+  const readout = byId(`${model.id}-reading`);
   const isForest = model.kind === "forest";
   const seriesCount = isForest
     ? 1
     : model.kind === "bars"
       ? model.parts.length
       : model.series.length;
-  const place = { datasetIndex: 0, index: -1 };
+  // An index of -1 means that no point is selected.
+  const cursor = { datasetIndex: 0, index: -1 };
   const show = (active: { datasetIndex: number; index: number }[]): void => {
     const chart = current();
     chart.setActiveElements(active);
@@ -202,18 +205,18 @@ function walkByKeyboard(canvas: HTMLCanvasElement, model: ChartModel, current: (
       model.kind === "lines" || model.kind === "scatter"
         ? [model.x, model.y]
         : [isForest ? [] : model.rows, model.x];
-    reading.textContent = active[0] === undefined ? "" : readPoint(chart, where, value, active[0]);
+    readout.textContent = active[0] === undefined ? "" : readPoint(chart, where, value, active[0]);
   };
   canvas.addEventListener("keydown", (event) => {
-    const length = current().data.datasets[place.datasetIndex]?.data.length ?? 0;
+    const length = current().data.datasets[cursor.datasetIndex]?.data.length ?? 0;
     const moves: Record<string, () => void> = {
-      ArrowRight: () => (place.index = Math.min(length - 1, place.index + 1)),
-      ArrowLeft: () => (place.index = Math.max(0, place.index - 1)),
-      Home: () => (place.index = 0),
-      End: () => (place.index = length - 1),
-      ArrowDown: () => (place.datasetIndex = (place.datasetIndex + 1) % seriesCount),
-      ArrowUp: () => (place.datasetIndex = (place.datasetIndex + seriesCount - 1) % seriesCount),
-      Escape: () => (place.index = -1),
+      ArrowRight: () => (cursor.index = Math.min(length - 1, cursor.index + 1)),
+      ArrowLeft: () => (cursor.index = Math.max(0, cursor.index - 1)),
+      Home: () => (cursor.index = 0),
+      End: () => (cursor.index = length - 1),
+      ArrowDown: () => (cursor.datasetIndex = (cursor.datasetIndex + 1) % seriesCount),
+      ArrowUp: () => (cursor.datasetIndex = (cursor.datasetIndex + seriesCount - 1) % seriesCount),
+      Escape: () => (cursor.index = -1),
     };
     // The rows of a forest plot are stacked, so up and down move between them.
     const key = isForest ? (FOREST_KEYS[event.key] ?? event.key) : event.key;
@@ -221,11 +224,11 @@ function walkByKeyboard(canvas: HTMLCanvasElement, model: ChartModel, current: (
     if (move === undefined) return;
     event.preventDefault();
     move();
-    const newLength = current().data.datasets[place.datasetIndex]?.data.length ?? 0;
+    const newLength = current().data.datasets[cursor.datasetIndex]?.data.length ?? 0;
     if (key === "ArrowUp" || key === "ArrowDown") {
-      place.index = Math.max(0, Math.min(place.index, newLength - 1));
+      cursor.index = Math.max(0, Math.min(cursor.index, newLength - 1));
     }
-    show(place.index < 0 || newLength === 0 ? [] : [{ ...place }]);
+    show(cursor.index < 0 || newLength === 0 ? [] : [{ ...cursor }]);
   });
   canvas.addEventListener("blur", () => show([]));
 }

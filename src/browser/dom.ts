@@ -7,7 +7,10 @@ export function byId<Found extends Element = HTMLElement>(id: string): Found {
   return document.getElementById(id) as Element as Found;
 }
 
-/** @param spec the tag with its classes: "p.note.small" */
+/**
+ * Creates an HTML element.
+ * @param spec the tag with its classes: "p.note.small"
+ */
 export function make<Tag extends keyof HTMLElementTagNameMap>(
   spec: Tag | `${Tag}.${string}`,
   attributes: Readonly<Record<string, string | number>> = {},
@@ -31,6 +34,7 @@ export function svg(
   );
 }
 
+/** @param spec the button's classes, joined by dots */
 export function button(spec: string, label: string, onClick: () => void): HTMLButtonElement {
   const element = make<"button">(`button.${spec}`, { type: "button" }, label);
   element.addEventListener("click", onClick);

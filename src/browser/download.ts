@@ -19,6 +19,6 @@ export function saveCanvas(canvas: HTMLCanvasElement, name: string): void {
 export function saveBlob(blob: Blob, name: string): void {
   const link = make("a", { href: URL.createObjectURL(blob), download: name });
   link.click();
-  // By then the browser has started the download.
+  // Keep the URL alive for a second, so that the browser has time to start the download.
   setTimeout(() => URL.revokeObjectURL(link.href), 1000);
 }

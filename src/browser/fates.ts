@@ -12,6 +12,7 @@ export const FATES = [
   { text: "down", colour: [213, 94, 0] },
 ] as const satisfies readonly { text: string; colour: Rgb }[];
 
+/** Indexes into FATES. */
 const INFORMED = 0;
 const WAITING = 1;
 const NEVER = 2;
@@ -33,11 +34,12 @@ export async function loadFates(raster: Raster, losses: Losses | undefined): Pro
   return { raster, losses, changes, lost };
 }
 
-/** u8[nodes]: index in FATES of each node at a step. */
+/** Each node's state at a step, as an index into FATES. */
 export function fatesAt({ raster, losses, changes }: Fates, step: number): Uint8Array {
   const { steps } = raster;
   const fates = new Uint8Array(steps.length);
   for (let node = 0; node < fates.length; node++) {
+    // Step 0 means that the node was never informed.
     const informedAt = steps[node]!;
     fates[node] = informedAt === 0 ? NEVER : informedAt > step ? WAITING : INFORMED;
   }

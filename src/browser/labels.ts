@@ -58,21 +58,21 @@ interface Named {
 
 /**
  * Labels each line without overlap. `done` reports whether every label fitted; if not, the caller shows a legend.
- * @param first `order` of the data set that holds the first line
- * @param taken boxes that already contain text
+ * @param firstOrder the Chart.js `order` of the data set that holds the first line
+ * @param taken returns the boxes that already contain text
  */
 export function lineLabels(
   lines: readonly Named[],
   theme: Theme,
   done: (complete: boolean) => void,
-  first = 0,
+  firstOrder = 0,
   taken: (chart: Chart) => readonly Box[] = () => [],
 ): Plugin {
   return {
     id: "lineLabels",
     afterDatasetsDraw(chart) {
       if (lines.length > LINE_LABELS_MAX) return done(false);
-      const placed = placeLabels(chart, lines, first, taken(chart));
+      const placed = placeLabels(chart, lines, firstOrder, taken(chart));
       done(placed !== undefined);
       const { ctx } = chart;
       ctx.save();
@@ -96,12 +96,12 @@ const NOWHERE: Box = { left: -1e6, top: -1e6, right: -1e6, bottom: -1e6 };
 function placeLabels(
   chart: Chart,
   named: readonly Named[],
-  first: number,
+  firstOrder: number,
   taken: readonly Box[],
 ): Box[] | undefined {
   const { ctx, chartArea } = chart;
   ctx.font = `600 12px ${String(chart.options.font?.family ?? "sans-serif")}`;
-  const lines = named.map((_, index) => linePixels(chart, first + index));
+  const lines = named.map((_, index) => linePixels(chart, firstOrder + index));
   const placed: Box[] = [];
   for (const [index, { label }] of named.entries()) {
     if (label === "") {
@@ -151,6 +151,7 @@ export function linePixels(chart: Chart, order: number): Point[] {
   return pixels;
 }
 
+/** Candidate label positions around a point: right, left, lower right, upper left and above. */
 function boxesBeside({ x, y }: Point, width: number): Box[] {
   const half = LABEL_HEIGHT / 2;
   const at = (left: number, top: number): Box => {
@@ -323,18 +324,18 @@ function withoutSharedStart(names: readonly string[]): readonly string[] {
   });
 }
 
-/** Wraps words into at most `most` lines of `width` pixels; the last one is cut. */
+/** Wraps words into at most `linesMax` lines of `width` pixels; the last one is cut. */
 function wrapToLines(
   ctx: CanvasRenderingContext2D,
   text: string,
   width: number,
-  most: number,
+  linesMax: number,
 ): readonly string[] {
   const lines = [""];
   for (const word of text.split(" ")) {
     const longer = `${lines.at(-1)!} ${word}`.trimStart();
     const isFull = ctx.measureText(longer).width > width && lines.at(-1) !== "";
-    if (isFull && lines.length < most) lines.push(word);
+    if (isFull && lines.length < linesMax) lines.push(word);
     else lines[lines.length - 1] = longer;
   }
   return lines.map((line) => truncateToWidth(ctx, line, width));
@@ -348,9 +349,10 @@ export function truncateToWidth(
   cut: "start" | "end" = "end",
 ): string {
   if (ctx.measureText(text).width <= width) return text;
-  const kept = [...text];
-  const shown = (): string => (cut === "end" ? `${kept.join("")}…` : `…${kept.join("")}`);
-  while (kept.length > 1 && ctx.measureText(shown()).width > width)
-    kept.splice(cut === "end" ? -1 : 0, 1);
+  const characters = [...text];
+  const shown = (): string =>
+    cut === "end" ? `${characters.join("")}…` : `…${characters.join("")}`;
+  while (characters.length > 1 && ctx.measureText(shown()).width > width)
+    characters.splice(cut === "end" ? -1 : 0, 1);
   return shown();
 }

@@ -11,10 +11,7 @@ import { cssColour, type CellLayout, type Raster, type Rgb } from "./raster.js";
 export const ASPECT = 2.0546;
 const COLUMNS_MIN = 640;
 const COLUMNS_MAX = 2600;
-/**
- * Columns per square root of the node count. With this many, most nodes get a cell near their
- * place.
- */
+/** The map's width in cells, divided by the square root of the node count. Most nodes then fit near their location. */
 const COLUMNS_PER_ROOT = 8.2;
 /** Maximum number of occupied cells. With more, nodes in dense regions would spill into the sea. */
 const CELLS_FILLED_MAX = 100_000;
@@ -51,6 +48,7 @@ export interface Size {
   readonly height: number;
 }
 
+/** Returns the cell of each drawing position. Each place's nodes take the free cells around it, nearest first. */
 function fillCells(places: Places, nodes: number, nodesPerCell: number, size: Size): Uint32Array {
   const { width, height } = size;
   const cells = new Uint32Array(nodes);
@@ -156,8 +154,8 @@ function drawBackground({ width, height }: Size, coast: readonly Line[]): Uint32
       else ctx.lineTo(atX, atY);
     }
   };
-  const along = Array.from({ length: 91 }, (_, index) => -90 + 2 * index);
-  const meridian = (lon: number): Line => along.map((lat) => [lat, lon]);
+  const latitudes = Array.from({ length: 91 }, (_, index) => -90 + 2 * index);
+  const meridian = (lon: number): Line => latitudes.map((lat) => [lat, lon]);
   ctx.lineWidth = width / 1300;
   ctx.beginPath();
   trace([...meridian(-180), ...meridian(180).toReversed()]);
@@ -177,7 +175,7 @@ function drawBackground({ width, height }: Size, coast: readonly Line[]): Uint32
   ctx.beginPath();
   for (const ring of coast) trace(ring);
   ctx.fillStyle = cssColour(LAND);
-  // A lake is a ring within a ring.
+  // Lakes are rings inside land rings, and the even-odd rule leaves them unfilled.
   ctx.fill("evenodd");
   ctx.strokeStyle = cssColour(COAST_LINE);
   ctx.stroke();

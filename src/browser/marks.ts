@@ -5,6 +5,7 @@ import type { Theme } from "./theme.js";
 
 export const CIRCLE_RADIUS = 11;
 
+/** Adds the model's goal lines, and circles around its `answers` points. Modifies and returns `config`. */
 export function withMarks(
   config: ChartConfiguration,
   model: ChartModel,
@@ -30,9 +31,9 @@ export function withMarks(
     borderWidth: 2,
   }));
   const plugins = config.options!.plugins as { annotation?: { annotations: object } };
-  const before = Object.values(plugins.annotation?.annotations ?? {}) as object[];
-  // A circle at the end of a line reaches beyond the plot.
-  const annotation = { clip: false, annotations: [...before, ...lines, ...circles] };
+  const existing = Object.values(plugins.annotation?.annotations ?? {}) as object[];
+  // Do not clip, because a circle at the end of a line reaches beyond the plot.
+  const annotation = { clip: false, annotations: [...existing, ...lines, ...circles] };
   plugins.annotation = annotation;
   return config;
 }

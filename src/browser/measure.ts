@@ -24,10 +24,11 @@ void Promise.all([mountCharts(), mountRows()]).finally(() => {
   document.documentElement.classList.add("ready");
 });
 
+/** Sets up the benchmark selector, which shows three detail charts for the chosen benchmark ("row"). */
 async function mountRows(): Promise<void> {
   const choice = document.querySelector<HTMLSelectElement>("#row-name");
   if (choice === null) return;
-  const places = byId("row-charts");
+  const chartContainer = byId("row-charts");
   const note = byId("row-note");
   let latestRequest = 0;
   let chartRemovers: (() => void)[] = [];
@@ -38,9 +39,9 @@ async function mountRows(): Promise<void> {
     // Another row was chosen meanwhile.
     if (request !== latestRequest || row === null) return;
     for (const removeChart of chartRemovers) removeChart();
-    places.replaceChildren();
+    chartContainer.replaceChildren();
     chartRemovers = [distributionChart(row), differencesChart(row), timeLineChart(row)].map(
-      (chart) => showChart(places.appendChild(make("div")), chart),
+      (chart) => showChart(chartContainer.appendChild(make("div")), chart),
     );
     note.textContent =
       source.warmUps === null
@@ -87,6 +88,7 @@ async function jsonLines(): Promise<string> {
   return lines.map((line) => `${line}\n`).join("");
 }
 
+/** Exports one line per timed block. A "quad" is four blocks of base (A) and head (B), ordered ABBA or BAAB. */
 async function csv(): Promise<string> {
   const columns = "record,row,metric,round,confirms,quad,order,block,side,ns_per_call".split(",");
   const rows: (string | number)[][] = [];

@@ -90,8 +90,8 @@ function marksOf(chart: Chart, model: ScatterModel): Mark[] {
 }
 
 /**
- * One box per mark. It covers no mark, no other name and, if possible, no line. Crowded marks are
- * placed first.
+ * Returns one label box per mark, or undefined if they do not all fit. A box covers no mark, no other label and, if
+ * possible, no line. Crowded marks are placed first.
  */
 function placeNames(
   chart: Chart,
@@ -141,6 +141,7 @@ function placeInOrder(
   return placed.flatMap((box) => box ?? []);
 }
 
+/** How crowded a mark's surroundings are: each mark adds more the nearer it is. */
 function crowdOf(mark: Mark, marks: readonly Mark[]): number {
   return sum(marks, ({ x, y }) => 1 / (20 + Math.hypot(x - mark.x, y - mark.y)));
 }
@@ -178,9 +179,9 @@ function drawName(
   theme: Theme,
 ): void {
   const end = nearestPoint(box, mark);
-  const far = distance(box, mark) - mark.radius;
-  if (far > GAPS[0] * 2) {
-    const share = mark.radius / (far + mark.radius);
+  const gapToMark = distance(box, mark) - mark.radius;
+  if (gapToMark > GAPS[0] * 2) {
+    const share = mark.radius / (gapToMark + mark.radius);
     ctx.beginPath();
     ctx.moveTo(mark.x + (end.x - mark.x) * share, mark.y + (end.y - mark.y) * share);
     ctx.lineTo(end.x, end.y);

@@ -9,7 +9,7 @@ import { byId } from "./dom.js";
 import { offerDownload } from "./download.js";
 import { mountPicture } from "./picture.js";
 
-/** The page is `ready` once its charts and its picture are painted. */
+/** Adds the CSS class `ready` to the page once its charts and its picture are painted. */
 export function mountPage(): void {
   const records = JSON.parse(byId("records").textContent) as RunRecord[];
   document.documentElement.classList.add("live");

@@ -31,6 +31,7 @@ export function momentLabels({ steps, stepUnit }: PictureShape): HTMLElement[] {
 /** Colours encode arrival order, so each entry gives the time by which a percentage of the nodes was informed. */
 export function arrivalLegend(raster: Raster, waiting: Rgb = BACKGROUND): HTMLElement[] {
   const { counts, picture } = raster;
+  // `counts` has the newly informed nodes per step. Index 0 counts the nodes that were never informed.
   const informed = counts.subarray(1).reduce((sum, count) => sum + count, 0);
   const texts = new Map<number, string>();
   let sum = 0;

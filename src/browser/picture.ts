@@ -25,19 +25,19 @@ interface Shown {
   layout: CellLayout;
 }
 
-/** Connects the controls that pictureMarkup made. Does nothing on a page without pictures. */
+/** Wires up the controls rendered by `pictureMarkup`. Does nothing on a page without pictures. */
 export async function mountPicture(records: readonly RunRecord[]): Promise<void> {
   const panel = document.getElementById("picture-panel");
   if (panel === null) return;
   const select = byId<HTMLSelectElement>("picture-run");
   const layouts = byId<HTMLSelectElement>("picture-layout");
   const slider = byId<HTMLInputElement>("picture-step");
-  const second = mountSecondPicture(() => nameOf(records[Number(select.value)]));
+  const failureView = mountSecondPicture(() => nameOf(records[Number(select.value)]));
   let shown: Shown | undefined;
   const show = (step: number): void => {
     if (shown === undefined) return;
     showStep(shown, step);
-    second.show(shown.layout, step);
+    failureView.show(shown.layout, step);
   };
   const range = () => (shown === undefined ? { from: 1, to: 1 } : playbackRange(shown.raster));
   const stop = mountPlayer(slider, range, show);
@@ -65,7 +65,7 @@ export async function mountPicture(records: readonly RunRecord[]): Promise<void>
     const { picture, losses } = record.observed;
     stop();
     const raster = await loadRaster(picture);
-    await second.load(raster, losses);
+    await failureView.load(raster, losses);
     if (Number(select.value) !== index) return; // another run was chosen meanwhile
     stop();
     shown = { record, raster, layout: plainLayout(raster) };
@@ -100,12 +100,12 @@ function mountPlayer(
   show: (step: number) => void,
 ): () => void {
   const play = byId("picture-play");
-  const reduced = matchMedia("(prefers-reduced-motion: reduce)");
+  const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
   let frame: number | undefined;
   const stop = (): void => {
     if (frame !== undefined) cancelAnimationFrame(frame);
     frame = undefined;
-    play.textContent = reduced.matches ? "Next step" : "Play";
+    play.textContent = reducedMotion.matches ? "Next step" : "Play";
     play.classList.remove("playing");
   };
   /** Derives the step from elapsed time, so slow rendering drops steps instead of prolonging the playback. */
@@ -124,7 +124,7 @@ function mountPlayer(
   const toggle = (): void => {
     const { from, to } = range();
     const isAtEnd = Number(slider.value) >= to;
-    if (reduced.matches) return show(isAtEnd ? 1 : Number(slider.value) + 1);
+    if (reducedMotion.matches) return show(isAtEnd ? 1 : Number(slider.value) + 1);
     if (frame !== undefined) return stop();
     const first = isAtEnd ? from : Number(slider.value);
     show(first);
@@ -137,12 +137,12 @@ function mountPlayer(
     stop();
     show(Number(slider.value));
   });
-  reduced.addEventListener("change", stop);
+  reducedMotion.addEventListener("change", stop);
   stop();
   return stop;
 }
 
-/** Nothing is visible until this share of the nodes is informed. */
+/** Playback starts when this share of the nodes is informed, because fewer are too few to see. */
 const SEEN_SHARE = 0.001;
 
 /** Steps that are worth animating. */

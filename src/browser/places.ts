@@ -5,6 +5,7 @@
  */
 import { inflate } from "./inflate.js";
 
+/** A u32 node count, an i16 latitude and an i16 longitude. They are stored as three consecutive arrays. */
 const PLACE_BYTES = 8;
 /** Towns within this distance are merged. In hundredths of a degree; about 80 km. */
 const TOWN_DISTANCE = 75;

@@ -128,13 +128,15 @@ export function paint(
 ): void {
   const shown = raster.palette.slice();
   if (layout.waiting !== undefined) shown[0] = pixel(layout.waiting);
+  // Nodes informed after this step get the colour of uninformed nodes.
   shown.fill(shown[0]!, step + 1);
   paintCells(canvas, layout, raster.steps, shown, "middle");
 }
 
 /**
+ * Paints one pixel per cell, coloured by the state of the cell's nodes.
  * @param states u8[nodes]
- * @param palette pixel of each state
+ * @param palette the RGBA colour of each state
  * @param pick which state is shown where nodes share a cell
  */
 export function paintCells(

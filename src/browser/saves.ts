@@ -10,13 +10,13 @@ export function mountSaves(id: string, svg: () => string): void {
   const details = document.getElementById(`${id}-data`);
   if (details === null) return;
   const saveSvg = (): void => saveBlob(new Blob([svg()], { type: "image/svg+xml" }), `${id}.svg`);
-  const png = button("", "Save chart as PNG", () => void savePng(svg(), id));
-  const vectors = button("", "Save chart as SVG", saveSvg);
-  const figures = button("", "Save data as CSV", () => saveCsv(details, id));
-  details.append(make("p.downloads", {}, png, " ", vectors, " ", figures));
+  const pngButton = button("", "Save chart as PNG", () => void savePng(svg(), id));
+  const svgButton = button("", "Save chart as SVG", saveSvg);
+  const csvButton = button("", "Save data as CSV", () => saveCsv(details, id));
+  details.append(make("p.downloads", {}, pngButton, " ", svgButton, " ", csvButton));
 }
 
-/** Made from the SVG, so it has the title, all panels, the key and a background. */
+/** Renders the PNG from the SVG export, so that it has the title, all panels, the key and a background. */
 async function savePng(svg: string, id: string): Promise<void> {
   const image = new Image();
   image.src = `data:image/svg+xml,${encodeURIComponent(svg)}`;

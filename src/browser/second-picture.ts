@@ -18,6 +18,7 @@ export function mountSecondPicture(name: () => string): SecondPicture {
   const canvas = byId<HTMLCanvasElement>("losses-canvas");
   const legend = byId("losses-legend");
   const mode = byId<HTMLSelectElement>("losses-mode");
+  /** The recorded node states and losses of the selected run. */
   let fates: Fates | undefined;
   let shown: readonly [CellLayout, number] | undefined;
   const paint = (): void => {
@@ -59,8 +60,8 @@ function fateLegend(counts: readonly number[]): Node[] {
 function lostLegend(fates: Fates): Node[] {
   const most = fates.losses?.lostMax ?? 0;
   if (most === 0) return [entry(lostColour(fates, 0), "no message was lost at any node")];
-  const at = [1, Math.round(Math.sqrt(most)), most];
-  const marks = [...new Set(at)].map((count) => {
+  const legendCounts = [1, Math.round(Math.sqrt(most)), most];
+  const marks = [...new Set(legendCounts)].map((count) => {
     const unit = count === 1 ? "message" : "messages";
     return entry(lostColour(fates, Math.min(255, count)), `${formatCount(count)} ${unit} lost`);
   });

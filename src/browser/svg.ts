@@ -29,15 +29,15 @@ export function chartSvg(
   hasKey: () => boolean,
 ): string {
   const family = escape(theme.font);
-  const above = plots.length > 1 ? KEY_LINE_HEIGHT : 0;
+  const panelNameHeight = plots.length > 1 ? KEY_LINE_HEIGHT : 0;
   const groups = plots.map((plot, index) => {
     const name = `<text y="-6" font-family="${family}" font-size="13" font-weight="600" fill="${theme.ink}">${escape(plot.name)}</text>`;
-    return `<g transform="translate(${plot.left} ${TITLE_HEIGHT + above + plot.top})">${above > 0 ? name : ""}
+    return `<g transform="translate(${plot.left} ${TITLE_HEIGHT + panelNameHeight + plot.top})">${panelNameHeight > 0 ? name : ""}
 ${drawPlot(plot, theme, index === 0 ? "" : `${index}-`)}
 </g>`;
   });
   const width = Math.max(...plots.map((plot) => plot.left + plot.width));
-  const height = above + Math.max(...plots.map((plot) => plot.top + plot.height));
+  const height = panelNameHeight + Math.max(...plots.map((plot) => plot.top + plot.height));
   const key = hasKey() ? keyOf(model) : [];
   const full = { width: width + 2 * MARGIN, height: TITLE_HEIGHT + height + 2 * MARGIN };
   const total = full.height + key.length * KEY_LINE_HEIGHT;
@@ -74,13 +74,14 @@ function drawPlot({ config, width, height }: Plot, theme: Theme, prefix: string)
   const options = { ...config.options, responsive: false, devicePixelRatio: 1, animation: false };
   const plain = { ...config, options, platform: BasicPlatform } as ChartConfiguration;
   const chart = new Chart(canvas as unknown as HTMLCanvasElement, plain);
-  const first = context.markup();
+  const svgText = context.markup();
   chart.destroy();
-  return first;
+  return svgText;
 }
 
 interface KeyLine extends Look {
   readonly label: string;
+  /** Whether this is a segment of a stacked bar, rather than a line. */
   readonly isPart: boolean;
 }
 

@@ -34,7 +34,7 @@ export const completionCommand: CommandDefinition = {
 interface Flag {
   readonly name: string;
   readonly description: string;
-  /** The flag's possible values: a list of names, or any text, such as a file. Null if the flag takes no value. */
+  /** The flag's possible values. Empty if it takes any text, such as a file name; null if it takes no value. */
   readonly values: readonly string[] | null;
 }
 
@@ -70,7 +70,7 @@ async function wordsOf(program: Command): Promise<readonly CommandCompletions[]>
 
 type Names = Readonly<Record<string, readonly string[]>>;
 
-/** Names by command, and by flag. */
+/** The arguments to offer after each command (`names`) and after each flag (`values`). */
 async function namesOf(): Promise<{ readonly names: Names; readonly values: Names }> {
   const { builtinNames } = await import("../simulator/scenario/find.js");
   const { protocols } = await import("../protocols/registry.js");

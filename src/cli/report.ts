@@ -36,7 +36,7 @@ const UNWRITABLE: readonly (readonly [RegExp, string])[] = [
   [/^(docx?|odt|rtf|pptx?)$/, "write an .html, .md or .tex"],
 ];
 
-/** Formats on which a flag has an effect. */
+/** For each flag, the output formats on which it has an effect. */
 const FLAGS_OF_FORMATS = {
   measure: ["svg", "tex", "tidy"],
   x: ["svg", "tex"],
@@ -159,7 +159,10 @@ async function report(
   return { written: [target], exit: new InputError(advice) };
 }
 
-/** @throws InputError for a flag that would have no effect */
+/**
+ * The output format that the flags select.
+ * @throws InputError for a flag that would have no effect on that format
+ */
 function formatOf(flags: ReportFlags): Output {
   const named = namedFormat(flags);
   if (flags.tidy === true && named !== undefined && named !== "csv")

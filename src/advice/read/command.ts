@@ -14,9 +14,10 @@ const VARIABLE = /^([A-Za-z_]\w*)\+?=/;
 const FLAG = /^--?([A-Za-z][\w.-]*)(?:=|\s+(?=\S+$)|$)/;
 const KNOWN_PROGRAM = /^(?:(?:redis|valkey)[\w.-]*|etcd\w*|consul|cassandra)$/;
 const SERVER = /^(?:(?:redis|valkey)-server|etcd|consul|cassandra)$/;
+/** Typical first arguments of a server. They show that the word before them is the server's program. */
 const FIRST_ARGUMENT =
   /^--(?:name|data-dir|listen|initial|config|advertise|election|heartbeat|port|cluster|append)|\.conf$/;
-/** Words that start the next word as a program. */
+/** Words that run the next word as a program. */
 const WRAPPER = /^(?:exec|nohup|sudo|env|time|setsid|\$)$/;
 /** The arguments of these programs are search patterns, so a key among them sets nothing. */
 const SEARCHER = /^(?:sed|awk|perl|[ef]?grep)$/;
@@ -38,6 +39,7 @@ const ONLY_PLACEHOLDERS = /^(?:\$?\ue000+|\$+\w+)$/;
 /** Names of variables that hold flags, and not the value of one flag. */
 const FLAGS_VARIABLE = /opts|args|flags|options|extra/i;
 
+/** The program's name without its folder, image tag or digest. */
 function programOf({ text }: Text): string {
   if (!/[/:@]/.test(text)) return text;
   return text.slice(text.lastIndexOf("/") + 1).split(/[:@]/, 1)[0]!;
@@ -49,7 +51,8 @@ function programEntry(name: string, word: Text): RawEntry {
 }
 
 /**
- * Reads one script command, or a container's `command`, `args` or `environment` list.
+ * Reads one script command, or a container's `command`, `args` or `environment` list. A command gets its own scope id
+ * (`unit`), and `docker run` also gets a container id (`member`).
  * @param staysLocal whether a bare assignment to this variable is local to the script
  */
 export function readCommand(
@@ -107,7 +110,7 @@ export function readCommand(
   if (file !== undefined && !/^-./.test(file.text)) readFile(file, sink);
 }
 
-/** The addresses of a new cluster, if all of them are written out. */
+/** Adds an entry for each address in a Redis `create` command, provided that all addresses are written out. */
 function readMembers(words: readonly Text[], sink: Sink): void {
   const start = words.findIndex(({ text }) => text === "create");
   const rest = words.filter(
@@ -157,13 +160,13 @@ export function readStart(words: readonly Text[], sink: Sink): void {
   else readCommand(words, sink);
 }
 
-function startsServer(words: readonly Text[], index: number, isHead: boolean): boolean {
+function startsServer(words: readonly Text[], index: number, isProgramWord: boolean): boolean {
   const name = programOf(words[index]!);
   if (!SERVER.test(name)) return false;
   const next = words[index + 1]?.text ?? "";
   if (name === "consul") return next === "agent";
   if (/^(?:--version|--help|-v|-h|gateway|grpc-proxy)$/.test(next)) return false;
-  if (isHead) return true;
+  if (isProgramWord) return true;
   // Elsewhere the word is often the name of a user, a folder or a container.
   const isValue = /^--\w[^=]*$/.test(words[index - 1]?.text ?? "");
   return !isValue && FIRST_ARGUMENT.test(next);

@@ -6,11 +6,14 @@ import type { SourceFile } from "./text.js";
 
 /** An escape, a quote, a line end, or the start of a comment. */
 const TOKEN = /\\[^\n]|["'\n#;]|\/[/*]|\{#|\{\{-? ?\/\*|<%#|<!--/g;
-/** The end of a block comment, by its start. The others, of C and of Go templates, end as in C. */
+/** The closing delimiter for each opening delimiter. Comments in C style and in Go templates both end as in C. */
 const CLOSINGS: Readonly<Record<string, string>> = { "{#": "#}", "<%#": "%>", "<!--": "-->" };
 const masks = new WeakMap<SourceFile, Uint8Array>();
 
-/** @param pattern with the flag "g" */
+/**
+ * Yields the matches that do not start inside a comment.
+ * @param pattern must have the "g" flag
+ */
 export function* findOutsideComments(
   file: SourceFile,
   pattern: RegExp,
@@ -42,11 +45,11 @@ function commentsOf(text: string): Uint8Array {
       blanks.lastIndex = lineStart;
       firstNonBlank = lineStart + blanks.exec(text)![0].length;
     }
-    const isFirst = at === firstNonBlank;
-    const isAfterBlank = isFirst || (quote === "" && /[ \t]/.test(text[at - 1]!));
+    const isFirstOnLine = at === firstNonBlank;
+    const isAfterBlank = isFirstOnLine || (quote === "" && /[ \t]/.test(text[at - 1]!));
     let end = at;
     if (token === "#" || token === "//" || token === ";") {
-      const isComment = token === ";" ? isFirst && quote === "" : isAfterBlank;
+      const isComment = token === ";" ? isFirstOnLine && quote === "" : isAfterBlank;
       if (isComment)
         end = Math.min(
           indexOf("\n", at),
@@ -57,7 +60,8 @@ function commentsOf(text: string): Uint8Array {
       end = indexOf(CLOSINGS[token] ?? "*/", at + 2);
       // In a script, /* is a glob.
       const isGlob =
-        token === "/*" && (quote !== "" || !isAfterBlank || (!isFirst && end > indexOf("\n", at)));
+        token === "/*" &&
+        (quote !== "" || !isAfterBlank || (!isFirstOnLine && end > indexOf("\n", at)));
       const isUnclosed = end === text.length;
       if (isGlob || isUnclosed) end = at;
     }

@@ -82,13 +82,18 @@ function modelOf(family: Family, options: ReadOptions, files: readonly SourceFil
   return { preset, protocol: id, system };
 }
 
-/** @throws InputError "FILE:LINE:COLUMN: …" */
+/**
+ * Detects the system, and resolves its keys and cluster size. Then checks that the result is certain: no key may be
+ * mentioned in text that no parser understood (guard.ts), or be hidden in a missing file (gaps.ts).
+ * @throws InputError "FILE:LINE:COLUMN: …"
+ */
 export function configurationOf(reading: Reading, given: ReadOptions): Configuration {
   const { files } = reading;
   const parsed = [...reading.parsed];
   const ledger = new Ledger(reading, given.ignore ?? []);
-  const all = reading.entries.filter(({ key }) => !ledger.isIgnored(key));
-  const family = (given.system === "valkey" ? "redis" : given.system) ?? familyOf(parsed, all);
+  const allEntries = reading.entries.filter(({ key }) => !ledger.isIgnored(key));
+  const family =
+    (given.system === "valkey" ? "redis" : given.system) ?? familyOf(parsed, allEntries);
   const isRaft = family === "consul" && given.asksForRaft === true;
   const options: ReadOptions = { ...given, pool: given.pool ?? (isRaft ? "raft" : undefined) };
   const model = modelOf(family, options, parsed);
@@ -96,17 +101,17 @@ export function configurationOf(reading: Reading, given: ReadOptions): Configura
   const otherPool = options.pool === "wan" ? "gossip_lan." : "gossip_wan.";
   const keys = Object.keys(system.keys).filter((key) => !key.startsWith(otherPool));
   const premises = PREMISES[family].filter(({ key }) => !(key in system.keys));
-  const servers = new Servers(family, all, options.pool === "raft");
-  const variables = new Variables(options.env ?? new Map(), all);
-  const versions = family === "etcd" ? etcdVersions(parsed, all, variables) : [];
+  const servers = new Servers(family, allEntries, options.pool === "raft");
+  const variables = new Variables(options.env ?? new Map(), allEntries);
+  const versions = family === "etcd" ? etcdVersions(parsed, allEntries, variables) : [];
   const etcdMinor = versions[0]?.minor ?? Infinity;
-  const embedded = family === "etcd" ? embeddedIn(all) : undefined;
+  const embedded = family === "etcd" ? embeddedIn(allEntries) : undefined;
   const context: Context = {
-    ...splitUnused(family, all, servers, embedded !== undefined),
+    ...splitUnused(family, allEntries, servers, embedded !== undefined),
     family,
     system,
     servers,
-    unreferenced: unreferenced(all, servers),
+    unreferenced: unreferenced(allEntries, servers),
     ledger,
     variables,
     stated: parseSetFlags(options.set ?? [], [...keys, ...premises.map(({ key }) => key)]),
@@ -127,14 +132,14 @@ export function configurationOf(reading: Reading, given: ReadOptions): Configura
     return { key, spec, ...resolve({ key, form, byDefault, isPartial }, context) };
   });
   for (const premise of premises) checkPremise(premise, context);
-  const size = clusterOf({ ...context, options, all });
+  const size = clusterOf({ ...context, options, all: allEntries });
   const watched = [...settings, ...premises.filter(({ isCommon }) => isCommon !== true)]
     .filter(({ key }) => !context.stated.has(key))
     .map(({ key }): Watched => ({ name: key, pattern: spellings(key), flag: setText(key) }));
   if (family === "redis" && options.replicas === undefined) watched.push(REPLICAS);
   const excuses = [
-    ...excuseOtherPrograms(all, otherPool, context),
-    ...(family === "consul" ? excuseFreeText(all) : []),
+    ...excuseOtherPrograms(allEntries, otherPool, context),
+    ...(family === "consul" ? excuseFreeText(allEntries) : []),
   ];
   ledger.check(files, [...reading.excuses, ...excuses], watched);
   const hasDefault = settings.some(({ sources }) => sources.some(({ by }) => by === "default"));
@@ -143,10 +148,10 @@ export function configurationOf(reading: Reading, given: ReadOptions): Configura
   checkReached(settings, context, reading.gaps);
   const unset = settings.flatMap((each) => (each.sources[0] || each.isStated ? [] : [each.key]));
   if (!embedded) checkDefaults(unset, reading, context, unset.length < settings.length);
-  const assumed = releaseNotes(unset, versions, embedded);
+  const assumptions = releaseNotes(unset, versions, embedded);
   if (oldConsul && !context.stated.has(CONSUL_PRE_VOTE))
-    assumed.push({ text: "This Consul release does not support pre-vote.", at: oldConsul });
-  const notes = [...settings.flatMap(settingNotes), ...assumed, ...size.notes, ...ledger.notes];
+    assumptions.push({ text: "This Consul release does not support pre-vote.", at: oldConsul });
+  const notes = [...settings.flatMap(settingNotes), ...assumptions, ...size.notes, ...ledger.notes];
   const found = { family, settings, unmodelled: unmodelledOf(context), entries: context.entries };
   const configuration = { ...size, ...model, ...found, notes, files, isEmbedded: !!embedded };
   checkAccepted(configuration);
@@ -184,7 +189,7 @@ interface Version {
 /** The etcd versions mentioned in images, downloads or variables, oldest first. */
 function etcdVersions(
   files: readonly SourceFile[],
-  all: readonly Entry[],
+  allEntries: readonly Entry[],
   variables: Variables,
 ): Version[] {
   const named = files.flatMap((file) =>
@@ -192,7 +197,7 @@ function etcdVersions(
       ({ 0: text, index }) => ({ text, at: Text.of(file).slice(index, index + text.length) }),
     ),
   );
-  const given = all
+  const given = allEntries
     .filter(({ origin, name }) =>
       origin === "program" ? name === "etcd" : ETCD_VERSION.test(name),
     )
@@ -206,7 +211,7 @@ function etcdVersions(
 }
 
 /**
- * What is assumed about the release.
+ * Notes on which etcd release's defaults are assumed.
  * @throws InputError when the input names releases with different defaults
  */
 function releaseNotes(
@@ -235,6 +240,7 @@ function releaseNotes(
 
 /** Parses the values of --set. They may be secrets, so the error does not repeat them. */
 function parseSetFlags(given: readonly string[], keys: readonly string[]): Map<string, string> {
+  // Key names match regardless of case, dashes and underscores.
   const plain = (name: string): string => name.replace(/[-_]/g, "").toLowerCase();
   return new Map(
     given.map((text) => {
@@ -251,6 +257,7 @@ function parseSetFlags(given: readonly string[], keys: readonly string[]): Map<s
 const statedText = (key: string): string =>
   `${key} is taken from --set. Its value in the files is ignored.`;
 
+/** @throws InputError if a setting that the model does not simulate has a value that invalidates the results */
 function checkPremise(premise: Premise, context: Context): void {
   const { key, form, byDefault, effect, holds = (value) => value === byDefault } = premise;
   const { value, sources, isStated } = resolve(premise, context);
@@ -267,11 +274,15 @@ function checkPremise(premise: Premise, context: Context): void {
   );
 }
 
-/** Keys of Consul's other pool, and similar names in the containers of other programs. */
-function excuseOtherPrograms(all: readonly Entry[], otherPool: string, context: Context): Excuse[] {
+/** Exempts from the raw text search: keys of Consul's other gossip pool, and similar names in unrelated containers. */
+function excuseOtherPrograms(
+  allEntries: readonly Entry[],
+  otherPool: string,
+  context: Context,
+): Excuse[] {
   const { servers, system, family } = context;
   const keys = new Set(Object.keys(system.keys).map(shortName));
-  return all.flatMap((entry) => {
+  return allEntries.flatMap((entry) => {
     const { path, holds, key, value } = entry;
     const name = path.name;
     const isOther =
@@ -282,15 +293,19 @@ function excuseOtherPrograms(all: readonly Entry[], otherPool: string, context: 
   });
 }
 
-/** The free text in Consul's own files, which sets nothing. Such files are recognised by their top-level blocks. */
-function excuseFreeText(all: readonly Entry[]): Excuse[] {
+/** Exempts the free text in Consul's own files, which sets nothing. Their top-level blocks identify those files. */
+function excuseFreeText(allEntries: readonly Entry[]): Excuse[] {
   const isInSettingsBlock = ({ path }: Entry): boolean =>
     /^(?:gossip_[lw]an|performance)$/.test(path.at(0)!);
   const placeOf = ({ key, unit, syntax }: Entry): string => `${key.file.number} ${unit} ${syntax}`;
   const consulPlaces = new Set(
-    all.filter((each) => /hcl|json/.test(each.syntax) && isInSettingsBlock(each)).map(placeOf),
+    allEntries
+      .filter((each) => /hcl|json/.test(each.syntax) && isInSettingsBlock(each))
+      .map(placeOf),
   );
-  const texts = all.filter((each) => consulPlaces.has(placeOf(each)) && !isInSettingsBlock(each));
+  const texts = allEntries.filter(
+    (each) => consulPlaces.has(placeOf(each)) && !isInSettingsBlock(each),
+  );
   return texts.map(({ value }) => ({ at: value, reason: UNINTERPRETED }));
 }
 

@@ -21,6 +21,7 @@ const isDirect = ({ origin, syntax, path }: Entry): boolean =>
     : path.length === 1 && !/^(?:etcd|redis|valkey|consul|cassandra)_/.test(path.name));
 
 /**
+ * @param unset the keys that nothing sets, and that would therefore get their defaults
  * @param hasValue whether another key is set, in a file or with --set
  * @throws InputError if there is no evidence that the defaults apply
  */
@@ -32,16 +33,16 @@ export function checkDefaults(
 ): void {
   if (unset.length === 0) return;
   const { family, entries, servers, ledger } = context;
-  // `marks` are the entries whose keys are unique to this system.
+  // `servers.marks` are the entries whose keys are unique to this system.
   // Pasted output such as CLUSTER NODES does not show where keys are set.
-  const marks = servers.marks.filter(({ syntax }) => syntax !== "paste");
+  const uniqueEntries = servers.marks.filter(({ syntax }) => syntax !== "paste");
   const names = new RegExp(unset.map((key) => spellings(key).source).join("|"), "gi");
-  const unread = reading.findUnread(names);
-  if (unread && marks.some(isDirect))
-    ledger.note("This file mentions a key, but was not read.", unread);
+  const unreadMention = reading.findUnread(names);
+  if (unreadMention && uniqueEntries.some(isDirect))
+    ledger.note("This file mentions a key, but was not read.", unreadMention);
   // A bare command line hides the environment, whereas a manifest shows it.
   const isOnlyCommand =
-    marks.some(({ origin }) => origin === "flag") &&
+    uniqueEntries.some(({ origin }) => origin === "flag") &&
     entries.every(
       ({ origin, name, path }) =>
         !(origin === "env" && name.startsWith("ETCD_")) && path.length <= 1,
@@ -50,12 +51,12 @@ export function checkDefaults(
     ledger.note(
       "A command does not show ETCD_* variables, which override the defaults. If you set any, pass the env file too.",
     );
-  if (marks.some(isDirect)) return;
-  if (unread)
-    throw unread.failure(
+  if (uniqueEntries.some(isDirect)) return;
+  if (unreadMention)
+    throw unreadMention.failure(
       "a key is mentioned here, but this file was not read; pass it as an argument, or specify the key with --set KEY=VALUE",
     );
-  const isPasted = marks.length < servers.marks.length;
+  const isPasted = uniqueEntries.length < servers.marks.length;
   // A bare program name is not evidence: a running Redis can be queried, and an etcd without flags uses unseen
   // variables.
   const isBare = ({ key }: Entry): boolean =>
@@ -65,7 +66,7 @@ export function checkDefaults(
     COMMON_KEYS[family].test(entry.name);
   // Stock configuration files list the keys in comments.
   const hasComment = !isPasted && reading.files.some(({ text }) => text.search(names) >= 0);
-  if (!hasValue && marks.length === 0 && !entries.some(couldSetKeys) && !hasComment) {
+  if (!hasValue && uniqueEntries.length === 0 && !entries.some(couldSetKeys) && !hasComment) {
     throw Text.of(reading.files[0]!).failure(
       `the input does not show where ${unset[0]} would be set; specify it with ${setText(unset[0]!)}, or ${ASK[family]}`,
     );

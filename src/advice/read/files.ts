@@ -21,7 +21,7 @@ export const CONFIG_BYTES_MAX = 2 ** 22;
 const LIMITS = { bytesMax: CONFIG_BYTES_MAX };
 /** The limit on the total input size. A file counts once per container that reads it. */
 const CHARS_MAX = 8 * CONFIG_BYTES_MAX;
-/** Each read counts as this much longer, so that the limit also bounds the reads of tiny files. */
+/** Added to the total for each read, so that the size limit also bounds the number of tiny files read. */
 const CHARS_PER_READ = 1000;
 const INCLUDES_MAX = 8;
 const FILES_MAX = 1000;
@@ -31,13 +31,13 @@ export const GIVEN = "--env";
 export const EXTENSIONS = "hcl|json|conf|cfg|ya?ml|service|env|sh|options|nomad|j2|tpl|tmpl|erb";
 const CONFIG_FILE = new RegExp(`\\.(?:${EXTENSIONS})$|^Dockerfile$|^(?:etcd|consul|cassandra)$`);
 const SEARCHED = new RegExp(`\\.(?:${EXTENSIONS}|tf|tfvars|tftpl|toml)$`);
-/** hearsay's own records name the keys too. */
+/** Matches hearsay's own records. They mention the keys too, so the search skips them. */
 const RECORD = /^\{\s*"schema":\s*"hearsay\./;
 const CONSUL_FILE = /\.(?:hcl|json)$/;
 /** Matches Compose's `services` mapping, but not the `services` list of Travis and GitLab files. */
 const SERVICES = /^services:[ \t]*(?:#.*)?$(?!(?:\s|#.*$)*-)/m;
 /** Lines of a server's own file. Redis, etcd and Cassandra read one such file, and never merge two. */
-const OF_ONE_NODE =
+const NODE_FILE_LINE =
   /^(?:(?:cluster-[\w-]+|include)[ \t]+[^\s:=]|(?:election-timeout|heartbeat-interval|initial-cluster|phi_convict_threshold|seed_provider):)/im;
 const OVERRIDE = /compose\.override\.ya?ml$/;
 const STAND_IN_NOTE =
@@ -62,6 +62,7 @@ export class Reading {
   readonly parsed = new Set<SourceFile>();
   entries: Entry[] = [];
   readonly gaps: Gap[] = [];
+  /** Passages in which a key's name has no effect, so that guard.ts accepts it there. */
   readonly excuses: Excuse[] = [];
   /** Assumptions about which file a name means. */
   readonly notes: Note[] = [];
@@ -74,11 +75,13 @@ export class Reading {
   readonly #followed = new Set<string>();
   /** The entries of files that were read on their own, before another file referred to them. */
   readonly #standaloneEntries = new Map<SourceFile, readonly Entry[]>();
-  /** The command of each container. */
+  /** The entrypoint and command of each container, by container id (`Scope.member`). */
   readonly #starts = new Map<number, Started>();
   readonly #mounts = new Map<number, Mount[]>();
-  readonly #names = new Map<string, number>();
-  #scopes = 0;
+  /** The scope ids that were allocated under a name, such as a Compose service's. */
+  readonly #scopeIdsByName = new Map<string, number>();
+  /** The last scope id allocated. Containers, documents and units (commands or files) share this counter. */
+  #lastScopeId = 0;
   #chars = 0;
 
   constructor(given: ReadonlyMap<string, string>) {
@@ -100,8 +103,8 @@ export class Reading {
       if (this.#byPath.has(realPath(each)) || (namesFolder && OVERRIDE.test(each))) continue;
       const file = this.#load(each);
       // Only Consul merges the files in a folder. For other systems, each file may belong to a different node.
-      const isOwnUnit = namesFolder ? !CONSUL_FILE.test(each) : OF_ONE_NODE.test(file.text);
-      const scope = { ...TOP, unit: isOwnUnit ? ++this.#scopes : 0 };
+      const isOwnUnit = namesFolder ? !CONSUL_FILE.test(each) : NODE_FILE_LINE.test(file.text);
+      const scope = { ...TOP, unit: isOwnUnit ? ++this.#lastScopeId : 0 };
       const entriesBefore = this.entries.length;
       this.#read(file, scope, { isNamed: !namesFolder });
       this.#standaloneEntries.set(file, this.entries.slice(entriesBefore));
@@ -129,7 +132,7 @@ export class Reading {
     this.#read(this.#add(path, text), TOP, { isNamed: true });
   }
 
-  /** Compose merges compose.override.yml without being told, unless it is given several files. */
+  /** Reads compose.override.yml, which Compose merges automatically unless it is given several files. */
   #readOverride(): void {
     const [file, other] = [...this.parsed].filter(({ text }) => SERVICES.test(text));
     if (file === undefined || other !== undefined) return;
@@ -169,7 +172,7 @@ export class Reading {
 
   /**
    * Adds a file to `files`, without reading its entries.
-   * @param gap is added instead if the file cannot be read
+   * @param gap the gap to record if the file cannot be read
    */
   loadReferred(path: string, gap: Gap): SourceFile | undefined {
     const failure = attempt(gap.name, () => void this.#load(path));
@@ -270,9 +273,9 @@ export class Reading {
   }
 
   #fresh(name?: string): number {
-    if (name === undefined) return ++this.#scopes;
-    if (!this.#names.has(name)) this.#names.set(name, ++this.#scopes);
-    return this.#names.get(name)!;
+    if (name === undefined) return ++this.#lastScopeId;
+    if (!this.#scopeIdsByName.has(name)) this.#scopeIdsByName.set(name, ++this.#lastScopeId);
+    return this.#scopeIdsByName.get(name)!;
   }
 
   #pathOf(value: Text, scope: Scope): string | undefined {
@@ -373,5 +376,6 @@ interface FileOptions {
   readonly asLocal?: boolean;
 }
 
+/** The outermost scope: outside any container, YAML document or command. */
 export const TOP: Scope = { member: 0, document: 0, unit: 0 };
 const LOCAL = { origin: "local" } as const;

@@ -14,8 +14,9 @@ import type { Entry, SourceFile } from "./text.js";
 /** Libraries of the operating system and of images. They set no key. */
 const LIBRARY =
   /init-functions|init\.d\/functions|\/(?:etc\/profile|lib\/|opt\/bitnami\/scripts)|bashrc/;
-/** The official image of Consul has this folder, and it is empty. */
+/** This folder exists, and is empty, in Consul's official image. */
 const EMPTY_IN_IMAGE = /^\/consul\/config\/?$/;
+/** The most line numbers that an error suggests for --ignore. */
 const LINES_MAX = 12;
 
 const REPLACED =
@@ -39,9 +40,9 @@ const PROBLEMS: Readonly<Partial<Record<Gap["kind"], string>>> = {
 };
 
 /** @throws InputError for a file that could not be parsed, unless the user gives keys with --set */
-export function checkSyntax({ gaps }: Reading, statesKeys: boolean): void {
+export function checkSyntax({ gaps }: Reading, hasSetFlags: boolean): void {
   const { failure, name } = gaps.find(({ kind }) => kind === "syntax") ?? {};
-  if (failure === undefined || statesKeys) return;
+  if (failure === undefined || hasSetFlags) return;
   const cause = /\{\{-? *(?:if|range|with) |\{%/.test(name!.file.text)
     ? "render the template first, as with helm template, or"
     : "if the file has a syntax that hearsay does not know,";
@@ -79,10 +80,11 @@ export function checkGaps(reading: Reading, context: Context, needsVariables: bo
   );
 }
 
-const isFile = ({ kind }: Gap): boolean => kind === "config" || kind === "mounted";
+const isFileGap = ({ kind }: Gap): boolean => kind === "config" || kind === "mounted";
 const pathOf = ({ path, name }: Gap): string => path ?? name.plain;
 const dismissWithNote = (note: string) => ({ maySetKey: false, note });
 
+/** Decides for each gap whether it may set a key, given the rest of the input. */
 class GapJudge {
   readonly #context: Context;
   /** Names of the files and objects in the input, also of files within a ConfigMap. */
@@ -90,13 +92,14 @@ class GapJudge {
   /** The missing configuration and env files whose content is assumed to appear elsewhere in the input. */
   readonly #replaced = { file: new Set<string>(), env: new Set<string>() };
   readonly #mounts: ReturnType<typeof knownMounts>;
+  /** Whether an env file is missing. */
   readonly #lacksVariables: boolean;
   /** The systemd unit files. */
-  readonly #units: ReadonlySet<SourceFile>;
+  readonly #systemdUnits: ReadonlySet<SourceFile>;
 
   constructor({ parsed, gaps, entries }: Reading, context: Context, judged: readonly Gap[]) {
     this.#context = context;
-    this.#mounts = knownMounts(gaps.some(isFile) ? entries : []);
+    this.#mounts = knownMounts(gaps.some(isFileGap) ? entries : []);
     const files = [...parsed];
     const referring = new Set(
       gaps.flatMap(({ kind, name }) => (/config|mounted|variables/.test(kind) ? [name.file] : [])),
@@ -109,20 +112,20 @@ class GapJudge {
     }
     // Configuration texts that no server's command claims. Each may stand in for one missing file.
     const unclaimed = { file: new Set<string>(), env: new Set<string>() };
-    const isLoose = (entry: Entry): boolean =>
+    const isUnclaimed = (entry: Entry): boolean =>
       reachesServer(entry) && context.servers.commandOf(entry) === undefined;
-    for (const { origin, key, unit, syntax, name } of context.servers.marks.filter(isLoose)) {
+    for (const { origin, key, unit, syntax, name } of context.servers.marks.filter(isUnclaimed)) {
       // Only redis-cli output that shows a key can substitute for a missing file.
       if (syntax === "paste" && !(name in context.system.keys)) continue;
       const text = `${key.file.number} ${syntax === "paste" ? 0 : unit}`;
       if (origin === "file") unclaimed.file.add(text);
       if (origin === "env" && !referring.has(key.file)) unclaimed.env.add(text);
     }
-    this.#units = new Set(files.filter(({ text }) => /^ExecStart=/m.test(text)));
+    this.#systemdUnits = new Set(files.filter(({ text }) => /^ExecStart=/m.test(text)));
     this.#lacksVariables = gaps.some(({ kind }) => kind === "variables");
     // A missing file may be in the input under another name, or as a ConfigMap entry.
     for (const gap of judged.filter(({ kind }) => /config|mounted|variables|script/.test(kind))) {
-      const origin = isFile(gap) ? "file" : "env";
+      const origin = isFileGap(gap) ? "file" : "env";
       if (this.#isMissing(gap) && this.#replaced[origin].size < unclaimed[origin].size)
         this.#replaced[origin].add(pathOf(gap));
     }
@@ -136,12 +139,12 @@ class GapJudge {
     if (kind === "lines" || kind === "words") return { maySetKey: this.#mayHoldKeys(gap) };
     if (!this.#isMissing(gap)) return { maySetKey: false };
     if (kind === "include") return { maySetKey: true };
-    const mount = isFile(gap) ? this.#mounts.get(mountKey(member, pathOf(gap))) : undefined;
+    const mount = isFileGap(gap) ? this.#mounts.get(mountKey(member, pathOf(gap))) : undefined;
     if (mount !== undefined)
       return mount === "emptyDir" ? dismissWithNote(EMPTY_DIR) : { maySetKey: false };
-    if (kind !== "object" && this.#replaced[isFile(gap) ? "file" : "env"].has(pathOf(gap)))
+    if (kind !== "object" && this.#replaced[isFileGap(gap) ? "file" : "env"].has(pathOf(gap)))
       return dismissWithNote(REPLACED);
-    if (isFile(gap)) {
+    if (isFileGap(gap)) {
       const isEmptyInImage = kind === "config" && member !== 0 && EMPTY_IN_IMAGE.test(pathOf(gap));
       return { maySetKey: !isEmptyInImage };
     }
@@ -153,7 +156,7 @@ class GapJudge {
     const { servers, variables } = this.#context;
     const { file, plain } = gap.name;
     // For systemd, a variable that is not set is empty.
-    const isEmpty = this.#units.has(file) && plain.startsWith("$") && !this.#lacksVariables;
+    const isEmpty = this.#systemdUnits.has(file) && plain.startsWith("$") && !this.#lacksVariables;
     const reachesServer =
       gap.kind === "lines" ? servers.isNamedIn(file) : servers.starts(gap) && !isEmpty;
     return reachesServer && !variables.knows(gap.name, gap);
@@ -165,8 +168,10 @@ class GapJudge {
     const { kind, name } = gap;
     const path = pathOf(gap);
     const isOtherUnit =
-      this.#units.has(name.file) && !servers.isNamedIn(name.file) && servers.marks.length > 0;
-    const isOwn = isFile(gap) ? servers.owns(gap) : !servers.isForeign(gap) && !isOtherUnit;
+      this.#systemdUnits.has(name.file) &&
+      !servers.isNamedIn(name.file) &&
+      servers.marks.length > 0;
+    const isOwn = isFileGap(gap) ? servers.owns(gap) : !servers.isForeign(gap) && !isOtherUnit;
     if ((kind !== "include" && !isOwn) || (kind === "script" && LIBRARY.test(path))) return false;
     return !this.#provided.has(kind === "object" ? `object ${path}` : basename(path));
   }

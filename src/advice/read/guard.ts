@@ -35,20 +35,23 @@ export const ignoreText = (at: Text, lines = [at.line]): string =>
 const NOTES_MAX = 3;
 const BASE64 = /(?<![\w+/])[A-Za-z0-9+/]{24,}/g;
 const PATH = new RegExp(String.raw`(?<![\w./-])[\w./-]{1,200}\.(?:${EXTENSIONS})(?![\w./-])`, "g");
+/** The most file names that `loadMentioned` looks up. */
 const NAMES_MAX = 500;
 
 /** Records which parts of the files are accounted for, and the notes about them. */
 export class Ledger {
   readonly notes: Note[] = [];
+  /** One byte per character of each file: 1 if the character is accounted for. */
   readonly #accounted = new Map<SourceFile, Uint8Array>();
-  readonly #ignored = new Map<SourceFile, Set<number>>();
-  readonly #skipped = new Set<Gap>();
+  readonly #ignoredLines = new Map<SourceFile, Set<number>>();
+  readonly #skippedGaps = new Set<Gap>();
   readonly #variables = new Set<string>();
+  /** For each note's text, the places ("FILE LINE") at which it was added. */
   readonly #noted = new Map<string, Set<string>>();
 
   /**
-   * @param ignore values of --ignore.
-   * @throws InputError for a wrong one
+   * @param ignore the values of --ignore
+   * @throws InputError if a value is malformed or does not identify one input file
    */
   constructor({ files, gaps }: Reading, ignore: readonly string[]) {
     for (const given of ignore) {
@@ -66,11 +69,11 @@ export class Ledger {
       const start = file.spanOf(Number(lines))[0] + Number(column) - 1;
       const namedGaps = gaps.filter(({ name }) => name.file === file && name.start === start);
       for (const gap of namedGaps) {
-        this.#skipped.add(gap);
+        this.#skippedGaps.add(gap);
         this.note("This reference is skipped because of --ignore.", gap.name);
       }
       for (const line of namedGaps.length > 0 ? [] : lines.split(",").map(Number)) {
-        this.#ignored.set(file, (this.#ignored.get(file) ?? new Set<number>()).add(line));
+        this.#ignoredLines.set(file, (this.#ignoredLines.get(file) ?? new Set<number>()).add(line));
         const at = Text.of(file).slice(...file.spanOf(line));
         this.account(at);
         this.notes.push({ text: "This line is skipped because of --ignore.", at });
@@ -79,13 +82,14 @@ export class Ledger {
   }
 
   isIgnored(at: Text): boolean {
-    return this.#ignored.get(at.file)?.has(at.line) === true;
+    return this.#ignoredLines.get(at.file)?.has(at.line) === true;
   }
 
   isSkipped(gap: Gap): boolean {
-    return this.#skipped.has(gap) || this.isIgnored(gap.name);
+    return this.#skippedGaps.has(gap) || this.isIgnored(gap.name);
   }
 
+  /** Marks a text as understood, so that `check` accepts any key name in it. */
   account({ file, start, end }: Text): void {
     if (!this.#accounted.has(file)) this.#accounted.set(file, new Uint8Array(file.text.length));
     this.#accounted.get(file)!.fill(1, start, end);

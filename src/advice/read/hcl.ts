@@ -22,10 +22,10 @@ export function readHcl(source: Text, sink: Sink): void {
 
 class HclReader {
   readonly #source: Text;
-  #at = 0;
+  #offset = 0;
   #depth = 0;
   /** Whether the reader is inside a free-form field, which yields no entries. */
-  #isFree = false;
+  #isInFreeField = false;
 
   constructor(source: Text) {
     this.#source = source;
@@ -39,6 +39,7 @@ class HclReader {
     while (opened === undefined ? this.#peek() !== undefined : !this.#closes("}", opened)) {
       const key = this.#scalar("a key");
       if (key.text.startsWith(MASK) && !/[={]/.test(this.#peek() ?? "")) {
+        // A masked template tag stands in place of a whole entry, so it may render keys.
         if (!printsNoKey(key)) outer.refer({ kind: "lines", name: key });
         continue;
       }
@@ -52,12 +53,12 @@ class HclReader {
       let sink = outer;
       if (isJob && key.text === "task") sink = outer.within({ member: outer.fresh() });
       if (isJob && key.text === "group") sink = outer.within({ document: outer.fresh() });
-      const from = this.#at;
+      const from = this.#offset;
       const isFree = FREE_FIELD.test(names.tail(3));
-      this.#isFree ||= isFree;
+      this.#isInFreeField ||= isFree;
       const values = this.#value(names, key, sink);
-      if (isFree) sink.excuse(this.#source.slice(from, this.#at), UNINTERPRETED);
-      if (isFree) this.#isFree = false;
+      if (isFree) sink.excuse(this.#source.slice(from, this.#offset), UNINTERPRETED);
+      if (isFree) this.#isInFreeField = false;
       if (isJob && key.text === "image" && values.length === 1) readImage(values[0]!, sink);
       if (isJob && key.text === "command") command = values;
       if (isJob && key.text === "args") args = values;
@@ -73,16 +74,17 @@ class HclReader {
     const origin = path.at(-2) === "env" ? "env" : "file";
     if (next !== "{" && next !== "[") {
       const value = this.#heredoc() ?? this.#expression();
-      if (this.#isFree) return [];
+      if (this.#isInFreeField) return [];
       sink.add({ path, origin, syntax: "hcl", key, value });
       if (origin === "env" || FILE_ATTRIBUTES.includes(key.text)) sink.embedded(value);
       return [value];
     }
-    const opened = this.#at++;
+    const opened = this.#offset++;
     if (++this.#depth > DEPTH_MAX)
       throw this.#source.failure("blocks are nested too deeply", opened);
     const empty = this.#source.slice(opened, opened);
-    if (!this.#isFree) sink.add({ path, origin, syntax: "hcl", key, value: empty, holds: "block" });
+    if (!this.#isInFreeField)
+      sink.add({ path, origin, syntax: "hcl", key, value: empty, holds: "block" });
     const items: Text[] = [];
     if (next === "{") this.body(path, opened, sink);
     else {
@@ -99,26 +101,26 @@ class HclReader {
     const opening = this.#token(HEREDOC);
     if (opening === undefined) return undefined;
     const closing = new RegExp(`^[ \\t]*${opening.text.replace(/\W/g, "")}(?!\\w)`, "gm");
-    const from = (closing.lastIndex = this.#at);
+    const from = (closing.lastIndex = this.#offset);
     const found = closing.exec(this.#source.text);
     if (found === null) throw opening.failure("this here-document is not closed");
-    this.#at = closing.lastIndex;
+    this.#offset = closing.lastIndex;
     return this.#source.slice(from, found.index);
   }
 
   /** Reads a scalar. An HCL 2 call or operation is returned as raw text, which is never a valid value for a key. */
   #expression(): Text {
-    const from = this.#at;
+    const from = this.#offset;
     const scalar = this.#scalar("a value");
     const { text } = this.#source;
     if (this.#token(OPERATOR) === undefined) return scalar;
-    for (let depth = 0; this.#at < text.length; this.#at++) {
-      const sign = text[this.#at]!;
-      if ("([{".includes(sign)) depth++;
-      if (depth === 0 && /[\n,\]}]/.test(sign)) break;
-      if (")]}".includes(sign)) depth--;
+    for (let depth = 0; this.#offset < text.length; this.#offset++) {
+      const character = text[this.#offset]!;
+      if ("([{".includes(character)) depth++;
+      if (depth === 0 && /[\n,\]}]/.test(character)) break;
+      if (")]}".includes(character)) depth--;
     }
-    return this.#source.slice(from, this.#at);
+    return this.#source.slice(from, this.#offset);
   }
 
   #closes(bracket: string, opened: number): boolean {
@@ -132,28 +134,28 @@ class HclReader {
     const found = this.#token(isQuoted ? STRING : BARE);
     if (found !== undefined)
       return isQuoted ? found.slice(1, found.text.length - 1).unescaped : found;
-    const isComment = this.#source.text.startsWith("/*", this.#at);
+    const isComment = this.#source.text.startsWith("/*", this.#offset);
     const open = isQuoted ? "quote" : isComment ? "comment" : undefined;
     const problem =
       open === undefined ? `invalid HCL: expected ${expected}` : `this ${open} is not closed`;
-    throw this.#source.failure(problem, this.#at);
+    throw this.#source.failure(problem, this.#offset);
   }
 
   #peek(): string | undefined {
     this.#token(BLANK);
-    return this.#source.text[this.#at];
+    return this.#source.text[this.#offset];
   }
 
-  #skip(sign: string): boolean {
-    const isThere = this.#peek() === sign;
-    if (isThere) this.#at++;
+  #skip(character: string): boolean {
+    const isThere = this.#peek() === character;
+    if (isThere) this.#offset++;
     return isThere;
   }
 
   #token(pattern: RegExp): Text | undefined {
-    const from = (pattern.lastIndex = this.#at);
+    const from = (pattern.lastIndex = this.#offset);
     if (!pattern.test(this.#source.text)) return undefined;
-    this.#at = pattern.lastIndex;
-    return this.#source.slice(from, this.#at);
+    this.#offset = pattern.lastIndex;
+    return this.#source.slice(from, this.#offset);
   }
 }

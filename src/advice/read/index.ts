@@ -1,6 +1,6 @@
 /**
- * Reads an operator's configuration as its system reads it. It returns only numbers and positions,
- * never text.
+ * Reads an operator's configuration the way its system (Consul, Redis, etcd or Cassandra) would. Results and errors
+ * show only numbers and positions, never the files' text, which may contain secrets.
  */
 import { configurationOf, type Configuration } from "./configuration.js";
 import type { ReadOptions } from "./rules.js";

@@ -4,7 +4,10 @@ import { isInstalled } from "./locate.js";
 import { readShell } from "./shell.js";
 import { Path, type Sink, type Text } from "./text.js";
 
-/** Splits a file into statements, joining continued lines. Both formats skip comments between such lines. */
+/**
+ * Splits a file into statements, joining continued lines. Both formats skip comments between such lines.
+ * @param form matches a statement up to its value; group 1 is the statement's name
+ */
 function statementsOf(source: Text, form: RegExp): (readonly [name: string, value: Text])[] {
   // A comment becomes a lone backslash of the same length, so it continues a statement and keeps all offsets.
   const text = source.text.replace(/^[ \t]*[#;].*/gm, (line) => "\\".padEnd(line.length));
@@ -57,6 +60,7 @@ export function readUnit(source: Text, sink: Sink): void {
   }
 }
 
+/** Reads a Dockerfile into the enclosing container (`scope.member`), or into a new one if there is none. */
 export function readDockerfile(source: Text, outer: Sink): void {
   const sink = outer.scope.member > 0 ? outer : outer.within({ member: outer.fresh() });
   for (const [written, value] of statementsOf(source, /^[ \t]*(\w+)[ \t]+/)) {
@@ -91,6 +95,7 @@ function wordsOf(value: Text): Text[] {
   return [...value.text.matchAll(form)].map((match) => value.group(match, 1).unescaped);
 }
 
+/** Treats COPY and ADD as mounts. A copy from another image or stage (--from) has no local source, so it is skipped. */
 function readCopy(words: readonly Text[], sink: Sink): void {
   if (words.some(({ text }) => text.startsWith("--from"))) return;
   const paths = words.filter(({ text }) => !text.startsWith("--"));

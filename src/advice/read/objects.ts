@@ -41,6 +41,7 @@ export function unreferenced(entries: readonly Entry[], servers: Servers): Reado
   );
 }
 
+/** Identifies a mount by its container's id and its path. */
 export const mountKey = (member: number, path: string): string =>
   `${member} ${path.replace(/\/$/, "")}`;
 
@@ -51,9 +52,12 @@ export const mountKey = (member: number, path: string): string =>
 export function knownMounts(entries: readonly Entry[]): Map<string, "objects" | "emptyDir"> {
   const kinds = fieldByDocument(entries, KIND);
   const objectsInInput = new Set(
-    [...fieldByDocument(entries, NAME)].map(([at, name]) => `${kinds.get(at)} ${name}`),
+    [...fieldByDocument(entries, NAME)].map(
+      ([documentId, name]) => `${kinds.get(documentId)} ${name}`,
+    ),
   );
-  // Units are numbered in reading order, so an entry belongs to the last volume whose unit is not above its own.
+  // Each list item gets its own `unit` id, in reading order. So an entry belongs to the last volume whose id is not
+  // above the entry's.
   const volumes = matching(entries, /\.volumes\.name$/);
   const volumeKey = (entry?: Entry): string => `${entry?.document} ${entry?.value.plain}`;
   const volumeOf = ({ unit }: Entry): string =>

@@ -20,6 +20,7 @@ export function checkReached(
   if (!gaps.some(({ kind }) => kind === "include")) checkOneFile(settings, context);
 }
 
+/** Rejects a value from a Kubernetes ConfigMap or Secret that no server refers to. */
 function checkObjects(settings: readonly Setting[], { unreferenced }: Context): void {
   for (const { key, sources } of settings) {
     const at = sources
@@ -36,19 +37,20 @@ function checkObjects(settings: readonly Setting[], { unreferenced }: Context): 
 /** Redis reads only one file and its includes. If no command names it, assume the file with `cluster-enabled`. */
 function checkOneFile(settings: readonly Setting[], { servers }: Context): void {
   if (servers.all.some(({ at }) => at.syntax !== "directive")) return;
-  const mains = servers.marks.filter(
+  // `unit` identifies a file together with its includes, and `document` is 0 unless it is embedded in a manifest.
+  const mainFileEntries = servers.marks.filter(
     ({ syntax, name }) => syntax === "directive" && name === "cluster-enabled",
   );
-  if (mains.length === 0) return;
-  const units = new Set(mains.map(({ unit }) => unit));
-  const files = new Set(mains.map(({ key }) => key.file));
+  if (mainFileEntries.length === 0) return;
+  const units = new Set(mainFileEntries.map(({ unit }) => unit));
+  const files = new Set(mainFileEntries.map(({ key }) => key.file));
   const isInOtherFile = ({ syntax, unit, document, key }: Entry): boolean =>
     syntax === "directive" && document === 0 && !units.has(unit) && !files.has(key.file);
   for (const { key, sources } of settings) {
     const at = sources.find(({ entry }) => isInOtherFile(entry))?.entry.key;
     if (at === undefined) continue;
     throw at.failure(
-      `${key} is set here, but a server reads only one file, and the file at ${mains[0]!.key.place} does not include this one; specify the value with ${setText(key)}`,
+      `${key} is set here, but a server reads only one file, and the file at ${mainFileEntries[0]!.key.place} does not include this one; specify the value with ${setText(key)}`,
     );
   }
 }

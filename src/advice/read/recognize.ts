@@ -106,6 +106,7 @@ export function isValkey(files: readonly SourceFile[]): boolean {
   );
 }
 
+/** An unsupported system that was detected, and the error that says so. */
 interface Other {
   readonly name: string;
   readonly at: Text;

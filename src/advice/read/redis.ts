@@ -3,7 +3,7 @@ import { posix } from "node:path";
 import { printsNoKey } from "./templates.js";
 import { MASK, Path, type Entry, type Sink, type Text } from "./text.js";
 
-/** Paths of the entries for the lines of CLUSTER NODES. The key is the node's id. */
+/** The names of the entries made from CLUSTER NODES lines. Such an entry's key is the node's id. */
 export const MASTER = "cluster master";
 export const REPLICA = "cluster replica";
 /** Marks a line that is not a member: a pending handshake, or the old id of a replaced node. */
@@ -15,7 +15,7 @@ export function nodeLines(entries: readonly Entry[]): Entry[] {
   return [...new Map(lines.map((line) => [line.key.text, line])).values()];
 }
 
-/** One quoted or bare word. The group matches only a quote that is not closed. */
+/** One quoted or bare word. The capture group matches only an unclosed quote. */
 const ARGUMENT = /"(?:[^"\\]|\\.)*"|'(?:\\'|[^'])*'|[^\s"']+|(\S)/g;
 const NODE_LINE = /^[ \t]*(?:\d+\) )?"?([0-9a-f]{40}) +\S+ +([a-z?,]+) .*/dgm;
 const INFO = /(?<!\w)(?:n(?<=\\n))?(cluster_known_nodes|cluster_size):(\d*)/dg;
@@ -55,7 +55,8 @@ export function readPaste(whole: Text, sink: Sink): void {
     const value = source.group(match, 2);
     sink.within({ unit }).add({ path: Path.of(name), origin: "file", syntax: "paste", key, value });
   };
-  // Replies may come from different nodes, so only CONFIG SET overrides an earlier reply.
+  // Replies may come from different nodes, so each gets its own scope (`unit`) and overrides nothing. Only CONFIG SET
+  // reuses the scope of the previous reply, and so overrides it.
   const units = new Map<string, number>();
   const matches = [...GET_REPLIES, SET, INFO].flatMap((form) =>
     [...text.matchAll(form)].map((match) => ({ match, isSet: form === SET })),
@@ -78,9 +79,9 @@ export function readPaste(whole: Text, sink: Sink): void {
       sink.add({ ...entry, key: written, value: written.slice(0, 0) });
     }
     // A master without slots has no vote, like a replica. A slot in brackets is only being moved.
-    const votes = flags.includes("master") && /connected +\d/.test(match[0]);
+    const hasVote = flags.includes("master") && /connected +\d/.test(match[0]);
     const isLeftover = /handshake|noaddr|master,fail(?:,|$)/.test(match[2]!);
-    add(votes ? MASTER : isLeftover ? LEFTOVER : REPLICA, match, sink.scope.unit);
+    add(hasVote ? MASTER : isLeftover ? LEFTOVER : REPLICA, match, sink.scope.unit);
   }
 }
 

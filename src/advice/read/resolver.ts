@@ -1,4 +1,7 @@
-/** Resolves the value of a key: finds the entries that set it, applies precedence, and notes the overridden ones. */
+/**
+ * Resolves the value of a key: finds the entries that set it, applies precedence, and notes the overridden ones. An
+ * entry's `member` is its container's id (0 outside containers), and its `unit` is the id of its command or file.
+ */
 import type { System } from "../../protocols/system.js";
 import { InputError } from "../../shared/errors.js";
 import { ignoreText, type Ledger } from "./guard.js";
@@ -13,6 +16,7 @@ export interface Source extends Filled {
   readonly value: number;
 }
 
+/** A key to resolve. */
 export interface Wanted {
   /** The full name of the key. */
   readonly key: string;
@@ -67,6 +71,7 @@ export function rankOf({ origin, syntax, isLate, member }: Entry): number {
   return RANKS[origin] + (isLate === true || (origin === "env" && member > 0) ? 1 : 0);
 }
 
+/** Why an entry of a lower rank has no effect. */
 function reasonOf(winner: Entry): string {
   if (rankOf(winner) === RANKS.flag) return "a flag overrides it";
   if (winner.origin === "file") return "-hcl overrides it";
@@ -81,7 +86,7 @@ export const shortName = (key: string): string => key.slice(key.lastIndexOf(".")
 export const setText = (key: string): string => `--set ${shortName(key)}=VALUE`;
 
 /** Matches an Ansible or Helm variable named after the system and the key, such as etcd_election_timeout. */
-function roleForm(key: string, family: Family): RegExp {
+function roleVariablePattern(key: string, family: Family): RegExp {
   const words = key.split(/[-_.]/).join("[-_.]?");
   return new RegExp(
     `(?:^|[._])(?:${family === "redis" ? "redis|valkey" : family})[_.]${words}$`,
@@ -90,7 +95,7 @@ function roleForm(key: string, family: Family): RegExp {
 }
 
 /** Matches the key itself, even when nested in other blocks, as in a Helm chart or an operator's resource. */
-function ownForm(key: string): RegExp {
+function keyPathPattern(key: string): RegExp {
   const name = key.replaceAll(".", "\\.").replace("-replica-", "-(?:replica|slave)-");
   return new RegExp(`(?:^|\\.)${name}$`);
 }
@@ -100,10 +105,10 @@ export function entriesOf(
   { family, system, servers }: Context,
   entries: readonly Entry[],
 ): Entry[] {
-  const keyPattern = ownForm(key);
-  const rolePattern = roleForm(key, family);
+  const keyPattern = keyPathPattern(key);
+  const rolePattern = roleVariablePattern(key, family);
   const variable = variableOf(key, system);
-  // All spellings end in the same letter. This test is much faster than a pattern.
+  // All spellings of a key end in the same letter, so compare that first. It is much faster than a pattern.
   const lowerCaseBit = 32;
   const letter = key.charCodeAt(key.length - 1);
   const found = entries.filter((entry) => {
@@ -120,7 +125,7 @@ export function entriesOf(
       ? !servers.doubts(entry)
       : origin === "file" && rolePattern.test(name);
   });
-  // If the key itself is set, a role's variable counts only where the key's value refers to it.
+  // If the key itself is set, drop the Ansible and Helm variables: they then count only through placeholders.
   const direct = found.filter(({ origin, name }) => origin !== "file" || keyPattern.test(name));
   return direct.length > 0 && names === undefined ? direct : found;
 }
@@ -196,8 +201,8 @@ function winnersOf(
   const remaining = dropOverwritten(candidates, noteOverridden);
   const groups = new Map<number, Group>();
   // A conditional entry overrides nothing, so it is kept alongside the winners.
-  const unsure = [...remaining].filter((entry) => servers.conditionOf(entry) !== undefined);
-  for (const entry of unsure) remaining.delete(entry);
+  const conditional = [...remaining].filter((entry) => servers.conditionOf(entry) !== undefined);
+  for (const entry of conditional) remaining.delete(entry);
   for (const entry of [...remaining].sort((a, b) => rankOf(b) - rankOf(a))) {
     const id = groupIdOf(entry, servers);
     const group = groups.get(id) ?? { top: [], lower: [] };
@@ -218,7 +223,7 @@ function winnersOf(
       else group.beatenBy = best!;
     }
   }
-  const winners = new Set(unsure);
+  const winners = new Set(conditional);
   for (const { top, lower, wins, beatenBy } of groups.values()) {
     for (const entry of lower) noteOverridden(entry, top[0]!);
     for (const entry of top) {
@@ -316,7 +321,11 @@ function sourceOf(wanted: Wanted, entry: Entry, context: Context): Source {
     );
   }
   account(entry, found, context);
-  if (entry.origin === "file" && wanted.names === undefined && !ownForm(key).test(entry.name)) {
+  if (
+    entry.origin === "file" &&
+    wanted.names === undefined &&
+    !keyPathPattern(key).test(entry.name)
+  ) {
     const text = `${key} is taken from a variable named after it. The template that uses it may differ.`;
     context.ledger.note(text, entry.key);
   }

@@ -1,4 +1,7 @@
-/** System-specific rules: which entries take effect, and how to derive the cluster size. */
+/**
+ * System-specific rules: which entries take effect, and how to derive the cluster size. An entry's `member` is its
+ * container's id (0 outside containers), and its `unit` is the id of its command or file.
+ */
 import { consul } from "../../protocols/shared/consul.js";
 import { memberlistParameters } from "../../protocols/shared/memberlist.js";
 import { InputError } from "../../shared/errors.js";
@@ -33,6 +36,7 @@ interface Fact {
   readonly key: string;
   /** The text to show. It contains no text of the file. */
   readonly shown: string;
+  /** The name of the model parameter. */
   readonly sets: string;
   readonly value: number;
   readonly at?: Text | undefined;
@@ -174,7 +178,7 @@ export function clusterOf(context: ClusterContext): Size {
     return { ...(given ?? serversOf(context, expected())), facts: [] };
   }
   const facts = family === "consul" ? encryptionFacts(context) : seedFacts(context);
-  // The WAN pool has the servers of all datacenters.
+  // The WAN pool has the servers of all datacenters, so one configuration cannot show its size.
   const { size, notes } =
     given ?? (pool === "wan" ? { size: undefined, notes: [] } : sizeOf(context, undefined));
   const text = "The pool includes servers and clients. If this number is too low, use --nodes.";
@@ -245,9 +249,11 @@ function listedNodes(context: ClusterContext): Counted | undefined {
     nodes: addresses.length,
     at: addresses[0]!.key,
   }));
-  const grows = entries.some(({ name, value }) => name === "cluster" && value.text === "add-node");
+  const addsNodes = entries.some(
+    ({ name, value }) => name === "cluster" && value.text === "add-node",
+  );
   return (
-    lastIfEqual("the cluster", grows ? listed : [...listed, ...created]) ??
+    lastIfEqual("the cluster", addsNodes ? listed : [...listed, ...created]) ??
     nodeCounts(context, /^(?:redis-cluster\.)?cluster\.nodes$/).at(-1)
   );
 }
@@ -262,11 +268,11 @@ function createdReplicas(context: ClusterContext): { value: number; at: Text } |
     { ...wanted, form: "whole", byDefault: -1, isPartial: true, isSure },
     context,
   );
-  const creates = context.entries.find(
+  const createFlag = context.entries.find(
     ({ origin, name, value: word }) =>
       origin === "flag" && name === "cluster" && word.text === "create",
   );
-  const at = sources.at(-1)?.at ?? creates?.key;
+  const at = sources.at(-1)?.at ?? createFlag?.key;
   if (value > REPLICAS_MAX)
     throw at!.failure(`the model supports at most ${REPLICAS_MAX} replicas`);
   // A negative value means that no count is given. If replicas are added later, their number is then unknown.
@@ -276,7 +282,7 @@ function createdReplicas(context: ClusterContext): { value: number; at: Text } |
     : { value: Math.max(0, value), at };
 }
 
-/** Nodes and masters from CLUSTER INFO, else from CLUSTER NODES. */
+/** The numbers of nodes and masters, from CLUSTER INFO or else from CLUSTER NODES. */
 function redisShape({
   entries,
   variables,
@@ -312,7 +318,7 @@ function redisCluster(context: ClusterContext, given: Sized | undefined): Size {
   const created = createdReplicas(context);
   if (shape === undefined || shape.masters === 0) {
     if (created !== undefined) return withReplicas(created.value, { at: created.at });
-    // A failover needs three masters.
+    // A failover needs three masters, so fewer than six nodes cannot give each master a replica.
     const assumed = (size?.nodes ?? 0) < 6 ? 0 : 1;
     const count = assumed === 0 ? "no replica" : "one replica";
     return withReplicas(

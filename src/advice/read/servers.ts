@@ -9,10 +9,10 @@ import type { Branch, Entry, Scope, SourceFile } from "./text.js";
 /** Keys of etcd that many other programs have too. */
 const GENERIC = /(?<!etcd.)(?:heartbeat.interval|election.timeout)$/i;
 /** If the first argument looks like this, the official images prepend their server's command. */
-const OF_IMAGE = /^(?:-|agent\b|\S+\.conf\b)/;
+const IMAGE_ARGUMENT = /^(?:-|agent\b|\S+\.conf\b)/;
 const CLIENT = /^(?:(?:redis|valkey)-(?:cli|trib.rb|sentinel)|etcd[cu]tl)$/;
 
-/** Consul refuses bootstrap_expect on a client. */
+/** Whether the entry makes a Consul agent a server. bootstrap_expect does, because Consul refuses it on a client. */
 const makesServer = ({ name, value, holds, origin }: Entry): boolean =>
   name === "server"
     ? holds !== "block" && (origin === "flag" ? value.text !== "false" : value.text === "true")
@@ -46,7 +46,7 @@ export class Servers {
   readonly #startedByImage = new Set<number>();
   /** Containers in which a server runs, started by a command or by the image. */
   readonly #running = new Set<number>();
-  /** For each file, the offsets of the first and last entries that belong to the system. */
+  /** For each file, the number of entries that belong to the system, and the offsets of the first and last. */
   readonly #spans = new Map<SourceFile, { first: number; last: number; count: number }>();
 
   /** Containers and commands that run the program but are not cluster nodes. */
@@ -135,14 +135,14 @@ export class Servers {
   #findHidden(entries: readonly Entry[]): void {
     const withServerCommand = new Set([...this.#commands.values()].map(({ member }) => member));
     for (const { name, member, value } of entries) {
-      if (name === START && !withServerCommand.has(member) && !OF_IMAGE.test(value.text))
+      if (name === START && !withServerCommand.has(member) && !IMAGE_ARGUMENT.test(value.text))
         this.#hidden.add(member);
     }
   }
 
   #findImageOnly(programs: readonly Entry[]): void {
-    // If other servers are known, the image alone is not enough: Redis needs keys, and other systems the default
-    // command.
+    // If other containers are known to run servers, the image alone does not make a node. A Redis container must then
+    // have cluster keys, and a container of another system must keep the image's default command.
     const hasServers = this.all.some(({ member }) => member > 0);
     if (hasServers && this.#family === "redis") return;
     for (const { member, isHelper, syntax } of programs) {
@@ -187,7 +187,7 @@ export class Servers {
     this.all = this.all.filter(({ at }) => !this.isOutside(at));
   }
 
-  /** The container, else the command that starts a server, else 0. */
+  /** The id of the scope's container, or else of its command if that starts a server, or else 0. */
   #ownerOf({ member, unit }: Scope): number {
     return member || (this.#commands.has(unit) ? unit : 0);
   }

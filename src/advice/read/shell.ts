@@ -15,6 +15,7 @@ interface Command {
   readonly words: Text[];
   /** The separator before the command. */
   readonly after: string;
+  /** The bodies of the command's here-documents. */
   readonly documents: Text[];
   /** Whether a comment after a line continuation cut this text off from the previous command. */
   readonly isCut: boolean;
@@ -26,7 +27,7 @@ export function readShell(source: Text, sink: Sink): void {
   const isLocal = (name: string): boolean => (test ??= localTest(source))(name);
   const openBranches: Branch[] = [];
   const branchAt = (at: Text): Branch => ({ file: at.file, start: at.start, end: source.end });
-  let previous: string | undefined;
+  let previousProgram: string | undefined;
   for (const { words: all, after, documents, isCut } of commandsOf(source)) {
     const first = all.findIndex(({ text }) => !KEYWORD.test(text));
     const keywords = first < 0 ? all : all.slice(0, first);
@@ -39,15 +40,16 @@ export function readShell(source: Text, sink: Sink): void {
     }
     const words = first === 0 ? all : all.slice(keywords.length);
     if (words.length === 0 || (isCut && words[0]!.text.startsWith("-"))) continue;
+    // A command after "||", or after a test and "&&", is a conditional branch of its own.
     const isConditional =
-      after === "||" || (after === "&&" && /^(?:\[+|test)$/.test(previous ?? ""));
+      after === "||" || (after === "&&" && /^(?:\[+|test)$/.test(previousProgram ?? ""));
     const branch = isConditional
       ? { ...branchAt(words[0]!), end: words.at(-1)!.end }
       : openBranches.at(-1);
     const inner = branch === undefined ? sink : sink.within({ branch });
     for (const document of documents) inner.embedded(document);
     readCommand(words, inner, isLocal);
-    previous = words[0]!.text;
+    previousProgram = words[0]!.text;
   }
 }
 
@@ -77,7 +79,7 @@ function* commandsOf(source: Text): Generator<Command> {
   const { text } = source;
   let command: Command = { words: [], after: "", documents: [], isCut: false };
   let line = [command];
-  let pending: (readonly [opening: RegExpExecArray, command: Command])[] = [];
+  let pendingHeredocs: (readonly [opening: RegExpExecArray, command: Command])[] = [];
   for (let at = 0; ;) {
     const blankStart = at;
     at = endOf(BLANK, text, at);
@@ -85,7 +87,7 @@ function* commandsOf(source: Text): Generator<Command> {
     HEREDOC.lastIndex = at;
     const heredoc = text[at] === "<" ? HEREDOC.exec(text) : null;
     if (heredoc !== null) {
-      pending.push([heredoc, command]);
+      pendingHeredocs.push([heredoc, command]);
       at += heredoc[0].length;
       continue;
     }
@@ -99,15 +101,15 @@ function* commandsOf(source: Text): Generator<Command> {
     const separatorEnd = endOf(SEPARATOR, text, at);
     const after = text.slice(at, separatorEnd);
     at = separatorEnd;
-    for (const [opening, { documents }] of after === "\n" ? pending : []) {
+    for (const [opening, { documents }] of after === "\n" ? pendingHeredocs : []) {
       const [document, documentEnd] = hereDocumentAt(source, at, opening);
       documents.push(document);
       at = documentEnd;
     }
-    if (after === "\n" || pending.length === 0) {
+    if (after === "\n" || pendingHeredocs.length === 0) {
       for (const each of line) yield each;
       line = [];
-      pending = [];
+      pendingHeredocs = [];
     }
     line.push((command = { words: [], after, documents: [], isCut }));
   }

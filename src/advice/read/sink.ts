@@ -7,6 +7,7 @@ import { readerOf } from "./syntax.js";
 import type { Template } from "./templates.js";
 import type { Entry, RawEntry, Reference, Scope, Sink, Start, Text } from "./text.js";
 
+/** The deepest nesting of configurations inside strings that is still parsed. */
 const EMBEDDED_MAX = 6;
 
 /** Text in which a key has no effect, so that guard.ts accepts its mention. */
@@ -58,6 +59,7 @@ export class Collector implements Sink {
   add({ path, origin, syntax, key, value, holds, hasProgram }: RawEntry): void {
     const { member, document, unit, isLate, isHelper, branch: outer } = this.scope;
     const templateBranch = this.#shared.template.branchAt(key.start);
+    // The entry may be in both a template's branch and a script's. The one that starts later is the inner one.
     const branch =
       templateBranch !== undefined && templateBranch.start >= (outer?.start ?? 0)
         ? templateBranch

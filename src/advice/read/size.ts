@@ -24,7 +24,7 @@ interface SizeContext extends Pick<Context, "variables" | "servers"> {
 }
 
 interface Containers extends Counted {
-  /** The services or workloads that were added up. */
+  /** The number of services or workloads that were added up. */
   readonly parts: number;
   /** Whether the count comes from a single workload with several pods. A lone pod is often only part of a cluster. */
   readonly isExplicit: boolean;
@@ -52,8 +52,8 @@ export function countOf(name: string, entry: Entry, variables: Variables): numbe
 }
 
 /**
- * The last of several lists.
- * @throws InputError when their lengths differ
+ * Returns the last of several member lists, after checking that they agree on the number of nodes.
+ * @throws InputError if they do not
  */
 export function lastIfEqual<List extends Counted>(
   name: string,
@@ -84,7 +84,7 @@ export function sizeOf(context: SizeContext, listed: Counted | undefined): Sized
   return { size: listed, notes: [{ text, at: listed.at }] };
 }
 
-/** Consul's servers. More than bootstrap_expect may join, and they all vote. */
+/** The number of Consul servers. `expected` (bootstrap_expect) is only a minimum: more may join, and they all vote. */
 export function serversOf(context: SizeContext, expected: Counted | undefined): Sized {
   const running = context.servers.knowsRoles ? containersOf(context) : undefined;
   if (running !== undefined && running.nodes >= (expected?.nodes ?? 0))
@@ -105,6 +105,7 @@ function sumNotes(running: Containers | undefined): Note[] {
  */
 function containersOf(context: SizeContext): Containers | undefined {
   const { all, variables, servers } = context;
+  // One representative entry per container id (`member`): its image if there is one, or else its first entry.
   const containers = new Map<number, Entry>();
   for (const entry of all) {
     const { member, origin } = entry;
@@ -132,7 +133,7 @@ function containersOf(context: SizeContext): Containers | undefined {
   if (doubtful.length > 0 && doubtful.length < parts.length) return undefined;
   const others = [...containers.values()].filter(({ member }) => !services.has(member));
   const workloads = workloadCounts(all, new Set(others.map(({ document }) => document)));
-  // Compose and Kubernetes are two ways to start the same cluster.
+  // Compose services and Kubernetes workloads may be two ways to start the same cluster, so they cannot be added up.
   if (workloads === undefined || (workloads.length > 0 && services.size > 0)) return undefined;
   const counts = [...services.values(), ...workloads];
   const nodes = sum(counts, (entry) => (entry ? countOf("replicas", entry, variables) : 1));

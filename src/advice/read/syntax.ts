@@ -22,44 +22,45 @@ const LINE_CHARS = 200;
 
 export function readerOf({ text }: Text): Reader {
   if (text.trimStart().startsWith("#!")) return readShell;
-  const counts = SYNTAXES.map(() => 0);
+  const votes = SYNTAXES.map(() => 0);
   let isDockerfile = false;
   let hasBlock = false;
-  let first: string | undefined;
+  let firstLine: string | undefined;
   for (const line of outerLines(text)) {
     if (UNIT_LINE.test(line)) return readUnit;
-    first ??= line;
+    firstLine ??= line;
     isDockerfile ||= line.startsWith("FROM ") && /^FROM \S/.test(line);
     hasBlock ||= /\s=|\{/.test(line);
     const index = SYNTAXES.findIndex(([form]) => form.test(line));
-    if (index >= 0) counts[index]!++;
+    if (index >= 0) votes[index]!++;
   }
   if (isDockerfile) return readDockerfile;
-  if (/^(?:\{|\[\s*(?:[{"]|$))/.test(first ?? "")) return readYaml;
-  const mostVotes = Math.max(...counts);
+  // JSON, which the YAML parser reads too.
+  if (/^(?:\{|\[\s*(?:[{"]|$))/.test(firstLine ?? "")) return readYaml;
+  const mostVotes = Math.max(...votes);
   if (mostVotes === 0) return readDirectives;
-  const reader = SYNTAXES[counts.indexOf(mostVotes)]![1];
-  const countOf = (wanted: Reader): number => counts[SYNTAXES.findIndex(([, r]) => r === wanted)]!;
+  const reader = SYNTAXES[votes.indexOf(mostVotes)]![1];
+  const votesFor = (wanted: Reader): number => votes[SYNTAXES.findIndex(([, r]) => r === wanted)]!;
   // `readPaste` handles directives too. Lines such as a="b" are valid in both HCL and shell scripts.
-  if (reader === readDirectives && countOf(readPaste) > 0) return readPaste;
-  return reader === readHcl && !hasBlock && countOf(readShell) > 0 ? readShell : reader;
+  if (reader === readDirectives && votesFor(readPaste) > 0) return readPaste;
+  return reader === readHcl && !hasBlock && votesFor(readShell) > 0 ? readShell : reader;
 }
 
 /** The lines that are not comments, not indented below another line, and not in a here-document. */
 function* outerLines(text: string): Generator<string> {
   let outerIndent = Infinity;
-  let closing: string | undefined;
+  let heredocDelimiter: string | undefined;
   for (let from = 0, to = 0; from < text.length; from = to + 1) {
     to = text.indexOf("\n", from);
     if (to < 0) to = text.length;
     const whole = text.slice(from, to);
     const line = whole.trim();
-    if (closing !== undefined) {
-      if (line === closing) closing = undefined;
+    if (heredocDelimiter !== undefined) {
+      if (line === heredocDelimiter) heredocDelimiter = undefined;
       continue;
     }
     if (line.includes("<<") && !line.startsWith("#"))
-      closing = /<<-?\s?["']?([A-Za-z_]\w*)/.exec(line)?.[1];
+      heredocDelimiter = /<<-?\s?["']?([A-Za-z_]\w*)/.exec(line)?.[1];
     const lineIndent = whole.length - whole.trimStart().length;
     // redis-cli aligns the numbers of a list to the right, so their indentation means nothing.
     const isNested = lineIndent > outerIndent && !/^\d+[)#] /.test(line);

@@ -10,12 +10,14 @@ const COMMENT = /(?<!\$)\{#(?:(?!\{#)[^])*?#\}|\{\{-? ?\/\*(?:(?!\{\{-? ?\/\*)[^
 /** A line that begins and ends with a tag. */
 const TAG_LINE = /^[ \t]*(?:\{[{%]|<%|%\{).*(?:\}|%>)[ \t]*$/gm;
 
+/** The start of a tag. The next three patterns match the tags that open, continue and close a block. */
 const STATEMENT = String.raw`^(?:\{[{%]|<%|%\{)[-+~]?\s*`;
 const OPENS = new RegExp(
   String.raw`${STATEMENT}(?:if|unless|for|range|with|define|block|macro|case)\b|^<%[^=].*\bdo\b`,
 );
 const ELSE = new RegExp(`${STATEMENT}(?:else|elif|elsif|when)\\b`);
 const CLOSES = new RegExp(`${STATEMENT}end(?:if|for|with|block|macro)?\\b`);
+/** Other tags that print no keys, such as assignments. */
 const SILENT =
   /^(?:\{%(?![-+]?\s*include)|<%(?!=)|%\{|\{\{-?\s*(?:\$\w+\s*:?=|fail\b|ansible_managed\b))/;
 /** Fields of a Kubernetes manifest that no server reads. */
@@ -35,10 +37,10 @@ export function printsNoKey({ plain }: Text): boolean {
 export class Template {
   /** The file with placeholders masked, and with template comments and tag-only lines blanked out. */
   readonly source: Text;
-  /** Lines that the template replaces with text that may have keys. */
+  /** Tag-only lines whose rendered text is unknown, and may contain keys. */
   readonly unknown: Text[] = [];
   /** The innermost branch that applies from each offset onwards, sorted by offset. */
-  readonly #marks: (readonly [offset: number, branch: Branch | undefined])[] = [];
+  readonly #branchStarts: (readonly [offset: number, branch: Branch | undefined])[] = [];
 
   constructor(file: SourceFile) {
     const plain = file.text.replace(COMMENT, (found) => found.replace(/./g, " "));
@@ -49,7 +51,7 @@ export class Template {
     const masked = plain
       .replace(TAG_LINE, (line, at: number) => {
         const tags = line.match(TAGS) ?? [];
-        // The key above a line of tags says what the line is for.
+        // The previous non-blank line holds the key under which these tags render their output.
         parent = plain.slice(parentEnd, at).trimEnd().split("\n").at(-1) || parent;
         parentEnd = at + line.length;
         if (!tags.every(isStatement)) {
@@ -65,8 +67,8 @@ export class Template {
   }
 
   branchAt(offset: number): Branch | undefined {
-    if (this.#marks.length === 0) return undefined;
-    return this.#marks[countBefore(this.#marks, ([from]) => from <= offset) - 1]?.[1];
+    if (this.#branchStarts.length === 0) return undefined;
+    return this.#branchStarts[countBefore(this.#branchStarts, ([from]) => from <= offset) - 1]?.[1];
   }
 
   #findBranches(file: SourceFile, text: string): void {
@@ -76,7 +78,7 @@ export class Template {
       const ended = isElse || CLOSES.test(tag) ? open.pop() : undefined;
       if (ended !== undefined) ended.end = index;
       if (isElse || OPENS.test(tag)) open.push({ file, start: index, end: text.length });
-      this.#marks.push([index, open.at(-1)]);
+      this.#branchStarts.push([index, open.at(-1)]);
     }
   }
 }

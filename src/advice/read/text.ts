@@ -100,8 +100,8 @@ export class Text {
   }
 
   /**
-   * The same part with other characters.
-   * @param text of the same length
+   * A copy with the same file positions but different characters.
+   * @param text must be as long as the current text
    */
   masked(text: string): Text {
     return new Text(this.file, text, this.#from, this.#offsets);
@@ -138,22 +138,25 @@ export class Text {
   get unescaped(): Text {
     if (!this.text.includes("\\")) return this;
     const characters = [...this.text.matchAll(/\\?[^]/g)];
-    const text = characters.map(([sign]) =>
-      sign === "\\n" ? "\n" : sign === "\\t" ? "\t" : sign.at(-1),
+    const text = characters.map(([character]) =>
+      character === "\\n" ? "\n" : character === "\\t" ? "\t" : character.at(-1),
     );
     return this.pick(
       text.join(""),
-      characters.map(({ 0: sign, index }) => index + sign.length - 1),
+      characters.map(({ 0: character, index }) => index + character.length - 1),
       0,
     );
   }
 
-  /** A group of a match with the flag "d". */
+  /** The text of a capture group. The pattern must have the "d" flag. */
   group(match: RegExpMatchArray, group: number): Text {
     return this.slice(...match.indices![group]!);
   }
 
-  /** @param problem must contain no text of the file, which may be a secret */
+  /**
+   * Creates an error that starts with the position of the character at `index`.
+   * @param problem must not quote the file, which may contain secrets
+   */
   failure(problem: string, index = 0): InputError {
     return new InputError(`${this.slice(index).place}: ${problem}`);
   }
@@ -217,8 +220,11 @@ type Syntax =
   | "yaml"
   /** An item with `name` and `value`, as Kubernetes lists variables. */
   | "pair"
+  /** A line of redis.conf: the name, a space and the value. */
   | "directive"
+  /** A word of a command line. */
   | "word"
+  /** Pasted redis-cli output. */
   | "paste";
 
 /** Text that is in effect only under a condition: a branch of a template or of a script. */
@@ -262,17 +268,22 @@ export interface RawEntry {
 }
 
 export interface Entry extends RawEntry, Scope {
-  /** The end of the path, with dots. Its length is limited, so a pattern takes constant time. */
+  /** The last three names of the path, joined by dots. The length is limited, so matching takes constant time. */
   readonly name: string;
 }
 
 /** Something outside the text that can set keys. */
 export interface Reference {
   /**
-   * include: Redis reads it in place. config: a file or a folder that a command names. variables: an env file.
-   * mounted: a file or a folder at a path that the image reads.
-   * script: a file that is run or sourced. interpolation: the .env of Compose. object: a ConfigMap of variables.
-   * words: a placeholder among the arguments of a command. lines: a placeholder in the place of whole entries.
+   * - include: a file that Redis reads in place
+   * - config: a file or folder that a command names
+   * - mounted: a file or folder at a path that the image reads
+   * - variables: an env file
+   * - script: a file that is run or sourced
+   * - interpolation: Compose's .env file
+   * - object: a ConfigMap of variables
+   * - words: a placeholder among a command's arguments
+   * - lines: a placeholder that stands for whole entries
    */
   readonly kind:
     | "include"
@@ -319,6 +330,7 @@ export interface Sink {
    * @param reason the explanation shown in a note; omit it to show no note
    */
   excuse(text: Text, reason?: string): void;
+  /** A sink for a nested scope, which differs from this one in the given fields. */
   within(scope: Partial<Scope>): Sink;
   /** Allocates a scope id. Calls with the same name return the same id. */
   fresh(name?: string): number;

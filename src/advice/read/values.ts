@@ -5,6 +5,7 @@ import { PLACEHOLDER } from "./templates.js";
 import type { Entry, Scope, Text } from "./text.js";
 import { countBefore } from "../../shared/bisect.js";
 
+/** A value whose placeholders have been filled in. */
 export interface Filled {
   readonly text: string;
   /** What a change must replace: the value itself, the default of its placeholder, or the value of a variable. */
@@ -23,6 +24,7 @@ type Use = Pick<Entry, "value" | "holds" | "member" | "branch">;
 const ANY_PLACEHOLDER = new RegExp(`\\$?(?:${PLACEHOLDER.source}|\\$[A-Za-z_]\\w*)`, "g");
 /** Variables may refer to each other, so a value takes at most this many lookups. */
 const LOOKUPS_MAX = 200;
+/** Matches a shell placeholder. The groups are the name in brackets, its default, and a name without brackets. */
 const SHELL = /^\$+(?:[{(](\w+)(?:\[[@*]\]|:?\?.*|(?::?[-=]|:(?![?+]))(.*))?[})]|(\w+))$/;
 /** Matches a template variable with filters that leave numbers unchanged. Other expressions are not evaluated. */
 const TEMPLATE =
@@ -43,7 +45,9 @@ export class Variables {
   readonly #defined = new Map<string, Entry[]>();
   /** Lists of `#defined` whose values differ. */
   readonly #conflicting = new Set<readonly Entry[]>();
+  /** The keys of `#defined` that `takeNamesakes` has already returned. */
   readonly #taken = new Set<string>();
+  /** Entries that are not indexed yet. */
   readonly #pending: Entry[];
   #lookups = 0;
 
@@ -183,9 +187,9 @@ export class Variables {
   #lastDefinition(key: string, { value, branch }: Use, expanding: readonly Entry[]): Lookup {
     const list = this.#definitions(key);
     // In a script, a later assignment has no effect on an earlier command.
-    const isBelow = (each: Entry): boolean =>
+    const comesLater = (each: Entry): boolean =>
       each.value.file === value.file && each.value.start >= value.start && each.syntax === "word";
-    let count = countBefore(list, (each) => !isBelow(each));
+    let count = countBefore(list, (each) => !comesLater(each));
     while (count > 0 && (list[count - 1]!.value === value || expanding.includes(list[count - 1]!)))
       count--;
     const definition = list[count - 1];

@@ -6,7 +6,7 @@ import type { Text } from "./text.js";
 export type Node = Collection<Text> | Text;
 
 /**
- * @param onName takes the name of each anchor and alias
+ * @param onName is called with the name of each anchor and alias
  * @returns the content of each document
  * @throws InputError with line and column, and without text of the file
  */
@@ -44,8 +44,8 @@ function textOf(source: Text, scalar: ScalarEvent): Text {
   return written.pick(value, indexes, 0);
 }
 
-const isFiller = (sign: string | undefined): boolean =>
-  sign !== undefined && (sign <= " " || sign === "'");
+const isFiller = (character: string | undefined): boolean =>
+  character !== undefined && (character <= " " || character === "'");
 
 const ESCAPE = /\\(?:U\w{8}|u\w{4}|x\w{2}|[^])/g;
 const NAMED: Readonly<Record<string, string>> = { N: "\x85", _: "\xa0", L: "\u2028", P: "\u2029" };
@@ -53,7 +53,7 @@ const NAMED: Readonly<Record<string, string>> = { N: "\x85", _: "\xa0", L: "\u20
 /** Decodes an escape, padded to its original length. Whitespace and control characters become padding too. */
 function unescaped(escape: string): string {
   const letter = escape[1]!;
-  const sign =
+  const character =
     escape.length > 2 ? String.fromCodePoint(parseInt(escape.slice(2), 16)) : NAMED[letter];
-  return (sign ?? (/["\\/]/.test(letter) ? letter : "")).padStart(escape.length);
+  return (character ?? (/["\\/]/.test(letter) ? letter : "")).padStart(escape.length);
 }

@@ -16,7 +16,7 @@ import { documentsOf, type Node } from "./yaml-tree.js";
 const COMMANDS = ["entrypoint", "command", "args"];
 /** Limits alias expansion. Without aliases, a file has at most one node per two characters. */
 const NODES_MAX = 500_000;
-/** kubectl keeps an older copy of the whole object among the annotations. */
+/** Fields in which Kubernetes keeps an older copy of the object. Keys in them have no effect. */
 const COPY = /last-applied-configuration$|^managedFields$/;
 const SKIPPED = ["annotations", "status"];
 /** Fields in Ansible tasks and Helm charts that contain a description or a search pattern. */
@@ -91,7 +91,7 @@ class YamlReader {
     }
   }
 
-  /** Merged keys come first, so that the mapping's own keys win. */
+  /** A mapping's pairs, with merge keys ("<<") expanded. Merged pairs come first, so that its own keys win. */
   #pairs(map: Node | undefined): Pairs {
     if (!isMap(map)) return [];
     const { items } = map;
@@ -125,12 +125,12 @@ class YamlReader {
     const hasCommand = COMMANDS.some(has);
     let sink = outer;
     if (isService || (path.length > 0 && (hasCommand || has("image")))) {
-      // Compose merges services with the same name across files.
+      // This mapping is a container. Compose merges services with the same name across files, so they share an id.
       const member = outer.fresh(isService ? `service ${path.name}` : undefined);
       sink = outer.within({ member, isHelper: path.name === "initContainers" });
     }
     // An Ansible task may be conditional, or may remove the line instead of adding it.
-    if (has("when") || this.#word(map, "state")?.text === "absent") {
+    if (has("when") || this.#scalarOf(map, "state")?.text === "absent") {
       const { file, start, end } = this.#spanOf(map);
       sink = sink.within({ branch: { file, start, end } });
     }
@@ -220,19 +220,21 @@ class YamlReader {
   #readService(map: Collection<Text>, path: Path, sink: Sink): void {
     const pairs = this.#pairs(map);
     const extended = fieldOf(pairs, "extends");
-    const name = extended instanceof Text ? extended : this.#word(extended, "service");
-    const base = name && !this.#word(extended, "file") ? this.#services.get(name.text) : undefined;
+    const name = extended instanceof Text ? extended : this.#scalarOf(extended, "service");
+    const base =
+      name && !this.#scalarOf(extended, "file") ? this.#services.get(name.text) : undefined;
     if (isMap(base)) this.read(base, path, sink);
     this.#readFiles(pairs, sink);
-    let before = "";
+    let previousWord = "";
     for (const part of ["entrypoint", "command"] as const) {
       const node = fieldOf(pairs, part);
       if (node === undefined) continue;
       // A string of flags is appended to the entrypoint. Other strings are parsed as a script.
-      const isFlags = node instanceof Text && node.text.startsWith("-") && !before.endsWith("-c");
+      const isFlags =
+        node instanceof Text && node.text.startsWith("-") && !previousWord.endsWith("-c");
       const words = isFlags ? wordsIn(node) : wordsOf(node).filter(({ text }) => text !== "");
       sink.start({ part, words, isOfImage: false });
-      before = words.at(-1)?.text ?? "";
+      previousWord = words.at(-1)?.text ?? "";
     }
   }
 
@@ -240,16 +242,16 @@ class YamlReader {
   #readFiles(pairs: Pairs, sink: Sink): void {
     // Compose accepts either a mapping or, as a short form, a plain string.
     const field = (node: Node | undefined, name: string): Text | undefined =>
-      isMap(node) ? this.#word(node, name) : wordsOf(node)[0];
+      isMap(node) ? this.#scalarOf(node, name) : wordsOf(node)[0];
     const build = fieldOf(pairs, "build");
     const context = field(build, "context");
     if (context !== undefined) {
-      const path = `${context.plain}/${this.#word(build, "dockerfile")?.plain ?? "Dockerfile"}`;
+      const path = `${context.plain}/${this.#scalarOf(build, "dockerfile")?.plain ?? "Dockerfile"}`;
       sink.refer({ kind: "script", name: context, path });
     }
     for (const item of itemsOf(fieldOf(pairs, "env_file"))) {
       const name = field(item, "path");
-      const isOptional = this.#word(item, "required")?.text === "false";
+      const isOptional = this.#scalarOf(item, "required")?.text === "false";
       if (name !== undefined) sink.refer({ kind: "variables", name, isOptional });
     }
     for (const item of itemsOf(fieldOf(pairs, "volumes"))) {
@@ -257,12 +259,12 @@ class YamlReader {
       const target = field(item, "target");
       if (source === undefined || target === undefined) continue;
       if (!isMap(item)) readMount(source, sink);
-      else if (this.#word(item, "type")?.text === "bind") sink.mount(source, target.text);
+      else if (this.#scalarOf(item, "type")?.text === "bind") sink.mount(source, target.text);
     }
   }
 
   /** The scalar of a key in a mapping. */
-  #word(map: Node | undefined, name: string): Text | undefined {
+  #scalarOf(map: Node | undefined, name: string): Text | undefined {
     const node = fieldOf(this.#pairs(map), name);
     return node instanceof Text ? node : undefined;
   }
@@ -277,7 +279,7 @@ class YamlReader {
       fieldOf(pairs, name),
     );
     const reference = isMap(valueFrom)
-      ? (this.#word(fieldOf(this.#pairs(valueFrom), "configMapKeyRef"), "key") ?? key)
+      ? (this.#scalarOf(fieldOf(this.#pairs(valueFrom), "configMapKeyRef"), "key") ?? key)
       : undefined;
     const value = literal ?? reference;
     if (!(key instanceof Text && value instanceof Text)) return;

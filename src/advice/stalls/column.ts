@@ -57,10 +57,11 @@ export function readColumn(given: readonly Line[]): Counted {
   const durations: number[] = [];
   for (const { line, cells: row } of rows) {
     const cell = row[layout.duration]!;
-    const sign = TWO_WAYS.exec(cell)?.[1];
-    if (sign !== undefined && !decimals.includes(sign)) {
+    // In a number such as 1,234, the mark could separate thousands or decimals.
+    const mark = TWO_WAYS.exec(cell)?.[1];
+    if (mark !== undefined && !decimals.includes(mark)) {
       throw new InputError(
-        `${line.place}: the ${sign === "," ? "comma" : "point"} in this number could be a thousands or a decimal separator; remove it, or use a different number of decimals`,
+        `${line.place}: the ${mark === "," ? "comma" : "point"} in this number could be a thousands or a decimal separator; remove it, or use a different number of decimals`,
       );
     }
     const ms = parseDuration(cell.replace(/^(\d+),(?=\d)/, "$1."), layout, line);
@@ -126,8 +127,8 @@ function checkUnknown(
 
 /** The characters that are certainly decimal separators. In semicolon-separated files, a point often marks thousands. */
 function decimalMarks(cells: readonly string[], separator: string | undefined): string[] {
-  const shown = [".", ","].filter((sign) =>
-    cells.some((cell) => /^\d*([.,])\d/.exec(cell)?.[1] === sign && !TWO_WAYS.test(cell)),
+  const shown = [".", ","].filter((mark) =>
+    cells.some((cell) => /^\d*([.,])\d/.exec(cell)?.[1] === mark && !TWO_WAYS.test(cell)),
   );
   return shown.length > 0 || separator === ";" ? shown : ["."];
 }
@@ -206,6 +207,6 @@ function parseDuration(cell: string, { unit }: Layout, { place }: Line): number 
   const ms = plain === undefined ? (quantityIn("ms", cell) ?? NaN) : plain * unit!;
   if (!(Number.isFinite(ms) && ms >= 0))
     throw new InputError(`${place}: this is not a duration, such as 350ms or 1.2s`);
-  // 0.07 s are 70 ms, and not 70.00000000000001.
+  // Remove floating-point noise: 0.07 s must give 70 ms, not 70.00000000000001.
   return Number(ms.toPrecision(12));
 }

@@ -10,7 +10,7 @@ const PREFERRED_HISTOGRAM = "etcd_disk_wal_fsync_duration_seconds";
 const ONE_SERIES_PER_NODE = /^etcd_(?:disk|wal)_/;
 /** Labels that identify the scraper. Two Prometheus servers or jobs may have scraped the same series. */
 const SCRAPER = /^(?:job|service|endpoint|prometheus|(?:prometheus_|__)?replica(?:__)?)$/;
-/** promtool writes "=>" before the value. A time or an exemplar may follow it. */
+/** Captures a sample's labels and value. promtool writes "=>" before the value; a timestamp or exemplar may follow. */
 const SAMPLE = /^[\w:]* ?\{((?:[^"}]|"(?:[^"\\]|\\.)*")*)\}\s*(?:=>\s*)?(\S+)/;
 const LABEL = /\b(\w+) ?= ?"((?:[^"\\]|\\.)*)"/g;
 
@@ -18,10 +18,13 @@ const LABEL = /\b(\w+) ?= ?"((?:[^"\\]|\\.)*)"/g;
 const ROUNDING = 1e-12;
 
 interface Bucket {
-  /** Grouping keys: all labels except `le`; the same without scraper labels; and only the labels that identify a node. */
+  /** A grouping key made of all labels except `le`. */
   readonly scrape: string;
+  /** The same key without the scraper's labels. */
   readonly series: string;
+  /** A key made of only the labels that identify a node. */
   readonly node: string;
+  /** The bucket's upper bound: its `le` label. */
   readonly edge: number;
   readonly count: number;
   readonly place: string;

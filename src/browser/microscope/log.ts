@@ -5,7 +5,7 @@ import { logLine } from "../../report/documents/microscope/words.js";
 /** Only the most recent lines are shown. Step back to see earlier ones. */
 const LINES_SHOWN = 200;
 
-/** @param node shows only the lines of this node */
+/** @param node if given, only this node's lines are shown */
 export function showLog(frame: HTMLElement, trace: Trace, step: number, node?: number): void {
   const lines = trace.log
     .filter(({ index, line }) => index <= step && (node ?? line.node) === line.node)

@@ -22,17 +22,19 @@ const STEP_MS = 350;
 class Microscope {
   readonly #trace: Trace;
   readonly #timeline: Timeline;
-  readonly #knowing: StateCursor;
+  readonly #nodeStates: StateCursor;
   readonly #table: KnownTable;
+  /** For each message kind, whether it is shown. */
   readonly #kinds: boolean[];
+  /** The node by which messages and log lines are filtered, if any. */
   #node: number | undefined;
   #step: number;
-  #player: ReturnType<typeof setInterval> | undefined;
+  #playbackTimer: ReturnType<typeof setInterval> | undefined;
 
   constructor(trace: Trace) {
     this.#trace = trace;
     this.#timeline = new Timeline(byId("timeline"), byId("space"), byId("lines"), trace);
-    this.#knowing = new StateCursor(trace);
+    this.#nodeStates = new StateCursor(trace);
     this.#table = new KnownTable(byId("known"), trace);
     this.#kinds = trace.kinds.map(() => true);
     this.#step = this.#firstStep();
@@ -47,16 +49,17 @@ class Microscope {
    */
   #firstStep(): number {
     const { steps } = this.#trace;
-    const named = Number(/^#step-(\d+)$/.exec(location.hash)?.[1]) - 1;
-    if (named in steps) return named;
-    const firsts = ["broken", "cause", "is", "knows"].map((key) =>
+    const stepInUrl = Number(/^#step-(\d+)$/.exec(location.hash)?.[1]) - 1;
+    if (stepInUrl in steps) return stepInUrl;
+    // Each of those four kinds of step is identified by a field.
+    const firstOfEachKind = ["broken", "cause", "is", "knows"].map((key) =>
       steps.findIndex((step) => key in step),
     );
-    return firsts.find((index) => index >= 0) ?? 0;
+    return firstOfEachKind.find((index) => index >= 0) ?? 0;
   }
 
   #mount(): void {
-    byId("play").onclick = () => this.#play(this.#player === undefined);
+    byId("play").onclick = () => this.#play(this.#playbackTimer === undefined);
     byId("back").onclick = () => this.#move(-1);
     byId("forward").onclick = () => this.#move(1);
     byId("change").onclick = () => this.#move(1, true);
@@ -87,15 +90,15 @@ class Microscope {
 
   /** Starts or stops playback. Playback also stops at the last step, or when the user navigates. */
   #play(isOn: boolean): void {
-    clearInterval(this.#player);
-    this.#player = undefined;
+    clearInterval(this.#playbackTimer);
+    this.#playbackTimer = undefined;
     if (isOn && this.#next(1) === undefined) this.#go(0);
     byId("play").textContent = isOn ? "Pause" : "Play";
     byId("play").classList.toggle("playing", isOn);
     // Mute the live region during playback, or screen readers would announce every step.
     byId("now").ariaLive = isOn ? "off" : "polite";
     if (!isOn) return;
-    this.#player = setInterval(() => {
+    this.#playbackTimer = setInterval(() => {
       const next = this.#next(1);
       if (next === undefined) return this.#play(false);
       this.#step = next;
@@ -179,12 +182,12 @@ class Microscope {
       return;
     }
     history.replaceState(null, "", `#step-${this.#step + 1}`);
-    this.#knowing.goTo(this.#step);
+    this.#nodeStates.goTo(this.#step);
     const time = make("b", {}, timeText(step.at, heading.unit));
     const place = ` · step ${(this.#step + 1).toLocaleString("en-US")} of ${steps.length.toLocaleString("en-US")}`;
     byId("now").replaceChildren(time, place, make("br"), stepText(this.#trace, step));
     byId("known-title").textContent = `What each node knows at ${timeText(step.at, heading.unit)}`;
-    this.#table.show(this.#knowing, step);
+    this.#table.show(this.#nodeStates, step);
     this.#showLog();
     this.#timeline.follow(step.at, this.#shown);
   }

@@ -22,6 +22,7 @@ const SIGNS: Readonly<Record<string, string>> = {
 /** Values longer than this may wrap. */
 const SHORT_CHARS = 24;
 
+/** The table of what each node knows: one row per node, and one column per value or peer that it tracks. */
 export class KnownTable {
   readonly #table: HTMLElement;
   readonly #names: readonly string[];
@@ -39,7 +40,7 @@ export class KnownTable {
   }
 
   show({ now, fates }: StateCursor, step: SeenEvent): void {
-    const fresh = "knows" in step ? step : undefined;
+    const update = "knows" in step ? step : undefined;
     for (const [node, row] of this.#rows.entries()) {
       const fate = fates[node]!;
       row.title = fate === "up" ? "" : `node ${node} ${fate === "down" ? "is down" : "is paused"}`;
@@ -50,13 +51,13 @@ export class KnownTable {
         if (cell.className === "self") continue;
         const value = now[node]![name];
         const text = isNode(name) ? (SIGNS[String(value)] ?? valueText(value)) : valueText(value);
-        const isFresh = fresh?.node === node && name in fresh.knows;
-        const look = `tone-${toneOf(value)}${isFresh ? " fresh" : ""}${text.length > SHORT_CHARS ? " long" : ""}`;
+        const isFresh = update?.node === node && name in update.knows;
+        const classes = `tone-${toneOf(value)}${isFresh ? " fresh" : ""}${text.length > SHORT_CHARS ? " long" : ""}`;
         if (cell.textContent !== text) cell.textContent = text;
-        if (cell.className !== look) cell.className = look;
+        if (cell.className !== classes) cell.className = classes;
       }
     }
-    if (fresh !== undefined) this.#scrollTo(this.#rows[fresh.node]!);
+    if (update !== undefined) this.#scrollTo(this.#rows[update.node]!);
   }
 
   /** Scrolls only the table's frame, not the page. */
@@ -86,8 +87,8 @@ export function mountMessages(table: HTMLElement, { lines, heading }: Trace): vo
     const body = make("tbody");
     for (const { seen } of lines) {
       const { at, arrives, lost, from, to, kind } = seen;
-      const under = lost === undefined ? timeText(arrives! - at, heading.unit) : `lost ${lost}`;
-      const texts = [timeText(at, heading.unit), under, String(from), String(to), kind];
+      const latency = lost === undefined ? timeText(arrives! - at, heading.unit) : `lost ${lost}`;
+      const texts = [timeText(at, heading.unit), latency, String(from), String(to), kind];
       if (hasPackets)
         texts.push(String(seen.port ?? ""), String(seen.bytes ?? ""), contentText(seen));
       body.append(rowOf("td", texts));

@@ -23,10 +23,11 @@ const IN_SIGHT_FIRST = { tall: 40, wide: 80 } as const;
 const IN_SIGHT_MIN = 16;
 /** For a failed trial, the initial view shows this many messages leading up to the failure. */
 const IN_SIGHT_LAST = 24;
+/** The initial zoom aims for a typical message to span this many pixels in time, so that its arrow visibly slants. */
 const SLANT_PIXELS = 6;
 const ZOOM_MAX = 400;
 /** Fraction of the viewport shown before the current step. */
-const BEFORE = 0.35;
+const SHARE_BEFORE_STEP = 0.35;
 /** With more nodes than this, the window is taller. */
 const CROWDED_NODES = 40;
 
@@ -86,9 +87,7 @@ export class Timeline {
     const room = isTall ? clientHeight - START.tall : clientWidth - START.wide;
     return Math.max(1, room - END) / (this.#trace.heading.until || 1);
   }
-  /**
-   * The zoom of the first viewport, which limits the number of visible messages.
-   */
+  /** The zoom at which, on average, IN_SIGHT_FIRST messages are visible. */
   #initialZoom(): number {
     const { length } = this.#trace.lines;
     return Math.max(1, length / (this.#phone.matches ? IN_SIGHT_FIRST.tall : IN_SIGHT_FIRST.wide));
@@ -111,12 +110,14 @@ export class Timeline {
     // For each message, the time span that the viewport needs in order to show it.
     const spansToShow = lines
       .map(({ seen }) =>
-        seen.at < time ? (time - seen.at) / BEFORE : (seen.at - time) / (1 - BEFORE),
+        seen.at < time
+          ? (time - seen.at) / SHARE_BEFORE_STEP
+          : (seen.at - time) / (1 - SHARE_BEFORE_STEP),
       )
       .sort((a, b) => a - b);
     // The viewport also reaches the first messages that follow.
     const following = lines.filter(({ seen }) => seen.at > time).slice(0, IN_SIGHT_MIN / 2);
-    const spanAhead = ((following.at(-1)?.end ?? time) - time) / (1 - BEFORE);
+    const spanAhead = ((following.at(-1)?.end ?? time) - time) / (1 - SHARE_BEFORE_STEP);
     const span = 1.2 * Math.max(spanAhead, spansToShow[IN_SIGHT_MIN] ?? Infinity);
     const zoomMax = (this.#trace.heading.until || 1) / span;
     this.zoom(Math.min(Math.max(this.#zoom, zoomToSlant), zoomMax) / this.#zoom, time);
@@ -136,8 +137,8 @@ export class Timeline {
 
   /** @param time the time that stays visible */
   zoom(factor: number, time: number): void {
-    const least = Math.max(1, this.#trace.lines.length / VISIBLE_MESSAGES_MAX);
-    this.#zoom = Math.min(Math.max(ZOOM_MAX, least), Math.max(least, this.#zoom * factor));
+    const zoomMin = Math.max(1, this.#trace.lines.length / VISIBLE_MESSAGES_MAX);
+    this.#zoom = Math.min(Math.max(ZOOM_MAX, zoomMin), Math.max(zoomMin, this.#zoom * factor));
     this.#sizeScrollArea();
     this.#scrollTo(time);
     this.draw(this.#shown);
@@ -161,7 +162,7 @@ export class Timeline {
   }
   #scrollTo(time: number): void {
     const { isTall, width, height, scale } = this.#viewport;
-    const place = time * scale - (isTall ? height : width) * BEFORE;
+    const place = time * scale - (isTall ? height : width) * SHARE_BEFORE_STEP;
     if (isTall) this.#window.scrollTop = place;
     else this.#window.scrollLeft = place;
   }
@@ -179,7 +180,7 @@ export class Timeline {
     );
   }
 
-  /** Adds the page's background, because a canvas is transparent. */
+  /** Saves the view as a PNG. Paints the page's background first, because the canvas is transparent. */
   #savePng(): void {
     const copy = make("canvas", { width: this.#canvas.width, height: this.#canvas.height });
     const pen = copy.getContext("2d")!;

@@ -1,4 +1,7 @@
-/** The summary sentence and the curve of a run. Reports use the same code. */
+/**
+ * Builds the summary sentence and the curve of a playground run, with the same code as reports. The reader can "pin"
+ * a run, which then serves as the baseline for later ones.
+ */
 import type { RunRecord } from "../../records/run/record.js";
 import type { Shade } from "../../report/chart.js";
 import { answerOf } from "../../report/documents/run/answer/answer.js";

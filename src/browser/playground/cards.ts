@@ -12,6 +12,7 @@ import { isEnd, Runner } from "./runner.js";
 interface Card {
   readonly title: string;
   readonly text: string;
+  /** The URL fragment that starts the run. */
   readonly address: string;
   /**
    * Flags that scale the trial down for the thumbnail. Omitted for the WASM comparison, because a short trial would

@@ -6,7 +6,7 @@ import { make } from "../dom.js";
 import type { Description, Parameter } from "./jobs.js";
 import { slidersOf, type Slider } from "./sliders.js";
 
-/** @param key the name that address.ts uses; `text` is "" for the default */
+/** Reports a changed setting. `key` is its name in the URL, such as "set=fanout". Empty `text` restores the default. */
 export type OnChange = (key: string, text: string) => void;
 
 interface Control {
@@ -27,6 +27,7 @@ export class Controls {
   );
   readonly #onChange: OnChange;
   #controls: Control[] = [];
+  /** Identifies the protocol and scenario runs for which the controls were built. */
   #shown = "";
 
   constructor(onChange: OnChange) {

@@ -7,7 +7,7 @@ import { Playground } from "./playground.js";
 
 mountPage();
 
-// Most readers of a report run nothing, so nothing is unpacked before a click.
+// Most readers never start a run, so the playground is set up only after a click.
 const start = byId("try-run");
 start.addEventListener("click", () => {
   const address = parseAddress(start.dataset["address"]!);

@@ -30,7 +30,7 @@ addEventListener("hashchange", () => {
   route();
   if (welcome.hidden === wasHidden) return;
   scrollTo(0, 0);
-  // The card that had the focus is gone.
+  // The view has switched, so the element that had the focus is now hidden.
   main.focus({ preventScroll: true });
 });
 route();
@@ -43,7 +43,7 @@ function route(): void {
   const isEmpty = text === "";
   welcome.hidden = !isEmpty;
   playground.element.hidden = copy.hidden = isEmpty;
-  name(address);
+  setTitle(address);
   if (isEmpty) {
     playground.close();
     cards.start();
@@ -58,14 +58,15 @@ function route(): void {
   }
 }
 
-function name(address: Address): void {
+function setTitle(address: Address): void {
   document.title = [address.name, "hearsay playground"].filter((part) => part !== "").join(" · ");
 }
 
+/** Writes the address to the URL. With `isStep`, a changed address gets its own browser history entry. */
 function onAddress(address: Address, isStep = false): void {
   const hash = `#${addressText(address)}`;
   history[isStep && hash !== location.hash ? "pushState" : "replaceState"](null, "", hash);
-  name(address);
+  setTitle(address);
 }
 
 async function copyLink(): Promise<void> {
@@ -74,7 +75,7 @@ async function copyLink(): Promise<void> {
     await navigator.clipboard.writeText(location.href);
     copy.textContent = "✓ Copied";
   } catch {
-    // A page without HTTPS has no clipboard.
+    // The clipboard API is not available without HTTPS.
     copy.textContent = "See address bar";
   }
   setTimeout(() => (copy.textContent = "Copy link"), COPIED_MS);

@@ -4,21 +4,21 @@ import { BACKGROUND, cssColour, pixel, rampColour, type Rgb } from "../raster.js
 import { RAMP_FIRST, RAMP_STEPS, STATE, type Film, type Messages } from "./jobs.js";
 import { mapPoint, positionsOf, type Positions } from "./positions.js";
 
-/** Colours by state. The picture is dark in both themes, like that of a report. */
+/** Colours indexed by STATE. As in a report, the picture is dark in both themes. */
 // prettier-ignore
-const PLAIN: readonly Rgb[] = [
+const STATE_COLOURS: readonly Rgb[] = [
   [62, 71, 90], [255, 107, 92], [63, 195, 155], [255, 204, 77], [255, 128, 112],
   [108, 160, 230], [220, 143, 207], [111, 211, 223], [200, 205, 215], [160, 168, 177],
 ];
 const COLOURS = Array.from({ length: RAMP_FIRST + RAMP_STEPS }, (_, state) =>
   state < RAMP_FIRST
-    ? (PLAIN[state] ?? BACKGROUND)
+    ? (STATE_COLOURS[state] ?? BACKGROUND)
     : rampColour((state - RAMP_FIRST) / (RAMP_STEPS - 1)),
 );
 /** Colour for crashed nodes when there are many. It is dim, so that live nodes stand out. */
 const DOWN_AREA: Rgb = [112, 48, 48];
 export const TIMER_COLOUR = "#d5dbe3";
-const KINDS = ["#8ec5ff", "#ffd98a", "#e3a6e0", "#7fe3c4", "#ffab7a", "#c3b5ff", "#d5dbe3"];
+const KIND_COLOURS = ["#8ec5ff", "#ffd98a", "#e3a6e0", "#7fe3c4", "#ffab7a", "#c3b5ff", "#d5dbe3"];
 
 /** Up to this many crashed nodes are drawn as large white crosses. */
 const FEW_DOWN_MAX = 8;
@@ -39,7 +39,7 @@ export function colourOf(state: number): string {
 }
 
 export function kindColour(kind: number): string {
-  return KINDS[Math.min(kind, KINDS.length - 1)]!;
+  return KIND_COLOURS[Math.min(kind, KIND_COLOURS.length - 1)]!;
 }
 
 let coast: Promise<Line[]> | undefined;
@@ -71,7 +71,8 @@ export class Painter {
   }
 
   /**
-   * The busiest moment: the last new kind of message is in flight, or most nodes have just changed.
+   * A good moment for a still image: when the last kind of message to appear is first in flight or, if no messages
+   * were recorded, when enough nodes have reached their final state.
    */
   get liveliest(): number {
     const { states, times, layout, until } = this.film;
@@ -87,10 +88,10 @@ export class Painter {
   }
 
   statesAt(time: number): Uint8Array {
-    return this.film.states[this.#momentAt(time)]!;
+    return this.film.states[this.#frameAt(time)]!;
   }
 
-  #momentAt(time: number): number {
+  #frameAt(time: number): number {
     const after = this.film.times.findLastIndex((each) => each <= time);
     return Math.max(0, after);
   }
@@ -99,10 +100,10 @@ export class Painter {
   dotAt(x: number, y: number): number | undefined {
     const { xy, radius } = this.#layOut().positions;
     let found = undefined as number | undefined;
-    let least = (radius + 16) ** 2;
+    let nearestSquare = (radius + 16) ** 2;
     for (let dot = 0; 2 * dot < xy.length; dot++) {
       const square = (xy[2 * dot]! - x) ** 2 + (xy[2 * dot + 1]! - y) ** 2;
-      if (square < least) [found, least] = [dot, square];
+      if (square < nearestSquare) [found, nearestSquare] = [dot, square];
     }
     return found;
   }
@@ -135,7 +136,7 @@ export class Painter {
     ctx.stroke();
   }
 
-  /** An arc around a node shrinks until its timer ends. A whole circle is the longest timer of the film. */
+  /** Draws each node's timer as a shrinking arc. A full circle stands for the longest timer in the recording. */
   #paintTimers(time: number, { xy, radius }: Positions, states: Uint8Array): void {
     const { timers = [], times } = this.film;
     const ctx = this.#ctx;
@@ -144,7 +145,7 @@ export class Painter {
     ctx.strokeStyle = TIMER_COLOUR;
     ctx.lineWidth = 3;
     ctx.lineCap = "butt";
-    for (const [dot, end] of (timers[this.#momentAt(time)] ?? []).entries()) {
+    for (const [dot, end] of (timers[this.#frameAt(time)] ?? []).entries()) {
       if (states[dot] === STATE.down || end === Infinity || end <= time) continue;
       const top = -Math.PI / 2;
       const turn = 2 * Math.PI * Math.min(1, (end - time) / longest);
@@ -159,7 +160,7 @@ export class Painter {
     const ctx = this.#ctx;
     if (this.film.layout.kind !== "plain") return;
     const width = this.#canvas.clientWidth;
-    for (const [dot, note] of (this.film.notes?.[this.#momentAt(time)] ?? []).entries()) {
+    for (const [dot, note] of (this.film.notes?.[this.#frameAt(time)] ?? []).entries()) {
       const x = xy[2 * dot]!;
       const y = xy[2 * dot + 1]!;
       const lines = note.split("\n");
@@ -195,7 +196,7 @@ export class Painter {
       }
     }
     land.fillStyle = "#202736";
-    // A lake is a ring within a ring.
+    // Lakes are rings inside land rings, and the even-odd rule leaves them unfilled.
     land.fill("evenodd");
     const positions = positionsOf(this.film, { width, height });
     land.strokeStyle = "#252d3d";

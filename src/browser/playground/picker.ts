@@ -14,7 +14,7 @@ interface Entry {
   readonly command: Command;
 }
 
-const FIRST: readonly Entry[] = Object.entries(MENU).flatMap(([group, entries]) =>
+const FEATURED: readonly Entry[] = Object.entries(MENU).flatMap(([group, entries]) =>
   entries.map(([title, address]) => ({ group, title, command: parseAddress(address) })),
 );
 
@@ -89,16 +89,16 @@ export class Picker {
     const models = this.#models ?? [];
     const entries =
       words.length === 0
-        ? [...models.filter(({ group }) => group === "Your protocols").map(entryOf), ...FIRST]
-        : [...FIRST, ...models.map(entryOf)].filter(({ title, command }) =>
+        ? [...models.filter(({ group }) => group === "Your protocols").map(entryOf), ...FEATURED]
+        : [...FEATURED, ...models.map(entryOf)].filter(({ title, command }) =>
             words.every((word) => `${title} ${command.name}`.toLowerCase().includes(word)),
           );
-    const groups = [...Map.groupBy(entries, ({ group }) => group)].map(([group, own]) =>
+    const groups = [...Map.groupBy(entries, ({ group }) => group)].map(([group, groupEntries]) =>
       make(
         "div",
         {},
         make("h2", {}, group),
-        ...own.map((each) => this.#item(each, words.length > 0)),
+        ...groupEntries.map((each) => this.#item(each, words.length > 0)),
       ),
     );
     this.#groups.replaceChildren(...groups);

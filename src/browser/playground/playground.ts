@@ -36,13 +36,14 @@ export interface Host {
 /** The current or the pinned run, with the results received from its worker. */
 interface Side {
   readonly runner: Runner;
+  /** The run's command as text, or "" if no run has started. */
   key: string;
   record?: RunRecord | undefined;
   end?: End | undefined;
 }
 
 /** Debounce delay between the last slider movement and the start of a run. */
-const REST_MS = 120;
+const DEBOUNCE_MS = 120;
 /** Repeated changes to one setting within this time share a browser history entry. */
 const STEP_MS = 1000;
 /** A longer sentence gets a smaller font, so that the picture stays in its place. */
@@ -64,7 +65,7 @@ function withCrashesBelow(command: Command, nodes: number): Command {
 export class Playground {
   readonly element = make("div.pg");
   readonly #host: Host;
-  readonly #ask = make("p.ask");
+  readonly #runTitle = make("p.ask");
   readonly #sentence: HTMLElement;
   readonly #facts = make("div.pg-facts");
   readonly #status = make("p.pg-status", { role: "status" });
@@ -74,7 +75,7 @@ export class Playground {
   readonly #network = new NetworkView((node) => this.#toggleCrash(node));
   readonly #timeline = new Timeline(
     (time) => this.#network.paint(time),
-    () => this.#keepMoment(),
+    () => this.#saveMoment(),
   );
   readonly #controls = new Controls((key, text) => this.#set(key, text === "" ? [] : [text]));
   readonly #receipt = new Receipt((command) => this.change(command));
@@ -83,7 +84,7 @@ export class Playground {
   #address: Address = { name: "", flags: [] };
   #description: Description | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  /** The time at which the next film starts. */
+  /** The simulated time from which the next animation resumes. */
   #resumeAt = 0;
   /** The setting that changed within the last STEP_MS, if any. */
   #dragged = "";
@@ -98,16 +99,14 @@ export class Playground {
   constructor(host: Host) {
     this.#host = host;
     this.#sentence = make<"h1">(`${host.heading as "h1"}.pg-sentence`, { "aria-live": "polite" });
-    const top = make("div.pg-top", {}, this.#ask, this.#sentence, this.#status);
+    const top = make("div.pg-top", {}, this.#runTitle, this.#sentence, this.#status);
     const view = make("div.pg-view", {}, this.#network.element, this.#timeline.element);
     const { element: sliders, fold } = this.#controls;
     const side = [sliders, this.#chips, this.#pin, fold, this.#receipt.element];
     this.element.append(top, this.#facts, view, make("div.pg-side", {}, ...side), this.#notes);
   }
 
-  /**
-   * The address of the current view, with the data that another reader needs to check the result.
-   */
+  /** The address to share: the current view, plus the version and digest with which a reader can verify the result. */
   get link(): Address {
     const { record } = this.#current;
     return { ...this.#address, version: this.#host.version, digest: record && digestOf(record) };
@@ -123,7 +122,7 @@ export class Playground {
       this.#description = undefined;
       this.#controls.clear();
       this.#clearResult();
-      this.#ask.textContent = address.name;
+      this.#runTitle.textContent = address.name;
     }
     this.#sentence.textContent = "Running the first trial …";
     this.#resumeAt = 0;
@@ -140,13 +139,13 @@ export class Playground {
     this.#network.cover("");
   }
 
-  /** Shows why an address is not run. */
+  /** Shows an error instead of running the address. */
   refuse(text: string): void {
-    // This removes the digest of the last run.
+    // Showing the command again clears the previous run's digest.
     this.#receipt.show(this.#address);
     this.close();
     this.#controls.clear();
-    this.#ask.textContent = "";
+    this.#runTitle.textContent = "";
     Object.assign(this.#current, { record: undefined, end: { kind: "failed", text } });
     this.#show(this.#address);
   }
@@ -170,7 +169,7 @@ export class Playground {
     if (command.name !== this.#address.name) return this.open(address);
     this.#show(address);
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#start(false), REST_MS);
+    this.#timer = setTimeout(() => this.#start(false), DEBOUNCE_MS);
   }
 
   #set(key: string, values: readonly string[]): void {
@@ -208,7 +207,8 @@ export class Playground {
     this.#start(false);
   }
 
-  #keepMoment(): void {
+  /** Stores the playback position in the URL. */
+  #saveMoment(): void {
     const at = this.#timeline.isAtEnd ? undefined : this.#timeline.momentText();
     this.#host.onAddress((this.#address = { ...this.#address, at }), false);
   }
@@ -276,7 +276,7 @@ export class Playground {
     } else if (reply.kind === "described") {
       const { title, nodes } = (this.#description = reply.description);
       const count = formatCount(nodes);
-      this.#ask.textContent = title.includes(`${count} nodes`)
+      this.#runTitle.textContent = title.includes(`${count} nodes`)
         ? title
         : `${title} · ${count} nodes`;
       this.#controls.show(reply.description);

@@ -24,14 +24,14 @@ export function verdictOf(digest: string, address: Address, version: string | un
     return { state: "plain", text: "This command gives the same digest on any machine." };
   }
   if (address.digest === digest) return { state: "fine", text: `✓ The same digest as ${source}.` };
-  const isOther = version !== undefined && (address.version ?? version) !== version;
-  const text = isOther
+  const isOtherVersion = version !== undefined && (address.version ?? version) !== version;
+  const text = isOtherVersion
     ? `This link was made with ${address.version}, and this version gives a different result.`
     : `This result differs from that of ${source}, whose digest is ${address.digest}.`;
   return { state: "wrong", text: `✕ ${text}` };
 }
 
-/** The digest of the first seed. */
+/** The digest of the first trial. */
 export function digestOf({ arms: variants }: RunRecord): string {
   return variants[0]!.trials[0]!.digest;
 }
@@ -61,6 +61,7 @@ export class Receipt {
       const command = commandOf(
         shellWords(this.#line.textContent.replace(/^\s*(npx )?(hearsay )?run /, "")),
       );
+      // The command line does not show which of a scenario's runs is selected, so carry that over.
       const part = command.name === this.#command.name ? valuesOf(this.#command, PART) : [];
       onEdit(withValues(command, PART, part));
     });
@@ -68,7 +69,7 @@ export class Receipt {
 
   show(command: Command): void {
     this.#command = command;
-    // A line breaks before a flag, never between its dashes.
+    // One span per flag, so that the line wraps before a flag and never between its dashes.
     const parts = commandLine(command).split(/ (?=--)/);
     this.#line.replaceChildren(...parts.flatMap((part) => [" ", make("span", {}, part)]).slice(1));
     this.#digest.replaceChildren();

@@ -15,6 +15,7 @@ async function loadParts(): Promise<Parts> {
   const compiled = all("[data-module]").map(async ({ dataset, textContent }) => {
     return [dataset["module"]!, await WebAssembly.compile(await inflate(textContent))] as const;
   });
+  // The module with the empty name holds the built-in kernels. The others are the user's protocols.
   const { "": kernels, ...own } = Object.fromEntries(await Promise.all(compiled));
   const blob = new Blob(
     scripts.flatMap((script) => [script, "\n;"]),
@@ -31,24 +32,25 @@ export function isEnd(reply: Reply): reply is End {
 export class Runner {
   #worker: Worker | undefined;
   #isBusy = false;
-  #jobs = 0;
+  /** Incremented at each stop, so that replies to an earlier job can be recognised and dropped. */
+  #currentJobId = 0;
 
   /** Starts a job. Cancels the running job, and drops its remaining replies. */
   start(job: Job, onReply: (reply: Reply) => void): void {
     this.stop();
-    const id = this.#jobs;
+    const id = this.#currentJobId;
     const fail = (cause: string): void => {
-      if (id !== this.#jobs) return;
+      if (id !== this.#currentJobId) return;
       this.stop();
       onReply({ kind: "failed", text: `this browser could not run it: ${cause}` });
     };
     (parts ??= loadParts())
       .then(({ script, modules }) => {
-        if (id !== this.#jobs) return;
+        if (id !== this.#currentJobId) return;
         const worker = (this.#worker ??= new Worker(script));
         this.#isBusy = true;
         worker.onmessage = ({ data }: MessageEvent<Reply>) => {
-          if (id !== this.#jobs) return;
+          if (id !== this.#currentJobId) return;
           this.#isBusy = !isEnd(data);
           onReply(data);
         };
@@ -59,7 +61,7 @@ export class Runner {
   }
 
   stop(): void {
-    this.#jobs++;
+    this.#currentJobId++;
     if (!this.#isBusy) return;
     this.#worker?.terminate();
     this.#worker = undefined;

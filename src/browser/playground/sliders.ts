@@ -18,6 +18,7 @@ const NODES = [
   3, 5, 7, 10, 15, 20, 30, 50, 100, 200, 500, 1e3, 2e3, 5e3, 1e4, 2e4, 5e4, 1e5, 2e5, 5e5, 1e6,
 ];
 const LOSSES = [0, 0.001, 0.01, 0.02, 0.05, 0.1, 0.2, 0.3, 0.4, 0.5];
+/** For a parameter without a `tunable` list, the slider offers these multiples of its usual value. */
 const FACTORS = [0.1, 0.25, 0.5, 0.75, 1, 1.5, 2, 4, 10];
 
 /** Sliders for node count, loss and parameters. Parameters set by the preset take priority, then tunable ones. */

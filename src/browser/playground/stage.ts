@@ -7,7 +7,7 @@ import { colourOf, kindColour, Painter, TIMER_COLOUR } from "./painter.js";
 
 const HINT = "Click a node to crash it";
 const HELP = "Arrow keys choose a node. Enter crashes it at the shown moment, or undoes its crash.";
-const SIGNS: Readonly<Record<number, string>> = {
+const STATE_SYMBOLS: Readonly<Record<number, string>> = {
   [STATE.down]: "✕",
   [STATE.doubt]: "○",
   [STATE.bad]: "◆",
@@ -72,8 +72,8 @@ export class NetworkView {
     const marked = this.#painter?.marked;
     this.#painter = new Painter(this.#canvas, film);
     if (marked !== undefined && marked < film.ids.length) this.#painter.marked = marked;
-    const share = film.nodes / film.ids.length;
-    const sample = share > 1 ? `; one node in ${trimmed(share)} is shown` : "";
+    const nodesPerDot = film.nodes / film.ids.length;
+    const sample = nodesPerDot > 1 ? `; one node in ${trimmed(nodesPerDot)} is shown` : "";
     this.#caption.textContent = `${film.caption}${sample}`;
     this.#hint.textContent = HINT;
     this.#cover.replaceChildren();
@@ -87,7 +87,11 @@ export class NetworkView {
     this.#key.replaceChildren(
       ...(film.ramp === undefined ? [] : [make("li", {}, first, ramp(), last)]),
       ...[...film.legend, ...fates.filter(([state]) => has(state))].map(([state, name]) =>
-        keyEntry(SIGNS[state] ?? "●", state === STATE.down ? "#fff" : colourOf(state), name),
+        keyEntry(
+          STATE_SYMBOLS[state] ?? "●",
+          state === STATE.down ? "#fff" : colourOf(state),
+          name,
+        ),
       ),
       ...(film.timers === undefined ? [] : [keyEntry("◠", TIMER_COLOUR, "timer")]),
     );

@@ -9,6 +9,7 @@ import type { Film } from "./jobs.js";
 /** Wall-clock duration of a replay. Small networks play more slowly, because their messages are drawn too. */
 const REPLAY_MS = { many: 7000, few: 14_000 } as const;
 const FEW_NODES = 100;
+/** The slider's resolution. */
 const STEPS = 500;
 /** Width and height of the SVG viewBox. */
 const SIZE = 1000;
@@ -42,9 +43,10 @@ export class Timeline {
   };
   /** End time of the axis: the end of the recording, extended if the pinned run's curve settles later. */
   #end = 1;
+  /** The id of the pending animation frame, or 0 while paused. */
   #frame = 0;
 
-  /** @param onRest called when the reader has chosen a moment */
+  /** @param onRest called when the reader pauses, or releases the slider */
   constructor(onTime: (time: number) => void, onRest: () => void) {
     this.#onTime = onTime;
     this.#onRest = onRest;

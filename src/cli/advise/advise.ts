@@ -79,7 +79,7 @@ export async function runAdvise(
   };
 }
 
-/** A goal on a measure that only Raft has is about Consul's servers. */
+/** Whether a goal uses a measure that only Raft has. For Consul, the advice is then about its servers' elections. */
 function namesRaft(goals: readonly string[]): boolean {
   const namesOf = (id: string): string[] => Object.keys(findProtocol(id)!.measures!.named!);
   const raftOnly = namesOf("raft-gossip").filter(
@@ -88,7 +88,7 @@ function namesRaft(goals: readonly string[]): boolean {
   return goals.some((goal) => goal.split(/\W+/).some((word) => raftOnly.includes(word)));
 }
 
-/** Most clouds have three zones in a region. Nodes that share hosts are in one zone, unless --zones is given. */
+/** The placement of the nodes. The default is three zones, as in most cloud regions, or one if nodes share hosts. */
 function machinesOf(
   { zones, hosts, placement }: AdviseFlags,
   configuration: Configuration,
@@ -125,7 +125,7 @@ async function inputOf(path: string): Promise<Input> {
   };
 }
 
-/** A value may be a secret, so the message does not repeat it. */
+/** Parses the values of --env. They may be secrets, so the error does not repeat them. */
 function variablesOf(given: readonly string[]): Map<string, string> {
   return new Map(
     given.map((text) => {
@@ -136,7 +136,7 @@ function variablesOf(given: readonly string[]): Map<string, string> {
   );
 }
 
-/** The command line without paths and variables. */
+/** The command line to store in the record, with placeholders instead of paths and possibly secret values. */
 function commandOf(flags: AdviseFlags): string {
   const { nodes, system, pool, replicas, trials, seed, goal = [], longestPause, check } = flags;
   const named = {

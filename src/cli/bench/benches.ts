@@ -39,12 +39,12 @@ const EFFORTS = {
 
 /** The filter for the three kernels of a gossip round, and the round itself. */
 const OVERVIEW = "overview";
-/** Long enough for a p99 of each kernel. */
+/** The overview runs long enough to estimate each kernel's p99. */
 const OVERVIEW_EFFORT = { rounds: 9, blockMs: 80, sizes: "headline" } as const;
 
 /** Maps a kernel's name to the id prefixes of its benchmarks, where the ids do not contain the name. */
 const KERNEL_BENCHES = new Map([
-  // Only the engine can call these two.
+  // Only the engine can call these two kernels, so they are timed as part of whole rounds.
   ["batch", ["rounds/"]],
   ["clock", ["rounds/replica-sync"]],
   ["iblt-rateless", ["reconcile/rateless/"]],
@@ -132,7 +132,7 @@ async function measureRounds(
   return rows;
 }
 
-/** Ids that match the filter: all, those of the overview or of a kernel, or those that contain it. */
+/** The benchmark ids that a filter selects. It is "kernels" (all), "overview", a kernel's name, or part of an id. */
 export function chosenIds(filter: string, ids: readonly string[]): readonly string[] {
   const wanted = filter.replace(/^kernels\/?/, "");
   if (wanted === "") return ids;

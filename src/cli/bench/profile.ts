@@ -15,9 +15,7 @@ import { EXIT } from "../terminal/exit.js";
 import { chosenIds, type BenchFlags } from "./benches.js";
 import { wantedBenches, type Wanted, type CopiedFiles } from "./wanted.js";
 
-/**
- * @returns the result of the timing, with the profiles
- */
+/** Profiles the timed variants, and adds the profile page and summary to the result of the timing. */
 export async function withProfiles(
   timed: Result,
   wanted: Wanted<CopiedFiles>,

@@ -1,4 +1,4 @@
-/** The whole gossip round of `hearsay bench overview`: replica-sync on both backends, by nodes and by workers. */
+/** Times whole gossip rounds for `hearsay bench overview`: replica-sync on both backends, by node and worker count. */
 import type { BenchRow } from "../../records/bench/record.js";
 import { timedVariants, untimedVariant } from "../../records/bench/variant.js";
 import { runScenario } from "../../simulator/run/run-scenario.js";
@@ -21,17 +21,17 @@ const SIZES = [
   { nodes: 1e6, trials: 6 },
 ];
 const QUICK_NODES_MAX = 1e4;
-/** A million nodes have 16 shards, so more workers have no work. */
+/** A million nodes have 16 shards, so any further workers would be idle. */
 const WORKERS = [1, 2, 4, 8, 16];
 const SHARD_NODES = 62_500;
-/** Workers are compared at the smallest size that has this many full shards, and one for each core. */
+/** Worker counts are compared at the smallest size with at least this many full shards, and at least one per worker. */
 const SHARDS_MIN = 4;
 const WORKER_TRIALS = 4;
-/** The memory of one backend, and that of the size before it, which may not be freed yet. */
+/** The memory for one backend, plus that of the previous size's run, which may not have been freed yet. */
 const BYTES_PER_NODE = 1600;
 const NS_PER_MS = 1e6;
 
-/** The sizes on all cores, and one size with fewer workers. `tooLarge` lists the sizes that do not fit into memory. */
+/** Plans each size on all cores, and one size with fewer workers too. `tooLarge` lists sizes that exceed the memory. */
 export function planRounds(
   machine: { readonly cores: number; readonly freeBytes: number },
   isQuick: boolean,

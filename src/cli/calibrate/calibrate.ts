@@ -1,4 +1,4 @@
-/** The work of `hearsay calibrate`: HEAD is measured against itself, and the differences become floors. */
+/** The work of `hearsay calibrate`: measures HEAD against itself, and stores the differences as noise floors. */
 import { withRun } from "../../records/timing/floors.js";
 import { rowName } from "../../records/timing/record.js";
 import { withFolderLock } from "../../records/folder-lock.js";
@@ -24,13 +24,13 @@ export async function runCalibrate(flags: TimingFlags, context: Context): Promis
       const { delta } = row.verdict;
       return delta === null ? [] : [[rowName(row), delta] as const];
     }),
-    // Canaries get floors too, from their past values.
+    // Canaries (control benchmarks that detect a disturbed machine) get floors too.
     ...header.canaries.map(({ id, delta }) => [id, delta] as const),
   ];
   // Only complete runs count for floors.
   if (header.status === "partial") return reportOutcome(stored, [], flags);
   const machineClass = header.environment.class;
-  // Read again: another run may have finished meanwhile.
+  // Reread the floors under the lock, because another run may have updated them meanwhile.
   withFolderLock(flags.out, () => {
     const floors = withRun(readFloors(flags.out, machineClass), machineClass, deltas);
     replaceWhole(floorsFile(flags.out, machineClass), `${JSON.stringify(floors, null, 1)}\n`);

@@ -27,7 +27,7 @@ import { huntPages } from "./pages.js";
 import { givenSettings } from "./settings.js";
 
 const EXITS = { passed: EXIT.fine, undecided: EXIT.undecided, failed: EXIT.wrong } as const;
-/** Real time between two lines of progress. */
+/** The minimum wall-clock time between progress updates. */
 const SHOW_MS = 200;
 
 export async function runHunt(name: string, flags: CheckFlags, context: Context): Promise<Result> {
@@ -107,7 +107,7 @@ function progressOf({ progress }: Watched, { clock }: Context): HuntOptions["onE
         kind === "stuck" ? `${JSON.stringify(law)} is late` : failureTitle(event.finding);
       progress.note(wrapped(`shrinking case ${formatCount(event.number)}: ${title}`));
     } else if (event.kind === "shrunk") {
-      // A hunt that is killed prints no result.
+      // Print the failure now, because a hunt that is killed later prints no result.
       progress.note(wrapped(`shrunk: ${failureTitle(event.failure)}`));
       progress.note(`  ${printable(commandText(event.failure.repeat))}`);
     } else if (event.kind === "warning") {

@@ -1,6 +1,6 @@
 /**
- * Builds a hunt's report page, and a microscope page for each failure that opens at the time it
- * occurred.
+ * Builds a hunt's report page and, for each failure, a "microscope" page: an event-by-event viewer that opens at the
+ * moment of the failure.
  */
 import { basename, join } from "node:path";
 import type { Failure, HuntResult } from "../../records/hunt/record.js";
@@ -22,8 +22,8 @@ import { pageName } from "../terminal/report-index.js";
 import type { CheckFlags } from "./flags.js";
 
 /**
- * @param id of the subject's protocol
- * @param recorded the trial of a replay. One that passes also gets a microscope
+ * @param id the id of the tested protocol
+ * @param recorded a replay's recording. With --microscope, it gets a page even if the case passes
  */
 export async function huntPages(
   result: HuntResult,
@@ -64,7 +64,7 @@ export async function huntPages(
   return { files, pages: [{ file, content, createdAt }, ...pages] };
 }
 
-/** @returns the trial up to the failure, or why there is none */
+/** @returns a recording of the trial up to the failure, or a string that says why there is none */
 async function recordingOf(failure: Failure, recorded?: Recording): Promise<Recording | string> {
   const { kind, at, settings, repeats } = failure;
   if (kind === "hangs") return "the trial does not end";

@@ -1,6 +1,6 @@
 /**
- * Reads the times of one program from a file: another tool's result, a bench record, or the head of
- * a paired record.
+ * Reads one program's benchmark times from a file: another tool's results, a `hearsay bench` record, or the head side
+ * of a record that compares a base with a head.
  */
 import { statSync } from "node:fs";
 import { checked } from "../../records/json-text.js";
@@ -17,7 +17,7 @@ import { loadForeign } from "../import/files.js";
 import { loadWholeTiming, readRecordText } from "../gate/files.js";
 
 export interface StoredTimes extends ForeignRun {
-  /** The class of the environment, if the tool reports it. */
+  /** The machine class, if the tool reports it. */
   readonly class?: string;
 }
 
@@ -44,7 +44,7 @@ function kindOf(text: string): unknown {
   return mappingIn(end < 0 ? text : text.slice(0, end))?.["kind"];
 }
 
-/** One sample per round. A bench has one row for each size. */
+/** Takes one sample per round. A benchmark that ran at several sizes gets the size appended to its name. */
 function timesOfBenchRecord(
   path: string,
   { createdAt, environment, rows }: BenchRecord,
@@ -60,7 +60,7 @@ function timesOfBenchRecord(
   return timesOf(path, "hearsay bench", { createdAt, environment, benches });
 }
 
-/** Includes the canaries, because they show how the machines differ. */
+/** Takes the head's ("B") times. Includes the canaries (control benchmarks), which show how the machines differ. */
 function timesOfTimingRecord(path: string, { header, rows }: TimingRecord): StoredTimes {
   const benches = rows
     .filter(({ unit, rounds }) => unit.startsWith("ns") && rounds.length > 0)

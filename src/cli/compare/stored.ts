@@ -21,7 +21,7 @@ export interface ForeignCompareFlags {
   readonly crossClass?: true;
 }
 
-/** Such a comparison decides nothing. So it exits with 0, or with 3 under --strict. */
+/** The results were measured at different times, so the comparison is only advisory: exit 0, or 3 with --strict. */
 export function runForeignCompare(
   a: string,
   b: string,

@@ -14,7 +14,7 @@ export function runExplain(id: string, file: string, context: Context): Result {
   const { header, rows } = record;
   const matches = matchingRows(rows, id);
   if (matches.length !== 1) {
-    // Canaries come first in a record, but users rarely want them.
+    // Canaries (control benchmarks) come first in a record, but users rarely want them.
     const canariesLast = rows.toSorted(
       (a, b) => Number(a.scope === "canary") - Number(b.scope === "canary"),
     );
@@ -27,7 +27,7 @@ export function runExplain(id: string, file: string, context: Context): Result {
   return { summary: () => printableLines(lines.join("\n")) };
 }
 
-/** Finds rows by the full name, else by a part of it. Prefers times to other figures of the row. */
+/** Finds benchmarks by full name, or else by substring. If only one match is a wall-clock time, it is chosen. */
 function matchingRows(rows: readonly TimingRow[], id: string): readonly TimingRow[] {
   const found = rows.filter((row) => rowName(row) === id);
   if (found.length > 0) return found;

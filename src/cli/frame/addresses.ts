@@ -40,9 +40,9 @@ export function hideAddresses(given: readonly string[]): HiddenAddresses {
 function isHidden(flag: string, value: string): boolean {
   if (flag === "--queue") return true;
   if (flag === "--store") return isServer(value);
-  // These contain free text, such as a variable for the build. commandText() keeps them out of
-  // records.
+  // These flags take free text, such as a variable for the build, which must reach the command unchanged.
+  // commandText() keeps any URL in them out of records.
   if (flag === "--build" || flag === "--set") return false;
-  // The URL follows a mistyped flag, or no flag.
+  // Also hide a URL that follows a mistyped flag, or no flag at all.
   return isAddress(value) && mayHavePassword(value);
 }

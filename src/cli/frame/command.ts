@@ -20,7 +20,7 @@ const COMMON_FLAGS = {
   quiet: ["--quiet", "suppress progress and summary"],
 } as const satisfies Record<string, readonly [flag: string, help: string, byDefault?: string]>;
 
-/** The commands whose results would describe an old build after an edit. `gate` makes its own builds. */
+/** Commands that refuse to run if the sources are newer than the build. `gate` is absent: it makes its own builds. */
 const NEED_CURRENT_BUILD = [
   "advise",
   "bench",
@@ -101,7 +101,7 @@ export function addCommand(
     if (stale) throw new InputError(stale);
     const flags = command.opts<OutputFlags>();
     const context = createContext(invocation.host, invocation.args, flags.quiet === true);
-    // These lines may come while progress is shown. A warning is printed even with --quiet.
+    // Notes and warnings may arrive while a progress line is shown. Warnings are printed even with --quiet.
     const notes = context.progress();
     const warnings = createProgress(context.stderr, false, context.clock);
     const result = await withWaits(

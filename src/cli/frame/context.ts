@@ -1,4 +1,4 @@
-/** What the frame passes to a command: the host, the command line, progress and Ctrl-C. */
+/** The context that every command receives: system services, the command line, progress display and Ctrl-C handling. */
 import { createProgress, type Progress } from "../terminal/progress.js";
 import type { Host } from "./host.js";
 
@@ -7,7 +7,7 @@ export interface Context extends Host {
   readonly args: readonly string[];
   /** Prints a line on stderr, unless --quiet is given. */
   readonly note: (line: string) => void;
-  /** A new progress display, for work that Ctrl-C may end at once. */
+  /** Creates a progress display without catching Ctrl-C, for work that needs no clean shutdown. */
   readonly progress: () => Progress;
   /**
    * Runs long work with a progress display. The first Ctrl-C aborts `signal`, the second ends the

@@ -43,7 +43,7 @@ export function appendFlag(text: string, earlier: readonly string[] = []): strin
   return [...earlier, text];
 }
 
-/** What --quick and --full choose. */
+/** The effort level that --quick or --full selects. */
 export function effortOf({
   quick,
   full,

@@ -39,8 +39,9 @@ export interface RecordTargets {
 }
 
 /**
- * @param kind first part of the files' names
- * @param topic what was chosen: the second part of the page's name
+ * The output paths, checked up front so that no work is wasted.
+ * @param kind the first part of both file names, such as "bench"
+ * @param topic the second part of the page's name, such as the benchmark filter
  * @throws InputError when --out cannot be written
  */
 export function recordTargets(kind: string, topic: string, flags: RecordFlags): RecordTargets {
@@ -51,7 +52,7 @@ export function recordTargets(kind: string, topic: string, flags: RecordFlags): 
   return { stem: join(flags.out, kind), page };
 }
 
-/** Stores a record, and renders its document as a page and for the terminal. The exit code is 130 for a partial record, else 0. */
+/** A result that stores the record and renders it as a page and for the terminal. A partial record exits with 130. */
 export function recordResult(
   record: Pick<RunRecord, "id" | "createdAt" | "status">,
   { stem, page }: RecordTargets,

@@ -8,7 +8,7 @@ import { isKnown } from "./usage.js";
 /** The share of the remaining budget that this check may use. */
 const CHECK_SHARE = 0.25;
 
-/** @returns the targets with their flaws. Rows that do the same work need no check. */
+/** Returns the targets with their flaws added. Checks only the user's own tasks that still have to be timed. */
 export async function withChecks(
   all: readonly Target[],
   budgetMs: number | null,

@@ -64,7 +64,8 @@ export function checkExports(flags: ExportFlags): void {
 }
 
 /**
- * @param what a command that makes no record
+ * Rejects the export flags for an operation that writes no record.
+ * @param what the operation's name, for the error message
  * @throws InputError
  */
 export function refuseExports(flags: ExportFlags, what: string): void {
@@ -96,7 +97,7 @@ export async function writeExports(
   return files;
 }
 
-/** The summary is optional, so a failure only prints a message. */
+/** Appends the comment to GitHub's step summary. That is optional, so a failure only prints a message. */
 async function appendStepSummary(comment: () => Promise<string>): Promise<void> {
   const file = process.env["GITHUB_STEP_SUMMARY"];
   if (file === undefined || file === "") return;

@@ -23,8 +23,8 @@ export function loadWholeTiming(file: string): TimingRecord {
 }
 
 /**
- * Refuses other kinds of record. They are one JSON value over many lines, so an error about line 1
- * would be confusing.
+ * Reads a timing record's JSON Lines. Other kinds of record are one JSON value over many lines, and are rejected here
+ * because the parser's error about line 1 would be confusing.
  */
 function measuredText(file: string): string {
   const text = readRecordText(file);

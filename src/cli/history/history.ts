@@ -54,7 +54,7 @@ export async function runHistoryAdd(
   { store, quiet }: StoreFlags,
   { stdout }: Context,
 ): Promise<Result> {
-  // All are read before one is added.
+  // Read all files first, so that nothing is added if one is invalid.
   const records = files.map(loadWholeTiming);
   return withStore(store, "write", async (history) => {
     for (const [index, record] of records.entries()) {
@@ -148,10 +148,7 @@ async function trendResult(
   };
 }
 
-/**
- * For each record at which a level changes: the flags that named the user's benches, by the
- * record's key.
- */
+/** The --suite and --build flags of each record at which a benchmark's time shifts, by the record's key. */
 async function readSuiteFlags(
   history: HistoryStore,
   { series }: Trend,

@@ -10,9 +10,7 @@ import { parseJson } from "../../records/json-text.js";
 import { printable } from "../../report/escape.js";
 import { readRecordText } from "../gate/files.js";
 
-/**
- * The limit on folders below target/criterion. With more, the user probably gave a wrong folder.
- */
+/** The limit on folders below target/criterion. With more, the user probably gave a wrong folder. */
 const FOLDERS_MAX = 10_000;
 
 /** true for a stored result that compare accepts: a file, or a folder with Criterion's files. */
@@ -20,6 +18,7 @@ export function isForeign(path: string): boolean {
   const stat = statSync(path, { throwIfNoEntry: false });
   if (stat === undefined) return false;
   if (stat.isFile()) return true;
+  // A built hearsay checkout is code to measure, not a stored result.
   if (existsSync(join(path, "dist", "bench", "kernels.js"))) return false;
   return stat.isDirectory() && criterionFolders(path).length > 0;
 }

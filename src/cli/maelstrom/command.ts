@@ -14,7 +14,7 @@ Examples:
   hearsay maelstrom test -w broadcast --bin ./cmd/broadcast --nemesis partition
 `;
 
-/** Only the workloads that hearsay lacks read these. */
+/** Maelstrom flags that are accepted but ignored: they apply only to workloads that hearsay does not have. */
 const UNUSED = ["consistency-models", "key-count", "max-txn-length", "max-writes-per-key"];
 
 function addFlags(command: Command): Command {

@@ -52,7 +52,7 @@ function runOne({ workload, out, report, json, quiet }: MaelstromFlags, context:
   return withRepeatLine(runSuite(run.args[0]!, flags, context), flags.log === true, context);
 }
 
-/** The figures that Maelstrom prints, and the true time of spreading. */
+/** The measures to show: those that Maelstrom prints and, for broadcast and g-set, the true propagation time. */
 function figuresOf(workload: string): string[] {
   const times = ["broadcast", "g-set"].includes(workload) ? ["stable", "spread"] : ["answer"];
   return [

@@ -29,14 +29,14 @@ export interface MaelstromFlags extends RecordFlags {
 }
 
 const DEFAULT_NODES = 5;
-/** The default of the parameter `warmup`. */
+/** The time at which clients start sending requests: the default of the parameter `warmup`. */
 const LOAD_FROM_MS = 2000;
 const AVAILABILITY_NOTE =
   "The goal is missed if any test falls below --availability. If it is undecided, no test did.";
 const COUNT = { min: 1, max: 1e6, integer: true };
 const SECONDS = { min: 0.1, max: 86_400 };
 
-/** The trials of one run share their faults. So with a nemesis, each test is a run with the next seed. */
+/** All trials of one run share their faults. So with a nemesis, each test becomes a separate run with its own seed. */
 export function separateTests(flags: MaelstromFlags): MaelstromFlags[] {
   if (flags.nemesis === undefined) return [flags];
   const length = checkNumber("--test-count", flags.testCount, RUN.trials.range);
@@ -73,7 +73,7 @@ export function translate(flags: MaelstromFlags, programArgs: readonly string[])
   const { nodes, first, notes } = nodesOf(flags);
   const seconds = checkNumber("--time-limit", flags.timeLimit, SECONDS);
   const latency = checkNumber("--latency", flags.latency, { min: 0, max: 30_000 });
-  // A script may follow its interpreter.
+  // With `--bin node script.js`, the program is the first argument.
   const isInterpreter = basename(bin) === "node" && programArgs.length > 0;
   const [file, ...args] = isInterpreter ? programArgs : [bin, ...programArgs];
   const [, clients, perNode] = /^(.*?)(n?)$/s.exec(concurrency ?? "")!;
@@ -127,7 +127,7 @@ export function translate(flags: MaelstromFlags, programArgs: readonly string[])
   };
 }
 
-/** A message takes at least one tick, which is 1 ms. */
+/** The value for `hearsay run --latency`. A message takes at least one tick, which is 1 ms. */
 function latencyText(ms: number, distribution: string): string {
   const kind = checkChoice("--latency-dist", distribution, ["constant", "uniform", "exponential"]);
   if (kind === "constant" || ms === 0) return String(Math.max(1, ms));
@@ -135,8 +135,9 @@ function latencyText(ms: number, distribution: string): string {
 }
 
 /**
- * Jepsen's nemesis starts with the load, and changes after uniform times. It cuts off one node, less than a third, or
- * less than half. Its ring of overlapping majorities is left out.
+ * The --partition values that imitate Jepsen's partition nemesis. It starts with the load, and partitions or heals the
+ * network after uniformly random delays. Each partition cuts off one node, less than a third of the nodes, or up to
+ * half. Jepsen's ring of overlapping majorities is left out.
  */
 function partitions(flags: MaelstromFlags, nodes: number, seconds: number): string[] {
   if (flags.nemesis === undefined) return [];

@@ -46,7 +46,7 @@ export function writeNode(name: string, from = "starter"): string {
     ...(isInstalled("vitest") ? [] : ["vitest"]),
     ...packagesOf(text),
   ];
-  // Install scripts build native add-ons, which a node cannot call.
+  // --ignore-scripts, because install scripts build native add-ons, which a simulated node cannot call anyway.
   const install = `Install its packages: npm install --save-dev --ignore-scripts ${packages.join(" ")}`;
   return [
     `wrote ${file}`,

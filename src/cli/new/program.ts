@@ -1,6 +1,6 @@
 /**
- * Writes the folder of `hearsay new program`: a node that spreads a rumor, or a library's adapter,
- * and the host calls. The compiler fetches the library itself.
+ * Writes the folder for `hearsay new program`: an example node or an adapter for a gossip library, plus the bindings
+ * for calling the simulator ("host calls"). The build command fetches the library itself.
  */
 import { cpSync, existsSync } from "node:fs";
 import { join } from "node:path";

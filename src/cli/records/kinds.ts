@@ -119,7 +119,7 @@ export function contentOf(
   return make(recordsIn<never>(found), options);
 }
 
-/** The kinds that have other formats than BY_CONTENT. */
+/** The record kinds that use their own renderers instead of BY_CONTENT. */
 const RENDERERS: Readonly<Partial<Record<Kind, Partial<Record<Format, Renderer>>>>> = {
   messages: {
     // A page shows only one recording.
@@ -160,7 +160,7 @@ export function rendererOf(kind: Kind, format: Format): Renderer | undefined {
   return (RENDERERS[kind] ?? BY_CONTENT)[format];
 }
 
-/** The one page that shows two kinds: runs, and the overlays that such runs may sample their peers from. */
+/** The only page that combines two kinds of record: runs, and the peer-sampling overlays from `hearsay views`. */
 export async function renderRunsWithViews(
   found: readonly TaggedRecord[],
   options: RenderOptions,

@@ -3,7 +3,7 @@ import { FIRST_TASK } from "../../records/timing/estimate.js";
 import { contentOf, type TaggedRecord, type RenderOptions } from "./kinds.js";
 
 /**
- * Groups records into documents: one for each kind, but one for each sweep.
+ * Groups records into documents: one per kind of record, except that each sweep gets its own.
  * @param isPage if true, there is also one document for each record of `bench FILE`, whose rows compare tasks, not
  *   commits
  */

@@ -1,4 +1,7 @@
-/** What a page needs to run a user's protocol: its declaration as a script, and its module for unshared memory. */
+/**
+ * Collects what a report page needs to run a user's protocol in the browser: its declaration as a script, and its WASM
+ * module, converted to use unshared memory.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { cacheFolder } from "../../shared/cache-folder.js";

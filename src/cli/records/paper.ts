@@ -1,4 +1,4 @@
-/** Records as a figure, a LaTeX table or a tidy CSV. Runs and sweeps can be combined. */
+/** Renders records for a paper: as an SVG figure, a LaTeX table or a tidy CSV. Runs and sweeps can be combined. */
 import { findProtocol } from "../../protocols/registry.js";
 import { chartFigure } from "../../report/documents/paper/chart-figure.js";
 import { figureOf, type Choice } from "../../report/documents/paper/figure.js";
@@ -15,7 +15,7 @@ import { listInWords } from "../../shared/words.js";
 import { rangeTitle } from "../../simulator/scenario/ranges.js";
 import { contentOf, type TaggedRecord } from "./kinds.js";
 
-/** "csv" is only for curves over time. Without `--x` that format has the columns of its kind of record. */
+/** "csv" here means curves over time (`--x time`). Plain CSV output, without `--x`, is rendered in kinds.ts. */
 export type PaperFormat = "svg" | "tex" | "tidy" | "csv";
 
 /** @param note receives a line for each thing that the output cannot show */
@@ -62,7 +62,7 @@ function drawFigure(
   return renderFigure(figure);
 }
 
-/** Other kinds have no settings to choose from. They give the first chart or table of their page. */
+/** Only runs and sweeps have settings to plot by. For other records, renders their page's first chart or table. */
 async function renderFirstOfPage(
   found: readonly TaggedRecord[],
   format: PaperFormat,

@@ -39,7 +39,7 @@ export async function readRecords(file: string): Promise<TaggedRecord[]> {
     const { parse, as } = schemas[isKnown ? (kind as keyof typeof schemas) : "run"];
     const result = parse.safeParse(value);
     if (result.success) {
-      // The facts that --json prints are derived again, so that they cannot be stale.
+      // Drop the `facts` that --json adds. They are derived from the record again, so they cannot be stale.
       const { facts: _, ...record } = result.data as { facts?: unknown };
       return { kind: as, record } as TaggedRecord;
     }

@@ -10,15 +10,13 @@ export interface Machine {
 
 /** A round of a million nodes has 16 shards, so more threads have no work. */
 const WORKERS_MAX = 16;
-/**
- * The process's peak memory: Node, the page, and one memory for each backend.
- */
+/** These two estimate the process's peak memory: Node itself, the report page, and one memory for each backend. */
 const FIXED_BYTES = 400e6;
 const BYTES_PER_NODE = 2000;
 const SIZES = [1e6, 5e5, 2e5, 1e5, 5e4, 2e4, 1e4];
 
 /**
- * @param typed what the flags set; the demo changes none of these
+ * @param typed the settings given as flags, which take precedence over the demo's
  * @returns the suite for this machine, and a line for the user when it has fewer nodes
  */
 export function fitDemo(

@@ -16,7 +16,7 @@ import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { flagLayer, type RunFlags } from "./options.js";
 
-/** Characters that the digest and the name of a run add to an address. */
+/** The most characters that the digest and the run's name add to a URL. Neither is known before the run. */
 const ADDED_MAX = 80;
 
 function typedCommand(args: readonly string[]): Command {

@@ -95,7 +95,7 @@ function refuseIncompatibleFlags({ queue, dryRun, goal, strict, link }: RunFlags
   if (other !== undefined) throw new InputError(`--microscope cannot be used with ${other}`);
 }
 
-/** The smallest case that violates an invariant, as `hearsay check` found it. */
+/** Records the failing case that `hearsay check` found, and returns its message file and page. */
 export async function caseResult(
   settings: Partial<ScenarioSettings>,
   out: string,
@@ -121,7 +121,7 @@ async function recordOnce(scenario: Scenario, command: string): Promise<Recordin
   return { ...recording, heading: { ...recording.heading, command } };
 }
 
-/** undefined for a trial that violates an invariant. */
+/** The final-state digest of an ordinary, unrecorded trial. Undefined if it violates an invariant. */
 async function runForDigest(scenario: Scenario): Promise<string | undefined> {
   const pool = new WorkerPool(1);
   try {
@@ -153,8 +153,8 @@ function storeRecording(recording: Recording, stem: string, { now }: Context): S
 }
 
 /**
- * A detector without faults runs for up to an hour, to find false alarms. The microscope needs a
- * much shorter run.
+ * Builds the scenario without extending its length. A failure detector without faults normally runs for up to an hour
+ * of simulated time to find false alarms, which is far too long to show message by message.
  */
 async function shortScenario(layers: readonly SettingsLayer[]): Promise<Scenario> {
   const scenario = await resolveScenario(layers).build();

@@ -18,12 +18,12 @@ export function parameterHint(
   const at = args.findIndex((arg) => arg.startsWith("--") && !known.includes(arg.split("=")[0]));
   if (at < 0 || !known.includes("--set")) return undefined;
   const [flag = "", inline] = args[at]!.split(/=(.*)/s);
-  const plain = (word: string): string => word.replaceAll(/[-_]/g, "").toLowerCase();
-  // The protocol of a scenario is not known yet, so any protocol's parameter counts.
+  const normalised = (word: string): string => word.replaceAll(/[-_]/g, "").toLowerCase();
+  // Unless the first argument names a protocol, it is not known yet, so check the parameters of all protocols.
   const named = findProtocol(args[0] ?? "");
   const parameter = (named === undefined ? protocols : [named])
     .flatMap(({ parameters }) => Object.keys(parameters))
-    .find((each) => plain(each) === plain(flag));
+    .find((each) => normalised(each) === normalised(flag));
   if (parameter === undefined) return undefined;
   const value = inline ?? args[at + 1] ?? "";
   const typed = /^\w[\w.,%/-]{0,40}$/.test(value) ? value : "VALUE";

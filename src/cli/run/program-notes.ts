@@ -1,4 +1,4 @@
-/** Reports on program nodes in a trial: which node died and why, and their logs. */
+/** Prints what happened to nodes that run a user's program: which ones died and why, and their logs. */
 import { commandText } from "../../report/command-text.js";
 import { withNodeNames } from "../../shared/node-names.js";
 import { trialArguments } from "../../simulator/hunt/repeat.js";
@@ -10,8 +10,8 @@ const DEATHS_MAX = 3;
 const REPEAT = "  repeat: ";
 
 /**
- * Prints the trials of a scenario in the order of their seeds, so nothing follows a trial that fails. The first death
- * gets the command that repeats it.
+ * Returns a callback that prints each trial's output. Trials may finish in any order, so it buffers them and prints in
+ * seed order; nothing is then printed after a trial that fails. Only the first death gets a command that reproduces it.
  */
 export function programPrinter(
   scenario: Scenario,

@@ -1,4 +1,4 @@
-/** The jobs for GitLab. They join the pipelines that a project has, and never start one. */
+/** Generates the GitLab CI jobs for `hearsay new ci`. They join a project's existing pipelines, and never start one. */
 import { existsSync } from "node:fs";
 import { join, posix } from "node:path";
 import type { CiFile, Project } from "./project.js";
@@ -11,10 +11,13 @@ const CHANGE_RULES = `  rules:
         $CI_PIPELINE_SOURCE == "push" && $CI_COMMIT_BRANCH && $CI_COMMIT_BRANCH != $CI_DEFAULT_BRANCH
         && $CI_COMMIT_REF_PROTECTED != "true"`;
 
-/** GitLab gives a variable with this scope only to jobs that name the environment. */
+/** The environment scope for the API token. GitLab passes such a variable only to jobs that name the environment. */
 const ENVIRONMENT = "hearsay-comment";
 
-/** Unsetting the variable would not help: child processes can read their parent's original environment. */
+/**
+ * Stops a job that runs untrusted code if it can see the token. Unsetting the variable would not help, because child
+ * processes can read their parent's original environment.
+ */
 const REFUSE_TOKEN = `if [ -n "\${HEARSAY_GITLAB_TOKEN:-}" ]; then
   echo "This job runs the change's code. Limit HEARSAY_GITLAB_TOKEN to the environment ${ENVIRONMENT}."
   exit 2

@@ -1,4 +1,4 @@
-/** Shell text that the jobs of both services share. */
+/** Shell snippets shared by the generated GitHub and GitLab jobs. */
 import { shellWord } from "../../../shared/shell.js";
 import type { Project } from "./project.js";
 
