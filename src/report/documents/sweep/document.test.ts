@@ -121,6 +121,11 @@ it("has the parameters as columns, and a page and Markdown with them", () => {
   expect(renderPage(content, "2026-03-14T09:20:00.000Z")).toContain('data-chart="answer"');
 });
 
+it("exports a combination with an undecided goal to JUnit as skipped", () => {
+  const cases = sweepContent([swept([2, 3, 4], [0])]).cases();
+  expect(cases.map(({ outcome }) => outcome)).toEqual(["failure", "skipped", "passed"]);
+});
+
 it("names the choice of a search, and none where the search has none", () => {
   const record = swept([3, 4, 5], [0, 0.1]);
   const search = { least: "bytesPerNode", undecided: [], budgetMs: 1, repeat: null };

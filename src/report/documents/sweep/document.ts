@@ -157,13 +157,18 @@ function familiesOf({ id }: SweepRecord, all: readonly Combination[]): Family[] 
   ];
 }
 
+const JUNIT_RESULTS = {
+  met: { outcome: "passed", message: "" },
+  missed: { outcome: "failure", message: "a goal is missed" },
+  undecided: { outcome: "skipped", message: "a goal is undecided" },
+} as const;
+
 function casesOf({ scenario }: SweepRecord, all: readonly Combination[]): JunitCase[] {
   return all.map(({ label, run, state }) => ({
     suite: scenario.protocol,
     name: label,
     seconds: run.elapsedMs / 1000,
-    outcome: state === "missed" ? "failure" : "passed",
-    message: state === "missed" ? "a goal is missed" : "",
+    ...JUNIT_RESULTS[state],
   }));
 }
 
