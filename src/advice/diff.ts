@@ -23,7 +23,7 @@ const LINE_HEAD = /^(\s*(?:- +(?:name: +)?|export +|Environment=|ENV +)?)(["']?)
 const FALLBACK_FILES = {
   consul: "a .hcl file in the -config-dir folder",
   redis: "the configuration file of each server",
-  etcd: "the --config-file file, or as a flag",
+  etcd: "the file given by --config-file, or as a flag",
   cassandra: "cassandra.yaml",
 };
 

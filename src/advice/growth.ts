@@ -42,7 +42,7 @@ export async function growthOf(
     const missesPause = pauseMs !== undefined && (row.longestPauseMs ?? Infinity) < pauseMs;
     const goals = [
       ...missed.map((text) => `the goal ${text} is missed`),
-      ...(missesPause ? [`a pause of ${formatDuration(pauseMs)} is not survived`] : []),
+      ...(missesPause ? [`a node does not survive a pause of ${formatDuration(pauseMs)}`] : []),
     ];
     // Goals that are already missed at the current size are not caused by growth.
     if (index === 0) for (const text of goals) seen.add(text);

@@ -182,7 +182,7 @@ const consul: Profile = {
     probeInterval! < PROBE_MS_MIN &&
       "The model has not been validated against agents that probe more often than every 500 ms.",
     probeTimeout! >= probeInterval! &&
-      "probe_timeout is not below probe_interval, so a probe fails before an indirect probe can be answered.",
+      "probe_timeout is not shorter than probe_interval, so a probe fails before an indirect probe can be answered.",
     "The results are valid for a quiet pool. The model has no bursts of joins and leaves.",
     "These results cover gossip between agents. For server elections, add --pool raft.",
   ],
@@ -254,7 +254,7 @@ const redis: Profile = {
       "Valkey is simulated with the election rules of 9.1. Older releases wait 0.5 to 1 s longer.",
     cluster.nodes > SPLIT_VOTES_NODES &&
       cluster.parameters.replicas! > 0 &&
-      "In the model a message takes at least 10 ms. On a faster network, fewer elections are lost after the loss of a zone.",
+      "In the model a message takes at least 10 ms. On a faster network, fewer elections fail after the loss of a zone.",
     cluster.nodes > 1024 &&
       "Above 1,024 nodes the model uses reduced tables, so failover times may be a second too long.",
   ],

@@ -45,10 +45,10 @@ export function arrivalLegend(raster: Raster, waiting: Rgb = BACKGROUND): HTMLEl
   return [
     legendEntry(stepColour(raster, 1), "first informed"),
     ...[...texts].map(([step, text]) => legendEntry(stepColour(raster, step), text)),
-    legendEntry(stepColour(raster, 255), "last"),
+    legendEntry(stepColour(raster, 255), "last informed"),
     legendEntry(
       cssColour(waiting),
-      counts[0]! > 0 ? "not informed, or not yet" : "not yet informed",
+      counts[0]! > 0 ? "never or not yet informed" : "not yet informed",
     ),
   ];
 }

@@ -35,9 +35,9 @@ const COLUMNS: Readonly<Record<string, string>> = {
   "Relative to WASM": "time ÷ WASM time",
   "Bytes touched": "memory that the benchmark works on",
   Misfit: "reduced chi-square, about 1 if the line fits the times",
-  "Clearly faster from": "size from which the speed-up is statistically significant",
+  "Clearly faster from": "size at which the speed-up becomes statistically significant",
   // Published figures
-  Kind: "a strict case must pass, an approximate one may be off by three tolerances",
+  Kind: "a strict case must pass, an approximate one may be off by three times the tolerance",
   "May differ by": "the tolerance",
 };
 

@@ -105,7 +105,7 @@ describe("a figure", () => {
 
   it("marks a total that the limit cut off", async () => {
     const { stdout, stderr } = await hearsay("report short.json --svg --measure bytesPerNode");
-    expect(stdout).toContain("Hollow: at least this value");
+    expect(stdout).toContain("Hollow: lower bound");
     expect(stderr).toBe("1,000 nodes: cut short at 11 rounds\n");
   });
 

@@ -103,7 +103,7 @@ describe("a message that the wheel cannot take ends the trial", () => {
 
   it("when it takes two ticks of a round clock", () => {
     expect(() => runTrial({ protocol: "pull", nodes }, { delayTicks: 2 })).toThrow(
-      "pull sent a message that takes more than a tick, on a round clock (worker 0, seed 3)",
+      "pull delayed a message by more than one tick on a round clock (worker 0, seed 3)",
     );
   });
 });

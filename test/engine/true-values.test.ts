@@ -79,7 +79,7 @@ describe("a fault that comes after all nodes know", () => {
     expect(await saidOf({ churn })).toContain(
       "counts only the nodes that are up when a trial ends",
     );
-    expect(await saidOf({ outages: [repeated] })).toContain("nodes lose their state again");
+    expect(await saidOf({ outages: [repeated] })).toContain("nodes would lose their state again");
     expect(await saidOf({ churn: { session: "10s" } })).toBe("");
     expect(await saidOf({ churn }, "swim-basic")).toBe("");
   });

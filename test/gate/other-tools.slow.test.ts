@@ -167,6 +167,6 @@ it("names the second process as the cause of a port in use", async () => {
       server.close();`,
   });
   const { code, stdout } = await hearsayHere(["bench", ".", "--quick", "--no-report"], cwd);
-  expect(stdout.replaceAll("\n", " ")).toMatch(/EADDRINUSE.*a second process of this file.*port 0/);
+  expect(stdout.replaceAll("\n", " ")).toMatch(/EADDRINUSE.*this file in two processes.*port 0/);
   expect(code).toBe(4);
 });

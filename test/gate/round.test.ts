@@ -129,7 +129,7 @@ it.each([
 it.each([
   [0.8, 0.5, 2, null],
   [0.81, 0.5, 4, "halving the number of calls does not reduce the time"],
-  [0.8, 0.51, 2, "a call takes hardly longer than an empty one"],
+  [0.8, 0.51, 2, "a call takes barely longer than an empty call"],
 ])("halving %d and overhead %d need %i inspections", async (halving, overhead, count, note) => {
   world.reply = (side, { ask }) => (side === "B" && ask === "inspect" ? { halving, overhead } : {});
   expect(await round()).toMatchObject({ note, status: note === null ? "measured" : "dead-code" });

@@ -120,7 +120,7 @@ export const latencyTail: Relation = {
     const { datagrams, connected } = counted.first.result.departures!;
     const { inOrder, linkWords } = subject.protocol;
     if (connected > 0 && inOrder === undefined && linkWords === undefined) {
-      if (!saidOf(run).includes("connection latencies have no tail"))
+      if (!saidOf(run).includes("connection latencies omit the extreme tail"))
         return brokenBy(run, "the answer does not say that connections have no tail");
       if (datagrams === 0) return HELD;
     }

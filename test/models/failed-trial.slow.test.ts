@@ -45,7 +45,7 @@ it("runProtocol throws when a trial fails, unless the caller listens", async () 
   } as const;
   const failing = runProtocol(own, settings);
   await expect(failing).rejects.toThrow(TrialFailure);
-  await expect(failing).rejects.toThrow(/takes more than a tick, on a round clock/);
+  await expect(failing).rejects.toThrow(/by more than one tick on a round clock/);
   const onFailure = vi.fn<(cause: string) => void>();
   const { status } = await runProtocol(own, settings, { onFailure });
   expect([status, onFailure.mock.calls.length]).toEqual(["partial", 1]);

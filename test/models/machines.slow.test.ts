@@ -222,7 +222,10 @@ describe("hearsay run", () => {
   });
 
   it.each([
-    ["consul --nodes 3 --crash leader@10s", "hearsay run consul-raft has this role"],
+    [
+      "consul --nodes 3 --crash leader@10s",
+      "for a model with this role, use hearsay run consul-raft",
+    ],
     ["etcd --nodes 5 --set start=3", "--set leader=ID"],
     ["etcd --nodes 3 --set leader=3", "from 0 to 2"],
     ["etcd --nodes 3 --crash host:1@1s", "needs --hosts"],

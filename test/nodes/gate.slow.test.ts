@@ -77,7 +77,7 @@ it("fails a commit whose nodes die, although they send less", async () => {
   const dying = 'export const BYTES = 72; setTimeout(() => { throw new Error("late"); }, 12_000);';
   const { code, stdout } = await repository({ "lib.js": dying }).hearsay(...FLAGS);
   expect(stdout.replace(/\s+/g, " ")).toContain(
-    "ring.node.ts fails: nodes crash on their own errors",
+    "ring.node.ts fails: nodes crash from errors in their own code",
   );
   expect(code).toBe(4);
 });

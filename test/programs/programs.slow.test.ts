@@ -152,7 +152,7 @@ describe("faults", () => {
     );
     expect(stdout).toMatch(/Nodes that die +1/);
     expect((await run(file("faults"), "--set", "fault=3")).stderr).toContain(
-      "send() to node 5, but there are only 5 nodes",
+      "send() was called for node 5, but there are only 5 nodes",
     );
   });
 

@@ -404,7 +404,7 @@ describe.skipIf(executable === undefined)("in a browser", () => {
     const { page } = await shown("pair");
     expect(await page.locator("section").nth(1).getAttribute("id")).toBe("changes");
     expect(await page.textContent("#changes .lead")).toBe(
-      "The scenarios differ in network lossRatio. Machine or build differ in cpu, class, so wall times are not compared.",
+      "The scenarios differ in network lossRatio. The machines or builds differ in cpu, class, so wall times are not compared.",
     );
     const settings = page.locator("#changes > .scroll tbody tr");
     expect(await settings.allTextContents()).toEqual([

@@ -141,7 +141,7 @@ export class Reading {
     const path = paths.find((each) => isFile(each));
     if (path === undefined) return;
     this.readPath(path);
-    const text = "This file is read too, as Compose does without -f.";
+    const text = "This file is also read, because Compose loads it when run without -f.";
     this.notes.push({ text, at: Text.of(this.#load(path)) });
   }
 

@@ -45,7 +45,7 @@ export function checkSyntax({ gaps }: Reading, hasSetFlags: boolean): void {
   if (failure === undefined || hasSetFlags) return;
   const cause = /\{\{-? *(?:if|range|with) |\{%/.test(name!.file.text)
     ? "render the template first, as with helm template, or"
-    : "if the file has a syntax that hearsay does not know,";
+    : "if hearsay does not support the file's syntax,";
   throw new InputError(`${failure.message}; ${cause} add --system and --set KEY=VALUE`);
 }
 

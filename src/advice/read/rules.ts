@@ -329,6 +329,6 @@ function redisCluster(context: ClusterContext, given: Sized | undefined): Size {
   }
   const exact = shape.nodes / shape.masters - 1;
   const value = Math.min(REPLICAS_MAX, Math.max(0, Math.floor(exact)));
-  const unequal = `Masters have unequal numbers of replicas. The model gives each ${value}.`;
+  const unequal = `Masters have unequal numbers of replicas. The model assumes ${value} per master.`;
   return withReplicas(value, { at: shape.at }, ...(value === exact ? [] : [unequal]));
 }

@@ -33,5 +33,5 @@ it.each([
   ["a: [\nb\nc: d\n", /^f:\d:\d: this is not valid YAML/],
   ["a: !madeup^ b", /^f:1:\d+: this is not valid YAML \(bad tag or directive\)$/],
   ["a: !madeup!b c", /^f:1:\d+: this is not valid YAML \(bad tag or directive\)$/],
-  ["a: *madeup", /^f:1:4: this alias has no anchor above it$/],
+  ["a: *madeup", /^f:1:4: this alias has no matching anchor earlier in the file$/],
 ])("refuses %j without quoting it", (text, message) => expect(() => read(text)).toThrow(message));

@@ -206,7 +206,7 @@ function parseDuration(cell: string, { unit }: Layout, { place }: Line): number 
   }
   const ms = plain === undefined ? (quantityIn("ms", cell) ?? NaN) : plain * unit!;
   if (!(Number.isFinite(ms) && ms >= 0))
-    throw new InputError(`${place}: this is not a duration, such as 350ms or 1.2s`);
+    throw new InputError(`${place}: this is not a duration; write it as 350ms or 1.2s`);
   // Remove floating-point noise: 0.07 s must give 70 ms, not 70.00000000000001.
   return Number(ms.toPrecision(12));
 }

@@ -30,7 +30,7 @@ export const CARDS: readonly Card[] = [
   },
   {
     title: "Consul loses a node",
-    text: "500 agents with the real defaults. How long until all know?",
+    text: "500 agents with the real defaults. How long until they all know?",
     address: "consul-lan&nodes=500&crash=262@2s",
     small: "nodes=294&max-rounds=18",
   },

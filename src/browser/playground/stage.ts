@@ -6,7 +6,7 @@ import { STATE, type Film, type Messages } from "./jobs.js";
 import { colourOf, kindColour, Painter, TIMER_COLOUR } from "./painter.js";
 
 const HINT = "Click a node to crash it";
-const HELP = "Arrow keys choose a node. Enter crashes it at the shown moment, or undoes its crash.";
+const HELP = "Arrow keys select a node. Enter crashes it at the time shown, or undoes its crash.";
 const STATE_SYMBOLS: Readonly<Record<number, string>> = {
   [STATE.down]: "✕",
   [STATE.doubt]: "○",

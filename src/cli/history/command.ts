@@ -73,7 +73,7 @@ const trendCommand: CommandDefinition = {
   description: "Print each benchmark's time, its changes, and the commits that caused them.",
   flags: (command) =>
     storeFlag(command)
-      .argument("[part]", "only benchmarks whose name contains this text", "")
+      .argument("[part]", "only show benchmarks whose name contains this text", "")
       .option("-o, --output <file>", "write a page with one chart per benchmark"),
   common: ["json"],
   run: async (context, part: string, flags: TrendFlags) =>

@@ -14,7 +14,7 @@ Examples:
 export const importCommand: CommandDefinition = {
   name: "import",
   summary: "import results from another benchmarking tool",
-  description: "Convert another tool's results to a record. They do not preserve the sample order.",
+  description: "Convert another tool's results to a record. The order of the samples is unknown.",
   flags: (command) =>
     command
       .argument("<file...>", "result files, or a Criterion.rs folder")

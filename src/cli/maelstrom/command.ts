@@ -31,7 +31,7 @@ function addFlags(command: Command): Command {
     .option("--topology <name>", "grid, line, total, tree2, tree3 or tree4")
     .option("--nemesis <faults>", "faults to inject: partition")
     .option("--nemesis-interval <seconds>", "mean time between fault changes", "10")
-    .option("--availability <share>", "operations that must succeed: 0 to 1, or total")
+    .option("--availability <share>", "required success rate: 0 to 1, or total")
     .option("--test-count <count>", "number of trials", "1")
     .option("--log-stderr", "print the nodes' log output")
     .option("--seed <number>", "random seed (not a Maelstrom flag)", "1");

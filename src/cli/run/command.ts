@@ -47,7 +47,7 @@ export const runCommand: CommandDefinition = {
       .option("--dry-run", "only estimate the number of runs, memory and time")
       .option("--microscope", "run one trial of up to 100 nodes, and show every message")
       .option("--link <base>", "print the URL of this run in the playground at BASE")
-      .option("--strict", "exit 3 when the trials leave a goal undecided")
+      .option("--strict", "exit 3 when a goal is undecided")
       .option(
         "--mix <part>",
         "run another program on some nodes: old.wasm:30%; repeatable",

@@ -67,7 +67,7 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
   const least = comparable(objectiveOf(flags.least, tasks), tasks[0]!.scenario);
   if (least.name !== flags.least) {
     context.note(
-      `--least ${flags.least} compares by ${least.name}: a total would favour the settings with the shortest trials`,
+      `--least ${flags.least} uses ${least.name} instead, because a total would favour the settings with the shortest trials`,
     );
   }
   noteAll(suite, sweep.variants, tasks, context);

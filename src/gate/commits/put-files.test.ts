@@ -14,6 +14,6 @@ it("replaces a file of the commit, but none behind a link that leads outside", (
   const put = (file: string) => putFiles(root, new Map([[file, Buffer.from("new")]]));
   put("bench/a.js");
   expect(readFileSync(join(root, "bench", "a.js"), "utf8")).toBe("new");
-  expect(() => put("linked/a.js")).toThrow("linked/a.js is outside the repository");
+  expect(() => put("linked/a.js")).toThrow("linked/a.js resolves to a path outside the repository");
   expect(readFileSync(join(outside, "a.js"), "utf8")).toBe("mine");
 });

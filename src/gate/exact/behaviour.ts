@@ -324,7 +324,7 @@ function statusOf(
 /** Reason why two sides cannot be compared although both were run. */
 function unreachedNote(base: number | null, head: number | null): string | null {
   if (base !== null && head !== null) return null;
-  if (base === null && head === null) return "never reached in the trial of either side";
+  if (base === null && head === null) return "never reached in the base or the head";
   return `never reached in the ${base === null ? "base" : "head"}`;
 }
 

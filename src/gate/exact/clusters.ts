@@ -140,7 +140,7 @@ async function compareSides(
     const seedsWithDeaths = valuesOf([head], "diedNodes").filter((count) => count !== 0).length;
     if (seedsWithDeaths > 0)
       throw new Error(
-        `nodes crash on their own errors with ${seedsWithDeaths} seeds: ${repeatCommand(plan, flags)}`,
+        `nodes crash from errors in their own code with ${seedsWithDeaths} seeds: ${repeatCommand(plan, flags)}`,
       );
     const undecided = head.arms[0]!.trials.find(({ verdict }) => verdict?.undecided)?.verdict;
     if (undecided) throw new Error(`${undecided.undecided}: ${repeatCommand(plan, flags)}`);

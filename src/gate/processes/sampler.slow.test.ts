@@ -90,7 +90,7 @@ describe("a round", () => {
     const { status, note, overhead } = await round(idle, idle);
     expect({ status, note }).toEqual({
       status: "dead-code",
-      note: "a call takes hardly longer than an empty one",
+      note: "a call takes barely longer than an empty call",
     });
     expect(overhead).toBeGreaterThan(0.5);
     const works = { halving: 0.5, overhead: 0.01, allocated: 8 };

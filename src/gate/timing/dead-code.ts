@@ -19,7 +19,7 @@ export function deadReason({
   overhead,
 }: Pick<Inspection, "halving" | "overhead">): string | null {
   if ((halving ?? 0) > HALVING_MAX) return "halving the number of calls does not reduce the time";
-  return (overhead ?? 0) > OVERHEAD_MAX ? "a call takes hardly longer than an empty one" : null;
+  return (overhead ?? 0) > OVERHEAD_MAX ? "a call takes barely longer than an empty call" : null;
 }
 
 export function inspectBoth(sides: Children, calls: SideCalls): Promise<Inspected[]> {

@@ -110,7 +110,7 @@ function lookLines(
     const confirmation = trimmedEstimate(confirmRounds);
     lines.push(
       `confirmation: Delta = ${fourDigits(confirmation.mean)}, needs ${fourDigits(Math.log1p(floor) / 2)}; ` +
-        `95 % lower bound ${fourDigits(confirmLow(confirmation))}, needs more than 0`,
+        `95 % lower bound ${fourDigits(confirmLow(confirmation))}, must exceed 0`,
     );
   }
   return lines;
@@ -216,11 +216,11 @@ function noiseLines(row: TimingRow, seed: number): string[] {
   const sd = (variance: number): string => `${(100 * Math.sqrt(variance)).toFixed(2)} %`;
   const advice =
     bestQuads === null
-      ? "the quads explain all noise"
+      ? "all noise comes from within the rounds"
       : `${bestQuads} quads per round would be best`;
   return [
     `time per call: base ${time("A")}, head ${time("B")}; median of rounds, BCa bootstrap`,
-    `noise of a round: ${sd(within)} from its quads, ${sd(between)} from other causes: ${advice}`,
+    `noise per round: ${sd(within)} from its quads, ${sd(between)} from other causes: ${advice}`,
   ];
 }
 

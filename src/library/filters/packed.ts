@@ -51,7 +51,9 @@ export function pack({ kind, numbers, body }: PackedFilter): Uint8Array {
  */
 export function unpack(bytes: Uint8Array, kinds: readonly PackedKind[]): PackedFilter {
   if (bytes.length < HEADER_BYTES + CHECKSUM_BYTES) {
-    throw new InputError(`filter: ${bytes.length} bytes are too few for a stored filter`);
+    throw new InputError(
+      `filter: the data is too short for a stored filter (${bytes.length} bytes)`,
+    );
   }
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   if (view.getUint32(0, true) !== MAGIC) {

@@ -149,7 +149,7 @@ const measures: Measures = {
 
 export default defineProtocol({
   title: "Alertmanager cluster",
-  summary: "peers take turns to notify, and skip an alert that the gossiped log already has",
+  summary: "peers take turns to notify, and skip alerts that are already in the gossiped log",
   answer: { calm: ["notificationsPerAlert", "notificationDelay", "alertsNeverNotified"] },
   workload: ["alerts", "alertInterval", "receiverDelay", "receiverFailsAt", "receiverFailsFor"],
   source: "Prometheus Alertmanager, cluster/ and nflog/; memberlist underneath",

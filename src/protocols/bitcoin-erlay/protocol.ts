@@ -14,14 +14,17 @@ import { choice, onOff, whole, share } from "../shared/parameters.js";
 import { ITEM_ANSWERS } from "../shared/answers.js";
 
 const variant: ParameterSpec = choice(
-  "hybrid: each transaction floods a few links; backup: a fixed set of links floods; paper: reachable nodes flood to outbound peers",
+  "hybrid: each transaction is flooded over a few links; backup: flooding uses a fixed set of links; paper: reachable nodes flood to outbound peers",
   ["hybrid", "backup", "paper"],
 );
 
 const parameters = {
   ...transactionParameters,
   variant,
-  adoption: share("share of nodes that support Erlay; a link reconciles if both ends do", 1),
+  adoption: share(
+    "share of nodes that support Erlay; a link uses it only if both ends support it",
+    1,
+  ),
   roundMs: whole("time between reconciliations of a link", [8000, 100, 600_000], "ms"),
   invToDialled: whole("hybrid: outbound peers that an id is flooded to", [1, 0, 64], "peers"),
   invToCallers: share("hybrid: share of inbound peers that an id is flooded to", 0.1),

@@ -42,7 +42,7 @@ const parameters = {
     [50, 1, 100],
     "peers",
   ),
-  unreachable: real("share of peers that can dial, but not be dialled", [0.5, 0, 0.99]),
+  unreachable: real("share of peers that cannot accept incoming connections", [0.5, 0, 0.99]),
   joinMs: whole("time window in which all peers join", [60_000, 1, 86_400_000], "ms"),
   after: whole(
     "only newcomers that join after this time are measured",
@@ -66,10 +66,13 @@ const parameters = {
     "ms",
   ),
   ranking: onOff(
-    "whether a full peer replaces its lowest-ranked connection with a higher-ranked one (BEP 40)",
+    "whether a peer at its connection limit replaces its lowest-ranked connection with a higher-ranked one (BEP 40)",
     1,
   ),
-  turnover: onOff("whether a nearly full peer closes 4 % of its connections every fifth period", 1),
+  turnover: onOff(
+    "whether a peer near its connection limit closes 4 % of its connections every fifth period",
+    1,
+  ),
 } as const;
 type Name = keyof typeof parameters;
 

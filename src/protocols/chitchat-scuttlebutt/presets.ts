@@ -11,7 +11,7 @@ const CHITCHAT = {
 export const presets: Presets = {
   chitchat: {
     summary:
-      "Quickwit's nodes: gossip with three peers and sometimes a seed each second, tombstones for 2 hours",
+      "Quickwit's nodes: gossip every second with three peers and sometimes a seed; tombstones last 2 hours",
     ...CHITCHAT,
   },
   quickwit: {

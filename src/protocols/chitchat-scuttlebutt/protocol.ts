@@ -37,11 +37,11 @@ const parameters = {
     distinctPeers: true,
     countsSelf: true,
   },
-  fanout: { ...fanout, description: "peers a node sends its digest to in a round", default: 3 },
+  fanout: { ...fanout, description: "peers that receive a node's digest per round", default: 3 },
   writesPerRound: real("keys set per writer per round", [4, 0.001, 60], "keys"),
-  writeRounds: whole("rounds in which writers write", [30, 1, 1000], "rounds"),
+  writeRounds: whole("length of the write phase", [30, 1, 1000], "rounds"),
   order: choice(
-    "what goes into a full packet: the writer that is furthest behind, or some entries from each writer",
+    "which entries go first when a packet cannot hold them all: those of the writer that is furthest behind, or some from each writer",
     ["depth", "breadth"],
   ),
   packetBytes: whole(
@@ -234,7 +234,7 @@ export default defineProtocol({
   outsideDomain({ nodes, parameters: given }) {
     if (digestBytes({ nodes, parameters: given }) <= UDP_BYTES_MAX) return undefined;
     const capacity = Math.floor(UDP_BYTES_MAX / given.digestBytes);
-    return `a digest of ${nodes + given.deadNodes} nodes, dead ones included, overflows a datagram, which holds ${capacity}: real nodes cannot send it, but the model does`;
+    return `a digest of ${nodes + given.deadNodes} nodes, including dead ones, overflows a datagram, which holds ${capacity} entries: real nodes cannot send it, but the model does`;
   },
   model,
   fields: ({ shards, parameters: { writers } }) => [

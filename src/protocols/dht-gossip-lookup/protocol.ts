@@ -28,7 +28,7 @@ const parameters = {
   contacts: whole("contacts per common prefix length, or per foreign group", [4, 1, 16], "nodes"),
   entries: whole("nodes listed in a message", [16, 2, 64], "nodes"),
   expiryMs: whole(
-    "how long a node keeps a contact that it hears nothing about",
+    "time after which a contact expires unless it is refreshed",
     [120_000, 1000, 86_400_000],
     "ms",
   ),

@@ -33,7 +33,7 @@ const parameters = {
     ["legacy", "savanna"],
     0,
   ),
-  elections: whole("elections; each replaces one producer", [0, 0, 26], "nodes"),
+  elections: whole("number of elections; each replaces one producer", [0, 0, 26], "nodes"),
   electionTime: whole("when the first vote is cast", [30_000, 0, 86_400_000], "ms"),
   electionBlocks: whole("blocks between vote tallies", [120, 1, 100_000], "blocks"),
   slots: whole("length of a trial", [1000, 1, 100_000], "slots"),
@@ -47,11 +47,11 @@ const parameters = {
     0,
   ),
   staleProduction: onOff(
-    "whether a restarted producer produces before it has seen a current block, as with enable-stale-production",
+    "whether a restarted producer creates blocks before it has seen a current block, as with enable-stale-production",
     0,
   ),
   spread: onOff(
-    "on: producers are spread evenly over the first 1024 ids, and so over the map; off: they are the first nodes",
+    "on: producers are spread evenly over the first 1024 ids, and therefore across the map; off: they are the first nodes",
     0,
   ),
 };

@@ -8,7 +8,7 @@ import { ITEM_ANSWERS } from "../shared/answers.js";
 export default defineProtocol({
   ...ethRelay,
   title: "Relay of Ethereum blocks before the Merge",
-  summary: "a node sends a block to the square root of its peers, and later its hash to the others",
+  summary: "a node sends a block to sqrt(n) of its n peers, and later its hash to the others",
   answer: ITEM_ANSWERS,
   workload: ["payloadBytes", "items", "interval", "hostile"],
   source: "ethereum/devp2p: caps/eth.md, Block Propagation",

@@ -44,7 +44,7 @@ export const presets: Presets = {
   },
   "ethereum-consensus": {
     summary:
-      "blocks on Ethereum's consensus layer: gossipsub with 8 links, heartbeats of 0.7 s, 100 kB",
+      "blocks on Ethereum's consensus layer: gossipsub with 8 links, 0.7 s heartbeats, 100 kB",
     parameters: {
       version: "v1.2",
       d: 8,

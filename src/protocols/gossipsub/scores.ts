@@ -63,12 +63,12 @@ export function scoreCaution(given: Parameters<Name>): string | undefined {
   const streamMs = (items - 1) * interval;
   if (meshWeight > 0 && streamMs <= meshActivationMs) {
     return hostile > 0
-      ? "publishing ends before meshActivationMs, so no hostile node is penalised; set more items"
+      ? "publishing ends before meshActivationMs, so no hostile node is penalised; increase items"
       : undefined;
   }
   // An honest peer delivers about half of the messages: it gets the others from this node.
   const expected = Math.min(meshActivationMs, given.meshDecayMs / Math.log(100)) / interval / 2;
   return meshWeight > 0 && expected < meshThreshold
-    ? `an honest peer delivers about ${expected.toPrecision(2)} messages in time, so meshThreshold ${meshThreshold} punishes it too; lower it, or raise meshActivationMs and meshDecayMs`
+    ? `an honest peer delivers about ${expected.toPrecision(2)} messages in time, so meshThreshold ${meshThreshold} penalises it too; lower it, or raise meshActivationMs and meshDecayMs`
     : undefined;
 }

@@ -27,7 +27,7 @@ const parameters = {
   interval: real("time between lookup starts", [50, 0.01, 3_600_000], "ms"),
   after: whole("time until the first lookup", [0, 0, 1_000_000_000], "ms"),
   tables: choice(
-    "each node stores its table, or the model generates random buckets when it needs them",
+    "whether each node stores its routing table, or random buckets are generated on demand",
     ["exact", "lazy"],
   ),
   start: choice(
@@ -45,7 +45,7 @@ const parameters = {
     "nodes",
   ),
   followUp: onOff(
-    "whether a settled lookup also queries the rest of the K nearest nodes and waits for them",
+    "whether a converged lookup also queries the rest of the K nearest nodes and waits for them",
     0,
   ),
   transport: choice("message format: bencoded datagrams, or protocol buffers over connections", [

@@ -24,7 +24,7 @@ const DOUBLE_BYTES = 8;
 
 const parameters = {
   initial,
-  aggregate: choice("what two nodes in contact keep: their mean, the larger or the smaller value", [
+  aggregate: choice("value that both nodes keep after an exchange: the mean, maximum or minimum", [
     "average",
     "max",
     "min",
@@ -147,8 +147,7 @@ const named: Measures["named"] = {
 
 export default defineProtocol({
   title: "Push-pull averaging",
-  summary:
-    "two nodes in contact both take the mean of their values, or the larger or the smaller one",
+  summary: "in each exchange, both nodes take the mean, maximum or minimum of their values",
   answer: ({ drift }) =>
     drift > 0 ? { calm: ["trackingError", "bytesPerNode"] } : ESTIMATE_ANSWERS,
   workload: ["initial", "aggregate", "tolerance", "drift"],

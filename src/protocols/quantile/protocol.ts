@@ -27,7 +27,10 @@ const parameters = {
     [0.5, 0.001, 0.999],
   ),
   initial,
-  skew: whole("exponent applied to the initial values; higher gives more small values", [1, 1, 16]),
+  skew: whole(
+    "exponent applied to the initial values; a higher one skews them towards 0",
+    [1, 1, 16],
+  ),
   tolerance,
 };
 
@@ -75,7 +78,7 @@ const named: Measures["named"] = {
 
 export default defineProtocol({
   title: "Quantile of a histogram",
-  summary: "two nodes in contact average their histograms; each reads a quantile from its own",
+  summary: "pairs of nodes average their histograms; each reads a quantile from its own",
   answer: ESTIMATE_ANSWERS,
   workload: ["initial", "level", "skew", "tolerance"],
   source: "push-pull averaging (Jelasity, Montresor, Babaoglu 2005), once for each bin",

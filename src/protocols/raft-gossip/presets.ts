@@ -4,7 +4,7 @@ import { DATA_CENTRE } from "../shared/presets.js";
 
 export const presets: Presets = {
   etcd: {
-    summary: "etcd's members in one data centre: heartbeats of 100 ms, timeouts of 1 to 2 s",
+    summary: "etcd's members in one data centre: heartbeats every 100 ms, timeouts of 1 to 2 s",
     parameters: {
       relay: "off",
       heartbeatInterval: 100,

@@ -247,7 +247,7 @@ const redisCluster = defineProtocol({
       "MiB",
     ),
     placement: choice(
-      "with data centres or hosts: whether replicas are placed away from their master or on the ids after it",
+      "with data centres or hosts: whether replicas are placed away from their master or next to it (consecutive ids)",
       ["apart", "together"],
     ),
     randomPhase: onOff(

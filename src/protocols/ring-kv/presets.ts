@@ -37,7 +37,7 @@ export const presets: Presets = {
     },
   },
   tempo: {
-    summary: "Tempo's ring of ingesters: gossip each second to 2 nodes, unhealthy after 5 min",
+    summary: "Tempo's ring of ingesters: gossip to 2 nodes every second, unhealthy after 5 min",
     ...RING,
     parameters: { gossipInterval: 1000, fanout: 2, retransmitMult: 2, heartbeatTimeout: 300_000 },
   },

@@ -84,7 +84,7 @@ export default defineProtocol({
       "pull",
       "push-pull",
     ]),
-    interest: choice("contacts that make a node lose interest: the useless ones, or all", [
+    interest: choice("which contacts make a node lose interest: only useless ones, or all", [
       "feedback",
       "blind",
     ]),
@@ -93,13 +93,13 @@ export default defineProtocol({
       ["counter", "coin"],
     ),
     k: whole(
-      "rounds with useless contacts until a node stops; with a coin it stops with probability 1/k",
+      "rounds with useless contacts until a node stops; with removal=coin it stops with probability 1/k",
       [2, 1, K_MAX],
       "contacts",
     ),
     counterReset: onOff("whether a useful contact sets the counter to 0", 1),
     judgement: choice(
-      "a copy is useful if the receiver lacked the rumor at the start of the round, or at its arrival (always so on an event clock)",
+      "when the receiver must lack the rumor for a copy to be useful: at the start of the round, or on arrival (always on an event clock)",
       ["snapshot", "sequential"],
     ),
     minimization: choice(
@@ -112,7 +112,7 @@ export default defineProtocol({
       "connections",
     ),
     huntLimit: whole(
-      "other peers a refused caller tries in the same round",
+      "number of other peers that a refused caller tries in the same round",
       [0, 0, HUNTS_MAX],
       "peers",
     ),

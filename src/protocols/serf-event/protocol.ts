@@ -241,7 +241,7 @@ const parameters = {
     0,
   ),
   broadcastTimeout: whole(
-    "with leaves: how long a member waits at most for its intent's last transmission",
+    "with leaves: maximum time a member waits for its intent's last transmission",
     [5000, 100, 600_000],
     "ms",
   ),

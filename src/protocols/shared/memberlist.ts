@@ -47,7 +47,7 @@ export const memberlistParameters = {
     "",
   ),
   awarenessMaxMultiplier: whole(
-    "highest local health score plus 1; 1 = no local health",
+    "maximum local health score plus 1; 1 = local health is off",
     [8, 1, 16],
     "",
   ),

@@ -54,7 +54,7 @@ export default defineProtocol({
   source: "Mosk-Aoyama, Shah 2006, Computing Separable Functions via Gossip",
   parameters: {
     variates: whole(
-      "exponential variates of each node; the error is about 1 / sqrt(variates - 2)",
+      "exponential variates per node; the error is about 1 / sqrt(variates - 2)",
       [64, 3, VARIATES_MAX],
       "variates",
     ),

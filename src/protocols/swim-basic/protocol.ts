@@ -33,7 +33,7 @@ export default defineProtocol({
     ),
     suspicionPeriods: {
       ...whole(
-        "periods in which a suspect may refute; 0 = a node is dead after one failed probe",
+        "periods a suspect has to refute the suspicion; 0 = declared dead after one failed probe",
         [0, 0, 1000],
         "periods",
       ),

@@ -17,7 +17,7 @@ const CONSUL_LAN = {
 export const presets: Presets = {
   // The three sets of defaults in memberlist's config.go.
   "consul-lan": {
-    summary: "members of one data centre as Consul and Serf run them: memberlist's LAN defaults",
+    summary: "Consul or Serf members in one data centre: memberlist's LAN defaults",
     ...CONSUL_LAN,
   },
   consul: {

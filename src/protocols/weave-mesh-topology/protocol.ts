@@ -18,7 +18,7 @@ const STATE = ["final", "outdated", "seconds"] as const;
 const SUMS = ["byBroadcast", "byGossip", "outdatedMs", "broadcastBytes", "gossipBytes"] as const;
 
 const parameters = {
-  links: whole("links that go down and up, spread over the peers", [8, 1, 16], "links"),
+  links: whole("number of flapping links, spread over the peers", [8, 1, 16], "links"),
   changes: whole(
     "number of link changes; each link alternates between down and up",
     [16, 1, 255],

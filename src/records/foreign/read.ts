@@ -78,7 +78,7 @@ export function readForeignFolder(name: string, files: readonly CriterionFiles[]
 }
 
 function messagesOf(name: string, text: string): unknown[] {
-  if (text.length > JSON_CHARS_MAX) throw new InputError(`${name} is too long to be read`);
+  if (text.length > JSON_CHARS_MAX) throw new InputError(`${name} is too large to read`);
   const lines = text.split("\n").filter((line) => line.trim() !== "");
   return lines.map((line, index) => parseJson(`${name} line ${index + 1}`, line));
 }

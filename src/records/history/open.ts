@@ -30,7 +30,7 @@ export async function openStore(where: string, mode: Mode): Promise<HistoryStore
 
 async function openStorage(where: string, mode: Mode): Promise<HistoryStorage> {
   if (isAddress(where)) return (await import("./postgres.js")).postgresStorage(where);
-  if (isServer(where)) throw new InputError(`${ALLOWED}, got another kind of address`);
+  if (isServer(where)) throw new InputError(`${ALLOWED}, got an unsupported address`);
   if (where === "") throw new InputError(`${ALLOWED}, got ""`);
   const exists = existsSync(where);
   if (exists && !isFolder(where))

@@ -60,8 +60,8 @@ const SWATCH = 24;
 const COLOURS = ["#000000", "#0072b2", "#d55e00", "#009e73", "#882255", "#666666", "#997700"];
 const DOUBTS = {
   partial: "mean of only those trials that have a value",
-  least: "at least this value, because the round limit ended trials",
-  cut: "value when the round limit ended trials",
+  least: "lower bound, because some trials hit the round limit",
+  cut: "value when trials hit the round limit",
 };
 
 /** Markup, and the height at which the next part begins. */

@@ -109,7 +109,7 @@ function configOf(flag: string, parse: () => Client): ClientConfig {
     const { syscall, code } = error as NodeJS.ErrnoException;
     throw new InputError(
       syscall === undefined
-        ? `${flag} is not a valid address: put the password into PGPASSWORD, or escape # / ? % as %23 %2F %3F %25`
+        ? `${flag} is not a valid address: put the password in PGPASSWORD, or escape # / ? % as %23 %2F %3F %25`
         : `${flag}: the sslcert, sslkey or sslrootcert file cannot be read (${code})`,
     );
   }

@@ -23,7 +23,7 @@ describe("a histogram of latencies", () => {
   });
 
   it("has no percentile when it is empty, and counts too long values as the longest", () => {
-    expect(() => new LatencyHistogram().percentile(0.5)).toThrow("without values");
+    expect(() => new LatencyHistogram().percentile(0.5)).toThrow("an empty histogram");
     expect(percentiles([2 ** 60], [1])).toEqual(percentiles([2 ** 52 - 1], [1]));
   });
 });

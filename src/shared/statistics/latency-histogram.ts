@@ -26,7 +26,7 @@ export class LatencyHistogram {
 
   /** Returns the nearest-rank quantile for `share` (0 to 1), to three significant digits. */
   percentile(share: number): number {
-    invariant(this.#count > 0, "a histogram without values has no percentile");
+    invariant(this.#count > 0, "an empty histogram has no percentiles");
     const rank = Math.max(1, Math.ceil(share * this.#count));
     let below = 0;
     for (const [cell, count] of this.#counts.entries()) {

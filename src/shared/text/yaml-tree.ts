@@ -73,7 +73,8 @@ export function treeOf<Scalar>(
       node = anchors.get(anchor!);
       if (node instanceof Collection) node.isAliased = true;
       at = event.anchorStart - 1;
-      if (node === undefined) throw failure("this alias has no anchor above it", at);
+      if (node === undefined)
+        throw failure("this alias has no matching anchor earlier in the file", at);
     } else if (event.type === EVENT_ID.SCALAR) {
       if (event.valueStart >= 0) at = event.valueEnd;
       node = scalarOf(event, at);

@@ -177,7 +177,7 @@ async function resolveImport(
   if (isBuiltin(path)) return { path, namespace: NAMESPACE.host };
   // Reject a URL here, because esbuild would leave it in the bundle as an external import.
   if (kind === "import-statement" && /^https?:/.test(path))
-    return { errors: [{ text: "Node cannot import a URL; programs for Deno do not run" }] };
+    return { errors: [{ text: "Node cannot import a URL; Deno programs are not supported" }] };
   const isBare = !path.startsWith(".");
   // Most imports are relative and static. Leave them to esbuild, to avoid resolving them twice.
   if (!isBare && kind === "import-statement" && !path.endsWith(".node")) return undefined;
@@ -263,7 +263,7 @@ function isOptional(folder: string, name: string): boolean {
 function nativeText(path: string, { name, missing }: NativePackage): string {
   const instead =
     missing === undefined
-      ? "choose an option or a package in plain JavaScript"
+      ? "use its pure JavaScript mode, if any, or another package"
       : `install ${missing} to use in its place`;
   const refusal = `${name} is a native add-on, which a node cannot call: ${instead}`;
   return `try {

@@ -15,6 +15,6 @@ it("lets a cut hold messages on a round clock, but not beyond its end", async ()
   expect(brokenCounts(scenario, trial)).toBeUndefined();
   const inFlight = trial.series.inFlight.with(5, 1);
   expect(brokenCounts(scenario, { ...trial, series: { ...trial.series, inFlight } })).toMatch(
-    /nor were lost in round 6$/,
+    /nor counted as lost in round 6$/,
   );
 });

@@ -21,10 +21,12 @@ export function brokenCounts(
     clock.kind === "round" && !isHolding(network, round) ? count !== 0 : count < 0,
   );
   if (unbalancedStep >= 0)
-    return `messages that were sent neither arrived nor were lost in round ${unbalancedStep + 1}`;
+    return `some sent messages were neither delivered nor counted as lost in round ${unbalancedStep + 1}`;
   if (network.environment !== undefined || protocol.measures !== undefined) return undefined;
   const shrinkingStep = series.informed.findIndex(
     (count, step) => count < (series.informed[step - 1] ?? 1),
   );
-  return shrinkingStep < 0 ? undefined : `informed nodes forget in round ${shrinkingStep + 1}`;
+  return shrinkingStep < 0
+    ? undefined
+    : `the number of informed nodes fell in round ${shrinkingStep + 1}`;
 }

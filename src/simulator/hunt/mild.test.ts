@@ -69,15 +69,21 @@ describe("the counts of a trial", () => {
   const events = smallScenario({ ...push, clocks: ["event"] });
   const environment = { duplicateRatio: 0, partitions: [], outages: [] };
   const rough = { ...rounds, network: { ...rounds.network, environment } };
-  const open = "messages that were sent neither arrived nor were lost in round";
+  const open = "some sent messages were neither delivered nor counted as lost in round";
 
   it.each<[string, Scenario, number[], number[], string]>([
     ["are right", rounds, [0, 0], [1, 1], ""],
     ["leave a message open after a round", rounds, [1, 0], [1, 2], `${open} 1`],
     ["may leave messages open between events", events, [3, 0], [1, 2], ""],
     ["receive more than was sent", events, [3, -1], [1, 2], `${open} 2`],
-    ["lose the origin", rounds, [0, 0], [0, 2], "informed nodes forget in round 1"],
-    ["lose an informed node", rounds, [0, 0, 0], [2, 5, 4], "informed nodes forget in round 3"],
+    ["lose the origin", rounds, [0, 0], [0, 2], "the number of informed nodes fell in round 1"],
+    [
+      "lose an informed node",
+      rounds,
+      [0, 0, 0],
+      [2, 5, 4],
+      "the number of informed nodes fell in round 3",
+    ],
     ["may lose a node in an environment", rough, [0, 0], [5, 4], ""],
     ["may lose a node of a model", smallScenario(findProtocol("push-sum")!), [0, 0], [5, 4], ""],
   ])("%s", (_, scenario, inFlight, informed, expected) => {

@@ -49,7 +49,7 @@ export const PROGRAM_TEXTS: Readonly<Record<string, MeasureText>> = {
     none: "in which no node dies unexpectedly",
     unit: "number",
     better: "lower",
-    meaning: "nodes that died of a fault of their program",
+    meaning: "nodes that died from an error in their own program",
   },
 };
 
@@ -62,7 +62,7 @@ export const NODE_TEXTS = {
     unit: "ms",
     better: "lower",
     meaning:
-      "that this machine's processor took for a node in a trial, with its start and the simulator",
+      "that this machine's processor took per node in a trial, including start-up and simulator overhead",
   },
   workPerNode: {
     label: "blocks of code per node",
@@ -83,7 +83,7 @@ const SOCKET_TEXTS = {
     unit: "bytes",
     better: "lower",
     meaning:
-      "that a node sends in a trial, exactly; its traffic adds an estimate of headers and acknowledgements",
+      "that a node sends in a trial, counted exactly; traffic also includes estimated headers and acknowledgements",
   },
   writesPerNode: {
     label: "writes per node",
@@ -91,7 +91,7 @@ const SOCKET_TEXTS = {
     total: true,
     unit: "number",
     better: "lower",
-    meaning: "system calls with which a node writes to its sockets in a trial",
+    meaning: "socket write system calls per node in a trial",
   },
 } as const satisfies Record<string, MeasureText>;
 

@@ -31,7 +31,7 @@ export function parseDuration(
   }
   if (clock === "round") {
     throw new InputError(
-      `${field} must be a number of rounds on a round clock (--clock event, or clock.kind in a file, allows times), ` +
+      `${field} must be a number of rounds on a round clock (to give a time, use --clock event, or clock.kind in a file), ` +
         `got ${shown(value)}`,
     );
   }

@@ -170,7 +170,7 @@ describe("a broken line", () => {
     [
       "1.23457E+11,2\n",
       "graph.txt:1: a spreadsheet has rounded node 1.23457E+11; " +
-        'give the column the format "text" and save again',
+        "format the column as text and save again",
     ],
     [
       'from,to,latency_us\n1,2,"1,250"\n',

@@ -137,7 +137,7 @@ describe("an environment", () => {
     ],
     [
       { outages: [{ from: 1, dc: 4 }] },
-      "environment.outages[0].dc must be a whole number from 0 to 3 (--dcs, or network.dcs in a file, sets how many), got 4",
+      "environment.outages[0].dc must be a whole number from 0 to 3 (set the number of data centres with --dcs or network.dcs), got 4",
     ],
     [
       { outages: [{ from: "soon", share: 1 }] },
@@ -150,7 +150,7 @@ describe("an environment", () => {
   it("has no milliseconds on a round clock", () => {
     expect(() => build({ churn: { session: "30 min" } }, "round")).toThrow(
       "environment.churn.session must be a number of rounds on a round clock (--clock event, or clock.kind " +
-        'in a file, allows times), got "30 min"',
+        'or clock.kind in a file), got "30 min"',
     );
     expect(() => build({ uplinkKbps: 1 }, "round")).toThrow(
       "environment.uplinkKbps requires an event clock: set network.latency",

@@ -78,7 +78,9 @@ function cutOff(
   if (spec.first === undefined) return rangeOf(spec, field, surroundings);
   const { first, end } = consecutiveIds(spec, field, surroundings);
   if (end - first < surroundings.nodes) return { first, end };
-  throw new InputError(`${field("count")} must leave a node on the other side, got ${end - first}`);
+  throw new InputError(
+    `${field("count")} must leave at least one node outside the partition, got ${end - first}`,
+  );
 }
 
 /**
@@ -138,7 +140,7 @@ function rangeOf({ share, dc }: PartitionSpec, field: Field, { nodes, zones }: S
     min: 0,
     max: dcs - 1,
     integer: true,
-    unit: "(--dcs, or network.dcs in a file, sets how many)",
+    unit: "(set the number of data centres with --dcs or network.dcs)",
   };
   const [first, end] = dcRange(
     nodes,

@@ -122,7 +122,9 @@ export class Calls {
   #send(to: number, at: number, length: number, mode: number): void {
     const { self, plan } = this.#engine;
     if (to >= plan.nodes)
-      throw new NodeFault(`send() to node ${to}, but there are only ${plan.nodes} nodes`);
+      throw new NodeFault(
+        `send() was called for node ${to}, but there are only ${plan.nodes} nodes`,
+      );
     if (mode !== DATAGRAM && mode !== STREAM)
       throw new NodeFault(`send() mode must be 0 or 1, got ${mode}`);
     const bytesMax = mode === STREAM ? STREAM_BYTES_MAX : DATAGRAM_BYTES_MAX;
@@ -202,7 +204,9 @@ export class Calls {
           "report.up() and report.down() require reportsMembers: true in the default export",
         );
       if (about >= plan.nodes)
-        throw new NodeFault(`report() about node ${about}, but there are only ${plan.nodes} nodes`);
+        throw new NodeFault(
+          `report() was called for node ${about}, but there are only ${plan.nodes} nodes`,
+        );
       this.reportedMember = true;
       this.#parts.beliefs?.note(about, event === REPORT.down);
     } else if (event === REPORT.broken) {

@@ -237,8 +237,8 @@ describe("nodes get", () => {
 
 describe("a node dies", () => {
   it.each<[keyof Api, number[], string]>([
-    ["send", [3, 0, 1, 0], "send() to node 3, but there are only 3 nodes"],
-    ["send", [-1, 0, 1, 0], "send() to node 4294967295, but there are only 3 nodes"],
+    ["send", [3, 0, 1, 0], "send() was called for node 3, but there are only 3 nodes"],
+    ["send", [-1, 0, 1, 0], "send() was called for node 4294967295, but there are only 3 nodes"],
     ["send", [1, 0, 1, 2], "send() mode must be 0 or 1, got 2"],
     ["send", [1, 0, 65_508, 0], "send() of 65508 bytes exceeds the limit of 65507"],
     ["send", [1, 0, -1, 1], "send() of 4294967295 bytes exceeds the limit of 16777216"],
@@ -246,8 +246,8 @@ describe("a node dies", () => {
     ["send", [1, -1, 5, 0], "send() buffer is outside the node's memory"],
     ["set_timer", [1, NaN], "set_timer() delay is not a number"],
     ["report", [1, 0], "report(INFORMED) requires an inform() export"],
-    ["report", [2, 3], "report() about node 3, but there are only 3 nodes"],
-    ["report", [3, -1], "report() about node 4294967295, but there are only 3 nodes"],
+    ["report", [2, 3], "report() was called for node 3, but there are only 3 nodes"],
+    ["report", [3, -1], "report() was called for node 4294967295, but there are only 3 nodes"],
     ["report", [9, 0], "report() received unknown event 9"],
     ["abort", [0, 0, 12, 7], "abort at line 12, column 7"],
   ])("by %s of %j", (name, args, cause) => {

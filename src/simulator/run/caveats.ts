@@ -28,7 +28,7 @@ function cutTail(scenario: Scenario): string[] {
   if (hasDriftingLatency(scenario) && hasShippedTimes !== true) {
     const longest = (latency.kind === "zones" ? latency.acrossMs : latency.quantilesMs).at(-1)!;
     notes.push(
-      `connection latencies have no tail: they are capped at ${msText(longest)}, their 99.95th percentile`,
+      `connection latencies omit the extreme tail: they are capped at ${msText(longest)}, their 99.95th percentile`,
     );
   }
   const endMs = DELAY_TICKS_MAX * clock.tickMs;
@@ -65,6 +65,6 @@ function changingCoverage(scenario: Scenario): string[] {
     return [];
   const cause = hasReturns
     ? "under churn, coverage counts only the nodes that are up when a trial ends"
-    : "nodes lose their state again after a trial ends";
+    : "nodes would lose their state again if the trial continued";
   return [`${cause}, so a longer trial (--min-rounds) can give a different result`];
 }

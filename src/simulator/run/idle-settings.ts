@@ -125,7 +125,7 @@ export function untestedIn(
 function idleWipe({ network }: TrialSettings, { output }: FinishedTrial): string[] {
   const { outages = [] } = network.environment ?? {};
   return outages.some(({ diskLost }) => diskLost === true) && output && output.lostDisk !== true
-    ? ["the wipe is only a restart: the node had nothing on its disk"]
+    ? ["the wipe acts as a plain restart: the node had nothing on its disk"]
     : [];
 }
 
@@ -135,7 +135,7 @@ export function heavyLoss(settings: TrialSettings): string[] {
     return [];
   const seconds = Number(((breakTicks(settings) * settings.clock.tickMs) / 1000).toPrecision(3));
   return [
-    `above ${100 * MEASURED_LOSS_MAX} % loss, rare stalls decide the mean delay of a connection, and real TCP may be several times slower; ` +
+    `above ${100 * MEASURED_LOSS_MAX} % loss, rare stalls dominate the mean delay of a connection, and real TCP may be several times slower; ` +
       `a connection that stalls for ${seconds} s breaks (environment.breakAfter)`,
   ];
 }

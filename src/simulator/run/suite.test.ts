@@ -82,7 +82,7 @@ it("refuses names that cannot be opened", async () => {
     [() => openSuite(folder, mix), "--mix needs a program"],
     [
       () => openSuite(file("model.json", { name: "a", protocol: "push", mix })),
-      "mix needs a program (node.wasm) as protocol",
+      "mix needs a program (node.wasm) as the protocol",
     ],
     [() => openSuite(join(folder, "none.wasm")), "cannot be read: no such file"],
     [() => openSuite(join(folder, "folder.wasm")), "cannot be read: it is a folder"],

@@ -83,7 +83,7 @@ function scalingNotes(
   }
   const what = name ?? "period";
   return [
-    `${given} scales all times of ${protocol.id}: its ${what} of ${modelPeriodMs} ms lasts ${clock.periodMs} ms`,
+    `${given} scales all times of ${protocol.id}: its ${what} of ${modelPeriodMs} ms becomes ${clock.periodMs} ms`,
   ];
 }
 

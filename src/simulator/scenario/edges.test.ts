@@ -48,12 +48,12 @@ it.each<[string, Settings, string]>([
   [
     "another period",
     serf(100),
-    "clock.periodMs 100 scales all times of serf-event: its gossipInterval of 200 ms lasts 100 ms",
+    "clock.periodMs 100 scales all times of serf-event: its gossipInterval of 200 ms becomes 100 ms",
   ],
   [
     "another period without a parameter",
     { protocol: "redis-cluster", clock: { periodMs: 500 } },
-    "clock.periodMs 500 scales all times of redis-cluster: its period of 1000 ms lasts 500 ms",
+    "clock.periodMs 500 scales all times of redis-cluster: its period of 1000 ms becomes 500 ms",
   ],
   [
     "another period of a model in ms",

@@ -37,8 +37,7 @@ export const PLACES: Presets = {
     environment: { uplinkKbps: 50_000, downlinkKbps: 50_000 },
   },
   "5g-mmtc": {
-    summary:
-      "sleepy 5G machines: 25 ms with a tail to 1 s, 3 % loss, 0.5 Mbit/s, awake half the time",
+    summary: "5G IoT devices: 25 ms with a tail to 1 s, 3 % loss, 0.5 Mbit/s, awake half the time",
     network: { latency: "lognormal", latencyMs: 25, latencySigma: 1, lossRatio: 0.03 },
     environment: {
       uplinkKbps: 500,

@@ -190,7 +190,7 @@ function hostOf(host: number, { nodes, zones }: Cluster): NodeSelection {
   const hosts = zones.dcs * zones.racks;
   if (host >= hosts)
     throw new InputError(
-      `host:${host} must be one of the hosts 0 to ${hosts - 1}; --hosts sets how many`,
+      `host:${host} must be one of the hosts 0 to ${hosts - 1}; --hosts sets the number of hosts`,
     );
   const [first, end] = hostRange(nodes, zones, host);
   if (end > first) return { first, count: end - first };

@@ -31,7 +31,7 @@ export const RUN = {
     choices: {
       wasm: "WebAssembly",
       ts: "TypeScript",
-      both: "both, whose results are compared",
+      both: "run both and compare the results",
     },
   },
   workers: {
@@ -136,7 +136,7 @@ export const NETWORK = {
     kind: "switch",
     default: false,
     of: { topology: CHANGING },
-    sentence: "whether views stay as they are when a trial begins",
+    sentence: "whether views are frozen once a trial begins",
   },
   file: {
     kind: "text",
@@ -221,7 +221,7 @@ export const NETWORK = {
     flag: "--latency PRESET",
     default: "public",
     of: { latency: ["cities"] },
-    sentence: "how delay follows from distance",
+    sentence: "how delay is derived from distance",
     choices: {
       published: "the route factor of Bozkurt et al. 2018, without spread",
       cloud: "as measured between 29 regions of Azure",
@@ -255,7 +255,7 @@ export const NETWORK = {
       degree: "neighbours by degree^alpha; scale-free: hubs first",
       centrality: "neighbours by score^alpha: coreness, pagerank, ...",
       zones: "by zone, as set by outsideDc and outsideRack",
-      nearest: "the nearest of some candidates, by delay",
+      nearest: "the lowest-delay peer in a random sample",
       spatial: "weighted by distance^-rho, on a ring or torus of ids",
     },
   },
@@ -264,7 +264,7 @@ export const NETWORK = {
     range: { min: 0, max: 1e6, integer: true },
     default: 0,
     of: { selection: ["degree", "centrality", "zones", "nearest", "spatial"] },
-    sentence: "number of rounds after which peers are uniform again; 0 = never",
+    sentence: "rounds until peer selection reverts to uniform; 0 = never",
   },
   alpha: {
     kind: "number",
@@ -272,7 +272,7 @@ export const NETWORK = {
     range: { min: -2, max: 2 },
     default: 1,
     of: { selection: ["degree", "centrality"] },
-    sentence: "a neighbour's weight is its degree or score to this power",
+    sentence: "exponent applied to a neighbour's degree or score to weight it",
   },
   score: {
     kind: "choice",

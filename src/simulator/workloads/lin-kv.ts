@@ -48,7 +48,7 @@ export function checkKeys(
       const proof = found.proof.map(({ operation }) => operation);
       const hasRefusal = proof.some(({ outcome }) => outcome === "failed");
       const note = hasRefusal ? "; unlike Maelstrom, hearsay checks error codes 20 and 22" : "";
-      const message = `no order of the operations on ${name} explains the last one listed${note}`;
+      const message = `no ordering of the operations on ${name} explains the last one listed${note}`;
       return { message, proof };
     }
     if (found.verdict === "linearizable") continue;

@@ -73,7 +73,7 @@ export async function runSweep(
         queue: flags.queue,
         wasmHash: environment.wasmHash,
       }),
-    "stopping; the same command continues from here",
+    "stopping; run the same command again to resume",
   );
   if (earlyExit !== EXIT.interrupted) await checkSwept(tasks, runs);
   const command = commandText(context.args);

@@ -122,7 +122,7 @@ export const UNCHECKED: Change = {
 /** The stub runtime with a heap reset after each call. It excludes RESIDENT, whose arguments the reset would free. */
 export const RESETTING = runtimeChange(
   "stub",
-  `Your program must call ${RESET}() after each call. That frees every object of the module, global ones too.`,
+  `Your program must call ${RESET}() after each call. This frees all objects in the module, including globals.`,
 );
 
 export const RESIDENT: Change = {
@@ -130,7 +130,7 @@ export const RESIDENT: Change = {
   title: "data left in the module",
   group: "data",
   price:
-    "Your program must keep arguments and result in the module's memory, and pass their addresses. No copy is timed.",
+    "Your program must keep the arguments and result in the module's memory, and pass their addresses. The time excludes copying.",
   apply(settings) {
     if (settings.resident) return null;
     const kept = resetsHeap(settings) ? withRuntime(settings, "incremental") : settings;

@@ -285,7 +285,7 @@ function exportsOf(record: AdviceRecord): Pick<ReportContent, "csv" | "cases" | 
       },
       {
         name: "hearsay_advise_sent_bytes",
-        help: "Bytes that a node sends per second.",
+        help: "Bytes sent per node per second.",
         samples: samples("B/s", 1),
       },
     ],

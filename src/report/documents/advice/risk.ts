@@ -92,8 +92,7 @@ export function pauseChart(record: AdviceRecord): ChartWithTable | undefined {
       kind: "lines",
       id: "pauses",
       title: `Risk that a pause of ${victimText(record)} causes ${record.words.alarm}`,
-      summary:
-        "Lines are the share of the trials with an alarm. Bands are the bounds that the trials support.",
+      summary: "Lines show the share of trials with an alarm. Bands show the confidence bounds.",
       x: { ...zeroAxis("pause length", "duration"), max: 1.08 * Math.max(...lengths) },
       y: shareAxis("pauses with an alarm"),
       series,

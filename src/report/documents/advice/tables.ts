@@ -62,7 +62,7 @@ export function answersTable(record: AdviceRecord): Table {
     ...(hasAlarmEvidence ? alarms : []),
     ["Sent per node", ({ bytesPerNodeSecond }) => rateText(bytesPerNodeSecond)],
   ];
-  return sidesTable(`Times are means from the crash of one ${words.victim}`, rows, record);
+  return sidesTable(`Mean times, measured from the crash of one ${words.victim}`, rows, record);
 }
 
 /** The zone or host losses that are not shown in a tile, and any false alarms. */

@@ -107,7 +107,7 @@ function certaintyTexts(
   const spare =
     margin > 0
       ? `It has a margin of ${formatShare(margin)} on pauses and times.`
-      : "It has no margin, because no value with a margin meets the goals.";
+      : "It has no safety margin, because no value that leaves one meets the goals.";
   return [`${confirmed} ${spare}`];
 }
 

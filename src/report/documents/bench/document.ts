@@ -109,7 +109,7 @@ export function benchContent(
     terminal: () => [
       ...terminalBlocks(others),
       ...throughput([...(isShort ? ordered : mainRows(kernels)), ...rounds.slice(-1)]),
-      ...(rounds.length === 0 ? [] : [text("Time per round, by nodes and workers:", "lead")]),
+      ...(rounds.length === 0 ? [] : [text("Time per round, by node and worker count:", "lead")]),
       ...table(roundsTable(rounds)),
     ],
     csv: () => csvOf(records),
@@ -201,7 +201,7 @@ function kernelSections(
     ),
     ...section(
       "sets",
-      ["Set reconciliation", "Finding the difference of two sets"],
+      ["Set reconciliation", "Finding the difference between two sets"],
       charts("wide", [curve]),
     ),
     ...[...families].flatMap(([family, familyRows]) => {

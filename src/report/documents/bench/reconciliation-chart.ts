@@ -22,7 +22,7 @@ export function reconciliationChart(rows: readonly ReconcileRow[]): ChartWithTab
   return {
     model: {
       id: "reconciliation",
-      title: "Bytes to find the difference of two sets",
+      title: "Bytes to find the difference between two sets",
       summary: reconcileSummary(plotted),
       kind: "lines",
       x: spanAxis("differences", "count", counts),

@@ -119,7 +119,7 @@ export function benchTable(family: string, rows: readonly BenchRow[]): Table {
 }
 
 export function reconcileTable(rows: readonly ReconcileRow[]): Table {
-  return tableOf("Finding the difference of two sets: bytes exchanged and round trips", rows, [
+  return tableOf("Finding the difference between two sets: bytes exchanged and round trips", rows, [
     ["Method", ({ method }) => method],
     ["Items", ({ items }) => formatCount(items)],
     ["Differences", ({ differences }) => formatCount(differences)],

@@ -90,7 +90,7 @@ export function trendContent(
 }
 
 const SAME_COMMIT_NOTE =
-  "A change within one commit comes from the machine or its packages, not from the code.";
+  "A change between runs of the same commit comes from the machine or its packages, not from the code.";
 
 function terminalBlocks({ series, others, ...trend }: Trend, options: TrendOptions): Block[] {
   const figures = trend.figures.filter((each) => !isWork(each));

@@ -119,7 +119,7 @@ function triedSection(result: HuntResult): Section {
       doubt.kind === "lost again"
         ? [
             text(
-              `This command repeats the case that keeps violating ${JSON.stringify(doubt.law)}:`,
+              `This command reproduces the case that keeps violating ${JSON.stringify(doubt.law)}:`,
               "note",
             ),
             text(commandText(doubt.repeat), "command"),

@@ -257,7 +257,7 @@ function doubtText(doubt: Doubt): string {
   if (doubt.kind === "kept case")
     return `Kept case ${doubt.number}, for ${JSON.stringify(doubt.law)}, no longer applies. Edit or remove it: ${doubt.reason}`;
   if (doubt.kind === "unjudged")
-    return `The workload has no verdict in ${plural(doubt.cases, "case")}: ${doubt.reason}.`;
+    return `The workload check was inconclusive in ${plural(doubt.cases, "case")}: ${doubt.reason}.`;
   if (doubt.kind === "refused")
     return `${plural(doubt.cases, "case")} could not run: ${doubt.reason}`;
   return {

@@ -56,7 +56,8 @@ function fateText({ seen, news }: Line, unit: Unit): string {
   const { at, to, arrives, lost, bytes, twice } = seen;
   if (lost === "on its way") return "It is lost in transit.";
   if (lost === "at a closed port") return `It is lost: node ${to} is not listening for it.`;
-  if (lost !== undefined) return `It is lost at the receiver: node ${to} is down or full.`;
+  if (lost !== undefined)
+    return `It is lost at the receiver: node ${to} is down or its queue is full.`;
   const effect = bytes === undefined ? " and brings news" : " and changes the view";
   return `It arrives${twice ? " twice" : ""} after ${timeText(arrives! - at, unit)}${news === undefined ? "" : effect}.`;
 }

@@ -57,7 +57,7 @@ export function figureOf(results: Results, choice: Choice): { figure: Figure; no
   checkUnits(shown, name);
   const [differing] = choice.yTitle === undefined ? wordingNotes(shown, name) : [];
   if (differing !== undefined)
-    throw new InputError(`${differing}: --y-title puts them on one axis`);
+    throw new InputError(`${differing}: use --y-title to plot them on one axis anyway`);
   const along = settingShown(x, isNumeric ? shown.map((each) => numberAt(x, each)) : []);
   const rows = [...new Set(shown.map((each) => labelOf(rowSettings, each)))];
   const means = shown.map((each) => valueOf(each, name)!.mean!);

@@ -23,7 +23,9 @@ export function withLook(given: Figure, look: Look): { figure: Figure; notes: st
   const y = axisLook("y", look.yTitle, look);
   const { along, value } = given;
   if ("rows" in along && Object.keys(x).some((key) => key in y))
-    throw new InputError("this figure has rows, and only one axis: set x or y, not both");
+    throw new InputError(
+      "this figure is drawn as rows and has only one axis: set x or y, not both",
+    );
   const figure =
     "rows" in along
       ? { ...given, value: { ...value, ...x, ...y } }

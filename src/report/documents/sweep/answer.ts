@@ -194,6 +194,6 @@ function totalNote(all: readonly Combination[], names: readonly string[]): strin
   const falls = (name: string): boolean =>
     (meanOf(last, name) ?? 0) < (meanOf(first, name) ?? 0) && areApart(first, last, name);
   return cost !== undefined && falls(cost) && falls("rounds")
-    ? ["Costs count until a trial ends, so a faster setting has less time to send"]
+    ? ["Costs accumulate until a trial ends, so a faster setting has less time to send messages"]
     : [];
 }

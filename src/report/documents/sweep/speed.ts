@@ -137,7 +137,7 @@ export function workersAnswer(timed: readonly Timed[]): Answer<Combination> | un
     sentence:
       verdict === "undecided"
         ? "the trials cannot tell whether more workers are faster"
-        : `more workers are ${verdict === "better" ? "faster" : "slower"}: a trial goes from ${times.join(" to ")}`,
+        : `more workers are ${verdict === "better" ? "faster" : "slower"}: time per trial goes from ${times.join(" to ")}`,
     facts: [fact],
     notes: ["each worker count ran at a different time, so other load can distort the comparison"],
   };

@@ -147,7 +147,7 @@ function runFamilies(records: readonly Labelled[]): Family[] {
     },
     {
       name: "hearsay_measure_canary_change_ratio",
-      help: "Change of a kernel that is compared with itself.",
+      help: "Measured change when a kernel is compared with itself.",
       samples: records.flatMap(({ header, labels }) =>
         header.canaries.map(({ id, delta, stable }) => ({
           labels: { ...labels, canary: id, stable: String(stable) },

@@ -92,7 +92,7 @@ function axisLabel(rows: readonly Measured[]): string {
   if (counted === 0) return "change in time from base to head (right is slower)";
   return counted === rows.length
     ? "change in counted work from base to head"
-    : "change in counted work (in time if an interval is shown)";
+    : "change in counted work (or in time, for rows with an interval)";
 }
 
 function forestRow(measured: Measured): ForestRow {

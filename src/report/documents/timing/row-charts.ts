@@ -27,7 +27,7 @@ export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWith
     model: {
       id: "row-distribution",
       title: "Distribution of quads",
-      summary: `the head was slower in ${formatValue(slower, "percent")} of ${plural(quads.length, "quad")} of ${id}`,
+      summary: `the head was slower in ${formatValue(slower, "percent")} of ${plural(quads.length, "quad")} for ${id}`,
       kind: "lines",
       x: changeAxis(low, high),
       y: shareAxis("share of quads at or below"),

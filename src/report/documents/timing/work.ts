@@ -24,7 +24,7 @@ export interface Finding {
 type OfRow = Pick<Measured, "row">;
 
 export const COUNT_LIMITS =
-  "Counts are not times. They do not reflect built-in functions, native add-ons, caches, garbage collection or the optimiser.";
+  "Step counts do not measure time. They do not reflect built-in functions, native add-ons, caches, garbage collection or the optimiser.";
 
 export const CLOCK_CHECK =
   "Each changed benchmark was also timed briefly to check its counts. This can miss a change of a few per cent.";

@@ -247,7 +247,7 @@ function familiesOf(records: readonly ValidateRecord[]): Family[] {
   return [
     {
       name: "hearsay_validate_passed",
-      help: "1 for a case within its tolerance, 0 for a failed one; cases that were skipped or not judged are left out.",
+      help: "1 for the verdicts pass and off (approximate), 0 for fail; cases that were skipped or not judged are left out.",
       samples: cases.map(({ labels, each: { verdict } }) => ({
         labels: { ...labels, verdict },
         value: verdict === "fail" ? 0 : ["pass", "off"].includes(verdict) ? 1 : null,

@@ -181,7 +181,7 @@ function batchSections({ scopes, boundary }: WasmParts): Section[] {
     ]),
     ...section("boundary", "The boundary", [
       text(
-        "The fixed cost of a call, the cost per byte, and the batch size from which WASM is faster.",
+        "The fixed cost of a call, the cost per byte, and the batch size at which WASM becomes faster.",
         "lead",
       ),
       ...charts("", boundaryCharts(boundary)),

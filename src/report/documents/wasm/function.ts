@@ -159,7 +159,7 @@ function sectionsOf(record: WasmRecord, number: number): Section[] {
 const SHARES_NOTE =
   "Computing is the time within the module. Calling is the cost of entering it. Copying is everything the glue code does: it converts and copies arguments and results, and allocates memory for them. The shares are measured in a separate process, and are estimates below 100 ns. The best possible ratio assumes that computing takes no time.";
 const START_NOTE =
-  "Each sample is a new process. Loading imports the side, and reads, compiles and instantiates its module. For a TypeScript file it includes removing the types.";
+  "Each sample is a new process. Loading imports the side, and reads, compiles and instantiates its module. For a TypeScript file it includes type stripping.";
 const PARTS = ["computing", "copying", "calling"] as const;
 
 const ratioText = (value: number | null): string => formatValue(value, "ratio");

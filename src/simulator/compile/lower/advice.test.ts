@@ -97,7 +97,7 @@ node.list.some((x: Node) => x); ⇒ leave its type out ⇒ node.list.some((x) =>
 let n = 0; node.list.some((x) => n++ > x); ⇒ use a loop with for … of ⇒ let n = 0; for (const x of node.list) if (n++ > x) break;
 node.list.map((x) => node.a += x); ⇒ use a loop with for … of ⇒ for (const x of node.list) node.a += x;
 for (const k in node.list) node.a++; ⇒ use a loop with for … of ⇒ for (const k of node.list) node.a++;
-for (const [i, x] of node.list.entries()) node.a += x; ⇒ count the index yourself, as in for (let i = 0; i < list.length; i++) ⇒ for (let i = 0; i < node.list.length; i++) node.a += node.list[i];
+for (const [i, x] of node.list.entries()) node.a += x; ⇒ use an index loop, as in for (let i = 0; i < list.length; i++) ⇒ for (let i = 0; i < node.list.length; i++) node.a += node.list[i];
 node.list.splice(1, 1); ⇒ a list like "u32[<=8]" has removeAt(i) and insert(i, x) ⇒ node.list.removeAt(1); node.list.insert(0, 1);
 node.fixed.push(1); ⇒ only a list like "u32[<=8]" can change its length ⇒ node.list.push(1);
 node.a = node.set.size; ⇒ a set has count(), and a list has length ⇒ node.a = node.set.count() + node.list.length;
@@ -112,17 +112,17 @@ const seen = []; seen.push(1); ⇒ declare a list, a set or a record in the mode
 m.reply.ping({ ...m }); ⇒ name each member, as in { term: m.term } ⇒ m.reply.ping({ term: m.term });
 const [first] = node.list; ⇒ declare each variable in its own statement ⇒ const first = node.list[0];
 all: for (;;) for (;;) break all; ⇒ move the loops into a function, and leave it with return ⇒ f(); ## function f() { for (;;) for (;;) return; }
-if (node.a > 9) throw new Error("x"); ⇒ declare an invariant under \`never\`, or count the case ⇒ if (node.a > 9) count.odd++;
+if (node.a > 9) throw new Error("x"); ⇒ declare an invariant under \`never\`, or record the case in a count ⇒ if (node.a > 9) count.odd++;
 ## enum Side { left } ⇒ declare it under \`enums\` in the model ⇒ node.role = Role.follower;
 ## type Entry = { age: u32 }; ⇒ declare it under \`types\` in the model ⇒ const e: Entry = node.view[0];
-## function f(...all: u32[]) {} ⇒ name each parameter, or pass a list of the model ⇒ ## function f(a: u32, b: u32) {}
+## function f(...all: u32[]) {} ⇒ name each parameter, or pass a list declared in the model ⇒ ## function f(a: u32, b: u32) {}
 node.a = 10n; ⇒ omit the BigInt suffix \`n\`; an f64 is exact up to 2^53 ⇒ node.a = 10;
 ## function f(a?: u32) {} ⇒ give it a default value ⇒ ## function f(a: u32 = 0) {}
 ## function f(list: Node[]) {} ⇒ give a list or a record a name under \`types\` in the model ⇒ f(node.peers); ## function f(list: Peers8) {}
 ## function f(a) { return a; } ⇒ a needs a type, such as u32, f64 or Node ⇒ ## function f(a: u32) { return a; }
 ## function f(a: u32) { return a ? f(a - 1) : 0; } ⇒ needs a return type, such as ): u32 { ⇒ ## function f(a: u32): u32 { return a ? f(a - 1) : 0; }
 ## function f(a: u32): u32 { if (a) return 1; } ⇒ return u32 at its end ⇒ ## function f(a: u32): u32 { if (a) return 1; return 0; }
-## const LAST = nodes.length - 1; ⇒ make it a function ⇒ node.a = last(); ## const last = () => nodes.length - 1;
+## const LAST = nodes.length - 1; ⇒ turn this constant into a function ⇒ node.a = last(); ## const last = () => nodes.length - 1;
 const first = node.view[0]; if (!first) return; ⇒ test the length of the list ⇒ if (!node.view.length) return; const first = node.view[0];
 node.a = node.list[0] ?? 7; ⇒ test the length of the list ⇒ node.a = node.list.length ? node.list[0] : 7;
 node.a = node.view[0]?.age ?? 7; ⇒ test the length of the list ⇒ node.a = node.view.length ? node.view[0].age : 7;

@@ -179,7 +179,7 @@ export function checkType(frame: Frame, node: Ast, type: string, wanted: string)
   if (fits(frame, type, wanted)) return;
   const advice =
     type === "f64" && ["u32", "i32"].includes(wanted) && frame.file.usesNumber(node)
-      ? `the type number is f64: declare a whole number as ${wanted}, or use Math.floor`
+      ? `the type \`number\` means f64: declare a whole number as ${wanted}, or use Math.floor`
       : forTypes(type, withoutNull(wanted), isEnumeration(frame, wanted));
   const text = `${frame.file.source(node)} is ${shownType(type)}, must be ${shownType(wanted)}`;
   frame.file.fail(node, advice === undefined ? text : `${text}; ${advice}`);

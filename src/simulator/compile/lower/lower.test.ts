@@ -158,7 +158,7 @@ it.each<[string, Model, string]>([
     LINKED,
     "node.choosePeers cannot be used in a model with `link`",
   ],
-  ["node.term = m.link.peer;", LINKED, "m.link does not exist: vote does not go over a link"],
+  ["node.term = m.link.peer;", LINKED, "m.link does not exist: vote is not sent over a link"],
   [`${VOTE}, { overTcp: true });`, MODEL, "the option overTcp needs overTcp: []"],
   [
     `${VOTE}, { overTcp: false });`,

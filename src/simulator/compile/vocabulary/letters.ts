@@ -61,7 +61,7 @@ export function addLetters(draft: Draft, transport: Transport): void {
  */
 function refuseLink({ model, shapes }: Draft, shape: string, { name }: Letter): void {
   if (model.measuredAs === undefined) return;
-  const refusal = `does not exist: ${name} does not go over a link`;
+  const refusal = `does not exist: ${name} is not sent over a link`;
   shapes[shape]!.members["link"] ??= { type: "Link", get: "", refusal };
 }
 

@@ -89,7 +89,7 @@ export class EdgeLineParser {
     }
     if (edges !== size - 1 || (found.names === undefined && !areIdsWithin(found, nodes)))
       return found;
-    const meaning = `line ${line} (${nodes} ${edges}) is read as the numbers of nodes and edges`;
+    const meaning = `line ${line} (${nodes} ${edges}) is read as the node and edge counts`;
     const note = `${meaning}, because it matches the line count; if it is an edge, put a header "from to" above it`;
     return { ...withoutFirst(found, note), nodes };
   }

@@ -254,7 +254,7 @@ export class MatrixParser {
     const { names, header, columns, isTriangle = false } = this.#layout;
     if (repeats(header?.cells, cells)) return;
     if (this.#unreadRows.size === 0 && filledCount(cells) === 1) {
-      this.#notes[0] ??= `line ${line} (${shown(cells.join(""))}) is skipped as a remark below the matrix`;
+      this.#notes[0] ??= `line ${line} (${shown(cells.join(""))}) is skipped as a comment below the matrix`;
       return;
     }
     const owner = this.#ownerOf({ cells, line });

@@ -87,6 +87,6 @@ export function nodeName(cell: string, place: () => string): string {
   // R writes an exact 1e+05. A spreadsheet writes 1.23E+11, which is exact only if it shows all digits.
   if (mark === "e+" || decimals.length >= Number(exponent)) return `${BigInt(Number(cell))}`;
   throw new InputError(
-    `${place()}: a spreadsheet has rounded node ${cell}; give the column the format "text" and save again`,
+    `${place()}: a spreadsheet has rounded node ${cell}; format the column as text and save again`,
   );
 }

@@ -26,9 +26,13 @@ const LOAD = {
   ),
   clientTimeout: real("how long a client waits for its reply", [5, 0.001, 3600], "s"),
   warmup: real("when the load begins", [2, 2, 3600], "s"),
-  recovery: real("wait before the final reads, after the load and all faults", [10, 0, 3600], "s"),
+  recovery: real(
+    "delay before the final reads, once the load and all faults end",
+    [10, 0, 3600],
+    "s",
+  ),
   servers: whole("number of nodes that get requests, starting at node 0; 0 means all", [0, 0, 1e6]),
-  firstNodeName: whole("the number in the name of node 0; 1 gives n1, n2, …", [0, 0, 1e6]),
+  firstNodeName: whole("number at which node names start; 1 gives n1, n2, …", [0, 0, 1e6]),
   strictReplies: onOff("fail on an extra field or a missing echo, as Maelstrom does", 0),
 };
 const topology = choice("topology suggested to the nodes", TOPOLOGIES);

@@ -206,7 +206,7 @@ function curvesChart(runs: readonly Run[]): ChartWithTable | undefined {
   return timeChart(sameClock, clock, untilSettled(series, sameClock), {
     id: "answer",
     title: "Nodes that know of a crash, over time",
-    summary: "After a crash the share rises from none to all nodes.",
+    summary: "After a crash, the share rises from 0 to 100 %.",
     y: shareAxis("share of nodes that know"),
   });
 }

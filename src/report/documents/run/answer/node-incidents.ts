@@ -26,7 +26,7 @@ export function withNodeIncidents<T extends Measured>(
     ...answer,
     sentence: `node ${node} died after ${formatDuration(ms)}${where}: ${cause.replace(/\.$/, "")}`,
     notes: [
-      `${extent}after a death, the figures describe only the surviving nodes${verdict}`,
+      `${extent}after a node dies, the figures describe only the surviving nodes${verdict}`,
       ...(isAlone ? [] : [answer.sentence]),
       ...notes,
     ],

@@ -14,7 +14,7 @@ import type { Clock } from "./over-time.js";
 const CHARTS = [
   ["time", "timeTo100", "Time by loss rate"],
   ["copies", "messagesPerNode", "Messages by loss rate"],
-  ["residue", "residue", "Nodes missed by loss rate"],
+  ["residue", "residue", "Missed nodes, by loss rate"],
 ] as const;
 
 /** null unless every trial has a value. */

@@ -47,7 +47,7 @@ export function reliabilityChart(sweeps: readonly Sweep[]): ChartWithTable | und
   return {
     model: {
       id: "reliability",
-      title: "What each 9 of reliability costs",
+      title: "Cost of each additional nine of reliability",
       summary: reliabilitySummary(found),
       ...scatterParts(found),
     },
@@ -119,7 +119,7 @@ function reliabilitySummary(found: readonly Reliability[]): string {
       const interval = ci95.includes(null) ? "" : ` (${formatRange(ci95, "number")})`;
       return `${formatValue(slope, "number")}${interval} in ${label}`;
     });
-  return `Extra rumor messages per node for each additional 9 of reliability (95 % interval of the fitted line): ${texts.join(", ")}.`;
+  return `Extra rumor messages per node for each additional nine of reliability (95 % interval of the fitted line): ${texts.join(", ")}.`;
 }
 
 function reliabilityTable(found: readonly Reliability[]): Table {

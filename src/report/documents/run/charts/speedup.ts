@@ -22,7 +22,7 @@ export function speedupChart(runs: readonly Run[]): ChartWithTable {
   );
   const summary = rows.some(({ ci95 }) => !ci95.includes(null))
     ? asSentence(`${parts.join("; ")}. ${DECIDED_BY}`)
-    : "Too few pairs of trials for an interval: this may be chance.";
+    : "Too few pairs of trials for an interval: this may be due to chance.";
   return withTable(
     speedupDots(rows, { id: "speedup", title: "WASM speed-up over TypeScript", summary }),
   );

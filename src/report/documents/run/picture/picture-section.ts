@@ -48,7 +48,7 @@ ${LOSS_PICTURE}
 ${CONTROLS}
 </div>
 <div class="picture-folds">
-<p class="note scripts-only">Scripts are off, so the picture is not shown. Its figures are below.</p>
+<p class="note scripts-only">JavaScript is disabled, so the picture is not shown. Its data is below.</p>
 ${shown.map(pictureDetails).join("\n")}
 <details class="data"><summary>How to read the picture</summary>
 <p class="note">One node starts a rumor, and nodes pass it on. Each pixel is a node: light when the rumor arrived early, dark when it arrived late. The bars under it count the nodes that each step informs.</p>
@@ -155,7 +155,7 @@ function pictureTable({
   rows.push(["never", formatCount(stepCounts[0]!), "–", "–", ...lossColumns.map(() => "–")]);
   const time = stepLength(stepUnit).unit === "round" ? "Round" : "Time";
   return {
-    caption: `${run.label}: nodes by the time when they were informed, in the traced trial`,
+    caption: `${run.label}: when the nodes were informed in the traced trial`,
     columns: figureColumns(time, "Newly informed", "Informed so far", "Share", ...lossColumns),
     rows,
   };

@@ -247,7 +247,7 @@ export function metricsTable(run: Run, hasTimes = true): Table {
     ),
   ];
   return {
-    caption: `${run.label}: every metric over its trials`,
+    caption: `${run.label}: all metrics across trials`,
     columns: figureColumns(
       "Metric",
       "Mean",
