@@ -148,7 +148,7 @@ describe("a claim needs evidence", () => {
     [/the most even/, () => pageOf(viewsContent([even])), () => pageOf(viewsContent([several]))],
     [/equal digests/, () => page(cut), () => page(demo)],
     [/Both backends run the same seeds/, () => page(cut), () => page(demo)],
-    [/one more trial, which is traced/, () => page(cut), () => page(demo)],
+    [/an extra trial, which is traced/, () => page(cut), () => page(demo)],
     [/interval of a mean is Student/, () => page(once), () => page(demo)],
     [/Results, best first/, () => page(suite), () => page(demo)],
     [
