@@ -25,9 +25,9 @@ export const completionCommand: CommandDefinition = {
   flags: (command) => command.argument("<shell>", SHELLS.join(", ")),
   help: HELP,
   run: async (_context, shell: string, _flags: unknown, command: Command) => {
-    const chosen = checkChoice("completion", shell, SHELLS);
-    const words = await wordsOf(command.parent!);
-    return { output: chosen === "fish" ? fishScript(words) : shellScript(words, chosen) };
+    const knownShell = checkChoice("completion", shell, SHELLS);
+    const words = await completionsOf(command.parent!);
+    return { output: knownShell === "fish" ? fishScript(words) : shellScript(words, knownShell) };
   },
 };
 
@@ -38,7 +38,7 @@ interface Flag {
   readonly values: readonly string[] | null;
 }
 
-/** What may follow a command: the names it takes, and its flags. */
+/** What may follow a command: its arguments and subcommands (`names`), and its flags. */
 interface CommandCompletions {
   readonly command: string;
   readonly summary: string;
@@ -46,7 +46,7 @@ interface CommandCompletions {
   readonly flags: readonly Flag[];
 }
 
-async function wordsOf(program: Command): Promise<readonly CommandCompletions[]> {
+async function completionsOf(program: Command): Promise<readonly CommandCompletions[]> {
   const { names, values } = await namesOf();
   return program.commands.map((command) => {
     // A command with subcommands offers their names, and all their flags.
@@ -54,6 +54,7 @@ async function wordsOf(program: Command): Promise<readonly CommandCompletions[]>
     const flags = commands.flatMap(({ options }) =>
       options.map(({ long, short, description, required }): Flag => {
         const name = long ?? short ?? "";
+        // In commander, `required` means that the flag takes a value.
         return { name, description, values: required ? (values[name] ?? []) : null };
       }),
     );
@@ -155,18 +156,19 @@ const COMMANDS_WITH_FILES = [
   "report",
 ];
 
+/** Options of fish's `complete`: -n condition, -a candidates, -l long flag, -f no files, -r needs a value, -x both. */
 function fishScript(all: readonly CommandCompletions[]): string {
   const quoted = (text: string): string => `'${text.replace(/[\\']/g, "\\$&")}'`;
   const lines = all.flatMap(({ command, summary, names, flags }) => {
-    const after = `complete -c hearsay -n "__fish_seen_subcommand_from ${command}"`;
+    const completeAfterCommand = `complete -c hearsay -n "__fish_seen_subcommand_from ${command}"`;
     return [
       `complete -c hearsay -n __fish_use_subcommand -f -a ${command} -d ${quoted(summary)}`,
-      ...(COMMANDS_WITH_FILES.includes(command) ? [] : [`${after} -f`]),
-      ...(names.length === 0 ? [] : [`${after} -a "${names.join(" ")}"`]),
+      ...(COMMANDS_WITH_FILES.includes(command) ? [] : [`${completeAfterCommand} -f`]),
+      ...(names.length === 0 ? [] : [`${completeAfterCommand} -a "${names.join(" ")}"`]),
       ...flags.map(({ name, description, values }) => {
         const value =
           values === null ? "" : values.length === 0 ? " -r" : ` -x -a "${values.join(" ")}"`;
-        return `${after} -l ${name.slice(2)}${value} -d ${quoted(description)}`;
+        return `${completeAfterCommand} -l ${name.slice(2)}${value} -d ${quoted(description)}`;
       }),
     ];
   });

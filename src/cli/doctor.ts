@@ -40,6 +40,6 @@ export function renderFindings(findings: readonly Finding[]): string {
   const rows = findings.map(({ name, level, found, advice }) => [level, name, found, advice]);
   const count = (level: Finding["level"]): number =>
     findings.filter((finding) => finding.level === level).length;
-  const last = `${count("ok")} ok, ${count("warn")} warn, ${count("bad")} bad`;
-  return `${renderTable(columns, rows)}\n${last}`;
+  const totals = `${count("ok")} ok, ${count("warn")} warn, ${count("bad")} bad`;
+  return `${renderTable(columns, rows)}\n${totals}`;
 }

@@ -48,7 +48,7 @@ const FLAGS_OF_FORMATS = {
   linear: ["svg"],
   mean: ["svg"],
 } as const;
-/** With `--x time` these work for CSV too. */
+/** The flags that also work for CSV if it holds curves over time (`--x time`). */
 const FLAGS_OF_CURVES = ["measure", "x", "by"];
 
 interface ReportFlags extends Partial<Record<Output, true>>, Choice {
@@ -152,6 +152,7 @@ async function report(
   }
   replaceWhole(target, text);
   const folder = dirname(target);
+  // Update the folder's index of pages if the folder is the default one, or already has such an index.
   const isListed = flags.output === undefined || isIndex(join(folder, "index.html"));
   if (format === "html" && isListed) writeIndex(folder);
   if (flags.open !== true || (await context.openFile(target))) return { written: [target] };
@@ -173,8 +174,8 @@ function formatOf(flags: ReportFlags): Output {
     const isCsv = format === "csv" || format === "tidy";
     if (isCsv && flags.x !== undefined && FLAGS_OF_CURVES.includes(flag)) continue;
     const needed = formats.map((each) => `--${each}`).join(" or ");
-    const typed = flag.replace("Title", "-title");
-    throw new InputError(`--${typed} needs ${needed}, got the format ${format}`);
+    const flagName = flag.replace("Title", "-title");
+    throw new InputError(`--${flagName} needs ${needed}, got the format ${format}`);
   }
   return format;
 }
@@ -195,6 +196,7 @@ function namedFormat(flags: ReportFlags): Output | undefined {
   return chosen[0] ?? OUTPUTS.find((format) => format === extension);
 }
 
+/** Renders the formats that are not for papers. Records of several kinds are combined if the format allows it. */
 async function render(
   found: readonly TaggedRecord[],
   format: Format,
@@ -212,18 +214,15 @@ async function render(
   }
   const isPage = format === "html" || format === "md";
   const parts = partsOf(found, isPage);
-  if (parts.length > 1 && !kinds.includes("messages") && isPage) {
-    return renderOverview(parts, format, options);
-  }
-  if (
-    parts.length > 1 &&
-    !kinds.includes("messages") &&
-    (format === "junit" || format === "openmetrics")
-  ) {
+  // A message recording has no document, so it cannot be combined with other records.
+  const combinesParts = parts.length > 1 && !kinds.includes("messages");
+  if (combinesParts && isPage) return renderOverview(parts, format, options);
+  if (combinesParts && (format === "junit" || format === "openmetrics")) {
     return renderJoined(parts, format, options);
   }
-  const isTrials = format === "csv" && kinds.every((each) => each === "run" || each === "sweep");
-  const advice = isTrials ? "add --tidy, or report them separately" : "report them separately";
+  const tidyWouldWork =
+    format === "csv" && kinds.every((each) => each === "run" || each === "sweep");
+  const advice = tidyWouldWork ? "add --tidy, or report them separately" : "report them separately";
   if (kinds.length > 1 && format !== "json") {
     const where = kinds.includes("messages") ? "" : ` for --${format}`;
     throw new InputError(

@@ -34,7 +34,7 @@ export const compareCommand: CommandDefinition = {
   help: `${VERDICT_HELP}${EXAMPLES}`,
   run: async (context, a: string, b: string, flags: TimingFlags & { crossClass?: true }) => {
     const { isForeign } = await import("../import/files.js");
-    // With --suite a name is a folder or a task, never a stored result.
+    // "Foreign" means any stored result, from hearsay or another tool. With --suite, A and B are folders or tasks.
     if (flags.suite === undefined && (isForeign(a) || isForeign(b))) {
       refuseExports(flags, "comparing results of other tools");
       return (await import("./stored.js")).runForeignCompare(a, b, flags, context);

@@ -19,6 +19,7 @@ export async function runCompare(
   checkTimingFlags(flags);
   const accept = loadAccept(flags.accept);
   const sides = flags.suite === undefined ? { base: sideOf(a), head: sideOf(b) } : suiteSides(a, b);
+  // A side without a variant is a folder.
   if ((sides.base.variant === null) !== (sides.head.variant === null)) {
     throw new InputError(
       `compare takes two built folders or two variants, got one of each: ${shown(a)} and ${shown(b)}`,
@@ -30,6 +31,7 @@ export async function runCompare(
     return measureSides("compare", sidesAtRoots, flags, context);
   };
   const roots = [base.root, head.root];
+  // A user's suite is measured in temporary copies of the folders.
   const measuring =
     flags.suite === undefined ? measure(roots) : withWorkingCopies(roots, flags.suite, measure);
   return reportOutcome(await measuring, accept, flags);

@@ -21,7 +21,10 @@ export interface StoredTimes extends ForeignRun {
   readonly class?: string;
 }
 
-/** @throws InputError, one line */
+/**
+ * Converts hearsay's own records to the form of another tool's results ("foreign"), so that all compare alike.
+ * @throws InputError, one line
+ */
 export function loadTimes(path: string): StoredTimes {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return loadForeign(path);
   const text = readRecordText(path);
@@ -39,7 +42,7 @@ export function loadTimes(path: string): StoredTimes {
 
 /** The kind that a hearsay record declares; undefined for anything else. */
 function kindOf(text: string): unknown {
-  // A timing record has one line of JSON per row. Other records are one JSON value.
+  // A timing record (kind "measure") has one line of JSON per row. Other records are one JSON value.
   const end = text.startsWith('{"') ? text.indexOf("\n") : -1;
   return mappingIn(end < 0 ? text : text.slice(0, end))?.["kind"];
 }
@@ -65,6 +68,7 @@ function timesOfTimingRecord(path: string, { header, rows }: TimingRecord): Stor
   const benches = rows
     .filter(({ unit, rounds }) => unit.startsWith("ns") && rounds.length > 0)
     .map((row) => {
+      // Omit the extra rounds that confirm a slowdown. Each timed block gives one sample: its median.
       const rounds = row.rounds.filter(({ confirms }) => !confirms);
       return fromSamples(rowName(row), blocksOfSide({ ...row, rounds }, "B").map(median));
     });

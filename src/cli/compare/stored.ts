@@ -1,4 +1,4 @@
-/** `hearsay compare` with two stored results: records of hearsay, or files of another tool. */
+/** `hearsay compare` with two stored results: records of hearsay, or files of another tool ("foreign"). */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { checkClasses, isSameClass } from "../../records/classes.js";
@@ -14,6 +14,7 @@ import { renderBlocks } from "../../report/formats/terminal.js";
 import type { Context } from "../frame/context.js";
 
 export interface ForeignCompareFlags {
+  /** In %: the smallest change that counts. */
   readonly floor: number;
   readonly strict?: true;
   readonly requireAll?: true;
@@ -21,7 +22,10 @@ export interface ForeignCompareFlags {
   readonly crossClass?: true;
 }
 
-/** The results were measured at different times, so the comparison is only advisory: exit 0, or 3 with --strict. */
+/**
+ * The results were measured at different times, so the comparison is only advisory: exit 0, or 3 with --strict.
+ * With --require-all, a benchmark that the head lacks gives exit 5.
+ */
 export function runForeignCompare(
   a: string,
   b: string,

@@ -1,4 +1,4 @@
-/** The work of `hearsay explain`: how the verdict of one row follows from its record. */
+/** The work of `hearsay explain`: shows how the verdict of one benchmark (a "row") follows from its timing record. */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { rowName, type TimingRow } from "../../records/timing/record.js";
@@ -9,8 +9,8 @@ import type { Result } from "../frame/result.js";
 import { printableLines } from "../../report/escape.js";
 
 export function runExplain(id: string, file: string, context: Context): Result {
-  const { record, partial } = loadTiming(file);
-  if (partial !== null) context.note(partial);
+  const { record, partial: incompleteNote } = loadTiming(file);
+  if (incompleteNote !== null) context.note(incompleteNote);
   const { header, rows } = record;
   const matches = matchingRows(rows, id);
   if (matches.length !== 1) {
@@ -29,9 +29,9 @@ export function runExplain(id: string, file: string, context: Context): Result {
 
 /** Finds benchmarks by full name, or else by substring. If only one match is a wall-clock time, it is chosen. */
 function matchingRows(rows: readonly TimingRow[], id: string): readonly TimingRow[] {
-  const found = rows.filter((row) => rowName(row) === id);
-  if (found.length > 0) return found;
-  const parts = rows.filter((row) => rowName(row).includes(id));
-  const times = parts.filter(({ metric }) => metric === "wall");
-  return times.length === 1 ? times : parts;
+  const exactMatches = rows.filter((row) => rowName(row) === id);
+  if (exactMatches.length > 0) return exactMatches;
+  const substringMatches = rows.filter((row) => rowName(row).includes(id));
+  const wallClockMatches = substringMatches.filter(({ metric }) => metric === "wall");
+  return wallClockMatches.length === 1 ? wallClockMatches : substringMatches;
 }

@@ -16,18 +16,19 @@ export interface ExportFlags {
 }
 
 export function runExport(file: string, flags: ExportFlags, context: Context): Result {
-  const chosen = (Object.keys(FORMATS) as (keyof typeof FORMATS)[]).filter(
+  const formatKeys = (Object.keys(FORMATS) as (keyof typeof FORMATS)[]).filter(
     (key) => flags[key] === true,
   );
-  if (chosen.length !== 1) {
+  if (formatKeys.length !== 1) {
     throw new InputError(
-      `pass exactly one of --bencher and --github-action-benchmark, got ${chosen.length}`,
+      `pass exactly one of --bencher and --github-action-benchmark, got ${formatKeys.length}`,
     );
   }
   if (flags.output !== undefined) checkFileWritable("--output", flags.output);
   const { record, partial } = loadTiming(file);
+  // `partial` is a message that says what an incomplete record lacks.
   if (partial !== null) throw new InputError(`${partial}: export needs a complete record`);
-  const { text, omitted, untimed } = FORMATS[chosen[0]!](record);
+  const { text, omitted, untimed } = FORMATS[formatKeys[0]!](record);
   if (omitted > 0)
     context.note(`omitted ${plural(omitted, "result")} without a timing for the head`);
   if (untimed > 0) {

@@ -17,27 +17,27 @@ export interface HiddenAddresses {
   readonly restore: (command: Command) => void;
 }
 
-export function hideAddresses(given: readonly string[]): HiddenAddresses {
-  const addresses = new Map<string, string>();
-  const args = given.map((arg, index) => {
+export function hideAddresses(originalArgs: readonly string[]): HiddenAddresses {
+  const addressByFlag = new Map<string, string>();
+  const args = originalArgs.map((arg, index) => {
     // "--flag=" for the form --flag=value. Otherwise the flag is the previous argument.
     const flagPrefix = /^--[\w-]+=/.exec(arg)?.[0] ?? "";
-    const flag = flagPrefix === "" ? (given[index - 1] ?? "") : flagPrefix.slice(0, -1);
+    const flag = flagPrefix === "" ? (originalArgs[index - 1] ?? "") : flagPrefix.slice(0, -1);
     const value = arg.slice(flagPrefix.length);
-    if (!isHidden(flag, value)) return arg;
-    addresses.set(flag, value);
+    if (!mustHide(flag, value)) return arg;
+    addressByFlag.set(flag, value);
     return flagPrefix + HIDDEN_ADDRESS;
   });
   const restore = (command: Command): void => {
     for (const name of ["queue", "store"]) {
-      const address = addresses.get(`--${name}`);
+      const address = addressByFlag.get(`--${name}`);
       if (command.getOptionValue(name) === HIDDEN_ADDRESS) command.setOptionValue(name, address);
     }
   };
   return { args, restore };
 }
 
-function isHidden(flag: string, value: string): boolean {
+function mustHide(flag: string, value: string): boolean {
   if (flag === "--queue") return true;
   if (flag === "--store") return isServer(value);
   // These flags take free text, such as a variable for the build, which must reach the command unchanged.

@@ -96,16 +96,17 @@ export function addCommand(
     return;
   }
   command.action(async (...given: unknown[]) => {
-    const stale =
+    const staleReason =
       NEED_CURRENT_BUILD.includes(name) && invocation.host.staleBuildReason?.(packageRoot);
-    if (stale) throw new InputError(stale);
+    if (staleReason) throw new InputError(staleReason);
     const flags = command.opts<OutputFlags>();
     const context = createContext(invocation.host, invocation.args, flags.quiet === true);
-    // Notes and warnings may arrive while a progress line is shown. Warnings are printed even with --quiet.
-    const notes = context.progress();
-    const warnings = createProgress(context.stderr, false, context.clock);
+    // While it runs, a command may announce that it is waiting, or warn. Both are printed through a progress display,
+    // because a progress line may be on screen. Warnings are printed even with --quiet.
+    const waitNotices = context.progress();
+    const warnings = createProgress(context.stderr, /* isQuiet */ false, context.clock);
     const result = await withWaits(
-      (line) => notes.note(line),
+      (line) => waitNotices.note(line),
       () =>
         withWarnings(
           (text) => warnings.note(`warning: ${text}`),
@@ -116,6 +117,7 @@ export function addCommand(
   });
 }
 
+/** Makes a command print its help if no subcommand is given, and reject an unknown one. */
 function requireSubcommand(command: Command): void {
   command
     .helpCommand(false)

@@ -16,7 +16,7 @@ export function parseNumber(flag: string, text: string, range: NumberRange): num
   return checkNumber(flag, withoutGroups(text), range);
 }
 
-/** "1_000" -> "1000". */
+/** Removes digit separators: "1_000" -> "1000". */
 export function withoutGroups(text: string): string {
   return text.replace(/(?<=\d)_(?=\d)/g, "");
 }

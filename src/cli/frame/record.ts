@@ -15,7 +15,10 @@ import { checkFileWritable, checkFolderWritable } from "../terminal/files.js";
 import { renderTerminal, type Screen } from "../../report/formats/terminal.js";
 import type { RunRecord } from "../../records/run/record.js";
 
-/** @param isComplete false when the command was interrupted */
+/**
+ * The fields that every record starts with. A record is the stored JSON result of a command.
+ * @param isComplete false when the command was interrupted
+ */
 export async function recordHead<Kind extends string>(
   kind: Kind,
   isComplete: boolean,
@@ -33,8 +36,9 @@ export async function recordHead<Kind extends string>(
 }
 
 export interface RecordTargets {
-  /** The path without the record's id, which is not known yet. */
+  /** The start of the record's path. "-ID.json" is appended once the id is known. */
   readonly stem: string;
+  /** The path of the HTML page. */
   readonly page: string;
 }
 
@@ -52,7 +56,7 @@ export function recordTargets(kind: string, topic: string, flags: RecordFlags): 
   return { stem: join(flags.out, kind), page };
 }
 
-/** A result that stores the record and renders it as a page and for the terminal. A partial record exits with 130. */
+/** A result that stores the record and renders it as a page and for the terminal. After Ctrl-C it exits with 130. */
 export function recordResult(
   record: Pick<RunRecord, "id" | "createdAt" | "status">,
   { stem, page }: RecordTargets,

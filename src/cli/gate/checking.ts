@@ -8,7 +8,10 @@ import { isKnown } from "./usage.js";
 /** The share of the remaining budget that this check may use. */
 const CHECK_SHARE = 0.25;
 
-/** Returns the targets with their flaws added. Checks only the user's own tasks that still have to be timed. */
+/**
+ * Returns the targets (benchmarks to compare between base and head) with their flaws added to `known`, which holds
+ * what is known before timing. Checks only the user's own tasks that still have to be timed.
+ */
 export async function withChecks(
   all: readonly Target[],
   budgetMs: number | null,

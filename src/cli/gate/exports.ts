@@ -21,8 +21,9 @@ export interface ExportFlags {
   readonly csv?: string;
 }
 
+/** The report format that each flag writes. */
 const FORMATS = { markdown: "md", junit: "junit", openmetrics: "openmetrics", csv: "csv" } as const;
-const KEYS = Object.keys(FORMATS) as (keyof ExportFlags)[];
+const FLAG_NAMES = Object.keys(FORMATS) as (keyof ExportFlags)[];
 
 export function exportFlags(command: Command): Command {
   return command
@@ -37,7 +38,7 @@ export function exportFlags(command: Command): Command {
  * may exist only in a CI job.
  */
 export function withoutExports(args: readonly string[]): string[] {
-  const flags = KEYS.map((key) => `--${key}`);
+  const flags = FLAG_NAMES.map((key) => `--${key}`);
   return args.filter((arg, index) => {
     const isValue = index > 0 && flags.includes(args[index - 1]!);
     return !isValue && !flags.some((flag) => arg === flag || arg.startsWith(`${flag}=`));
@@ -50,7 +51,7 @@ export function withoutExports(args: readonly string[]): string[] {
  */
 export function checkExports(flags: ExportFlags): void {
   const flagByPath = new Map<string, string>();
-  for (const key of KEYS) {
+  for (const key of FLAG_NAMES) {
     const file = flags[key];
     if (file === undefined) continue;
     checkFileWritable(`--${key}`, file);
@@ -69,11 +70,12 @@ export function checkExports(flags: ExportFlags): void {
  * @throws InputError
  */
 export function refuseExports(flags: ExportFlags, what: string): void {
-  const key = KEYS.find((each) => flags[each] !== undefined);
+  const key = FLAG_NAMES.find((each) => flags[each] !== undefined);
   if (key !== undefined) throw new InputError(`--${key} needs a record, but ${what} writes none`);
 }
 
 export interface ExportPlan {
+  /** The slowdowns that the accept file allows. */
   readonly accepted: readonly Accepted[];
   readonly flags: ExportFlags & EndingFlags;
   /** Whether to also append the comment to the summary of the GitHub step, if there is one. */
@@ -86,9 +88,10 @@ export async function writeExports(
   { accepted, flags, toSummary }: ExportPlan,
 ): Promise<string[]> {
   const options = { ...flags, accepted, generatedAt: record.header.createdAt };
+  // "measure" is the kind of a timing record.
   const textOf = async (key: keyof ExportFlags): Promise<string> =>
     (await rendererOf("measure", FORMATS[key])!([{ kind: "measure", record }], options)) as string;
-  const keys = KEYS.filter((key) => flags[key] !== undefined);
+  const keys = FLAG_NAMES.filter((key) => flags[key] !== undefined);
   // Render all files before writing any.
   const texts = await Promise.all(keys.map(textOf));
   const files = keys.map((key) => flags[key]!);

@@ -1,4 +1,4 @@
-/** Reads timing records for commands. A partial record is judged by the rounds that it has. */
+/** Reads timing records for commands. A "partial" record comes from a run that did not finish. */
 import { existsSync } from "node:fs";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -11,22 +11,22 @@ import {
 } from "../../records/timing/record.js";
 import { judgedAgain } from "../../gate/verdicts/merged.js";
 
-/** Reads a complete or partial record. */
+/** Reads a complete or partial record. A partial one gets its verdicts from the rounds that it has. */
 export function loadTiming(file: string): ReadTiming {
-  const read = readTimingRecord(shown(file), measuredText(file));
+  const read = readTimingRecord(shown(file), readTimingText(file));
   return read.partial === null ? read : { ...read, record: judgedAgain(read.record) };
 }
 
 /** @throws InputError when the record is partial */
 export function loadWholeTiming(file: string): TimingRecord {
-  return parseTimingRecord(shown(file), measuredText(file));
+  return parseTimingRecord(shown(file), readTimingText(file));
 }
 
 /**
  * Reads a timing record's JSON Lines. Other kinds of record are one JSON value over many lines, and are rejected here
  * because the parser's error about line 1 would be confusing.
  */
-function measuredText(file: string): string {
+function readTimingText(file: string): string {
   const text = readRecordText(file);
   if (!/^[{[]\s*\n/.test(text)) return text;
   throw new InputError(`${shown(file)} was not written by compare, gate, calibrate or merge`);

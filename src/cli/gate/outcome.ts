@@ -24,20 +24,22 @@ import { EXIT } from "../terminal/exit.js";
  * @throws InputError
  */
 export function loadAccept(file: string | undefined): readonly AcceptEntry[] {
-  const named = file ?? ACCEPT_FILE;
-  if (!existsSync(named)) {
+  const path = file ?? ACCEPT_FILE;
+  if (!existsSync(path)) {
     if (file === undefined) return [];
     throw new InputError(`--accept: there is no file ${shown(file)}`);
   }
   const today = new Date().toISOString().slice(0, 10);
-  return parseAccept(shown(named), readTextFile(named), today);
+  return parseAccept(shown(path), readTextFile(path), today);
 }
 
+/** The slowdowns in the record that entries of the accept file allow. */
 export function findAccepted(
   entries: readonly AcceptEntry[],
   { header, rows }: TimingRecord,
 ): Promise<readonly Accepted[]> {
   const { head } = header.commits;
+  // The head's place in git history: its hash, HEAD for the working tree, or none for a folder or a variant.
   const isHash = head !== null && /^[0-9a-f]{40,64}$/.test(head);
   const commit = isHash ? head : head === WORKING_TREE ? "HEAD" : null;
   return applyAccept(entries, rows, commit, (earlier, later) =>
@@ -45,7 +47,7 @@ export function findAccepted(
   );
 }
 
-const CODES: Readonly<Record<Ending, number>> = {
+const EXIT_CODES: Readonly<Record<Ending, number>> = {
   passed: EXIT.fine,
   regressed: EXIT.failed,
   undecided: EXIT.undecided,
@@ -54,6 +56,7 @@ const CODES: Readonly<Record<Ending, number>> = {
   interrupted: EXIT.interrupted,
 };
 
+/** The command's exit code. */
 export function outcomeOf(record: TimingRecord, options: TimingOptions): number {
-  return CODES[endingOf(record, options)];
+  return EXIT_CODES[endingOf(record, options)];
 }

@@ -1,6 +1,6 @@
 /**
- * The work of `hearsay history`: stores records, measures against the pinned reference, and shows
- * trends.
+ * The work of `hearsay history`: stores timing records, measures commits, and shows trends. Each commit is compared
+ * with the "pinned reference", a fixed commit, so that results stay comparable when the machine changes.
  */
 import { join } from "node:path";
 import { InputError } from "../../shared/errors.js";
@@ -116,7 +116,10 @@ export async function runHistoryTrend(
   return withStore(store, "read", (history) => trendResult(history, part, output, context));
 }
 
-/** @param output the file to write the page to, or undefined to write no page */
+/**
+ * @param part selects the benchmarks whose name contains this text
+ * @param output the file to write the page to, or undefined to write no page
+ */
 async function trendResult(
   history: HistoryStore,
   part: string,
@@ -130,11 +133,11 @@ async function trendResult(
     throw new InputError(`${shown(part)} matches no benchmark in ${shown(history.name)}`);
   }
   const trend = trendOf({ entries, points, figures }, await readCommitOrder(context));
-  const byKey = output === undefined ? undefined : await readSuiteFlags(history, trend);
+  const suiteFlagsByKey = output === undefined ? undefined : await readSuiteFlags(history, trend);
   const content = trendContent(trend, entries, {
     isChosen: part !== "",
     timingOf: await readShortTimings(history, entries, figures),
-    suiteFlags: (key) => byKey?.get(key) ?? [],
+    suiteFlags: (key) => suiteFlagsByKey?.get(key) ?? [],
   });
   const page = async (): Promise<string> =>
     (await import("../../report/formats/render-page.js")).renderPage(
@@ -176,7 +179,8 @@ export async function runHistoryMeasure(
   const { resolveCommit } = await context.git();
   const requested = flags.reference && (await resolveCommit(process.cwd(), flags.reference));
   const isRange = range !== undefined || flags.last !== undefined;
-  const past = isRange ? await commitsIn(range, flags.last, context) : undefined;
+  const rangeCommits = isRange ? await commitsIn(range, flags.last, context) : undefined;
+  // Only --reference or a range can start a new history. Otherwise the store must exist already.
   const mode = requested === undefined && !isRange ? "read" : "write";
   return withStore(flags.store, mode, async (history) => {
     const pinned = referencesOf(await history.entries()).at(-1)?.commit;
@@ -186,8 +190,8 @@ export async function runHistoryMeasure(
         `--reference ${shown(flags.reference)} is not the pinned reference, ${shortCommit(pinned)}: use hearsay history anchor to change it`,
       );
     }
-    if (past !== undefined) {
-      const plan = { commits: past.commits, reference: reference ?? past.from };
+    if (rangeCommits !== undefined) {
+      const plan = { commits: rangeCommits.commits, reference: reference ?? rangeCommits.from };
       return measurePastWithTrend(plan, history, flags, context);
     }
     if (reference === undefined) {
@@ -198,6 +202,7 @@ export async function runHistoryMeasure(
   });
 }
 
+/** Pins a new reference. It is measured against the old one, so that the trend continues across the change. */
 export async function runHistoryAnchor(
   reference: string,
   flags: HistoryTimingFlags,
@@ -230,7 +235,7 @@ async function measureAndStore(
     written: [file],
     json: () => renderTimingRecord(record),
     summary: () => `${renderTimingSummary(record, file)}\nadded to the history as ${entry.key}`,
-    exit: isSound(record) ? EXIT.fine : EXIT.wrong,
+    exit: hasNoFailures(record) ? EXIT.fine : EXIT.wrong,
   };
 }
 
@@ -251,7 +256,7 @@ async function measurePastWithTrend(
   context: Context,
 ): Promise<Result> {
   const { resolveCommit } = await context.git();
-  const chosen = await withHistoryDefaults(
+  const timingFlagsOfHead = await withHistoryDefaults(
     flags,
     await resolveCommit(process.cwd(), "HEAD"),
     context,
@@ -259,7 +264,7 @@ async function measurePastWithTrend(
   const { added, known, skipped, isInterrupted } = await measurePast(
     plan,
     history,
-    chosen,
+    timingFlagsOfHead,
     context,
   );
   if (added.length + known === 0 && !isInterrupted) {
@@ -286,7 +291,7 @@ function trendPage(folder: string): string {
   );
 }
 
-function isSound({ rows }: TimingRecord): boolean {
+function hasNoFailures({ rows }: TimingRecord): boolean {
   return rows.every(({ status }) => status !== "incorrect" && status !== "failed");
 }
 

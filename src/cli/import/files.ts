@@ -1,4 +1,4 @@
-/** Reads the results of other tools: a file, or Criterion's folder. */
+/** Reads the results of other benchmark tools ("foreign" results): a file, or the folder that Criterion.rs writes. */
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { shown } from "../../shared/check.js";

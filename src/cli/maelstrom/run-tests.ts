@@ -38,6 +38,7 @@ export async function runTests(
   return { ...resultToShow, written };
 }
 
+/** Parses `context.args`, a `hearsay run` command line, with the flags of `run`, and runs it. */
 function runOne({ workload, out, report, json, quiet }: MaelstromFlags, context: Context) {
   const run = runCommand.flags!(new Command().exitOverride());
   run.parse(context.args.slice(1), { from: "user" });
@@ -54,6 +55,7 @@ function runOne({ workload, out, report, json, quiet }: MaelstromFlags, context:
 
 /** The measures to show: those that Maelstrom prints and, for broadcast and g-set, the true propagation time. */
 function figuresOf(workload: string): string[] {
+  // Prefixes of measure names. "stable" and "answer" are Maelstrom's latencies, and "spread" is the propagation time.
   const times = ["broadcast", "g-set"].includes(workload) ? ["stable", "spread"] : ["answer"];
   return [
     "messagesPerOperation",

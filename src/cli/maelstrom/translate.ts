@@ -48,7 +48,10 @@ export function separateTests(flags: MaelstromFlags): MaelstromFlags[] {
   }));
 }
 
-/** Maelstrom counts from n0 with --node-count. Otherwise it takes the given names, or n1 to n5. */
+/**
+ * The number of nodes, the number in the first node's name, and notes for the user. Maelstrom counts from n0 with
+ * --node-count. Otherwise it takes the given names, or n1 to n5.
+ */
 function nodesOf({ nodeCount, node = [], nodes }: MaelstromFlags) {
   if (nodeCount !== undefined)
     return { nodes: checkNumber("--node-count", nodeCount, COUNT), first: 0, notes: [] };
@@ -67,7 +70,10 @@ function nodesOf({ nodeCount, node = [], nodes }: MaelstromFlags) {
   return { nodes: count, first, notes };
 }
 
-/** @throws InputError that names Maelstrom's flag */
+/**
+ * @returns the arguments of the equivalent hearsay command, and notes for the user
+ * @throws InputError that names Maelstrom's flag
+ */
 export function translate(flags: MaelstromFlags, programArgs: readonly string[]) {
   const { bin, workload, rate, topology, concurrency, availability, seed } = flags;
   const { nodes, first, notes } = nodesOf(flags);
@@ -76,10 +82,11 @@ export function translate(flags: MaelstromFlags, programArgs: readonly string[])
   // With `--bin node script.js`, the program is the first argument.
   const isInterpreter = basename(bin) === "node" && programArgs.length > 0;
   const [file, ...args] = isInterpreter ? programArgs : [bin, ...programArgs];
+  // --concurrency 3 means three clients in all, and 3n means three per node.
   const [, clients, perNode] = /^(.*?)(n?)$/s.exec(concurrency ?? "")!;
-  // Here and in `pairs`, a falsy value leaves its flag out.
-  const settings = {
-    // A simulation has at least two nodes, so the second one stays idle.
+  // The parameters for --set. Here and in `pairs`, a falsy value leaves its flag out.
+  const parameters = {
+    // A simulation needs two nodes. If the user asks for one, only one serves clients and the other stays idle.
     servers: nodes === 1 && 1,
     concurrency:
       concurrency !== undefined &&
@@ -100,7 +107,7 @@ export function translate(flags: MaelstromFlags, programArgs: readonly string[])
     ["--time-limit", seconds],
     ["--latency", latencyText(latency, flags.latencyDist)],
     ["--topology", workload === "broadcast" && topology],
-    ...Object.entries(settings).map(
+    ...Object.entries(parameters).map(
       ([name, value]) => ["--set", value && `${name}=${value}`] as const,
     ),
     ...partitions(flags, nodes, seconds).map((text) => ["--partition", text] as const),

@@ -25,7 +25,7 @@ export interface CiFlags {
 }
 
 /**
- * Existing files are not changed, so --forks and --history can be added later.
+ * Writes the CI files. Existing files are not changed, so --forks and --history can be added later.
  * @param cwd folder of the package
  * @returns what to do next.
  * @throws InputError when all files exist

@@ -31,6 +31,7 @@ export function writeNode(name: string, from = "starter"): string {
   if (/(^|[/\\])\.*$/.test(name))
     throw new InputError(`NAME must be a name such as members, got ${shown(name)}`);
   if (example === "broadcast") return writeMaelstromProgram(name);
+  // "members", "members.ts" and "members.node" all become "members.node.ts".
   const file = isNodeFile(name) ? name : `${name.replace(/(\.node)?(\.ts)?$/, "")}.node.ts`;
   if (!file.endsWith("ts")) throw new InputError(`NAME must end in .node.ts, got ${shown(name)}`);
   if (existsSync(file)) throw new InputError(`${file} already exists: choose another NAME`);
@@ -38,8 +39,8 @@ export function writeNode(name: string, from = "starter"): string {
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, text, { flag: "wx" });
   const test = `${file.replace(/\.[cm]?ts$/, "")}.test.ts`;
-  const hasTest = existsSync(test);
-  if (!hasTest) writeFileSync(test, testText(basename(file)), { flag: "wx" });
+  const hadTest = existsSync(test);
+  if (!hadTest) writeFileSync(test, testText(basename(file)), { flag: "wx" });
   const path = shellWord(isAbsolute(file) || file.startsWith(".") ? file : `./${file}`);
   const packages = [
     ...(isInstalled("esbuild") ? [] : [`esbuild@${testedVersion("esbuild")}`]),
@@ -50,7 +51,7 @@ export function writeNode(name: string, from = "starter"): string {
   const install = `Install its packages: npm install --save-dev --ignore-scripts ${packages.join(" ")}`;
   return [
     `wrote ${file}`,
-    hasTest ? `left ${test} as it is` : `wrote ${test}`,
+    hadTest ? `left ${test} as it is` : `wrote ${test}`,
     "",
     ...(packages.length === 0 ? [] : [install]),
     `Benchmark it: hearsay run ${path} ${EXAMPLES[example]}`,

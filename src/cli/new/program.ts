@@ -11,11 +11,12 @@ import { shellWord } from "../../shared/shell.js";
 
 interface ProgramTemplate {
   /**
-   * For a library's adapter: the language whose host calls are copied into the folder `hearsay`.
+   * For a library's adapter: the folder in assembly/programs with the host calls, which is copied to `hearsay`.
    */
   readonly calls?: string;
   /** The command that builds the module, run within the folder. */
   readonly build: string;
+  /** The .wasm file that the build creates. */
   readonly module: string;
 }
 

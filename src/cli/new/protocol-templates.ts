@@ -1,9 +1,11 @@
-/** The protocols that `hearsay new protocol --from` writes. Each has a value in a message, a timer and a measure. */
+/** The protocols that `hearsay new protocol --from` writes. Each shows a message field, a timer and a measure. */
 
 export interface Template {
   /** The protocol's rule, for the README. */
   readonly rule: string;
+  /** The source of protocol.ts. */
   readonly declaration: string;
+  /** The source of steps.ts. */
   readonly steps: string;
   /** The scenario file. `own` is the path of the protocol's folder, from that file. */
   readonly comparison: (own: string) => string;

@@ -26,6 +26,7 @@ npx -c "node --test ${name}/*.test.ts"
 \`\`\`
 `;
 
+/** The source of the protocol's test. It adds `trials: 3` to the template's settings, which are an object literal. */
 const test = ({
   test: [title, settings, measure, min, max],
 }: Template): string => `import assert from "node:assert/strict";

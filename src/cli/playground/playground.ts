@@ -1,4 +1,4 @@
-/** The work of `hearsay playground`. */
+/** The work of `hearsay playground`: writes an HTML page that runs simulations in the browser. */
 import { readFileSync, statSync } from "node:fs";
 import { dirname, extname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -9,18 +9,22 @@ import { InputError } from "../../shared/errors.js";
 import type { Result } from "../frame/result.js";
 import { checkFileWritable } from "../terminal/files.js";
 
-/** Writes the page. It may replace an earlier playground, but no other file. */
+/**
+ * Writes the page. It may replace an earlier playground, but no other file.
+ * @param docs the URL or path of the documentation that the page links to
+ */
 export function writePlayground(file: string, docs = installedDocs(file)): Result {
   checkFileWritable("--output", file);
   if (docs === "" || !/^(https?|file):$/.test(URL.parse(docs, "file:///")?.protocol ?? "")) {
     throw new InputError(`--docs must be a web address or a path, got ${shown(docs)}`);
   }
-  const found = statSync(file, { throwIfNoEntry: false });
-  const isStream = found !== undefined && !found.isFile();
+  const existing = statSync(file, { throwIfNoEntry: false });
+  // An output such as /dev/stdout needs no extension.
+  const isStream = existing !== undefined && !existing.isFile();
   if (!isStream && !/^\.html?$/i.test(extname(file))) {
     throw new InputError(`--output must end in .html, got ${shown(file)}`);
   }
-  if (found?.isFile() === true && found.size > 0) {
+  if (existing?.isFile() === true && existing.size > 0) {
     if (!readFileSync(file).includes("<title>hearsay playground</title>")) {
       throw new InputError(
         `--output would replace ${shown(file)}, which is not a playground: name another file`,

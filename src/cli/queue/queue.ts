@@ -1,4 +1,7 @@
-/** The work of `hearsay queue`, and the queue behind `--queue` of run, tune and check. */
+/**
+ * The work of `hearsay queue`, and the connection for `--queue` of run, tune and check. A queue is a PostgreSQL
+ * database in which a "sender" stores trials for "runners" to run. An "engine" names the version of hearsay.
+ */
 import { plural } from "../../report/format.js";
 import { QueueDatabase } from "../../simulator/queue/database.js";
 import { engineName } from "../../simulator/queue/jobs.js";
@@ -69,6 +72,7 @@ async function changeQueue(
   { note, environment, queue }: Context,
 ): Promise<void> {
   const { open, engineName, cancelAll, retryAll } = await queue();
+  // `open` requires a signal. This one is never aborted.
   const { signal } = new AbortController();
   const engine = engineName((await environment()).wasmHash);
   const database = await open(flags.queue, { name: "viewer", engine, note, signal });

@@ -1,4 +1,7 @@
-/** The formats of each kind of record, in one table. Each renderer is loaded at its first use. */
+/**
+ * Finds the renderer for each kind of record and output format. Most records first become a format-neutral document
+ * (`ReportContent`), from which the formats are derived. Each renderer is loaded at its first use.
+ */
 import type { AdviceRecord } from "../../records/advice/record.js";
 import type { BenchRecord } from "../../records/bench/record.js";
 import type { ForeignRun } from "../../records/foreign/record.js";
@@ -25,10 +28,11 @@ export interface RenderOptions extends TimingOptions {
 
 /** Returns a text, or its pieces if it may exceed the maximum length of a string. */
 type Renderer = (
-  found: readonly TaggedRecord[],
+  tagged: readonly TaggedRecord[],
   options: RenderOptions,
 ) => Promise<string | Iterable<string>>;
 
+/** The type of each kind of record. */
 interface Records {
   readonly run: RunRecord;
   readonly sweep: SweepRecord;
@@ -48,32 +52,32 @@ export type Kind = keyof Records;
 export type TaggedRecord = { [K in Kind]: { readonly kind: K; readonly record: Records[K] } }[Kind];
 
 /** Unwraps records whose kind the caller already knows. */
-const recordsIn = <K extends Kind>(found: readonly TaggedRecord[]): Records[K][] =>
-  found.map(({ record }) => record as Records[K]);
+const recordsIn = <K extends Kind>(tagged: readonly TaggedRecord[]): Records[K][] =>
+  tagged.map(({ record }) => record as Records[K]);
 
 /** The default renderers, which derive each format from the record's document. */
 const BY_CONTENT: Readonly<Record<Format, Renderer>> = {
-  html: async (found, options) =>
+  html: async (tagged, options) =>
     (await import("../../report/formats/render-page.js")).renderPage(
-      await contentOf(found, options),
+      await contentOf(tagged, options),
       options.generatedAt,
     ),
-  md: async (found, options) =>
+  md: async (tagged, options) =>
     (await import("../../report/formats/markdown.js")).renderMarkdown(
-      await contentOf(found, options),
+      await contentOf(tagged, options),
     ),
-  csv: async (found, options) =>
-    (await import("../../report/formats/csv.js")).csvText((await contentOf(found, options)).csv()),
-  json: async (found) =>
-    (await import("../../records/record-text.js")).recordText(recordsIn(found)),
-  junit: async (found, options) => {
-    const content = await contentOf(found, options);
+  csv: async (tagged, options) =>
+    (await import("../../report/formats/csv.js")).csvText((await contentOf(tagged, options)).csv()),
+  json: async (tagged) =>
+    (await import("../../records/record-text.js")).recordText(recordsIn(tagged)),
+  junit: async (tagged, options) => {
+    const content = await contentOf(tagged, options);
     const { renderJunit } = await import("../../report/formats/junit.js");
     return renderJunit(`hearsay ${content.kind}`, content.cases());
   },
-  openmetrics: async (found, options) =>
+  openmetrics: async (tagged, options) =>
     (await import("../../report/formats/openmetrics.js")).renderOpenMetrics(
-      (await contentOf(found, options)).families(),
+      (await contentOf(tagged, options)).families(),
     ),
 };
 
@@ -84,6 +88,7 @@ type Documents = {
   ) => Promise<ReportContent>;
 };
 
+/** Builds the document for each kind of record. */
 const DOCUMENTS: Documents = {
   run: async (records, options) => {
     const { runContent } = await import("../../report/documents/run/document.js");
@@ -109,44 +114,45 @@ const DOCUMENTS: Documents = {
 
 /**
  * The document that all formats render.
- * @param found records of one kind, other than messages
+ * @param tagged records of one kind, other than messages
  */
 export function contentOf(
-  found: readonly TaggedRecord[],
+  tagged: readonly TaggedRecord[],
   options: RenderOptions,
 ): Promise<ReportContent> {
-  const make = DOCUMENTS[found[0]!.kind as keyof Documents];
-  return make(recordsIn<never>(found), options);
+  const make = DOCUMENTS[tagged[0]!.kind as keyof Documents];
+  return make(recordsIn<never>(tagged), options);
 }
 
 /** The record kinds that use their own renderers instead of BY_CONTENT. */
 const RENDERERS: Readonly<Partial<Record<Kind, Partial<Record<Format, Renderer>>>>> = {
   messages: {
     // A page shows only one recording.
-    html: async (found, { generatedAt }) =>
+    html: async (tagged, { generatedAt }) =>
       (await import("../../report/documents/microscope/page.js")).renderMicroscope(
-        recordsIn<"messages">(found)[0]!,
+        recordsIn<"messages">(tagged)[0]!,
         generatedAt,
       ),
-    json: async (found) => {
+    json: async (tagged) => {
       const { recordingLines } = await import("../../report/documents/microscope/lines.js");
-      return recordsIn<"messages">(found).flatMap((recording) => [...recordingLines(recording)]);
+      return recordsIn<"messages">(tagged).flatMap((recording) => [...recordingLines(recording)]);
     },
   },
   measure: {
     ...BY_CONTENT,
     // A comment for a pull request, whose length is limited.
-    md: async (found, options) => {
-      const records = recordsIn<"measure">(found);
+    md: async (tagged, options) => {
+      const records = recordsIn<"measure">(tagged);
       const { isOfTasks } = await import("../../report/documents/tasks/document.js");
-      if (isOfTasks(records)) return BY_CONTENT.md(found, options);
+      // Records that compare tasks, not commits, get the ordinary Markdown.
+      if (isOfTasks(records)) return BY_CONTENT.md(tagged, options);
       const { renderTimingComment } = await import("../../report/documents/timing/comment.js");
       return renderTimingComment(records, options);
     },
     // JSON Lines, as the commands write them, so that report and explain can read them.
-    json: async (found) => {
+    json: async (tagged) => {
       const { renderTimingRecord } = await import("../../records/timing/record.js");
-      return recordsIn<"measure">(found).map(renderTimingRecord).join("");
+      return recordsIn<"measure">(tagged).map(renderTimingRecord).join("");
     },
   },
 };
@@ -162,11 +168,11 @@ export function rendererOf(kind: Kind, format: Format): Renderer | undefined {
 
 /** The only page that combines two kinds of record: runs, and the peer-sampling overlays from `hearsay views`. */
 export async function renderRunsWithViews(
-  found: readonly TaggedRecord[],
+  tagged: readonly TaggedRecord[],
   options: RenderOptions,
 ): Promise<string> {
   const { renderReport } = await import("../../report/documents/run/page.js");
-  const runs = found.flatMap((each) => (each.kind === "run" ? [each.record] : []));
-  const views = found.flatMap((each) => (each.kind === "views" ? [each.record] : []));
+  const runs = tagged.flatMap((each) => (each.kind === "run" ? [each.record] : []));
+  const views = tagged.flatMap((each) => (each.kind === "views" ? [each.record] : []));
   return renderReport(runs, { ...options, views, own: ownModules(runs) });
 }

@@ -3,16 +3,18 @@ import { FIRST_TASK } from "../../records/timing/estimate.js";
 import { contentOf, type TaggedRecord, type RenderOptions } from "./kinds.js";
 
 /**
- * Groups records into documents: one per kind of record, except that each sweep gets its own.
+ * Splits records into parts, each of which becomes a document: one per kind of record, but one for each sweep.
  * @param isPage if true, there is also one document for each record of `bench FILE`, whose rows compare tasks, not
  *   commits
  */
-export function partsOf(found: readonly TaggedRecord[], isPage: boolean): TaggedRecord[][] {
+export function partsOf(records: readonly TaggedRecord[], isPage: boolean): TaggedRecord[][] {
   const isAlone = ({ kind, record }: TaggedRecord): boolean =>
     kind === "sweep" || (isPage && kind === "measure" && record.header.commits.base === FIRST_TASK);
-  return [...Map.groupBy(found, (each, index) => (isAlone(each) ? index : each.kind)).values()];
+  // Its index is a unique key, which gives a record a group of its own.
+  return [...Map.groupBy(records, (each, index) => (isAlone(each) ? index : each.kind)).values()];
 }
 
+/** Renders all parts on one page. */
 export async function renderOverview(
   parts: readonly TaggedRecord[][],
   format: "html" | "md",

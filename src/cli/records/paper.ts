@@ -18,7 +18,10 @@ import { contentOf, type TaggedRecord } from "./kinds.js";
 /** "csv" here means curves over time (`--x time`). Plain CSV output, without `--x`, is rendered in kinds.ts. */
 export type PaperFormat = "svg" | "tex" | "tidy" | "csv";
 
-/** @param note receives a line for each thing that the output cannot show */
+/**
+ * @param choice the flags that choose what to show (--measure, --x, --by) and how it looks
+ * @param note receives a line for each thing that the output cannot show
+ */
 export async function renderForPaper(
   found: readonly TaggedRecord[],
   format: PaperFormat,
@@ -28,10 +31,11 @@ export async function renderForPaper(
   const runs = found.flatMap((each) => (each.kind === "run" ? [each.record] : []));
   const sweeps = found.flatMap((each) => (each.kind === "sweep" ? [each.record] : []));
   if (runs.length + sweeps.length === 0) return renderFirstOfPage(found, format, choice, note);
-  const others = new Set(
+  const skippedKinds = new Set(
     found.map(({ kind }) => kind).filter((kind) => !/^(run|sweep)$/.test(kind)),
   );
-  if (others.size > 0) note(`skipping ${listInWords([...others])} records, which have no trials`);
+  if (skippedKinds.size > 0)
+    note(`skipping ${listInWords([...skippedKinds])} records, which have no trials`);
   for (const { id, status } of [...runs, ...sweeps])
     if (status === "partial") note(`record ${id} was interrupted, so trials are missing`);
   const results = resultsOf(runs, sweeps, (field, protocol) =>
@@ -52,12 +56,12 @@ export async function renderForPaper(
 }
 
 function drawFigure(
-  given: Figure,
+  unstyled: Figure,
   look: Look,
   note: (line: string) => void,
   earlierNotes: readonly string[] = [],
 ): string {
-  const { figure, notes } = withLook(given, look);
+  const { figure, notes } = withLook(unstyled, look);
   for (const line of [...earlierNotes, ...notes]) note(line);
   return renderFigure(figure);
 }
@@ -72,8 +76,9 @@ async function renderFirstOfPage(
   const kinds = [...new Set(found.map(({ kind }) => kind))];
   const got = `got ${listInWords(kinds)}`;
   const [choiceFlag] = Object.entries({ measure, x, by }).find(([, value]) => value) ?? [];
-  const flag = format === "tidy" ? "tidy" : choiceFlag;
-  if (flag !== undefined) throw new InputError(`--${flag} requires run or sweep records, ${got}`);
+  const unsupportedFlag = format === "tidy" ? "tidy" : choiceFlag;
+  if (unsupportedFlag !== undefined)
+    throw new InputError(`--${unsupportedFlag} requires run or sweep records, ${got}`);
   if (kinds.length > 1 || kinds[0] === "messages")
     throw new InputError(
       `--${format} requires runs and sweeps, or records of a single kind, ${got}`,

@@ -23,11 +23,12 @@ export async function readRecords(file: string): Promise<TaggedRecord[]> {
     const { parseRecording } = await import("../../records/microscope/record.js");
     return [{ kind: "messages", record: parseRecording(name, text) }];
   }
+  // Anything else is one JSON value: a record, a list of records, or the results of another tool.
   const { readForeign } = await import("../../records/foreign/read.js");
   const content = parseToolJson(name, text);
   const schemas = await schemasByKind();
   const values = Array.isArray(content) ? (content as unknown[]) : [content];
-  // hearsay's records declare their kind; anything else may be another tool's.
+  // hearsay's records have a field `schema` or `scenario`; anything else may be another tool's.
   const isOurs = (value: unknown): boolean =>
     isMapping(value) && ("schema" in value || "scenario" in value);
   if (values.length > 0 && !values.some(isOurs)) {
@@ -36,6 +37,7 @@ export async function readRecords(file: string): Promise<TaggedRecord[]> {
   return values.map((value) => {
     const kind = (value as { kind?: unknown } | null)?.kind;
     const isKnown = typeof kind === "string" && Object.hasOwn(schemas, kind);
+    // A record without a known kind is validated as a run.
     const { parse, as } = schemas[isKnown ? (kind as keyof typeof schemas) : "run"];
     const result = parse.safeParse(value);
     if (result.success) {

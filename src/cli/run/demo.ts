@@ -13,6 +13,7 @@ const WORKERS_MAX = 16;
 /** These two estimate the process's peak memory: Node itself, the report page, and one memory for each backend. */
 const FIXED_BYTES = 400e6;
 const BYTES_PER_NODE = 2000;
+/** The node counts to try, largest first. */
 const SIZES = [1e6, 5e5, 2e5, 1e5, 5e4, 2e4, 1e4];
 
 /**

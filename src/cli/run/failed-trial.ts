@@ -9,7 +9,10 @@ import type { Context } from "../frame/context.js";
 import type { Result } from "../frame/result.js";
 import { logLines } from "./program-notes.js";
 
-/** @param run a command that may throw the failure, or have it as its `exit` */
+/**
+ * @param run a command that may throw the failure, or have it as its `exit`
+ * @param isLogged whether to print the nodes' log (--log)
+ */
 export async function withRepeatLine(
   run: Promise<Result>,
   isLogged: boolean,
@@ -22,6 +25,7 @@ export async function withRepeatLine(
     if (isLogged) for (const line of logLines(seed, log, scenario.nodes)) note(printable(line));
     for (const line of nodeNoteLines(trial)) note(printable(line));
     const args = trialArguments(scenario, seed, at);
+    // An error that `inLines` made keeps its message as separate lines.
     const { lines = [error.message] } = error as { readonly lines?: readonly string[] };
     return args === undefined
       ? error

@@ -7,12 +7,13 @@ import { withLength } from "../../simulator/scenario/length.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 import { mean, sum } from "../../shared/statistics/sum.js";
 
-/** Trials that are run for the forecast, spread over the sizes. */
+/** The number of scenarios that are timed for the forecast ("samples"), spread from the smallest to the largest. */
 const SAMPLES = 5;
+/** The time limit for all samples together. */
 const BUDGET_MS = 20_000;
 /**
- * A trial of known length is sampled with GROWTH times more rounds each time, until a sample takes
- * PART_MS.
+ * A "part" is a trial that is cut short after its first rounds. Each part has GROWTH times the rounds of the previous
+ * one, until a part takes PART_MS.
  */
 const PART_MS = 1000;
 const GROWTH = 3;
@@ -136,12 +137,12 @@ function estimateTrialMs({ bytes }: SizedScenario, samples: readonly Sample[]): 
   // Settings such as the fan-out change the time, but not the memory.
   const sameSize = samples.filter((sample) => sample.bytes === bytes);
   if (sameSize.length > 0) return mean(sameSize, ({ ms }) => ms);
-  const above = samples.findIndex((sample) => sample.bytes >= bytes);
+  const firstLargerIndex = samples.findIndex((sample) => sample.bytes >= bytes);
   const last = samples.at(-1);
   if (last === undefined) return 0;
-  if (above < 0) return (last.ms * bytes) / last.bytes;
-  const high = samples[above]!;
-  const low = samples[above - 1];
+  if (firstLargerIndex < 0) return (last.ms * bytes) / last.bytes;
+  const high = samples[firstLargerIndex]!;
+  const low = samples[firstLargerIndex - 1];
   if (low === undefined) return high.ms;
   return low.ms + ((high.ms - low.ms) * (bytes - low.bytes)) / (high.bytes - low.bytes);
 }

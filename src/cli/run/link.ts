@@ -19,6 +19,7 @@ import { flagLayer, type RunFlags } from "./options.js";
 /** The most characters that the digest and the run's name add to a URL. Neither is known before the run. */
 const ADDED_MAX = 80;
 
+/** The user's arguments after "run", in the form that a playground URL stores. */
 function typedCommand(args: readonly string[]): Command {
   return commandOf(args.slice(args.indexOf("run") + 1));
 }
@@ -48,6 +49,7 @@ export function checkLinkable(
   ] as const;
   const [, reason] = reasons.find(([applies]) => applies) ?? [];
   if (reason !== undefined) throw new InputError(`--link ${reason}`);
+  // Check the URL's length for the worst case, with padding in place of what the run will add.
   const longest = {
     ...typedCommand(args),
     version: packageVersion(),
@@ -58,7 +60,7 @@ export function checkLinkable(
 }
 
 /**
- * One line for each record, on stdout. With --json, which allows nothing else there, the lines go
+ * Prints one playground URL for each record, on stdout. With --json, which allows nothing else there, the lines go
  * to stderr.
  * @param isSuite whether the name stands for several runs, so each URL also names its run
  */
@@ -71,6 +73,7 @@ export function linkOutput(
   if (link === undefined) return {};
   const command = typedCommand(args);
   const lines = records.map(({ scenario, arms: variants }) => {
+    // The digest of the first trial's final state lets the playground check that it repeats the run exactly.
     const digest = variants[0]?.trials.find(({ seed }) => seed === scenario.seed)?.digest;
     const runCommand = withValues(command, PART, isSuite ? [scenario.name] : []);
     return `${link.replace(/#.*/, "")}#${addressText({ ...runCommand, version: packageVersion(), digest })}\n`;

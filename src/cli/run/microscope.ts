@@ -60,6 +60,7 @@ export async function runMicroscope(
   for (const scenario of scenarios) {
     const recording = await recordOnce(scenario, commandText(context.args));
     stored.push(storeRecording(recording, join(flags.out, scenario.name), context));
+    // A trial that violates an invariant ends with an event whose `broken` describes the violation.
     const last = recording.events.at(-1);
     if (last === undefined || !("broken" in last)) continue;
     const repeatCommand = commandText(trialArguments(scenario, scenario.seed, last.at)!);
@@ -68,7 +69,7 @@ export async function runMicroscope(
       `repeat: ${repeatCommand}`,
     );
   }
-  const stories = (): string[] =>
+  const summaries = (): string[] =>
     stored.map(({ recording }) => {
       const { answer, facts, notes } = storyOf(traceOf(recording));
       return [wrapped(answer), ...factLines(facts), ...notes.map(wrapped)].join("\n");
@@ -77,22 +78,22 @@ export async function runMicroscope(
     written: stored.map(({ file }) => file),
     pages: stored.map(({ page }) => page),
     json: () => stored.flatMap(({ recording }) => [...recordingLines(recording)]),
-    summary: () => stories().join("\n\n"),
+    summary: () => summaries().join("\n\n"),
     exit: violationLines.length === 0 ? EXIT.fine : inLines(TrialFailure, violationLines),
   };
 }
 
 /** Refuses flags that do not work here: one trial runs in this process, and gives no verdict. */
 function refuseIncompatibleFlags({ queue, dryRun, goal, strict, link }: RunFlags): void {
-  const others = {
+  const incompatible = {
     "--queue": queue,
     "--dry-run": dryRun,
     "--goal": goal,
     "--strict": strict,
     "--link": link,
   };
-  const [other] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
-  if (other !== undefined) throw new InputError(`--microscope cannot be used with ${other}`);
+  const [flag] = Object.entries(incompatible).find(([, value]) => value !== undefined) ?? [];
+  if (flag !== undefined) throw new InputError(`--microscope cannot be used with ${flag}`);
 }
 
 /** Records the failing case that `hearsay check` found, and returns its message file and page. */

@@ -5,7 +5,9 @@ import { dependenciesOf, manifestIn, projectOf } from "../../../gate/commits/man
 import { shellWord } from "../../../shared/shell.js";
 
 /**
- * @param folder the package's folder, below `top`
+ * @param manager the package manager: npm, pnpm, yarn or bun
+ * @param top the repository's root
+ * @param folder the package's folder, relative to `top`
  * @returns undefined if there is no "build" script
  */
 export function buildLine(manager: string, top: string, folder: string): string | undefined {
@@ -22,13 +24,13 @@ export function buildLine(manager: string, top: string, folder: string): string 
   ];
   if (lines.length > 0) return lines.join(" && ");
   // Some workspaces have one script for all packages.
-  const isShared = needed.size > 0 && hasBuild(workspace);
-  const up = posix.relative(`/${folder}`, `/${workspace}`);
-  return isShared ? `(cd ${up} && ${manager} run build)` : undefined;
+  const hasWorkspaceBuild = needed.size > 0 && hasBuild(workspace);
+  const pathToWorkspace = posix.relative(`/${folder}`, `/${workspace}`);
+  return hasWorkspaceBuild ? `(cd ${pathToWorkspace} && ${manager} run build)` : undefined;
 }
 
 function dependencyLines(manager: string, names: readonly string[]): string[] {
-  // pnpm finds the dependencies of each commit itself.
+  // pnpm needs no names: the filter "{.}^..." selects the dependencies of the package in the current folder.
   if (manager === "pnpm") return names.length === 0 ? [] : ['pnpm --filter "{.}^..." run build'];
   return names.map((name) => {
     const word = shellWord(name, "linux");

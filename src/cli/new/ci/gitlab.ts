@@ -4,6 +4,7 @@ import { join, posix } from "node:path";
 import type { CiFile, Project } from "./project.js";
 import { commentScript, gateCommand, huntMinutes, huntScript, indented, word } from "./script.js";
 
+/** Runs a job for each change: a merge request, or a push to an unprotected branch other than the default one. */
 const CHANGE_RULES = `  rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
     # For a project that has only branch pipelines.
@@ -27,7 +28,7 @@ export function gitlabFile(project: Project): CiFile {
   return includedFile(
     project,
     `.gitlab/${project.name}.yml`,
-    `${jobText(project)}\n${commentJob(project)}`,
+    `${gateJob(project)}\n${commentJob(project)}`,
   );
 }
 
@@ -59,15 +60,16 @@ ${installLines(project)}
   return includedFile(project, `.gitlab/${name}-hunt.yml`, text);
 }
 
+/** A file with instructions for including it in .gitlab-ci.yml. */
 function includedFile(project: Project, path: string, text: string): CiFile {
   const include = `Add to .gitlab-ci.yml:\ninclude:\n  - local: ${path}`;
-  const alone = `
+  const addJobAdvice = `
 The job never starts a pipeline by itself. Add another job too, such as:
 test:
   image: node:24
   script: [${[...project.install, "npm test"].join(", ")}]`;
   const hasJobs = existsSync(join(project.top, ".gitlab-ci.yml"));
-  return { path, text, next: hasJobs ? include : include + alone };
+  return { path, text, next: hasJobs ? include : include + addJobAdvice };
 }
 
 function submodules(top: string): string {
@@ -77,16 +79,17 @@ function submodules(top: string): string {
 /** The install commands. They leave the shell in the package's folder. */
 function installLines({ folder, installFolder, install }: Project): string {
   const cd = (to: string): string[] => (to === "" ? [] : [`cd ${word(`./${to}`)}`]);
-  const before = [
+  const commands = [
     ...cd(installFolder),
     ...install,
     ...cd(posix.relative(`/${installFolder}`, `/${folder}`)),
   ];
-  const items = before.map((line) => (/^[\w ./-]+$/.test(line) ? line : JSON.stringify(line)));
+  // Quote a command if it has characters that YAML might interpret.
+  const items = commands.map((line) => (/^[\w ./-]+$/.test(line) ? line : JSON.stringify(line)));
   return [indented(6, `|\n${REFUSE_TOKEN}`), ...items].map((item) => `    - ${item}`).join("\n");
 }
 
-function jobText(project: Project): string {
+function gateJob(project: Project): string {
   const { name, folder } = project;
   const results = (file: string): string => JSON.stringify(posix.join(folder, "hearsay", file));
   return `# Written by \`hearsay new ci gitlab\`. Benchmarks each change against its target branch.
@@ -108,7 +111,7 @@ ${CHANGE_RULES}
 ${installLines(project)}
   script:
     - |
-      ${indented(6, scriptText(project))}
+      ${indented(6, gateScript(project))}
   artifacts:
     when: always
     expire_in: 30 days
@@ -120,7 +123,7 @@ ${installLines(project)}
 `;
 }
 
-function scriptText(project: Project): string {
+function gateScript(project: Project): string {
   const gate = gateCommand(project, [
     '--base="$base" --budget="$HEARSAY_BUDGET" --out=hearsay',
     "--markdown=hearsay/comment.md --junit=hearsay/junit.xml",
