@@ -14,10 +14,12 @@ export function parameterHint(
   [name, ...args]: readonly string[],
 ): InputError | undefined {
   const command = program.commands.find((each) => each.name() === name);
-  const known = command?.options.map(({ long }) => long) ?? [];
-  const at = args.findIndex((arg) => arg.startsWith("--") && !known.includes(arg.split("=")[0]));
-  if (at < 0 || !known.includes("--set")) return undefined;
-  const [flag = "", inline] = args[at]!.split(/=(.*)/s);
+  const knownFlags = command?.options.map(({ long }) => long) ?? [];
+  const unknownIndex = args.findIndex(
+    (arg) => arg.startsWith("--") && !knownFlags.includes(arg.split("=")[0]),
+  );
+  if (unknownIndex < 0 || !knownFlags.includes("--set")) return undefined;
+  const [flag = "", inlineValue] = args[unknownIndex]!.split(/=(.*)/s);
   const normalised = (word: string): string => word.replaceAll(/[-_]/g, "").toLowerCase();
   // Unless the first argument names a protocol, it is not known yet, so check the parameters of all protocols.
   const named = findProtocol(args[0] ?? "");
@@ -25,7 +27,10 @@ export function parameterHint(
     .flatMap(({ parameters }) => Object.keys(parameters))
     .find((each) => normalised(each) === normalised(flag));
   if (parameter === undefined) return undefined;
-  const value = inline ?? args[at + 1] ?? "";
-  const typed = /^\w[\w.,%/-]{0,40}$/.test(value) ? value : "VALUE";
-  return new InputError(`unknown option ${shown(flag)}; did you mean --set ${parameter}=${typed}?`);
+  const value = inlineValue ?? args[unknownIndex + 1] ?? "";
+  // Repeat the user's value only if it is short and needs no shell quoting.
+  const shownValue = /^\w[\w.,%/-]{0,40}$/.test(value) ? value : "VALUE";
+  return new InputError(
+    `unknown option ${shown(flag)}; did you mean --set ${parameter}=${shownValue}?`,
+  );
 }

@@ -11,8 +11,9 @@ function codeMeasurementOf({ profile, count }: RunFlags): "profile" | "count" | 
 
 /** @param other what the flags cannot be used with */
 export function refuseCodeMeasurement(flags: RunFlags, other: string): void {
-  const watch = codeMeasurementOf(flags);
-  if (watch !== undefined) throw new InputError(`--${watch} cannot be used with ${other}`);
+  const measurement = codeMeasurementOf(flags);
+  if (measurement !== undefined)
+    throw new InputError(`--${measurement} cannot be used with ${other}`);
 }
 
 /**
@@ -23,18 +24,20 @@ export function withCodeMeasurement(
   scenarios: readonly Scenario[],
   flags: RunFlags,
 ): readonly Scenario[] {
-  const watch = codeMeasurementOf(flags);
-  if (watch === undefined) return scenarios;
+  const measurement = codeMeasurementOf(flags);
+  if (measurement === undefined) return scenarios;
+  // `declared` is set only for a program that is a TypeScript node.
   if (scenarios.every(({ protocol }) => protocol.program?.declared === undefined))
     throw new InputError(
-      `--${watch} needs a TypeScript node (NAME.node.ts; docs/typescript-nodes.md)`,
+      `--${measurement} needs a TypeScript node (NAME.node.ts; docs/typescript-nodes.md)`,
     );
   return scenarios.map((scenario) => {
     const { protocol } = scenario;
     const { program } = protocol;
     if (program?.declared === undefined) return scenario;
-    // All bundles have one name in V8, so a sample cannot be traced to its file.
-    if (watch === "profile" && program.mixed !== undefined) refuseCodeMeasurement(flags, "--mix");
-    return { ...scenario, protocol: { ...protocol, program: { ...program, watch } } };
+    // --mix runs several node files. Their bundles all have one name in V8, so a sample cannot be traced to its file.
+    if (measurement === "profile" && program.mixed !== undefined)
+      refuseCodeMeasurement(flags, "--mix");
+    return { ...scenario, protocol: { ...protocol, program: { ...program, watch: measurement } } };
   });
 }

@@ -25,6 +25,7 @@ const MEMORY_SHARE = 0.8;
 export async function runRunner(flags: RunnerFlags, context: Context): Promise<Result> {
   const { note } = context;
   const { open, engineName, serveQueue, versionStates } = await context.queue();
+  // `engine` identifies this build of hearsay. Messages and the queue's state call it the version.
   const engine = engineName((await context.environment()).wasmHash);
   const slots = flags.threads ?? availableParallelism();
   const bytes = flags.memory ?? freeBytes() * MEMORY_SHARE;
@@ -40,7 +41,7 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
       note(
         `running trials for version ${engine}: ${plural(slots, "trial")} at a time, ${formatBytes(bytes)}`,
       );
-      let count = 0;
+      let finishedTrials = 0;
       await serveQueue(database, {
         engine,
         slots,
@@ -48,12 +49,12 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
         untilEmpty: flags.untilEmpty === true,
         signal,
         onEnd(title, outcome) {
-          count++;
+          finishedTrials++;
           if ("failure" in outcome) note(`${title}: ${outcome.failure}`);
           else note(`${title}, seed ${("trial" in outcome ? outcome.trial : outcome).seed}`);
         },
       });
-      note(`ran ${plural(count, "trial")}`);
+      note(`ran ${plural(finishedTrials, "trial")}`);
       return { exit: signal.aborted ? EXIT.interrupted : EXIT.fine };
     } finally {
       await database.close();
@@ -61,6 +62,7 @@ export async function runRunner(flags: RunnerFlags, context: Context): Promise<R
   }, "returning unfinished trials to the queue");
 }
 
+/** The largest memory class that this runner can serve. Each class in SIZES_MIB has its own queue. */
 function largestSizeWithin(memoryMib: number): number {
   return SIZES_MIB.findLast((size) => size <= memoryMib)!;
 }

@@ -60,9 +60,12 @@ function systemText(error: unknown): string | undefined {
   return `${path === undefined ? syscall : pathLabel(path)}: ${cause} (${code})`;
 }
 
-/** A message may contain text from an untrusted file: very long names, or terminal control codes. */
 const LINE_CHARS_MAX = 1000;
 
+/**
+ * Makes a message one printable line of limited length, because it may quote an untrusted file with very long names or
+ * terminal control codes. The first, generous cut only bounds the work of the regular expression.
+ */
 function oneLine(text: string): string {
   const line = printable(
     text

@@ -29,8 +29,8 @@ export function checkFolderWritable(flag: string, folder: string): void {
 }
 
 /**
- * Checks the target of a report or an export. It must not be a record: `report -o reports/*.json`
- * would lose the first one.
+ * Checks the target of a report or an export: like `checkRecordWritable`, but it also refuses to replace a record (a
+ * JSON result file). Otherwise `report -o reports/*.json` would overwrite the first file that the shell lists.
  */
 export function checkFileWritable(flag: string, file: string): void {
   checkRecordWritable(flag, file);
@@ -48,15 +48,15 @@ export function checkRecordWritable(flag: string, file: string): void {
   }
 }
 
-/** A path as a person would type it here. */
+/** A path for messages: relative to the working directory if it lies inside, otherwise unchanged. */
 export function shownPath(file: string): string {
   const path = relative(process.cwd(), file);
   return path === "" ? "." : path.startsWith("..") ? file : path;
 }
 
 /**
- * A terminal gets one line, so that the results above it stay visible. A pipe gets a line for each
- * file.
+ * The "wrote …" message for output files. A terminal gets one line, so that the results above it stay visible. A pipe
+ * gets a line for each file.
  */
 export function wroteText(files: readonly string[], isTerminal = process.stdout.isTTY): string {
   const lines = files.map((file) => `wrote ${shownPath(file)}`);

@@ -19,13 +19,16 @@ export function writePage(wanted: string, html: string): string {
   const folder = dirname(wanted);
   return withFolderLock(folder, () => {
     const file = pageName(wanted);
-    const before = headingOf(file);
-    if (before !== undefined && !isOutdated(before, readHeading(html.slice(0, HEAD_BYTES)))) {
-      const time = before.createdAt.replaceAll(/\.\d+|\W/g, "");
+    const oldHeading = headingOf(file);
+    if (
+      oldHeading !== undefined &&
+      !mayOverwrite(oldHeading, readHeading(html.slice(0, HEAD_BYTES)))
+    ) {
+      const time = oldHeading.createdAt.replaceAll(/\.\d+|\W/g, "");
       renameSync(file, ownName(file.replace(/\.html$/, `-${time}.html`)));
     }
     replaceWhole(file, html);
-    listPages(folder);
+    rewriteIndex(folder);
     return file;
   });
 }
@@ -41,7 +44,7 @@ export function pageName(wanted: string): string {
  * Lists every report of the folder. It does not change an index.html that hearsay did not write.
  */
 export function writeIndex(folder: string): void {
-  withFolderLock(folder, () => listPages(folder));
+  withFolderLock(folder, () => rewriteIndex(folder));
 }
 
 /** Whether the file is an index page that hearsay wrote. */
@@ -49,16 +52,21 @@ export function isIndex(file: string): boolean {
   return readHead(file).includes(`<title>${INDEX_TITLE}</title>`);
 }
 
-/** True when the new page has the same answer, or completes a run that was stopped. */
-function isOutdated(before: PageAbout, now: PageAbout | undefined): boolean {
-  if (before.question !== now?.question) return false;
-  if (before.state !== now.state) return before.state === "partial";
+/**
+ * Whether the earlier page may be overwritten: the new one has the same question and answer, or completes a run that
+ * was stopped ("partial").
+ */
+function mayOverwrite(oldHeading: PageAbout, newHeading: PageAbout | undefined): boolean {
+  if (oldHeading.question !== newHeading?.question) return false;
+  if (oldHeading.state !== newHeading.state) return oldHeading.state === "partial";
   return (
-    before.answer === now.answer && JSON.stringify(before.values) === JSON.stringify(now.values)
+    oldHeading.answer === newHeading.answer &&
+    JSON.stringify(oldHeading.values) === JSON.stringify(newHeading.values)
   );
 }
 
-function listPages(folder: string): void {
+/** Rewrites index.html. The caller must hold the folder's lock. */
+function rewriteIndex(folder: string): void {
   const index = join(folder, INDEX);
   if (lstatSync(index, { throwIfNoEntry: false }) !== undefined && !isIndex(index)) return;
   const entries = readdirSync(folder).flatMap((file): IndexEntry[] => {
@@ -69,6 +77,7 @@ function listPages(folder: string): void {
   replaceWhole(index, renderIndex(entries));
 }
 
+/** The question, answer and time that a report page stores about itself; undefined if hearsay did not write it. */
 function headingOf(file: string): PageAbout | undefined {
   const heading = readHeading(readHead(file));
   const texts: unknown[] = [heading?.question, heading?.answer, heading?.createdAt];

@@ -16,18 +16,19 @@ export interface Begun {
 }
 
 /** @returns ms; undefined while the trials so far do not allow a forecast */
-export function timeLeft({ at, total, backends }: Begun, now: number): number | undefined {
-  const finished = at.length - 1;
+export function timeLeft({ at: begunAt, total, backends }: Begun, now: number): number | undefined {
+  // The last trial that has begun is still running.
+  const finished = begunAt.length - 1;
   // Split the finished trials into an earlier and a later period of `periodTrials` each, a multiple of the number of
   // backends. Leave out the first trial of each backend, which includes its warm-up.
   const periodTrials = Math.floor((finished - backends) / (2 * backends)) * backends;
-  if (periodTrials < 1 || at.length > total) return undefined;
-  const earlierMs = at[finished - periodTrials]! - at[finished - 2 * periodTrials]!;
-  const laterMs = at[finished]! - at[finished - periodTrials]!;
+  if (periodTrials < 1 || begunAt.length > total) return undefined;
+  const earlierMs = begunAt[finished - periodTrials]! - begunAt[finished - 2 * periodTrials]!;
+  const laterMs = begunAt[finished]! - begunAt[finished - periodTrials]!;
   if (Math.max(earlierMs, laterMs) > AGREEMENT_RATIO * Math.min(earlierMs, laterMs))
     return undefined;
   const trialMs = (earlierMs + laterMs) / (2 * periodTrials);
-  const runningMs = now - at[finished]!;
+  const runningMs = now - begunAt[finished]!;
   const leftMs = trialMs * (total - finished) - runningMs;
   const isOverdue = runningMs > AGREEMENT_RATIO * backends * trialMs;
   return isOverdue || leftMs <= 0 ? undefined : leftMs;

@@ -1,6 +1,7 @@
 /**
- * Implements `hearsay tune`: races all combinations of settings against each other, and records the
- * winner.
+ * Implements `hearsay tune`: races all combinations of the swept values against each other, and records the choice:
+ * the combination that meets all goals and is best in the measure of --least. The race calls a combination a
+ * "setting", and identifies it by its index in `tasks`.
  */
 import { join } from "node:path";
 import { firstNames, meantName, shown } from "../../shared/check.js";
@@ -90,6 +91,7 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
     ranges: sweep.ranges,
   });
   const choice = race.choice();
+  // For a goal on an hourly rate: the number of event-free trials that would prove it.
   const unseen = race.unseenTrials();
   const undecided = race.rivals().map(({ setting }) => tasks[setting]!.key);
   const record: SweepRecord = {
@@ -133,7 +135,7 @@ function withRateText(
   );
 }
 
-/** Keeps only the values that the real system accepts. */
+/** Drops the combinations with which the system that the protocol models would refuse to start. */
 function withoutRefusedValues({ ranges, variants }: Sweep, context: Context): Sweep {
   const accepted = variants.filter(({ scenario }) => scenario.refusal === undefined);
   const refusal = variants.find((variant) => !accepted.includes(variant))?.scenario.refusal;
@@ -154,6 +156,7 @@ function exitOf(hasChoice: boolean, undecided: number, { strict }: TuneFlags): n
 }
 
 /**
+ * Finds the measure that --least names.
  * @throws InputError when a combination cannot have the measure, or the measure has no better
  * direction
  */
@@ -171,20 +174,21 @@ function objectiveOf(name: string, tasks: readonly SweepTask[]): Measure {
   );
 }
 
+/** Runs the race until it is decided, --budget is used up, or the user interrupts. */
 async function search(
-  race: Pick<TuneOptions, "tasks" | "least" | "trialsMin" | "trialsMax">,
+  options: Pick<TuneOptions, "tasks" | "least" | "trialsMin" | "trialsMax">,
   { budget, queue }: Pick<TuneFlags, "budget" | "queue">,
   { progress, signal: interrupt, ...names }: Pick<Submission, "wasmHash" | "titleOf"> & Watched,
 ): Promise<Awaited<ReturnType<typeof runSearch>> & { readonly interrupted: boolean }> {
-  const { tasks } = race;
+  const { tasks } = options;
   const signal = AbortSignal.any([interrupt, AbortSignal.timeout(budget)]);
   const note = (line: string): void => progress.note(line);
-  const onTrial = (now: Race): void => {
-    const decided = tasks.length - now.rivals().length;
-    progress.step(stateText(now), Math.min(decided, tasks.length - 1), tasks.length);
+  const onTrial = (raceSoFar: Race): void => {
+    const decided = tasks.length - raceSoFar.rivals().length;
+    progress.step(stateText(raceSoFar), Math.min(decided, tasks.length - 1), tasks.length);
   };
   const tuned = await withRunners(queue, { ...names, tasks, signal, note }, (runTrials) =>
-    runSearch({ ...race, signal, onTrial, ...(runTrials && { runTrials }) }),
+    runSearch({ ...options, signal, onTrial, ...(runTrials && { runTrials }) }),
   );
   return { ...tuned, interrupted: interrupt.aborted };
 }

@@ -1,6 +1,7 @@
 /**
- * The work of `hearsay validate`: choose sources, run their cases in threads, write the record and its page. The
- * cases are in dist/bench/published.js, built from bench/, so that nothing in src/ imports them.
+ * The work of `hearsay validate`: choose sources, run their cases in threads, write the record and its page. A source
+ * is a publication, and a case compares simulation results with its figures. The cases are in
+ * dist/bench/published.js, built from bench/, so that nothing in src/ imports them.
  */
 import { availableParallelism } from "node:os";
 import { pathToFileURL } from "node:url";
@@ -47,16 +48,16 @@ const THREADS_MAX = 4;
  */
 async function runCases(
   ids: readonly string[],
-  count: number,
+  totalCases: number,
   effort: Effort,
   { signal, progress }: Watched,
 ): Promise<ValidatedCase[]> {
   const cases: ValidatedCase[] = [];
   const onMessage = (message: Message): void => {
     if ("result" in message) cases.push(message.result);
-    else progress.step(message.start.join(": "), cases.length, count);
+    else progress.step(message.start.join(": "), cases.length, totalCases);
   };
-  // A full case may have 1e8 nodes, and two of them need too much memory.
+  // With --full a case may have 1e8 nodes, and two such cases at once need too much memory.
   const threads = effort === "full" ? 1 : Math.min(THREADS_MAX, availableParallelism(), ids.length);
   // The last sources are the slowest. When they start first, the threads end together.
   const order = threads === 1 ? ids : ids.toReversed();

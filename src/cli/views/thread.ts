@@ -14,11 +14,12 @@ export interface ViewsWork extends Pick<
   "nodes" | "seed" | "rounds" | "crash" | "backends"
 > {
   readonly names: readonly OverlayName[];
+  /** The number of rounds after the crash. */
   readonly heal: number;
   readonly trials: number;
 }
 
-/** A step begins, a trial has finished, or the settings are refused. */
+/** A step begins, a trial has finished, or the settings are refused. `overlay` is an index into `names`. */
 export type ViewsMessage =
   | { readonly step: string; readonly overlay: number }
   | { readonly overlay: number; readonly trial: ViewTrial; readonly bytesPerNode: number }
@@ -48,11 +49,14 @@ function runAllTrials({ names, trials, seed, backends, heal, ...plan }: ViewsWor
   }
 }
 
+/** Converts a finished trial to its form in the record. */
 function trialOf(finished: OverlayTrial, seed: number, nodeRounds: number): ViewTrial {
-  const { arms: variants, looks, healing, survivors } = finished;
+  // `arms` has one result per backend. `looks` has the graph's measures at selected rounds before the crash.
+  const { arms, looks, healing, survivors } = finished;
+  const [, measuresBeforeCrash] = looks.at(-1)!;
   return {
     seed,
-    arms: variants
+    arms: arms
       .map(({ backend, digests, elapsedMs }) => ({
         backend,
         digests: [...digests] as [string, string],
@@ -67,7 +71,7 @@ function trialOf(finished: OverlayTrial, seed: number, nodeRounds: number): View
       pathLength: measures.pathLength.mean,
       components: measures.components.count,
     })),
-    inDegree: [...looks.at(-1)![1].inDegree.histogram],
+    inDegree: [...measuresBeforeCrash.inDegree.histogram],
     healing: healing.map(({ round, deadLinksPerNode, components }) => ({
       round,
       deadLinksPerNode,

@@ -24,14 +24,14 @@ export async function runViews(
   flags: ViewsFlags,
   context: Context,
 ): Promise<Result> {
-  const chosen = names.map((name) => checkChoice("OVERLAY", name, OVERLAY_NAMES));
-  const wanted = chosen.length === 0 ? OVERLAY_NAMES : [...new Set(chosen)];
+  const namedByUser = names.map((name) => checkChoice("OVERLAY", name, OVERLAY_NAMES));
+  const overlayNames = namedByUser.length === 0 ? OVERLAY_NAMES : [...new Set(namedByUser)];
   const backend = checkChoice("--backend", flags.backend, ["both", "wasm", "ts"] as const);
   const backends: readonly BackendName[] = backend === "both" ? ["wasm", "ts"] : [backend];
-  const topic = chosen.length === 0 ? "all" : wanted.join("-");
+  const topic = namedByUser.length === 0 ? "all" : overlayNames.join("-");
   const targets = recordTargets("views", topic, flags);
   const { nodes, rounds, crash, heal, trials, seed } = flags;
-  const work = { names: wanted, nodes, rounds, crash, heal, trials, seed, backends };
+  const work = { names: overlayNames, nodes, rounds, crash, heal, trials, seed, backends };
   const { overlays, isComplete } = await context.watch(async (watched) => ({
     overlays: await runInThread(work, watched),
     isComplete: !watched.signal.aborted,
@@ -48,17 +48,17 @@ export async function runViews(
     overlays,
   };
   const result = recordResult(record, targets, () => viewsContent([record]), context.stdout);
-  const wrong = overlays.filter(({ digestsEqual }) => digestsEqual === false);
-  if (wrong.length === 0) return result;
+  const differing = overlays.filter(({ digestsEqual }) => digestsEqual === false);
+  if (differing.length === 0) return result;
   return {
     ...result,
-    exit: new TrialFailure(`backends differ in ${wrong.map(({ name }) => name).join(", ")}`),
+    exit: new TrialFailure(`backends differ in ${differing.map(({ name }) => name).join(", ")}`),
   };
 }
 
 /**
- * @returns overlays with the trials that have finished, when the signal ends the thread
- * @throws InputError for settings that the service refuses
+ * @returns the overlays with their trials; only the finished ones if the signal ends the thread early
+ * @throws InputError for settings that an overlay refuses
  */
 async function runInThread(work: ViewsWork, { signal, progress }: Watched): Promise<Overlay[]> {
   const { names, backends } = work;
@@ -83,6 +83,7 @@ async function runInThread(work: ViewsWork, { signal, progress }: Watched): Prom
   return overlays.filter(({ trials }) => trials.length > 0);
 }
 
-function isAgreed({ arms: variants }: ViewTrial): boolean {
-  return new Set(variants.map(({ digests }) => digests.join(" "))).size === 1;
+/** Whether all backends gave the same digests. `arms` has one result per backend. */
+function isAgreed({ arms }: ViewTrial): boolean {
+  return new Set(arms.map(({ digests }) => digests.join(" "))).size === 1;
 }

@@ -117,7 +117,9 @@ export async function runWasm(
 }
 
 interface Effort extends Pick<RowsPlan, "rounds" | "quads" | "seed"> {
+  /** The number of start-up measurements. */
   readonly samples: number;
+  /** Minimum duration of a timed block of calls. A quad is four blocks, two per side. */
   readonly blockMs: number;
   /** Minimum warm-up in a start-up measurement. */
   readonly startMs: number;
@@ -202,7 +204,8 @@ export async function readAgainst(file: string, { moduleSize }: Sampler): Promis
     const { code = "an error" } = error as NodeJS.ErrnoException;
     throw new InputError(`--against must be a readable file, got ${shown(file)} (${code})`);
   }
-  if (!/^\s*[[{]/.test(bytes.subarray(0, 64).toString("latin1"))) {
+  const looksLikeJson = /^\s*[[{]/.test(bytes.subarray(0, 64).toString("latin1"));
+  if (!looksLikeJson) {
     return { ...moduleSize(`--against ${basename(file)}`, bytes), file: basename(file) };
   }
   const records = await readRecords(file);

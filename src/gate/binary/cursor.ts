@@ -35,7 +35,7 @@ export class Cursor {
     throw new MalformedModule(`unexpected end at byte ${this.at}`);
   }
 
-  /** LEB128. Signed and very large numbers are only skipped, so their value does not matter. */
+  /** Reads an unsigned LEB128 number. Signed and very large numbers get a wrong value, but callers only skip those. */
   number(): number {
     let value = 0;
     for (let read = 0, scale = 1; read < NUMBER_BYTES_MAX; read++, scale *= 128) {
@@ -88,6 +88,7 @@ export class Cursor {
     for (let index = 0; index < count; index++) read(index);
   }
 
+  /** Reads a length or an element count, which must fit into 32 bits. */
   #count(): number {
     const value = this.number();
     if (value < 2 ** 32) return value;

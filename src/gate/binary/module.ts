@@ -53,7 +53,7 @@ export class WasmModule {
   readonly bytes: Uint8Array;
   /** In the order of the file. */
   readonly sections: readonly Section[];
-  /** The number of imports of each kind. */
+  /** The number of imports of each kind, indexed by the values of KINDS. */
   readonly imported = [0, 0, 0, 0, 0];
   /** The functions that are not imported, in the order of their indexes. */
   readonly functions: readonly WasmFunction[];
@@ -63,7 +63,7 @@ export class WasmModule {
     this.bytes = bytes;
     this.sections = sectionsOf(bytes);
     this.#each("import", (cursor) => this.imported[skipImport(cursor)]!++);
-    const names = this.#names();
+    const names = this.#readNames();
     const functions: WasmFunction[] = [];
     this.#each("code", (cursor) => {
       const index = this.imported[KINDS.function]! + functions.length;
@@ -103,6 +103,7 @@ export class WasmModule {
     return Buffer.concat([Uint8Array.from(PREAMBLE), ...parts]);
   }
 
+  /** Calls `read` for each entry of a section, and checks that the entries fill it exactly. */
   #each(kind: SectionKind, read: (cursor: Cursor) => void): void {
     const cursor = this.vector(kind);
     cursor.each(() => read(cursor));
@@ -112,7 +113,8 @@ export class WasmModule {
     );
   }
 
-  #names(): ReadonlyMap<number, string> {
+  /** Function index -> name. The name section takes precedence over export names. */
+  #readNames(): ReadonlyMap<number, string> {
     const names = new Map<number, string>();
     this.#each("export", (cursor) => {
       const name = cursor.text();
@@ -120,9 +122,12 @@ export class WasmModule {
       const index = cursor.number();
       if (kind === KINDS.function && !names.has(index)) names.set(index, name);
     });
-    for (const all = this.custom("name"); all !== undefined && all.at < all.end;) {
-      const kind = all.byte();
-      const part = all.part("a list of names");
+    for (
+      const nameSection = this.custom("name");
+      nameSection !== undefined && nameSection.at < nameSection.end;
+    ) {
+      const kind = nameSection.byte();
+      const part = nameSection.part("a list of names");
       if (kind === FUNCTION_NAMES) part.each(() => names.set(part.number(), part.text()));
     }
     return names;
@@ -157,6 +162,7 @@ function sectionsOf(bytes: Uint8Array): Section[] {
  * @returns the kind of the import, a value of KINDS
  */
 function skipImport(cursor: Cursor): number {
+  // The module name, then the import name.
   cursor.part("a name");
   cursor.part("a name");
   const kind = cursor.byte();
@@ -164,7 +170,8 @@ function skipImport(cursor: Cursor): number {
     throw new MalformedModule(`import kinds must be 0 to 4, got ${kind} before byte ${cursor.at}`);
   }
   if (kind === KINDS.table || kind === KINDS.global) cursor.type();
-  // Limits: flags, the minimum, and a maximum if the flags declare one.
+  // A table or memory ends with its limits: flags, the minimum, and a maximum if the flags declare one. A tag ends with
+  // an attribute and a type index, a function with a type index, and a global with its mutability.
   if (kind === KINDS.table || kind === KINDS.memory) cursor.numbers(1 + (cursor.byte() & 1));
   else cursor.numbers(kind === KINDS.tag ? 2 : 1);
   return kind;

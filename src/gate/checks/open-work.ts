@@ -18,7 +18,7 @@ const CALLBACKS: Readonly<Record<string, string>> = {
 const ACCUMULATED_SHARE = 0.75;
 /** Late callbacks are reported once their steps exceed this share of the calls' own steps. */
 const STEPS_SHARE_MIN = 0.2;
-/** How long to wait for a callback: on an idle process, and while its threads work. */
+/** How long to wait for a callback: on an idle process, and while its threads work. `step` is the polling interval. */
 const WAIT_MS = { idle: 250, busy: 5000, step: 10 };
 
 /**
@@ -30,6 +30,7 @@ export async function openWork(
   calls: number,
   takeSteps: () => number,
 ): Promise<string | null> {
+  // Async id -> type, for each resource that had not called back when the calls returned.
   const open = new Map<number, string>();
   const calledBackLate: string[] = [];
   let phase: "calls" | "microtasks" | "waiting" = "calls";
@@ -55,7 +56,7 @@ export async function openWork(
     const accumulated = [...Map.groupBy(open.values(), (type) => type)]
       .filter(([, { length }]) => length >= ACCUMULATED_SHARE * calls)
       .map(([type]) => type);
-    // pbkdf2Sync makes a request too, and a debounce sets a timer in each call. But these never call back.
+    // Accumulated resources count only if they call back. The requests of pbkdf2Sync and a debounce's timers do not.
     const hasCalledBack = (type: string): boolean =>
       calledBackLate.filter((each) => each === type).length >=
       (type in CALLBACKS ? ACCUMULATED_SHARE * calls : 1);
@@ -70,6 +71,7 @@ export async function openWork(
   }
 }
 
+/** Polls until `isDone` or a timeout. The timeout is longer while the process uses over a quarter of a core. */
 async function waitFor(isDone: () => boolean): Promise<void> {
   const start = performance.now();
   for (let isBusy = false; !isDone();) {

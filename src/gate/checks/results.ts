@@ -20,6 +20,7 @@ const TEXT_CHARS_MAX = 30;
 function leavesOf(result: unknown, neutral: (text: string) => string): Leaves {
   const queue: (readonly [string, unknown])[] = [["result", result]];
   const leaves: [string, string][] = [];
+  // Breadth first: the loop also visits the entries that it appends.
   for (const [path, value] of queue) {
     const [text, parts = []] = describe(typeof value === "string" ? neutral(value) : value);
     leaves.push([path, text]);
@@ -31,6 +32,7 @@ function leavesOf(result: unknown, neutral: (text: string) => string): Leaves {
   return leaves;
 }
 
+/** A short text for the value, and its items or fields, each with its path suffix such as "[3]" or ".name". */
 function describe(value: unknown): [text: string, parts?: Iterable<readonly [string, unknown]>] {
   // Round, because the order of floating-point additions changes the last digits.
   if (typeof value === "number")
@@ -84,6 +86,7 @@ export async function resultsOfCalls(
     onResult: (result) => void results.push(leavesOf(result, (text) => folder.neutral(text))),
   });
   try {
+    // `spiedTask` has made the first call.
     await spied.call(calls - 1);
   } finally {
     isCalling = false;

@@ -14,9 +14,10 @@ const PARTS = 4;
  */
 const RISE_MIN = { part: 1.1, alone: 2.2 };
 
-/** A side has the flaw when at least half of its processes show it. */
+/** A side has the flaw when at least half of its rounds show it. Each round runs in a new process. */
 export function slowingFlaws(rounds: readonly MeasuredRound[]): Flaw[] {
   return (["base", "head"] as const).flatMap((side): Flaw[] => {
+    // A quad is four timed blocks. Its `order`, such as "ABBA", gives the side of each.
     const letter = side === "base" ? "A" : "B";
     const rises = rounds.flatMap(({ warmUp, quads }) => {
       const timed = quads.flatMap(({ order, ns }) => ns.filter((_, at) => order[at] === letter));
@@ -33,9 +34,9 @@ export function slowingFlaws(rounds: readonly MeasuredRound[]): Flaw[] {
 function steadyRise(ns: readonly number[]): number | null {
   if (ns.length < 4 * PARTS) return null;
   const edge = (part: number): number => Math.round((part * ns.length) / PARTS);
-  const parts = Array.from({ length: PARTS }, (_, at) =>
+  const bestTimes = Array.from({ length: PARTS }, (_, at) =>
     Math.min(...ns.slice(edge(at), edge(at + 1))),
   );
-  const isSteady = parts.slice(1).every((part, at) => part >= RISE_MIN.part * parts[at]!);
-  return isSteady ? parts.at(-1)! / parts[0]! : null;
+  const isSteady = bestTimes.slice(1).every((part, at) => part >= RISE_MIN.part * bestTimes[at]!);
+  return isSteady ? bestTimes.at(-1)! / bestTimes[0]! : null;
 }

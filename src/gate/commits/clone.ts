@@ -30,6 +30,7 @@ export async function borrowRepository(
   target: string,
   commit: string,
 ): Promise<string> {
+  // git prints one line each: the commit's hash, the hash algorithm, and the path of each of PARTS.
   const args = [commit, "--show-object-format", ...PARTS.flatMap((name) => ["--git-path", name])];
   const [hash = "", format, ...paths] = await gitList(repository, ["rev-parse", ...args]);
   const [objects = "", config = "", ...copied] = paths.map((path) => resolve(repository, path));

@@ -1,7 +1,7 @@
 /**
  * Decides whether a commit needs its own package install. The user's node_modules can be copied only if the lockfile,
  * patches, install scripts and package manager settings are unchanged. pnpm and Yarn 2+ record their install location, so
- * they always install afresh.
+ * they always install afresh. A project is a folder with its own install, and its members are the packages it covers.
  */
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
@@ -45,7 +45,7 @@ export interface Install {
   readonly folder: string;
   /** The shell command that installs the packages. */
   readonly line: string;
-  /** The project's own install scripts. They run afterwards, because they may patch packages. */
+  /** The project's own install scripts. They run afterwards, because they may patch packages (`patches`). */
   readonly scripts: readonly { folder: string; line: string; patches: boolean }[];
   /**
    * The file that makes the install necessary. Null if the packages are the user's, so that a copy can replace the
@@ -59,8 +59,8 @@ export interface Install {
 /** Yarn since version 2 has other flags. */
 const YARN_2 = "yarn install --immutable --mode=skip-build";
 /**
- * Install commands for packages that the user has already installed. Install scripts stay enabled, because they may
- * build add-ons.
+ * Maps the usual install command of pnpm and Yarn 2+ to the one for packages that the user has already installed.
+ * Install scripts stay enabled there, because they may build add-ons.
  */
 const REINSTALL_COMMANDS: Readonly<Record<string, string>> = {
   [YARN_2]: "yarn install --immutable",
@@ -94,6 +94,7 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
     const locks = LOCKFILES.filter(([file]) => existsSync(join(root, folder, file)));
     if ((!isUsed && !isInstalled) || dependencies.length + locks.length === 0) continue;
     const project = { repository, folder, members, locks };
+    // Look for a file that rules out a copy of the user's packages.
     let cause: string | undefined;
     for (const [at, commit] of plan.commits.entries()) {
       cause ??= await changedLock(project, commit);
@@ -216,6 +217,7 @@ function installScripts({ scripts = {} }: Manifest): [name: string, text: string
     .filter(([name, text]) => (name === "prepare" ? text.includes("patch") : text !== ""));
 }
 
+/** The install command: that of the declared package manager's lockfile, else of the first lockfile, else a default. */
 async function installLine(folder: string, locks: typeof LOCKFILES): Promise<string> {
   const [manager = ""] = (manifestIn(folder).packageManager ?? "").split("@");
   const [file, line] = locks.find((lock) => lock[1].startsWith(`${manager} `)) ?? locks[0] ?? [];

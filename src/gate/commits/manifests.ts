@@ -43,7 +43,7 @@ export function manifestIn(folder: string): Manifest {
   return parseManifest(existsSync(file) ? readTextFile(file) : null);
 }
 
-/** Each package that an install fetches, with its range or place. */
+/** Each package that an install fetches, with its version range, path or URL. */
 export function dependenciesOf(manifest: Manifest): Texts {
   return {
     ...manifest.dependencies,

@@ -72,7 +72,10 @@ function findInstallations(repository: string, owners: readonly string[]): Insta
   });
 }
 
-/** A tool's dependencies must not mix with the commit's install, so it is linked from a separate copy. */
+/**
+ * Adds the BENCH_TOOLS that the user has installed and the commit lacks. A tool's dependencies must not mix with the
+ * commit's install, so it is linked from a separate copy.
+ */
 async function addMissingTools(
   installations: readonly Installation[],
   folders: Folders,
@@ -90,7 +93,10 @@ async function addMissingTools(
   for (const tool of missing) linkTo(join(toolsFolder, tool), join(root, tool));
 }
 
-/** Links to installed packages lead into `destination`, and links to workspace packages lead to the commit's sources. */
+/**
+ * Copies node_modules folders below `destination`, and redirects the symbolic links in them: those to installed
+ * packages into `destination`, and those to workspace packages to the commit's sources.
+ */
 async function copyInstallations(
   installations: readonly Installation[],
   destination: string,
@@ -112,8 +118,8 @@ async function copyInstallations(
 }
 
 /**
- * Lets a commit of this package use the checkout's compiled modules (tools/build/cache.ts). Their key is a hash of the
- * sources and the compiler, so an entry cannot be stale. Nothing like that is known about the caches of a user's build.
+ * Lets a commit of hearsay itself use the checkout's compiled modules (tools/build/cache.ts). Their key is a hash of
+ * the sources and the compiler, so an entry cannot be stale. Nothing like that is known about a user's build caches.
  */
 export function shareBuildCache({ repository, root }: Folders): void {
   const cache = join(PACKAGES, ".cache", "hearsay-build");
@@ -142,6 +148,7 @@ function mapped(path: string, mappings: readonly Mapping[]): string {
   return join(to, below(from, path)!);
 }
 
+/** The absolute target of a symbolic link, even of a broken one. */
 export function linkedPath(link: string): string {
   return existsSync(link) ? realpathSync(link) : resolve(dirname(link), fs.readlinkSync(link));
 }
@@ -153,20 +160,20 @@ interface CopyOptions extends Omit<CopyPlan, "installed"> {
 
 /** Existing files belong to the commit, and are not overwritten. */
 async function copyFolder(from: string, to: string, copying: CopyOptions): Promise<void> {
-  const isTop = from.endsWith(sep + PACKAGES);
+  const isNodeModules = from.endsWith(sep + PACKAGES);
   copying.signal?.throwIfAborted();
   const isNew = fs.mkdirSync(to, { recursive: true }) !== undefined;
   for (const entry of fs.readdirSync(from, { withFileTypes: true })) {
     const source = join(from, entry.name);
     const copy = join(to, entry.name);
-    const isCache = isTop && entry.name.startsWith(".") && !INSTALLED.includes(entry.name);
+    const isCache = isNodeModules && entry.name.startsWith(".") && !INSTALLED.includes(entry.name);
     if (!isNew && isThere(copy)) continue;
     if (entry.isFile()) copyFile(source, copy, copying);
     else if (isCache) continue;
     else if (entry.isSymbolicLink()) linkTo(copying.targetOf(linkedPath(source)), copy);
     else if (entry.isDirectory()) await copyFolder(source, copy, copying);
     // The calls are synchronous, which is faster. Ctrl-C is noticed between packages.
-    if (isTop) await nextTurn();
+    if (isNodeModules) await nextTurn();
   }
 }
 
@@ -185,6 +192,7 @@ function copyFile(source: string, copy: string, { isBuilt }: CopyOptions): void 
  */
 function linkFileDependencies(root: string, folder: string): void {
   for (const [name, range] of Object.entries(dependenciesOf(manifestIn(join(root, folder))))) {
+    // Matches "file:PATH", and a bare relative path such as "../lib".
     const place = /^(?:file:|(?=\.\.?(?:\/|$)))(.*)/.exec(range)?.[1];
     if (place === undefined) continue;
     const source = resolve(root, folder, place);

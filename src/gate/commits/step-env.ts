@@ -13,10 +13,10 @@ export interface StepEnv {
 }
 
 /** Each path into the checkout, in any variable, becomes the same path in the commit's folder. */
-export function stepEnv(folders: Folders, given = process.env): StepEnv {
+export function stepEnv(folders: Folders, originalEnv = process.env): StepEnv {
   const { repository, root } = folders;
-  // An install script may write into the folder of hooks.
-  const env = isolatedEnv(given, join(dirname(root), "hooks"));
+  // An install script may write git hooks, so it gets a hooks folder of its own.
+  const env = isolatedEnv(originalEnv, join(dirname(root), "hooks"));
   const emptied = new Set<string>();
   // As in CFLAGS="-I/checkout/include --out=/checkout/a".
   const embeddedPath = embeddedPathPattern(repository);
@@ -51,7 +51,8 @@ function embeddedPathPattern(folder: string): RegExp {
 
 /** @returns the text itself if it is not a path into the checkout */
 function pathInCommit(text: string, { repository, root }: Folders): string {
-  // "//host" is the rest of a URL. The folder for temporary files may lie in the checkout.
+  // Leave "//host", the rest of a URL that was split at its colon. Also leave paths into the commit's temporary folder,
+  // which may itself lie in the checkout.
   if (!isAbsolute(text) || /^\/\/[^/]/.test(text) || below(dirname(root), text) !== null)
     return text;
   const place = below(repository, text) ?? below(repository, withoutLinks(text));
@@ -71,15 +72,15 @@ function redirectPath(text: string, folders: Folders, onEmptied: () => void): st
   const path = pathInCommit(text, folders);
   if (path === text || !existsSync(text) || existsSync(path)) return path;
   const stats = fs.statSync(text);
-  const isInstalled = below(folders.root, path)!.split(sep).includes(PACKAGES);
+  const isInNodeModules = below(folders.root, path)!.split(sep).includes(PACKAGES);
   if (stats.isDirectory()) {
-    if (isInstalled) return path;
+    if (isInNodeModules) return path;
     fs.mkdirSync(path, { recursive: true });
     onEmptied();
     return path;
   }
   const isExecutable = (stats.mode & 0o100) !== 0;
-  if (isInstalled || !stats.isFile() || isExecutable) return text;
+  if (isInNodeModules || !stats.isFile() || isExecutable) return text;
   fs.cpSync(text, path, { dereference: true });
   return path;
 }

@@ -23,7 +23,7 @@ export async function runStep(program: string, options: StepOptions): Promise<vo
     stdio: ["ignore", "pipe", "pipe"],
     detached: process.platform !== "win32",
   });
-  const end = (): void => {
+  const killStep = (): void => {
     try {
       // The process never started.
       if (child.pid === undefined) return;
@@ -34,23 +34,23 @@ export async function runStep(program: string, options: StepOptions): Promise<vo
       child.kill("SIGKILL");
     }
   };
-  signal?.addEventListener("abort", end);
+  signal?.addEventListener("abort", killStep);
   // The build also ends when this process ends suddenly. Otherwise it would write into a removed folder.
-  process.prependOnceListener("exit", end);
-  let text = "";
+  process.prependOnceListener("exit", killStep);
+  let output = "";
   // Some compilers print errors on stdout.
   for (const stream of [child.stdout, child.stderr]) {
     stream.setEncoding("utf8").on("data", (chunk: string) => {
-      text = (text + chunk).slice(-OUTPUT_CHARS);
+      output = (output + chunk).slice(-OUTPUT_CHARS);
     });
   }
   try {
-    if (signal?.aborted === true) end();
+    if (signal?.aborted === true) killStep();
     const [code] = (await once(child, "close")) as [number | null];
-    if (code !== 0) throw new Error(text);
+    if (code !== 0) throw new Error(output);
   } finally {
-    signal?.removeEventListener("abort", end);
-    process.off("exit", end);
+    signal?.removeEventListener("abort", killStep);
+    process.off("exit", killStep);
   }
 }
 
@@ -61,7 +61,7 @@ const OUTPUT_CHARS = 10_000;
  * The first output line that mentions an error, ignoring file names such as errors.js. The last line is only a fallback,
  * because Node ends with its version and compilers with an error count.
  */
-export function errorLineOf(text: string): string {
-  const lines = text.trim().split("\n");
+export function errorLineOf(output: string): string {
+  const lines = output.trim().split("\n");
   return (lines.find((line) => /error\b|\bERR_PNPM/i.test(line)) ?? lines.at(-1) ?? "").trim();
 }

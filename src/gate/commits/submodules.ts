@@ -13,6 +13,7 @@ async function fillSubmodules(repository: string, root: string): Promise<string[
   if (!existsSync(join(root, ".gitmodules"))) return [];
   const empty: string[] = [];
   for (const entry of await gitList(root, ["ls-tree", "-r", "-z", "HEAD"])) {
+    // Mode 160000 marks a submodule.
     const [, commit, path] = /^160000 commit (\w+)\t(.*)$/s.exec(entry) ?? [];
     if (commit === undefined || path === undefined) continue;
     try {

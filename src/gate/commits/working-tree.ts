@@ -15,6 +15,7 @@ export interface Edit {
 /** Changed, removed and new files of the whole repository, without ignored files and packages. */
 export async function editsOf(folder: string): Promise<readonly Edit[]> {
   const status = ["status", "--porcelain=v1", "-z", "--untracked-files=all", "--no-renames"];
+  // Each entry is "XY PATH", where the status XY is "??" for an untracked file.
   return (await gitList(folder, status))
     .map((entry) => ({ path: entry.slice(3), isTracked: !entry.startsWith("??") }))
     .filter(({ path }) => !path.split("/").includes("node_modules"));
@@ -35,6 +36,7 @@ export async function copyEdits(repository: string, root: string): Promise<void>
   }
 }
 
+/** Copies a submodule or other nested repository: its HEAD, then its own edits. */
 async function copyRepository(from: string, to: string): Promise<void> {
   const head = await git(from, ["rev-parse", "--verify", "HEAD"]).catch(() => null);
   if (head !== null) await cloneAt(from, to, head.trim());

@@ -16,7 +16,11 @@ const PACKAGE_CACHE = /^\.(cache|vite|tmp)/;
 
 export interface TreeEntry {
   readonly path: string;
-  /** A "shared" entry becomes a symbolic link to the original, and an "installed" file a hard link. */
+  /**
+   * How the entry gets into the copy. A "folder" is created and a "file" copied. An "installed" file (of a package)
+   * becomes a hard link, and a "shared" entry a symbolic link to the original. A "link" is a symbolic link already, and
+   * is recreated to point to its target's copy, if there is one.
+   */
   readonly kind: "folder" | "file" | "installed" | "link" | "shared";
 }
 
@@ -69,7 +73,7 @@ export function oversizedFiles(
   return oversized;
 }
 
-/** @returns null if the entry is left out */
+/** The kind of an entry outside node_modules; null if it is left out. */
 function ownKind(entry: Dirent): TreeEntry["kind"] | null {
   // The folder for temporary files may be inside the project.
   if (entry.name === ".git" || /^hearsay-tree-\d+-/.test(entry.name)) return null;
@@ -80,11 +84,12 @@ function ownKind(entry: Dirent): TreeEntry["kind"] | null {
   return entry.isDirectory() && !existsSync(join(path, "CACHEDIR.TAG")) ? "folder" : "shared";
 }
 
+/** The kind of an entry inside node_modules; null if it is left out. */
 function installedKind(entry: Dirent, sharesPackages: boolean): TreeEntry["kind"] | null {
-  const isTop = basename(entry.parentPath) === PACKAGES;
-  if (isTop && PACKAGE_CACHE.test(entry.name)) return null;
+  const isDirectlyInNodeModules = basename(entry.parentPath) === PACKAGES;
+  if (isDirectlyInNodeModules && PACKAGE_CACHE.test(entry.name)) return null;
   if (entry.isSymbolicLink()) return "link";
-  if (entry.isFile()) return isTop ? "file" : "installed";
+  if (entry.isFile()) return isDirectlyInNodeModules ? "file" : "installed";
   const isScope = entry.name.startsWith("@");
   return entry.isDirectory() && (isScope || !sharesPackages) ? "folder" : "shared";
 }

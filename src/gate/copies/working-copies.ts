@@ -57,10 +57,12 @@ export async function withWorkingCopies<T>(
 async function copySide(root: string, suites: readonly string[], mirror: string): Promise<string> {
   const folders = suiteFiles(root, suites).map((file) => realpathSync(join(root, file, "..")));
   const projects = [...new Set([root, ...folders].map(projectTop))];
-  const containing = (path: string) => projects.filter((top) => below(top, path) !== null);
-  const tops = projects.filter((top) => containing(top).length === 1);
+  const projectsContaining = (path: string) => projects.filter((top) => below(top, path) !== null);
+  // Only the outermost projects are copied: those that no other project contains.
+  const tops = projects.filter((top) => projectsContaining(top).length === 1);
   const mirrored = (path: string): string => join(mirror, path.slice(parse(path).root.length));
-  const relocate = (path: string): string => (containing(path).length > 0 ? mirrored(path) : path);
+  const relocate = (path: string): string =>
+    projectsContaining(path).length > 0 ? mirrored(path) : path;
   const entries = tops.flatMap(listTree);
   const oversized = oversizedFiles(entries);
   for (const { path, kind } of entries) {

@@ -75,6 +75,7 @@ function redirectVariables(trees: readonly CopiedTree[]): void {
   }
 }
 
+/** Returns a function that checks the target of one node:fs call: it throws, records the path, or lets it pass. */
 function writeChecker(trees: readonly CopiedTree[]): (call: string, target: unknown) => void {
   const writable = [...trees.map(({ copy }) => copy), cacheFolder("wasm", "")].map(realPath);
   const temporary = realPath(tmpdir());
@@ -82,7 +83,8 @@ function writeChecker(trees: readonly CopiedTree[]): (call: string, target: unkn
     // A descriptor was checked when it was opened.
     if (typeof target !== "string" && !Buffer.isBuffer(target) && !(target instanceof URL)) return;
     const given = target instanceof URL ? fileURLToPath(target) : resolve(String(target));
-    if (/^\/dev\/(?!shm\/)/.test(given) || (call === "mkdir" && fs.existsSync(given))) return;
+    const isDevice = /^\/dev\/(?!shm\/)/.test(given);
+    if (isDevice || (call === "mkdir" && fs.existsSync(given))) return;
     const path = ON_LINKS.includes(call) ? inRealFolder(given) : realPath(given);
     if (!ON_LINKS.includes(call) && isSharedPackageFile(path)) throw blockedWrite(path);
     if (writable.some((folder) => isIn(folder, path))) return;
@@ -127,6 +129,7 @@ function realPath(path: string): string {
   }
 }
 
+/** Resolves the symbolic links in a path, except in its last part. */
 function inRealFolder(path: string): string {
   return join(realPath(dirname(path)), basename(path));
 }

@@ -74,17 +74,17 @@ export function shortDigest(content: string | Uint8Array): string {
 function tokensOf(source: string, { startOffset, endOffset }: Span): Token[] {
   const code = source.slice(startOffset, endOffset);
   const tokens: Token[] = [];
-  let read = 0;
+  let tokenizedChars = 0;
   try {
     for (const { type, start, end } of tokenizer(code, { ecmaVersion: "latest" })) {
       const text = normalizeToken(type.label, code.slice(start, end), tokens.at(-1));
       tokens.push({ at: startOffset + start, text });
-      read = end;
+      tokenizedChars = end;
     }
   } catch {
     // The syntax is newer than the tokenizer. Words and symbols are a good approximation of tokens.
-    for (const { 0: text, index } of code.slice(read).matchAll(/[\w$]+|\S/g)) {
-      tokens.push({ at: startOffset + read + index, text });
+    for (const { 0: text, index } of code.slice(tokenizedChars).matchAll(/[\w$]+|\S/g)) {
+      tokens.push({ at: startOffset + tokenizedChars + index, text });
     }
   }
   return tokens;
@@ -103,6 +103,7 @@ function normalizeToken(label: string, word: string, previous: Token | undefined
 /** For each `while` and `for (;;)`: the first token that runs in every pass, and the first token of the body. */
 function loopHeads(tokens: readonly Token[]): [from: number, body: number][] {
   const heads: [number, number][] = [];
+  // A stack of the open parentheses, each with the word before it. A `for` repeats from its first semicolon.
   const open: { readonly word: string | undefined; from: number | null }[] = [];
   for (const [index, { text }] of tokens.entries()) {
     if (text === "(") {

@@ -40,14 +40,14 @@ export function workOf(
   changedFiles: readonly string[],
 ): RowWork {
   const { base, head } = first;
-  const unsteady = new Set(
+  const unrepeatedKeys = new Set(
     again === null ? [] : [...unrepeated(base, again.base), ...unrepeated(head, again.head)],
   );
-  const isSteady = (one: FunctionCount | undefined): boolean =>
-    one === undefined || !unsteady.has(functionKey(one));
+  const isRepeated = (one: FunctionCount | undefined): boolean =>
+    one === undefined || !unrepeatedKeys.has(functionKey(one));
   const matched = matches(first);
   const functions = matched
-    .filter((match) => isSteady(match.base) && isSteady(match.head))
+    .filter((match) => isRepeated(match.base) && isRepeated(match.head))
     .map((match) => functionWork(match, head.calls));
   const outside = changedOutside(base, head);
   const uncounted = head.uncounted ?? base.uncounted;
@@ -65,7 +65,7 @@ export function workOf(
     head: stepsOf(head) / head.calls,
     isEqual: haveEqualCounts(first),
     ...(isUnedited && { isUnedited }),
-    isRepeatable: unsteady.size === 0,
+    isRepeatable: unrepeatedKeys.size === 0,
     changedFileCount: changedFiles.length,
     changedFiles: changedFiles.slice(0, FILES_MAX),
     unseen: head.unseen ?? base.unseen,
@@ -104,6 +104,7 @@ function matches(sides: Sides<Counts>): Match[] {
 
 /** Keys of the functions whose counts differ between two processes of one side. */
 function unrepeated(first: Counts, second: Counts | null): string[] {
+  // This placeholder matches no function, but makes the list non-empty, so the row counts as not repeatable.
   if (second === null) return ["the second count failed"];
   const [one, other] = [first, second].map(
     ({ functions }) => new Map(functions.map((each) => [functionKey(each), each.steps])),
@@ -121,6 +122,7 @@ function functionWork({ base, head }: Match, calls: number): FunctionWork {
     base: (base?.steps ?? 0) / calls,
     head: (head?.steps ?? 0) / calls,
     isEdited,
+    // The head's new or edited version has more code that never ran than the base's.
     hasIdleCode:
       head !== undefined && head.code !== base?.code && head.skipped > (base?.skipped ?? 0),
   };

@@ -23,6 +23,7 @@ const READERS = {
 type ReadKind = keyof typeof READERS;
 /** These read files without a call of node:fs that names each of them. */
 const BULK_READERS = ["cp", "glob"];
+/** These modules read files in native code, without node:fs. */
 const NATIVE_READERS = ["node:sqlite", "node:wasi", "node:ffi"];
 
 /** A file that runs as a script when it is imported. */
@@ -35,16 +36,19 @@ const VARIABLES = "(environment variables)";
 
 export class FileLog {
   readonly #folder: SideFolder;
+  /** Keyed by "NAME DIGEST", because a file may have several digests. */
   readonly #files = new Map<string, readonly [name: string, digest: string]>();
   /** Digest -> absolute path. */
-  readonly #paths = new Map<string, string>();
+  readonly #pathByDigest = new Map<string, string>();
   /** Reads that are already recorded, as "KIND PATH". */
-  readonly #known = new Set<string>();
+  readonly #recordedReads = new Set<string>();
   /** The repository's scripts, whose comments do not count. */
   readonly #scripts: { readonly name: string; readonly source: string }[] = [];
   /** Results of Function.prototype.toString, which expose comments to the code, and whether each has been recorded. */
   readonly #functionTexts = new Map<string, boolean>();
+  /** Why the list of files may be incomplete. Set by `hide`. */
   #unseen: string | null = null;
+  /** Why the step counts miss some work. Set by `miss`. */
   #uncounted: string | null = null;
   #isPaused = false;
 
@@ -92,21 +96,24 @@ export class FileLog {
     });
   }
 
-  /** @param path what a program gave to node:fs; descriptors were recorded when they were opened */
+  /**
+   * Records a read of a file, with its digest.
+   * @param path what a program gave to node:fs; descriptors were recorded when they were opened
+   */
   note(path: unknown, what: ReadKind = "content"): void {
     if (this.#isPaused) return;
     const isText = typeof path === "string" || Buffer.isBuffer(path);
     const isUrl = path instanceof URL && path.protocol === "file:";
     if (!isText && !isUrl) return;
     const file = isUrl ? fileURLToPath(path) : resolve(String(path));
-    if (this.#known.has(`${what} ${file}`)) return;
-    this.#known.add(`${what} ${file}`);
+    if (this.#recordedReads.has(`${what} ${file}`)) return;
+    this.#recordedReads.add(`${what} ${file}`);
     const name = this.#folder.nameOf(file);
     if (name === null) return;
     const digest = this.unnoted(() => digestOf(file, what));
     if (digest === null) return this.hide(`reads ${name}, which cannot be compared`);
     this.add(name, digest);
-    this.#paths.set(digest, file);
+    this.#pathByDigest.set(digest, file);
   }
 
   /** Records a script by its running source, which may differ from its file: Vite inserts constants and other files. */
@@ -129,7 +136,7 @@ export class FileLog {
 
   /** The path of a file with these bytes that this thread has read. */
   pathOf(bytes: Uint8Array): string | undefined {
-    return this.#paths.get(shortDigest(bytes));
+    return this.#pathByDigest.get(shortDigest(bytes));
   }
 
   /** Records work that cannot be counted. Such work may also read files. */

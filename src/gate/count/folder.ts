@@ -6,7 +6,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 export class SideFolder {
   /** The top folder of the repository. */
   readonly top: string;
-  /** The root's path, with and without resolved symbolic links. */
+  /** `top`, with and without resolved symbolic links. */
   readonly #tops: readonly string[];
 
   /** @param root a side's folder, which may be one part of a workspace */

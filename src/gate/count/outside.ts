@@ -24,6 +24,7 @@ const CALLS_MIN = 16;
 /** The most functions that are reported for the first calls, and for deferred work. */
 const NAMED_MAX = 5;
 
+/** Selects the functions that ran outside the steady state, which is the last half of the calls. */
 export function outsideOf({ early, late, after }: Phases, calls: number): Outside {
   const steadySteps = new Map(late.functions.map((one) => [functionKey(one), one.steps]));
   const deferred = sumCounts(after).functions;
@@ -41,14 +42,14 @@ export function changedOutside(base: RowCounts, head: RowCounts): OutsideWork[] 
   const baseFunctions = [...base.functions, ...first, ...after];
   const baseCodes = new Set(baseFunctions.map(({ code }) => code));
   const baseNames = new Set(baseFunctions.map(({ file, name }) => `${file} ${name}`));
-  const wasDeferred = new Set(after.map(({ code }) => code));
+  const baseDeferredCodes = new Set(after.map(({ code }) => code));
   const isEdited = ({ code, file, name }: FunctionCount): boolean =>
     !baseCodes.has(code) && name !== "" && baseNames.has(`${file} ${name}`);
   // An unrelated timer may fire on one side only, but its work does not grow with the number of calls.
   const growsWithCalls = ({ steps }: FunctionCount): boolean => steps >= head.calls / 2;
   const found = {
     after: (head.outside?.after ?? []).filter(
-      (one) => !wasDeferred.has(one.code) && (isEdited(one) || growsWithCalls(one)),
+      (one) => !baseDeferredCodes.has(one.code) && (isEdited(one) || growsWithCalls(one)),
     ),
     first: (head.outside?.first ?? []).filter(
       ({ code, file }) => !baseCodes.has(code) && !file.includes("node_modules/"),

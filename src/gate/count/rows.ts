@@ -1,4 +1,7 @@
-/** Derives verdicts from step counts, for benchmarks whose work is identical and for runs with `--count`. */
+/**
+ * Derives verdicts from step counts, for benchmarks whose work is identical and for runs with `--count`. A row is one
+ * benchmark on base and head. Its `kind` is "wall" if it is judged by time, and "count" with `--count`.
+ */
 import type { TimingRow, Verdict } from "../../records/timing/record.js";
 import { isSameWork, workDelta } from "../../records/timing/work.js";
 
@@ -23,6 +26,7 @@ export function countVerdict(
   if (!work.isRepeatable) return inconclusive("its counts are not repeatable");
   if (work.uncounted !== null) return inconclusive(`it ${work.uncounted}`);
   if (delta === null) return inconclusive("one side runs only built-in functions");
+  // `delta` is a log ratio, so convert the floor (the smallest relative change that matters) to that scale.
   const margin = Math.log1p(verdict.floor);
   const state = delta > margin ? "regressed" : delta < -margin ? "improved" : "equivalent";
   const mayMissChange = state === "equivalent" && work.isEqual && work.changedFileCount > 0;

@@ -41,6 +41,7 @@ export class Script {
   readonly #folder: SideFolder;
   readonly #mapUrl: string;
   #lineStarts: readonly number[] | undefined;
+  /** Undefined until it is first needed; null if there is no readable source map. */
   #map: SourceFinder | null | undefined;
 
   constructor(folder: SideFolder, url: string, source: string) {
@@ -65,15 +66,18 @@ export class Script {
     return this.#folder.neutral(this.source.replace(this.#mapUrl, ""));
   }
 
-  /** @param inferred V8's name of the function that begins at `offset` */
+  /**
+   * The name, source file and line of the function that begins at `offset`.
+   * @param inferred V8's name for the function
+   */
   placeAt(offset: number, inferred: string): SourceLocation {
     // For a function without a name, V8 may join the words before it: "bench.add.digest".
     const name = /\..*\./.test(inferred) && !inferred.includes(".prototype.") ? "" : inferred;
     // A bundler may have changed the name. The source map has the original at the name's position.
     const keyword = /^(async\s+)?function[\s*]*/.exec(this.source.slice(offset, offset + 40));
-    const isDeclared =
-      name !== "" && this.source.startsWith(name, offset + (keyword?.[0].length ?? 0));
-    const at = offset + (isDeclared ? (keyword?.[0].length ?? 0) : 0);
+    const nameOffset = offset + (keyword?.[0].length ?? 0);
+    const isDeclared = name !== "" && this.source.startsWith(name, nameOffset);
+    const at = isDeclared ? nameOffset : offset;
     const starts = this.#starts();
     const line = starts.findLastIndex((start) => start <= at);
     if (this.#map === undefined) this.#map = sourceFinder(this.#folder, this.#mapUrl, this.url);
@@ -133,7 +137,7 @@ export class Scripts {
   readonly #folder: SideFolder;
   readonly #parsed = new Map<string, Debugger.ScriptParsedEventDataType>();
   readonly #scripts = new Map<string, Script>();
-  #fresh: string[] = [];
+  #freshIds: string[] = [];
   #isPaused: boolean;
 
   /**
@@ -147,7 +151,7 @@ export class Scripts {
     session.on("Debugger.scriptParsed", ({ params }) => {
       if (this.#isPaused || skips(params.url) || params.url.startsWith("wasm:")) return;
       this.#parsed.set(params.scriptId, params);
-      this.#fresh.push(params.scriptId);
+      this.#freshIds.push(params.scriptId);
     });
     post(session, "Debugger.enable");
     post(session, "Debugger.setSkipAllPauses", { skip: true });
@@ -166,8 +170,8 @@ export class Scripts {
 
   /** Scripts that were compiled since the last call. */
   takeFresh(): readonly Script[] {
-    const fresh = this.#fresh;
-    this.#fresh = [];
+    const fresh = this.#freshIds;
+    this.#freshIds = [];
     return fresh.map((id) => this.get(id)!);
   }
 

@@ -1,4 +1,9 @@
-/** Counts the work of benchmarks inside a child process, which handles all those of one file in turn. */
+/**
+ * Counts the work of benchmarks inside a child process, which handles all those of one file in turn. Work is counted in
+ * steps: executed JavaScript tokens and WebAssembly instructions. A variant is one side's version of a benchmark.
+ *
+ * The phases are: loading, the first call, the middle calls, the last half of the calls, and work left to timers.
+ */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { artifact } from "../../shared/artifacts.js";
 import { inspection } from "../processes/inspection.js";
@@ -55,11 +60,11 @@ export async function countRow(
     const loop = thread.scripts.unnoted(() => variant.newLoop());
     const call = (count: number): unknown => loop(variant.run, count);
     const loading = await take("own");
-    const timers = timerCount();
+    const timersBefore = timerCount();
     thread.reseed();
     const first = await countCalls(() => call(1));
     const { calls, middle, last } = await countFurtherCalls(call, extent, stepsOf(first.all));
-    const deferred = await countDeferredWork(timers);
+    const deferred = await countDeferredWork(timersBefore);
     // Deferred work depends on timers, so its steps are not repeatable. Keep only its files.
     const parts = [
       first.all,
@@ -79,7 +84,7 @@ export async function countRow(
   }
 }
 
-/** The counts of all threads since the last call. */
+/** The counts of all threads since the last call. "own" limits this thread's to named functions outside packages. */
 async function take(wanted?: "own"): Promise<Counts> {
   const others = await counters!.workers.take();
   return sumCounts([counters!.thread.take(wanted), others]);
@@ -87,8 +92,9 @@ async function take(wanted?: "own"): Promise<Counts> {
 
 interface Observed {
   readonly all: Counts;
-  /** `late` is the work done until the calls returned, and `after` the work of promises that they left pending. */
+  /** The part of `all` that ran until the calls returned. For the last calls, this is `Phases.late`. */
   readonly late: Counts;
+  /** The rest: the work of promises that synchronous calls left pending. */
   readonly after: readonly Counts[];
 }
 
@@ -111,12 +117,12 @@ function timerCount(): number {
 
 /**
  * Runs and counts what the calls have left to the event loop.
- * @param timers their number before the calls
+ * @param timersBefore the number of active timers before the calls
  */
-async function countDeferredWork(timers: number): Promise<Counts> {
+async function countDeferredWork(timersBefore: number): Promise<Counts> {
   const end = performance.now() + TIMERS_MS.most;
   await nextTurn();
-  while (timerCount() > timers && performance.now() < end) await sleep(TIMERS_MS.step);
+  while (timerCount() > timersBefore && performance.now() < end) await sleep(TIMERS_MS.step);
   return counters!.thread.take();
 }
 

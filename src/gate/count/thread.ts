@@ -22,7 +22,7 @@ export class ThreadCounter {
   readonly files: FileLog;
   readonly scripts: Scripts;
   readonly #wasm: WasmCounts;
-  readonly #known = new WeakMap<Script, ScriptFunctions>();
+  readonly #functionsByScript = new WeakMap<Script, ScriptFunctions>();
   #random = uniform(1);
 
   /**
@@ -73,8 +73,12 @@ export class ThreadCounter {
     functions: readonly Profiler.FunctionCoverage[],
     wanted: Wanted,
   ): FunctionCount[] {
-    const known: ScriptFunctions = this.#known.get(script) ?? { spans: new Map(), read: new Map() };
-    this.#known.set(script, known);
+    const known: ScriptFunctions = this.#functionsByScript.get(script) ?? {
+      spans: new Map(),
+      read: new Map(),
+    };
+    this.#functionsByScript.set(script, known);
+    // V8's first range of a function spans the whole function. The others are its blocks.
     for (const { ranges } of functions) known.spans.set(keyOf(ranges[0]!), ranges[0]!);
     const spans = [...known.spans.values()];
     const isOwn = !script.file.includes("node_modules/");

@@ -30,12 +30,13 @@ export function repeatCommand(
     readonly trials: number;
   },
 ): string | undefined {
-  const flags = ranges.map(({ field }, index) => flagWith(field, values[index]!, settings));
-  if (flags.some((flag) => flag === undefined)) return undefined;
-  // A fault from a flag is added to those of a file, so it cannot replace one.
-  // A list of faults in a flag looks like "3@5s,4@5s".
+  const chosenFlags = ranges.map(({ field }, index) => flagWith(field, values[index]!, settings));
+  if (chosenFlags.some((flag) => flag === undefined)) return undefined;
+  // A swept fault that no flag lists (as in "3@5s,4@5s") comes from the scenario file. A fault flag cannot select one
+  // of its values, because faults from flags are added to those of the file.
   const hasFaultList = args.some((arg) => /@.*,.*@/.test(arg));
   if (!hasFaultList && ranges.some(({ field }) => field in FAULTS)) return undefined;
+  // Remove the swept flags and DROPPED_FLAGS. Unless written as --flag=value, the value is the next argument.
   const keptArgs: string[] = [];
   for (let at = 0; at < args.length; at++) {
     const [name = "", inline] = args[at]!.split(/=(.*)/s);
@@ -44,7 +45,8 @@ export function repeatCommand(
     if (!isSwept && !DROPPED_FLAGS.includes(name)) keptArgs.push(args[at]!);
     else if (inline === undefined) at++;
   }
-  const uniqueFlags = new Map(flags.map((flag) => [flag!.join(" "), flag!]));
+  // Several ranges may share one flag, such as the parts of --latency.
+  const uniqueFlags = new Map(chosenFlags.map((flag) => [flag!.join(" "), flag!]));
   return commandText([
     "run",
     ...keptArgs.slice(1),
@@ -59,6 +61,7 @@ function setsRange(name: string, value: string, { field }: Range): boolean {
   const [flag, parameter] = flagOf(field).split(" ");
   if (flag !== name) return false;
   if (flag === "--set") return value.startsWith(`${parameter}=`);
+  // A fault flag may be repeated. Only the one with a list of values is swept.
   const isFault = flag.slice("--".length) in FAULTS;
   return !isFault || value.includes(",");
 }
@@ -72,10 +75,11 @@ function flagWith(
   const flag = flagOf(field);
   if (flag.startsWith("--set ")) return ["--set", `${flag.slice("--set ".length)}=${value}`];
   if (flag.startsWith("--latency")) {
+    // One flag sets the latency model and all its parameters, so rebuild it from the chosen settings.
     const latency = network.latency ?? "round";
     const fields = readersOf(NETWORK, "latency", latency);
-    const given = fields.map((name) => network[name]).filter((each) => each !== undefined);
-    return ["--latency", [latency, ...given].join(":")];
+    const latencyValues = fields.map((name) => network[name]).filter((each) => each !== undefined);
+    return ["--latency", [latency, ...latencyValues].join(":")];
   }
   return flag.startsWith("--") ? [flag, String(value)] : undefined;
 }

@@ -54,6 +54,7 @@ export async function runSweep(
   }
   noteAll(suite, variants, tasks, context);
   const stem = join(flags.out, `${suite.name}-${sweepId(tasks)}`);
+  // The journal stores each finished combination, so that an interrupted sweep can resume.
   const journal = openSweepJournal(`${stem}.part.jsonl`);
   const runs = new Map<string, SweptRun>();
   for (const { key } of tasks) {
@@ -82,19 +83,23 @@ export async function runSweep(
   const result = sweepResult(record, `${stem}.json`, context);
   if (record.status === "complete" && result.written !== undefined) journal.remove();
   const goals = record.runs.flatMap(({ goals = [] }) => goals);
+  // The combinations in which the workload's checker gave no verdict for at least one trial.
   const unjudged = record.runs.filter(({ summary }) => summary["withoutVerdict"]?.max === 1);
-  const isUnjudged = unjudged.length > 0;
-  if (isUnjudged) {
+  const hasUnjudged = unjudged.length > 0;
+  if (hasUnjudged) {
     const first = unjudged[0]!.values.join(", ");
     context.stderr.write(
       `the workload has no verdict for ${unjudged.length} of the settings; run ${first} alone to see why\n`,
     );
   }
-  const exit = goalExit(goals, flags.strict === true) || (isUnjudged ? EXIT.undecided : EXIT.fine);
+  const exit = goalExit(goals, flags.strict === true) || (hasUnjudged ? EXIT.undecided : EXIT.fine);
   return { ...result, exit: result.exit ?? earlyExit ?? exit };
 }
 
-/** Runners are other machines and run several trials at once, so only a local sweep is timed. */
+/**
+ * Marks the tasks as timed if the sweep varies --workers or asks for run times. With --queue they are never timed,
+ * because the queue's runners are other machines and run several trials at once.
+ */
 function withTiming(tasks: SweepTask[], sweep: Sweep, { queue }: RunFlags): SweepTask[] {
   if (queue !== undefined && sweepsWorkers(sweep))
     throw new InputError(
@@ -109,6 +114,7 @@ function isTimed(tasks: readonly SweepTask[]): boolean {
 }
 
 interface Running extends Watched {
+  /** Saves a finished combination to the journal. */
   readonly keep: (run: SweptRun) => void;
   /** The URL of a queue, or undefined to use the cores of this machine. */
   readonly queue: string | undefined;
@@ -116,22 +122,22 @@ interface Running extends Watched {
 }
 
 /**
- * Runs the tasks that are not yet in `done`, and adds their results to it.
+ * Runs the tasks that are not yet in `runs`, and adds their results to it.
  * @returns undefined if all finished; otherwise the exit code of an interrupt, or an error that came after some results
  */
 async function runRemaining(
   sweep: Sweep,
   tasks: readonly SweepTask[],
-  done: Map<string, SweptRun>,
+  runs: Map<string, SweptRun>,
   { progress, signal, keep, queue, wasmHash }: Running,
 ): Promise<number | Error | undefined> {
-  const remainingTasks = tasks.filter(({ key }) => !done.has(key));
+  const remainingTasks = tasks.filter(({ key }) => !runs.has(key));
   const titleOf = ({ values }: Pick<SweepTask, "values">): string => combinationText(sweep, values);
   const note = (line: string): void => progress.note(line);
   const onRun = (run: SweptRun): void => {
-    done.set(run.key, run);
+    runs.set(run.key, run);
     keep(run);
-    progress.step(titleOf(run), done.size - 1, tasks.length);
+    progress.step(titleOf(run), runs.size - 1, tasks.length);
   };
   try {
     if (remainingTasks.length === 0) return undefined;
@@ -148,7 +154,7 @@ async function runRemaining(
   } catch (error) {
     if (error instanceof Interrupted) progress.note(error.message);
     else if (!signal.aborted) {
-      if (done.size === 0) throw error;
+      if (runs.size === 0) throw error;
       return error as Error;
     }
     return EXIT.interrupted;
