@@ -29,7 +29,7 @@ export function kOut(nodes: number, degree: number, seed: number): Csr {
       do {
         peer = stream.below(nodes - 1);
         if (peer >= node) peer++;
-      } while (includesIn(targets, first, edge, peer));
+      } while (includesIn(targets, first, edge, peer)); // Retry if the node has already picked this peer.
       sources[edge] = node;
       targets[edge] = peer;
     }
@@ -57,11 +57,11 @@ export function smallWorld(nodes: number, degree: number, rewire: number, seed: 
   const edges = ringEdges(nodes, degree);
   const { targets } = edges;
   const degrees = new Uint32Array(nodes).fill(2 * degree);
-  // Edge `side` of node v is at v * degree + side: a pair is linked when either lists the other.
+  // Node v lists its edges from index v * degree on. A pair is linked when either lists the other.
   const linked = (one: number, other: number): boolean =>
     includesIn(targets, one * degree, (one + 1) * degree, other) ||
     includesIn(targets, other * degree, (other + 1) * degree, one);
-  for (let side = 0; side < degree; side++) {
+  for (let step = 0; step < degree; step++) {
     for (let node = 0; node < nodes; node++) {
       if (stream.unit() >= rewire || degrees[node] === nodes - 1) continue;
       let peer: number;
@@ -69,7 +69,7 @@ export function smallWorld(nodes: number, degree: number, rewire: number, seed: 
         peer = stream.below(nodes - 1);
         if (peer >= node) peer++;
       } while (linked(node, peer));
-      const edge = node * degree + side;
+      const edge = node * degree + step;
       degrees[targets[edge]!]!--;
       degrees[peer]!++;
       targets[edge] = peer;
@@ -87,20 +87,21 @@ export function smallWorld(nodes: number, degree: number, rewire: number, seed: 
  */
 export function scaleFree(nodes: number, degree: number, seed: number): Csr {
   const stream = seededStream(seed, SCALE_FREE_PURPOSE);
-  const core = degree + 1;
-  const count = scaleFreeEdges(nodes, degree);
-  const ends = new Uint32Array(2 * count);
-  const sources = ends.subarray(0, count);
-  const targets = ends.subarray(count);
+  const coreNodes = degree + 1;
+  const edgeCount = scaleFreeEdges(nodes, degree);
+  // Both ends of every edge, in one array: first all sources, then all targets.
+  const ends = new Uint32Array(2 * edgeCount);
+  const sources = ends.subarray(0, edgeCount);
+  const targets = ends.subarray(edgeCount);
   const picked = new Uint32Array(degree);
   let edge = 0;
-  for (let node = 1; node < core; node++) {
+  for (let node = 1; node < coreNodes; node++) {
     for (let other = 0; other < node; other++, edge++) {
       sources[edge] = node;
       targets[edge] = other;
     }
   }
-  for (let node = core; node < nodes; node++) {
+  for (let node = coreNodes; node < nodes; node++) {
     const first = edge;
     while (edge < first + degree) {
       const missing = first + degree - edge;
@@ -108,9 +109,9 @@ export function scaleFree(nodes: number, degree: number, seed: number): Csr {
         // Pick one of the 2 * first edge ends so far. Targets start at index `count` of `ends`, so the index is
         // `end < first ? end : end + count - first`, computed here without a branch.
         const end = stream.below(2 * first);
-        picked[k] = end + ((count - first) & ((first - 1 - end) >> 31));
+        picked[k] = end + ((edgeCount - first) & ((first - 1 - end) >> 31));
       }
-      // These loads miss the cache. A separate loop lets the CPU overlap them.
+      // Replace each index with the node at that end. These loads miss the cache; a separate loop overlaps them.
       for (let k = 0; k < missing; k++) picked[k] = ends[picked[k]!]!;
       for (let k = 0; k < missing; k++) {
         if (includesIn(targets, first, edge, picked[k]!)) continue;
@@ -183,14 +184,14 @@ export function grid(nodes: number, options: { readonly torus: boolean }): Csr {
   return buildCsr(edges, { symmetric: true });
 }
 
-/** Edge `side` of node v, to v + side + 1, is at v * degree + side. */
+/** Links each node v to v + 1 .. v + degree. These edges are stored in that order, from index v * degree on. */
 function ringEdges(nodes: number, degree: number): Edges {
   const edges = emptyEdges(nodes, nodes * degree);
   const { sources, targets } = edges;
   for (let node = 0, edge = 0; node < nodes; node++) {
-    for (let side = 1; side <= degree; side++, edge++) {
+    for (let step = 1; step <= degree; step++, edge++) {
       sources[edge] = node;
-      targets[edge] = (node + side) % nodes;
+      targets[edge] = (node + step) % nodes;
     }
   }
   return edges;

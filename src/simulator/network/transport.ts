@@ -29,10 +29,13 @@ const CONNECTION_SETTINGS = [
   "keptConnections",
 ] as const;
 
-/** @throws InputError */
-export function transportOf(spec: TransportSpec, place: Surroundings): Transport {
-  const { clock, hasCallers } = place;
-  const field = fieldIn("environment", place);
+/**
+ * The bandwidth and connection settings of an environment, with a flat `description` of them for display.
+ * @throws InputError
+ */
+export function transportOf(spec: TransportSpec, surroundings: Surroundings): Transport {
+  const { clock, hasCallers } = surroundings;
+  const field = fieldIn("environment", surroundings);
   const isSet = (name: keyof TransportSpec): boolean => spec[name] !== undefined;
   const firstSet = [...RATE_SETTINGS, ...QUEUE_SETTINGS, ...CONNECTION_SETTINGS].find(isSet);
   if (firstSet !== undefined && clock === "round") {
@@ -49,7 +52,7 @@ export function transportOf(spec: TransportSpec, place: Surroundings): Transport
       `${field("reachableKbps")} needs a network in which nodes dial others, such as reachable`,
     );
   }
-  const bandwidth = RATE_SETTINGS.some(isSet) ? bandwidthOf(spec, place) : undefined;
+  const bandwidth = RATE_SETTINGS.some(isSet) ? bandwidthOf(spec, surroundings) : undefined;
   const connections = connectionsOf(spec, field);
   const breakAfter =
     spec.breakAfter === undefined
@@ -70,6 +73,7 @@ export function transportOf(spec: TransportSpec, place: Surroundings): Transport
 function bandwidthOf(spec: TransportSpec, names: FieldNames): Bandwidth {
   const field = fieldIn("environment", names);
   const reader = new SettingsReader(ENVIRONMENT, spec, field);
+  // A rate of 0 means unlimited.
   const defaults = ratesOf(spec, field, { uplinkKbps: 0, downlinkKbps: 0 });
   // An omitted list passes the length check.
   const { length = 1 } = spec.nodeRates ?? {};
@@ -117,10 +121,10 @@ function connectionsOf(spec: TransportSpec, field: Field): Connections | undefin
 }
 
 function bandwidthText({ nodeRates, ...rest }: Bandwidth): Transport["description"] {
-  const each = nodeRates?.map(
+  const rateTexts = nodeRates?.map(
     ({ uplinkKbps, downlinkKbps }) => `${uplinkKbps || "any"} up, ${downlinkKbps || "any"} down`,
   );
-  return { ...rest, ...(each && { nodeRates: `${each.join("; ")} (kbit/s)` }) };
+  return { ...rest, ...(rateTexts && { nodeRates: `${rateTexts.join("; ")} (kbit/s)` }) };
 }
 
 function connectionsText({

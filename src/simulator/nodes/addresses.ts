@@ -10,10 +10,11 @@ export const ADDRESSED_NODES_MAX = 2 ** 17 - 2;
 export const LOOPBACK = "127.0.0.1";
 export const ANY = "0.0.0.0";
 /** Linux's ephemeral port range. */
-const FREE_PORTS = { first: 32_768, count: 28_232 } as const;
+const EPHEMERAL_PORTS = { first: 32_768, count: 28_232 } as const;
 
+/** Caches in both directions, filled by `addressOf`. */
 const addressByNode: string[] = [];
-const nodes = new Map<string, number>();
+const nodeByAddress = new Map<string, number>();
 
 export function addressOf(node: number): string {
   const known = addressByNode[node];
@@ -22,7 +23,7 @@ export function addressOf(node: number): string {
     throw new RangeError(`addressOf() requires a node id, got ${String(node)}`);
   const word = FIRST_ADDRESS + node;
   const address = [24, 16, 8, 0].map((shift) => (word >>> shift) & 255).join(".");
-  nodes.set(address, node);
+  nodeByAddress.set(address, node);
   return (addressByNode[node] = address);
 }
 
@@ -33,7 +34,7 @@ export function hostnameOf(node: number): string {
 /** The id of the node with this address, if any. A local address such as 127.0.0.1 means the running node. */
 export function nodeOf(address: string): number | undefined {
   const { id, world } = running();
-  const node = nodes.get(address) ?? (isLocal(address) ? id : nodeIdIn(address));
+  const node = nodeByAddress.get(address) ?? (isLocal(address) ? id : nodeIdIn(address));
   return node >= 0 && node < world.nodes ? node : undefined;
 }
 
@@ -56,8 +57,9 @@ export function isLocal(address: string): boolean {
 
 /** The address of a host, or undefined for a name that no node has. */
 export function resolveHost(host: string): string | undefined {
-  if (nodes.has(host) || isIP(host) !== 0) return host;
+  if (nodeByAddress.has(host) || isIP(host) !== 0) return host;
   if (/^localhost$/i.test(host)) return LOOPBACK;
+  // Any name other than "node-N" gives NaN, which fails the comparison.
   const node = Number(/^node-(\d+)$/i.exec(host)?.[1]);
   return node < running().world.nodes ? addressOf(node) : undefined;
 }
@@ -128,14 +130,14 @@ export function checkPort(port: unknown, least: 0 | 1): number {
 /** A random port that is not taken; undefined when all are. */
 export function freePort(taken: { has(port: number): boolean }): number | undefined {
   const start = running().world.random();
-  for (let step = 0; step < FREE_PORTS.count; step++) {
-    const port = FREE_PORTS.first + ((start + step) % FREE_PORTS.count);
+  for (let step = 0; step < EPHEMERAL_PORTS.count; step++) {
+    const port = EPHEMERAL_PORTS.first + ((start + step) % EPHEMERAL_PORTS.count);
     if (!taken.has(port)) return port;
   }
   return undefined;
 }
 
-/** Whether a socket bound to the address `bound` can receive from this peer. */
+/** Whether a socket bound to `bound` can receive from this peer. A loopback socket receives only from its own node. */
 export function isReachable(bound: string, peer: number): boolean {
   return peer === running().id || !(bound.startsWith("127.") || bound === "::1");
 }

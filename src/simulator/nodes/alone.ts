@@ -12,7 +12,10 @@ import { PatchSet } from "./patch-set.js";
 import { describeThrown } from "./stack.js";
 import type { World } from "./world.js";
 
-/** A module may wait for timers as it loads. The copy fires up to this many, skipping ahead to each one. */
+/**
+ * A module may wait for timers as it loads. An alarm is the node's request to be woken for its next timer. Loading
+ * skips ahead to each alarm, up to this many times.
+ */
 const ALARMS_MAX = 10_000;
 /** Any size works: the copy can only connect to itself. */
 const IDLE_WINDOW_BYTES = 2 ** 20;
@@ -20,6 +23,7 @@ const IDLE_WINDOW_BYTES = 2 ** 20;
 /** A stub `World` (a node's interface to the simulator), through which nothing can affect the trial. */
 export function idleWorld(base: Pick<World, "nodes" | "patches" | "nowMs" | "skewMs">): World {
   const nothing = (): void => undefined;
+  // One counter supplies both the input of the random generator (with a fixed key of zeros) and unique connection ids.
   let count = 0;
   return {
     ...base,
@@ -50,24 +54,24 @@ export function idleWorld(base: Pick<World, "nodes" | "patches" | "nowMs" | "ske
  */
 export function loadAlone(bundle: NodeBundle, nodes: number, patches: PatchSet): NodeProcess {
   let nowMs = 0;
-  let alarm = 0;
-  let nextMs: number | undefined;
+  let alarmId = 0;
+  let alarmMs: number | undefined;
   const nodeProcess = new NodeProcess(bundle, 0, {
     ...idleWorld({ nodes, patches, nowMs: () => nowMs, skewMs: () => 0 }),
     setAlarm: (id, atMs) => {
-      alarm = id;
-      nextMs = atMs;
+      alarmId = id;
+      alarmMs = atMs;
     },
   });
   nodeProcess.load();
   for (
     let count = 0;
-    count < ALARMS_MAX && !nodeProcess.definition && nextMs !== undefined;
+    count < ALARMS_MAX && !nodeProcess.definition && alarmMs !== undefined;
     count++
   ) {
-    nowMs = nextMs;
-    nextMs = undefined;
-    nodeProcess.loop.fireTimers(alarm);
+    nowMs = alarmMs;
+    alarmMs = undefined;
+    nodeProcess.loop.fireTimers(alarmId);
   }
   const { failure } = nodeProcess.loop;
   if (failure?.error instanceof InputError) throw failure.error;

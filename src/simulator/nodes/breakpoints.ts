@@ -24,9 +24,10 @@ export function withBreakpoints(bundle: NodeBundle): NodeBundle {
 export function withoutBreakpoints(program: Program): Program {
   const strip = <T extends Pick<Program, "module">>(part: T): T => {
     const { module } = part;
-    const end = "code" in module ? module.code.lastIndexOf(MAP_COMMENT) : -1;
-    if (end < 0) return part;
-    const code = (module as NodeBundle).code.slice(0, end).replace(DEBUGGER, ";");
+    // Only the bundle of a TypeScript node has `code`.
+    const mapStart = "code" in module ? module.code.lastIndexOf(MAP_COMMENT) : -1;
+    if (mapStart < 0) return part;
+    const code = (module as NodeBundle).code.slice(0, mapStart).replace(DEBUGGER, ";");
     return { ...part, module: { ...module, code } };
   };
   return { ...strip(program), ...(program.mixed && { mixed: program.mixed.map(strip) }) };

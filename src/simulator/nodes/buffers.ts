@@ -43,6 +43,7 @@ export function replaceBuffers(patches: PatchSet): void {
     },
     from: function (value: unknown, second: unknown, third: unknown) {
       const bytes = from(value, second, third);
+      // A Buffer made from an ArrayBuffer must share its memory, so it is not copied.
       return typeof value !== "string" && types.isAnyArrayBuffer(value)
         ? bytes
         : copyToOwnPool(bytes);

@@ -15,6 +15,7 @@ const BOOT_MS = 1000;
 /** A node that reads the same time this often is busy-waiting. In a real process, these readings take about 0.3 s. */
 const READINGS_MAX = 1e7;
 
+/** The time that the node read last, and how many times in a row it has read that time. */
 const lastReading = perNode(() => ({ ms: 0, count: 0 }));
 
 /**
@@ -52,6 +53,7 @@ function uptimeNs(): number {
   return Math.round(uptimeMs() * NS_PER_MS) + extraNs;
 }
 
+/** Replaces `process.hrtime`. Given an earlier reading, it returns the time since then. */
 export const hrtime = Object.assign(
   ([seconds, ns]: readonly [number, number] = [0, 0]): [number, number] => {
     const elapsedNs = uptimeNs() - seconds * NS_PER_S - ns;
@@ -93,6 +95,7 @@ interface Span {
 
 const timeline = perNode(() => ({ entries: [] as Entry[] }));
 const record = (entry: Entry): Entry => (timeline().entries.push(entry), entry);
+/** A predicate for entries. An omitted name or type matches any. */
 const matching = (name?: string, type?: string) => (entry: Entry) =>
   (name ?? entry.name) === entry.name && (type ?? entry.entryType) === entry.entryType;
 const entries = (name?: string, type?: string): Entry[] =>
@@ -110,8 +113,9 @@ function timeAt(moment: Moment): number | undefined {
   throw new DOMException(`The "${moment}" performance mark has not been set`, "SyntaxError");
 }
 
-function measure(name: string, given?: string | Span, endMark?: string): Entry {
-  const span: Span = typeof given === "string" ? { start: given } : (given ?? {});
+/** Replaces `performance.measure`. A missing start or end follows from the duration, or else is 0 or now. */
+function measure(name: string, startOrSpan?: string | Span, endMark?: string): Entry {
+  const span: Span = typeof startOrSpan === "string" ? { start: startOrSpan } : (startOrSpan ?? {});
   const start = timeAt(span.start);
   const { duration, detail = null } = span;
   const hasStartAndDuration = start !== undefined && duration !== undefined;

@@ -31,10 +31,11 @@ function acrossNodes(module: object): object {
       const member: unknown = Reflect.get(module, key);
       if (member === assert.strict) return acrossNodes(assert.strict);
       if (!STRICT_COMPARISONS.has(member)) return member;
-      return (...given: unknown[]) => {
-        const values = given.splice(0, 2);
+      return (...args: unknown[]) => {
+        // Take out the two values to compare. Any further arguments, such as a message, stay in `args`.
+        const values = args.splice(0, 2);
         const isEqual = isDeepStrictEqual(values[0], values[1]);
-        return (member as Callback)(...(isEqual ? values : withSameClasses(values)), ...given);
+        return (member as Callback)(...(isEqual ? values : withSameClasses(values)), ...args);
       };
     },
   });
@@ -47,8 +48,9 @@ function withSameClasses(values: readonly unknown[]): unknown[] {
   const sharedPrototypeOf = (value: object): object | null => {
     const prototype = Object.getPrototypeOf(value) as object | null;
     if (prototype === null || !Object.hasOwn(prototype, "constructor")) return prototype;
-    const text = `${prototype.constructor.name} ${String(prototype.constructor)}`;
-    return prototypes.get(text) ?? prototypes.set(text, prototype).get(text)!;
+    // The first prototype seen with this name and source text stands for all later ones.
+    const classKey = `${prototype.constructor.name} ${String(prototype.constructor)}`;
+    return prototypes.get(classKey) ?? prototypes.set(classKey, prototype).get(classKey)!;
   };
   const copyOf = (value: unknown): unknown => {
     if (typeof value !== "object" || value === null) return value;

@@ -10,7 +10,7 @@ export interface NodeDisk {
   keys(): string[];
 }
 
-/** Events that a node reports for measurement. */
+/** Events that a node reports for measurement. The rumor is the message whose spread a run measures. */
 interface NodeReports {
   /** Reports that this node has received the rumor. Requires `rumorAt` in the definition. */
   informed(): void;
@@ -57,6 +57,7 @@ type NodeLaws<View> = Readonly<Record<string, (views: View[], ids: number[]) => 
 /** A value shared by all nodes, or a function that computes it per node. */
 type ForEachNode<Value> = Value | ((context: NodeContext) => Value);
 
+/** The result of `start`: a function that returns the node's view, or nothing. */
 type Started<View> = (() => View) | void;
 
 /** The default export of NAME.node.ts. */
@@ -75,7 +76,7 @@ export interface NodeDefinition<View = unknown> {
   readonly always?: NodeLaws<View>;
   /** Liveness properties, which must eventually hold. A run measures the time until each does. */
   readonly eventually?: NodeLaws<View>;
-  /** Like `eventually`, but a hunt also requires them to stay true. */
+  /** Like `eventually`, but a hunt (a search for faults that break a property) also requires them to stay true. */
   readonly eventuallyAlways?: NodeLaws<View>;
   /** Properties that must be true at least once in a hunt, to show that it reached the interesting states. */
   readonly sometimes?: NodeLaws<View>;

@@ -133,6 +133,7 @@ class Socket extends inheritable(EventEmitter) {
     return this;
   }
 
+  /** Registers the socket's binding, or returns the error. Port 0 requests any free port. */
   #bindTo(host: string, requestedPort: number): Error | undefined {
     const address = resolveHost(host);
     if (address === undefined) return notFound(host);
@@ -169,6 +170,7 @@ class Socket extends inheritable(EventEmitter) {
     else this.#waiting.push(call);
   }
 
+  /** Takes (data, [offset, length], port, [host], [callback]). A connected socket takes no port or host. */
   send(data: unknown, ...values: unknown[]): void {
     const done = takeCallback(values);
     const hasOffsetAndLength =
@@ -202,6 +204,10 @@ class Socket extends inheritable(EventEmitter) {
     this.#whenBound(this.#remote ? transmit : () => process.nextTick(transmit));
   }
 
+  /**
+   * Sends one datagram, or returns the error. A datagram to an address that is neither a node nor a group is dropped.
+   * @param peer the node that has `address`, if any
+   */
   #post(body: Buffer, peer: number | undefined, address: string, port: number): Error | undefined {
     if (this.#options.sendBlockList?.check(address) === true) return blockedError(address);
     if (body.length > BYTES_MAX) return systemError("send", "EMSGSIZE", { address, port });
@@ -211,6 +217,7 @@ class Socket extends inheritable(EventEmitter) {
       peer: peer ?? loop.id,
       fromPort: this.#local!.port,
       toPort: port,
+      // For datagrams, `end` holds flags, and `number` holds the address of a broadcast or multicast group.
       end: 0,
       number: 0,
       body,
@@ -260,17 +267,18 @@ class Socket extends inheritable(EventEmitter) {
   }
 
   addMembership(group: string, interfaceAddress?: string): void {
-    const key = this.#membership("addMembership", group, interfaceAddress || ANY);
+    const key = this.#membershipKey("addMembership", group, interfaceAddress || ANY);
     if (this.#memberships.has(key)) throw systemError("addMembership", "EADDRINUSE");
     this.#memberships.add(key);
   }
 
   dropMembership(group: string, interfaceAddress?: string): void {
-    const key = this.#membership("dropMembership", group, interfaceAddress || ANY);
+    const key = this.#membershipKey("dropMembership", group, interfaceAddress || ANY);
     if (!this.#memberships.delete(key)) throw systemError("dropMembership", "EADDRNOTAVAIL");
   }
 
-  #membership(syscall: string, group: string, interfaceAddress: string): string {
+  /** Validates a multicast group and an interface, and returns their key in `#memberships`. */
+  #membershipKey(syscall: string, group: string, interfaceAddress: string): string {
     this.#checkOpen();
     if (this.type === "udp6") throw refusal("a socket of type udp6", "use udp4");
     if (!isMulticast(group)) throw systemError(syscall, "EINVAL");

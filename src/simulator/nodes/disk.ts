@@ -24,6 +24,7 @@ export class Disk implements NodeDisk {
   readonly created = new Set<string>();
   /** The number of `set` and `delete` calls. */
   writes = 0;
+  /** The `filesWritten` of earlier volumes, which `clear` has discarded. */
   #wipedFiles = 0;
   readonly #stored = new Map<string, Buffer>();
   readonly #beforeWrite: (() => void) | undefined;
@@ -81,7 +82,7 @@ export class Disk implements NodeDisk {
 }
 
 /** Packages probe these folders to detect their platform, and cope if files are missing. */
-const SYSTEM = ["/etc", "/proc", "/sys", "/usr", "/lib", "/run"];
+const SYSTEM_FOLDERS = ["/etc", "/proc", "/sys", "/usr", "/lib", "/run"];
 /** Native add-on loaders probe these folders. Adding them to `files` would not help. */
 const ADD_ON_FOLDER = /\/(build\/(Release|Debug)|prebuilds)$/;
 
@@ -103,14 +104,14 @@ export function diskUse(disks: Disks): { filesWritten?: number; diskWrites?: num
 export function missingFiles(disks: Disks): string[] {
   const all = disks.flatMap((disk) => disk ?? []);
   const created = new Set(all.flatMap((disk) => [...disk.created]));
-  const isExpected = (path: string): boolean =>
+  const isExpectedToBeMissing = (path: string): boolean =>
     path !== "/" &&
-    (SYSTEM.includes(path) ||
+    (SYSTEM_FOLDERS.includes(path) ||
       ADD_ON_FOLDER.test(path) ||
       created.has(path) ||
-      isExpected(posix.dirname(path)));
+      isExpectedToBeMissing(posix.dirname(path)));
   const missing = new Map(
-    all.flatMap((disk) => [...disk.missing].filter(([path]) => !isExpected(path))),
+    all.flatMap((disk) => [...disk.missing].filter(([path]) => !isExpectedToBeMissing(path))),
   );
   const [first] = missing;
   if (first === undefined) return [];

@@ -26,18 +26,18 @@ import { timeoutSignal, timers } from "./timers.js";
 import { ofUndici, WEB_NAMES } from "./web/fetch.js";
 
 /** Globals to snapshot, as libraries tend to patch them. Reading every global would load unneeded parts of Node. */
-const PATCHED =
+const OFTEN_PATCHED_GLOBALS =
   `Object Function Array String Number Boolean Symbol BigInt RegExp Date Error Promise Map Set WeakMap WeakSet Math JSON
   Reflect ArrayBuffer DataView Uint8Array Iterator Buffer Event EventTarget AbortController AbortSignal
   TypeError RangeError SyntaxError AggregateError Int8Array Int16Array Int32Array Uint16Array Uint32Array
   Uint8ClampedArray Float32Array Float64Array BigInt64Array BigUint64Array URLSearchParams TextEncoder TextDecoder
   ReadableStream WritableStream TransformStream`.split(/\s+/);
 /** Prototypes without a global name. Polyfills add iterator helpers and `Symbol.asyncDispose` to them. */
-const UNNAMED: readonly unknown[] = [[].values(), async function* () {}.prototype].map(
+const UNNAMED_PROTOTYPES: readonly unknown[] = [[].values(), async function* () {}.prototype].map(
   Object.getPrototypeOf,
 );
 /** The events of the real `process` that are intercepted during a trial. */
-const FAILURES = ["uncaughtException", "unhandledRejection", "rejectionHandled"] as const;
+const FAILURE_EVENTS = ["uncaughtException", "unhandledRejection", "rejectionHandled"] as const;
 /** Kinds of `process.getActiveResourcesInfo()` that only a node can have started during a trial. */
 const REAL_WORK = /^(Timeout|Immediate|TCP|UDP|FSReq|Process|GetAddrInfo|Connect)/;
 
@@ -51,6 +51,8 @@ class StrongRef {
     return this.#target;
   }
 }
+
+/** Replaces FinalizationRegistry, and never calls its callback. */
 class IdleRegistry {
   register(): void {}
   unregister(): boolean {
@@ -118,6 +120,7 @@ function replaceGlobals(patches: PatchSet): void {
       queueMicrotask(() => guarded(callback));
     },
   };
+  // The nodes' copies share members with these objects, so record three levels of them, to undo a node's changes.
   patches.snapshot([standIns, ...SHARED_BY_NODES], 3);
   for (const [name, value] of Object.entries(standIns))
     defineForEachNode(name, () => ownCopy(name, value));
@@ -230,12 +233,12 @@ async function instantiateAtOnce(
 
 /**
  * Redirects uncaught errors, and the calls that Node's modules make on the real `process`, to the running node.
- * @param allowed collects the real resources that Node itself creates for an error
+ * @param allowed the real resources that do not count as a node's work; Node adds an Immediate per uncaught error
  * @returns a function that undoes the redirection
  */
 function redirectProcess(allowed: string[]): () => void {
   const events: EventEmitter = process;
-  const listeners = FAILURES.map((name) => events.rawListeners(name) as Callback[]);
+  const listeners = FAILURE_EVENTS.map((name) => events.rawListeners(name) as Callback[]);
   const originals = Object.getOwnPropertyDescriptors(process);
   const nextTick = process.nextTick.bind(process);
   const undoRedirection = (): void => {
@@ -244,12 +247,12 @@ function redirectProcess(allowed: string[]): () => void {
       emitWarning: originals.emitWarning,
       cwd: originals.cwd,
     });
-    for (const [index, name] of FAILURES.entries()) {
+    for (const [index, name] of FAILURE_EVENTS.entries()) {
       events.removeAllListeners(name);
       for (const listener of listeners[index]!) events.on(name, listener);
     }
   };
-  for (const name of FAILURES) events.removeAllListeners(name);
+  for (const name of FAILURE_EVENTS) events.removeAllListeners(name);
   // With --unhandled-rejections=strict, unhandled rejections also arrive here first.
   process.on("uncaughtException", (error) => {
     allowed.push("Immediate");
@@ -289,8 +292,8 @@ export async function inSimulation<T>(patches: PatchSet, run: () => T): Promise<
       process.on("unhandledRejection", (error, promise) =>
         runningOrNone()?.uncaught(error, promise),
       );
-      for (const name of PATCHED) patches.snapshot(realm[name]);
-      for (const prototype of UNNAMED) patches.snapshot(prototype);
+      for (const name of OFTEN_PATCHED_GLOBALS) patches.snapshot(realm[name]);
+      for (const prototype of UNNAMED_PROTOTYPES) patches.snapshot(prototype);
       snapshotSettings(patches);
       replaceMembers(patches);
       replaceGlobals(patches);
@@ -310,6 +313,7 @@ export async function inSimulation<T>(patches: PatchSet, run: () => T): Promise<
   });
 }
 
+/** Fails the trial if more real timers, sockets or requests of some kind are active than `before` lists. */
 function checkNoRealWork(before: readonly string[]): void {
   const count = (kinds: readonly string[], kind: string): number =>
     kinds.filter((each) => each === kind).length;

@@ -20,6 +20,7 @@ interface Parser {
   [hook: number]: unknown;
 }
 
+/** A socket with the private fields that node:http's server adds: its parser and the current response. */
 interface Served extends Duplex {
   parser?: Parser | null;
   _httpMessage?: Http.ServerResponse | null;
@@ -78,6 +79,7 @@ export interface Progress {
 }
 
 const progressOf = new WeakMap<object, Progress>();
+/** Set by `servesHttp`, when `checkInternals` runs before the first trial. */
 let parserPrototype: Parser | undefined;
 
 /** Looks up the socket on each call, because Node reuses parsers and this hook stays attached. */
@@ -170,6 +172,7 @@ export function replaceZlibWork(patches: PatchSet, later: (completion: () => voi
       },
       write(this: ZlibHandle, ...values: unknown[]) {
         const { onerror } = this;
+        // `writeSync` reports a failure by calling `onerror`. Catch that call, and defer it in place of the callback.
         let completion = (): unknown => completions.get(this)!.call(this);
         this.onerror = (...error) => (completion = () => onerror.apply(this, error));
         writeSync.apply(this, values);
@@ -180,7 +183,7 @@ export function replaceZlibWork(patches: PatchSet, later: (completion: () => voi
   }
 }
 
-/** Tests the HTTP internals by serving one request from an in-memory stream. */
+/** Tests the HTTP internals by serving one request from an in-memory stream. Also sets `parserPrototype`. */
 function servesHttp(): boolean {
   const seen: string[] = [];
   const write = (bytes: Buffer, _: unknown, done: () => void) => (seen.push(String(bytes)), done());
@@ -196,12 +199,12 @@ function servesHttp(): boolean {
   const parser = socket.parser!;
   parserPrototype = Object.getPrototypeOf(parser) as Parser;
   socket.emit("data", Buffer.from("GET / HTTP/1.1\r\nHost: a\r\n\r\n"));
-  const isKnown =
+  const hasExpectedFields =
     isServed(socket) && parser.socket === socket && progress.request?.complete === true;
   socket.destroy();
   undestroy(socket);
   return (
-    isKnown &&
+    hasExpectedFields &&
     [parserPrototype.initialize, Reflect.get(parserPrototype, "close")].every(
       (each) => typeof each === "function",
     ) &&

@@ -24,7 +24,10 @@ export function parseDate(given: unknown): number {
   return parse(/\dT\d/i.test(text) ? `${text}Z` : `${text} UTC`);
 }
 
-/** "Fri Jan 15 2027" and "08:00:00 GMT+0000 (Coordinated Universal Time)". */
+/**
+ * The date part and the time part of `toString`: "Fri Jan 15 2027" and "08:00:00 GMT+0000 (Coordinated Universal
+ * Time)". An invalid date has a single text, which serves as both.
+ */
 function textsOf(date: Date): string[] {
   if (Number.isNaN(date.getTime())) return [INVALID];
   const [weekday, day, month, year, time] = date.toUTCString().split(/,? /);
@@ -32,18 +35,18 @@ function textsOf(date: Date): string[] {
 }
 
 /** Fills in en-US and UTC as the defaults for the `locales` and `options` arguments. */
-function withDefaults([locales, options]: unknown[], hasZone: boolean): unknown[] {
+function withDefaults([locales, options]: unknown[], takesTimeZone: boolean): unknown[] {
   const isLocaleOmitted = locales === undefined || (Array.isArray(locales) && locales.length === 0);
   const { timeZone = "UTC" } = (options ?? {}) as Intl.DateTimeFormatOptions;
   return [
     isLocaleOmitted ? LOCALE : locales,
-    hasZone ? { ...(options as object), timeZone } : options,
+    takesTimeZone ? { ...(options as object), timeZone } : options,
   ];
 }
 
 export function replaceLocale(patches: PatchSet): void {
   /** @param localesIndex the index of the `locales` argument, 0 or 1 */
-  const wrap = (prototype: object, names: string, localesIndex = 0): void => {
+  const addDefaultsTo = (prototype: object, names: string, localesIndex = 0): void => {
     for (const name of names.split(" ")) {
       const real = Reflect.get(prototype, name) as Method;
       patches.replace(prototype, {
@@ -54,11 +57,11 @@ export function replaceLocale(patches: PatchSet): void {
       });
     }
   };
-  wrap(Date.prototype, "toLocaleString toLocaleDateString toLocaleTimeString");
-  wrap(Number.prototype, "toLocaleString");
-  wrap(BigInt.prototype, "toLocaleString");
-  wrap(String.prototype, "toLocaleLowerCase toLocaleUpperCase");
-  wrap(String.prototype, "localeCompare", 1);
+  addDefaultsTo(Date.prototype, "toLocaleString toLocaleDateString toLocaleTimeString");
+  addDefaultsTo(Number.prototype, "toLocaleString");
+  addDefaultsTo(BigInt.prototype, "toLocaleString");
+  addDefaultsTo(String.prototype, "toLocaleLowerCase toLocaleUpperCase");
+  addDefaultsTo(String.prototype, "localeCompare", 1);
   for (const name of FORMATTERS.split(" ").filter((each) => each in Intl)) {
     const argumentsWithDefaults = (values: unknown[]): unknown[] =>
       withDefaults(values, name === "DateTimeFormat");
@@ -72,6 +75,7 @@ export function replaceLocale(patches: PatchSet): void {
   replaceZone(patches);
 }
 
+/** Makes the local-time methods of Date work in UTC: `getHours` becomes `getUTCHours`, and so on. */
 function replaceZone(patches: PatchSet): void {
   const local = ["getDay", ...FIELDS.flatMap((field) => [`get${field}`, `set${field}`])];
   for (const name of local) {

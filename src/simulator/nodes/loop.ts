@@ -99,12 +99,14 @@ export class Loop {
   events: (EventEmitter & { exitCode?: number }) | undefined;
   /** True once the node has an AsyncLocalStorage. */
   keepsContext = false;
+  /** The queues of the input, immediate and close phases, and of the end of the turn. */
   readonly #input: Callback[] = [];
   readonly #immediates: Callback[] = [];
   readonly #closing: Callback[] = [];
-  readonly #last: (() => void)[] = [];
+  readonly #endOfTurn: (() => void)[] = [];
   /** The id of the latest alarm set in the engine. Older alarms are ignored. */
-  #alarm = 0;
+  #alarmId = 0;
+  /** When that alarm is due, or Infinity if none is pending. */
   #alarmMs = Infinity;
   #isExiting = false;
   readonly #ownWorld: World;
@@ -128,22 +130,22 @@ export class Loop {
 
   /** Runs `event` as this node. If the node dies, `failure` is set. */
   turn(event: Callback): void {
-    enter(this);
+    setRunningLoop(this);
     try {
       this.#run(event);
       this.#finish();
     } finally {
-      enter(undefined);
+      setRunningLoop(undefined);
     }
   }
 
   /** Runs the timers that are due. Called when an alarm, a wake-up that this loop requested from the engine, fires. */
   fireTimers(alarm: number): void {
-    if (alarm !== this.#alarm) return;
+    if (alarm !== this.#alarmId) return;
     // Rounding may leave the engine's time just before the alarm's, which would skip the timer that is due.
     const nowMs = Math.max(this.world.nowMs(), this.#alarmMs);
     this.#alarmMs = Infinity;
-    enter(this);
+    setRunningLoop(this);
     try {
       let timer = this.timers.first;
       for (; timer && timer.dueMs <= nowMs && !this.failure; timer = this.timers.first) {
@@ -153,7 +155,7 @@ export class Loop {
       }
       this.#finish();
     } finally {
-      enter(undefined);
+      setRunningLoop(undefined);
     }
   }
 
@@ -161,12 +163,12 @@ export class Loop {
   observe<T>(world: World, read: () => T): T {
     const previousWorld = this.world;
     this.world = world;
-    enter(this);
+    setRunningLoop(this);
     try {
       return read();
     } finally {
       drain();
-      enter(undefined);
+      setRunningLoop(undefined);
       this.world = previousWorld;
     }
   }
@@ -186,7 +188,7 @@ export class Loop {
 
   /** Queues a callback for the end of the turn, even after a failure. The callback must not run the node's code. */
   atLast(callback: () => void): void {
-    this.#last.push(callback);
+    this.#endOfTurn.push(callback);
   }
 
   /** A node that has failed sends nothing new. */
@@ -194,7 +196,10 @@ export class Loop {
     if (this.failure === undefined) this.world.send(packet);
   }
 
-  /** Handles an uncaught error, which ends the node unless its `process` has a listener for it. */
+  /**
+   * Handles an uncaught error, which ends the node unless its `process` has a listener for it.
+   * @param promise is given if the error is an unhandled rejection
+   */
   uncaught(error: unknown, promise?: Promise<unknown>): void {
     if (this.failure !== undefined) return;
     const origin = promise === undefined ? "uncaughtException" : "unhandledRejection";
@@ -243,17 +248,18 @@ export class Loop {
   /** Ends a turn: runs the queued callbacks, then sets an alarm for the next timer or for any work that is left. */
   #finish(): void {
     let rounds = 0;
+    // The end-of-turn callbacks may queue more work, hence the outer loop.
     do {
       for (; this.#hasWork() && rounds < ROUNDS_MAX && !this.failure; rounds++) this.#round();
-      while (this.#last.length > 0) this.#last.shift()!();
+      while (this.#endOfTurn.length > 0) this.#endOfTurn.shift()!();
     } while (this.#hasWork() && rounds < ROUNDS_MAX && !this.failure);
     if (this.failure !== undefined) return;
     const waitMs = this.#hasWork() ? this.world.nowMs() + WAIT_MS : Infinity;
     const dueMs = Math.min(waitMs, this.timers.first?.dueMs ?? Infinity);
     if (dueMs >= this.#alarmMs) return;
     this.#alarmMs = dueMs;
-    this.#alarm = (this.#alarm + 1) >>> 0;
-    this.world.setAlarm(this.#alarm, dueMs);
+    this.#alarmId = (this.#alarmId + 1) >>> 0;
+    this.world.setAlarm(this.#alarmId, dueMs);
   }
 
   #round(): void {
@@ -276,6 +282,6 @@ function rejectionError(reason: unknown): unknown {
   return Object.assign(new Error(message), fields);
 }
 
-function enter(loop: Loop | undefined): void {
+function setRunningLoop(loop: Loop | undefined): void {
   runningLoop = loop;
 }

@@ -113,6 +113,7 @@ function promisedLookup(host: string, options?: unknown): Promise<object> {
   return new Promise((resolve) => resolve(lookUpHost(host, options)));
 }
 
+/** Replaces `dns.lookup`. The callback receives (error, address, family), or (error, entries) with `all: true`. */
 function lookup(host: string, ...values: unknown[]): void {
   const done = values.pop() as Callback;
   withCallback(lookUpHost)(host, values[0], (error: unknown, entry: Members) => {
@@ -155,6 +156,7 @@ function refusedModule(name: string): Members {
   const instead = ADVICE.find(([test]) => test.test(name))?.[1] ?? INSTEAD.none;
   const refuse = (key: string): unknown => refused(`${key} of node:${name}`, instead);
   if (NEVER_LOADED.test(name)) {
+    // The real members are unknown, so every name gets a stub, except those that `import` and `await` look for.
     const get = (_: object, key: PropertyKey): unknown =>
       typeof key === "string" && !/^(__esModule|then|default)$/.test(key) ? refuse(key) : undefined;
     return Object.create(new Proxy({}, { get })) as Members;
@@ -189,6 +191,7 @@ function crlfDelayPatch(): readonly [object, object] {
   return [Object.getPrototypeOf(prototype) as object, members];
 }
 
+/** Builds the running node's version of a built-in module, and applies the patches that it needs in this trial. */
 function load(name: string): unknown {
   if (name === "process") return ownProcess();
   if (name === "console") return ownConsole();
@@ -205,6 +208,7 @@ function load(name: string): unknown {
     refusedModules.get(name) ?? refusedModules.set(name, refusedModule(name)).get(name)!;
   const simulated = SIMULATED[name]?.() ?? {};
   // Class prototypes are shared between nodes, so snapshot them on the first load in a trial.
+  // The cached `refusals` object is in the snapshot only as a marker that this has been done.
   if (!patches.has(refusals)) patches.snapshot([refusals, simulated], 2);
   const module = withOwnCopies(simulated, refusals);
   return name === "http" ? withWebClasses(module) : module;

@@ -108,6 +108,7 @@ export class NodeProcess {
     this.loop.turn(() => take(packet));
   }
 
+  /** Whether the node has a socket that would receive this packet. */
   hasSocket(packet: Packet): boolean {
     const test = packet.kind === PACKET.datagram ? hasReceiver : hasConnection;
     return this.#inKernel(() => test(packet));
@@ -193,6 +194,7 @@ export class NodeProcess {
     for (const message of this.bundle.refusals ?? []) this.loop.world.noteRefusal(message);
     const global = ownGlobal();
     const globals = [global, global, ownProcess(), ownConsole()];
+    // The arguments are those of `PARAMETERS`. The bundle passes its default export to `loaded`.
     await compile(this.bundle)(require, require, loaded, ...globals);
     this.definition = checkDefinition(exported);
   }

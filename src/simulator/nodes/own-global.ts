@@ -45,6 +45,10 @@ function forward(name: PropertyKey): void {
   });
 }
 
+/**
+ * `values` holds the node's own globals, and inherits the real ones. `global` is the node's `globalThis`: a proxy of
+ * `values` that starts forwarding each name that the node defines.
+ */
 const ownGlobals = perNode(() => {
   const values = Object.create(realm) as typeof realm;
   const global = new Proxy(values, {
@@ -52,6 +56,7 @@ const ownGlobals = perNode(() => {
       if (!DISPATCHERS.includes(name)) forward(name);
       return Reflect.defineProperty(target, name, descriptor);
     },
+    // A name that is on the real global object only because another node defined it must stay invisible.
     has: (target, name) => Object.hasOwn(target, name) || (forwarded.get(name) ?? name in realm),
     get: (target, name): unknown => target[name],
   });

@@ -34,7 +34,7 @@ export class PatchSet {
   readonly #undos: (() => void)[] = [];
 
   /**
-   * Records an object's current properties, including inherited ones.
+   * Records an object's current properties, including inherited ones and, for a class, those of its `prototype`.
    * @param depth how many levels of its members to record too
    */
   snapshot(object: unknown, depth = 0): void {
@@ -88,7 +88,7 @@ export class PatchSet {
   }
 }
 
-/** "the property at of Array.prototype" */
+/** Names a property for a message, such as "the property map of Array.prototype". */
 function propertyName(object: object, key: PropertyKey): string {
   const tag = Object.prototype.toString.call(object).slice("[object ".length, -1);
   const name = typeof object === "function" ? object.name : tag;

@@ -13,7 +13,7 @@ import { ownCopy } from "./stand-ins.js";
 import { ownStdio, print } from "./stdio.js";
 
 const MS_PER_S = 1000;
-const MEMORY_BYTES = 2 ** 32;
+const MACHINE_MEMORY_BYTES = 2 ** 32;
 /** The uid and gid of every node. */
 export const USER = 1000;
 
@@ -37,7 +37,7 @@ function exit(given?: number): never {
 }
 
 /** The memory use of an idle process. Real figures would differ between runs. */
-const MEMORY = {
+const MEMORY_USAGE = {
   rss: 2 ** 26,
   heapTotal: 2 ** 24,
   heapUsed: 2 ** 23,
@@ -46,6 +46,7 @@ const MEMORY = {
 };
 const user = (): number => USER;
 
+/** The members of `process` of which each node gets its own copy on first use. */
 const COPIED_PER_NODE = {
   versions: real.versions,
   release: real.release,
@@ -54,7 +55,8 @@ const COPIED_PER_NODE = {
   hrtime,
 };
 
-const SHARED = {
+/** The members of `process` that are the same for all nodes. */
+const SHARED_PROCESS_MEMBERS = {
   title: "node",
   platform: "linux",
   arch: "x64",
@@ -66,9 +68,9 @@ const SHARED = {
   umask: () => 0o22,
   nextTick: (callback: Callback, ...values: unknown[]) => real.nextTick(callback, ...values),
   uptime: () => uptimeMs() / MS_PER_S,
-  memoryUsage: Object.assign(() => ({ ...MEMORY }), { rss: () => MEMORY.rss }),
+  memoryUsage: Object.assign(() => ({ ...MEMORY_USAGE }), { rss: () => MEMORY_USAGE.rss }),
   constrainedMemory: () => 0,
-  availableMemory: () => MEMORY_BYTES,
+  availableMemory: () => MACHINE_MEMORY_BYTES,
   getuid: user,
   geteuid: user,
   getgid: user,
@@ -123,14 +125,17 @@ const ENV: ProxyHandler<Record<PropertyKey, unknown>> = {
 export function newProcess(getBuiltinModule: (name: string) => unknown): object {
   const events = new EventEmitter();
   running().events = events;
-  const argv = [SHARED.execPath, "/node.js"];
+  const argv = [SHARED_PROCESS_MEMBERS.execPath, "/node.js"];
   const env = new Proxy({}, ENV);
   const loadEnvFile = (path = ".env"): void => {
     const text = (getBuiltinModule("fs") as typeof Fs).readFileSync(path, "utf8");
     Object.assign(env, { ...parseEnv(text), ...env });
   };
   const perProcess = { env, argv, execArgv: [], getBuiltinModule, loadEnvFile };
-  return Object.defineProperties(Object.assign(events, SHARED, perProcess), ON_DEMAND);
+  return Object.defineProperties(
+    Object.assign(events, SHARED_PROCESS_MEMBERS, perProcess),
+    ON_DEMAND,
+  );
 }
 
 /** Created on demand: a Console and its streams cost 10 kB and make logging much slower, and most nodes need neither. */
@@ -183,7 +188,7 @@ const CONSOLE = {
 };
 
 /** Objects that are shallow-copied for each node, so their functions are shared. */
-export const SHARED_BY_NODES = [SHARED, CONSOLE];
+export const SHARED_BY_NODES = [SHARED_PROCESS_MEMBERS, CONSOLE];
 
 /** The `console` of the running node. */
 export const ownConsole = perNode(() => ({ ...CONSOLE }));
@@ -209,8 +214,8 @@ export const os = {
   constants,
   hostname: () => hostnameOf(running().id),
   networkInterfaces,
-  platform: () => SHARED.platform,
-  arch: () => SHARED.arch,
+  platform: () => SHARED_PROCESS_MEMBERS.platform,
+  arch: () => SHARED_PROCESS_MEMBERS.arch,
   type: () => "Linux",
   machine: () => "x86_64",
   release: () => "6.0.0",
@@ -224,7 +229,7 @@ export const os = {
     { model: "simulated", speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } },
   ],
   loadavg: () => [0, 0, 0],
-  totalmem: () => MEMORY_BYTES,
-  freemem: () => MEMORY_BYTES,
-  uptime: SHARED.uptime,
+  totalmem: () => MACHINE_MEMORY_BYTES,
+  freemem: () => MACHINE_MEMORY_BYTES,
+  uptime: SHARED_PROCESS_MEMBERS.uptime,
 };

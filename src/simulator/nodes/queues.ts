@@ -23,7 +23,7 @@ export function outsideMicrotask<T>(run: () => T): Promise<T> {
   });
 }
 
-const ORDER = "tick, promise, second promise, late tick, rejection";
+const EXPECTED_ORDER = "tick, promise, second promise, late tick, rejection";
 
 /**
  * Checks that draining works. There must be no other "unhandledRejection" listener during this call.
@@ -47,7 +47,7 @@ export function checkQueues(drainAll = drain): void {
     drainAll();
     process.off("unhandledRejection", onRejection);
   }
-  if (seen.join(", ") === ORDER) return;
+  if (seen.join(", ") === EXPECTED_ORDER) return;
   throw new InputError(
     `Node ${process.versions.node} cannot run TypeScript nodes: process._tickCallback() does not ` +
       "run its ticks and promises in order; use Node 22, 24 or 26",

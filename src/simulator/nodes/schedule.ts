@@ -15,7 +15,7 @@ const isBefore = (one: Scheduled, other: Scheduled): boolean =>
 
 export class Schedule {
   readonly #heap: Scheduled[] = [];
-  #count = 0;
+  #nextOrder = 0;
 
   get first(): Scheduled | undefined {
     return this.#heap[0];
@@ -29,7 +29,7 @@ export class Schedule {
   /** Schedules the entry, or reschedules it if it is already in the heap. */
   add(entry: Scheduled, dueMs: number): void {
     entry.dueMs = dueMs;
-    entry.order = this.#count++;
+    entry.order = this.#nextOrder++;
     this.#settle(entry, entry.index < 0 ? this.#heap.push(entry) - 1 : entry.index);
   }
 
@@ -43,15 +43,16 @@ export class Schedule {
   /** Sifts an entry up or down, starting from the vacant index `from`. */
   #settle(entry: Scheduled, from: number): void {
     const heap = this.#heap;
-    let at = from;
-    while (at > 0 && isBefore(entry, heap[(at - 1) >> 1]!)) at = this.#move((at - 1) >> 1, at);
-    for (let child = 2 * at + 1; child < heap.length; child = 2 * at + 1) {
+    let vacant = from;
+    while (vacant > 0 && isBefore(entry, heap[(vacant - 1) >> 1]!))
+      vacant = this.#move((vacant - 1) >> 1, vacant);
+    for (let child = 2 * vacant + 1; child < heap.length; child = 2 * vacant + 1) {
       if (child + 1 < heap.length && isBefore(heap[child + 1]!, heap[child]!)) child++;
       if (!isBefore(heap[child]!, entry)) break;
-      at = this.#move(child, at);
+      vacant = this.#move(child, vacant);
     }
-    heap[at] = entry;
-    entry.index = at;
+    heap[vacant] = entry;
+    entry.index = vacant;
   }
 
   /** @returns the vacated index */

@@ -5,7 +5,7 @@ import type { NodeBundle } from "../../protocols/program.js";
 
 /** The file name under which every bundle appears in stack traces, profiles and coverage data. */
 export const BUNDLE_URL = "hearsay-node.js";
-const PLACE = /hearsay-node\.js:(\d+):(\d+)/g;
+const BUNDLE_POSITION = /hearsay-node\.js:(\d+):(\d+)/g;
 const MISSING_FILE_ADVICE = "if it is a project file, add it to `files` in the node's definition";
 const FRAME = /^\s+at /;
 /** Modules that the bundler writes itself. */
@@ -36,6 +36,7 @@ export function placeIn(
 /** Maps the stack traces in a text to the user's files, and drops the frames of Node and hearsay. */
 export function withSources(bundle: NodeBundle, text: string): string {
   if (!text.includes("  at ")) return text;
+  // A frame outside the bundle. It ends with a position or <anonymous>, unlike other lines that begin with "at".
   const isForeign = (line: string): boolean =>
     FRAME.test(line) &&
     /(:\d+:\d+|<anonymous>)\)?( \{|,)?$/.test(line) &&
@@ -48,7 +49,10 @@ export function withSources(bundle: NodeBundle, text: string): string {
     .map(keptText)
     .join("")
     .replace(/^\n/, "")
-    .replace(PLACE, (all, line, column) => placeIn(bundle, Number(line), Number(column)) ?? all);
+    .replace(
+      BUNDLE_POSITION,
+      (all, line, column) => placeIn(bundle, Number(line), Number(column)) ?? all,
+    );
 }
 
 /** The current stack trace, even if a library has changed `Error.prepareStackTrace` or `Error.stackTraceLimit`. */
@@ -63,7 +67,7 @@ export function currentStack(): string {
 
 /** Adds the innermost caller within the bundle: "… (called by package got, dist/index.js:12)". */
 export function withCaller(message: string, bundle: NodeBundle, stack: string): string {
-  for (const [, line, column] of stack.matchAll(PLACE)) {
+  for (const [, line, column] of stack.matchAll(BUNDLE_POSITION)) {
     const place = placeIn(bundle, Number(line), Number(column))?.replace(/:\d+$/, "");
     if (place === undefined || GENERATED.test(place)) continue;
     const [, name, file] = /^.*node_modules\/((?:@[^/]+\/)?[^/]+)\/(.*)/.exec(place) ?? [];

@@ -55,7 +55,11 @@ function copyOfFunction(original: Callback): object {
 
 const copies = perNode(() => new Map<unknown, unknown>());
 
-/** The running node's copy of a simulated function or object. Node's own classes and constants are not copied. */
+/**
+ * The running node's copy of a simulated function or object.
+ * @param name the value's name. A capitalised name, or "constants", marks one of Node's own classes or constants, which
+ * is not copied. `inheritable` classes are always copied.
+ */
 export function ownCopy(name: string, value: unknown): unknown {
   if (!(value instanceof Object)) return value;
   const known = copies().get(value);

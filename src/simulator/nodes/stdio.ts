@@ -12,14 +12,19 @@ export function print(text: string): void {
 /** Each stream is made when it is first used. */
 class Stdio {
   #stdin: Readable | undefined;
+  /** These two arrays are indexed by file descriptor: 1 for stdout, 2 for stderr. */
   readonly #outputs: Writable[] = [];
   readonly #decoders: StringDecoder[] = [];
   #onLine: Callback | undefined;
-  #unfinished = "";
+  #unfinishedLine = "";
 
   get stdin(): Readable {
-    const same = (): unknown => this.#stdin;
-    this.#stdin ??= Object.assign(new Readable({ read() {} }), { fd: 0, ref: same, unref: same });
+    const returnStdin = (): unknown => this.#stdin;
+    this.#stdin ??= Object.assign(new Readable({ read() {} }), {
+      fd: 0,
+      ref: returnStdin,
+      unref: returnStdin,
+    });
     return this.#stdin;
   }
 
@@ -56,8 +61,8 @@ class Stdio {
 
   writeText(fd: 1 | 2, text: string): void {
     if (fd === 2 || this.#onLine === undefined) return print(text);
-    const lines = (this.#unfinished + text).split(/\r?\n/);
-    this.#unfinished = lines.pop()!;
+    const lines = (this.#unfinishedLine + text).split(/\r?\n/);
+    this.#unfinishedLine = lines.pop()!;
     for (const line of lines) guarded(this.#onLine, [line]);
   }
 

@@ -34,14 +34,17 @@ class Referenced {
 }
 
 export class Timeout extends Referenced implements Scheduled {
+  /** The loop's timer heap maintains these three fields. `index` is -1 while the timer is not scheduled. */
   dueMs = 0;
   order = 0;
   index = -1;
   readonly #loop: Loop = running();
   readonly #delayMs: number;
-  readonly #values: unknown[];
+  readonly #callbackArguments: unknown[];
   readonly #repeats: boolean;
+  /** undefined once the timer is cleared. */
   #callback: Callback | undefined;
+  /** The timer's numeric id, assigned when it is first converted to a number. */
   #number: number | undefined;
   #isRunning = false;
 
@@ -56,7 +59,7 @@ export class Timeout extends Referenced implements Scheduled {
         `${ms} does not fit into a 32-bit signed integer. Timeout duration was set to 1.`,
         "TimeoutOverflowWarning",
       );
-    this.#values = values;
+    this.#callbackArguments = values;
     this.#repeats = repeats;
     this.refresh();
   }
@@ -69,7 +72,7 @@ export class Timeout extends Referenced implements Scheduled {
 
   run(): void {
     this.#isRunning = true;
-    guarded(this.#callback!, this.#values, this);
+    guarded(this.#callback!, this.#callbackArguments, this);
     this.#isRunning = false;
     if (this.#repeats) this.refresh();
     else if (this.#number !== undefined && this.index < 0) state().numbered.delete(this.#number);

@@ -1,6 +1,7 @@
 /**
  * Simulates the kernel's routing of UDP datagrams to sockets. All nodes are on one network segment. A broadcast or
  * multicast is sent as one copy per receiving node, so each copy is subject to the faults on its own link.
+ * In a datagram's `Packet`, `end` holds a `DATAGRAM_FLAG` or 0, and `number` holds the group address or 0.
  */
 import { addressOf, addressWord, ANY, isLocal, isReachable, LOOPBACK } from "./addresses.js";
 import { perNode, running } from "./loop.js";
@@ -12,6 +13,7 @@ const ALWAYS_JOINED = new Set([...BROADCASTS, "224.0.0.1"].map(addressWord));
 
 export const isBroadcast = (address: string): boolean => BROADCASTS.includes(address);
 export const isMulticast = (address: string): boolean => /^(22[4-9]|23\d)(\.\d+){3}$/.test(address);
+/** A group address is one with several receivers: multicast or broadcast. */
 export const isGroup = (address: string): boolean => isMulticast(address) || isBroadcast(address);
 
 /** A bound socket. */
@@ -70,7 +72,6 @@ function groupReceivers({ toPort, number: group, end }: Packet): Binding[] {
   return all.filter(({ address }) => address === ANY || addressWord(address) === group);
 }
 
-/** A datagram's `number` is its broadcast or multicast address, or 0. */
 const isUnicast = (packet: Packet): boolean => packet.number === 0;
 
 /** Whether a socket of the running node would get this datagram. */

@@ -5,11 +5,13 @@ import type { PatchSet } from "./patch-set.js";
 /** The kinds of packets. All but datagrams travel on the engine's connections. */
 export const PACKET = {
   datagram: 0,
+  /** `open`, `accept`, `end` and `reset` are TCP's SYN, SYN-ACK, FIN and RST. */
   open: 1,
   accept: 2,
   data: 3,
   end: 4,
   reset: 5,
+  /** A keep-alive probe, which the peer answers with `alive`. */
   probe: 6,
   alive: 7,
   /** Data that the receiver must answer with a `window` update once it has been read. */
@@ -26,7 +28,7 @@ export interface Packet {
   readonly peer: number;
   readonly fromPort: number;
   readonly toPort: number;
-  /** The id of the sender's connection endpoint. The other endpoint is `end ^ 1`. */
+  /** The id of the sender's connection endpoint. The other endpoint is `end ^ 1`. In a datagram: its flag. */
   readonly end: number;
   /**
    * The sequence number of a data or `end` packet. In `open`: the number of earlier attempts. In a datagram: its

@@ -52,22 +52,23 @@ export class Calls {
   instances!: Instances;
   readonly #engine: EngineState;
   readonly #parts: Parts;
-  readonly #values: ReadonlyMap<string, number>;
+  /** The value of each setting in this trial, by name. A setting without one uses the program's default. */
+  readonly #settingValues: ReadonlyMap<string, number>;
   /** Random words that each node has used. */
   readonly #randomCount: Uint32Array;
   /** For each stream, the tick at which its last bytes arrive. */
-  readonly #streams = new Map<number, number>();
+  readonly #lastArrivalByStream = new Map<number, number>();
   /** Nodes that reported that they are informed. */
   readonly #informed: Uint8Array;
   readonly #decoder = new TextDecoder();
   /** Printed text whose line is not complete yet. */
-  #printed = "";
+  #unfinishedLine = "";
 
   constructor(engine: EngineState, values: ReadonlyMap<string, number>, parts: Parts) {
     this.#engine = engine;
     this.skews = new Skews(engine);
     this.#parts = parts;
-    this.#values = values;
+    this.#settingValues = values;
     this.held = new HeldBytes(engine, parts.lives);
     const { nodes } = engine.plan;
     this.#randomCount = new Uint32Array(nodes);
@@ -75,7 +76,7 @@ export class Calls {
   }
 
   get usesStreams(): boolean {
-    return this.#streams.size > 0;
+    return this.#lastArrivalByStream.size > 0;
   }
 
   readonly imports: WebAssembly.Imports = {
@@ -133,13 +134,9 @@ export class Calls {
     const memory = this.instances.memoryOf(self);
     if (at + length > memory.bytes.length)
       throw new NodeFault("send() buffer is outside the node's memory");
-    this.post(
-      to,
-      this.#parts.payloads.keep(memory, at, length),
-      length,
-      mode,
-      self * plan.nodes + to,
-    );
+    // There is one stream per sender and receiver.
+    const stream = self * plan.nodes + to;
+    this.post(to, this.#parts.payloads.keep(memory, at, length), length, mode, stream);
   }
 
   /**
@@ -157,10 +154,11 @@ export class Calls {
     }
     // Tag the payload with the receiver's generation, so that a restart before it arrives can be detected.
     payloads.mark(place, length, this.#parts.lives[to]!);
-    const after = Math.max(0, (this.#streams.get(stream) ?? 0) - tick);
+    // These bytes must not arrive before the stream's earlier ones, which take this many more ticks.
+    const after = Math.max(0, (this.#lastArrivalByStream.get(stream) ?? 0) - tick);
     // Payload offsets are aligned, so the low bit can carry the STREAM flag.
     const ticks = kernels.sendOnStream(context, self, to, place + STREAM, length, after);
-    this.#streams.set(stream, tick + ticks);
+    this.#lastArrivalByStream.set(stream, tick + ticks);
     this.held.noteSent(to, place, length, stream, tick + ticks);
   }
 
@@ -187,9 +185,13 @@ export class Calls {
       );
     }
     this.settings[name] ??= otherwise;
-    return this.#values.get(name) ?? otherwise;
+    return this.#settingValues.get(name) ?? otherwise;
   }
 
+  /**
+   * Handles a report of the running node. `program.declared` is set only for TypeScript nodes, whose API differs.
+   * @param about a node for `up` and `down`, or the number of a property
+   */
   report(event: number, about: number): void {
     const { kernels, context, self, from, plan, program } = this.#engine;
     if (event === REPORT.informed) {
@@ -231,14 +233,16 @@ export class Calls {
 
   /** Adds what a node writes to stdout or stderr. */
   readonly print = (text: string): void => {
-    const lines = (this.#printed + text).split(/\r?\n/).map((line) => line.slice(0, LOG_BYTES_MAX));
-    this.#printed = lines.pop()!;
+    const lines = (this.#unfinishedLine + text)
+      .split(/\r?\n/)
+      .map((line) => line.slice(0, LOG_BYTES_MAX));
+    this.#unfinishedLine = lines.pop()!;
     for (const line of lines) this.note(line);
   };
 
   /** Flushes an unfinished line after a call, because the next output belongs to another node or time. */
   endLine(): void {
-    if (this.#printed !== "") this.print("\n");
+    if (this.#unfinishedLine !== "") this.print("\n");
   }
 
   #text(at: number, length: number): string {

@@ -10,7 +10,7 @@ import { refusal } from "../errors.js";
 import { randomBuffer } from "../random.js";
 
 /** For these key types, a private key is a fixed PKCS #8 prefix followed by arbitrary bytes (RFC 8410). */
-const PREFIXED_KEYS: Readonly<Record<string, readonly [head: string, bytes: number]>> = {
+const PREFIXED_KEYS: Readonly<Record<string, readonly [prefix: string, secretBytes: number]>> = {
   ed25519: ["302e020100300506032b657004220420", 32],
   x25519: ["302e020100300506032b656e04220420", 32],
   ed448: ["3047020100300506032b6571043b0439", 57],
@@ -19,7 +19,8 @@ const PREFIXED_KEYS: Readonly<Record<string, readonly [head: string, bytes: numb
 
 export interface Curve {
   /** The curve's names in OpenSSL and in JSON Web Keys. */
-  readonly names: readonly [string, string];
+  readonly names: readonly [openssl: string, jwk: string];
+  /** The size of a private key, and of each coordinate of a point. */
   readonly bytes: number;
   /** The order of the base point (SEC 2, version 2). */
   readonly order: bigint;
@@ -54,6 +55,7 @@ export function curveOf(name: string | undefined): Curve {
   throw refusal(`the curve ${name}`, `use ${CURVES.map(({ names }) => names[1]).join(", ")}`);
 }
 
+/** Decodes big-endian bytes. */
 export const numberOf = (bytes: Buffer): bigint => BigInt(`0x0${bytes.toString("hex")}`);
 
 /**
@@ -79,7 +81,7 @@ export function inverse(number: bigint, modulus: bigint): bigint {
   return (factor + modulus) % modulus;
 }
 
-/** A random private key of the curve. */
+/** A random private key of the curve, in 1 .. order - 1. Drawing 8 extra bytes makes the modulo bias negligible. */
 export function randomScalar({ bytes, order }: Curve): Buffer {
   return bytesOf(1n + (numberOf(randomBuffer(bytes + 8)) % (order - 1n)), bytes);
 }
@@ -88,6 +90,7 @@ export function randomScalar({ bytes, order }: Curve): Buffer {
 export function pointOf({ names, bytes }: Curve, scalar: Buffer): readonly [Buffer, Buffer] {
   const pair = createECDH(names[0]);
   pair.setPrivateKey(scalar);
+  // An uncompressed point: one format byte, then x, then y.
   const point = pair.getPublicKey();
   return [point.subarray(1, 1 + bytes), point.subarray(1 + bytes)];
 }
@@ -115,6 +118,7 @@ function randomPrime(bits: number, exponent: bigint): bigint {
   for (;;) {
     const random = BigInt.asUintN(bits, numberOf(randomBuffer(Math.ceil(bits / 8))));
     const candidate = random | (3n << BigInt(bits - 2)) | 1n;
+    // The exponent must not divide candidate - 1, or it would have no inverse.
     if (candidate % exponent !== 1n && checkPrimeSync(candidate)) return candidate;
   }
 }

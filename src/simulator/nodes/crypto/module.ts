@@ -30,6 +30,7 @@ function randomFillSync<T extends ArrayBufferView | ArrayBuffer>(
   return target;
 }
 
+/** Takes (end) or (least, end). The result is below `end`. */
 function randomInt(first: number, second?: number): number {
   const [least, end] = second === undefined ? [0, first] : [first, second];
   if (
@@ -59,6 +60,7 @@ function generateKeyPairSync(type: string, options: PairOptions = {}) {
 
 const generatePairWithCallback = withCallback(generateKeyPairSync);
 
+/** As in Node, the callback receives the keys as separate arguments: (error, publicKey, privateKey). */
 function generateKeyPair(...values: unknown[]): void {
   const done = values.pop() as (...results: unknown[]) => void;
   generatePairWithCallback(...values, (error: unknown, pair?: object) =>
@@ -66,6 +68,7 @@ function generateKeyPair(...values: unknown[]): void {
   );
 }
 
+/** Generates a secret key of `length` bits. */
 const generateKeySync = (_: string, { length }: { length: number }): KeyObject =>
   real.createSecretKey(randomBuffer(length >> 3));
 
@@ -77,9 +80,9 @@ let privateKeyPrototype: KeyObject | undefined;
  */
 export function privateKeys(): readonly [object, object] {
   // Get the prototype from a dummy key: an all-zero Ed25519 key in PKCS #8.
-  const seed = Buffer.from(`302e020100300506032b657004220420${"00".repeat(32)}`, "hex");
+  const dummyKey = Buffer.from(`302e020100300506032b657004220420${"00".repeat(32)}`, "hex");
   const prototype = (privateKeyPrototype ??= Object.getPrototypeOf(
-    real.createPrivateKey({ key: seed, format: "der", type: "pkcs8" }),
+    real.createPrivateKey({ key: dummyKey, format: "der", type: "pkcs8" }),
   ) as KeyObject);
   const original = Reflect.get(prototype, "export") as (options?: object) => unknown;
   function exportWithoutPassphrase(this: KeyObject, options?: { cipher?: string }): unknown {

@@ -17,19 +17,23 @@ interface KeyWithOptions {
   readonly dsaEncoding?: string;
 }
 
-function keyOf(given: unknown): KeyObject {
-  const inner = (given as KeyWithOptions).key ?? given;
+/** Converts the key argument of `sign`: a KeyObject, CryptoKey or encoded key, alone or in `{ key, ...options }`. */
+function keyOf(keyArgument: unknown): KeyObject {
+  const inner = (keyArgument as KeyWithOptions).key ?? keyArgument;
   if (inner instanceof KeyObject) return inner;
-  return inner instanceof CryptoKey ? KeyObject.from(inner) : createPrivateKey(given as string);
+  return inner instanceof CryptoKey
+    ? KeyObject.from(inner)
+    : createPrivateKey(keyArgument as string);
 }
 
 /**
- * @returns the key if it is an ECDSA key
+ * Decides whether a signature needs the seeded ECDSA below.
+ * @returns the key if it is an ECDSA key, or undefined if Node's own signing is deterministic
  * @throws a refusal for other randomised signature schemes
  */
-function ecdsaKey(given: unknown): KeyObject | undefined {
-  const key = keyOf(given);
-  const isPss = (given as KeyWithOptions).padding === constants.RSA_PKCS1_PSS_PADDING;
+function ecdsaKey(keyArgument: unknown): KeyObject | undefined {
+  const key = keyOf(keyArgument);
+  const isPss = (keyArgument as KeyWithOptions).padding === constants.RSA_PKCS1_PSS_PADDING;
   const type = isPss ? "rsa-pss" : key.asymmetricKeyType;
   if (type === "ec") return key;
   if (type === undefined || ["rsa", "ed25519", "ed448"].includes(type)) return undefined;
@@ -38,7 +42,7 @@ function ecdsaKey(given: unknown): KeyObject | undefined {
 
 const DER_TAG = { integer: 2, sequence: 0x30 } as const;
 
-/** A value in DER. Lengths here are below 256. */
+/** Encodes a value in DER. The content is below 256 bytes; from 128 on, its length byte is preceded by 0x81. */
 function derValue(tag: number, content: Buffer): Buffer {
   const length = content.length < 128 ? [content.length] : [0x81, content.length];
   return Buffer.concat([Buffer.of(tag, ...length), content]);
@@ -68,16 +72,16 @@ function ecdsa(digest: Buffer, key: KeyObject, { dsaEncoding }: KeyWithOptions):
 export function seededSign(
   hash: string | null | undefined,
   data: Uint8Array,
-  given: unknown,
+  keyArgument: unknown,
 ): Buffer {
-  const key = ecdsaKey(given);
-  if (key === undefined) return sign(hash, data, given as KeyObject);
+  const key = ecdsaKey(keyArgument);
+  if (key === undefined) return sign(hash, data, keyArgument as KeyObject);
   return ecdsa(
     createHash(hash ?? "sha256")
       .update(data)
       .digest(),
     key,
-    given as KeyWithOptions,
+    keyArgument as KeyWithOptions,
   );
 }
 
@@ -86,12 +90,14 @@ export function seededSigner(name: string): Sign {
   const signer = createSign(name);
   const hash = createHash(name);
   const update = signer.update.bind(signer);
-  const finish = signer.sign.bind(signer);
+  const realSign = signer.sign.bind(signer);
   return Object.assign(signer, {
     update: (...data: [string]) => (hash.update(...data), update(...data)),
-    sign: (given: KeyObject, encoding?: "hex") => {
-      const key = ecdsaKey(given);
-      const signature = key ? ecdsa(hash.digest(), key, given as KeyWithOptions) : finish(given);
+    sign: (keyArgument: KeyObject, encoding?: "hex") => {
+      const key = ecdsaKey(keyArgument);
+      const signature = key
+        ? ecdsa(hash.digest(), key, keyArgument as KeyWithOptions)
+        : realSign(keyArgument);
       return encoding === undefined ? signature : signature.toString(encoding);
     },
   });

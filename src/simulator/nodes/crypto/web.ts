@@ -13,7 +13,7 @@ import { seededSign } from "./signatures.js";
 /** The union of the parameters of all WebCrypto algorithms. */
 interface Algorithm {
   readonly name: string;
-  readonly hash?: Named;
+  readonly hash?: AlgorithmArgument;
   readonly length?: number;
   readonly namedCurve?: string;
   readonly modulusLength?: number;
@@ -28,20 +28,21 @@ interface Algorithm {
   readonly iterations?: number;
   readonly public?: CryptoKey;
 }
-type Named = string | Algorithm;
+/** An algorithm as callers pass it: a name, or an object with a name and parameters. */
+type AlgorithmArgument = string | Algorithm;
 
 const RANDOM_BYTES_MAX = 65_536;
 const PUBLIC_USES: readonly KeyUsage[] = ["verify", "encrypt", "wrapKey"];
 const subtleOfNode = real.webcrypto.subtle as SubtleCrypto;
 
 /** Normalises an algorithm. Names are case-insensitive. */
-function algorithmOf(given: Named): Algorithm {
+function algorithmOf(given: AlgorithmArgument): Algorithm {
   const algorithm = typeof given === "string" ? { name: given } : given;
   return { ...algorithm, name: algorithm.name.toUpperCase() };
 }
 
 /** "SHA-256" -> "sha256" */
-function hashOf(given: Named | undefined): string {
+function hashOf(given: AlgorithmArgument | undefined): string {
   const { name } = algorithmOf(given!);
   if (/^SHA3?-(1|256|384|512)$/.test(name)) return name.replace("SHA-", "SHA").toLowerCase();
   throw new DOMException("Unrecognized algorithm name", "NotSupportedError");
@@ -76,7 +77,11 @@ function secretBits({ name, length, hash }: Algorithm): number {
   return length ?? (name === "HMAC" && /384|512/.test(hashOf(hash)) ? 1024 : 512);
 }
 
-async function generateKey(given: Named, extractable: boolean, uses: KeyUsage[]): Promise<unknown> {
+async function generateKey(
+  given: AlgorithmArgument,
+  extractable: boolean,
+  uses: KeyUsage[],
+): Promise<unknown> {
   const algorithm = algorithmOf(given);
   const { name, publicExponent } = algorithm;
   if (name === "HMAC" || name.startsWith("AES-")) {
@@ -111,6 +116,7 @@ function exportKey(format: KeyFormat, key: CryptoKey): unknown {
   if (format !== "raw")
     return toArrayBuffer(object.export({ format: "der", type: format as "spki" }));
   if (key.type === "secret") return toArrayBuffer(object.export());
+  // In a JSON Web Key, x and y are the public point (Ed25519 and X25519 have only x), and d is the private key.
   const { x, y, d } = object.export({ format: "jwk" });
   if (x === undefined || d !== undefined)
     throw new DOMException("Unable to export this key in the raw format", "NotSupportedError");
@@ -138,14 +144,14 @@ function signatureArguments(algorithm: Algorithm, key: CryptoKey, use: "sign" | 
   return [hash === undefined ? null : hashOf(hash), options] as const;
 }
 
-function sign(given: Named, key: CryptoKey, data: BufferSource): ArrayBuffer {
+function sign(given: AlgorithmArgument, key: CryptoKey, data: BufferSource): ArrayBuffer {
   const [hash, options] = signatureArguments(algorithmOf(given), key, "sign");
   if (key.type !== "secret") return toArrayBuffer(seededSign(hash, viewOf(data), options));
   return toArrayBuffer(real.createHmac(hash!, options.key).update(viewOf(data)).digest());
 }
 
 function verify(
-  given: Named,
+  given: AlgorithmArgument,
   key: CryptoKey,
   signature: BufferSource,
   data: BufferSource,
@@ -159,9 +165,10 @@ function verify(
     .equals(viewOf(signature));
 }
 
+/** Encrypts or decrypts with AES. In GCM mode, the authentication tag follows the ciphertext. */
 function cipher(
   use: "encrypt" | "decrypt",
-  given: Named,
+  given: AlgorithmArgument,
   key: CryptoKey,
   data: BufferSource,
 ): ArrayBuffer {
@@ -199,7 +206,13 @@ function cipher(
   }
 }
 
-function derive(use: KeyUsage, given: Named, key: CryptoKey, bits?: number | null): ArrayBuffer {
+/** Derives bits with HKDF, PBKDF2 or Diffie-Hellman. Without `bits`, Diffie-Hellman returns the whole shared secret. */
+function derive(
+  use: KeyUsage,
+  given: AlgorithmArgument,
+  key: CryptoKey,
+  bits?: number | null,
+): ArrayBuffer {
   const algorithm = algorithmOf(given);
   const { name, hash, salt, info, iterations } = algorithm;
   const secret = keyObjectFor(key, algorithm, use);
@@ -238,7 +251,7 @@ const subtle = {
         asPoolJob(refused(`crypto.subtle.${name}`, "use exportKey or deriveBits")),
       ]),
   ),
-  digest: asPoolJob((hash: Named, data: BufferSource) =>
+  digest: asPoolJob((hash: AlgorithmArgument, data: BufferSource) =>
     toArrayBuffer(real.createHash(hashOf(hash)).update(viewOf(data)).digest()),
   ),
   generateKey: asPoolJob(generateKey),
@@ -250,14 +263,22 @@ const subtle = {
   decrypt: asPoolJob(cipher.bind(undefined, "decrypt")),
   deriveBits: asPoolJob(derive.bind(undefined, "deriveBits")),
   deriveKey: asPoolJob(
-    (given: Named, key: CryptoKey, kind: Named, extractable: boolean, uses: KeyUsage[]) => {
+    (
+      given: AlgorithmArgument,
+      key: CryptoKey,
+      derivedAlgorithm: AlgorithmArgument,
+      extractable: boolean,
+      uses: KeyUsage[],
+    ) => {
       const bytes = derive(
         "deriveKey",
         given,
         key,
-        /^(HKDF|PBKDF2)$/.test(algorithmOf(kind).name) ? null : secretBits(algorithmOf(kind)),
+        /^(HKDF|PBKDF2)$/.test(algorithmOf(derivedAlgorithm).name)
+          ? null
+          : secretBits(algorithmOf(derivedAlgorithm)),
       );
-      return subtleOfNode.importKey("raw", bytes, kind, extractable, uses);
+      return subtleOfNode.importKey("raw", bytes, derivedAlgorithm, extractable, uses);
     },
   ),
   wrapKey: asPoolJob(refused("crypto.subtle.wrapKey", "use exportKey and encrypt")),

@@ -4,11 +4,14 @@ import { posix } from "node:path";
 import { getSystemErrorMap } from "node:util";
 import type * as Memfs from "memfs";
 
+/** The internals of a memfs volume. In memfs, a "node" is an inode and a "link" is a directory entry. */
 export type Core = Memfs.Volume["_core"];
 
+/** The access mode in the flags of `open`: O_ACCMODE, O_RDONLY and O_WRONLY. */
 const ACCESS = { mask: 3, readOnly: 0, writeOnly: 1 };
 const UMASK = 0o022;
-const OWNER_ACCESS = 0o600;
+/** The permission bits that let the owner read and write. */
+const OWNER_READ_WRITE = 0o600;
 
 const segmentsOf = (path: string): string[] => posix.resolve("/", path).split("/").filter(Boolean);
 
@@ -57,10 +60,10 @@ export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }
   // The mode of a new file applies only to later calls of `open`.
   const open = core.open.bind(core);
   core.open = (path, flags, mode, ...rest) => {
-    const isRestricted = (mode & OWNER_ACCESS) !== OWNER_ACCESS;
+    const isRestricted = (mode & OWNER_READ_WRITE) !== OWNER_READ_WRITE;
     if (!isRestricted || core.getResolvedLink(segmentsOf(path)) !== null)
       return open(path, flags, mode, ...rest);
-    const fd = open(path, flags, mode | OWNER_ACCESS, ...rest);
+    const fd = open(path, flags, mode | OWNER_READ_WRITE, ...rest);
     core.fds[fd]!.node.chmod(mode & ~UMASK);
     return fd;
   };
@@ -80,9 +83,11 @@ export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }
     if (source && target && source !== target) {
       if (source.node.isDirectory() !== target.node.isDirectory())
         fail(target.node.isDirectory() ? "EISDIR" : "ENOTDIR", "rename", from);
+      // A link's `length` is its number of children.
       if (target.length > 0) fail("ENOTEMPTY", "rename", from);
     }
     onLinkItself(() => rename(from, to));
+    // The file that was replaced loses one hard link.
     if (target && target !== source) target.node.nlink--;
   };
 }

@@ -32,7 +32,8 @@ interface Options {
 
 /** Minimum durations. A call takes up to three times as long, as on an SSD behind Node's thread pool. */
 const CALL_MS = 1;
-const SYNC_MS = 5;
+const FSYNC_MS = 5;
+/** The simulated fs functions. Each has a callback form and a `Sync` form. */
 const NAMES =
   `access appendFile chmod chown close copyFile cp exists fchmod fchown fdatasync fstat fsync ftruncate futimes glob lchown
   link lstat lutimes mkdir mkdtemp open opendir read readdir readFile readlink readv realpath rename rm rmdir stat statfs
@@ -63,6 +64,7 @@ export function attachDisk(disk: Disk, bundle: NodeBundle): void {
 
 const optionsOf = (given: unknown): Options =>
   typeof given === "string" ? { encoding: given } : { ...(given as Options | undefined) };
+/** Maps a path such as /dev/stdout to its descriptor. Any other path or descriptor is unchanged. */
 const fileOf = (file: unknown): unknown =>
   typeof file === "string" && Object.hasOwn(DEVICES, file) ? DEVICES[file] : file;
 /** Converts data to a Buffer, because memfs would stringify any view other than a Uint8Array. */
@@ -137,7 +139,7 @@ const writeFileSteps = (usualFlag: string): Steps =>
     if (signal?.aborted === true) throw abortError(signal);
     const fd = isOpen ? fileOf(target) : call("open", target, flag, mode);
     try {
-      yield ownFs().volume.isSynchronous(fd) ? SYNC_MS : CALL_MS;
+      yield ownFs().volume.isSynchronous(fd) ? FSYNC_MS : CALL_MS;
       call("writeFile", fd, bytesOf(data, encoding));
       if (flush === true) yield* stepsOf("fsync")(fd);
     } finally {
@@ -145,18 +147,20 @@ const writeFileSteps = (usualFlag: string): Steps =>
     }
   };
 
+/** The steps of an fs function. Only `writeFile` and `appendFile` consist of several system calls. */
 function stepsOf(name: string): Steps {
   if (name === "writeFile") return writeFileSteps("w");
   if (name === "appendFile") return writeFileSteps("a");
   return function* (...values) {
-    const isWrite = name.startsWith("write") && ownFs().volume.isSynchronous(values[0]);
-    yield isWrite || name.endsWith("sync") ? SYNC_MS : CALL_MS;
+    const isSynchronousWrite = name.startsWith("write") && ownFs().volume.isSynchronous(values[0]);
+    yield isSynchronousWrite || name.endsWith("sync") ? FSYNC_MS : CALL_MS;
     const { signal } = name === "readFile" ? optionsOf(values[1]) : {};
     if (signal?.aborted === true) throw abortError(signal);
     return call(name, ...values);
   };
 }
 
+/** Builds the synchronous form of an fs function, which runs all of its system calls without delay. */
 function syncFunction(name: string): Callback {
   const steps = stepsOf(name);
   return (...values) => {
@@ -177,8 +181,8 @@ function callbackFunction(name: string): Callback {
     checkFunction(done, "cb");
     if (name === "read") values = readArguments(values);
     const file = fileOf(values[0]);
-    if (name === "read" && file === 0) return readInput(values, done);
-    if (name === "readFile" && file === 0) return readAllInput(optionsOf(values[1]), done);
+    if (name === "read" && file === 0) return readStdin(values, done);
+    if (name === "readFile" && file === 0) return readAllStdin(optionsOf(values[1]), done);
     const run = steps(...values);
     const wait = (leastMs: number): void => {
       const loop = running();
@@ -195,6 +199,7 @@ function callbackFunction(name: string): Callback {
         return done(error);
       }
       if (step.done !== true) return wait(step.value);
+      // The last step has returned the result. Only `cp` returns a promise.
       if (step.value instanceof Promise) {
         const answer = (error: unknown): void => running().onInput(() => done(error));
         return step.value.then(() => answer(null), answer);
@@ -220,7 +225,8 @@ function readArguments([fd, ...rest]: unknown[]): unknown[] {
   return [fd, rest[0], offset, length, position ?? null];
 }
 
-function readInput(values: unknown[], done: Callback): void {
+/** `read` on stdin: waits until there is data or the input ends. */
+function readStdin(values: unknown[], done: Callback): void {
   const [, target, offset, length] = values as [0, Uint8Array, number, number];
   const { stdin } = ownStdio();
   const attempt = (): void => {
@@ -234,7 +240,8 @@ function readInput(values: unknown[], done: Callback): void {
   running().onInput(attempt);
 }
 
-function readAllInput({ encoding }: Options, done: Callback): void {
+/** `readFile` on stdin: collects the data until the input ends. */
+function readAllStdin({ encoding }: Options, done: Callback): void {
   const parts: Buffer[] = [];
   const { stdin } = ownStdio();
   stdin.on("data", (bytes: Buffer) => parts.push(bytes));
@@ -248,6 +255,7 @@ const WITH_CALLBACKS: Functions = Object.fromEntries(
   NAMES.map((name) => [name, callbackFunction(name)]),
 );
 
+// As in Node, `promisify` has special forms for functions whose callback is not (error, result).
 for (const [name, field] of Object.entries(BYTE_COUNT_FIELDS)) {
   const buffer = name.endsWith("v") ? "buffers" : "buffer";
   const value = (...values: unknown[]) =>

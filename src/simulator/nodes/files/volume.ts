@@ -36,6 +36,7 @@ interface DataChange {
   /** The number of bytes written; 0 for a truncation. */
   readonly length: number;
   readonly oldSize: number;
+  /** The bytes from `at` on that were overwritten or cut off. */
   readonly oldBytes: Buffer;
   isSynced: boolean;
 }
@@ -43,6 +44,7 @@ interface DataChange {
 /** An undo record for adding, removing or renaming a directory entry. */
 interface NameChange {
   readonly atMs: number;
+  /** Set only for a removal, which may turn out to be the first half of a rename. */
   readonly removed?: Link;
   undo(): void;
 }
@@ -74,11 +76,14 @@ export class Volume implements Files {
   /** The undo logs for file content and directory entries, oldest first. */
   #dataChanges: DataChange[] = [];
   #nameChanges: NameChange[] = [];
+  /** For each file that was ever written, its entries of `#dataChanges` since its last fsync. */
   readonly #unsynced = new WeakMap<Inode, DataChange[]>();
   /** Files that still share their bytes with the bundle. They are copied on the first write. */
   readonly #shared = new WeakSet<Inode>();
+  /** Whether changes go into the undo logs. False during an installation or a rollback, and until the next `mount`. */
   #isRecording = false;
   #powerLostMs: number | undefined;
+  /** The bundle whose data files were last added to the volume. */
   #installed: NodeBundle | undefined;
 
   /** @param created collects the path of each file and folder that the node creates */
@@ -182,6 +187,7 @@ export class Volume implements Files {
     }
   }
 
+  /** Patches an inode so that its writes and truncations are logged. */
   #watchInode(inode: Inode): Inode {
     const write = inode.write.bind(inode);
     const truncate = inode.truncate.bind(inode);
@@ -202,6 +208,7 @@ export class Volume implements Files {
     return inode;
   }
 
+  /** Logs a write of `length` bytes at offset `at`, or a truncation to `at` if `length` is 0, before it happens. */
   #noteData(inode: Inode, at: number, length: number): void {
     if (!this.#isRecording) return;
     if (this.#shared.delete(inode)) inode.buf = copyOf(inode.buf);
@@ -218,6 +225,7 @@ export class Volume implements Files {
     this.#unsynced.set(inode, withRecent(this.#unsynced.get(inode)!, change, WRITE_BACK_MS));
   }
 
+  /** Patches a folder so that changes to its entries are logged. New subfolders are patched in turn. */
   #watchFolder(folder: Link): void {
     const add = folder.setChild.bind(folder);
     const remove = folder.deleteChild.bind(folder);

@@ -3,6 +3,9 @@
  * engine handles ordering, loss and retransmission; if it gives up on a packet, the connection breaks. An arriving
  * packet only updates the connection's state. The socket sees the change when the node next polls for input, and then
  * reads everything that has accumulated.
+ *
+ * Flow control: a few times per window, the sender marks a data packet as `push`. The receiver answers with a `window`
+ * update once its socket has read that far, which lets the sender send as many bytes again.
  */
 import { freePort, isReachable } from "../addresses.js";
 import { guarded, perNode, running } from "../loop.js";
@@ -20,7 +23,7 @@ const SPARE_BYTES = 2 ** 16;
 /** Window updates that the sender requests per window. Using several keeps the link busy while one is pending. */
 const UPDATES_PER_WINDOW = 4;
 /** Linux retransmits a SYN six times (net.ipv4.tcp_syn_retries), doubling the wait each time: 127 s in total. */
-const OPEN = { firstMs: 1000, repeats: 6, ms: 127_000 } as const;
+const SYN_RETRY = { firstMs: 1000, repeats: 6, ms: 127_000 } as const;
 /** Node configures ten keep-alive probes, one per second. */
 const PROBING_MS = 10_000;
 const NOTHING = Buffer.alloc(0);
@@ -78,12 +81,14 @@ export class Connection {
   hasNoDelay = false;
   /** What broke the connection. */
   error: Break | undefined;
-  readonly #end: number;
+  /** The id of this endpoint of the connection, as in `Packet.end`. */
+  readonly #endpointId: number;
   #state: "opening" | "accepting" | "open" | "gone";
   /** Whether the connection has opened but the node has not been notified yet. */
   #isUnannounced = false;
+  /** Whether the node has closed its socket. The kernel may still send buffered data, until the state is "gone". */
   #isClosed = false;
-  #isPolling = false;
+  #isPollQueued = false;
   /** The timeout for a reply to the opening packet or to a probe. */
   #replyTimeout: Timeout | undefined;
   #keepAlive: Timeout | undefined;
@@ -96,10 +101,10 @@ export class Connection {
   /** The size of the write that waits for room, or 0. */
   #blockedBytes = 0;
   #writesInTurn = 0;
-  #isFlushing = false;
+  #isFlushQueued = false;
   #sentPackets = 0;
-  /** The state of this side's FIN, which waits until all data has been sent. `#peerEnd` tracks the peer's FIN. */
-  #ownEnd: "none" | "waiting" | "sent" = "none";
+  /** The state of this side's FIN, which waits until all data has been sent. `#peerFin` tracks the peer's FIN. */
+  #ownFin: "none" | "waiting" | "sent" = "none";
 
   readonly #unread = new ByteQueue();
   /** The values of `#readBytes` at which the peer expects an update of its window. */
@@ -107,20 +112,20 @@ export class Connection {
   #readBytes = 0;
   #isReading = true;
   #receivedPackets = 0;
-  #peerEnd: "none" | "arrived" | "read" = "none";
+  #peerFin: "none" | "arrived" | "read" = "none";
 
   /** @param end the endpoint's id, which is an even number on the connecting side */
   constructor(peer: number, end: number, localPort: number, remotePort: number) {
     this.peer = peer;
     this.localPort = localPort;
     this.remotePort = remotePort;
-    this.#end = end;
+    this.#endpointId = end;
     tables().connections.set(end, this);
     if (this.#isDialled) tables().dialling.add(localPort);
     this.#state = this.#isDialled ? "opening" : "accepting";
     if (this.#isDialled) this.#dial(0);
     else {
-      this.#timeOutAfter(OPEN.ms);
+      this.#timeOutAfter(SYN_RETRY.ms);
       this.#send(PACKET.accept);
     }
   }
@@ -134,7 +139,7 @@ export class Connection {
   }
 
   get hasPeerEnded(): boolean {
-    return this.#peerEnd !== "none";
+    return this.#peerFin !== "none";
   }
 
   /**
@@ -162,8 +167,8 @@ export class Connection {
 
   /** Half-closes the connection. */
   finish(): void {
-    if (this.#ownEnd !== "none" || this.#state !== "open") return;
-    this.#ownEnd = "waiting";
+    if (this.#ownFin !== "none" || this.#state !== "open") return;
+    this.#ownFin = "waiting";
     this.#flush();
   }
 
@@ -172,6 +177,7 @@ export class Connection {
     this.owner = undefined;
     this.#isClosed = true;
     this.keepAlive(undefined);
+    // Drop the part of a blocked write that never fitted into the send buffer.
     const cancelled = Math.min(this.#blockedBytes, this.#excessBytes());
     if (cancelled > 0) {
       const all = this.#unsent.take(Infinity);
@@ -253,14 +259,14 @@ export class Connection {
   }
 
   get #isDialled(): boolean {
-    return (this.#end & 1) === 0;
+    return (this.#endpointId & 1) === 0;
   }
 
   /** Sends a SYN, with retries. The engine retransmits lost packets, but not the reply of a peer that crashes. */
   #dial(attempt: number): void {
-    const ms = OPEN.firstMs * 2 ** attempt;
+    const ms = SYN_RETRY.firstMs * 2 ** attempt;
     this.#send(PACKET.open, attempt);
-    if (attempt === OPEN.repeats) this.#timeOutAfter(ms);
+    if (attempt === SYN_RETRY.repeats) this.#timeOutAfter(ms);
     else this.#replyTimeout = new Timeout(() => this.#dial(attempt + 1), ms, [], false);
   }
 
@@ -292,12 +298,13 @@ export class Connection {
     this.#unread.push(body);
     if (kind === PACKET.push) this.#updatesAt.push(this.#readBytes + this.#unread.length);
     if (kind !== PACKET.end) return;
-    this.#peerEnd = "arrived";
-    if (this.#ownEnd === "sent") this.#forget();
+    this.#peerFin = "arrived";
+    if (this.#ownFin === "sent") this.#forget();
   }
 
   #noteBreak(): void {
-    if (this.#state === "open" && !this.#isClosed) running().world.streams.noteBreak(this.#end);
+    if (this.#state === "open" && !this.#isClosed)
+      running().world.streams.noteBreak(this.#endpointId);
   }
 
   #break(code: Break): void {
@@ -308,20 +315,20 @@ export class Connection {
   }
 
   #pollLater(): void {
-    if (this.#isPolling || !(this.#isUnannounced || this.#isReadable() || this.#isWritable()))
+    if (this.#isPollQueued || !(this.#isUnannounced || this.#isReadable() || this.#isWritable()))
       return;
-    this.#isPolling = true;
+    this.#isPollQueued = true;
     running().onInput(() => {
       guarded(() => (this.#isUnannounced ? this.#announce() : this.#poll()));
-      this.#isPolling = false;
+      this.#isPollQueued = false;
       this.#pollLater();
     });
   }
 
   /** Node stops reading after the peer's FIN, so from then on only a write detects a broken connection. */
   #isReadable(): boolean {
-    if (this.owner === undefined || !this.#isReading || this.#peerEnd === "read") return false;
-    return this.#unread.length > 0 || this.#peerEnd === "arrived" || this.error !== undefined;
+    if (this.owner === undefined || !this.#isReading || this.#peerFin === "read") return false;
+    return this.#unread.length > 0 || this.#peerFin === "arrived" || this.error !== undefined;
   }
 
   #isWritable(): boolean {
@@ -368,8 +375,8 @@ export class Connection {
       owner.read(bytes.byteOffset === 0 ? bytes : Buffer.alloc(length, bytes));
       return length;
     }
-    const hasEnded = this.#peerEnd === "arrived";
-    this.#peerEnd = "read";
+    const hasEnded = this.#peerFin === "arrived";
+    this.#peerFin = "read";
     if (hasEnded) owner.read(null);
     else owner.broke(this.error!);
     return 0;
@@ -382,10 +389,10 @@ export class Connection {
   }
 
   #flushLater(): void {
-    if (this.#isFlushing) return;
-    this.#isFlushing = true;
+    if (this.#isFlushQueued) return;
+    this.#isFlushQueued = true;
     running().atLast(() => {
-      this.#isFlushing = false;
+      this.#isFlushQueued = false;
       this.#flush();
       this.#pollLater();
     });
@@ -396,13 +403,13 @@ export class Connection {
     this.#writesInTurn = 0;
     if (this.#state !== "open") return;
     const windowBytes = limitBytes ?? running().world.streams.windowBytes(this.peer);
-    const partBytes = Math.ceil(windowBytes / UPDATES_PER_WINDOW);
+    const bytesPerUpdate = Math.ceil(windowBytes / UPDATES_PER_WINDOW);
     const unsent = this.#unsent;
     const needsHandshakePacket = (): boolean => this.#isDialled && this.#sentPackets === 0;
     while ((unsent.length > 0 && this.#pendingBytes < windowBytes) || needsHandshakePacket()) {
-      const body = unsent.take(Math.min(READ_BYTES_MAX, partBytes));
+      const body = unsent.take(Math.min(READ_BYTES_MAX, bytesPerUpdate));
       this.#bytesSinceRequest += body.length;
-      const requestsUpdate = this.#bytesSinceRequest >= partBytes;
+      const requestsUpdate = this.#bytesSinceRequest >= bytesPerUpdate;
       this.#send(requestsUpdate ? PACKET.push : PACKET.data, this.#sentPackets++, body);
       this.#keepAlive?.refresh();
       if (!requestsUpdate) continue;
@@ -412,17 +419,17 @@ export class Connection {
     }
     if (unsent.length > 0) {
       const buffered = unsent.length - Math.max(0, this.#excessBytes());
-      return running().world.streams.noteBuffered(this.#end, buffered);
+      return running().world.streams.noteBuffered(this.#endpointId, buffered);
     }
-    if (this.#ownEnd !== "waiting") return;
-    this.#ownEnd = "sent";
+    if (this.#ownFin !== "waiting") return;
+    this.#ownFin = "sent";
     this.#send(PACKET.end, this.#sentPackets++);
     if (this.hasPeerEnded) this.#forget();
   }
 
   #send(kind: number, number = 0, body: Buffer = NOTHING): void {
     const { peer, localPort: fromPort, remotePort: toPort } = this;
-    transmit({ kind, peer, fromPort, toPort, end: this.#end, number, body });
+    transmit({ kind, peer, fromPort, toPort, end: this.#endpointId, number, body });
   }
 
   #timeOutAfter(ms: number): void {
@@ -434,7 +441,7 @@ export class Connection {
     this.#state = "gone";
     this.#replyTimeout?.close();
     this.#keepAlive?.close();
-    tables().connections.delete(this.#end);
+    tables().connections.delete(this.#endpointId);
     if (this.#isDialled) tables().dialling.delete(this.localPort);
   }
 }

@@ -25,7 +25,7 @@ export class Server extends inheritable(EventEmitter) {
   maxConnections: number | undefined;
   readonly #options: SocketOptions & { readonly pauseOnConnect?: boolean };
   #local: { readonly address: string; readonly port: number } | undefined;
-  #connections = 0;
+  #connectionCount = 0;
   /** Counts `listen` and `close` calls, so that a later call cancels a `listen` that is still resolving its host. */
   #calls = 0;
 
@@ -48,28 +48,30 @@ export class Server extends inheritable(EventEmitter) {
       );
     const listener = takeCallback(values);
     const { port, host, signal, reusePort = false } = optionsOf(values);
-    const checked = checkPort(port ?? 0, 0);
+    const checkedPort = checkPort(port ?? 0, 0);
     if (listener !== undefined) this.once("listening", listener);
     if (signal?.aborted === true) process.nextTick(() => this.close());
     else signal?.addEventListener("abort", () => this.close(), { once: true });
     const call = ++this.#calls;
-    if (host) process.nextTick(() => call === this.#calls && this.#bind(host, checked, reusePort));
-    else this.#bind(ANY, checked, reusePort);
+    if (host)
+      process.nextTick(() => call === this.#calls && this.#bind(host, checkedPort, reusePort));
+    else this.#bind(ANY, checkedPort, reusePort);
     return this;
   }
 
+  /** Starts listening, or emits an error. Port 0 requests any free port. */
   #bind(host: string, requestedPort: number, mayShare: boolean): void {
     const address = resolveHost(host);
     if (address === undefined) return void this.emit("error", notFound(host));
     const port = requestedPort || freeStreamPort();
-    const isOwn = nodeOf(address) === running().id;
+    const isOwnAddress = nodeOf(address) === running().id;
     const other = listeners().get(requestedPort);
-    if (isOwn && other !== undefined && (mayShare || areApart(address, other.address))) {
+    if (isOwnAddress && other !== undefined && (mayShare || areApart(address, other.address))) {
       const error = sharedPort(requestedPort);
       return process.nextTick(() => this.emit("error", error));
     }
-    if (!isOwn || port === undefined || listeners().has(port)) {
-      const code = isOwn ? "EADDRINUSE" : "EADDRNOTAVAIL";
+    if (!isOwnAddress || port === undefined || listeners().has(port)) {
+      const code = isOwnAddress ? "EADDRINUSE" : "EADDRNOTAVAIL";
       const error = systemError("listen", code, { address, port: requestedPort });
       error.message = `listen ${code}: ${REASONS[code]} ${address}:${requestedPort}`;
       return process.nextTick(() => this.emit("error", error));
@@ -89,10 +91,10 @@ export class Server extends inheritable(EventEmitter) {
     if (this.#options.blockList?.check(from) === true) return connection.close();
     const socket = this.newSocket(this.#options);
     adopt(socket, connection, () => {
-      this.#connections--;
+      this.#connectionCount--;
       this.#closeWhenDrained();
     });
-    if (this.#connections++ >= (this.maxConnections ?? Infinity)) {
+    if (this.#connectionCount++ >= (this.maxConnections ?? Infinity)) {
       const { localAddress, localPort, localFamily, remoteAddress, remotePort, remoteFamily } =
         socket;
       this.emit("drop", {
@@ -124,7 +126,7 @@ export class Server extends inheritable(EventEmitter) {
   }
 
   #closeWhenDrained(): void {
-    if (!this.listening && this.#connections === 0) process.nextTick(() => this.emit("close"));
+    if (!this.listening && this.#connectionCount === 0) process.nextTick(() => this.emit("close"));
   }
 
   [Symbol.asyncDispose](): Promise<unknown> {
@@ -139,7 +141,7 @@ export class Server extends inheritable(EventEmitter) {
   }
 
   getConnections(done: Callback): this {
-    process.nextTick(done, null, this.#connections);
+    process.nextTick(done, null, this.#connectionCount);
     return this;
   }
 

@@ -71,7 +71,7 @@ function writeError({ error, hasPeerEnded }: Connection): Error {
 }
 
 /**
- * Gives an accepted connection to a new socket.
+ * Gives an accepted connection to a new socket. Socket's static block defines it, because it needs private fields.
  * @param closed is called when the socket is destroyed
  */
 export let adopt: (socket: Socket, connection: Connection, closed: () => void) => void;
@@ -213,6 +213,7 @@ export class Socket extends inheritable(Duplex) {
     done(error);
   }
 
+  /** As in Node, a write fails with EPIPE once the peer's FIN has ended a socket that may not be half open. */
   override write(chunk: unknown, ...values: unknown[]): boolean {
     if (this.allowHalfOpen || !this.readableEnded || !this.writableEnded)
       return super.write(chunk, ...(values as [BufferEncoding]));
@@ -317,6 +318,7 @@ export class Socket extends inheritable(Duplex) {
   }
 
   setKeepAlive(isOn = false, delayMs = 0): this {
+    // The kernel takes whole seconds. A delay that rounds down to 0 keeps the previous or the default delay.
     const wholeMs = MS_PER_S * Math.floor(delayMs / MS_PER_S);
     this.#keepAliveMs = isOn ? wholeMs || this.#keepAliveMs || KEEP_ALIVE_MS : undefined;
     this.#connection?.keepAlive(this.#keepAliveMs);

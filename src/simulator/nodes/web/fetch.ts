@@ -14,7 +14,8 @@ export const WEB_NAMES =
     " ",
   );
 
-let evaluate: Callback | undefined;
+/** undici's source, compiled once per thread. Each call creates a new copy of the module. */
+let evaluateUndici: Callback | undefined;
 /** undici's HTTP parser, compiled once and instantiated per node. */
 let llhttp: WebAssembly.Module | undefined;
 
@@ -32,18 +33,18 @@ function compileUndici(): Callback {
   return new Script(code, { filename: "node:undici" }).runInThisContext() as Callback;
 }
 
-const exported = perNode((): { exports?: Record<string, unknown> } => ({}));
+const ownUndiciModule = perNode((): { exports?: Record<string, unknown> } => ({}));
 
 /** Returns an export of undici, such as `fetch`. The running node's copy of undici is evaluated on first use. */
 export function ofUndici(name: string, require: unknown, global: object): unknown {
-  const module = exported();
+  const module = ownUndiciModule();
   if (module.exports !== undefined) return module.exports[name];
-  evaluate ??= compileUndici();
+  evaluateUndici ??= compileUndici();
   const wasm: unknown = Object.create(WebAssembly, {
     Module: { value: compileOnce },
     compile: { value: (bytes: BufferSource) => Promise.resolve(compileOnce(bytes)) },
   });
   module.exports = {};
-  evaluate(module, require, global, Reflect.get(global, "process"), wasm);
+  evaluateUndici(module, require, global, Reflect.get(global, "process"), wasm);
   return module.exports[name];
 }

@@ -24,10 +24,12 @@ import { tls } from "./tls.js";
 
 /** Node's default parser pool size. Trials lift the limit, because excess parsers are closed on the real event loop. */
 const IDLE_PARSERS = 1000;
-const SHARED =
+/** The exports that nodes take unchanged from the real module. */
+const REAL_EXPORTS =
   "Agent IncomingMessage OutgoingMessage ServerResponse validateHeaderName validateHeaderValue maxHeaderSize";
 
-class Client implements Progress {
+/** The progress of the current request on one connection to the server, for its timeouts. */
+class RequestProgress implements Progress {
   sinceMs = uptimeMs();
   request: Http.IncomingMessage | undefined;
 
@@ -47,7 +49,7 @@ function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
     declare headersTimeout: number;
     declare requestTimeout: number;
     declare connectionsCheckingInterval: number;
-    readonly #clients = new Map<Socket, Client>();
+    readonly #progressBySocket = new Map<Socket, RequestProgress>();
     #timeoutChecks: Timeout | undefined;
 
     constructor(...values: unknown[]) {
@@ -62,10 +64,10 @@ function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
       Object.assign(this, serverFields(options));
       if (listener !== undefined) this.on("request", listener);
       this.on(event, (socket: Socket) => {
-        const client = new Client();
-        this.#clients.set(socket, client);
-        serveHttp(this, socket, client);
-        socket.once("close", () => this.#clients.delete(socket));
+        const progress = new RequestProgress();
+        this.#progressBySocket.set(socket, progress);
+        serveHttp(this, socket, progress);
+        socket.once("close", () => this.#progressBySocket.delete(socket));
       });
       this.on("tlsClientError", (error, socket) => this.emit("clientError", error, socket));
       this.on("listening", () => {
@@ -80,7 +82,7 @@ function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
     }
 
     #expireRequests(): void {
-      for (const [socket, { sinceMs, request }] of this.#clients) {
+      for (const [socket, { sinceMs, request }] of this.#progressBySocket) {
         if (!isServed(socket) || request?.complete === true) continue;
         const isOver = (ms: number): boolean => ms > 0 && uptimeMs() - sinceMs > ms;
         if (isOver(this.requestTimeout) || (request === undefined && isOver(this.headersTimeout)))
@@ -95,11 +97,11 @@ function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
     }
 
     closeAllConnections(): void {
-      for (const socket of this.#clients.keys()) if (isServed(socket)) socket.destroy();
+      for (const socket of this.#progressBySocket.keys()) if (isServed(socket)) socket.destroy();
     }
 
     closeIdleConnections(): void {
-      for (const [socket, { request }] of this.#clients)
+      for (const [socket, { request }] of this.#progressBySocket)
         if (isServed(socket) && request?.complete === true && !isAnswering(socket))
           socket.destroy();
     }
@@ -144,6 +146,7 @@ export function replaceHttp(patches: PatchSet, name: Name): void {
  */
 export function httpModule(name: Name, ownModule: () => unknown): object {
   const real = realOf(name);
+  // Node's client reads the real module's `globalAgent`, so swap in this node's agent during the call.
   const withOwnAgent = <T>(request: () => T): T => {
     const shared = real.globalAgent;
     real.globalAgent = (ownModule() as typeof Http).globalAgent;
@@ -155,7 +158,7 @@ export function httpModule(name: Name, ownModule: () => unknown): object {
   };
   const request = (...values: unknown[]) =>
     withOwnAgent(() => real.request(...(values as [string])));
-  const shared = SHARED.split(" ").filter((key) => key in real);
+  const shared = REAL_EXPORTS.split(" ").filter((key) => key in real);
   return {
     ...Object.fromEntries(shared.map((key) => [key, Reflect.get(real, key) as unknown])),
     Server: SERVERS[name],

@@ -21,7 +21,7 @@ interface Options extends SocketOptions {
   readonly socket?: unknown;
 }
 
-const overSocket = (): Error =>
+const upgradeRefusal = (): Error =>
   refusal("TLS over an open socket", "use tls.connect with a port, and tls.createServer");
 
 function protocolsOf({ ALPNProtocols, ALPNCallback }: Options): readonly string[] {
@@ -39,6 +39,7 @@ class TLSSocket extends Socket {
   servername: string | false;
   readonly #isServer: boolean;
   readonly #protocols: readonly string[];
+  /** The part of the peer's greeting that has arrived so far. */
   #greeting = "";
 
   static {
@@ -54,7 +55,7 @@ class TLSSocket extends Socket {
   }
 
   constructor(options: Options = {}) {
-    if (options.socket || "pipe" in options) throw overSocket();
+    if (options.socket || "pipe" in options) throw upgradeRefusal();
     super(options);
     const { servername = false } = options;
     this.#protocols = protocolsOf(options);
@@ -64,6 +65,7 @@ class TLSSocket extends Socket {
       this.on("connect", () => this.#greet([servername || "", ...this.#protocols]));
   }
 
+  /** Sends a greeting. `names` is the server name, which is empty in the server's reply, then the ALPN protocols. */
   #greet(names: readonly string[]): void {
     const text = GREETING.start + names.map(encodeURIComponent).join(" ") + GREETING.end;
     super._write(Buffer.from(text), "binary", (error) => error && this.destroy(error));
@@ -84,6 +86,7 @@ class TLSSocket extends Socket {
     if (!this.#isServer) this.emit("secureConnect");
   }
 
+  /** Intercepts incoming bytes until the peer's greeting is complete. Any bytes after it are application data. */
   override push(bytes: Buffer | null): boolean {
     if (!this.secureConnecting) return super.push(bytes);
     const text = (this.#greeting += bytes?.toString("latin1") ?? "");
@@ -128,7 +131,7 @@ class Server extends NetServer {
     super({ ...(values[0] as object), pauseOnConnect: false });
     if (listener !== undefined) this.on("secureConnection", listener);
     this.on("connection", (socket: Socket) => {
-      if (!(socket instanceof TLSSocket)) throw overSocket();
+      if (!(socket instanceof TLSSocket)) throw upgradeRefusal();
       const failed = (error: Error) => this.emit("tlsClientError", error, socket);
       socket.on("error", failed).once("secure", () => {
         this.emit("secureConnection", socket.off("error", failed));

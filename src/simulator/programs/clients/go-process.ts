@@ -71,8 +71,7 @@ export function startGo(bundle: NodeBundle, path: string, isQuiet: boolean): Std
     read: (at: number, length: number) =>
       length === 0 ? files.whenReadable(wake) : files.take(memory(at, length)),
     /** Returns 0 on failure. Go then retries with its normal system call, which reports the error. */
-    write: (file: number, at: number, length: number) =>
-      Number(files.put(file, memory(at, length))),
+    write: (fd: number, at: number, length: number) => Number(files.put(fd, memory(at, length))),
   };
   const { exports, resume } = goNode(
     compiledModule(bundle, path),
@@ -114,9 +113,12 @@ type Transfer = [
 
 /** The file descriptors of one Go process. Operations on regular files complete synchronously. */
 class Files {
+  /** The text of the last write to stderr. */
   lastLogged = "";
+  /** Whether stderr is left out of the trial's log. */
   readonly #isQuiet: boolean;
-  readonly #lines: Buffer[] = [];
+  readonly #stdinLines: Buffer[] = [];
+  /** The callback that waits for the next line of stdin. */
   #reader: (() => void) | undefined;
 
   constructor(isQuiet: boolean) {
@@ -124,7 +126,7 @@ class Files {
   }
 
   feed(line: Buffer): void {
-    this.#lines.push(line);
+    this.#stdinLines.push(line);
     if (this.#reader !== undefined) this.whenReadable(this.#reader);
   }
 
@@ -133,22 +135,26 @@ class Files {
    * before the next line is read, as it usually would in a real process.
    */
   whenReadable(reader: () => void): void {
-    this.#reader = this.#lines.length === 0 ? reader : undefined;
-    if (this.#lines.length > 0) running().onInput(reader);
+    this.#reader = this.#stdinLines.length === 0 ? reader : undefined;
+    if (this.#stdinLines.length > 0) running().onInput(reader);
   }
 
+  /** Copies the next line of stdin, or as much of it as fits, and returns the number of bytes. */
   take(into: Uint8Array): number {
-    const line = this.#lines.shift()!;
+    const line = this.#stdinLines.shift()!;
     const count = line.copy(into);
-    if (count < line.length) this.#lines.unshift(line.subarray(count));
+    if (count < line.length) this.#stdinLines.unshift(line.subarray(count));
     return count;
   }
 
-  /** @returns false after an error */
-  put(file: number, bytes: Buffer): boolean {
-    if (file > 2) return callFsSync("write", [file, bytes])[0] === null;
-    if (file === 2) this.lastLogged = bytes.toString();
-    if (file === 1 || !this.#isQuiet) ownStdio().write(file as 1 | 2, bytes);
+  /**
+   * Writes to a descriptor: 1 is stdout, 2 is stderr, and higher ones are regular files.
+   * @returns false after an error
+   */
+  put(fd: number, bytes: Buffer): boolean {
+    if (fd > 2) return callFsSync("write", [fd, bytes])[0] === null;
+    if (fd === 2) this.lastLogged = bytes.toString();
+    if (fd === 1 || !this.#isQuiet) ownStdio().write(fd as 1 | 2, bytes);
     return true;
   }
 
@@ -165,14 +171,14 @@ class Files {
         ...(requireModule("node:fs") as { constants: object }).constants,
       },
       read: (...values: Transfer) => {
-        const [file, bytes, , , , done] = values;
-        if (file === 0) this.whenReadable(() => done(null, this.take(bytes)));
+        const [fd, bytes, , , , done] = values;
+        if (fd === 0) this.whenReadable(() => done(null, this.take(bytes)));
         else call("read")(...values);
       },
       write: (...values: Transfer) => {
-        const [file, bytes, , length, , done] = values;
-        if (file > 2) return call("write")(...values);
-        this.put(file, Buffer.from(bytes));
+        const [fd, bytes, , length, , done] = values;
+        if (fd > 2) return call("write")(...values);
+        this.put(fd, Buffer.from(bytes));
         done(null, length);
       },
     };

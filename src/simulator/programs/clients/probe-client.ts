@@ -10,14 +10,14 @@ import type { ClientHost, Message } from "./server.js";
 import type { Servers } from "./servers.js";
 
 /** A name that cannot collide with the workload's clients. */
-const NAME = "c9999999";
+const CLIENT_NAME = "c9999999";
 export const NOT_LOCAL = "a node did not answer a probe read immediately";
 
 export class ProbeClient {
   readonly #log: SetLog;
   readonly #servers: Servers;
   readonly #probes: Probes;
-  #sent = 0;
+  #lastMsgId = 0;
   #reply: Body | undefined;
 
   constructor({ engine, scripts, lives }: ClientHost, servers: Servers, log: SetLog) {
@@ -34,14 +34,15 @@ export class ProbeClient {
 
   /** @returns true for a message to this client */
   takesReply({ dest, body }: Message): boolean {
-    if (dest === NAME && body["in_reply_to"] === this.#sent) this.#reply = body;
-    return dest === NAME;
+    if (dest === CLIENT_NAME && body["in_reply_to"] === this.#lastMsgId) this.#reply = body;
+    return dest === CLIENT_NAME;
   }
 
+  /** Reads a node's values, or returns undefined if it cannot be read. `takesReply` gets the reply during `sendNow`. */
   #read(node: number): readonly unknown[] | undefined {
-    if (!this.#servers.sendNow(node, NAME, { type: "read", msg_id: ++this.#sent }))
+    if (!this.#servers.sendNow(node, CLIENT_NAME, { type: "read", msg_id: ++this.#lastMsgId }))
       return undefined;
-    if (this.#reply?.["in_reply_to"] !== this.#sent) throw new TrialFailure(NOT_LOCAL);
+    if (this.#reply?.["in_reply_to"] !== this.#lastMsgId) throw new TrialFailure(NOT_LOCAL);
     return this.#reply["type"] === "read_ok" ? this.#log.valuesIn(this.#reply) : undefined;
   }
 }

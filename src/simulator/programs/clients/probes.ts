@@ -9,7 +9,7 @@ import type { SetLog } from "../../workloads/set-log.js";
  * The polling interval as a fraction of the value's age, which bounds the relative error. A node that has not run since
  * its last probe can only answer differently if its reads depend on the clock, so it is polled less often.
  */
-const STEP = { active: 0.02, idle: 0.08, idleMsMin: 5 } as const;
+const POLL_INTERVAL = { active: 0.02, idle: 0.08, idleMsMin: 5 } as const;
 /** Cost is counted in values returned, so that it does not depend on the machine. */
 const COST = { perProbe: 100, max: 1e8 } as const;
 export const TOO_COSTLY = "probe reads would cost too much with this many nodes and values";
@@ -17,6 +17,7 @@ export const TOO_COSTLY = "probe reads would cost too much with this many nodes 
 /** Each value costs about one probe per node, plus this many repeated probes of nodes that do not have it yet. */
 const REPEATS = 20;
 
+/** Estimates whether probing fits the budget. On average, a probe returns half of the values. */
 export function canAffordProbes(nodes: number, values: number): boolean {
   return (nodes + REPEATS) * values * (COST.perProbe + values / 2) <= COST.max;
 }
@@ -88,11 +89,13 @@ export class Probes {
     }
   }
 
+  /** Starts tracking a value from the first node. A value is also its own index in the log's arrays. */
   #follow(value: number): void {
     this.#log.everywhereMs[value] = Infinity;
     this.#spreading.set(value, 0);
   }
 
+  /** Probes the nodes from index `from` on, until one lacks the value. If none does, the value is everywhere. */
   #advance(value: number, from: number, nowMs: number): void {
     for (let index = from; index < this.#nodes.length; index++) {
       const node = this.#nodes[index]!;
@@ -125,6 +128,8 @@ export class Probes {
 function isDue(node: ProbedNode, value: number, startMs: number, nowMs: number): boolean {
   const ageMs = node.probedMs - startMs;
   if (node.has[value] === 1 || ageMs < 0) return true;
-  const stepMs = node.hasRun ? STEP.active * ageMs : Math.max(STEP.idleMsMin, STEP.idle * ageMs);
-  return nowMs >= node.probedMs + stepMs;
+  const intervalMs = node.hasRun
+    ? POLL_INTERVAL.active * ageMs
+    : Math.max(POLL_INTERVAL.idleMsMin, POLL_INTERVAL.idle * ageMs);
+  return nowMs >= node.probedMs + intervalMs;
 }

@@ -17,6 +17,7 @@ export const FINAL_TRIES = 10;
 /** Twice Linux's maximum retransmission timeout (TCP_RTO_MAX): once for the data and once for its acknowledgement. */
 const BACKOFF_SECONDS = 240;
 
+/** The parameters of every workload. Each list of three numbers is [default, min, max]. */
 const LOAD = {
   rate: real("operations per second across all clients", [20, 0.01, 1e5]),
   timeLimit: real("duration of the load", [20, 0.1, 86_400], "s"),
@@ -56,24 +57,31 @@ export const HIDEABLE = {
 
 /** The parameters for the workload, with shadowed ones reset to their defaults. */
 export function loadOf({ settings }: Program, parameters: Parameters): Parameters {
-  const hidden = Object.entries(HIDEABLE).filter(([name]) => Object.hasOwn(settings, name));
+  const shadowed = Object.entries(HIDEABLE).filter(([name]) => Object.hasOwn(settings, name));
   return {
     ...parameters,
-    ...Object.fromEntries(hidden.map(([name, spec]) => [name, spec.default])),
+    ...Object.fromEntries(shadowed.map(([name, spec]) => [name, spec.default])),
   };
 }
 
-/** The counters that the clients write. Counting successes makes the digest depend on the replies. */
+/**
+ * The engine's counters for a workload. The clients write `unjudged`, which is 1 until the history has been checked,
+ * and `successes`, which makes the trial's digest depend on the replies.
+ */
 export const CELLS = ["covered", "unjudged", "successes"];
 
 export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {
   const timeMeasures = Object.entries(times).flatMap(([name, meaning]) => {
-    const time = (ending: string, words: string, more?: Partial<MeasureText>) => {
+    // One measure per statistic, such as `stableMsP50`. In `says`, "#" stands for the value.
+    const time = (suffix: string, statistic: string, more?: Partial<MeasureText>) => {
       const isStable = isSet && name === "stable";
-      const label = isStable ? `${words} stable latency` : `${words} time ${meaning}`;
-      const says = isStable ? `a ${label} of #` : `a ${words} time of # ${meaning}`;
+      const label = isStable ? `${statistic} stable latency` : `${statistic} time ${meaning}`;
+      const says = isStable ? `a ${label} of #` : `a ${statistic} time of # ${meaning}`;
       const text = { label, says, ...more };
-      return [`${name}Ms${ending}`, measure("ms", `${meaning}, ${words}`, "lower", text)] as const;
+      return [
+        `${name}Ms${suffix}`,
+        measure("ms", `${meaning}, ${statistic}`, "lower", text),
+      ] as const;
     };
     return [
       time("P50", "median"),
