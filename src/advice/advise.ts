@@ -53,7 +53,10 @@ const SEARCH_STEP = 2;
 const TRADE_OFF_STEP = 3;
 const OUT_OF_BUDGET = { outcome: "undecided", undecidedBy: "budget" } as const;
 
-/** Creates and caches the studies for a question. Studies with the same size, values and seed share their trials. */
+/**
+ * Creates and caches the studies for a question. A study simulates one set of key values at one cluster size. Studies
+ * with the same size, values and seed share their trials.
+ */
 class Studies {
   readonly #pool: TrialPool;
   readonly #question: Question;
@@ -108,7 +111,7 @@ export async function advise(givenQuestion: Question, options: AdviseOptions): P
   try {
     pool.signal = signal;
     const base = studies.of(valuesOf(configuration), "answer");
-    // Reject invalid goals before any trial starts.
+    // Evaluating the goals on 0 trials rejects invalid ones before any trial starts.
     await base.goals(0);
     const answers = await base.answers();
     step = GROWTH_STEP;
@@ -135,24 +138,25 @@ export async function advise(givenQuestion: Question, options: AdviseOptions): P
       fresh: (values) => studies.fresh(values),
     });
     const needsSearch = maySearch && findings.outcome !== "met";
-    let found = findings;
+    let latest = findings;
     try {
       const [result, advised] = needsSearch
         ? await searchForChange(findings, question, search)
         : [findings];
-      found = result;
-      if (stalls === undefined) return found;
+      latest = result;
+      if (stalls === undefined) return latest;
       step = TRADE_OFF_STEP;
       const tradeOff = await tradeOffOf(search, { base, advised }, (values) =>
         studies.of(values, "row"),
       );
-      return { ...found, tradeOff };
+      return { ...latest, tradeOff };
     } catch (error) {
       if (!pool.signal.aborted) throw error;
+      // The user's interrupt or the time budget stopped the trials. Only an interrupt makes the record partial.
       const status = signal.aborted ? "partial" : "complete";
-      const isSearchUnfinished = needsSearch && found === findings;
-      if (!isSearchUnfinished) return { ...found, status };
-      return { ...found, searched: search.ranges(), ...OUT_OF_BUDGET, status };
+      const isSearchUnfinished = needsSearch && latest === findings;
+      if (!isSearchUnfinished) return { ...latest, status };
+      return { ...latest, searched: search.ranges(), ...OUT_OF_BUDGET, status };
     }
   } catch (error) {
     throw signal.aborted ? new Interrupted("interrupted before the results were complete") : error;
@@ -176,6 +180,7 @@ async function searchForChange(
     value === null && measure !== "longestPause";
   if (hasNoFailover === true && answers.goals.some(neverHappens))
     return [{ ...findings, outcome: "impossible" }];
+  // Stalls of unknown length may outlast any timeout. If they alone exceed the goal, no setting is sure to meet it.
   const unboundedPerWeek = (stalls?.unbounded ?? 0) * (stalls?.weekly ?? 0);
   if (
     answers.goals.some(({ measure, limit }) => measure === NEEDLESS && unboundedPerWeek > limit)
@@ -189,14 +194,14 @@ async function searchForChange(
   )
     return [findings];
   const best = await search.best();
-  const found = { ...findings, searched: search.ranges() };
+  const searched = { ...findings, searched: search.ranges() };
   if (best === undefined)
-    return [{ ...found, outcome: outcome === "missed" ? "impossible" : outcome }];
-  if (best === "unconfirmed") return [{ ...found, outcome: "undecided", undecidedBy: "seeds" }];
+    return [{ ...searched, outcome: outcome === "missed" ? "impossible" : outcome }];
+  if (best === "unconfirmed") return [{ ...searched, outcome: "undecided", undecidedBy: "seeds" }];
   const change = { ...(await changeOf(question.configuration, best.study)), margin: best.margin };
   // In a very large cluster, the budget may allow too few trials to decide a pause goal.
   const isMet = worstState(change.answers.goals) === "met";
-  return [{ ...found, outcome: isMet ? "changed" : "undecided", change }, best.study];
+  return [{ ...searched, outcome: isMet ? "changed" : "undecided", change }, best.study];
 }
 
 /**
@@ -338,7 +343,7 @@ function notesOf(
   { cluster, effort }: Study,
 ): Findings["notes"] {
   const { notes, system } = configuration;
-  const limits = [
+  const caveats = [
     trials === undefined &&
       effort.crashes < CRASHES_MAX &&
       `Only ${effort.crashes} crash trials and ${effort.start} pause trials fit in the time budget, so the intervals are wide. Use --trials to run more.`,
@@ -359,7 +364,7 @@ function notesOf(
   return [
     ...down.slice(0, 1).map(({ at }) => ({ text: downText, ...at })),
     ...notes.map(({ text, at }) => ({ text, ...placeOf(at) })),
-    ...limits.map((text) => ({ text, ...placeOf(undefined) })),
+    ...caveats.map((text) => ({ text, ...placeOf(undefined) })),
   ];
 }
 

@@ -1,6 +1,9 @@
 /**
  * Renders changed keys as a diff in the syntax of the user's file. A line is shown only if it contains nothing but the
  * key, its value and punctuation, because any other text may be a secret.
+ *
+ * A hunk's kind says how to apply it: "lines" as a patch, "value" by hand, "command" with redis-cli, and "variable" by
+ * changing a value that was given on hearsay's command line.
  */
 import type { Hunk } from "../records/advice/record.js";
 import { asStored, isHarmless } from "./patch.js";
@@ -72,6 +75,7 @@ export function diffOf(configuration: Configuration, values: Values): Hunk[] {
     textOf(each),
     each.spec.form === "duration",
   ]);
+  // The block is the part of a key before the dot, such as Consul's gossip_lan.
   const block = /^(.*)\./.exec(missing[0]?.key ?? "")?.[1];
   const added = items.length === 0 ? [] : additions(configuration, block, items);
   // Containers may share a line through a YAML alias.
@@ -121,17 +125,19 @@ function replacement({ key, spec, value }: Setting, source: Source, text: string
   ) {
     return hunk("lines", (shown) => head + shown + tail, at.plain);
   }
+  // `by` is set if the value was filled in for a placeholder.
   if (isGiven || by !== undefined) {
     const old = valueText(spec.form ?? "whole", value, source.text);
     return hunk(isGiven ? "variable" : "value", (shown) => `${name} ${shown}`, old);
   }
+  // The line is not safe to show, so cut out the key and value, with their separator and quotes if they are adjacent.
   const between = at.file.text.slice(entry.key.end, at.start);
-  const isNear = ONLY_SYNTAX.test(between) && !between.includes("\n");
+  const isAdjacent = ONLY_SYNTAX.test(between) && !between.includes("\n");
   const quoteOf = (sign = ""): string => (/["']/.test(sign) ? sign : "");
   const open = quoteOf(between[0]);
   const close = quoteOf(between.at(-1));
   const line = (shown: string): string =>
-    isNear ? open + writtenKey + between + shown + close : `${writtenKey} ${shown}`;
+    isAdjacent ? open + writtenKey + between + shown + close : `${writtenKey} ${shown}`;
   return hunk("value", line, at.text);
 }
 
@@ -154,6 +160,7 @@ function additions(
   const systemEntries = servers.marks.filter((entry) => servers.conditionOf(entry) === undefined);
   const inBlock = systemEntries.filter(({ path }) => block !== undefined && path.at(-2) === block);
   const isFirstOnLine = (entry: Entry): boolean => LINE_HEAD.test(entry.key.lineHead);
+  // An anchor must be in an editable file, and not in a Consul block other than that of the new keys.
   const candidates = (inBlock.length > 0 ? inBlock : systemEntries).filter(
     ({ origin, syntax, path, key }) =>
       syntax !== "paste" &&
@@ -202,6 +209,7 @@ function additions(
   });
 }
 
+/** Writes the items in a file syntax, wrapped in `block` if there is one. */
 function blockLines(
   syntax: Entry["syntax"],
   block: string | undefined,
@@ -231,12 +239,13 @@ function linesBefore(
 ): string[] {
   const [, head = "", quote = ""] = LINE_HEAD.exec(anchor.key.lineHead) ?? [];
   const { origin, syntax } = anchor;
-  const named = items.map(([name, text]): Item => {
+  const stringItems = items.map(([name, text]): Item => {
     return [origin === "env" ? variableOf(name, system)! : name, text, true];
   });
+  // A Kubernetes list of name and value pairs.
   if (syntax === "pair") {
     const indent = " ".repeat(Math.max(2, head.indexOf("name")));
-    return named.flatMap(([name, text]) => [
+    return stringItems.flatMap(([name, text]) => [
       `${head || "- name: "}${name}`,
       `${indent}value: "${text}"`,
     ]);
@@ -244,17 +253,19 @@ function linesBefore(
   if (syntax !== "word" && !head.startsWith("ENV")) {
     // Variables are strings, and so are the arguments of kubeadm.
     const isText = origin === "env" || anchor.path.names.includes("extraArgs");
-    return blockLines(syntax, block, isText ? named : items).map((line) => head + line);
+    return blockLines(syntax, block, isText ? stringItems : items).map((line) => head + line);
   }
+  // The anchor is a word of a command. The preceding text shows whether new lines must end in "\" or ",".
   const lineStart = anchor.key.start - anchor.key.lineHead.length;
   const before = anchor.key.file.text.slice(Math.max(0, lineStart - 200), lineStart);
   const isInBracketList = quote !== "" && /[,[]\s*$/.test(before);
   const isItem = head.includes("-") || isInBracketList;
   const isContinued = /\\[ \t]*\n$/.test(before) && head + quote !== "";
   const tail = isContinued ? " \\" : isInBracketList ? "," : "";
+  // Consul has no flags for keys in a block, so they are passed as inline HCL.
   const hcl = `-hcl=${blockLines("hcl", block, items).join(" ").replace(/ +/g, " ")}`;
   if (block !== undefined) return [`${head}'${hcl}'${tail}`];
-  const words = named.flatMap(([name, text]) => {
+  const words = stringItems.flatMap(([name, text]) => {
     if (origin === "env") return [`${name}=${text}`];
     return family === "redis" ? [`--${name}`, text] : [`--${name}=${text}`];
   });

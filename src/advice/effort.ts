@@ -1,8 +1,9 @@
 /** Decides how many trials fit in the time budget. It uses estimated costs, so every machine runs the same trials. */
 
-/** What a study is for. The main answer gets the whole budget; search candidates and table rows get a fraction. */
+/** What a study is for. The main answer gets the whole time budget; search candidates and table rows get a fraction. */
 export type Purpose = "answer" | "search" | "row";
 
+/** The number of trials of each kind in one study. */
 export interface Effort {
   /** Trials with a crash. */
   readonly crashes: number;
@@ -34,11 +35,12 @@ const PAUSES_MAX = 300;
 /** Clusters of up to this size get the small budget. */
 const SMALL_NODES = 100;
 /** The CPU budgets for one set of values. On two cores, advice that includes a change takes twice as long. */
-const SMALL_MS = 12_000;
-const LARGE_MS = 50_000;
+const SMALL_BUDGET_MS = 12_000;
+const LARGE_BUDGET_MS = 50_000;
 /** Above this size, a search with pause trials uses half of the budget, leaving fewer trials for the risk curves. */
 const CHEAP_NODES = 25;
-const SHARES: Readonly<Record<Purpose, number>> = { answer: 1, search: 0.15, row: 0.05 };
+/** Scales the budget for pause trials. */
+const PURPOSE_SHARES: Readonly<Record<Purpose, number>> = { answer: 1, search: 0.15, row: 0.05 };
 /** Shares of the budget for crash trials, for the crash trials of a table row, and for zone loss trials. */
 const CRASH_SHARE = 0.3;
 const ROW_CRASH_SHARE = 0.08;
@@ -50,7 +52,7 @@ const ONE_LOSS_SHARE_MAX = 0.4;
 export function effortOf(cost: Cost, purpose: Purpose, givenTrials: number | undefined): Effort {
   const { trialMs, lossMs, isDecidedByCrash } = cost;
   const scale = (givenTrials ?? CRASHES_MAX) / CRASHES_MAX;
-  const budgetMs = (cost.nodes <= SMALL_NODES ? SMALL_MS : LARGE_MS) * scale;
+  const budgetMs = (cost.nodes <= SMALL_NODES ? SMALL_BUDGET_MS : LARGE_BUDGET_MS) * scale;
   const sharesWithSearch = cost.searchesPauses && cost.nodes > CHEAP_NODES;
   const studyMs = sharesWithSearch ? budgetMs / 2 : budgetMs;
   const clampCount = (count: number, min: number, max: number): number =>
@@ -61,10 +63,10 @@ export function effortOf(cost: Cost, purpose: Purpose, givenTrials: number | und
     givenTrials ?? clampCount((crashShare * studyMs) / trialMs, CRASHES_MIN, crashesMax);
   // The number of trials at one pause length that fit into `share` of the budget.
   const pauseTrials = (share: number, ms = studyMs): number =>
-    clampCount((share * SHARES[purpose] * ms) / trialMs, crashes, PAUSES_MAX);
+    clampCount((share * PURPOSE_SHARES[purpose] * ms) / trialMs, crashes, PAUSES_MAX);
   // Finding the start of the risk curve takes two or three pause lengths; its rising part takes six.
   const start = pauseTrials(isDecidedByCrash ? 0.6 : 0.2);
-  const isLossTooSlow = lossMs > LARGE_MS * Math.max(1, scale) * ONE_LOSS_SHARE_MAX;
+  const isLossTooSlow = lossMs > LARGE_BUDGET_MS * Math.max(1, scale) * ONE_LOSS_SHARE_MAX;
   return {
     crashes,
     rise: isDecidedByCrash ? start : Math.min(start, pauseTrials(0.05)),

@@ -6,7 +6,7 @@ import { profileOf } from "./profiles.js";
 import type { Question, Study } from "./study.js";
 
 const FACTORS = [1, 2, 4, 10];
-/** 10 Mbit/s, which is 1 % of a gigabit link. */
+/** The gossip traffic limit per node and second: 10 Mbit/s, which is 1 % of a gigabit link. */
 const BYTES_MAX = 1_250_000;
 
 interface Figures extends Omit<Growth, "crosses"> {
@@ -29,6 +29,7 @@ export async function growthOf(
       .filter((nodes) => nodes <= profile.simulatedMax)
       .map(studyAt),
   ];
+  // Sizes that are too large to simulate are extrapolated from the largest study.
   const largest = studies.at(-1)!;
   const rows = await Promise.all([
     ...studies.map((study) => figuresOf(study, study.cluster.nodes)),
@@ -57,26 +58,31 @@ export async function growthOf(
 }
 
 /** The extrapolation for a size that was simulated: no added time, and traffic times 1. */
-const NO_GROWTH = { ms: 0, pauseMs: 0, bytes: 1 };
+const NOT_EXTRAPOLATED = { ms: 0, pauseMs: 0, bytes: 1 };
 
-/** @param growth the extrapolation from the study's own size to `nodes` */
-async function figuresOf(study: Study, nodes: number, growth = NO_GROWTH): Promise<Figures> {
+/** @param extrapolation the added times and the traffic factor, from the study's own size to `nodes` */
+async function figuresOf(
+  study: Study,
+  nodes: number,
+  extrapolation = NOT_EXTRAPOLATED,
+): Promise<Figures> {
   const pending = [study.times(), study.longestPause(), study.bytes(), study.goals()] as const;
   const [times, pauseMs, bytes, goals] = await Promise.all(pending);
   const missed = goals.filter((goal) => {
-    if (growth === NO_GROWTH || goal.value === null) return goal.state === "missed";
+    if (extrapolation === NOT_EXTRAPOLATED || goal.value === null) return goal.state === "missed";
     const isTime = times.some(({ measure }) => measure === goal.measure);
-    const factor = goal.measure === "bytesPerNodeSecond" ? growth.bytes : 1;
-    return !holds(goal, goal.value * factor + (isTime ? growth.ms : 0));
+    const factor = goal.measure === "bytesPerNodeSecond" ? extrapolation.bytes : 1;
+    return !holds(goal, goal.value * factor + (isTime ? extrapolation.ms : 0));
   });
+  // The first time is the headline result. It is reported only if every crash trial measured it.
   const { mean, count } = times[0]!.ms;
   return {
     nodes,
-    by: growth === NO_GROWTH ? "trials" : "formula",
-    ms: mean === null || count < study.effort.crashes ? null : mean + growth.ms,
-    longestPauseMs: pauseMs === null ? null : pauseMs + growth.pauseMs,
+    by: extrapolation === NOT_EXTRAPOLATED ? "trials" : "formula",
+    ms: mean === null || count < study.effort.crashes ? null : mean + extrapolation.ms,
+    longestPauseMs: pauseMs === null ? null : pauseMs + extrapolation.pauseMs,
     pauseTrials: study.effort.start,
-    bytesPerNodeSecond: bytes * growth.bytes,
+    bytesPerNodeSecond: bytes * extrapolation.bytes,
     missed: missed.map(({ text }) => text),
   };
 }

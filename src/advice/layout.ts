@@ -18,6 +18,7 @@ export type Layout = readonly (readonly ReturnType<typeof nodesOf>[number][])[];
 
 /** Parses the cluster members. A disconnected node counts as down even if it is not yet flagged as failed. */
 export function nodesOf({ entries }: Configuration) {
+  // A line's entry has the node id as its key, and the kind of node as its name.
   const lines = nodeLines(entries).filter(({ name }) => name !== LEFTOVER);
   return lines.map(({ key, name }) => {
     const [, host = "", port = "", flags = "", master, link, ranges = ""] =
@@ -87,12 +88,14 @@ export function lossesOf(layout: Layout) {
 
 /** Plans failovers so that, where possible, each host has fewer than half of the masters. Returns the new layout. */
 export function balanceMasters(layout: Layout): Layout {
+  // The planned layout, which `relieve` updates.
   const shards = [...layout];
   const mastersPerHostMax = Math.floor((shards.length - 1) / 2);
   const mastersOn = (host: string): number =>
     shards.filter(([shardMaster]) => shardMaster!.host === host).length;
   /** Moves one master off a host, along an augmenting path as in bipartite matching. */
   const relieve = (host: string, seen: Set<string>): boolean => {
+    // A move promotes `node` in shard `index`, whose master is on this host. Try the least loaded hosts first.
     const moves = layout
       .flatMap((shard, index) =>
         shards[index]![0]!.host === host ? shard.map((node) => ({ node, index })) : [],

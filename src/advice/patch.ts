@@ -24,7 +24,8 @@ export function isHarmless(line: string, { settings }: Configuration): boolean {
     return PUNCTUATION.test(line);
   const plain = name.toLowerCase().replaceAll("-", "_");
   const isShown = settings.some(({ key }) => plain.endsWith(shortName(key).replaceAll("-", "_")));
-  return isShown || /^[a-z]/.test(value);
+  const isBoolean = /^[a-z]/.test(value);
+  return isShown || isBoolean;
 }
 
 /** The lines on disk, with their endings. They differ from the parsed text if the file is compressed or not UTF-8. */
@@ -36,6 +37,7 @@ function storedLines({ path, text }: SourceFile): string[] {
 export function asStored(hunks: readonly Hunk[], configuration: Configuration): Hunk[] {
   const stored = new Map<SourceFile, string[]>();
   return hunks.map((hunk) => {
+    // Only "lines" hunks are applied as a patch. Their file and line numbers start at 1.
     if (hunk.kind !== "lines") return hunk;
     const file = configuration.files[hunk.file! - 1]!;
     if (!stored.has(file)) stored.set(file, storedLines(file));
@@ -54,6 +56,7 @@ export function asStored(hunks: readonly Hunk[], configuration: Configuration): 
       added = added.with(0, bom + added[0]!);
     }
     const crlf = (storedLine.endsWith("\n") ? storedLine : stored.get(file)![0]!).endsWith("\r\n");
+    // git apply needs the line after the hunk as context. An insertion goes before its line, so that line follows it.
     const contextLine = removed.length === 0 ? storedLine : next;
     const hasContext =
       contextLine !== undefined &&

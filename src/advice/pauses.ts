@@ -1,6 +1,9 @@
 /**
  * Estimates the risk curve: the probability that a paused node causes a false alarm, by pause length. A length counts
  * as safe only if the system's timeouts guarantee it. For other lengths, trials give confidence bounds.
+ *
+ * Three lengths describe the start of the curve: `safeMs` is guaranteed, `clearMs` is the longest that caused no alarm
+ * in the trials, and `harmlessMs`, which lies between them, is where the risk is taken to be 0.
  */
 import type { PauseCurve, PausePoint } from "../records/advice/record.js";
 import { highestChance } from "../shared/statistics/interval.js";
@@ -62,6 +65,7 @@ export async function firstAlarms(trials: PauseTrials, alarmMs: number): Promise
   const points: PausePoint[] = [];
   let low = trials.safeMs;
   let high = alarmMs;
+  // Step down from `high` by a gap that doubles each time, but never past the midpoint, so this ends as a bisection.
   for (let gap = PRECISION * high; high - low > PRECISION * high; gap *= 2) {
     const next = roundDown(Math.max(high - gap, (low + high) / 2));
     if (next <= low) break;
@@ -142,8 +146,8 @@ export function riskAlong(curve: PauseCurve): (ms: number) => Risk {
     // Treat a pause beyond the last point as a crash. An empty curve means that no crash was detected.
     if (after === undefined) return { share: before === undefined ? 0 : 1, low, high: 1 };
     const start = before?.ms ?? fromMs;
-    const part = after.ms === start ? 1 : (ms - start) / (after.ms - start);
-    const share = shareOf(before) + part * (shareOf(after) - shareOf(before));
+    const weight = after.ms === start ? 1 : (ms - start) / (after.ms - start);
+    const share = shareOf(before) + weight * (shareOf(after) - shareOf(before));
     return { share, low: Math.min(low, share), high: Math.max(after.high, share) };
   };
 }

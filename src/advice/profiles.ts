@@ -27,6 +27,7 @@ export interface Dial {
   readonly along?: (now: Values) => Values;
 }
 
+/** What `advise` knows about one system. An "alarm" is its reaction to a suspected crash, such as an election. */
 export interface Profile {
   /** The system's own terms, for use in the printed advice. */
   readonly words: Readonly<Record<"victim" | "alarm" | "alarms" | "needless", string>>;
@@ -59,8 +60,8 @@ export interface Profile {
   readonly workload?: (cluster: Cluster, isCalm: boolean) => Values;
   /** Growth is simulated up to this size. */
   readonly simulatedMax: number;
-  /** Extrapolates a simulated cluster to `nodes`. Returns offsets in ms for times and pauses, and a traffic multiplier. */
-  readonly grows: (from: Cluster, nodes: number) => Grown;
+  /** Extrapolates a simulated cluster to `nodes`. */
+  readonly grows: (from: Cluster, nodes: number) => Extrapolation;
   /** A message for each size limit that the cluster exceeds. `false` items are dropped, also in `notes`. */
   readonly limits: (cluster: Cluster, system: string) => readonly (string | false)[];
   readonly dials: readonly Dial[];
@@ -86,12 +87,14 @@ interface PauseRules {
   readonly exposed?: (cluster: Cluster) => number;
 }
 
-interface Grown {
+/** The time to add to crash results and to the longest pause, and the factor for traffic. */
+interface Extrapolation {
   readonly ms: number;
   readonly pauseMs: number;
   readonly bytes: number;
 }
 
+/** The numbers from `from` to `to`, inclusive. */
 function steps(from: number, to: number, step: number): number[] {
   return Array.from(
     { length: Math.floor((to - from) / step) + 1 },
@@ -110,6 +113,7 @@ function roundTimes(min: number, max: number): number[] {
 }
 
 const DETECTION_TIMES = { allKnow: "all nodes know", firstKnows: "the first node knows" };
+/** The profile fields that the gossip failure detectors share: Consul, Redis and Cassandra. */
 const DETECTOR = {
   words: {
     victim: "node",

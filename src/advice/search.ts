@@ -44,21 +44,23 @@ type NeededChange = "faster" | "slower" | "both" | "nothing";
 
 export class Search {
   readonly #question: Question;
+  /** The study of the user's current values. */
   readonly #base: Study;
   readonly #studies: Studies;
   /** For each candidate that failed confirmation, the directions in which it still needs to change. */
   readonly #failed = new Map<Study, readonly Direction[]>();
+  /** The safety margin of the current pass of `best`. */
   #margin = 0;
   readonly #dials: readonly Dial[];
   /** Full names of the keys, by their names without a block. */
-  readonly #keys: ReadonlyMap<string, string>;
+  readonly #fullKeys: ReadonlyMap<string, string>;
 
   constructor(question: Question, base: Study, studies: Studies) {
     this.#question = question;
     this.#base = base;
     this.#studies = studies;
     this.#dials = profileOf(question.configuration).dials;
-    this.#keys = new Map(Object.keys(base.values).map((key) => [key.replace(/.*\./, ""), key]));
+    this.#fullKeys = new Map(Object.keys(base.values).map((key) => [key.replace(/.*\./, ""), key]));
   }
 
   /** "phi_convict_threshold from 5 to 16", for each key. */
@@ -69,7 +71,10 @@ export class Search {
     });
   }
 
-  /** The valid candidates for the key that differs in `changed` (default: the first key), with other keys unchanged. */
+  /**
+   * A "ladder": one set of values for each valid value of a dial, with the other dials unchanged.
+   * @param changed selects the first dial that differs from the user's values (default: the first dial)
+   */
   ladder(changed: Values = this.#base.values): {
     key: string;
     ladder: Values[];
@@ -77,10 +82,10 @@ export class Search {
   } {
     const { values } = this.#base;
     const differs = ({ key }: Dial): boolean =>
-      changed[this.#keys.get(key)!] !== values[this.#keys.get(key)!];
+      changed[this.#fullKeys.get(key)!] !== values[this.#fullKeys.get(key)!];
     const dial = this.#dials.find(differs) ?? this.#dials[0]!;
     return {
-      key: this.#keys.get(dial.key)!,
+      key: this.#fullKeys.get(dial.key)!,
       ladder: dial.values
         .map((value) => this.#withValue(values, dial, value))
         .filter((each) => each !== undefined),
@@ -116,7 +121,7 @@ export class Search {
 
   #text(key: string, value: number): string {
     const { spec } = this.#question.configuration.settings.find(
-      (each) => each.key === this.#keys.get(key),
+      (each) => each.key === this.#fullKeys.get(key),
     )!;
     return valueText(spec.form ?? "whole", value);
   }
@@ -163,7 +168,7 @@ export class Search {
 
   /** The values of a key beyond the present one, the nearest first. */
   #valuesBeyond(from: Values, { key, values }: Dial, direction: Direction): number[] {
-    const current = from[this.#keys.get(key)!]!;
+    const current = from[this.#fullKeys.get(key)!]!;
     // 1 if the key's value rises in this direction, -1 if it falls. `values` is ordered from fastest to slowest.
     const sign = Math.sign(values[1]! - values[0]!) * (direction === "slower" ? 1 : -1);
     return values.filter((value) => sign * (value - current) > 0).sort((a, b) => sign * (a - b));
@@ -172,11 +177,11 @@ export class Search {
   /** The values with one key changed; undefined when the system or the model refuses them. */
   #withValue(from: Values, { key, along }: Dial, value: number): Values | undefined {
     const byShortName = Object.fromEntries(
-      [...this.#keys].map(([name, fullName]) => [name, from[fullName]!]),
+      [...this.#fullKeys].map(([name, fullName]) => [name, from[fullName]!]),
     );
     const changed = { ...byShortName, [key]: value };
     const all = Object.entries({ ...changed, ...along?.(changed) });
-    const values = Object.fromEntries(all.map(([name, each]) => [this.#keys.get(name)!, each]));
+    const values = Object.fromEntries(all.map(([name, each]) => [this.#fullKeys.get(name)!, each]));
     return refusal(this.#question.configuration, values) === undefined ? values : undefined;
   }
 
@@ -189,6 +194,7 @@ export class Search {
       .map((value) => this.#withValue(from, dial, value))
       .filter((values) => values !== undefined);
     // Distant values are slow to simulate, so search exponentially from the near end, then bisect.
+    // Invariant: `ladder[low]` is not enough and `ladder[high]` is. Both start just outside the list.
     let low = -1;
     let high = ladder.length;
     for (let step = 2; high - low > 1; step *= 3) {
@@ -221,6 +227,7 @@ export class Search {
   /** Whether any goal that pushes in this direction is missed or uncertain. */
   async #misses(study: Study, direction: Direction, margin: number): Promise<boolean> {
     if (direction === "slower" && !(await this.#survives(study, margin))) return true;
+    // `goals(0)` lists the goals without running a trial.
     if ((await study.goals(0)).every((goal) => directionOf(goal) !== direction)) return false;
     const goalsInDirection = async (count?: number): Promise<GoalRecord[]> =>
       (await study.goals(count)).filter((goal) => directionOf(goal) === direction);
@@ -236,6 +243,7 @@ export class Search {
   async #survives(study: Study, margin: number): Promise<boolean> {
     const pauseMs = Math.round((this.#question.pauseMs ?? 0) * (1 + margin));
     if (pauseMs > study.safeMs) {
+      // If alarms begin soon after `safeMs`, the pass with a margin accepts only pauses that the timeouts guarantee.
       if (margin > 0 && profileOf(this.#question.configuration).pauses.isProofTight) return false;
       if ((await study.pauseOf(pauseMs))!.alarms > 0) return false;
     }

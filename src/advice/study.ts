@@ -1,6 +1,6 @@
 /**
  * A study simulates crashes, pauses and zone losses for one cluster size and one set of key values. Each simulation
- * runs when its result is first needed.
+ * runs when its result is first needed. A "loss" is the outage of a zone or host, unless it is called packet loss.
  */
 import type {
   Answers,
@@ -52,7 +52,7 @@ export interface Machines {
 /** --longest-pause is met only if the risk is shown to be below this, which takes 59 alarm-free trials. */
 const RISK_MAX = 0.05;
 /** The packet loss ratios at which the false alarm rate is measured. */
-const LOSS_RATIOS = [0, 0.01, 0.05];
+const PACKET_LOSS_RATIOS = [0, 0.01, 0.05];
 /** The cost of a zone loss trial relative to a crash trial: it runs longer and spreads more updates. */
 const LOSS_COST = 6;
 /** Up to this size every zone is tried, because one extra master in a zone can cost the majority. */
@@ -107,7 +107,7 @@ export class Study {
       this.times(),
       this.curve(),
       this.bytes(),
-      Promise.all(LOSS_RATIOS.map((loss) => this.#alarms(loss))),
+      Promise.all(PACKET_LOSS_RATIOS.map((loss) => this.#alarms(loss))),
       this.goals(),
       this.#losses(),
       this.needless(),
@@ -115,6 +115,7 @@ export class Study {
     const { setup, trials } = await this.#crashes();
     const longestPauseMs = await this.longestPause();
     const shownMs = pauseMs ?? longestPauseMs;
+    // `asked` is the point of the curve for --longest-pause.
     const shown = pause.asked ?? pause.points.find(({ ms }) => ms === shownMs);
     return {
       trials: trials.length,
@@ -270,6 +271,7 @@ export class Study {
     const isDecidedByCrash = pauses.blurMs !== undefined;
     if (isDecidedByCrash || trial < this.effort.crashes) {
       const crash = await this.#trials.one((await this.#crashes()).setup, trial);
+      // By how much the pause outlasts the detection time. NaN, for an undetected crash, fails both tests below.
       const overrunMs = ms - (measured(crash, verdict) ?? NaN);
       const blurMs = await this.#blurMs();
       if (overrunMs >= blurMs) return true;
@@ -307,6 +309,7 @@ export class Study {
     );
   }
 
+  /** @param loss the packet loss ratio, in a trial with no other fault */
   async #alarms(loss: number): Promise<Answers["alarms"][number]> {
     const setup = loss === 0 ? {} : { loss };
     const trial = await this.#trials.one(setup, 0);
@@ -330,7 +333,9 @@ export class Study {
     const stillFatal = lossesOf(rebalanced).filter(({ isFatal }) => isFatal);
     const fatal = losses.filter(({ isFatal }) => isFatal);
     const fixedHost = fatal.find(({ host }) => stillFatal.every((each) => each.host !== host));
-    const [loss] = fixedHost === undefined ? [] : await this.#realLoss(rebalanced, fixedHost.host);
+    const [loss] =
+      fixedHost === undefined ? [] : await this.#realHostLoss(rebalanced, fixedHost.host);
+    // The input lines of the replicas that the plan promotes.
     const replicas = rebalanced.flatMap(([master], index) =>
       master === layout[index]![0] ? [] : [master!.at],
     );
@@ -343,13 +348,13 @@ export class Study {
   async #losses(): Promise<Loss[]> {
     const { zones = 1, hosts = 1, layout } = this.#question.machines ?? {};
     if (this.effort.losses === 0) return [];
-    const real = layout === undefined ? [] : await this.#realLoss(layout);
+    const real = layout === undefined ? [] : await this.#realHostLoss(layout);
     // The loss of a real host replaces that of an assumed one, if the numbers of hosts are equal.
     const assumedHosts = hosts === real[0]?.of ? 1 : hosts;
     const units = [["zone", zones] as const, ["host", assumedHosts] as const];
     const assumed = units
       .filter(([, unitCount]) => unitCount > 1)
-      .map(([unit, unitCount]) => this.#loss(unit, unitCount));
+      .map(([unit, unitCount]) => this.#assumedLoss(unit, unitCount));
     return [...real, ...(await Promise.all(assumed))];
   }
 
@@ -357,7 +362,7 @@ export class Study {
    * Simulates losing a real host: `lost`, or by default the one whose loss is worst. The model's shards are equal in
    * size, so each affected shard loses enough replicas to leave as many as would really survive.
    */
-  async #realLoss(layout: Layout, lost?: string): Promise<Loss[]> {
+  async #realHostLoss(layout: Layout, lost?: string): Promise<Loss[]> {
     const losses = lossesOf(layout);
     const { nodes, spare } = losses.find(({ host }) => host === lost) ?? losses[0]!;
     if (this.effort.losses === 0 || spare.length > OUTAGES_MAX) return [];
@@ -383,7 +388,7 @@ export class Study {
    * Simulates losing a zone or host. Normally this is the first, which is the largest and contains the leader. In a
    * small cluster another may contain more masters, so all are tried.
    */
-  async #loss(unit: Loss["unit"], unitCount: number): Promise<Loss> {
+  async #assumedLoss(unit: Loss["unit"], unitCount: number): Promise<Loss> {
     const { zones = 1, hosts, placement } = this.#question.machines ?? {};
     const { nodes } = this.cluster;
     const placementSetup = {
@@ -400,6 +405,7 @@ export class Study {
       return { size: end - first, setup: { ...placementSetup, crash } };
     }).filter(({ size }) => size > 0);
     const failed = await Promise.all(choices.map(({ setup }) => this.#hasFailed(setup, 0)));
+    // Use the first choice whose first trial did not recover, or else the first choice.
     const { size, setup } = choices[Math.max(0, failed.indexOf(true))]!;
     return { unit, of: unitCount, nodes: size, ...(await this.#simulateLoss(setup)) };
   }
@@ -446,10 +452,10 @@ export class Study {
       );
       const short = await run({ ...fullLength, maxRounds });
       const names = Object.keys(times);
-      const isCut = short.trials.some((trial) =>
+      const endedTooEarly = short.trials.some((trial) =>
         names.some((name) => measured(trial, name) === null),
       );
-      return isCut ? run(fullLength) : short;
+      return endedTooEarly ? run(fullLength) : short;
     });
   }
 }

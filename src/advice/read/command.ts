@@ -1,4 +1,7 @@
-/** Parses one command line: its variables, flags and program, and the files that it refers to. */
+/**
+ * Parses one command line: its variables, flags and program, and the files that it refers to. Results go to a `Sink`:
+ * `add` records an entry, `refer` records a reference to a file or variable, and `embedded` parses nested text.
+ */
 import { isStatement } from "./templates.js";
 import { Path, type RawEntry, type Sink, type Text } from "./text.js";
 
@@ -72,6 +75,7 @@ export function readCommand(
           unit: outer.fresh(),
           member: isContainer ? outer.fresh() : outer.scope.member,
         });
+  // In a list of bare arguments, the first word is a flag or a placeholder instead of a program.
   const hasProgram =
     programIndex >= 0 &&
     !/^[-$\ue000]/.test(words[programIndex]!.text) &&
@@ -95,6 +99,7 @@ export function readCommand(
       const isLocal = program === "local" || (programIndex < 0 && staysLocal?.(variable) === true);
       readVariable(word, isLocal ? "local" : "env", sink);
     } else if (/\s/.test(word.text)) {
+      // A word with spaces may be a script or a file's content. `readFlag` has already parsed the value of -hcl.
       const text = program === "printf" || previous === "-e" ? word.unescaped : word;
       if (previous !== "-hcl") sink.embedded(text, index === programIndex ? "shell" : undefined);
     } else if (
@@ -105,13 +110,13 @@ export function readCommand(
       sink.refer({ kind: "words", name: word });
     } else readWord(word, index === serverIndex, sink);
   }
-  if (isTrib || words.some(({ text }) => text === "--cluster")) readMembers(words, sink);
+  if (isTrib || words.some(({ text }) => text === "--cluster")) readCreateAddresses(words, sink);
   const file = /-server$/.test(words[serverIndex]?.text ?? "") ? words[serverIndex + 1] : undefined;
-  if (file !== undefined && !/^-./.test(file.text)) readFile(file, sink);
+  if (file !== undefined && !/^-./.test(file.text)) readFileArgument(file, sink);
 }
 
 /** Adds an entry for each address in a Redis `create` command, provided that all addresses are written out. */
-function readMembers(words: readonly Text[], sink: Sink): void {
+function readCreateAddresses(words: readonly Text[], sink: Sink): void {
   const start = words.findIndex(({ text }) => text === "create");
   const rest = words.filter(
     (_, index) => index > start && !TAKES_VALUE.test(words[index - 1]?.text ?? ""),
@@ -141,7 +146,7 @@ export function readEtcdArgs(items: readonly Text[], list: Text | undefined, sin
 }
 
 /** Reads the first argument of a Redis server: its configuration file, or "-" for stdin. */
-function readFile(file: Text, sink: Sink): void {
+function readFileArgument(file: Text, sink: Sink): void {
   sink.add(programEntry(FILE, file));
   if (!/^(?:\d?[<>]|\$[@*]|-$)/.test(file.text) && !FLAGS_VARIABLE.test(file.plain)) {
     sink.refer({ kind: "config", name: file });
@@ -155,11 +160,12 @@ export function readStart(words: readonly Text[], sink: Sink): void {
   sink.add(programEntry(START, first));
   // Redis images prepend the server command if the first argument ends in .conf.
   const file = /^\S+\.conf(?!\S)/.exec(first.text)?.[0];
-  if (file !== undefined) readFile(first.slice(0, file.length), sink);
+  if (file !== undefined) readFileArgument(first.slice(0, file.length), sink);
   if (words.length === 1) sink.embedded(first, "shell");
   else readCommand(words, sink);
 }
 
+/** Whether the word at `index` is the program of a server that this command starts. */
 function startsServer(words: readonly Text[], index: number, isProgramWord: boolean): boolean {
   const name = programOf(words[index]!);
   if (!SERVER.test(name)) return false;
@@ -178,6 +184,7 @@ function mayBeFlags(word: Text, previous: string): boolean {
   return FLAGS_VARIABLE.test(word.plain) || !/^-[^=]*$|-server$|^\d?[<>]+$/.test(previous);
 }
 
+/** Records a plain word if it names a program of a supported system, or a shell script. */
 function readWord(word: Text, isServer: boolean, sink: Sink): void {
   const name = programOf(word);
   const holds = isServer ? "command" : undefined;
@@ -238,11 +245,13 @@ function readFlag(
       hasProgram,
     });
   if (name === "etcd-arg") readEtcdArgs([value], key, sink);
+  // Inline HCL and --include are "late": they override the server's configuration files.
   if (name === "hcl") sink.within({ isLate: true }).embedded(value, "hcl");
   if (CONFIG_FLAGS.includes(name) && value.text !== "") {
     const inner = name === "include" ? sink.within({ isLate: true }) : sink;
     inner.refer({ kind: "config", name: value });
   }
+  // The Java option -Dcassandra.config=URL, in lower case.
   if (name === "dcassandra.config") {
     sink.refer({
       kind: "config",

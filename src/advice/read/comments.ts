@@ -28,6 +28,7 @@ export function* findOutsideComments(
 function commentsOf(text: string): Uint8Array {
   const mask = new Uint8Array(text.length);
   const indexOf = finder(text);
+  /** The quote that opened the current string; empty outside strings. */
   let quote = "";
   /** The start of the line. Within a string, a line also starts after the quote and after an escaped line end. */
   let lineStart = 0;
@@ -47,8 +48,10 @@ function commentsOf(text: string): Uint8Array {
     }
     const isFirstOnLine = at === firstNonBlank;
     const isAfterBlank = isFirstOnLine || (quote === "" && /[ \t]/.test(text[at - 1]!));
+    // The end of the comment. It stays at the token if the token starts none.
     let end = at;
     if (token === "#" || token === "//" || token === ";") {
+      // A line comment, which also ends where its enclosing string does.
       const isComment = token === ";" ? isFirstOnLine && quote === "" : isAfterBlank;
       if (isComment)
         end = Math.min(
@@ -57,6 +60,7 @@ function commentsOf(text: string): Uint8Array {
           quote === "" ? Infinity : indexOf(quote, at),
         );
     } else if (text[at - 1] !== "$") {
+      // A block comment. After "$", the token is shell syntax instead, as in ${#list}.
       end = indexOf(CLOSINGS[token] ?? "*/", at + 2);
       // In a script, /* is a glob.
       const isGlob =

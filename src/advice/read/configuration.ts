@@ -68,10 +68,10 @@ const CONSUL_PRE_VOTE_MINOR = 20;
 type Model = Pick<Configuration, "preset" | "protocol" | "system">;
 
 function modelOf(family: Family, options: ReadOptions, files: readonly SourceFile[]): Model {
-  const { system: named, pool } = options;
+  const { system: systemName, pool } = options;
   if (pool !== undefined && family !== "consul") throw new InputError("--pool is only for Consul");
   const usesValkey =
-    named === "valkey" || (named === undefined && family === "redis" && isValkey(files));
+    systemName === "valkey" || (systemName === undefined && family === "redis" && isValkey(files));
   const presets = {
     consul: `consul-${pool ?? "lan"}`,
     redis: usesValkey ? "valkey" : "redis-cluster",
@@ -84,7 +84,8 @@ function modelOf(family: Family, options: ReadOptions, files: readonly SourceFil
 
 /**
  * Detects the system, and resolves its keys and cluster size. Then checks that the result is certain: no key may be
- * mentioned in text that no parser understood (guard.ts), or be hidden in a missing file (gaps.ts).
+ * mentioned in text that no parser understood (guard.ts), or be hidden in a missing file (gaps.ts). The raw text is
+ * searched for the `watched` keys. `premises` are keys that are not simulated, but could invalidate the results.
  * @throws InputError "FILE:LINE:COLUMN: …"
  */
 export function configurationOf(reading: Reading, given: ReadOptions): Configuration {
@@ -169,7 +170,7 @@ function unmodelledOf(context: Context): Configuration["unmodelled"] {
 
 /** The first mention of a Consul image or download, if all of them predate pre-vote. */
 function consulWithoutPreVotes(files: readonly SourceFile[]): Text | undefined {
-  const named = files.flatMap((file) =>
+  const mentions = files.flatMap((file) =>
     [...findOutsideComments(file, /\bconsul(?::latest|[:_]1\.(\d+))\b/g)].map(
       ({ 0: text, 1: minor, index }) => ({
         isOld: Number(minor) < CONSUL_PRE_VOTE_MINOR,
@@ -177,7 +178,7 @@ function consulWithoutPreVotes(files: readonly SourceFile[]): Text | undefined {
       }),
     ),
   );
-  return named.every(({ isOld }) => isOld) ? named[0]?.at : undefined;
+  return mentions.every(({ isOld }) => isOld) ? mentions[0]?.at : undefined;
 }
 
 interface Version {
@@ -192,17 +193,17 @@ function etcdVersions(
   allEntries: readonly Entry[],
   variables: Variables,
 ): Version[] {
-  const named = files.flatMap((file) =>
+  const mentions = files.flatMap((file) =>
     [...findOutsideComments(file, /etcd(?:[\w-]{0,40}:v?|-v)[23]\.\d+\b/g)].map(
       ({ 0: text, index }) => ({ text, at: Text.of(file).slice(index, index + text.length) }),
     ),
   );
-  const given = allEntries
+  const fromEntries = allEntries
     .filter(({ origin, name }) =>
       origin === "program" ? name === "etcd" : ETCD_VERSION.test(name),
     )
     .map((entry) => ({ text: variables.fill(entry)?.text ?? "", at: entry.value }));
-  return [...named, ...given]
+  return [...mentions, ...fromEntries]
     .flatMap(({ text, at }) => {
       const [, major, minor] = /(?:^|[:v])([23])\.(\d+)\b/.exec(text) ?? [];
       return major === undefined ? [] : [{ minor: major === "3" ? Number(minor) : -1, at }];
@@ -353,10 +354,13 @@ export function refusal(
     return { key, text };
   }
   const written = settings.map(({ key, spec }) => [spec.sets, values[key]!] as const);
+  // With no keys, this checks only the system's rules that relate several values.
   const rule = refusalOf({ ...system, keys: {} }, Object.fromEntries(written));
-  const isSet = ({ spec, sources }: Setting): boolean => sources.length > 0 && !!spec.implies;
+  const isSetAndImpliesOthers = ({ spec, sources }: Setting): boolean =>
+    sources.length > 0 && !!spec.implies;
   if (rule !== undefined)
-    return { key: (settings.findLast(isSet) ?? settings[0]!).key, text: rule };
+    return { key: (settings.findLast(isSetAndImpliesOthers) ?? settings[0]!).key, text: rule };
+  // The system accepts the values. Now check the ranges of the model's parameters.
   const parameters = parametersOf(configuration, values);
   for (const { key, spec } of settings) {
     const { min, max, integer, unit } = findProtocol(protocol)!.parameters[spec.sets]!;

@@ -22,22 +22,22 @@ const isDirect = ({ origin, syntax, path }: Entry): boolean =>
 
 /**
  * @param unset the keys that nothing sets, and that would therefore get their defaults
- * @param hasValue whether another key is set, in a file or with --set
+ * @param hasOtherKey whether another key is set, in a file or with --set
  * @throws InputError if there is no evidence that the defaults apply
  */
 export function checkDefaults(
   unset: readonly string[],
   reading: Reading,
   context: Context,
-  hasValue: boolean,
+  hasOtherKey: boolean,
 ): void {
   if (unset.length === 0) return;
   const { family, entries, servers, ledger } = context;
   // `servers.marks` are the entries whose keys are unique to this system.
   // Pasted output such as CLUSTER NODES does not show where keys are set.
   const uniqueEntries = servers.marks.filter(({ syntax }) => syntax !== "paste");
-  const names = new RegExp(unset.map((key) => spellings(key).source).join("|"), "gi");
-  const unreadMention = reading.findUnread(names);
+  const unsetKeyPattern = new RegExp(unset.map((key) => spellings(key).source).join("|"), "gi");
+  const unreadMention = reading.findUnread(unsetKeyPattern);
   if (unreadMention && uniqueEntries.some(isDirect))
     ledger.note("This file mentions a key, but was not read.", unreadMention);
   // A bare command line hides the environment, whereas a manifest shows it.
@@ -52,6 +52,7 @@ export function checkDefaults(
       "A command does not show ETCD_* variables, which override the defaults. If you set any, pass the env file too.",
     );
   if (uniqueEntries.some(isDirect)) return;
+  // No key of the system is set directly, so the defaults need weaker evidence, and an unread mention is an error.
   if (unreadMention)
     throw unreadMention.failure(
       "a key is mentioned here, but this file was not read; pass it as an argument, or specify the key with --set KEY=VALUE",
@@ -65,8 +66,9 @@ export function checkDefaults(
     (isProgram(family, entry) && !(entry.origin === "program" && isBare(entry))) ||
     COMMON_KEYS[family].test(entry.name);
   // Stock configuration files list the keys in comments.
-  const hasComment = !isPasted && reading.files.some(({ text }) => text.search(names) >= 0);
-  if (!hasValue && uniqueEntries.length === 0 && !entries.some(couldSetKeys) && !hasComment) {
+  const hasComment =
+    !isPasted && reading.files.some(({ text }) => text.search(unsetKeyPattern) >= 0);
+  if (!hasOtherKey && uniqueEntries.length === 0 && !entries.some(couldSetKeys) && !hasComment) {
     throw Text.of(reading.files[0]!).failure(
       `the input does not show where ${unset[0]} would be set; specify it with ${setText(unset[0]!)}, or ${ASK[family]}`,
     );

@@ -1,4 +1,8 @@
-/** Parses files and folders into entries, following their references. Anything unreadable is recorded as a `Gap`. */
+/**
+ * Parses files and folders into entries, following their references. Anything unreadable is recorded as a `Gap`. To
+ * "load" a file is to fetch its text; to "read" it is to parse that text. A scope's `member` is its container's id,
+ * `document` is its manifest's, and `unit` is its command's or file's. Each is 0 outside such a scope.
+ */
 import { dirname, isAbsolute, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { InputError } from "../../shared/errors.js";
@@ -72,11 +76,12 @@ export class Reading {
   readonly #open: SourceFile[] = [];
   readonly #byPath = new Map<string, SourceFile>();
   readonly #folders: string[] = [];
+  /** The references already followed: the path of an interpolation file, or else "CONTAINER_ID FILE_NUMBER". */
   readonly #followed = new Set<string>();
   /** The entries of files that were read on their own, before another file referred to them. */
   readonly #standaloneEntries = new Map<SourceFile, readonly Entry[]>();
   /** The entrypoint and command of each container, by container id (`Scope.member`). */
-  readonly #starts = new Map<number, Started>();
+  readonly #starts = new Map<number, ContainerStart>();
   readonly #mounts = new Map<number, Mount[]>();
   /** The scope ids that were allocated under a name, such as a Compose service's. */
   readonly #scopeIdsByName = new Map<string, number>();
@@ -112,7 +117,7 @@ export class Reading {
     }
   }
 
-  /** Finds the first match in the files under the given folders that were not loaded. */
+  /** Finds the first match in the unloaded files under the input folders, and adds the matching file to `files`. */
   findUnread(pattern: RegExp): Text | undefined {
     for (const path of this.#folders.flatMap((folder) => filesBelow(folder, SEARCHED))) {
       if (this.#byPath.has(realPath(path))) continue;
@@ -161,7 +166,7 @@ export class Reading {
   #setStart(start: Start, scope: Scope, template: Template): void {
     const { part, isOfImage } = start;
     const earlier = this.#starts.get(scope.member);
-    const next: Started = { ...earlier, [part]: start, scope, template };
+    const next: ContainerStart = { ...earlier, [part]: start, scope, template };
     const clears = part === "entrypoint" && !isOfImage && next.command?.isOfImage === true;
     for (const replaced of [earlier?.[part], clears ? next.command : undefined]) {
       const reason = `a later ${part} replaces it`;
@@ -246,6 +251,7 @@ export class Reading {
   /** Adds a file's items. Variables and mounts come first, because a reference may use one that is defined further down. */
   #addItems(items: readonly Item[], template: Template): void {
     this.#open.push(template.source.file);
+    // Mounts at paths that an image reads by default count as references too.
     const implied: (readonly [Reference, Scope])[] = [];
     for (const item of items) if ("origin" in item) this.#variables.add(item);
     for (const item of items) {
@@ -272,6 +278,7 @@ export class Reading {
     this.#open.pop();
   }
 
+  /** Allocates a scope id. The same name always gets the same id. */
   #fresh(name?: string): number {
     if (name === undefined) return ++this.#lastScopeId;
     if (!this.#scopeIdsByName.has(name)) this.#scopeIdsByName.set(name, ++this.#lastScopeId);
@@ -284,6 +291,7 @@ export class Reading {
 
   #follow(reference: Reference, scope: Scope): void {
     const { kind, name, isOptional } = reference;
+    // These name no file. A placeholder for words or lines needs --env, and a Kubernetes object is judged in gaps.ts.
     if (kind === "words" || kind === "lines" || kind === "object") {
       const text = kind === "object" ? undefined : this.#variables.givenFor(name);
       if (text === undefined || name.file.path === GIVEN) this.gaps.push({ ...scope, kind, name });
@@ -291,6 +299,7 @@ export class Reading {
       return;
     }
     const path = reference.path ?? this.#pathOf(name, scope);
+    // An optional file such as Compose's .env, whose variables only fill placeholders.
     if (kind === "interpolation") {
       const beside = join(dirname(name.file.path), path!);
       if (!isFile(beside) || this.#followed.has(beside)) return;
@@ -310,9 +319,9 @@ export class Reading {
     if (found.standsIn && isOptional !== true) this.notes.push({ text: STAND_IN_NOTE, at: name });
     else if (kind === "include" && !isAbsolute(path ?? "/"))
       this.notes.push({ text: RELATIVE_PATH_NOTE, at: name });
-    const inFolder = /cassandra|mounted-etc/.test(path ?? "") ? CONFIG_FILE : CONSUL_FILE;
+    const fileNamePattern = /cassandra|mounted-etc/.test(path ?? "") ? CONFIG_FILE : CONSUL_FILE;
     for (const each of found.paths) {
-      const paths = isFolder(each) ? filesIn(each, inFolder) : [each];
+      const paths = isFolder(each) ? filesIn(each, fileNamePattern) : [each];
       for (const filePath of paths) {
         const file = this.loadReferred(filePath, { ...scope, kind, name, path });
         if (file !== undefined) this.#readReferred(file, reference, scope);
@@ -360,7 +369,7 @@ function checkOneProject(paths: readonly string[]): void {
   );
 }
 
-interface Started {
+interface ContainerStart {
   readonly entrypoint?: Start | undefined;
   readonly command?: Start | undefined;
   /** The scope and template of the most recent part. */

@@ -19,7 +19,7 @@ const EMPTY_IN_IMAGE = /^\/consul\/config\/?$/;
 /** The most line numbers that an error suggests for --ignore. */
 const LINES_MAX = 12;
 
-const REPLACED =
+const FOUND_ELSEWHERE =
   "This file was not found. hearsay assumes that it contains the keys found elsewhere in the input.";
 const EMPTY_DIR = "This is an emptyDir. hearsay assumes that no program writes keys into it.";
 const NO_VARIABLES = "This reference was not found, so its variables are ignored.";
@@ -90,17 +90,19 @@ class GapJudge {
   /** Names of the files and objects in the input, also of files within a ConfigMap. */
   readonly #provided = new Set<string>();
   /** The missing configuration and env files whose content is assumed to appear elsewhere in the input. */
-  readonly #replaced = { file: new Set<string>(), env: new Set<string>() };
+  readonly #foundElsewhere = { file: new Set<string>(), env: new Set<string>() };
   readonly #mounts: ReturnType<typeof knownMounts>;
   /** Whether an env file is missing. */
   readonly #lacksVariables: boolean;
   /** The systemd unit files. */
   readonly #systemdUnits: ReadonlySet<SourceFile>;
 
+  /** @param judged the gaps that --ignore does not skip */
   constructor({ parsed, gaps, entries }: Reading, context: Context, judged: readonly Gap[]) {
     this.#context = context;
     this.#mounts = knownMounts(gaps.some(isFileGap) ? entries : []);
     const files = [...parsed];
+    // A file with an unresolved reference cannot itself stand in for the missing file.
     const referring = new Set(
       gaps.flatMap(({ kind, name }) => (/config|mounted|variables/.test(kind) ? [name.file] : [])),
     );
@@ -117,17 +119,18 @@ class GapJudge {
     for (const { origin, key, unit, syntax, name } of context.servers.marks.filter(isUnclaimed)) {
       // Only redis-cli output that shows a key can substitute for a missing file.
       if (syntax === "paste" && !(name in context.system.keys)) continue;
-      const text = `${key.file.number} ${syntax === "paste" ? 0 : unit}`;
-      if (origin === "file") unclaimed.file.add(text);
-      if (origin === "env" && !referring.has(key.file)) unclaimed.env.add(text);
+      // Each redis-cli reply has its own `unit` id, but a whole paste counts as one text.
+      const textId = `${key.file.number} ${syntax === "paste" ? 0 : unit}`;
+      if (origin === "file") unclaimed.file.add(textId);
+      if (origin === "env" && !referring.has(key.file)) unclaimed.env.add(textId);
     }
     this.#systemdUnits = new Set(files.filter(({ text }) => /^ExecStart=/m.test(text)));
     this.#lacksVariables = gaps.some(({ kind }) => kind === "variables");
     // A missing file may be in the input under another name, or as a ConfigMap entry.
     for (const gap of judged.filter(({ kind }) => /config|mounted|variables|script/.test(kind))) {
       const origin = isFileGap(gap) ? "file" : "env";
-      if (this.#isMissing(gap) && this.#replaced[origin].size < unclaimed[origin].size)
-        this.#replaced[origin].add(pathOf(gap));
+      if (this.#isMissing(gap) && this.#foundElsewhere[origin].size < unclaimed[origin].size)
+        this.#foundElsewhere[origin].add(pathOf(gap));
     }
   }
 
@@ -142,8 +145,8 @@ class GapJudge {
     const mount = isFileGap(gap) ? this.#mounts.get(mountKey(member, pathOf(gap))) : undefined;
     if (mount !== undefined)
       return mount === "emptyDir" ? dismissWithNote(EMPTY_DIR) : { maySetKey: false };
-    if (kind !== "object" && this.#replaced[isFileGap(gap) ? "file" : "env"].has(pathOf(gap)))
-      return dismissWithNote(REPLACED);
+    if (kind !== "object" && this.#foundElsewhere[isFileGap(gap) ? "file" : "env"].has(pathOf(gap)))
+      return dismissWithNote(FOUND_ELSEWHERE);
     if (isFileGap(gap)) {
       const isEmptyInImage = kind === "config" && member !== 0 && EMPTY_IN_IMAGE.test(pathOf(gap));
       return { maySetKey: !isEmptyInImage };
@@ -167,11 +170,13 @@ class GapJudge {
     const { servers } = this.#context;
     const { kind, name } = gap;
     const path = pathOf(gap);
-    const isOtherUnit =
+    const isOtherSystemdUnit =
       this.#systemdUnits.has(name.file) &&
       !servers.isNamedIn(name.file) &&
       servers.marks.length > 0;
-    const isOwn = isFileGap(gap) ? servers.owns(gap) : !servers.isForeign(gap) && !isOtherUnit;
+    const isOwn = isFileGap(gap)
+      ? servers.owns(gap)
+      : !servers.isForeign(gap) && !isOtherSystemdUnit;
     if ((kind !== "include" && !isOwn) || (kind === "script" && LIBRARY.test(path))) return false;
     return !this.#provided.has(kind === "object" ? `object ${path}` : basename(path));
   }

@@ -1,6 +1,7 @@
 /**
  * A safety net that is independent of the parsers. It searches the raw text for key names, and stops the run unless
- * every mention outside a comment is accounted for.
+ * every mention outside a comment is accounted for: resolved to a value, known to have no effect (an `Excuse`), or
+ * skipped with --ignore.
  */
 import { statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -45,7 +46,7 @@ export class Ledger {
   readonly #accounted = new Map<SourceFile, Uint8Array>();
   readonly #ignoredLines = new Map<SourceFile, Set<number>>();
   readonly #skippedGaps = new Set<Gap>();
-  readonly #variables = new Set<string>();
+  readonly #accountedVariables = new Set<string>();
   /** For each note's text, the places ("FILE LINE") at which it was added. */
   readonly #noted = new Map<string, Set<string>>();
 
@@ -55,13 +56,14 @@ export class Ledger {
    */
   constructor({ files, gaps }: Reading, ignore: readonly string[]) {
     for (const given of ignore) {
+      // FILE:LINE[,LINE...][:COLUMN]
       const [, path = "", lines = "", column] =
         /^(.+?):(\d+(?:,\d+)*)(?::(\d+))?$/.exec(given) ?? [];
-      const named = files.filter((file) =>
+      const matchingFiles = files.filter((file) =>
         `/${file.path}`.endsWith(`/${path.replace(/^\.\//, "")}`),
       );
-      const exact = named.filter((file) => file.path === path);
-      const [file, other] = exact.length > 0 ? exact : named;
+      const exact = matchingFiles.filter((file) => file.path === path);
+      const [file, other] = exact.length > 0 ? exact : matchingFiles;
       if (file === undefined || other !== undefined) {
         throw new InputError("--ignore must be FILE:LINE, where FILE is one of the input files");
       }
@@ -97,7 +99,7 @@ export class Ledger {
 
   /** Marks a variable as resolved, so that other lines may read or export it without causing an error. */
   accountVariable(name: string): void {
-    this.#variables.add(name);
+    this.#accountedVariables.add(name);
   }
 
   /** Adds a note at most once per line, and for at most `NOTES_MAX` lines. */
@@ -126,7 +128,7 @@ export class Ledger {
       const encoded = this.#encodedIn(file);
       const places = keys.flatMap((key) => {
         const index =
-          this.#firstUnknown(file, key) ??
+          this.#firstUnaccounted(file, key) ??
           encoded.find(({ text }) => text.search(key.pattern) >= 0)?.index;
         return index === undefined ? [] : [{ key, index }];
       });
@@ -140,7 +142,8 @@ export class Ledger {
     }
   }
 
-  #firstUnknown(file: SourceFile, { pattern }: Watched): number | undefined {
+  /** The offset of the key's first mention that is not accounted for. */
+  #firstUnaccounted(file: SourceFile, { pattern }: Watched): number | undefined {
     const accounted = this.#accounted.get(file);
     for (const { index } of findOutsideComments(file, pattern)) {
       if (accounted?.[index] !== 1 && !this.#readsVariable(file.text, index)) return index;
@@ -163,7 +166,7 @@ export class Ledger {
   #readsVariable(text: string, index: number): boolean {
     const head = /(?:\$[{(]?|export )(\w*)$/.exec(text.slice(Math.max(0, index - 80), index))?.[1];
     const tail = /^\w+(?!\w|:?=)/.exec(text.slice(index, index + 80))?.[0];
-    return head !== undefined && this.#variables.has(`${head}${tail}`);
+    return head !== undefined && this.#accountedVariables.has(`${head}${tail}`);
   }
 }
 

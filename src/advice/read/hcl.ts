@@ -9,6 +9,7 @@ import { DEPTH_MAX, MASK, Path, type Sink, type Text } from "./text.js";
 
 const BLANK = /(?:\s+|#.*|\/\/.*|\/\*[^]*?\*\/)*/y;
 const STRING = /"(?:[^"\\\n]|\\.)*"/y;
+/** An unquoted word. \ue000 is `MASK`, which stands for each character of a template tag. */
 const BARE = /[\p{L}\d_.+\ue000$-]+/uy;
 const OPERATOR = /(?=[([]|[ \t]+(?:[-+*?<>]|[=!]=|&&|\|\||\/ ))/y;
 const HEREDOC = /<<-?(\w+)\n/y;
@@ -24,7 +25,7 @@ class HclReader {
   readonly #source: Text;
   #offset = 0;
   #depth = 0;
-  /** Whether the reader is inside a free-form field, which yields no entries. */
+  /** Whether the reader is inside a field for free-form text, such as Consul's node_meta, which yields no entries. */
   #isInFreeField = false;
 
   constructor(source: Text) {
@@ -43,20 +44,22 @@ class HclReader {
         if (!printsNoKey(key)) outer.refer({ kind: "lines", name: key });
         continue;
       }
-      let names = path.below(key.text);
+      let entryPath = path.below(key.text);
+      // Without "=" or ":", block labels may follow, as in `task "redis" {`. They extend the path.
       if (!this.#skip("=") && !this.#skip(":")) {
-        while (this.#peek() !== "{" && names.length < 3 * DEPTH_MAX) {
-          names = names.below(this.#scalar('"=" or "{"').text);
+        while (this.#peek() !== "{" && entryPath.length < 3 * DEPTH_MAX) {
+          entryPath = entryPath.below(this.#scalar('"=" or "{"').text);
         }
       }
       const isJob = (topBlock ?? key.text) === "job";
+      // A Nomad task is scoped like a container (`member`), and a task group like a Kubernetes manifest (`document`).
       let sink = outer;
       if (isJob && key.text === "task") sink = outer.within({ member: outer.fresh() });
       if (isJob && key.text === "group") sink = outer.within({ document: outer.fresh() });
       const from = this.#offset;
-      const isFree = FREE_FIELD.test(names.tail(3));
+      const isFree = FREE_FIELD.test(entryPath.tail(3));
       this.#isInFreeField ||= isFree;
-      const values = this.#value(names, key, sink);
+      const values = this.#value(entryPath, key, sink);
       if (isFree) sink.excuse(this.#source.slice(from, this.#offset), UNINTERPRETED);
       if (isFree) this.#isInFreeField = false;
       if (isJob && key.text === "image" && values.length === 1) readImage(values[0]!, sink);

@@ -13,6 +13,7 @@ function statementsOf(source: Text, form: RegExp): (readonly [name: string, valu
   const text = source.text.replace(/^[ \t]*[#;].*/gm, (line) => "\\".padEnd(line.length));
   const blanked = source.masked(text);
   const statements: (readonly [string, Text])[] = [];
+  // -1 between statements.
   let statementStart = -1;
   let nextLineStart = 0;
   for (const line of text.split("\n")) {
@@ -47,6 +48,7 @@ export function readUnit(source: Text, sink: Sink): void {
   }
   for (const value of valuesOf("Environment")) readShell(value, sink);
   for (const value of valuesOf("EnvironmentFile")) {
+    // A leading "-" marks the file as optional. %p and %N stand for the unit's name.
     const name = value.slice(/^-?/.exec(value.text)![0].length);
     const unit = /([^/\\@]+)(?:@[^/\\]*)?\.service/.exec(source.file.path)?.[1];
     const path = name.plain.replace(/%[pN]/g, (sign) => unit ?? sign);

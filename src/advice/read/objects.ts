@@ -1,4 +1,7 @@
-/** Works out which Kubernetes ConfigMaps and Secrets reach a server, by following the references in its workload. */
+/**
+ * Works out which Kubernetes ConfigMaps and Secrets reach a server, by following the references in its workload. An
+ * entry's `document` is the id of its Kubernetes object, and its `member` is the id of its container.
+ */
 import { countBefore } from "../../shared/bisect.js";
 import type { Servers } from "./servers.js";
 import type { Entry } from "./text.js";
@@ -24,12 +27,12 @@ export function unreferenced(entries: readonly Entry[], servers: Servers): Reado
   );
   if (nodes.length === 0) return new Set();
   // A matching image may only run a client. If no server is known for certain, use the references of all workloads.
-  const running = new Set(
+  const serverDocuments = new Set(
     nodes.filter(({ member }) => servers.runsIn(member)).map(({ document }) => document),
   );
   const referred = new Set(
     entries
-      .filter(({ document }) => running.size === 0 || running.has(document))
+      .filter(({ document }) => serverDocuments.size === 0 || serverDocuments.has(document))
       .filter(({ name }) => REFERENCE.test(name))
       .map(({ value }) => value.plain),
   );
@@ -70,19 +73,21 @@ export function knownMounts(entries: readonly Entry[]): Map<string, "objects" | 
     (each) =>
       !objectsInInput.has(`${isConfigMap(each) ? "ConfigMap" : "Secret"} ${each.value.plain}`),
   );
-  const kindByVolume = new Map<string, "objects" | "emptyDir">(
+  // A volume's content is known if none of its objects is missing, or if it is an emptyDir that meets the rule above.
+  const contentByVolume = new Map<string, "objects" | "emptyDir">(
     volumeReferences.map((each) => [volumeOf(each), "objects"]),
   );
-  for (const each of missing) kindByVolume.delete(volumeOf(each));
+  for (const each of missing) contentByVolume.delete(volumeOf(each));
   const podsWithMissingMap = new Set(missing.filter(isConfigMap).map(({ document }) => document));
   for (const each of matching(entries, /\.volumes\.emptyDir$/))
-    if (!podsWithMissingMap.has(each.document)) kindByVolume.set(volumeOf(each), "emptyDir");
+    if (!podsWithMissingMap.has(each.document)) contentByVolume.set(volumeOf(each), "emptyDir");
+  // Match each mount to its volume by name. A mount's name and path are in one list item, so they share a `unit`.
   const mountNames = new Map(
     matching(entries, /volumeMounts\.name$/).map((each) => [each.unit, each]),
   );
   return new Map(
     matching(entries, /volumeMounts\.mountPath$/).flatMap(({ member, unit, value }) => {
-      const kind = kindByVolume.get(volumeKey(mountNames.get(unit)));
+      const kind = contentByVolume.get(volumeKey(mountNames.get(unit)));
       return kind === undefined ? [] : [[mountKey(member, value.plain), kind] as const];
     }),
   );

@@ -21,6 +21,7 @@ const premise = (key: string, form: Form, byDefault: number, effect: string): Pr
   form,
   byDefault,
   effect,
+  // It is acceptable for only some servers to set the key.
   isPartial: true,
 });
 

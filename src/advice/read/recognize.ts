@@ -7,6 +7,7 @@ import { MASTER, REPLICA } from "./redis.js";
 import { Text, type Entry, type SourceFile } from "./text.js";
 
 const FAMILIES = ["consul", "redis", "etcd", "cassandra"] as const;
+/** A supported system. Valkey belongs to "redis". */
 export type Family = (typeof FAMILIES)[number];
 
 /** How to get a running server's configuration in a form that hearsay can read. */
@@ -29,7 +30,10 @@ export const UNINTERPRETED = "Consul does not read this text as a setting";
 const K3S =
   /^(?:cluster-init|tls-san|write-kubeconfig-mode)$|(?:^|\.)etcd-(?:arg\+?|expose-metrics|snapshot-(?:retention|schedule-cron))$/;
 
-/** For each system: the dotted key paths that are unique to it, and the names of its programs and images. */
+/**
+ * For each system: the dotted key paths that are unique to it, and the names of its programs and images. For Redis,
+ * `programs` also has common directives, which show a server but not a cluster.
+ */
 const MARKS: Readonly<Record<Family, { keys: RegExp; programs: RegExp }>> = {
   consul: {
     keys: /(?:^|\.)gossip_[lw]an(?:\.|$)|^(?:(?:retry|start)[_-]join(?:[_-]wan)?|bootstrap[_-]expect|(?:primary_)?datacenter|encrypt|client_addr|ui_config|auto_encrypt)$|raft_multiplier$/,
@@ -54,7 +58,7 @@ const MARKS: Readonly<Record<Family, { keys: RegExp; programs: RegExp }>> = {
 
 /** Matches the body of an HCL block, with up to two levels of nested blocks. */
 const NESTED = String.raw`(?:[^{}]|\{(?:[^{}]|\{[^{}]{0,999}\}){0,999}\}){0,2000}`;
-/** Unsupported systems: a pattern for the start of a line, and the scenario that runs their model. */
+/** Unsupported systems: a pattern for the start of a line, and the scenario that runs their model ("" if none). */
 const UNSUPPORTED: readonly (readonly [name: string, line: string, scenario: string])[] = [
   ["Scylla", "(?:api_port|developer_mode|failure_detector_timeout_in_ms|api_ui_dir):", ""],
   ["Nomad", String.raw`(?:server|client)\s*\{${NESTED}\benabled\s*=`, "serf-lan"],
@@ -107,14 +111,14 @@ export function isValkey(files: readonly SourceFile[]): boolean {
 }
 
 /** An unsupported system that was detected, and the error that says so. */
-interface Other {
+interface UnsupportedSystem {
   readonly name: string;
   readonly at: Text;
   readonly failure: InputError;
 }
 
 /** Detects an unsupported system by matching raw lines, which needs no TOML parser and works on malformed files. */
-export function otherSystem(files: readonly SourceFile[]): Other | undefined {
+export function otherSystem(files: readonly SourceFile[]): UnsupportedSystem | undefined {
   for (const [name, line, scenario] of UNSUPPORTED) {
     for (const file of files) {
       const match = new RegExp(`^[ \\t]*(${line})`, "dm").exec(file.text);
@@ -125,7 +129,7 @@ export function otherSystem(files: readonly SourceFile[]): Other | undefined {
   return undefined;
 }
 
-function refusal(name: string, at: Text, scenario: string): Other {
+function refusal(name: string, at: Text, scenario: string): UnsupportedSystem {
   const instead =
     scenario === ""
       ? "it pings each node directly, and hearsay has no model of that"
@@ -137,7 +141,7 @@ function refusal(name: string, at: Text, scenario: string): Other {
  * Tells Nomad from Consul by its `server` and `client` blocks. Consul has no such blocks, except in its Helm chart,
  * whose keys are in camel case.
  */
-function nomadAgent(entries: readonly Entry[]): Other | undefined {
+function nomadAgent(entries: readonly Entry[]): UnsupportedSystem | undefined {
   const nomadKeys =
     /^(?:server|client)\.(?:bootstrap_expect|server_join|(?:retry|start)_join|raft_\w+|encrypt|servers|node_class)\b/;
   const isAgentFile = entries.some(({ name }) => /^(?:data_dir|datacenter|bind_addr)$/.test(name));
@@ -157,14 +161,18 @@ export function familyOf(files: readonly SourceFile[], entries: readonly Entry[]
       return entry === undefined ? [] : [[family, entry.key] as const];
     });
   const marked = firstEntryByFamily(isMark);
-  const other = otherSystem(files) ?? nomadAgent(entries);
+  const unsupported = otherSystem(files) ?? nomadAgent(entries);
   // Scylla shares most keys with Cassandra, and Nomad with Consul.
-  const isLookalike = other?.name === "Scylla" || other?.name === "Nomad";
-  if (other !== undefined && (marked.length === 0 || isLookalike)) throw other.failure;
+  const isLookalike = unsupported?.name === "Scylla" || unsupported?.name === "Nomad";
+  if (unsupported !== undefined && (marked.length === 0 || isLookalike)) throw unsupported.failure;
   const startsProgram = (family: Family, entry: Entry): boolean =>
     isProgram(family, entry) || (family === "etcd" && entry.name === "cluster-init");
+  // Unique keys are the best evidence. Program names count only if there are none.
   const found = marked.length > 0 ? marked : firstEntryByFamily(startsProgram);
-  const systems = [...found, ...(other === undefined ? [] : [[other.name, other.at] as const])];
+  const systems = [
+    ...found,
+    ...(unsupported === undefined ? [] : [[unsupported.name, unsupported.at] as const]),
+  ];
   if (systems.length === 1) return found[0]![0];
   if (systems.length === 0) {
     for (const file of files) {

@@ -17,10 +17,12 @@ export function nodeLines(entries: readonly Entry[]): Entry[] {
 
 /** One quoted or bare word. The capture group matches only an unclosed quote. */
 const ARGUMENT = /"(?:[^"\\]|\\.)*"|'(?:\\'|[^'])*'|[^\s"']+|(\S)/g;
+/** A line of CLUSTER NODES. Captures the node's id and its flags. */
 const NODE_LINE = /^[ \t]*(?:\d+\) )?"?([0-9a-f]{40}) +\S+ +([a-z?,]+) .*/dgm;
+/** A field of CLUSTER INFO. It may directly follow an escaped line end (\n). */
 const INFO = /(?<!\w)(?:n(?<=\\n))?(cluster_known_nodes|cluster_size):(\d*)/dg;
 const NAME = String.raw`(cluster-[\w-]+|hz)`;
-const SET = new RegExp(String.raw`config set ${NAME} "?(\w+)"?\s+OK$`, "dgim");
+const SET_COMMAND = new RegExp(String.raw`config set ${NAME} "?(\w+)"?\s+OK$`, "dgim");
 /** The three formats of a CONFIG GET reply: a numbered list, a RESP3 map, and raw text. */
 const GET_REPLIES = [
   String.raw`^[ \t]*\d+\) "?${NAME}"?[ \t]*\n\s*\d+\) "?([^"\s]*)`,
@@ -38,6 +40,7 @@ export const PASTED_LINE =
  * @throws InputError for a quote that is not closed, and for a name without its value
  */
 export function readPaste(whole: Text, sink: Sink): void {
+  // Comments, and later the lines that are not directives, are replaced by spaces so that all offsets stay valid.
   const text = whole.text.replace(/^[ \t]*#.*/gm, (line) => " ".repeat(line.length));
   const source = whole.masked(text);
   const unclosed = /^[ \t]*\d+\) (")[^"\n]*$/dm.exec(text);
@@ -58,8 +61,8 @@ export function readPaste(whole: Text, sink: Sink): void {
   // Replies may come from different nodes, so each gets its own scope (`unit`) and overrides nothing. Only CONFIG SET
   // reuses the scope of the previous reply, and so overrides it.
   const units = new Map<string, number>();
-  const matches = [...GET_REPLIES, SET, INFO].flatMap((form) =>
-    [...text.matchAll(form)].map((match) => ({ match, isSet: form === SET })),
+  const matches = [...GET_REPLIES, SET_COMMAND, INFO].flatMap((form) =>
+    [...text.matchAll(form)].map((match) => ({ match, isSet: form === SET_COMMAND })),
   );
   for (const { match, isSet } of matches.sort((a, b) => a.match.index - b.match.index)) {
     const name = match[1]!.toLowerCase();
@@ -70,6 +73,7 @@ export function readPaste(whole: Text, sink: Sink): void {
     const flags = match[2]!.split(",");
     const written = source.group(match, 2);
     sink.excuse(written);
+    // The nofailover flag reveals the setting. A flag entry with an empty value means "true".
     if (flags.includes("slave") && flags.includes("nofailover")) {
       const entry = {
         path: Path.of("cluster-replica-no-failover"),
@@ -101,6 +105,7 @@ export function readDirectives(source: Text, sink: Sink): void {
         words.push(line.slice(match.index + quoteChars, ARGUMENT.lastIndex - quoteChars));
     }
     const key = words[0]!;
+    // `MASK` (\ue000) stands for the characters of a template tag.
     if (key.text.startsWith(MASK) && printsNoKey(line)) continue;
     const name = key.text.toLowerCase();
     // Keep multiple arguments together as one value, so that a numeric key rejects them.

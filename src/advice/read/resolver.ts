@@ -25,7 +25,7 @@ export interface Wanted {
   readonly byDefault: number;
   /** Matches the names of its entries, if the key's own name is not enough. */
   readonly names?: RegExp;
-  /** How the user states the value. Default: --set KEY=VALUE. */
+  /** The option that gives the value on the command line. Default: --set KEY=VALUE. */
   readonly flag?: string;
   /** Whether it is acceptable for only some servers to set the key. */
   readonly isPartial?: boolean;
@@ -55,7 +55,7 @@ export interface Context {
   readonly ledger: Ledger;
   /** Values of --set by the full names of their keys. */
   readonly stated: ReadonlyMap<string, string>;
-  /** The system does not start when a flag and its variable are both set. */
+  /** Whether the system refuses to start when a flag and its variable are both set. */
   readonly refusesBoth: boolean;
 }
 
@@ -100,6 +100,7 @@ function keyPathPattern(key: string): RegExp {
   return new RegExp(`(?:^|\\.)${name}$`);
 }
 
+/** The entries that set a key: by its own name, by its environment variable, or by an Ansible or Helm variable. */
 export function entriesOf(
   { key, names }: Pick<Wanted, "key" | "names">,
   { family, system, servers }: Context,
@@ -134,9 +135,9 @@ export function entriesOf(
 export function resolve(wanted: Wanted, context: Context): Resolved {
   const { key, form, byDefault } = wanted;
   const { ledger, stated, unused, servers } = context;
-  const given = stated.get(key);
-  if (given !== undefined) {
-    const value = FORMS[form].parse(given);
+  const statedText = stated.get(key);
+  if (statedText !== undefined) {
+    const value = FORMS[form].parse(statedText);
     if (value === undefined) throw new InputError(`--set: ${key} must be ${FORMS[form].what}`);
     return { value, sources: [], isStated: true };
   }
@@ -148,7 +149,8 @@ export function resolve(wanted: Wanted, context: Context): Resolved {
     noteOverridden(entry, unused.reason);
   const candidates = entriesOf(wanted, context, context.entries);
   const { winners, serverWithDefault } = winnersOf(candidates, context, (entry, winner) => {
-    if (winner.origin === "flag" && entry.origin === "env") checkBoth(key, winner, entry, context);
+    if (winner.origin === "flag" && entry.origin === "env")
+      checkFlagAndVariable(key, winner, entry, context);
     noteOverridden(
       entry,
       rankOf(entry) === rankOf(winner) ? "a later line overrides it" : reasonOf(winner),
@@ -183,7 +185,9 @@ interface Group {
   /** The highest-ranking entries, at most one per file or command. */
   readonly top: Entry[];
   readonly lower: Entry[];
+  /** An entry that outranks `top` on some server. */
   beatenBy?: Entry;
+  /** Set if `top` has the highest rank on at least one server. */
   wins?: true;
 }
 
@@ -227,6 +231,7 @@ function winnersOf(
   for (const { top, lower, wins, beatenBy } of groups.values()) {
     for (const entry of lower) noteOverridden(entry, top[0]!);
     for (const entry of top) {
+      // A group that reaches no known server has neither field, and stays in effect.
       if (wins === true || beatenBy === undefined) winners.add(entry);
       else noteOverridden(entry, beatenBy);
     }
@@ -269,7 +274,7 @@ function groupIdOf(entry: Entry, servers: Servers): number {
 }
 
 /** From 3.4, etcd rejects a key that is set by both a flag and a variable (verifyEnv in pkg/flags/flag.go). */
-function checkBoth(key: string, flag: Entry, variable: Entry, context: Context): void {
+function checkFlagAndVariable(key: string, flag: Entry, variable: Entry, context: Context): void {
   if (!context.refusesBoth) return;
   const problem = `etcd 3.4 and later does not start when ${key} is set by both a flag and a variable`;
   // When the flag takes its value from this variable, the value is certain.

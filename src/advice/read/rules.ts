@@ -55,7 +55,7 @@ interface ClusterContext extends Context {
 
 /** memberlist's size limit for an encrypted full state exchange, in MiB. */
 const ENCRYPTED_STATE_MAX = 20;
-const OWN_DETECTOR = /^(?:org\.apache\.cassandra\.gms\.)?FailureDetector$/;
+const BUILT_IN_DETECTOR = /^(?:org\.apache\.cassandra\.gms\.)?FailureDetector$/;
 const SEEDS_MAX = 64;
 const REPLICAS_MAX = 15;
 
@@ -106,18 +106,20 @@ export function splitUnused(
       entry.value.text !== "" &&
       (entry.origin === "env" || (entry.origin === "flag" && servers.owns(entry))),
   );
-  // A global ETCD_CONFIG_FILE applies to every server.
-  const members = new Set<number>();
+  // The containers and commands in which etcd is given a file. A global ETCD_CONFIG_FILE applies to every server.
+  const containers = new Set<number>();
   const units = new Set<number>();
   for (const { origin, member, unit } of files) {
-    members.add(member);
+    containers.add(member);
     if (origin === "flag") units.add(unit);
   }
   const appliesToAll = files.some(({ origin, member }) => origin === "env" && member === 0);
   const isUnused = ({ origin, member, unit }: Entry): boolean =>
     files.length > 0 &&
     (origin === "env" || origin === "flag") &&
-    (appliesToAll || units.has(unit) || (members.has(member) && (member > 0 || origin === "env")));
+    (appliesToAll ||
+      units.has(unit) ||
+      (containers.has(member) && (member > 0 || origin === "env")));
   const reason = "with --config-file, etcd ignores flags and variables";
   return {
     entries: entries.filter((entry) => !isUnused(entry)),
@@ -138,7 +140,7 @@ function checkGossipBlocks(entries: readonly Entry[]): void {
 /** Cassandra loads the class that this key names (Config.java). */
 function checkDetector(entries: readonly Entry[]): void {
   for (const { path, key, value } of entries) {
-    if (path.name !== "failure_detector" || OWN_DETECTOR.test(value.text)) continue;
+    if (path.name !== "failure_detector" || BUILT_IN_DETECTOR.test(value.text)) continue;
     throw key.failure(
       `cannot give advice for a custom failure_detector; for advice without it, add ${ignoreText(key)}`,
     );
@@ -157,6 +159,7 @@ export function checkClustered({ entries, servers, stated }: Context): void {
   );
 }
 
+/** The cluster size, and the facts: Redis's replicas per master, Consul's encryption or Cassandra's seed count. */
 export function clusterOf(context: ClusterContext): Size {
   const { family, entries, variables } = context;
   const { nodes, replicas, pool } = context.options;
@@ -215,6 +218,7 @@ function seedFacts({ entries, variables, ledger }: ClusterContext): Fact[] {
   return [{ key: "seeds", shown: String(size), sets: "seeds", value: size, at }];
 }
 
+/** Counts the members in etcd's initial-cluster list. Returns undefined if the list is not written out. */
 function membersOf(entry: Entry, variables: Variables): Counted | undefined {
   // A placeholder within an address does not change the number of members.
   const list = variables.fill(entry)?.text ?? entry.value.plain;
@@ -244,11 +248,13 @@ function listedNodes(context: ClusterContext): Counted | undefined {
     })
     // Scripts also give this name to the path of nodes.conf.
     .filter(({ nodes }) => nodes > 1);
-  const members = entries.filter(({ name }) => name === MEMBER);
-  const created = [...Map.groupBy(members, ({ unit }) => unit).values()].map((addresses) => ({
-    nodes: addresses.length,
-    at: addresses[0]!.key,
-  }));
+  const createAddresses = entries.filter(({ name }) => name === MEMBER);
+  const created = [...Map.groupBy(createAddresses, ({ unit }) => unit).values()].map(
+    (addresses) => ({
+      nodes: addresses.length,
+      at: addresses[0]!.key,
+    }),
+  );
   const addsNodes = entries.some(
     ({ name, value }) => name === "cluster" && value.text === "add-node",
   );
@@ -300,6 +306,7 @@ function redisShape({
   return lines.length === 0 ? undefined : { nodes: lines.length, masters, at: lines[0]!.key };
 }
 
+/** The size, and the replicas per master: from --replicas, a running cluster's output, its creation, or a guess. */
 function redisCluster(context: ClusterContext, given: Sized | undefined): Size {
   const shape = redisShape(context);
   // Trust the size that a running cluster reports, without a cross-check.

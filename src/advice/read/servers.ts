@@ -26,6 +26,11 @@ export interface Server {
   readonly at: Entry;
 }
 
+/**
+ * Answers three kinds of question. About a container: `runsIn` (a server runs there), `isNode` (it belongs to the
+ * cluster) and `isForeign` (it runs another program). About a scope: `owns` (it mentions the system), `starts` (its
+ * words reach a server) and `isOutside` (its server is not in the cluster). About an entry: `doubts`, `conditionOf`.
+ */
 export class Servers {
   all: Server[] = [];
   /** The entries whose keys are unique to this system. */
@@ -33,13 +38,13 @@ export class Servers {
   /** Whether the input shows which servers are cluster nodes. If so, `all` lists only the cluster nodes. */
   knowsRoles = false;
   readonly #family: Family;
-  /** The command of each unit that starts a server. */
+  /** The command of each unit that starts a server. For a node's own file, one of its keys stands in. */
   readonly #commands = new Map<number, Entry>();
   /** The command of each unit that runs a client, such as redis-cli. */
-  readonly #tools: ReadonlyMap<number, Entry>;
+  readonly #clientCommands: ReadonlyMap<number, Entry>;
   /** Containers and units that have a program or a key of the system. */
-  readonly #members = new Set<number>();
-  readonly #units = new Set<number>();
+  readonly #systemContainers = new Set<number>();
+  readonly #systemUnits = new Set<number>();
   /** Units with a flag of the system. */
   readonly #unitsWithFlags = new Set<number>();
   /** Containers with keys of the system, whose image starts the server. */
@@ -71,8 +76,8 @@ export class Servers {
     const systemEntries = [...programs, ...this.marks.filter(({ name }) => !GENERIC.test(name))];
     for (const entry of systemEntries) {
       const { member, unit, holds } = entry;
-      this.#members.add(member);
-      this.#units.add(unit);
+      this.#systemContainers.add(member);
+      this.#systemUnits.add(unit);
       if (holds === "command") this.#commands.set(unit, entry);
     }
     this.#findNodeFiles();
@@ -83,12 +88,14 @@ export class Servers {
       this.all.push({ member: at.member, unit, at });
       this.#running.add(at.member);
     }
-    const tools = entries.filter(({ origin, name }) => origin === "program" && CLIENT.test(name));
-    const clients = new Set(tools.map(({ member }) => member));
-    this.#tools = new Map(tools.map((entry) => [entry.unit, entry]));
-    this.#findImageServers(entries, systemEntries, clients);
+    const clientPrograms = entries.filter(
+      ({ origin, name }) => origin === "program" && CLIENT.test(name),
+    );
+    const clientContainers = new Set(clientPrograms.map(({ member }) => member));
+    this.#clientCommands = new Map(clientPrograms.map((entry) => [entry.unit, entry]));
+    this.#findImageServers(entries, systemEntries, clientContainers);
     this.#findHidden(entries);
-    this.#findImageOnly(programs.filter(({ member }) => !clients.has(member)));
+    this.#findImageOnly(programs.filter(({ member }) => !clientContainers.has(member)));
     if (family === "redis" || isRaft) this.#findOutside(entries);
   }
 
@@ -118,14 +125,14 @@ export class Servers {
   #findImageServers(
     entries: readonly Entry[],
     systemEntries: readonly Entry[],
-    clients: ReadonlySet<number>,
+    clientContainers: ReadonlySet<number>,
   ): void {
     const files = this.#family === "redis" ? entries.filter(({ name }) => name === FILE) : [];
     const marked = new Set([...this.marks, ...files].map(({ member }) => member));
     for (const at of systemEntries) {
       const { member, isHelper } = at;
       if (member === 0 || isHelper === true || this.#running.has(member)) continue;
-      if (!marked.has(member) || clients.has(member)) continue;
+      if (!marked.has(member) || clientContainers.has(member)) continue;
       this.all.push({ member, unit: undefined, at });
       this.#startedByImage.add(member);
       this.#running.add(member);
@@ -169,6 +176,7 @@ export class Servers {
         : entries.filter(makesServer);
     const inside = new Set(nodeEvidence.map((entry) => this.#ownerOf(entry)));
     const owners = this.all.map(({ at }) => this.#ownerOf(at));
+    // Roles are known only if some container or command is clearly a node, and no Consul server key is global.
     if (!owners.some((owner) => owner > 0 && inside.has(owner))) return;
     if (inside.has(0) && this.#family !== "redis") return;
     for (const [index, owner] of owners.entries()) {
@@ -218,7 +226,7 @@ export class Servers {
 
   /** Whether the command or the container belongs to this system. */
   owns({ member, unit }: Scope): boolean {
-    return this.#units.has(unit) || (member > 0 && this.#members.has(member));
+    return this.#systemUnits.has(unit) || (member > 0 && this.#systemContainers.has(member));
   }
 
   /** Whether the words of this command reach a server. */
@@ -228,14 +236,15 @@ export class Servers {
     );
   }
 
+  /** Whether the file has a key or a program of the system. */
   isNamedIn(file: SourceFile): boolean {
     return this.#spans.has(file);
   }
 
   /** Whether the entry is in an unrelated container: the system appears in other containers, but not in this one. */
   isForeign({ member }: Scope): boolean {
-    const runsInContainers = this.#members.size > (this.#members.has(0) ? 1 : 0);
-    return runsInContainers && member > 0 && !this.#members.has(member);
+    const runsInContainers = this.#systemContainers.size > (this.#systemContainers.has(0) ? 1 : 0);
+    return runsInContainers && member > 0 && !this.#systemContainers.has(member);
   }
 
   /** Whether an entry with the name of a key may be meant for another program. */
@@ -246,7 +255,7 @@ export class Servers {
     if (this.#family !== "etcd" || !GENERIC.test(name)) return false;
     if (this.isForeign(entry)) return true;
     if (origin === "flag")
-      return hasProgram === true && !this.#units.has(unit) && !this.runsIn(entry.member);
+      return hasProgram === true && !this.#systemUnits.has(unit) && !this.runsIn(entry.member);
     return path.length > 1 && !path.names.some((part) => /etcd/i.test(part));
   }
 
@@ -254,7 +263,7 @@ export class Servers {
   conditionOf(entry: Entry): Branch | undefined {
     const { branch } = entry;
     if (branch === undefined) return undefined;
-    const command = this.commandOf(entry) ?? this.#tools.get(entry.unit);
+    const command = this.commandOf(entry) ?? this.#clientCommands.get(entry.unit);
     if (command !== undefined) return command.branch === branch ? undefined : branch;
     const { first = 0, last = 0, count = 0 } = this.#spans.get(branch.file) ?? {};
     return count > 1 && first >= branch.start && last < branch.end ? undefined : branch;

@@ -23,22 +23,24 @@ interface Command {
 
 /** @throws InputError for a quote that is not closed */
 export function readShell(source: Text, sink: Sink): void {
-  let test: ((name: string) => boolean) | undefined;
-  const isLocal = (name: string): boolean => (test ??= localTest(source))(name);
+  // Built on first use, because it parses the whole script again.
+  let cachedLocalTest: ((name: string) => boolean) | undefined;
+  const isLocal = (name: string): boolean => (cachedLocalTest ??= localTest(source))(name);
   const openBranches: Branch[] = [];
   const branchAt = (at: Text): Branch => ({ file: at.file, start: at.start, end: source.end });
   let previousProgram: string | undefined;
-  for (const { words: all, after, documents, isCut } of commandsOf(source)) {
-    const first = all.findIndex(({ text }) => !KEYWORD.test(text));
-    const keywords = first < 0 ? all : all.slice(0, first);
+  for (const { words: allWords, after, documents, isCut } of commandsOf(source)) {
+    const first = allWords.findIndex(({ text }) => !KEYWORD.test(text));
+    const keywords = first < 0 ? allWords : allWords.slice(0, first);
+    // Track the enclosing if and case branches. ";;" starts the next branch of a case.
     if (after === ";;" && openBranches.length > 0)
-      openBranches[openBranches.length - 1] = branchAt(all[0] ?? source);
+      openBranches[openBranches.length - 1] = branchAt(allWords[0] ?? source);
     for (const word of keywords) {
       const ended = /^(?:elif|else|fi|esac)$/.test(word.text) ? openBranches.pop() : undefined;
       if (ended !== undefined) ended.end = word.start;
       if (/^(?:if|elif|else|case)$/.test(word.text)) openBranches.push(branchAt(word));
     }
-    const words = first === 0 ? all : all.slice(keywords.length);
+    const words = first === 0 ? allWords : allWords.slice(keywords.length);
     if (words.length === 0 || (isCut && words[0]!.text.startsWith("-"))) continue;
     // A command after "||", or after a test and "&&", is a conditional branch of its own.
     const isConditional =
@@ -78,12 +80,12 @@ function localTest(source: Text): (name: string) => boolean {
 function* commandsOf(source: Text): Generator<Command> {
   const { text } = source;
   let command: Command = { words: [], after: "", documents: [], isCut: false };
-  let line = [command];
+  let lineCommands = [command];
   let pendingHeredocs: (readonly [opening: RegExpExecArray, command: Command])[] = [];
   for (let at = 0; ;) {
     const blankStart = at;
     at = endOf(BLANK, text, at);
-    if (at >= text.length) return yield* line;
+    if (at >= text.length) return yield* lineCommands;
     HEREDOC.lastIndex = at;
     const heredoc = text[at] === "<" ? HEREDOC.exec(text) : null;
     if (heredoc !== null) {
@@ -97,6 +99,7 @@ function* commandsOf(source: Text): Generator<Command> {
       at = end;
       continue;
     }
+    // No word starts here, so a separator ends the command.
     const isCut = at > blankStart && /\\\n[ \t]*#/.test(text.slice(blankStart, at));
     const separatorEnd = endOf(SEPARATOR, text, at);
     const after = text.slice(at, separatorEnd);
@@ -107,11 +110,11 @@ function* commandsOf(source: Text): Generator<Command> {
       at = documentEnd;
     }
     if (after === "\n" || pendingHeredocs.length === 0) {
-      for (const each of line) yield each;
-      line = [];
+      for (const each of lineCommands) yield each;
+      lineCommands = [];
       pendingHeredocs = [];
     }
-    line.push((command = { words: [], after, documents: [], isCut }));
+    lineCommands.push((command = { words: [], after, documents: [], isCut }));
   }
 }
 
@@ -149,6 +152,7 @@ function wordAt(source: Text, from: number): readonly [word: Text | undefined, e
   const { text } = source;
   const end = endOf(PLAIN, text, from);
   if (end >= 0) return [source.slice(from, end), end];
+  // The offsets of the characters that remain after quotes and escapes are removed.
   const indexes: number[] = [];
   let at = from;
   for (;;) {
@@ -157,6 +161,7 @@ function wordAt(source: Text, from: number): readonly [word: Text | undefined, e
     const match = isQuoted ? null : PART.exec(text);
     if (!isQuoted && match === null) break;
     if (match === null) {
+      // A part in double quotes.
       const opened = at++;
       for (; text[at] !== '"'; at++) {
         if (at >= text.length) throw source.failure("this quote is not closed", opened);

@@ -31,6 +31,7 @@ interface Shared {
   readonly fresh: Sink["fresh"];
 }
 
+/** A `Sink` that appends everything that a parser reports to the file's item list, tagged with the current scope. */
 export class Collector implements Sink {
   readonly scope: Scope;
   readonly #shared: Shared;

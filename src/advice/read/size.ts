@@ -124,15 +124,20 @@ function containersOf(context: SizeContext): Containers | undefined {
     if (isGlobal || (path.length === 3 && path.name === "profiles")) return undefined;
     services.set(member, SERVICE_COUNT.test(name) ? entry : services.get(member));
   }
-  // Each service or pod must run only one node. Container and document ids share a counter, so they never collide.
+  // A "part" is one service or workload. Each must run only one node.
+  // Container and document ids share a counter, so they never collide.
   const partOf = ({ member, document }: Entry): number =>
     services.has(member) ? member : document;
   if (startsSeveralServers(servers, containers, partOf)) return undefined;
   const parts = [...Map.groupBy(containers.values(), partOf).values()];
+  // If only some parts have a custom command that may not start a server, their role is unclear.
   const doubtful = parts.filter((part) => part.every(({ member }) => servers.isHidden(member)));
   if (doubtful.length > 0 && doubtful.length < parts.length) return undefined;
-  const others = [...containers.values()].filter(({ member }) => !services.has(member));
-  const workloads = workloadCounts(all, new Set(others.map(({ document }) => document)));
+  const workloadContainers = [...containers.values()].filter(({ member }) => !services.has(member));
+  const workloads = workloadCounts(
+    all,
+    new Set(workloadContainers.map(({ document }) => document)),
+  );
   // Compose services and Kubernetes workloads may be two ways to start the same cluster, so they cannot be added up.
   if (workloads === undefined || (workloads.length > 0 && services.size > 0)) return undefined;
   const counts = [...services.values(), ...workloads];

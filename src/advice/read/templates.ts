@@ -34,6 +34,7 @@ export function printsNoKey({ plain }: Text): boolean {
   return /^[\s\]>]*$/.test(plain.replace(TAGS, (tag) => (isStatement(tag) ? "" : tag)));
 }
 
+/** A file prepared for parsing: its masked text, and the conditional branches that its tags form. */
 export class Template {
   /** The file with placeholders masked, and with template comments and tag-only lines blanked out. */
   readonly source: Text;
@@ -46,19 +47,20 @@ export class Template {
     const plain = file.text.replace(COMMENT, (found) => found.replace(/./g, " "));
     this.#findBranches(file, plain);
     const isManifest = /^apiVersion:/m.test(plain);
-    let parent = "";
-    let parentEnd = 0;
+    let enclosingKeyLine = "";
+    let tagLineEnd = 0;
     const masked = plain
       .replace(TAG_LINE, (line, at: number) => {
         const tags = line.match(TAGS) ?? [];
         // The previous non-blank line holds the key under which these tags render their output.
-        parent = plain.slice(parentEnd, at).trimEnd().split("\n").at(-1) || parent;
-        parentEnd = at + line.length;
+        enclosingKeyLine =
+          plain.slice(tagLineEnd, at).trimEnd().split("\n").at(-1) || enclosingKeyLine;
+        tagLineEnd = at + line.length;
         if (!tags.every(isStatement)) {
-          if (!isManifest || !UNREAD_FIELD.test(parent))
-            this.unknown.push(Text.of(file).slice(at + line.search(/\S/), parentEnd));
+          if (!isManifest || !UNREAD_FIELD.test(enclosingKeyLine))
+            this.unknown.push(Text.of(file).slice(at + line.search(/\S/), tagLineEnd));
           // A second tag-only line may render a different field.
-          parent = "";
+          enclosingKeyLine = "";
         }
         return " ".repeat(line.length);
       })
@@ -72,13 +74,13 @@ export class Template {
   }
 
   #findBranches(file: SourceFile, text: string): void {
-    const open: Branch[] = [];
+    const openBranches: Branch[] = [];
     for (const { 0: tag, index } of text.matchAll(TAGS)) {
       const isElse = ELSE.test(tag);
-      const ended = isElse || CLOSES.test(tag) ? open.pop() : undefined;
+      const ended = isElse || CLOSES.test(tag) ? openBranches.pop() : undefined;
       if (ended !== undefined) ended.end = index;
-      if (isElse || OPENS.test(tag)) open.push({ file, start: index, end: text.length });
-      this.#branchStarts.push([index, open.at(-1)]);
+      if (isElse || OPENS.test(tag)) openBranches.push({ file, start: index, end: text.length });
+      this.#branchStarts.push([index, openBranches.at(-1)]);
     }
   }
 }

@@ -8,6 +8,7 @@ export class SourceFile {
   /** The file's number, from 1, in the order of reading. Records store it instead of the path. */
   readonly number: number;
   readonly text: string;
+  /** The offset at which each line starts, computed on first use. */
   #starts: number[] | undefined;
 
   constructor(path: string, number: number, text: string) {
@@ -238,7 +239,7 @@ export interface Branch {
 export interface Scope {
   /** The id of the entry's container, or 0 if the entry applies to all containers. */
   readonly member: number;
-  /** The number of the entry's YAML document. */
+  /** The id of the entry's YAML document or Nomad task group, or 0 outside them. */
   readonly document: number;
   /** The id of the entry's command, or of its file together with any includes. Within a unit, later entries win. */
   readonly unit: number;
@@ -249,6 +250,7 @@ export interface Scope {
   readonly branch?: Branch | undefined;
 }
 
+/** A name and its value, as a parser reports them: a key in a file, a flag, a variable or a program. */
 export interface RawEntry {
   /** A flag's name has no dashes. */
   readonly path: Path;
@@ -267,6 +269,7 @@ export interface RawEntry {
   readonly hasProgram?: boolean | undefined;
 }
 
+/** A `RawEntry` together with the scope in which it was found. */
 export interface Entry extends RawEntry, Scope {
   /** The last three names of the path, joined by dots. The length is limited, so matching takes constant time. */
   readonly name: string;

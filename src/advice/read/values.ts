@@ -10,6 +10,7 @@ export interface Filled {
   readonly text: string;
   /** What a change must replace: the value itself, the default of its placeholder, or the value of a variable. */
   readonly at: Text;
+  /** Where the placeholder's value came from. Undefined if there was no placeholder. */
   readonly by?: "--env" | "default" | "variable" | undefined;
   /** The definitions of the variables that gave the text. */
   readonly via: readonly Entry[];
@@ -40,8 +41,11 @@ function partsOf(placeholder: string): readonly [name: string, byDefault: string
 
 /** Values of placeholders: from --env, then from the configuration. The environment of this process is never read. */
 export class Variables {
-  readonly #given: ReadonlyMap<string, string>;
-  /** Definitions in reading order, keyed by "SCOPE NAME". The scope is a container id, "*" (any container) or "file". */
+  readonly #envOptions: ReadonlyMap<string, string>;
+  /**
+   * Definitions in reading order, keyed by "SCOPE NAME". The scope is a container id, 0 (outside containers), "*" (any
+   * container) or "file" (a key in a file, such as a Helm value or a ConfigMap's data).
+   */
   readonly #defined = new Map<string, Entry[]>();
   /** Lists of `#defined` whose values differ. */
   readonly #conflicting = new Set<readonly Entry[]>();
@@ -52,7 +56,7 @@ export class Variables {
   #lookups = 0;
 
   constructor(given: ReadonlyMap<string, string>, entries: readonly Entry[] = []) {
-    this.#given = given;
+    this.#envOptions = given;
     this.#pending = [...entries];
   }
 
@@ -102,11 +106,13 @@ export class Variables {
 
   /** The --env value for a single placeholder, if any. */
   givenFor(placeholder: Text): string | undefined {
-    return this.#givenAs(partsOf(placeholder.plain.trim())[0]);
+    return this.#envOptionFor(partsOf(placeholder.plain.trim())[0]);
   }
 
-  #givenAs(name: string): string | undefined {
-    return this.#given.get(name) ?? this.#given.get(name.slice(name.lastIndexOf(".") + 1));
+  #envOptionFor(name: string): string | undefined {
+    return (
+      this.#envOptions.get(name) ?? this.#envOptions.get(name.slice(name.lastIndexOf(".") + 1))
+    );
   }
 
   /** Whether a single placeholder has a definition or a default. */
@@ -129,8 +135,9 @@ export class Variables {
   #fill(use: Use, expanding: readonly Entry[]): Filled | undefined {
     const { value, holds } = use;
     const { plain } = value;
+    // Kubernetes' valueFrom: the whole value is the name of a ConfigMap entry.
     if (holds === "reference") {
-      const given = this.#givenAs(plain);
+      const given = this.#envOptionFor(plain);
       const definition = this.#lastDefinition(`file data.${plain}`, use, expanding);
       if (given !== undefined) return { text: given, at: value, by: "--env", via: [] };
       return definition ? this.#expand(definition, expanding) : undefined;
@@ -141,8 +148,9 @@ export class Variables {
     for (const { 0: placeholder, index } of plain.matchAll(ANY_PLACEHOLDER)) {
       if (++this.#lookups > LOOKUPS_MAX) return undefined;
       const [name, byDefault] = partsOf(placeholder);
-      const given = this.#givenAs(name);
+      const given = this.#envOptionFor(name);
       const definition = this.#findDefinition(name, placeholder.startsWith("$"), use, expanding);
+      // --env wins over a definition. The placeholder's default applies only if there is no definition at all.
       let part: Filled | undefined;
       if (given !== undefined)
         part = { text: given, at: value, by: "--env", via: definition ? [definition] : [] };
@@ -190,6 +198,7 @@ export class Variables {
     const comesLater = (each: Entry): boolean =>
       each.value.file === value.file && each.value.start >= value.start && each.syntax === "word";
     let count = countBefore(list, (each) => !comesLater(each));
+    // Skip definitions that would refer to themselves, as in A="$A x".
     while (count > 0 && (list[count - 1]!.value === value || expanding.includes(list[count - 1]!)))
       count--;
     const definition = list[count - 1];

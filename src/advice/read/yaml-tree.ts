@@ -14,6 +14,7 @@ export function documentsOf(source: Text, onName?: (name: Text) => void): Node[]
   const failure = source.failure.bind(source);
   return treeOf(eventsOf(source.text, failure), {
     failure,
+    // A negative `valueStart` marks an empty scalar.
     scalarOf: (event, at) => (event.valueStart < 0 ? source.slice(at, at) : textOf(source, event)),
     nameAt(from, to) {
       const name = source.slice(from, to);
@@ -27,8 +28,10 @@ export function documentsOf(source: Text, onName?: (name: Text) => void): Node[]
 function textOf(source: Text, scalar: ScalarEvent): Text {
   const { valueStart: from, valueEnd: to, style } = scalar;
   const written = source.slice(from, to);
+  // A "fast" scalar needs no decoding: its value is its source text.
   if (scalar.fast) return written;
   const value = getScalarValue(source.text, scalar);
+  // Decode the escapes in place, so that `raw` has the characters of `value` at their source offsets.
   const raw =
     style === SCALAR_STYLE.DOUBLE_QUOTED ? written.text.replace(ESCAPE, unescaped) : written.text;
   const indexes: number[] = [];
@@ -48,12 +51,17 @@ const isFiller = (character: string | undefined): boolean =>
   character !== undefined && (character <= " " || character === "'");
 
 const ESCAPE = /\\(?:U\w{8}|u\w{4}|x\w{2}|[^])/g;
-const NAMED: Readonly<Record<string, string>> = { N: "\x85", _: "\xa0", L: "\u2028", P: "\u2029" };
+const NAMED_ESCAPES: Readonly<Record<string, string>> = {
+  N: "\x85",
+  _: "\xa0",
+  L: "\u2028",
+  P: "\u2029",
+};
 
 /** Decodes an escape, padded to its original length. Whitespace and control characters become padding too. */
 function unescaped(escape: string): string {
   const letter = escape[1]!;
   const character =
-    escape.length > 2 ? String.fromCodePoint(parseInt(escape.slice(2), 16)) : NAMED[letter];
+    escape.length > 2 ? String.fromCodePoint(parseInt(escape.slice(2), 16)) : NAMED_ESCAPES[letter];
   return (character ?? (/["\\/]/.test(letter) ? letter : "")).padStart(escape.length);
 }

@@ -18,6 +18,7 @@ const COMMANDS = ["entrypoint", "command", "args"];
 const NODES_MAX = 500_000;
 /** Fields in which Kubernetes keeps an older copy of the object. Keys in them have no effect. */
 const COPY = /last-applied-configuration$|^managedFields$/;
+/** Kubernetes fields that yield no entries. */
 const SKIPPED = ["annotations", "status"];
 /** Fields in Ansible tasks and Helm charts that contain a description or a search pattern. */
 const PROSE = ["description", "regexp", "search_string", "insertafter", "insertbefore", "msg"];
@@ -44,7 +45,7 @@ const itemsOf = (node: Node | undefined): readonly Node[] =>
 const wordsOf = (node: Node | undefined): Text[] =>
   itemsOf(node).filter((item) => item instanceof Text);
 
-/** The keys of a mapping, each followed by its value. */
+/** A mapping as a flat list: each key is at an even index, and its value at the next. */
 type Pairs = readonly Node[];
 
 /** The last value of a key. */
@@ -61,7 +62,7 @@ class YamlReader {
   /** The services of the Compose file that is being read. */
   readonly #services = new Map<string, Node>();
   readonly #mergeTag: RegExpExecArray | null;
-  #nodes = 0;
+  #nodeCount = 0;
   #depth = 0;
 
   constructor(source: Text) {
@@ -84,9 +85,10 @@ class YamlReader {
     this.#depth--;
   }
 
+  /** Counts a collection against the size and depth limits. The caller must decrement `#depth` when it is done. */
   #enter({ items, from }: Collection<Text>): void {
-    this.#nodes += items.length;
-    if (++this.#depth > DEPTH_MAX || this.#nodes > NODES_MAX + this.#source.text.length / 2) {
+    this.#nodeCount += items.length;
+    if (++this.#depth > DEPTH_MAX || this.#nodeCount > NODES_MAX + this.#source.text.length / 2) {
       throw this.#source.failure("aliases or blocks are nested too deeply", from);
     }
   }
@@ -162,6 +164,7 @@ class YamlReader {
         sink.within({ unit: sink.fresh() }),
       );
     }
+    // First come the fields that set nothing: Consul's free text (not in a Compose file), copies, prose and metadata.
     if (syntax === "json" && this.#services.size === 0 && FREE_FIELD.test(path.tail(3)))
       sink.excuse(this.#spanOf(node), UNINTERPRETED);
     else if (COPY.test(name) || (PROSE.includes(name) && node instanceof Text))

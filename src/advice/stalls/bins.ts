@@ -25,7 +25,7 @@ export interface Counted {
 export const NODE_NAME =
   /^(?:(?:k8s|kubernetes|exported|service)[_.])?(?:instance|pod|node|host|server|member)[_. ]?(?:name|id|ip)?$/i;
 
-/** The unit at the end of a name: "pause_ms", "Pause (s)", "tookMs". */
+/** Milliseconds per unit, for the unit at the end of a name: "pause_ms", "Pause (s)", "tookMs". */
 export function unitOfName(name: string): number | undefined {
   const words = name.replace(/(?<=[a-z])(?=[A-Z])/g, " ").match(/[a-zµμ]+/gi);
   return shortUnitMs(words?.at(-1) ?? "");

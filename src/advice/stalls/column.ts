@@ -43,7 +43,7 @@ export function readColumn(given: readonly Line[]): Counted {
   // The name of a single column may have several words.
   if (hasHeader && separator === undefined && second && split(second, separator).length === 1)
     cells = [first.text];
-  const layout = hasHeader ? namedLayout(cells, first) : plainLayout(cells, first);
+  const layout = hasHeader ? layoutFromHeader(cells, first) : layoutWithoutHeader(cells, first);
   const rows = lines
     .slice(hasHeader ? 1 : 0)
     .map((line) => ({ line, cells: split(line, separator) }));
@@ -52,12 +52,12 @@ export function readColumn(given: readonly Line[]): Counted {
     rows.map((row) => row.cells[layout.duration]!),
     separator,
   );
-  const counts = new Map<number, number>();
+  const countByMs = new Map<number, number>();
   const nodes = new Set<string | undefined>();
   const durations: number[] = [];
   for (const { line, cells: row } of rows) {
     const cell = row[layout.duration]!;
-    // In a number such as 1,234, the mark could separate thousands or decimals.
+    // `TWO_WAYS` matches a number such as 1,234, whose mark could separate thousands or decimals.
     const mark = TWO_WAYS.exec(cell)?.[1];
     if (mark !== undefined && !decimals.includes(mark)) {
       throw new InputError(
@@ -70,13 +70,13 @@ export function readColumn(given: readonly Line[]): Counted {
       throw new InputError(
         `${line.place}: the count must be a number without a thousands separator`,
       );
-    counts.set(ms, (counts.get(ms) ?? 0) + count);
+    countByMs.set(ms, (countByMs.get(ms) ?? 0) + count);
     nodes.add(row[layout.node]);
     durations.push(ms);
   }
   checkUnknown(rows, durations, layout, first);
   return {
-    bins: [...counts].map(([ms, count]) => ({ fromMs: ms, toMs: ms, count })),
+    bins: [...countByMs].map(([ms, count]) => ({ fromMs: ms, toMs: ms, count })),
     nodes: nodes.size,
   };
 }
@@ -117,7 +117,8 @@ function checkUnknown(
   { place }: Line,
 ): void {
   const steps = new Set(durations.slice(1).map((ms, row) => Math.sign(ms - durations[row]!)));
-  if (count >= 0 || rows.length < 3 || steps.size !== 1 || steps.has(0)) return;
+  const isStrictlySorted = steps.size === 1 && !steps.has(0);
+  if (count >= 0 || rows.length < 3 || !isStrictlySorted) return;
   const column = unknown.find((at) => rows.every(({ cells }) => /^[\d.,]+$/.test(cells[at]!)));
   if (column === undefined) return;
   throw new InputError(
@@ -144,7 +145,7 @@ function split({ text }: Line, separator: Separator | undefined): string[] {
   }, []);
 }
 
-function namedLayout(names: readonly string[], { place }: Line): Layout {
+function layoutFromHeader(names: readonly string[], { place }: Line): Layout {
   const columnsWhere = (fits: (name: string) => boolean): number[] =>
     names.flatMap((name, index) => (fits(name) ? [index] : []));
   const mayBeDuration = (name: string): boolean =>
@@ -179,7 +180,7 @@ function namedLayout(names: readonly string[], { place }: Line): Layout {
  * The layout of a table without a header. Other columns must be dates, because anything else could be a count or a
  * node.
  */
-function plainLayout(cells: readonly string[], { place }: Line): Layout {
+function layoutWithoutHeader(cells: readonly string[], { place }: Line): Layout {
   const others = cells.filter((cell) => !TIMESTAMP.test(cell));
   if (others.length !== 1) {
     throw new InputError(

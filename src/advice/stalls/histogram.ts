@@ -35,11 +35,11 @@ export function isPrometheus({ text }: Line): boolean {
 }
 
 /** @throws InputError "FILE:LINE: …" */
-export function readHistogram(label: string, lines: readonly Line[]): Counted {
-  const [name, bucketLines] = histogramIn(label, lines);
+export function readHistogram(fileLabel: string, lines: readonly Line[]): Counted {
+  const [name, bucketLines] = histogramIn(fileLabel, lines);
   // The result of a query such as increase() has no name.
-  const unit = name === "" ? unitMs(lines[0]!.text) : unitOfName(name);
-  if (unit === undefined) {
+  const msPerUnit = name === "" ? unitMs(lines[0]!.text) : unitOfName(name);
+  if (msPerUnit === undefined) {
     throw new InputError(
       name === ""
         ? `${bucketLines[0]!.place}: these buckets have no name, so their unit is unknown; add a first line "seconds" or "ms"`
@@ -51,14 +51,15 @@ export function readHistogram(label: string, lines: readonly Line[]): Counted {
   // If a series was scraped more than once, use the latest copy, which has the highest count.
   const series = [...Map.groupBy(buckets, (each) => each.series).values()].map((copies) =>
     [...Map.groupBy(copies, ({ scrape }) => scrape).values()]
-      .map((copy) => binsOf(copy, unit))
+      .map((copy) => binsOf(copy, msPerUnit))
       .reduce((latest, bins) => (total(bins) > total(latest) ? bins : latest)),
   );
   const nodes = new Set(buckets.map(({ node }) => node)).size;
   return { bins: series.flat(), nodes: ONE_SERIES_PER_NODE.test(name) ? series.length : nodes };
 }
 
-function histogramIn(label: string, lines: readonly Line[]): [name: string, buckets: Line[]] {
+/** Picks the file's only histogram, or the preferred one. Its name is "" for a query result, which has none. */
+function histogramIn(fileLabel: string, lines: readonly Line[]): [name: string, buckets: Line[]] {
   const nameOf = ({ text }: Line): string | undefined =>
     /^\{.*\ble="/.test(text) ? "" : /^([\w:]+)_bucket(?![\w:])/.exec(text)?.[1];
   const byName = Map.groupBy(
@@ -70,8 +71,8 @@ function histogramIn(label: string, lines: readonly Line[]): [name: string, buck
   if (byName.size === 1) return [...byName][0]!;
   throw new InputError(
     byName.size === 0
-      ? `${label}: the file has no NAME_bucket{le="…"} lines; the quantiles of a summary do not count the long stalls`
-      : `${label}: the file has ${byName.size} histograms; keep only one, for example with grep`,
+      ? `${fileLabel}: the file has no NAME_bucket{le="…"} lines; the quantiles of a summary do not count the long stalls`
+      : `${fileLabel}: the file has ${byName.size} histograms; keep only one, for example with grep`,
   );
 }
 
@@ -101,14 +102,14 @@ function bucketOf({ text, place }: Line): Bucket {
 }
 
 /** Converts cumulative buckets to bins. */
-function binsOf(series: readonly Bucket[], unit: number): Bin[] {
+function binsOf(series: readonly Bucket[], msPerUnit: number): Bin[] {
   const sorted = series.toSorted((a, b) => Number(a.edge > b.edge) - Number(a.edge < b.edge));
   if (sorted.at(-1)!.edge !== Infinity) {
     throw new InputError(
       `${sorted.at(-1)!.place}: the bucket le="+Inf" is missing, so the longest stalls are not counted`,
     );
   }
-  const inMs = (edge: number): number => Number((edge * unit).toPrecision(12));
+  const inMs = (edge: number): number => Number((edge * msPerUnit).toPrecision(12));
   return sorted.map(({ edge, count, place }, index) => {
     const before = sorted[index - 1];
     if (before?.edge === edge) {

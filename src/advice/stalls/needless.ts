@@ -30,6 +30,7 @@ export function weekly({ stalls, nodes }: Omit<Exposure, "stretch">): number {
   return ((WEEK_MS / stalls.overMs) * nodes) / stalls.nodes;
 }
 
+/** Sums each stall's probability of an alarm (`share`) and its bounds, and scales the sums to one week. */
 export function needlessOf(curve: PauseCurve, exposure: Exposure): Needless {
   const { stalls, stretch } = exposure;
   const fromMs = harmlessMs(curve);
