@@ -28,6 +28,7 @@ export function defaultsAt(program: Program, nodes: number): Readonly<Record<str
 export function checkNodes(program: Program, nodes: number, trials: number): void {
   const { file, state, module } = program;
   if (isBundle(module)) return checkScripts(program, nodes);
+  // With `state` (an address range), all nodes share one instance, and each needs only a copy of that range.
   const bytes = state === undefined ? startOne(module, file, nodes, {}) : state[1] - state[0];
   const instances = state === undefined ? INSTANCES_MAX : Infinity;
   checkMemory({ nodes, file, trials }, { bytes, instances, free: freeBytes() });
@@ -46,12 +47,12 @@ function startOne(
   nodes: number,
   defaults: Record<string, number>,
 ): number {
-  let samples = 0;
+  let randomCount = 0;
   const node = nodeAlone(module, {
     seed: 0,
     node: 0,
     now: () => 0,
-    random: () => threefry(0, 0, 0, samples++),
+    random: () => threefry(0, 0, 0, randomCount++),
     setting: (name, otherwise) => (defaults[name] = otherwise),
     send: () => undefined,
   });

@@ -56,6 +56,7 @@ export class EngineBridge {
       // A timer never fires early.
       setAlarm: (id, atMs) =>
         calls.setTimer(id, Math.max(1, Math.ceil((atMs - nowMs()) / clock.tickMs - ROUNDING))),
+      // A connection takes two ids, one for each end.
       newConnection: () => 2 * this.#connections++,
       streams: this.#host.streams,
       diskOf: (node) => this.#host.diskOf(node),
@@ -88,6 +89,7 @@ export class EngineBridge {
     this.#parts.calls.print(withSources(this.#host.runningBundle(), text));
   }
 
+  /** @param about the node that is reported up or down; unused for `REPORT.informed` */
   #report(event: number, about: number): void {
     const { engine, calls } = this.#parts;
     const { loop } = this.#host.processOf(engine.self);
@@ -107,7 +109,8 @@ export class EngineBridge {
     this.#host.streams.notePacket(packet);
     const place = storePacket(payloads, packet);
     // A new socket must not inherit the retransmission backoff of an old one.
-    if ((kind === PACKET.open && number === 0) || kind === PACKET.accept)
+    const isFirstAttempt = kind === PACKET.open && number === 0;
+    if (isFirstAttempt || kind === PACKET.accept)
       engine.kernels.reconnect(engine.context, engine.self, peer);
     try {
       calls.post(peer, place, body.length, kind === PACKET.datagram ? DATAGRAM : STREAM, end);

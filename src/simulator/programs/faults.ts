@@ -40,17 +40,19 @@ export class NodeFaults {
 
   /** True while one of the node's outages empties its disk. */
   losesDisk(node: number): boolean {
-    const now = this.#engine.at(CONTEXT.OUTAGES_NOW);
+    const activeBits = this.#engine.at(CONTEXT.OUTAGES_NOW);
     return [...this.#outages.values()]
       .flat()
-      .some((each) => each.diskLost && (now & each.bit) !== 0 && this.#targets(each, node));
+      .some((each) => each.diskLost && (activeBits & each.bit) !== 0 && this.#targets(each, node));
   }
 
   /** Applies the `reset` faults that start in this tick to the current shard's connections. */
   reset(): void {
     const engine = this.#engine;
     for (const outage of this.#outages.get("reset") ?? []) {
-      if (nextBeginning(outage, engine.tick - 1) !== engine.tick) continue;
+      const beginsNow = nextBeginning(outage, engine.tick - 1) === engine.tick;
+      if (!beginsNow) continue;
+      // A connection breaks if one end is a target of the fault and the other is in `others` (by default, any node).
       const { first, end } = outage.others ?? { first: 0, end: engine.plan.nodes };
       const reaches = (node: number, peer: number): boolean =>
         this.#targets(outage, node) && peer !== node && first <= peer && peer < end;

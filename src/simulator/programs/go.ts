@@ -35,7 +35,7 @@ type Call = (...values: unknown[]) => unknown;
 type Handlers = Partial<Record<"buffer" | "start" | "message" | "inform", Call>>;
 
 /** A JavaScript constructor that Go may call. */
-class Maker {
+class Constructor {
   readonly make: (size: number) => unknown;
   constructor(make: (size: number) => unknown) {
     this.make = make;
@@ -97,7 +97,8 @@ export function goNode(
 }
 
 class GoRuntime {
-  readonly #host: Readonly<Record<string, Call>>;
+  /** The host functions of the node interface, by name. */
+  readonly #hostCalls: Readonly<Record<string, Call>>;
   readonly #now: () => number;
   readonly #note: (text: string) => void;
   readonly #seed: number;
@@ -112,12 +113,13 @@ class GoRuntime {
   readonly #ids: Map<unknown, number>;
   readonly #referenceCounts: number[];
   readonly #freeIds: number[] = [];
-  /** Handles calls into Go. */
+  /** The counterpart of the `Go` object of wasm_exec.js, through which Go receives calls from JavaScript. */
   readonly #go: Record<string, unknown>;
   /** Go's `fs` object. Without a `System`, it can only print. */
   readonly #files: Record<string, unknown>;
   readonly #system: System | undefined;
-  #printed = "";
+  /** Printed text that has no line break yet. */
+  #partialLine = "";
   /** The first line of a panic, followed by the function that panicked. */
   #panic = "";
   /** The due time of each pending Go timeout, by id. */
@@ -127,8 +129,8 @@ class GoRuntime {
   #alarmUs = Infinity;
 
   constructor(host: Host, seed: number, node: number) {
-    this.#host = host.imports[HOST_MODULE] as Readonly<Record<string, Call>>;
-    this.#now = host.steadyNow ?? (() => this.#host["now"]!() as number);
+    this.#hostCalls = host.imports[HOST_MODULE] as Readonly<Record<string, Call>>;
+    this.#now = host.steadyNow ?? (() => this.#hostCalls["now"]!() as number);
     this.#note = (text) => {
       host.note(text);
     };
@@ -145,11 +147,11 @@ class GoRuntime {
       },
     };
     const global = {
-      [HOST_MODULE]: Object.assign(this.#handlers, this.#host),
-      Object: new Maker(() => ({})),
-      Array: new Maker((size) => new Array<unknown>(size).fill(undefined)),
-      Uint8Array: new Maker((size) => new Uint8Array(size)),
-      Date: new Maker(() => ({ getTimezoneOffset: () => 0 })),
+      [HOST_MODULE]: Object.assign(this.#handlers, this.#hostCalls),
+      Object: new Constructor(() => ({})),
+      Array: new Constructor((size) => new Array<unknown>(size).fill(undefined)),
+      Uint8Array: new Constructor((size) => new Uint8Array(size)),
+      Date: new Constructor(() => ({ getTimezoneOffset: () => 0 })),
       crypto: { getRandomValues: (to: Uint8Array) => this.#fillRandom(to) },
       fs: this.#files,
       process: this.#system?.process ?? { pid: 1, ppid: 1 },
@@ -219,7 +221,7 @@ class GoRuntime {
       this.#writeInt64(sp + 8, (this.#now() + UPTIME_US) * NS_PER_US);
     },
     "runtime.walltime": (sp) => {
-      const now = this.#host["now"]!() as number;
+      const now = this.#hostCalls["now"]!() as number;
       this.#writeInt64(sp + 8, EPOCH_S + Math.floor(now / US_PER_S));
       // Offset each node by a few nanoseconds, because programs seed random generators from the clock.
       this.#view.setInt32(sp + 16, (now % US_PER_S) * NS_PER_US + (this.#node % NS_PER_US), true);
@@ -271,7 +273,8 @@ class GoRuntime {
     },
     "syscall/js.valueNew": (sp) => {
       const maker = this.#load(sp + 8);
-      const make = maker instanceof Maker ? (size: unknown) => maker.make(Number(size ?? 0)) : 0;
+      const make =
+        maker instanceof Constructor ? (size: unknown) => maker.make(Number(size ?? 0)) : 0;
       this.#apply(make, "class", { args: sp + 16, result: 40 });
     },
     "syscall/js.valueLength": (sp) => {
@@ -307,7 +310,7 @@ class GoRuntime {
     const due = Math.min(...this.#timeouts.values());
     if (due >= this.#alarmUs) return;
     this.#alarmUs = due;
-    this.#host["set_timer"]!(0, due - this.#now());
+    this.#hostCalls["set_timer"]!(0, due - this.#now());
   }
 
   #fireTimeouts(): void {
@@ -328,6 +331,7 @@ class GoRuntime {
     };
   }
 
+  /** Reads an own property. A missing method of `fs` becomes one that passes "not implemented" to its callback. */
   #get(object: unknown, name: string): unknown {
     if (Object.hasOwn(Object(object) as object, name)) {
       return (object as Record<string, unknown>)[name];
@@ -336,7 +340,10 @@ class GoRuntime {
     return (...args: unknown[]) => (args.at(-1) as Call)(notImplemented(name));
   }
 
-  /** Calls a function, and writes its value and a success flag at offset `result` from the stack pointer. */
+  /**
+   * Calls a function, and writes its value and a success flag. If `call` is no function, Go gets "not implemented".
+   * @param at `args` is the address of the argument slice, and `result` is an offset from the stack pointer
+   */
   #apply(
     call: unknown,
     name: string,
@@ -353,6 +360,7 @@ class GoRuntime {
     this.#view.setUint8(result + 8, Number(isCallable));
   }
 
+  /** Copies as many bytes as fit, and writes Go's two results: the count, and whether both sides are byte arrays. */
   #copy(sp: number, to: unknown, from: unknown): void {
     const isBytes = to instanceof Uint8Array && from instanceof Uint8Array;
     this.#view.setUint8(sp + 48, Number(isBytes));
@@ -411,8 +419,8 @@ class GoRuntime {
 
   /** What a program prints becomes lines of its log. */
   #print(bytes: Uint8Array): void {
-    const lines = (this.#printed + new TextDecoder().decode(bytes)).split("\n");
-    this.#printed = lines.pop()!;
+    const lines = (this.#partialLine + new TextDecoder().decode(bytes)).split("\n");
+    this.#partialLine = lines.pop()!;
     for (const line of lines) {
       if (/^(panic|fatal error): /.test(line)) this.#panic ||= line;
       // Find the innermost frame in the program's own code.

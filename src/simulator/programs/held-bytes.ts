@@ -22,6 +22,7 @@ export class HeldBytes {
   readonly #inFlight = new Map<number, HeldPacket>();
   /** The bytes of each stream that have not left its send buffer yet. */
   readonly #buffered = new Map<number, number>();
+  /** The latest arrival or end of backoff seen so far, as a tick. */
   #until = 0;
 
   constructor(engine: EngineState, lives: Uint32Array) {
@@ -42,8 +43,8 @@ export class HeldBytes {
     for (const [place, { from, to, lives }] of this.#inFlight) {
       // A node that is still paused now will never resume.
       const isPaused = kernels.isPaused(context, from) + kernels.isPaused(context, to) > 0;
-      if (lives === this.#lives[from]! + this.#lives[to]! && !isPaused)
-        return Math.max(this.#until, tick);
+      const canArrive = lives === this.#livesOf(from, to) && !isPaused;
+      if (canArrive) return Math.max(this.#until, tick);
       this.#inFlight.delete(place);
     }
     return this.#until;
@@ -66,7 +67,7 @@ export class HeldBytes {
     else if (tick >= this.#faultsEndTick) return;
     this.#until = Math.max(this.#until, due, kernels.stalledUntil(context, self, to));
     if (kernels.isUp(context, to) === 0) return;
-    this.#inFlight.set(place, { from: self, to, lives: this.#lives[self]! + this.#lives[to]! });
+    this.#inFlight.set(place, { from: self, to, lives: this.#livesOf(self, to) });
   }
 
   /** Records that a packet has reached its receiver, or has bounced back to its sender. */
@@ -75,7 +76,11 @@ export class HeldBytes {
     const sent = this.#inFlight.get(place);
     if (sent === undefined) return;
     this.#inFlight.delete(place);
-    if (sent.lives === this.#lives[sent.from]! + this.#lives[sent.to]!)
+    if (sent.lives === this.#livesOf(sent.from, sent.to))
       this.#until = Math.max(this.#until, this.#engine.tick);
+  }
+
+  #livesOf(from: number, to: number): number {
+    return this.#lives[from]! + this.#lives[to]!;
   }
 }

@@ -72,7 +72,8 @@ export function checkMemory(
 /** Creates the instance of a node. A shared instance is created as that of node 0. */
 type Make = (node: number) => { readonly exports: object };
 
-function exportsOf(instance: { readonly exports: object }): NodeExports {
+/** Runs the instance's `_initialize`, if it has one, and returns its exports. */
+function initialize(instance: { readonly exports: object }): NodeExports {
   const exports = instance.exports as NodeExports;
   exports._initialize?.();
   return exports;
@@ -97,7 +98,7 @@ export class SeparateInstances implements Instances {
     // Register the instance first, because it may call the host during initialisation.
     this.#nodes[node] = exports;
     this.#memories[node] = bytesOf(exports.memory.buffer);
-    return exportsOf(instance);
+    return initialize(instance);
   }
 
   end(node: number): void {
@@ -126,10 +127,10 @@ export class SharedInstance implements Instances {
   readonly state: readonly [number, number];
   readonly #make: Make;
   /** Start and length of the state, extended to whole words. */
-  readonly #low: number;
-  readonly #bytes: number;
+  readonly #stateAt: number;
+  readonly #stateBytes: number;
   /** The saved state of every node, back to back. */
-  readonly #images: Bytes;
+  readonly #savedStates: Bytes;
   /** The state before a node starts. */
   readonly #initialState: Uint8Array;
   #exports: NodeExports;
@@ -141,17 +142,17 @@ export class SharedInstance implements Instances {
     const [low, high] = state;
     this.state = state;
     this.#make = make;
-    this.#low = low - (low % WORD_BYTES);
-    this.#bytes = Math.ceil((high - this.#low) / WORD_BYTES) * WORD_BYTES;
-    this.#exports = exportsOf(make(0));
+    this.#stateAt = low - (low % WORD_BYTES);
+    this.#stateBytes = Math.ceil((high - this.#stateAt) / WORD_BYTES) * WORD_BYTES;
+    this.#exports = initialize(make(0));
     this.#memory = bytesOf(this.#exports.memory.buffer);
-    this.#initialState = this.#memory.bytes.slice(this.#low, this.#low + this.#bytes);
-    this.#images = bytesOf(new ArrayBuffer(nodes * this.#bytes));
+    this.#initialState = this.#memory.bytes.slice(this.#stateAt, this.#stateAt + this.#stateBytes);
+    this.#savedStates = bytesOf(new ArrayBuffer(nodes * this.#stateBytes));
   }
 
   create(node: number): NodeExports {
     this.#saveCurrent();
-    this.memoryOf().bytes.set(this.#initialState, this.#low);
+    this.memoryOf().bytes.set(this.#initialState, this.#stateAt);
     this.#current = node;
     return this.#exports;
   }
@@ -159,7 +160,7 @@ export class SharedInstance implements Instances {
   /** Replaces the shared instance, because a node that dies during a call does not unwind the stack pointer. */
   end(node: number): void {
     if (node !== this.#current) return;
-    this.#exports = exportsOf(this.#make(0));
+    this.#exports = initialize(this.#make(0));
     this.#memory = bytesOf(this.#exports.memory.buffer);
     this.#current = -1;
   }
@@ -167,7 +168,13 @@ export class SharedInstance implements Instances {
   exportsOf(node: number): NodeExports {
     if (node === this.#current) return this.#exports;
     this.#saveCurrent();
-    copy(this.memoryOf(), this.#low, this.#images, node * this.#bytes, this.#bytes);
+    copy(
+      this.memoryOf(),
+      this.#stateAt,
+      this.#savedStates,
+      node * this.#stateBytes,
+      this.#stateBytes,
+    );
     this.#current = node;
     return this.#exports;
   }
@@ -181,7 +188,13 @@ export class SharedInstance implements Instances {
 
   #saveCurrent(): void {
     if (this.#current < 0) return;
-    copy(this.#images, this.#current * this.#bytes, this.memoryOf(), this.#low, this.#bytes);
+    copy(
+      this.#savedStates,
+      this.#current * this.#stateBytes,
+      this.memoryOf(),
+      this.#stateAt,
+      this.#stateBytes,
+    );
   }
 }
 

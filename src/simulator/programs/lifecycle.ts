@@ -18,6 +18,7 @@ import type { Ending, Runner, RunnerParts } from "./runner.js";
 import type { EngineState } from "./engine-state.js";
 
 const US_PER_MS = 1000;
+/** A change under churn that is this many ticks away counts as "never", and gets no alarm. */
 const TICKS_MAX = 2 ** 30;
 
 /** Marks a rolling upgrade timer. Other timers store the node's generation (`lives`) in this slot. */
@@ -42,6 +43,7 @@ export class NodeLifecycle {
   hasLostDisk = false;
   readonly #engine: EngineState;
   readonly #calls: Calls;
+  /** Each node's generation: the count of its starts and stops. Timers of an earlier generation are ignored. */
   readonly #lives: Uint32Array;
   readonly #runner: Runner;
   readonly #faults: NodeFaults | undefined;
@@ -72,7 +74,7 @@ export class NodeLifecycle {
     return this.#states[node] === STATE.running;
   }
 
-  /** True for a node that runs, or is about to start. */
+  /** True for a node that is waiting, running or restarting. */
   isAlive(node: number): boolean {
     return this.#states[node]! < STATE.down;
   }
@@ -105,17 +107,18 @@ export class NodeLifecycle {
     if (outages === this.#outages[shard]) return;
     this.#outages[shard] = outages;
     for (let node = engine.at(CONTEXT.FIRST); node < engine.at(CONTEXT.END); node++)
-      this.#follow(node);
+      this.#followSchedule(node);
   }
 
   /** Stops or starts a node under churn, and sets a timer for its next change. */
   followChurn(node: number): void {
     const { kernels, context, words, tick } = this.#engine;
-    this.#follow(node);
+    this.#followSchedule(node);
     // A node's churn word is (tick of the next change << 1) | up-or-down bit. It is not updated during an outage of the
     // node, so that tick may be in the past. In that case, check again in the next tick.
     const nextChange = words[this.#engine.at(CONTEXT.LIVES_AT) / 4 + node]! >>> 1;
     const ticks = nextChange > tick ? nextChange - tick : 1;
+    // A CHANGE alarm has no timer id and no generation, so both are 0.
     if (ticks < TICKS_MAX) kernels.setAlarm(context, node, CHANGE, 0, ticks, 0);
   }
 
@@ -156,6 +159,7 @@ export class NodeLifecycle {
     const ticksLeft = words[at + ALARM_LEFT]!;
     const life = words[at + ALARM_LIFE]!;
     if (life !== this.#lives[node] && life !== UPGRADE) return;
+    // A delay that is too long for one alarm takes several in a row.
     if (ticksLeft > 0) kernels.setAlarm(context, node, ALARM, id, ticksLeft, life);
     else if (life === UPGRADE) this.#upgrade(node);
     else if (this.isRunning(node)) this.call(node, CALL.timer, () => this.#runner.timer(node, id));
@@ -235,7 +239,7 @@ export class NodeLifecycle {
   }
 
   /** Stops or starts a node when the fault schedule requires it. */
-  #follow(node: number): void {
+  #followSchedule(node: number): void {
     const { kernels, context } = this.#engine;
     const state = this.#states[node];
     if (kernels.isUp(context, node) === 1) {
@@ -274,6 +278,7 @@ export class NodeLifecycle {
     if (death === undefined) throw error;
     if (death.restartMs !== undefined) {
       this.#end(node, STATE.restarting, "process");
+      // `fireTimer` restarts the node on any timer in this state, so the id is arbitrary.
       this.#calls.setTimer(0, engine.ticksOf(death.restartMs * US_PER_MS));
       return;
     }

@@ -4,6 +4,8 @@ import type { MixedProgram, Program } from "../../protocols/program.js";
 
 /** The id of the random stream that assigns versions. The previous id is `OWN_STREAM` in calls.ts. */
 const VERSION_STREAM = 0x80000001;
+/** Each node draws two independent numbers from that stream. */
+const DRAW = { version: 0, restartTime: 1 } as const;
 const U32_RANGE = 2 ** 32;
 
 /**
@@ -15,25 +17,25 @@ interface Rollout {
 }
 
 /** The time from which a node runs the new version. */
-function startMs(part: Rollout, seed: number, node: number): number {
-  if (part.untilMs === undefined) return part.fromMs;
-  const fraction = threefry(seed, VERSION_STREAM, 1, node) / U32_RANGE;
-  return part.fromMs + fraction * (part.untilMs - part.fromMs);
+function startMs(rollout: Rollout, seed: number, node: number): number {
+  if (rollout.untilMs === undefined) return rollout.fromMs;
+  const fraction = threefry(seed, VERSION_STREAM, DRAW.restartTime, node) / U32_RANGE;
+  return rollout.fromMs + fraction * (rollout.untilMs - rollout.fromMs);
 }
 
 /** The versions that are rolled out by restarting running nodes. */
-function rollingParts({ mixed = [] }: Program): readonly Rollout[] {
+function rollingUpgrades({ mixed = [] }: Program): readonly Rollout[] {
   return mixed.flatMap((each) => ("untilMs" in each && each.untilMs !== undefined ? [each] : []));
 }
 
 /** Times at which a node restarts to run another program. */
 export function restartsMs(program: Program, seed: number, node: number): number[] {
-  return rollingParts(program).map((part) => startMs(part, seed, node));
+  return rollingUpgrades(program).map((rollout) => startMs(rollout, seed, node));
 }
 
 /** Whether the mix includes a rolling upgrade. */
 export function isRolling(program: Program): boolean {
-  return rollingParts(program).length > 0;
+  return rollingUpgrades(program).length > 0;
 }
 
 /**
@@ -52,7 +54,7 @@ export function moduleOf(
     "fromMs" in each && ms >= startMs(each, seed, node);
   const latest = mixed.findLast(isRolledOut);
   if (latest !== undefined) return latest.module;
-  const fraction = threefry(seed, VERSION_STREAM, 0, node) / U32_RANGE;
+  const fraction = threefry(seed, VERSION_STREAM, DRAW.version, node) / U32_RANGE;
   let cumulativeShare = 0;
   for (const each of mixed) {
     if (!("share" in each)) continue;

@@ -1,4 +1,7 @@
-/** Stores the payloads of messages in flight, in power-of-two blocks. A payload's handle is the offset of its block. */
+/**
+ * Stores the payloads of messages in flight, in power-of-two blocks. A block holds an optional header, the payload
+ * padded to whole words, and one spare word. The block's byte offset, `place`, identifies the payload.
+ */
 import { bytesOf, copy, type Bytes } from "./bytes.js";
 
 const BLOCK_SHIFT_MIN = 4;
@@ -10,6 +13,7 @@ export class Payloads {
   /** The buffer that holds all blocks. It is reallocated to grow. */
   kept = bytesOf(new ArrayBuffer(START_BYTES));
   readonly #headBytes: number;
+  /** The offset at which the next new block begins. */
   #end = 0;
   /** The offsets of the free blocks, indexed by log2 of the block size. */
   readonly #free: number[][] = Array.from({ length: 32 }, () => []);
@@ -19,7 +23,7 @@ export class Payloads {
     this.#headBytes = headBytes;
   }
 
-  /** Keeps a copy of `length` bytes of a node's memory; returns their handle, a multiple of 16. */
+  /** Keeps a copy of `length` bytes of a node's memory; returns their place, a multiple of 16. */
   keep(from: Bytes, at: number, length: number): number {
     const place = this.reserve(length);
     copy(this.kept, place + this.#headBytes, from, at, length);

@@ -1,4 +1,7 @@
-/** Tracks the `eventually` and `sometimes` properties of WebAssembly programs, which `report` them by number. */
+/**
+ * Tracks the properties ("laws") of WebAssembly programs, which `report` them by number. A node reports an `eventually`
+ * property as `pending` or `holds`, and a `sometimes` property as `expected` or `reached`.
+ */
 import type { Law, LawKind } from "../../protocols/laws.js";
 import { NodeFault } from "./fault.js";
 import { REPORT } from "./interface.js";
@@ -9,7 +12,7 @@ const LAWS_MAX = 64;
 export const lawName = (number: number): string => `law ${number}`;
 
 export class ReportedLaws {
-  /** For each liveness property, the nodes at which it is currently false. */
+  /** For each `eventually` property, the nodes at which it is currently false. */
   readonly #pending = new Map<number, Set<number>>();
   /** For each `sometimes` property, whether it has been reached. */
   readonly #reached = new Map<number, boolean>();

@@ -52,7 +52,7 @@ export interface RunnerOutput {
 }
 
 /**
- * A packet in `Payloads`.
+ * A packet in `Payloads`, at the offset `place`.
  * @param how DATAGRAM or STREAM
  */
 type Packet = [place: number, length: number, how: number];
@@ -136,6 +136,7 @@ export class ModuleRunner implements Runner {
 
   start(node: number): void {
     this.#instances.create(node).start(node, this.#parts.engine.plan.nodes);
+    // The rest is needed only from the first node that starts.
     if (this.#instanceBytes !== undefined) return;
     this.#spreads = this.#instances.exportsOf(node).spreads?.() ?? false;
     this.#instanceBytes = this.#instances.instanceBytes;
@@ -168,6 +169,7 @@ export class ModuleRunner implements Runner {
   /** Drops stream data if the receiver has stopped or restarted since it was sent, because that ends the stream. */
   hears(node: number, place: number, length: number, how: number): boolean {
     const { payloads, lives } = this.#parts;
+    // A stream packet is marked with the receiver's `lives` at the time of sending.
     return how !== STREAM || payloads.markOf(place, length) === lives[node];
   }
 

@@ -17,7 +17,7 @@ export class ScriptInspector {
   readonly #parts: RunnerParts;
   readonly #processes: readonly (NodeProcess | undefined)[];
   /** Replaces a node's world while its view is read, so that reading has no side effects. */
-  readonly #idle: World;
+  readonly #idleWorld: World;
   readonly #started = new Set<number>();
   /** Cached views, shared by all properties in a step unless a node runs or ends in between. */
   #cached: { readonly tick: number; readonly views: readonly unknown[] } | undefined;
@@ -28,7 +28,7 @@ export class ScriptInspector {
   constructor(parts: RunnerParts, world: World, processes: readonly (NodeProcess | undefined)[]) {
     this.#parts = parts;
     this.#processes = processes;
-    this.#idle = {
+    this.#idleWorld = {
       ...idleWorld(world),
       // Properties run as node 0, but must not see that node's clock skew.
       skewMs: (node) => (running() === this.#propertyProcess?.loop ? 0 : world.skewMs(node)),
@@ -104,13 +104,18 @@ export class ScriptInspector {
     this.#propertyProcess = loadAlone(
       engine.program.module as NodeBundle,
       engine.plan.nodes,
-      this.#idle.patches,
+      this.#idleWorld.patches,
     );
     engine.closeCall();
     return this.#propertyProcess;
   }
 
-  /** @throws TrialFailure when `read` throws */
+  /**
+   * Runs `read` on a process's event loop, with the idle world.
+   * @param node the node whose view is read; undefined for a property
+   * @param law names the property in an error
+   * @throws TrialFailure when `read` throws
+   */
   #observe<T>(
     { loop, bundle }: NodeProcess,
     read: () => T,
@@ -121,7 +126,7 @@ export class ScriptInspector {
     calls.open(loop.id, loop.id);
     engine.openCall(loop.id, node === undefined ? CALL.law : CALL.view);
     try {
-      return loop.observe(this.#idle, read);
+      return loop.observe(this.#idleWorld, read);
     } catch (error) {
       const what = node === undefined ? (law?.() ?? "a property") : `the view of node ${node}`;
       const when = `after ${engine.now / US_PER_MS} ms (seed ${engine.seed})`;

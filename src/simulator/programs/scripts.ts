@@ -159,6 +159,7 @@ export class ScriptHost implements Runner {
     const nodeProcess = this.#processes[node]!;
     const packet = loadPacket(this.#parts.payloads, place, length, from);
     if (this.held.has(node)) {
+      // Restore the sender when the buffered packet is finally read.
       nodeProcess.loop.onInput(() => (this.#parts.engine.from = from));
       nodeProcess.buffer(packet);
     } else nodeProcess.receive(packet);
@@ -211,10 +212,12 @@ export class ScriptHost implements Runner {
     const nodeProcess = this.#processes[node]!;
     const packet = loadPacket(payloads, place, 0);
     const { peer } = packet;
-    // A peer that has just come back up has no process until later in this tick.
+    // The packet's mark is the peer's `lives` at the time of sending. A peer that has just come back up has no process
+    // until later in this tick.
     const hasNewProcess =
       this.#processes[peer] === undefined || payloads.markOf(place, length) !== lives[peer];
     const hasRestarted = hasNewProcess && engine.kernels.isUp(engine.context, peer) === 1;
+    // A packet bounces early if the peer is down. Otherwise the connection has timed out.
     const silence = isEarly ? "down" : "silent";
     const fateWithoutRestart = this.#withoutProcess.has(peer) ? "killed" : silence;
     const fate = hasRestarted ? "restarted" : fateWithoutRestart;
@@ -299,9 +302,9 @@ export class ScriptHost implements Runner {
   #finishTurn(nodeProcess: NodeProcess): void {
     const { loop, bundle } = nodeProcess;
     nodeProcess.exitIfIdle();
-    const endMs = realMs();
+    const realNowMs = realMs();
     this.inspector.invalidateViews();
-    if (endMs - this.#checkedMs > CHECK_MS) this.#checkMemory(endMs);
+    if (realNowMs - this.#checkedMs > CHECK_MS) this.#checkMemory(realNowMs);
     this.#bridge.throwDeferred();
     if (loop.failure === undefined) return;
     const death = describeThrown(bundle, loop.failure.error);

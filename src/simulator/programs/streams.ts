@@ -47,7 +47,8 @@ export class Streams implements StreamRules {
   windowBytes(peer: number): number {
     const { kernels, context, self, plan } = this.#engine;
     const { uplink, downlink } = plan.environment;
-    if (peer === self || uplink + downlink === 0) return WINDOW_BYTES.max;
+    const hasBandwidthLimit = uplink + downlink !== 0;
+    if (peer === self || !hasBandwidthLimit) return WINDOW_BYTES.max;
     const bytes = Math.floor(kernels.streamWindow(context, self, peer));
     return Math.min(WINDOW_BYTES.max, Math.max(WINDOW_BYTES.min, bytes));
   }
@@ -56,11 +57,13 @@ export class Streams implements StreamRules {
   readBytes(waiting: number): number {
     const { seed, self } = this.#engine;
     if (waiting < 2 || !this.splitsReads(self)) return waiting;
-    const below = (end: number): number => threefry(seed, SPLIT_STREAM, self, this.#draws++) % end;
-    if (below(2) === 0) return waiting;
+    const randomBelow = (limit: number): number =>
+      threefry(seed, SPLIT_STREAM, self, this.#draws++) % limit;
+    if (randomBelow(2) === 0) return waiting;
     this.#splitReads++;
-    const nearEdge = 1 + below(Math.min(EDGE_BYTES, waiting - 1));
-    return [nearEdge, waiting - nearEdge, 1 + below(waiting - 1)][below(3)]!;
+    const nearEdge = 1 + randomBelow(Math.min(EDGE_BYTES, waiting - 1));
+    const anywhere = 1 + randomBelow(waiting - 1);
+    return [nearEdge, waiting - nearEdge, anywhere][randomBelow(3)]!;
   }
 
   noteWrite(peer: number, addsSegment: boolean): void {
@@ -81,7 +84,7 @@ export class Streams implements StreamRules {
 
   /** Counts an outgoing packet and its TCP overhead, excluding retransmissions. */
   notePacket({ kind, peer, end, body }: Packet): void {
-    // A broadcast is one write, however many nodes get it.
+    // A broadcast is one write, however many nodes get it. In a datagram, `end` holds a flag instead of an endpoint id.
     if (kind === PACKET.datagram && end === DATAGRAM_FLAG.copy) return;
     const { kernels, context, self } = this.#engine;
     if (this.#isCounting) {

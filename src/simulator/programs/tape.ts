@@ -14,11 +14,13 @@ type Open = (imports: WebAssembly.Imports) => { readonly exports: object };
 
 /** One recorded call into the node. */
 interface TapedCall {
+  /** One of CALL. */
   readonly kind: number;
   /** Simulated time in microseconds. */
   readonly us: number;
-  /** The call's arguments. For a message: its sender and transport mode. */
+  /** The arguments, padded with 0: `self` and `nodes` for a start, `from` and `how` for a message, `id` for a timer. */
   readonly values: readonly [number, number];
+  /** A message's payload: its length, and its bytes padded to whole words. */
   readonly length: number;
   readonly bytes: Bytes;
 }
@@ -52,7 +54,7 @@ export class Tape {
     };
     const exports = open({ ...imports, [HOST_MODULE]: { ...host, send } }).exports as NodeExports;
     // Runs after each call, so a call that crashes the node is not replayed.
-    const note = (
+    const record = (
       kind: number,
       values: TapedCall["values"],
       length = 0,
@@ -67,21 +69,21 @@ export class Tape {
         ...exports,
         start: (self: number, nodes: number) => {
           exports.start(self, nodes);
-          note(CALL.start, [self, nodes]);
+          record(CALL.start, [self, nodes]);
         },
         message: (from: number, at: number, length: number, how: number) => {
           const bytes = bytesOf(new ArrayBuffer(Math.ceil(length / WORD_BYTES) * WORD_BYTES));
           bytes.bytes.set(new Uint8Array(exports.memory.buffer, at, length));
           exports.message(from, at, length, how);
-          note(CALL.message, [from, how], length, bytes);
+          record(CALL.message, [from, how], length, bytes);
         },
         timer: (id: number) => {
           exports.timer(id);
-          note(CALL.timer, [id, 0]);
+          record(CALL.timer, [id, 0]);
         },
         inform: () => {
           exports.inform!();
-          note(CALL.inform, [0, 0]);
+          record(CALL.inform, [0, 0]);
         },
       },
     };
@@ -135,12 +137,14 @@ export class Replay {
       this.#us = us;
       if (kind === CALL.message) {
         const at = node.buffer(length) >>> 0;
+        // The view is empty after a start, and after the memory has grown.
         if (memory.bytes.length === 0) memory = bytesOf(node.memory.buffer);
         copy(memory, at, bytes, 0, length);
         node.message(first, at, length, second);
       } else if (kind === CALL.timer) node.timer(first);
       else if (kind === CALL.inform) node.inform!();
       else {
+        // CALL.start: each start gets a new instance.
         const begin = this.#clock();
         node = this.#make();
         node._initialize?.();

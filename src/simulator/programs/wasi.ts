@@ -21,7 +21,9 @@ export interface WasiHost {
 const SUCCESS = 0;
 const BAD_DESCRIPTOR = 8;
 const CANNOT_SEEK = 70;
-const REALTIME = 0;
+const CLOCK_REALTIME = 0;
+const STDIN = 0;
+const STDOUT = 1;
 const STDERR = 2;
 /** A non-seekable character device looks like a terminal, so the C library line-buffers stdout. */
 const CHARACTER_DEVICE = 2;
@@ -42,9 +44,15 @@ export function wasiCalls({
   const view = (): DataView => new DataView(memory().buffer);
   const bytes = (at: number, length: number): Uint8Array =>
     new Uint8Array(memory().buffer, at >>> 0, length >>> 0);
-  const writeZeros = (at: number, length: number): number => (bytes(at, length).fill(0), SUCCESS);
+  const writeZeros = (at: number, length: number): number => {
+    bytes(at, length).fill(0);
+    return SUCCESS;
+  };
   // Reports an empty argument list or environment: zero strings, of zero bytes in total.
-  const noStrings: Call = (countAt, sizeAt) => writeZeros(countAt, 4) + writeZeros(sizeAt, 4);
+  const noStrings: Call = (countAt, sizeAt) => {
+    writeZeros(countAt, 4);
+    return writeZeros(sizeAt, 4);
+  };
   const writeTime = (at: number, ns: number): number => {
     view().setBigUint64(at >>> 0, BigInt(Math.round(ns)), true);
     return SUCCESS;
@@ -52,7 +60,7 @@ export function wasiCalls({
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   return {
     fd_write: (fd, listAt, count, writtenAt) => {
-      if (fd !== 1 && fd !== STDERR) return BAD_DESCRIPTOR;
+      if (fd !== STDOUT && fd !== STDERR) return BAD_DESCRIPTOR;
       decoder ??= new TextDecoder();
       const words = view();
       let written = 0;
@@ -65,7 +73,7 @@ export function wasiCalls({
       words.setUint32(writtenAt >>> 0, written, true);
       return SUCCESS;
     },
-    fd_read: (fd, _list, _count, readAt) => (fd === 0 ? writeZeros(readAt, 4) : BAD_DESCRIPTOR),
+    fd_read: (fd, _list, _count, readAt) => (fd === STDIN ? writeZeros(readAt, 4) : BAD_DESCRIPTOR),
     fd_fdstat_get: (fd, at) => {
       if (fd >>> 0 > STDERR) return BAD_DESCRIPTOR;
       bytes(at, FDSTAT_BYTES).fill(0)[0] = CHARACTER_DEVICE;
@@ -80,7 +88,7 @@ export function wasiCalls({
     environ_sizes_get: noStrings,
     environ_get: () => SUCCESS,
     clock_time_get: (clock, _precision, at) =>
-      writeTime(at, (clock === REALTIME ? now() : steadyNow()) * NS_PER_US),
+      writeTime(at, (clock === CLOCK_REALTIME ? now() : steadyNow()) * NS_PER_US),
     clock_res_get: (_clock, at) => writeTime(at, NS_PER_US),
     random_get: (at, length) => {
       const target = bytes(at, length);

@@ -27,6 +27,7 @@ export class QueuedCases implements Examiner {
   readonly #pending = new Map<string, Pending>();
   /** Jobs whose results have been read. They are deleted, because no later hunt can reuse them. */
   readonly #done: Queued[] = [];
+  /** Jobs that the next poll adds to the queue. */
   readonly #unsent: Queued[] = [];
   #polling: Promise<void> | undefined;
   #isClosed = false;
@@ -62,21 +63,22 @@ export class QueuedCases implements Examiner {
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#polling;
-    await this.#sender.withdraw([...this.#done, ...this.#waiting]);
+    await this.#sender.withdraw([...this.#done, ...this.#pendingJobs]);
   }
 
-  get #waiting(): Queued[] {
+  get #pendingJobs(): Queued[] {
     return [...this.#pending.values()].map(({ job }) => job);
   }
 
   async #poll(): Promise<void> {
-    for (let silentPolls = 0; !this.#isClosed;) {
+    for (let pollsWithoutResult = 0; !this.#isClosed;) {
       await this.#sender.put(this.#unsent.splice(0));
       await this.#sender.withdraw(this.#done.splice(0));
       const finished = await this.#sender.finished([...this.#pending.keys()]);
       for (const each of finished) {
         const { job, resolve } = this.#pending.get(each.id)!;
         if (each.output?.failure === FILES_MISSING) {
+          // Sending the job again also restores its files.
           this.#unsent.push(job);
           continue;
         }
@@ -85,9 +87,10 @@ export class QueuedCases implements Examiner {
         this.#pending.delete(each.id);
         this.#done.push(job);
       }
-      silentPolls = finished.length > 0 || this.#pending.size === 0 ? 0 : silentPolls + 1;
-      if (silentPolls > 0 && silentPolls % SILENT_POLLS === 0)
-        await this.#sender.checkStalled(this.#waiting);
+      pollsWithoutResult =
+        finished.length > 0 || this.#pending.size === 0 ? 0 : pollsWithoutResult + 1;
+      if (pollsWithoutResult > 0 && pollsWithoutResult % SILENT_POLLS === 0)
+        await this.#sender.checkStalled(this.#pendingJobs);
       await delay(POLL_MS);
     }
   }

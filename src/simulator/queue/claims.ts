@@ -14,11 +14,12 @@ const BEAT_MS = (TRIAL_QUEUE.heartbeatSeconds * 1000) / 6;
 export class Claims {
   readonly #database: QueueDatabase;
   readonly #engine: string;
-  readonly #held = new Set<Claim>();
+  readonly #claims = new Set<Claim>();
   readonly #timer: NodeJS.Timeout;
   #freeMib: number;
   /** The queue of the previous trial. It is tried first, as it probably holds more trials with the same settings. */
-  #queue = "";
+  #lastQueue = "";
+  /** The latest call of `take`, for which the next one waits. */
   #taking: Promise<unknown> = Promise.resolve();
 
   constructor(database: QueueDatabase, engine: string, memoryMib: number) {
@@ -30,7 +31,7 @@ export class Claims {
 
   /** @returns undefined when no waiting trial fits into the free memory */
   take(): Promise<Claim | undefined> {
-    // Slots take trials one at a time. Otherwise each slot would count on the same free memory.
+    // Concurrent calls run one after another. Otherwise each would count on the same free memory.
     const taken = this.#taking.then(() => this.#takeFitting());
     this.#taking = taken.catch(() => undefined);
     return taken;
@@ -39,12 +40,12 @@ export class Claims {
   async #takeFitting(): Promise<Claim | undefined> {
     const names = SIZES_MIB.filter((size) => size <= this.#freeMib)
       .map((size) => queueName(this.#engine, size))
-      .sort((a, b) => Number(b === this.#queue) - Number(a === this.#queue));
+      .sort((a, b) => Number(b === this.#lastQueue) - Number(a === this.#lastQueue));
     for (const name of names) {
       const [claim] = await this.#database.use((boss) => boss.fetch<TrialJob>(name));
       if (claim === undefined) continue;
-      this.#queue = name;
-      this.#held.add(claim);
+      this.#lastQueue = name;
+      this.#claims.add(claim);
       this.#freeMib -= sizeOfClaim(claim);
       return claim;
     }
@@ -72,12 +73,12 @@ export class Claims {
   }
 
   #drop(claim: Claim): void {
-    this.#held.delete(claim);
+    this.#claims.delete(claim);
     this.#freeMib += sizeOfClaim(claim);
   }
 
   async #beat(): Promise<void> {
-    for (const [name, claims] of Map.groupBy(this.#held, (claim) => claim.name)) {
+    for (const [name, claims] of Map.groupBy(this.#claims, (claim) => claim.name)) {
       // Failures are harmless: while the database is down, no other runner can claim these trials.
       await this.#database.use((boss) => boss.touch(name, claims)).catch(() => undefined);
     }

@@ -60,8 +60,8 @@ export class QueueDatabase implements QueueAccess {
   #boss: PgBoss;
   /** Set from when the database reports that the queue is missing until it has been recreated. */
   #isMissing = false;
-  /** The creation of the queue, while it is in progress. Several slots may notice at once that it is missing. */
-  #installing: Promise<boolean> | undefined;
+  /** The creation of the queue, while it is in progress. Several statements may notice at once that it is missing. */
+  #recreating: Promise<boolean> | undefined;
 
   private constructor(config: ClientConfig, user: QueueUser, boss: PgBoss) {
     this.#config = config;
@@ -106,11 +106,10 @@ export class QueueDatabase implements QueueAccess {
         isLost = true;
         this.#isMissing ||= kind === "empty";
         if (this.#isMissing) {
-          this.#installing ??= this.#installAgain().finally(() => (this.#installing = undefined));
+          this.#recreating ??= this.#recreate().finally(() => (this.#recreating = undefined));
         }
-        if (!((await this.#installing) ?? false)) {
-          await delay(RETRY_MS, undefined, { signal });
-        }
+        const isRecreated = (await this.#recreating) ?? false;
+        if (!isRecreated) await delay(RETRY_MS, undefined, { signal });
       }
     }
   }
@@ -120,7 +119,7 @@ export class QueueDatabase implements QueueAccess {
   }
 
   /** @returns false if the database is not ready yet */
-  async #installAgain(): Promise<boolean> {
+  async #recreate(): Promise<boolean> {
     await this.close();
     try {
       this.#boss = await startBoss(this.#config, this.#user);

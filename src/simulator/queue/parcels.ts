@@ -48,6 +48,7 @@ export function packFolder(folder: string): Parcel {
 }
 
 /**
+ * Unpacks a parcel into the cache, unless it is there already.
  * @returns the folder with the files
  * @throws InputError when the content does not match its id
  */
@@ -55,18 +56,19 @@ export function unpack({ id, files }: Parcel): string {
   const folder = cacheFolder("queue", id);
   if (existsSync(folder)) return folder;
   if (hashOf(files) !== id) throw new InputError(`a run's files in the queue are corrupt (${id})`);
-  const target = `${folder}.${process.pid}`;
-  mkdirSync(target, { recursive: true });
+  // Write to a temporary folder and rename it, so that no process sees an incomplete folder.
+  const temporary = `${folder}.${process.pid}`;
+  mkdirSync(temporary, { recursive: true });
   try {
     for (const [name, text] of Object.entries(files)) {
-      writeFileSync(join(target, basename(name)), gunzipSync(Buffer.from(text, "base64")));
+      writeFileSync(join(temporary, basename(name)), gunzipSync(Buffer.from(text, "base64")));
     }
-    renameSync(target, folder);
+    renameSync(temporary, folder);
   } catch (error) {
     // Another runner may have written the same files in the meantime.
     if (!existsSync(folder)) throw error;
   } finally {
-    rmSync(target, { recursive: true, force: true });
+    rmSync(temporary, { recursive: true, force: true });
   }
   return folder;
 }

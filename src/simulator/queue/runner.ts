@@ -44,6 +44,7 @@ export interface RunnerOptions {
 export async function serveQueue(database: QueueDatabase, options: RunnerOptions): Promise<void> {
   const { engine, slots, memoryMib, untilEmpty, signal, onEnd } = options;
   const claims = new Claims(database, engine, memoryMib);
+  // An error in one slot stops all others.
   const stop = new AbortController();
   const stopSignal = AbortSignal.any([signal, stop.signal]);
   const slot = async (): Promise<void> => {
@@ -81,7 +82,9 @@ class JobExecutor {
   #pool = new WorkerPool(1);
   /** The protocol ids of loaded programs, keyed by their parcel ids. */
   readonly #programs = new Map<string, string>();
+  /** Runs the cases of hunts. */
   #lanes: Lanes | undefined;
+  /** The key of the settings for which `#scenario` and `#executor` were made, or "" if they must be made anew. */
   #key = "";
   #scenario: Scenario | undefined;
   #executor: TrialExecutor | undefined;
@@ -113,18 +116,18 @@ class JobExecutor {
 
   async #examine(
     job: TrialJob,
-    { case: one, depth }: NonNullable<TrialJob["hunt"]>,
+    { case: huntCase, depth }: NonNullable<TrialJob["hunt"]>,
     signal: AbortSignal,
   ): Promise<TrialOutcome | undefined> {
     const settings = await this.#localSettings(job);
     this.#lanes ??= new Lanes(1);
     const examination = {
       protocol: settings.protocol!,
-      case: { ...one, settings: { ...settings } },
+      case: { ...huntCase, settings: { ...settings } },
       depth,
     };
     const outcome = await unlessAborted(this.#lanes.examine(examination), signal);
-    return outcome && { seed: one.seed, examined: JSON.stringify(outcome) };
+    return outcome && { seed: huntCase.seed, examined: JSON.stringify(outcome) };
   }
 
   async #runTrial(job: TrialJob, signal: AbortSignal): Promise<TrialRecord> {
@@ -176,6 +179,7 @@ class JobExecutor {
     return { protocol };
   }
 
+  /** Downloads a parcel that holds a single file, and returns that file's path. */
   async #fileOf(id: string): Promise<string> {
     const folder = await this.#folderOf(id);
     return join(folder, readdirSync(folder)[0]!);

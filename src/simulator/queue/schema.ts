@@ -26,7 +26,7 @@ export async function hasQueue(client: Client): Promise<boolean> {
     queue.startsWith("__pgboss__") ||
     SIZES_MIB.some((size) => queue.endsWith(`/${size}`));
   if (
-    PG_BOSS_COLUMNS.every((mark) => columns.includes(mark)) &&
+    PG_BOSS_COLUMNS.every((column) => columns.includes(column)) &&
     (await names(`SELECT name FROM ${SCHEMA}.queue`)).every(isOwn)
   ) {
     return true;

@@ -1,4 +1,7 @@
-/** The sender's side of the queue: add trials, poll for results, remove trials. */
+/**
+ * The sender's side of the queue: add trials, poll for results, remove trials. The input files of the trials travel
+ * with them as "parcels"; see parcels.ts.
+ */
 import type { PgBoss } from "pg-boss";
 import type { MixedProgram, Program } from "../../protocols/program.js";
 import { PACKED_NODE_ENDING } from "../../shared/node-files.js";
@@ -119,6 +122,7 @@ export class Sender {
     return rows as Finished[];
   }
 
+  /** Deletes jobs from the queue, and ignores any failure to do so. */
   async withdraw(jobs: readonly Queued[]): Promise<void> {
     for (const [queue, part] of byQueue(jobs)) {
       await this.#database
@@ -146,12 +150,12 @@ export class Sender {
     const sameVersion = runners.filter(({ engine }) => engine === this.engine);
     const largest = Math.max(0, ...sameVersion.map(({ memoryMib }) => memoryMib));
     if (sameVersion.length === 0) {
-      const others = new Set(runners.map(({ engine }) => engine));
-      const other =
-        others.size === 0
+      const otherVersions = new Set(runners.map(({ engine }) => engine));
+      const otherVersionsText =
+        otherVersions.size === 0
           ? ""
-          : `; runners of other versions are connected: ${[...others].join(", ")}`;
-      this.#note(`waiting for a runner of this version (${this.engine})${other}`);
+          : `; runners of other versions are connected: ${[...otherVersions].join(", ")}`;
+      this.#note(`waiting for a runner of this version (${this.engine})${otherVersionsText}`);
     } else if (largest < needed) {
       this.#note(
         `waiting for a runner with ${formatCount(needed)} MiB: the largest has ${formatCount(largest)} MiB`,

@@ -22,20 +22,20 @@ const REASONS_MAX = 10;
  * SQL that maps a pg-boss state to a `QueueState`. pg-boss has no state for a trial that can never succeed, so such a
  * job is stored as completed, with a `failure` key in its output.
  */
-const STATE = `CASE
+const STATE_SQL = `CASE
   WHEN state IN ('created', 'retry') THEN 'waiting'
   WHEN state = 'active' THEN 'running'
   WHEN state = 'cancelled' THEN 'cancelled'
   WHEN state = 'failed' OR output ? 'failure' THEN 'failed'
   ELSE 'done' END`;
 /** SQL that selects trial jobs. Only trial queues have a slash in their name; see `queueName`. */
-const TRIALS = `${SCHEMA}.job WHERE name LIKE '%/%'`;
+const TRIALS_SQL = `${SCHEMA}.job WHERE name LIKE '%/%'`;
 
 export async function versionStates(database: QueueAccess): Promise<readonly VersionState[]> {
   const rows = await read<{ version: string; state: QueueState; count: number }>(
     database,
-    `SELECT split_part(name, '/', 1) AS version, ${STATE} AS state, count(*)::int AS count
-     FROM ${TRIALS} GROUP BY 1, 2 ORDER BY 1`,
+    `SELECT split_part(name, '/', 1) AS version, ${STATE_SQL} AS state, count(*)::int AS count
+     FROM ${TRIALS_SQL} GROUP BY 1, 2 ORDER BY 1`,
   );
   return [...Map.groupBy(rows, ({ version }) => version)].map(([version, found]) => {
     const countOf = (state: QueueState): number =>
@@ -50,7 +50,7 @@ export async function failedTrials(database: QueueAccess): Promise<readonly Fail
   return read<FailedTrial>(
     database,
     `SELECT DISTINCT data->>'title' AS title, coalesce(output->>'failure', 'its runners were lost') AS reason
-     FROM ${TRIALS} AND ${STATE} = 'failed' LIMIT ${REASONS_MAX}`,
+     FROM ${TRIALS_SQL} AND ${STATE_SQL} = 'failed' LIMIT ${REASONS_MAX}`,
   );
 }
 
@@ -93,6 +93,7 @@ interface StoredJob {
   readonly data: TrialJob;
 }
 
+/** Calls `work` once per queue, with its jobs that are in one of `states`. Returns the total number of these jobs. */
 async function forEachQueue(
   database: QueueAccess,
   states: readonly QueueState[],
@@ -100,7 +101,7 @@ async function forEachQueue(
 ): Promise<number> {
   const rows = await read<StoredJob & { readonly name: string }>(
     database,
-    `SELECT id, name, data FROM ${TRIALS} AND ${STATE} IN (${states.map((state) => `'${state}'`).join()})`,
+    `SELECT id, name, data FROM ${TRIALS_SQL} AND ${STATE_SQL} IN (${states.map((state) => `'${state}'`).join()})`,
   );
   for (const [name, found] of Map.groupBy(rows, (row) => row.name)) {
     await work(

@@ -37,8 +37,9 @@ export interface Submission {
 export function submitTo(database: QueueDatabase, submission: Submission): RunTrials {
   const engine = engineName(submission.wasmHash);
   const sender = new Sender(database, engine, submission.note);
-  const jobs = jobsOf(submission, sender);
+  const jobMakers = jobsOf(submission, sender);
   return async (_workers, { next, keep, ahead = AHEAD_MAX, signal }) => {
+    // `next` yields the next trial that the sweep wants, and `keep` takes its result. At most `ahead` are pending.
     type Wanted = NonNullable<ReturnType<typeof next>>;
     const pending = new Map<string, { readonly wanted: Wanted; readonly job: Queued }>();
     let last: Wanted | undefined;
@@ -48,7 +49,7 @@ export function submitTo(database: QueueDatabase, submission: Submission): RunTr
         const wanted = next(last);
         if (wanted === undefined) break;
         last = wanted;
-        const job = jobs.get(wanted.scenario)!(wanted.trial);
+        const job = jobMakers.get(wanted.scenario)!(wanted.trial);
         pending.set(job.id, { wanted, job });
         fresh.push(job);
       }
@@ -56,11 +57,13 @@ export function submitTo(database: QueueDatabase, submission: Submission): RunTr
     };
     let silentPolls = 0;
     try {
-      for (await fill(); pending.size > 0;) {
+      await fill();
+      while (pending.size > 0) {
         signal?.throwIfAborted();
         const finished = await sender.finished([...pending.keys()]);
         for (const each of finished) {
           const { wanted, job } = pending.get(each.id)!;
+          // Sending the job again also restores its files.
           if (each.output?.failure === FILES_MISSING) await sender.put([job]);
           else {
             pending.delete(each.id);
@@ -87,18 +90,18 @@ function jobsOf(
   { tasks, titleOf }: Submission,
   sender: Sender,
 ): Map<SweepTask["scenario"], (trial: number) => Queued> {
-  const jobs = new Map<SweepTask["scenario"], (trial: number) => Queued>();
+  const jobMakers = new Map<SweepTask["scenario"], (trial: number) => Queued>();
   for (const task of tasks) {
     const { key, scenario, settings } = task;
     const { queue, parcels } = placeOf(scenario, settings, sender);
     const title = titleOf(task);
-    jobs.set(scenario, (trial) => ({
+    jobMakers.set(scenario, (trial) => ({
       id: jobId(key, trial),
       queue,
       data: { key, title, settings, trial, parcels },
     }));
   }
-  return jobs;
+  return jobMakers;
 }
 
 /** The queue whose runners have enough memory for a scenario, and the files that they need. */

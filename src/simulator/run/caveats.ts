@@ -18,6 +18,7 @@ export function caveatsOf(scenario: Scenario): string[] {
   return [...cutTail(scenario), ...changingCoverage(scenario)];
 }
 
+/** Notes for the two caps on latency: one for connections, and the engine's longest delay for any message. */
 function cutTail(scenario: Scenario): string[] {
   const { network, clock, hasShippedTimes } = scenario;
   const { latency } = network;
@@ -31,11 +32,11 @@ function cutTail(scenario: Scenario): string[] {
       `connection latencies omit the extreme tail: they are capped at ${msText(longest)}, their 99.95th percentile`,
     );
   }
-  const endMs = DELAY_TICKS_MAX * clock.tickMs;
-  const share = Math.max(...tails.map((tailMs) => shareAbove(tailMs, endMs)));
+  const delayMaxMs = DELAY_TICKS_MAX * clock.tickMs;
+  const share = Math.max(...tails.map((tailMs) => shareAbove(tailMs, delayMaxMs)));
   if (share > CUT_SHARE_MAX) {
     notes.push(
-      `1 in ${formatCount(Number((1 / share).toPrecision(2)))} latencies is cut off at ${msText(endMs)}, ` +
+      `1 in ${formatCount(Number((1 / share).toPrecision(2)))} latencies is cut off at ${msText(delayMaxMs)}, ` +
         `because delays are limited to ${formatCount(DELAY_TICKS_MAX)} ticks; a longer clock.tickMs keeps more of the tail`,
     );
   }
@@ -55,15 +56,16 @@ function hasDriftingLatency({ protocol, parameters }: Scenario): boolean {
 /** Churn and repeating faults never end, so coverage depends on when the trial stops. */
 function changingCoverage(scenario: Scenario): string[] {
   const { churn, outages = [] } = scenario.network.environment ?? {};
-  const hasReturns = churn !== undefined && (churn.kind === "trace" || churn.down !== null);
-  const keepsErasing = outages.some(({ stateLost, every }) => stateLost && every !== null);
-  if (scenario.protocol.endless === true || !(hasReturns || keepsErasing)) return [];
+  const churnedNodesReturn = churn !== undefined && (churn.kind === "trace" || churn.down !== null);
+  const losesStateRepeatedly = outages.some(({ stateLost, every }) => stateLost && every !== null);
+  if (scenario.protocol.endless === true || !(churnedNodesReturn || losesStateRepeatedly))
+    return [];
   if (
     whyAbsent("coverage", scenario) !== undefined ||
     hiddenMeasures(scenario).includes("coverage")
   )
     return [];
-  const cause = hasReturns
+  const cause = churnedNodesReturn
     ? "under churn, coverage counts only the nodes that are up when a trial ends"
     : "nodes would lose their state again if the trial continued";
   return [`${cause}, so a longer trial (--min-rounds) can give a different result`];

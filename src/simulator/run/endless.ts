@@ -19,23 +19,24 @@ export async function runWithWatchdog(
   seed: number,
   endlessMs = ENDLESS_MS,
 ): Promise<FinishedTrial> {
-  const endless = Promise.withResolvers<never>();
+  const hang = Promise.withResolvers<never>();
   const workMs = workClock(1);
   let lastRound = -1;
   let since = { cpu: 0, clock: 0 };
   const watch = (round: number, _coverage: number, isChecking = false): void => {
     const now = { cpu: workMs(), clock: performance.now() };
+    // Restart the timing at each new round, and while a built-in checker or a debugger is active.
     if (round !== lastRound || isChecking || isDebugged()) {
       lastRound = round;
       since = now;
     } else if (now.cpu - since.cpu > endlessMs) {
       const seconds = endlessMs / 1000;
-      endless.reject(new Hangs(`infinite loop: a round took over ${seconds} s`));
+      hang.reject(new Hangs(`infinite loop: a round took over ${seconds} s`));
     } else if (now.clock - since.clock > STUCK_MS) {
-      endless.reject(new Hangs("deadlock: the threads are waiting for each other"));
+      hang.reject(new Hangs("deadlock: the threads are waiting for each other"));
     }
   };
-  const result = await Promise.race([executor.runTrial(backend, seed, watch), endless.promise]);
+  const result = await Promise.race([executor.runTrial(backend, seed, watch), hang.promise]);
   announceWarnings(result.warnings);
   return result;
 }

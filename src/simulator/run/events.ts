@@ -18,9 +18,9 @@ const OUTAGES_MAX = 4;
 const REPEATS_MAX = 30;
 
 export function eventsOf({ nodes, network, clock }: Scenario): Event[] {
-  const { partitions = [], outages: parts = [] } = network.environment ?? {};
+  const { partitions = [], outages: splitOutages = [] } = network.environment ?? {};
   // A rolling restart is split into one outage per batch. List the whole restart once.
-  const outages = [...new Set(parts.map((outage) => outage.partOf ?? outage))];
+  const outages = [...new Set(splitOutages.map((outage) => outage.partOf ?? outage))];
   const toAxis = (time: Duration): number => onAxis(time, clock);
   const partitionSpans = partitions.map((partition) =>
     spanOf(partitionName(partition, nodes), partition, toAxis),
@@ -33,6 +33,7 @@ export function eventsOf({ nodes, network, clock }: Scenario): Event[] {
     );
     const { every } = outage;
     if (every === null || first.until === null) return [first];
+    // The outage repeats. Only its first span gets a label.
     return Array.from({ length: REPEATS_MAX }, (_, index) => ({
       name: index === 0 ? first.name : "",
       from: first.from + index * toAxis(every),
@@ -66,8 +67,8 @@ function partitionName(partition: Partition, nodes: number): string {
 }
 
 function roleName({ role, share, count }: NonNullable<Partition["holders"]>): string {
-  const part = share === undefined ? count : formatShare(share);
-  return `${part === undefined ? "" : `${part} of `}the ${role}`;
+  const amount = share === undefined ? count : formatShare(share);
+  return `${amount === undefined ? "" : `${amount} of `}the ${role}`;
 }
 
 function idsName({ first, end }: Pick<Partition, "first" | "end">, nodes: number): string {

@@ -45,6 +45,7 @@ function isUnfinished(scenario: Scenario, trial: TrialRecord, goal: Goal): boole
   const grows = isUpper(goal) && (measure?.total === true || GROWING.includes(goal.measure));
   if (protocol.endless !== true) return grows;
   // An endless model always hits the limit. It is cut short only if it is still reacting to a fault.
+  // A measure with `none` counts bad events, and one of those may still follow.
   const isEarly = events.length > 0 && stop.maxRounds < (stop.neededRounds ?? 0);
   return isEarly && (grows || measure?.none !== undefined);
 }
@@ -54,20 +55,21 @@ function isUnfinished(scenario: Scenario, trial: TrialRecord, goal: Goal): boole
  * the missing value is itself the result: the trial ran to its usual length, and waited for the
  * event longer than the goal allows.
  */
-function leastValue(scenario: Scenario, trial: TrialRecord, goal: Goal): number | undefined {
+function lowerBoundOf(scenario: Scenario, trial: TrialRecord, goal: Goal): number | undefined {
   if (trial.stopped !== "round-limit" || measured(trial, goal.measure) !== null) return undefined;
   const { protocol, parameters, clock } = scenario;
   const end = trial.series.time.at(-1) ?? 0;
-  const changes = eventsOf(scenario).flatMap(({ name, from, until }) =>
+  const eventTimes = eventsOf(scenario).flatMap(({ name, from, until }) =>
     name === "" ? [] : [from, until ?? from],
   );
   // Coverage times are measured from when spreading starts. Other times may start as late as the last event.
   const start = goal.measure.startsWith("timeTo")
     ? (protocol.leadMs?.(parameters, clock.tickMs * clock.periodTicks) ?? 0)
-    : Math.max(0, ...changes);
+    : Math.max(0, ...eventTimes);
   const isTime = goal.unit === (clock.kind === "event" ? "ms" : "rounds");
   const least = isTime ? Math.max(0, end - start) : 0;
-  return trial.rounds < fullRounds(scenario) || (isTime && least < goal.limit) ? least : undefined;
+  const isInconclusive = trial.rounds < fullRounds(scenario) || (isTime && least < goal.limit);
+  return isInconclusive ? least : undefined;
 }
 
 /**
@@ -89,7 +91,7 @@ export function evidenceOf(
     lowerBound: goals.map(({ measure }) => trial.lowerBounds?.includes(measure) === true),
     ...(!isLongEnough && {
       unfinished: goals.map((goal) => isUnfinished(scenario, trial, goal)),
-      atLeast: goals.map((goal) => leastValue(scenario, trial, goal)),
+      atLeast: goals.map((goal) => lowerBoundOf(scenario, trial, goal)),
     }),
   };
 }

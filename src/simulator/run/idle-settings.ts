@@ -1,4 +1,7 @@
-/** Finds network and fault settings that had no effect on a trial, or only a partial one. */
+/**
+ * Finds network and fault settings that had no effect on a trial ("idle" settings), or only a partial one. Also notes
+ * settings outside the range that was validated against real TCP, and features that TypeScript nodes did not exercise.
+ */
 import { connectedKinds } from "../../protocols/protocol.js";
 import type { Untested } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
@@ -33,6 +36,7 @@ export function idleSettings(settings: TrialSettings, result: FinishedTrial): st
   ];
 }
 
+/** Notes for faults whose lack of effect follows from the settings alone. */
 function idleFaults({ protocol, network, parameters, nodes }: TrialSettings): string[] {
   const { partitions = [], duplicateRatio = 0, duplicatesAll = false } = network.environment ?? {};
   const notes: string[] = [];
@@ -61,6 +65,7 @@ export function idleSpans(
   { output, series }: FinishedTrial,
 ): { kind: FaultKind; note: string }[] {
   const { outages = [], duplicatesAll = false } = network.environment ?? {};
+  // True if all of the protocol's messages go over connections.
   const isConnected = connectedKinds(protocol, parameters) === true;
   const idle: ReturnType<typeof idleSpans> = [];
   const add = (kind: FaultKind, note: string): number => idle.push({ kind, note });
@@ -131,8 +136,8 @@ function idleWipe({ network }: TrialSettings, { output }: FinishedTrial): string
 
 /** A note if the loss exceeds the range validated against real TCP; see docs/real-system-validation.md. */
 export function heavyLoss(settings: TrialSettings): string[] {
-  if (planResends(settings).first === 0 || settings.network.lossRatio <= MEASURED_LOSS_MAX)
-    return [];
+  const neverResends = planResends(settings).first === 0;
+  if (neverResends || settings.network.lossRatio <= MEASURED_LOSS_MAX) return [];
   const seconds = Number(((breakTicks(settings) * settings.clock.tickMs) / 1000).toPrecision(3));
   return [
     `above ${100 * MEASURED_LOSS_MAX} % loss, rare stalls dominate the mean delay of a connection, and real TCP may be several times slower; ` +
@@ -162,6 +167,7 @@ function unfinishedRestarts({ network, clock }: TrialSettings, { rounds }: Trial
     : [];
 }
 
+/** Notes for connection, partition and bandwidth settings. `departures` counts the messages that were really sent. */
 function idleLinks(settings: TrialSettings, { departures, series }: TrialResult): string[] {
   const { protocol, network, parameters } = settings;
   const { connections, bandwidth, partitions = [] } = network.environment ?? {};
@@ -171,7 +177,8 @@ function idleLinks(settings: TrialSettings, { departures, series }: TrialResult)
     ...(connections?.kept === undefined ? [] : ["keptConnections"]),
     ...(bandwidth?.sharing === undefined ? [] : ["sharing"]),
   ];
-  const notes = ((departures?.connected ?? 0) > 0 ? [] : connectionSettings).map(
+  const usedConnections = (departures?.connected ?? 0) > 0;
+  const notes = (usedConnections ? [] : connectionSettings).map(
     (name) => `environment.${name} has no effect: no message went over a connection`,
   );
   if (
@@ -182,9 +189,9 @@ function idleLinks(settings: TrialSettings, { departures, series }: TrialResult)
   }
   if (bandwidth === undefined || departures === undefined) return notes;
   const { rumor, control } = protocol.wireBytes(parameters);
-  const counted = rumor * sum(series.sent) + control * sum(series.requests) + sum(series.bytes);
-  if (departures.bytes < CARRIED_MIN * (1 - highestRatio(network, "lossy")) * counted) {
-    const percent = Math.round((100 * departures.bytes) / counted);
+  const modelBytes = rumor * sum(series.sent) + control * sum(series.requests) + sum(series.bytes);
+  if (departures.bytes < CARRIED_MIN * (1 - highestRatio(network, "lossy")) * modelBytes) {
+    const percent = Math.round((100 * departures.bytes) / modelBytes);
     notes.push(
       `bandwidth limits apply to only ${percent} % of the bytes: the model counts the others without sending them`,
     );

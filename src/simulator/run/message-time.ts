@@ -44,7 +44,7 @@ interface MessageVariant {
   readonly name: string;
   /** Replays all inputs of the node. */
   run(): void;
-  /** The elapsed time divided by the number of messages, so that each call of `run` is timed as one message. */
+  /** The clock that times `run`. It omits node starts and is divided by the message count, to give ms per message. */
   ownMs(): number;
 }
 
@@ -76,6 +76,7 @@ export async function recordReplay(
   file: string,
 ): Promise<{ readonly replay: Replay; readonly messages: number }> {
   const loaded = await loadProgram(file);
+  // Without `state`, each node gets its own instance, which the tape needs in order to record a single node.
   const { state: _, ...program } = loaded.program!;
   const { module } = program;
   if (isBundle(module)) throw new Error(`${file} is not a WebAssembly module`);

@@ -38,6 +38,7 @@ const OVERLAY_ROUNDS = 30;
  * @returns the total number of trials to run, including `first`
  */
 export function trialsInAll(scenario: Scenario, first: readonly TrialRecord[]): number {
+  // `spareMs` is the time budget for the additional trials.
   const { spareMs = 0, trials } = scenario;
   if (spareMs === 0 || first.length < trials) return trials;
   // Plan for one worker, so that the estimate does not depend on the worker count.
@@ -56,7 +57,9 @@ export function trialsInAll(scenario: Scenario, first: readonly TrialRecord[]): 
 export function trialsAtMost(scenario: Scenario): number {
   const { spareMs = 0, trials, protocol } = scenario;
   if (spareMs === 0) return trials;
-  return Math.max(trials, ...wantedCounts(scenario, protocol.measures === undefined));
+  // Only a plain rumor, which has no measures of its own, can die out.
+  const mayDie = protocol.measures === undefined;
+  return Math.max(trials, ...wantedCounts(scenario, mayDie));
 }
 
 /** Candidate trial counts, largest first. They ignore the verdict, because stopping at a good one would bias it. */
@@ -71,13 +74,13 @@ function costMs(
   trial: TrialRecord,
 ): number {
   const { metrics, rounds } = trial;
-  const ofRumor = plan.path === "bits" ? COST_MS.messageOfBits : COST_MS.messageOfRumor;
-  const messageMs = protocol.measures === undefined ? ofRumor : COST_MS.message;
+  const rumorMessageMs = plan.path === "bits" ? COST_MS.messageOfBits : COST_MS.messageOfRumor;
+  const messageMs = protocol.measures === undefined ? rumorMessageMs : COST_MS.message;
   const tickMs = plan.shards === 1 ? COST_MS.tickAlone : COST_MS.tickOfShard * plan.shards;
   const buildsGraphPerSeed = network.graphs !== undefined;
   const edges = network.topology.kind === "graph" ? network.topology.csr.targets.length : 0;
-  const hasViews = isOverlay(network.description["topology"] as TopologyName);
-  const overlayRounds = hasViews ? rounds + (buildsGraphPerSeed ? OVERLAY_ROUNDS : 0) : 0;
+  const hasOverlay = isOverlay(network.description["topology"] as TopologyName);
+  const overlayRounds = hasOverlay ? rounds + (buildsGraphPerSeed ? OVERLAY_ROUNDS : 0) : 0;
   return (
     COST_MS.trial +
     ((metrics["messages"] ?? 0) + (metrics["requests"] ?? 0)) * messageMs +

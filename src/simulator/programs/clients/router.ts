@@ -1,6 +1,7 @@
 /**
  * Routes the JSON lines of Maelstrom programs. A line to a node is sent as a datagram of unlimited size. A line to a
  * service loops back to its sender, so it has network latency and is counted, but partitions do not affect it.
+ * A service is a server that Maelstrom provides, such as a key-value store. A line to a client goes to the `ReplySink`.
  */
 import { isMapping } from "../../../shared/json.js";
 import { dgram } from "../../nodes/dgram.js";
@@ -27,6 +28,7 @@ export class Router {
   /** From now on, `onLine` gets the lines for the running node. */
   listen(onLine: (line: Buffer) => void): void {
     dgram.createSocket("udp4").on("message", onLine).bind(PORT.node);
+    // The service runs here, on the node that asked. Its reply is routed like any other line.
     const serve = (line: Buffer): void => {
       const { src, dest, body } = parseExact(line.toString()) as Message;
       const reply = { ...this.#services.get(dest)!(src, body), in_reply_to: body["msg_id"] };
@@ -42,8 +44,8 @@ export class Router {
     const message = this.#read(line);
     if (typeof message === "string") return this.#sink.mistake(loop.id, message, line);
     const peer = this.#nodes.get(message.dest);
-    if (peer === undefined && !this.#services.has(message.dest))
-      return this.#sink.reply(loop.id, message, line);
+    const isForClient = peer === undefined && !this.#services.has(message.dest);
+    if (isForClient) return this.#sink.reply(loop.id, message, line);
     loop.send({
       kind: PACKET.datagram,
       peer: peer ?? loop.id,

@@ -50,6 +50,7 @@ export interface ReplySink {
 
 export type Handlers = Readonly<Record<string, (request: Body) => unknown>>;
 
+/** Calls the handler for each request's type. A result becomes a "TYPE_ok" reply, and an error an "error" reply. */
 export function handlerServer(node: number, handlers: Handlers, sink: ReplySink): Deliver {
   return ({ src, dest, body }) => {
     const type = body["type"] as string;
@@ -59,6 +60,7 @@ export function handlerServer(node: number, handlers: Handlers, sink: ReplySink)
     const reply = (fields: object): void =>
       sink.reply(node, { src: dest, dest: src, body: { ...copy(fields), in_reply_to: id } });
     const succeed = (fields: unknown): void => {
+      // Only a plain object supplies reply fields. Any other result, such as the Set that `add` returns, is ignored.
       const replyFields = isMapping(fields) && !(Symbol.iterator in fields) ? fields : {};
       reply({ ...replyFields, type: `${type}_ok` });
     };

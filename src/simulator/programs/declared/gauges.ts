@@ -10,12 +10,17 @@ export function withGauges(base: Measures, gauges: DeclaredNode["gauges"]): Meas
   const baseCellCount = base.cells.length;
   const byName = <T>(valueOf: (gauge: (typeof gauges)[number], index: number) => T) =>
     Object.fromEntries(gauges.map((gauge, index) => [gauge.name, valueOf(gauge, index)]));
-  const kind = { unit: "number", signed: true, hasCurve: true, isDeclared: true } as const;
+  const gaugeTraits = { unit: "number", signed: true, hasCurve: true, isDeclared: true } as const;
   return {
     ...base,
     named: {
       ...base.named,
-      ...byName(({ meaning }) => ({ ...kind, meaning, label: meaning, says: `# ${meaning}` })),
+      ...byName(({ meaning }) => ({
+        ...gaugeTraits,
+        meaning,
+        label: meaning,
+        says: `# ${meaning}`,
+      })),
     },
     cells: [...base.cells, ...sums(gauges.map(({ name }) => name))],
     derive: (cells, first, settings) => ({

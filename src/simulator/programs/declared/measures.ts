@@ -25,6 +25,7 @@ const BREAK_MS = 924_600;
 const RUMOR_MEASURES: Measures = {
   ...COVERAGE_MEASURES,
   cells: [...COVERAGE_MEASURES.cells, ...sums([UNINFORMED])],
+  // The cells are "covered", then UNINFORMED.
   derive: ([, uninformed = 0]) => ({ [UNINFORMED]: uninformed }),
   open: (values) => values[UNINFORMED] ?? 0,
   endsWhenAnswered: true,
@@ -40,7 +41,7 @@ export function declaredProtocol(
   const conditions = Object.fromEntries(eventually.map(({ name, meaning }) => [name, { meaning }]));
   // Without properties, the engine's own counts measure a rumor.
   const isPlainRumor = spreads && always.length + eventually.length + gauges.length === 0;
-  const measures = withGauges(baseOf(spreads, declared), gauges);
+  const measures = withGauges(baseMeasures(spreads, declared), gauges);
   return {
     ...(!isPlainRumor && { measures: ofWholeCluster(withConditions(measures, conditions)) }),
     ...(spreads ? { leadMs: () => rumorAtMs } : { endless: true }),
@@ -56,7 +57,7 @@ export function declaredProtocol(
   };
 }
 
-function baseOf(spreads: boolean, { reportsMembers, workload }: DeclaredNode): Measures {
+function baseMeasures(spreads: boolean, { reportsMembers, workload }: DeclaredNode): Measures {
   if (workload !== undefined) return workloadMeasures(workload);
   if (spreads) return RUMOR_MEASURES;
   // A node that reports no members must not look like a detector without false alarms.
@@ -81,7 +82,7 @@ function answersOf(
   if (!spreads && !reportsMembers)
     return { calm: [...propertyAnswers, "bytesPerNodeSecond"], spreads: false };
   const usual: Answers = spreads ? RUMOR_ANSWERS : DETECTOR_ANSWERS;
-  // The first measure decides which models a run can be compared with.
+  // Insert the properties after the first measure, because that one decides which models a run can be compared with.
   const entries = Object.entries(usual).map(([fault, list]) => {
     const [first, ...others] = list as readonly string[];
     return [fault, [first!, ...propertyAnswers, ...others]] as const;

@@ -79,6 +79,7 @@ function startCounting(): void {
   takeBlocks();
 }
 
+/** Returns the number of block executions in the bundle since the last call, and resets V8's counters. */
 function takeBlocks(): number {
   const { result } = post<Profiler.TakePreciseCoverageReturnType>("Profiler.takePreciseCoverage");
   const functions = result.flatMap((script) => (script.url === BUNDLE_URL ? script.functions : []));
@@ -100,6 +101,7 @@ function ownerOf(
 ): Owner {
   const { functionName, url, lineNumber, columnNumber } = frame;
   if (url === BUNDLE_URL) {
+    // V8 counts lines and columns from 0. The column is then dropped from the place.
     const place = placeIn(bundle, lineNumber + 1, columnNumber + 1);
     if (place !== undefined)
       return { name: functionName || "(anonymous)", place: place.replace(/:\d+$/, "") };
@@ -111,6 +113,7 @@ function ownerOf(
 function hotFunctions({ nodes }: Profiler.Profile, bundle: NodeBundle): HotFunction[] {
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const hits = new Map<string, { name: string; place: string; count: number }>();
+  // Walk the call tree from its root. The loop also visits the entries that it appends.
   const queue = [{ node: nodes[0]!, owner: { name: "(simulator)", place: "" } }];
   for (const { node, owner: outer } of queue) {
     if (node.callFrame.functionName === "(idle)") continue;

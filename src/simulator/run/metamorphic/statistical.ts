@@ -47,27 +47,35 @@ function resolutionOf({ scenario }: Run, name: string): number {
   const { kind, tickMs, periodTicks } = scenario.clock;
   const { unit, from = "" } = measuresOf(scenario).find((each) => each.name === name)!;
   if (kind === "round" || unit !== "ms") return 0;
+  // `from` names the source of the measure. One that is counted in sampling steps is as coarse as a step.
   return from.includes("Steps") ? (tickMs * periodTicks) / stepsPerRound(kind) : tickMs;
 }
 
-/** @param errors extra tolerance, in standard errors */
-function differingMean(one: Run, other: Run, errors: number): string | undefined {
-  for (const name of mainNames(one)) {
-    const baseValues = valuesOf(one, name);
-    const changedValues = valuesOf(other, name);
+/**
+ * Describes the first main measure that differs, either in its mean or in the number of trials that have a value.
+ * @param errors extra tolerance, in standard errors
+ */
+function differingMean(baseRun: Run, changedRun: Run, errors: number): string | undefined {
+  for (const name of mainNames(baseRun)) {
+    const baseValues = valuesOf(baseRun, name);
+    const changedValues = valuesOf(changedRun, name);
     // The standard error of a difference of two counts of n trials is at most sqrt(n / 2).
     if (
       Math.abs(baseValues.length - changedValues.length) >
-      errors * Math.sqrt(one.trials.length / 2)
+      errors * Math.sqrt(baseRun.trials.length / 2)
     )
-      return `${changedValues.length} of ${other.trials.length} trials have a ${name}, not ${baseValues.length}`;
+      return `${changedValues.length} of ${changedRun.trials.length} trials have a ${name}, not ${baseValues.length}`;
     if (baseValues.length === 0 || changedValues.length === 0) continue;
-    const a = meanOf(baseValues);
-    const b = meanOf(changedValues);
-    const noise = errors === 0 ? 0 : errors * Math.hypot(a.error, b.error);
-    const tolerance = SHARE_MAX * Math.max(Math.abs(a.mean), Math.abs(b.mean));
-    if (Math.abs(a.mean - b.mean) > tolerance + resolutionOf(one, name) + noise)
-      return `the mean ${name} is ${Number(b.mean.toPrecision(3))}, not ${Number(a.mean.toPrecision(3))}`;
+    const baseEstimate = meanOf(baseValues);
+    const changedEstimate = meanOf(changedValues);
+    const noise = errors === 0 ? 0 : errors * Math.hypot(baseEstimate.error, changedEstimate.error);
+    const tolerance =
+      SHARE_MAX * Math.max(Math.abs(baseEstimate.mean), Math.abs(changedEstimate.mean));
+    if (
+      Math.abs(baseEstimate.mean - changedEstimate.mean) >
+      tolerance + resolutionOf(baseRun, name) + noise
+    )
+      return `the mean ${name} is ${Number(changedEstimate.mean.toPrecision(3))}, not ${Number(baseEstimate.mean.toPrecision(3))}`;
   }
   return undefined;
 }

@@ -85,6 +85,7 @@ export class Subject {
     this.clock = clock;
     this.seed = seed;
     this.#runAll = runAll;
+    // Unrelated to this class: a failure detector's `subjects` parameter is the number of nodes that it tracks.
     const { subjects } = protocol.parameters;
     const plain: Settings = {
       protocol: protocol.id,
@@ -121,8 +122,9 @@ export class Subject {
 
   /** Reruns `base` with a change, pinning its length and workload, which faults would otherwise increase. */
   runLike({ settings, scenario }: Run, change: Settings): Promise<Run | undefined> {
-    const count = this.protocol.timing?.work?.count;
-    const parameters = count === undefined ? {} : { [count]: scenario.parameters[count]! };
+    const workParameter = this.protocol.timing?.work?.count;
+    const parameters =
+      workParameter === undefined ? {} : { [workParameter]: scenario.parameters[workParameter]! };
     return this.run(merged(merged(settings, { parameters }), change));
   }
 }

@@ -27,7 +27,10 @@ export interface BrokenSurrounding {
 /** Runs the first trial of a scenario. */
 export type RunFirst = (scenario: Scenario) => Promise<TrialResult>;
 
+/** Runs a trial and observes each delivery. Its second argument gives the shortest allowed delay for a message size. */
 type Watch = typeof watchDeliveries;
+
+const noMinimumDelay = (): number => 0;
 
 const NODES = 24;
 const ROUNDS = 30;
@@ -146,6 +149,7 @@ class Trials {
     }));
   }
 
+  /** The cached digest (a hash of the final state) of the unchanged base scenario. */
   async plainDigest(seedOffset: number): Promise<string | undefined> {
     return (this.#digests[seedOffset] ??= (await this.with({}, seedOffset))?.result.digest);
   }
@@ -172,6 +176,7 @@ async function idleSurrounding(trials: Trials): Promise<BrokenSurrounding | unde
   return undefined;
 }
 
+/** Checks that the share of lost datagrams matches LOSS. `calm` is a trial without loss that counted its messages. */
 async function wrongLoss(
   trials: Trials,
   calm: Trial,
@@ -185,16 +190,16 @@ async function wrongLoss(
   const { sent, left } =
     datagrams + connected === messagesOf(calm.result)
       ? countedDatagrams((await trials.with(lossy))?.result)
-      : watchedDatagrams(await watch(trial.scenario, () => 0));
-  const share = 1 - left / sent;
+      : watchedDatagrams(await watch(trial.scenario, noMinimumDelay));
+  const lostShare = 1 - left / sent;
   // A message with a copy and a request counts twice, which may double the variance.
   if (
     sent === 0 ||
-    Math.abs(share - LOSS) <= ERRORS_MAX * Math.sqrt((2 * LOSS * (1 - LOSS)) / sent)
+    Math.abs(lostShare - LOSS) <= ERRORS_MAX * Math.sqrt((2 * LOSS * (1 - LOSS)) / sent)
   )
     return undefined;
   return {
-    difference: `${Math.round(100 * share)} % of the datagrams are lost, not ${100 * LOSS} %`,
+    difference: `${Math.round(100 * lostShare)} % of the datagrams are lost, not ${100 * LOSS} %`,
     settings: trial.settings,
   };
 }
@@ -221,7 +226,7 @@ async function missingDuplicates(
     environment: { duplicateRatio: DUPLICATES, duplicated: "all" },
   });
   if (trial === undefined) return undefined;
-  const { count, duplicates } = await watch(trial.scenario, () => 0);
+  const { count, duplicates } = await watch(trial.scenario, noMinimumDelay);
   if (duplicates > 0 || count < DUPLICATED_MIN) return undefined;
   const difference = `none of ${count} messages arrives twice, but ${100 * DUPLICATES} % should`;
   return { difference, settings: trial.settings };

@@ -1,4 +1,4 @@
-/** Outages, partitions and lost messages of each node in a traced trial, packed for the record. */
+/** Outages, partitions and lost messages of each node in a traced trial, packed for the run's JSON record. */
 import { deflateRawSync } from "node:zlib";
 import { CHANGES_MAX, type EnvironmentPlan } from "../../engine/environment/environment.js";
 import type { Losses } from "../../../records/run/record.js";
@@ -28,12 +28,13 @@ export function packLosses(
 ): Losses {
   // A timestamp is the round plus 2 on a round clock, and the tick plus 1 on an event clock.
   const stampOf = (tick: number): number => Math.floor(tick / roundTicks) + (time.isEvent ? 1 : 2);
-  // A partial partition cuts no node off.
+  // A partial partition blocks only the links to some `others`, so it cuts no node off.
   const fullPartitions = partitions.filter(({ others }) => others === undefined);
-  const ranges = fullPartitions.flatMap((cut) =>
-    cut.outage === undefined
-      ? [cut]
-      : rangesOf(hits!, cut.outage).map((ids) => ({ ...cut, ...ids })),
+  // A partition by role has no id range of its own. Its nodes are those with the bit of its `outage` in `hits`.
+  const ranges = fullPartitions.flatMap((partition) =>
+    partition.outage === undefined
+      ? [partition]
+      : rangesOf(hits!, partition.outage).map((ids) => ({ ...partition, ...ids })),
   );
   const cuts = ranges.map(({ first, end, from, until }) => ({
     first,
@@ -64,7 +65,7 @@ function rangesOf(hits: Uint32Array, outage: number): { first: number; end: numb
 
 /**
  * Encodes each node's up/down changes as a zero-terminated list of steps. Two changes in one step cancel out.
- * `cutNodes` counts the nodes whose list is full, and so may be truncated.
+ * `cutNodes` counts the nodes whose list is full, and so may be truncated. It has nothing to do with partitions.
  */
 function packChanges(
   changes: Uint32Array,

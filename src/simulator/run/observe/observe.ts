@@ -35,6 +35,7 @@ export function observe(scenario: Observable, executor: Traced, result: TrialRes
   const losses = keptLosses(executor);
   const { series } = result;
   // The picture continues after the last node was informed, because nodes may still go down and come back.
+  // `end` is a stamp (see raster.ts). The first stamp is 1, which does not extend the picture.
   const end = losses === undefined ? 1 : (series.time.at(-1) ?? 0) + Number(!isEvent(scenario));
   const { shape, pixels, time } = rasterize(scenario, since, end);
   const data = deflateRawSync(pixels, { level: 9 }).toString("base64");
@@ -58,6 +59,7 @@ function linksOf(
 ): Pick<Observed, "degreeHistogram" | "graph"> {
   const { topology } = scenario.network;
   if (topology.kind === "complete") return {};
+  // A node's neighbours are `targets` from `offsets[node]` up to `offsets[node + 1]`. Degrees count incoming links.
   const { offsets, targets } = topology.csr;
   const degrees = new Uint32Array(topology.nodes);
   for (let link = 0; link < targets.length; link++) degrees[targets[link]!]!++;
@@ -97,9 +99,9 @@ function hopHistogram(since: Uint32Array, hops: Uint16Array): number[] {
   const histogram: number[] = [];
   for (let node = 0; node < since.length; node++) {
     if (since[node] === 0) continue;
-    const length = hops[node]!;
-    while (histogram.length <= length) histogram.push(0);
-    histogram[length]!++;
+    const hopCount = hops[node]!;
+    while (histogram.length <= hopCount) histogram.push(0);
+    histogram[hopCount]!++;
   }
   return histogram;
 }

@@ -29,14 +29,15 @@ export function rasterize(
   since: Uint32Array,
   end = 1,
 ): Raster {
-  const last = since.reduce((max, value) => Math.max(max, value), end);
-  const stepSize = Math.max(1, Math.ceil((last - 1) / PICTURE_STEPS_MAX));
+  const lastStamp = since.reduce((max, value) => Math.max(max, value), end);
+  // Stamp 1 (the origin) is step 1. Each later step covers `stepSize` stamps, so that a step fits in a byte.
+  const stepSize = Math.max(1, Math.ceil((lastStamp - 1) / PICTURE_STEPS_MAX));
   const stepOf = (stamp: number): number =>
     stamp === 0 ? 0 : 1 + Math.ceil((stamp - 1) / stepSize);
   const isEvent = clock.kind === "event";
   const width = Math.ceil(Math.sqrt(nodes));
   const unit = isEvent ? `${stepSize * clock.tickMs} ms` : "round";
-  const steps = Math.max(1, 1 + Math.ceil((last - 1) / stepSize));
+  const steps = Math.max(1, 1 + Math.ceil((lastStamp - 1) / stepSize));
   const shape = {
     width,
     height: Math.ceil(nodes / width),
