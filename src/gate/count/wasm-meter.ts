@@ -8,11 +8,13 @@ import { KINDS, PREAMBLE, SECTIONS, type SectionKind, type WasmModule } from "..
 /** The counter of function N is exported as this prefix plus N. Imported functions do not count. */
 export const COUNTER_PREFIX = "hearsay.steps.";
 
-/** The order of sections in a module by their ids, 5.5.17. Custom sections may stand anywhere. */
+/** The order of sections in a module by their ids (WebAssembly spec, 5.5.17). Custom ones (0) are put last. */
 const ORDER = [1, 2, 3, 4, 5, 13, 6, 7, 8, 9, 12, 10, 11, 0];
 const OP = { end: 0x0b, globalGet: 0x23, globalSet: 0x24, i64Const: 0x42, i64Add: 0x7c };
 const I64 = 0x7e;
 const MUTABLE = 0x01;
+/** The `limit` of `leb128` for a number that is read as signed: the sign bit of its last byte stays clear. */
+const SIGNED_LIMIT = 64;
 /** The declaration of a global that begins as 0. */
 const COUNTER = [I64, MUTABLE, OP.i64Const, 0, OP.end];
 
@@ -22,19 +24,20 @@ const COUNTER = [I64, MUTABLE, OP.i64Const, 0, OP.end];
  */
 export function addStepCounters(
   module: WasmModule,
-  makeCustomSection: (codes: readonly number[]) => readonly [name: string, text: string],
+  makeCustomSection: (hashes: readonly number[]) => readonly [name: string, text: string],
 ): Uint8Array {
+  // A section is a vector: the number of its entries, then the entries. The counters follow all existing globals.
   const firstCounterIndex = module.imported[KINDS.global]! + module.vector("global").number();
   const parsed = module.functions.map(({ body }) => runsOf(body));
-  const bodies = module.functions.map(({ body }, place) =>
-    withLength(withCounter(body, parsed[place]!.runs, firstCounterIndex + place)),
+  const bodies = module.functions.map(({ body }, functionIndex) =>
+    withLength(withCounter(body, parsed[functionIndex]!.runs, firstCounterIndex + functionIndex)),
   );
   const globals = bodies.map(() => Uint8Array.from(COUNTER));
-  const exports = bodies.map((_, place) =>
+  const exports = bodies.map((_, functionIndex) =>
     concatBytes(
-      withLength(Buffer.from(COUNTER_PREFIX + place)),
+      withLength(Buffer.from(COUNTER_PREFIX + functionIndex)),
       [KINDS.global],
-      leb128(firstCounterIndex + place),
+      leb128(firstCounterIndex + functionIndex),
     ),
   );
   const section = (kind: SectionKind, content: Uint8Array): Uint8Array =>
@@ -44,7 +47,7 @@ export function addStepCounters(
     const count = leb128(cursor.number() + more.length);
     return section(kind, concatBytes(count, cursor.rest(), Buffer.concat(more)));
   };
-  const [name, text] = makeCustomSection(parsed.map(({ code }) => code));
+  const [name, text] = makeCustomSection(parsed.map(({ code: hash }) => hash));
   const sections = [
     ...module.sections
       .filter(({ kind }) => kind !== "global" && kind !== "export" && kind !== "code")
@@ -69,7 +72,7 @@ function withCounter(body: Uint8Array, runs: readonly Run[], global: number): Ui
   };
   for (const { at, steps } of runs) {
     copy(at);
-    out.push(OP.globalGet, ...index, OP.i64Const, ...leb128(steps, 64));
+    out.push(OP.globalGet, ...index, OP.i64Const, ...leb128(steps, SIGNED_LIMIT));
     out.push(OP.i64Add, OP.globalSet, ...index);
   }
   copy(body.length);
@@ -78,8 +81,7 @@ function withCounter(body: Uint8Array, runs: readonly Run[], global: number): Ui
 
 /**
  * Encodes LEB128.
- * @param limit the limit of the last byte; 64 leaves its sign bit clear, for a number that is read
- * as signed
+ * @param limit the last byte stays below this value
  */
 function leb128(value: number, limit = 128): number[] {
   return value < limit ? [value] : [(value & 127) | 128, ...leb128(value >>> 7, limit)];

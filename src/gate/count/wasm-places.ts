@@ -1,4 +1,7 @@
-/** Finds name, source file and line of the functions of a WebAssembly module. */
+/**
+ * Finds name, source file and line of the functions of a WebAssembly module: from a function's AssemblyScript name if
+ * it has one, otherwise from the module's source map.
+ */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { WasmModule } from "../binary/module.js";
@@ -22,7 +25,7 @@ export function wasmPlaces(
   bytes: Uint8Array,
   path: string | undefined,
 ): readonly SourceLocation[] {
-  const file = (path === undefined ? null : folder.nameOf(path)) ?? "(WebAssembly)";
+  const moduleFile = (path === undefined ? null : folder.nameOf(path)) ?? "(WebAssembly)";
   const namedFile = path?.replace(/\.wasm$|$/, ".named.wasm") ?? "";
   const names = module.names(
     existsSync(namedFile) ? new WasmModule(readFileSync(namedFile)) : undefined,
@@ -33,7 +36,7 @@ export function wasmPlaces(
     path ?? "",
   );
   const sources = new Map<string, string | null>();
-  const sourceOf = (name: string): string | null => {
+  const readCached = (name: string): string | null => {
     const source = join(folder.top, name);
     if (!sources.has(name)) {
       sources.set(name, existsSync(source) ? readFileSync(source, "utf8") : null);
@@ -42,19 +45,19 @@ export function wasmPlaces(
   };
   const compiledIn = inspection.sourceFolder;
   const searchFolders = compiledIn === null ? [folder.top] : [compiledIn, folder.top];
-  const findSource = (path: string): Source | undefined =>
+  const findSource = (sourcePath: string): Source | undefined =>
     searchFolders
-      .flatMap((start) => folder.nameOf(join(start, path)) ?? [])
-      .map((file) => ({ file, text: sourceOf(file) }))
+      .flatMap((start) => folder.nameOf(join(start, sourcePath)) ?? [])
+      .map((file) => ({ file, text: readCached(file) }))
       .find((source): source is Source => source.text !== null);
   return module.functions.map(({ body }, place) => {
     const name = names[place]!;
     const declared = findDeclaration(name.replace(/^export:/, ""), findSource);
     if (declared !== null) return declared;
-    // In a WASM source map the column is a byte offset. Use the body's last byte, which is never inlined code.
+    // A WASM source map has only line 0, whose columns are byte offsets. The body's last byte is never inlined code.
     const found =
       findInSourceMap?.(0, body.byteOffset - bytes.byteOffset + body.length - 1) ?? null;
-    return found === null ? { name, file, line: null } : { ...found, name };
+    return found === null ? { name, file: moduleFile, line: null } : { ...found, name };
   });
 }
 
@@ -70,6 +73,7 @@ function findDeclaration(
   const source = path === undefined ? undefined : findSource(`${path}.ts`);
   if (source === undefined) return null;
   const escaped = bareName!.replaceAll("$", "\\$");
+  // Matches `function NAME`, or the first line of a method: `NAME(...) {`.
   const pattern = new RegExp(`function\\s+${escaped}\\b|^[\\w\\s]*\\b${escaped}[(<].*\\{\\s*$`);
   const line = source.text.split("\n").findIndex((text) => pattern.test(text));
   return { name: qualifiedName!, file: source.file, line: line < 0 ? null : line + 1 };

@@ -10,6 +10,7 @@ import { sumCounts, stepsOf, type Counts } from "./messages.js";
 import { isHarness, post } from "./scripts.js";
 import { ThreadCounter } from "./thread.js";
 
+/** Names the broadcast channel, the environment data for workers, and the global function that a poll calls. */
 const NAME = "hearsay.count";
 const POLL_SCRIPT = `globalThis[Symbol.for("${NAME}")]?.()\n//# sourceURL=hearsay:question`;
 /** A worker may still be running after it has replied, so it is polled until it is idle, at most this many times. */
@@ -20,6 +21,7 @@ interface Report {
   readonly threadId: number;
   /** Null in the messages with which the parent thread announces a worker or its end. */
   readonly counts: Counts | null;
+  /** Whether the worker is ending, so that no more reports will follow. */
   readonly isLast: boolean;
 }
 
@@ -30,6 +32,7 @@ function openChannel(): threads.BroadcastChannel {
 /**
  * Patches `Worker`, so that every worker that this thread starts counts its steps.
  * @param entry path of a module that calls `countWorker`
+ * @param beforeEnd awaited before `terminate()` stops a worker, while its counts can still be collected
  */
 function countInWorkers(entry: string, beforeEnd: () => Promise<void>): void {
   const channel = openChannel();
@@ -80,8 +83,11 @@ export class WorkerCounts {
   readonly #running = new Set<number>();
   /** Workers that have not answered the current poll. */
   #waiting = new Set<number>();
+  /** The counts that were reported since the last `take`. */
   #counts: Counts[] = [];
+  /** Whether a polled worker has exited or timed out without an answer. */
   #hasLostWorker = false;
+  /** The end of the queue of `#collect` calls, which run one at a time. */
   #lastCollection: Promise<void> = Promise.resolve();
 
   constructor(counter: ThreadCounter, root: string, entry: string) {
@@ -106,17 +112,23 @@ export class WorkerCounts {
     if (this.#hasLostWorker)
       this.#counter.files.miss("has a worker thread that reported no counts");
     const counts = sumCounts(this.#counts);
+    // Reset the steps, but carry the files over to the next call.
     this.#counts = [{ ...counts, functions: [], uncounted: null }];
     return counts;
   }
 
+  /** Polls the running workers until they report no new steps. */
   #collect(): Promise<void> {
     return (this.#lastCollection = this.#lastCollection.then(async () => {
       this.#receive();
       for (let polls = 0; polls < POLLS_MAX && this.#running.size > 0; polls++) {
-        const known = this.#counts.length;
+        const countsBeforePoll = this.#counts.length;
         await this.#pollAll();
-        if (polls > 0 && this.#counts.slice(known).every((counts) => stepsOf(counts) === 0)) return;
+        if (
+          polls > 0 &&
+          this.#counts.slice(countsBeforePoll).every((counts) => stepsOf(counts) === 0)
+        )
+          return;
       }
     }));
   }

@@ -7,7 +7,7 @@ import type { Observed } from "./doctor.js";
 
 const WATCH_MS = 500;
 const CLOCK_READINGS = 1024;
-/** Positions in the result of `jiffiesOf`. */
+/** Positions in the result of `jiffiesOf`: the CPU time of the machine by kind, in kernel ticks (jiffies). */
 const JIFFIES = { idle: 3, iowait: 4, steal: 7 };
 
 /** @param root the package's folder. The call takes half a second. */
@@ -62,9 +62,9 @@ function clockOf(now: () => number): Observed["clock"] {
   const readings = Float64Array.from({ length: CLOCK_READINGS + 1 }, () => now());
   const steps = Array.from({ length: CLOCK_READINGS }, (_, i) => readings[i + 1]! - readings[i]!);
   const positiveSteps = steps.filter((step) => step > 0);
-  const stepMs =
-    positiveSteps.length === 0 ? readings.at(-1)! - readings[0]! : Math.min(...positiveSteps);
   const spanMs = readings.at(-1)! - readings[0]!;
+  const stepMs = positiveSteps.length === 0 ? spanMs : Math.min(...positiveSteps);
+  // The median ignores interruptions, but is 0 for a coarse clock. Then the mean is used.
   const costMs = Math.min(median(steps) || Infinity, spanMs / CLOCK_READINGS);
   return { stepNs: stepMs * 1e6, costNs: costMs * 1e6 };
 }

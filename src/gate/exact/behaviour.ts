@@ -1,7 +1,9 @@
 /**
  * Compares the behaviour of protocols, apart from their speed: rounds, messages, bytes and the digest of one small
  * trial of each, with a fixed seed. These values are exact, so any difference between base and head is a change of
- * behaviour. Each built folder is asked through its own command line, so base and head need not share code.
+ * behaviour. Changed protocols are then run with many seeds, to estimate the size of the change.
+ * A hearsay checkout is run through its own command line, so base and head need not share code. A user's protocols are
+ * run by this package.
  */
 import { execFile } from "node:child_process";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
@@ -97,7 +99,7 @@ interface RunOutput {
   }[];
 }
 
-/** Whose protocols are compared: those built into a hearsay checkout, or those in a user's repository. */
+/** Whose protocols are compared: those built into a hearsay checkout, or a user's own (see `ownProtocols`). */
 type Owner = "ours" | "a user's";
 
 /**
@@ -116,11 +118,11 @@ export function ownProtocols(root: string): readonly string[] {
   const folders = found("**/protocol.ts")
     .map((file) => dirname(file))
     .filter((folder) => existsSync(join(root, folder, "steps.ts")));
-  return [...folders, ...found("**/*.wasm").filter((file) => isNode(join(root, file)))];
+  return [...folders, ...found("**/*.wasm").filter((file) => isNodeProgram(join(root, file)))];
 }
 
 /** Whether a WASM module is a node program, which is the case if it imports hearsay's host functions. */
-function isNode(file: string): boolean {
+function isNodeProgram(file: string): boolean {
   try {
     const module = new WebAssembly.Module(readFileSync(file));
     return WebAssembly.Module.imports(module).some(({ module: from }) => /^hearsay_\d/.test(from));
@@ -159,6 +161,7 @@ export async function behaviourRows(
     );
   const [baseSeeds, headSeeds] = await Promise.all([runAllSeeds(base), runAllSeeds(head)]);
   // A head whose command line fails must not look like an unchanged head.
+  // The placeholder name gives its failure a row.
   if (headSide.failure !== null && names.size === 0) names.add("none");
   return [...names].flatMap((name) => {
     const seeds = [baseSeeds, headSeeds].map(({ found }) => found.get(name) ?? []);
@@ -166,6 +169,10 @@ export async function behaviourRows(
   });
 }
 
+/**
+ * Runs protocols of one side, with one seed per trial.
+ * @param choose returns the protocols to run, given the path of the command line's entry
+ */
 async function runBehaviours(
   { root, owner, ask }: { readonly root: string; readonly owner: Owner; readonly ask: Ask },
   trials: number,
@@ -273,23 +280,23 @@ function rowsOf(
   baseSeeds: readonly Behaviour[],
   headSeeds: readonly Behaviour[],
 ): readonly TimingRow[] {
-  const before = baseSide.found.get(name)?.[0];
+  const base = baseSide.found.get(name)?.[0];
   const head = headSide.found.get(name)?.[0];
-  const hasSameDigestKind = !before || !head || before.digestKind === head.digestKind;
-  const metrics = Object.keys(before?.values ?? head?.values ?? UNITS);
+  const hasSameDigestKind = !base || !head || base.digestKind === head.digestKind;
+  const metrics = Object.keys(base?.values ?? head?.values ?? UNITS);
   return metrics.map((metric): TimingRow => {
     const isDigest = metric === "digest";
     // When the digests of base and head cover different data, they are not compared.
-    const base = isDigest && !hasSameDigestKind ? undefined : before;
-    const status = statusOf(base, head, headSide.failure);
-    const baseValue = base?.values[metric] ?? null;
+    const comparableBase = isDigest && !hasSameDigestKind ? undefined : base;
+    const status = statusOf(comparableBase, head, headSide.failure);
+    const baseValue = comparableBase?.values[metric] ?? null;
     const headValue = head?.values[metric] ?? null;
-    const bare = {
+    const rowWithoutVerdict = {
       id: `${BEHAVIOUR_PREFIX}${name}`,
       metric,
       size: NODES,
       status,
-      unit: isDigest ? digestUnit(head ?? base) : ALL_UNITS[metric]!,
+      unit: isDigest ? digestUnit(head ?? comparableBase) : ALL_UNITS[metric]!,
       note:
         status === "failed"
           ? headSide.failure
@@ -298,15 +305,16 @@ function rowsOf(
             : null,
       scope: "end-to-end" as const,
       kind: "exact" as const,
-      digests: { base: (hasSameDigestKind && before?.digest) || null, head: head?.digest ?? null },
+      digests: { base: (hasSameDigestKind && base?.digest) || null, head: head?.digest ?? null },
       blockCalls: 0,
       overhead: null,
       halving: null,
-      rounds: isDigest ? [] : pairsOf(baseSeeds, headSeeds, metric),
+      rounds: isDigest ? [] : measuredRoundsOf(baseSeeds, headSeeds, metric),
       exact: baseValue === null || headValue === null ? null : { base: baseValue, head: headValue },
     };
+    // A placeholder for `plainVerdict`. The floor is 0, because any change of an exact value counts.
     const verdict = { floor: 0 } as TimingRow["verdict"];
-    return { ...bare, verdict: plainVerdict({ ...bare, verdict }) };
+    return { ...rowWithoutVerdict, verdict: plainVerdict({ ...rowWithoutVerdict, verdict }) };
   });
 }
 
@@ -334,8 +342,11 @@ function digestUnit(behaviour: Behaviour | undefined): string {
   return kind === undefined ? UNITS.digest : `${UNITS.digest} of ${kind}`;
 }
 
-/** One round per seed. Empty if either side lacks a trial or has a value that is not positive. */
-function pairsOf(
+/**
+ * One round of measurement (not of the protocol) per seed. Empty if either side lacks a trial or has a value that is
+ * not positive.
+ */
+function measuredRoundsOf(
   baseSeeds: readonly Behaviour[],
   headSeeds: readonly Behaviour[],
   metric: string,

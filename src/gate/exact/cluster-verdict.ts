@@ -30,12 +30,14 @@ export function compareSeeds(pairs: readonly Pair[], floor: number): Compared {
   const base = mean(complete, (pair) => pair[0]);
   const head = mean(complete, (pair) => pair[1]);
   const exact = complete.length === 0 ? null : { base, head };
-  const bare = { note, delta: null, ci95: null, rounds: pairs.length };
-  const byEvents = stateOfEvents(pairs);
-  if (byEvents !== undefined) return { exact, verdict: { ...bare, state: byEvents } };
-  if (complete.length < 2) return { exact, verdict: { ...bare, state: "inconclusive" } };
+  const verdictDefaults = { note, delta: null, ci95: null, rounds: pairs.length };
+  const signTestState = stateOfEvents(pairs);
+  if (signTestState !== undefined)
+    return { exact, verdict: { ...verdictDefaults, state: signTestState } };
+  if (complete.length < 2) return { exact, verdict: { ...verdictDefaults, state: "inconclusive" } };
   if (pairs.every(([before, after]) => before === after))
-    return { exact, verdict: { ...bare, delta: 0, state: "same" } };
+    return { exact, verdict: { ...verdictDefaults, delta: 0, state: "same" } };
+  // A paired t interval for the mean change.
   const change = head - base;
   const variance = sum(complete, ([a, b]) => (b - a - change) ** 2) / (complete.length - 1);
   const intervalAt = (level: number): [number, number] => {
@@ -44,22 +46,27 @@ export function compareSeeds(pairs: readonly Pair[], floor: number): Compared {
     return [change - margin, change + margin];
   };
   const state = stateOfChange(intervalAt(LEVEL), floor * base);
+  // A verdict reports the change and its 95 % interval as ln(head / base), which needs positive values.
   const [delta = null, low = null, high = null] = [change, ...intervalAt(0.025)].map((each) =>
     base > 0 && each > -base ? Math.log1p(each / base) : null,
   );
   // The means exclude seeds that never reach the event, so a head with more such seeds cannot pass.
   const cannotPass = headMisses > baseMisses && state !== "regressed";
   const ci95: [number, number] | null = low === null || high === null ? null : [low, high];
-  return { exact, verdict: { ...bare, delta, ci95, state: cannotPass ? "inconclusive" : state } };
+  return {
+    exact,
+    verdict: { ...verdictDefaults, delta, ci95, state: cannotPass ? "inconclusive" : state },
+  };
 }
 
+/** Both the interval and the floor are absolute here: in the measure's unit. */
 function stateOfChange([low, high]: readonly [number, number], floor: number): Verdict["state"] {
   if (low > floor) return "regressed";
   if (high < -floor) return "improved";
   return high <= floor ? "equivalent" : "inconclusive";
 }
 
-/** The sign test on the seeds in which only one side reaches the event. */
+/** The sign test on the seeds in which only one side reaches the event. Undefined if it is not significant. */
 function stateOfEvents(pairs: readonly Pair[]): "regressed" | "improved" | undefined {
   const worse = pairs.filter(([base, head]) => base !== null && head === null).length;
   const better = pairs.filter(([base, head]) => base === null && head !== null).length;

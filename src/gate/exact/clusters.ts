@@ -24,11 +24,14 @@ const LOOKS = [8, 24] as const;
 /** A smaller change of a cluster's cost is seldom intended, or worth a failed job. */
 const FLOOR_MIN = 0.05;
 const OUTPUT_BYTES_MAX = 2 ** 28;
-/** Some changes show only with loss and a crash. Node 0 stays up, because the others often join through it. */
+/**
+ * Some changes show only with loss and a crash. Node 1 crashes: for good if the cluster has a failure detector,
+ * otherwise for five seconds. Node 0 stays up, because the others often join through it.
+ */
 const CRASH = { withDetector: "1@20s", withoutDetector: "1@10s..15s" } as const;
 const LOSS = ["--loss", "0.01"];
 const LATENCY = ["--latency", "uniform:5:50"];
-/** The cost measures to compare. Time measures come from the scenario's `answer`. */
+/** The cost measures to compare. Time measures come from the scenario's `answer`, its list of headline measures. */
 const COSTS = [
   "messagesPerNode",
   "bytesPerNode",
@@ -96,15 +99,17 @@ type Run = (side: keyof Roots, flags: readonly string[]) => Promise<RunRecord>;
 
 /** One row for each measure; one row in all when a side lacks the file or fails. */
 export async function clusterRows(roots: Roots, plan: ClusterPlan): Promise<readonly TimingRow[]> {
-  const lacking = (["head", "base"] as const).find(
+  const sideWithoutFile = (["head", "base"] as const).find(
     (side) => !existsSync(join(roots[side], plan.file)),
   );
-  if (lacking === "head") return [emptyClusterRow(plan, "missing-head", "only the base has it")];
+  if (sideWithoutFile === "head")
+    return [emptyClusterRow(plan, "missing-head", "only the base has it")];
   const out = await mkdtemp(join(tmpdir(), `hearsay-cluster-${process.pid}-`));
   const run: Run = (side, flags) => runFile(roots[side], plan, [...flags, "--out", out]);
-  let rows = [undecidedRow(plan)];
+  // The result in case the run is aborted. Each finished look replaces it.
+  let rows = [outOfBudgetRow(plan)];
   try {
-    return await compareSides(run, plan, lacking === undefined, (soFar) => (rows = soFar));
+    return await compareSides(run, plan, sideWithoutFile === undefined, (soFar) => (rows = soFar));
   } catch (error) {
     if (plan.signal.aborted) return rows;
     return [emptyClusterRow(plan, "failed", (error as Error).message)];
@@ -122,7 +127,8 @@ async function compareSides(
 ): Promise<TimingRow[]> {
   // A run of one round, only to learn which measures the cluster has.
   const { measures = {} } = await run("head", ["--trials", "1", "--max-rounds", "1"]);
-  const crash = "falseAlarmsPerNodeHour" in measures ? CRASH.withDetector : CRASH.withoutDetector;
+  const hasFailureDetector = "falseAlarmsPerNodeHour" in measures;
+  const crash = hasFailureDetector ? CRASH.withDetector : CRASH.withoutDetector;
   // Few workload programs survive a crash, and many cannot handle packet loss. Faults are left to `hearsay hunt`.
   const faults = runsWorkload(measures) ? [] : [...LOSS, "--crash", crash];
   const runs: Record<keyof Roots, RunRecord[]> = { base: [], head: [] };
@@ -206,6 +212,7 @@ async function runFile(
   }
 }
 
+/** One value per trial: null if the timed event never happened, undefined if the trial lacks this measure. */
 function valuesOf(records: readonly RunRecord[], name: string): (number | null | undefined)[] {
   return records.flatMap(({ arms }) => arms[0]!.trials.map(({ metrics }) => metrics[name]));
 }
@@ -239,14 +246,14 @@ function rowsOf({ base, head }: Record<keyof Roots, RunRecord[]>, plan: ClusterP
     if (before.includes(undefined))
       return { ...emptyClusterRow(plan, "missing-base", "only the head has it"), ...fields };
     const pairs = before.map((value, seed): Pair => [value ?? null, after[seed] ?? null]);
-    const isBound = lacksProbes && metric.startsWith("stableMs");
-    const row = emptyClusterRow(plan, "measured", isBound ? WITHOUT_PROBES : null);
+    const isLowerBound = lacksProbes && metric.startsWith("stableMs");
+    const row = emptyClusterRow(plan, "measured", isLowerBound ? WITHOUT_PROBES : null);
     const { exact, verdict } = compareSeeds(pairs, row.verdict.floor);
     return { ...row, ...fields, exact, verdict: { ...row.verdict, ...verdict } };
   });
 }
 
-function undecidedRow(plan: ClusterPlan): TimingRow {
+function outOfBudgetRow(plan: ClusterPlan): TimingRow {
   const row = emptyClusterRow(plan, "measured", "the budget ran out before it was compared");
   return { ...row, verdict: { ...row.verdict, state: "inconclusive" } };
 }

@@ -1,6 +1,6 @@
 /**
  * Compares the sizes of built files: raw, gzip and brotli bytes, and for a WebAssembly module the sections and
- * functions that changed. Sizes are exact, so one look at the files is enough.
+ * functions that changed. Sizes are exact, so each file is measured only once.
  */
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
@@ -54,14 +54,14 @@ export async function sizeRows(
   { files, limit, part }: SizePlan,
 ): Promise<readonly TimingRow[]> {
   const rows: TimingRow[] = [];
-  const compressed: Compressed = new Map();
+  const cache: CompressedSizeCache = new Map();
   for (const pattern of new Set(files)) {
     if (isAbsolute(pattern)) {
       throw new InputError(`--size must be a relative path, got ${shown(pattern)}`);
     }
     const id = `${SIZE_PREFIX}${pattern}`;
     if (!id.includes(part)) continue;
-    const sides = [base, head].map((root) => readSizes(root, pattern, compressed));
+    const sides = [base, head].map((root) => readSizes(root, pattern, cache));
     const [before = null, after = null] = await Promise.all(sides);
     if (before === null && after === null) {
       throw new InputError(`--size ${shown(pattern)} matches no built file`);
@@ -69,7 +69,8 @@ export async function sizeRows(
     for (const [metric, key] of METRICS) {
       rows.push(sizeRow(id, metric, before?.[key] ?? null, after?.[key] ?? null, limit));
     }
-    if (before?.module && after?.module) rows.push(...movedRows(id, before.module, after.module));
+    if (before?.module && after?.module)
+      rows.push(...changedPartRows(id, before.module, after.module));
   }
   return rows;
 }
@@ -83,7 +84,7 @@ const METRICS = [
 export const SIZE_METRICS: readonly string[] = METRICS.map(([metric]) => metric);
 
 /** Compressed sizes (gzip, brotli) by content, because most files are the same on both sides. */
-type Compressed = Map<string, Promise<readonly [gzip: number, brotli: number]>>;
+type CompressedSizeCache = Map<string, Promise<readonly [gzip: number, brotli: number]>>;
 
 async function compress(bytes: Buffer): Promise<readonly [number, number]> {
   const packed = [promisify(gzip)(bytes, { level: 9 }), promisify(brotliCompress)(bytes)] as const;
@@ -95,7 +96,7 @@ async function compress(bytes: Buffer): Promise<readonly [number, number]> {
 async function readSizes(
   root: string,
   pattern: string,
-  compressed: Compressed,
+  cache: CompressedSizeCache,
 ): Promise<Sizes | null> {
   const found = globSync(pattern, { cwd: root, exclude: ["**/node_modules/**"] })
     .map((name) => join(root, name))
@@ -107,8 +108,8 @@ async function readSizes(
   const contents = [...withImports(found)].map((file) => readFileSync(file));
   const sizes = contents.map((bytes) => {
     const key = sha256(bytes);
-    const known = compressed.get(key) ?? compress(bytes);
-    compressed.set(key, known);
+    const known = cache.get(key) ?? compress(bytes);
+    cache.set(key, known);
     return known;
   });
   const packed = await Promise.all(sizes);
@@ -124,6 +125,7 @@ async function readSizes(
  * measured only as a whole.
  */
 function moduleOf(pattern: string, file: string): ModuleSize | null {
+  // A copy of the module that still has its function names.
   const named = file.replace(/\.wasm$/, ".named.wasm");
   const withNames = existsSync(named) ? readFileSync(named) : undefined;
   try {
@@ -152,12 +154,12 @@ function withImports(files: readonly string[]): ReadonlySet<string> {
 /**
  * Rows for the sections and functions whose size changed. The size limit does not apply to them.
  */
-function movedRows(id: string, before: ModuleSize, after: ModuleSize): readonly TimingRow[] {
+function changedPartRows(id: string, before: ModuleSize, after: ModuleSize): readonly TimingRow[] {
   const sections = (module: ModuleSize): ReadonlyMap<string, number> =>
     new Map(module.sections.map(({ name, bytes }) => [name, bytes]));
   const baseSections = sections(before);
   const headSections = sections(after);
-  const moved = [...new Set([...baseSections.keys(), ...headSections.keys()])]
+  const changedSections = [...new Set([...baseSections.keys(), ...headSections.keys()])]
     .map((name) => ({
       name,
       before: baseSections.get(name) ?? 0,
@@ -165,7 +167,9 @@ function movedRows(id: string, before: ModuleSize, after: ModuleSize): readonly 
     }))
     .filter((section) => section.before !== section.after);
   return [
-    ...moved.map((one) => sizeRow(id, `section ${one.name}`, one.before, one.after, null)),
+    ...changedSections.map((one) =>
+      sizeRow(id, `section ${one.name}`, one.before, one.after, null),
+    ),
     ...moversOf(before, after)
       .slice(0, FUNCTIONS_MAX)
       .map((one) => sizeRow(id, `function ${one.name}`, one.before, one.after, null)),
@@ -189,7 +193,7 @@ function sizeRow(
     status,
     exact: isOnBoth ? { base, head } : null,
     verdict: {
-      ...(isOnBoth ? judged(base, head, limit) : { state: "inconclusive", note: null }),
+      ...(isOnBoth ? judgeSizeChange(base, head, limit) : { state: "inconclusive", note: null }),
       delta: isOnBoth && base > 0 && head > 0 ? Math.log(head / base) : null,
       standardError: null,
       ci95: null,
@@ -204,7 +208,7 @@ function sizeRow(
   };
 }
 
-function judged(
+function judgeSizeChange(
   base: number,
   head: number,
   limit: number | null,

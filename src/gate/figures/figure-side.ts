@@ -20,12 +20,15 @@ export interface HeldVariant {
   /** A new loop, whose call site has not seen any function. */
   readonly newLoop: () => Loop;
   readonly sizes: readonly number[];
+  /** The size at which the benchmark is normally timed. */
   readonly headlineSize: number;
   /** The same variant at another size. */
   readonly at: (size: number) => Promise<SizedVariant>;
 }
 
+/** The number of blocks (batches of calls) over which CPU and heap usage are averaged. */
 const USAGE_BLOCKS = 24;
+/** The number of sizes at which growth is timed. */
 const SIZES = 5;
 /** Each size is timed in BLOCKS blocks of at least BLOCK_MS, after a warm-up of WARM_UP_MS. */
 const BLOCKS = 5;
@@ -38,7 +41,7 @@ export class FigureSide {
   readonly #clock: Clock;
   readonly #latencies = new LatencyHistogram();
   readonly #usageLoop: Loop;
-  #sized: readonly Sized[] | undefined;
+  #sizeTimers: readonly SizeTimer[] | undefined;
 
   constructor(variant: HeldVariant, clock = PROCESS_CLOCK) {
     this.#clock = clock;
@@ -55,7 +58,10 @@ export class FigureSide {
     return { latencies: { messages, p50: p50!, p90: p90!, p99: p99! } };
   }
 
-  /** V8 counts allocations in steps of about 256 KiB, so many blocks together are more exact. */
+  /**
+   * Measures CPU time and allocated bytes per call. V8 counts allocations in steps of about 256 KiB, so they are read
+   * once for all blocks.
+   */
   #usage(calls: number): NonNullable<FigureReply["usage"]> {
     const { run } = this.#variant;
     const cpuNs: number[] = [];
@@ -71,17 +77,17 @@ export class FigureSide {
   }
 
   async #growth(): Promise<readonly SizedTime[] | null> {
-    if (this.#sized === undefined) {
-      const sized: Sized[] = [];
+    if (this.#sizeTimers === undefined) {
+      const sized: SizeTimer[] = [];
       for (const size of growthSizes(this.#variant)) {
         sized.push(
-          sizedOf(size, await this.#variant.at(size), this.#variant.newLoop(), this.#clock),
+          createSizeTimer(size, await this.#variant.at(size), this.#variant.newLoop(), this.#clock),
         );
       }
-      this.#sized = sized;
+      this.#sizeTimers = sized;
     }
-    if (this.#sized.length === 0) return null;
-    return this.#sized.map(({ size, digest, block }) => {
+    if (this.#sizeTimers.length === 0) return null;
+    return this.#sizeTimers.map(({ size, digest, block }) => {
       return { size, digest, ns: median(Array.from({ length: BLOCKS }, block)) };
     });
   }
@@ -102,14 +108,20 @@ export function growthSizes({
   return Array.from({ length: SIZES }, (_, index) => first * factor ** index);
 }
 
-interface Sized {
+interface SizeTimer {
   readonly size: number;
   readonly digest: string | null;
   /** Times one block, and returns the nanoseconds per call. */
   readonly block: () => number;
 }
 
-function sizedOf(size: number, { run, digest }: SizedVariant, loop: Loop, { now }: Clock): Sized {
+/** Finds the number of calls that fill a block at this size, and warms the variant up. */
+function createSizeTimer(
+  size: number,
+  { run, digest }: SizedVariant,
+  loop: Loop,
+  { now }: Clock,
+): SizeTimer {
   const msOf = (calls: number): number => {
     const start = now();
     loop(run, calls);

@@ -37,8 +37,8 @@ interface FigureKind {
 /** Messages come at half the rate that the slower side can serve. */
 const LOAD = 0.5;
 /**
- * A stream lasts at least `min`. It continues until it has enough messages, but no longer than
- * `max`.
+ * A stream is the series of messages (one call each) whose latencies are measured. It lasts at least STREAM_MS.min, and
+ * continues until it has STREAM_MESSAGES.min messages. It ends early at either `max`.
  */
 const STREAM_MS = { min: 100, max: 1000 };
 const STREAM_MESSAGES = { min: 1000, max: 1_000_000 };
@@ -77,9 +77,9 @@ export const FIGURES: Readonly<Record<FigureName, FigureKind>> = {
     request: ({ callNs }) => ({ figure: "tails", stream: streamOf(callNs) }),
     values: (replies) => {
       const { messages, p50, p90, p99 } = replies.at(-1)!.latencies!;
-      const knownTail = (value: number, above: number): number | null =>
-        messages * above >= ABOVE_MIN && value > 0 ? value : null;
-      return [knownTail(p50, 0.5), knownTail(p90, 0.1), knownTail(p99, 0.01)];
+      const ifEnoughMessages = (value: number, shareAbove: number): number | null =>
+        messages * shareAbove >= ABOVE_MIN && value > 0 ? value : null;
+      return [ifEnoughMessages(p50, 0.5), ifEnoughMessages(p90, 0.1), ifEnoughMessages(p99, 0.01)];
     },
   },
   growth: {
@@ -104,9 +104,9 @@ const HEAP_SEEN_BYTES = 2 ** 15;
 
 export function streamOf(callNs: number): Stream {
   const gapNs = callNs / LOAD;
-  const fitting = (ms: number): number => Math.floor((ms * 1e6) / gapNs);
-  const wanted = Math.max(STREAM_MESSAGES.min, fitting(STREAM_MS.min));
-  const messages = Math.min(wanted, Math.max(1, fitting(STREAM_MS.max)), STREAM_MESSAGES.max);
+  const messagesIn = (ms: number): number => Math.floor((ms * 1e6) / gapNs);
+  const wanted = Math.max(STREAM_MESSAGES.min, messagesIn(STREAM_MS.min));
+  const messages = Math.min(wanted, Math.max(1, messagesIn(STREAM_MS.max)), STREAM_MESSAGES.max);
   return { messages, gapNs };
 }
 
@@ -119,7 +119,7 @@ export function exponentOf(times: readonly Pick<SizedTime, "size" | "ns">[]): nu
   return line!.slope;
 }
 
-/** One value per side. */
+/** The values of base and head, by metric. */
 export type FigureValues = Readonly<
   Record<string, { readonly base: number; readonly head: number }>
 >;
@@ -161,9 +161,9 @@ export async function measureFigures(
 
 /** Throws if base and head give different results at any size of a growth measurement. */
 function checkDigests(replies: Readonly<Record<"base" | "head", readonly FigureReply[]>>): void {
-  const digests = ({ growth }: FigureReply): readonly SizedTime[] => growth ?? [];
-  const heads = digests(replies.head[0]!);
-  for (const [place, { size, digest }] of digests(replies.base[0]!).entries()) {
+  const timesOf = ({ growth }: FigureReply): readonly SizedTime[] => growth ?? [];
+  const heads = timesOf(replies.head[0]!);
+  for (const [place, { size, digest }] of timesOf(replies.base[0]!).entries()) {
     const other = heads[place];
     if (other?.size === size && other.digest !== digest) {
       throw new Error(`results differ at size ${size}: ${digest} and ${other.digest}`);
@@ -183,14 +183,16 @@ export function figureCount(names: readonly FigureName[]): number {
 export function figureOfRow(
   name: string,
 ): { readonly id: string; readonly also: FigureName } | null {
-  const at = name.lastIndexOf(" ");
+  const lastSpace = name.lastIndexOf(" ");
   const found = (Object.keys(FIGURES) as FigureName[]).find((also) =>
-    FIGURES[also].metrics.some(({ metric }) => metric === name.slice(at + 1)),
+    FIGURES[also].metrics.some(({ metric }) => metric === name.slice(lastSpace + 1)),
   );
-  return found === undefined || at < 1 ? null : { id: name.slice(0, at), also: found };
+  return found === undefined || lastSpace < 1
+    ? null
+    : { id: name.slice(0, lastSpace), also: found };
 }
 
-/** Rows of the figures of a target, before its first round. */
+/** Rows of the figures of a target (a compared benchmark), before its first round. `row` is the target's timing row. */
 export function figureRows(
   row: TimingRow,
   names: readonly FigureName[],
@@ -205,7 +207,7 @@ export function figureRows(
   );
 }
 
-/** Adds one round to the figures' rows. The target's own row already contains it. */
+/** Adds one round to the figures' rows. The second parameter is the target's timing row, which already has it. */
 export function withFigures(
   rows: readonly TimingRow[],
   { status, size, note, blockCalls, digests, rounds }: TimingRow,
@@ -214,10 +216,10 @@ export function withFigures(
   const round = rounds.at(-1);
   return rows.map((row) => {
     const value = values[row.metric];
-    const known = { ...row, status, size, blockCalls, digests, note };
-    if (round === undefined || status !== "measured") return known;
-    if (value === undefined) return { ...known, note: missingValueNote(row.metric) };
-    return { ...known, rounds: [...row.rounds, valueRound(round, value)] };
+    const updated = { ...row, status, size, blockCalls, digests, note };
+    if (round === undefined || status !== "measured") return updated;
+    if (value === undefined) return { ...updated, note: missingValueNote(row.metric) };
+    return { ...updated, rounds: [...row.rounds, valueRound(round, value)] };
   });
 }
 

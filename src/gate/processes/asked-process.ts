@@ -40,7 +40,9 @@ export function forkChild(
 
 export class AskedProcess<Request extends object, Reply extends { readonly failure?: string }> {
   readonly #child: ChildProcess;
+  /** The reply to the request that is under way. */
   #waiting: PromiseWithResolvers<Reply> | undefined;
+  /** Why the process ended. Every later request rejects with it. */
   #failure: Error | undefined;
 
   constructor(child: ChildProcess) {

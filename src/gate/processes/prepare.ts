@@ -16,6 +16,7 @@ export interface Compared extends Pick<TimingRow, "digests" | "size" | "tasks"> 
   readonly calls: number;
 }
 
+/** @param compares whether to compare in depth: the results of many calls of a task, or the states of kernels */
 export async function prepareBoth(
   sides: Children,
   pair: Pair,
@@ -40,6 +41,7 @@ export async function prepareBoth(
   };
   if (base.missing) return mismatched("missing-base", "the base does not declare it");
   if (head.missing) return mismatched("missing-head", "the head does not declare it");
+  // A kernel, canary or node program has a single digest.
   if (tasks === undefined) {
     if (digests.base !== digests.head || base.size !== head.size)
       return mismatched("incorrect", `results differ: ${digests.base} and ${digests.head}`);
@@ -50,15 +52,16 @@ export async function prepareBoth(
     }
     return { ...found, mismatch: null };
   }
-  const isSame = pair.base.variant === pair.head.variant;
+  // A task of a user's suite has one digest per call.
+  const isSameVariant = pair.base.variant === pair.head.variant;
   const resultsOf = (side: Child, name: string, reply: Reply): SideResults => ({
     name,
     digests: reply.digests ?? [],
     show: async (call) => (await side.ask({ ask: "result", call })).result!,
   });
   const difference = await findDifference(
-    resultsOf(sides.base, isSame ? "the base" : pair.base.variant, base),
-    resultsOf(sides.head, isSame ? "the head" : pair.head.variant, head),
+    resultsOf(sides.base, isSameVariant ? "the base" : pair.base.variant, base),
+    resultsOf(sides.head, isSameVariant ? "the head" : pair.head.variant, head),
   );
   if (difference === null) return { ...found, mismatch: null };
   return { ...mismatched("incorrect", difference.note), digests: difference.digests };

@@ -16,15 +16,16 @@ interface ActiveVariant extends OpenVariant {
 export class VariantServer {
   readonly #clock: Clock;
   readonly #open: typeof openVariant;
-  readonly #log = new CollectionLog();
+  readonly #gcLog = new CollectionLog();
   readonly #trials = new TrialSide();
-  #held: ActiveVariant | undefined;
+  #active: ActiveVariant | undefined;
 
   constructor(clock = PROCESS_CLOCK, open = openVariant) {
     this.#clock = clock;
     this.#open = open;
   }
 
+  /** A request also carries the `SuiteLoader` fields, so some calls below pass it twice: as source and as loader. */
   async answer(request: Request & SuiteLoader): Promise<Reply> {
     if (request.ask === "benches") {
       return { listing: await (await import("../suites/file.js")).listSuite(request, request) };
@@ -37,8 +38,8 @@ export class VariantServer {
     }
     if (request.ask === "prepare") return this.#prepare(request.source, request, request.compares);
     if (request.ask === "close") return this.close();
-    if (this.#held === undefined) throw new Error("no variant was prepared");
-    const { variant, timer, figures, task } = this.#held;
+    if (this.#active === undefined) throw new Error("no variant was prepared");
+    const { variant, timer, figures, task } = this.#active;
     switch (request.ask) {
       case "result":
         return { result: await task!.results.show(request.call) };
@@ -48,20 +49,21 @@ export class VariantServer {
         return timer.calibrate(request.length);
       case "warm-up": {
         const warmUp = await timer.warmUp(request.calls, request);
-        this.#log.begin();
+        this.#gcLog.begin();
         return { warmUp };
       }
       case "inspect":
         return timer.inspect(request.calls);
       case "collections":
-        return { collections: await this.#log.end() };
+        return { collections: await this.#gcLog.end() };
       case "figure":
         return { figure: await figures.answer(request) };
       case "tiers": {
         const { calls } = request;
-        const other = generatedLoop();
+        // Empty blocks get their own loop, so that the variant's loop sees no other function.
+        const emptyLoop = generatedLoop();
         const block = (run: () => unknown) => timer.block(calls, run);
-        const empty = () => timer.block(1, () => 0, other);
+        const empty = () => timer.block(1, () => 0, emptyLoop);
         const tiers = await probeTiers(variant, timer.loop, calls, block, empty);
         return tiers === null ? {} : { tiers };
       }
@@ -69,7 +71,7 @@ export class VariantServer {
         if (request.collects) this.#clock.collectGarbage();
         const start = this.#clock.now();
         const block = await timer.block(request.calls);
-        this.#log.block(start, this.#clock.now());
+        this.#gcLog.block(start, this.#clock.now());
         return { block };
       }
     }
@@ -86,28 +88,29 @@ export class VariantServer {
         newLoop: generatedLoop,
         sizes,
         headlineSize,
-        at: async (other) => {
-          const sized = await open.at(other);
+        at: async (otherSize) => {
+          const sized = await open.at(otherSize);
           return { run: sized.run.bind(sized), digest: sized.digest?.() ?? null };
         },
       },
       this.#clock,
     );
-    this.#held = { ...open, figures, timer: new BlockTimer(variant, this.#clock) };
+    this.#active = { ...open, figures, timer: new BlockTimer(variant, this.#clock) };
+    // Stop tracking the suite's file writes until `close`, while the variant is timed.
     writes.isPaused = true;
     const written = [...writes.outside];
-    const ofTask = task && { task: task.facts, digests: task.results.digests, written };
+    const taskFields = task && { task: task.facts, digests: task.results.digests, written };
     return {
       digest: variant.digest?.() ?? null,
       size,
       ...(variant.state && { hasState: true }),
-      ...ofTask,
+      ...taskFields,
     };
   }
 
   async close(): Promise<Reply> {
-    const open = this.#held;
-    this.#held = undefined;
+    const open = this.#active;
+    this.#active = undefined;
     writes.isPaused = false;
     await open?.close();
     return {};

@@ -19,6 +19,7 @@ interface DeclaredVariant extends TimedVariant {
   digest?(): string;
   /** Describes the state behind that result. */
   state?(): string;
+  /** Returns an error message if the result is wrong. */
   check?(): string | undefined;
   dispose?(): unknown;
 }
@@ -43,7 +44,8 @@ export interface OpenVariant extends Pick<DeclaredBench, "sizes" | "headlineSize
 }
 
 /**
- * A process can open only one task of a suite, because the file runs once; `walkSuite` reaches all.
+ * Loads the variant that `source` names. The variants of a user's suite are called tasks. A process can open only one
+ * of them in this way, because the file runs once; use `walkSuite` to visit all of them.
  * @param compares whether to call the task many times, and keep the digest of each result
  * @returns null when the source has no such variant
  */
@@ -51,13 +53,13 @@ export async function openVariant(
   source: VariantSource,
   loader: SuiteLoader,
   compares = false,
-  declared = loadBenches,
+  loadDeclared = loadBenches,
 ): Promise<OpenVariant | null> {
   const { root, suite } = source;
   if (root !== null && typeof suite === "string" && !isProgram(suite)) {
     return openTask({ ...source, root, suite }, loader, compares);
   }
-  const bench = (await declared(source)).find(({ id }) => id === source.bench);
+  const bench = (await loadDeclared(source)).find(({ id }) => id === source.bench);
   if (bench === undefined) return null;
   const { sizes, headlineSize } = bench;
   const size = source.smallest ? sizes[0]! : headlineSize;
@@ -117,9 +119,10 @@ async function loadVariant(
   size: number,
 ): Promise<DeclaredVariant | undefined> {
   const found = (await bench.prepare(size, name)).arms.find((one) => one.name === name);
+  // `check` and `digest` need a first call. A variant with its own loop is not called here.
   if (found?.loop === undefined) found?.run();
-  const wrong = found?.check?.();
-  if (wrong !== undefined) throw new Error(wrong);
+  const problem = found?.check?.();
+  if (problem !== undefined) throw new Error(problem);
   return found;
 }
 
@@ -129,8 +132,9 @@ async function loadBenches({
   bench,
 }: VariantSource): Promise<readonly DeclaredBench[]> {
   if (root === null) return canaries;
-  if (suite === null) return [];
+  if (suite === null) return []; // This side lacks the file.
   if (suite !== undefined) {
+    // The file is a node program, because `openVariant` has handled suites.
     const url = pathToFileURL(artifact("measure", "program.js")).href;
     const { messageBench } = (await import(url)) as {
       messageBench: (id: string, root: string, file: string) => DeclaredBench;

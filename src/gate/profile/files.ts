@@ -22,7 +22,10 @@ export interface ProfilePlan {
 /** The most functions stored per benchmark. One extra entry sums up the rest. */
 const FUNCTIONS_MAX = 12;
 const NAME_CHARS_MAX = 120;
-/** The loop itself takes about a nanosecond per call, so a larger share usually hides inlined functions. */
+/**
+ * The largest plausible share of a profile for the harness (hearsay's timing loop). The loop itself takes about a
+ * nanosecond per call, so a larger share usually hides inlined functions.
+ */
 const HARNESS_SHARE_MAX = 0.15;
 const NO_INLINING = ["--no-turbo-inlining", "--no-maglev-inlining"];
 
@@ -35,7 +38,7 @@ export async function profileVariants(
   { folder, signal, onVariant }: ProfilePlan,
 ): Promise<readonly (Profiled | string)[]> {
   const found: (Profiled | string)[] = [];
-  const taken = new Set<string>();
+  const usedNames = new Set<string>();
   for (const { name, source } of variants) {
     onVariant(name, found.length);
     const outcome = await profileSource(source, signal);
@@ -43,13 +46,15 @@ export async function profileVariants(
       found.push(outcome.status === "failed" ? outcome.reason : "it is not declared");
       continue;
     }
-    const plain = name
+    const safeName = name
       .replace(/[^\p{L}\p{N}.]+/gu, "-")
       .replace(/^[.-]+/, "")
       .slice(-NAME_CHARS_MAX);
     // Compare in lower case, because some file systems are case-insensitive.
-    const unique = taken.has(plain.toLowerCase()) ? `${plain}-${found.length + 1}` : plain;
-    taken.add(unique.toLowerCase());
+    const unique = usedNames.has(safeName.toLowerCase())
+      ? `${safeName}-${found.length + 1}`
+      : safeName;
+    usedNames.add(unique.toLowerCase());
     const file = join(folder, `${unique}.cpuprofile`);
     replaceWhole(file, JSON.stringify(outcome.value.profile));
     found.push({ file, functions: outcome.value.functions });
@@ -95,10 +100,10 @@ export function sideBySide(base: Profiled, head: Profiled): RowProfile {
     ...base.functions.map(({ ns, ...place }) => ({ ...place, base: ns, head: 0 })),
   ];
   type Entry = (typeof entries)[number];
-  const total = (same: readonly Entry[]): Entry =>
+  const sumEntries = (same: readonly Entry[]): Entry =>
     same.reduce((sum, one) => ({ ...sum, base: sum.base + one.base, head: sum.head + one.head }));
   const all = [...Map.groupBy(entries, ({ file, name }) => `${file} ${name}`).values()]
-    .map(total)
+    .map(sumEntries)
     .sort((a, b) => Math.max(b.base, b.head) - Math.max(a.base, a.head));
   const others = all.slice(FUNCTIONS_MAX);
   const rest = { name: "(others)", file: "", line: null };
@@ -106,7 +111,7 @@ export function sideBySide(base: Profiled, head: Profiled): RowProfile {
     files: { base: base.file, head: head.file },
     functions: [
       ...all.slice(0, FUNCTIONS_MAX),
-      ...(others.length === 0 ? [] : [{ ...total(others), ...rest }]),
+      ...(others.length === 0 ? [] : [{ ...sumEntries(others), ...rest }]),
     ],
   };
 }

@@ -56,6 +56,7 @@ export async function profileVariant(
     const start = moment();
     let calls = 0;
     let end = start;
+    // `ranShare` is the share of an interval that was not spent waiting for a CPU. The outer loop makes up for waits.
     // Keep moment() out of the inner loop: it makes a system call, which would show in the profile.
     for (let leftMs = ms; leftMs > 0; leftMs = ms - (end.ms - start.ms) * ranShare(start, end)) {
       for (let now = end.ms, until = now + leftMs; now < until;) {
@@ -82,21 +83,27 @@ export async function profileVariant(
     true,
     (url) => !isOwn && isHarness(url),
   );
-  const wasmPlaceOf = wasmFinder(session, root);
-  const places = profile.nodes.map(({ callFrame }) =>
-    callFrame.url.startsWith("wasm:") ? wasmPlaceOf(callFrame) : placeOf(callFrame, scripts),
+  const wasmLocationOf = wasmFinder(session, root);
+  const locations = profile.nodes.map(({ callFrame }) =>
+    callFrame.url.startsWith("wasm:")
+      ? wasmLocationOf(callFrame)
+      : scriptLocationOf(callFrame, scripts),
   );
   session.disconnect();
   const top = new SideFolder(repository).top;
-  const nodes = profile.nodes.map((node, at) => withSourceLocation(node, places[at]!, top));
+  const nodes = profile.nodes.map((node, at) => withSourceLocation(node, locations[at]!, top));
   const frames = profile.nodes.map(({ callFrame }, at) => ({
-    ...places[at]!,
+    ...locations[at]!,
     isWasm: callFrame.url.startsWith("wasm:"),
   }));
-  return { profile: { ...profile, nodes }, frames, functions: selfTimes(profile, places, callNs) };
+  return {
+    profile: { ...profile, nodes },
+    frames,
+    functions: selfTimes(profile, locations, callNs),
+  };
 }
 
-function placeOf(frame: Runtime.CallFrame, scripts: Scripts): SourceLocation {
+function scriptLocationOf(frame: Runtime.CallFrame, scripts: Scripts): SourceLocation {
   const { functionName: name, url, scriptId, lineNumber, columnNumber } = frame;
   if (url.startsWith("node:")) return { name, file: url, line: null };
   const script = scripts.get(scriptId);
@@ -111,6 +118,7 @@ function placeOf(frame: Runtime.CallFrame, scripts: Scripts): SourceLocation {
  * itself knows only the names from the module's name section.
  */
 function wasmFinder(session: Session, root: string): (frame: Runtime.CallFrame) => SourceLocation {
+  /** Reads a loaded module, and returns a lookup of its functions by byte offset. */
   const read = (scriptId: string): ((offset: number) => SourceLocation | undefined) => {
     const source = post<{ bytecode: string }>(session, "Debugger.getScriptSource", { scriptId });
     const bytes = Buffer.from(source.bytecode, "base64");
@@ -118,11 +126,11 @@ function wasmFinder(session: Session, root: string): (frame: Runtime.CallFrame) 
       .map((file) => join(root, file))
       .find((file) => statSync(file).size === bytes.length && readFileSync(file).equals(bytes));
     const module = new WasmModule(bytes);
-    const places = wasmPlaces(new SideFolder(root), module, bytes, path);
+    const locations = wasmPlaces(new SideFolder(root), module, bytes, path);
     const ends = module.functions.map(
       ({ body }) => body.byteOffset - bytes.byteOffset + body.length,
     );
-    return (offset) => places[ends.findIndex((end) => offset < end)];
+    return (offset) => locations[ends.findIndex((end) => offset < end)];
   };
   const modules = new Map<string, ReturnType<typeof read>>();
   return ({ functionName, scriptId, columnNumber }) => {
@@ -135,32 +143,33 @@ function wasmFinder(session: Session, root: string): (frame: Runtime.CallFrame) 
       // V8 has collected the module.
       return unknown;
     }
-    const place = modules.get(scriptId)!(columnNumber);
-    return place === undefined ? unknown : { ...place, name: place.name || unknown.name };
+    const location = modules.get(scriptId)!(columnNumber);
+    return location === undefined ? unknown : { ...location, name: location.name || unknown.name };
   };
 }
 
+/** Points a profile node to its source file below `top`. Without a line or a real file, it changes at most the name. */
 function withSourceLocation(
   node: Profiler.ProfileNode,
-  place: SourceLocation,
+  location: SourceLocation,
   top: string,
 ): Profiler.ProfileNode {
-  if (place.line === null || place.file.startsWith("(")) {
+  if (location.line === null || location.file.startsWith("(")) {
     return {
       ...node,
       callFrame: {
         ...node.callFrame,
-        functionName: place.file === "" ? node.callFrame.functionName : place.name,
+        functionName: location.file === "" ? node.callFrame.functionName : location.name,
       },
     };
   }
-  const url = pathToFileURL(fileOf(place.file) ?? join(top, place.file)).href;
-  const isMoved = place.line !== node.callFrame.lineNumber + 1;
+  const url = pathToFileURL(fileOf(location.file) ?? join(top, location.file)).href;
+  const isMoved = location.line !== node.callFrame.lineNumber + 1;
   const callFrame = {
     ...node.callFrame,
-    functionName: place.name,
+    functionName: location.name,
     url,
-    lineNumber: place.line - 1,
+    lineNumber: location.line - 1,
   };
   // Per-line samples refer to the built file, so drop them if the line has moved.
   return isMoved ? { ...node, callFrame, positionTicks: [] } : { ...node, callFrame };
@@ -169,15 +178,15 @@ function withSourceLocation(
 /** Computes self times from sample counts, not intervals, so that time spent waiting for a CPU is excluded. */
 function selfTimes(
   { nodes }: Profiler.Profile,
-  places: readonly SourceLocation[],
+  locations: readonly SourceLocation[],
   callNs: number,
 ): VariantProfile["functions"] {
   const sampled = nodes
-    .map(({ hitCount = 0 }, at) => ({ place: places[at]!, hitCount }))
-    .filter(({ place, hitCount }) => hitCount > 0 && !IDLE.has(place.name));
+    .map(({ hitCount = 0 }, at) => ({ location: locations[at]!, hitCount }))
+    .filter(({ location, hitCount }) => hitCount > 0 && !IDLE.has(location.name));
   const hitsOf = (all: typeof sampled): number => sum(all, (one) => one.hitCount);
   const hits = hitsOf(sampled);
-  return [...Map.groupBy(sampled, ({ place }) => JSON.stringify(place)).values()]
-    .map((same) => ({ ...same[0]!.place, ns: (callNs * hitsOf(same)) / hits }))
+  return [...Map.groupBy(sampled, ({ location }) => JSON.stringify(location)).values()]
+    .map((same) => ({ ...same[0]!.location, ns: (callNs * hitsOf(same)) / hits }))
     .sort((a, b) => b.ns - a.ns);
 }

@@ -4,7 +4,8 @@
  */
 import type { ReadyVariant } from "../count/side.js";
 
-const NEVER_QUICK: readonly (readonly [owner: object, names: string])[] = [
+/** The functions to count, as space-separated names. `isQuick` exempts some of their calls. */
+const EXPENSIVE_BUILT_INS: readonly (readonly [owner: object, names: string])[] = [
   [
     String.prototype,
     "indexOf lastIndexOf includes search match replace replaceAll split toLowerCase toUpperCase trim localeCompare",
@@ -28,12 +29,13 @@ function isQuick(name: string, [first, second]: readonly unknown[]): boolean {
  * work is timed
  */
 export async function countBuiltIns(variant: ReadyVariant, calls: number): Promise<number | false> {
-  if (variant.empty !== null) return false;
+  const isPartlyTimed = variant.empty !== null;
+  if (isPartlyTimed) return false;
   const loop = variant.newLoop();
   // The first calls may fill a cache.
   await loop(variant.run, calls);
   let count = 0;
-  const undo = NEVER_QUICK.flatMap(([owner, names]) =>
+  const undo = EXPENSIVE_BUILT_INS.flatMap(([owner, names]) =>
     names.split(" ").map((name) => {
       const real = Reflect.get(owner, name) as (...args: unknown[]) => unknown;
       Reflect.set(owner, name, function counting(this: unknown, ...args: unknown[]): unknown {
@@ -44,7 +46,7 @@ export async function countBuiltIns(variant: ReadyVariant, calls: number): Promi
     }),
   );
   try {
-    count = 0;
+    count = 0; // The patching above may itself have called counted functions.
     const pending = loop(variant.run, calls);
     if (pending instanceof Promise) await pending;
     return count / calls;

@@ -12,7 +12,10 @@ export interface Batch {
 }
 
 export interface Collector {
-  /** @returns a promise that the file must await if these tasks are being timed, otherwise undefined */
+  /**
+   * Called when the file reaches a batch.
+   * @returns a promise that the file must await if these tasks are being timed, otherwise undefined
+   */
   visit(batch: Batch): Promise<void> | undefined;
   /** Whether a task of this group is to be timed. While the file is only listed, none is. */
   wants(path: readonly string[]): boolean;
@@ -35,9 +38,9 @@ const IGNORED_OPTIONS: Readonly<Record<string, string>> = {
 /** Adds a note for each option of a Bench that hearsay ignores. */
 export function noteIgnored(options: object, collector: Collector): void {
   const valueOf = (name: string): unknown => Reflect.get(options, name);
-  const effort = DURATION_OPTIONS.filter((name) => valueOf(name) !== undefined);
-  if (effort.length > 0) {
-    collector.note(`ignored: ${effort.join(", ")} (hearsay decides how long to measure)`);
+  const durationOptions = DURATION_OPTIONS.filter((name) => valueOf(name) !== undefined);
+  if (durationOptions.length > 0) {
+    collector.note(`ignored: ${durationOptions.join(", ")} (hearsay decides how long to measure)`);
   }
   for (const [name, instead] of Object.entries(IGNORED_OPTIONS)) {
     if (valueOf(name)) collector.note(`ignored: ${name} (${instead})`);

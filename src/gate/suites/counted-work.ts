@@ -10,7 +10,10 @@ import { inOneProcess } from "../count/process.js";
 import type { ListedBench } from "./list.js";
 import type { BenchesPlan } from "./run.js";
 
-/** Counting can be 100 times slower than timing, so it covers at most `ns` of timed work, but at least one call. */
+/**
+ * Counting can be 100 times slower than timing, so it covers at most `ns` of timed work, in 1 to `callsMax` calls. A
+ * task that takes more than `callNsMax` per call is not counted.
+ */
 const COUNTED = { ns: 2e5, callsMax: 64, callNsMax: 1e7 };
 
 const keyOf = (file: string, group: readonly string[], name: string): string =>
@@ -30,22 +33,23 @@ export async function withCountedWork(
   plan: Pick<BenchesPlan, "root" | "signal" | "onStep" | "nodeFlags">,
 ): Promise<TimingRow[]> {
   const { root, signal, nodeFlags } = plan;
-  const times = new Map<string, number>();
+  const callNsByTask = new Map<string, number>();
   for (const row of rows.filter(({ rounds }) => rounds.length > 0)) {
-    times.set(keyOfTask(row.tasks!.base), median(blocksOfSide(row, "A").flat()));
-    times.set(keyOfTask(row.tasks!.head), median(blocksOfSide(row, "B").flat()));
+    callNsByTask.set(keyOfTask(row.tasks!.base), median(blocksOfSide(row, "A").flat()));
+    callNsByTask.set(keyOfTask(row.tasks!.head), median(blocksOfSide(row, "B").flat()));
   }
   // Keep the file's order, so that a single process can reach every task.
   const tasks = benches.flatMap(({ suite, id, path, batches }) =>
     batches.flat().flatMap((variant) => {
       const key = keyOf(suite, path, variant);
-      const ns = times.get(key) ?? Infinity;
+      const ns = callNsByTask.get(key) ?? Infinity;
       const source = { root, suite, bench: id, variant, smallest: false, nodeFlags };
       return ns > COUNTED.callNsMax ? [] : [{ key, source, calls: callsToCount(ns) }];
     }),
   );
   if (signal.aborted) return [...rows];
   plan.onStep("counting steps", 0, 1);
+  // Null if counting failed. A task of which only a part is timed gets no entry.
   const workByTask = new Map<string, TaskFacts["counted"]>();
   const flawByTask = new Map<string, CallFlaw | false | null>();
   for (const fileTasks of Map.groupBy(tasks, ({ source }) => source.suite).values()) {
@@ -84,11 +88,11 @@ export async function withCountedWork(
     workByTask.has(keyOfTask(task)) ? { ...task, counted: workByTask.get(keyOfTask(task)) } : task;
   return rows.map((row) => {
     const { base, head } = row.tasks!;
-    const checked = (["base", "head"] as const).flatMap((side) => {
+    const newFlaws = (["base", "head"] as const).flatMap((side) => {
       const flaw = flawByTask.get(keyOfTask(row.tasks![side]));
       return flaw ? [{ ...flaw, side }] : [];
     });
-    const flaws = [...checked, ...(row.flaws ?? [])];
+    const flaws = [...newFlaws, ...(row.flaws ?? [])];
     const tasks = { base: withWork(base), head: withWork(head) };
     return { ...row, tasks, ...(flaws.length > 0 && { flaws }) };
   });

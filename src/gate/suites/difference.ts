@@ -21,6 +21,7 @@ export interface SideResults {
 /** Bytes of results that a process keeps for the message. */
 const KEPT_BYTES_MAX = 2 ** 25;
 
+/** Collects a task's results: the digest of each, and the results themselves until KEPT_BYTES_MAX is reached. */
 export class KeptResults implements SideResults {
   readonly name: string;
   readonly digests: string[] = [];
@@ -82,26 +83,33 @@ export async function findDifference(
   const pairs = base.digests
     .slice(0, head.digests.length)
     .map((digest, at) => [digest, head.digests[at]!]);
+  // If the results repeat, look at one cycle only, so that each input counts once.
   const onePeriod = pairs.slice(0, periodOf(pairs.map((pair) => pair.join())));
-  const first = onePeriod.findIndex(([a, b]) => a !== b);
-  if (first < 0) return null;
-  const digests = { base: base.digests[first]!, head: head.digests[first]! };
-  const shown = [await base.show(first), await head.show(first)];
-  const [a, b] = shown.map(({ shape }) =>
+  const firstDifferingCall = onePeriod.findIndex(([a, b]) => a !== b);
+  if (firstDifferingCall < 0) return null;
+  const digests = {
+    base: base.digests[firstDifferingCall]!,
+    head: head.digests[firstDifferingCall]!,
+  };
+  // Fetch both results of that call, to find the place where they differ.
+  const shown = [await base.show(firstDifferingCall), await head.show(firstDifferingCall)];
+  const [baseShape, headShape] = shown.map(({ shape }) =>
     shape === null ? null : (deserialize(Buffer.from(shape, "base64")) as Shape),
   );
-  const found = a === null || b === null ? null : firstDifference(a, b);
+  const lacksShape = baseShape === null || headShape === null;
+  const found = lacksShape ? null : firstDifference(baseShape, headShape);
   const [baseText, headText] =
     found?.values ?? [digests.base, digests.head].map((text) => `digest ${text}`);
+  // Build the note: how many calls differ, where the first does, both values, and a likely cause.
   const input = shown[0]!.input ?? shown[1]!.input;
   const differingCount = onePeriod.filter(([a, b]) => a !== b).length;
   const unit = onePeriod.length < pairs.length || input !== null ? "inputs" : "calls";
   const extent =
     onePeriod.length === 1 ? "" : ` for ${differingCount} of ${onePeriod.length} ${unit}`;
-  const call = input ?? (onePeriod.length === 1 ? null : `call ${first + 1}`);
+  const call = input ?? (onePeriod.length === 1 ? null : `call ${firstDifferingCall + 1}`);
   const place = placeText(call, found?.path);
   const values = `${base.name} gives ${baseText}, ${head.name} gives ${headText}`;
-  const diagnosis = a === null || b === null ? null : usualDifference(a!, b!);
+  const diagnosis = lacksShape ? null : usualDifference(baseShape!, headShape!);
   return {
     digests,
     note: `results differ${extent}${place}: ${values}${diagnosis ? `. ${diagnosis}` : ""}`,

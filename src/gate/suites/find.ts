@@ -36,18 +36,18 @@ export async function selectBenchFiles(
   warn: (line: string) => void,
 ): Promise<string[]> {
   const scripts = files.filter((file) => SCRIPT.test(file)).map((file) => resolve(root, file));
-  const included = new Set<string>();
-  const configured: string[] = [];
+  const includedByVitest = new Set<string>();
+  const configuredRoots: string[] = [];
   for (const config of vitestConfigs(root, scripts)) {
     const name = shown(relativePath(root, config));
     try {
       const project = viteProjectAt(dirname(config), config);
       if (project === null) throw new Error("hearsay needs Vite 6 or newer");
       const found = await askForBenchFiles({ project, scripts });
-      for (const file of found.files) included.add(file);
+      for (const file of found.files) includedByVitest.add(file);
       for (const setting of found.ignored)
         warn(`${name}: ignoring ${setting}, so benchmarks may be missing`);
-      configured.push(project.root);
+      configuredRoots.push(project.root);
     } catch (error) {
       const reason = (error as Error).message.split("\n")[0]!;
       warn(`${name} cannot be loaded, so benchmarks are found only by their file names: ${reason}`);
@@ -55,9 +55,9 @@ export async function selectBenchFiles(
   }
   return files.filter((file) => {
     const path = resolve(root, file);
-    if (included.has(path) || isWasmInputs(file)) return true;
+    if (includedByVitest.has(path) || isWasmInputs(file)) return true;
     if (!BENCH_FILE.test(file)) return false;
-    const isConfigured = configured.some((folder) => below(folder, path) !== null);
+    const isConfigured = configuredRoots.some((folder) => below(folder, path) !== null);
     if (!isConfigured || !existsSync(path) || !isForVitest(path)) return true;
     warn(`left out: ${shown(file)}, which your Vitest configuration does not run in Node`);
     return false;

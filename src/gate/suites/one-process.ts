@@ -1,8 +1,10 @@
 /**
  * Times several tasks in one process, as a test runner requires. Each pass times one block (a batch of calls) per task,
- * in random order and then in reverse, so linear drift cancels for every pair. Tasks with setup hooks instead run all
- * their blocks in one turn, and the turns are mirrored. One process is only a single sample of V8's JIT decisions and
- * code placement, so it counts as one round and gives no verdict.
+ * in random order and then in reverse, so linear drift cancels for every pair.
+ * If any task has setup hooks, the tasks cannot alternate. Each then gets two turns of many blocks: one in random
+ * order, and one in reverse.
+ * One process is only a single sample of V8's JIT decisions and code placement, so it counts as one round and gives no
+ * verdict.
  */
 import type { Quad } from "../../records/timing/record.js";
 import { quadLogRatio } from "../../shared/statistics/quads.js";
@@ -21,7 +23,7 @@ import type { TimedTask, Placed } from "./timed.js";
 interface Timer {
   readonly variant: TaskVariant;
   readonly timed: TimedTask;
-  /** One pair of blocks per pass. */
+  /** One pair of blocks per pass. Each has its time and its `place`: its position in the order of execution. */
   readonly blocks: [forward: Placed, reverse: Placed][];
   /** Times one block, and returns the nanoseconds per call. */
   block(): Promise<number>;
@@ -55,6 +57,7 @@ export async function timeInOneProcess(
   const variants = new Map<SuiteTask, TaskVariant>();
   const timers = new Map<SuiteTask, Timer>();
   const failures = new Map<SuiteTask, Error>();
+  /** Runs `work`. If it throws, the task is recorded as failed and loses its timer. */
   const attempt = async (task: SuiteTask, work: () => Promise<void>): Promise<void> => {
     try {
       await work();
@@ -101,7 +104,7 @@ export async function timeInOneProcess(
   );
 }
 
-/** Times the blocks of a task's first turn, or their counterparts in the reverse pass. */
+/** Times one turn of a task. The first turn gives the forward block of each pair, and the second the reverse block. */
 async function timeTurn(timer: Timer, place: number, { quads, msMax, clock }: Plan): Promise<void> {
   const start = clock.now();
   const { blocks } = timer;
@@ -110,7 +113,7 @@ async function timeTurn(timer: Timer, place: number, { quads, msMax, clock }: Pl
   for (let pass = 0; pass < passes; pass++) {
     if (isFirstTurn && pass >= QUADS_MIN && clock.now() - start > msMax) break;
     const block = { place, ns: await timer.block() };
-    // The first turn's block stands in for its counterpart until the reverse pass.
+    // The first turn's block fills both halves of the pair until the second turn.
     const forward = isFirstTurn ? block : blocks[pass]![0];
     blocks[pass] = [forward, block];
   }
@@ -123,6 +126,7 @@ async function timePasses(
 ): Promise<void> {
   const start = clock.now();
   const first = timers[0]!;
+  // Judges each task's ratio to the first task. A single task is judged by its own times.
   const isPreciseEnough = (): boolean =>
     timers.every((timer) => {
       if (timer === first && timers.length > 1) return true;

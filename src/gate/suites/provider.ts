@@ -38,6 +38,7 @@ export interface ProviderOptions {
 export interface PairedResult extends BenchResult {
   /** null for the first task, and for a single task. */
   readonly paired: {
+    /** The name of the first task. */
     readonly over: string;
     /** This task's time divided by the first task's. */
     readonly ratio: number;
@@ -95,6 +96,7 @@ export function providerOn(
     if (out === undefined || rows.length === 0) return;
     savedRows.push(...rows);
     const command = "vitest bench";
+    // The rounds needed for a verdict. A single round never gives one.
     const look = Math.max(2, rounds);
     const options = { id, command, name: command, seed, quads: QUADS, look };
     const record = recordOfRows(savedRows, options);
@@ -122,6 +124,7 @@ export function providerOn(
   };
 }
 
+/** Times the group in fresh processes, in two copies of the project. If that fails, it warns and returns null. */
 function timeInWorkingCopies(
   group: Group,
   rounds: number,
@@ -158,9 +161,11 @@ async function timeInFreshProcesses(
     for (const each of pairs) {
       if (signal.aborted && round > 0) break;
       if (signal.aborted) return warnNotIsolated(suite, TOO_LONG);
-      const next = { seed, quads: QUADS, signal, machine: host.machine };
+      const roundOptions = { seed, quads: QUADS, signal, machine: host.machine };
       try {
-        each.row = (await addRound(each.row, next, (plan) => measureRound(each.pair, plan))).row;
+        each.row = (
+          await addRound(each.row, roundOptions, (plan) => measureRound(each.pair, plan))
+        ).row;
       } catch (error) {
         // Rounds that finished earlier count.
         if (signal.aborted && round > 0) break;
@@ -188,6 +193,7 @@ function pathOf(test: Group["test"]): string[] {
   return path;
 }
 
+/** @returns `alone`, the result of a group's only task; or else `pairs`, a row for each task against the first */
 async function timeInVitestProcess(
   { test, registrations, options = {} }: Group,
   seed: number,
@@ -227,7 +233,7 @@ async function timeInVitestProcess(
 function resultsOf(names: readonly string[], rows: readonly TimingRow[]): PairedResult[] {
   const [first, ...others] = names;
   const firstMs = msOf(rows[0]!, "A");
-  const centre = median(firstMs);
+  const firstMedianMs = median(firstMs);
   const otherResults = others.map((name, index): PairedResult => {
     const row = rows[index]!;
     const { ratio, ci95 } = pairEstimate(row)!;
@@ -238,9 +244,9 @@ function resultsOf(names: readonly string[], rows: readonly TimingRow[]): Paired
       `hearsay: ${name} takes ${ratio.toFixed(3)} times as long as ${first}${interval}, ${basis}`,
     );
     const paired = { over: first!, ratio, ci95, rounds };
-    return { ...resultOf(name, msOf(row, "B"), centre * ratio), paired };
+    return { ...resultOf(name, msOf(row, "B"), firstMedianMs * ratio), paired };
   });
-  return [{ ...resultOf(first!, firstMs, centre), paired: null }, ...otherResults];
+  return [{ ...resultOf(first!, firstMs, firstMedianMs), paired: null }, ...otherResults];
 }
 
 /** The milliseconds per call in each block of one side. */

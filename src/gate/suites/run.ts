@@ -27,6 +27,7 @@ export interface BenchesPlan {
   onStep(name: string, done: number, planned: number): void;
 }
 
+/** `step` reports progress. One step is one round of one pair of tasks. */
 type Plan = BenchesPlan & { readonly step: (name: string) => void };
 
 export async function timeBenches(
@@ -87,8 +88,8 @@ async function timeInRounds(
       const next = await nextRound(bench, pair, row, plan);
       if (next !== undefined) rows[at] = next;
     }
-    const allFailedAtOnce = round === 0 && rows.every(({ status }) => status === "failed");
-    if (!allFailedAtOnce || names.length === 1) continue;
+    const allFailedInFirstRound = round === 0 && rows.every(({ status }) => status === "failed");
+    if (!allFailedInFirstRound || names.length === 1) continue;
     // Every pair failed, so either the first task fails or all others do. Time the first alone to find out.
     const firstAlone = await timeInRounds(bench, plan, [names[0]!]);
     const firstWorks = firstAlone.every(({ status }) => status !== "failed");
@@ -100,6 +101,11 @@ async function timeInRounds(
   return rows;
 }
 
+/**
+ * Times one more round of a pair.
+ * @param row the pair's row so far; undefined before its first round
+ * @returns the extended row, a failed row, or `row` itself after an interrupt
+ */
 async function nextRound(
   bench: ListedBench,
   names: readonly [string, string],
@@ -112,8 +118,8 @@ async function nextRound(
   plan.step(id);
   try {
     const before = row ?? emptyTaskRow(id);
-    const next = { seed: plan.seed, quads: QUADS, machine: plan.machine };
-    const added = await addRound(before, next, (round) => measureRound(pair, round));
+    const roundOptions = { seed: plan.seed, quads: QUADS, machine: plan.machine };
+    const added = await addRound(before, roundOptions, (round) => measureRound(pair, round));
     if (added.found.tasks === undefined) throw new Error(TASKS_VARY);
     const withFileNotes = (task: TaskFacts): TaskFacts => {
       return { ...task, notes: [...new Set([...bench.notes, ...task.notes])] };

@@ -16,13 +16,16 @@ export class Script {
   /** Number of declarations so far. */
   touches = 0;
   readonly #exited: Promise<void>;
-  #quiet: NodeJS.Timeout | undefined;
+  /** Ends `idle` after QUIET_MS without a declaration. */
+  #quietTimer: NodeJS.Timeout | undefined;
 
+  /** Replaces `process.exit` and `console.error`, and handles all uncaught errors, for the rest of the process. */
   constructor() {
     const failure = Promise.withResolvers<never>();
     const ending = Promise.withResolvers<void>();
     this.failed = failure.promise;
     this.#exited = ending.promise;
+    // Set once the file was stopped or has exited. A later exit code is then no failure.
     let hasEnded = false;
     const caught = (error: unknown): void => {
       if (error instanceof Stop) hasEnded = true;
@@ -44,9 +47,10 @@ export class Script {
     };
   }
 
+  /** Records that the file has declared something. */
   touch(): void {
     this.touches++;
-    this.#quiet?.refresh();
+    this.#quietTimer?.refresh();
   }
 
   /** Waits for the last line of the file. */
@@ -71,14 +75,15 @@ export class Script {
     // Go through setImmediate: Node emits "beforeExit" again only after another turn of its event loop.
     const onIdle = (): void => void setImmediate(end, true);
     process.once("beforeExit", onIdle);
-    this.#quiet = setTimeout(end, QUIET_MS, false).unref();
+    this.#quietTimer = setTimeout(end, QUIET_MS, false).unref();
+    // The IPC channel to the parent would keep the event loop alive.
     process.channel?.unref();
     try {
       return await Promise.race([this.failed, promise, this.#exited.then(() => true)]);
     } finally {
       process.channel?.ref();
       process.off("beforeExit", onIdle);
-      clearTimeout(this.#quiet);
+      clearTimeout(this.#quietTimer);
     }
   }
 }

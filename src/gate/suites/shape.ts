@@ -67,6 +67,7 @@ function shapeOfObject(value: object, shapeOfPart: (value: unknown) => Shape): S
   }
   const entries = Object.entries(value).filter(([, item]) => typeof item !== "function");
   const name = (value.constructor as { name?: string } | undefined)?.name ?? "Object";
+  // Without data, only a plain `{}` is comparable. An instance or an object of methods may hide its state.
   if (entries.length === 0 && (name !== "Object" || Object.keys(value).length > 0)) {
     throw notComparableError(`a ${name} without visible data`);
   }
@@ -154,6 +155,7 @@ export function firstDifference(a: Shape | undefined, b: Shape | undefined): Dif
   }
   for (let at = 0; at < Math.max(a.items.length, b.items.length); at++) {
     // Keys are sorted, so if they differ, the other side lacks the smaller one. Lists use the index.
+    // `sort` puts undefined last.
     const [key = String(at)] = [a.keys[at], b.keys[at]].sort();
     const itemOf = (container: Container): Shape | undefined =>
       container.kind === "list" || container.keys[at] === key ? container.items[at] : undefined;

@@ -8,7 +8,10 @@ import { Worker } from "node:worker_threads";
 import { sum } from "../../shared/statistics/sum.js";
 import { inspection } from "../processes/inspection.js";
 
-/** Uses filters instead of the optimisers' on/off flags, whose defaults differ between Node versions. */
+/**
+ * Uses filters instead of the optimisers' on/off flags, whose defaults differ between Node versions. `~` turns a
+ * compiler off, and `*` lets it compile every function.
+ */
 const COMPILERS = {
   off: "--no-sparkplug --maglev-filter=~ --turbo-filter=~",
   on: "--sparkplug --maglev-filter=* --turbo-filter=*",
@@ -17,10 +20,12 @@ const COMPILERS = {
 const INTERPRETED_MS_MAX = 2000;
 const WATCHDOG = `setTimeout(() => require("node:v8").setFlagsFromString("${COMPILERS.on}"), ${INTERPRETED_MS_MAX})`;
 
-const NOT_FORGOTTEN =
+const ALREADY_OPTIMISED_NOTE =
   "earlier benchmarks in the file ran long enough to be optimised, which may slow functions that they share with later ones. Move each benchmark to its own file to rule this out.";
 
+/** Whether the file has yet to reach the task that this process will time. */
 let isTaskAhead = false;
+/** Set while the compilers are off. */
 let interpreting: { readonly watchdog: Worker; readonly since: number } | undefined;
 
 /** Called when this process begins to look for a task that it will time. */
@@ -38,7 +43,10 @@ export function beforeUntimedCalls(): void {
   setFlagsFromString(COMPILERS.off);
 }
 
-/** Slow earlier tasks are reported once they take `ms` in total, which is about the duration of a round. */
+/**
+ * Slow earlier tasks are reported once they take `ms` in total, which is about the duration of a round. The slowest is
+ * always named. Others need `shareMin` of the total, up to `namesMax` names in all.
+ */
 const COSTLY = { ms: 1000, namesMax: 3, shareMin: 0.1 };
 const untimed: { readonly name: string; readonly ms: number }[] = [];
 
@@ -72,5 +80,5 @@ export function forgetUntimedCalls(): string[] {
   setFlagsFromString("--stress-flush-code");
   globalThis.gc?.();
   setFlagsFromString(`--no-stress-flush-code ${COMPILERS.on}`);
-  return isLate ? [NOT_FORGOTTEN] : [];
+  return isLate ? [ALREADY_OPTIMISED_NOTE] : [];
 }

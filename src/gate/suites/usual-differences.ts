@@ -85,6 +85,7 @@ const PAIRS_MAX = 256;
 /** @returns one sentence without its full stop, or null if the results are equal or differ in another way */
 export function usualDifference(a: Shape, b: Shape): string | null {
   const pairs: Pair[] = [];
+  // Stays true only if every differing number is in a list of bytes whose words are reversed.
   let hasReversedBytes = true;
   /** Adds the differing numbers to `pairs`. Returns false if anything else differs. */
   const collect = (one: Shape, other: Shape, isInReversedList: boolean): boolean => {

@@ -15,10 +15,12 @@ const SPEED_GAP = 4;
 const SPEED_GAP_CONFIRMED = 2;
 
 /**
+ * Gives both sides the larger number of calls, unless their speeds differ by SPEED_GAP or more.
  * @param found the calibrated calls per block of each side
  * @param usual the calls per block at typical speed, used to judge how much the sides differ
  */
-export function callsOfSides(found: SideCalls, { base, head } = found): SideCalls {
+export function callsOfSides(found: SideCalls, usual = found): SideCalls {
+  const { base, head } = usual;
   const most = Math.max(found.base, found.head);
   return Math.max(base, head) >= SPEED_GAP * Math.min(base, head)
     ? found
@@ -89,8 +91,8 @@ export async function callsOfBlock(
     const start = now();
     const ns = Math.min(await block(calls), await block(calls)) * calls;
     spentNs += 2 * ns;
-    const isOver = hasHooks && now() - start > HOOKED_MS_MAX;
-    if (isOver || calls >= CALLS_MAX) return calls;
+    const areHooksTooSlow = hasHooks && now() - start > HOOKED_MS_MAX;
+    if (areHooksTooSlow || calls >= CALLS_MAX) return calls;
     if (ns < blockNs) calls *= 2;
     else if (spentNs >= settledNs) return calls;
   }

@@ -3,7 +3,10 @@
  * declared like benchmarks with one variant.
  */
 
-/** (n: i32) -> i32: n steps of a linear congruential generator. */
+/**
+ * A WASM module that exports f(n: i32) -> i32: n steps of a linear congruential generator. Each comment describes the
+ * bytes that lead up to it.
+ */
 const WASM_STEPS = Uint8Array.of(
   0x00,
   0x61,

@@ -23,7 +23,7 @@ export class CollectionLog {
   readonly #observe: typeof observeCollections;
   readonly #entries: GcEntry[] = [];
   #blocks: Span[] = [];
-  #isOn = false;
+  #isObserving = false;
 
   constructor(observe = observeCollections) {
     this.#observe = observe;
@@ -33,8 +33,8 @@ export class CollectionLog {
   begin(): void {
     this.#blocks = [];
     this.#entries.length = 0;
-    if (this.#isOn) return;
-    this.#isOn = true;
+    if (this.#isObserving) return;
+    this.#isObserving = true;
     this.#observe((entries) => this.#entries.push(...entries));
   }
 
@@ -65,9 +65,9 @@ export function collectionsIn(
   for (const [index, block] of blocks.entries()) {
     let hasMajor = false;
     for (const { from, to, isMajor } of collections) {
-      const shared = Math.min(to, block.to) - Math.max(from, block.from);
-      if (shared <= 0) continue;
-      ms += shared;
+      const overlapMs = Math.min(to, block.to) - Math.max(from, block.from);
+      if (overlapMs <= 0) continue;
+      ms += overlapMs;
       hasMajor ||= isMajor;
     }
     if (hasMajor) majorBlocks.push(index);

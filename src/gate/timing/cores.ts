@@ -67,7 +67,13 @@ export function coresOf(list: string): number[] {
   });
 }
 
-/** Cumulative counters of CPU steal and throttling. A counter is null if the system does not provide it. */
+/** The position of steal time in the result of `jiffiesOf`. */
+const STEAL_COLUMN = 7;
+
+/**
+ * Cumulative counters of CPU steal and throttling. Jiffies are kernel ticks. A counter is null if the system does not
+ * provide it.
+ */
 export interface Disturbance {
   readonly stealJiffies: number | null;
   readonly allJiffies: number;
@@ -77,7 +83,7 @@ export interface Disturbance {
 export function readDisturbance(read: Read = readText): Disturbance {
   const jiffies = jiffiesOf(read);
   return {
-    stealJiffies: jiffies?.[7] ?? null,
+    stealJiffies: jiffies?.[STEAL_COLUMN] ?? null,
     allJiffies: jiffies?.reduce((sum, value) => sum + value, 0) ?? 0,
     throttledMs: throttledMs(read),
   };

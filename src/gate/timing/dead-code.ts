@@ -11,6 +11,7 @@ const HALVING_MAX = 0.8;
 const OVERHEAD_MAX = 0.5;
 const ATTEMPTS = 3;
 
+/** `halving` is the time of half a block, and `overhead` that of a block of empty calls, relative to a full block. */
 type Inspection = Pick<TimingRow, "halving" | "overhead"> & Pick<RowEvidence, "allocated">;
 
 /** Describes signs that the compiler has removed the work. Returns null if there are none, or they were not checked. */

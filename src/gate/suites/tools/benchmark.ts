@@ -52,9 +52,11 @@ export function collectBenchmarkJs(collector: Collector): () => Batch[] {
   return () => runs.rest();
 }
 
+/** Patches benchmark.js, and reports each run of a suite or a single benchmark to the collector. */
 class Runs {
   readonly #collector: Collector;
   readonly #unrunSuites = new Set<Suite>();
+  /** The library's no-op `setup`. A benchmark with any other has a setup of its own. */
   #defaultSetup: Code | undefined;
   /** Chains the `async` suites, so that one ends before the next begins. benchmark.js would interleave them. */
   #lastAsyncRun: Promise<void> = Promise.resolve();
@@ -89,6 +91,7 @@ class Runs {
     });
   }
 
+  /** The suites that have tasks but were never run. */
   rest(): Batch[] {
     return [...this.#unrunSuites].map((suite) => this.#batchOf(suite, Array.from(suite)));
   }
@@ -109,7 +112,8 @@ class Runs {
     const end = (): unknown =>
       suite?.emit({ type: "complete", target: benchmarks.at(-1) ?? suite });
     const once = (one: Benchmark): unknown => callOnce(one, one.setup !== this.#defaultSetup);
-    if (!benchmarks.some((one) => one.defer || (options.async ?? one.async))) {
+    const isAsync = benchmarks.some((one) => one.defer || (options.async ?? one.async));
+    if (!isAsync) {
       // The file cannot wait here, and its next lines may change what the tasks use.
       if (begin() !== undefined) throw new Stop("its tasks are timed");
       for (const one of benchmarks) {
@@ -134,6 +138,7 @@ interface Prepared {
   readonly teardown: () => unknown;
 }
 
+/** A benchmark with a setup, a teardown or a "start" listener is prepared only when its turn begins. */
 function taskOf(benchmark: Benchmark, hasSetup: boolean): SuiteTask {
   const { name = `<Test #${benchmark.id}>`, setup, teardown } = benchmark;
   const task = {
@@ -204,6 +209,7 @@ function prepare(benchmark: Benchmark, hasSetup: boolean): Prepared {
     const joined = `${setupBody}\n;return [function (${parameter}) {${taskBody}\n}, function () {${teardownBody ?? ""}\n}];`;
     try {
       const [inner, after] = functionOf(joined).call(benchmark) as [Exclude<Code, string>, Code];
+      // A trial call, to find out whether the combined code works.
       inner.call(benchmark, { benchmark, resolve: () => undefined });
       return toPrepared(inner, after);
     } catch {

@@ -12,7 +12,7 @@ export interface ReportedTrial {
   readonly alias: string;
   readonly groupName: string | null;
   readonly args: object;
-  /** undefined before version 1. */
+  /** Bits of FLAGS. Undefined before mitata 1, whose results have a simpler form. */
   readonly flags: number | undefined;
   readonly runs: readonly { readonly name: string; readonly args: object }[];
 }
@@ -31,6 +31,7 @@ function placeholderStats(): object {
 }
 
 export function mitataResult(trials: readonly ReportedTrial[]): object {
+  // Index 0 (null) is for benchmarks outside any group.
   const groupNames = [...new Set([null, ...trials.map(({ groupName }) => groupName)])];
   const benchmarks = trials.map(({ alias, groupName, args, flags, runs }) => {
     if (flags === undefined) return { name: alias, group: groupName, stats: placeholderStats() };

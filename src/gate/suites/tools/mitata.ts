@@ -8,7 +8,7 @@ import { mitataResult, type ReportedTrial } from "./mitata-result.js";
 type Arguments = Readonly<Record<string, unknown>>;
 type Work = (...parameters: unknown[]) => unknown;
 
-/** mitata's class B. */
+/** One declared benchmark: mitata's class B. `f` is its function, and `_args` lists the values of each argument. */
 interface Trial {
   readonly f: Work;
   readonly _name: string;
@@ -117,6 +117,7 @@ function batchesOf(declared: readonly Declared[], collector: Collector): Batch[]
   }));
 }
 
+/** Every way to choose one value per argument. */
 function combinations(args: Trial["_args"]): Arguments[] {
   return Object.entries(args).reduce<Arguments[]>(
     (before, [key, values]) =>
@@ -125,6 +126,10 @@ function combinations(args: Trial["_args"]): Arguments[] {
   );
 }
 
+/**
+ * mitata has three forms of benchmark: a generator that does the setup and yields the function to time, a plain
+ * function, and a function that loops over its `state` parameter.
+ */
 function taskOf(name: string, work: Work, args: Arguments, collector: Collector): SuiteTask {
   const get = (key: string): unknown => args[key];
   const keepsResult = inspection.unnoted(() => String(work)).includes("do_not_optimize");

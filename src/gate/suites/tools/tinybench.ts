@@ -53,12 +53,13 @@ export function reportingBench(
   return class Bench extends real {
     readonly #options: BenchOptions;
     readonly #added: SuiteTask[] = [];
+    /** Promises returned by tasks that are not `async` functions. They are hidden from tinybench; `run` awaits them. */
     readonly #pending: Promise<unknown>[] = [];
 
     constructor(options: BenchOptions = {}) {
       super({ ...options, ...ONCE, throws: false });
       this.#options = options;
-      takers.push(() => this.#take());
+      takers.push(() => this.#takeUnreported());
       noteIgnored(options, collector);
       collector.touch();
     }
@@ -68,13 +69,13 @@ export function reportingBench(
       // input, so this wrapper ignores the call.
       let isAdded = false;
       const pending = this.#pending;
-      function unprobed(this: unknown): unknown {
+      function runUnlessProbed(this: unknown): unknown {
         const result = isAdded ? run.call(this) : undefined;
         if (!isPromise(result)) return result;
         pending.push(Promise.allSettled([result]));
         return undefined;
       }
-      const added = super.add(name, types.isAsyncFunction(run) ? run : unprobed, options);
+      const added = super.add(name, types.isAsyncFunction(run) ? run : runUnlessProbed, options);
       isAdded = true;
       const task = { name, run, options, self: this.getTask(name) };
       if (options.signal?.aborted !== true) this.#added.push(withSetup(task, this.#options));
@@ -83,27 +84,28 @@ export function reportingBench(
     }
 
     override async run(): Promise<readonly RunTask[]> {
-      const timed = collector.visit(this.#take());
+      const timed = collector.visit(this.#takeUnreported());
       if (timed !== undefined) await timed;
       beforeUntimedCalls();
       const tasks = await super.run();
       await Promise.all(this.#pending.splice(0));
-      return this.#noted(tasks);
+      return this.#recordDurations(tasks);
     }
 
     override runSync(): readonly RunTask[] {
       // The file cannot wait here, and its next lines may change what the tasks use.
-      if (collector.visit(this.#take()) !== undefined) throw new Stop("its tasks are timed");
+      if (collector.visit(this.#takeUnreported()) !== undefined)
+        throw new Stop("its tasks are timed");
       beforeUntimedCalls();
-      return this.#noted(super.runSync());
+      return this.#recordDurations(super.runSync());
     }
 
-    #noted(tasks: readonly RunTask[]): readonly RunTask[] {
+    #recordDurations(tasks: readonly RunTask[]): readonly RunTask[] {
       for (const { name, result } of tasks) afterUntimedCall(name, result?.totalTime ?? 0);
       return tasks;
     }
 
-    #take(): Batch {
+    #takeUnreported(): Batch {
       const { name } = this.#options;
       // Skip tasks that were removed or replaced.
       const tasks = this.#added.splice(0).filter((task) => this.getTask(task.name) === task.self);

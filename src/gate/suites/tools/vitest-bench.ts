@@ -43,12 +43,15 @@ export const passingExpect: unknown = new Proxy(() => undefined, {
 });
 
 interface Registration {
-  /** null for a stored result. */
+  /** Null for `bench.from`, which reads the stored result of an earlier run. */
   readonly task: SuiteTask | null;
   run(options?: SetupOptions): Promise<unknown>;
 }
 
-/** @param visit is called with the tasks of each `run` and `compare` */
+/**
+ * Makes the `bench` fixture of Vitest 5.
+ * @param visit is called with the tasks of each `run` and `compare`
+ */
 export function benchFixture(
   visit: (tasks: readonly SuiteTask[]) => Promise<void> | undefined,
   collector: Collector,

@@ -41,10 +41,11 @@ export async function loadVitest(file: string, config: object): Promise<VitestRu
     throw new OtherTool(
       "is written for vitest 0, which hearsay does not run: use vitest 1 or newer",
     );
-  const runner = major < 5 ? folderOf("@vitest/runner", join(folder, "index.js")) : null;
+  // Before version 5, `startTests` is in a separate package.
+  const runnerFolder = major < 5 ? folderOf("@vitest/runner", join(folder, "index.js")) : null;
   const { startTests } = await importFrom<Partial<VitestRuntime>>(
-    runner ?? folder,
-    runner === null ? "browser.js" : "index.js",
+    runnerFolder ?? folder,
+    runnerFolder === null ? "browser.js" : "index.js",
   );
   if (startTests === undefined) throw new Error(`hearsay cannot use the runner of vitest ${major}`);
   const url = pathToFileURL(join(folder, "dist", "index.js")).href;

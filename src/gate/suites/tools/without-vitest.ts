@@ -31,7 +31,7 @@ function taskOf(name: string, mode: string, body: Body | undefined, isGroup: boo
 
 export function withoutVitest(): VitestRuntime {
   const top = taskOf("", "run", undefined, true);
-  let group = top;
+  let currentGroup = top;
   let runner = undefined as Runner | undefined;
   const makeDeclareFunction = (isGroup: boolean): object => {
     const inMode =
@@ -39,7 +39,7 @@ export function withoutVitest(): VitestRuntime {
       (name: string, ...rest: unknown[]): void => {
         const body = rest.find((part) => typeof part === "function") as Body | undefined;
         const task = taskOf(name, mode, body, isGroup);
-        group.tasks!.push(task);
+        currentGroup.tasks!.push(task);
         if (!isGroup) runner!.extendTaskContext(Object.assign(task.context, { task }));
       };
     const run = inMode("run");
@@ -57,10 +57,13 @@ export function withoutVitest(): VitestRuntime {
     };
     return Object.assign(run, modes, Object.fromEntries(unsupported));
   };
-  /** @returns whether the task or a descendant is marked `only` */
+  /**
+   * Runs the bodies of groups, which declares their tests, and skips the siblings of anything marked `only`.
+   * @returns whether the task or a descendant is marked `only`
+   */
   const collect = async (task: Task): Promise<boolean> => {
     const markedOnly: Task[] = [];
-    group = task;
+    currentGroup = task;
     if (task.tasks !== undefined) await task.body?.();
     for (const inner of task.tasks ?? []) if (await collect(inner)) markedOnly.push(inner);
     if (markedOnly.length > 0) {
@@ -70,7 +73,9 @@ export function withoutVitest(): VitestRuntime {
   };
   const describe = makeDeclareFunction(true);
   const test = makeDeclareFunction(false);
-  const hooks = HOOKS.map((name) => [name, (hook: Body) => group.hooks[name].push(hook)] as const);
+  const hooks = HOOKS.map(
+    (name) => [name, (hook: Body) => currentGroup.hooks[name].push(hook)] as const,
+  );
   const vi = new Proxy(
     {},
     { get: (_, name) => (name === "isFakeTimers" ? () => false : needsVitest("vi")) },

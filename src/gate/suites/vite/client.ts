@@ -25,6 +25,7 @@ export interface ViteClient {
   urlOf(file: string): string;
 }
 
+/** The URL prefix of a generated ES module that wraps a CommonJS package; see `interop`. */
 const INTEROP = "hearsay:commonjs#";
 
 /** @param hasInterop whether all properties of a CommonJS package can be imported by name, as in vitest */
@@ -39,6 +40,7 @@ export async function connectVite(
   const links = new Map(settings.links);
   const modules = new Map(settings.modules);
   let ask: ((request: ViteRequest) => unknown) | undefined;
+  /** Resolves an import to its URL, from the cache or by asking Vite, and keeps the transformed module for `load`. */
   const follow = (link: Link): string => {
     const key = JSON.stringify(link);
     const linked = (links.get(key) ?? (ask ??= blockingAsk(socket))({ suite, link })) as Linked;
@@ -60,7 +62,7 @@ export async function connectVite(
         : next(url, context);
     },
     load(url, context, next) {
-      if (url.startsWith(COMMON_NAMES)) return generated(commonNames(url));
+      if (url.startsWith(COMMON_NAMES)) return generated(commonJsGlobalsSource(url));
       if (url.startsWith(INTEROP)) return generated(interop(url));
       const found = modules.get(url);
       if (found === undefined || (isRequired(context) && found.format === "module")) {
@@ -72,7 +74,7 @@ export async function connectVite(
   return { settings, urlOf: (file) => follow([file, null]) };
 }
 
-function commonNames(url: string): string {
+function commonJsGlobalsSource(url: string): string {
   const file = fileURLToPath(url.slice(COMMON_NAMES.length));
   return (
     `import { createRequire } from "node:module"; ` +
@@ -104,6 +106,7 @@ function resultOf({ result, error }: ViteReply): unknown {
   return result;
 }
 
+/** The source of the worker thread of `blockingAsk`. It forwards one request at a time, and then sets `flag` to 1. */
 const RELAY = `
 const { socket, port, flag } = require("node:worker_threads").workerData;
 port.on("message", async (line) => {
@@ -117,7 +120,7 @@ port.on("message", async (line) => {
 
 /**
  * Module hooks are synchronous, so they block while a worker thread uses the socket. Only a suite's first process needs
- * this.
+ * this, because later ones get the resolved imports with the settings.
  */
 function blockingAsk(socket: string): (request: ViteRequest) => unknown {
   const { port1, port2: port } = new MessageChannel();

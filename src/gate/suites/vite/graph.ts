@@ -36,6 +36,7 @@ interface Server {
     };
   };
 }
+/** Either a module that Node loads itself, from the URL in `externalize`, or one that Vite has transformed. */
 type Fetched = { readonly externalize: string; readonly type: string } | Transformed;
 interface Transformed {
   readonly id: string;
@@ -73,6 +74,7 @@ export class ModuleGraph {
   readonly #projects = new Map<number, Promise<ModuleGraph>>();
   readonly #vite: Vite;
   readonly #server: Server;
+  /** The parsed top-level statements, by module id. */
   readonly #bodies = new Map<string, readonly SyntaxNode[]>();
   readonly #modules = new Map<string, Promise<ViteModule>>();
 
@@ -99,6 +101,7 @@ export class ModuleGraph {
     const { vite: folder, mode } = parent;
     const options = testProject ?? { root: parent.root, configFile: parent.config ?? false };
     const vite = await importVite(folder);
+    // A plugin that applies `test.alias` and `test.env`, as Vitest does.
     const asVitest = {
       name: "hearsay",
       config: ({ test }: { test?: TestConfig }) => ({
@@ -147,6 +150,7 @@ export class ModuleGraph {
     return { graph, settings: { ...graph.settings, ignored } };
   }
 
+  /** Resolves an import, and transforms its module unless Node loads it. */
   async follow(link: Link): Promise<Linked> {
     const found = await this.#fetch(link);
     if ("externalize" in found) {
@@ -177,11 +181,11 @@ export class ModuleGraph {
     const { map = null } = (await this.#server.environments.ssr.transformRequest(found.url)) ?? {};
     const body = this.#bodyOf(found);
     if (isCommonJs(code, body)) return { id, format: "commonjs", source: code + mapComment(map) };
-    const linked = await withoutMissingImports(code, body, (specifier) =>
+    const patchedCode = await withoutMissingImports(code, body, (specifier) =>
       this.#namesOf([specifier, id], new Set()),
     );
-    const common = url.startsWith("file:") ? commonNamesImport(code, body, url) : "";
-    return { id, format: "module", source: linked + common + mapComment(map) };
+    const globalsImport = url.startsWith("file:") ? commonNamesImport(code, body, url) : "";
+    return { id, format: "module", source: patchedCode + globalsImport + mapComment(map) };
   }
 
   /** @returns the export names, or null if unknown because Node loads the module or one of its `export *` sources */

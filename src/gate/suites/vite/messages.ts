@@ -20,7 +20,7 @@ export interface ViteRequest {
   readonly link?: Link;
 }
 
-/** The importer is the id of a module, or null for a file that hearsay itself imports. */
+/** An import. The importer is the id of a module, or null for a file that hearsay itself imports. */
 export type Link = readonly [specifier: string, importer: string | null];
 
 /** The result of resolving an import. */

@@ -5,6 +5,7 @@ import { AskedProcess, forkChild } from "../../processes/asked-process.js";
 import type { BenchSearch, FoundBenches } from "./messages.js";
 import { viteProjectOf } from "./project.js";
 
+/** Tells the server to listen on this socket path. */
 interface Listen {
   readonly listen: string;
 }
@@ -13,12 +14,12 @@ class ViteProcess extends AskedProcess<Listen, { readonly failure?: string }> {}
 const SERVER = { file: ["measure", "vite-server.js"], flags: [] };
 
 const servers = new Map<string, { readonly socket: Promise<string>; stop(): void }>();
-let count = 0;
+let startedServers = 0;
 
 /** The socket that serves the suite's modules, or null if Node loads them. */
 export async function viteSocket(root: string, suite: string): Promise<string | null> {
   if (viteProjectOf(root, suite) === null) return null;
-  if (!servers.has(root)) start(root, count++);
+  if (!servers.has(root)) start(root, startedServers++);
   return servers.get(root)!.socket;
 }
 

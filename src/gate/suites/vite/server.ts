@@ -1,6 +1,7 @@
 /**
- * Entry point of the process that runs Vite for one folder's suites, keeping Vite out of the timed processes. These
- * request their modules through a local socket.
+ * Entry point of the process that runs Vite for one folder's suites, keeping Vite out of the timed processes. Those
+ * request their modules through a local socket. The parent sends one IPC message: either the socket to listen on, or a
+ * search for benchmark files.
  */
 import { createServer } from "node:net";
 import { resolve } from "node:path";
@@ -36,6 +37,7 @@ async function answer({ suite, link }: ViteRequest): Promise<Linked | LoadedSett
     links.set(JSON.stringify(link), linked);
     return linked;
   }
+  // A request for the settings also gets every import that this suite has resolved so far.
   const modules = [...links.values()].flatMap(({ url, module }) =>
     module === undefined ? [] : [[url, module] as const],
   );

@@ -80,6 +80,7 @@ export async function withoutMissingImports(
     const names = from && named.length > 0 ? await namesOf(nameOf(from)) : null;
     for (const { start, end, local, imported, exported } of named) {
       if (names === null || names.has(nameOf(imported ?? local!))) continue;
+      // Blank the specifier together with its trailing comma.
       const after = end + (/^\s*,/.exec(text.slice(end))?.[0].length ?? 0);
       text =
         text.slice(0, start) + text.slice(start, after).replace(/\S/g, " ") + text.slice(after);

@@ -22,7 +22,7 @@ interface Options {
   };
 }
 
-/** Options for vite's createServer. */
+/** Options for vite's createServer. `configFile` is false if the project has none. */
 export type TestProject = Options & { readonly root: string; readonly configFile: string | false };
 
 /** Reads the options in a project's own configuration file. */
@@ -43,8 +43,9 @@ export async function projectsOf(
   for (const [index, project] of projects.entries()) {
     if (below(project.root, file) === null) continue;
     const { configFile } = project;
-    const inFile = configFile === false ? undefined : await load(configFile);
-    if (runs(file, project.root, mergedSettings(inFile, project))) found.push({ index, project });
+    const fileOptions = configFile === false ? undefined : await load(configFile);
+    if (runsInNode(file, project.root, mergedSettings(fileOptions, project)))
+      found.push({ index, project });
   }
   return found;
 }
@@ -55,9 +56,9 @@ export async function benchFilesOf(
   parent: ViteProject,
   load: Load,
 ): Promise<FoundBenches> {
-  const top = await load(parent.config!);
-  const root = resolve(parent.root, top?.test?.root ?? top?.root ?? "");
-  const entries = top?.test?.projects;
+  const rootOptions = await load(parent.config!);
+  const root = resolve(parent.root, rootOptions?.test?.root ?? rootOptions?.root ?? "");
+  const entries = rootOptions?.test?.projects;
   const projects =
     entries === undefined
       ? [{ root, configFile: parent.config! }]
@@ -67,12 +68,13 @@ export async function benchFilesOf(
   if (configIn(parent.root, WORKSPACE_FILES) !== undefined) ignored.add("vitest.workspace");
   for (const project of projects) {
     const { configFile } = project;
-    const inFile = configFile === parent.config ? top : configFile && (await load(configFile));
-    const settings = mergedSettings(inFile || undefined, project);
+    const fileOptions =
+      configFile === parent.config ? rootOptions : configFile && (await load(configFile));
+    const settings = mergedSettings(fileOptions || undefined, project);
     const { include, includeSource = [] } = settings.benchmark ?? {};
     if (includeSource.length > 0) ignored.add("benchmark.includeSource");
     const candidates = scripts.filter((file) => include !== undefined || BENCH_FILE.test(file));
-    files.push(...candidates.filter((file) => runs(file, project.root, settings)));
+    files.push(...candidates.filter((file) => runsInNode(file, project.root, settings)));
   }
   return { files, ignored: [...ignored] };
 }
@@ -94,19 +96,19 @@ async function listProjects(
 
 /** As in vite, the lists of a project are appended to those of the file that it extends. */
 function mergedSettings(
-  inFile: Options | undefined,
+  fileOptions: Options | undefined,
   { test }: Options,
 ): NonNullable<Options["test"]> {
-  const inherited = inFile?.test?.benchmark;
+  const inherited = fileOptions?.test?.benchmark;
   const benchmark = { ...inherited, ...test?.benchmark };
   for (const name of ["include", "exclude"] as const) {
     if (inherited?.[name])
       benchmark[name] = [...inherited[name], ...(test?.benchmark?.[name] ?? [])];
   }
-  return { ...inFile?.test, ...test, benchmark };
+  return { ...fileOptions?.test, ...test, benchmark };
 }
 
-function runs(
+function runsInNode(
   file: string,
   root: string,
   { dir = "", benchmark = {}, browser }: NonNullable<Options["test"]>,
@@ -133,9 +135,10 @@ async function inlineProject(
     ? (entry as (env: object) => unknown)({ command: "serve", mode })
     : entry)) as Options;
   // Since Vitest 5 (recognised by the mode "test"), a project extends the root configuration by default.
-  const { extends: parent = mode === "test" } = options;
+  const { extends: extended = mode === "test" } = options;
+  // `extends` is a path, true for the root configuration, or false for none.
   const configFile =
-    typeof parent === "string" ? resolve(root, parent) : parent && (config ?? false);
+    typeof extended === "string" ? resolve(root, extended) : extended && (config ?? false);
   return { ...options, root: resolve(root, options.root ?? options.test?.root ?? ""), configFile };
 }
 
