@@ -34,7 +34,7 @@ export async function withSpreadTimes(
   const probed = await probedCopy(scenario, trial, repeat);
   if ("reason" in probed) {
     const why = `propagation times are lower bounds from the clients' reads, because ${probed.reason}`;
-    // No measure is marked unsure: they are already in `lowerBounds`, which can still fail a goal.
+    // `measures` stays empty: the spread times are already listed in `lowerBounds`, where they can still fail a goal.
     return withClients({ unsure: { measures: [], why } });
   }
   const { metrics, curves } = probed.output!.clients!;
@@ -45,6 +45,7 @@ export async function withSpreadTimes(
   });
 }
 
+/** Reruns the trial with probe reads. Returns that copy, or the reason why there is no usable copy. */
 async function probedCopy(
   { protocol, parameters }: Scenario,
   trial: FinishedTrial,
@@ -55,6 +56,7 @@ async function probedCopy(
     return { reason: "probeReads is off" };
   if (liveNodes.length === 0) return { reason: "no node is up at the end" };
   if (!canAffordProbes(liveNodes.length, values)) return { reason: TOO_COSTLY };
+  // The copy runs the same program, but without profiling or block counting (`watch`).
   const { watch: _, ...program } = protocol.program!;
   try {
     const copy = await repeat({ ...program, probedNodes: liveNodes });

@@ -7,7 +7,7 @@ import type { Scenario } from "../scenario/scenario.js";
 /** The most numbers in all series of a record. Each takes 3 to 8 characters, and records/json-text.ts reads up to 2^28. */
 export const NUMBERS_MAX = 40_000_000;
 /** How many series every model has: time, coverage, messages, live nodes, and traffic between data centres. */
-const SERIES = 5;
+const COMMON_SERIES_COUNT = 5;
 
 /** A series longer than STEPS_MAX is downsampled to about POINTS points, which is enough for any chart. */
 const STEPS_MAX = 10_000;
@@ -21,6 +21,7 @@ export function stepsPerPoint({
 }: Pick<Scenario, "protocol" | "clock" | "stop">): number {
   // An extended trial is downsampled to its original number of points, so the record does not grow.
   if (stop.isExtended === true) return Math.ceil(stop.maxRounds / (stop.neededRounds ?? 1));
+  // Only the rounds that are certain to run count.
   const rounds =
     protocol.endless === true ? stop.maxRounds : Math.min(stop.maxRounds, stop.minRounds ?? 0);
   const steps = rounds * stepsPerRound(clock.kind);
@@ -43,6 +44,7 @@ export function checkRecordSize({
 }: Scenario): void {
   if (protocol.endless !== true || protocol.measures === undefined) return;
   const { measures } = protocol;
+  // Derive the model's series from dummy values, only to count them.
   const zeros = measures.cells.map(() => 0);
   const modelSeries = measures.derive(zeros, zeros, {
     nodes,
@@ -50,7 +52,8 @@ export function checkRecordSize({
   });
   const steps = stop.maxRounds * stepsPerRound(clock.kind);
   const points = Math.ceil(steps / stepsPerPoint({ protocol, clock, stop }));
-  const numbersPerTrial = points * (SERIES + Object.keys(modelSeries).length) * backends.length;
+  const numbersPerTrial =
+    points * (COMMON_SERIES_COUNT + Object.keys(modelSeries).length) * backends.length;
   if (numbersPerTrial * trials <= NUMBERS_MAX) return;
   const trialsThatFit = Math.floor(NUMBERS_MAX / numbersPerTrial);
   throw new InputError(

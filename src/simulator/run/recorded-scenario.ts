@@ -7,6 +7,7 @@ import { InputError } from "../../shared/errors.js";
 import type { Scenario } from "../scenario/scenario.js";
 import { scenarioRecord } from "./run-scenario.js";
 
+/** Whether the scenario comes from a record. Settings give the period in ms, while a record gives it in ticks. */
 export function isRecorded(scenario: object): scenario is ScenarioRecord {
   return (scenario as Partial<ScenarioRecord>).clock?.periodTicks !== undefined;
 }
@@ -21,12 +22,20 @@ export async function scenarioFrom(
   networkFields: readonly string[],
   build: (settings: object) => Promise<Scenario>,
 ): Promise<Scenario> {
-  const { steps: _, omitted: _o, workload: _w, endless: _e, events: _v, ...given } = recorded;
-  const { periodTicks, tickMs, ...clock } = given.clock;
-  const { neededRounds: _n, maxRounds, ...stop } = given.stop ?? {};
-  const network = Object.entries(given.network);
+  // Turn the record back into settings. The names with an underscore drop the fields that are not settings.
+  const {
+    steps: _,
+    omitted: _o,
+    workload: _w,
+    endless: _e,
+    events: _v,
+    ...recordedSettings
+  } = recorded;
+  const { periodTicks, tickMs, ...clock } = recordedSettings.clock;
+  const { neededRounds: _n, maxRounds, ...stop } = recordedSettings.stop ?? {};
+  const network = Object.entries(recordedSettings.network);
   const settings = {
-    ...given,
+    ...recordedSettings,
     network: Object.fromEntries(network.filter(([name]) => networkFields.includes(name))),
     clock: clock.kind === "round" ? clock : { ...clock, tickMs, periodMs: tickMs * periodTicks },
     stop,
@@ -38,13 +47,14 @@ export async function scenarioFrom(
     withDefaultLimit.stop.maxRounds === (maxRounds ?? withDefaultLimit.stop.maxRounds)
       ? withDefaultLimit
       : await build({ ...settings, stop: { ...stop, maxRounds } });
+  // Record the new scenario too, and list what it fails to reproduce.
   const rebuilt = scenarioRecord(scenario);
   const unreproducible = [
     ...network.flatMap(([name]) =>
       name in rebuilt.network || networkFields.includes(name) ? [] : `network.${name}`,
     ),
     // A custom period scales the model's parameters, so the recorded values may get scaled twice.
-    ...Object.entries(given.parameters).flatMap(([name, value]) =>
+    ...Object.entries(recordedSettings.parameters).flatMap(([name, value]) =>
       typeof value === "number" && rebuilt.parameters[name] !== value ? `parameters.${name}` : [],
     ),
   ];

@@ -78,6 +78,7 @@ export async function runProtocol(
   return runResolved(await checkedScenario(id, settings), hooks);
 }
 
+/** Validates the settings as if they came from a scenario file, and builds the scenario of protocol `id`. */
 async function checkedScenario(id: string, given: Partial<ScenarioSettings>): Promise<Scenario> {
   const { parameters } = given;
   const settings = withoutUndefined(
@@ -85,8 +86,7 @@ async function checkedScenario(id: string, given: Partial<ScenarioSettings>): Pr
   );
   const { parseSettings, pathText } = await import("../scenario/schema.js");
   const { scenarios } = parseSettings({ ...settings, name: "run", protocol: id }, pathText);
-  // In a scenario file, the name must be a valid file name. Here it is optional, and may be any
-  // text.
+  // "run" was a placeholder: the schema requires a valid file name, but here the name is optional and may be any text.
   const { name: _, ...checked } = scenarios[0]!;
   return scenarioOf(settings.name === undefined ? checked : { ...checked, name: settings.name });
 }

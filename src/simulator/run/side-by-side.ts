@@ -17,6 +17,7 @@ export interface WantedTrial {
   readonly trial: number;
 }
 
+/** A source of trials to run, and the receiver of their results. */
 export interface SideBySide<W extends WantedTrial> {
   /** Nodes of the largest scenario, which limits how many trials fit into memory at the same time. */
   readonly nodesMax: number;
@@ -25,13 +26,14 @@ export interface SideBySide<W extends WantedTrial> {
    * @param last the slot's previous trial. Another trial of the same scenario needs no new memory
    */
   readonly next: (last: W | undefined) => W | undefined;
+  /** Receives each finished trial, in any order. */
   readonly keep: (wanted: W, trial: TrialRecord) => void;
   readonly signal?: AbortSignal | undefined;
   /** Largest number of trials that are requested before earlier results are known; without it there is no limit. */
   readonly ahead?: number;
 }
 
-/** Runs all requested trials, on the cores of this machine or on runners. */
+/** Runs all requested trials, on the cores of this machine or on runners (../queue). `workers` threads share each. */
 export type RunTrials = <W extends WantedTrial>(
   workers: number,
   wanted: SideBySide<W>,
@@ -59,14 +61,14 @@ export class TrialPool {
   onTrial: (() => void) | undefined;
   readonly #workers: number;
   readonly #slots: Slots<Slot>;
-  readonly #pool: WorkerPool;
+  readonly #workerPool: WorkerPool;
   #isClosed = false;
 
   /** @param workers the threads that share one trial */
   constructor(workers = 1, slots = slotsFor(workers, 1)) {
     this.#workers = workers;
     this.#slots = new Slots(Array.from({ length: slots }, () => ({})));
-    this.#pool = new WorkerPool(slots * workers);
+    this.#workerPool = new WorkerPool(slots * workers);
   }
 
   /** @param trial counts from 0, and is added to the scenario's seed */
@@ -85,7 +87,7 @@ export class TrialPool {
     signal?.throwIfAborted();
     if (this.#isClosed) throw new Error("the trial pool is closed");
     if (slot.scenario !== scenario) {
-      slot.executor = new TrialExecutor(scenario, this.#pool, { workers: this.#workers });
+      slot.executor = new TrialExecutor(scenario, this.#workerPool, { workers: this.#workers });
       slot.scenario = scenario;
     }
     const record = await runOneTrial(slot.executor!, scenario, trial, signal);
@@ -95,7 +97,7 @@ export class TrialPool {
 
   close(): Promise<void> {
     this.#isClosed = true;
-    return this.#pool.close();
+    return this.#workerPool.close();
   }
 }
 
@@ -121,6 +123,7 @@ export async function runOneTrial(
     const result = await executor.runTrial(backend, seed, () => undefined, signal);
     records.push(trialRecord(scenario, result));
   }
+  // With a single backend, its record is compared with itself.
   const [first, second = first] = records;
   if (first!.digest !== second!.digest) {
     throw new TrialFailure(

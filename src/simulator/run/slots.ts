@@ -22,6 +22,7 @@ export class Slots<Slot> {
   }
 
   /**
+   * Waits for a free slot, and runs the job in it.
    * @param order the priority: waiting jobs start in ascending order, and ties in order of arrival
    */
   async use<T>(job: (slot: Slot) => Promise<T>, order = 0): Promise<T> {
@@ -44,9 +45,10 @@ export class Slots<Slot> {
    * @throws the failure of the job that started first, which is the one that a single slot would report
    */
   async drain<Job>({ next, run }: Work<Job, Slot>): Promise<void> {
+    // Here `order` is not a priority: it numbers the jobs as they start.
     const failures: { readonly order: number; readonly error: unknown }[] = [];
     let started = 0;
-    const work = async (slot: Slot): Promise<void> => {
+    const keepSlotBusy = async (slot: Slot): Promise<void> => {
       let job: Job | undefined;
       while (failures.length === 0) {
         const order = started++;
@@ -59,7 +61,7 @@ export class Slots<Slot> {
         }
       }
     };
-    await Promise.all(this.all.map(() => this.use(work)));
+    await Promise.all(this.all.map(() => this.use(keepSlotBusy)));
     const [first] = failures.sort((a, b) => a.order - b.order);
     if (first !== undefined) throw first.error;
   }

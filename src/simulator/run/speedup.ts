@@ -13,6 +13,10 @@ export interface BackendTimes {
   readonly waitedMs: number;
 }
 
+/**
+ * The speed-up with its confidence interval. On a busy machine the interval is widened, and `waitedShare` is added.
+ * @param isInLockstep whether the backends took turns within each trial; it is only noted in the result
+ */
 export function compareTimes(
   wasm: BackendTimes,
   ts: BackendTimes,

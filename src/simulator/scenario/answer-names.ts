@@ -9,8 +9,8 @@ import { addedProtocols, protocols } from "../../protocols/registry.js";
 import type { Measure } from "../metrics/common.js";
 import { COMMON_MEASURES, modelMeasures } from "../metrics/measures.js";
 
-function measuresOfAll(some: readonly Protocol[]): Measure[] {
-  return [...some.flatMap(modelMeasures), ...COMMON_MEASURES];
+function measuresOfAll(models: readonly Protocol[]): Measure[] {
+  return [...models.flatMap(modelMeasures), ...COMMON_MEASURES];
 }
 
 /**
@@ -41,8 +41,12 @@ function declaredNames({ measures }: Protocol): string[] {
 
 /** @throws InputError for a gauge or a count whose value would be lost */
 export function checkGaugeNames(protocol: Protocol, file: string): void {
-  const ofKinds = modelMeasures({ kinds: protocol.kinds ?? {} }).map(({ name }) => name);
-  const taken = declaredNames(protocol).find((name) => [...OVERWRITTEN, ...ofKinds].includes(name));
+  const messageKindMeasureNames = modelMeasures({ kinds: protocol.kinds ?? {} }).map(
+    ({ name }) => name,
+  );
+  const taken = declaredNames(protocol).find((name) =>
+    [...OVERWRITTEN, ...messageKindMeasureNames].includes(name),
+  );
   if (taken !== undefined)
     throw new InputError(
       `${file}: hearsay measures ${taken} itself; give your count or gauge another name`,
@@ -72,18 +76,19 @@ export function checkConditionNames(protocol: Protocol, file: string): void {
     ({ condition }) => condition?.part === "first",
   );
   if (firstTimeMeasures.length === 0) return;
-  const times = measuresOfAll(protocols).flatMap(({ name, unit }) =>
+  const builtinTimeNames = measuresOfAll(protocols).flatMap(({ name, unit }) =>
     unit === "time" || unit === "ms" ? name : [],
   );
   for (const { name, condition } of firstTimeMeasures) {
     const field = `${file}: until.${condition!.name}`;
     const isCommon = COMMON_MEASURES.some((measure) => measure.name === name);
+    // A measure has the name of its condition, unless `sameAs` gives it another.
     if (name === condition!.name) {
       if (isCommon || name === "live")
         throw new InputError(`${field}: this name is taken by a built-in measure; choose another`);
-    } else if (!times.includes(name) || name === "elapsedMs") {
+    } else if (!builtinTimeNames.includes(name) || name === "elapsedMs") {
       throw new InputError(
-        `${field}.sameAs must be a time that a built-in protocol measures, such as timeTo99, got ${shown(name)}${meantName(name, times)}`,
+        `${field}.sameAs must be a time that a built-in protocol measures, such as timeTo99, got ${shown(name)}${meantName(name, builtinTimeNames)}`,
       );
     } else if (isCommon && protocol.measures!.spreadsNothing !== true) {
       throw new InputError(`${field}.sameAs: the protocol already has ${name}`);

@@ -33,7 +33,7 @@ export function resolveClock(
         `${label("clock.kind")} must be "event" when latency is ${spec.latency}, got "round"`,
       );
     }
-    refuseFlag(clock.periodMs, label, "needs an event clock (--clock event, or a latency)");
+    rejectPeriodFlag(clock.periodMs, label, "needs an event clock (--clock event, or a latency)");
     const rounds = { tickMs: 0, periodTicks: protocol.roundTicks, timer: "periodic" } as const;
     return { clock: { kind, ...rounds }, notes: [] };
   }
@@ -53,7 +53,7 @@ export function resolveClock(
 }
 
 /** Rejects an inapplicable period if it comes from a flag. In a file it is accepted, so that older files still run. */
-function refuseFlag(periodMs: number | undefined, label: Label, why: string): void {
+function rejectPeriodFlag(periodMs: number | undefined, label: Label, why: string): void {
   const field = label("clock.periodMs");
   if (periodMs !== undefined && field.startsWith("--")) throw new InputError(`${field} ${why}`);
 }
@@ -68,22 +68,23 @@ function scalingNotes(
   if (clock.periodMs === undefined || modelPeriodMs === undefined) return [];
   const name = periodParameter(protocol, parameters);
   if (name !== undefined) {
-    refuseFlag(
+    rejectPeriodFlag(
       clock.periodMs,
       label,
       `is set by a parameter of ${protocol.id}: --set ${name}=${clock.periodMs}`,
     );
   }
   if (clock.periodMs === modelPeriodMs) return [];
-  const given = `${label("clock.periodMs")} ${clock.periodMs}`;
+  const periodSetting = `${label("clock.periodMs")} ${clock.periodMs}`;
+  // A model with `timesInMs` is not scaled: only its period is replaced.
   if (protocol.timesInMs === true) {
     return name === undefined
       ? []
-      : [`${given} replaces ${name} ${modelPeriodMs} of ${protocol.id}`];
+      : [`${periodSetting} replaces ${name} ${modelPeriodMs} of ${protocol.id}`];
   }
-  const what = name ?? "period";
+  const periodName = name ?? "period";
   return [
-    `${given} scales all times of ${protocol.id}: its ${what} of ${modelPeriodMs} ms becomes ${clock.periodMs} ms`,
+    `${periodSetting} scales all times of ${protocol.id}: its ${periodName} of ${modelPeriodMs} ms becomes ${clock.periodMs} ms`,
   ];
 }
 
@@ -124,6 +125,7 @@ export function ranParameters({
   return Object.fromEntries(entries) as Record<string, number>;
 }
 
+/** A note for each fault whose time has no unit, such as "@10" or "@10..20". */
 function faultNotes(faults: ShortFaults, periodMs: number, label: Label): string[] {
   return FAULT_NAMES.flatMap((name) =>
     (faults[name] ?? [])

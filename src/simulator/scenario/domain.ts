@@ -18,31 +18,34 @@ function faultsOf({ network, clock, nodes, protocol, parameters }: Scenario) {
       ? (protocol.periodMs?.(parameters) ?? CLOCK.periodMs.default)
       : clock.tickMs * clock.periodTicks;
   const ms = (time: Duration): number => ("ms" in time ? time.ms : time.rounds * roundMs);
-  const longest = (spans: readonly Pick<Outage, "from" | "until">[]): number =>
+  const longestMs = (spans: readonly Pick<Outage, "from" | "until">[]): number =>
     Math.max(
       0,
       ...spans.map(({ from, until }) => (until === null ? Infinity : ms(until) - ms(from))),
     );
   const crashes = outages.filter(({ effect }) => effect === "crash");
   const pauses = outages.filter(({ effect }) => effect === "pause");
+  // The number of nodes that an outage hits: a range of nodes, a count of nodes in a role, or else a share of all.
   const sizeOf = ({ nodes: hit }: Outage): number => {
     if (hit.kind === "range") return hit.end - hit.first;
     return (hit.kind === "role" ? hit.count : undefined) ?? Math.ceil((hit.share ?? 1) * nodes);
   };
-  const faults = [...crashes, ...partitions];
+  const crashesAndPartitions = [...crashes, ...partitions];
   // A repeating crash may overlap any other fault.
-  const mayOverlap = faults.length > 1 && crashes.some(({ every }) => every !== null);
+  const mayOverlap = crashesAndPartitions.length > 1 && crashes.some(({ every }) => every !== null);
   const isWithin = (time: number, { from, until }: Pick<Outage, "from" | "until">): boolean =>
     ms(from) < time && (until === null || time < ms(until));
   return {
-    cutMs: longest(partitions),
-    crashMs: longest(crashes),
-    restartMs: longest(crashes.filter(({ until }) => until !== null)),
+    cutMs: longestMs(partitions),
+    crashMs: longestMs(crashes),
+    restartMs: longestMs(crashes.filter(({ until }) => until !== null)),
+    // Whether a crashed node may restart while another crash or a partition is in effect.
     restartsInFault: crashes.some(
       ({ until }) =>
-        until !== null && faults.some((other) => mayOverlap || isWithin(ms(until), other)),
+        until !== null &&
+        crashesAndPartitions.some((other) => mayOverlap || isWithin(ms(until), other)),
     ),
-    pauseMs: longest(pauses),
+    pauseMs: longestMs(pauses),
     nodesHit: sum([...crashes, ...pauses], sizeOf),
     hasChurn: churn !== undefined,
     losesDisk: crashes.some(({ diskLost }) => diskLost === true),

@@ -31,8 +31,8 @@ export function notesOnFaults(
       ...roundingNotes(name, parts[index]!, ticks),
     ];
   });
-  const partitionNotes = partitions.flatMap((cut, index) =>
-    roundedTicks(cut, ticks) === 0
+  const partitionNotes = partitions.flatMap((partition, index) =>
+    roundedTicks(partition, ticks) === 0
       ? [emptySpanNote(nameOf(`environment.partitions[${index}]`), false, ticks)]
       : [],
   );
@@ -49,22 +49,26 @@ function emptySpanNote(name: string, stateLost: boolean, { tickMs }: Ticks): str
   return `${name} is rounded to 0 ticks of ${tickMs} ms, so ${result}; ${SHORTER_TICK}`;
 }
 
-/** @param parts an outage, or one for each of its batches */
+/**
+ * Notes on an outage whose duration is distorted by rounding to whole ticks.
+ * @param parts a single outage, or one outage per batch of a rolling restart. A long rolling restart is a single
+ *   outage with `batches` set
+ */
 function roundingNotes(name: string, parts: readonly Outage[], ticks: Ticks): string[] {
   const outage = parts[0]!;
   const { from, until, batches, stateLost } = outage;
   if (EFFECTS[outage.effect].isInstant) return [];
   if (batches === undefined) {
-    const empty = parts.filter((part) => roundedTicks(part, ticks) === 0).length;
-    const what = empty === parts.length ? name : `a batch of ${name}`;
-    return empty === 0 ? [] : [emptySpanNote(what, stateLost, ticks)];
+    const emptyCount = parts.filter((part) => roundedTicks(part, ticks) === 0).length;
+    const what = emptyCount === parts.length ? name : `a batch of ${name}`;
+    return emptyCount === 0 ? [] : [emptySpanNote(what, stateLost, ticks)];
   }
   // All batches of a long rolling restart have the same rounded length. Warn if the errors add up to a whole batch.
-  const length = inTicks(until!, ticks) - inTicks(from, ticks);
+  const exactTicks = inTicks(until!, ticks) - inTicks(from, ticks);
   const rounded = Math.max(1, roundedTicks(outage, ticks));
-  if (batches * Math.abs(length - rounded) < length) return [];
+  if (batches * Math.abs(exactTicks - rounded) < exactTicks) return [];
   const ms = (count: number): string => `${Number((count * ticks.tickMs).toPrecision(6))} ms`;
-  return [`each batch of ${name} lasts ${ms(rounded)}, not ${ms(length)}; ${SHORTER_TICK}`];
+  return [`each batch of ${name} lasts ${ms(rounded)}, not ${ms(exactTicks)}; ${SHORTER_TICK}`];
 }
 
 const UNIT_NAMES = { nodes: "nodes", racks: "racks", dcs: "data centres" } as const;
@@ -72,12 +76,12 @@ const UNIT_NAMES = { nodes: "nodes", racks: "racks", dcs: "data centres" } as co
 /** Notes on outages whose share rounds to zero nodes, racks or data centres. Such an outage still hits one. */
 function smallShareNotes({ outages }: Environment, { nodes, zones }: Surroundings): string[] {
   const { dcs = 1, racks = 1 } = zones ?? {};
-  return outages.flatMap(({ nodes: who }) => {
-    if (who.kind !== "share" || who.share === 0) return [];
-    const units = { nodes, dcs, racks: dcs * racks }[who.of];
-    return Math.round(who.share * units) === 0
+  return outages.flatMap(({ nodes: target }) => {
+    if (target.kind !== "share" || target.share === 0) return [];
+    const units = { nodes, dcs, racks: dcs * racks }[target.of];
+    return Math.round(target.share * units) === 0
       ? [
-          `${formatShare(who.share)} of ${units} ${UNIT_NAMES[who.of]} is less than one, so it is rounded up to one`,
+          `${formatShare(target.share)} of ${units} ${UNIT_NAMES[target.of]} is less than one, so it is rounded up to one`,
         ]
       : [];
   });

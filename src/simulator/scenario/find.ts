@@ -79,12 +79,15 @@ export async function findSuite(name: string): Promise<LoadedSuite> {
   }
   throw new InputError(
     "SCENARIO must be a built-in scenario, a protocol, a system preset " +
-      `(see hearsay list) or a file, got ${shown(name)}${meantNames(name, builtins)}`,
+      `(see hearsay list) or a file, got ${shown(name)}${suggestionsFor(name, builtins)}`,
   );
 }
 
-/** Suggests presets whose names contain the word, such as consul-lan, or whose summary mentions it. */
-function meantNames(name: string, builtins: readonly string[]): string {
+/**
+ * A hint for an unknown name. Lists the names that extend it ("consul" gives consul-lan) and the presets whose summary
+ * mentions it. With fewer than two of these, suggests the nearest name instead.
+ */
+function suggestionsFor(name: string, builtins: readonly string[]): string {
   // Some presets and scenarios have the same name.
   const known = [...new Set([...SYSTEM_PRESETS, ...builtins, ...protocols.map(({ id }) => id)])];
   const word = name.toLowerCase();

@@ -1,7 +1,7 @@
 /**
- * Scales down settings that were written for a larger cluster, as when a preset runs with a small
- * --nodes. Only values from layers below the one that sets the node count are reduced. Others stay
- * as given, and are validated later.
+ * Scales down settings that were written for a larger cluster, as when a preset runs with a small --nodes. Settings
+ * come in layers: preset, file, flags. Only values from layers before the one that sets the node count are reduced.
+ * Others stay as given, and are validated later. Also drops network settings that a sweep's variant does not use.
  */
 import { findProtocol } from "../../protocols/registry.js";
 import type { Settings } from "../settings/setting.js";
@@ -19,16 +19,17 @@ type Group = "network" | "parameters" | "environment";
 export type IsLoose = (group: Group, name: string) => boolean;
 
 export function looseFields(layers: readonly Layer[]): IsLoose {
-  const last = layers.findLastIndex(({ settings }) => settings.nodes !== undefined);
+  const nodesLayerIndex = layers.findLastIndex(({ settings }) => settings.nodes !== undefined);
   return (group, name) => {
     const sets = ({ settings }: Layer): boolean =>
       (settings[group] as Record<string, unknown> | undefined)?.[name] !== undefined;
-    return layers.findLastIndex(sets) < last;
+    return layers.findLastIndex(sets) < nodesLayerIndex;
   };
 }
 
 /**
- * @param isBuiltin whether the events come from a built-in scenario, and so may hit nodes other than those they name
+ * Fits the loose network settings, parameters and events (outages and partitions) to `settings.nodes`.
+ * @param isBuiltin whether the events come from a built-in scenario. Only then are they moved to nodes that exist
  */
 export function fitToCluster(
   settings: PlainSettings,
@@ -72,9 +73,10 @@ export function withoutUnread(
   const table: Settings = NETWORK;
   const values: Readonly<Record<string, unknown>> = { ...variant.network };
   const swept: Readonly<Record<string, unknown>> = sweep.network ?? {};
+  // A setting's `of` maps a "chooser", such as topology, to the choices under which the setting is read.
   const isForOtherVariants = (name: string): boolean =>
-    Object.entries(table[name]?.of ?? {}).some(([chooser, readers]) => {
-      const reads = (choice: unknown): boolean => readers.some((each) => each === choice);
+    Object.entries(table[name]?.of ?? {}).some(([chooser, readingChoices]) => {
+      const reads = (choice: unknown): boolean => readingChoices.some((each) => each === choice);
       return !reads(values[chooser]) && [swept[chooser]].flat().some(reads);
     });
   return {
@@ -99,6 +101,7 @@ function fittedNetwork(network: Network, nodes: number, isLoose: IsLoose): Netwo
   }
   const { dcs = 1 } = { ...network, ...atMost("dcs", nodes) };
   const { topology = "k-out" } = network;
+  // These two need `degree` other nodes. The rest get room for twice that, as a ring has `degree` on either side.
   const isOneSided = topology === "k-out" || topology === "scale-free";
   return {
     ...network,

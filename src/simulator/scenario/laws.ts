@@ -1,5 +1,5 @@
 /**
- * Lists the properties that a model, protocol, program or TypeScript node declares, in one common
+ * Lists the properties ("laws") that a model, protocol, program or TypeScript node declares, in one common
  * form. ../watch checks them during a trial.
  */
 import { roundLength } from "../network/duration.js";
@@ -21,10 +21,13 @@ import type { Scenario } from "./scenario.js";
  * invariants only while it runs.
  */
 export interface DeclaredLaws {
+  /** The names of the invariants. */
   readonly always: readonly string[];
+  /** The names of the liveness properties. */
   readonly eventually: readonly string[];
-  /** The liveness properties that must stay true. */
+  /** The subset of `eventually` that must also stay true. */
   readonly staying: readonly string[];
+  /** The names of the properties that should hold at least once. */
   readonly sometimes: readonly string[];
   /** The time after the last fault in which each `eventually` must come true. */
   readonly within: number;
@@ -43,38 +46,39 @@ export function lawsOf(
   const { protocol, parameters, clock } = scenario;
   const { program, excludedFaults = [] } = protocol;
   const declared = program?.declared;
-  const isModule = program !== undefined && declared === undefined;
-  const isConnected = program === undefined && connectedKinds(protocol, parameters) === true;
-  const unit = roundLength(clock);
+  const isWasmProgram = program !== undefined && declared === undefined;
+  const usesConnections = program === undefined && connectedKinds(protocol, parameters) === true;
+  const timePerRound = roundLength(clock);
   const { within, from } = lawRounds(scenario);
   const excluded = checkFaultKinds("excludedFaults", declared?.excludedFaults ?? excludedFaults);
-  // Membership properties apply only to programs that report their view of the members.
-  const laws = isModule ? [] : declaredLaws(protocol, parameters);
-  const named = (wanted: LawKind): string[] =>
+  // A WebAssembly program lists none here: its membership properties apply only if it reports its view of the members.
+  const laws = isWasmProgram ? [] : declaredLaws(protocol, parameters);
+  const namesOfKind = (wanted: LawKind): string[] =>
     laws.flatMap(({ kind, name }) => (kind === wanted ? name : []));
   return {
-    always: [...named("always"), ...(declared?.workload?.laws ?? [])],
-    eventually: [...named("eventually"), ...named("eventuallyAlways")],
-    staying: named("eventuallyAlways"),
-    sometimes: named("sometimes"),
-    within: declared?.withinMs ?? Math.ceil(Number((within * unit).toFixed(6))),
-    from: program?.rumorAtMs ?? Math.ceil(from * unit),
+    always: [...namesOfKind("always"), ...(declared?.workload?.laws ?? [])],
+    eventually: [...namesOfKind("eventually"), ...namesOfKind("eventuallyAlways")],
+    staying: namesOfKind("eventuallyAlways"),
+    sometimes: namesOfKind("sometimes"),
+    within: declared?.withinMs ?? Math.ceil(Number((within * timePerRound).toFixed(6))),
+    from: program?.rumorAtMs ?? Math.ceil(from * timePerRound),
     excludedFaults: [
       ...new Set([
         ...excluded,
+        // Excluding one kind also excludes the kinds that name it in `excludedWith`.
         ...FAULT_KINDS.filter((kind) =>
           excluded.some((each) => each === FAULTS[faultName(kind)].excludedWith),
         ),
         ...FAULT_KINDS.filter((kind) => lackedBy(scenario, kind) !== undefined),
         // Connections hide duplicates. On a round clock they also hide loss, by resending within the round.
-        ...(isConnected ? ["duplicates"] : []),
-        ...(isConnected && clock.kind === "round" ? ["loss"] : []),
+        ...(usesConnections ? ["duplicates"] : []),
+        ...(usesConnections && clock.kind === "round" ? ["loss"] : []),
       ]),
     ],
   };
 }
 
-/** The requirement of a fault kind that the subject or its clock does not meet, if any. */
+/** The requirement of a fault kind that the protocol or its clock does not meet, if any. */
 export function lackedBy(
   { protocol: { program }, clock }: Pick<Scenario, "protocol" | "clock">,
   kind: FaultKind,

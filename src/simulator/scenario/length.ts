@@ -18,7 +18,7 @@ import type { PlainSettings } from "./schema.js";
 type Planned = Pick<Scenario, "protocol" | "parameters" | "nodes" | "network" | "clock">;
 
 /** The longest time to which a trial without events is extended, to find false alarms. */
-const CALM_MS = 3_600_000;
+const FALSE_ALARM_SEARCH_MS_MAX = 3_600_000;
 /** A trial whose result is still changing may run up to this many times its usual length. */
 const OVERRUN_FACTOR_MAX = 10;
 /** The shortest default deadline for a liveness property. */
@@ -54,18 +54,19 @@ function eventsOf({ network, clock }: Planned): Events | undefined {
 }
 
 /** The most nodes that an outage can hit. */
-function mostHit(who: Outage["nodes"]): number {
-  if (who.kind === "range") return who.end - who.first;
-  return (who.kind === "role" ? who.count : undefined) ?? Infinity;
+function mostHit(target: Outage["nodes"]): number {
+  if (target.kind === "range") return target.end - target.first;
+  return (target.kind === "role" ? target.count : undefined) ?? Infinity;
 }
 
+/** The facts about a run that a model's `timing` functions receive. */
 function timedRun(planned: Planned, events: Events | undefined): TimedRun {
   const { protocol, nodes, clock } = planned;
   const isInMs = protocol.timesInMs === true;
   const parameters = isInMs ? ranParameters(planned) : planned.parameters;
   // A custom period scales all of a model's times, so count in the model's own period, unless it has `timesInMs`.
-  const ownMs = isInMs ? undefined : protocol.periodMs?.(parameters);
-  const periodMs = clock.kind === "round" ? 1 : (ownMs ?? clock.tickMs * clock.periodTicks);
+  const modelPeriodMs = isInMs ? undefined : protocol.periodMs?.(parameters);
+  const periodMs = clock.kind === "round" ? 1 : (modelPeriodMs ?? clock.tickMs * clock.periodTicks);
   const { hasReturns = false, hasManyDown = false } = events ?? {};
   return { nodes, parameters, periodMs, hasReturns, hasManyDown };
 }
@@ -83,6 +84,7 @@ export function withEnoughWork(planned: Planned, chosen: object): Planned["param
   const { count, lasts: lastWorkRound } = work;
   const run = timedRun(planned, events);
   if (count in chosen || events.lastStart <= lastWorkRound(run)) return parameters;
+  // `count` is the name of the parameter. Raising it by one shows how many rounds each item adds.
   const oneMore = { ...run.parameters, [count]: parameters[count]! + 1 };
   const roundsPerItem = lastWorkRound({ ...run, parameters: oneMore }) - lastWorkRound(run);
   const extraItems = Math.ceil((events.last + settles(run) - lastWorkRound(run)) / roundsPerItem);
@@ -126,10 +128,10 @@ export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}):
   const timeline = timelineOf(planned);
 
   const neededRounds = clampRounds(planned, timelineEnd(timeline));
-  const falseAlarmRounds = timeline.events === undefined ? calmRounds(planned) : 0;
+  const falseAlarmRounds = timeline.events === undefined ? falseAlarmSearchRounds(planned) : 0;
   const defaultLimit = Math.max(
     givenMin,
-    usualRounds(planned.protocol, neededRounds, falseAlarmRounds),
+    defaultRoundLimit(planned.protocol, neededRounds, falseAlarmRounds),
   );
   const maxRounds = given.maxRounds ?? clampRounds(planned, defaultLimit);
   checkLimits(planned, givenMin, maxRounds);
@@ -213,7 +215,8 @@ export function lawRounds(planned: Planned): { within: number; from: number } {
   const modelLength =
     length?.(parameters) ?? (model?.until === undefined ? 0 : STOP.maxRounds.default);
   const usual = Math.max(WITHIN_ROUNDS, modelLength, timing?.settles?.(run) ?? 0);
-  const given = typeof within === "function" ? within(run) : (within ?? usual);
+  // A number is in rounds. Text is a time with a unit.
+  const deadline = typeof within === "function" ? within(run) : (within ?? usual);
   // A round has no length in ms. It counts as the period that the protocol has on an event clock.
   const roundMs =
     clock.kind === "event"
@@ -221,7 +224,9 @@ export function lawRounds(planned: Planned): { within: number; from: number } {
       : (protocol.periodMs?.(parameters) ?? CLOCK.periodMs.default);
   return {
     within:
-      typeof given === "number" ? given : checkTime(`within of ${protocol.id}`, given) / roundMs,
+      typeof deadline === "number"
+        ? deadline
+        : checkTime(`within of ${protocol.id}`, deadline) / roundMs,
     from: timing?.work?.lasts(run) ?? 0,
   };
 }
@@ -238,6 +243,7 @@ function allowedOverrun(
   // With recurring faults the result never settles, so running longer does not help.
   const hasRecurringFaults = churn !== undefined || outages.some(({ every }) => every !== null);
   if (isEndless && (hasRecurringFaults || protocol.measures?.open === undefined)) return undefined;
+  // `usual` is the model's normal length, in rounds. Both the overrun and the patience are measured against it.
   const usual = isEndless && afterEvent > 0 ? afterEvent : STOP.maxRounds.default;
   const mostRounds = clampRounds(planned, maxRounds + (OVERRUN_FACTOR_MAX - 1) * usual);
   if (protocol.refuses?.({ nodes, parameters, rounds: mostRounds }) !== undefined) return undefined;
@@ -255,15 +261,15 @@ export function fullRounds({ protocol, stop }: Pick<Scenario, "protocol" | "stop
 }
 
 /** The default round limit. A model with a `length` runs until the limit. Others end earlier, so it can be generous. */
-function usualRounds({ length }: Protocol, needed: number, falseAlarmRounds: number): number {
+function defaultRoundLimit({ length }: Protocol, needed: number, falseAlarmRounds: number): number {
   return length === undefined
     ? Math.max(STOP.maxRounds.default, 2 * needed)
     : Math.max(needed, falseAlarmRounds);
 }
 
 /** How long a trial without faults runs to look for false alarms. */
-function calmRounds({ protocol, nodes, network, clock }: Planned): number {
+function falseAlarmSearchRounds({ protocol, nodes, network, clock }: Planned): number {
   if (network.environment?.churn !== undefined) return 0;
-  const hour = CALM_MS / (clock.tickMs * clock.periodTicks);
-  return Math.min(hour, (protocol.timing?.calmNodeRounds ?? 0) / nodes);
+  const roundsMax = FALSE_ALARM_SEARCH_MS_MAX / (clock.tickMs * clock.periodTicks);
+  return Math.min(roundsMax, (protocol.timing?.calmNodeRounds ?? 0) / nodes);
 }

@@ -24,7 +24,7 @@ export interface LoadedSuite {
   readonly isBuiltin?: true;
 }
 
-/** Content of a file, and a function that gives the line of a field ("" where it is unknown). */
+/** Content of a file, and a function that gives the line of a field as a suffix such as ":12", or "" if unknown. */
 interface Content {
   readonly value: unknown;
   readonly lineOf: (path: FieldPath) => string;
@@ -71,7 +71,7 @@ export async function loadSuite(file: string): Promise<LoadedSuite> {
   const suite = parseSettings(value, where);
   const isSuite = typeof value === "object" && value !== null && "scenarios" in value;
   const scenarios = suite.scenarios.map((settings, index) => ({
-    settings: withFileFrom(dirname(file), withAnswer(suite.answer, settings)),
+    settings: withResolvedPaths(dirname(file), withAnswer(suite.answer, settings)),
     label: (field: string) =>
       where([...(isSuite ? ["scenarios", index] : []), ...fieldPath(field)]),
   }));
@@ -81,6 +81,7 @@ export async function loadSuite(file: string): Promise<LoadedSuite> {
   return { name, title: suite.title ?? suite.scenarios[0]!.title ?? name, scenarios };
 }
 
+/** Gives a scenario the suite's `answer` (its headline measures), unless it has its own. */
 function withAnswer(
   answer: readonly string[] | undefined,
   settings: ScenarioSettings,
@@ -180,25 +181,25 @@ async function readModule(file: string): Promise<Content> {
 }
 
 /**
- * Paths in a scenario file (edge list, trace, program, protocol) are relative to that file, not to the working
- * directory.
+ * Paths in a scenario file (edge list, trace, program, protocol) are relative to that file's `folder`. Rewrites them to
+ * be relative to the working directory.
  */
-function withFileFrom(folder: string, settings: ScenarioSettings): ScenarioSettings {
+function withResolvedPaths(folder: string, settings: ScenarioSettings): ScenarioSettings {
   const { network, environment } = settings;
   const resolveFile = (file: string): string => relative(process.cwd(), resolve(folder, file));
   const churn = environment?.churn;
   const { protocol, mix, workload } = settings;
-  const resolveSubject = (name: string): string => {
+  const resolveIfPath = (name: string): string => {
     if (!isPath(name) && !isScript(name) && !/\.wasm$/i.test(name)) return name;
     // On Windows a path on another drive stays absolute.
     return isAbsolute(resolveFile(name)) ? resolveFile(name) : `./${resolveFile(name)}`;
   };
-  const resolveSubjects = (name: OrList<string>): OrList<string> =>
-    typeof name === "string" ? resolveSubject(name) : name.map(resolveSubject);
+  const resolveEachIfPath = (name: OrList<string>): OrList<string> =>
+    typeof name === "string" ? resolveIfPath(name) : name.map(resolveIfPath);
   return {
     ...settings,
-    ...(protocol === undefined ? {} : { protocol: resolveSubjects(protocol) }),
-    ...(workload === undefined ? {} : { workload: resolveSubject(workload) }),
+    ...(protocol === undefined ? {} : { protocol: resolveEachIfPath(protocol) }),
+    ...(workload === undefined ? {} : { workload: resolveIfPath(workload) }),
     ...(mix === undefined ? {} : { mix: mix.map(resolveFile) }),
     ...(network?.file === undefined
       ? {}

@@ -12,6 +12,7 @@ import { sum } from "../../shared/statistics/sum.js";
 
 const PERCENT = { min: 0, max: 100, unit: "%" } as const;
 const FILE = String.raw`.+(?:\.wasm|${NODE_ENDING}(?:${PACKED_NODE_ENDING})?)`;
+/** FILE:PERCENT% or FILE@FROM[..UNTIL]. */
 const FORM = new RegExp(String.raw`^(${FILE})(?::([\d.]+)%|@(.+?)(?:\.\.(.+))?)$`, "i");
 
 /** @param field name of the setting in messages: "--mix" */
@@ -20,6 +21,7 @@ export function parseMix(field: string, text: string): readonly [file: string, p
   if (percent !== undefined) {
     return [file, { share: checkNumber(`${field} ${file}`, percent, PERCENT) / 100 }];
   }
+  // NaN marks a time that is missing or not in ms. It fails both comparisons below, and so leads to the error.
   const msOf = (time: string): number => {
     const span = parseDuration(`${field} ${file}`, time, "event");
     return "ms" in span ? span.ms : NaN;

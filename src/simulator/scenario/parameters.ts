@@ -15,6 +15,7 @@ interface Resolving {
   readonly asked: Readonly<Record<string, unknown>>;
 }
 
+/** Checks the given values, and returns a number for every parameter. A choice becomes its index. */
 export function resolveParameters(
   protocol: Protocol,
   given: Readonly<Record<string, number | string>>,
@@ -23,6 +24,7 @@ export function resolveParameters(
   const names = Object.keys(protocol.parameters);
   for (const name of Object.keys(given)) {
     if (Object.hasOwn(protocol.parameters, name)) continue;
+    // The hint may also suggest a configuration key of a real system, without its dotted prefix.
     const keys = (protocol.systems ?? []).flatMap((system) => Object.keys(system.keys));
     const hint = meantName(name, [
       ...new Set([...names, ...keys.map((key) => key.replace(/.*\./, ""))]),
@@ -125,7 +127,8 @@ export function mostFor(spec: ParameterSpec, nodes: number): number {
 
 /**
  * Adapts parameters to the number of nodes. A node cannot contact more distinct peers than exist, so a default is
- * reduced. A user's value is reduced too if the real system would accept it. Otherwise it is refused.
+ * reduced. A user's value is reduced too for a model of a real system, and refused for other protocols.
+ * Modifies `parameters`.
  * @returns notes for the user
  */
 export function fitToNodes(
@@ -145,7 +148,8 @@ export function fitToNodes(
     parameters[name] = max;
     if (asked[name] === undefined) continue;
     const field = label(`parameters.${name}`);
-    if (protocol.systems === undefined) {
+    const modelsRealSystem = protocol.systems !== undefined;
+    if (!modelsRealSystem) {
       throw new InputError(
         `${field} must be ${spec.integer ? "a whole number" : "a number"} ` +
           `from ${spec.min} to ${max} with ${nodes} nodes, got ${shown(value)}`,
@@ -159,7 +163,8 @@ export function fitToNodes(
 /**
  * Keeps min/max parameter pairs in order. If the user sets one bound past the other, the other
  * moves so that the ratio of their defaults is preserved. If the user sets both, the model refuses
- * them.
+ * them. Modifies `parameters`.
+ * @param chosen the names of the parameters that the user has set
  * @returns notes for the user
  */
 export function fitRanges(
@@ -174,8 +179,8 @@ export function fitRanges(
     const givenSpec = protocol.parameters[given]!;
     const otherSpec = protocol.parameters[other]!;
     const before = parameters[other]!;
-    const wanted = (parameters[given]! * otherSpec.default) / givenSpec.default;
-    parameters[other] = Math.min(otherSpec.max, Math.max(otherSpec.min, Math.round(wanted)));
+    const proportional = (parameters[given]! * otherSpec.default) / givenSpec.default;
+    parameters[other] = Math.min(otherSpec.max, Math.max(otherSpec.min, Math.round(proportional)));
     return [
       `${given} ${parameters[given]} conflicts with ${other} ${before}, so ${other} is set to ${parameters[other]}`,
     ];

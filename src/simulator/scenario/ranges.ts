@@ -29,7 +29,7 @@ const VARIANTS_MAX = 10_000;
 /** Mappings whose fields may be lists; a list of mappings, such as outages, is one value. */
 const GROUPS = ["parameters", "network", "environment", "clock", "stop"] as const;
 
-/** Fields whose value is a list. */
+/** Fields whose single value is itself a list, so they are never swept. */
 const LISTS = ["mix", "goals", "answer"] as const;
 
 export function rangesOf(settings: Partial<ScenarioSettings>): Range[] {
@@ -86,6 +86,7 @@ export function variantsOf(settings: Partial<ScenarioSettings>): Variant[] {
   return combinations.map((values) => ({ values, settings: withValues(settings, ranges, values) }));
 }
 
+/** @throws InputError when a sweep has too many combinations */
 export function checkVariants(count: number): void {
   if (count <= VARIANTS_MAX) return;
   throw new InputError(
@@ -93,6 +94,7 @@ export function checkVariants(count: number): void {
   );
 }
 
+/** The settings of one variant: each range is replaced by the value at the same index. */
 function withValues(
   settings: Partial<ScenarioSettings>,
   ranges: readonly Range[],

@@ -38,9 +38,9 @@ export function withShortFaults(
 ): WithFaults {
   const { environment = {} } = settings;
   const outages = [...(environment.outages ?? [])];
-  const cuts: { spec: PartitionSpec; source?: string }[] = (environment.partitions ?? []).map(
-    (spec) => ({ spec }),
-  );
+  const partitionEntries: { spec: PartitionSpec; source?: string }[] = (
+    environment.partitions ?? []
+  ).map((spec) => ({ spec }));
   const sources = new Map<string, string>();
   for (const name of FAULT_NAMES) {
     for (const text of settings[name] ?? []) {
@@ -51,30 +51,33 @@ export function withShortFaults(
           `${label(name)} must be ${FAULTS[name].flag.form}, got ${shown(text)}`,
         );
       if (FAULTS[name].adds === "partition")
-        cuts.splice(insertionIndex(spec, cuts), 0, { spec, source });
+        partitionEntries.splice(insertionIndex(spec, partitionEntries), 0, { spec, source });
       else {
         sources.set(`environment.outages[${outages.length}]`, source);
         outages.push(spec);
       }
     }
   }
-  cuts.forEach(({ source }, index) => {
+  partitionEntries.forEach(({ source }, index) => {
     if (source !== undefined) sources.set(`environment.partitions[${index}]`, source);
   });
   const spec = {
     ...environment,
     ...(outages.length > 0 && { outages }),
-    ...(cuts.length > 0 && { partitions: cuts.map((cut) => cut.spec) }),
+    ...(partitionEntries.length > 0 && { partitions: partitionEntries.map((cut) => cut.spec) }),
   };
   return { spec, sources };
 }
 
 /** Where to insert a partition to keep the list sorted by start time, since flags may come in any order. */
-function insertionIndex({ from }: PartitionSpec, cuts: readonly { spec: PartitionSpec }[]): number {
+function insertionIndex(
+  { from }: PartitionSpec,
+  partitionEntries: readonly { spec: PartitionSpec }[],
+): number {
   const amount = (time: DurationText): number =>
     typeof time === "number" ? time : (quantityIn("ms", time) ?? NaN);
-  const next = cuts.findIndex(({ spec }) => amount(spec.from) > amount(from));
-  return next < 0 ? cuts.length : next;
+  const next = partitionEntries.findIndex(({ spec }) => amount(spec.from) > amount(from));
+  return next < 0 ? partitionEntries.length : next;
 }
 
 /** Parses TARGET@FROM[..UNTIL]. Returns undefined if the text does not have the form that this flag requires. */
@@ -85,17 +88,21 @@ export function parseFault(
 ): (OutageSpec & PartitionSpec) | undefined {
   const [, target, from, until] = /^(.+)@\s*(\S.*?)(?:\.\.(\S.*))?$/.exec(text.trim()) ?? [];
   if (target === undefined || from === undefined) return undefined;
+  // `adds` is what the flag creates: a partition, or an outage effect (by default that of the flag's name). `amount` is
+  // the outage field that takes a value in TARGET. `others` allows or requires a second group, as in "A/B".
   const { adds, amount, others } = FAULTS[name];
   const [, firstGroup = target, secondGroup] = (others && /^(.+)\/(.+)$/.exec(target)) ?? [];
-  const group = secondGroup === undefined ? undefined : parseOthers(secondGroup, cluster);
-  if (group === undefined && (secondGroup !== undefined || others === "needed")) return undefined;
+  const otherGroup = secondGroup === undefined ? undefined : parseOthers(secondGroup, cluster);
+  if (otherGroup === undefined && (secondGroup !== undefined || others === "needed"))
+    return undefined;
   const span = {
     from: timeOf(from),
     ...(until === undefined ? {} : { until: timeOf(until) }),
-    ...group,
+    ...otherGroup,
   };
   if (adds === "partition") {
     const cut = parseCut(firstGroup, cluster);
+    // The flag --cut requires a direction.
     return name === "cut" && cut?.direction === undefined ? undefined : mergeIfParsed(cut, span);
   }
   const effect = (adds ?? name) as Effect;
@@ -114,8 +121,8 @@ export function parseFault(
   if (amount === undefined) return mergeIfParsed(parseNodes(firstGroup, cluster), outage);
   if (isOfLinks(effect)) return mergeIfParsed(parseRatio(firstGroup), { ...span, effect });
   // The remaining form is NODES:TIME, such as "7:200ms" or "7:+5s".
-  const [, who = "", time = ""] = /^(.+):([+-]?\d[^:]*[a-z])$/.exec(firstGroup) ?? [];
-  return mergeIfParsed(parseNodes(who, cluster), { ...outage, [amount]: time });
+  const [, selection = "", time = ""] = /^(.+):([+-]?\d[^:]*[a-z])$/.exec(firstGroup) ?? [];
+  return mergeIfParsed(parseNodes(selection, cluster), { ...outage, [amount]: time });
 }
 
 /**
@@ -127,6 +134,7 @@ function parseOthers(
   cluster: Cluster,
 ): Pick<PartitionSpec, "otherFirst" | "otherCount"> | undefined {
   const { nodes, zones = { dcs: 1, racks: 1 } } = cluster;
+  // The defaults of `share` and `dc` fail the tests below, so only the form that was given can match.
   const { first, count = 1, share = 0, dc = Infinity } = parseNodes(text, cluster) ?? {};
   if (first !== undefined) return { otherFirst: first, otherCount: count };
   if (dc < zones.dcs) {
@@ -144,10 +152,10 @@ function parseRatio(text: string): { ratio: number } | undefined {
 }
 
 function mergeIfParsed<A extends object, const B extends object>(
-  who: A | undefined,
+  selection: A | undefined,
   span: B,
 ): (A & B) | undefined {
-  return who && { ...span, ...who };
+  return selection && { ...span, ...selection };
 }
 
 /** A time without a unit is in rounds. */
@@ -165,16 +173,16 @@ function parseNodes(text: string, cluster: Cluster): NodeSelection | undefined {
   if (host !== undefined) return hostOf(Number(host), cluster);
   if (percent !== undefined) return { share: Number(percent) / 100 };
   if (dc !== undefined) return zoneOf(Number(dc), cluster);
-  const [, role, part, sign] = /^([a-z]+)(?::([\d.]+)(%?))?$/i.exec(text) ?? [];
+  const [, role, part, percentSign] = /^([a-z]+)(?::([\d.]+)(%?))?$/i.exec(text) ?? [];
   if (names !== undefined && (!roles.includes(role ?? "") || names.some((each) => each === text))) {
     return text === "" ? undefined : { first: text };
   }
   const [, first, last = first] = /^(\d+)(?:\.\.(\d+))?$/.exec(text) ?? [];
-  if (first === text) return { first: Number(first) };
+  if (first === text) return { first: Number(first) }; // A single id, not a range.
   if (first !== undefined) return { first: Number(first), count: Number(last) - Number(first) + 1 };
   if (role === undefined) return undefined;
   if (part === undefined) return { role };
-  return sign === "%" ? { role, share: Number(part) / 100 } : { role, count: Number(part) };
+  return percentSign === "%" ? { role, share: Number(part) / 100 } : { role, count: Number(part) };
 }
 
 /** @throws InputError for a zone that exists, and is empty */
@@ -201,10 +209,10 @@ function hostOf(host: number, { nodes, zones }: Cluster): NodeSelection {
 function parseCut(text: string, cluster: Cluster): Omit<PartitionSpec, "from"> | undefined {
   const [, name = "", direction, transport] =
     /^(.+?)(?::(in|out))?(?::(datagrams|udp))?$/.exec(text) ?? [];
-  const who = parseNodes(name, cluster);
-  if (who === undefined) return undefined;
+  const selection = parseNodes(name, cluster);
+  if (selection === undefined) return undefined;
   return {
-    ...who,
+    ...selection,
     ...(direction === undefined ? {} : { direction: direction as "in" | "out" }),
     ...(transport === undefined ? {} : { transport: "datagrams" }),
   };
@@ -216,11 +224,12 @@ function parseRolling(text: string, cluster: Cluster): Omit<OutageSpec, "from"> 
   // A number is an id here, unless a node has it as its name.
   const isId =
     /^\d+(\.\.\d+)?$/.test(name) && !cluster.names?.some((each) => String(each) === name);
-  const who =
+  const selection =
     name === "all" ? { share: 1 } : parseNodes(name, isId ? { nodes: cluster.nodes } : cluster);
-  if (who === undefined || who.role === "all") return undefined;
+  if (selection === undefined || selection.role === "all") return undefined;
   const batchSize = Math.min(Number(size), cluster.nodes);
-  if (who.role !== undefined || who.share === undefined) return { ...who, batchSize };
-  if (!(who.share > 0 && who.share <= 1)) return undefined;
-  return { first: 0, count: Math.max(1, Math.round(who.share * cluster.nodes)), batchSize };
+  if (selection.role !== undefined || selection.share === undefined)
+    return { ...selection, batchSize };
+  if (!(selection.share > 0 && selection.share <= 1)) return undefined;
+  return { first: 0, count: Math.max(1, Math.round(selection.share * cluster.nodes)), batchSize };
 }

@@ -13,9 +13,10 @@ import type { PlainSettings } from "./schema.js";
 
 type Value = number | string;
 
+/** A key's `sets` names a parameter of the model, or else this clock setting. */
 const PERIOD = "clock.periodMs";
 
-/** A key as it was typed. */
+/** A configuration key that the user gave: its `name` as typed, its definition (`key`), and its value. */
 interface GivenKey {
   readonly name: string;
   readonly key: SystemKey;
@@ -62,6 +63,7 @@ export function withoutKeys(layer: SettingsLayer, protocol: Protocol): SettingsL
   };
 }
 
+/** Converts a key's value to that of its parameter. A choice is converted by its index. */
 function parameterValue(value: Value, { sets, convert }: SystemKey, protocol: Protocol): Value {
   const plain = plainValue(sets === PERIOD ? { unit: "ms" } : protocol.parameters[sets], value);
   if (convert === undefined) return plain;
@@ -71,8 +73,8 @@ function parameterValue(value: Value, { sets, convert }: SystemKey, protocol: Pr
 }
 
 /**
- * Adds the parameters that a system computes from the keys in these layers. A parameter that is set directly is not
- * changed.
+ * Returns a function that adds the parameters which a system computes from the keys in these layers. A parameter that
+ * the user sets directly is not changed.
  */
 export function impliedParameters(
   layers: readonly SettingsLayer[],

@@ -54,19 +54,21 @@ function linkError({ protocol, parameters, network, clock }: Linked, tickMs: num
   const medians = latenciesOf(network).map((values) => medianOf(values));
   if (clock.kind === "round" || bandwidth === undefined || medians.length === 0) return 0;
   const bits = 8 * protocol.wireBytes(parameters).rumor;
-  const isPlain = protocol.measures === undefined && protocol.program === undefined;
-  const largestBits = isPlain ? bits : Math.max(bits, 8 * UNKNOWN_BYTES);
+  // Only a plain rumor model has a fixed message size.
+  const isRumorModel = protocol.measures === undefined && protocol.program === undefined;
+  const largestBits = isRumorModel ? bits : Math.max(bits, 8 * UNKNOWN_BYTES);
   let errorMs = 0;
   let hopMs = Math.max(tickMs, Math.min(...medians));
   for (const direction of ["uplinkKbps", "downlinkKbps"] as const) {
-    const all = (bandwidth.nodeRates ?? [bandwidth]).map((rates) => rates[direction]);
-    const kbps = [...all, bandwidth.reachableKbps ?? 0].filter((rate) => rate > 0);
+    // A rate of 0 means unlimited. Rates in kbit/s are also bits per ms.
+    const nodeKbps = (bandwidth.nodeRates ?? [bandwidth]).map((rates) => rates[direction]);
+    const kbps = [...nodeKbps, bandwidth.reachableKbps ?? 0].filter((rate) => rate > 0);
     if (kbps.length === 0) continue;
     errorMs += Math.min(
       tickMs / 2,
       (BURST_MESSAGES * largestBits) / kbps.reduce((a, b) => Math.min(a, b)),
     );
-    hopMs += all.includes(0) ? 0 : bits / largest(kbps);
+    hopMs += nodeKbps.includes(0) ? 0 : bits / largest(kbps);
   }
   return errorMs / hopMs;
 }
@@ -106,6 +108,7 @@ export function withFineTick(
 function tickFor(network: Network, periodMs: number, label: Label): number {
   const usable = usableTicks(network, periodMs);
   // Ignore links with zero latency, which a user's network may have, because no tick is short enough for them.
+  // A constant latency is never ignored, hence -1.
   const ignoredUpToMs = network.latency.kind === "constant" ? -1 : 0;
   const fitting = usable.find((ms) => {
     return isOnTick(network, ms) && shareShorter(network, ms, ignoredUpToMs) <= SHORT_SHARE_MAX;

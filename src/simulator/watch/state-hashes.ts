@@ -4,28 +4,30 @@
  */
 
 /** The maximum number of fields that are hashed separately. */
-const PARTS_MAX = 16;
-/** The maximum number of values read per field. */
+const FIELDS_MAX = 16;
+/** The maximum number of values read per field, and of characters read from the end of a string. */
 const VALUES_MAX = 96;
 /** A list is hashed by its length and this many of its last items. */
 const ITEMS_MAX = 12;
 const DEPTH_MAX = 4;
 
 export class StateHashes {
+  /** The previous hash of each field. */
   readonly #hashes = new Map<string, number>();
+  /** The running hash of the field that is being read. */
   #hash = 0;
   #valuesLeft = 0;
 
   /** @param onChange gets the name of each field that has changed, or "" for a state without fields */
-  update(state: unknown, onChange: (part: string) => void): void {
+  update(state: unknown, onChange: (field: string) => void): void {
     const isRecord = typeof state === "object" && state !== null && !(Symbol.iterator in state);
-    const parts = isRecord ? Object.keys(state).slice(0, PARTS_MAX) : [""];
-    for (const part of parts) {
+    const fields = isRecord ? Object.keys(state).slice(0, FIELDS_MAX) : [""];
+    for (const field of fields) {
       this.#hash = 0;
       this.#valuesLeft = VALUES_MAX;
-      this.#add(isRecord ? (state as Record<string, unknown>)[part] : state, 0);
-      if (this.#hashes.get(part) !== this.#hash) onChange(part);
-      this.#hashes.set(part, this.#hash);
+      this.#add(isRecord ? (state as Record<string, unknown>)[field] : state, 0);
+      if (this.#hashes.get(field) !== this.#hash) onChange(field);
+      this.#hashes.set(field, this.#hash);
     }
   }
 

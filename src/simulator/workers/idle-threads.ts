@@ -1,4 +1,7 @@
-/** Keeps the threads of closed pools for the next pool, because starting a thread takes 0.2 s. */
+/**
+ * Keeps the threads of closed pools for the next pool, because starting a thread takes 0.2 s. There are two stores:
+ * "spares" are whole pools that never ran a program, and the "warm" thread is a single one that has loaded a program.
+ */
 import type { Piscina } from "piscina";
 
 /** A thread pool, and the total size of the memories sent to it, which its threads may retain until they exit. */

@@ -66,6 +66,7 @@ export class WorkerPool {
    * and the shutdown of the threads. They are passed on only if this is 0.
    */
   #unclean = 0;
+  /** Whether the threads were handed to `idleThreads`, so that this pool may no longer use them. */
   #isPassedOn = false;
 
   /** @param mayBeWarm allows reusing a thread that has run a program, which is fine for untimed trials */
@@ -139,6 +140,7 @@ export class WorkerPool {
     return this.#pool.piscina.run(job, { name: "work" }) as Promise<TrialOutcome>;
   }
 
+  /** The id under which threads cache this setup. A new setup gets a new id, and its memory is added to `bytes`. */
   #idOf(setup: SharedSetup): number {
     const known = this.#setups.get(setup.memory);
     const { module, built, program } = setup;

@@ -58,6 +58,7 @@ const RULES: Readonly<Record<keyof Workload, Rule>> = {
   eventually: CHECKERS,
   times: [
     "an object such as { stable: { meaning, samples } }, with lowercase names",
+    // The name "answer" is reserved for the built-in response time.
     (times) =>
       everyValue(
         times,

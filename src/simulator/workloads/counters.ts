@@ -33,6 +33,7 @@ function wrongSum(history: readonly Operation[]): Violation | undefined {
   const certain = deltas("ok");
   const unknown = deltas("unknown");
   // Subset sum: bit k of `sums` is set if the additions with unknown outcomes can produce `lowest + k`.
+  // `lowest` applies all negative ones, so each unknown addition can then only raise the sum, by its absolute value.
   const lowest = sum(certain) + sum(unknown, (delta) => Math.min(0, delta));
   const sums = unknown.reduce((bits, delta) => bits | (bits << BigInt(Math.abs(delta))), 1n);
   const isPossible = (value: number): boolean =>

@@ -38,11 +38,11 @@ export function checkKeys(
   const budget = { steps };
   let undecided: Violation | undefined;
   for (const [key, operations] of Map.groupBy(history, ({ request }) => request["key"])) {
-    // Give each key half of the remaining budget, so that a hard key cannot starve the others.
-    const share = { steps: Math.ceil(budget.steps / 2) };
-    budget.steps -= share.steps;
-    const found = checkRegister(operations.flatMap(accessOf), share);
-    budget.steps += Math.max(0, share.steps);
+    // Lend each key half of the remaining budget, so that a hard key cannot starve the others. Unused steps go back.
+    const keyBudget = { steps: Math.ceil(budget.steps / 2) };
+    budget.steps -= keyBudget.steps;
+    const found = checkRegister(operations.flatMap(accessOf), keyBudget);
+    budget.steps += Math.max(0, keyBudget.steps);
     const name = `key ${canonical(key)}`;
     if (found.verdict === "violated") {
       const proof = found.proof.map(({ operation }) => operation);

@@ -59,6 +59,7 @@ function search<T extends Access>(
   const seen = new Map<string, bigint[]>();
   let stuck: T | undefined;
 
+  /** Whether the open accesses can be ordered validly, starting from the register value `value`. */
   const completes = (open: typeof certain, done: bigint, used: bigint, value: string): boolean => {
     if (open.length === 0) return true;
     const key = `${done.toString(32)} ${value}`;
@@ -71,6 +72,7 @@ function search<T extends Access>(
     seen.set(key, earlier);
     const earliestEnding = open.reduce((a, b) => (b.access.end < a.access.end ? b : a)).access;
     if (stuck === undefined || earliestEnding.end > stuck.end) stuck = earliestEnding;
+    // An access can come next if no open access ended before it started, and the register's value suits it.
     const canComeNext = ({
       access: { start, needs = value, excludes },
     }: (typeof entries)[number]) =>
@@ -85,13 +87,14 @@ function search<T extends Access>(
     }
     if (read !== undefined) return false;
     // Identical unknown accesses that have all started are interchangeable, so try only one of each.
+    // A write of the current value changes nothing, so it counts as tried.
     const tried = new Set([value]);
     // An unknown write can stand in for a compare-and-set, but not the other way round, so both are tried.
     for (const entry of unknown) {
       const { needs, sets } = entry.access;
-      const kind = needs === undefined ? sets! : `${needs} ${sets}`;
-      if ((used & entry.bit) !== 0n || !canComeNext(entry) || tried.has(kind)) continue;
-      tried.add(kind);
+      const signature = needs === undefined ? sets! : `${needs} ${sets}`;
+      if ((used & entry.bit) !== 0n || !canComeNext(entry) || tried.has(signature)) continue;
+      tried.add(signature);
       if (completes(open, done, used | entry.bit, sets!)) return true;
     }
     return false;
@@ -108,6 +111,7 @@ function search<T extends Access>(
 function proofOf<T extends Access>(history: readonly T[], last: T, budget: Budget): T[] {
   const isInside = ({ start, end }: Access, from: number): boolean =>
     start >= from && end <= last.end;
+  /** Whether the accesses still show a violation in the time window from `from` to the end of `last`. */
   const fails = (accesses: readonly T[], from: number): boolean => {
     const window = accesses.flatMap((access): Access[] => {
       if (isInside(access, from)) return [access];

@@ -9,10 +9,11 @@ export const ERROR = {
   preconditionFailed: 22,
 } as const;
 /** Error codes which guarantee that the operation had no effect. */
-const DEFINITE = new Set<unknown>([1, 10, 11, 12, 14, 20, 21, 22, 30]);
+const DEFINITE_ERROR_CODES = new Set<unknown>([1, 10, 11, 12, 14, 20, 21, 22, 30]);
 
 const HEADER_FIELDS = ["type", "msg_id", "in_reply_to"];
 
+/** For each field type: how a message describes it, and its test. */
 const TYPES = {
   any: ["present", (value: unknown) => value !== undefined],
   integer: ["an integer", Number.isInteger],
@@ -58,7 +59,7 @@ export function withArrays(reply: Body, fields: Workload["replies"][string]): Bo
 
 export function outcomeOf(reply: Body): Operation["outcome"] {
   if (reply["type"] !== "error") return "ok";
-  return DEFINITE.has(reply["code"]) ? "failed" : "unknown";
+  return DEFINITE_ERROR_CODES.has(reply["code"]) ? "failed" : "unknown";
 }
 
 /** A read of a large set would fill the screen. */

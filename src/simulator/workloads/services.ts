@@ -15,6 +15,7 @@ export const SERVICES: Readonly<Record<string, (random: Random) => Service>> = {
   "lww-kv": lastWriteWins,
 };
 
+/** A value of a key. `stamp` is the logical time at which it was written. */
 interface Version {
   readonly stamp: number;
   readonly value: unknown;
@@ -43,24 +44,25 @@ function apply(held: Version | undefined, request: Body): { reply: Body; written
  */
 function sequential(states: number, random: Random): Service {
   const keys = new Map<string, Version[]>();
-  const seen = new Map<string, number>();
-  let newest = 0;
+  const lastSeenStampByClient = new Map<string, number>();
+  let newestStamp = 0;
   return (client, request) => {
     const key = canonical(request["key"]);
     const versions = keys.get(key) ?? [];
-    const oldest = Math.max(seen.get(client) ?? 0, newest - states + 1);
-    const chosen = oldest + random(newest - oldest + 1);
-    const held = versions.findLast(({ stamp }) => stamp <= chosen);
+    const oldestStamp = Math.max(lastSeenStampByClient.get(client) ?? 0, newestStamp - states + 1);
+    const chosenStamp = oldestStamp + random(newestStamp - oldestStamp + 1);
+    const held = versions.findLast(({ stamp }) => stamp <= chosenStamp);
     const { reply, written } = apply(held, request);
     if (written === undefined || (held && canonical(written) === canonical(held.value))) {
-      seen.set(client, chosen);
+      lastSeenStampByClient.set(client, chosenStamp);
       return reply;
     }
+    // The request would change the value, so apply it again, to the newest state.
     const last = versions.at(-1);
     const onNewest = apply(last, request);
-    seen.set(client, ++newest);
+    lastSeenStampByClient.set(client, ++newestStamp);
     if (onNewest.written !== undefined)
-      keys.set(key, [...versions.slice(-states), { stamp: newest, value: onNewest.written }]);
+      keys.set(key, [...versions.slice(-states), { stamp: newestStamp, value: onNewest.written }]);
     return onNewest.reply;
   };
 }

@@ -94,14 +94,15 @@ export class SetLog {
 
   /** Finds a value that was read although its write failed or never happened. */
   unwritten(): Violation | undefined {
-    const failed = this.#known().find(({ add }) => add.outcome === "failed");
+    const failed = this.#knownValues().find(({ add }) => add.outcome === "failed");
     if (failed === undefined) return this.#invented;
     const { value, add, known } = failed;
     return { ...unexpected(known!, value, "whose write failed"), proof: [add, known!] };
   }
 
+  /** Finds a value that was known to be added, but is missing from a final read. */
   lost(): Violation | undefined {
-    const all = this.#known();
+    const all = this.#knownValues();
     const missing = all.filter(({ finalMiss }) => finalMiss !== undefined);
     if (missing.length === 0) return undefined;
     const { value, add, known, finalMiss } = missing[0]!;
@@ -114,7 +115,7 @@ export class SetLog {
 
   /** For each value, the time from its acknowledgement (or first read, if earlier) to the last read that missed it. */
   stableLatencies() {
-    return this.#known().flatMap(({ known, lastMiss }) => {
+    return this.#knownValues().flatMap(({ known, lastMiss }) => {
       const at = known!.end;
       return lastMiss?.isFinal ? [] : { at, ms: Math.max(0, (lastMiss?.start ?? 0) - at) };
     });
@@ -122,13 +123,14 @@ export class SetLog {
 
   /** For each value, the time from its request until all nodes have it. Without probes, this is a lower bound. */
   spreadTimes() {
-    return this.#known().map(({ value, add: { start }, lastMiss }) => {
+    return this.#knownValues().map(({ value, add: { start }, lastMiss }) => {
       const endMs = Math.max(start, lastMiss?.start ?? 0, this.everywhereMs[value] ?? 0);
       return { at: start, ms: lastMiss?.isFinal ? Infinity : endMs - start };
     });
   }
 
-  #known(): ValueLog[] {
+  /** The values that are known to have been added. */
+  #knownValues(): ValueLog[] {
     return this.values.filter(({ known }) => known !== undefined);
   }
 }

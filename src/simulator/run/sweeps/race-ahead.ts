@@ -5,13 +5,14 @@
  */
 import type { Race } from "./race.js";
 
+/** One trial of one setting (a combination of values under test). Both are indexes from 0. */
 export interface RaceStep {
   readonly setting: number;
   readonly trial: number;
 }
 
 /** How many trials a setting may run ahead of the race at first. The allowance grows as its results are used. */
-const GUESSES = 8;
+const INITIAL_TRIALS_AHEAD = 8;
 
 export class RaceAhead<Result> {
   readonly #race: Race;
@@ -21,6 +22,7 @@ export class RaceAhead<Result> {
   readonly #results: (Result | undefined)[][];
   /** The number of trials of each setting that the race has received. */
   readonly #used: number[];
+  /** The trial whose result the race needs next; undefined once the race is over. */
   #awaited: RaceStep | undefined;
 
   /** @param use passes a result to the race */
@@ -43,9 +45,12 @@ export class RaceAhead<Result> {
 
   /** The next trial for a free thread, or undefined when no trial is useful. */
   next(): RaceStep | undefined {
-    const setting = this.#awaited && this.#choose(this.#awaited);
+    const setting = this.#awaited && this.#chooseSetting(this.#awaited);
     if (setting === undefined) return undefined;
-    return { setting, trial: this.#results[setting]!.push(undefined) - 1 };
+    const results = this.#results[setting]!;
+    const trial = results.length;
+    results.push(undefined); // Marks the trial as running.
+    return { setting, trial };
   }
 
   /** Accepts results in any order, and passes them to the race in the order it requested them. */
@@ -61,15 +66,16 @@ export class RaceAhead<Result> {
     }
   }
 
-  #choose({ setting, trial }: RaceStep): number | undefined {
+  /** Chooses the setting to run next. The awaited trial comes first, if it has not started; all others are guesses. */
+  #chooseSetting({ setting, trial }: RaceStep): number | undefined {
     if (this.#results[setting]!.length <= trial) return setting;
     // Every setting gets one trial.
-    const fresh = this.#results.findIndex(({ length }) => length === 0);
-    if (fresh >= 0) return fresh;
-    const canRunAhead = (each: number): boolean => {
-      const used = this.#used[each]!;
-      const most = Math.min(this.#trialsMax, used + Math.max(GUESSES, used));
-      return this.#results[each]!.length < most;
+    const untried = this.#results.findIndex(({ length }) => length === 0);
+    if (untried >= 0) return untried;
+    const canRunAhead = (candidate: number): boolean => {
+      const used = this.#used[candidate]!;
+      const startedMax = Math.min(this.#trialsMax, used + Math.max(INITIAL_TRIALS_AHEAD, used));
+      return this.#results[candidate]!.length < startedMax;
     };
     if (canRunAhead(setting)) return setting;
     return this.#race.rivals().find((rival) => canRunAhead(rival.setting))?.setting;

@@ -2,6 +2,7 @@
  * A "race" chooses the next trial in the search for the cheapest setting that meets all goals. Every setting gets one
  * trial, which shows its cost. After that, a setting gets more trials only if it may meet the goals, and costs less
  * than the cheapest setting that is known to meet them. Expensive settings get no second trial.
+ * A "setting" here is one combination of the swept values.
  */
 import type { Goal } from "../../metrics/goal-statistics.js";
 import {
@@ -46,13 +47,15 @@ export interface Standing {
 /** A setting stays in the race while its cost is within this many standard errors of the best (one-sided, 2.5 %). */
 const STANDARD_ERRORS = 2;
 /** Assumed relative error of a cost until a setting has two trials. */
-const SPREAD_AT_FIRST = 0.05;
+const INITIAL_RELATIVE_STDDEV = 0.05;
 /** The confidence level of each decision. It is high because settings are judged many times. */
 export const LOOK_LEVEL = 0.99;
 
 export class Race {
   readonly #options: RaceOptions;
+  /** The finished trials. Like the next two arrays, it is indexed by setting. */
   readonly #trials: RaceTrial[][];
+  /** The number of trials that `next` has handed out, finished or not. */
   readonly #begun: number[];
   #standings: Standing[];
   #nextUntried = 0;
@@ -91,15 +94,15 @@ export class Race {
       })
       .sort((a, b) => a.limit - b.limit);
     const hours = this.#trials.flat().map((trial) => trial.hours);
-    const total = sum(hours);
-    if (goal === undefined || total === 0) return undefined;
-    const needed = -Math.log(1 - LOOK_LEVEL) / goal.limit;
-    return { goal, trials: Math.ceil((needed * hours.length) / total) };
+    const totalHours = sum(hours);
+    if (goal === undefined || totalHours === 0) return undefined;
+    const hoursNeeded = -Math.log(1 - LOOK_LEVEL) / goal.limit;
+    return { goal, trials: Math.ceil((hoursNeeded * hours.length) / totalHours) };
   }
 
   /** All settings, cheapest first. Settings without a cost come last. */
   standings(): Standing[] {
-    return this.#standings.toSorted((a, b) => this.#rank(a) - this.#rank(b));
+    return this.#standings.toSorted((a, b) => this.#signedCost(a) - this.#signedCost(b));
   }
 
   /** The cheapest setting that is known to meet every goal. */
@@ -110,12 +113,13 @@ export class Race {
   /** Undecided settings that may be cheaper than the chosen one. */
   rivals(): Standing[] {
     const choice = this.choice();
-    const limit = choice === undefined ? Infinity : this.#rank(choice);
+    const limit = choice === undefined ? Infinity : this.#signedCost(choice);
     return this.standings().filter(
-      (each) => each.state === "undecided" && this.#lowestPlausibleRank(each) < limit,
+      (each) => each.state === "undecided" && this.#lowestPlausibleCost(each) < limit,
     );
   }
 
+  /** Once every setting has had a trial: the cheapest rival goes first, then the current choice, then its ties. */
   #nextSetting(): number | undefined {
     const { trialsMin, trialsMax } = this.#options;
     const choice = this.choice();
@@ -125,7 +129,8 @@ export class Race {
       .filter(mayRunAgain)
       .sort(
         (a, b) =>
-          this.#rank(a) - this.#rank(b) || this.#begun[a.setting]! - this.#begun[b.setting]!,
+          this.#signedCost(a) - this.#signedCost(b) ||
+          this.#begun[a.setting]! - this.#begun[b.setting]!,
       );
     if (rival !== undefined) return rival.setting;
     if (choice === undefined) return undefined;
@@ -136,26 +141,27 @@ export class Race {
         (each) =>
           each.state === "met" &&
           each !== choice &&
-          this.#lowestPlausibleRank(each) < this.#rank(choice),
+          this.#lowestPlausibleCost(each) < this.#signedCost(choice),
       )
       .find(({ setting }) => this.#begun[setting]! < trialsMin)?.setting;
   }
 
   /** The cost, signed so that lower is always better. */
-  #rank({ cost }: Standing): number {
+  #signedCost({ cost }: Standing): number {
     return cost === null ? Infinity : cost * this.#options.direction;
   }
 
-  /** Lowest cost that is consistent with the trials of a setting. */
-  #lowestPlausibleRank(standing: Standing): number {
+  /** The lowest signed cost that is consistent with the trials of a setting. */
+  #lowestPlausibleCost(standing: Standing): number {
     const { setting, cost } = standing;
     if (cost === null) return this.#trials[setting]!.length === 0 ? -Infinity : Infinity;
-    const error = (this.#spread() * Math.abs(cost)) / Math.sqrt(this.#trials[setting]!.length);
-    return this.#rank(standing) - STANDARD_ERRORS * error;
+    const error =
+      (this.#relativeStddev() * Math.abs(cost)) / Math.sqrt(this.#trials[setting]!.length);
+    return this.#signedCost(standing) - STANDARD_ERRORS * error;
   }
 
   /** Standard deviation of the cost divided by its mean, pooled over all settings with two trials or more. */
-  #spread(): number {
+  #relativeStddev(): number {
     let squares = 0;
     let degreesOfFreedom = 0;
     for (const trials of this.#trials) {
@@ -165,7 +171,7 @@ export class Race {
       squares += (trials.length - 1) * (stddev / mean) ** 2;
       degreesOfFreedom += trials.length - 1;
     }
-    return degreesOfFreedom === 0 ? SPREAD_AT_FIRST : Math.sqrt(squares / degreesOfFreedom);
+    return degreesOfFreedom === 0 ? INITIAL_RELATIVE_STDDEV : Math.sqrt(squares / degreesOfFreedom);
   }
 
   #judge(setting: number): Standing {
@@ -176,11 +182,12 @@ export class Race {
     const goals = judgeGoals(this.#options.goals, trials, LOOK_LEVEL).map((result) =>
       this.#withMinimumTrials(result),
     );
+    const stateAfterTrials = (): Standing["state"] => (hasAllCosts ? worstState(goals) : "missed");
     return {
       setting,
       trials: trials.length,
       cost: hasAllCosts ? meanInterval(known).mean : null,
-      state: trials.length === 0 ? "undecided" : hasAllCosts ? worstState(goals) : "missed",
+      state: trials.length === 0 ? "undecided" : stateAfterTrials(),
       goals,
     };
   }

@@ -16,7 +16,7 @@ export interface FinishedSweep {
   readonly environment: Environment;
   readonly ranges: readonly Range[];
   readonly tasks: readonly SweepTask[];
-  /** Results by key. A missing combination was not run. */
+  /** Results by task key. A missing combination was not run. */
   readonly runs: ReadonlyMap<string, SweptRun>;
 }
 
@@ -57,16 +57,17 @@ export function sweepRecord(finished: FinishedSweep): SweepRecord {
       values: [...values],
     })),
     scenario: first,
-    measures: textsOf(tasks),
+    measures: measureTextsByProtocol(tasks),
     backend: scenario.backends.length > 1 ? "both" : scenario.backends[0]!,
     environment,
     runs,
   };
 }
 
-/** Values for optional entries that the first scenario has and another lacks. */
+/** Explicit "not set" values of optional fields, so that a difference can say that a scenario lacks the field. */
 const UNSET: Partial<ScenarioRecord> = { endless: false, events: [] };
 
+/** The record stores the first scenario in full, and for each run only the fields that differ from it. */
 function differingFields(first: ScenarioRecord, other: ScenarioRecord): Partial<ScenarioRecord> {
   const base = { ...UNSET, ...first };
   const entries = Object.entries({ ...UNSET, ...other }).filter(
@@ -75,7 +76,7 @@ function differingFields(first: ScenarioRecord, other: ScenarioRecord): Partial<
   return Object.fromEntries(entries);
 }
 
-function textsOf(tasks: readonly SweepTask[]): NonNullable<SweepRecord["measures"]> {
+function measureTextsByProtocol(tasks: readonly SweepTask[]): NonNullable<SweepRecord["measures"]> {
   const texts: NonNullable<SweepRecord["measures"]> = {};
   for (const { scenario } of tasks) {
     const { id } = scenario.protocol;

@@ -36,7 +36,7 @@ export async function runSweepTasks(
     trials: [] as TrialRecord[],
   }));
   type PendingTask = (typeof pending)[number];
-  interface Wanted {
+  interface TaskTrial {
     readonly scenario: Scenario;
     readonly trial: number;
     readonly owner: PendingTask;
@@ -45,7 +45,7 @@ export async function runSweepTasks(
   const trialCountMax = sum(tasks, ({ scenario }) => trialsAtMost(scenario));
   let nextUnstarted = 0;
   const hasTrialsLeft = (each: PendingTask): boolean => each.begun < each.planned;
-  const next = (last: Wanted | undefined): Wanted | undefined => {
+  const next = (last: TaskTrial | undefined): TaskTrial | undefined => {
     // Prefer the slot's previous scenario, to reuse its memory. Otherwise start a new scenario, and when none are left,
     // help with an unfinished one.
     const previous = last !== undefined && hasTrialsLeft(last.owner) ? last.owner : undefined;
@@ -53,13 +53,13 @@ export async function runSweepTasks(
     if (owner === undefined) return undefined;
     return { scenario: owner.task.scenario, trial: owner.begun++, owner };
   };
-  await runTrials<Wanted>(tasks[0]?.scenario.workers ?? 1, {
+  await runTrials<TaskTrial>(tasks[0]?.scenario.workers ?? 1, {
     nodesMax: Math.max(...tasks.map(({ scenario }) => scenario.nodes)),
     next,
     keep({ trial, owner }, record) {
       owner.trials[trial] = record;
       const { scenario } = owner.task;
-      // A combination gets the same trials as it would alone, and so the same verdict.
+      // After its initial trials, a combination gets the same extra trials as in a single run, and so the same verdict.
       if (++owner.finished === scenario.trials) owner.planned = trialsInAll(scenario, owner.trials);
       if (owner.finished < owner.planned) return;
       keep(sweptRun(owner.task, owner.trials, trialCount, trialCountMax));
@@ -80,16 +80,17 @@ export function sweptRun(
   trialCount: number,
   trialCountMax = trialCount,
 ): SweptRun {
-  const all = trials.map((trial) => ({
+  const metricsPerTrial = trials.map((trial) => ({
     ...trial.metrics,
     rounds: trial.rounds,
     elapsedMs: trial.elapsedMs,
     cpuMsPerNode: trial.cpuMsPerNode ?? null,
   }));
-  const names = Object.keys(all[0] ?? {}) as (keyof (typeof all)[number])[];
+  const names = Object.keys(metricsPerTrial[0] ?? {}) as (keyof (typeof metricsPerTrial)[number])[];
   const summaryOf = summariesOf(scenario, trials);
+  // One column per measure, with its value in each trial. Measures without any value are dropped.
   const columns = names
-    .map((name) => [String(name), all.map((metrics) => metrics[name] ?? null)] as const)
+    .map((name) => [String(name), metricsPerTrial.map((metrics) => metrics[name] ?? null)] as const)
     .filter(([, column]) => column.some((value) => value !== null));
   const death = trials.find((trial) => trial.death !== undefined)?.death;
   return {

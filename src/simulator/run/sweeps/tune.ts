@@ -24,15 +24,16 @@ export interface TuneOptions {
 }
 
 /** Number of trials that runners get at once. It is limited, because earlier results decide which trials are needed. */
-const AHEAD = 32;
+const TRIALS_AHEAD_MAX = 32;
 
 export interface Tuned {
   readonly race: Race;
-  /** The runs, by key. */
+  /** The run of each combination that finished a trial, by task key. */
   readonly runs: ReadonlyMap<string, SweptRun>;
 }
 
 interface Wanted extends WantedTrial {
+  /** The index into `tasks`. The race calls each combination a "setting". */
   readonly setting: number;
 }
 
@@ -43,8 +44,8 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
   const direction = least.better === "higher" ? -1 : 1;
   const race = new Race({ settings: tasks.length, goals, direction, trialsMin, trialsMax });
   const trials: TrialRecord[][] = tasks.map(() => []);
-  const size = { settings: tasks.length, trialsMax };
-  const ahead = new RaceAhead<TrialRecord>(race, size, ({ setting }, result) => {
+  const raceSize = { settings: tasks.length, trialsMax };
+  const speculativeRace = new RaceAhead<TrialRecord>(race, raceSize, ({ setting }, result) => {
     const scenario = scenarios[setting]!;
     const record = withRate(result, least, scenario.clock.kind);
     trials[setting]!.push(record);
@@ -55,15 +56,15 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
   const stopSignal = AbortSignal.any([signal, raceFinished.signal]);
   try {
     await runTrials<Wanted>(workers, {
-      ahead: AHEAD,
+      ahead: TRIALS_AHEAD_MAX,
       nodesMax: Math.max(...scenarios.map(({ nodes }) => nodes)),
       next() {
-        const next = stopSignal.aborted ? undefined : ahead.next();
+        const next = stopSignal.aborted ? undefined : speculativeRace.next();
         return next && { ...next, scenario: scenarios[next.setting]! };
       },
       keep(step, record) {
-        ahead.keep(step, record);
-        if (ahead.isOver) raceFinished.abort();
+        speculativeRace.keep(step, record);
+        if (speculativeRace.isOver) raceFinished.abort();
       },
       signal: stopSignal,
     });
@@ -72,18 +73,19 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
     if (!stopSignal.aborted) throw error;
   }
   // Use the race's stricter verdicts, because a few passing trials do not prove that a goal is met.
-  const decided = new Map(race.standings().map((each) => [each.setting, each.goals]));
+  const verdictsBySetting = new Map(race.standings().map((each) => [each.setting, each.goals]));
   const trialCount = trials.flat().length;
   const runs = tasks.flatMap((task, setting) => {
     const finished = trials[setting]!;
     if (finished.length === 0) return [];
-    const goals = decided.get(setting)!.map(goalRecord);
+    const goals = verdictsBySetting.get(setting)!.map(goalRecord);
     const run = sweptRun(task, finished, trialCount);
     return [[task.key, run.goals === undefined ? run : { ...run, goals }] as const];
   });
   return { race, runs: new Map(runs) };
 }
 
+/** @param least the name of the measure that is the trial's cost */
 export function raceTrial(scenario: Scenario, least: string, trial: TrialRecord): RaceTrial {
   return { cost: measured(trial, least), ...evidenceOf(scenario, trial) };
 }
