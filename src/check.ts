@@ -36,14 +36,14 @@ export interface CheckOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A hunt has failed, or is undecided. The message is what `hearsay hunt` prints. */
+/** A hunt has failed, or is inconclusive. The message is what `hearsay hunt` prints. */
 export class HuntFailure extends TrialFailure {
   override readonly name = "HuntFailure";
   /** What `--json` prints. */
   declare readonly result: HuntResult;
 }
 
-const CASES = 100;
+const DEFAULT_CASES = 100;
 const RANGES = {
   seed: { min: 0, max: 2 ** 31, integer: true },
   cases: { min: 0, max: 100_000, integer: true },
@@ -84,9 +84,9 @@ export async function check(
     import("./report/documents/hunt/terminal.js"),
   ]);
   checkSettings(settings, "settings");
-  const given = {
+  const huntOptions = {
     seed: number("seed") ?? 1,
-    cases: number("cases") ?? (options.budgetMs === undefined ? CASES : undefined),
+    cases: number("cases") ?? (options.budgetMs === undefined ? DEFAULT_CASES : undefined),
     budgetMs: number("budgetMs"),
     workers: number("workers"),
     nodes: nodes === undefined ? undefined : [nodes].flat().map(checkNodes),
@@ -96,7 +96,10 @@ export async function check(
     signal,
   };
   const name = nameOf(subject);
-  const result = await withKeptFirst(name, keep, (kept) => hunt(name, { ...given, ...kept }));
+  // `saved` has the options that make the hunt run the saved failing cases first.
+  const result = await withKeptFirst(name, keep, (saved) =>
+    hunt(name, { ...huntOptions, ...saved }),
+  );
   if (result.verdict !== "failed") signal?.throwIfAborted();
   if (result.verdict === "passed") {
     // Emit notes as warnings, because few tests inspect a passing result.
@@ -114,5 +117,6 @@ const checkNodes = (nodes: number): number => checkNumber("nodes", nodes, RUN.no
 function nameOf(subject: string | URL): string {
   if (typeof subject === "string" && !subject.startsWith("file:")) return subject;
   const path = relative("", fileURLToPath(String(subject))).replaceAll("\\", "/");
-  return /^(\.\.\/|\w:)/.test(path) ? path : `./${path}`;
+  const startsWithParentOrDrive = /^(\.\.\/|\w:)/.test(path);
+  return startsWithParentOrDrive ? path : `./${path}`;
 }

@@ -23,10 +23,12 @@ export interface Setup {
   readonly set?: Readonly<Record<string, string | number>>;
 }
 
-/** The longest delay of the presets' networks is 7.2 times their median, and a tick is up to 10 ms. */
+/** Turns a median message delay into an upper bound: the presets' longest delay is 7.2 times their median. */
 const DELAY_FACTOR = 7.5;
+/** The bound covers at least one clock tick, which is up to 10 ms. */
 const DELAY_MS_MIN = 10;
 
+/** The cluster to simulate: the configuration's defaults overridden by `values`, and a bound on message delay. */
 export function clusterOf(configuration: Configuration, nodes: number, values: Values): Cluster {
   const medianMs = Number(PRESETS[configuration.preset]!.network?.latencyMs ?? 0);
   return {
@@ -92,10 +94,12 @@ export class Trials {
     );
   }
 
+  /** Runs trials 0 to `count - 1`. */
   first(setup: Setup, count: number): Promise<TrialRecord[]> {
     return Promise.all(Array.from({ length: count }, (_, trial) => this.one(setup, trial)));
   }
 
+  /** The `hearsay run` command line for the first `count` trials. */
   command(setup: Setup, count: number): string {
     const { preset, protocol } = this.#configuration;
     const { crash, pause, dcs, hosts, maxRounds, goals = [] } = setup;
@@ -131,10 +135,8 @@ export class Trials {
         ([name, value]) =>
           [name, specs[name]!.distinctPeers ? Math.min(value, nodes - 1) : value] as const,
       );
-    const work = profileOf(this.#configuration).workload?.(
-      this.cluster,
-      (crash ?? pause) === undefined,
-    );
-    return { ...Object.fromEntries(changed), ...work, ...set };
+    const isFaultFree = (crash ?? pause) === undefined;
+    const workload = profileOf(this.#configuration).workload?.(this.cluster, isFaultFree);
+    return { ...Object.fromEntries(changed), ...workload, ...set };
   }
 }

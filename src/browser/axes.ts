@@ -34,6 +34,7 @@ export function valueAxis(
       major: { enabled: axis.gutter !== undefined },
       autoSkipPadding: 14,
       maxTicksLimit: position === "x" ? 9 : 6,
+      // Returning null hides a tick.
       callback: (value: string | number) =>
         isLog && axis.format !== "bytes" && !isRoundTick(Number(value), axis)
           ? null
@@ -106,15 +107,16 @@ function byteLogTicks(min: number, max: number): { value: number }[] {
 function logTicks(min: number, max: number, end?: number): { value: number }[] {
   const ticks: { value: number }[] = [];
   const decades = Math.log10(max / min);
-  const steps = decades > 3 ? [1] : decades > 2.2 ? [1, 3] : [1, 2, 5];
+  const mantissas = decades > 3 ? [1] : decades > 2.2 ? [1, 3] : [1, 2, 5];
   for (let power = Math.floor(Math.log10(min)); 10 ** power <= max; power++) {
-    for (const step of steps) {
-      const value = Number((step * 10 ** power).toPrecision(3));
+    for (const mantissa of mantissas) {
+      const value = Number((mantissa * 10 ** power).toPrecision(3));
       if (value >= min * 0.999 && value <= max * 1.001) ticks.push({ value });
     }
   }
-  const last = ticks.at(-1)?.value ?? Infinity;
-  if (max === end && Math.log10(max / last) > decades / 7) ticks.push({ value: max });
+  const lastTick = ticks.at(-1)?.value ?? Infinity;
+  const hasRoomAtEnd = Math.log10(max / lastTick) > decades / 7;
+  if (max === end && hasRoomAtEnd) ticks.push({ value: max });
   // Close sizes, such as 3,000 and 4,096, have no round number between them.
   return ticks.length > 0 ? ticks : [{ value: min }, { value: max }];
 }
@@ -128,6 +130,7 @@ function isRoundTick(value: number, { gutter, min, max }: Axis): boolean {
 
 function tickText(value: number, axis: Axis): string {
   if (axis.gutter?.at === value) return axis.gutter.label;
+  // On an axis of named categories, the positions count from 1.
   if (axis.names !== undefined) return axis.names[value - 1] ?? "";
   if (axis.format === "duration") {
     if (value === 0) return "0";
@@ -139,7 +142,8 @@ function tickText(value: number, axis: Axis): string {
 }
 
 /**
- * Options for a hidden axis that positions the rows. labels.ts draws the row names.
+ * Options for a hidden axis that positions the rows: row 0 on top, with about half a row of margin at each end.
+ * labels.ts draws the row names.
  * @param below free space under the last row, in rows
  */
 export function rowAxis(rows: number, below = 0): ScaleOptions<"linear"> {

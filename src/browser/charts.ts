@@ -93,11 +93,11 @@ export function showChart(container: HTMLElement, chart: ChartWithTable): () => 
 
 function mountChart(figure: HTMLElement): Mounted {
   const model = JSON.parse(figure.querySelector("[data-model]")!.textContent) as ChartModel;
-  const key = figure.querySelector<HTMLElement>(".key")!;
+  const legend = figure.querySelector<HTMLElement>(".key")!;
   const canvases = [...figure.querySelectorAll("canvas")];
   const plots = plotsOf(model);
   const draw = (): Chart[] =>
-    canvases.map((canvas, at) => new Chart(canvas, configOf(plots[at]!, readTheme(), key)));
+    canvases.map((canvas, at) => new Chart(canvas, configOf(plots[at]!, readTheme(), legend)));
   let charts = draw();
   for (const [at, canvas] of canvases.entries()) {
     walkByKeyboard(canvas, plots[at]!, () => charts[at]!);
@@ -138,13 +138,14 @@ const BARS_EXPORT_BOX = { left: 0, top: 0, width: 720, height: 300 };
 /** The current chart as SVG. */
 function svgOf(model: ChartModel, canvases: readonly HTMLCanvasElement[]): string {
   const theme = readTheme();
-  const key = document.createElement("ul");
+  // A detached stand-in for the page's legend. Drawing the plots sets its `hidden`, which chartSvg then reads.
+  const legend = document.createElement("ul");
   const boxes = canvases.map((canvas) => canvas.getBoundingClientRect());
   const plots = plotsOf(model).map((plot, at): Plot => {
     const { left, top, width, height } = boxes[at] ?? BARS_EXPORT_BOX;
     const first = boxes[0] ?? BARS_EXPORT_BOX;
     return {
-      config: configOf(plot, theme, key),
+      config: configOf(plot, theme, legend),
       name: panelsOf(model)[at] ?? "",
       left: Math.round(left - first.left),
       top: Math.round(top - first.top),
@@ -152,18 +153,18 @@ function svgOf(model: ChartModel, canvases: readonly HTMLCanvasElement[]): strin
       height: Math.round(height),
     };
   });
-  return chartSvg(model, plots, theme, () => !key.hidden);
+  return chartSvg(model, plots, theme, () => !legend.hidden);
 }
 
-function configOf(model: ChartModel, theme: Theme, key: HTMLElement): ChartConfiguration {
-  return withMarks(configOfKind(model, theme, key), model, theme);
+function configOf(model: ChartModel, theme: Theme, legend: HTMLElement): ChartConfiguration {
+  return withMarks(configOfKind(model, theme, legend), model, theme);
 }
 
-/** @param key the HTML legend, which is hidden when all labels fit inside the plot */
-function configOfKind(model: ChartModel, theme: Theme, key: HTMLElement): ChartConfiguration {
+/** @param legend the HTML legend. Drawing the chart hides it if all labels fit inside the plot */
+function configOfKind(model: ChartModel, theme: Theme, legend: HTMLElement): ChartConfiguration {
   switch (model.kind) {
     case "lines":
-      return linesConfig(model, theme, (complete) => (key.hidden = complete));
+      return linesConfig(model, theme, (complete) => (legend.hidden = complete));
     case "bars":
       return barsConfig(model, theme);
     case "dots":
@@ -172,43 +173,50 @@ function configOfKind(model: ChartModel, theme: Theme, key: HTMLElement): ChartC
       return forestConfig(model, theme);
     case "scatter":
       return scatterConfig(model, theme, {
-        lines: (complete) => (key.hidden = complete),
+        lines: (complete) => (legend.hidden = complete),
         points: (complete) => (byId(`${model.id}-names`).hidden = complete),
       });
   }
 }
 
-/** In a forest plot, the up and down keys act as left and right. */
+/** A forest plot is one series whose points are stacked in rows, so the up and down keys act as left and right. */
 const FOREST_KEYS: Readonly<Record<string, string>> = {
   ArrowDown: "ArrowRight",
   ArrowUp: "ArrowLeft",
 };
 
+function seriesCountOf(model: ChartModel): number {
+  if (model.kind === "forest") return 1;
+  return model.kind === "bars" ? model.parts.length : model.series.length;
+}
+
 /** Keyboard navigation: left and right move along a series, up and down switch series, Escape deselects. */
-function walkByKeyboard(canvas: HTMLCanvasElement, model: ChartModel, current: () => Chart): void {
+function walkByKeyboard(
+  canvas: HTMLCanvasElement,
+  model: ChartModel,
+  currentChart: () => Chart,
+): void {
   const readout = byId(`${model.id}-reading`);
   const isForest = model.kind === "forest";
-  const seriesCount = isForest
-    ? 1
-    : model.kind === "bars"
-      ? model.parts.length
-      : model.series.length;
+  const seriesCount = seriesCountOf(model);
   // An index of -1 means that no point is selected.
   const cursor = { datasetIndex: 0, index: -1 };
+  /** Highlights the point in `active`, if there is one, and describes it for screen readers. */
   const show = (active: { datasetIndex: number; index: number }[]): void => {
-    const chart = current();
+    const chart = currentChart();
     chart.setActiveElements(active);
     const element = active[0] && chart.getDatasetMeta(active[0].datasetIndex).data[active[0].index];
     chart.tooltip?.setActiveElements(active, { x: element?.x ?? 0, y: element?.y ?? 0 });
     chart.update("none");
-    const [where, value] =
+    const [xAxisOrRows, valueAxis] =
       model.kind === "lines" || model.kind === "scatter"
         ? [model.x, model.y]
         : [isForest ? [] : model.rows, model.x];
-    readout.textContent = active[0] === undefined ? "" : readPoint(chart, where, value, active[0]);
+    readout.textContent =
+      active[0] === undefined ? "" : readPoint(chart, xAxisOrRows, valueAxis, active[0]);
   };
   canvas.addEventListener("keydown", (event) => {
-    const length = current().data.datasets[cursor.datasetIndex]?.data.length ?? 0;
+    const length = currentChart().data.datasets[cursor.datasetIndex]?.data.length ?? 0;
     const moves: Record<string, () => void> = {
       ArrowRight: () => (cursor.index = Math.min(length - 1, cursor.index + 1)),
       ArrowLeft: () => (cursor.index = Math.max(0, cursor.index - 1)),
@@ -218,13 +226,12 @@ function walkByKeyboard(canvas: HTMLCanvasElement, model: ChartModel, current: (
       ArrowUp: () => (cursor.datasetIndex = (cursor.datasetIndex + seriesCount - 1) % seriesCount),
       Escape: () => (cursor.index = -1),
     };
-    // The rows of a forest plot are stacked, so up and down move between them.
     const key = isForest ? (FOREST_KEYS[event.key] ?? event.key) : event.key;
     const move = moves[key];
     if (move === undefined) return;
     event.preventDefault();
     move();
-    const newLength = current().data.datasets[cursor.datasetIndex]?.data.length ?? 0;
+    const newLength = currentChart().data.datasets[cursor.datasetIndex]?.data.length ?? 0;
     if (key === "ArrowUp" || key === "ArrowDown") {
       cursor.index = Math.max(0, Math.min(cursor.index, newLength - 1));
     }

@@ -6,7 +6,7 @@ type Choice = HTMLSelectElement | HTMLInputElement;
 
 const CHOICES = "main select[id], main input[type=range][id]";
 
-/** Applies the selections in the URL to the page, before anything is rendered. */
+/** Sets the <select> elements from the URL, before anything is rendered. `keepChoices` sets the sliders later. */
 export function restoreSelections(): void {
   for (const [choice, value] of storedChoices()) {
     if (choice instanceof HTMLSelectElement && hasOption(choice, value)) choice.value = value;
@@ -27,20 +27,20 @@ export function keepChoices(): void {
   document.addEventListener("change", ({ target }) => {
     if (!(target instanceof Element) || !target.matches(CHOICES)) return;
     const { id, value } = target as Choice;
-    const stored = choicesOfAddress();
+    const stored = urlParameters();
     stored.set(id, value);
     history.replaceState(null, "", `#${stored.toString()}`);
   });
 }
 
-function choicesOfAddress(): URLSearchParams {
+function urlParameters(): URLSearchParams {
   const text = location.hash.slice(1);
   // A fragment without "=" is an ordinary section link.
   return new URLSearchParams(text.includes("=") ? text : "");
 }
 
 function storedChoices(): readonly (readonly [Choice, string])[] {
-  return [...choicesOfAddress()].flatMap(([id, value]) => {
+  return [...urlParameters()].flatMap(([id, value]) => {
     const choice = document.getElementById(id);
     return choice?.matches(CHOICES) === true ? [[choice as Choice, value] as const] : [];
   });

@@ -19,10 +19,14 @@ const NEVER = 2;
 const CUT = 3;
 const DOWN = 4;
 
+/** The unpacked data from which the view is painted. `raster` has the step at which each node was informed. */
 export interface Fates {
   readonly raster: Raster;
   readonly losses: Losses | undefined;
-  /** Per node, a zero-terminated list of the steps at which it went down or came up. Empty if no node could fail. */
+  /**
+   * One zero-terminated list per node, concatenated in node order: the steps at which the node went down and came up,
+   * alternately. Empty if no node could fail.
+   */
   readonly changes: Uint8Array;
   /** u8[nodes]: messages lost at the node; empty if they were not recorded. */
   readonly lost: Uint8Array;
@@ -43,13 +47,14 @@ export function fatesAt({ raster, losses, changes }: Fates, step: number): Uint8
     const informedAt = steps[node]!;
     fates[node] = informedAt === 0 ? NEVER : informedAt > step ? WAITING : INFORMED;
   }
+  // Each partition cuts off the nodes `first` to `end - 1` during a range of steps.
   for (const { first, end, from, until } of losses?.cuts ?? []) {
     if (step >= from && step < until) fates.fill(CUT, first, end);
   }
-  let at = 0;
-  for (let node = 0; at < changes.length; node++) {
+  let offset = 0;
+  for (let node = 0; offset < changes.length; node++) {
     let isDown = false;
-    for (let change = changes[at++]!; change !== 0; change = changes[at++]!) {
+    for (let change = changes[offset++]!; change !== 0; change = changes[offset++]!) {
       if (change <= step) isDown = !isDown;
     }
     if (isDown) fates[node] = DOWN;
@@ -79,8 +84,10 @@ export function paintLost(canvas: HTMLCanvasElement, fates: Fates, layout: CellL
   paintCells(canvas, layout, fates.lost, palette, "highest");
 }
 
+/** The colour for `count` lost messages. RAMP runs from light to dark, so it is read backwards. */
 export function lostColour({ losses }: Fates, count: number): Rgb {
   if (count === 0) return FATES[WAITING].colour;
+  // Counts are stored as bytes. The lower limit of 2 keeps the divisor below from being zero.
   const most = Math.min(255, Math.max(2, losses?.lostMax ?? 2));
   const share = Math.min(1, Math.log(count) / Math.log(most));
   return RAMP[Math.round((1 - share) * (RAMP.length - 1))]!;

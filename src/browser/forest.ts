@@ -17,7 +17,9 @@ const NAME_SHARE = 0.37;
 const NAME_MAX = 320;
 const NAME_GAP = 8;
 /** Width of the value column to the right of the plot, in pixels. */
-const FIGURE_WIDTH = 64;
+const VALUE_WIDTH = 64;
+const ERROR_BAR_WIDTH = 1.25;
+const WHISKER_SIZE = 6;
 
 export function forestConfig(model: ForestModel, theme: Theme): ChartConfiguration {
   const { rows, x } = model;
@@ -45,15 +47,15 @@ export function forestConfig(model: ForestModel, theme: Theme): ChartConfigurati
           backgroundColor: rows.map((row, index) =>
             look(row).isFull ? colours[index]! : theme.paper,
           ),
-          ...errorBars(colours, 1.25, 6),
+          ...errorBars(colours, ERROR_BAR_WIDTH, WHISKER_SIZE),
           clip: 8,
         },
       ],
     },
     options: {
-      layout: { padding: ({ chart }) => ({ left: nameWidth(chart), right: FIGURE_WIDTH, top: 2 }) },
+      layout: { padding: ({ chart }) => ({ left: nameWidth(chart), right: VALUE_WIDTH, top: 2 }) },
       interaction: { mode: "nearest", axis: "y", intersect: false },
-      scales: { x: changeAxis(x, theme), y: rowAxis(rows.length) },
+      scales: { x: xAxisOptions(x, theme), y: rowAxis(rows.length) },
       plugins: { tooltip: textTooltip(theme, () => true) },
     },
     plugins: [floorBandsPlugin(model, theme), rowTextPlugin(model, theme)],
@@ -63,11 +65,14 @@ export function forestConfig(model: ForestModel, theme: Theme): ChartConfigurati
 /** Below this width in pixels, the axis shows only three ticks and wraps its title onto two lines. */
 const NARROW = 480;
 
-function changeAxis(axis: ForestModel["x"], theme: Theme): ScaleOptions<"linear"> {
+/** Options of the x axis, which shows the size of each row's change. */
+function xAxisOptions(axis: ForestModel["x"], theme: Theme): ScaleOptions<"linear"> {
   const plain = valueAxis(axis, "x", theme);
-  const middle = axis.label.indexOf(" ", Math.floor(axis.label.length / 2));
+  const spaceAfterMiddle = axis.label.indexOf(" ", Math.floor(axis.label.length / 2));
   const lines =
-    middle < 0 ? [axis.label] : [axis.label.slice(0, middle), axis.label.slice(middle + 1)];
+    spaceAfterMiddle < 0
+      ? [axis.label]
+      : [axis.label.slice(0, spaceAfterMiddle), axis.label.slice(spaceAfterMiddle + 1)];
   return {
     ...plain,
     title: {
@@ -88,7 +93,7 @@ function nameWidth({ width }: Chart): number {
   return Math.min(NAME_MAX, width * NAME_SHARE);
 }
 
-/** Draws the floor as a band behind each row. Each row may have its own floor. */
+/** Draws the floor as a band behind each row. Each row may have its own floor. Also draws the zero line. */
 function floorBandsPlugin({ rows, x: { min, max } }: ForestModel, theme: Theme): Plugin {
   return {
     id: "bands",
@@ -137,10 +142,10 @@ function rowTextPlugin({ rows, x: axis }: ForestModel, theme: Theme): Plugin {
           0,
           at,
         );
-        const isBeyond = value > axis.max || value < axis.min;
-        ctx.fillStyle = isBeyond ? theme.ink : theme.muted;
+        const isOffScale = value > axis.max || value < axis.min;
+        ctx.fillStyle = isOffScale ? theme.ink : theme.muted;
         ctx.textAlign = "right";
-        ctx.fillText(`${isBeyond ? "▸ " : ""}${formatValue(value, axis.format)}`, width, at);
+        ctx.fillText(`${isOffScale ? "▸ " : ""}${formatValue(value, axis.format)}`, width, at);
       });
       ctx.restore();
     },
@@ -149,9 +154,10 @@ function rowTextPlugin({ rows, x: axis }: ForestModel, theme: Theme): Plugin {
 
 /** Removes a suffix that all names share, such as "/wasm-over-ts". */
 function withoutSharedSuffix(names: readonly string[]): readonly string[] {
-  const end = /[^/]\/[^/]+$/.exec(names[0] ?? "")?.[0].slice(1);
-  if (names.length < 2 || end === undefined) return names;
-  return names.every((name) => name.endsWith(end) && name.length > end.length)
-    ? names.map((name) => name.slice(0, -end.length))
+  // The first name's last segment with its slash. The pattern also matches the character before, which is dropped.
+  const suffix = /[^/]\/[^/]+$/.exec(names[0] ?? "")?.[0].slice(1);
+  if (names.length < 2 || suffix === undefined) return names;
+  return names.every((name) => name.endsWith(suffix) && name.length > suffix.length)
+    ? names.map((name) => name.slice(0, -suffix.length))
     : names;
 }

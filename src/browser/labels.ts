@@ -19,7 +19,7 @@ export interface Point {
 }
 
 export const LABEL_HEIGHT = 14;
-/** More names than this are unreadable in the plot; the key below lists them. */
+/** More names than this are unreadable in the plot; the legend lists them instead. */
 const LINE_LABELS_MAX = 7;
 
 /** Returns a function that draws text with a background-coloured outline, so that it stays legible over lines. */
@@ -50,7 +50,7 @@ export function axisTitle(text: string, theme: Theme): Plugin {
 }
 
 /** The part of a line's model that its label needs. */
-interface Named {
+interface LabelledLine {
   /** An empty label is not drawn. */
   readonly label: string;
   readonly style: number;
@@ -62,7 +62,7 @@ interface Named {
  * @param taken returns the boxes that already contain text
  */
 export function lineLabels(
-  lines: readonly Named[],
+  lines: readonly LabelledLine[],
   theme: Theme,
   done: (complete: boolean) => void,
   firstOrder = 0,
@@ -95,7 +95,7 @@ const NOWHERE: Box = { left: -1e6, top: -1e6, right: -1e6, bottom: -1e6 };
 /** Returns one label box per line, or undefined if the labels cannot be placed without overlap. */
 function placeLabels(
   chart: Chart,
-  named: readonly Named[],
+  named: readonly LabelledLine[],
   firstOrder: number,
   taken: readonly Box[],
 ): Box[] | undefined {
@@ -189,6 +189,7 @@ export function distance({ left, top, right, bottom }: Box, { x, y }: Point): nu
   return Math.hypot(Math.max(left - x, 0, x - right), Math.max(top - y, 0, y - bottom));
 }
 
+/** Whether two boxes overlap, or are less than 4 pixels apart side by side. */
 export function overlaps(a: Box, b: Box): boolean {
   return a.left < b.right + 4 && b.left < a.right + 4 && a.top < b.bottom && b.top < a.bottom;
 }
@@ -198,7 +199,7 @@ const DENSE_PITCH = 36;
 
 /** Charts at least this many pixels wide show row names beside the rows instead of above them. */
 const BESIDE_WIDTH = 640;
-/** Widths of the name column (a fraction of the chart) and the value column (pixels). */
+/** Widths of the name column (a fraction of the chart) and the column of formatted values (pixels). */
 const NAME_SHARE = 0.3;
 const FIGURES_WIDTH = 120;
 
@@ -210,8 +211,8 @@ export function rowLabelPadding({ width }: Chart): { left: number; right: number
 }
 
 /**
- * Draws the names of rows at the left edge, and figures at the right edge. They are beside the row
- * in a wide chart, else above it.
+ * Draws each row's name at the left edge, and its formatted values (`figures`) at the right edge.
+ * @param place where the text goes relative to the row. In a narrow chart, it always goes above
  */
 export function rowLabels(
   rows: readonly string[],
@@ -228,26 +229,26 @@ export function rowLabels(
       const pitch = Math.abs(axis.getPixelForValue(1) - axis.getPixelForValue(0));
       const isBeside = place === "beside" && width >= BESIDE_WIDTH;
       const isDense = pitch < DENSE_PITCH;
-      const rise = isBeside ? 0 : pitch * (isDense ? 0.4 : 0.34);
+      const liftPixels = isBeside ? 0 : pitch * (isDense ? 0.4 : 0.34);
       const [left, right] = isBeside ? [0, width - 4] : [chartArea.left, chartArea.right];
       ctx.save();
       ctx.font = `${isDense ? 11 : 12}px ${theme.font}`;
       ctx.textBaseline = "middle";
       const write = outlinedWriter(ctx, theme);
-      const roomOf = (figure: string): number => {
+      const roomForName = (figure: string): number => {
         if (isBeside) return chartArea.left - 12;
         if (figure === "") return width - chartArea.left;
         return chartArea.width - ctx.measureText(figure).width - 8;
       };
-      const isCut = rows.some((row, index) => {
-        return ctx.measureText(row).width > roomOf(figures[index] ?? "");
+      const hasOverlongName = rows.some((row, index) => {
+        return ctx.measureText(row).width > roomForName(figures[index] ?? "");
       });
-      const names = isCut ? withoutSharedStart(rows) : rows;
+      const names = hasOverlongName ? withoutSharedStart(rows) : rows;
       names.forEach((name, index) => {
-        const y = axis.getPixelForValue(index) - rise;
+        const y = axis.getPixelForValue(index) - liftPixels;
         const figure = figures[index] ?? "";
         ctx.textAlign = "left";
-        const lines = wrapToLines(ctx, name, roomOf(figure), isBeside && !isDense ? 2 : 1);
+        const lines = wrapToLines(ctx, name, roomForName(figure), isBeside && !isDense ? 2 : 1);
         lines.forEach((line, at) => {
           write(line, left, y + (at - (lines.length - 1) / 2) * LABEL_HEIGHT, theme.ink);
         });
@@ -315,12 +316,14 @@ function withoutSharedStart(names: readonly string[]): readonly string[] {
   const [first = "", ...others] = names;
   const isShared = (length: number): boolean =>
     others.every((name) => name.startsWith(first.slice(0, length)));
-  const ends = [...first.matchAll(/, |\//g)].map(({ index, 0: sign }) => index + sign.length);
-  const length = others.length === 0 ? 0 : (ends.findLast(isShared) ?? 0);
+  // A prefix may end only after ", " or "/".
+  const prefixLengths = [...first.matchAll(/, |\//g)].map((match) => match.index + match[0].length);
+  const length = others.length === 0 ? 0 : (prefixLengths.findLast(isShared) ?? 0);
+  // After ", " the rest is prose, which gets a capital. After "/" it is part of an id.
   const isSentence = first[length - 1] === " ";
   return names.map((name) => {
-    const end = name.slice(length);
-    return isSentence ? capitalised(end) : end;
+    const rest = name.slice(length);
+    return isSentence ? capitalised(rest) : rest;
   });
 }
 

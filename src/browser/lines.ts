@@ -15,20 +15,27 @@ const MARKED_MAX = 12;
 /** With more lines than this, bands are omitted because they would obscure the chart. */
 const BANDS_MAX = 12;
 
+/**
+ * A series is either prominent (coloured, with markers and a label) or faint (a thin grey line without a label).
+ * @param onLabels reports whether every label fitted in the plot. It is not called if the chart has no such labels
+ */
 export function linesConfig(
   model: LinesModel,
   theme: Theme,
   onLabels: (complete: boolean) => void,
 ): ChartConfiguration {
-  const named = model.series.filter(({ isFaint }) => isFaint !== true);
-  const isCrowded = named.length > BANDS_MAX;
+  const prominent = model.series.filter(({ isFaint }) => isFaint !== true);
+  const isCrowded = prominent.length > BANDS_MAX;
   const lines = model.series.map((series, index) => lineOf(series, index, theme));
   const bands = model.series.flatMap((series, index) => bandOf(series, index, theme, isCrowded));
   const edge = freeEdge(model);
   const { shades = [] } = model;
   // Use the legend instead of labels for lines on an ordered colour scale (too close together) and for panels.
-  const hasLabels = named.every(({ level, panel }) => level === undefined && panel === undefined);
-  const labels = lineLabels(named, theme, onLabels, 0, (chart) =>
+  const hasLabels = prominent.every(
+    ({ level, panel }) => level === undefined && panel === undefined,
+  );
+  const firstLineOrder = 0;
+  const labels = lineLabels(prominent, theme, onLabels, firstLineOrder, (chart) =>
     faultNames(chart, shades, edge, theme),
   );
   return {
@@ -39,10 +46,10 @@ export function linesConfig(
       normalized: true,
       font: { family: theme.font },
       layout: { padding: { top: 24, right: 10 } },
-      // With many lines, the tooltip shows only the nearest one.
+      // With faint lines, the tooltip shows only the nearest line ("xy"). Otherwise it shows all lines at that x.
       interaction: {
         mode: "nearest",
-        axis: named.length < model.series.length ? "xy" : "x",
+        axis: prominent.length < model.series.length ? "xy" : "x",
         intersect: false,
       },
       scales: {
@@ -61,7 +68,10 @@ export function linesConfig(
   };
 }
 
-/** Chooses the edge for fault labels: the one farther from the first line when the first fault starts. */
+/**
+ * Chooses the edge for fault labels, top ("start") or bottom ("end"): the one farther from the first line when the
+ * first fault starts. The faults are the model's `shades`.
+ */
 function freeEdge({ series, y, shades = [] }: LinesModel): Edge {
   const points = series[0]?.points ?? [];
   const heights = points.map(([, value]) => (y.scale === "log" ? Math.log(value) : value));
@@ -124,13 +134,15 @@ function bandOf(
   const { band } = series;
   if (band === undefined || isCrowded) return [];
   const colour = colourOf(series, theme);
-  const edge = { order: 1000 + index, borderWidth: 0, pointRadius: 0, pointHoverRadius: 0 };
+  // Chart.js draws a higher `order` underneath, so bands stay behind all lines.
+  const boundary = { order: 1000 + index, borderWidth: 0, pointRadius: 0, pointHoverRadius: 0 };
   return [
-    { ...edge, label: "", data: band.map(([x, low]) => ({ x, y: low })) },
+    { ...boundary, label: "", data: band.map(([x, low]) => ({ x, y: low })) },
     {
-      ...edge,
+      ...boundary,
       label: "",
       data: band.map(([x, , high]) => ({ x, y: high })),
+      // Fill down to the previous dataset, which is the lower boundary.
       fill: "-1",
       backgroundColor: withOpacity(colour, 0.16),
     },

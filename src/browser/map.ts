@@ -17,7 +17,7 @@ const COLUMNS_PER_ROOT = 8.2;
 const CELLS_FILLED_MAX = 100_000;
 const GRATICULE_DEGREES = 30;
 const OCEAN: Rgb = [16, 20, 28];
-const LINES: Rgb = [32, 39, 51];
+const GRATICULE: Rgb = [32, 39, 51];
 const LAND: Rgb = [34, 40, 52];
 const COAST_LINE: Rgb = [72, 84, 104];
 /**
@@ -48,29 +48,35 @@ export interface Size {
   readonly height: number;
 }
 
-/** Returns the cell of each drawing position. Each place's nodes take the free cells around it, nearest first. */
+/**
+ * Returns the cell (pixel index) of each node, in drawing order. Each place's nodes take the free cells around it,
+ * nearest first, `nodesPerCell` at a time.
+ */
 function fillCells(places: Places, nodes: number, nodesPerCell: number, size: Size): Uint32Array {
   const { width, height } = size;
   const cells = new Uint32Array(nodes);
   const taken = new Uint8Array(width * height);
-  const offsets = nearestFirst(width >>> 3);
+  const searchRadius = width >>> 3;
+  const offsets = nearestFirst(searchRadius);
   let node = 0;
   for (let place = 0; place < places.nodes.length; place++) {
+    // Coordinates are in hundredths of a degree.
     const [x, y] = project(places.lat[place]! / 100, places.lon[place]! / 100);
     const column = Math.round(((x + 1) / 2) * (width - 1));
     const row = Math.round(((1 - y) / 2) * (height - 1));
     const end = Math.min(nodes, node + places.nodes[place]!);
     for (let at = 0; node < end; at += 2) {
-      // If no cell is free within the last offset, the remaining nodes share the place's own cell.
+      // If the offsets run out, all remaining nodes share the place's own cell (offset 0, 0).
+      const hasOffset = at < offsets.length;
       const atX = column + (offsets[at] ?? 0);
       const atY = row + (offsets[at + 1] ?? 0);
       if (atX < 0 || atY < 0 || atX >= width || atY >= height) continue;
       const cell = atY * width + atX;
-      if (taken[cell] === 1 && at < offsets.length) continue;
+      if (taken[cell] === 1 && hasOffset) continue;
       taken[cell] = 1;
-      const last = at < offsets.length ? Math.min(end, node + nodesPerCell) : end;
-      cells.fill(cell, node, last);
-      node = last;
+      const nextNode = hasOffset ? Math.min(end, node + nodesPerCell) : end;
+      cells.fill(cell, node, nextNode);
+      node = nextNode;
     }
   }
   return cells;
@@ -102,8 +108,8 @@ const A1 = 1.340264;
 const A2 = -0.081106;
 const A3 = 0.000893;
 const A4 = 0.003796;
-const HALF_ROOT = Math.sqrt(3) / 2;
-const X_MAX = Math.PI / (HALF_ROOT * A1);
+const HALF_ROOT_3 = Math.sqrt(3) / 2;
+const X_MAX = Math.PI / (HALF_ROOT_3 * A1);
 const Y_MAX = unscaledY(Math.PI / 3);
 
 function unscaledY(theta: number): number {
@@ -113,16 +119,17 @@ function unscaledY(theta: number): number {
 
 /** Projects degrees to x (right) and y (up), each from -1 to 1. */
 export function project(lat: number, lon: number): readonly [x: number, y: number] {
-  const theta = Math.asin(HALF_ROOT * Math.sin((lat * Math.PI) / 180));
+  const theta = Math.asin(HALF_ROOT_3 * Math.sin((lat * Math.PI) / 180));
   const square = theta * theta;
   const slope = A1 + 3 * A2 * square + square ** 3 * (7 * A3 + 9 * A4 * square);
-  const x = ((lon * Math.PI) / 180) * (Math.cos(theta) / (HALF_ROOT * slope));
+  const x = ((lon * Math.PI) / 180) * (Math.cos(theta) / (HALF_ROOT_3 * slope));
   return [x / X_MAX, unscaledY(theta) / Y_MAX];
 }
 
 /** Points in degrees. */
 export type Line = readonly (readonly [lat: number, lon: number])[];
 
+/** Decodes COAST into closed rings. Each is a point count, then (longitude, latitude) deltas in tenths of a degree. */
 export async function coastLines(): Promise<Line[]> {
   const numbers = new Int16Array((await inflate(COAST)).buffer);
   const rings: Line[] = [];
@@ -170,7 +177,7 @@ function drawBackground({ width, height }: Size, coast: readonly Line[]): Uint32
       [lat, 180],
     ]);
   }
-  ctx.strokeStyle = cssColour(LINES);
+  ctx.strokeStyle = cssColour(GRATICULE);
   ctx.stroke();
   ctx.beginPath();
   for (const ring of coast) trace(ring);

@@ -13,11 +13,11 @@ export function withMarks(
 ): ChartConfiguration {
   const { goals = [], answers = [] } = model;
   if (goals.length + answers.length === 0) return config;
-  // Put the label above the plot, clear of point labels, unless the y axis title is there.
-  const isAbove = (axis: string): boolean => axis === "x" && !("y" in model);
+  // A vertical line's label goes above the plot, clear of point labels. In a model with a y axis, its title is there.
+  const hasLabelAbove = (axis: string): boolean => axis === "x" && !("y" in model);
   const lines = goals.map(({ axis, at, label }) => {
     const line = { ...labelledLine(label, theme.ink, theme), scaleID: axis, value: at };
-    const place = isAbove(axis) ? { position: "start", yAdjust: -18 } : {};
+    const place = hasLabelAbove(axis) ? { position: "start", yAdjust: -18 } : {};
     return { ...line, borderDash: [6, 3], label: { ...line.label, ...place } };
   });
   const circles = answers.map(([xValue, yValue]) => ({

@@ -1,4 +1,7 @@
-/** Browser entry point for timing reports: draws the charts, unpacks the selected benchmark and offers downloads. */
+/**
+ * Browser entry point for timing reports: draws the charts, unpacks the selected benchmark and offers downloads. A
+ * "row" is one benchmark. Its raw samples are "quads": four timed blocks of base (A) and head (B), as ABBA or BAAB.
+ */
 import type { TimingRow } from "../records/timing/record.js";
 import { distributionChart, differencesChart } from "../report/documents/timing/row-charts.js";
 import { timeLineChart } from "../report/documents/timing/time-line.js";
@@ -24,7 +27,7 @@ void Promise.all([mountCharts(), mountRows()]).finally(() => {
   document.documentElement.classList.add("ready");
 });
 
-/** Sets up the benchmark selector, which shows three detail charts for the chosen benchmark ("row"). */
+/** Sets up the benchmark selector, which shows three detail charts for the chosen benchmark. */
 async function mountRows(): Promise<void> {
   const choice = document.querySelector<HTMLSelectElement>("#row-name");
   if (choice === null) return;
@@ -34,8 +37,8 @@ async function mountRows(): Promise<void> {
   let chartRemovers: (() => void)[] = [];
   const show = async (): Promise<void> => {
     const request = ++latestRequest;
-    const source = packed.rows[Number(choice.value)]!;
-    const row = await unpack(source);
+    const packedRow = packed.rows[Number(choice.value)]!;
+    const row = await unpack(packedRow);
     // Another row was chosen meanwhile.
     if (request !== latestRequest || row === null) return;
     for (const removeChart of chartRemovers) removeChart();
@@ -44,7 +47,7 @@ async function mountRows(): Promise<void> {
       (chart) => showChart(chartContainer.appendChild(make("div")), chart),
     );
     note.textContent =
-      source.warmUps === null
+      packedRow.warmUps === null
         ? "The warm-up times for this benchmark are only in the record file."
         : "";
   };
@@ -64,7 +67,9 @@ async function unpack({ quads, warmUps }: PackedRow): Promise<TimingRow | null> 
   if (quads === null) return null;
   const slim = (await inflateJson(quads)) as SlimRow;
   const times = warmUps === null ? null : ((await inflateJson(warmUps)) as WarmUpTimes);
-  return wholeRow(slim, times, packed.isExact ? 0 : slim.row.blockCalls);
+  // Times are packed either exactly (0: no conversion), or as whole nanoseconds per block, to be divided by its calls.
+  const callsPerBlock = packed.isExact ? 0 : slim.row.blockCalls;
+  return wholeRow(slim, times, callsPerBlock);
 }
 
 async function inflateJson(text: string): Promise<unknown> {
@@ -88,22 +93,22 @@ async function jsonLines(): Promise<string> {
   return lines.map((line) => `${line}\n`).join("");
 }
 
-/** Exports one line per timed block. A "quad" is four blocks of base (A) and head (B), ordered ABBA or BAAB. */
+/** Exports one line per timed block. Rounds, quads and blocks count from 1. */
 async function csv(): Promise<string> {
   const columns = "record,row,metric,round,confirms,quad,order,block,side,ns_per_call".split(",");
-  const rows: (string | number)[][] = [];
-  for (const source of packed.rows) {
-    const row = await unpack(source);
-    const id = packed.headers[source.record]!.id;
+  const csvRows: (string | number)[][] = [];
+  for (const packedRow of packed.rows) {
+    const row = await unpack(packedRow);
+    const id = packed.headers[packedRow.record]!.id;
     row?.rounds.forEach(({ confirms, quads }, round) =>
       quads.forEach(({ order, ns }, quad) =>
         ns.forEach((time, block) => {
           const side = order[block] === "A" ? "base" : "head";
-          const place = [round + 1, String(confirms), quad + 1, order, block + 1, side, time];
-          rows.push([id, row.id, row.metric, ...place]);
+          const cells = [round + 1, String(confirms), quad + 1, order, block + 1, side, time];
+          csvRows.push([id, row.id, row.metric, ...cells]);
         }),
       ),
     );
   }
-  return csvText({ columns, rows });
+  return csvText({ columns, rows: csvRows });
 }

@@ -18,6 +18,7 @@ interface PlottedPoint extends Point {
   readonly options: { readonly radius: number };
 }
 
+/** A named point of the plot, in pixels. Its radius includes the circle around it, if it has one. */
 interface Mark extends Point {
   readonly name: string;
   readonly radius: number;
@@ -57,11 +58,12 @@ export function pointNames(
       ctx.textAlign = "left";
       ctx.font = `600 12px ${theme.font}`;
       const names = marks.map(({ name }) => name);
-      const placed = placeNames(chart, marks, names, path);
-      done(placed !== undefined);
-      const texts = placed === undefined ? marks.map((_, index) => String(index + 1)) : names;
+      // Try names first, then numbers, and finally numbers that may overlap.
+      const nameBoxes = placeNames(chart, marks, names, path);
+      done(nameBoxes !== undefined);
+      const texts = nameBoxes === undefined ? marks.map((_, index) => String(index + 1)) : names;
       const boxes =
-        placed ?? placeNames(chart, marks, texts, path) ?? besideMarks(chart, marks, texts);
+        nameBoxes ?? placeNames(chart, marks, texts, path) ?? besideMarks(chart, marks, texts);
       boxes.forEach((box, index) =>
         drawName(chart, { box, mark: marks[index]!, text: texts[index]! }, theme),
       );
@@ -105,9 +107,9 @@ function placeNames(
     .map(({ index }) => index);
   // A name that does not fit is placed first in the next attempt.
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    const found = placeInOrder(chart, { marks, texts, path }, order);
-    if (typeof found !== "number") return found;
-    order.unshift(...order.splice(order.indexOf(found), 1));
+    const boxesOrFailedIndex = placeInOrder(chart, { marks, texts, path }, order);
+    if (typeof boxesOrFailedIndex !== "number") return boxesOrFailedIndex;
+    order.unshift(...order.splice(order.indexOf(boxesOrFailedIndex), 1));
   }
   return undefined;
 }
@@ -115,6 +117,7 @@ function placeNames(
 interface Plot {
   readonly marks: readonly Mark[];
   readonly texts: readonly string[];
+  /** Pixels sampled along all lines of the plot. */
   readonly path: readonly Point[];
 }
 
@@ -146,10 +149,12 @@ function crowdOf(mark: Mark, marks: readonly Mark[]): number {
   return sum(marks, ({ x, y }) => 1 / (20 + Math.hypot(x - mark.x, y - mark.y)));
 }
 
+/** Candidate boxes for a mark's label, in order of preference. */
 function boxesAround({ x, y, radius }: Mark, width: number): Box[] {
   return GAPS.flatMap((gap) =>
     DIRECTIONS.map(([dx, dy]) => {
       const reach = radius + gap;
+      // The box starts at that point if it is right of the mark, ends there if left, and is centred otherwise.
       const left = x + dx * reach - (width * (1 - Math.sign(dx))) / 2;
       const top = y + dy * (reach + (dx === 0 ? LABEL_HEIGHT / 2 : 0)) - LABEL_HEIGHT / 2;
       return { left, top, right: left + width, bottom: top + LABEL_HEIGHT };
@@ -181,6 +186,7 @@ function drawName(
   const end = nearestPoint(box, mark);
   const gapToMark = distance(box, mark) - mark.radius;
   if (gapToMark > GAPS[0] * 2) {
+    // Draw a leader line, starting at the mark's edge.
     const share = mark.radius / (gapToMark + mark.radius);
     ctx.beginPath();
     ctx.moveTo(mark.x + (end.x - mark.x) * share, mark.y + (end.y - mark.y) * share);

@@ -13,13 +13,15 @@ import {
 
 /** Height of the histogram in SVG units. */
 const KEY_HEIGHT = 40;
-const KEY_LABELS = 5;
+const TIME_LABELS_MAX = 5;
+/** Steps are stored as bytes. The palette's last entry has the colour of the latest arrivals. */
+const STEP_MAX = 255;
 /** Arrival time quantiles that the legend shows, in addition to the first and last arrival. */
 const LEGEND_SHARES = [0.1, 0.5, 0.9] as const;
 
 /** Evenly spaced time labels for the histogram. Only the first and last include the unit. */
 export function momentLabels({ steps, stepUnit }: PictureShape): HTMLElement[] {
-  const count = Math.min(KEY_LABELS, steps);
+  const count = Math.min(TIME_LABELS_MAX, steps);
   return Array.from({ length: count }, (_, index) => {
     const step = count === 1 ? 1 : 1 + Math.round((index * (steps - 1)) / (count - 1));
     const text = stepText(step, stepUnit);
@@ -32,20 +34,26 @@ export function momentLabels({ steps, stepUnit }: PictureShape): HTMLElement[] {
 export function arrivalLegend(raster: Raster, waiting: Rgb = BACKGROUND): HTMLElement[] {
   const { counts, picture } = raster;
   // `counts` has the newly informed nodes per step. Index 0 counts the nodes that were never informed.
-  const informed = counts.subarray(1).reduce((sum, count) => sum + count, 0);
-  const texts = new Map<number, string>();
-  let sum = 0;
-  for (let step = 1, next = 0; step <= picture.steps; step++) {
-    sum += counts[step]!;
-    for (; next < LEGEND_SHARES.length && sum >= LEGEND_SHARES[next]! * informed; next++) {
-      const share = formatValue(LEGEND_SHARES[next], "percent");
-      texts.set(step, `${share} by ${stepText(step, picture.stepUnit)}`);
+  const informedTotal = counts.subarray(1).reduce((sum, count) => sum + count, 0);
+  // If one step reaches several shares, only the highest is kept.
+  const textByStep = new Map<number, string>();
+  let informedSoFar = 0;
+  for (let step = 1, nextShare = 0; step <= picture.steps; step++) {
+    informedSoFar += counts[step]!;
+    for (
+      ;
+      nextShare < LEGEND_SHARES.length &&
+      informedSoFar >= LEGEND_SHARES[nextShare]! * informedTotal;
+      nextShare++
+    ) {
+      const share = formatValue(LEGEND_SHARES[nextShare], "percent");
+      textByStep.set(step, `${share} by ${stepText(step, picture.stepUnit)}`);
     }
   }
   return [
     legendEntry(stepColour(raster, 1), "first informed"),
-    ...[...texts].map(([step, text]) => legendEntry(stepColour(raster, step), text)),
-    legendEntry(stepColour(raster, 255), "last informed"),
+    ...[...textByStep].map(([step, text]) => legendEntry(stepColour(raster, step), text)),
+    legendEntry(stepColour(raster, STEP_MAX), "last informed"),
     legendEntry(
       cssColour(waiting),
       counts[0]! > 0 ? "never or not yet informed" : "not yet informed",

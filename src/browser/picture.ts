@@ -14,8 +14,9 @@ import { mountSecondPicture } from "./second-picture.js";
 import { sum } from "../shared/statistics/sum.js";
 import { capitalised } from "../shared/capital.js";
 
-/** The duration of a playback. It is shorter when there are few steps. */
+/** The duration of a playback. */
 const PLAY_MS = 7000;
+/** The longest time per step, which shortens a playback of few steps. */
 const STEP_MS_MAX = 450;
 
 /** The picture that is visible. */
@@ -29,10 +30,10 @@ interface Shown {
 export async function mountPicture(records: readonly RunRecord[]): Promise<void> {
   const panel = document.getElementById("picture-panel");
   if (panel === null) return;
-  const select = byId<HTMLSelectElement>("picture-run");
-  const layouts = byId<HTMLSelectElement>("picture-layout");
+  const runSelect = byId<HTMLSelectElement>("picture-run");
+  const layoutSelect = byId<HTMLSelectElement>("picture-layout");
   const slider = byId<HTMLInputElement>("picture-step");
-  const failureView = mountSecondPicture(() => nameOf(records[Number(select.value)]));
+  const failureView = mountSecondPicture(() => nameOf(records[Number(runSelect.value)]));
   let shown: Shown | undefined;
   const show = (step: number): void => {
     if (shown === undefined) return;
@@ -43,14 +44,14 @@ export async function mountPicture(records: readonly RunRecord[]): Promise<void>
   const stop = mountPlayer(slider, range, show);
   /** Changes the layout, and keeps the current moment. */
   const applyLayout = async (): Promise<void> => {
-    const index = Number(select.value);
-    const wanted = layouts.value;
+    const index = Number(runSelect.value);
+    const wanted = layoutSelect.value;
     if (shown === undefined) return;
     const places = wanted === "map" ? shown.raster.places : undefined;
     const isMap = places !== undefined;
     const layout = isMap ? await loadMap(places, shown.raster) : plainLayout(shown.raster);
     // Another run or layout was chosen while the map was made.
-    if (Number(select.value) !== index || layouts.value !== wanted) return;
+    if (Number(runSelect.value) !== index || layoutSelect.value !== wanted) return;
     shown.layout = layout;
     panel.classList.toggle("as-map", isMap);
     byId("picture-canvas").classList.toggle("smooth", isMap);
@@ -59,24 +60,25 @@ export async function mountPicture(records: readonly RunRecord[]): Promise<void>
   };
   /** Shows the final state of the selected run. */
   const showSelectedRun = async (): Promise<void> => {
-    const index = Number(select.value);
+    const index = Number(runSelect.value);
     const record = records[index];
     if (record?.observed?.picture === undefined) return;
     const { picture, losses } = record.observed;
     stop();
     const raster = await loadRaster(picture);
     await failureView.load(raster, losses);
-    if (Number(select.value) !== index) return; // another run was chosen meanwhile
+    if (Number(runSelect.value) !== index) return; // another run was chosen meanwhile
     stop();
     shown = { record, raster, layout: plainLayout(raster) };
-    panel.classList.toggle("nothing-lost", losses === undefined && raster.counts[0] === 0);
-    layouts.parentElement!.hidden = picture.places === undefined;
-    showRun(shown, index);
+    const neverInformed = raster.counts[0];
+    panel.classList.toggle("nothing-lost", losses === undefined && neverInformed === 0);
+    layoutSelect.parentElement!.hidden = picture.places === undefined;
+    showFixedParts(shown, index);
     show(picture.steps);
     await applyLayout();
   };
-  select.addEventListener("change", () => void showSelectedRun());
-  layouts.addEventListener("change", () => void applyLayout());
+  runSelect.addEventListener("change", () => void showSelectedRun());
+  layoutSelect.addEventListener("change", () => void applyLayout());
   byId("picture-save").addEventListener("click", () =>
     saveCanvas(byId("picture-canvas"), nameOf(shown?.record)),
   );
@@ -159,7 +161,7 @@ function playbackRange({ picture, counts }: Raster): {
 }
 
 /** Shows the parts that are fixed for a run: the key, the slider's range and the names. */
-function showRun({ record, raster }: Shown, index: number): void {
+function showFixedParts({ record, raster }: Shown, index: number): void {
   const { picture } = raster;
   const canvas = byId("picture-canvas");
   const table = `picture-table-${index}`;
@@ -173,8 +175,9 @@ function showRun({ record, raster }: Shown, index: number): void {
   Object.assign(byId("picture-step"), { min: "1", max: String(picture.steps) });
   byId("picture-ends").replaceChildren(...momentLabels(picture));
   drawKey(byId<SVGElement>("picture-key"), raster);
-  const end = stepLength(picture.stepUnit).length * Math.max(1, picture.steps - 1);
-  const bands = faultBands(faultsOf(record.scenario), (time) => time / end);
+  // The simulated time from the slider's first step to its last.
+  const duration = stepLength(picture.stepUnit).length * Math.max(1, picture.steps - 1);
+  const bands = faultBands(faultsOf(record.scenario), (time) => time / duration);
   byId("picture-faults").replaceChildren(...bands);
   byId("picture-legend").replaceChildren(...arrivalLegend(raster));
 }

@@ -5,7 +5,7 @@
  */
 import { inflate } from "./inflate.js";
 
-/** A u32 node count, an i16 latitude and an i16 longitude. They are stored as three consecutive arrays. */
+/** Bytes per place: a u32 node count, an i16 latitude and an i16 longitude. Each of the three has its own array. */
 const PLACE_BYTES = 8;
 /** Towns within this distance are merged. In hundredths of a degree; about 80 km. */
 const TOWN_DISTANCE = 75;
@@ -32,9 +32,11 @@ export async function loadPlaces(packed: string): Promise<Places> {
 /** Merges consecutive nearby towns (towns in one region have adjacent ids) at the location of the largest. */
 export function mergeNearbyTowns({ nodes, lat, lon }: Places): Places {
   const groups: { nodes: number; largest: number }[] = [];
+  // The first town of the current group, from which distances are measured.
   let first = 0;
   for (let place = 0; place < nodes.length; place++) {
     const group = groups.at(-1);
+    // Meridians converge towards the poles. 18,000 hundredths of a degree are π.
     const longitudeScale = Math.cos((lat[place]! * Math.PI) / 18_000);
     const distance = Math.hypot(
       lat[place]! - lat[first]!,
@@ -64,13 +66,14 @@ export function byArrival({ nodes }: Places, steps: Uint8Array): Uint32Array {
   const order = new Uint32Array(steps.length);
   // Subtract 1 modulo 256, so that step 0 (never) sorts last.
   const sortKey = (node: number): number => (steps[node]! + 255) & 255;
+  // For each sort key, the next free position within the place. It is built as a prefix sum of the keys' counts.
   const next = new Uint32Array(257);
   let first = 0;
   for (const count of nodes) {
     const end = Math.min(steps.length, first + count);
     next.fill(0);
     for (let node = first; node < end; node++) next[sortKey(node) + 1]!++;
-    for (let step = 1; step < next.length; step++) next[step]! += next[step - 1]!;
+    for (let key = 1; key < next.length; key++) next[key]! += next[key - 1]!;
     for (let node = first; node < end; node++) {
       order[first + next[sortKey(node)]!++] = node;
     }

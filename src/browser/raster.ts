@@ -8,7 +8,10 @@ import { sum } from "../shared/statistics/sum.js";
 /** A picture without its packed pixels. */
 export type PictureShape = Omit<Picture, "data" | "places">;
 
-/** Where nodes are in a picture. */
+/**
+ * Where nodes are in a picture. Nodes are drawn in a sequence, and a "drawing position" is an index into it. Position p
+ * paints node `order[p]` into pixel `cells[p]`.
+ */
 export interface CellLayout {
   readonly width: number;
   readonly height: number;
@@ -22,6 +25,7 @@ export interface CellLayout {
   readonly waiting?: Rgb;
 }
 
+/** An unpacked picture. A "step" is a time slot of the trial, from 1 to 255. */
 export interface Raster {
   readonly picture: PictureShape;
   /** u8[nodes]: the step that informed the node; 0 = never. */
@@ -31,7 +35,7 @@ export interface Raster {
   readonly order: Uint32Array | undefined;
   /** undefined if the nodes have no locations. */
   readonly places: Places | undefined;
-  /** The number of nodes informed at each step. */
+  /** u32[256]: the number of nodes newly informed at each step. Index 0 counts those never informed. */
   readonly counts: Uint32Array;
   /** u32[256]: the RGBA colour of the nodes informed at each step. */
   readonly palette: Uint32Array;
@@ -91,6 +95,7 @@ function paletteOf(counts: Uint32Array): Uint32Array {
   return palette;
 }
 
+/** The colour at a fraction from 0 to 1 along RAMP, interpolated between its entries. */
 export function rampColour(share: number): Rgb {
   const place = share * (RAMP.length - 1);
   const low = RAMP[Math.floor(place)]!;
@@ -126,18 +131,18 @@ export function paint(
   step: number,
   layout = plainLayout(raster),
 ): void {
-  const shown = raster.palette.slice();
-  if (layout.waiting !== undefined) shown[0] = pixel(layout.waiting);
+  const colourByStep = raster.palette.slice();
+  if (layout.waiting !== undefined) colourByStep[0] = pixel(layout.waiting);
   // Nodes informed after this step get the colour of uninformed nodes.
-  shown.fill(shown[0]!, step + 1);
-  paintCells(canvas, layout, raster.steps, shown, "middle");
+  colourByStep.fill(colourByStep[0]!, step + 1);
+  paintCells(canvas, layout, raster.steps, colourByStep, "middle");
 }
 
 /**
  * Paints one pixel per cell, coloured by the state of the cell's nodes.
  * @param states u8[nodes]
  * @param palette the RGBA colour of each state
- * @param pick which state is shown where nodes share a cell
+ * @param pick which state is shown where nodes share a cell: that of the middle node, or the highest
  */
 export function paintCells(
   canvas: HTMLCanvasElement,

@@ -8,24 +8,26 @@ import { errorBars, labelledLine } from "./marks.js";
 import { colourOf, withOpacity, type Theme } from "./theme.js";
 import { tooltip } from "./tooltip.js";
 
-/** Space for the figure after the longest bar. */
+/** Pixels reserved for the total after the longest bar. */
 const TOTAL_WIDTH = 64;
 /** Free space below the last row for the name of the reference line, in rows. */
 const REFERENCE_ROOM = 0.6;
 /** Vertical offset between the markers in a row, in row heights, so that equal values stay visible. */
 const MARKER_STEP = 0.2;
+/** The index of the hatched segment ("part") of a stacked bar. It needs an outline of its own. */
+const HATCHED_PART = 2;
 
 export function barsConfig(model: BarsModel, theme: Theme): ChartConfiguration {
-  const looks = [theme.accent, theme.tint, hatchPattern(theme)];
+  const fills = [theme.accent, theme.tint, hatchPattern(theme)];
   const datasets: object[] = model.parts.map(
     ({ label, values }, part) =>
       ({
         label,
         order: part,
         data: values.map((value, row) => ({ x: value ?? 0, y: row })) as never,
-        backgroundColor: looks[part % looks.length]!,
-        borderColor: part === 2 ? theme.accent : theme.paper,
-        borderWidth: part === 2 ? 1 : { right: 1, left: 0, top: 0, bottom: 0 },
+        backgroundColor: fills[part % fills.length]!,
+        borderColor: part === HATCHED_PART ? theme.accent : theme.paper,
+        borderWidth: part === HATCHED_PART ? 1 : { right: 1, left: 0, top: 0, bottom: 0 },
         borderSkipped: false,
         barThickness: model.rows.length > 12 ? 8 : 12,
         stack: "all",
@@ -53,7 +55,7 @@ export function barsConfig(model: BarsModel, theme: Theme): ChartConfiguration {
 }
 
 export function dotsConfig(model: DotsModel, theme: Theme): ChartConfiguration {
-  const middle = (model.series.length - 1) / 2;
+  const middleSeries = (model.series.length - 1) / 2;
   const datasets = model.series.map(({ label, style, values }, index) => {
     const colour = colourOf({ style }, theme);
     const points = values.flatMap((value, row) => {
@@ -61,8 +63,9 @@ export function dotsConfig(model: DotsModel, theme: Theme): ChartConfiguration {
       const [x, xMin, xMax] = value;
       // Without an interval a mark has no whiskers.
       const whiskers = xMin < xMax ? { xMin, xMax } : {};
-      return [{ x, ...whiskers, y: row + ROW_SHIFT + (index - middle) * MARKER_STEP, row }];
+      return [{ x, ...whiskers, y: row + ROW_SHIFT + (index - middleSeries) * MARKER_STEP, row }];
     });
+    // The first series has small solid markers, and the others larger hollow ones.
     return {
       label,
       order: index,

@@ -19,7 +19,7 @@ import { textTooltip } from "./tooltip.js";
 const RADIUS = 5;
 /** The radius of a point when there are hundreds. */
 const FINE_RADIUS = 1.75;
-/** The extra radius of a ring of size 1. */
+/** A point with a `ring` value is drawn as a ring. Its radius grows by this many pixels per unit of that value. */
 const RING_GROWTH = 8;
 
 export interface LabelCallbacks {
@@ -36,15 +36,20 @@ export function scatterConfig(
   const firstLineIndex = model.series.length;
   // Chart.js draws later datasets underneath, so the lines come after the points.
   const datasets = [
-    ...model.series.map((series, index) => pointsOf(series, index, theme, model.isFine === true)),
-    ...model.lines.map((line, index) => pathOf(line, firstLineIndex + index, theme)),
+    ...model.series.map((series, index) =>
+      pointDataset(series, index, theme, model.isFine === true),
+    ),
+    ...model.lines.map((line, index) => lineDataset(line, firstLineIndex + index, theme)),
   ];
-  const isNamed = model.series.some(({ points }) => points.some(({ name }) => name !== undefined));
+  const hasPointNames = model.series.some(({ points }) =>
+    points.some(({ name }) => name !== undefined),
+  );
+  // A plot labels either its points or its lines. Reference lines get no label.
   const labelled = model.lines.map(({ label, style, isReference }) => {
-    return { label: isReference === true || isNamed ? "" : label, style };
+    return { label: isReference === true || hasPointNames ? "" : label, style };
   });
   // A legend is needed for reference lines, and for multiple series that have no line labels.
-  const needsKey =
+  const needsLegend =
     model.lines.some(({ isReference }) => isReference === true) ||
     (model.series.length > 1 && labelled.every(({ label }) => label === ""));
   return {
@@ -63,19 +68,19 @@ export function scatterConfig(
     },
     plugins: [
       axisTitle(axisTitleOf(model.y), theme),
-      isNamed
+      hasPointNames
         ? pointNames(model, theme, (complete) => onLabelled.points(complete))
         : lineLabels(
             labelled,
             theme,
-            (complete) => onLabelled.lines(complete && !needsKey),
+            (complete) => onLabelled.lines(complete && !needsLegend),
             firstLineIndex,
           ),
     ],
   };
 }
 
-function pointsOf(
+function pointDataset(
   { label, style, points, isLarge }: ScatterModel["series"][number],
   index: number,
   theme: Theme,
@@ -86,7 +91,7 @@ function pointsOf(
   const radii = isSmall ? points.map(() => FINE_RADIUS) : points.map(pointRadius);
   return {
     label,
-    // A summary series is drawn above the others.
+    // `isLarge` marks a summary series, which is drawn above the others.
     order: isLarge === true ? -1 : index,
     data: points.map(({ x, y, low, high, words }) => ({
       x,
@@ -112,7 +117,7 @@ function pointRadius({ ring }: ScatterPoint): number {
   return RADIUS + (ring ?? 0) * RING_GROWTH;
 }
 
-function pathOf(line: ScatterLine, order: number, theme: Theme): ChartDataset<"line"> {
+function lineDataset(line: ScatterLine, order: number, theme: Theme): ChartDataset<"line"> {
   const { label, style, points, isReference } = line;
   const colour = colourOf({ style }, theme);
   return {
@@ -133,12 +138,12 @@ function pathOf(line: ScatterLine, order: number, theme: Theme): ChartDataset<"l
 
 /** A faint line that sets off the gutter, where off-scale values such as "never" are plotted. */
 function gutterLine({ x, series }: ScatterModel, theme: Theme): object {
-  const never = x.gutter!.at;
-  const last = Math.max(
-    ...series.flatMap(({ points }) => points.map((point) => point.x)).filter((at) => at < never),
+  const gutterX = x.gutter!.at;
+  const largestOnScale = Math.max(
+    ...series.flatMap(({ points }) => points.map((point) => point.x)).filter((at) => at < gutterX),
     0,
   );
-  const at = (last + never) / 2;
+  const at = (largestOnScale + gutterX) / 2;
   const line = { type: "line", xMin: at, xMax: at, borderColor: theme.rule, borderWidth: 1 };
   return { annotation: { annotations: { gutter: line } } };
 }

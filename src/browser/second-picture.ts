@@ -1,4 +1,4 @@
-/** The failure view next to the main network picture. It shows either node states or lost messages per node. */
+/** The failure view next to the main network picture: either node states ("fates") or lost messages per node. */
 import type { Losses } from "../records/run/record.js";
 import { formatCount } from "../shared/units.js";
 import { byId } from "./dom.js";
@@ -20,7 +20,7 @@ export function mountSecondPicture(name: () => string): SecondPicture {
   const mode = byId<HTMLSelectElement>("losses-mode");
   /** The recorded node states and losses of the selected run. */
   let fates: Fates | undefined;
-  let shown: readonly [CellLayout, number] | undefined;
+  let shown: readonly [layout: CellLayout, step: number] | undefined;
   const paint = (): void => {
     if (fates === undefined || shown === undefined) return;
     const [layout, step] = shown;
@@ -60,6 +60,7 @@ function fateLegend(counts: readonly number[]): Node[] {
 function lostLegend(fates: Fates): Node[] {
   const most = fates.losses?.lostMax ?? 0;
   if (most === 0) return [entry(lostColour(fates, 0), "no message was lost at any node")];
+  // The colour scale is logarithmic, so the square root is its middle. Counts are stored as bytes, up to 255.
   const legendCounts = [1, Math.round(Math.sqrt(most)), most];
   const marks = [...new Set(legendCounts)].map((count) => {
     const unit = count === 1 ? "message" : "messages";

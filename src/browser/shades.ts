@@ -10,7 +10,7 @@ const LINE_HEIGHT = 15;
 /** Where fault labels go: at the top of the plot ("start") or the bottom ("end"). */
 export type Edge = "start" | "end";
 
-/** Pixel ranges of the faults that start before the end of the x axis. */
+/** Pixel ranges of the faults that start before the end of the x axis. `right` is undefined if a fault never ends. */
 function spansOf({ chartArea, scales }: Chart, shades: readonly Shade[]) {
   const place = (time: number): number =>
     Math.min(chartArea.right, Math.max(chartArea.left, scales["x"]!.getPixelForValue(time)));
@@ -23,7 +23,7 @@ function spansOf({ chartArea, scales }: Chart, shades: readonly Shade[]) {
     }));
 }
 
-/** Positions the fault labels, one per line, next to each fault's start time. */
+/** Positions the fault labels, each on a text line of its own, next to each fault's start time. */
 export function faultNames(
   chart: Chart,
   shades: readonly Shade[],
@@ -35,8 +35,8 @@ export function faultNames(
   const named = spansOf(chart, shades).filter(({ name }) => name !== "");
   return named.map(({ name, left: start }, row) => {
     const width = ctx.measureText(name).width;
-    const isAfter = start + PADDING + width <= chartArea.right;
-    const left = Math.max(chartArea.left, isAfter ? start + PADDING : start - PADDING - width);
+    const fitsOnRight = start + PADDING + width <= chartArea.right;
+    const left = Math.max(chartArea.left, fitsOnRight ? start + PADDING : start - PADDING - width);
     const offset = PADDING + row * LINE_HEIGHT;
     const top = edge === "start" ? chartArea.top + offset : chartArea.bottom - offset - LINE_HEIGHT;
     return { name, left, top, right: left + width, bottom: top + LINE_HEIGHT };

@@ -5,7 +5,7 @@ import { escape } from "../report/escape.js";
 import { SvgContext } from "../report/svg-context.js";
 import { colourOf, type Theme } from "./theme.js";
 
-/** Room above the plot for its title, and below it for each line of the key. */
+/** Room above the plot for its title, and below it for each line of the key (the legend). */
 const TITLE_HEIGHT = 34;
 const KEY_LINE_HEIGHT = 18;
 const MARGIN = 12;
@@ -21,7 +21,11 @@ export interface Plot {
   readonly height: number;
 }
 
-/** @param hasKey whether the chart needs a legend, because its series are not labelled in the plot */
+/**
+ * Returns an SVG document with the title, the plots and the key, from top to bottom.
+ * @param hasKey whether the chart needs a key, because its series are not labelled in the plot. It is a callback,
+ * because that is known only once the plots are drawn
+ */
 export function chartSvg(
   model: ChartModel,
   plots: readonly Plot[],
@@ -30,7 +34,7 @@ export function chartSvg(
 ): string {
   const family = escape(theme.font);
   const panelNameHeight = plots.length > 1 ? KEY_LINE_HEIGHT : 0;
-  const groups = plots.map((plot, index) => {
+  const plotGroups = plots.map((plot, index) => {
     const name = `<text y="-6" font-family="${family}" font-size="13" font-weight="600" fill="${theme.ink}">${escape(plot.name)}</text>`;
     return `<g transform="translate(${plot.left} ${TITLE_HEIGHT + panelNameHeight + plot.top})">${panelNameHeight > 0 ? name : ""}
 ${drawPlot(plot, theme, index === 0 ? "" : `${index}-`)}
@@ -39,34 +43,35 @@ ${drawPlot(plot, theme, index === 0 ? "" : `${index}-`)}
   const width = Math.max(...plots.map((plot) => plot.left + plot.width));
   const height = panelNameHeight + Math.max(...plots.map((plot) => plot.top + plot.height));
   const key = hasKey() ? keyOf(model) : [];
-  const full = { width: width + 2 * MARGIN, height: TITLE_HEIGHT + height + 2 * MARGIN };
-  const total = full.height + key.length * KEY_LINE_HEIGHT;
+  const totalWidth = width + 2 * MARGIN;
+  const totalHeight = TITLE_HEIGHT + height + 2 * MARGIN + key.length * KEY_LINE_HEIGHT;
   const title = `<text x="0" y="16" font-family="${family}" font-size="15" font-weight="600" fill="${theme.ink}">${escape(model.title)}</text>`;
-  const lines = key.map((line, index) => {
+  const keyEntries = key.map((line, index) => {
     const { label, style, isPart } = line;
     const y = TITLE_HEIGHT + height + (index + 1) * KEY_LINE_HEIGHT;
+    // Bar segments cycle through three fills. The third is hatched in the accent colour, and shown solid here.
     const colour = isPart
       ? ([theme.accent, theme.tint, theme.accent][style % 3] ?? theme.accent)
       : colourOf(line, theme);
     const dash = isPart ? "" : dashOf(line).join(" ");
     return `<path d="M0 ${y - 4}H26" stroke="${colour}" stroke-width="${isPart ? 9 : 2}" stroke-dasharray="${dash || "none"}"/><text x="34" y="${y}" font-family="${family}" font-size="12" fill="${theme.ink}">${escape(label)}</text>`;
   });
-  return `<svg xmlns="http://www.w3.org/2000/svg" width="${full.width}" height="${total}" viewBox="${-MARGIN} ${-MARGIN} ${full.width} ${total}" role="img">
+  return `<svg xmlns="http://www.w3.org/2000/svg" width="${totalWidth}" height="${totalHeight}" viewBox="${-MARGIN} ${-MARGIN} ${totalWidth} ${totalHeight}" role="img">
 <title>${escape(model.title)}</title>
 <desc>${escape(model.summary)}</desc>
-<rect x="${-MARGIN}" y="${-MARGIN}" width="${full.width}" height="${total}" fill="${theme.paper}"/>
+<rect x="${-MARGIN}" y="${-MARGIN}" width="${totalWidth}" height="${totalHeight}" fill="${theme.paper}"/>
 ${title}
-${groups.join("\n")}
-${lines.join("\n")}
+${plotGroups.join("\n")}
+${keyEntries.join("\n")}
 </svg>
 `;
 }
 
 /** @param prefix makes the ids of the plot unique in its file */
 function drawPlot({ config, width, height }: Plot, theme: Theme, prefix: string): string {
-  const measure = document.createElement("canvas").getContext("2d")!;
+  const textMeasurer = document.createElement("canvas").getContext("2d")!;
   const canvas = { width, height, getContext: () => context };
-  const context = new SvgContext(canvas, measure, theme.accent, prefix);
+  const context = new SvgContext(canvas, textMeasurer, theme.accent, prefix);
   for (const dataset of config.data.datasets) {
     // Setting `segment` makes Chart.js draw point by point instead of using a Path2D, which cannot be read back.
     Object.assign(dataset, { segment: {} });

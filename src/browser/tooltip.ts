@@ -12,12 +12,14 @@ interface Point {
   /** Interval of a dot. */
   readonly xMin?: number;
   readonly xMax?: number;
+  /** The row index of a dot, whose `y` is offset from it. For a bar, `y` is the row index. */
   readonly row?: number;
 }
 
 /**
- * @param where the x axis of lines, or the names of rows
- * @param value the axis that holds the value
+ * A tooltip with the point's position as its title, and a line "series: value".
+ * @param where what locates a point: the x axis in a line chart, or the row names in a chart of bars or dots
+ * @param value the axis that holds the value: y in a line chart, x in a chart with rows
  */
 export function tooltip(
   theme: Theme,
@@ -25,15 +27,15 @@ export function tooltip(
   value: Axis,
   isShown: (datasetIndex: number) => boolean,
 ): TooltipOptions {
-  const words = pointWords(where, value);
+  const format = pointFormatter(where, value);
   return {
     ...tooltipStyle(theme),
     filter: ({ datasetIndex }: TooltipItem<"line">) => isShown(datasetIndex),
     callbacks: {
       title: (items: TooltipItem<"line">[]) =>
-        items[0] === undefined ? "" : words.place(items[0].raw as Point),
+        items[0] === undefined ? "" : format.place(items[0].raw as Point),
       label: ({ dataset, raw }: TooltipItem<"line">) =>
-        `${dataset.label ?? ""}: ${words.value(raw as Point)}`,
+        `${dataset.label ?? ""}: ${format.value(raw as Point)}`,
     },
   } as unknown as TooltipOptions;
 }
@@ -74,12 +76,12 @@ function tooltipStyle(theme: Theme): object {
   };
 }
 
-interface PointWords {
+interface PointFormatter {
   place(point: Point): string;
   value(point: Point): string;
 }
 
-function pointWords(where: Axis | readonly string[], value: Axis): PointWords {
+function pointFormatter(where: Axis | readonly string[], value: Axis): PointFormatter {
   if (isRows(where)) {
     return {
       place: ({ row, y }) => where[row ?? Math.round(y)] ?? "",
@@ -106,12 +108,12 @@ export function readPoint(
   chart: Chart,
   where: Axis | readonly string[],
   value: Axis,
-  place: { datasetIndex: number; index: number },
+  selected: { datasetIndex: number; index: number },
 ): string {
-  const dataset = chart.data.datasets[place.datasetIndex];
-  const point = dataset?.data[place.index] as unknown as Point | undefined;
+  const dataset = chart.data.datasets[selected.datasetIndex];
+  const point = dataset?.data[selected.index] as unknown as Point | undefined;
   if (dataset === undefined || point === undefined) return "";
   if (point.words !== undefined) return `${point.words[0]!}: ${point.words.slice(1).join(", ")}.`;
-  const words = pointWords(where, value);
-  return `${dataset.label ?? ""}, ${words.place(point)}: ${words.value(point)}.`;
+  const format = pointFormatter(where, value);
+  return `${dataset.label ?? ""}, ${format.place(point)}: ${format.value(point)}.`;
 }

@@ -18,6 +18,8 @@ import { Timeline } from "./timeline.js";
 
 /** Wall-clock time per step during playback. */
 const STEP_MS = 350;
+/** The factor by which one button or key press zooms the timeline. */
+const ZOOM_FACTOR = 1.6;
 
 class Microscope {
   readonly #trace: Trace;
@@ -25,9 +27,10 @@ class Microscope {
   readonly #nodeStates: StateCursor;
   readonly #table: KnownTable;
   /** For each message kind, whether it is shown. */
-  readonly #kinds: boolean[];
+  readonly #isKindShown: boolean[];
   /** The node by which messages and log lines are filtered, if any. */
-  #node: number | undefined;
+  #filterNode: number | undefined;
+  /** The index of the current event in `trace.steps`. The URL and the page count steps from 1. */
   #step: number;
   #playbackTimer: ReturnType<typeof setInterval> | undefined;
 
@@ -36,22 +39,22 @@ class Microscope {
     this.#timeline = new Timeline(byId("timeline"), byId("space"), byId("lines"), trace);
     this.#nodeStates = new StateCursor(trace);
     this.#table = new KnownTable(byId("known"), trace);
-    this.#kinds = trace.kinds.map(() => true);
+    this.#isKindShown = trace.kinds.map(() => true);
     this.#step = this.#firstStep();
     this.#mount();
-    this.#timeline.open(this.#now);
+    this.#timeline.open(this.#currentTime);
     this.#show();
   }
 
   /**
-   * The step in the URL, or else the most interesting one: a violated invariant, a death, a crash, or the first
-   * news.
+   * The step in the URL, or else the most interesting one. In order of preference, with the field that identifies it:
+   * a violated invariant (`broken`), a node that died of an error (`cause`), a crash or pause (`is`), or a change in
+   * what a node knows (`knows`).
    */
   #firstStep(): number {
     const { steps } = this.#trace;
     const stepInUrl = Number(/^#step-(\d+)$/.exec(location.hash)?.[1]) - 1;
     if (stepInUrl in steps) return stepInUrl;
-    // Each of those four kinds of step is identified by a field.
     const firstOfEachKind = ["broken", "cause", "is", "knows"].map((key) =>
       steps.findIndex((step) => key in step),
     );
@@ -63,22 +66,22 @@ class Microscope {
     byId("back").onclick = () => this.#move(-1);
     byId("forward").onclick = () => this.#move(1);
     byId("change").onclick = () => this.#move(1, true);
-    byId("more").onclick = () => this.#timeline.zoom(1.6, this.#now);
-    byId("less").onclick = () => this.#timeline.zoom(1 / 1.6, this.#now);
+    byId("more").onclick = () => this.#timeline.zoom(ZOOM_FACTOR, this.#currentTime);
+    byId("less").onclick = () => this.#timeline.zoom(1 / ZOOM_FACTOR, this.#currentTime);
     for (const button of document.querySelectorAll<HTMLElement>("[data-kind]")) {
       button.onclick = () => {
         const kind = Number(button.dataset["kind"]);
-        this.#kinds[kind] = !this.#kinds[kind];
-        button.ariaPressed = String(this.#kinds[kind]);
-        this.#timeline.draw(this.#shown);
+        this.#isKindShown[kind] = !this.#isKindShown[kind];
+        button.ariaPressed = String(this.#isKindShown[kind]);
+        this.#timeline.draw(this.#timelineState);
       };
     }
     const choice = byId<HTMLSelectElement>("node");
     for (let node = 0; node < this.#trace.heading.nodes; node++)
       choice.add(new Option(`Node ${node}`, String(node)));
     choice.onchange = () => {
-      this.#node = choice.value === "" ? undefined : Number(choice.value);
-      this.#timeline.draw(this.#shown);
+      this.#filterNode = choice.value === "" ? undefined : Number(choice.value);
+      this.#timeline.draw(this.#timelineState);
       this.#showLog();
     };
     addEventListener("keydown", (event) => this.#handleKey(event));
@@ -120,8 +123,8 @@ class Microscope {
       ArrowLeft: () => this.#move(-1, event.shiftKey),
       Home: () => this.#go(0),
       End: () => this.#go(this.#trace.steps.length - 1),
-      "+": () => this.#timeline.zoom(1.6, this.#now),
-      "-": () => this.#timeline.zoom(1 / 1.6, this.#now),
+      "+": () => this.#timeline.zoom(ZOOM_FACTOR, this.#currentTime),
+      "-": () => this.#timeline.zoom(1 / ZOOM_FACTOR, this.#currentTime),
     };
     const act = keys[event.key];
     if (act === undefined) return;
@@ -129,15 +132,15 @@ class Microscope {
     act();
   }
 
-  get #now(): number {
+  get #currentTime(): number {
     return this.#trace.steps[this.#step]?.at ?? 0;
   }
-  get #shown(): Shown {
+  get #timelineState(): Shown {
     return {
-      kinds: this.#kinds,
+      kinds: this.#isKindShown,
       step: this.#step,
       causes: causesOf(this.#trace, this.#step),
-      ...(this.#node === undefined ? {} : { node: this.#node }),
+      ...(this.#filterNode === undefined ? {} : { node: this.#filterNode }),
     };
   }
 
@@ -154,11 +157,18 @@ class Microscope {
     let next = this.#step + by;
     for (; next in steps; next += by) {
       const step = steps[next]!;
-      if ("log" in step && (changesOnly || (this.#node ?? step.node) !== step.node)) continue;
+      if ("log" in step) {
+        const isOfOtherNode = this.#filterNode !== undefined && step.node !== this.#filterNode;
+        if (changesOnly || isOfOtherNode) continue;
+      }
+      // All remaining steps except messages are always visible.
       if (!("message" in step)) break;
       const isFilteredOut =
-        this.#node !== undefined && step.from !== this.#node && step.to !== this.#node;
-      if (!changesOnly && this.#kinds[kinds.indexOf(step.kind)] === true && !isFilteredOut) break;
+        this.#filterNode !== undefined &&
+        step.from !== this.#filterNode &&
+        step.to !== this.#filterNode;
+      if (!changesOnly && this.#isKindShown[kinds.indexOf(step.kind)] === true && !isFilteredOut)
+        break;
     }
     return next in steps ? next : undefined;
   }
@@ -178,7 +188,7 @@ class Microscope {
     const step = steps[this.#step];
     if (step === undefined) {
       byId("now").textContent = "Nothing happened.";
-      this.#timeline.draw(this.#shown);
+      this.#timeline.draw(this.#timelineState);
       return;
     }
     history.replaceState(null, "", `#step-${this.#step + 1}`);
@@ -189,11 +199,11 @@ class Microscope {
     byId("known-title").textContent = `What each node knows at ${timeText(step.at, heading.unit)}`;
     this.#table.show(this.#nodeStates, step);
     this.#showLog();
-    this.#timeline.follow(step.at, this.#shown);
+    this.#timeline.follow(step.at, this.#timelineState);
   }
 
   #showLog(): void {
-    if (this.#trace.log.length > 0) showLog(byId("log"), this.#trace, this.#step, this.#node);
+    if (this.#trace.log.length > 0) showLog(byId("log"), this.#trace, this.#step, this.#filterNode);
   }
 }
 

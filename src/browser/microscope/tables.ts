@@ -25,6 +25,7 @@ const SHORT_CHARS = 24;
 /** The table of what each node knows: one row per node, and one column per value or peer that it tracks. */
 export class KnownTable {
   readonly #table: HTMLElement;
+  /** The column names: a value's name, or a node number for the row's view of that peer. */
   readonly #names: readonly string[];
   readonly #rows: HTMLTableRowElement[];
 
@@ -39,6 +40,7 @@ export class KnownTable {
     table.replaceChildren(head, make("tbody", {}, ...this.#rows));
   }
 
+  /** Shows each node's values (`now`) and whether it is up, down or paused. Highlights what `step` changed. */
   show({ now, fates }: StateCursor, step: SeenEvent): void {
     const update = "knows" in step ? step : undefined;
     for (const [node, row] of this.#rows.entries()) {
@@ -47,6 +49,7 @@ export class KnownTable {
       row.cells[0]!.textContent =
         fate === "up" ? String(node) : `${node} ${fate === "down" ? "✕" : "┈"}`;
       for (const [index, name] of this.#names.entries()) {
+        // Cell 0 is the row's heading.
         const cell = row.cells[index + 1]!;
         if (cell.className === "self") continue;
         const value = now[node]![name];
@@ -71,11 +74,11 @@ export class KnownTable {
 }
 
 /** Builds the message table lazily, because most readers never open it. */
-export function mountMessages(table: HTMLElement, { lines, heading }: Trace): void {
+export function mountMessages(table: HTMLElement, { lines: messages, heading }: Trace): void {
   const details = table.closest("details")!;
   details.addEventListener("toggle", () => {
     if (table.childElementCount > 0) return;
-    const hasPackets = lines.some(({ seen }) => seen.bytes !== undefined);
+    const hasPackets = messages.some(({ seen }) => seen.bytes !== undefined);
     const titles = [
       "Sent",
       "Latency",
@@ -85,7 +88,8 @@ export function mountMessages(table: HTMLElement, { lines, heading }: Trace): vo
       ...(hasPackets ? ["Port", "Bytes", "Content"] : []),
     ];
     const body = make("tbody");
-    for (const { seen } of lines) {
+    for (const { seen } of messages) {
+      // `seen` is the recorded event. If the message was lost, `lost` says where.
       const { at, arrives, lost, from, to, kind } = seen;
       const latency = lost === undefined ? timeText(arrives! - at, heading.unit) : `lost ${lost}`;
       const texts = [timeText(at, heading.unit), latency, String(from), String(to), kind];

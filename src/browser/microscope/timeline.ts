@@ -1,6 +1,8 @@
 /**
  * The message timeline, drawn on a virtually scrolled canvas. The canvas fills the viewport, and an empty element
  * behind it sets the scroll length. Only the visible part is rendered, so long recordings draw as fast as short ones.
+ * Time runs downwards on phones ("tall") and to the right elsewhere ("wide"). START and END are the pixel margins of
+ * the time axis. In a Trace, `lines` are the messages, and `heading.until` is the end time of the recording.
  */
 import type { Trace } from "../../report/documents/microscope/trace.js";
 import {
@@ -17,41 +19,43 @@ import { SvgContext } from "../../report/svg-context.js";
 
 /** Rendering more messages than this takes longer than a frame. */
 const VISIBLE_MESSAGES_MAX = 2000;
-/** Maximum number of messages in the initial view, on phones (tall) and desktops (wide). */
-const IN_SIGHT_FIRST = { tall: 40, wide: 80 } as const;
-/** Minimum number of messages in the initial view. */
+/** The average number of visible messages at the default zoom, which `open` then adjusts. */
+const IN_SIGHT_DEFAULT = { tall: 40, wide: 80 } as const;
+/** `open` zooms out until at least this many messages are visible. */
 const IN_SIGHT_MIN = 16;
 /** For a failed trial, the initial view shows this many messages leading up to the failure. */
-const IN_SIGHT_LAST = 24;
+const IN_SIGHT_BEFORE_FAILURE = 24;
 /** The initial zoom aims for a typical message to span this many pixels in time, so that its arrow visibly slants. */
 const SLANT_PIXELS = 6;
 const ZOOM_MAX = 400;
 /** Fraction of the viewport shown before the current step. */
 const SHARE_BEFORE_STEP = 0.35;
-/** With more nodes than this, the window is taller. */
+/** With more nodes than this, the scroll frame is taller. */
 const CROWDED_NODES = 40;
 
 export class Timeline {
   /** Called with the simulated time at the clicked position. */
   onPick: (time: number) => void = () => undefined;
-  readonly #window: HTMLElement;
-  readonly #space: HTMLElement;
+  readonly #scrollFrame: HTMLElement;
+  readonly #spacer: HTMLElement;
   readonly #canvas: HTMLCanvasElement;
   readonly #trace: Trace;
   readonly #phone = matchMedia("(max-width: 40rem)");
   #colours!: Colours;
   #shown: Shown = { kinds: [] };
+  /** At a zoom of 1, the whole trial is visible. */
   #zoom = 1;
+  /** The id of the requested redraw, or 0 if there is none. */
   #pendingFrame = 0;
 
   constructor(frame: HTMLElement, space: HTMLElement, canvas: HTMLElement, trace: Trace) {
-    this.#window = frame;
-    this.#space = space;
+    this.#scrollFrame = frame;
+    this.#spacer = space;
     this.#canvas = canvas as HTMLCanvasElement;
     this.#trace = trace;
     frame.classList.toggle("crowded", trace.heading.nodes > CROWDED_NODES);
     this.resize();
-    this.#zoom = this.#initialZoom();
+    this.#zoom = this.#defaultZoom();
     this.#sizeScrollArea();
     new ResizeObserver(() => this.resize()).observe(frame);
     frame.onscroll = () => {
@@ -70,43 +74,47 @@ export class Timeline {
   }
 
   get #viewport(): Viewport {
-    const { clientWidth: width, clientHeight: height, scrollTop, scrollLeft } = this.#window;
+    const { clientWidth: width, clientHeight: height, scrollTop, scrollLeft } = this.#scrollFrame;
     const isTall = this.#phone.matches;
     return {
       isTall,
       width,
       height,
       offset: isTall ? scrollTop : scrollLeft,
-      scale: this.#scale * this.#zoom,
+      scale: this.#scaleToFit * this.#zoom,
     };
   }
   /** Pixels per unit of time when the whole trial is visible. */
-  get #scale(): number {
-    const { clientWidth, clientHeight } = this.#window;
+  get #scaleToFit(): number {
+    const { clientWidth, clientHeight } = this.#scrollFrame;
     const isTall = this.#phone.matches;
     const room = isTall ? clientHeight - START.tall : clientWidth - START.wide;
     return Math.max(1, room - END) / (this.#trace.heading.until || 1);
   }
-  /** The zoom at which, on average, IN_SIGHT_FIRST messages are visible. */
-  #initialZoom(): number {
+  /** The zoom at which, on average, IN_SIGHT_DEFAULT messages are visible. */
+  #defaultZoom(): number {
     const { length } = this.#trace.lines;
-    return Math.max(1, length / (this.#phone.matches ? IN_SIGHT_FIRST.tall : IN_SIGHT_FIRST.wide));
+    return Math.max(
+      1,
+      length / (this.#phone.matches ? IN_SIGHT_DEFAULT.tall : IN_SIGHT_DEFAULT.wide),
+    );
   }
 
   /** Sets the initial zoom: close enough for arrows to slant visibly, but wide enough to include several messages. */
   open(time: number): void {
     const { lines, steps, heading } = this.#trace;
-    const leadUpStart = lines.at(-IN_SIGHT_LAST)?.seen.at;
+    const leadUpStart = lines.at(-IN_SIGHT_BEFORE_FAILURE)?.seen.at;
     const hasFailed = steps.some(
       (step) => step.at === time && ("broken" in step || "cause" in step),
     );
     if (hasFailed && leadUpStart !== undefined && leadUpStart < time) {
-      this.zoom(heading.until / (heading.until - leadUpStart) / this.#zoom, time);
+      const zoomToLeadUp = heading.until / (heading.until - leadUpStart);
+      this.zoom(zoomToLeadUp / this.#zoom, time);
       return;
     }
     const delays = lines.map(({ seen, end }) => end - seen.at).sort((a, b) => a - b);
     const medianDelay = delays[delays.length >> 1] ?? 0;
-    const zoomToSlant = medianDelay > 0 ? SLANT_PIXELS / (medianDelay * this.#scale) : 1;
+    const zoomToSlant = medianDelay > 0 ? SLANT_PIXELS / (medianDelay * this.#scaleToFit) : 1;
     // For each message, the time span that the viewport needs in order to show it.
     const spansToShow = lines
       .map(({ seen }) =>
@@ -118,13 +126,14 @@ export class Timeline {
     // The viewport also reaches the first messages that follow.
     const following = lines.filter(({ seen }) => seen.at > time).slice(0, IN_SIGHT_MIN / 2);
     const spanAhead = ((following.at(-1)?.end ?? time) - time) / (1 - SHARE_BEFORE_STEP);
-    const span = 1.2 * Math.max(spanAhead, spansToShow[IN_SIGHT_MIN] ?? Infinity);
-    const zoomMax = (this.#trace.heading.until || 1) / span;
-    this.zoom(Math.min(Math.max(this.#zoom, zoomToSlant), zoomMax) / this.#zoom, time);
+    const spanWithMargin = 1.2 * Math.max(spanAhead, spansToShow[IN_SIGHT_MIN] ?? Infinity);
+    const zoomMax = (this.#trace.heading.until || 1) / spanWithMargin;
+    const targetZoom = Math.min(Math.max(this.#zoom, zoomToSlant), zoomMax);
+    this.zoom(targetZoom / this.#zoom, time);
   }
 
   resize(): void {
-    const { clientWidth: width, clientHeight: height } = this.#window;
+    const { clientWidth: width, clientHeight: height } = this.#scrollFrame;
     const ratio = devicePixelRatio;
     this.#canvas.width = width * ratio;
     this.#canvas.height = height * ratio;
@@ -135,7 +144,10 @@ export class Timeline {
     this.draw(this.#shown);
   }
 
-  /** @param time the time that stays visible */
+  /**
+   * Multiplies the zoom by `factor`. The lower limit, which keeps drawing fast, takes priority over ZOOM_MAX.
+   * @param time the time that stays visible
+   */
   zoom(factor: number, time: number): void {
     const zoomMin = Math.max(1, this.#trace.lines.length / VISIBLE_MESSAGES_MAX);
     this.#zoom = Math.min(Math.max(ZOOM_MAX, zoomMin), Math.max(zoomMin, this.#zoom * factor));
@@ -148,11 +160,11 @@ export class Timeline {
     const { isTall, scale, width, height } = this.#viewport;
     const length =
       (this.#trace.heading.until || 1) * scale + END + (isTall ? START.tall : START.wide);
-    this.#space.style.width = isTall ? "" : `${Math.max(width, length)}px`;
-    this.#space.style.height = isTall ? `${Math.max(height, length)}px` : "";
+    this.#spacer.style.width = isTall ? "" : `${Math.max(width, length)}px`;
+    this.#spacer.style.height = isTall ? `${Math.max(height, length)}px` : "";
   }
 
-  /** Scrolls to `time` if it is not visible, and draws. */
+  /** Scrolls to `time` if it is out of view or near an edge, and draws. */
   follow(time: number, shown: Shown): void {
     const { isTall, width, height, scale, offset } = this.#viewport;
     const place = (isTall ? START.tall : START.wide) + time * scale - offset;
@@ -163,8 +175,8 @@ export class Timeline {
   #scrollTo(time: number): void {
     const { isTall, width, height, scale } = this.#viewport;
     const place = time * scale - (isTall ? height : width) * SHARE_BEFORE_STEP;
-    if (isTall) this.#window.scrollTop = place;
-    else this.#window.scrollLeft = place;
+    if (isTall) this.#scrollFrame.scrollTop = place;
+    else this.#scrollFrame.scrollLeft = place;
   }
 
   draw(shown: Shown): void {
@@ -175,9 +187,8 @@ export class Timeline {
     const viewport = this.#viewport;
     pen.setTransform(ratio, 0, 0, ratio, 0, 0);
     pen.clearRect(0, 0, viewport.width, viewport.height);
-    this.#canvas.dataset["inSight"] = String(
-      new Drawing(pen, this.#trace, viewport, this.#colours).draw(shown),
-    );
+    const visibleCount = new Drawing(pen, this.#trace, viewport, this.#colours).draw(shown);
+    this.#canvas.dataset["inSight"] = String(visibleCount);
   }
 
   /** Saves the view as a PNG. Paints the page's background first, because the canvas is transparent. */

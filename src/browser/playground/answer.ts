@@ -37,8 +37,8 @@ export function answerFor(record: RunRecord, pinned: RunRecord | undefined): Ans
     return { ...each, scenario };
   };
   const both = prepareRuns([withoutBaseline(pinned), withoutBaseline(record)]);
-  if (pairsAnswer(both) !== undefined) return answerOf(both);
-  // The runs are not comparable, so summarise only the current one.
+  const canCompare = pairsAnswer(both) !== undefined;
+  if (canCompare) return answerOf(both);
   const current = answerOf([run!]);
   return {
     ...current,
@@ -51,7 +51,9 @@ const CURVE_TRIALS_MAX = 50;
 
 export interface Curves {
   readonly title: string;
+  /** Whether the values are fractions from 0 to 1. */
   readonly isShare: boolean;
+  /** The curve of the current run. */
   readonly own: Curve;
   readonly pinned: Curve | undefined;
   readonly faults: readonly Shade[];
@@ -60,7 +62,7 @@ export interface Curves {
 /** Picks the first curve that applies: crash awareness, informed nodes, traffic, then any measure that varies. */
 export function curvesFor(record: RunRecord, pinned: RunRecord | undefined): Curves {
   const { clock } = record.scenario;
-  const isComparable = pinned?.scenario.clock.kind === clock.kind;
+  const hasSameClock = pinned?.scenario.clock.kind === clock.kind;
   const [run] = prepareRuns([record]);
   const makeCurves = (
     title: string,
@@ -70,16 +72,16 @@ export function curvesFor(record: RunRecord, pinned: RunRecord | undefined): Cur
     title,
     isShare,
     own: curve(record),
-    pinned: isComparable ? curve(pinned) : undefined,
+    pinned: hasSameClock ? curve(pinned) : undefined,
     faults: faultsOf(record.scenario),
   });
   const trials = ({ arms: variants }: RunRecord) => variants[0]!.trials.slice(0, CURVE_TRIALS_MAX);
   const aware = makeCurves("Nodes that know of the crash", true, (each) =>
     seriesCurve(trials(each), "awareShare"),
   );
-  if (aware.own.points.some(([, share]) => share > 0) && answerNames(run!).includes("allKnow")) {
-    return aware;
-  }
+  const isCrashNoticed = aware.own.points.some(([, share]) => share > 0);
+  // "allKnow" is the time until all nodes know of a crash.
+  if (isCrashNoticed && answerNames(run!).includes("allKnow")) return aware;
   if (!spreadsNothing(run!))
     return makeCurves("Nodes informed", true, (each) => seriesCurve(trials(each)));
   const perSecond = clock.kind === "event";
@@ -89,9 +91,10 @@ export function curvesFor(record: RunRecord, pinned: RunRecord | undefined): Cur
     (each) => trafficCurve(trials(each), { nodes: each.scenario.nodes, perSecond }),
   );
   if (traffic.own.points.some(([, sent]) => sent > 0)) return traffic;
-  const gauges = Object.keys(trials(record)[0]?.series.measures ?? {}).map((name) => {
+  const measureCurves = Object.keys(trials(record)[0]?.series.measures ?? {}).map((name) => {
     const title = Object.hasOwn(record.measures ?? {}, name) ? headOf(textOf(record, name)) : name;
     return makeCurves(title, false, (each) => seriesCurve(trials(each), name));
   });
-  return gauges.find(({ own }) => new Set(own.points.map(([, y]) => y)).size > 1) ?? traffic;
+  const varies = ({ own }: Curves): boolean => new Set(own.points.map(([, y]) => y)).size > 1;
+  return measureCurves.find(varies) ?? traffic;
 }

@@ -15,8 +15,8 @@ interface Card {
   /** The URL fragment that starts the run. */
   readonly address: string;
   /**
-   * Flags that scale the trial down for the thumbnail. Omitted for the WASM comparison, because a short trial would
-   * give misleading timings.
+   * Flags that scale the trial down for the thumbnail. A card without them has no simulated thumbnail: that is the
+   * WASM comparison, for which a short trial would give misleading timings.
    */
   readonly small?: string;
 }
@@ -106,13 +106,16 @@ export class Cards {
 function animate(link: HTMLElement, painter: Painter): void {
   const { from } = painter.film;
   const end = painter.liveliest;
+  /** The id of the pending animation frame, or 0 while nothing plays. */
   let frame = 0;
   let time = end;
   const replay = (): void => {
     if (frame !== 0 || prefersReducedMotion()) return;
     let start: number | undefined;
     const advance = (now: number): void => {
-      time = end - (end - from) * Math.max(0, 1 - (now - (start ??= now)) / REPLAY_MS);
+      start ??= now;
+      const shareLeft = Math.max(0, 1 - (now - start) / REPLAY_MS);
+      time = end - (end - from) * shareLeft;
       painter.paint(time);
       frame = time < end ? requestAnimationFrame(advance) : 0;
     };

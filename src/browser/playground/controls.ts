@@ -11,7 +11,7 @@ export type OnChange = (key: string, text: string) => void;
 
 interface Control {
   readonly element: HTMLElement;
-  /** @returns false if the control cannot represent these settings and must be rebuilt */
+  /** Shows the value in a run's settings. Returns false if the control cannot represent it and must be rebuilt. */
   readonly update: (description: Description) => boolean;
 }
 
@@ -19,6 +19,7 @@ export class Controls {
   readonly #sliders = make("div.pg-sliders");
   readonly #fields = make("div.pg-fields");
   readonly element = this.#sliders;
+  /** The collapsed panel. */
   readonly fold = make(
     "details.pg-more",
     { hidden: "" },
@@ -28,7 +29,7 @@ export class Controls {
   readonly #onChange: OnChange;
   #controls: Control[] = [];
   /** Identifies the protocol and scenario runs for which the controls were built. */
-  #shown = "";
+  #builtFor = "";
 
   constructor(onChange: OnChange) {
     this.#onChange = onChange;
@@ -36,10 +37,13 @@ export class Controls {
 
   /** Reuses existing controls, so that an update does not interrupt a drag or move the focus. */
   show(description: Description): void {
+    // `parts` names the runs of a multi-run scenario, and `part` is the selected one.
     const { protocol, parts, parameters } = description;
-    const shown = [protocol, ...parts].join();
-    if (shown === this.#shown && this.#controls.every(({ update }) => update(description))) return;
-    this.#shown = shown;
+    const identity = [protocol, ...parts].join();
+    const isUpdatedInPlace =
+      identity === this.#builtFor && this.#controls.every(({ update }) => update(description));
+    if (isUpdatedInPlace) return;
+    this.#builtFor = identity;
     const sliders = slidersOf(description).map((slider) => this.#slider(slider));
     if (parts.length > 0)
       sliders.unshift(this.#field("scenario", "Run", ({ part }) => part, parts));
@@ -56,11 +60,12 @@ export class Controls {
   }
 
   clear(): void {
-    this.#shown = "";
+    this.#builtFor = "";
     this.#sliders.replaceChildren();
     this.fold.hidden = true;
   }
 
+  /** Creates a slider whose position is an index into `values`. */
   #slider({ key, label, help, values, text }: Slider): Control {
     const input = make("input", {
       type: "range",
@@ -92,6 +97,7 @@ export class Controls {
   }
 
   #parameter({ name, unit, choices, description }: Parameter, index: number): Control {
+    // The value of a parameter with choices is the index of its choice.
     const read = ({ parameters }: Description) => {
       const { value } = parameters[index]!;
       return choices?.[value] ?? value;

@@ -11,7 +11,10 @@ export interface Modules {
 
 export interface Job {
   readonly command: Command;
-  /** "picture" records only the first trial, "record" skips the animation, and "models" only lists the models. */
+  /**
+   * What the worker sends back: the animation and the results ("all"), only the first trial's animation ("picture"),
+   * only the results ("record"), or the list of models ("models").
+   */
   readonly wants: "all" | "picture" | "record" | "models";
   /** Whether to start even a large run without asking for confirmation. */
   readonly isAllowed: boolean;
@@ -28,7 +31,7 @@ export type Reply =
   | { readonly kind: "record"; readonly record: RunRecord }
   | End;
 
-/** The last reply to a job. */
+/** The last reply to a job. "waiting" means that the run continues only if the reader confirms it. */
 export type End =
   | { readonly kind: "done" }
   | { readonly kind: "waiting" | "failed"; readonly text: string };
@@ -65,7 +68,10 @@ export interface Parameter extends ParameterSpec {
   readonly ofPreset: number | undefined;
 }
 
-/** Display states of a dot (a drawn node). Values from RAMP_FIRST up are positions on a colour ramp. */
+/**
+ * Display states of a dot (a drawn node). Values from `other` to `paused - 1` are spare colours for a protocol's own
+ * states. Values from RAMP_FIRST up are positions on a colour ramp.
+ */
 export const STATE = {
   waiting: 0,
   down: 1,

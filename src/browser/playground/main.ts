@@ -17,14 +17,15 @@ const welcome = byId("welcome");
 const cards = new Cards();
 const playground = new Playground({ heading: "h1", version: main.dataset["version"], onAddress });
 const picker = new Picker((command) => {
+  // On the start page, setting the hash opens the run through `route`.
   if (welcome.hidden) playground.change(command);
   else location.hash = addressText(command);
 });
-const copy = button("pg-copy", "Copy link", () => void copyLink());
+const copyButton = button("pg-copy", "Copy link", () => void copyLink());
 
 welcome.querySelector("p")!.after(cards.element);
 main.append(playground.element);
-document.querySelector("header")!.append(picker.element, copy);
+document.querySelector("header")!.append(picker.element, copyButton);
 addEventListener("hashchange", () => {
   const wasHidden = welcome.hidden;
   route();
@@ -36,13 +37,14 @@ addEventListener("hashchange", () => {
 route();
 document.documentElement.classList.add("live", "ready");
 
+/** Shows the view for the "address", the URL fragment that describes a run. An empty one shows the start page. */
 function route(): void {
   const text = location.hash.slice(1);
   const error = lengthError(text);
   const address = parseAddress(error === undefined ? text : "");
   const isEmpty = text === "";
   welcome.hidden = !isEmpty;
-  playground.element.hidden = copy.hidden = isEmpty;
+  playground.element.hidden = copyButton.hidden = isEmpty;
   setTitle(address);
   if (isEmpty) {
     playground.close();
@@ -51,10 +53,8 @@ function route(): void {
     cards.stop();
     if (error !== undefined) return playground.refuse(error);
     // The example runs are known to be small enough to start without confirmation.
-    playground.open(
-      address,
-      CARDS.some((card) => card.address === text),
-    );
+    const isExample = CARDS.some((card) => card.address === text);
+    playground.open(address, isExample);
   }
 }
 
@@ -62,10 +62,10 @@ function setTitle(address: Address): void {
   document.title = [address.name, "hearsay playground"].filter((part) => part !== "").join(" · ");
 }
 
-/** Writes the address to the URL. With `isStep`, a changed address gets its own browser history entry. */
-function onAddress(address: Address, isStep = false): void {
+/** Writes the address to the URL. With `addsHistory`, a changed address gets its own browser history entry. */
+function onAddress(address: Address, addsHistory = false): void {
   const hash = `#${addressText(address)}`;
-  history[isStep && hash !== location.hash ? "pushState" : "replaceState"](null, "", hash);
+  history[addsHistory && hash !== location.hash ? "pushState" : "replaceState"](null, "", hash);
   setTitle(address);
 }
 
@@ -73,10 +73,10 @@ async function copyLink(): Promise<void> {
   onAddress(playground.link);
   try {
     await navigator.clipboard.writeText(location.href);
-    copy.textContent = "✓ Copied";
+    copyButton.textContent = "✓ Copied";
   } catch {
     // The clipboard API is not available without HTTPS.
-    copy.textContent = "See address bar";
+    copyButton.textContent = "See address bar";
   }
-  setTimeout(() => (copy.textContent = "Copy link"), COPIED_MS);
+  setTimeout(() => (copyButton.textContent = "Copy link"), COPIED_MS);
 }

@@ -1,4 +1,7 @@
-/** Paints one frame of a recorded trial (a Film) on a canvas: the map, the messages in flight and the nodes. */
+/**
+ * Paints one frame of a recorded trial (a Film) on a canvas: the map, the messages in flight and the nodes. A "dot" is
+ * a drawn node, of which large networks have only a sample. Its position is `xy[2 * dot]`, `xy[2 * dot + 1]`.
+ */
 import { coastLines, type Line } from "../map.js";
 import { BACKGROUND, cssColour, pixel, rampColour, type Rgb } from "../raster.js";
 import { RAMP_FIRST, RAMP_STEPS, STATE, type Film, type Messages } from "./jobs.js";
@@ -16,7 +19,7 @@ const COLOURS = Array.from({ length: RAMP_FIRST + RAMP_STEPS }, (_, state) =>
     : rampColour((state - RAMP_FIRST) / (RAMP_STEPS - 1)),
 );
 /** Colour for crashed nodes when there are many. It is dim, so that live nodes stand out. */
-const DOWN_AREA: Rgb = [112, 48, 48];
+const MANY_DOWN_COLOUR: Rgb = [112, 48, 48];
 export const TIMER_COLOUR = "#d5dbe3";
 const KIND_COLOURS = ["#8ec5ff", "#ffd98a", "#e3a6e0", "#7fe3c4", "#ffab7a", "#c3b5ff", "#d5dbe3"];
 
@@ -28,11 +31,14 @@ const MESSAGES_IN_SIGHT_MAX = 1500;
 /** How long a node glows after a state change, as a fraction of the film's duration. */
 const GLOW = 0.035;
 /** Minimum displayed flight time of a message, as a fraction of the film's duration. */
-const FLIGHT = 0.02;
-/** Fade-out time of a message's trail, as a multiple of FLIGHT. */
+const FLIGHT_MIN_SHARE = 0.02;
+/** Fade-out time of a message's trail, as a multiple of the minimum flight time. */
 const FADE = 1.5;
 /** Up to this many nodes, every pair is joined by a faint line. */
 const CHORDS_DOTS_MAX = 12;
+/** `addShape` chooses the shape by state. Glows and message tips borrow the shapes of these states. */
+const CIRCLE = STATE.good;
+const CROSS = STATE.down;
 
 export function colourOf(state: number): string {
   return cssColour(COLOURS[state]!);
@@ -66,7 +72,7 @@ export class Painter {
     });
   }
 
-  get #span(): number {
+  get #duration(): number {
     return this.film.until - this.film.from;
   }
 
@@ -77,14 +83,16 @@ export class Painter {
   get liveliest(): number {
     const { states, times, layout, until } = this.film;
     const { sent = [], kinds = [] } = this.messages ?? {};
-    const latest = sent.find(({ kind }) => kind === kinds.length - 1);
-    if (latest !== undefined) return latest.at + 0.6 * FLIGHT * this.#span;
+    const firstOfLastKind = sent.find(({ kind }) => kind === kinds.length - 1);
+    if (firstOfLastKind !== undefined)
+      return firstOfLastKind.at + 0.6 * FLIGHT_MIN_SHARE * this.#duration;
     if (layout.kind === "map") return until;
-    const last = states.at(-1)!;
-    const isMostlyOver = (now: Uint8Array): boolean =>
-      now.filter((state, dot) => state === last[dot]).length >
-      (layout.kind === "zones" ? 0.8 : 0.2) * now.length;
-    return times[states.findLastIndex((now) => !isMostlyOver(now)) + 1]!;
+    const finalStates = states.at(-1)!;
+    const shareNeeded = layout.kind === "zones" ? 0.8 : 0.2;
+    const hasEnoughFinal = (frame: Uint8Array): boolean =>
+      frame.filter((state, dot) => state === finalStates[dot]).length > shareNeeded * frame.length;
+    const lastEarlyFrame = states.findLastIndex((frame) => !hasEnoughFinal(frame));
+    return times[lastEarlyFrame + 1]!;
   }
 
   statesAt(time: number): Uint8Array {
@@ -92,8 +100,8 @@ export class Painter {
   }
 
   #frameAt(time: number): number {
-    const after = this.film.times.findLastIndex((each) => each <= time);
-    return Math.max(0, after);
+    const frame = this.film.times.findLastIndex((each) => each <= time);
+    return Math.max(0, frame);
   }
 
   /** The dot nearest to (x, y), if it is within touch distance. */
@@ -121,7 +129,8 @@ export class Painter {
     ctx.textBaseline = "middle";
     const isOver = time >= this.film.until;
     if (!isOver) this.#paintMessages(time, positions);
-    const before = isOver ? states : this.statesAt(time - GLOW * this.#span);
+    // A dot glows if its state differs from this slightly earlier one.
+    const before = isOver ? states : this.statesAt(time - GLOW * this.#duration);
     if (!isMany) this.#paintCircles(positions, states, before);
     ctx.font = "12px system-ui, sans-serif";
     ctx.fillStyle = "#a0a8b1";
@@ -155,7 +164,7 @@ export class Painter {
     }
   }
 
-  /** Draws each node's caption on the outside of the ring. */
+  /** Draws each node's caption. In the plain layout a few nodes form a ring, and captions go on its outside. */
   #paintNotes(time: number, { xy, radius }: Positions): void {
     const ctx = this.#ctx;
     if (this.film.layout.kind !== "plain") return;
@@ -179,7 +188,7 @@ export class Painter {
     }
   }
 
-  /** Positions and background for the size that the canvas has now. */
+  /** The positions and the background image. If the canvas size has changed, resizes its bitmap and rebuilds both. */
   #layOut(): { positions: Positions; background: ImageData } {
     const { clientWidth: width, clientHeight: height } = this.#canvas;
     const scale = Math.min(2, devicePixelRatio);
@@ -206,11 +215,12 @@ export class Painter {
     return this.#layoutCache;
   }
 
+  /** A copy of the background with one square of pixels per dot. */
   #withPixels(background: ImageData, { xy, radius }: Positions, states: Uint8Array): ImageData {
     const { width, height } = background;
     const image = new ImageData(background.data.slice(), width, height);
     const pixels = new Uint32Array(image.data.buffer);
-    const palette = Uint32Array.from(COLOURS.with(STATE.down, DOWN_AREA), pixel);
+    const palette = Uint32Array.from(COLOURS.with(STATE.down, MANY_DOWN_COLOUR), pixel);
     const scale = width / this.#canvas.clientWidth;
     const side = Math.max(1, Math.round(1.8 * radius * scale));
     // Where dots overlap, uninformed nodes are painted first.
@@ -243,10 +253,10 @@ export class Painter {
         const y = xy[2 * dot + 1]!;
         addShape(shapes, state, x, y, isFewDown ? Math.max(5, radius) : radius);
         if (before[dot] !== state)
-          addShape(glows, STATE.good, x, y, radius + Math.min(9, radius * 0.6));
+          addShape(glows, CIRCLE, x, y, radius + Math.min(9, radius * 0.6));
       }
       ctx.fillStyle = ctx.strokeStyle = state === STATE.down ? "#fff" : colourOf(state);
-      if (state === STATE.down && !isFewDown) ctx.strokeStyle = cssColour(DOWN_AREA);
+      if (state === STATE.down && !isFewDown) ctx.strokeStyle = cssColour(MANY_DOWN_COLOUR);
       ctx.globalAlpha = 0.22;
       ctx.fill(glows);
       ctx.globalAlpha = 1;
@@ -265,7 +275,7 @@ export class Painter {
   /** Draws each message as a streak from sender to receiver. A lost message stops partway, at a cross. */
   #paintMessages(time: number, { xy, radius }: Positions): void {
     const ctx = this.#ctx;
-    const flightMin = FLIGHT * this.#span;
+    const flightMin = FLIGHT_MIN_SHARE * this.#duration;
     const visible = (this.messages?.sent ?? [])
       .filter(
         ({ at, arrives }) =>
@@ -286,12 +296,7 @@ export class Painter {
       const tip = new Path2D();
       line.moveTo(...point(0));
       line.lineTo(...point(share));
-      addShape(
-        tip,
-        isLost ? STATE.down : STATE.good,
-        ...point(share),
-        tipRadius * (isLost ? 1.5 : 1),
-      );
+      addShape(tip, isLost ? CROSS : CIRCLE, ...point(share), tipRadius * (isLost ? 1.5 : 1));
       ctx.fillStyle = ctx.strokeStyle = isLost ? colourOf(STATE.down) : kindColour(kind);
       ctx.lineWidth = tipRadius / 2;
       ctx.globalAlpha = 0.55 * opacity * fading;

@@ -38,7 +38,7 @@ export class Picker {
     placeholder: "Search all models, systems and scenarios",
   });
   readonly #groups = make("div.pg-groups");
-  readonly #found = make("p.pg-found", { role: "status" });
+  readonly #emptyNotice = make("p.pg-found", { role: "status" });
   readonly #dialog = make(
     "dialog.pg-menu",
     { "aria-label": "Models" },
@@ -49,11 +49,13 @@ export class Picker {
       button("pg-close", "Close", () => this.#dialog.close()),
     ),
     this.#groups,
-    this.#found,
+    this.#emptyNotice,
   );
   readonly element = make("div", {}, this.opener, this.#dialog);
   readonly #onPick: (command: Command) => void;
+  /** The request for the list of all models, made when the dialog first opens. */
   #listing: Promise<void> | undefined;
+  /** Undefined until that list arrives. */
   #models: readonly Model[] | undefined;
 
   constructor(onPick: (command: Command) => void) {
@@ -78,9 +80,9 @@ export class Picker {
     this.#dialog.showModal();
     this.#listing ??= listModels().then((models) => {
       this.#models = models;
-      // Re-rendering loses the focus, so skip it unless the list changes.
-      const isSame = this.#search.value === "" && models[0]?.group !== "Your protocols";
-      if (!isSame) this.#render();
+      // Re-rendering loses the focus, so do it only if it adds entries: search results or the user's protocols.
+      const hasUserProtocols = models[0]?.group === "Your protocols";
+      if (this.#search.value !== "" || hasUserProtocols) this.#render();
     });
   }
 
@@ -103,16 +105,16 @@ export class Picker {
     );
     this.#groups.replaceChildren(...groups);
     const isListed = this.#models !== undefined;
-    this.#found.textContent =
+    this.#emptyNotice.textContent =
       entries.length > 0 ? "" : isListed ? "No matching models." : "Searching …";
   }
 
-  #item({ title, command }: Entry, hasName: boolean): HTMLElement {
+  #item({ title, command }: Entry, showsModelName: boolean): HTMLElement {
     const item = button("pg-item", title, () => {
       this.#dialog.close();
       this.#onPick(command);
     });
-    if (hasName) item.append(" ", make("small", {}, command.name));
+    if (showsModelName) item.append(" ", make("small", {}, command.name));
     return item;
   }
 }

@@ -1,6 +1,7 @@
 /**
  * The playground's main view: a run's summary, animation, curve and controls. All state is in the URL (the "address").
- * Each control updates the URL, which reruns the simulation.
+ * Each control updates the URL, which reruns the simulation. The reader can "pin" a run, which then serves as the
+ * baseline for later ones. The two runs have a worker each.
  */
 import type { RunRecord } from "../../records/run/record.js";
 import { factTiles } from "../../report/facts.js";
@@ -24,6 +25,7 @@ import { isEnd, Runner } from "./runner.js";
 import { NetworkView } from "./stage.js";
 import { Timeline } from "./timeline.js";
 
+/** The page that embeds the playground: `hearsay playground`, or a report. */
 export interface Host {
   /** The HTML tag of the summary sentence. */
   readonly heading: "h1" | "h3";
@@ -39,13 +41,14 @@ interface Side {
   /** The run's command as text, or "" if no run has started. */
   key: string;
   record?: RunRecord | undefined;
+  /** How the run ended, or undefined while it runs. "waiting" means that the reader must start or resume it. */
   end?: End | undefined;
 }
 
 /** Debounce delay between the last slider movement and the start of a run. */
 const DEBOUNCE_MS = 120;
 /** Repeated changes to one setting within this time share a browser history entry. */
-const STEP_MS = 1000;
+const HISTORY_MERGE_MS = 1000;
 /** A longer sentence gets a smaller font, so that the picture stays in its place. */
 const LONG_SENTENCE = 62;
 
@@ -77,24 +80,24 @@ export class Playground {
     (time) => this.#network.paint(time),
     () => this.#saveMoment(),
   );
-  readonly #controls = new Controls((key, text) => this.#set(key, text === "" ? [] : [text]));
+  readonly #controls = new Controls((flag, text) => this.#set(flag, text === "" ? [] : [text]));
   readonly #receipt = new Receipt((command) => this.change(command));
   readonly #current: Side = { runner: new Runner(), key: "" };
   readonly #pinned: Side = { runner: new Runner(), key: "" };
   #address: Address = { name: "", flags: [] };
   #description: Description | undefined;
-  #timer: ReturnType<typeof setTimeout> | undefined;
+  #debounceTimer: ReturnType<typeof setTimeout> | undefined;
   /** The simulated time from which the next animation resumes. */
   #resumeAt = 0;
-  /** The setting that changed within the last STEP_MS, if any. */
-  #dragged = "";
-  #dragTimer: ReturnType<typeof setTimeout> | undefined;
+  /** The flag that changed within the last HISTORY_MERGE_MS, or "" if none did. */
+  #recentFlag = "";
+  #recentFlagTimer: ReturnType<typeof setTimeout> | undefined;
   /** Completed trials, plus the completed fraction of the current one. */
   #progress = 0;
   /** Excluded from the live region, or screen readers would announce every update. */
   readonly #progressText = make("span", { "aria-live": "off" });
   /** Reused across progress updates, so that it loses neither focus nor a click in progress. */
-  readonly #stopButton = button("pg-quiet", "Stop", () => this.#stop());
+  readonly #stopButton = button("pg-quiet", "Stop", () => this.#stopByUser());
 
   constructor(host: Host) {
     this.#host = host;
@@ -102,8 +105,8 @@ export class Playground {
     const top = make("div.pg-top", {}, this.#runTitle, this.#sentence, this.#status);
     const view = make("div.pg-view", {}, this.#network.element, this.#timeline.element);
     const { element: sliders, fold } = this.#controls;
-    const side = [sliders, this.#chips, this.#pin, fold, this.#receipt.element];
-    this.element.append(top, this.#facts, view, make("div.pg-side", {}, ...side), this.#notes);
+    const sidebar = [sliders, this.#chips, this.#pin, fold, this.#receipt.element];
+    this.element.append(top, this.#facts, view, make("div.pg-side", {}, ...sidebar), this.#notes);
   }
 
   /** The address to share: the current view, plus the version and digest with which a reader can verify the result. */
@@ -117,7 +120,7 @@ export class Playground {
    * @param isAllowed whether to start a large run without asking for confirmation
    */
   open(address: Address, isAllowed = false): void {
-    this.#halt();
+    this.#cancelRuns();
     if (address.name !== this.#address.name) {
       this.#description = undefined;
       this.#controls.clear();
@@ -126,14 +129,14 @@ export class Playground {
     }
     this.#sentence.textContent = "Running the first trial …";
     this.#resumeAt = 0;
-    this.#dragged = "";
-    this.#show(address);
+    this.#recentFlag = "";
+    this.#setAddress(address);
     this.#start(isAllowed);
   }
 
   /** Ends the runs, and removes their picture. */
   close(): void {
-    this.#halt();
+    this.#cancelRuns();
     this.#address = { name: "", flags: [] };
     this.#timeline.hide();
     this.#network.cover("");
@@ -147,11 +150,12 @@ export class Playground {
     this.#controls.clear();
     this.#runTitle.textContent = "";
     Object.assign(this.#current, { record: undefined, end: { kind: "failed", text } });
-    this.#show(this.#address);
+    this.#setAddress(this.#address);
   }
 
-  #halt(): void {
-    clearTimeout(this.#timer);
+  /** Cancels both runs and forgets their commands, so that `#start` begins them again. */
+  #cancelRuns(): void {
+    clearTimeout(this.#debounceTimer);
     this.#timeline.pause();
     for (const side of [this.#current, this.#pinned]) {
       side.runner.stop();
@@ -163,23 +167,25 @@ export class Playground {
   change(command: Command, isStep = true): void {
     const address = { name: command.name, flags: command.flags, pinned: this.#address.pinned };
     this.#host.onAddress(address, isStep);
-    this.#dragged = "";
+    this.#recentFlag = "";
     const error = lengthError(addressText(address));
     if (error !== undefined) return this.refuse(error);
     if (command.name !== this.#address.name) return this.open(address);
-    this.#show(address);
-    clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#start(false), DEBOUNCE_MS);
+    this.#setAddress(address);
+    clearTimeout(this.#debounceTimer);
+    this.#debounceTimer = setTimeout(() => this.#start(false), DEBOUNCE_MS);
   }
 
-  #set(key: string, values: readonly string[]): void {
-    this.#resumeAt = key === "crash" ? this.#timeline.time : 0;
+  /** Changes one flag and reruns. After a change of crashes, the animation resumes at the current moment. */
+  #set(flag: string, values: readonly string[]): void {
+    this.#resumeAt = flag === "crash" ? this.#timeline.time : 0;
     const command =
-      key === "nodes" ? withCrashesBelow(this.#address, Number(values[0])) : this.#address;
-    this.change(withValues(command, key, values), key === "crash" || key !== this.#dragged);
-    this.#dragged = key;
-    clearTimeout(this.#dragTimer);
-    this.#dragTimer = setTimeout(() => (this.#dragged = ""), STEP_MS);
+      flag === "nodes" ? withCrashesBelow(this.#address, Number(values[0])) : this.#address;
+    const isStep = flag === "crash" || flag !== this.#recentFlag;
+    this.change(withValues(command, flag, values), isStep);
+    this.#recentFlag = flag;
+    clearTimeout(this.#recentFlagTimer);
+    this.#recentFlagTimer = setTimeout(() => (this.#recentFlag = ""), HISTORY_MERGE_MS);
   }
 
   #toggleCrash(node: number): void {
@@ -202,7 +208,7 @@ export class Playground {
       ...this.#address,
       pinned: pinned === undefined ? { name, flags } : undefined,
     };
-    this.#dragged = "";
+    this.#recentFlag = "";
     this.#host.onAddress(this.#address, true);
     this.#start(false);
   }
@@ -213,8 +219,8 @@ export class Playground {
     this.#host.onAddress((this.#address = { ...this.#address, at }), false);
   }
 
-  /** Renders the parts that depend only on the address. */
-  #show(address: Address): void {
+  /** Adopts the address, discards the current run if its command differs, and renders. It starts no run. */
+  #setAddress(address: Address): void {
     this.#address = address;
     if (keyOf(address) !== this.#current.key) {
       this.#current.runner.stop();
@@ -242,8 +248,9 @@ export class Playground {
       [this.#pinned, this.#address.pinned, "record"],
     ] as const;
     for (const [side, command, wants] of sides) {
-      const isWaiting = isAllowed && side.end?.kind === "waiting";
-      if (side.key === keyOf(command) && command !== undefined && !isWaiting) continue;
+      const isStarted = side.key === keyOf(command) && command !== undefined;
+      const isNowConfirmed = isAllowed && side.end?.kind === "waiting";
+      if (isStarted && !isNowConfirmed) continue;
       side.runner.stop();
       Object.assign(side, { key: keyOf(command), record: undefined, end: undefined });
       if (side === this.#current) this.#progress = 0;
@@ -253,8 +260,9 @@ export class Playground {
     this.#render();
   }
 
-  #stop(): void {
-    clearTimeout(this.#timer);
+  /** Handles the Stop button: keeps the results so far, and marks unfinished runs as waiting. */
+  #stopByUser(): void {
+    clearTimeout(this.#debounceTimer);
     this.#current.key = keyOf(this.#address);
     for (const side of [this.#current, this.#pinned]) {
       side.runner.stop();
@@ -285,12 +293,14 @@ export class Playground {
   }
 
   #showFilm(film: Film): void {
+    // The address may name a moment to show: a duration, or a plain number of rounds.
     const { at } = this.#address;
     const moment = at === undefined ? undefined : (quantityIn("ms", at) ?? Number(at));
     const isStill = Number.isFinite(moment) || prefersReducedMotion();
     this.#network.show(film);
     this.#timeline.pause();
     this.#timeline.show(film);
+    // Start a little early, so that the reader sees a new crash happen.
     const start = Math.min(this.#resumeAt, film.until) - film.until / 20;
     this.#timeline.seek(Number.isFinite(moment) ? moment! : isStill ? film.until : start);
     if (!isStill) this.#timeline.play();
@@ -300,16 +310,16 @@ export class Playground {
     const { record, end } = this.#current;
     const isPinned = this.#address.pinned !== undefined;
     const isRunning = end === undefined || (isPinned && this.#pinned.end === undefined);
-    const done = record?.arms[0]!.trials.length ?? 0;
+    const trialsDone = record?.arms[0]!.trials.length ?? 0;
     this.#pin.textContent = isPinned ? "Unpin" : "Pin this run to compare";
     this.#pin.setAttribute("aria-pressed", String(isPinned));
     this.element.dataset["state"] = isRunning ? "running" : end.kind;
     this.element.classList.toggle("pg-stale", record === undefined || end?.kind === "failed");
-    this.#progress = Math.max(this.#progress, done);
+    this.#progress = Math.max(this.#progress, trialsDone);
     if (isRunning) this.#showProgress();
     else {
       this.#network.progress(undefined);
-      this.#status.replaceChildren(...this.#statusOf(done));
+      this.#status.replaceChildren(...this.#statusOf(trialsDone));
     }
     this.#sentence.classList.toggle("pg-wrong", end?.kind === "failed");
     if (end?.kind === "failed") {
@@ -344,9 +354,9 @@ export class Playground {
     this.#status.replaceChildren(this.#progressText, this.#stopButton);
   }
 
-  #statusOf(done: number): (string | Node)[] {
-    if (done === 0) return [];
-    const counted = `${plural(done, "trial")} in this browser. `;
+  #statusOf(trialsDone: number): (string | Node)[] {
+    if (trialsDone === 0) return [];
+    const counted = `${plural(trialsDone, "trial")} in this browser. `;
     const pinnedEnd = this.#pinned.end;
     const unfinished = [this.#current.end, pinnedEnd].find(
       (end) => end !== undefined && end.kind !== "done",
@@ -376,6 +386,7 @@ export class Playground {
       this.#status.prepend(make("b.pg-wrong", {}, `${verdict.text} `));
     const allNotes = [...(isRunning ? [] : notes), ...this.#description!.notes];
     this.#notes.replaceChildren(...allNotes.map((note) => make("li", {}, note)));
+    // A run that times both backends shows speed bars instead of the curve and the animation.
     if (ratios === undefined) return this.#timeline.draw(curvesFor(record, pinned));
     this.#timeline.hide();
     this.#network.cover("Speed on this device: a longer bar is faster", raceOf(ratios));

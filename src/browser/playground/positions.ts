@@ -40,7 +40,7 @@ function onRing(dots: number, { width, height }: Size): Positions {
   return { xy, radius, labels: [] };
 }
 
-/** A grid with `fixedColumns` columns, or by default a honeycomb that fills the canvas. */
+/** A grid with `fixedColumns` columns, or by default a honeycomb that fills the canvas. `step` is the dot spacing. */
 function inRows(dots: number, size: Size, fixedColumns?: number): Positions {
   const width = size.width - 2 * MARGIN;
   const height = size.height - MARGIN;
@@ -60,19 +60,19 @@ function inRows(dots: number, size: Size, fixedColumns?: number): Positions {
 }
 
 /** One disc per data centre. The number of rows is chosen to maximise the disc size. */
-function inZones({ ids, nodes }: Film, zoneNodes: number, { width, height }: Size): Positions {
-  const zones = Math.ceil(nodes / zoneNodes);
+function inZones({ ids, nodes }: Film, nodesPerZone: number, { width, height }: Size): Positions {
+  const zones = Math.ceil(nodes / nodesPerZone);
   const cellSizeFor = (rows: number): number =>
     Math.min(width / Math.ceil(zones / rows), height / rows);
   let rows = 1;
   for (let more = 2; more <= zones; more++) if (cellSizeFor(more) > cellSizeFor(rows)) rows = more;
   const cell = cellSizeFor(rows);
   const columns = Math.ceil(zones / rows);
-  const pitch = Math.min(width / columns, cell * 1.2);
+  const columnSpacing = Math.min(width / columns, cell * 1.2);
   const centres = Array.from({ length: zones }, (_, zone) => {
     const row = Math.floor(zone / columns);
     const inRow = Math.min(columns, zones - row * columns);
-    const x = width / 2 + pitch * ((zone % columns) - (inRow - 1) / 2);
+    const x = width / 2 + columnSpacing * ((zone % columns) - (inRow - 1) / 2);
     return [x, height / 2 + cell * (row - (rows - 1) / 2)] as const;
   });
   const discRadius = cell * 0.43;
@@ -80,8 +80,9 @@ function inZones({ ids, nodes }: Film, zoneNodes: number, { width, height }: Siz
   const xy = new Float32Array(2 * ids.length);
   const counts = new Uint32Array(zones);
   for (const [dot, id] of ids.entries()) {
-    const zone = Math.floor(id / zoneNodes);
-    xy.set(onSpiral(centres[zone]!, counts[zone]!++ + 0.5, step), 2 * dot);
+    const zone = Math.floor(id / nodesPerZone);
+    const indexInZone = counts[zone]!++;
+    xy.set(onSpiral(centres[zone]!, indexInZone + 0.5, step), 2 * dot);
   }
   const labels = centres.map(([x, y], zone) => {
     return { text: `dc ${zone}`, x: x - discRadius * 0.9, y: y - discRadius * 0.9 };
@@ -89,12 +90,15 @@ function inZones({ ids, nodes }: Film, zoneNodes: number, { width, height }: Siz
   return { xy, radius: Math.min(12, step * 0.62), labels: cell > 110 ? labels : [] };
 }
 
-/** Each city's nodes fill a disc around it, sorted by their final colour. */
+/**
+ * Each city's nodes fill a disc around it, sorted by their final state.
+ * @param places the latitude and longitude of each dot, interleaved. A city's dots are consecutive
+ */
 function onMap({ ids, states }: Film, places: Float32Array, size: Size): Positions {
   const evenSpacing = mapWidth(size) / Math.sqrt(ids.length);
   const radius = Math.min(6, Math.max(0.6, evenSpacing / 11));
   const step = Math.min(radius * 1.2, evenSpacing / 8);
-  const last = states.at(-1)!;
+  const finalStates = states.at(-1)!;
   const xy = new Float32Array(2 * ids.length);
   const isSameCity = (one: number, other: number): boolean =>
     places[2 * one] === places[2 * other] && places[2 * one + 1] === places[2 * other + 1];
@@ -102,7 +106,7 @@ function onMap({ ids, states }: Film, places: Float32Array, size: Size): Positio
     while (end < ids.length && isSameCity(first, end)) end++;
     const centre = mapPoint(places[2 * first]!, places[2 * first + 1]!, size);
     const dots = Array.from({ length: end - first }, (_, index) => first + index);
-    for (const [index, dot] of dots.sort((a, b) => last[a]! - last[b]!).entries()) {
+    for (const [index, dot] of dots.sort((a, b) => finalStates[a]! - finalStates[b]!).entries()) {
       xy.set(onSpiral(centre, index, step), 2 * dot);
     }
   }
@@ -122,7 +126,7 @@ export function mapPoint(lat: number, lon: number, size: Size): readonly [number
   ];
 }
 
-/** Vogel's spiral, which fills a disc evenly. */
+/** The point at `index` on Vogel's spiral, which fills a disc evenly. n points reach a radius of `step` × √n. */
 function onSpiral([x, y]: readonly [number, number], index: number, step: number): number[] {
   const distance = step * Math.sqrt(index);
   const angle = index * GOLDEN_ANGLE;

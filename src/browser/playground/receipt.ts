@@ -1,4 +1,7 @@
-/** Shows a run's editable command line, and whether its result digest matches the expected one. */
+/**
+ * Shows a run's editable command line, and whether its digest (a hash of the result) matches the one in the shared link
+ * or report.
+ */
 import type { RunRecord } from "../../records/run/record.js";
 import {
   commandLine,
@@ -24,6 +27,7 @@ export function verdictOf(digest: string, address: Address, version: string | un
     return { state: "plain", text: "This command gives the same digest on any machine." };
   }
   if (address.digest === digest) return { state: "fine", text: `✓ The same digest as ${source}.` };
+  // A link without a version counts as made with this one.
   const isOtherVersion = version !== undefined && (address.version ?? version) !== version;
   const text = isOtherVersion
     ? `This link was made with ${address.version}, and this version gives a different result.`

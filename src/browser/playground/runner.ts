@@ -1,8 +1,12 @@
-/** Starts workers from the scripts and modules that are in the page; see src/report/playground/parts.ts. */
+/**
+ * Runs simulation jobs in a web worker. The worker's scripts and WASM modules ("parts") are embedded in the page in
+ * compressed form; see src/report/playground/parts.ts.
+ */
 import { inflate } from "../inflate.js";
 import type { End, Job, Modules, Reply } from "./jobs.js";
 
 interface Parts {
+  /** A blob URL of the worker's code. */
   readonly script: string;
   readonly modules: Modules;
 }

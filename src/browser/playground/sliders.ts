@@ -18,25 +18,26 @@ const NODES = [
   3, 5, 7, 10, 15, 20, 30, 50, 100, 200, 500, 1e3, 2e3, 5e3, 1e4, 2e4, 5e4, 1e5, 2e5, 5e5, 1e6,
 ];
 const LOSSES = [0, 0.001, 0.01, 0.02, 0.05, 0.1, 0.2, 0.3, 0.4, 0.5];
-/** For a parameter without a `tunable` list, the slider offers these multiples of its usual value. */
+/** A slider offers its parameter's `tunable` list of values, or else these multiples of the preset or default value. */
 const FACTORS = [0.1, 0.25, 0.5, 0.75, 1, 1.5, 2, 4, 10];
 
 /** Sliders for node count, loss and parameters. Parameters set by the preset take priority, then tunable ones. */
 export function slidersOf({ nodes, loss, parameters }: Description): Slider[] {
-  const numbers = parameters.filter(({ choices, min, max }) => choices === undefined && min < max);
+  const numeric = parameters.filter(({ choices, min, max }) => choices === undefined && min < max);
   // Skip parameters that refine another one, such as dLow and dHigh for d.
   const isDetail = ({ name }: Parameter): boolean =>
-    numbers.some(
+    numeric.some(
       (other) => name.startsWith(other.name) && /^[A-Z]/.test(name.slice(other.name.length)),
     );
-  const others = numbers.filter((each) => !each.isWorkload && !isDetail(each));
-  const tunable = numbers.filter((each) => each.tunable !== undefined);
-  const isOfPreset = ({ ofPreset = 0 }: Parameter): boolean => ofPreset > 0;
-  const chosen = new Set([
-    ...tunable.filter(isOfPreset),
-    ...others.filter(isOfPreset),
+  const mainParameters = numeric.filter((each) => !each.isWorkload && !isDetail(each));
+  const tunable = numeric.filter((each) => each.tunable !== undefined);
+  const isPositiveInPreset = ({ ofPreset = 0 }: Parameter): boolean => ofPreset > 0;
+  // In order of priority. The set keeps the first occurrence of each parameter.
+  const candidates = new Set([
+    ...tunable.filter(isPositiveInPreset),
+    ...mainParameters.filter(isPositiveInPreset),
     ...tunable,
-    ...others.filter((each) => each.default > 0),
+    ...mainParameters.filter((each) => each.default > 0),
   ]);
   const all: Slider[] = [
     { key: "nodes", label: "Nodes", help: "", value: nodes, values: NODES, text: formatCount },
@@ -48,7 +49,7 @@ export function slidersOf({ nodes, loss, parameters }: Description): Slider[] {
       values: LOSSES,
       text: formatShare,
     },
-    ...Array.from(chosen, parameterSlider),
+    ...Array.from(candidates, parameterSlider),
   ];
   return all.slice(0, SLIDERS_MAX).map((slider) => ({
     ...slider,
@@ -59,7 +60,7 @@ export function slidersOf({ nodes, loss, parameters }: Description): Slider[] {
 function parameterSlider(parameter: Parameter): Slider {
   const { name, description, value, tunable, min, max, integer, unit } = parameter;
   const usual = parameter.ofPreset ?? parameter.default;
-  const around = FACTORS.map((factor) => {
+  const multiples = FACTORS.map((factor) => {
     const near = factor === 1 ? usual : Number((usual * factor).toPrecision(2));
     return Math.min(max, Math.max(min, integer ? Math.round(near) : near));
   });
@@ -74,7 +75,7 @@ function parameterSlider(parameter: Parameter): Slider {
     label: name,
     help: description,
     value,
-    values: tunable ?? around,
+    values: tunable ?? multiples,
     text,
   };
 }

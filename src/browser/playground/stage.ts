@@ -1,4 +1,7 @@
-/** The network canvas with its caption and legend. Clicking a node, or pressing Enter on the highlighted one, selects it. */
+/**
+ * The network canvas with its caption and legend. The pointer or the arrow keys highlight ("mark") a dot, which is a
+ * drawn node. A click or Enter reports that node to `onPick`.
+ */
 import { formatCount, trimmed } from "../../shared/units.js";
 import { make } from "../dom.js";
 import { cssColour, RAMP } from "../raster.js";
@@ -13,6 +16,7 @@ const STATE_SYMBOLS: Readonly<Record<number, string>> = {
   [STATE.bad]: "◆",
   [STATE.paused]: "○",
 };
+/** The number of dots by which each key moves the highlight. */
 const MOVES: Readonly<Record<string, number>> = {
   ArrowRight: 1,
   ArrowLeft: -1,
@@ -26,17 +30,17 @@ export class NetworkView {
   readonly #canvas = make("canvas", { tabindex: 0, role: "application", "aria-label": HELP });
   readonly #caption = make("span");
   readonly #hint = make("span.pg-hint", { "aria-live": "polite" });
-  readonly #key = make("ul.pg-key");
-  readonly #bar = make("div.pg-progress");
+  readonly #legend = make("ul.pg-key");
+  readonly #progressBar = make("div.pg-progress");
   readonly #cover = make("div.pg-cover");
   readonly #overlay = make("div.pg-cover.pg-overlay");
   readonly element = make(
     "div.stage.pg-stage",
     {},
-    this.#bar,
+    this.#progressBar,
     make("p.pg-caption", {}, this.#caption, this.#hint),
     make("div.pg-canvas", {}, this.#canvas, this.#cover, this.#overlay),
-    this.#key,
+    this.#legend,
   );
   #painter: Painter | undefined;
   #time = 0;
@@ -47,13 +51,13 @@ export class NetworkView {
       const painter = this.#painter;
       if (painter?.marked !== undefined) onPick(painter.film.ids[painter.marked]!);
     };
-    const point = ({ offsetX, offsetY }: MouseEvent): void =>
+    const markUnderPointer = ({ offsetX, offsetY }: MouseEvent): void =>
       this.#mark(this.#painter?.dotAt(offsetX, offsetY));
-    canvas.addEventListener("pointermove", point);
+    canvas.addEventListener("pointermove", markUnderPointer);
     canvas.addEventListener("pointerleave", () => this.#mark(undefined));
     canvas.addEventListener("blur", () => this.#mark(undefined));
     canvas.addEventListener("click", (event) => {
-      point(event);
+      markUnderPointer(event);
       pick();
     });
     canvas.addEventListener("keydown", (event) => {
@@ -62,6 +66,7 @@ export class NetworkView {
       event.preventDefault();
       const { marked, film } = this.#painter;
       const dots = film.ids.length;
+      // Enter picks. An arrow key wraps around, and adding 10 * dots keeps the remainder from being negative.
       if (move === undefined) pick();
       else this.#mark(marked === undefined ? 0 : (marked + move + 10 * dots) % dots);
     });
@@ -78,22 +83,24 @@ export class NetworkView {
     this.#hint.textContent = HINT;
     this.#cover.replaceChildren();
     this.overlay();
-    const has = (state: number): boolean => film.states.some((each) => each.includes(state));
-    const fates = [
+    const occursInFilm = (state: number): boolean =>
+      film.states.some((each) => each.includes(state));
+    const faultStates = [
       [STATE.down, "down"],
       [STATE.paused, "paused"],
     ] as const;
-    const [first, last] = film.ramp ?? [];
-    this.#key.replaceChildren(
-      ...(film.ramp === undefined ? [] : [make("li", {}, first, ramp(), last)]),
-      ...[...film.legend, ...fates.filter(([state]) => has(state))].map(([state, name]) =>
-        keyEntry(
-          STATE_SYMBOLS[state] ?? "●",
-          state === STATE.down ? "#fff" : colourOf(state),
-          name,
-        ),
+    const [rampStartLabel, rampEndLabel] = film.ramp ?? [];
+    this.#legend.replaceChildren(
+      ...(film.ramp === undefined ? [] : [make("li", {}, rampStartLabel, ramp(), rampEndLabel)]),
+      ...[...film.legend, ...faultStates.filter(([state]) => occursInFilm(state))].map(
+        ([state, name]) =>
+          legendEntry(
+            STATE_SYMBOLS[state] ?? "●",
+            state === STATE.down ? "#fff" : colourOf(state),
+            name,
+          ),
       ),
-      ...(film.timers === undefined ? [] : [keyEntry("◠", TIMER_COLOUR, "timer")]),
+      ...(film.timers === undefined ? [] : [legendEntry("◠", TIMER_COLOUR, "timer")]),
     );
   }
 
@@ -103,10 +110,10 @@ export class NetworkView {
     const { kinds, sent, cutAt } = messages;
     const names =
       kinds.length > KINDS_NAMED + 1 ? [...kinds.slice(0, KINDS_NAMED), "others"] : kinds;
-    const entries = names.map((name, kind) => keyEntry("—", kindColour(kind), name));
+    const entries = names.map((name, kind) => legendEntry("—", kindColour(kind), name));
     if (sent.some(({ isLost }) => isLost))
-      entries.push(keyEntry("—", colourOf(STATE.down), "lost"));
-    this.#key.append(...entries);
+      entries.push(legendEntry("—", colourOf(STATE.down), "lost"));
+    this.#legend.append(...entries);
     this.#caption.append(
       cutAt === undefined
         ? ", and every message"
@@ -120,7 +127,7 @@ export class NetworkView {
     this.#painter = undefined;
     this.#canvas.width = 0;
     this.#caption.textContent = caption;
-    for (const part of [this.#hint, this.#key]) part.replaceChildren();
+    for (const part of [this.#hint, this.#legend]) part.replaceChildren();
     this.#cover.replaceChildren(...content);
     this.overlay();
   }
@@ -129,14 +136,14 @@ export class NetworkView {
     return this.#painter === undefined && this.#cover.childElementCount === 0;
   }
 
-  /** Shows content on top of the picture without clearing it. */
+  /** Shows content on top of the picture without clearing it. Without arguments, removes the overlay. */
   overlay(...content: readonly Node[]): void {
     this.#overlay.replaceChildren(...content);
   }
 
   /** @param share the completed fraction, or undefined when idle */
   progress(share: number | undefined): void {
-    this.#bar.style.width = share === undefined ? "0" : `${4 + 96 * Math.min(1, share)}%`;
+    this.#progressBar.style.width = share === undefined ? "0" : `${4 + 96 * Math.min(1, share)}%`;
   }
 
   paint(time: number): void {
@@ -165,7 +172,7 @@ function ramp(): HTMLElement {
   return element;
 }
 
-function keyEntry(sign: string, colour: string, name: string): HTMLElement {
+function legendEntry(sign: string, colour: string, name: string): HTMLElement {
   const mark = make("b", { "aria-hidden": "true" }, sign);
   mark.style.color = colour;
   return make("li", {}, mark, name);

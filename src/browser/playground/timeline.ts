@@ -10,16 +10,24 @@ import type { Film } from "./jobs.js";
 const REPLAY_MS = { many: 7000, few: 14_000 } as const;
 const FEW_NODES = 100;
 /** The slider's resolution. */
-const STEPS = 500;
+const SLIDER_STEPS = 500;
 /** Width and height of the SVG viewBox. */
 const SIZE = 1000;
+/** Playback counts at most this much time per frame, so that it does not jump after a stall. */
+const FRAME_MS_MAX = 100;
 
 export class Timeline {
+  /** The simulated time shown, in the unit of the film (the recorded animation): milliseconds or rounds. */
   time = 0;
   readonly #toggle = button("play", "", () =>
     this.#frame === 0 ? this.play() : this.#pauseByUser(),
   );
-  readonly #slider = make("input", { type: "range", max: STEPS, value: 0, "aria-label": "Time" });
+  readonly #slider = make("input", {
+    type: "range",
+    max: SLIDER_STEPS,
+    value: 0,
+    "aria-label": "Time",
+  });
   readonly #plot = svg("svg", { viewBox: `0 0 ${SIZE} ${SIZE}`, preserveAspectRatio: "none" });
   readonly #faults = make("div.faults");
   readonly #title = make("span");
@@ -54,7 +62,7 @@ export class Timeline {
     this.#slider.addEventListener("input", () => {
       this.pause();
       const { from } = this.#film;
-      this.seek(from + (Number(this.#slider.value) / STEPS) * (this.#end - from));
+      this.seek(from + (Number(this.#slider.value) / SLIDER_STEPS) * (this.#end - from));
     });
     this.#slider.addEventListener("change", onRest);
     this.pause();
@@ -86,17 +94,23 @@ export class Timeline {
     this.element.hidden = true;
   }
 
+  /** Draws the current run's curve (`own`) and, for comparison, that of the run which the reader has pinned. */
   draw({ title, isShare, own, pinned, faults }: Curves): void {
+    // For a curve of shares, the first point at which the pinned run has its final value.
     const pinnedSettlesAt = (isShare ? pinned?.points : undefined)?.find(
       ([, y], _, all) => y === all.at(-1)![1],
     );
-    const end = (this.#end = Math.max(this.#film.until, pinnedSettlesAt?.[0] ?? 0) || 1);
+    const end = Math.max(this.#film.until, pinnedSettlesAt?.[0] ?? 0) || 1;
+    this.#end = end;
     const shown = [...own.points, ...(pinned?.points ?? [])].filter(([x]) => x <= end);
-    const most = Math.max(0, ...shown.map(([, y]) => y));
-    const top = isShare || most === 0 ? 1 : most;
+    const highestValue = Math.max(0, ...shown.map(([, y]) => y));
+    const yAxisMax = isShare || highestValue === 0 ? 1 : highestValue;
     const path = (points: Curve["points"]): string =>
       points
-        .map(([x, y], at) => `${at ? "L" : "M"}${this.#placeOf(x) * SIZE} ${(1 - y / top) * SIZE}`)
+        .map(
+          ([x, y], at) =>
+            `${at ? "L" : "M"}${this.#placeOf(x) * SIZE} ${(1 - y / yAxisMax) * SIZE}`,
+        )
         .join("");
     const band = own.band ?? [];
     const bandOutline = [
@@ -110,11 +124,11 @@ export class Timeline {
       svg("path", { class: "pg-pinned", d: path(pinned?.points ?? []) }),
       svg("path", { class: "pg-line", d: path(own.points) }),
     );
-    const range = isShare ? "0\u00a0to\u00a0100\u00a0%" : `0 to ${trimmed(top)}`;
+    const range = isShare ? "0\u00a0to\u00a0100\u00a0%" : `0 to ${trimmed(yAxisMax)}`;
     const dashes = pinned === undefined ? "" : "; dashed: pinned";
     // Hide a curve that is zero throughout.
-    if (most === 0) this.#plot.replaceChildren();
-    this.#title.textContent = most === 0 ? "Time" : `${title}, ${range}${dashes}`;
+    if (highestValue === 0) this.#plot.replaceChildren();
+    this.#title.textContent = highestValue === 0 ? "Time" : `${title}, ${range}${dashes}`;
     this.#faults.replaceChildren(...faultBands(faults, (time) => this.#placeOf(time)));
     this.#ticks.replaceChildren(...this.#tickLabels(end));
     this.seek(this.time);
@@ -122,7 +136,7 @@ export class Timeline {
 
   seek(time: number): void {
     this.time = Math.min(this.#end, Math.max(this.#film.from, time));
-    this.#slider.value = String(Math.round(this.#placeOf(this.time) * STEPS));
+    this.#slider.value = String(Math.round(this.#placeOf(this.time) * SLIDER_STEPS));
     this.#clock.textContent = this.timeText(this.time);
     // Update only while paused, or screen readers would announce every frame.
     if (this.#frame === 0) this.#slider.setAttribute("aria-valuetext", this.#clock.textContent);
@@ -137,7 +151,8 @@ export class Timeline {
     const advance = (now: number): void => {
       const { from, until, nodes } = this.#film;
       const replayMs = nodes <= FEW_NODES ? REPLAY_MS.few : REPLAY_MS.many;
-      const time = this.time + (Math.min(100, now - (last ?? now)) / replayMs) * (until - from);
+      const elapsedMs = Math.min(FRAME_MS_MAX, now - (last ?? now));
+      const time = this.time + (elapsedMs / replayMs) * (until - from);
       last = now;
       this.#frame = requestAnimationFrame(advance);
       if (time >= until) this.pause();
@@ -173,12 +188,12 @@ export class Timeline {
     const span = end - this.#film.from;
     const unit = isMs && span > 120_000 ? 60_000 : 1;
     const power = unit * 10 ** Math.floor(Math.log10(span / unit / 5));
-    const wanted = [1, 2, 5, 10].map((each) => each * power).find((each) => span / each <= 5)!;
-    const step = isMs ? wanted : Math.max(1, wanted);
+    const roundStep = [1, 2, 5, 10].map((each) => each * power).find((each) => span / each <= 5)!;
+    const step = isMs ? roundStep : Math.max(1, roundStep);
     const first = Math.ceil(this.#film.from / step);
     const times = Array.from({ length: 6 }, (_, index) => (first + index) * step);
     return times
-      .filter((time) => this.#placeOf(time) < 0.96)
+      .filter((time) => this.#placeOf(time) < 0.96) // leave room for the last label
       .map((time) => {
         const label = make("span", {}, isMs ? formatDuration(time) : String(time));
         label.style.left = `${this.#placeOf(time) * 100}%`;

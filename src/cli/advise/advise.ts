@@ -39,7 +39,7 @@ export async function runAdvise(
   const env = variablesOf(flags.env ?? []);
   const stalls = await stallsOf(flags, paths);
   const inputs = await Promise.all(paths.map(inputOf));
-  const asksForRaft = namesRaft(goals);
+  const asksForRaft = hasRaftGoal(goals);
   const configuration = readConfiguration(inputs, { ...flags, env, asksForRaft });
   const machines = machinesOf(flags, configuration);
   const hasGoal = goals.length > 0 || (pauseMs ?? stalls) !== undefined;
@@ -64,11 +64,13 @@ export async function runAdvise(
       },
     ),
   );
+  // `findings` has the actual status, which replaces the one in the head.
   const head = await recordHead("advise", true, context);
   const record: AdviceRecord = { ...head, command: commandOf(flags), ...findings };
   const files = configuration.files.map(({ path }) => pathLabel(path));
   const patch = patchPathsOf(configuration.files, record.change?.diff ?? []);
   const addresses = nodesOf(configuration);
+  // With --check, a host whose loss stops a shard or the cluster counts as a missed goal.
   const isAtRisk = flags.check === true && (record.hosts?.risks.length ?? 0) > 0;
   return {
     ...recordResult(record, targets, () => adviceContent([record]), context.stdout),
@@ -80,10 +82,10 @@ export async function runAdvise(
 }
 
 /** Whether a goal uses a measure that only Raft has. For Consul, the advice is then about its servers' elections. */
-function namesRaft(goals: readonly string[]): boolean {
-  const namesOf = (id: string): string[] => Object.keys(findProtocol(id)!.measures!.named!);
-  const raftOnly = namesOf("raft-gossip").filter(
-    (name) => !namesOf("swim-lifeguard").includes(name),
+function hasRaftGoal(goals: readonly string[]): boolean {
+  const measureNamesOf = (id: string): string[] => Object.keys(findProtocol(id)!.measures!.named!);
+  const raftOnly = measureNamesOf("raft-gossip").filter(
+    (name) => !measureNamesOf("swim-lifeguard").includes(name),
   );
   return goals.some((goal) => goal.split(/\W+/).some((word) => raftOnly.includes(word)));
 }
@@ -94,11 +96,13 @@ function machinesOf(
   configuration: Configuration,
 ): Machines {
   const layout = layoutOf(configuration);
+  // Each entry of `lossesOf` describes the loss of one host, with the number of nodes on it.
   const sharesHosts = hosts !== undefined || lossesOf(layout ?? []).some(({ nodes }) => nodes > 1);
   const defaultZones = sharesHosts ? 1 : Math.min(3, configuration.size?.nodes ?? 3);
   return { zones: zones ?? defaultZones, hosts, placement, layout };
 }
 
+/** Reads the --stalls file: the process pauses that the user has measured over the period --stalls-over. */
 async function stallsOf(
   { stalls: path, stallsOver }: AdviseFlags,
   paths: readonly string[],
@@ -139,7 +143,7 @@ function variablesOf(given: readonly string[]): Map<string, string> {
 /** The command line to store in the record, with placeholders instead of paths and possibly secret values. */
 function commandOf(flags: AdviseFlags): string {
   const { nodes, system, pool, replicas, trials, seed, goal = [], longestPause, check } = flags;
-  const named = {
+  const valueByFlag = {
     nodes,
     system,
     pool,
@@ -163,7 +167,7 @@ function commandOf(flags: AdviseFlags): string {
   return commandText([
     "advise",
     "CONFIG",
-    ...Object.entries(named).flatMap(([name, value]) =>
+    ...Object.entries(valueByFlag).flatMap(([name, value]) =>
       value === undefined ? [] : [`--${name}`, String(value)],
     ),
     ...goal.flatMap((text) => ["--goal", text]),

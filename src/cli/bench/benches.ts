@@ -31,13 +31,14 @@ export interface BenchFlags extends RecordFlags {
   readonly seed: number;
 }
 
+/** `rounds` are repetitions of the timing, not gossip rounds. `blockMs` is the duration of one timed block of calls. */
 const EFFORTS = {
   quick: { rounds: 3, blockMs: 4, sizes: "smallest" },
   normal: { rounds: 5, blockMs: 30, sizes: "headline" },
   full: { rounds: 9, blockMs: 40, sizes: "all" },
 } as const;
 
-/** The filter for the three kernels of a gossip round, and the round itself. */
+/** The filter for the three kernels of a gossip round, and the whole gossip round itself. */
 const OVERVIEW = "overview";
 /** The overview runs long enough to estimate each kernel's p99. */
 const OVERVIEW_EFFORT = { rounds: 9, blockMs: 80, sizes: "headline" } as const;
@@ -90,17 +91,17 @@ export async function runKernelBenches(
         onRow: (row) => rows.push(row),
       },
     );
-    if (isOverview) rows.push(...(await measureRounds(flags, { progress, signal })));
+    if (isOverview) rows.push(...(await measureGossipRounds(flags, { progress, signal })));
     return !signal.aborted;
   });
-  const withCurve = isComplete && ids.some((id) => id.startsWith("reconcile/"));
+  const hasReconciliation = isComplete && ids.some((id) => id.startsWith("reconcile/"));
   const measured: BenchRecord = {
     ...(await recordHead("bench", isComplete, context)),
     rounds,
     blockMs,
     seed,
     rows,
-    reconciliation: withCurve ? [...suite.reconciliation(seed)] : [],
+    reconciliation: hasReconciliation ? [...suite.reconciliation(seed)] : [],
   };
   const record = withPrevious(measured, flags.out);
   const result = recordResult(record, targets, () => benchContent([record]), context.stdout);
@@ -108,7 +109,8 @@ export async function runKernelBenches(
   return failure === undefined ? result : { ...result, exit: failure };
 }
 
-async function measureRounds(
+/** Times whole gossip rounds. Each "cell" is one combination of node count and worker count. */
+async function measureGossipRounds(
   flags: BenchFlags,
   { progress, signal }: Watched,
 ): Promise<BenchRow[]> {

@@ -5,34 +5,41 @@ import { benchRecordSchema, type BenchRecord, type BenchRow } from "../../record
 import { packageRoot } from "../../shared/artifacts.js";
 
 export function withPrevious(record: BenchRecord, folder: string): BenchRecord {
-  const [last] = globSync("bench-*.json", { cwd: folder })
+  const [previousRun] = globSync("bench-*.json", { cwd: folder })
     .flatMap((name) => readBench(join(folder, name)) ?? [])
     .filter((other) => isComparable(record, other))
     .sort((a, b) => b.createdAt.localeCompare(a.createdAt));
-  if (last === undefined) return record;
+  if (previousRun === undefined) return record;
   const rows = record.rows.map((row) => ({
     ...row,
     arms: row.arms.map((variant) => {
-      const before = sameRow(last, row)?.arms.find(({ name }) => name === variant.name);
-      return before?.summary && before.note === null
-        ? { ...variant, previousNs: before.summary.p50 }
+      const previousVariant = sameRow(previousRun, row)?.arms.find(
+        ({ name }) => name === variant.name,
+      );
+      // A variant's `note` flags a problem with its measurement.
+      return previousVariant?.summary && previousVariant.note === null
+        ? { ...variant, previousNs: previousVariant.summary.p50 }
         : variant;
     }),
   }));
-  const { commit, dirty } = last.environment;
+  const { commit, dirty } = previousRun.environment;
   // In an installed package, the commit is that of the user's project.
-  const isClone = existsSync(join(packageRoot, ".git"));
+  const isHearsayCheckout = existsSync(join(packageRoot, ".git"));
   const previous = {
-    id: last.id,
-    createdAt: last.createdAt,
-    commit: isClone ? commit : null,
-    dirty: isClone && dirty === true,
-    busyShare: Math.max(0, ...last.rows.map(({ busyShare = 0 }) => busyShare)),
+    id: previousRun.id,
+    createdAt: previousRun.createdAt,
+    commit: isHearsayCheckout ? commit : null,
+    dirty: isHearsayCheckout && dirty === true,
+    // The largest share of processor time that other programs took during that run.
+    busyShare: Math.max(0, ...previousRun.rows.map(({ busyShare = 0 }) => busyShare)),
   };
   return { ...record, rows, previous };
 }
 
-/** Whether `other` used the same machine, method and effort, and covers every row of `record`. */
+/**
+ * Whether `other` is complete, used the same kind of machine and block duration, and has every row (benchmark and size)
+ * of `record`. Rows that lack `busyShare`, the measured background load, do not count.
+ */
 function isComparable(record: BenchRecord, other: BenchRecord): boolean {
   return (
     other.status === "complete" &&

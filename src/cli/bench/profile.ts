@@ -24,7 +24,9 @@ export async function withProfiles(
 ): Promise<Result> {
   if (timed.exit === EXIT.interrupted || timed.exit instanceof Error) return timed;
   const sources =
-    "files" in wanted ? await tasksOf(wanted, flags) : await listKernels(wanted.filter, flags);
+    "files" in wanted
+      ? await userTaskVariants(wanted, flags)
+      : await kernelVariants(wanted.filter, flags);
   const variants = sources.map((source) => ({ name: `${source.bench}/${source.variant}`, source }));
   const { profileVariants } = await context.sampler();
   const folder = join(flags.out, `profile-${context.newId()}`);
@@ -40,6 +42,7 @@ export async function withProfiles(
     const { name } = variants[at]!;
     // A string is the reason why there is no profile.
     if (typeof profile !== "string") {
+      // The page can compare several "sides" in columns, with one time and file each. Here there is only one.
       const functions = profile.functions.map((each) => ({ ...each, ns: [each.ns] }));
       return [{ name, sides: ["Time"], functions, files: [profile.file] }];
     }
@@ -63,14 +66,14 @@ export async function withProfiles(
   };
 }
 
-async function tasksOf(wanted: CopiedFiles, flags: BenchFlags): Promise<VariantSource[]> {
+async function userTaskVariants(wanted: CopiedFiles, flags: BenchFlags): Promise<VariantSource[]> {
   const common = { root: wanted.root, smallest: false, nodeFlags: flags.nodeFlag };
   return (await wantedBenches(wanted, flags, () => undefined)).flatMap(({ id, suite, batches }) =>
     batches.flat().map((variant) => ({ ...common, suite, bench: id, variant })),
   );
 }
 
-async function listKernels(filter: string, { quick }: BenchFlags): Promise<VariantSource[]> {
+async function kernelVariants(filter: string, { quick }: BenchFlags): Promise<VariantSource[]> {
   const url = pathToFileURL(artifact("bench", "kernels.js")).href;
   const { kernelBenches } = (await import(url)) as { kernelBenches: readonly { id: string }[] };
   const ids = kernelBenches.map(({ id }) => id);

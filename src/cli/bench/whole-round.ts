@@ -8,7 +8,7 @@ import { scenarioOf } from "../../simulator/scenario/resolve.js";
 export interface RoundCell {
   readonly nodes: number;
   readonly workers: number;
-  /** Pairs of trials. */
+  /** The number of pairs of trials. A pair has one trial per backend. */
   readonly trials: number;
 }
 
@@ -21,11 +21,13 @@ const SIZES = [
   { nodes: 1e6, trials: 6 },
 ];
 const QUICK_NODES_MAX = 1e4;
+/** The nodes in a full shard, the part of the network that one worker simulates at a time. */
+const SHARD_NODES = 62_500;
 /** A million nodes have 16 shards, so any further workers would be idle. */
 const WORKERS = [1, 2, 4, 8, 16];
-const SHARD_NODES = 62_500;
 /** Worker counts are compared at the smallest size with at least this many full shards, and at least one per worker. */
 const SHARDS_MIN = 4;
+/** Pairs of trials for each of the lower worker counts in that comparison. */
 const WORKER_TRIALS = 4;
 /** The memory for one backend, plus that of the previous size's run, which may not have been freed yet. */
 const BYTES_PER_NODE = 1600;
@@ -38,12 +40,12 @@ export function planRounds(
 ) {
   const workersMax = Math.min(machine.cores, WORKERS.at(-1)!);
   const wanted = SIZES.filter(({ nodes }) => !isQuick || nodes <= QUICK_NODES_MAX);
-  const sizes = wanted.filter(({ nodes }) => nodes * BYTES_PER_NODE <= machine.freeBytes);
-  const sizeForWorkers = sizes.find(
+  const sizesThatFit = wanted.filter(({ nodes }) => nodes * BYTES_PER_NODE <= machine.freeBytes);
+  const workerComparisonSize = sizesThatFit.find(
     ({ nodes }) => nodes >= SHARD_NODES * Math.max(SHARDS_MIN, workersMax),
   );
-  const cells = sizes.flatMap((size): RoundCell[] => [
-    ...WORKERS.filter((workers) => size === sizeForWorkers && workers < workersMax).map(
+  const cells = sizesThatFit.flatMap((size): RoundCell[] => [
+    ...WORKERS.filter((workers) => size === workerComparisonSize && workers < workersMax).map(
       (workers) => ({
         nodes: size.nodes,
         workers,
@@ -52,11 +54,11 @@ export function planRounds(
     ),
     { ...size, workers: workersMax },
   ]);
-  return { cells, tooLarge: wanted.slice(sizes.length).map(({ nodes }) => nodes) };
+  return { cells, tooLarge: wanted.slice(sizesThatFit.length).map(({ nodes }) => nodes) };
 }
 
 /**
- * Times one cell with the demo's settings. A pair of trials takes the place of a round of timing.
+ * Times one cell with the demo's settings. Each trial gives one measurement: its mean time per gossip round.
  * @returns undefined after an interrupt
  */
 export async function measureRound(

@@ -1,4 +1,7 @@
-/** The work of `hearsay calibrate`: measures HEAD against itself, and stores the differences as noise floors. */
+/**
+ * Implements `hearsay calibrate`: measures HEAD against itself. Any difference is noise, and goes into the benchmark's
+ * noise floor, the smallest change that later comparisons count on this class of machine.
+ */
 import { withRun } from "../../records/timing/floors.js";
 import { rowName } from "../../records/timing/record.js";
 import { withFolderLock } from "../../records/folder-lock.js";
@@ -11,6 +14,8 @@ import type { Result } from "../frame/result.js";
 import { runCommits } from "../gate/commits.js";
 import { withBenches } from "../gate/find-benches.js";
 import { type TimingFlags, reportOutcome } from "../gate/timing.js";
+
+const NO_ACCEPTED_CHANGES = [] as const;
 
 export async function runCalibrate(flags: TimingFlags, context: Context): Promise<Result> {
   checkExports(flags);
@@ -28,12 +33,12 @@ export async function runCalibrate(flags: TimingFlags, context: Context): Promis
     ...header.canaries.map(({ id, delta }) => [id, delta] as const),
   ];
   // Only complete runs count for floors.
-  if (header.status === "partial") return reportOutcome(stored, [], flags);
+  if (header.status === "partial") return reportOutcome(stored, NO_ACCEPTED_CHANGES, flags);
   const machineClass = header.environment.class;
   // Reread the floors under the lock, because another run may have updated them meanwhile.
   withFolderLock(flags.out, () => {
     const floors = withRun(readFloors(flags.out, machineClass), machineClass, deltas);
     replaceWhole(floorsFile(flags.out, machineClass), `${JSON.stringify(floors, null, 1)}\n`);
   });
-  return reportOutcome(stored, [], flags);
+  return reportOutcome(stored, NO_ACCEPTED_CHANGES, flags);
 }

@@ -28,7 +28,7 @@ import { givenSettings } from "./settings.js";
 
 const EXITS = { passed: EXIT.fine, undecided: EXIT.undecided, failed: EXIT.wrong } as const;
 /** The minimum wall-clock time between progress updates. */
-const SHOW_MS = 200;
+const PROGRESS_INTERVAL_MS = 200;
 
 export async function runHunt(name: string, flags: CheckFlags, context: Context): Promise<Result> {
   const options: HuntOptions = {
@@ -46,6 +46,7 @@ export async function runHunt(name: string, flags: CheckFlags, context: Context)
   checkWritable(name, flags);
   const result = await context.watch(async (watched) => {
     const { signal } = watched;
+    // `withKeptFirst` passes in the options (`kept`) that make the search run the saved failing cases first.
     const search: Parameters<typeof withKeptFirst>[2] = (kept) => {
       const searchOptions = { ...options, ...kept, signal };
       return flags.queue === undefined
@@ -73,6 +74,7 @@ export function checkWritable(name: string, flags: CheckFlags): void {
   if (flags.keep === true) checkRecordWritable("--keep", readKept(name).file);
 }
 
+/** Runs the hunt's cases on remote runners, which take them from the job queue at `url` (--queue). */
 async function huntOnRunners(
   url: string,
   name: string,
@@ -102,6 +104,7 @@ function progressOf({ progress }: Watched, { clock }: Context): HuntOptions["onE
   return (event) => {
     if (event.kind === "found") {
       failures++;
+      // `law` is the name of the failed property.
       const { kind, law } = event.finding;
       const title =
         kind === "stuck" ? `${JSON.stringify(law)} is late` : failureTitle(event.finding);
@@ -112,7 +115,7 @@ function progressOf({ progress }: Watched, { clock }: Context): HuntOptions["onE
       progress.note(`  ${printable(commandText(event.failure.repeat))}`);
     } else if (event.kind === "warning") {
       progress.note(wrapped(printable(event.message)));
-    } else if (clock() - shownAt > SHOW_MS) {
+    } else if (clock() - shownAt > PROGRESS_INTERVAL_MS) {
       shownAt = clock();
       progress.status(`${plural(event.cases, "case")}, ${plural(failures, "failure")}`);
     }

@@ -21,6 +21,7 @@ export async function runMild(name: string, flags: CheckFlags, context: Context)
   let notes: NodeNotes = {};
   const onNotes = (more: NodeNotes): void => void (notes = mergeNotes([notes, more]));
   try {
+    // `faulty` counts the cases with faults. `faster` is a built-in model whose fast path this protocol could use.
     const {
       faulty,
       faster,
@@ -34,13 +35,14 @@ export async function runMild(name: string, flags: CheckFlags, context: Context)
       headline,
       ...nodeNoteLines(notes).map((line) => wrapped(printable(line))),
       ...warnings.flatMap(warningLines),
-      ...(faster ? hintLines(faster) : []),
+      ...(faster ? fastPathHintLines(faster) : []),
     ];
     const facts = { subject: name, seed, verdict: "passed", cases, faulty, warnings, ...notes };
     return { summary: () => lines.join("\n"), json: () => jsonText(facts) };
   } catch (error) {
     if (!(error instanceof FailedCase)) throw error;
     const checkArgs = ["check", name, "--seed", String(error.seed), "--cases", "1"];
+    // Repeat the failure with a replay command if the error has one, or else by checking only that case.
     const repeatArgs = error.replay ?? checkArgs;
     const suggestsMicroscope = flags.microscope !== true && repeatArgs === checkArgs;
     const exit = inLines(TrialFailure, [
@@ -54,12 +56,14 @@ export async function runMild(name: string, flags: CheckFlags, context: Context)
     const json = (): string =>
       jsonText({ subject: name, seed, verdict: "failed", failure, ...notes });
     if (flags.microscope !== true) return { json, exit };
+    // Add the microscope page, which shows every message of the failed case.
     const { caseResult } = await import("../run/microscope.js");
     const command = commandText([...checkArgs, "--microscope"]);
     return { ...(await caseResult(error.settings, flags.out, command, context)), json, exit };
   }
 }
 
+/** A warning that a harmless change of the settings affected the measures. */
 function warningLines({ claim, difference, settings }: MetamorphicWarning): string[] {
   const { protocol: _, ...given } = settings;
   return [
@@ -68,7 +72,7 @@ function warningLines({ claim, difference, settings }: MetamorphicWarning): stri
   ];
 }
 
-function hintLines({ id, bitRounds }: Protocol): string[] {
+function fastPathHintLines({ id, bitRounds }: Protocol): string[] {
   const { push, pull } = bitRounds!;
   return [
     `In one trial it sent the same messages as ${id}. If it always does,`,

@@ -1,6 +1,7 @@
 /**
  * Builds a hunt's report page and, for each failure, a "microscope" page: an event-by-event viewer that opens at the
- * moment of the failure.
+ * moment of the failure. The kinds of failure that matter here are "always" (a violated invariant), "throws" (a node
+ * died of an error), and the liveness failures "slow", "stuck" and "unstable". A failure's `law` names its property.
  */
 import { basename, join } from "node:path";
 import type { Failure, HuntResult } from "../../records/hunt/record.js";
@@ -23,14 +24,14 @@ import type { CheckFlags } from "./flags.js";
 
 /**
  * @param id the id of the tested protocol
- * @param recorded a replay's recording. With --microscope, it gets a page even if the case passes
+ * @param replayRecording set for a replay. With --microscope, it gets a page even if the case passes
  */
 export async function huntPages(
   result: HuntResult,
   id: string,
   { out, report, microscope, replay }: CheckFlags,
   context: Context,
-  recorded?: Recording,
+  replayRecording?: Recording,
 ): Promise<Pick<Result, "files" | "pages">> {
   if (report === false && microscope !== true) return {};
   const createdAt = context.now().toISOString();
@@ -46,9 +47,10 @@ export async function huntPages(
       files.push({ file: ownName(`${stem}.jsonl`, isRecordFile), text: recordingLines(recording) });
     return basename(file);
   };
+  // One per failure, for the report: a link to its microscope page, or the reason why it has none.
   const closeups: Closeup[] = [];
   for (const failure of result.failures) {
-    const recording = await recordingOf(failure, recorded);
+    const recording = await recordingOf(failure, replayRecording);
     if (typeof recording === "string") closeups.push({ missing: recording });
     else
       closeups.push({
@@ -56,8 +58,8 @@ export async function huntPages(
         recording,
       });
   }
-  if (recorded !== undefined && closeups.length === 0 && microscope === true)
-    addMicroscopePage(recorded, "case");
+  if (replayRecording !== undefined && closeups.length === 0 && microscope === true)
+    addMicroscopePage(replayRecording, "case");
   const origin = { command: commandText(context.args), environment: await context.environment() };
   const file = join(out, `${id}-${replay === true ? "replay" : "hunt"}.html`);
   const content = () => huntContent(result, closeups, origin);
@@ -65,24 +67,29 @@ export async function huntPages(
 }
 
 /** @returns a recording of the trial up to the failure, or a string that says why there is none */
-async function recordingOf(failure: Failure, recorded?: Recording): Promise<Recording | string> {
+async function recordingOf(
+  failure: Failure,
+  replayRecording?: Recording,
+): Promise<Recording | string> {
   const { kind, at, settings, repeats } = failure;
   if (kind === "hangs") return "the trial does not end";
   if (!repeats) return "the case is not reproducible";
   if (failure.case.nodes > RECORDED_NODES_MAX)
     return `it is limited to ${RECORDED_NODES_MAX} nodes`;
-  if (kind === "error" && recorded === undefined)
+  if (kind === "error" && replayRecording === undefined)
     return "an error ends the trial; hearsay replay shows the events before it";
   try {
     const scenario = await scenarioOf(settings);
     // A liveness property may stop holding after the replay's recording ends. Allow one tick,
     // because a trial's last tick comes before its end.
     const coversFailure =
-      recorded !== undefined && recorded.heading.until + scenario.clock.tickMs >= (at ?? 0);
-    // An invariant violation stops the trial by itself, at the end of its step.
+      replayRecording !== undefined &&
+      replayRecording.heading.until + scenario.clock.tickMs >= (at ?? 0);
+    // An invariant violation needs no stop time: it stops the trial by itself, at the end of its step.
+    const stopAt = kind === "always" ? undefined : at;
     const recording = coversFailure
-      ? recorded
-      : await recordEnd(scenario, scenario.seed, kind === "always" ? undefined : at);
+      ? replayRecording
+      : await recordEnd(scenario, scenario.seed, stopAt);
     const { heading, events } = withFailure(recording, failure) ?? {};
     if (heading === undefined || events === undefined)
       return "the failure did not recur while recording";
@@ -95,13 +102,15 @@ async function recordingOf(failure: Failure, recorded?: Recording): Promise<Reco
 }
 
 /**
- * Adds a liveness failure to the recording, because trials do not record those.
+ * Checks that the recording shows the failure. Trials do not record liveness failures, so for those it cuts the
+ * recording at the time of the failure and appends an event.
  * @returns undefined if the recorded trial did not end in this failure
  */
 function withFailure(recording: Recording, failure: Failure): Recording | undefined {
   const { kind, law, at = 0, node } = failure;
   const { heading, events } = recording;
   const last = events.at(-1);
+  // The invariant whose violation ended the recording, if any.
   const broken = last !== undefined && "broken" in last ? last.broken : undefined;
   if (kind === "always") return broken === law ? recording : undefined;
   if (broken !== undefined) return undefined;
@@ -109,7 +118,7 @@ function withFailure(recording: Recording, failure: Failure): Recording | undefi
     return events.some((event) => "cause" in event && event.node === node) ? recording : undefined;
   if (kind !== "slow" && kind !== "stuck" && kind !== "unstable") return recording;
   const how = kind === "unstable" ? "no longer holds" : "misses its deadline";
-  const late = { at, broken: `${JSON.stringify(law)} ${how}` };
+  const failureEvent = { at, broken: `${JSON.stringify(law)} ${how}` };
   const before = events.filter((event) => event.at <= at);
-  return { heading: { ...heading, until: at }, events: [...before, late] };
+  return { heading: { ...heading, until: at }, events: [...before, failureEvent] };
 }
