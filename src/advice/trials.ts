@@ -124,7 +124,7 @@ export class Trials {
     return ["hearsay", "run", protocol, ...words].map((word) => shellWord(word)).join(" ");
   }
 
-  /** The parameters that differ from the preset. A fan-out is limited to the number of other nodes, as the systems do. */
+  /** The parameters to set on top of the preset. As in the real systems, a fan-out is at most `nodes - 1`. */
   #parameters({ crash, pause, set }: Setup): Record<string, number | string> {
     const { nodes, parameters } = this.cluster;
     const specs = findProtocol(this.#configuration.protocol)!.parameters;
