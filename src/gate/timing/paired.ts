@@ -1,5 +1,6 @@
 /**
- * Times several sides in one thread, with the block size, warm-up rule and mirrored order of the gate.
+ * Times several implementations ("sides") in one thread, with the block size, warm-up rule and mirrored order of the
+ * gate. A block is a timed batch of calls. A round consists of passes, and a pass runs two blocks of each side.
  * It imports no Node module and takes its clock as an argument, so it also runs in browsers.
  */
 import { median } from "../../shared/statistics/quantile.js";
@@ -109,8 +110,10 @@ async function warmCalls(block: TimeBlock, holdMs: number, plan: PairedPlan): Pr
   const { blockMs, now, processCpuMs = now } = plan;
   const blockNs = blockMs === undefined ? USUAL_LENGTH.blockNs : blockMs * 1e6;
   const timed = (calls: number): Promise<number> => Promise.resolve(block(calls));
-  let calls = await callsOfBlock(timed, false, { ...USUAL_LENGTH, blockNs }, now);
-  const firstMs = now();
+  const hasHooks = false;
+  let calls = await callsOfBlock(timed, hasHooks, { ...USUAL_LENGTH, blockNs }, now);
+  const warmUpStartMs = now();
+  // A cold side first has to keep a steady speed for `holdMs`.
   if (holdMs > 0)
     await warmUp(
       () => timed(calls),
@@ -123,11 +126,11 @@ async function warmCalls(block: TimeBlock, holdMs: number, plan: PairedPlan): Pr
     const ns = median((await warmUp(() => timed(calls), USUAL_WARM_UP, now)).ns.slice(-3));
     const end = now();
     const isCompiling = processCpuMs() - cpuStart > (1 + COMPILING_SHARE) * (end - start);
-    // Blocks that have become short may be too short for the clock.
+    // Resize the block for the new speed. If it has become too short to trust the clock, search for the size again.
     calls =
       ns * calls >= blockNs / 2
         ? Math.ceil(blockNs / ns)
-        : await callsOfBlock(timed, false, { blockNs, settledNs: 0 }, now);
-    if (!isCompiling || end - firstMs >= COMPILING_MS_MAX) return calls;
+        : await callsOfBlock(timed, hasHooks, { blockNs, settledNs: 0 }, now);
+    if (!isCompiling || end - warmUpStartMs >= COMPILING_MS_MAX) return calls;
   }
 }

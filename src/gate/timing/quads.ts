@@ -1,4 +1,7 @@
-/** Times quads until their median ratio is precise enough. A quad is four batches of calls, in ABBA or BAAB order. */
+/**
+ * Times quads until their median ratio is precise enough. A block is a timed batch of calls. A quad is four blocks in
+ * ABBA or BAAB order, where A is the base and B the head.
+ */
 import type { Quad } from "../../records/timing/record.js";
 import { quadLogRatio } from "../../shared/statistics/quads.js";
 import { medianError } from "../../shared/statistics/quantile.js";
@@ -54,7 +57,7 @@ export async function runQuads(
     const ns: number[] = [];
     for (const [place, letter] of [...order].entries()) {
       const side = letter === "A" ? "base" : "head";
-      // Garbage is collected before a quad, in both processes, never inside a block.
+      // Each process collects garbage before its first block of the quad, never inside a block.
       const collects = plan.collects && place < 2;
       const { block } = await sides[side].ask({ ask: "block", calls: calls[side], collects });
       plan.onBlock?.(letter as "A" | "B", block!);

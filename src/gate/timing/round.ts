@@ -1,6 +1,8 @@
 /**
  * Runs one round of a benchmark in two new processes: compares results, sizes the blocks, warms up, and times quads.
  * A block is a timed batch of calls, and a quad is four blocks in ABBA or BAAB order, run one at a time.
+ * A row's first round also inspects the benchmark: it checks for dead-code elimination and counts allocations.
+ * Benchmarks whose call is a whole simulation trial take a simpler path, `runTrialRound`.
  */
 import type { MeasuredRound, TimingRow, Quad } from "../../records/timing/record.js";
 import type { RowEvidence } from "../../records/timing/round-evidence.js";
@@ -84,11 +86,15 @@ export interface RoundResult {
   readonly note: string | null;
   readonly digests: Sides<string | null>;
   readonly size: number;
+  /** The calls per block for later rounds. `blockCallsHead` is set if the head needs a different number. */
   readonly blockCalls: number;
   readonly blockCallsHead?: number | undefined;
+  /** The time of half as many calls, relative to a whole block. Near 1 if V8 has removed the work. */
   readonly halving: number | null;
+  /** The time of a block of empty calls, relative to a real block. */
   readonly overhead: number | null;
   readonly allocated: RowEvidence["allocated"];
+  /** Null if nothing was timed, because a side is missing or the results differ. */
   readonly round: MeasuredRound | null;
   readonly figures?: FigureValues;
   readonly tasks?: TimingRow["tasks"];
@@ -97,6 +103,7 @@ export interface RoundResult {
 export const WARM_UP_MS_MIN = USUAL_WARM_UP.msMin;
 const WARM_UP_BLOCKS_MAX = 200;
 const FULL_EFFORT: Effort = { warmUpMs: WARM_UP_MS_MIN, inspects: true };
+/** For a comparison of WASM with TypeScript, which needs a longer calibration and warm-up. */
 const BACKENDS_EFFORT: Effort = {
   length: { ...USUAL_LENGTH, settledNs: 1e9 },
   warmUpMs: WARM_UP_MS_MIN,
@@ -160,7 +167,8 @@ async function runRound(
   random: () => number,
 ): Promise<RoundResult> {
   const { base, head, machine } = sides;
-  const comparesBackends = pair.head.suite === undefined && pair.base.variant !== pair.head.variant;
+  const isBuiltIn = pair.head.suite === undefined;
+  const comparesBackends = isBuiltIn && pair.base.variant !== pair.head.variant;
   const { start, effort = comparesBackends ? BACKENDS_EFFORT : FULL_EFFORT } = plan;
   const before = machine.readDisturbance();
   const isFirst = plan.calls === null;
@@ -233,7 +241,7 @@ const runTrialRound: typeof runRound = async (sides, pair, plan, random) => {
   return { ...fields, status: "measured", note: null, round };
 };
 
-/** Adds what sizing and inspection have found to the facts of users' tasks. */
+/** Adds the results of calibration and inspection to the facts of a user's tasks. Both lists are [base, head]. */
 function withFindings(
   tasks: RoundResult["tasks"],
   calibrations: readonly Reply[] = [],
@@ -251,17 +259,20 @@ function calibrateBoth(sides: Children, { length }: Effort): Promise<[Reply, Rep
   return onBoth(sides, (side) => side.ask({ ask: "calibrate", ...(length && { length }) }));
 }
 
-/** @param isSame both sides have the same task */
+/**
+ * Chooses each side's calls per block from the calibrations.
+ * @param isSame both sides have the same task
+ */
 function chooseCalls([base, head]: readonly [Reply, Reply], isSame: boolean): SideCalls {
   const calibrated = { base: base.calls!, head: head.calls! };
-  // Calibration may catch an occasional slow call on only one side, so compare the sides by their typical calls.
+  // Calibration may catch a rare long call on only one side, so compare the sides by their typical calls.
   const typicalCalls = ({ calls, rare }: Reply): number =>
     rare ? callsOfTime(rare.medianNs) : calls!;
   const wanted = callsOfSides(
     calibrated,
     isSame ? { base: typicalCalls(base), head: typicalCalls(head) } : calibrated,
   );
-  // Round to a multiple of the calibrated size, so that every block contains equally many slow calls.
+  // Round to a multiple of the calibrated size, so that every block contains equally many long calls.
   const roundToCalibrated = (calls: number, calibration: Reply): number =>
     calibration.rare === undefined
       ? calls
@@ -285,7 +296,7 @@ async function warmBoth(
   return { base: base.warmUp!, head: head.warmUp! };
 }
 
-/** These figures come after the quads, which show how long a call takes. */
+/** Measures the figures other than time. They come after the quads, which show how long a call takes. */
 function figuresOf(
   { base, head }: Children,
   calls: SideCalls,
@@ -295,6 +306,7 @@ function figuresOf(
 ): Promise<FigureValues> {
   const ask = (side: Child) => async (request: FigureRequest) =>
     (await side.ask({ ask: "figure", ...request })).figure!;
+  // The slower side's time. One side has the outer blocks of a quad, and the other side the inner ones.
   const callNs = median(quads.map(({ ns }) => Math.max(ns[0] + ns[3], ns[1] + ns[2]) / 2));
   return measureFigures(
     figures,

@@ -37,7 +37,7 @@ export function pairOf(
   return { base: side(base), head: { ...side(head), root: headRoot ?? source.root } };
 }
 
-/** The part of a round's plan that does not follow from the row. */
+/** The part of a round's plan that the caller gives. `addRound` derives the rest from the row. */
 export interface NextRound extends Omit<RoundPlan, "confirms" | "calls" | "probedBlocks"> {
   /** The seed of the whole run. */
   readonly seed: number;
@@ -67,6 +67,7 @@ export function emptyRow({
     exact: null,
     ...known,
   };
+  // A stub that only passes the floor to `plainVerdict`, which builds the real verdict.
   const verdict = { floor } as TimingRow["verdict"];
   return { ...row, verdict: plainVerdict({ ...row, verdict }) };
 }

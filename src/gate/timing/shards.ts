@@ -15,7 +15,7 @@ export interface ShardChoice {
 
 /**
  * @param names the benchmarks; the variants of one stay together
- * @param pastMs the time of a round of each, if known
+ * @param pastMs each benchmark's total time in past runs, if known
  * @returns names of this shard
  * @throws InputError when there are more shards than benchmarks, because an empty shard would
  * measure nothing
@@ -32,16 +32,16 @@ export function shardOf(
     );
   }
   const known = distinct.flatMap((name) => pastMs.get(name) ?? []);
-  const typical = known.length === 0 ? 1 : mean(known);
-  const works = distinct
-    .map((name) => ({ name, ms: pastMs.get(name) ?? typical, hash: sha256(name) }))
+  const meanMs = known.length === 0 ? 1 : mean(known);
+  const longestFirst = distinct
+    .map((name) => ({ name, ms: pastMs.get(name) ?? meanMs, hash: sha256(name) }))
     .toSorted((a, b) => b.ms - a.ms || (a.hash < b.hash ? -1 : 1));
   const shards = Array.from({ length: count }, () => ({ ms: 0, names: new Set<string>() }));
-  for (const [place, { name, ms }] of works.entries()) {
+  for (const [place, { name, ms }] of longestFirst.entries()) {
     // The first benchmarks go to one shard each, so that no shard is empty when all times are zero.
-    const least = place < count ? shards[place]! : shards.toSorted((a, b) => a.ms - b.ms)[0]!;
-    least.ms += ms;
-    least.names.add(name);
+    const lightest = place < count ? shards[place]! : shards.toSorted((a, b) => a.ms - b.ms)[0]!;
+    lightest.ms += ms;
+    lightest.names.add(name);
   }
   return shards[index - 1]!.names;
 }

@@ -18,6 +18,7 @@ import {
 export interface ShortPlan extends Pick<SessionPlan, "targets" | "seed" | "budgetMs" | "signal"> {
   /** The rows of the targets, with their counts. Rows of other kinds stay as they are. */
   readonly rows: readonly TimingRow[];
+  /** The significance level of the early tests for a large change (verdicts/clear.ts). */
   readonly clearLevel: number;
 }
 
@@ -46,7 +47,10 @@ export async function timeCounted(
   return plan.rows.map((row) => timed.get(row) ?? row);
 }
 
-/** Priority under a tight budget: regressed step counts first, then other changed counts, then edited functions. */
+/**
+ * Priority under a tight budget, highest first: above 3 for a regressed step count, 2 for another changed count, 1 for
+ * edited functions with equal counts, and 0 for the rest.
+ */
 function urgency({ verdict, work }: TimingRow): number {
   if (verdict.state === "regressed") return 3 + verdict.delta!;
   return !work!.isEqual ? 2 : Number(work!.functions.length > 0);

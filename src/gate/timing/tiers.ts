@@ -9,8 +9,8 @@ type Status = (of: unknown) => number;
 type Test = (of: unknown) => boolean;
 
 /**
- * The probe ends when nothing has changed for this time, or after PROBE_MS_MAX. V8 counts calls, so long calls need
- * more time.
+ * The probe ends when no tier has changed for this time, this many blocks and this many calls, or after PROBE_MS_MAX.
+ * Time alone is not enough, because V8 optimises after a number of calls.
  */
 const QUIET_MS = 120;
 const QUIET_BLOCKS = 16;
@@ -38,9 +38,9 @@ export function watchInstances(): void {
   const instantiate = WebAssembly.instantiate as (...args: unknown[]) => Promise<unknown>;
   WebAssembly.instantiate = (async (...args: unknown[]) => {
     const created = await instantiate(...args);
-    const isPair = !(created instanceof Instance);
+    const includesModule = !(created instanceof Instance);
     instances.push(
-      isPair ? (created as WebAssembly.WebAssemblyInstantiatedSource).instance : created,
+      includesModule ? (created as WebAssembly.WebAssemblyInstantiatedSource).instance : created,
     );
     return created;
   }) as typeof WebAssembly.instantiate;
@@ -74,6 +74,7 @@ function learnBits(status: Status): TopBits {
   try {
     const intrinsic = native<(of: unknown) => void>;
     const statusAfter = (optimise: string | null): { code: number; frame: number } => {
+      // The test function f calls `ask` if x > 8, to read its status while it is running.
       // The text is different each time, because closures with the same text share their optimised code.
       const text = `return function f(x, ask) { if (x > 8) ask(f); return (x + ${testFunctionCount++}) | 0; }`;
       // oxlint-disable-next-line typescript/no-implied-eval -- as above
@@ -119,7 +120,7 @@ function isQuiet(blocks: number, callsPerBlock: number, ms: number): boolean {
   return blocks >= QUIET_BLOCKS && blocks * callsPerBlock >= QUIET_CALLS && ms >= QUIET_MS;
 }
 
-/** Waits until V8 has compiled the probe's own code. After that its log is only about the variant. */
+/** Waits until V8 has compiled the probe's own code. After that V8's compile log grows only for the variant. */
 async function warmProbe(step: () => Promise<unknown>, logBytes: () => number): Promise<void> {
   let bytes = logBytes();
   let quietSteps = 0;
@@ -132,8 +133,11 @@ async function warmProbe(step: () => Promise<unknown>, logBytes: () => number): 
 }
 
 /**
+ * Runs blocks until the tiers stop changing.
+ * @param loop the function that contains the timed loop. It is only inspected.
  * @param block runs a block of `calls` calls of a function in the variant's loop
  * @param emptyBlock runs one call of nothing, in a loop of its own
+ * @returns the final tiers, the number of deoptimisations, and the block of the last change; null outside a probe
  */
 export async function probeTiers(
   variant: { readonly run: () => unknown },

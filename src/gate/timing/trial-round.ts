@@ -1,6 +1,7 @@
 /**
  * One round of a benchmark whose call is a whole trial on worker threads. A block is one trial, and a quad is two pairs
- * of trials. The trials of a pair run in lockstep if they are long and both builds can pause them.
+ * of trials. If they are long and both builds can pause them, the trials of a pair run in lockstep: they take turns of
+ * a few simulated rounds (`roundsPerTurn`). Otherwise whole trials run one after the other.
  */
 import type { Quad } from "../../records/timing/record.js";
 import { runInLockstep, turnLength, type Step } from "../../shared/lockstep.js";
@@ -18,7 +19,7 @@ interface TrialRoundPlan {
 
 /** No further quad begins after this time. */
 const QUADS_MS = 1000;
-/** Pairs of whole trials vary about twice as much as pairs in lockstep. */
+/** The minimum number of quads without lockstep, where pairs of trials vary about twice as much. */
 const WHOLE_QUADS_MIN = 2;
 /**
  * A side that keeps a core busy while it is paused slows the other side as much as itself, which hides its cost. Above
@@ -67,6 +68,7 @@ async function timeQuads(
     const trials = replies.map(({ trial }) => trial!);
     if (trials.some((trial) => trial.digest !== digest))
       throw new Error("a repeated trial gave a different digest");
+    // If a paused side kept using the CPU, discard the quads and start again without lockstep.
     if (replies.some(({ pausedCpuShare = 0 }) => pausedCpuShare > PAUSED_CPU_SHARE_MAX))
       return timeQuads(processes, digest, undefined, plan);
     quads.push({ order, ns: trials.map(({ elapsedMs }) => elapsedMs * NS_PER_MS) as Quad["ns"] });

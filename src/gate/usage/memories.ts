@@ -1,4 +1,4 @@
-/** The WebAssembly memories of this thread. Newer versions of V8 leave them out of their statistics. */
+/** Adds up the sizes of this thread's WebAssembly memories, which newer versions of V8 omit from heap statistics. */
 import { getHeapStatistics } from "node:v8";
 import { sum } from "../../shared/statistics/sum.js";
 
@@ -14,24 +14,29 @@ export function watchMemories(): () => number {
   // Allocate a small memory to see whether this V8 counts it.
   const before = getHeapStatistics().external_memory;
   const probe = new Memory({ initial: PROBE_PAGES }).buffer;
-  if (getHeapStatistics().external_memory - before > probe.byteLength - PAGE_BYTES) return () => 0;
+  const isCountedByV8 =
+    getHeapStatistics().external_memory - before > probe.byteLength - PAGE_BYTES;
+  if (isCountedByV8) return () => 0;
+  // The memories, exports objects and exported values that `track` has already seen.
   const known = new WeakSet<object>();
   const memories: WeakRef<WebAssembly.Memory>[] = [];
-  const note = <T>(value: T): T => {
+  const track = <T>(value: T): T => {
     if (value instanceof Memory && !known.has(value)) memories.push(new WeakRef(value));
     known.add(value as object);
     return value;
   };
   WebAssembly.Memory = new Proxy(Memory, {
-    construct: (target, args, derived) => note(Reflect.construct(target, args, derived) as object),
+    construct: (target, args, derived) => track(Reflect.construct(target, args, derived) as object),
   });
+  // A module can also create its own memory, which JavaScript first sees among the exports of an instance.
   const exports = Object.getOwnPropertyDescriptor(Instance.prototype, "exports")!;
   Object.defineProperty(Instance.prototype, "exports", {
     ...exports,
     get(this: WebAssembly.Instance) {
-      const all = exports.get!.call(this) as object;
-      if (!known.has(all)) [all, ...(Object.values(all) as unknown[])].forEach(note);
-      return all;
+      const instanceExports = exports.get!.call(this) as object;
+      if (!known.has(instanceExports))
+        [instanceExports, ...(Object.values(instanceExports) as unknown[])].forEach(track);
+      return instanceExports;
     },
   });
   return () => sum(memories, (memory) => memory.deref()?.buffer.byteLength ?? 0);

@@ -13,26 +13,32 @@ import type { Usage, UsageRequest } from "./messages.js";
 /** Limits for the first half, so that a task that leaks memory does not fill the heap. */
 const CALLS_MAX = 2 ** 18;
 const GROWTH_MAX_BYTES = 2 ** 26;
-/** The second half has this many parts. Each is measured, and V8 may still optimise during the first ones. */
+/** The second half has this many parts. Only the last one's allocations count, as V8 may still optimise before it. */
 const PARTS = 2;
 
 /** The time and memory spent loading the file so far, excluding its tasks. It is charged to every task. */
 const loading = { ns: 0, bytes: 0 };
+/** Returns the bytes of the WebAssembly memories that V8's statistics omit. Set by the first measurement. */
 let wasmBytes: (() => number) | undefined;
 
-/** @param prepare loads the benchmark and calls the task once. It calls `loaded` in between, if it can. */
+/**
+ * Measures four values: the bytes `allocated` per call, the bytes `retained` (leaked) per call, the bytes `held` at the
+ * end by the file and the task, and the `load` time up to the end of the first call.
+ * @param prepare loads the benchmark and calls the task once. It calls `loaded` in between, if it can.
+ */
 export async function measureUsage(
   { extent }: UsageRequest,
   prepare: (loaded: () => void) => Promise<ReadyVariant | null>,
 ): Promise<Usage | null> {
   wasmBytes ??= watchMemories();
-  let bytes = liveBytes();
+  let baselineBytes = liveBytes();
   let start = moment();
   const variant = await prepare(() => {
+    // The file has loaded. Charge the cost so far to it, and measure the task from here.
     loading.ns += nsSince(start);
-    const now = liveBytes();
-    loading.bytes += now - bytes;
-    bytes = now;
+    const loadedBytes = liveBytes();
+    loading.bytes += loadedBytes - baselineBytes;
+    baselineBytes = loadedBytes;
     start = moment();
   });
   const load = loading.ns + nsSince(start);
@@ -44,7 +50,7 @@ export async function measureUsage(
     const allocated = await secondHalf(variant, calls);
     const ms = nsSince(start) / 1e6;
     const end = await settledBytes();
-    const held = Math.max(0, loading.bytes + end - bytes);
+    const held = Math.max(0, loading.bytes + end - baselineBytes);
     const retained = Math.max(0, end - middle) / calls;
     return { values: { allocated, retained, held, load }, calls, ms };
   } finally {
@@ -58,7 +64,10 @@ function nsSince(start: Moment): number {
   return (end.ms - start.ms) * ranShare(start, end) * 1e6;
 }
 
-/** @returns the number of its calls: a power of two, so that cycled inputs count equally */
+/**
+ * Doubles the total number of calls while the doubled total still fits `extent`, a number of calls or a time.
+ * @returns that total: a power of two, so that cycled inputs count equally
+ */
 async function firstHalf(variant: ReadyVariant, extent: UsageRequest["extent"]): Promise<number> {
   const loop = variant.newLoop();
   const start = moment();

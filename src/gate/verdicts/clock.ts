@@ -1,6 +1,6 @@
 /**
- * Checks step counts against a short timing, for `--count` and for unedited benchmarks. Counts alone miss the cost of
- * built-in functions, bulk instructions, garbage collection and deoptimisation.
+ * Checks step counts against a short timing ("the clock"), for `--count` and for unedited benchmarks. Counts alone miss
+ * the cost of built-in functions, bulk instructions, garbage collection and deoptimisation. All changes are log ratios.
  */
 import type { TimingRow, Verdict } from "../../records/timing/record.js";
 import { CLOCK_TOLERANCE, isSameWork } from "../../records/timing/work.js";
@@ -15,7 +15,7 @@ const DOUBLING = Math.log(1.8);
 /** Rows that seem this much slower get more rounds, because they may be a doubling. */
 const NEAR_DOUBLING = Math.log(1.6);
 /** Steps vary in cost, so the timing only has to show half of the counted change, capped at this value. */
-const SHOWN_MAX = Math.log(1.2);
+const REQUIRED_CHANGE_MAX = Math.log(1.2);
 /** Before its last round, the clock contradicts a count only at this one-sided level. */
 const EARLY_LEVEL = 0.99;
 
@@ -33,6 +33,8 @@ export function needsClock({ kind, status, work }: TimingRow): boolean {
 }
 
 /**
+ * A proven doubling of the time is a regression, whatever the counts say. Otherwise the verdict of the counts stands if
+ * the timing agrees with it, and is inconclusive if not.
  * @param counted the verdict that the counts alone give
  * @param level the significance level of the early tests for a large change (clear.ts)
  */
@@ -45,7 +47,7 @@ export function checkedByClock(row: TimingRow, counted: Verdict, level: number):
     return { verdict: untimedVerdict(row.note ?? "not timed"), isOpen: true };
   const isLast = rounds.length >= CLEAR_ROUNDS_MAX;
   const medianChange = median(rounds);
-  // The counts already report a regression of roughly this size.
+  // The counts explain the slowdown if they already report at least half of it.
   const isExplained = counted.state === "regressed" && counted.delta! >= medianChange / 2;
   const clear = clearChange(rounds, { floor: counted.floor, level });
   if (!isExplained && clear?.state === "regressed" && clear.estimate.mean >= DOUBLING) {
@@ -72,12 +74,13 @@ export function passesShortTiming(row: TimingRow): boolean {
   // The tolerance is for noise, not for a change that every round shows.
   if (Math.min(...rounds) > margin || Math.max(...rounds) < -margin) return false;
   const equal: Verdict = { ...row.verdict, state: "equivalent" };
+  // Without a limit on the rounds, an unclear timing stays open instead of passing in the end.
   return compareWithClock(row, consistentTimeRange(equal)!, equal, Infinity) === "agrees";
 }
 
 /** The range of log time ratios consistent with a count verdict, or null if the counts were inconclusive. */
 function consistentTimeRange({ state, delta, floor }: Verdict): Range | null {
-  const changeMin = Math.min(Math.abs(delta ?? 0) / 2, SHOWN_MAX) - CLOCK_TOLERANCE;
+  const changeMin = Math.min(Math.abs(delta ?? 0) / 2, REQUIRED_CHANGE_MAX) - CLOCK_TOLERANCE;
   if (state === "regressed") return [changeMin, Infinity];
   if (state === "improved") return [-Infinity, -changeMin];
   const changeMax = Math.log1p(floor) + CLOCK_TOLERANCE;
@@ -99,6 +102,7 @@ function compareWithClock(
     const halfWidth = 3 * medianError(row.rounds[0]!.quads.map(quadLogRatio));
     return state === "equivalent" && isInside(rounds[0]!, halfWidth) ? "agrees" : "open";
   }
+  // With several rounds, first try the rounds themselves, then the confidence interval of their trimmed mean.
   if (rounds.every((value) => isInside(value))) return "agrees";
   if (rounds.length < 3) return "open";
   const { mean, standardError, count } = trimmedEstimate(rounds);

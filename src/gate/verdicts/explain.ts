@@ -1,4 +1,7 @@
-/** Explains the computation of one verdict: times, evidence, noise and tests. All values come from the record. */
+/**
+ * Explains the computation of one verdict: times, evidence, noise and tests. All values come from the record. A is the
+ * base, B the head, and a quad is four timed blocks of calls in ABBA or BAAB order.
+ */
 import { rowName, type TimingRow } from "../../records/timing/record.js";
 import type { VariantTiers } from "../../records/timing/round-evidence.js";
 import { CLOCK_TOLERANCE } from "../../records/timing/work.js";
@@ -62,6 +65,7 @@ export function explainLines(
   ];
 }
 
+/** The test of a change so large ("clear") that its first rounds decided it. */
 function clearLines(
   { estimate, state, pRegressed, pImproved }: Judgement,
   rule: JudgeRule,
@@ -76,7 +80,10 @@ function clearLines(
   ];
 }
 
-/** @param family the number of rows that are judged together */
+/**
+ * The tests at the row's latest look, which is an interim analysis after a fixed number of rounds.
+ * @param family the number of rows that are judged together
+ */
 function lookLines(
   row: TimingRow,
   judgement: Judgement,
@@ -91,8 +98,8 @@ function lookLines(
   if (judgedRounds === null) return [`${rounds.length} rounds, ${decidingLooks[0]} needed`];
   const estimate = trimmedEstimate(judgedRounds);
   const { mean, standardError: error, count } = estimate;
-  const isJudged = decidingLooks.includes(judgedRounds.length);
-  const [low, high] = isJudged ? intervalOf(estimate) : intervalOf(estimate, SETTLED_P / 2);
+  const isDecidingLook = decidingLooks.includes(judgedRounds.length);
+  const [low, high] = isDecidingLook ? intervalOf(estimate) : intervalOf(estimate, SETTLED_P / 2);
   const lines = [
     `look ${judgement.look} of ${rule.looks.length}: K = ${judgedRounds.length}, Delta = ${fourDigits(mean)}, the mean of ` +
       `the middle ${count}; SE = ${fourDigits(error)}, df = ${count - 1}`,
@@ -100,7 +107,7 @@ function lookLines(
       `detects a change of ${(100 * (detectable(judgement.estimate, floor) ?? NaN)).toFixed(2)} % with 80 % power`,
     `p regressed = P(T >= (Delta - ln(1 + floor)) / SE) = ${fourDigits(judgement.pRegressed!)}; ` +
       `p improved = ${fourDigits(judgement.pImproved!)}; p equivalent = ${fourDigits(judgement.pEquivalent!)}`,
-    isJudged
+    isDecidingLook
       ? `Benjamini-Hochberg over ${family} rows at ${Number(rateOfLooks(rule).toFixed(4))} / ${decidingLooks.length} looks`
       : `an early look can only declare a benchmark equivalent, at p <= ${SETTLED_P}`,
     `Hodges-Lehmann ${percent(judgement.hodgesLehmann ?? 0)}, ` +
@@ -138,6 +145,7 @@ function clockLines({ kind, rounds }: TimingRow): string[] {
 
 const OUTSIDE_WORDS = { first: "only in the first calls", after: "after the calls" } as const;
 
+/** The step counts of both sides, in total and per function. */
 function workLines({ work }: TimingRow): string[] {
   if (work === undefined) return [];
   const { calls, size, base, head, changedFileCount, changedFiles, functions } = work;

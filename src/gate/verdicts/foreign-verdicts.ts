@@ -9,8 +9,9 @@ export interface ForeignRow {
   readonly id: string;
   readonly base: ForeignBench | null;
   readonly head: ForeignBench | null;
-  /** ln(head / base) of the means, and its 95 % interval by Welch; null where a side is missing or has one sample. */
+  /** ln(head / base) of the means, and its 95 % interval by Welch; null if a side is missing. */
   readonly delta: number | null;
+  /** Also null if a side has only one sample. */
   readonly ci95: readonly [number, number] | null;
   readonly state: "advisory";
   /** Where the confidence interval lies relative to the floor, the smallest change that matters. */

@@ -1,6 +1,7 @@
 /**
- * Estimates the gate's false alarm and detection rates from simulated rounds. For comparison, a naive gate applies a
- * t-test to the first ten rounds of each benchmark.
+ * Estimates the gate's false alarm and detection rates in two ways:
+ * - `simulate` draws rounds from a noise model. For comparison, a naive gate applies a t-test to the first ten rounds.
+ * - `simulateRuns` resamples real rounds, which `recordRounds` measures.
  */
 import type { MeasuredRound } from "../../records/timing/record.js";
 import { normalQuantile } from "../../shared/statistics/distributions.js";
@@ -34,6 +35,7 @@ export interface Noise {
 export interface SimulationCell {
   readonly falseRed: number;
   readonly falseRedNaive: number;
+  /** The first row, which has the change, was called slower. */
   readonly found: number;
 }
 
@@ -79,6 +81,7 @@ function isRedNaively(rounds: readonly number[]): boolean {
   return p < 0.05 && estimate.mean > Math.log1p(FLOOR);
 }
 
+/** A standard normal sample. The lower bound avoids the infinite quantile of 0. */
 function normal(random: () => number): number {
   return normalQuantile(Math.max(random(), 2 ** -33));
 }
@@ -158,6 +161,7 @@ export function simulateRuns(
     const random = uniform(childSeed(seed, `drawn ${run}`));
     const pick = <T>(values: readonly T[]): T => values[Math.floor(random() * values.length)]!;
     const simulated = Array.from({ length: rows }, (_, row) => {
+      // `truth` is the true log ratio, which is 0 for identical code.
       const { rounds, truth } = pick(pools[kindOf(row)]);
       const sign = (): number => (truth === 0 && random() < 0.5 ? -1 : 1);
       const sample = (length: number) => Array.from({ length }, () => sign() * pick(rounds));

@@ -32,7 +32,7 @@ export function varianceSplit(rounds: readonly MeasuredRound[], calls: SideCalls
     rounds.map(({ quads }, index) => (MEDIAN_COST * quadVariances[index]!) / quads.length),
   );
   const between = Math.max(0, varianceOf(rounds.map(roundLogRatio)) - within);
-  // Kalibera and Jones 2013: compares the time of a round without its quads with the time of one more quad.
+  // Kalibera and Jones 2013: best quads = sqrt((start-up time / time of a quad) x (variance of a quad / between)).
   const quadMs = mean(rounds.flatMap(({ quads }) => quads.map((quad) => msOf(quad, calls))));
   const startMs = mean(rounds, ({ costMs }) => costMs) - quadMs * quadsMean;
   const best = Math.sqrt((startMs / quadMs) * ((MEDIAN_COST * mean(quadVariances)) / between));
@@ -63,7 +63,8 @@ export function variantTime(row: TimingRow, side: "A" | "B", seed: number): Vari
     const values = times[index]!;
     return median(values.map(() => values[Math.floor(random() * values.length)]!));
   };
-  // The original sample and the jackknife samples contain each round at most once. These are not resampled.
+  // `bcaInterval` also calls this with the original sample and with jackknife samples, which omit one round. Their
+  // quads must not be resampled. They are recognised by having no round twice.
   const statistic = (sample: readonly number[]): number => {
     const isOriginalOrJackknife =
       new Set(sample).size === sample.length && sample.length >= indexes.length - 1;

@@ -58,17 +58,19 @@ export function compileBuilds(file: string, builds: readonly Build[]): (Compiled
   const compiler = findCompiler(file);
   if (compiler === null)
     throw new Error(`${basename(file)} needs its compiler: ${installAssemblyScript()}`);
-  const texts = [...sourcesOf(file, new Set([join(compiler, "package.json")]))].map((path) =>
+  // The compiler's package.json is part of the cache key, because it contains the version.
+  const sourceTexts = [...sourcesOf(file, new Set([join(compiler, "package.json")]))].map((path) =>
     readFileSync(path, "utf8"),
   );
   const jobs = builds.map(({ ascFlags = [], addedSource = "" }): Job => {
     // With -O3, --debug adds the names of functions and changes no code.
     const flags = [...FLAGS, "--debug", ...ascFlags];
-    const key = JSON.stringify([basename(file), flags, texts, addedSource]);
+    const key = JSON.stringify([basename(file), flags, sourceTexts, addedSource]);
     const hash = sha256(key, 32);
     return { flags, addedSource, folder: cacheFolder("wasm", hash) };
   });
   const missing = jobs.filter(({ folder }) => !existsSync(folder));
+  // `compile` fills each job's cache folder, or sets its `failure`.
   if (missing.length > 0) inspection.unnoted(() => compile(compiler, file, missing));
   inspection.sourceFolder = dirname(file);
   return jobs.map(({ folder, failure }) => {
@@ -97,11 +99,11 @@ function sourcesOf(file: string, found: Set<string>): Set<string> {
   )) {
     const stem = resolve(dirname(file), path.replace(/\.[jt]s$/, ""));
     const sourceFile = [`${stem}.ts`, join(stem, "index.ts")].find((each) => existsSync(each));
-    const installed = path.startsWith(".")
+    const packageFolder = path.startsWith(".")
       ? null
       : folderOf(/^(@[^/]+\/)?[^/]+/.exec(path)![0], file);
     if (sourceFile !== undefined) sourcesOf(sourceFile, found);
-    else if (installed !== null) found.add(join(installed, "package.json"));
+    else if (packageFolder !== null) found.add(join(packageFolder, "package.json"));
   }
   return found;
 }
@@ -173,6 +175,7 @@ function moveIntoCache(workFolder: string, folder: string): void {
   try {
     renameSync(workFolder, folder);
   } catch (error) {
+    // If the folder exists, another process has cached the same build first.
     if (!existsSync(folder)) throw error;
   }
 }

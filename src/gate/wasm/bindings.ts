@@ -28,7 +28,10 @@ interface Built {
   readonly types: string;
 }
 
-/** @returns no hook for a function that takes only numbers */
+/**
+ * Instantiates the module through its bindings. To insert the hook, it briefly patches `WebAssembly.instantiate`.
+ * @returns the exports of the bindings, and the hook, which is null for a function that takes only numbers
+ */
 export async function hookedBindings(
   { bindings, module, types }: Built,
   name: string,
@@ -66,6 +69,7 @@ export async function hookedBindings(
 export function withBindings(work: Work, hook: Hook): Glue {
   const { raw, exports, parameters } = hook;
   const referenceIndexes = [...parameters.keys()].filter((at) => isReference(parameters[at]!));
+  // The arguments that a checked call has changed. Timed calls copy back only these.
   const changedIndexes: number[] = [];
   let cachedReaders: readonly Reader[] | undefined;
   const readers = (): readonly Reader[] =>
@@ -89,19 +93,20 @@ export function withBindings(work: Work, hook: Hook): Glue {
       for (const [index, at] of given.entries()) {
         if (isDeepStrictEqual(before[index], read(at))) continue;
         if (!changedIndexes.includes(at)) changedIndexes.push(at);
+        // Copy the change back into the caller's argument.
         read(at, args[at]);
       }
       return result;
     };
   const makeCopyBackCall = (): Work => {
     const all = readers();
-    let current: readonly unknown[] = [];
+    let currentArgs: readonly unknown[] = [];
     const instead: Work = (...passed) => {
       const result = raw(...passed);
-      for (const at of changedIndexes) all[at]!(passed[at], current[at]);
+      for (const at of changedIndexes) all[at]!(passed[at], currentArgs[at]);
       return result;
     };
-    return (...args) => callIntercepted(instead, (current = args));
+    return (...args) => callIntercepted(instead, (currentArgs = args));
   };
   return {
     checked: (...args) => callIntercepted(detectChanges(args), args),
@@ -115,12 +120,13 @@ export function withBindings(work: Work, hook: Hook): Glue {
         };
         let placed: unknown[] = [];
         forEachReference("__unpin", old);
-        // Pin after the call, since the bindings pin arguments during it and pinning twice is an error. The dummy result
-        // `false` converts to a number, a bigint or null, so it suits any return type.
+        // Let the bindings copy the arguments in, but only capture their addresses instead of running the function.
+        // The dummy result `false` converts to a number, a bigint or null, so it suits any return type.
         callIntercepted((...passed) => {
           placed = passed;
           return false;
         }, args);
+        // Pin only now, since the bindings pin arguments during the call and pinning twice is an error.
         forEachReference("__pin", placed);
         return placed;
       },

@@ -61,6 +61,7 @@ export function crossing(
   const bytes = (wasm.c0 - ts.c0) / (ts.c1 - wasm.c1);
   // Parallel lines, or lines that cross below zero bytes: one is faster throughout.
   if (!(bytes > 0) || !Number.isFinite(bytes)) {
+    // Any size will do for the comparison. This uses 1 byte.
     const isFaster = wasm.c0 + wasm.c1 < ts.c0 + ts.c1;
     return { wasmFaster: isFaster ? "always" : "never", bytes: null };
   }
@@ -78,6 +79,7 @@ function surelyFasterFrom(points: readonly Point[]): number | null {
   return from;
 }
 
+/** Fits time = a x bytes^b to the large sizes, and returns each side's exponent b. */
 function exponentsOf(points: readonly Point[]): Boundary["exponents"] {
   const large = points.filter(({ bytes }) => bytes >= GROWTH_BYTES_MIN);
   if (large.length < GROWTH_SIZES_MIN) return null;

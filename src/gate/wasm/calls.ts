@@ -17,7 +17,7 @@ import type { Loaded } from "./open-side.js";
 const INPUTS = 64;
 /** Slow functions are compared for fewer inputs. */
 const COMPARED = { least: 4, msMax: 10_000 };
-/** Large inputs use a shorter cycle, so that main memory access does not dominate the time. */
+/** Timed calls cycle through the inputs. Large inputs get a shorter cycle, so that cache misses do not dominate. */
 const CYCLE = { least: 2, bytesMax: 2 ** 22 };
 /** The time for the calls that show whether a function writes to its arguments. */
 const PROBE_MS_MAX = 100;
@@ -81,7 +81,11 @@ function callError(subject: Subject, inputNumber: number, error: unknown): Error
   });
 }
 
-/** Calls the function with a new input. `changed` has the arguments that it wrote to, and null for the others. */
+/**
+ * Calls the function with a new input.
+ * @returns the `result`, the `args` after the call and an untouched copy (`before`). `changed` has the arguments that
+ * the function wrote to, and null for the others. `changes` is true if there are any.
+ */
 async function callWith(subject: Subject, inputNumber: number) {
   const { inputs, size, side } = subject;
   const [args, before] = argumentsTwice(inputs, size, inputNumber);
@@ -127,13 +131,12 @@ export async function prepareCalls(subject: Subject): Promise<PreparedCalls> {
   const begin = performance.now();
   while (cycle.length < CYCLE.least || (cycle.length < INPUTS && bytes < CYCLE.bytesMax)) {
     const inputNumber = cycle.length + 1;
-    // These calls show whether the function writes to its arguments. A slow function gets only
-    // the first call. Calls also change the module's heap, so counts are repeatable only after a
-    // fixed number of them.
-    const hasTime = inspection.isOn
+    // Call the function while there is time, and at least once, to see whether it writes to its arguments. Under
+    // inspection the number of calls is fixed instead: they change the module's heap, and step counts must repeat.
+    const mayProbe = inspection.isOn
       ? inputNumber <= CYCLE.least
       : performance.now() - begin < PROBE_MS_MAX;
-    const called = hasTime || inputNumber === 1 ? await callWith(subject, inputNumber) : null;
+    const called = mayProbe || inputNumber === 1 ? await callWith(subject, inputNumber) : null;
     changes ||= called?.changes ?? false;
     cycle.push(called?.before ?? argumentsOf(inputs, size, inputNumber));
     for (const arg of cycle.at(-1)!) bytes += bytesOf(arg);
@@ -193,13 +196,14 @@ function callsOf({ inputs, backend, side }: Subject, cycle: readonly unknown[][]
   if (backend === "ts" || inputs.resident !== true) {
     return { work: side.timed(cycle[0]!), calls: cycle, restore: makeArgumentCopier() };
   }
+  // Resident inputs are copied into the module's memory once, and the calls take their addresses.
   const resident = residentOf(side, cycle[0]!);
   const calls = cycle.map((args) => resident.place(args));
-  const sources = new Map<readonly unknown[], unknown[]>(
+  const originalArgs = new Map<readonly unknown[], unknown[]>(
     calls.map((placed, at) => [placed, cycle[at]!]),
   );
   const restore: Calls["restore"] = (placed) =>
-    Object.assign(placed, resident.place(sources.get(placed)!, placed));
+    Object.assign(placed, resident.place(originalArgs.get(placed)!, placed));
   return { work: resident.call, calls, restore };
 }
 

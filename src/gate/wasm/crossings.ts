@@ -3,10 +3,12 @@
  * are wrapped to count and time their calls, so this process's absolute timings include that overhead.
  */
 
+/** An instrumented instance. */
 export interface Watched {
-  /** Null if the module was compiled before instrumentation began. */
+  /** The module's binary. Null if the module was compiled before instrumentation began. */
   readonly bytes: Uint8Array | null;
   readonly memory: WebAssembly.Memory | undefined;
+  /** The size of its memory after instantiation. */
   readonly startBytes: number;
   /** Calls of its exports. */
   calls: number;
@@ -19,6 +21,7 @@ export const crossings = {
   /** The calls other than those to an allocator, and their total time. */
   timedCalls: 0,
   insideMs: 0,
+  /** Above 0 while an export is running. */
   depth: 0,
 };
 
@@ -57,6 +60,7 @@ export function wrapExport(
   return Object.defineProperty(wrapped, "length", { value: call.length });
 }
 
+/** Replaces the global WebAssembly functions that compile and instantiate, to instrument every new instance. */
 export function watchCrossings(): void {
   const { Module, Instance } = WebAssembly;
   const sources = new WeakMap<object, Uint8Array>();

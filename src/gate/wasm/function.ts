@@ -39,14 +39,19 @@ export interface MeasuredFunction {
 
 type Plan = FunctionPlan & WhyPlan;
 
-/** @throws InputError for a file that cannot be loaded, TrialFailure for a trap or different results */
+/**
+ * Runs these stages in order, each only if the plan needs it: load the declaration, compare results, survey the time
+ * breakdown and memory with instrumented exports, time each size, time the "plain" line-by-line port, measure start-up,
+ * and run the experiments of `--why`. After an abort, it returns what was measured so far.
+ * @throws InputError for a file that cannot be loaded, TrialFailure for a trap or different results
+ */
 export async function measureFunction(
   file: SuiteFile,
-  given: FunctionPlan,
+  functionPlan: FunctionPlan,
 ): Promise<MeasuredFunction> {
-  const { parts, rounds, samples, signal, asksWhy } = given;
-  given.onStep("loading and compiling", 0, 1);
-  const { declaration } = await ask(file, "declaration", given).catch((error: Error) => {
+  const { parts, rounds, samples, signal, asksWhy } = functionPlan;
+  functionPlan.onStep("loading and compiling", 0, 1);
+  const { declaration } = await ask(file, "declaration", functionPlan).catch((error: Error) => {
     throw new InputError(`${file.suite} cannot be loaded: ${error.message}`);
   });
   const { sizes, amounts, hasPlain, ...declared } = declaration!;
@@ -60,10 +65,10 @@ export async function measureFunction(
     timingSteps +
     Number(isSurveyed) +
     startSamples +
-    (asksWhy ? whySteps(given) : 0);
+    (asksWhy ? whySteps(functionPlan) : 0);
   let done = 1;
-  const onStep = (step: string): void => given.onStep(step, done++, Math.max(steps, done));
-  const plan = { ...given, onStep };
+  const onStep = (step: string): void => functionPlan.onStep(step, done++, Math.max(steps, done));
+  const plan = { ...functionPlan, onStep };
   const unlessStopped = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
     let found: T | undefined;
     if (!signal.aborted) await untilStopped(signal, async () => void (found = await work()));
@@ -74,20 +79,20 @@ export async function measureFunction(
     await unlessStopped(async () => comparedInputCounts.push(await compareSize(file, size, plan)));
   }
   if (isSurveyed) onStep("time breakdown, memory and module size");
-  const crossed = isSurveyed
+  const breakdown = isSurveyed
     ? await unlessStopped(async () => (await ask(file, "shares", plan)).crossed)
     : undefined;
   const { boundary, rows } = isTimed
-    ? await timeSizes(file, declaration!, crossed, plan)
+    ? await timeSizes(file, declaration!, breakdown, plan)
     : { boundary: null, rows: [] };
   const plain =
     isTimed && hasPlain ? await unlessStopped(() => timePlain(file, sizes, plan)) : undefined;
   const started = await measureStarts(file, startSamples, plan);
-  const why = asksWhy && (await unlessStopped(() => explainRatio(file, sizes, crossed, plan)));
+  const why = asksWhy && (await unlessStopped(() => explainRatio(file, sizes, breakdown, plan)));
   return {
     boundary,
     rows,
-    module: crossed?.module ? Buffer.from(crossed.module, "base64") : null,
+    module: breakdown?.module ? Buffer.from(breakdown.module, "base64") : null,
     function: {
       ...declared,
       folder: basename(dirname(join(file.root, file.suite))),
@@ -97,15 +102,15 @@ export async function measureFunction(
       sizes: comparedInputCounts.map((inputs, at) => {
         const bytes = rows[at]?.evidence?.allocated;
         const allocated = bytes ? { wasm: bytes.base, ts: bytes.head } : null;
-        const shares = crossed?.shares[at] ?? null;
+        const shares = breakdown?.shares[at] ?? null;
         return { size: sizes[at]!, inputs, shares, allocated, ...amounts[at] };
       }),
       starts: started,
       firstCallSize: sizes.at(-1)!,
-      memory: crossed?.memory ?? null,
+      memory: breakdown?.memory ?? null,
       ...(plain?.ratio && { plain: plain.ratio }),
       ...(why && { why }),
-      notes: [...notesOf(crossed), ...(plain?.notes ?? [])],
+      notes: [...notesOf(breakdown), ...(plain?.notes ?? [])],
     },
   };
 }
@@ -118,25 +123,25 @@ const NO_CALL =
 const COPIED_BACK =
   "the function changes an argument, and AssemblyScript's bindings do not copy it back. hearsay copies it back and includes that in the time, because your program must do the same.";
 
-function growthText(crossed: SurveyReply["crossed"]): string | null {
-  const bytes = crossed?.memory?.growthBytes;
+function growthText(breakdown: SurveyReply["crossed"]): string | null {
+  const bytes = breakdown?.memory?.growthBytes;
   if (!bytes) return null;
   const each = formatBytes(Math.ceil(Number(bytes.toPrecision(1))));
   return `the module's memory grows by up to ${each} with each call at the largest size, so a long run will fail. Free what a call allocates, for example by exporting afterCall.`;
 }
 
-function notesOf(crossed: SurveyReply["crossed"]): string[] {
+function notesOf(breakdown: SurveyReply["crossed"]): string[] {
   return [
-    crossed?.shares.every((shares) => shares === null) && NO_CALL,
-    crossed?.addsCopyBack && COPIED_BACK,
-    growthText(crossed),
+    breakdown?.shares.every((shares) => shares === null) && NO_CALL,
+    breakdown?.addsCopyBack && COPIED_BACK,
+    growthText(breakdown),
   ].filter((note) => typeof note === "string");
 }
 
 function timeSizes(
   file: SuiteFile,
   { name, sizes }: NonNullable<SurveyReply["declaration"]>,
-  crossed: SurveyReply["crossed"],
+  breakdown: SurveyReply["crossed"],
   plan: Plan,
 ): ReturnType<typeof measureSizes> {
   const id = name
@@ -145,7 +150,7 @@ function timeSizes(
     .slice(0, 40);
   return measureSizes(file, { id, title: name }, sizes, plan).catch((error: Error) => {
     // A module whose memory is full traps without naming the cause.
-    const growth = growthText(crossed);
+    const growth = growthText(breakdown);
     throw growth === null ? error : new TrialFailure(`${error.message}; ${growth}`);
   });
 }
@@ -164,15 +169,15 @@ async function timePlain(
 async function explainRatio(
   file: SuiteFile,
   sizes: readonly number[],
-  crossed: SurveyReply["crossed"],
+  breakdown: SurveyReply["crossed"],
   plan: Plan,
 ): Promise<Why> {
   plan.onStep("compiling variants");
   const { variants } = await ask(file, "variants", plan);
-  return findWhy(file, sizes, variants!, crossed?.shares.at(-1)?.calling, plan);
+  return findWhy(file, sizes, variants!, breakdown?.shares.at(-1)?.calling, plan);
 }
 
-/** Surveys the function in a new process. */
+/** Asks a new child process one question about the function. survey.ts answers it. */
 export async function ask(
   source: SuiteFile,
   of: SurveyRequest["of"],

@@ -13,6 +13,7 @@ const LIMIT = { ms: 3000, bytes: 2 ** 30 };
 const LEAK = { doublings: 3, growing: 2, share: 0.5 };
 
 /**
+ * Doubles the total number of calls again and again, and reads the size of the memory after each doubling.
  * @param call makes the given number of calls
  * @returns the bytes leaked per call (overestimated by up to 2x), 0 if growth stops, or null if there were too few calls
  * to tell

@@ -11,15 +11,19 @@ import { heapType, NUMBERS, sizeOf, type HeapType } from "./heap-types.js";
 export type Reader = (address: unknown, into?: unknown) => unknown;
 
 /**
- * Expressions for the fields of the object at `at` (AssemblyScript book, "Runtime: memory layout"). A static array has
- * only a size.
+ * Source code that reads the fields of the object at address `at` (AssemblyScript book, "Runtime: memory layout").
+ * `word` reads a u32. Every object has OBJECT_BYTES. Only arrays and typed arrays point to separate data.
  */
 const OBJECT_BYTES = "word(at - 4)";
 const DATA_AT = "word(at + 4)";
 const DATA_BYTES = "word(at + 8)";
 const LENGTH = "word(at + 12)";
 
-/** @param types the text of the declarations */
+/**
+ * Generates one reader for each parameter.
+ * @param types the text of the bindings' .d.ts file
+ * @param parameters the type of each parameter
+ */
 export function readersOf(
   types: string,
   parameters: readonly string[],
@@ -27,7 +31,8 @@ export function readersOf(
 ): Reader[] {
   const names = new Map<string, string>();
   const functions: string[] = [];
-  const readerOf = (nullable: string): string => {
+  /** Returns the name of the function that reads this type, and adds its source to `functions` on first use. */
+  const readerNameOf = (nullable: string): string => {
     const type = nullable.replace(/ \| null$/, "");
     if (!names.has(type)) {
       const name = `read${names.size}`;
@@ -39,13 +44,13 @@ export function readersOf(
   };
   const valueAt: ValueAt = (type, address, into) => {
     const [getter] = NUMBERS[type] ?? [];
-    if (getter === undefined) return `${readerOf(type)}(word(${address}), ${into})`;
+    if (getter === undefined) return `${readerNameOf(type)}(word(${address}), ${into})`;
     return `view.get${getter}(${address}, true)${type === "bool" ? " !== 0" : ""}`;
   };
   const readers = parameters.map(
     (type) => `(at, into) => {
       if (view.buffer !== memory.buffer) view = new DataView(memory.buffer);
-      return ${readerOf(type)}(at >>> 0, into);
+      return ${readerNameOf(type)}(at >>> 0, into);
     }`,
   );
   const text = `"use strict"; let view = new DataView(memory.buffer);

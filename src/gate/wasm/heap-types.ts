@@ -55,6 +55,7 @@ export function heapType(types: string, type: string): HeapType {
   if (type === "~lib/string/String") return { kind: "string" };
   if (type === "~lib/arraybuffer/ArrayBuffer") return { kind: "buffer" };
   const [, typed] = /^~lib\/typedarray\/(\w+)$/.exec(type) ?? [];
+  // AssemblyScript's Int64Array and Uint64Array are BigInt64Array and BigUint64Array in JavaScript.
   if (typed) return { kind: "typed", hostClass: typed.includes("nt64") ? `Big${typed}` : typed };
   const [, list, item] = /^~lib\/\w+\/(Array|StaticArray)<(.*)>$/.exec(type) ?? [];
   if (item !== undefined) return { kind: list === "Array" ? "array" : "static", item };

@@ -64,7 +64,10 @@ export async function readInputs(
   return { unit: "items", ...(given as Omit<WasmInputs, "unit">), file, importFile, sizes: sorted };
 }
 
-/** @param wanted the requested task's name. A variant of the WASM side is declared only on request. */
+/**
+ * Declares one benchmark per size, with the tasks "ts" and "wasm".
+ * @param wanted the requested task. If it names a variant of the WASM side, such as "wasm+unchecked", that is added.
+ */
 export function batchesOf(inputs: WasmInputs, wanted = ""): Batch[] {
   const variant = inputsOfVariant(inputs, wanted);
   return inputs.sizes.map((size) => ({
@@ -84,11 +87,13 @@ export function taskOf(inputs: WasmInputs, backend: TimedBackend, size: number):
   const compare: SuiteTask["compare"] = async (results, isMany) => {
     const subject = await load();
     results.describeCall = (call) => Promise.resolve(callText(subject, call + 1));
-    for (const count of comparedInputs(isMany)) results.add(await resultOf(subject, count));
+    for (const inputNumber of comparedInputs(isMany))
+      results.add(await resultOf(subject, inputNumber));
   };
   const start: SuiteTask["start"] = async () => {
     const subject = await load();
     return cycleThroughInputs(subject, await prepareCalls(subject));
   };
+  // `run` is a placeholder. `start` supplies the real one, after it has loaded the side.
   return { name: backend, run: () => undefined, options: {}, compare, start };
 }

@@ -40,15 +40,15 @@ export interface Loaded extends Glue {
 
 export async function openSide(
   inputs: WasmInputs,
-  variant: TimedBackend,
+  backend: TimedBackend,
   source: SideSource,
   files: SideFiles,
 ): Promise<Loaded> {
   const { afterCall } = inputs;
-  const { glue, exports } = await open(inputs, variant, source, files);
-  const hasAfter = variant === "wasm" && afterCall !== undefined;
+  const { glue, exports } = await open(inputs, backend, source, files);
+  const hasAfter = backend === "wasm" && afterCall !== undefined;
   const after = hasAfter ? functionOf(exports, afterCall, "the wasm side") : undefined;
-  const hasPlain = typeof exports[nameOf(inputs, variant) + PLAIN_ENDING] === "function";
+  const hasPlain = typeof exports[nameOf(inputs, backend) + PLAIN_ENDING] === "function";
   return { ...glue, after, hasPlain };
 }
 
@@ -59,17 +59,18 @@ interface Opened {
 
 async function open(
   inputs: WasmInputs,
-  variant: TimedBackend,
+  backend: TimedBackend,
   source: SideSource,
   files: SideFiles,
 ): Promise<Opened> {
-  if (source.kind === "given") return { glue: withoutGlue(inputs[variant] as Work), exports: {} };
-  const label = inputs[variant] as string;
-  const name = nameOf(inputs, variant);
+  if (source.kind === "given") return { glue: withoutGlue(inputs[backend] as Work), exports: {} };
+  const label = inputs[backend] as string;
+  const name = nameOf(inputs, backend);
   const pick = (exports: Exports): Work => functionOf(exports, name, label);
   const byAddress = (exports: Exports, work = pick(exports)): Opened => {
     return { exports, glue: withPointers(work, name, () => linearMemoryOf(exports)) };
   };
+  // A bare .wasm file has no glue, so hearsay copies the arguments in and passes their addresses.
   if (source.kind === "module") {
     return byAddress(await instantiate(files.read(source.module), label, inputs.imports));
   }
@@ -82,10 +83,11 @@ async function open(
       ? byAddress(exports)
       : { exports, glue: withBindings(pick(exports), hook) };
   }
+  // What remains is JavaScript: the function itself, or the glue that a compiler wrote.
   const exports = await initialiseGlue(
     (await files.import(source.file)) as Exports,
     name,
-    variant,
+    backend,
     files,
   );
   // Emscripten exports a C function with a leading underscore.
@@ -116,7 +118,7 @@ function functionOf(exports: Exports, name: string, file: string): Work {
 async function initialiseGlue(
   module: Exports,
   name: string,
-  variant: TimedBackend,
+  backend: TimedBackend,
   files: SideFiles,
 ): Promise<Exports> {
   const defaultExport = module["default"] as Exports | Work | undefined;
@@ -128,14 +130,14 @@ async function initialiseGlue(
     await withFileFetch(defaultExport as Work, files);
   }
   if (name in module) return module;
-  if (typeof defaultExport === "function" && !(name in defaultExport) && variant === "wasm") {
+  if (typeof defaultExport === "function" && !(name in defaultExport) && backend === "wasm") {
     // Emscripten with MODULARIZE, and packages that export a factory.
     return { ...module, ...((await withFileFetch(defaultExport, files)) as object) };
   }
   const members = Object(defaultExport) as Record<string, unknown>;
   // Emscripten without MODULARIZE adds its functions when the module has loaded.
   if (
-    variant === "wasm" &&
+    backend === "wasm" &&
     !(name in members) &&
     members["calledRun"] !== true &&
     defaultExport !== undefined
@@ -148,6 +150,7 @@ async function initialiseGlue(
   return name in members || `_${name}` in members ? members : { ...members, ...module };
 }
 
+/** The longest wait for Emscripten's `onRuntimeInitialized`. */
 const RUNTIME_MS_MAX = 3000;
 
 /** Older versions of wasm-pack have no initSync. */
@@ -155,7 +158,7 @@ function isWasmPackInit(defaultExport: Work): boolean {
   return /__wbindgen_wasm_module|__wbg_(load|finalize_init)/.test(String(defaultExport));
 }
 
-/** Glue for browsers fetches the module from beside itself. Node's fetch cannot read files. */
+/** Runs `start` with a `fetch` that also reads files, unlike Node's. Glue for browsers fetches its module by URL. */
 async function withFileFetch(start: Work, files: SideFiles): Promise<unknown> {
   const real = fetch;
   globalThis.fetch = (address, options) => {
@@ -202,6 +205,7 @@ async function instantiate(
   const { exports } = await WebAssembly.instantiate(module, imports).catch((error: Error) => {
     throw new Error(`${label} needs its glue code, or an imports export: ${error.message}`);
   });
+  // Run the module's static constructors, as its glue would.
   ((exports["_initialize"] ?? exports["__wasm_call_ctors"]) as Work | undefined)?.();
   return { memory, ...exports };
 }

@@ -17,6 +17,7 @@ const ALIGNMENT = 16;
 
 interface Generated {
   readonly call: Work;
+  /** While on, calls detect which arrays the function writes to. Those are copied back from then on. */
   watch(isOn: boolean): void;
 }
 
@@ -108,7 +109,12 @@ function generateGlue(
   return make(work, memoryOf(), new TextEncoder());
 }
 
-/** aN is an argument, pN its address, nN its length, vN a view of the memory, and wN means that the function writes to it. */
+/**
+ * The source of the glue. Its `call` reserves one block, copies the arguments in, calls `work`, and copies back the
+ * arrays that `work` writes to. For argument N, aN is its value, pN its address, nN its length, vN a view of the
+ * memory, and wN whether it is written to. A view of length 0 was detached, because the memory has grown.
+ * @param kinds the class name of each typed array, and `typeof` of each other argument
+ */
 function glueText(
   kinds: readonly string[],
   copiedIndexes: readonly number[],

@@ -19,11 +19,11 @@ const sides = new Map<string, Side>();
  * Compiles any AssemblyScript source at once, so that `load` does only what the user's program would do at start-up.
  * @throws Error, one line
  */
-export function findSide(inputs: WasmInputs, variant: TimedBackend): Side {
+export function findSide(inputs: WasmInputs, backend: TimedBackend): Side {
   const { file, name, ascFlags, afterCall, addedSource } = inputs;
-  const key = JSON.stringify([variant, file, name, ascFlags, afterCall, addedSource]);
+  const key = JSON.stringify([backend, file, name, ascFlags, afterCall, addedSource]);
   if (!sides.has(key)) {
-    const source = sourceOf(inputs, variant);
+    const source = sourceOf(inputs, backend);
     const { kind } = source;
     const files: SideFiles = {
       read: readFileSync,
@@ -31,7 +31,7 @@ export function findSide(inputs: WasmInputs, variant: TimedBackend): Side {
         kind === "AssemblyScript" ? (path) => import(pathToFileURL(path).href) : inputs.importFile,
     };
     let loading: Promise<Loaded> | undefined;
-    sides.set(key, { kind, load: () => (loading ??= openSide(inputs, variant, source, files)) });
+    sides.set(key, { kind, load: () => (loading ??= openSide(inputs, backend, source, files)) });
   }
   return sides.get(key)!;
 }
@@ -45,12 +45,12 @@ export function assemblyScriptOf({ wasm, file }: WasmInputs): string | null {
 }
 
 /** @throws Error for a missing file, or AssemblyScript that does not compile */
-export function sourceOf(inputs: WasmInputs, variant: TimedBackend): SideSource {
-  const given = inputs[variant];
+export function sourceOf(inputs: WasmInputs, backend: TimedBackend): SideSource {
+  const given = inputs[backend];
   if (typeof given === "function") return { kind: "given" };
   const file = fileOf(given, inputs.file);
   if (file.endsWith(".wasm")) return { kind: "module", module: file };
-  if (variant === "wasm" && assemblyScriptOf(inputs) !== null) {
+  if (backend === "wasm" && assemblyScriptOf(inputs) !== null) {
     return { kind: "AssemblyScript", ...compileAssemblyScript(file, inputs) };
   }
   const isPackage = !given.startsWith(".") && file !== resolve(dirname(inputs.file), given);

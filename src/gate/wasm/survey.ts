@@ -26,12 +26,20 @@ export async function survey(request: SurveyRequest, loader: SuiteLoader): Promi
   const { root, suite } = request.source;
   enterSide(root, loader.trees);
   const { urlOf } = await startLoader(suite, loader);
+  // Instrument WebAssembly before the user's file can instantiate a module.
   if (request.of === "shares") watchCrossings();
   const inputs = await readInputs(join(root, suite), (file) => import(urlOf(file)));
   if (request.of === "shares") return { crossed: await measureCrossings(inputs) };
   if (request.of === "variants") return { variants: await buildChanges(inputs) };
   if (request.of === "sources") return { sources: sourcesOf(inputs) };
   if (request.of !== "declaration") return { start: await startOf(inputs, request.of) };
+  return { declaration: await checkedDeclaration(inputs) };
+}
+
+/** Loads both sides and makes one input, so that a mistake in the file throws before anything is measured. */
+async function checkedDeclaration(
+  inputs: WasmInputs,
+): Promise<NonNullable<SurveyReply["declaration"]>> {
   await findSide(inputs, "ts").load();
   const side = findSide(inputs, "wasm");
   const glue = await side.load();
@@ -39,15 +47,13 @@ export async function survey(request: SurveyRequest, loader: SuiteLoader): Promi
   const [args] = argumentsTwice(inputs, sizes.at(-1)!, 1);
   if (resident === true) residentOf(glue, args);
   return {
-    declaration: {
-      name: nameOf(inputs, "ts"),
-      sizes,
-      unit: String(unit),
-      kind: side.kind,
-      amounts: sizes.map((size) => amountsOf({ items: items?.(size), bytes: bytes?.(size) })),
-      hasPlain: glue.hasPlain,
-      isResident: resident === true,
-    },
+    name: nameOf(inputs, "ts"),
+    sizes,
+    unit: String(unit),
+    kind: side.kind,
+    amounts: sizes.map((size) => amountsOf({ items: items?.(size), bytes: bytes?.(size) })),
+    hasPlain: glue.hasPlain,
+    isResident: resident === true,
   };
 }
 
@@ -59,9 +65,9 @@ function sourcesOf(inputs: WasmInputs): FunctionSources {
 
 async function startOf(
   inputs: WasmInputs,
-  variant: TimedBackend,
+  backend: TimedBackend,
 ): Promise<NonNullable<SurveyReply["start"]>> {
-  const side = findSide(inputs, variant);
+  const side = findSide(inputs, backend);
   const args = argumentsOf(inputs, inputs.sizes.at(-1)!, 1);
   // Preload Response, which browser glue uses. Node loads it lazily and slowly, unlike a browser.
   void new Response();
@@ -82,10 +88,12 @@ const EMPTY_MODULE =
 const BLOCK_LENGTH = { blockNs: 1e6, settledNs: 3e7 };
 const BLOCKS = 15;
 
-/** Nanoseconds and counts of one call. */
+/** Averages per call of the user's function. */
 interface Sample {
   readonly ns: number;
+  /** The time inside exports other than allocators. */
   readonly insideNs: number;
+  /** Calls of any export. `timedCalls` excludes allocators. */
   readonly calls: number;
   readonly timedCalls: number;
 }
@@ -108,6 +116,10 @@ async function makeSampler(task: SuiteTask): Promise<() => Promise<Sample>> {
   };
 }
 
+/**
+ * Measures the time breakdown at each size, and the memory of the largest module that was called. An empty export is
+ * timed alongside, bare and instrumented, to learn the cost of a call and of the instrumentation.
+ */
 async function measureCrossings(inputs: WasmInputs): Promise<NonNullable<SurveyReply["crossed"]>> {
   const { exports } = new RealInstance(new WebAssembly.Module(Buffer.from(EMPTY_MODULE, "hex")));
   const empty = exports["f"] as (...args: unknown[]) => unknown;
@@ -122,9 +134,9 @@ async function measureCrossings(inputs: WasmInputs): Promise<NonNullable<SurveyR
   // Check for a leak first, because memory that other calls have reserved would hide it.
   const memoryBytes = (): number =>
     sum(crossings.instances, ({ memory }) => memory?.buffer.byteLength ?? 0);
-  const largest = await prepareTask(taskOf(inputs, "wasm", inputs.sizes.at(-1)!));
-  const loop = largest.loop();
-  const growthBytes = await growthOf((calls) => loop(largest.run, calls), memoryBytes);
+  const largestSizeTask = await prepareTask(taskOf(inputs, "wasm", inputs.sizes.at(-1)!));
+  const loop = largestSizeTask.loop();
+  const growthBytes = await growthOf((calls) => loop(largestSizeTask.run, calls), memoryBytes);
   const used = new Set<(typeof crossings.instances)[number]>();
   for (const size of inputs.sizes) {
     const sampleCall = await makeSampler(taskOf(inputs, "wasm", size));

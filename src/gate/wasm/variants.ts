@@ -42,11 +42,13 @@ export function readVariants(program = process.execPath): WasmVariant[] {
 export function variantsOf(options: string): WasmVariant[] {
   const known = new Set([...options.matchAll(/^ {2}--([\w-]+)/gm)].map(([, name]) => name!));
   return TIER_SETTINGS.map(({ name, flags, note }) => {
-    const found = flags.find((all) =>
-      all.every((flag) => known.has(flag.replace(/^--(?:no-)?/, "")) || known.has(flag.slice(2))),
+    const found = flags.find((flagSet) =>
+      flagSet.every(
+        (flag) => known.has(flag.replace(/^--(?:no-)?/, "")) || known.has(flag.slice(2)),
+      ),
     );
     if (found !== undefined) return { name, flags: [...found], note, available: true };
-    const missing = flags.map((all) => all.join(" ")).join(" or ");
+    const missing = flags.map((flagSet) => flagSet.join(" ")).join(" or ");
     return { name, flags: [], note: `this V8 does not support ${missing}`, available: false };
   });
 }

@@ -49,7 +49,7 @@ function chromiumFlags({ host, hostname }: URL, profile: string): string[] {
 
 function firefoxFlags({ hostname, port }: URL, profile: string): string[] {
   const preferences = {
-    "network.proxy.type": 1,
+    "network.proxy.type": 1, // Manual proxy settings.
     "network.proxy.http": hostname,
     "network.proxy.http_port": Number(port),
     "network.proxy.ssl": hostname,
@@ -57,7 +57,7 @@ function firefoxFlags({ hostname, port }: URL, profile: string): string[] {
     "network.proxy.allow_bypass": false,
     "network.proxy.failover_direct": false,
     "network.dns.disabled": true,
-    "network.trr.mode": 5,
+    "network.trr.mode": 5, // No DNS over HTTPS.
     "network.captive-portal-service.enabled": false,
     "network.connectivity-service.enabled": false,
     // The rest removes start-up work that would compete with the measurement.

@@ -61,7 +61,10 @@ export function neededOfNode(failure: string): string | undefined {
   );
 }
 
-/** Calls the script's `start` with a `Bundled`. */
+/**
+ * The source of the bundle's entry point. It imports the JavaScript of both sides, embeds their WASM modules as hex,
+ * and passes all this to the measuring script's `start`, as a `Bundled` (script.ts).
+ */
 function entryText({ file, sizes, sides }: FunctionSources, kind: EngineKind): string {
   const sources = Object.values(sides);
   const scripts = sources.flatMap((source) => {
@@ -72,8 +75,11 @@ function entryText({ file, sizes, sides }: FunctionSources, kind: EngineKind): s
   const modules = sources.flatMap((source) =>
     "module" in source ? [[source.module, readFileSync(source.module, "hex")] as const] : [],
   );
-  const script = artifact("measure", isBrowser(kind) ? "engine-browser.js" : "engine-process.js");
-  return `import { start } from ${quoted(script)};
+  const measuringScript = artifact(
+    "measure",
+    isBrowser(kind) ? "engine-browser.js" : "engine-process.js",
+  );
+  return `import { start } from ${quoted(measuringScript)};
 import * as inputs from ${quoted(file)};
 ${scripts.map(({ specifier }, at) => `import * as script${at} from ${quoted(specifier)};`).join("\n")}
 const scripts = { ${scripts.map((each, at) => `${quoted(each.file)}: script${at}`).join()} };
@@ -102,6 +108,7 @@ const onlyTypeScript: Esbuild.Plugin = {
       return { path: pathToFileURL(path).href, external: true };
     });
     bundler.onLoad({ filter: TYPESCRIPT }, async ({ path }) => {
+      // The bundle lies in another folder, so `import.meta` must be replaced with the original file's location.
       const define = {
         "import.meta.url": quoted(pathToFileURL(path).href),
         "import.meta.dirname": quoted(dirname(path)),
@@ -124,6 +131,7 @@ const withoutNode: Esbuild.Plugin = {
   setup(bundler) {
     bundler.onResolve({ filter: /^[a-z]/ }, async (request) => {
       if (request.pluginData === INNER || !isBuiltin(request.path)) return undefined;
+      // Keep a substitute that the project provides, such as an installed polyfill.
       const isReplaced = (await resolveAsUsual(bundler, request)).errors.length === 0;
       return isReplaced
         ? undefined

@@ -5,7 +5,7 @@
 import { SourceMap, type SourceMapPayload } from "node:module";
 import { pathToFileURL } from "node:url";
 
-/** esbuild's own wrappers, such as `var init_a = __esm(`, have no declaration in the source. */
+/** Matches a top-level `var`, except esbuild's own wrappers such as `var init_a = __esm(`, which have no source. */
 const DECLARATION = /^var (?:[[{]|\S+ = (?!__))/;
 
 /**

@@ -89,9 +89,11 @@ export function findEngines(list: string, note: (line: string) => void): Engine[
   const named = list
     .split(",")
     .flatMap((item) => (item.trim() === "all" ? installed(note) : engineOf(item.trim())));
+  // Remove duplicates, such as a program that was given both by name and by path.
   const engines = [
     ...new Map(named.map((one) => [one.engine + realpathSync(one.program), one])).values(),
   ];
+  // Number the engines that would otherwise share a label.
   return engines.map((engine) => {
     const same = engines.filter(({ label }) => label === engine.label);
     return same.length === 1
@@ -134,6 +136,7 @@ function engineOf(name: string): Engine {
   return { engine, version, label: `${KINDS[engine].title} ${short}`.trim(), program };
 }
 
+/** The program's output for --version, or its file name if it cannot be asked. */
 function bannerOf(program: string): string {
   // On Windows these ignore --version, and would open a window with the user's profile.
   if (/(chrome|msedge)\.exe$/i.test(program)) return basename(program);

@@ -32,13 +32,14 @@ export async function measureInEngines(
 ): Promise<FunctionInEngines> {
   const { name, unit, sizes } = sources;
   const { rounds, seed, signal } = plan;
-  const all = plan.engines.map((engine): Runs => ({ engine, outcomes: [] }));
+  const runsByEngine = plan.engines.map((engine): Runs => ({ engine, outcomes: [] }));
   for (let round = 1; round <= rounds; round++) {
     const job = { seed: childSeed(seed, `engines ${round}`), comparesAll: round === 1 };
-    for (const runs of all) {
+    for (const runs of runsByEngine) {
       if (signal.aborted) break;
       const { engine, outcomes } = runs;
       plan.onStep(`${name} in ${engine.label}, round ${round} of ${rounds}`);
+      // An engine that has failed once gets no further rounds.
       if (outcomes.some(({ status }) => status !== "timed")) continue;
       runs.bundle ??= bundleFunction(sources, engine.engine);
       const outcome = await runs.bundle.then(
@@ -48,7 +49,7 @@ export async function measureInEngines(
       if (!signal.aborted) outcomes.push(outcome);
     }
   }
-  const rows = all
+  const rows = runsByEngine
     .filter(({ outcomes }) => outcomes.length > 0)
     .map((runs) => rowOf(runs, sizes, seed));
   return { name, unit, sizes: [...sizes], rows };
@@ -59,8 +60,10 @@ function rowOf(runs: Runs, sizes: readonly number[], seed: number): EngineRow {
   const empty = { engine, version, label, inputs: 0, points: [] };
   const failure = runs.outcomes.find((outcome) => outcome.status !== "timed");
   if (failure !== undefined) {
-    const needed = isBrowser(engine) && failure.status === "failed" && neededOfNode(failure.reason);
-    if (needed) return { ...empty, status: "skipped", reason: `it needs ${needed}` };
+    const missingNodeApi =
+      isBrowser(engine) && failure.status === "failed" && neededOfNode(failure.reason);
+    if (missingNodeApi)
+      return { ...empty, status: "skipped", reason: `it needs ${missingNodeApi}` };
     const reason = withOriginalPaths(failure.reason).split("\n")[0]!.slice(0, REASON_CHARS_MAX);
     return { ...empty, status: failure.status, reason };
   }

@@ -28,6 +28,7 @@ export async function runInEngine(
   job: Job,
   { cwd, signal, silenceMs = SILENCE_MS_MAX }: RunOptions,
 ): Promise<Outcome> {
+  // The first event settles the outcome: a result, a failure, a timeout or an interruption. Later ones are ignored.
   const { promise: outcome, resolve } = Promise.withResolvers<Outcome>();
   const fail = (reason: string): void => resolve({ status: "failed", reason });
   const watchdog = setTimeout(
@@ -45,7 +46,7 @@ export async function runInEngine(
   let server: BundleServer | undefined;
   signal.addEventListener("abort", interrupt);
   if (signal.aborted) interrupt();
-  // A second Ctrl-C exits at once.
+  // A second Ctrl-C exits at once, without running the `finally` block.
   process.on("exit", remove);
   try {
     if (isBrowser(engine)) server = await serveBundle(bundle, job, onMessage);
@@ -107,6 +108,7 @@ export function startEngine(
   );
   child.on("error", ({ message }) => onMessage({ status: "failed", reason: message }));
   child.on("exit", kill);
+  // Every end is reported as a failure. The caller ignores it if the result has already arrived.
   child.on("close", (code, signal) => {
     const cause = /^\w*error\b.*|\bfatal\b.*/im.exec(stderr)?.[0];
     const reason = `its process ended (${signal ?? `exit ${code}`})${cause ? `: ${cause}` : ""}`;

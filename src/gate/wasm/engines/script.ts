@@ -53,6 +53,7 @@ async function measure(bundled: Bundled, job: Job, host: EngineHost): Promise<Ou
   const { now } = host;
   const beat = heartbeat(host);
   const pairs = await loadPairs(bundled, host);
+  // The number of inputs that were compared, at the size with the fewest.
   let inputs = Infinity;
   for (const pair of pairs) {
     let compared = 0;
@@ -123,27 +124,30 @@ async function timerOf(
 ): Promise<TimeBlock> {
   const prepared = await prepareCalls(subject);
   const { changes, calls: originals, restore } = prepared;
+  // `restore` always returns the same copy for an original, so calling it again refreshes `copies` in place.
   const copies = changes ? originals.map(restore) : originals;
-  const turns = cycleThroughInputs(subject, { ...prepared, calls: copies, changes: false });
-  const task = await prepareTask({ name: subject.backend, ...turns });
+  const cycling = cycleThroughInputs(subject, { ...prepared, calls: copies, changes: false });
+  const task = await prepareTask({ name: subject.backend, ...cycling });
   const loop = task.loop();
-  let unused = changes ? 0 : Infinity;
+  // The calls that remain until the copies must be restored.
+  let freshInputs = changes ? 0 : Infinity;
   return async (calls) => {
     let ms = 0;
     for (let left = calls; left > 0;) {
-      if (unused === 0) {
+      if (freshInputs === 0) {
         originals.forEach(restore);
-        unused = originals.length;
+        freshInputs = originals.length;
       }
-      const batch = Math.min(left, unused);
+      const batch = Math.min(left, freshInputs);
       // Short batches use the plain clock, because in Node `now` makes a system call.
       const clock = batch < calls ? plainClock : now;
       const start = clock();
       const sum = loop(task.run, batch);
+      // The loop of an async function returns a promise.
       if (typeof sum !== "number") await sum;
       ms += clock() - start;
       left -= batch;
-      unused -= batch;
+      freshInputs -= batch;
     }
     await beat();
     return Math.max(1, ms * 1e6) / calls;

@@ -15,23 +15,27 @@ export async function buildChanges(
 ): Promise<NonNullable<SurveyReply["variants"]>> {
   const written = settingsOf(inputs);
   const side = await findSide(inputs, "wasm").load();
-  const copies = argumentsOf(inputs, inputs.sizes.at(-1)!, 1).some(needsCopy);
-  const canBeResident = copies && side.resident !== undefined && RESIDENT.apply(written) !== null;
+  const copiesArguments = argumentsOf(inputs, inputs.sizes.at(-1)!, 1).some(needsCopy);
+  // RESIDENT leaves the arguments in the module's memory. It needs no compilation, and helps only if they are copied.
+  const canBeResident =
+    copiesArguments && side.resident !== undefined && RESIDENT.apply(written) !== null;
   const resident: BuiltChange = { id: RESIDENT.id, status: "timed", failure: null };
   const compiled = written.source === null ? [] : compileChanges(written.source, written);
   return { written, built: [...compiled, ...(canBeResident ? [resident] : [])] };
 }
 
+/** @param written the settings as the user wrote them */
 function compileChanges(source: string, written: Settings): BuiltChange[] {
   const changed = CHANGES.flatMap((change) => {
     const settings = change === RESIDENT ? null : change.apply(written);
     return settings === null ? [] : [{ id: change.id, ...settings }];
   });
-  const bytes = readFileSync(compileAssemblyScript(source, written).module);
+  const originalModule = readFileSync(compileAssemblyScript(source, written).module);
   return compileBuilds(source, changed).map((built, at) => {
     const { id, afterCall } = changed[at]!;
     if (built instanceof Error) return { id, status: "failed", failure: built.message };
-    const isSame = afterCall === written.afterCall && readFileSync(built.module).equals(bytes);
+    const isSame =
+      afterCall === written.afterCall && readFileSync(built.module).equals(originalModule);
     return { id, status: isSame ? "same-code" : "timed", failure: null };
   });
 }

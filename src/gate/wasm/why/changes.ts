@@ -17,6 +17,7 @@ export interface Settings extends Pick<
   readonly hasReset: boolean;
 }
 
+/** A change to try. Its `price` tells the user what they must do or risk in return, and is null if there is nothing. */
 export interface Change extends Pick<TriedChange, "id" | "title" | "price"> {
   /** Changes of one group exclude each other. */
   readonly group: "checks" | "runtime" | "level" | "simd" | "data";
@@ -72,7 +73,8 @@ function runtimeChange(id: keyof typeof AFTER_CALL, price: string | null): Chang
       (flagValue(settings, "--runtime") ?? "incremental") === id && afterCall === AFTER_CALL[id];
     // Never replace a user-defined `afterCall` function.
     const isBuiltInAfterCall = Object.values<string | undefined>(AFTER_CALL).includes(afterCall);
-    return isSame || !isBuiltInAfterCall || (id === "stub" && resident)
+    const wouldFreeResidentData = id === "stub" && resident;
+    return isSame || !isBuiltInAfterCall || wouldFreeResidentData
       ? null
       : withRuntime(settings, id);
   };
@@ -99,9 +101,12 @@ function simdChange(isAllowed: boolean): Change {
     price: isAllowed ? "The engine must support SIMD." : null,
     apply(settings) {
       const disabled = flagValue(settings, "--disable")?.split(",") ?? [];
-      if (disabled.includes("simd") !== isAllowed) return null;
-      const rest = isAllowed ? disabled.filter((one) => one !== "simd") : [...disabled, "simd"];
-      const flags = rest.length === 0 ? [] : ["--disable", rest.join()];
+      const wasAllowed = !disabled.includes("simd");
+      if (wasAllowed === isAllowed) return null;
+      const nowDisabled = isAllowed
+        ? disabled.filter((one) => one !== "simd")
+        : [...disabled, "simd"];
+      const flags = nowDisabled.length === 0 ? [] : ["--disable", nowDisabled.join()];
       return { ...settings, ascFlags: [...flagsWithout(settings, "--disable"), ...flags] };
     },
   };
@@ -195,7 +200,7 @@ export function inputsOfVariant(inputs: WasmInputs, task: string): WasmInputs | 
   return changes.length === 0 ? null : { ...inputs, ...withChanges(settingsOf(inputs), changes) };
 }
 
-/** The lines that wasm-inputs.ts needs for these settings. */
+/** The export lines that turn the user's own settings in wasm-inputs.ts (`written`) into `changed`. */
 export function exportLines(written: Settings, changed: Settings): string[] {
   const textOf = (value: unknown): string =>
     Array.isArray(value)

@@ -29,6 +29,7 @@ import { timeParts } from "./time-parts.js";
 const GAIN_MIN = 1.05;
 /** A reset of the heap also frees global objects. So it must look this much faster than a safer change. */
 const RESET_LEAD = 1.15;
+/** The rounds in which each change is screened on its own. They give its `firstGain`. */
 const FIRST_ROUNDS = 2;
 /** With fewer rounds an interval is too wide to confirm most gains. */
 const ROUNDS_MIN = 4;
@@ -41,6 +42,7 @@ export interface WhyPlan extends RowsPlan {
 
 export function whySteps({ rounds }: Pick<RowsPlan, "rounds">): number {
   const { changes, steps, recommended } = USUAL;
+  // The 3 fixed progress steps: compiling the variants, and profiling each side.
   return 3 + changes * FIRST_ROUNDS + (steps + recommended) * Math.max(ROUNDS_MIN, rounds);
 }
 
@@ -63,7 +65,8 @@ interface Subject {
 }
 
 /**
- * Returns partial results if the signal aborts.
+ * Profiles both sides, screens each change alone, combines the promising ones step by step, and times the best
+ * combinations against TypeScript. Returns partial results if the signal aborts.
  * @param calling the measured share of time spent entering the module, at the largest size
  */
 export async function findWhy(
@@ -83,13 +86,13 @@ export async function findWhy(
     profiles[side] = found && timeParts(found, side, calling);
   }
   const tried: TriedChange[] = [];
-  for (const one of built) {
-    const change = changeOf(one);
+  for (const candidate of built) {
+    const change = changeOf(candidate);
     const { title, price } = change;
     const first =
-      one.status === "timed" ? await screenChange(subject, change) : { firstGain: null };
+      candidate.status === "timed" ? await screenChange(subject, change) : { firstGain: null };
     if (plan.signal.aborted) break;
-    tried.push({ ...one, title, price, ...first });
+    tried.push({ ...candidate, title, price, ...first });
   }
   const steps = await combineChanges(subject, tried);
   for (const step of recommendedSteps(steps)) {
@@ -160,9 +163,11 @@ async function combineChanges(subject: Subject, tried: readonly TriedChange[]): 
     const isGroupFree = kept.every(({ group }) => group !== change.group);
     if (!isGroupFree || !working.some(({ id }) => id === change.id)) return;
     // A reset would free resident data. The next best runtime takes its place.
-    const runtime = promising.find((one) => one.group === RESETTING.group && one !== RESETTING);
-    const others = kept.flatMap((one) =>
-      change === RESIDENT && one === RESETTING ? (runtime ?? []) : one,
+    const nextBestRuntime = promising.find(
+      (candidate) => candidate.group === RESETTING.group && candidate !== RESETTING,
+    );
+    const others = kept.flatMap((candidate) =>
+      change === RESIDENT && candidate === RESETTING ? (nextBestRuntime ?? []) : candidate,
     );
     const changes = [...others, change];
     const step = await confirmChanges(subject, changes, kept);
@@ -174,6 +179,7 @@ async function combineChanges(subject: Subject, tried: readonly TriedChange[]): 
   // When one cost is gone, a cost that was hidden by it may matter.
   if (kept.length > 0 && steps.every(({ id }) => id !== UNCHECKED.id)) await tryAdding(UNCHECKED);
   if (promising.includes(RESIDENT) || kept.length > 0) await tryAdding(RESIDENT);
+  // Without the cost of copying, bounds checks may matter after all.
   if (kept.includes(RESIDENT)) await tryAdding(UNCHECKED);
   return steps;
 }

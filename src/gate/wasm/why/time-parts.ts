@@ -1,4 +1,7 @@
-/** Classifies profile samples by kind of work. A function that matches no rule inherits its caller's kind. */
+/**
+ * Classifies profile samples by kind of work (a "part" of the time), such as computing or copying. A function that
+ * matches no rule inherits its caller's kind. Samples of hearsay's own timing code ("the harness") are left out.
+ */
 import { TIME_PARTS, type SideProfile, type TimePart } from "../../../records/wasm/record.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import type { VariantProfile } from "../../profile/side.js";
@@ -57,11 +60,11 @@ function withCallingLimited(samples: readonly Sample[], calling: number): Sample
   const isCalling = ({ part }: Sample): boolean => part === "calling";
   const hitsOf = (some: readonly Sample[]): number => sum(some, ({ hits }) => hits);
   const seen = hitsOf(samples.filter(isCalling));
-  const most = CALLING_MARGIN * calling * hitsOf(samples);
-  if (seen <= most) return [...samples];
+  const hitsMax = CALLING_MARGIN * calling * hitsOf(samples);
+  if (seen <= hitsMax) return [...samples];
   return [
-    ...samples.map((one) => (isCalling(one) ? { ...one, hits: (one.hits * most) / seen } : one)),
-    { name: UNNAMED, place: "", part: "computing", hits: seen - most },
+    ...samples.map((one) => (isCalling(one) ? { ...one, hits: (one.hits * hitsMax) / seen } : one)),
+    { name: UNNAMED, place: "", part: "computing", hits: seen - hitsMax },
   ];
 }
 
@@ -76,6 +79,7 @@ export function timeParts(
 ): SideProfile | null {
   const indexes = new Map(nodes.map(({ id }, at) => [id, at]));
   const seen: Sample[] = [];
+  // Walk the call tree breadth-first from its root, node 0. The loop appends to the list as it goes.
   const waiting: [at: number, outer: TimePart | null][] = [[0, null]];
   for (const [at, outer] of waiting) {
     const { callFrame, hitCount = 0, children = [] } = nodes[at]!;
