@@ -1,4 +1,7 @@
-/** Alertmanager's cluster; its steps are in steps.ts. */
+/**
+ * Alertmanager's cluster; its steps are in steps.ts. Every peer gets every alert. Peers take turns, in the order of
+ * their ids, to notify the receiver (such as a pager), and gossip a log of the notified alerts to avoid duplicates.
+ */
 import { defineProtocol } from "../define.js";
 import type { Measures, ParameterSpec } from "../protocol.js";
 import { meanDelay } from "../shared/detector.js";
@@ -85,6 +88,10 @@ const parameters = {
 
 /** The number of notifications of each alert. */
 const NOTIFICATIONS = numbered("notifications", ALERTS_MAX);
+/**
+ * `running`: peers that are up. `complete`: those whose log has every fired alert. `fired`: alerts so far. `ready`:
+ * alerts for which a notification is due by now.
+ */
 const counters = new Counters({
   names: ["complete", "running", "fired", "ready", ...NOTIFICATIONS],
   // These counts of alerts depend only on the time, so they are equal at all peers.
@@ -199,14 +206,17 @@ export default defineProtocol({
   model: {
     sizes: {
       transmits: retransmitLimit,
+      // The binary digits of a transmit count.
       digits: (settings) => 32 - Math.clz32(retransmitLimit(settings)),
     },
     types: { Alerts: `bits[${ALERTS_MAX}]` },
     node: {
       rows: {
+        // The notification log: alerts that this peer knows to be notified.
         log: "Alerts ahead",
         // Alerts for which this peer's turn has come.
         decided: "Alerts",
+        // The ticks of this peer's last (re)start, and of its last gossip interval.
         startedAt: "u32?",
         lastTurn: "u32?",
         // Alerts that this peer is notifying, and that the receiver has not accepted yet.

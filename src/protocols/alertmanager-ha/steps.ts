@@ -19,10 +19,10 @@ const WAIT_FACTOR = 1.5;
 const LONGEST_WAIT_MS = 60000.0;
 /** Time for memberlist to detect a failure with Alertmanager's timers: about two 1 s probes, then 4 s of suspicion. */
 const DETECTION_MS = 6000.0;
-/** Failures are detected for only this many peers, those with the lowest ids, so that a turn takes constant time. */
+/** Failures are detected for only this many peers, those with the lowest ids, so `onTurn` takes constant time. */
 const WATCHED_MAX = 64;
 
-/** One gossip interval. */
+/** Runs once per gossip interval. That is the engine's "turn"; elsewhere in this file a turn is a turn to notify. */
 export function onTurn(node: Node): void {
   const lastTurn = node.lastTurn;
   const isStarting = lastTurn == null || now - lastTurn >= MISSED_INTERVALS * period;
@@ -75,11 +75,12 @@ function notify(node: Node): void {
     const readyAt = ticksOf(1.0 * alert * settings.alertInterval) + ticksOf(settings.groupWait);
     const waitsFrom = Math.max(readyAt, settledAt(node));
     if (waitsFrom > now) continue;
-    // The peer's position in the member list is fixed when the wait begins.
+    // A peer's position is its id, minus the peers ahead of it that had departed when the wait began.
     if (!node.waiting.has(alert)) node.departedThen[alert] = node.departed;
     node.waiting.add(alert);
     const turnAt = waitsFrom + peerWaitTicks(node - node.departedThen[alert]);
     if (turnAt > now) continue;
+    // The peer checks its log only once, when its turn comes. It then keeps sending until the receiver accepts.
     if (!node.decided.has(alert) && !node.log.has(alert)) node.sending.add(alert);
     node.decided.add(alert);
     if (!node.sending.has(alert) || acceptedAt(turnAt) > now) continue;
@@ -143,12 +144,12 @@ function bytesOf(alerts: Alerts): u32 {
   return alerts.count() * settings.entryBytes;
 }
 
-/** Alerts that fired at least `age` ticks ago. The first fires at the start. */
+/** The number of alerts that fired at least `age` ticks ago. The first fires at the start. */
 function firedBefore(age: f64): u32 {
   if (now < age) return 0;
   return Math.floor(Math.min((now - age) / ticksOf(settings.alertInterval) + 1.0, settings.alerts));
 }
-/** The gossip interval is the period of the clock. */
+/** Converts milliseconds to ticks. The gossip interval is the period of the clock. */
 function ticksOf(ms: f64): f64 {
   return ms * ticksPerMs(c, settings.gossipInterval);
 }

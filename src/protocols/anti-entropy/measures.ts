@@ -5,8 +5,12 @@ import type { Measures, Series } from "../protocol.js";
 import { Counters } from "../shared/counters.js";
 import { f64s, lastOf, meanOf, mostOf, ratio } from "../shared/measure.js";
 
-/** Counter names. STATE describes the current step; SUMS accumulate from the start of the trial. */
+/**
+ * Counters of the current step. `covered`: nodes with all updates, once the stream is over. `inSync`: nodes that lack
+ * at most the last round's updates. `lacking`: missing updates of all nodes. `born`: updates created so far.
+ */
 const STATE = ["covered", "inSync", "lacking", "liveNodes", "elapsed", "born"] as const;
+/** Counters that accumulate from the start of the trial. */
 const SUMS = [
   "overwritten",
   "exchanges",
@@ -52,15 +56,17 @@ const counters = new Counters({
  */
 function overdueShare({ updatesBorn = [], learnRounds100, ...series }: Series): number {
   const { elapsedRounds = [], inSyncShare, missingPerNode } = series;
-  const due = lastOf(elapsedRounds) - mostOf(learnRounds100);
+  const dueRound = lastOf(elapsedRounds) - mostOf(learnRounds100);
   const born = lastOf(updatesBorn);
-  const dueStep = elapsedRounds.findLastIndex((round) => round <= due);
-  const recent = born - updatesBorn[Math.max(0, dueStep)]!;
-  return recent === 0
+  const dueStep = elapsedRounds.findLastIndex((round) => round <= dueRound);
+  const recentUpdates = born - updatesBorn[Math.max(0, dueStep)]!;
+  // A node lacks at most `born` updates, so dividing the overdue updates per node by `born` gives a lower bound.
+  return recentUpdates === 0
     ? 1 - lastOf(inSyncShare)
-    : Math.max(0, lastOf(missingPerNode) - recent) / born;
+    : Math.max(0, lastOf(missingPerNode) - recentUpdates) / born;
 }
 
+/** Declares a measure of the bytes of these kinds, per node and round. */
 const traffic = (kinds: readonly (typeof BYTES)[number][], text: Omit<MeasureText, "unit">) =>
   counters.overTrial(
     (series) =>

@@ -15,7 +15,7 @@ import { onOff, share, whole } from "../shared/parameters.js";
 import { modelField } from "../shared/fields.js";
 import { evenWork } from "../shared/work.js";
 
-/** BIP 324: length 3, header 1, type 1, tag 16. */
+/** The framing of each message, from BIP 324: length 3, header 1, type 1, tag 16. */
 const FRAME_BYTES = 21;
 
 const parameters = {
@@ -32,9 +32,12 @@ const parameters = {
   validationMs: whole("time to validate a block", [200, 0, 60_000], "ms"),
 };
 
+/** Blocks received by nodes and their summed delay; blocks validated by miners and their summed delay. */
 const TALLIES = ["deliveries", "delayMs", "minerChecks", "minerDelayMs"] as const;
+/** The body of a message about one block: its `Found` record, stored from word 4 on. */
 const withBlock = { found: "Found @4" };
 const model: Model<keyof typeof parameters> = {
+  // `Blocks`: a set of the last 32 blocks. `Found`: a mined block's serial number, chain height and tick of mining.
   types: { Blocks: "bits[32]", Found: { number: "u32", height: "u32", born: "u32" } },
   node: {
     // `height`: the highest validated block. `fastHeight`: the highest block pushed before validation.

@@ -4,6 +4,8 @@
  * - All other peers announce the header of a checked block, and the node asks one of them for the block.
  * - A compact block costs another round trip when its receiver lacks some transactions.
  * - Miners build on the highest block that they have checked, so a slow block can become stale (steps/mining.ts).
+ * `m.found` is the block that a message is about. `link.known` holds the blocks that the peer is known to have, and
+ * `link.wantsAtOnce` says that the peer asked for new blocks at once (high-bandwidth mode).
  */
 import { keepRunning } from "../../../assembly/internal";
 import {
@@ -21,31 +23,32 @@ const HEADER_BYTES: u32 = 82;
 const REQUEST_BYTES: u32 = 37;
 /** A block's hash and a count: the start of `getblocktxn` and `blocktxn`. */
 const HASH_AND_COUNT_BYTES: u32 = 33;
+/** Random stream that decides whether a node lacks some of a block's transactions. */
 const MISSING_STREAM: u32 = 0x80010000;
 
 // --- Receiving
 
 export function onHeaders(node: Node, m: Headers): void {
-  if (isNew(node, m.link, m.found) && !node.asked.has(slotOf(m.found))) ask(node, m.link, m.found);
+  if (noteAndCheckIfNew(node, m.link, m.found) && !node.asked.has(slotOf(m.found))) ask(node, m.link, m.found);
 }
 export function onCmpctblock(node: Node, m: Cmpctblock): void {
-  if (!isNew(node, m.link, m.found)) return;
+  if (!noteAndCheckIfNew(node, m.link, m.found)) return;
   if (lacksTransactions(node, m.found)) {
     node.asked.add(slotOf(m.found));
     node.send.getblocktxn(m.link, { found: m.found }, { bytes: HASH_AND_COUNT_BYTES + 2 * settings.missing });
   } else receiveBlock(node, m.link, m.found);
 }
 export function onBlocktxn(node: Node, m: Blocktxn): void {
-  if (isNew(node, m.link, m.found)) receiveBlock(node, m.link, m.found);
+  if (noteAndCheckIfNew(node, m.link, m.found)) receiveBlock(node, m.link, m.found);
 }
 export function onBlock(node: Node, m: Block): void {
-  if (isNew(node, m.link, m.found)) receiveBlock(node, m.link, m.found);
+  if (noteAndCheckIfNew(node, m.link, m.found)) receiveBlock(node, m.link, m.found);
 }
 /**
  * Notes that the peer knows a block.
  * @returns whether the node lacks it
  */
-function isNew(node: Node, link: Link, block: Found): bool {
+function noteAndCheckIfNew(node: Node, link: Link, block: Found): bool {
   link.known.add(slotOf(block));
   return !node.have.has(slotOf(block));
 }

@@ -48,6 +48,7 @@ const model: Model<keyof typeof parameters> = {
   node: { turns: "u32" },
   // The set to reconcile, and the expected difference as a share of the smaller set.
   link: { set: "Items", q: "u32" },
+  // The messages of BIP 330; `kinds` below says what each is. `elements` is the number of sketch elements.
   messages: {
     reqrecon: { ...withItems, q: "u32" },
     sketch: { ...withItems, elements: "u32:31", isExtension: "bool:1" },

@@ -3,7 +3,9 @@
  * - A few links get an id in an inv, as without Erlay (steps/fanout.ts). On the other links both ends collect ids in a set.
  * - In each round the end that dialled asks for a sketch of the other set. The sketch is as long as the expected difference.
  * - With the difference each end announces what the other lacks. A sketch that is too short is extended once.
- * Sketches are not decoded: one succeeds when the true difference fits its capacity.
+ * Sketches are not decoded: a message carries the set itself, and succeeds when the true difference fits its capacity.
+ * Sets hold transactions ("items") by slots, which are reused. Each message carries `retired`, the number of items
+ * whose slots had been freed when it was sent, so that the receiver can drop those freed since.
  */
 import { openItems, retireItems, retiredItems } from "../../../assembly/internal";
 import { fireCallersClock, firedLink, restartDialledClocks, takeQueue } from "../shared/steps/inv-clocks";
@@ -54,6 +56,7 @@ function splitFloodedFromSet(node: Node, link: Link, items: Items): void {
 function fillSet(node: Node, link: Link): void {
   if (!settings.setsAtOnce || !takeQueue(node, link, scratch.items)) return;
   splitFloodedFromSet(node, link, scratch.items);
+  // takeQueue marked the whole queue as known to the peer. Unmarking the ids to flood puts them back in the queue.
   link.known.deleteAll(scratch.items);
 }
 
@@ -61,13 +64,14 @@ function fillSet(node: Node, link: Link): void {
 
 /** Asks the next dialled peer that supports Erlay for a sketch. */
 export function onRound(node: Node): void {
+  // Rounds stop `settleMs` after the last transaction.
   if (now > ticks(settings.interval * (settings.items - 1.0) + settings.settleMs)) return;
   node.inTicks.round(roundTicks(node));
   if (!node.isUp) return;
   for (let tried = 0; tried < node.dialled.length; tried++) {
-    const place = node.turns % node.dialled.length;
-    node.turns = place + 1;
-    const link = node.dialled[place];
+    const dialledIndex = node.turns % node.dialled.length;
+    node.turns = dialledIndex + 1;
+    const link = node.dialled[dialledIndex];
     if (!reconciles(node, link)) continue;
     fillSet(node, link);
     countMessage(node);
@@ -110,6 +114,7 @@ export function onSketch(node: Node, m: Sketch): void {
   const ownSize = link.set.count();
   const theirSize = m.items.count();
   const difference = ownSize + theirSize - 2 * link.set.countCommon(m.items);
+  // An extension doubles the first sketch. Only a first, non-empty sketch that is too short is extended.
   const capacity = m.isExtension ? 2 * m.elements : m.elements;
   if (difference > capacity && capacity > 0 && !m.isExtension) {
     countMessage(node);
@@ -117,12 +122,14 @@ export function onSketch(node: Node, m: Sketch): void {
     return;
   }
   const isDecoded = capacity > 0 && difference <= capacity;
+  // Adapts q for the link's next round.
   if (isDecoded && ownSize > 0) link.q = Math.round(nextShare(ownSize, theirSize, difference) * Q_ONE);
   link.known.addAll(m.items);
   const toAnnounce = scratch.items;
   toAnnounce.copy(link.set);
   if (isDecoded) toAnnounce.deleteAll(m.items);
-  // Even after a failed reconciliation, the peer does not announce ids from the inv that it has just received.
+  // `m.items` becomes the ids that the peer is to announce: those that only it has. That holds even if decoding
+  // failed, because the peer does not announce ids from the inv that it has just received.
   m.items.deleteAll(link.set);
   link.set.clear();
   sendInv(node, link, toAnnounce);

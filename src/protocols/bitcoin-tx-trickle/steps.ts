@@ -39,14 +39,17 @@ export function start(): void {
   startTransactions();
 }
 export function beforeMessages(): void {
+  // Frees the slots of old transactions. A link has one set of them to clear: `known`.
   retireItems(c, 1);
 }
 export function onMessage(node: Node, m: Message): void {
+  // A transaction may arrive in a reused slot, which must not count as already released by the load limit.
   if (m.kind == Kind.tx || m.kind == Kind.checked) forgetReleased(node);
   if (m.kind != Kind.dialledClock && m.kind != Kind.callersClock) openItems(c, m);
   deliver(node, m);
 }
 export function eachTick(): void {
+  // The same holds for the transactions that are created in this tick, at their authors.
   const born = bornNow(c);
   for (let item = bornBefore(c); item < born; item++) {
     const author = birthNode(c, item) as Node;

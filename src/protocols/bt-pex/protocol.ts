@@ -13,7 +13,7 @@ const LOST_MAX = 50;
 const FIRST_MAX = 100;
 /** IPv4 and TCP. */
 const HEADER_BYTES = 40;
-const HOUR_PERIODS = 60;
+const PERIODS_PER_HOUR = 60;
 /**
  * Connected components (`parts`) are counted by electing one leader in each; see steps/exchange.ts. News of a leader
  * takes minutes to spread, so the measure is the minimum over this many final steps.
@@ -76,7 +76,10 @@ const parameters = {
 } as const;
 type Name = keyof typeof parameters;
 
-/** Counters of the current state. Those in SUMS accumulate over the trial. */
+/**
+ * Counters of the current state. `observers`: peers that are up. `members`: those in the swarm. `known`: addresses that
+ * they could dial. `looked`: sampled connections. `gone`: those whose other end is down.
+ */
 const NOW = [
   "observers",
   "members",
@@ -87,25 +90,34 @@ const NOW = [
   "looked",
   "gone",
 ] as const;
+/**
+ * Counters that accumulate over the trial. `came`: measured newcomers. `settled`: those that got enough connections.
+ * `named`: peers in the first list of a connection. `common`: those that the receiver was already connected to.
+ */
 const SUMS = ["came", "settled", "dials", "failed", "refused", "named", "common"] as const;
 
+/** A peer's state during one stay in the swarm. */
 const session = {
   isMember: "bool:1",
   // Whether the timer dialDue is running.
   isDialling: "bool:1",
   // The tick at which a measured newcomer joined; null once it has had enough connections.
   waitsSince: "u32?",
+  // The number of open connections, and of unanswered dials.
   connected: "u32",
   awaited: "u32",
   // The number of candidates that may be dialled now (`known`), and that are backing off (`resting`).
   known: "u32",
   resting: "u32",
+  // Dials that a newcomer may still make without waiting for the timer.
   boostsLeft: "u32",
   // The smallest election id in this connected component, and when that peer was last known to be up.
   leader: "u32",
   leaderAt: "u32",
+  // The ticks of the last PEX report, and of the last request to the tracker.
   reportedAt: "u32",
   announcedAt: "u32",
+  // The peers to report as dropped in the next PEX message.
   lostCount: "u32",
   lost: `Node[${LOST_MAX}]`,
   slots: "Slot[connections]",
@@ -114,6 +126,7 @@ const row = {
   ...session,
   candidates: "Node[candidates]",
   retries: "Retry[candidates]",
+  // An alias at offset 0, which covers all the session fields above as one record.
   session: "Session @0",
 };
 const model: Model<Name> = {
@@ -244,7 +257,7 @@ export default defineProtocol({
   parameters,
   clocks: ["event"],
   endless: true,
-  length: () => HOUR_PERIODS,
+  length: () => PERIODS_PER_HOUR,
   rests: () => true,
   choosesPeers: false,
   findsPeers: true,

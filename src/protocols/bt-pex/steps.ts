@@ -20,7 +20,7 @@ const SAMPLE_EVERY: u32 = 32;
 
 export function onTurn(node: Node): void {
   if (node.isMember) takeTurn(node);
-  // The peer was down at its join time, or has lost its state since.
+  // Not a member after its join time: the peer was down then, or has lost its state since.
   else if (now > firstJoinTick(node)) joinSwarm(node);
 }
 

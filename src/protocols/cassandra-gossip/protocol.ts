@@ -22,7 +22,7 @@ import { ALARM_IS_RAISED, PHI_IS_TRUE } from "../shared/laws.js";
 
 /** Fixed bytes per message: a SYN's header, cluster name and partitioner. Other messages need nearly as many. */
 const MESSAGE_BYTES = 60;
-/** A version is generation * GENERATION + heartbeats. */
+/** A version is generation * GENERATION + heartbeats. A node's generation starts at 1 and grows with each restart. */
 const GENERATION = 2 ** 18;
 const STEPS_PER_PERIOD = 10;
 const TALLIES = ["handled", "handledBySeeds", "synBytes", "ackBytes", "ack2Bytes"] as const;
@@ -39,7 +39,7 @@ const model: Model = {
     // considers down, and `noticedShare` is the share of the real failures that it has noticed.
     View: { live: "f64", unreachable: "f64", noticedShare: "f64", downSubjects: "u32" },
   },
-  // When a node last checked phi, and when it last noticed that it had been paused.
+  // When a node last checked phi (its suspicion level of each endpoint), and when it last noticed its own pause.
   node: { checked: "u16 scratch", stood: "u16 scratch" },
   shard: { reach: "u32[2] scratch", view: "View scratch" },
   tallies: arrivalTallies(TALLIES),
@@ -64,7 +64,8 @@ export function restartKnown(version: Values, known: Values): number | null {
   const newest = version.reduce((most, value) => Math.max(most, generation(value)), 0);
   const start = version.findIndex((value) => generation(value) === newest);
   const end = known.findIndex((value, step) => step >= start && generation(value) === newest);
-  return newest < 2 || end < 0 ? null : end - start;
+  const hasRestarted = newest >= 2;
+  return hasRestarted && end >= 0 ? end - start : null;
 }
 
 /** Steps from the last return of node 0 until nobody believes it to be down any more. */
@@ -77,7 +78,8 @@ export function restartUp({ firstIsDown = [], firstBelievers = [] }: Series): nu
   return end < 0 ? null : end - start;
 }
 
-// Names that start with "first" describe node 0, whose heartbeats are used to measure how fast news spreads.
+// Names that start with "first" describe node 0, whose heartbeats are used to measure how fast news spreads: its own
+// version, its oldest version at any other node, the number of nodes that believe it down, and whether it is down.
 const counters = new Counters({
   names: [...TALLIES, "firstVersion", "firstKnown", "firstBelievers", "firstDown"],
   maxima: ["firstVersion"],

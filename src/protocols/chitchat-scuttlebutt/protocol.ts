@@ -24,7 +24,12 @@ import { ALARM_IS_RAISED, PHI_IS_TRUE } from "../shared/laws.js";
 const WRITERS_MAX = 32;
 /** Largest payload of a UDP packet over IPv4. */
 const UDP_BYTES_MAX = 65_507;
+/**
+ * Counters of the current step, over pairs of a live node and a writer. `behind`: missing versions. `pairsBehind`:
+ * pairs that miss any. `mostBehind`: the largest gap. `zombieKeys`: deleted keys that nodes still hold.
+ */
 const CELLS = ["covered", "live", "behind", "pairsBehind", "mostBehind", "zombieKeys"] as const;
+/** Totals since the start: entries sent, duplicate entries, packets too small for all entries, and resets. */
 const TALLIES = ["entries", "wasted", "full", "resets"] as const;
 
 const parameters = {
@@ -92,7 +97,8 @@ const parameters = {
 
 type Name = keyof typeof parameters;
 
-function digestBytes({
+/** The size of a whole digest. The parameter `digestBytes` is the size of one node's entry in it. */
+function wholeDigestBytes({
   nodes,
   parameters: given,
 }: Pick<ProtocolSettings<Name>, "nodes" | "parameters">): number {
@@ -105,14 +111,16 @@ const model: Model<Name> = {
     subjects: ({ parameters: given }) => given.writers,
     firstInterval: ({ parameters: given }) => Math.floor(given.initialInterval * PERIOD_UNITS),
     longestInterval: ({ parameters: given }) => Math.floor(given.longestInterval * PERIOD_UNITS),
+    // Per writer. The 1 is the version that it writes at the start.
     totalWrites: ({ parameters: given }) =>
       Math.floor(given.writesPerRound * given.writeRounds) + 1,
-    digestBytes: (settings) => Math.min(digestBytes(settings), 2 ** 31),
+    digestBytes: (settings) => Math.min(wholeDigestBytes(settings), 2 ** 31),
+    // The entries that fit in an ACK, which has no digest.
     entriesAlone: ({ parameters: given }) => Math.floor(given.packetBytes / given.entryBytes),
     // The entries of a SYN-ACK share the datagram with the digest, as long as the digest itself fits.
     entriesBesideDigest(settings) {
       const given = settings.parameters;
-      const left = UDP_BYTES_MAX - digestBytes(settings);
+      const left = UDP_BYTES_MAX - wholeDigestBytes(settings);
       return Math.floor(Math.min(left > 0 ? left : Infinity, given.packetBytes) / given.entryBytes);
     },
     deleters: ({ parameters: given }) => (given.deleteEvery > 1 ? given.writers : 0),
@@ -232,7 +240,7 @@ export default defineProtocol({
   timesInMs: true,
   systems,
   outsideDomain({ nodes, parameters: given }) {
-    if (digestBytes({ nodes, parameters: given }) <= UDP_BYTES_MAX) return undefined;
+    if (wholeDigestBytes({ nodes, parameters: given }) <= UDP_BYTES_MAX) return undefined;
     const capacity = Math.floor(UDP_BYTES_MAX / given.digestBytes);
     return `a digest of ${nodes + given.deadNodes} nodes, including dead ones, overflows a datagram, which holds ${capacity} entries: real nodes cannot send it, but the model does`;
   },

@@ -4,6 +4,7 @@
  * - A node sends its digest (SYN). The peer answers with its own digest and the entries that the caller lacks (SYN-ACK),
  *   and gets those that it lacks itself (ACK).
  * - Packets have a limited size.
+ * Only the writers are tracked by the failure detector. `own` is a node's index among them, or null if it is no writer.
  *
  * steps/heartbeats.ts has the failure detector, and steps/tombstones.ts the deleted keys.
  */
@@ -37,23 +38,23 @@ export function onTurn(node: Node): void {
     if (isSeed(settings.seeds, peer)) hasMetSeed = true;
     sendSyn(node, peer);
   }
-  const dead = node.downs.count();
-  const live = nodes.length - 1 - dead;
-  if (dead > 0 && dead / (live + 1) > coin(c, DEAD_STREAM, node)) callDead(node, dead);
-  if (settings.seeds > 0 && (!hasMetSeed || live < settings.seeds)) callSeed(node, live);
+  const deadCount = node.downs.count();
+  const liveCount = nodes.length - 1 - deadCount;
+  if (deadCount > 0 && deadCount / (liveCount + 1) > coin(c, DEAD_STREAM, node)) callDead(node, deadCount);
+  if (settings.seeds > 0 && (!hasMetSeed || liveCount < settings.seeds)) callSeed(node, liveCount);
 }
 
-/** These calls reconnect two sides that believe each other to be dead. */
-function callDead(node: Node, dead: u32): void {
-  let index = pick(c, DEAD_STREAM | 1, node, dead);
+/** Calls a random writer that the node believes dead. This reconnects two sides that believe each other dead. */
+function callDead(node: Node, deadCount: u32): void {
+  let index = pick(c, DEAD_STREAM | 1, node, deadCount);
   for (const writer of node.downs) {
     if (index == 0) sendSyn(node, nodeOf(writer) as Node);
     index--;
   }
 }
 
-function callSeed(node: Node, live: u32): void {
-  if (live > 0 && coin(c, SEED_STREAM, node) > settings.seeds / (nodes.length - 1)) return;
+function callSeed(node: Node, liveCount: u32): void {
+  if (liveCount > 0 && coin(c, SEED_STREAM, node) > settings.seeds / (nodes.length - 1)) return;
   const seed = seedNode(settings.seeds, pick(c, SEED_STREAM | 1, node, settings.seeds)) as Node;
   if (seed != node) sendSyn(node, seed);
 }
@@ -105,6 +106,7 @@ function applyDelta(node: Node, m: Syn): void {
   let wasted = 0;
   // Branch-free, because version comparisons are unpredictable.
   for (let writer = 0; writer < versions.length; writer++) {
+    // The delta holds the writer's versions after `deltaStart`, up to `last`.
     const last = delta[writer].last;
     const deltaStart = last - delta[writer].count;
     const ownVersion = versions[writer];

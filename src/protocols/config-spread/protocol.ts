@@ -125,6 +125,8 @@ const measures: Measures = {
   summary(series) {
     const values = (name: string): readonly number[] => series[name] ?? [];
     const onBad = values("onBadNodes");
+    // The first and the last step in which any node runs the bad change; -1 if none ever does.
+    const firstBad = onBad.findIndex((count) => count > 0);
     const lastBad = onBad.findLastIndex((count) => count > 0);
     const most = (name: string): number => values(name).reduce((top, v) => Math.max(top, v), 0);
     const behind = values("versionsBehindMean").filter(Number.isFinite);
@@ -133,7 +135,7 @@ const measures: Measures = {
       versionsBehindMean: behind.reduce((sum, v) => sum + v, 0) / behind.length,
       onBadNodesMax: most("onBadNodes"),
       onBadNodeSteps: onBad.reduce((sum, count) => sum + count, 0),
-      onBadSteps: lastBad < 0 ? 0 : lastBad + 1 - onBad.findIndex((count) => count > 0),
+      onBadSteps: lastBad < 0 ? 0 : lastBad + 1 - firstBad,
       payloadsPerNode: values("payloadsPerNode").at(-1) ?? 0,
       wastedPerNode: values("wastedPerNode").at(-1) ?? 0,
     };
@@ -169,6 +171,7 @@ export default defineProtocol({
     sizes: {
       chunkBytes: ({ parameters: given }) => Math.ceil(given.payloadBytes / given.chunks),
     },
+    // Each change has one revision, or two if it is staged (steps/revisions.ts). A "version" is a change's number.
     // The newest known revision, a mask of its received chunks, the running revision, and its start tick plus 1.
     node: { rows: { newest: "u32", held: "u32", running: "u32", runningSince: "u32" } },
     tallies: { tallies: { chunks: "f64", wasted: "f64" } },

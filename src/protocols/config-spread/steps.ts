@@ -3,7 +3,8 @@
  * - Writers publish revisions. The last writer wins, and every node runs the newest revision that it has completely.
  * - Nodes either push the whole payload while it is new, or they compare their chunks and send the missing ones.
  * - A change may go to canaries first. Then it is promoted, or rolled back when it is bad (steps/revisions.ts).
- * A set of chunks is a word, with a bit for each chunk.
+ * A set of chunks is a word, with a bit for each chunk: `held` is what a node has of its newest revision, and
+ * `m.chunks` is what a message delivers. Revision 0 means none. `runningSince` is a tick plus 1.
  */
 import {
   type Node, type Push, Method, addTallies, cells, count, countRedundant, lowestBit, nodes, now, period, popcount, seeded,
@@ -58,13 +59,14 @@ export function onAnswer(node: Node, m: Push): void {
   m.reply.chunks({ revision: node.newest, held: node.held, chunks }, { bytes: countSentBytes(chunks) });
 }
 
+/** The chunks to send to the sender of `m`: those that it lacks and this node holds, as far as they fit. */
 function chunksFor(node: Node, m: Push): u32 {
   if (node.newest < m.revision) return 0;
   const lacking = node.newest > m.revision ? chunksLacking(m.revision, m.held, node.newest) : allChunks() & ~m.held;
   return pickChunks(node, node.held & lacking);
 }
 
-/** Chunks of a newer revision that a node lacks, when it holds `held` of `revision`. */
+/** Chunks of a newer revision that a node lacks, when it holds `held` of `revision`. A rollback needs none. */
 function chunksLacking(revision: u32, held: u32, newer: u32): u32 {
   if (isRollback(newer)) return 0;
   return changeOf(revision) == changeOf(newer) ? allChunks() & ~held : allChunks();
@@ -98,6 +100,7 @@ function take(node: Node, revision: u32, chunks: u32): bool {
     return false;
   }
   const isNewer = revision > node.newest;
+  // Chunks carry over to a newer revision of the same change.
   const held = isNewer ? allChunks() & ~chunksLacking(node.newest, node.held, revision) : node.held;
   count.wasted += popcount(chunks & held);
   node.newest = revision;

@@ -1,4 +1,4 @@
-/** Locating nodes by gossip; its steps are in steps.ts. */
+/** Locating nodes by gossip; its steps are in steps.ts. A "contact" is a node in another node's routing table. */
 import { defineProtocol } from "../define.js";
 import type { Measures } from "../protocol.js";
 import type { Model, SizeSettings } from "../model.js";
@@ -36,6 +36,10 @@ const parameters = {
 } as const;
 type Name = keyof typeof parameters;
 
+/**
+ * Totals since the start. `begun`: lookups of live nodes; `found`: those that succeeded. `absent`: lookups of departed
+ * nodes; `stale`: those that still found an entry for the target. `asked`: queries; `silent`: those to a departed node.
+ */
 const SUMS = [
   "begun",
   "found",
@@ -47,8 +51,8 @@ const SUMS = [
   "upkeepBytes",
 ] as const;
 /** The number of bins in the hop count histogram. The last bin also counts longer paths. */
-const HOPS = 16;
-const hopCells = Array.from({ length: HOPS }, (_, hop) => `hops${hop + 1}` as const);
+const HOP_BINS = 16;
+const hopCells = Array.from({ length: HOP_BINS }, (_, hop) => `hops${hop + 1}` as const);
 
 /** The index of "groups" among the choices of `method`. */
 const GROUPS = 1;
@@ -58,12 +62,14 @@ const groupCount = (nodes: number): number => Math.ceil(Math.sqrt(nodes));
 const rowCount = ({ nodes, parameters: given }: SizeSettings<Name>): number =>
   given.method === GROUPS ? groupCount(nodes) : 32 - Math.clz32(nodes);
 
+// A node's routing table: the members of its own group (method `groups` only), and its other contacts.
 // `heard` and the entries of `members` are the latest tick at which a node was up, plus 1.
-const row = { members: "u32[members]", contacts: "Contact[places]" };
+const routingTable = { members: "u32[members]", contacts: "Contact[places]" };
 const tallies = {
   ...f64s(SUMS),
-  hops: `f64[${HOPS}]`,
+  hops: `f64[${HOP_BINS}]`,
 };
+/** The state of a lookup, which travels in its messages. `wasGone`: the target was down when the lookup began. */
 const lookup = { target: "Node", asker: "Node", began: "u32:31", wasGone: "bool:1", hops: "u32" };
 const model: Model<Name> = {
   sizes: {
@@ -77,7 +83,7 @@ const model: Model<Name> = {
     Contact: { peer: "Node?", heard: "u32" },
     Entry: { peer: "Node", heard: "u32" },
   },
-  node: { rows: row },
+  node: { rows: routingTable },
   tallies: { tallies },
   messages: {
     swap: { size: "u32", entries: "Entry[entries]" },

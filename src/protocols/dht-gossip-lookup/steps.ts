@@ -27,7 +27,11 @@ export function onTurn(node: Node): void {
   swap(node);
 }
 
-/** @param wasGone the target was down when the lookup began */
+/**
+ * Forwards a lookup by one hop. If the next hop is down, no message is simulated: the node forgets that contact, and
+ * tries again after the timeout, unless the contact was the target itself.
+ * @param wasGone the target was down when the lookup began
+ */
 function route(node: Node, target: Node, asker: Node, began: u32, wasGone: bool, hops: u32): void {
   const next = hops < HOPS_MAX ? nextHop(node, target) : null;
   if (next == null) return;
@@ -58,6 +62,7 @@ export function onFound(node: Node, m: Found): void {
   noteValue(c, 0, msOf(now - m.began));
   count.found++;
   count.hopSum += m.hops;
+  // Bin 0 is for one hop. The last bin also takes longer paths.
   count.hops[Math.min(m.hops, count.hops.length) - 1]++;
 }
 
@@ -70,6 +75,7 @@ export function start(): void {
 export function afterTurns(): void {
   if (now >= ticks(settings.after)) beginLookups(now - ticks(settings.after));
 }
+/** Begins the lookups that are due in this tick, `since` ticks after the warm-up. `bornBy` counts those due so far. */
 function beginLookups(since: u32): void {
   const interval = exactTicks(settings.interval);
   const end = bornBy(since, interval, settings.lookups);

@@ -149,13 +149,18 @@ const measures = counters.measures({
 const candidatesOf = (nodes: number, { producers, elections }: Parameters<Name>): number =>
   Math.min(nodes, producers + elections);
 
+/** The index of "savanna" among the choices of `finality`. */
+const SAVANNA = 1;
+/** With Savanna, a node keeps the votes for this many recent blocks. */
+const VOTED_BLOCKS = 16;
+
 const model: Model<Name> = {
   sizes: {
     seats: ({ nodes, parameters: given }) => Math.min(nodes, given.producers),
     candidates: ({ nodes, parameters: given }) => candidatesOf(nodes, given),
     offsetMs: checkedOffset,
     spacing: spacingOf,
-    votedBlocks: ({ parameters: given }) => (given.finality === 1 ? 16 : 0),
+    votedBlocks: ({ parameters: given }) => (given.finality === SAVANNA ? VOTED_BLOCKS : 0),
     // Two producers that know different schedules may make blocks for the same slot.
     blocks: ({ parameters: given }) => 2 * given.slots + 2,
   },
@@ -174,10 +179,12 @@ const model: Model<Name> = {
       claim: "u32",
       // The highest height that is final as of this block.
       final: "u32",
-      // Elections voted for on chain, the number tallied and at which height, and the number in effect and since when.
+      // The elections whose vote is on the chain.
       voted: "Elections",
+      // How many of them have been tallied, and the height of the last tally.
       counted: "u32",
       countedAt: "u32",
+      // How many of them are in effect, and since which slot.
       active: "u32",
       activeSince: "u32",
     },
@@ -185,6 +192,7 @@ const model: Model<Name> = {
       // The highest height that the candidate has produced, and the parent of the block that it is building.
       made: "u32",
       buildsOn: "u32?",
+      // Savanna: the block that it last voted for, and the block that it is locked on.
       lastVote: "u32",
       lock: "u32",
       // The time of its last vote on another branch.
@@ -199,6 +207,7 @@ const model: Model<Name> = {
       elections: "Elections",
       // The tick at which the pending request for missing blocks times out.
       requestEnd: "u32",
+      // Whether a producer has seen an up-to-date block since it started, and so may produce.
       isCurrent: "bool",
       votes: "BlockVotes[votedBlocks]",
     },

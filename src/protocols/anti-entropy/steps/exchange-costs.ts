@@ -23,12 +23,14 @@ const TAG: f64 = 1;
 export const FORM: f64 = 2;
 export const HASH: f64 = 8;
 /** Bytes of a set's checksum. */
-const SUM: f64 = 8;
+const CHECKSUM_BYTES: f64 = 8;
 /** Bytes of an IBLT cell without its count: a 4-byte checksum and an 8-byte id sum. */
 const CELL: f64 = 12;
+/** The strata estimator, which estimates the size of a difference: its number of small IBLTs, and the cells of each. */
 const STRATA: u32 = 32;
 const STRATUM_CELLS: f64 = 80;
-const HASHES: f64 = 4;
+/** Hash functions of an IBLT (invertible Bloom lookup table): each id goes into this many cells. */
+const HASH_FUNCTIONS: f64 = 4;
 /** Range reconciliation: subranges per split, bytes per fingerprint, and the size below which ids are listed. */
 export const BUCKETS_BITS: u32 = 4;
 const BUCKETS: f64 = 16;
@@ -37,7 +39,7 @@ export const LIST_BELOW: f64 = 32;
 
 /** Bytes of the number of ids and the checksum. */
 export function summaryBytes(keys: f64): f64 {
-  return varintBytes(keys) + SUM;
+  return varintBytes(keys) + CHECKSUM_BYTES;
 }
 /** The size of a varint, which holds seven bits per byte. */
 export function varintBytes(value: f64): f64 {
@@ -56,19 +58,20 @@ function setCost(table: Costs, difference: u32, bytes: f64, trips: f64): void {
 }
 
 /**
- * Fills the table for differences of 0 .. maxDifference.
+ * Fills the table for differences of 0 .. maxDifference. For the full, checksum, Merkle and range methods it only sets
+ * the first message and the cost of equal sets; pair-costs.ts computes the rest per exchange.
  * @param size symbols of a first message, or capacity of a first sketch
  */
 export function writeCosts(table: Costs, method: u32, keys: f64, maxDifference: u32, size: u32): void {
   const summary = summaryBytes(keys);
   table.boundBytes = meanBoundBytes(keys);
-  let first = summary;
-  if (method == FULL) first = TAG;
-  if (method == CHECKSUM) first = TAG + summary;
-  if (method == MERKLE) first = FORM + HASH;
-  if (method == RANGE) first = splitBytes(table) - table.boundBytes + 1.0;
-  if (method == IBLT) first = summary + 1.0 + strataBytes(keys);
-  table.firstBytes = roundBytes(first);
+  let firstMessageBytes = summary;
+  if (method == FULL) firstMessageBytes = TAG;
+  if (method == CHECKSUM) firstMessageBytes = TAG + summary;
+  if (method == MERKLE) firstMessageBytes = FORM + HASH;
+  if (method == RANGE) firstMessageBytes = splitBytes(table) - table.boundBytes + 1.0;
+  if (method == IBLT) firstMessageBytes = summary + 1.0 + strataBytes(keys);
+  table.firstBytes = roundBytes(firstMessageBytes);
   // Equal sets cost one request and a one-byte reply, if the method compares checksums first.
   setCost(table, 0, HEADER + table.firstBytes + HEADER + TAG, 1.0);
   if (method == IBLT) writeIblt(table, keys, maxDifference);
@@ -80,10 +83,10 @@ function writeIblt(table: Costs, keys: f64, maxDifference: u32): void {
   const request = HEADER + table.firstBytes;
   for (let difference: u32 = 1; difference <= maxDifference; difference++) {
     // The table has 2 * difference + 20 cells, rounded up to four equal parts: one per hash function.
-    const part = toF64((2 * difference + 20 + 3) >>> 2);
-    const cells = part * HASHES;
+    const cellsPerHash = toF64((2 * difference + 20 + 3) >>> 2);
+    const cells = cellsPerHash * HASH_FUNCTIONS;
     const head = TAG + summaryBytes(keys) + varintBytes(cells) + varintBytes(2.0 * keys);
-    const bytes = cells * cellBytes(keys, 1.0 / part);
+    const bytes = cells * cellBytes(keys, 1.0 / cellsPerHash);
     setCost(table, difference, request + HEADER + head + bytes, 1.0);
   }
 }
@@ -96,7 +99,7 @@ function strataBytes(keys: f64): f64 {
     if (i < STRATA - 1) ids = ids * 0.5;
     // Poisson probabilities: that the stratum has an id, and that one of its cells has none.
     const stratumUsed = 1.0 - exponential(0.0 - ids);
-    const share = HASHES / STRATUM_CELLS;
+    const share = HASH_FUNCTIONS / STRATUM_CELLS;
     const cellEmpty = exponential(0.0 - ids * share);
     const usedCellBytes = STRATUM_CELLS * (1.0 - cellEmpty) * (CELL + countBytes(ids, share));
     const emptyCellBytes = STRATUM_CELLS * (stratumUsed - (1.0 - cellEmpty));
@@ -131,17 +134,19 @@ function writeRateless(table: Costs, keys: f64, maxDifference: u32, symbols: u32
     setCost(table, difference, startAndStopBytes + TAG + summary, 1.0);
   }
   const symbolsMax = symbolsMean(maxDifference) + 4.0 * symbolsDeviation(maxDifference);
+  // One pass per message: adds its bytes to each difference, weighted by the probability that it is sent.
   for (let from: u32 = 0; toF64(from) <= symbolsMax;) {
     const count = symbols > from >>> 4 ? symbols : from >>> 4;
     // Symbol i contains each id with probability 2 / (i + 2).
     let bytes = HEADER;
     for (let i = from; i < from + count; i++) bytes = bytes + cellBytes(keys, 2.0 / toF64(i + 2));
     for (let difference: u32 = 1; difference <= maxDifference; difference++) {
-      const sent = from == 0 ? 1.0 : probabilityOfMore(difference, toF64(from));
-      table.byDifference[difference].bytes += bytes * sent;
+      const sendProbability = from == 0 ? 1.0 : probabilityOfMore(difference, toF64(from));
+      table.byDifference[difference].bytes += bytes * sendProbability;
     }
     from = from + count;
   }
+  // Rounds the totals to whole bytes.
   for (let difference: u32 = 1; difference <= maxDifference; difference++) {
     setCost(table, difference, table.byDifference[difference].bytes, 1.0);
   }
@@ -150,8 +155,9 @@ function writeRateless(table: Costs, keys: f64, maxDifference: u32, symbols: u32
 /** Probability that a difference needs more than `symbols` symbols. */
 function probabilityOfMore(difference: u32, symbols: f64): f64 {
   if (difference == 1) return 0.0;
-  const off = symbolsMean(difference) - symbols - 0.5;
-  return normalBelow(off / symbolsDeviation(difference));
+  // A normal approximation; 0.5 is the continuity correction.
+  const shortfall = symbolsMean(difference) - symbols - 0.5;
+  return normalBelow(shortfall / symbolsDeviation(difference));
 }
 
 /** The mean number of symbols that a difference needs, interpolated between measured values. */
@@ -178,11 +184,11 @@ function symbolsDeviation(difference: u32): f64 {
 function writePinSketch(table: Costs, keys: f64, maxDifference: u32, capacity: u32): void {
   const summary = summaryBytes(keys);
   for (let difference: u32 = 1; difference <= maxDifference; difference++) {
-    let end = capacity;
+    let totalCapacity = capacity;
     let trips: f64 = 1;
-    let bytes = HEADER + summary + HEADER + TAG + summary + TAG + ID * toF64(end);
-    for (; end < difference; end = 2 * end) {
-      bytes = bytes + HEADER + varintBytes(toF64(2 * end)) + HEADER + ID * toF64(end);
+    let bytes = HEADER + summary + HEADER + TAG + summary + TAG + ID * toF64(totalCapacity);
+    for (; totalCapacity < difference; totalCapacity = 2 * totalCapacity) {
+      bytes = bytes + HEADER + varintBytes(toF64(2 * totalCapacity)) + HEADER + ID * toF64(totalCapacity);
       trips = trips + 1.0;
     }
     setCost(table, difference, bytes, trips);

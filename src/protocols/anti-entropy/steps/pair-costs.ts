@@ -2,6 +2,8 @@
  * The cost of one exchange between caller A and callee B: the bytes and round trips until A knows the set difference.
  * For trees and ranges, the cost depends on where the differing keys are in the key space; otherwise only on their
  * number.
+ * In a `Pair`, `extra` counts the updates that only A has, `missing` those that only B has, and `held` all of B's. Both
+ * also have the `settings.keys` initial keys. In sums of bytes, `HEADER + 1` is a packet header and a one-byte tag.
  */
 import { Method, Pair, Updates, count, settings, shard, world } from "../model";
 import {
@@ -41,22 +43,23 @@ function listBytes(ids: f64): f64 {
 }
 
 /**
- * The cost of a checksum mismatch. B sends its recent ids. A replies with the recent ids that B lacks and an updated
- * checksum. If the checksums still differ, B sends all its ids.
+ * The cost of a checksum mismatch. B sends its young ids (at most `recentRounds` old). A replies with the young ids
+ * that B lacks and an updated checksum.
+ * If the checksums still differ, B sends all its ids.
  */
 function checksumCosts(pair: Pair, a: Updates, b: Updates): void {
   const youngOfA = shard.updates;
   youngOfA.copy(a);
   youngOfA.keepOnly(shard.young);
   const common = youngOfA.countCommon(b);
-  const extra = youngOfA.count() - common;
+  const youngOnlyAtA = youngOfA.count() - common;
   const youngOfB = b.countCommon(shard.young);
   const request = HEADER + world.costs.firstBytes;
   const youngListBytes = HEADER + 1 + listBytes(youngOfB);
-  const replyBytes = HEADER + 1 + summaryBytes(settings.keys) + listBytes(extra);
+  const replyBytes = HEADER + 1 + summaryBytes(settings.keys) + listBytes(youngOnlyAtA);
   let lastBytes = HEADER + 1;
   // Some difference is not among the young updates.
-  if (pair.extra + pair.missing > extra + youngOfB - common) {
+  if (pair.extra + pair.missing > youngOnlyAtA + youngOfB - common) {
     lastBytes += listBytes(settings.keys + pair.held);
     count.sentAll++;
   }
@@ -64,11 +67,11 @@ function checksumCosts(pair: Pair, a: Updates, b: Updates): void {
   pair.trips = 2;
 }
 
-/** A tree has 2^leafBits leaves. By default each leaf holds four to eight of A's keys. */
+/** Returns log2 of the number of a tree's leaves. By default each leaf holds four to eight of A's keys. */
 function leafBits(pair: Pair): u32 {
   if (settings.leafBits > 0) return settings.leafBits;
   let bits: u32 = 1;
-  // The right side is the number of A's keys.
+  // Doubles the leaves until A's keys (the right side) fit at eight per leaf.
   while (8 << bits < settings.keys + pair.held + pair.extra - pair.missing) bits++;
   return bits;
 }
@@ -94,6 +97,7 @@ function treeCosts(pair: Pair, difference: u32): void {
     if (deepest == depth) break;
   }
   if (difference == 0) return;
+  // B lists all ids in the differing leaves, including the initial keys there, which A has too.
   const equalKeys = roundBytes((differingParents * settings.keys) / (1 << bitsOfLeaf));
   pair.bytes += HEADER + listBytes(equalKeys + pair.missing);
   count.leafEqual += equalKeys;
@@ -116,6 +120,7 @@ function rangeCosts(pair: Pair, difference: u32): void {
     messages++;
     keysPerRange /= 1 << BUCKETS_BITS;
   }
+  // Each message above split the differing ranges. The last one or two list the ids in them.
   const listingBytes = HEADER + skippedRanges(bits) * skipBytes(table) + distinctPrefixes(bits) * (table.boundBytes + 2 + ID * keysPerRange);
   // A learns the difference only from B's lists, so B must reply if A lists first.
   if (messages % 2 == 0) {
@@ -144,7 +149,10 @@ function countPrefixes(a: Updates, b: Updates): void {
   shard.differingCount = found;
 }
 
-/** Number of different prefixes of this many bits. There is at least one place. */
+/**
+ * The number of distinct prefixes of this length among the places that countPrefixes listed (at least one).
+ * `sharedBits[n]` counts the places that share exactly n bits with their predecessor; each starts a prefix if n < bits.
+ */
 function distinctPrefixes(bits: u32): u32 {
   let prefixes: u32 = 1;
   for (let shared: u32 = 0; shared < bits; shared++) prefixes += shard.sharedBits[shared];
@@ -156,12 +164,13 @@ function distinctPrefixes(bits: u32): u32 {
  * starts at prefix 0. `bits` must be above 0.
  */
 function skippedRanges(bits: u32): u32 {
-  let prefixes: u32 = 0;
+  let skips: u32 = 0;
+  // The prefix that would continue the current run.
   let next: u32 = 0;
   for (let index: u32 = 0; index < shard.differingCount; index++) {
     const prefix = shard.differing[index] >>> (32 - bits);
-    if (prefix > next) prefixes++;
+    if (prefix > next) skips++;
     if (prefix >= next) next = prefix + 1;
   }
-  return prefixes;
+  return skips;
 }

@@ -21,6 +21,7 @@ export function askFirstPeers(node: Node): void {
 export function promoteToFastPeer(node: Node, link: Link): void {
   const list = node.fastPeers;
   if (list.length == 0 || !settings.compact) return;
+  // Find the link, or else the first free entry. Free entries are null, and come last.
   let index = 0;
   while (index < list.length && list[index] != null && list[index] != link) index++;
   const isNew = index == list.length || list[index] == null;

@@ -41,6 +41,7 @@ function minerNode(miner: u32): Node {
   for (let tried = 0; tried < nodes.length && nodes[index].callers.length == 0; tried++) index = (index + 1) % nodes.length;
   return nodes[index];
 }
+/** Makes all nodes and links forget the old block in a slot, so that a new block can use it. */
 function clearSlot(slot: u32): void {
   for (const node of shard.nodes) {
     if (canFail() && node.have.has(slot) && node.isUp) shard.covered++;
@@ -52,7 +53,11 @@ function clearSlot(slot: u32): void {
 
 // --- Measures
 
-/** If nodes can fail, a block's coverage is counted over live nodes when its slot is reused or a step ends. */
+/**
+ * Whether nodes can fail in this run. It decides how `shard.covered`, the number of (node, block) pairs in which the
+ * node has the block, is counted: without failures, as a node gets a block; with failures, over the live nodes only,
+ * when the block's slot is reused (`measure` adds the blocks that are still in their slots).
+ */
 function canFail(): bool {
   return getU32(c, MORTAL) != 0;
 }
@@ -68,9 +73,9 @@ export function countDelivery(block: Found): void {
 /** If the node is a miner, records how long it kept mining on the previous block before it validated this one. */
 export function countMiner(node: Node, block: Found): void {
   if (now == block.born || node.callers.length == 0) return;
-  // The last miner whose evenly spaced id is at most that of the node.
-  const nearest = Math.floor(((node + 1.0) * settings.miners - 1.0) / nodes.length);
-  if (minerNode(nearest) != node) return;
+  // Inverts minerNode: the only candidate is the last miner whose evenly spaced id is at most that of the node.
+  const candidateMiner = Math.floor(((node + 1.0) * settings.miners - 1.0) / nodes.length);
+  if (minerNode(candidateMiner) != node) return;
   shard.minerChecks++;
   shard.minerDelayMs += toMs(c, now - block.born);
 }

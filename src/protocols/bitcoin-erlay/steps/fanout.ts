@@ -28,15 +28,18 @@ export function keepFlooded(node: Node, link: Link, items: Items): void {
     for (const item of items) if (!isFanout(node, link, item)) items.delete(item);
     return;
   }
-  const isFirst = node.dialled.has(link) && linkIndex(node, link) < settings.floodLinks;
-  if (settings.variant == Variant.backup || !isFirst || node.callers.length == 0) items.clear();
+  // backup: a reconciling link floods nothing. paper: only a reachable node (one with inbound links) floods.
+  const isFloodLink = node.dialled.has(link) && linkIndex(node, link) < settings.floodLinks;
+  if (settings.variant == Variant.backup || !isFloodLink || node.callers.length == 0) items.clear();
 }
+/** hybrid: whether the link floods the item. Of the dialled links, `invToDialled` in a row do, from a random start. */
 function isFanout(node: Node, link: Link, item: u32): bool {
   if (!node.dialled.has(link)) return isChosen(c, link, FANOUT_STREAM + item, settings.invToCallers);
   const dialled = node.dialled.length;
   const start = seeded.below(FANOUT_STREAM, item, node, dialled);
   return (linkIndex(node, link) + dialled - start) % dialled < settings.invToDialled;
 }
+/** The link's position among the node's links, whose ids are consecutive. */
 function linkIndex(node: Node, link: Link): u32 {
   return link - node.links[0];
 }

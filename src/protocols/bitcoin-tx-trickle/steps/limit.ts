@@ -7,7 +7,7 @@ import { toMs } from "../../../../assembly/internal";
 import { Bucket, Items, Link, Node, c, now, scratch, settings, sizes } from "../model";
 
 /** Tokens per transaction. `bucket.lacks` is the number of tokens missing from a full bucket. */
-const MILLI: u32 = 1000;
+const TOKENS_PER_TX: u32 = 1000;
 
 /**
  * Moves rate-limited ids from `items` back to the link's queue.
@@ -19,25 +19,31 @@ export function holdBack(node: Node, link: Link, items: Items): bool {
   if (perSecond == 0) return false;
   const bucket = node.buckets[isDialled ? 0 : 1];
   refill(bucket, perSecond);
+  // A transaction costs tokens once per bucket: after its release, all links of that direction may announce it.
   const held = scratch.rest;
   held.copy(items);
   held.deleteAll(bucket.released);
   for (const item of held) {
-    if (bucket.lacks + MILLI > settings.limitBurst * MILLI) break;
-    bucket.lacks += MILLI;
+    if (bucket.lacks + TOKENS_PER_TX > settings.limitBurst * TOKENS_PER_TX) break;
+    bucket.lacks += TOKENS_PER_TX;
     bucket.released.add(item);
   }
   held.deleteAll(bucket.released);
   items.deleteAll(held);
+  // A link's queue is the ids that are not in `known`, so this queues them again.
   link.known.deleteAll(held);
   return !held.isEmpty();
 }
 function refill(bucket: Bucket, perSecond: u32): void {
+  // With 1000 tokens per transaction, transactions per second equal tokens per millisecond.
   const lacks = bucket.lacks - toMs(c, now - bucket.since) * perSecond;
   bucket.lacks = lacks > 0 ? Math.floor(lacks) : 0;
   bucket.since = now;
 }
-/** Call this before a node receives a transaction, whose slot may still be marked as released for an older one. */
+/**
+ * Clears the `released` marks of transactions that the node no longer has. Call this before it receives a transaction,
+ * which may reuse the slot of one of those.
+ */
 export function forgetReleased(node: Node): void {
   for (const bucket of node.buckets) bucket.released.keepOnly(node.have);
 }

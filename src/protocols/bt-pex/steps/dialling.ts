@@ -3,6 +3,8 @@
  * - Once a second a peer with free slots dials some candidates, and gives up those that have not answered in time.
  * - A newcomer makes its first 30 dials at once.
  * - A full peer accepts a caller only in place of a connection with a lower rank (BEP 40).
+ * A slot holds a connection, or a dial that is still unanswered (`isAwaited`; `node.awaited` counts these). Candidates
+ * are stored addresses; `node.known` counts those that may be dialled now.
  */
 import { noteValue } from "../../../../assembly/internal";
 import { msOf } from "../../shared/steps/milliseconds";
@@ -26,10 +28,10 @@ function startTimer(node: Node): void {
   node.later.dialDue(DIAL_MS);
 }
 export function expireAndDial(node: Node): void {
-  const limit = ticks(settings.timeoutMs);
+  const timeoutTicks = ticks(settings.timeoutMs);
   for (const slot of node.slots) {
     if (node.awaited == 0) break;
-    if (!slot.isAwaited || now - slot.made < limit) continue;
+    if (!slot.isAwaited || now - slot.made < timeoutTicks) continue;
     slot.failures++;
     freeSlot(node, slot);
     count.failed++;
@@ -64,11 +66,12 @@ export function onDial(node: Node, m: Message): void {
   const caller = m.from;
   if (!node.isMember || !isReachable(node)) return;
   const slot = slotWith(node, caller);
+  // If both peers dialled each other, this dial answers the node's own.
   if (slot != null && slot.isAwaited) confirm(node, slot);
   else {
     // A caller that is already connected has restarted, and has forgotten the connection.
     if (slot != null) freeSlot(node, slot);
-    if (freeSlotCount(node) == 0 && settings.ranking) freeSlotFor(node, caller);
+    if (freeSlotCount(node) == 0 && settings.ranking) makeRoomFor(node, caller);
     if (freeSlotCount(node) == 0) {
       node.send.close(caller);
       return;
@@ -78,12 +81,14 @@ export function onDial(node: Node, m: Message): void {
   noteConnection(node);
   node.send.accept(caller, { bytes: HANDSHAKE_BYTES });
 }
-function freeSlotFor(node: Node, caller: Node): void {
+/** Closes the lowest-ranked connection, if the caller ranks higher. */
+function makeRoomFor(node: Node, caller: Node): void {
   const lowest = lowestSlot(node);
   if (lowest != null && rankOf(node, lowest.peer!) < rankOf(node, caller)) close(node, lowest);
 }
 /** The connection with the lowest rank, or without ranks the oldest one. */
 export function lowestSlot(node: Node): Slot | null {
+  // `weakness` has one entry per slot: the higher, the sooner it is closed; 0 = no connection.
   let weakest = 0;
   for (const weakness of node.weakness) weakest = Math.max(weakest, weakness);
   if (weakest == 0) return null;

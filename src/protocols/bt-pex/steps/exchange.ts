@@ -24,6 +24,7 @@ const REANNOUNCE_TURNS: u32 = 5;
 
 /** A peer joins or returns. It knows no other peer, and asks the tracker. */
 export function joinSwarm(node: Node): void {
+  // `isDialling` survives the reset, because the dial timer of the last session may still be running.
   const isDialling = node.isDialling;
   node.session.clear();
   node.linked.clear();
@@ -40,7 +41,7 @@ export function joinSwarm(node: Node): void {
   dialSoon(node);
 }
 
-/** Handles the timer that fires once a second. */
+/** Handles the one-second dial timer: sends the full list over new connections, then dials. */
 export function onDialDue(node: Node): void {
   node.isDialling = false;
   if (!node.isUp) return;
@@ -50,6 +51,7 @@ export function onDialDue(node: Node): void {
   expireAndDial(node);
 }
 
+/** A peer's turn, once per period: closes silent and surplus connections, reports, and looks for new peers. */
 export function takeTurn(node: Node): void {
   const silence = ticks(settings.silenceMs);
   for (const slot of node.slots) if (isConnected(slot) && now - slot.heard >= silence) freeSlot(node, slot);
@@ -105,7 +107,7 @@ function listAll(node: Node, except: Slot): u32 {
 }
 /**
  * Sends a PEX message over one connection, or a keep-alive if nothing has changed.
- * @param gained the number of peers in scratch.gained
+ * @param gained the number of peers in scratch.gained; unused in a connection's first message, which lists all peers
  */
 function report(node: Node, to: Slot, gained: u32): void {
   const isFirst = !to.hasList;
@@ -129,11 +131,12 @@ export function onPex(node: Node, m: Pex): void {
   const source = noteAlive(node, m.from);
   if (source == null) return;
   followLeader(node, m.leader, m.leaderAt);
+  // Each connection has a quota of accepted addresses. Peers that it reports as dropped free part of the quota.
   source.accepted -= Math.min(source.accepted, m.dropped);
   const accepted = Math.min(m.added, settings.accepted - source.accepted);
   source.accepted += accepted;
   let common = 0;
-  // The measure `clustering` needs all peers of a first message.
+  // The measure `clustering` counts the listed peers that are already connected, so it reads all of a first message.
   const end = m.isFirst ? m.added : accepted;
   for (let i = 0; i < end; i++) {
     const slot = slotWith(node, m.peers[i]);

@@ -26,7 +26,8 @@ export function freeSlotCount(node: Node): u32 {
   return settings.connections - node.connected - node.awaited;
 }
 /**
- * The index of a peer's slot. `linked` stores each id plus 1, and null as 0.
+ * The index of a peer's slot, or at least `settings.connections` if it has none. The kernel `slotOf` searches an array
+ * for a word. `linked` stores each id plus 1, and null as 0.
  * @param peer null finds a free slot
  */
 function indexOf(node: Node, peer: Node | null): u32 {
@@ -108,6 +109,7 @@ function moveCandidate(node: Node, to: u32, from: u32): void {
 function endBackoff(node: Node, index: u32): void {
   const peer = node.candidates[index];
   const failures = node.retries[index].failures;
+  // Swaps it with the first resting candidate, then moves the boundary past it.
   moveCandidate(node, index, node.known);
   setCandidate(node, node.known, peer, failures, 0);
   node.known++;
@@ -116,6 +118,7 @@ function endBackoff(node: Node, index: u32): void {
 export function removeCandidate(node: Node, index: u32): void {
   const last = node.known + node.resting - 1;
   if (index < node.known) {
+    // The last known candidate fills the gap, and the last resting one fills the gap that this leaves.
     node.known--;
     moveCandidate(node, index, node.known);
     moveCandidate(node, node.known, last);
@@ -136,6 +139,7 @@ export function addCandidate(node: Node, peer: Node, isFromTracker: bool): void 
     if (isFromTracker && node.retries[index].failures > 0) node.retries[index].failures--;
     return;
   }
+  // The peer enters as the last resting candidate (overwriting it in a full list), and becomes known at once.
   if (node.known + node.resting < settings.candidates) node.resting++;
   const last = node.known + node.resting - 1;
   setCandidate(node, last, peer, 0, 0);
@@ -149,6 +153,7 @@ function startBackoff(node: Node, peer: Node, failures: u32): void {
   setCandidate(node, node.known + node.resting, peer, failures, now + ticks((failures + 1) * RECONNECT_MS));
   node.resting++;
 }
+/** Ends the backoffs that are due. A candidate with FAILURES_MAX failures stays resting. */
 export function wakeCandidates(node: Node): void {
   const end = node.known + node.resting;
   for (let i = node.known; i < end; i++) {

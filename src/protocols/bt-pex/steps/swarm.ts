@@ -1,4 +1,7 @@
-/** The members of the swarm, and the answers of the tracker. */
+/**
+ * Each peer's fixed random traits (join time, reachability, election id), and the answers of the tracker. Traits are
+ * not stored: `fixedWord` and `fixedBelow` return the same random number for a peer and stream throughout a trial.
+ */
 import { fixedBelow, fixedWord, seededNode } from "../../shared/steps/keyed-random";
 import { isInSession } from "../../shared/steps/presence";
 import { Node, now, settings, ticks } from "../model";

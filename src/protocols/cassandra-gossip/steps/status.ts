@@ -1,6 +1,8 @@
 /**
  * Gossiper.doStatusCheck: an endpoint with a phi above the threshold is down. A gossip-only member that stays silent is
  * removed. A node that has just been paused itself gives no verdict for 5 s.
+ * Only a sample of the endpoints is simulated (the tracked nodes, or "subjects"). `s` is the index of one, and `own` is
+ * the node's own index, or null. A version of 0 means unknown, so `version <= REMOVED` means unknown or removed.
  */
 import { MORTAL, PAUSING_OUTAGES, TIMER_KIND, getU32 } from "../../../../assembly/internal";
 import {
@@ -23,14 +25,16 @@ const PAUSE_EIGHTHS = 40;
  * @returns the node's view of the cluster, valid during its turn
  */
 export function checkStatus(node: Node, own: u32 | null, time: u32): View {
+  // Phi exceeds the threshold after a silence of this many mean heartbeat intervals.
   const limit = settings.threshold * LN_10;
   const mayJudge = !wasPaused(node, time);
-  const others = own == null ? sizes.subjects : sizes.subjects - 1;
+  const otherSubjects = own == null ? sizes.subjects : sizes.subjects - 1;
   // A node that knows any endpoint besides itself has had an exchange, so it knows all endpoints.
-  const knowsCluster = others == 0 || findKnown(node).count() > sizes.subjects - others;
+  const knowsCluster = otherSubjects == 0 || findKnown(node).count() > sizes.subjects - otherSubjects;
   if (mayJudge && isAnyOverdue(node, time, limit)) {
     for (let s = 0; s < sizes.subjects; s++) if (isOverdue(node, s, time, limit)) believeDown(node, s);
   }
+  // Start from the view of a healthy cluster, and scan the tracked nodes only if it may differ.
   const view = shard.view;
   view.downSubjects = 0;
   view.noticedShare = 1;
@@ -74,7 +78,7 @@ function remove(node: Node, s: u32, time: u32): void {
 /** Accepts gossip about a removed endpoint again after its quarantine, when stale gossip should have died out. */
 function endQuarantine(node: Node, s: u32, time: u32): void {
   if (node.heard[s].version != REMOVED) return;
-  if (silenceOf(node, s, time) > settings.quarantine * PERIOD_UNITS) hear(node, s, 0, 0);
+  if (silenceOf(node, s, time) > settings.quarantine * PERIOD_UNITS) hear(node, s, 0, 0); // Unknown again.
 }
 
 /**

@@ -20,6 +20,7 @@ const SEED_STREAM = 0xfb000004;
 /** A uniform choice among the nodes that the node believes to be up. */
 export function liveTarget(node: Node, view: View): Node | null {
   if (view.live < 1) return null;
+  // If the scenario has a peer graph, the engine picks a neighbour, and there is no second attempt.
   if (getU32(c, GRAPH) == 1) {
     const peers = node.choosePeers();
     return peers.length > 0 && isBelievedUp(node, peers[0], view, LIVE_STREAM) ? peers[0] : null;
@@ -32,6 +33,10 @@ export function liveTarget(node: Node, view: View): Node | null {
   return null;
 }
 
+/**
+ * A node stores beliefs only about the tracked nodes, a sample of the endpoints. For any other peer that is really
+ * gone, a coin toss (stream `purpose`) decides whether the node has noticed, with probability `view.noticedShare`.
+ */
 function isBelievedUp(node: Node, peer: Node, view: View, purpose: u32): bool {
   const s = asTracked(peer);
   if (s != null) return node.heard[s].version > REMOVED && !node.downs.has(s);
@@ -45,6 +50,7 @@ function isBelievedUp(node: Node, peer: Node, view: View, purpose: u32): bool {
 export function unreachableTarget(node: Node, view: View): Node | null {
   if (view.unreachable == 0 || coin(c, UNREACHABLE_STREAM, node) >= view.unreachable / (view.live + 1)) return null;
   let index = Math.floor(coin(c, UNREACHABLE_STREAM | 1, node) * view.unreachable);
+  // The lowest indexes stand for the tracked nodes that are believed down, and the rest for untracked nodes.
   if (index >= view.downSubjects) return pickUnreachableUntracked(c, sizes.subjects, node) as Node | null;
   for (const s of node.downs) {
     if (node.heard[s].version <= REMOVED) continue;
@@ -56,11 +62,11 @@ export function unreachableTarget(node: Node, view: View): Node | null {
 
 /** Another seed: always when no endpoint is live, otherwise with probability seeds / endpoints. */
 export function seedTarget(node: Node, view: View): Node | null {
-  const isItself = isSeed(settings.seeds, node);
-  const others = isItself ? settings.seeds - 1 : settings.seeds;
-  if (others == 0) return null;
-  if (view.live >= 1 && coin(c, SEED_STREAM, node) > others / (view.live + view.unreachable)) return null;
-  const index = pick(c, SEED_STREAM | 1, node, others);
-  const skipsItself = isItself && seedNode(settings.seeds, index) >= node;
+  const isSeedItself = isSeed(settings.seeds, node);
+  const otherSeeds = isSeedItself ? settings.seeds - 1 : settings.seeds;
+  if (otherSeeds == 0) return null;
+  if (view.live >= 1 && coin(c, SEED_STREAM, node) > otherSeeds / (view.live + view.unreachable)) return null;
+  const index = pick(c, SEED_STREAM | 1, node, otherSeeds);
+  const skipsItself = isSeedItself && seedNode(settings.seeds, index) >= node;
   return seedNode(settings.seeds, skipsItself ? index + 1 : index) as Node;
 }

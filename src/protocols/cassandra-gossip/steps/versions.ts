@@ -13,6 +13,10 @@ export const DELTA = 0x40000000;
 export const REQUEST = 0x20000000;
 /** In place of a flag: matches every entry that has a version. */
 export const ANY = VERSION_MASK;
+/**
+ * Tracked nodes per kernel call, one for each bit of a set's word. As kernel arguments, `node.heard[s]` and
+ * `entries[s]` are the addresses of the block that starts at tracked node `s`.
+ */
 const BLOCK = 32;
 
 function blockLength(first: u32): u32 {
@@ -40,7 +44,7 @@ export function findOlder(node: Node, entries: Entries, flag: u32): Subjects {
   }
   return scratch.older;
 }
-/** Tracked nodes of `among` whose entry has another generation than the node knows. */
+/** Counts the tracked nodes of `among` whose entry has another generation than the node knows. */
 export function countOtherGenerations(node: Node, entries: Entries, among: Subjects): u32 {
   let others = 0;
   for (let s = 0; s < sizes.subjects; s += BLOCK) {
@@ -52,6 +56,7 @@ export function countOtherGenerations(node: Node, entries: Entries, among: Subje
 /** Writes the node's versions of the chosen tracked nodes, with the flag. All other entries become 0. */
 export function writeEntries(entries: Entries, node: Node, chosen: Subjects, flag: u32): void {
   for (let s = 0; s < sizes.subjects; s += BLOCK) {
+    // The kernel takes two pairs of a set and its flag. `0, 0` leaves the second pair empty.
     writeChosen(entries[s], node.heard[s], blockLength(s), chosen.words[s >>> 5], flag, 0, 0);
   }
 }

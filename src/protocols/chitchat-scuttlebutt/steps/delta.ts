@@ -11,6 +11,7 @@ import { hasTombstones, keysResentOnReset } from "./tombstones";
  * @returns the number of entries chosen, which are written to `scratch.delta`
  */
 export function chooseEntries(node: Node, m: Syn, capacity: u32): u32 {
+  // `chosen[writer]` starts as the number of that writer's versions that the sender lacks (its "gap").
   const chosen = scratch.chosen;
   const lackingCount = writeGaps(chosen, node.versions, m.versions, sizes.subjects);
   if (lackingCount > capacity) shareCapacity(capacity);
@@ -42,7 +43,7 @@ function shareCapacity(capacity: u32): void {
 }
 
 /**
- * Adds up to `most` entries of a writer.
+ * Moves up to `most` entries of a writer from `scratch.lacking` into the packet (`scratch.chosen`).
  * @returns how many
  */
 function grant(writer: u32, most: u32): u32 {
@@ -52,7 +53,7 @@ function grant(writer: u32, most: u32): u32 {
   return entries;
 }
 
-/** Bytes of the chosen entries, and of those that a reset of the receiver repeats. */
+/** Bytes of the chosen entries, plus the keys sent again if the receiver may have missed a deletion (tombstones.ts). */
 export function deltaBytes(m: Syn, entries: u32): u32 {
   let sentEntries = entries;
   if (entries > 0 && hasTombstones()) {

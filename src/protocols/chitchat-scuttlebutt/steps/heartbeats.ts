@@ -1,6 +1,7 @@
 /**
  * chitchat's failure_detector.rs. A newer heartbeat in a digest is an arrival. Phi is the silence divided by the mean
- * interval, and a writer with a phi above the threshold is dead.
+ * interval, and a writer with a phi above the threshold is dead. A "window" holds the recent intervals between a
+ * writer's arrivals. `own` is the node's index among the writers, or null if it is no writer.
  */
 import { laterBits } from "../../../../assembly/kernels/versions";
 import { isDownNow } from "../../../../assembly/internal";
@@ -11,7 +12,7 @@ import {
 import { Node, Syn, c, scratch, settings, sizes } from "../model";
 
 /** `initialInterval` enters the mean as this many samples. It also seeds an empty window, which makes five in all. */
-const PRIOR = 4.0;
+const PRIOR_SAMPLES = 4.0;
 /** Lowers the threshold slightly for the fast pre-check, so that rounding cannot hide an overdue writer. */
 const JUST_BELOW_ONE = 0.999999;
 
@@ -20,6 +21,7 @@ export function countBeat(node: Node, own: u32 | null): void {
   if (own != null) beat(node, own, clock());
 }
 
+/** Records an arrival for each writer whose heartbeat in the digest is newer than the one that the node knows. */
 export function hearBeats(node: Node, own: u32 | null, m: Syn): void {
   const time = clock();
   const beats = m.beats;
@@ -40,7 +42,7 @@ export function hearBeats(node: Node, own: u32 | null, m: Syn): void {
 /** Finds the writers that have been silent for too long. Their earlier intervals do not count when they return. */
 export function detectFailures(node: Node, own: u32 | null): void {
   const time = clock();
-  if (isAnyOverdue(node, time, settings.threshold * JUST_BELOW_ONE, PRIOR, priorSum())) {
+  if (isAnyOverdue(node, time, settings.threshold * JUST_BELOW_ONE, PRIOR_SAMPLES, priorSum())) {
     for (let writer = 0; writer < sizes.subjects; writer++) {
       if (writer == own || node.heard[writer].version == 0 || node.downs.has(writer)) continue;
       if (phiOf(node, writer, time) <= settings.threshold) continue;
@@ -48,17 +50,18 @@ export function detectFailures(node: Node, own: u32 | null): void {
       clearWindow(node, writer);
     }
   }
+  // For the measures only: records the phi of one writer per turn, if that writer is up.
   const sampled = sampledTracked(node, time);
   if (sampled == own || node.windows[sampled].count == 0 || isDownNow(c, nodeOf(sampled)) == 1) return;
   notePhi(node, sampled, phiOf(node, sampled, time));
 }
 
 function priorSum(): f64 {
-  return PRIOR * settings.initialInterval * PERIOD_UNITS;
+  return PRIOR_SAMPLES * settings.initialInterval * PERIOD_UNITS;
 }
 
 function phiOf(node: Node, writer: u32, time: u32): f64 {
   const samples = node.windows[writer].count;
   const sum = samples == 0 ? 0.0 : meanOf(node, writer) * samples;
-  return (silenceOf(node, writer, time) * (samples + PRIOR)) / (sum + priorSum());
+  return (silenceOf(node, writer, time) * (samples + PRIOR_SAMPLES)) / (sum + priorSum());
 }

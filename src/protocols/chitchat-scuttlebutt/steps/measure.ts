@@ -12,24 +12,27 @@ export function measure(): void {
   measureVerdicts();
   addTallies();
   const written = writtenBy(now);
-  const isOver = written == sizes.totalWrites;
+  const isWritingOver = written == sizes.totalWrites;
   // Before the last write only sums matter, so many nodes are measured as one group. Nodes are measured one by one
   // after it, and if they may be down or keep deleted keys.
-  const groupSize = isOver || getU32(c, MORTAL) == 1 || hasTombstones() ? 1 : MEASURED_NODES;
+  const groupSize = isWritingOver || getU32(c, MORTAL) == 1 || hasTombstones() ? 1 : MEASURED_NODES;
   const gaps = scratch.gaps;
   for (let id = nextUp(c, shard.first, shard.end); id < shard.end; id = nextUp(c, id + groupSize, shard.end)) {
     const node = id as Node;
-    const measured = Math.min(shard.end - node, groupSize);
-    if (getU32(c, OUTAGES_NOW) == 0) gapsBelow(gaps, node.versions, measured * sizes.subjects, written);
+    const nodesInGroup = Math.min(shard.end - node, groupSize);
+    // A gap is the number of a writer's versions that a node lacks. The version arrays of consecutive nodes are
+    // adjacent in memory, so one call of the kernel gapsBelow covers the whole group.
+    if (getU32(c, OUTAGES_NOW) == 0) gapsBelow(gaps, node.versions, nodesInGroup * sizes.subjects, written);
     else gapsOfLiveWriters(gaps, node, written);
-    cells.live += measured;
+    cells.live += nodesInGroup;
     if (gaps.sum > 0) {
       cells.behind += gaps.sum;
       cells.pairsBehind += gaps.count;
       cells.mostBehind = Math.max(cells.mostBehind, gaps.widest);
-    } else if (isOver) cells.covered++;
+    } else if (isWritingOver) cells.covered++;
     if (hasTombstones()) for (const keys of node.zombies) cells.zombieKeys += keys;
   }
+  // Reports 0 if no node is behind, instead of leaving the maximum unset.
   cells.mostBehind = Math.max(cells.mostBehind, 0);
 }
 

@@ -1,6 +1,7 @@
 /**
  * The writers' versions and tombstones. Every `deleteEvery`-th version is a tombstone, which nodes keep for a grace
- * period. A node that misses it during that time keeps the deleted key, unless it is reset.
+ * period. A node that misses it during that time keeps the deleted key, unless it is reset: it then drops the
+ * writer's keys and fetches them again. `node.zombies` counts the deleted keys that a node still has.
  */
 import { Node, count, now, period, settings, sizes } from "../model";
 
@@ -9,7 +10,7 @@ export function writtenBy(tick: u32): u32 {
   return Math.min(Math.floor((tick / period) * settings.writesPerRound) + 1, sizes.totalWrites);
 }
 
-/** If every version were a tombstone, there would be nothing to delete. */
+/** Whether writers delete keys. Not with `deleteEvery` 1: with only tombstones there would be nothing to delete. */
 export function hasTombstones(): bool {
   return settings.deleteEvery > 1;
 }
@@ -23,6 +24,7 @@ function newestCollected(): u32 {
 /** Whether a node with a writer's keys up to `version` may have missed a tombstone (state.rs, should_reset). */
 function isTooOld(version: u32): bool {
   const newest = newestCollected();
+  // Rounding down to a multiple of `deleteEvery` gives the newest collected tombstone.
   return version > 0 && newest - (newest % settings.deleteEvery) > version;
 }
 
@@ -46,6 +48,7 @@ export function missDeletions(node: Node, writer: u32, ownVersion: u32, last: u3
   const every = settings.deleteEvery;
   // A tombstone deletes a key that is this many versions older, and that is never a tombstone itself.
   const age = Math.ceil(settings.keyVersions / every) * every - 1;
+  // Counts the tombstones in (from, until]: those that the delta spans, that are collected, and whose key the node has.
   const from = Math.max(ownVersion, age);
   const until = Math.min(Math.min(last, ownVersion + age), newestCollected());
   if (until > from) node.zombies[writer] += Math.floor(until / every) - Math.floor(from / every);

@@ -17,8 +17,9 @@ const PART_BYTES = 65536;
 /** config.go: a connection sends 5.12 MB a second. */
 const BYTES_PER_MS = 5120;
 /** Random stream that picks the next part to send. */
-const PART = 1;
+const PART_STREAM = 1;
 
+/** One pass of the loop for the link `m.over`. The next follows after the transfer, or after a sleep if idle. */
 export function onDataTurn(node: Node, m: DataTurn): void {
   const busyTicks = isConnected(node, m.over) ? sendData(node, m.over) : 0;
   node.inTicks.dataTurn(busyTicks == 0 ? sleepTicks() : busyTicks, { over: m.over });
@@ -28,9 +29,10 @@ export function onDataTurn(node: Node, m: DataTurn): void {
  * @returns the transfer time in ticks; 0 if no part was sent
  */
 function sendData(node: Node, link: Link): u32 {
+  // The link's fields describe the peer, as far as the node knows. A proposal of 0 means none.
   const isInSameRound = link.height == node.height && link.round == node.round && node.proposal != 0;
   const isInLastRound = link.height + 1 == node.height && link.round == node.lastRound && node.lastProposal != 0;
-  if (link.height < node.height) helpPeer(node, link, isInLastRound);
+  if (link.height < node.height) sendStoredBlock(node, link, isInLastRound);
   if (!isInSameRound && !isInLastRound) return 0;
   if (!link.hasProposal) {
     link.hasProposal = true;
@@ -46,11 +48,15 @@ function sendData(node: Node, link: Link): u32 {
   if (isInLastRound) for (let part = 0; part < sizes.parts; part++) missing.add(part);
   missing.deleteAll(link.parts);
   if (missing.isEmpty()) return 0;
+  // Picks a random missing part.
   let part = missing.next(0)!;
-  for (let skip = drawWhole(c, PART, link, missing.count()); skip > 0; skip--) part = missing.next(part + 1)!;
+  for (let skip = drawWhole(c, PART_STREAM, link, missing.count()); skip > 0; skip--) part = missing.next(part + 1)!;
   return sendPart(node, link, part);
 }
-/** A whole part fills the connection's buffer, and leaves without a flush. */
+/**
+ * Sends one part. A full-size part fills the connection's buffer, so it does not wait for a flush.
+ * @returns the transfer time in ticks, at least 1
+ */
 function sendPart(node: Node, link: Link, part: u32): u32 {
   link.parts.add(part);
   const bytes = Math.min(PART_BYTES, settings.blockBytes - part * PART_BYTES);
@@ -75,6 +81,7 @@ export function onPart(node: Node, m: Part): void {
   }
   m.link.parts.add(m.part);
   node.parts.add(m.part);
+  // The notice of a part is counted at the size of the notice of one vote.
   if (settings.partNotices) announce(node, 1);
   if (hasBlock(node)) progress(node);
 }
@@ -83,7 +90,7 @@ export function onPart(node: Node, m: Part): void {
  * Sends a lagging peer the stored block and its commit, once per `timeoutCommit`. The first send is skipped if the peer
  * is receiving parts.
  */
-function helpPeer(node: Node, link: Link, getsParts: bool): void {
+function sendStoredBlock(node: Node, link: Link, getsParts: bool): void {
   const since = link.behindSince;
   if (since != null && now < since + ticks(settings.timeoutCommit)) return;
   link.behindSince = now;

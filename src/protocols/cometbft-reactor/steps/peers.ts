@@ -7,6 +7,7 @@ import { drawWhole } from "../../../../assembly/internal";
 import { isGone } from "../../shared/steps/reach";
 import { Broken, Link, Node, State, VoteSet, Voters, c, settings, sizes, ticks } from "../model";
 
+/** The bytes that each newly announced vote adds to a notice (a HasVote message). */
 const HAS_VOTE_BYTES = 15;
 /** Random streams for the start times of the two loops. */
 const DATA_PHASE = 2;
@@ -94,7 +95,10 @@ export function isConnected(node: Node, link: Link): bool {
 export function onBroken(node: Node, m: Broken): void {
   for (const link of node.links) if (link.peer == m.peer) link.isBroken = true;
 }
-/** The two ends of a new connection know nothing of each other. */
+/**
+ * Starts a new connection: forgets the peer's state, and sends the node's own.
+ * @param isFirst true at the end that starts; its notice makes the peer reconnect too
+ */
 function reconnect(node: Node, link: Link, isFirst: bool): void {
   link.isBroken = false;
   resetPeer(link, 0, 0);

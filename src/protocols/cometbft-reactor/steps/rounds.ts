@@ -2,6 +2,8 @@
  * The rules of consensus/state.go. A proposer sends a block. A node prevotes for it, or for nothing when it does not come
  * in time. With a quorum of prevotes a node locks the block and precommits. A quorum of precommits decides. Otherwise
  * another round begins. A locked node prevotes for its block, until a later round has a quorum for something else.
+ * A block is identified by a positive number, its "content". `node.proposal`, `node.locked` and `node.valid` (the last
+ * block with a quorum of prevotes) hold such numbers, and 0 means no block.
  */
 import { noteBroken, noteValue } from "../../../../assembly/internal";
 import { Node, Step, Timeout, VoteSet, Voters, c, count, now, settings, sizes, world } from "../model";
@@ -80,6 +82,7 @@ function propose(node: Node): void {
 
 /** Takes all steps that the node's state allows. */
 export function progress(node: Node): void {
+  // Releases a lock from an earlier round if this round has a quorum of prevotes for something else.
   if (node.locked != 0 && node.lockedRound! < node.round) {
     const hasQuorumForOther = node.proposal != 0 && node.proposal != node.locked && isQuorum(node.prevotes.block.count());
     if (hasQuorumForOther || isQuorum(node.prevotes.nothing.count())) node.locked = 0;
@@ -118,6 +121,7 @@ function checkPrecommits(node: Node): void {
   } else if (isQuorum(countAll(node.precommits))) startTimeout(node, Step.precommit, settings.timeoutVotes);
 }
 
+/** A validator votes by adding itself to `voters`: the set for the proposal, for another block, or for nothing. */
 function castVote(node: Node, voters: Voters): void {
   if (!isValidator(node)) return;
   voters.add(node);
@@ -145,10 +149,10 @@ export function decide(node: Node, content: u32): void {
 function noteProposal(height: u32): void {
   if (world.heights[height].proposedAt != null) return;
   world.heights[height].proposedAt = now;
-  const before = height == 0 ? null : world.heights[height - 1].proposedAt;
-  if (before == null) return;
+  const previousProposedAt = height == 0 ? null : world.heights[height - 1].proposedAt;
+  if (previousProposedAt == null) return;
   count.intervals++;
-  count.intervalTicks += now - before;
+  count.intervalTicks += now - previousProposedAt;
 }
 function notePrecommit(node: Node): void {
   const proposedAt = world.heights[node.height].proposedAt;

@@ -9,10 +9,15 @@ import { beginRound, countAll, isQuorum, progress } from "./rounds";
 
 export const VOTE_BYTES = 190;
 
+/**
+ * One pass of the loop for the link `m.over`. The link's height, round and votes are what the node believes of the
+ * peer. `movePeer` sets that belief to the round whose votes are about to be sent.
+ */
 export function onVoteTurn(node: Node, m: DataTurn): void {
   const link = m.over;
   node.inTicks.voteTurn(sleepTicks(), { over: link });
   if (!isConnected(node, link)) return;
+  // A peer that is one height behind gets the precommits that decided its height.
   if (link.height + 1 == node.height && link.round <= node.lastRound) {
     movePeer(link, link.height, node.lastRound);
     scratch.lastVotes.clear();
@@ -39,6 +44,7 @@ function sendVotes(node: Node, link: Link, step: Step, votes: VoteSet): void {
   if (missing == 0) return;
   const bytes = missing * VOTE_BYTES;
   const m = node.send.votes(link, { height: link.height, round: link.round, step, votes }, { bytes, after: flushTicks() });
+  // The message has a copy of all votes, so remove those that the peer has.
   if (m != null) {
     m.votes.block.deleteAll(known);
     m.votes.nothing.deleteAll(known);
@@ -58,12 +64,12 @@ export function onVotes(node: Node, m: Votes): void {
     if (!isQuorum(arrived)) return;
     beginRound(node, m.round);
   }
-  const own = m.step == Step.prevote ? node.prevotes : node.precommits;
-  const before = countAll(own);
-  own.block.addAll(m.votes.block);
-  own.nothing.addAll(m.votes.nothing);
-  own.other.addAll(m.votes.other);
-  const fresh = countAll(own) - before;
+  const heldVotes = m.step == Step.prevote ? node.prevotes : node.precommits;
+  const before = countAll(heldVotes);
+  heldVotes.block.addAll(m.votes.block);
+  heldVotes.nothing.addAll(m.votes.nothing);
+  heldVotes.other.addAll(m.votes.other);
+  const fresh = countAll(heldVotes) - before;
   count.freshVotes += fresh;
   count.knownVotes += arrived - fresh;
   const link = m.link;

@@ -16,14 +16,14 @@ export function lastRevision(): u32 {
   return isStaged() ? 2 * settings.changes : settings.changes;
 }
 
-/** Revisions published by a tick, that tick included: the first at once. */
+/** The number of revisions published up to and including a tick. The first is published at tick 0. */
 export function publishedBy(tick: u32): u32 {
   const rounds = tick / period;
-  const change = Math.floor(rounds / settings.changeRounds);
-  if (change >= settings.changes) return lastRevision();
-  if (!isStaged()) return change + 1;
-  const isJudged = rounds - change * settings.changeRounds >= settings.canaryRounds;
-  return 2 * change + (isJudged ? 2 : 1);
+  const earlierChanges = Math.floor(rounds / settings.changeRounds);
+  if (earlierChanges >= settings.changes) return lastRevision();
+  if (!isStaged()) return earlierChanges + 1;
+  const isCanaryPhaseOver = rounds - earlierChanges * settings.changeRounds >= settings.canaryRounds;
+  return 2 * earlierChanges + (isCanaryPhaseOver ? 2 : 1);
 }
 
 /** The 1-based number of the change that a revision belongs to; 0 for revision 0. */
@@ -35,10 +35,11 @@ export function isRollback(revision: u32): bool {
   return settings.badChange > 0 && revision == 2 * settings.badChange;
 }
 
-/** The version that a node runs for a revision. Canaries run the change that is being tested. */
+/** The number of the change (the "version") that a node runs at a revision. Only canaries run a change under test. */
 export function versionOf(node: Node, revision: u32): u32 {
   const change = changeOf(revision);
   if (revision == 0 || !isStaged()) return change;
+  // An even revision is the decision that ends a canary phase.
   if ((revision & 1) == 0) return isRollback(revision) ? change - 1 : change;
   if (seeded.fraction(CANARY, 0, node) < settings.canaryShare) return change;
   // The last promoted change. A change that was rolled back is skipped.

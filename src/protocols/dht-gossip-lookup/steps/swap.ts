@@ -40,18 +40,19 @@ function countUpkeepBytes(): u32 {
   return bytes;
 }
 
+/** The first known node from a random place on. A random live node instead, periodically or if none is known. */
 function partnerOf(node: Node): Node | null {
-  if (Math.floor(now / period) % SAMPLED_TURNS == 0) return randomMember(node);
+  if (Math.floor(now / period) % SAMPLED_TURNS == 0) return randomLiveNode(node);
   const places = sizes.members + sizes.places;
   const first = freshBelow(node, PARTNER, places);
   for (let i = 0; i < places; i++) {
     const other = knownAt(node, (first + i) % places);
     if (other != null) return other;
   }
-  return randomMember(node);
+  return randomLiveNode(node);
 }
 /** Stands in for a peer sampling service. Without random partners, isolated cliques would never find the others. */
-function randomMember(node: Node): Node | null {
+function randomLiveNode(node: Node): Node | null {
   for (let attempt = 0; attempt < TRIES; attempt++) {
     const other = seededNode(BOOTSTRAP, now ^ (attempt << 26), node) as Node;
     if (other != node && !isAway(other)) return other;
@@ -72,10 +73,12 @@ function heardAt(node: Node, place: u32): u32 {
 /** Lists the node itself, then nodes near the receiver in up to half of the message, then random others. */
 function fillEntries(node: Node, to: Node, out: Swap): void {
   const places = sizes.members + sizes.places;
+  // The places near the receiver: the node's own group if the receiver is in it, or else the receiver's table row.
   const nearStart = sharesGroup(node, to) ? 0 : sizes.members + rowStart(node, to);
   const nearSize = sharesGroup(node, to) ? sizes.members : settings.contacts;
   // Hashing the receiver gives each receiver of this tick its own starting point.
   const first = freshBelow(node ^ ((to + 1) * 0x9e3779b1), ENTRIES, places);
+  // `heard` is the last tick at which a node was known to be up, plus 1.
   addEntry(out, node, now + 1);
   for (let i = 0; i < nearSize && out.size <= settings.entries >>> 1; i++) {
     addKnownNode(node, to, out, nearStart + ((first + i) % nearSize));

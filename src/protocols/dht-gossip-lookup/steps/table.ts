@@ -10,6 +10,7 @@ const ID_STREAM: u32 = 0x69000000;
 function inGroups(): bool {
   return settings.method == Method.groups;
 }
+/** The XOR distance between the random ids of two nodes. Its leading zeros are their common prefix length. */
 function distance(one: Node, other: Node): u32 {
   return fixedWord(one, ID_STREAM) ^ fixedWord(other, ID_STREAM);
 }
@@ -23,7 +24,7 @@ export function sharesGroup(node: Node, other: Node): bool {
 function memberIndex(node: Node): u32 {
   return Math.floor(node / sizes.rows);
 }
-/** The first contact of the row in which another node belongs. */
+/** The index in `node.contacts` at which the row for `other` starts. */
 export function rowStart(node: Node, other: Node): u32 {
   const row = inGroups() ? groupOf(other) : Math.min(Math.clz32(distance(node, other)), sizes.rows - 1);
   return row * settings.contacts;
@@ -33,6 +34,7 @@ export function isFresh(heard: u32): bool {
   return heard != 0 && now + 1 - heard < sizes.expiryTicks;
 }
 
+/** Records when another node was last up. A new contact replaces the oldest of its row, if it is fresher. */
 export function learn(node: Node, other: Node, heard: u32): void {
   if (other == node || !isFresh(heard)) return;
   if (sharesGroup(node, other)) {
@@ -70,15 +72,15 @@ export function nextHop(node: Node, target: Node): Node | null {
   if (sharesGroup(node, target)) return isFresh(node.members[memberIndex(target)]) ? target : null;
   const first = rowStart(node, target);
   let best: Node | null = null;
-  let least = 0xffffffff;
+  let bestRank = 0xffffffff;
   for (let i = first; i < first + settings.contacts; i++) {
     const contact = node.contacts[i];
     const peer = contact.peer;
     if (peer == null || !isFresh(contact.heard)) continue;
     if (peer == target) return target;
     const rank = inGroups() ? now + 1 - contact.heard : distance(peer, target);
-    if (rank >= least) continue;
-    least = rank;
+    if (rank >= bestRank) continue;
+    bestRank = rank;
     best = peer;
   }
   return best;

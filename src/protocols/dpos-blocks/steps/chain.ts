@@ -35,10 +35,11 @@ export function keepBlock(node: Node, block: u32): void {
   for (let skipped = from + 1; skipped < block; skipped++) node.seen.delete(skipped % REMEMBERED);
   node.highest = Math.max(node.highest, block);
   node.seen.add(block % REMEMBERED);
-  const next = blockOf(block);
+  const received = blockOf(block);
   const head = blockOf(node.head);
-  if (next.final < head.final || (next.final == head.final && next.height <= head.height)) return;
-  if (next.active > head.active && hasScheduleBegun(next)) count.unaware++;
+  if (received.final < head.final || (received.final == head.final && received.height <= head.height)) return;
+  // `active` numbers the producer schedules. The node is counted as unaware if it learns of one after it has begun.
+  if (received.active > head.active && hasScheduleBegun(received)) count.unaware++;
   node.head = block;
 }
 /** Whether the first turn of the block's schedule has begun. */
@@ -49,6 +50,7 @@ function hasScheduleBegun(block: Block): bool {
 
 /** Gives the node a block, and all its ancestors that the node lacks. */
 export function keepChain(node: Node, block: u32): void {
+  // Count the missing blocks first, because keepBlock moves the window of remembered blocks.
   let missing = 0;
   for (let each = block; !hasBlock(node, each) && missing < REMEMBERED; each = blockOf(each).parent) missing++;
   keepBlock(node, block);

@@ -1,7 +1,8 @@
 /**
  * Elections of producers. Candidates are numbered, and the first ones produce at the start. Election e replaces the
  * producer at position e by the next candidate. Its vote spreads as a transaction, enters the chain, is counted, and takes
- * effect when the count is final.
+ * effect when the count is final. `sizes.seats` is the number of positions. In a block, `voted` is the set of elections
+ * on the chain, `counted` the number that are counted, and `active` the number in effect.
  */
 import { Block, Election, Link, Node, count, nodes, now, period, seeded, settings, shard, sizes, ticks } from "../model";
 
@@ -16,10 +17,10 @@ export function quorum(): u32 {
 }
 /** The candidate that produces in this turn, according to the block's schedule. */
 export function producerOf(turn: u32, block: Block): u32 {
-  const place = turn % sizes.seats;
+  const position = turn % sizes.seats;
   // Elections 0 to active - 1 are in effect. Each one for this position has moved its candidate up by `seats`.
-  if (block.active <= place) return place;
-  return place + sizes.seats * (1 + Math.floor((block.active - place - 1) / sizes.seats));
+  if (block.active <= position) return position;
+  return position + sizes.seats * (1 + Math.floor((block.active - position - 1) / sizes.seats));
 }
 export function nodeOf(candidate: u32): Node {
   return (candidate * sizes.spacing) as Node;
@@ -52,7 +53,7 @@ function spreadElection(node: Node, election: u32, source: Link | null): void {
   for (const link of node.links) if (link != source) node.send.election(link, { election }, { bytes: ELECTION_EXTRA_BYTES });
 }
 
-/** Updates a new block's schedule, copied from its parent: activates a tally once it is final, and takes the next. */
+/** Updates a new block's schedule, copied from its parent: activates the last count once final, then counts again. */
 export function countElections(producer: Node, block: Block): void {
   block.voted.addAll(producer.elections);
   if (block.counted != block.active && block.final >= block.countedAt) {

@@ -1,4 +1,7 @@
-/** Computes which blocks a new block makes final, by the rules of block_header_state_legacy.cpp and finality_core.cpp. */
+/**
+ * Computes which blocks a new block makes final, by the rules of block_header_state_legacy.cpp and finality_core.cpp.
+ * `block.final` is a height. `block.claim` is a height with legacy finality, but a block number with Savanna.
+ */
 import { noteBroken } from "../../../../assembly/internal";
 import { Block, Node, c, count, world } from "../model";
 import { ancestorAt, blockOf } from "./chain";
@@ -23,6 +26,7 @@ export function settleLegacy(number: u32): void {
  * back from `newest` and counts the overlapping ranges.
  */
 function confirmedHeight(newest: u32): u32 {
+  // A scratch array, used as a ring buffer by height. Its length limits how far the walk goes back.
   const rangesEndingAt = world.confirmations;
   rangesEndingAt.clear();
   const top = blockOf(newest).height;
@@ -45,6 +49,7 @@ function confirmedHeight(newest: u32): u32 {
  * seen a quorum of producers, and returns the last claim.
  */
 function claimedHeight(newest: u32): u32 {
+  // The same scratch array, here with one flag per producer.
   const seen = world.confirmations;
   seen.clear();
   const top = blockOf(newest).height;
@@ -81,12 +86,13 @@ export function noteFinal(number: u32): void {
   count.lags++;
   if (count.leastLag == 0 || lag < count.leastLag) count.leastLag = lag;
   count.mostLag = Math.max(count.mostLag, lag);
+  // Records each newly final block under its height (from 1). A different block there breaks the invariant.
   for (let each = ancestorAt(number, block.final); each != 0; each = blockOf(each).parent) {
-    const place = blockOf(each).height - 1;
-    if (world.finalBlocks[place] != 0) {
-      if (world.finalBlocks[place] != each) noteBroken(c, TWO_FINAL_BLOCKS, nodeOf(block.producer));
+    const heightIndex = blockOf(each).height - 1;
+    if (world.finalBlocks[heightIndex] != 0) {
+      if (world.finalBlocks[heightIndex] != each) noteBroken(c, TWO_FINAL_BLOCKS, nodeOf(block.producer));
       return;
     }
-    world.finalBlocks[place] = each;
+    world.finalBlocks[heightIndex] = each;
   }
 }

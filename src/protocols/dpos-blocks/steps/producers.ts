@@ -2,6 +2,7 @@
  * Block production and its timing (producer_plugin.cpp). A producer's turn starts at the timestamp of the previous
  * turn's last block. Each block takes one slot to build, minus its share of the production offset, and extends the
  * producer's head as of the start of that build.
+ * `world.made` is the number of the newest block. `producer.made` is the highest height that a producer has produced.
  */
 import { TICKS_PER_MS, getF64, noteBroken } from "../../../../assembly/internal";
 import { Finality, c, count, now, period, settings, sizes, world } from "../model";
@@ -31,7 +32,7 @@ export function produce(): void {
   }
 }
 
-/** A producer takes its turn by the schedule that it knows. */
+/** Starts a build, if the slot is the candidate's according to the schedule in its own head block. */
 function beginBlock(candidate: u32, slot: u32): void {
   const node = nodeOf(candidate);
   if (!node.isAwake) return;
@@ -51,6 +52,7 @@ function finishBlock(candidate: u32, slot: u32): void {
   const producer = world.producerRows[candidate];
   const parent = producer.buildsOn;
   producer.buildsOn = null;
+  // A null parent means that no build was started. The block store has room for two blocks per slot.
   if (parent == null || !node.isAwake || world.made >= 2 * settings.slots) return;
   world.made++;
   const number = world.made;
@@ -79,6 +81,7 @@ function writeBlock(number: u32, parent: u32, candidate: u32, slot: u32): void {
   if (settings.finality == Finality.savanna) settleSavanna(node, block);
   else settleLegacy(number);
   countElections(node, block);
+  // For the measures: the greatest height so far, and the slots that it took.
   if (block.height <= count.height) return;
   count.height = block.height;
   count.slotsPassed = slot + 1;

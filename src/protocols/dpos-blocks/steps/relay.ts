@@ -55,24 +55,27 @@ export function afterBlock(node: Node, block: u32, source: Link | null): void {
       node.send.notice(link, { block }, { bytes: NOTICE_EXTRA_BYTES });
       continue;
     }
+    // `hadLast`: the peer nacked the last block sent. If it did not, its run of nacks is broken.
     if (!link.hadLast) link.nacks = 0;
     link.hadLast = false;
     node.send.block(link, { block }, { bytes: settings.blockBytes, after: ticks(settings.validation) });
   }
+  // The rest applies only to nodes that may produce blocks.
   const candidate = candidateAt(node);
   if (candidate == null) return;
-  // A block is current until the time of the next one.
+  // A restarted producer waits for an up-to-date head. Slot s ends at (s + 1) periods; its block is up to date for
+  // one more slot.
   if ((blockOf(node.head).slot + 2) * period >= now) node.isCurrent = true;
   if (!isOwn) noteHandover(candidate, block);
   if (settings.finality == Finality.savanna) voteFor(candidate, block);
 }
 /** Measures how long before its deadline the last block of a turn reaches the next producer. */
 function noteHandover(candidate: u32, block: u32): void {
-  const next = blockOf(block).slot + 1;
-  if (next % settings.repetitions != 0) return;
-  if (producerOf(Math.floor(next / settings.repetitions), blockOf(block)) != candidate) return;
+  const nextSlot = blockOf(block).slot + 1;
+  if (nextSlot % settings.repetitions != 0) return;
+  if (producerOf(Math.floor(nextSlot / settings.repetitions), blockOf(block)) != candidate) return;
   count.handovers++;
-  count.handoverSpare += next * period;
+  count.handoverSpare += nextSlot * period;
   count.handoverSpare -= now;
 }
 
@@ -104,8 +107,8 @@ function request(node: Node, link: Link): void {
 export function onRequest(node: Node, m: BlockMessage): void {
   m.link.nacks = 0;
   m.link.hadLast = false;
-  const known = blockOf(m.block).height;
-  const bytes = (Math.max(blockOf(node.head).height, known + 1) - known) * settings.blockBytes;
+  const knownHeight = blockOf(m.block).height;
+  const bytes = (Math.max(blockOf(node.head).height, knownHeight + 1) - knownHeight) * settings.blockBytes;
   node.send.missing(m.link, { block: node.head }, { bytes, after: ticks(settings.validation) });
 }
 export function onMissing(node: Node, m: BlockMessage): void {

@@ -25,10 +25,15 @@ export function voteFor(candidate: u32, block: u32): void {
   }
   takeVote(node, block, candidate, strength, null);
 }
+/** Whether the candidate is in the block's schedule. It can only hold the seat of turn `candidate` (modulo seats). */
 function isFinalizer(candidate: u32, block: u32): bool {
   return producerOf(candidate, blockOf(block)) == candidate;
 }
 
+/**
+ * Applies the rules above, and updates the voter. `lastVote` and `lock` are block numbers. `otherBranch` is the time of
+ * its last vote on an abandoned branch, or 0.
+ */
 function decideVote(voter: Candidate, block: u32): Strength {
   const claim = blockOf(block).claim;
   if (timeOf(block) <= timeOf(voter.lastVote)) return Strength.none;
@@ -68,6 +73,7 @@ function takeVote(node: Node, block: u32, voter: u32, strength: Strength, source
 export function keepsVotes(node: Node, block: u32): bool {
   return node.votes[block % node.votes.length].block <= block;
 }
+/** The node's votes for a block. Evicts any other block's votes from that entry, so check `keepsVotes` first. */
 export function votesFor(node: Node, block: u32): BlockVotes {
   const votes = node.votes[block % node.votes.length];
   if (votes.block != block) votes.clear();

@@ -2,12 +2,13 @@
  * The ground truth for measuring stale reads and replicas: how many writes of a key each candidate has acknowledged.
  * Only that candidate writes its entry, but any shard may read it. A write becomes visible in the next tick, so shard
  * order does not matter. To avoid torn reads, an entry is one word: a tick stamp, the count before that tick, and the
- * current count.
+ * current count. A candidate is one of the nodes that may coordinate writes to a range, and `place` names the range.
  */
 import { Look, now, settings, shard, sizes, world } from "../model";
 import { candidateOf, placeOf } from "./ranges";
 import { CLOCK_MAX, countAt, knowsAll } from "./vector-clock";
 
+/** An entry, high bits first: the tick modulo STAMPS (18 bits), the earlier count (7), the current count (7). */
 const COUNT_BITS: u32 = 7;
 const STAMP_SHIFT: u32 = 14;
 const STAMPS: u32 = 0x40000;
@@ -45,7 +46,10 @@ export function isInSync(look: Look): bool {
   return true;
 }
 
-/** Tick stamps wrap around, so each shard refreshes its nodes' old stamps twice per cycle. */
+/**
+ * Tick stamps wrap around, so an old stamp could be mistaken for the current tick. To prevent that, each shard restamps
+ * its nodes' old entries with the previous tick, twice per cycle.
+ */
 export function renewStamps(): void {
   if (now == 0 || now % (STAMPS >>> 1) != 0) return;
   for (const node of shard.nodes) {

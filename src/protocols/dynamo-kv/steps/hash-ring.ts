@@ -4,10 +4,11 @@
  * n. Every node therefore has one token per round, with different neighbours each time. b_t is redrawn until nearby
  * places also have distinct owners across the boundary between two rounds (a "seam"). All ranges have the same size, as
  * in Dynamo's third partitioning strategy.
+ * In the code, c_t is FACTOR and b_t is SHIFT. The parameter `c` is unrelated: it is the engine's context.
  */
 import { NODES, SEED, div32, drawBelow, getU32, mul32, setU32, toF64, toU32 } from "../../../../assembly/internal";
 
-/** Memory layout, in words: the number of places, the number of rounds, then c, its inverse and b for each round. */
+/** Memory layout, in words: the number of places, the number of rounds, then FACTOR, INVERSE and SHIFT per round. */
 const PLACES: u32 = 0;
 const ROUNDS: u32 = 1;
 const FIRST_ROUND: u32 = 2;
@@ -23,7 +24,8 @@ const ATTEMPTS: u32 = 64;
 
 /**
  * Writes the ring at `ring`; n < 2^26, so that products are exact in a double.
- * @param window this many consecutive places belong to different nodes; at most the nodes
+ * @param window this many consecutive places belong to different nodes; at most the number of nodes
+ * @param purpose the id of the random stream
  */
 export function writeRing(c: u32, ring: u32, rounds: u32, window: u32, purpose: u32): void {
   const nodes = getU32(c, NODES);
@@ -31,13 +33,13 @@ export function writeRing(c: u32, ring: u32, rounds: u32, window: u32, purpose: 
   setU32(ring, ROUNDS, rounds);
   const areRoundsEqual = nodes < NODES_MIN;
   for (let t: u32 = 0; t < rounds; t++) {
-    const at = ring + ((FIRST_ROUND + mul32(t, ROUND_WORDS)) << 2);
+    const roundAddress = ring + ((FIRST_ROUND + mul32(t, ROUND_WORDS)) << 2);
     const factor = randomFactor(c, nodes, purpose | (areRoundsEqual ? 0 : t));
-    setU32(at, FACTOR, factor);
-    setU32(at, INVERSE, inverseOf(factor, nodes));
+    setU32(roundAddress, FACTOR, factor);
+    setU32(roundAddress, INVERSE, inverseOf(factor, nodes));
     for (let attempt: u32 = 0; attempt < ATTEMPTS; attempt++) {
       const key = purpose | 0x100 | t;
-      setU32(at, SHIFT, areRoundsEqual ? 0 : drawBelow(getU32(c, SEED), key, attempt, 0, nodes));
+      setU32(roundAddress, SHIFT, areRoundsEqual ? 0 : drawBelow(getU32(c, SEED), key, attempt, 0, nodes));
       if (areRoundsEqual || t == 0 || isSeamless(c, ring, t, window)) break;
     }
   }
@@ -64,17 +66,17 @@ function areDistinct(c: u32, ring: u32, seam: u32, window: u32): bool {
 export function ringOwner(c: u32, ring: u32, place: u32): u32 {
   const nodes = getU32(c, NODES);
   const t = div32(place, nodes);
-  const at = ring + ((FIRST_ROUND + mul32(t, ROUND_WORDS)) << 2);
-  const node = mulMod(place - mul32(t, nodes), getU32(at, FACTOR), nodes) + getU32(at, SHIFT);
+  const roundAddress = ring + ((FIRST_ROUND + mul32(t, ROUND_WORDS)) << 2);
+  const node = mulMod(place - mul32(t, nodes), getU32(roundAddress, FACTOR), nodes) + getU32(roundAddress, SHIFT);
   return node >= nodes ? node - nodes : node;
 }
 /** Place of a node's token of round t. */
 export function ringPlace(c: u32, ring: u32, node: u32, t: u32): u32 {
   const nodes = getU32(c, NODES);
-  const at = ring + ((FIRST_ROUND + mul32(t, ROUND_WORDS)) << 2);
-  const shift = getU32(at, SHIFT);
-  const from = node >= shift ? node - shift : node + nodes - shift;
-  return mul32(t, nodes) + mulMod(from, getU32(at, INVERSE), nodes);
+  const roundAddress = ring + ((FIRST_ROUND + mul32(t, ROUND_WORDS)) << 2);
+  const shift = getU32(roundAddress, SHIFT);
+  const unshifted = node >= shift ? node - shift : node + nodes - shift;
+  return mul32(t, nodes) + mulMod(unshifted, getU32(roundAddress, INVERSE), nodes);
 }
 /** Round of a place, which is the number of its owner's token. */
 export function ringRound(c: u32, place: u32): u32 {

@@ -1,6 +1,8 @@
 /**
  * Hinted handoff. When one of a key's replicas (a "home") does not answer, a substitute node stores the write as a hint
  * and periodically tries to deliver it. A hint is dropped once it is delivered, expires, or is evicted by a newer hint.
+ * `node.held` is the set of indexes in use in `node.hints`. A hint names its key by the range's `slot` at the home and
+ * the `key` in that range. Its vector `clock` stands for the written value.
  */
 import { Hint, Node, PutHint, count, now, settings, sizes } from "../model";
 import { siblingBytes, takeWrite } from "./ranges";
@@ -12,7 +14,7 @@ export function onPutHint(node: Node, m: PutHint): void {
   m.reply.putDone({ candidate: m.candidate, sequence: m.sequence, isSubstitute: true });
 }
 
-/** Two writes of one key share a hint. */
+/** Stores a write as a hint, or merges it into an existing hint for the same home and key. */
 function keepHint(node: Node, m: PutHint): void {
   const found = findHint(node, m.home, m.slot, m.key);
   const index = found != null ? found : freeIndex(node);
@@ -36,7 +38,7 @@ function isFor(node: Node, index: u32, home: Node, slot: u32, key: u32): bool {
   return hint.home == home && hint.slot == slot && hint.key == key;
 }
 
-/** A free index, or that of the oldest hint. */
+/** A free index, or else that of the oldest hint, which is then counted as lost. */
 function freeIndex(node: Node): u32 {
   let oldest: u32 = 0;
   for (let index: u32 = 0; index < settings.hints; index++) {

@@ -1,6 +1,8 @@
 /**
  * Membership changes. The operator removes and adds nodes, and random pairs of nodes exchange the changes they know. A
  * node that stops being a replica ("home") of a key range streams the range to its new home.
+ * Changes are numbered, removals first, and `changes` is a bitmask of the known ones. `trackedNode` gives the node that
+ * a change removes or adds.
  */
 import { trackedNode } from "../../../../assembly/internal";
 import { wireSize } from "../../shared/steps/wire-bytes";
@@ -9,6 +11,7 @@ import { candidateNode, candidateOf, candidateSlot, contains, hasNotJoined, home
 
 /** A change in a message has a node, a version and a kind. */
 const CHANGE_BYTES: u32 = 16;
+/** The bytes that accompany each streamed value, for its key and version. */
 const VERSION_BYTES: f64 = 32.0;
 
 /** The operator informs one other node of each removal. */
@@ -42,7 +45,10 @@ export function onMembersBack(node: Node, m: Members): void {
   learnChanges(node, m.changes);
 }
 
-/** Ranges that get other homes need new trees before they can be compared. */
+/**
+ * Adds changes to those that the node knows. If a range gets other homes, the node must rebuild its Merkle trees before
+ * it can compare them. If the node itself is no longer a home, it hands the range over.
+ */
 function learnChanges(node: Node, changes: u32): void {
   const known = node.changes;
   if ((changes & ~known) == 0) return;
@@ -50,12 +56,12 @@ function learnChanges(node: Node, changes: u32): void {
   node.notable = true;
   for (let slot: u32 = 0; slot < sizes.slots; slot++) {
     const place = placeOf(node, slot);
-    const before = homesOf(place, known);
+    const oldHomes = homesOf(place, known);
     const homes = homesOf(place, node.changes);
-    if (before == homes) continue;
+    if (oldHomes == homes) continue;
     count.treesRebuilt++;
     node.rebuildsUntil = now + sizes.rebuildTicks;
-    if (contains(before & ~homes, candidateOf(slot))) handOver(node, slot, place, homes & ~before);
+    if (contains(oldHomes & ~homes, candidateOf(slot))) handOver(node, slot, place, homes & ~oldHomes);
   }
 }
 

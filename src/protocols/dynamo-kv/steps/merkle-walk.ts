@@ -10,24 +10,25 @@ const LEAF_STREAM: u32 = 0xef000202;
 
 /**
  * Counts the inner nodes above differing leaves. A walk compares the root, and both children of each of them.
- * @param place range of keys
+ * @param place identifies the key range, by its position on the ring
  * @param differing a bit for each of 32 recent keys
  * @param depth of the tree, 0 .. 31; it has 2^depth leaves
  */
 export function differingInner(seed: u32, place: u32, differing: u32, depth: u32): u32 {
   let inner: u32 = 0;
   for (let remaining = differing; remaining != 0; remaining = remaining & (remaining - 1)) {
-    const known = knownLevels(seed, place, differing, lowestBit(remaining), depth);
-    if (known < depth) inner += depth - known;
+    // Each key adds the inner nodes of its path that no earlier key has counted.
+    const sharedLevels = countSharedLevels(seed, place, differing, lowestBit(remaining), depth);
+    if (sharedLevels < depth) inner += depth - sharedLevels;
   }
   return inner;
 }
 
-/** Leaves that differ; parameters as above. */
+/** Counts the leaves that differ. A key adds one, unless an earlier key shares all depth + 1 levels of its path. */
 export function differingLeaves(seed: u32, place: u32, differing: u32, depth: u32): u32 {
   let leaves: u32 = 0;
   for (let remaining = differing; remaining != 0; remaining = remaining & (remaining - 1)) {
-    if (knownLevels(seed, place, differing, lowestBit(remaining), depth) <= depth) leaves++;
+    if (countSharedLevels(seed, place, differing, lowestBit(remaining), depth) <= depth) leaves++;
   }
   return leaves;
 }
@@ -46,13 +47,13 @@ export function keysBeside(leaves: u32, keys: u32, depth: u32, word: u32): u32 {
  * The number of levels, root and leaf included, that the path to a key's leaf shares with the paths of earlier
  * differing keys.
  */
-function knownLevels(seed: u32, place: u32, differing: u32, key: u32, depth: u32): u32 {
+function countSharedLevels(seed: u32, place: u32, differing: u32, key: u32, depth: u32): u32 {
   const leaf = threefry(seed, LEAF_STREAM, place, key);
-  let known: u32 = 0;
+  let sharedLevels: u32 = 0;
   for (let remaining = differing & ((1 << key) - 1); remaining != 0; remaining = remaining & (remaining - 1)) {
     const other = threefry(seed, LEAF_STREAM, place, lowestBit(remaining));
     const levels = leadingZeros(leaf ^ other) + 1;
-    if (levels > known) known = levels;
+    if (levels > sharedLevels) sharedLevels = levels;
   }
-  return known > depth + 1 ? depth + 1 : known;
+  return sharedLevels > depth + 1 ? depth + 1 : sharedLevels;
 }

@@ -1,6 +1,8 @@
 /**
- * Which nodes store a range. A range is a place of the ring. The owners of the next `width` places are its candidates,
- * and the owners after them are its substitutes. Its homes are the first `homes` candidates that are members.
+ * Which nodes store a key range, and how a replica merges writes. A range is named by its position ("place") on the
+ * hash ring. The owners of the `sizes.width` places from there on are its "candidates". The first `sizes.homes`
+ * candidates that are members of the cluster are its replicas ("homes"). The owners after the candidates are its
+ * substitutes, which stand in for homes that do not answer.
  *
  * A node numbers its ranges by slots: one for each of its tokens and each position among the candidates.
  * Sets of candidates, and sets of joins and removals, are the bits of a number.
@@ -25,6 +27,7 @@ export function contains(set: u32, element: u32): bool {
 export function candidateOf(slot: u32): u32 {
   return slot % sizes.width;
 }
+/** The place of a node's range. Slot = token * width + candidate; the range is `candidate` places before the token. */
 export function placeOf(node: Node, slot: u32): u32 {
   return placeBefore(shard.ring, ringPlace(c, shard.ring, node, Math.floor(slot / sizes.width)), candidateOf(slot));
 }
@@ -48,6 +51,7 @@ export function candidateSlot(place: u32, candidate: u32): u32 {
  */
 function isMember(node: Node, changes: u32): bool {
   const change = trackedIndex(c, sizes.changes, node);
+  // No join or removal concerns this node.
   if (change == sizes.changes) return true;
   return change < settings.removals ? !contains(changes, change) : contains(changes, change);
 }

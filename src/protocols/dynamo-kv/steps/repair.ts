@@ -37,10 +37,11 @@ export function startComparison(node: Node): void {
     return;
   }
 }
+/** False while the node rebuilds its Merkle trees after a membership change. */
 function hasTrees(node: Node): bool {
   return node.rebuildsUntil == null || node.rebuildsUntil <= now;
 }
-/** All keys of a range with their versions, or the root of its tree. */
+/** The size of a comparison's first message: all keys of the range with their versions, or the root of its tree. */
 function firstBytes(): u32 {
   return settings.repair == Repair.full ? settings.keysPerRange * ENTRY_BYTES : settings.hashBytes;
 }
@@ -57,8 +58,12 @@ export function onCompared(node: Node, m: Compared): void {
   if (m.isReady) count.repairedKeys += takeClocks(node.clocks[m.slot], m.clocks);
 }
 
-/** @returns bytes that comparing and repairing take after the first message */
+/**
+ * Merges the sender's vector clocks into `replica`. Each side pays for sending the values that the other lacks.
+ * @returns bytes that comparing and repairing take after the first message
+ */
 function reconcile(node: Node, replica: Clocks, m: Compare): f64 {
+  // The answer starts with this node's own list or root, of the same size as the first message.
   let bytes: f64 = firstBytes();
   let differing: u32 = 0;
   for (let key: u32 = 0; key < replica.length; key++) {
@@ -85,8 +90,8 @@ function treeBytes(node: Node, place: u32, differing: u32): f64 {
   const seed = getU32(c, SEED);
   const depth = settings.leafBits;
   const leaves = differingLeaves(seed, place, differing, depth);
-  const found = popcount(differing);
-  const streamed = found + keysBeside(leaves, settings.keysPerRange - found, depth, threefry(seed, BESIDE_STREAM, now, node));
+  const differingKeys = popcount(differing);
+  const streamed = differingKeys + keysBeside(leaves, settings.keysPerRange - differingKeys, depth, threefry(seed, BESIDE_STREAM, now, node));
   count.streamedKeys += streamed;
   // Four hashes per inner node: two children, in both directions. The keys also go both ways.
   return 4.0 * differingInner(seed, place, differing, depth) * settings.hashBytes + 2.0 * streamed * ENTRY_BYTES;

@@ -36,6 +36,7 @@ export function mergeClocks(a: u32, b: u32): u32 {
     const live: u32 = left == right ? isLive(a, i) & isLive(b, i) : isLive(left > right ? a : b, i);
     merged = merged | entry(i, left > right ? left : right, live);
   }
+  // `>>> 0` keeps the word unsigned when its top flag is set.
   return merged >>> 0;
 }
 
@@ -49,9 +50,9 @@ export function writeClock(stored: u32, context: u32, i: u32, count: u32): u32 {
   for (let other: u32 = 0; other < COORDINATORS_MAX; other++) {
     if (other == i) continue;
     const otherCount = countOf(stored, other);
-    const read = countOf(context, other);
-    const live: u32 = otherCount > read ? isLive(stored, other) : 0;
-    written = written | entry(other, otherCount > read ? otherCount : read, live);
+    const readCount = countOf(context, other);
+    const live: u32 = otherCount > readCount ? isLive(stored, other) : 0;
+    written = written | entry(other, otherCount > readCount ? otherCount : readCount, live);
   }
   return written >>> 0;
 }
