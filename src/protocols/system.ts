@@ -61,6 +61,7 @@ export function refusalOf(system: System, parameters: Values): string | undefine
   for (const [key, { sets, accepts, convert = Number }] of Object.entries(system.keys)) {
     const value = parameters[sets];
     if (accepts === undefined || value === undefined) continue;
+    // `accepts` is in the key's unit. Converting it to the parameter's unit may reverse the order of the two ends.
     const ends = accepts.map((end) => convert(end));
     const min = Math.min(...ends);
     const max = Math.max(...ends);
@@ -73,13 +74,14 @@ export function refusalOf(system: System, parameters: Values): string | undefine
 
 /** For the description of a parameter: "Cassandra: phi_convict_threshold, 5 to 16"; "" without a key. */
 export function keysText(systems: readonly System[], parameter: string): string {
-  const owners = new Map<string, string[]>();
+  // Systems with the same key and range are listed together.
+  const systemsByText = new Map<string, string[]>();
   for (const { name, keys } of systems) {
     const [key, spec] = Object.entries(keys).find(([, { sets }]) => sets === parameter) ?? [];
     if (key === undefined) continue;
     const range = spec?.accepts === undefined ? "" : `, ${spec.accepts.join(" to ")}`;
     const text = `${key.replace(/.*\./, "")}${range}`;
-    owners.set(text, [...(owners.get(text) ?? []), name]);
+    systemsByText.set(text, [...(systemsByText.get(text) ?? []), name]);
   }
-  return [...owners].map(([text, names]) => `${names.join(", ")}: ${text}`).join("; ");
+  return [...systemsByText].map(([text, names]) => `${names.join(", ")}: ${text}`).join("; ");
 }

@@ -22,7 +22,10 @@ export function seriesIn({ series }: Trial, name: string): readonly (number | nu
   return name === COVERAGE ? series.coverage : undefined;
 }
 
-/** @returns undefined when the trials do not have the series */
+/**
+ * For each time: the median, the mean, the 10th (`low`) and 90th (`high`) percentiles, and the trials still running.
+ * @returns undefined when the trials do not have the series
+ */
 export function timeCurve(
   trials: readonly Trial[],
   name: string,
@@ -35,7 +38,8 @@ export function timeCurve(
   if (trialSeries.length === 0 || trialSeries.some(({ values }) => values.length === 0))
     return undefined;
   const ends = trialSeries.map(({ time }) => time.at(-1)!);
-  // Nothing is known after the end of a trial that was stopped.
+  // A trial that reached its coverage or went quiet ended by itself. Any other was cut off, and nothing is known after
+  // its end, so the curve ends with the earliest of them.
   const cutOffEnds = ends.filter(
     (_, index) => !["coverage", "quiescent"].includes(trials[index]!.stopped),
   );
@@ -71,7 +75,7 @@ export function timeCurve(
 /** Removes floating-point noise: 5.200000000000001 becomes 5.2. */
 const roundOffNoise = (value: number): number => Number(value.toPrecision(15));
 
-/** Picks evenly spaced times in ascending order, always including the first, the last and `kept`. */
+/** Picks evenly spaced times in ascending order, always including the first, the last and `requiredTime`. */
 function thinTimes(times: ReadonlySet<number>, requiredTime: number, countMax: number): number[] {
   const ascending = [...times].sort((a, b) => a - b);
   const stride = Math.ceil(ascending.length / countMax) || 1;

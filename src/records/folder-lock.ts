@@ -28,16 +28,17 @@ export function withFolderLock<T>(folder: string, work: () => T): T {
 
 function acquire(lock: string): void {
   let lastChangedAt: number | undefined;
-  let waitedMs = 0;
+  let unchangedMs = 0;
   while (!create(lock)) {
     const changedAt = lstatSync(lock, { throwIfNoEntry: false })?.mtimeMs;
-    waitedMs = changedAt === lastChangedAt ? waitedMs + POLL_MS : 0;
+    unchangedMs = changedAt === lastChangedAt ? unchangedMs + POLL_MS : 0;
     lastChangedAt = changedAt;
     // isAbandoned runs twice on purpose. During the first call the owner may have released the lock and exited, and the
     // file may now be another process's lock.
-    if (waitedMs > STALE_MS || (isAbandoned(lock) && isAbandoned(lock))) {
+    if (unchangedMs > STALE_MS || (isAbandoned(lock) && isAbandoned(lock))) {
       rmSync(lock, { force: true });
     }
+    // Sleep synchronously.
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, POLL_MS);
   }
 }

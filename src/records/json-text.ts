@@ -31,6 +31,7 @@ export function parseJson(place: string, text: string): unknown {
   if (depth > DEPTH_MAX) {
     throw new InputError(`${place} is nested ${depth} levels deep; the limit is ${DEPTH_MAX}`);
   }
+  // JSON.parse merges duplicate keys, so the value then has fewer keys than the text.
   if (countKeys(value) !== keyCount) throw new InputError(`${place} contains a duplicate key`);
   return value;
 }
@@ -48,6 +49,7 @@ function errorOffset(text: string, message: string): number | null {
   if (position !== undefined) return Number(position);
   const [, ellipsis, around] =
     /', (\.\.\.)?"(.*)"(?:\.\.\.)? is not valid JSON$/s.exec(message) ?? [];
+  // Only an excerpt that starts with "..." has the error at a known distance from its start.
   return ellipsis === undefined ? null : text.indexOf(around!) + V8_CONTEXT_CHARS;
 }
 

@@ -2,6 +2,9 @@
  * Declares each measure of a model once: its formula over named counters, its population and its text. The compiler checks
  * the names. A formula without samples gives NaN, which a trial records as no value. A model that writes its own
  * `derive` uses only `cells`, `read` and `slice`.
+ *
+ * A "counter" is a named cell: an accumulator that the steps fill from all nodes. A "series" holds one value per step.
+ * A "curve" is an extra series that the layout computes from the counters.
  */
 import type { MeasureText } from "../measure-text.js";
 import type { Measures, MeasureSettings } from "../protocol.js";
@@ -16,6 +19,7 @@ type OneOrSum<Counter> = Counter | readonly Counter[];
 type Text = Omit<MeasureText, "unit"> & Partial<Pick<MeasureText, "unit">>;
 type SampleText = Text & { readonly population: string };
 
+/** A model's counters, and the series that are recorded from them. */
 interface Layout<Counter extends string, Curve extends string> {
   /** The cells that the steps fill. Their order is part of the digest. */
   readonly names: readonly Counter[];
@@ -26,12 +30,12 @@ interface Layout<Counter extends string, Curve extends string> {
   readonly stored?: readonly NoInfer<Counter>[];
   /** Further series, for charts, properties and `overTrial`. */
   readonly series?: (
-    at: Read<NoInfer<Counter>>,
+    readCounters: Read<NoInfer<Counter>>,
     settings: MeasureSettings,
   ) => Record<Curve, number>;
 }
 
-type Formula<Counter> = (at: Read<Counter>, settings: MeasureSettings) => number;
+type Formula<Counter> = (readCounters: Read<Counter>, settings: MeasureSettings) => number;
 type Summary<Name extends string> = (
   series: Readonly<Record<Name, readonly number[]>>,
 ) => number | null;
@@ -79,7 +83,7 @@ export class Counters<const Counter extends string, Curve extends string = never
     const denominator = typeof samples === "string" ? [samples] : samples;
     return this.#ofCounters(
       [...numerator, ...denominator],
-      (at) => ratio(at(...numerator), at(...denominator)),
+      (readCounters) => ratio(readCounters(...numerator), readCounters(...denominator)),
       text,
     );
   }
@@ -94,12 +98,12 @@ export class Counters<const Counter extends string, Curve extends string = never
 
   /** The value of a counter at the end of the trial. */
   total(counter: Counter, text: Text): MeasureDefinition<Counter> {
-    return this.#ofCounters([counter], (at) => at(counter), text);
+    return this.#ofCounters([counter], (readCounters) => readCounters(counter), text);
   }
 
   /** A counter divided by the number of nodes, including nodes that are down. */
   perNode(counter: Counter, text: Text): MeasureDefinition<Counter> {
-    return this.formula((at, { nodes }) => at(counter) / nodes, text);
+    return this.formula((readCounters, { nodes }) => readCounters(counter) / nodes, text);
   }
 
   /**
@@ -128,21 +132,23 @@ export class Counters<const Counter extends string, Curve extends string = never
     return { text, atEnd };
   }
 
+  /** Builds the model's `Measures`. `derive` computes the values of one step, and `summary` those of the trial. */
   measures(declared: Readonly<Record<string, MeasureDefinition<Counter>>>): Measures {
     const { stored = [], series: extraSeries } = this.#layout;
     const all = Object.entries(declared).map(([name, each]) => ({
       ...each,
       name,
+      // The name under which a trial records the value.
       key: each.text.from ?? name,
     }));
     return {
       named: Object.fromEntries(all.map(({ name, text }) => [name, { unit: "number", ...text }])),
       cells: this.cells,
       derive: (cells, _, settings) => {
-        const at = this.read(cells);
-        const values: Record<string, number> = extraSeries?.(at, settings) ?? {};
-        for (const name of stored) values[name] = at(name);
-        for (const { key, atStep } of all) if (atStep) values[key] = atStep(at, settings);
+        const readCounters = this.read(cells);
+        const values: Record<string, number> = extraSeries?.(readCounters, settings) ?? {};
+        for (const name of stored) values[name] = readCounters(name);
+        for (const { key, atStep } of all) if (atStep) values[key] = atStep(readCounters, settings);
         return values;
       },
       summary(series) {
@@ -157,9 +163,10 @@ export class Counters<const Counter extends string, Curve extends string = never
     };
   }
 
+  /** If all `used` counters are stored, computes the measure once from their last values. Otherwise, at every step. */
   #ofCounters(
     used: readonly Counter[],
-    value: (at: Read<Counter>) => number,
+    value: (readCounters: Read<Counter>) => number,
     text: Text,
   ): MeasureDefinition<Counter> {
     const { stored = [] } = this.#layout;

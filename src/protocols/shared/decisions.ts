@@ -55,6 +55,7 @@ export const decisionModel: Model<Name> = {
   tallies: { decisionTallies: f64s(TALLIES) },
   // News carries the entries from `known` up to `decided`, so its receiver must already have the first `known`.
   messages: { news: { decided: "u32", known: "u32" }, pull: { known: "u32" } },
+  // Fixed numbers for these message kinds, so that they are the same in every model.
   numbers: { news: 62, pull: 63 },
   copies: ["news"],
 };
@@ -133,6 +134,7 @@ export function decisionMeasures<const Tally extends string>(own: {
   readonly derive?: (at: Read<NoInfer<Tally>>) => Parameters;
 }): Measures {
   const { tallies = [], derive } = own;
+  // knowingAll: the live nodes that know all decisions. decidedMost: the most decisions that a live node knows.
   const counters = new Counters({
     names: ["knowingAll", "decidedMost", ...TALLIES, ...tallies],
     maxima: ["decidedMost"],
@@ -145,6 +147,7 @@ export function decisionMeasures<const Tally extends string>(own: {
     derive(cells, _, settings) {
       const at = counters.read(cells);
       const decided = at("decidedMost");
+      // Two latencies from a request: until the first node knows its decision, and until each node does.
       const decision = histogramOf(settings, 0);
       const learned = histogramOf(settings, 1);
       return {
@@ -168,7 +171,7 @@ export function decisionMeasures<const Tally extends string>(own: {
 /** Display names of the messages of `decisionModel`. */
 export const decisionMessages = { 62: "news of decisions", 63: "request for decisions" } as const;
 
-/** The entries that all consensus models declare. */
+/** The protocol properties that all consensus models share. */
 export const decisionShared = {
   clocks: ["event"],
   overTcp: true,

@@ -13,14 +13,15 @@ import type { Protocol } from "../protocol.js";
 export function declaredLaws(protocol: Protocol, parameters: Cluster["parameters"]): Law[] {
   const { program, model, never = {}, always, eventually, eventuallyAlways, sometimes } = protocol;
   if (program?.declared !== undefined) return nodeLaws(program.declared);
-  const until = Object.entries(model?.until ?? {}).flatMap(([name, given]) => {
+  // Each `until` condition of a model is a liveness property, unless it has `promised: false`.
+  const untilLaws = Object.entries(model?.until ?? {}).flatMap(([name, given]) => {
     const { meaning, promised = true } = typeof given === "string" ? { meaning: given } : given;
     return promised ? lawOfCondition({ name, meaning }) : [];
   });
   return [
     ...Object.values(never).map(checkedInTrial),
     ...clusterLaws("always", always),
-    ...until,
+    ...untilLaws,
     ...clusterLaws("eventually", lawsWith(eventually, parameters)),
     ...clusterLaws("eventuallyAlways", eventuallyAlways),
     ...clusterLaws("sometimes", sometimes),
@@ -66,7 +67,7 @@ const checkedInTrial = (name: string): Law => ({ kind: "always", name, test: () 
 export const livenessKind = ({ stays }: DeclaredNode["eventually"][number]): LawKind =>
   stays ? "eventuallyAlways" : "eventually";
 
-/** A condition that each run measures. */
+/** The liveness property for a condition that each run records as a measure, which is 1 while the condition holds. */
 function lawOfCondition(condition: DeclaredNode["eventually"][number]): Law {
   const { name, meaning } = condition;
   const { holds } = conditionNames(name);
@@ -77,7 +78,10 @@ function lawOfCondition(condition: DeclaredNode["eventually"][number]): Law {
   };
 }
 
-/** Each `test` throws TrialFailure if the property throws or returns a non-boolean. */
+/**
+ * Wraps predicates on the whole cluster as properties. Each `test` throws TrialFailure if its predicate throws or
+ * returns a non-boolean.
+ */
 function clusterLaws(kind: LawKind, laws: ClusterLaws = {}): Law[] {
   return Object.entries(laws).map(([name, law]) => ({
     kind,

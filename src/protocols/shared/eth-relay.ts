@@ -49,11 +49,12 @@ export const ethModel: Model<Name> = {
 /** Bounds the messages in flight: per item, at most one message per link, plus a request and a timer per node. */
 function ethTraffic({ nodes, edges, parameters }: ProtocolSettings<Name>): TrafficBounds {
   const { items, activeItems, interval, checkMs, importMs = 0 } = parameters;
+  // The bound allows for up to 4 items that spread at once. Each further item in validation holds one timer per node.
   const atOnce = Math.min(items, activeItems, 4);
-  const checked = Math.min(items, Math.ceil((checkMs + importMs) / interval));
+  const inValidation = Math.min(items, Math.ceil((checkMs + importMs) / interval));
   return {
     perTick: Math.ceil(edges / 4) + 8192,
-    inFlight: atOnce * (edges + 2 * nodes) + Math.max(0, checked - atOnce) * nodes + 8192,
+    inFlight: atOnce * (edges + 2 * nodes) + Math.max(0, inValidation - atOnce) * nodes + 8192,
   };
 }
 
@@ -69,6 +70,7 @@ const measures: Measures = {
 export const ethRelay = {
   ...itemRelay,
   kinds: ethKinds,
+  // An unanswered request returns to its sender after this timeout:
   // txFetchTimeout of eth/fetcher/tx_fetcher.go, fetchTimeout of the former block_fetcher.go.
   returns: { kind: "request", ms: 5000 },
   fields: itemFields,

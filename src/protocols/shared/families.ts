@@ -29,15 +29,16 @@ interface Family extends Pick<Protocol, "kinds" | "timers" | "model"> {
   readonly cells?: readonly { readonly name: string }[];
 }
 
-const none = { cells: [], derive: () => ({}), summary: () => ({}) };
+const NO_OWN_MEASURES = { cells: [], derive: () => ({}), summary: () => ({}) };
 
 /** The families, in the form in which the compiler of steps reads declarations. */
 export function familyDeclarations() {
   return Object.entries(families).map(
-    ([id, { cells = [], fields: own = () => [], ...declared }]) => {
+    ([id, { cells = [], fields: ownFields = () => [], ...declared }]) => {
       // Only the names of the measures' cells are read.
       const measures = { cells } as unknown as Measures;
-      const fields = declared.model === undefined ? own : modelEntries(declared.model, own).fields;
+      const fields =
+        declared.model === undefined ? ownFields : modelEntries(declared.model, ownFields).fields;
       return { parameters: {}, ...declared, id, fields, measures };
     },
   );
@@ -53,7 +54,7 @@ const families: Readonly<Record<string, Family>> = {
   },
   Arrival: {
     fields: detectorFields,
-    cells: arrivalMeasures(none).cells,
+    cells: arrivalMeasures(NO_OWN_MEASURES).cells,
     model: arrivalModel,
   },
   Swim: {

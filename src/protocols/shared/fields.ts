@@ -19,7 +19,7 @@ export function stateField(...given: Arguments): FieldSpec {
   return { ...field(...given), digest: true };
 }
 
-/** A field that still lacks its type and size; see `modelField`. */
+/** A placeholder for a field that the protocol's `model` declares. Its type and count are dummies until filled in. */
 interface ModelField extends FieldSpec {
   readonly changes: Partial<FieldSpec>;
 }
@@ -33,7 +33,7 @@ export function modelField(name: string, changes: Partial<FieldSpec> = {}): Mode
 export const TIMED_KERNELS = ["sampling", "dedup", "merkleDiff", "merkleUpdate"] as const;
 export type KernelTimes = Readonly<Record<(typeof TIMED_KERNELS)[number], number>>;
 
-/** A model with this field gets `kernelMs` in each trial. */
+/** A model with this field gets `kernelMs` in each trial. Each shard has 8 values, which fill one cache line. */
 export function kernelTimesField(shards: number): FieldSpec {
   return field("kernelMs", "f64", 8 * shards, "time of each shard in each kernel", {
     shared: "by shard",

@@ -5,7 +5,7 @@ type Knows = NonNullable<Protocol["knows"]>;
 
 /**
  * For a detector: what a node believes of each other node that is tracked.
- * @param belief returns the belief about tracked node `s`
+ * @param belief returns the belief about the tracked node with index `s`
  */
 export function believes(belief: (state: NodeState, s: number) => string): Knows {
   return (state) => {

@@ -60,19 +60,24 @@ export function groupsAgree(dead: string): ClusterLaws {
   };
 }
 
-/** Finds the groups of nodes that are connected by contacts in either direction. Within each, all must contact each other. */
+/**
+ * Whether, within each group, no node believes another one dead. A group is a connected component of the live nodes,
+ * in which two nodes are linked if at least one of them believes the other alive.
+ */
 function doGroupsAgree({ up, view }: Cluster, dead: string): boolean {
   const views = new Map(up.map((node) => [node, view(node)]));
-  const contacts = (node: number, other: number): boolean => views.get(node)![other] !== dead;
+  const believesAlive = (node: number, other: number): boolean => views.get(node)![other] !== dead;
   const ungrouped = new Set(up);
   for (const first of ungrouped) {
+    // A breadth-first search: the loop also visits the nodes that it adds to `group`.
     const group = new Set([first]);
     for (const node of group) {
       ungrouped.delete(node);
       for (const other of ungrouped)
-        if (contacts(node, other) || contacts(other, node)) group.add(other);
+        if (believesAlive(node, other) || believesAlive(other, node)) group.add(other);
     }
-    if ([...group].some((node) => [...group].some((other) => !contacts(node, other)))) return false;
+    if ([...group].some((node) => [...group].some((other) => !believesAlive(node, other))))
+      return false;
   }
   return true;
 }

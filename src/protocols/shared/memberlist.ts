@@ -100,7 +100,8 @@ function confirmations({ nodes, parameters }: Sized): number {
   const wanted = Math.max(0, parameters.suspicionMult - 2);
   return nodes < wanted + 2 ? 0 : Math.min(wanted, CONFIRMATIONS_MAX);
 }
-// Sizes follow from the names of the fields, which MessagePack writes out.
+// The sizes of an "alarm" (a suspect or dead update) and of an alive update. The constants here, and in `pingBytes` and
+// `requestBytes` below, follow from the names of the fields, which MessagePack writes out.
 const alarmBytes = ({ parameters }: Sized): number => PART_BYTES + 31 + 2 * parameters.nameBytes;
 const aliveBytes = ({ parameters }: Sized): number =>
   PART_BYTES + 62 + parameters.nameBytes + parameters.metaBytes;
@@ -115,6 +116,7 @@ export const memberlistState: Model<Name> = {
     hasTcpPings: ({ parameters }) => parameters.tcpPings,
     healthMax: ({ parameters }) => parameters.awarenessMaxMultiplier - 1,
     confirmations,
+    // The bits kept of each accuser's id. All accusers of a suspect share one 32-bit word.
     markBits(settings) {
       const count = confirmations(settings);
       if (count <= 2) return 16;
@@ -135,6 +137,7 @@ export const memberlistState: Model<Name> = {
     aliveBytes,
     memberBytes,
     packetBytes: ({ parameters }) => parameters.udpBufferSize - COMPOUND_BYTES,
+    // The most updates in one packet.
     piecesMax(settings) {
       const { subjects: count, udpBufferSize } = settings.parameters;
       return Math.min(
@@ -145,12 +148,10 @@ export const memberlistState: Model<Name> = {
   },
 };
 
-/**
- * The periods until a crashed node has almost surely been probed, and the gossip intervals until an update reaches
- * everyone.
- */
+/** The periods until a crashed node has almost surely been probed. */
 const PROBED_PERIODS = 18;
-const SPREAD_BEATS = 10;
+/** The gossip intervals until an update reaches everyone. */
+const SPREAD_INTERVALS = 10;
 /** Reconnect intervals within which some member contacts a lone failed node, with 95 % probability. */
 const RECONNECTS = 3;
 /** In clusters up to this size, a suspicion may not get the confirmations that shorten it. */
@@ -159,12 +160,12 @@ const FEW_NODES = 32;
 /** Periods needed for a probe, the suspicion timeout and gossip. A returning node may also wait for a full state sync. */
 export function memberlistSettles({ nodes, parameters, hasReturns }: TimedRun<Name>): number {
   const { suspicionMult, suspicionMaxTimeoutMult, gossipInterval, pushPullInterval } = parameters;
-  const shortest = suspicionMult * Math.max(1, Math.log10(nodes));
-  const suspicion = shortest * (nodes <= FEW_NODES ? suspicionMaxTimeoutMult : 2);
+  const minSuspicionPeriods = suspicionMult * Math.max(1, Math.log10(nodes));
+  const suspicionPeriods = minSuspicionPeriods * (nodes <= FEW_NODES ? suspicionMaxTimeoutMult : 2);
   const exchangeMs = pushPullInterval * pushPullScale(nodes);
   const returnMs = Math.max(exchangeMs, RECONNECTS * parameters.reconnectInterval);
-  const waitMs = SPREAD_BEATS * gossipInterval + (hasReturns ? returnMs : 0);
-  return PROBED_PERIODS + suspicion + waitMs / parameters.probeInterval;
+  const waitMs = SPREAD_INTERVALS * gossipInterval + (hasReturns ? returnMs : 0);
+  return PROBED_PERIODS + suspicionPeriods + waitMs / parameters.probeInterval;
 }
 
 /** A warning when the model sends news less often than memberlist would. */
@@ -206,6 +207,7 @@ export const memberlistModel = {
     ((settings.pauseMs ?? 0) > 0
       ? "a real process handles a missed timer after a pause, so it accuses other members more often than here"
       : undefined),
+  // Without reconnects or joins, groups that have declared each other dead never merge again.
   eventually: ({ reconnectInterval, joinInterval = 0 }) =>
     reconnectInterval + joinInterval > 0
       ? BELIEFS_ARE_TRUE

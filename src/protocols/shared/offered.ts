@@ -9,7 +9,7 @@ import { areaOf, stepsBetween } from "./leads.js";
 import { Counters } from "./counters.js";
 import { finiteOrNull, lastOf, measure, sums } from "./measure.js";
 
-/** Only the first cell, which coverage counts. */
+/** Coverage alone. The engine computes it from a model's first cell, so nothing is derived here. */
 export const COVERAGE_MEASURES: Measures = {
   cells: sums(["covered"]),
   derive: () => ({}),
@@ -92,23 +92,27 @@ export const ELECTION_MEASURES: Measures = {
       at("followers") === at("covered") && at("leastLeader") === at("mostLeader");
     return { leaders, isAgreed: Number(leaders === 1 && allFollowOne) };
   },
+  // The distance from agreement: 0 once agreed, otherwise 1 plus the number of missing or surplus leaders.
   open: ({ leaders = 0, isAgreed }) => (isAgreed === 1 ? 0 : 1 + Math.abs(leaders - 1)),
   summary(series) {
     const { leaders = [], isAgreed = [] } = series;
-    const first = isAgreed.indexOf(1);
-    const later = first < 0 ? [] : leaders.slice(first);
+    const agreedAt = isAgreed.indexOf(1);
+    const neverAgreed = agreedAt < 0;
     return {
-      firstAgreementSteps: first < 0 ? null : stepsBetween(0, first, series),
+      firstAgreementSteps: neverAgreed ? null : stepsBetween(0, agreedAt, series),
       leaderlessSteps: meanGap(leaders, series),
       newAgreementSteps: meanGap(isAgreed, series),
-      leadersMax: first < 0 ? null : later.reduce((most, count) => Math.max(most, count)),
+      leadersMax: neverAgreed
+        ? null
+        : leaders.slice(agreedAt).reduce((most, count) => Math.max(most, count)),
     };
   },
 };
 
 /**
- * The mean length in steps of the gaps in which a series is 0, after its first other value. Returns null if there is no
- * gap, or if the series ends in one.
+ * The mean length in steps of the gaps in which a series is 0, after its first positive value. Returns null if there is
+ * no gap, or if the series ends in one.
+ * @param series all series of the trial; only their `leads` are read, which place each change within its step
  */
 export function meanGap(values: readonly number[], series: Series = {}): number | null {
   const first = values.findIndex((value) => value > 0);

@@ -114,16 +114,17 @@ export const pbftModel: Model<Name> = {
     Slot: {
       entry: "u32?",
       proposed: "u32",
-      // The last view, plus 1, in which a quorum prepared a content.
+      // `prepared` is the last content that a quorum prepared. `preparedView` is that view plus 1, so 0 means none.
       preparedView: "u32",
       prepared: "u32",
+      // The view that `proposed` and `votes` belong to.
       votesView: "u32",
       isCommitted: "bool:1",
       isDecided: "bool:1",
       hasLied: "bool:1",
       // The sets of `votes` that have news to pass on.
       fresh: "bits[4]",
-      // For each phase, the votes for each of the two contents of a liar.
+      // Two sets per phase, because a lying primary proposes two contents.
       votes: "Votes[4]",
     },
   },
@@ -145,6 +146,7 @@ export const pbftModel: Model<Name> = {
           patienceEnd: "u32",
           // The last view whose proof it has asked for.
           askedView: "u32",
+          // The first entry that the primary of this view may propose.
           firstProposed: "u32",
         },
         slots: "Slot[window]",
@@ -195,6 +197,7 @@ export const pbftShared = {
   roles,
   roleSizes: (given, nodes) => ({ leader: 1, primary: 1, backups: validatorsOf(nodes, given) - 1 }),
   knows: (state) => {
+    // Negative for a node that is not a validator.
     const view = state.member("view");
     const decided = state.member("decided");
     return view < 0 ? { decided } : { view, decided, next: nextEntry(decided, state) };

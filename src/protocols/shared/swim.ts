@@ -82,7 +82,7 @@ export function memberBytes({ parameters }: Pick<ProtocolSettings, "parameters">
 
 /**
  * memberlist's net.go refuses an exchange with too many members or bytes.
- * @returns the limit if it is refused, otherwise 0
+ * @returns `stateLimit` if it is refused, otherwise 0; so with `stateLimit` 0 (no limit), nothing is refused
  */
 export function refusedMiB(settings: Pick<ProtocolSettings, "nodes" | "parameters">): number {
   const {
@@ -114,8 +114,8 @@ export function refusedState(
 function swimTimerTicks(settings: Pick<ProtocolSettings, "periodTicks" | "parameters">): number {
   const { periodTicks, parameters } = settings;
   const { probeInterval: period = 1, probeTimeout: timeout = 0, gossipInterval = 0 } = parameters;
-  const share = Math.max(1, timeout / period, gossipInterval / period);
-  return Math.ceil(periodTicks * share) + 1;
+  const periods = Math.max(1, timeout / period, gossipInterval / period);
+  return Math.ceil(periodTicks * periods) + 1;
 }
 
 export const FALSE_BELIEFS_AT_END = measure(

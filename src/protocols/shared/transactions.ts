@@ -80,6 +80,7 @@ export const transactionModel: Model<Name> = {
   copies: ["tx"],
 };
 
+/** The members of `Traffic`. Each message is counted at both its sender and its receiver. */
 const COUNTED = ["messages", "ids", "txs", "sketched"] as const;
 const counters = new Counters({
   names: [
@@ -135,6 +136,7 @@ export const transactionMeasures: Measures = {
     return {
       ...deliveryTimes(settings),
       ...(Object.fromEntries(counted) as Record<string, number>),
+      // Halved, because both ends of a link count each id.
       idsPerLink: at("idsAtReachable", "idsAtOthers") / 2 / at("links") / items,
       firstInvMs: at("firstInvMs"),
     };
@@ -148,7 +150,7 @@ export const transactionMeasures: Measures = {
 /** Declaration entries shared by all protocols in this family. */
 export const transactionRelay = {
   ...itemRelay,
-  // GETDATA_TX_INTERVAL of node/txdownloadman.h.
+  // An unanswered getdata returns to its sender after GETDATA_TX_INTERVAL of node/txdownloadman.h.
   returns: { kind: "getdata", ms: 60_000 },
   fields: transactionFields,
   timerTicks: ({ ticksPerMs }) => 60_000 * ticksPerMs,

@@ -83,14 +83,15 @@ export default defineProtocol({
         combine: "max" as const,
       })),
     ],
-    derive(cells, first) {
+    derive(cells, firstCells) {
       const counterValue = counterReader(cells);
-      const initialValue = counterReader(first);
+      const initialValue = counterReader(firstCells);
       const truth = initialValue("values");
       const living = counterValue("living");
-      // The first sample measures deviations from 0, and later samples from the true value.
+      // In the first sample the true value is not known yet, so "squares" is the sum of the squared estimates. Convert
+      // it by expanding (estimate - truth)^2. Later samples hold the squared errors themselves.
       const squaredErrors =
-        cells === first
+        cells === firstCells
           ? counterValue("squares") - 2 * truth * counterValue("estimates") + living * truth * truth
           : counterValue("squares");
       return {

@@ -58,14 +58,15 @@ function totalOf(node: Node): f64 {
 
 /** Estimates are those of the nodes that are up. The true value covers all nodes at the start. */
 export function measure(): void {
+  // `firstCells` holds the cells of the first sample, and NaN while that sample is being taken.
   const isStart = Number.isNaN(firstCells.values);
   if (isStart) measureStart();
-  let target = 0.0;
-  for (let i = 0; i < settings.variates; i++) target += 1 / firstCells.largest[i];
+  let convergedTotal = 0.0;
+  for (let i = 0; i < settings.variates; i++) convergedTotal += 1 / firstCells.largest[i];
   const truth = isStart ? 0.0 : firstCells.values;
   for (const node of shard.upNodes) {
     const estimate = node.total > 0 ? (settings.variates - 1) / node.total : 0.0;
-    if (node.total == target) cells.converged++;
+    if (node.total == convergedTotal) cells.converged++;
     cells.living++;
     cells.estimates += estimate;
     cells.squares += (estimate - truth) * (estimate - truth);

@@ -13,10 +13,10 @@ import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { swimModel } from "../shared/swim-model.js";
 import { ALARM_IS_RAISED, DEAD_ARE_DOWN } from "../shared/laws.js";
 
-/** Message type, address of the tracked node, incarnation. */
+/** The size of one membership update: message type, address of the tracked node, incarnation. */
 const NEWS_BYTES = 12;
-/** Sequence number and the address of a third node. */
-const THIRD_BYTES = 8;
+/** The size of a request for an indirect probe: sequence number and the target's address. */
+const PING_REQUEST_BYTES = 8;
 
 export default defineProtocol({
   title: "SWIM",
@@ -53,10 +53,10 @@ export default defineProtocol({
     sizes: {
       isRoundRobin: ({ parameters }) => parameters.targets,
       hasSuspicion: ({ parameters }) => Math.min(1, parameters.suspicionPeriods),
-      requestBytes: () => THIRD_BYTES,
+      requestBytes: () => PING_REQUEST_BYTES,
       alarmBytes: () => NEWS_BYTES,
       aliveBytes: () => NEWS_BYTES,
-      packetBytes: ({ parameters }) => parameters.piggybackMax * NEWS_BYTES + THIRD_BYTES,
+      packetBytes: ({ parameters }) => parameters.piggybackMax * NEWS_BYTES + PING_REQUEST_BYTES,
       piecesMax: ({ parameters }) => Math.min(parameters.subjects, parameters.piggybackMax),
     },
   },

@@ -14,7 +14,9 @@ const PERIOD_MS = 1000;
 /** TCP and IPv4 headers, length and tag, the channel's name and sender, and gob's description of its types. */
 const MESSAGE_BYTES = 40 + 5 + 29 + 231;
 
+/** Per step: the live peers that know the final topology, those that lack the current one, and the elapsed time. */
 const STATE = ["final", "outdated", "seconds"] as const;
+/** Running totals. `byBroadcast` and `byGossip` count the changes that peers learned in each way. */
 const SUMS = ["byBroadcast", "byGossip", "outdatedMs", "broadcastBytes", "gossipBytes"] as const;
 
 const parameters = {
@@ -48,6 +50,7 @@ const ROUTES_MS = 100;
 function ticksOf(ms: number, periodTicks: number): number {
   return Math.max(1, Math.round((ms * periodTicks) / PERIOD_MS));
 }
+/** The 32-bit words that hold a peer's versions: one byte for each of the two ends of a link. */
 const rowWords = (links: number): number => Math.ceil(links / 2);
 
 const model: Model<Name> = {

@@ -5,6 +5,8 @@
  * - The highest version wins. A peer passes a new record on as soon as it has computed its routes.
  *
  * A few tracked links disappear and return. Only the records of their ends change: 2 i and 2 i + 1 for link i.
+ * A record is a peer's list of links, and `world.ends[record]` is that peer. The messages are `update` (a broadcast
+ * change), `all` (the periodic whole topology) and `news` (records that were new in an `all` or `news`, passed on).
  */
 import { LAST_TICK, countLatest, noteValue } from "../../../assembly/internal";
 import { wireSize } from "../shared/steps/wire-bytes";
@@ -62,7 +64,7 @@ function takeNewer(node: Node, m: Update, kind: Kind): u32 {
   return taken;
 }
 
-/** Schedules a route computation, which covers all changes that arrive before it runs. */
+/** Schedules a route computation, unless one is pending. `node.routes` is the tick at which it finishes. */
 function computeRoutes(node: Node): void {
   if (node.routes <= now) node.routes = now + sizes.routesTicks;
 }
@@ -150,7 +152,7 @@ function msOf(ticks: u32): f64 {
   return (ticks * 1000.0) / period;
 }
 
-// --- Engine hooks and measures
+// --- Engine hooks
 
 /** The first shard chooses the tracked links. */
 export function start(): void {
@@ -212,6 +214,7 @@ export function measure(): void {
   cells.seconds = Math.max(cells.seconds, now / period);
   addTallies();
 }
+/** Writes the true version of each record after this many link changes. */
 function writeTruth(versions: Versions, changes: u32): void {
   versions.clear();
   for (let record: u32 = 0; record < sizes.records; record++) versions[record] = versionAfter(record, changes);

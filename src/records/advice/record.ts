@@ -2,11 +2,15 @@
  * The record of `hearsay advise`. To keep secrets out, it stores only numbers, known key names and
  * line numbers: no paths, other text or hashes from the user's files. Files are numbered in reading
  * order.
+ *
+ * An "alarm" is the system's reaction to a node that it believes has failed. A "pause" is a simulated freeze of a node,
+ * and a "stall" is a real one, read from --stalls.
  */
 import * as z from "zod";
 import { measuredFields, RECORD_SCHEMA } from "../head.js";
 import { goalSchema, summarySchema } from "../run/record.js";
 
+/** A location in the user's files: the file's number, and a line. */
 const place = { file: z.int().nullable(), line: z.int().nullable() };
 const parametersSchema = z.record(z.string(), z.union([z.number(), z.string()]));
 
@@ -41,6 +45,7 @@ const pointSchema = z.strictObject({
   high: z.number(),
 });
 
+/** How the share of pauses that cause an alarm depends on their length. */
 const curveSchema = z.strictObject({
   /** The longest pause that the timers prove to be safe when no message is lost. */
   safeMs: z.number(),
@@ -105,7 +110,7 @@ const hostsSchema = z.strictObject({
 
 const tradeOffSchema = z.strictObject({
   key: z.string(),
-  /** `ms` is the mean of the first of `times`. */
+  /** One per value of `key`. `ms` is the mean of the main measure, `answers.times[0]`. */
   points: z.array(
     z.strictObject({
       value: z.string(),
@@ -116,7 +121,7 @@ const tradeOffSchema = z.strictObject({
   ),
 });
 
-/** Old records lack the optional fields. */
+/** The simulated results for one configuration: the user's, or a proposed one. Old records lack the optional fields. */
 const answersSchema = z.strictObject({
   trials: z.int(),
   /** The seed of the first trial. A proposed change is verified with seeds that the search did not use. */
@@ -153,10 +158,11 @@ const answersSchema = z.strictObject({
   pauseCommand: z.string().nullable(),
 });
 
+/** The results at another cluster size. */
 const growthSchema = z.strictObject({
   nodes: z.int(),
   by: z.enum(["trials", "formula"]),
-  /** Mean of the first of `times`. */
+  /** The mean of the main measure, `answers.times[0]`. */
   ms: z.number().nullable(),
   longestPauseMs: z.number().nullable(),
   /** The number of trials behind `longestPauseMs`. */
@@ -171,6 +177,7 @@ export const adviceRecordSchema = z.strictObject({
   kind: z.literal("advise"),
   ...measuredFields,
   createdAt: z.iso.datetime(),
+  /** What was read from the user's configuration. */
   read: z.strictObject({
     system: z.string(),
     protocol: z.string(),

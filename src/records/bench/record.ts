@@ -42,6 +42,7 @@ const benchVariantSchema = z.strictObject({
   previousNs: time.optional(),
 });
 
+/** One bench at one size. `arms` holds its variants. */
 export const benchRowSchema = z.strictObject({
   id: z.string(),
   title: z.string(),

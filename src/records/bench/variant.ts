@@ -11,12 +11,13 @@ export interface VariantTimes {
   readonly digest: string | null;
   /** Nanoseconds per operation in each round. */
   readonly ns: readonly number[];
+  /** Whether the variant reached a steady speed. */
   readonly isSettled: boolean;
   /** Nanoseconds per operation in each sample, and the operations per sample. */
   readonly samples?: { readonly ns: readonly number[]; readonly operations: number };
 }
 
-/** Pairs each variant with WASM, round by round. A side that has not settled gets no ratio. */
+/** Pairs each variant with WASM, round by round. There is no ratio unless both have settled. */
 export function timedVariants(variants: readonly VariantTimes[]): BenchVariant[] {
   const wasm = variants.find(({ name, isSettled }) => name === "wasm" && isSettled)?.ns ?? [];
   return variants.map(({ name, digest, ns, isSettled, samples }) => {

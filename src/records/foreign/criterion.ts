@@ -60,9 +60,11 @@ export function readCriterionFolder(files: readonly CriterionFiles[]): ToolResul
     const { full_id: id } = checked(each.place, benchmark, each.benchmark);
     if (each.sample !== null) {
       const { iters, times } = checked(each.place, sample, each.sample);
-      return benchOf(each.place, id, iters, times, 1);
+      const nsPerUnit = 1;
+      return benchOf(each.place, id, iters, times, nsPerUnit);
     }
     const { mean, median, std_dev: spread } = checked(each.place, estimates, each.estimates);
+    // estimates.json has no sample count, so the estimates count as one sample.
     return fromStatistics(id, 1, {
       meanNs: mean.point_estimate,
       stddevNs: spread.point_estimate,
@@ -72,6 +74,7 @@ export function readCriterionFolder(files: readonly CriterionFiles[]): ToolResul
   return { tool: "Criterion.rs", benches };
 }
 
+/** Sample i took `values[i]` for `calls[i]` iterations. Converts each to nanoseconds per iteration. */
 function benchOf(
   place: string,
   id: string,

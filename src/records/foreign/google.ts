@@ -48,6 +48,7 @@ function markAggregates(benchmarks: readonly Entry[]): Entry[] {
   return benchmarks.map((each) => {
     const [, base = "", kind = ""] =
       (each.run_name === undefined && AGGREGATE.exec(each.name)) || [];
+    // A suffix alone may be part of a benchmark's own name, so also require its runs, or its mean and stddev.
     const isAggregate =
       names.has(base) || (names.has(`${base}_mean`) && names.has(`${base}_stddev`));
     if (!isAggregate && !COMPLEXITY.includes(kind)) return each;
@@ -60,13 +61,13 @@ export function readGoogle(name: string, value: unknown): ToolResults {
   const times = markAggregates(benchmarks).filter(
     ({ aggregate_name: kind = "" }) => !COMPLEXITY.includes(kind),
   );
-  const isEmpty = (each: Entry): boolean =>
+  const lacksResult = (each: Entry): boolean =>
     each.skipped === true || each.error_occurred === true || each.real_time === null;
   const groups = Map.groupBy(
-    times.filter((each) => !isEmpty(each)),
+    times.filter((each) => !lacksResult(each)),
     (each) => each.run_name ?? each.name,
   );
-  const empty = new Set(times.filter(isEmpty).map((each) => each.run_name ?? each.name));
+  const empty = new Set(times.filter(lacksResult).map((each) => each.run_name ?? each.name));
   const { num_cpus: cores, mhz_per_cpu: mhz } = context;
   return {
     tool: "Google Benchmark",

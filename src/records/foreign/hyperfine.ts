@@ -48,8 +48,8 @@ function idsOf(runs: readonly Run[]): string[] {
     const values = Object.entries(parameters).map(
       ([name, value]) => `${name}=${parameterText(value)}`,
     );
-    const isShared = byCommand.get(command)!.length > 1 && values.length > 0;
-    const id = isShared ? `${command} (${values.join(", ")})` : command;
+    const needsParameters = byCommand.get(command)!.length > 1 && values.length > 0;
+    const id = needsParameters ? `${command} (${values.join(", ")})` : command;
     seen.set(id, (seen.get(id) ?? 0) + 1);
     return seen.get(id) === 1 ? id : `${id} (${seen.get(id)!})`;
   });
@@ -61,6 +61,7 @@ function parameterText(value: unknown): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
+/** All executions of one command: the time and the exit code of each. */
 interface Run {
   readonly command: string;
   readonly parameters: Readonly<Record<string, unknown>> | undefined;

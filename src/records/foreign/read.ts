@@ -40,11 +40,12 @@ export function readForeign(
   text: string,
   report: (line: string) => void = () => undefined,
 ): ForeignRun {
-  const lines = text.trim().split("\n", 2);
-  if (lines[0]!.startsWith('{"reason"') || /^\{\s*"reason"/.test(text)) {
+  // First the formats that are not a single JSON value: JSON Lines, and a printed table.
+  const firstLine = text.trim().split("\n", 2)[0]!;
+  if (firstLine.startsWith('{"reason"') || /^\{\s*"reason"/.test(text)) {
     return checkedRun(name, readCriterionMessages(name, messagesOf(name, text)), report);
   }
-  if (lines[0]!.includes('"kind":"measure"')) {
+  if (firstLine.includes('"kind":"measure"')) {
     throw new InputError(
       `${name} is a hearsay timing record, which contains both sides: read it with hearsay explain`,
     );
@@ -53,6 +54,7 @@ export function readForeign(
   if (printed !== null) return checkedRun(name, readTinybenchTable(name, printed), report);
   const value = parseToolJson(name, text);
   const isObject = typeof value === "object" && value !== null;
+  // A result that hearsay has imported before.
   if (isObject && (value as { kind?: unknown }).kind === "import") {
     return checked(name, foreignRunSchema, value);
   }
@@ -83,6 +85,7 @@ function messagesOf(name: string, text: string): unknown[] {
   return lines.map((line, index) => parseJson(`${name} line ${index + 1}`, line));
 }
 
+/** Builds the imported run. Reports and drops benchmarks without a result, and rejects duplicate names. */
 function checkedRun(
   name: string,
   { tool, createdAt, machine, ...found }: ToolResults,

@@ -55,12 +55,13 @@ function benchOf(name: string, id: string, row: Row): ForeignBench {
   const meanText = cellOf(row, MEAN);
   const meanNs = numberIn(meanText);
   const count = numberIn(cellOf(row, /^samples$/i));
-  if (!(count >= 1)) throw new InputError(`${name}: ${id} has no sample count`);
+  if (Number.isNaN(count) || count < 1) throw new InputError(`${name}: ${id} has no sample count`);
   const medianNs = numberIn(cellOf(row, MEDIAN));
-  const margin = numberIn(/±(.*)%/.exec(cellOf(row, MARGIN) || meanText)?.[1] ?? "");
+  // The margin has its own column in some versions, and follows the mean in others.
+  const marginPercent = numberIn(/±(.*)%/.exec(cellOf(row, MARGIN) || meanText)?.[1] ?? "");
   return fromStatistics(id, count, {
     meanNs,
-    stddevNs: deviationOf((meanNs * margin) / 100, count),
+    stddevNs: deviationOf((meanNs * marginPercent) / 100, count),
     medianNs: medianNs > 0 ? medianNs : null,
   });
 }

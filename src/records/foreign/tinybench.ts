@@ -9,7 +9,7 @@ import { fromSamples, fromStatistics, type ForeignBench, type ToolResults } from
 
 const milliseconds = z.number().min(0);
 
-/** Names differ between versions: sd and samplesCount, p50 or median, samples kept or not. */
+/** A task's statistics. Versions differ: `p50` or `median`, `samplesCount` or `sampleCount`, `samples` or none. */
 const latency = z.object({
   mean: z.number().positive(),
   sd: z.number().min(0),
@@ -28,11 +28,11 @@ const named = z.object({ name: z.string().min(1) });
 /** tinybench 2 has the figures in the result itself. */
 const result = z.union([z.object({ latency }), latency.transform((own) => ({ latency: own }))]);
 /** A task that threw, or never ran, has a name and no figures. */
-const timed = z.union([named.extend({ latency }), named]);
-const task = z.union([named.extend({ latency }), named.extend({ result }), named]);
+const vitestTask = z.union([named.extend({ latency }), named]);
+const tinybenchTask = z.union([named.extend({ latency }), named.extend({ result }), named]);
 
 export function readTinybench(name: string, value: unknown): ToolResults {
-  const tasks = checked(name, z.array(task).min(1), value).map((each) => {
+  const tasks = checked(name, z.array(tinybenchTask).min(1), value).map((each) => {
     const stats = "result" in each ? each.result.latency : "latency" in each ? each.latency : null;
     return { id: each.name, stats };
   });
@@ -75,14 +75,14 @@ export function readVitestOutput(name: string, value: unknown): ToolResults {
   return { tool: "vitest", ...splitByResult(name, tasks) };
 }
 
-const reported = z.object({
+const vitestReport = z.object({
   startTime: z.number().optional(),
   testResults: z.array(
     z.object({
       assertionResults: z.array(
         z.object({
           fullName: z.string(),
-          benchmarks: z.array(z.object({ tasks: z.array(timed) })).default([]),
+          benchmarks: z.array(z.object({ tasks: z.array(vitestTask) })).default([]),
         }),
       ),
     }),
@@ -91,7 +91,7 @@ const reported = z.object({
 
 /** vitest 5. */
 export function readVitestReport(name: string, value: unknown): ToolResults {
-  const { startTime, testResults } = checked(name, reported, value);
+  const { startTime, testResults } = checked(name, vitestReport, value);
   const tests = testResults.flatMap((each) => each.assertionResults);
   const tasks = tests.flatMap(({ fullName, benchmarks }) =>
     benchmarks.flatMap((one) =>

@@ -1,4 +1,7 @@
-/** Extracts what the history's index stores about a timing record (its "findings"): a summary and row results. */
+/**
+ * Extracts what the history's index stores about a timing record, its "findings": a summary (the "entry"), a "point"
+ * per timed row, and a "figure" per exact row. A record compares two commits, `base` and `head`, one row per benchmark.
+ */
 import { rowName, type TimingRecord } from "../timing/record.js";
 
 /** A record as the history lists it. */

@@ -72,6 +72,10 @@ async function isDamaged(file: string): Promise<boolean> {
   }
 }
 
+/**
+ * Returns nothing if the index is missing, outdated, unreadable or changed during the read.
+ * @throws InputError if a newer hearsay wrote it
+ */
 async function readIndex(name: string, file: string): Promise<readonly Findings[]> {
   const changedAt = (): number | undefined => statSync(file, { throwIfNoEntry: false })?.mtimeMs;
   let database: Database | undefined;
@@ -83,7 +87,7 @@ async function readIndex(name: string, file: string): Promise<readonly Findings[
     if (!(await ownTables(database)).includes("versions")) return [];
     const index = new IndexTables(database);
     version = await index.version();
-    const isCurrentIndex = version === INDEX_VERSION && (await isIndex(database));
+    const isCurrentIndex = version === INDEX_VERSION && (await isUsableAsIndex(database));
     const all = isCurrentIndex ? await index.all() : [];
     // A writer may have changed the file meanwhile.
     if (version <= INDEX_VERSION) return changedAt() === before ? all : [];
@@ -93,6 +97,7 @@ async function readIndex(name: string, file: string): Promise<readonly Findings[
   } finally {
     await database?.close();
   }
+  // Outside the `try`, which would swallow its InputError.
   checkVersion(name, version);
   return [];
 }
@@ -100,7 +105,7 @@ async function readIndex(name: string, file: string): Promise<readonly Findings[
 async function createIndex(name: string, file: string, database: Database): Promise<IndexTables> {
   const index = new IndexTables(database);
   if ((await ownTables(database)).includes("versions")) checkVersion(name, await index.version());
-  if (!(await isIndex(database))) throw foreignFileError(file);
+  if (!(await isUsableAsIndex(database))) throw foreignFileError(file);
   await enableWriteAheadLog(database);
   await database.transaction(async () => {
     const existing = await ownTables(database);
@@ -142,7 +147,7 @@ async function ownTables(database: Database): Promise<string[]> {
 }
 
 /** True for a database that has only tables of hearsay, and for a complete index to which a user has added tables. */
-async function isIndex(database: Database): Promise<boolean> {
+async function isUsableAsIndex(database: Database): Promise<boolean> {
   const tables = await listTables(database);
   const others = tables.filter(({ isOwn }) => !isOwn);
   const hasCoreTables = FIRST_TABLES.every((name) => tables.some(({ table }) => table === name));

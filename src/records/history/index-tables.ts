@@ -63,7 +63,8 @@ export class IndexTables {
   }
 
   async all(): Promise<Findings[]> {
-    // The entries come first: each is added in one transaction with its rows.
+    // Read the entries first. Each was added in one transaction with its rows, so the later queries find all of these,
+    // even if another process is writing.
     const entries = await this.#select<HistoryEntry>(
       'key, id, created_at AS "createdAt", purpose, base, head, class, row_count AS "rows"',
       "records",
@@ -131,7 +132,7 @@ export class IndexTables {
     }
   }
 
-  /** The columns have the names and types of the fields. */
+  /** The caller must select columns whose names and types match the fields of `Row`; this is not checked. */
   async #select<Row>(columns: string, from: string): Promise<Row[]> {
     const rows = await this.#database.all(`SELECT ${columns} FROM ${this.#tablePrefix}${from}`);
     return rows.map((row) => ({ ...row }) as Row);

@@ -1,7 +1,7 @@
 /**
  * Finds, creates and migrates the history's tables in PostgreSQL, which have their own schema. Earlier versions put
  * them beside the user's tables in the current schema, where they are recognised by their columns and record hashes.
- * No table is ever dropped.
+ * No table is ever dropped. The table `archive` holds the records, and the others are the index, a cache of their results.
  */
 import { InputError } from "../../shared/errors.js";
 import { keyOf } from "./archive.js";
@@ -51,6 +51,7 @@ interface Schema {
 }
 
 interface ExistingSchemas {
+  /** The schema reserved for the history, which may not exist yet. */
   readonly own: Schema;
   /** The store of an earlier version. */
   readonly old: Schema | undefined;
@@ -76,6 +77,7 @@ async function readLayout(database: Database): Promise<Layout> {
   const { own, old } = await findSchemas(database);
   const stores = [own, old].filter((schema): schema is Schema => hasOwnTable(schema, "archive"));
   const [first] = stores;
+  // Only the index of the first store is used. `first` is defined whenever it has a table.
   const isReadable = (table: string): boolean =>
     hasOwnTable(first, table) && first!.tables.get(table)!.mayRead;
   const isCurrent =
@@ -116,7 +118,8 @@ export async function prepareLayout(database: Database): Promise<string> {
 }
 
 /**
- * Prepares the first write.
+ * Prepares the first write. It creates the history's schema, and moves an old store there if the user may. An old store
+ * that cannot be moved stays in use, unless one of its table names is taken by a table that is not hearsay's.
  * @returns the schema of the store from now on
  */
 async function chooseSchema(
@@ -139,10 +142,10 @@ async function findSchemas(database: Database): Promise<ExistingSchemas> {
   if (hasOwnTable(own, "versions") && own.tables.get("versions")!.mayRead) {
     checkVersion(STORE_NAME, await new IndexTables(database, own.prefix).version());
   }
-  const other = [...own.tables].find(([, { isOwn }]) => !isOwn);
-  if (other !== undefined) {
+  const foreignTable = [...own.tables].find(([, { isOwn }]) => !isOwn);
+  if (foreignTable !== undefined) {
     throw new InputError(
-      `--store: hearsay did not create ${own.name}.${other[0]}: use another database`,
+      `--store: hearsay did not create ${own.name}.${foreignTable[0]}: use another database`,
     );
   }
   const old =
@@ -173,12 +176,12 @@ async function findOldStore(database: Database, schema: Schema): Promise<Schema 
   const versions = schema.tables.get("versions");
   if (versions?.isOwn !== true || !versions.mayRead) return schema;
   // A table with one column of numbers proves little. Earlier versions wrote only 1 and 2 into it.
-  const others = await database.all(
+  const unknownVersions = await database.all(
     `SELECT 1 FROM ${schema.prefix}versions WHERE version NOT IN (1, 2)`,
   );
   const tables = new Map(schema.tables).set("versions", {
     ...versions,
-    isOwn: others.length === 0,
+    isOwn: unknownVersions.length === 0,
   });
   return { ...schema, tables };
 }
@@ -218,6 +221,7 @@ async function rightsIn(database: Database, schema: string): Promise<Rights> {
       "has_database_privilege(current_database(), 'CREATE') AS beside",
     [schema],
   );
+  // `inside` is the right to create tables in the schema, or null if it does not exist. `beside` is that to create it.
   return { exists: row!["inside"] !== null, mayCreate: Boolean(row!["inside"] ?? row!["beside"]) };
 }
 

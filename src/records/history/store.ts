@@ -37,7 +37,9 @@ export class HistoryStore {
   /** The name for messages. It contains no address. */
   readonly name: string;
   readonly #storage: HistoryStorage;
+  /** A cache of each record's findings, by key. `add` clears it. */
   #findings: Map<string, Findings> | undefined;
+  /** Set once the storage is ready for writing. */
   #index: IndexTables | undefined;
 
   constructor(storage: HistoryStorage) {

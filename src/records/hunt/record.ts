@@ -1,4 +1,8 @@
-/** The cases, failures and result of a hunt, as `hearsay hunt --json` prints them. docs/hunt.md explains them. */
+/**
+ * The cases, failures and result of a hunt, as `hearsay hunt --json` prints them. docs/hunt.md explains them.
+ * A hunt runs the code under test (the "subject") under random faults, and checks its properties ("laws"). A "kept"
+ * case is an earlier failure that was saved to run first.
+ */
 import type { Breach } from "../../shared/errors.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
 import type { NodeNotes } from "../../shared/node-notes.js";
@@ -74,6 +78,7 @@ export interface Finding extends Omit<Breach, "at"> {
   readonly due?: number;
 }
 
+/** A distinct finding, with the cases that show it. */
 export interface Failure extends Finding {
   /** The smallest failing case that was found. The fields of the finding describe this case. */
   readonly case: Case;
@@ -109,7 +114,7 @@ export interface HuntResult {
   /** Distinct failures, in the order in which they were found. */
   readonly failures: readonly Failure[];
   readonly doubts: readonly Doubt[];
-  /** What became of each case of `options.first`. */
+  /** The outcome of each kept case, in order. */
   readonly kept: readonly KeptOutcome[];
   /**
    * The file of kept failures (which may not exist yet), and how many this hunt added. A replay has this field only
@@ -141,6 +146,7 @@ export type KeptOutcome =
   | { readonly outcome: "fails"; readonly failure: number }
   | { readonly outcome: "refused"; readonly reason: string };
 
+/** A reason why a hunt without failures is inconclusive. */
 export type Doubt =
   | { readonly kind: "no law" | "no case" | "no fault" | "no effect" | "no message" }
   | { readonly kind: "unjudged"; readonly cases: number; readonly reason: string }

@@ -22,6 +22,7 @@ export function nextAlarm(from: u32): Node | null {
   for (let member = from; member < sizes.committee; member++) {
     if (world.alarm[member] <= now && nodes[member].isAwake) return nodes[member];
   }
+  // No more alarms are due. `earliestAlarm` is only a lower bound, because setAlarm never raises it, so recompute it.
   let earliest = NO_ALARM;
   for (const tick of world.alarm) earliest = Math.min(earliest, tick);
   world.earliestAlarm = earliest;

@@ -13,6 +13,7 @@ import { withSample } from "./windows";
 /** Times are counted in 256ths of a period, modulo 2^22: they repeat after 16,384 periods. */
 export const PERIOD_UNITS = 256;
 const TIME_MASK = 0x3fffff;
+/** An arrival time has its low 16 bits in `timeLow`, and this many high bits below the version in `heard`. */
 const TIME_HIGH_BITS = 6;
 /** A version holds the generation in its high bits and the heartbeat count in its low bits; 0 = never heard of. */
 const BEAT_BITS = 18;
@@ -113,15 +114,18 @@ export function notePhi(node: Node, s: u32, phi: f64): void {
   noteValue(c, 0, phi);
 }
 
-/** Counts the live nodes that believe a tracked node to be down. Few do, so the shard's verdicts are read as one set. */
+/**
+ * Counts the live nodes that believe a tracked node to be down. Few do, and the `downs` of a shard's nodes are adjacent
+ * in memory, so they are scanned as one long bit set that starts at the first node's.
+ */
 export function measureVerdicts(): void {
   forgetBelievers(c, sizes.subjects);
   const first = shard.first;
-  const bitsEach = 32 * first.downs.words.length;
+  const bitsPerNode = 32 * first.downs.words.length;
   const words = (shard.end - first) * first.downs.words.length;
   for (let bit = bitsNext(first.downs, 0, words); bit != NONE; bit = bitsNext(first.downs, bit + 1, words)) {
-    const node = (first + Math.floor(bit / bitsEach)) as Node;
-    if (node.isUp) countBeliever(c, sizes.subjects, bit % bitsEach);
+    const node = (first + Math.floor(bit / bitsPerNode)) as Node;
+    if (node.isUp) countBeliever(c, sizes.subjects, bit % bitsPerNode);
   }
   measureBeliefs(c, sizes.subjects);
 }

@@ -27,6 +27,7 @@ export function countingDown(address: u32, words: u32): u32 {
 export function highestCount(address: u32, words: u32, among: u32): u32 {
   let remaining = among;
   let number: u32 = 0;
+  // From the highest bit down: if any remaining counter has the bit set, only those that have it stay in the race.
   for (let word = words; word > 0; word--) {
     const higher = remaining & getU32(address, word - 1);
     if (higher == 0) continue;

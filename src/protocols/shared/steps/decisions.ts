@@ -53,7 +53,7 @@ export function spreadNews(node: Node, known: u32, decided: u32): void {
   for (const peer of node.choosePeers()) sendNews(node, peer, known, decided);
 }
 /**
- * A node that lacks earlier entries asks the sender for them.
+ * Learns the decisions in a news message. A node that lacks the entries before them asks the sender for those instead.
  * @returns whether it has learned something
  */
 export function takeNews(node: Node, m: News): bool {
@@ -103,7 +103,10 @@ export function hasNewRequests(ledger: Ledger): bool {
 export function bytesMark(): f64 {
   return postedBytes(c);
 }
-/** Counts all bytes from here to afterMessages or afterTurns. A model calls it first in its eachTick. */
+/**
+ * Counts all bytes from here to afterMessages or afterTurns: it subtracts the engine's running total, and they add it
+ * back. A model calls it first in its eachTick.
+ */
 export function openByteCount(): void {
   count.allBytes -= postedBytes(c);
 }

@@ -3,6 +3,9 @@
  * - Some peers receive the whole item, the others its hash.
  * - A node with only the hash waits for the item, then asks a peer that announced it.
  * - Without an answer it asks another of these peers.
+ *
+ * `link.known` holds the items that the peer is known to have. `claim(node, items, set)` reduces `items` to those that
+ * are neither held, requested nor in `set`, adds them to `set`, and returns their number.
  */
 import {
   firstKey, isHostile, leaveUnanswered, mixed, mulHigh, retiredItems, secondKey,
@@ -10,10 +13,10 @@ import {
 import { Due, Hashes, Items, Link, Node, Request, Whole, c, scratch, settings, sizes } from "./eth.model";
 import { cancelRequest, claim } from "./items";
 
-/** A request carries a request id. A hash is announced with its item's type and size. */
+/** A request has an id (REQUEST_BYTES) and a hash per item. An announcement has an item's hash, type and size. */
 const REQUEST_BYTES: u32 = 8;
 const HASH_BYTES: u32 = 34;
-const OFFER_BYTES: u32 = 40;
+const ANNOUNCEMENT_BYTES: u32 = 40;
 const RETRY_STREAM: u32 = 0;
 
 export function onHashes(node: Node, m: Hashes): void {
@@ -65,24 +68,24 @@ export function noteWhole(node: Node, m: Whole): void {
  */
 export function spread(node: Node, items: Items, direct: u32, withHashes: bool): void {
   const singleItem = scratch.rest;
-  const first = firstKey(c);
-  const second = secondKey(c);
+  const keyA = firstKey(c);
+  const keyB = secondKey(c);
   const count = node.links.length;
   for (const item of items) {
     singleItem.clear();
     singleItem.add(item);
     let remaining = direct;
-    let place = 0;
+    let linkIndex = 0;
     for (const link of node.links) {
       if (remaining == 0 && !withHashes) break;
       // Selection sampling: a random number below the links left, so each set of `direct` peers is equally likely.
-      const isDirect = remaining > 0 && mulHigh(mixed(first, second, node, (item << 20) | place), count - place) < remaining;
-      place++;
+      const isDirect = remaining > 0 && mulHigh(mixed(keyA, keyB, node, (item << 20) | linkIndex), count - linkIndex) < remaining;
+      linkIndex++;
       if (isDirect) remaining--;
       if (link.known.has(item) || !(isDirect || withHashes)) continue;
       link.known.add(item);
       if (isDirect) sendWhole(node, link, singleItem);
-      else node.send.hashes(link, { retired: retiredItems(c), items: singleItem }, { bytes: OFFER_BYTES });
+      else node.send.hashes(link, { retired: retiredItems(c), items: singleItem }, { bytes: ANNOUNCEMENT_BYTES });
     }
   }
 }

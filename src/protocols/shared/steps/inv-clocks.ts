@@ -9,10 +9,12 @@ import { Items, Link, Node, c, settings } from "./transaction.model";
 
 const LINK_STREAM: u32 = 0x10000;
 
+/** Starts the clocks that are not running yet: those of the dialled links with a queue, and that of the callers. */
 export function runClocks(node: Node): void {
   runDialledClocks(node);
   if (node.hasCallersClock || node.callers.length == 0) return;
   node.hasCallersClock = true;
+  // drawWait's third argument only separates random draws: 0 here, and the number of clocks for dialled links.
   node.inTicks.callersClock(drawWait(c, node, 0, settings.callersMs));
 }
 /** Starts one timer for all dialled links that have a queue and no clock. */

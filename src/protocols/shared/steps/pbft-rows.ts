@@ -1,6 +1,6 @@
 /**
  * A PBFT validator's state: quorum sizes, entries in progress, and the view-change timer. Everything but the timer
- * survives a restart.
+ * survives a restart. "Replica" is the paper's word for a validator.
  */
 import { NO_ALARM, setAlarm } from "./alarms";
 import { requestTick, ticksOf } from "./decisions";
@@ -30,6 +30,7 @@ export function isLiar(replica: Validator): bool {
 export function isUnderWay(replica: Validator, entry: u32): bool {
   return entry >= replica.decided && entry < replica.decided + settings.window;
 }
+/** The slot of an entry. Slots form a ring, so one that still holds another entry is cleared and taken over. */
 export function slotOf(replica: Validator, entry: u32): Slot {
   const slot = replica.slots[entry % settings.window];
   if (slot.entry == entry) return slot;
@@ -71,6 +72,7 @@ export function restartTimeout(replica: Validator): void {
   }
   scheduleReplica(replica);
 }
+/** Sets the alarm to the earlier of the view-change timeout (`patienceEnd`) and `mergeAt`, which is 0 when unset. */
 export function scheduleReplica(replica: Validator): void {
   setAlarm(replica, replica.mergeAt == 0 ? replica.patienceEnd : Math.min(replica.mergeAt, replica.patienceEnd));
 }

@@ -24,7 +24,7 @@ function receiverCount(): u32 {
 function otherValidator(replica: Validator, index: u32): Validator {
   return validators[index >= replica ? index + 1 : index];
 }
-/** With gossip each validator goes through the others in an order of its own. */
+/** The `index`th receiver of a broadcast. With gossip, the next validator in the sender's own random order instead. */
 function nextReceiver(replica: Validator, index: u32): Validator {
   if (!isGossip()) return otherValidator(replica, index);
   replica.cursor++;
@@ -72,7 +72,7 @@ function countVotesSent(phase: Phase): void {
   else count.commits += receiverCount();
 }
 
-/** The wait is over. Each set of votes that has a new one goes to a few validators. */
+/** Called when `mergeWait` is over. Sends each vote set that has gained a vote (`slot.fresh`) to a few validators. */
 export function sendMerged(replica: Validator): void {
   replica.mergeAt = 0;
   for (let entry = replica.decided; entry < replica.decided + settings.window; entry++) {

@@ -2,7 +2,7 @@
  * PBFT view changes (sections 4.4 and 4.5.2). A validator that times out stops voting and requests the next view. Once
  * a quorum has done so, that view's primary takes over and re-proposes every entry they had prepared. The model reads
  * those entries from the senders' durable state, which is frozen until the new view begins, instead of from their
- * messages.
+ * messages. What it collects is stored in the primary's `carried`.
  */
 import { carry, openCarried } from "./carried";
 import { askFor } from "./decisions";
@@ -53,6 +53,7 @@ function countRequest(replica: Validator, voter: Validator, view: u32): void {
   replica.viewChanges[voter] = view;
   const forThisOrLater = countRequestsFrom(replica, replica.view);
   const forLater = countRequestsFrom(replica, replica.view + 1);
+  // The timeout of a pending view change starts when its quorum is complete.
   if (isNewRequester && replica.isChanging && forThisOrLater == quorum()) restartTimeout(replica);
   if (forLater > faultsTolerated()) requestView(replica, nextAskedView(replica));
   else if (replica.isChanging && primaryOf(replica.view) == replica && forThisOrLater - forLater >= quorum()) takeOver(replica);
@@ -84,7 +85,7 @@ function takeOver(primary: Validator): void {
 }
 
 export function onNewView(replica: Validator, m: NewView): void {
-  // The primary may have gone on to another view meanwhile.
+  // `carried.term` is the view that the primary last took over. It may have gone on to another view meanwhile.
   if (!isAhead(replica, m.view) || primaryOf(m.view).carried.term != m.view) return;
   if (isGossip()) spreadNewView(replica, m.view);
   enterView(replica, m.view);
@@ -105,8 +106,8 @@ function enterView(replica: Validator, view: u32): void {
     if (!isUnderWay(replica, entry)) continue;
     const slot = slotOf(replica, entry);
     if (!openVotes(slot, view)) continue;
-    const bound = requiredContent(view, entry);
-    if (bound != 0) slot.proposed = bound;
+    const required = requiredContent(view, entry);
+    if (required != 0) slot.proposed = required;
     if (slot.proposed != 0) prepare(replica, slot);
   }
   propose(replica);

@@ -1,6 +1,8 @@
 /**
  * The normal case of PBFT (section 4.2). The primary proposes an entry, and the other validators prepare it. A validator
  * with a quorum of prepares commits to it. A quorum of commits decides it.
+ * A "content" is a number that identifies a proposal, and 0 in `slot.proposed` means none. Votes are counted by the
+ * content's lowest bit, which tells a lying primary's two proposals apart.
  */
 import { contentCarried } from "./carried";
 import { checkDecision, learn, requestsBorn, sendNews, spreadNews } from "./decisions";
@@ -28,9 +30,9 @@ export function requiredContent(view: u32, entry: u32): u32 {
 export function propose(replica: Validator): void {
   const view = replica.view;
   if (primaryOf(view) != replica || replica.isChanging) return;
-  const born = requestsBorn();
+  const requestCount = requestsBorn();
   const first = Math.max(replica.decided, replica.firstProposed);
-  for (let entry = first; entry < born && isUnderWay(replica, entry); entry++) {
+  for (let entry = first; entry < requestCount && isUnderWay(replica, entry); entry++) {
     const slot = slotOf(replica, entry);
     if (!openVotes(slot, view) || slot.proposed != 0) continue;
     const required = requiredContent(view, entry);

@@ -19,7 +19,7 @@ export { onPull } from "./decisions";
 export { onNewView, onViewChange, onWhichView } from "./pbft-views";
 
 /** Random stream that chooses the validator that a node asks for missed decisions. */
-const ASKED = 1;
+const PULL_STREAM = 1;
 
 export function onPrePrepare(replica: Validator, m: PrePrepare): void {
   askForView(replica, m.from, m.view);
@@ -50,7 +50,7 @@ function seekNews(node: Node): void {
     askAround(node);
     return;
   }
-  const other = validators[node.drawBelow(ASKED, validators.length)];
+  const other = validators[node.drawBelow(PULL_STREAM, validators.length)];
   if (other != node) askFor(node, other);
 }
 
@@ -68,7 +68,8 @@ function isPrimary(node: Node): bool {
 // --- Engine hooks
 
 export function onMessage(node: Node, m: Message): void {
-  // Most messages are votes, which make nobody the primary.
+  // What the primary sends in response counts as leader traffic. Most messages are votes, which make nobody the
+  // primary, so other nodes skip the count for them.
   const mayLead = (m.kind != Kind.prepare && m.kind != Kind.commit) || isPrimary(node);
   const mark = mayLead ? bytesMark() : 0.0;
   if (validators.has(node)) startIfNew(node as Validator);
@@ -87,6 +88,7 @@ export function eachTick(): void {
   if (shard.isFirst) actAsValidators();
 }
 function actAsValidators(): void {
+  // MORTAL is 1 if nodes can crash. A validator may then restart at any tick, and needs its timer again.
   if (now == 0 || getU32(c, MORTAL) == 1) for (const replica of validators) if (replica.isAwake) startIfNew(replica);
   // Clients send their requests to all validators.
   if (hasNewRequests(world.ledger)) {

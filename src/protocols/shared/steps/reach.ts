@@ -1,6 +1,6 @@
 /**
  * Which nodes are unreachable because of outages and partitions. Models use this in place of a node's beliefs about
- * untracked nodes. Churn is ignored, because only a node's own shard knows about it.
+ * untracked nodes. Churn is ignored, because only a node's own shard knows about it. "Cut" means partitioned.
  */
 import {
   NODES, NONE, OUTAGES_NOW, OUTAGE_HITS_AT, SEED, TICK, cutRanges, getU32, hasCutIds, isCut, isDownNow, mul32,
@@ -8,8 +8,8 @@ import {
 } from "../../../../assembly/internal";
 
 /** Layout of the cache of `countNodesInOutages`: the last outage mask, and the number of nodes that it affects. */
-const COUNTED: u32 = 0;
-const HIT: u32 = 1;
+const MEMO_MASK: u32 = 0;
+const MEMO_COUNT: u32 = 1;
 const SEARCH_STREAM: u32 = 0xfb000006;
 /** 2^32 divided by the golden ratio. Its multiples are spread so evenly that 3n of them hit all n nodes. */
 const GOLDEN: u32 = 0x9e3779b9;
@@ -42,6 +42,7 @@ export function countUnreachable(c: u32, memo: u32, node: u32): f64 {
 function nodesBeyondCuts(c: u32, node: u32): u32 {
   let count: u32 = 0;
   for (let first: u32 = 0; first < getU32(c, NODES);) {
+    // The segment ends at the nearest partition boundary after `first`.
     let end = getU32(c, NODES);
     for (let range: u32 = 0; range < cutRanges(c); range++) {
       const border = rangeFirst(c, range) > first ? rangeFirst(c, range) : rangeEnd(c, range);
@@ -69,13 +70,14 @@ export function pickUnreachableUntracked(c: u32, trackedCount: u32, node: u32): 
  * @param memo as in countUnreachable
  */
 export function countNodesInOutages(c: u32, memo: u32, outages: u32): u32 {
-  if (getU32(memo, COUNTED) == outages) return getU32(memo, HIT);
+  if (getU32(memo, MEMO_MASK) == outages) return getU32(memo, MEMO_COUNT);
+  // The address of a table with one word per node: the mask of the outages that affect it.
   const hits = getU32(c, OUTAGE_HITS_AT);
   let count: u32 = 0;
   for (let node: u32 = 0; outages != 0 && node < getU32(c, NODES); node++) {
     if ((getU32(hits, node) & outages) != 0) count++;
   }
-  setU32(memo, COUNTED, outages);
-  setU32(memo, HIT, count);
+  setU32(memo, MEMO_MASK, outages);
+  setU32(memo, MEMO_COUNT, count);
   return count;
 }

@@ -3,6 +3,7 @@
  * - A node with news sends it to some members in each gossip interval.
  * - Now and then it exchanges its full state with one live member, over TCP.
  * - Serf also tries this with a failed member. Nothing else joins the sides of a long partition again.
+ * `s` is the index of a tracked node: one of the sample about which nodes keep beliefs.
  */
 import { ATTEMPTS, EXCHANGE, PARTNERS, drawnMember, isListed, phaseWord } from "../../../../assembly/internal";
 import { coin } from "./coin";
@@ -33,11 +34,13 @@ export function setGossipTimer(node: Node): void {
 }
 
 export function onGossipBeat(node: Node, m: GossipBeat): void {
+  // Ignore a timer that was discarded or replaced.
   if (node.gossipDue != m.due) return;
   node.gossipDue = 0;
   if (!node.isUp) return;
   const partners = choosePartners(node);
   for (let i = 0; i < partners; i++) {
+    // A gossip packet holds only updates, so its own size is 0.
     const bytes = packQueue(node, 0, FIRST_GOSSIP_PACKET + i);
     if (scratch.packet.count == 0) return;
     attach(node.send.gossip(scratch.peers[i], {}, { bytes }));
@@ -112,6 +115,7 @@ export function reconnect(node: Node): void {
 export function join(node: Node, peer: Node): void {
   writeStates(node, node.send.exchange(peer, {}, { bytes: stateSize() }));
 }
+/** Answers with the node's own state, then merges. `refusedMiB` is above 0 if exchanges are refused as too large. */
 export function onExchange(node: Node, m: Exchange): void {
   if (sizes.refusedMiB == 0) writeStates(node, node.send.exchangeAnswer(m.from, {}, { bytes: stateSize() }));
   onExchangeAnswer(node, m);
@@ -144,9 +148,10 @@ function mergeStates(node: Node, states: States): bool {
   for (let s = 0; s < settings.subjects; s++) {
     // The status is in the low 2 bits, and the incarnation in the next 8.
     const state = states[Math.floor(s / 3)] >>> ((s % 3) * STATE_BITS);
-    const given = (state & 3) as Status;
-    const status = given == Status.left ? Status.dead : given == Status.alive ? Status.alive : Status.suspect;
-    if (applyUpdate(node, s, status, (state >>> 2) & 255, given == Status.left ? nodeOfTracked(s) : node)) isNew = true;
+    const peerStatus = (state & 3) as Status;
+    const status = peerStatus == Status.left ? Status.dead : peerStatus == Status.alive ? Status.alive : Status.suspect;
+    // The last argument is the accuser. "Left" is stored as dead, with the member as its own accuser.
+    if (applyUpdate(node, s, status, (state >>> 2) & 255, peerStatus == Status.left ? nodeOfTracked(s) : node)) isNew = true;
   }
   return isNew;
 }

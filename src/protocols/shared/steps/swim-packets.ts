@@ -2,6 +2,7 @@
  * Piggybacks membership updates ("news") on SWIM datagrams, as many as fit (memberlist's queue.go). The least-sent
  * update goes first, then the longest, then the newest. An update is dequeued after its last transmit. To send, call
  * `pack`, send the message with the returned size, and pass the message to `attach`.
+ * A "piece" is one update in a packet, and `s` is the index of the tracked node that it is about.
  */
 import { coin } from "./coin";
 import { ACCUSER_MASK, applyUpdate } from "./swim-news";
@@ -9,7 +10,7 @@ import { isHitByOutage, newsWeight } from "./swim-tracked";
 import { Gossip, Member, Message, Node, Packet, Status, c, count, scratch, sizes } from "./swim.model";
 
 /** Random stream that decides whether an update fits into a packet. */
-const PLACES = 0xeb000000;
+const FIT_STREAM = 0xeb000000;
 
 /**
  * Moves queued updates into `scratch.packet`. An update about a tracked node needs space for all the members that it
@@ -37,16 +38,17 @@ export function packQueue(node: Node, ownBytes: u32, number: u32): u32 {
     const s = scratch.order[i];
     const member = node.members[s];
     const bytes = member.status == Status.alive ? sizes.aliveBytes : sizes.alarmBytes;
-    const allBytes = bytes * newsWeight(s);
+    const representedBytes = bytes * newsWeight(s);
     // An outage creates news about all its nodes at once. Other news comes one by one.
-    const needed: f64 = isHitByOutage(s) ? allBytes : bytes;
-    if (needed <= capacity || (capacity >= bytes && coin(c, PLACES | (number << 8) | s, node) * needed < capacity)) {
+    const needed: f64 = isHitByOutage(s) ? representedBytes : bytes;
+    // `coin` is uniform between 0 and 1, so a partial fit succeeds with the probability capacity / needed.
+    if (needed <= capacity || (capacity >= bytes && coin(c, FIT_STREAM | (number << 8) | s, node) * needed < capacity)) {
       addPiece(s, member.status, member.incarnation, member.accuser);
-      packed += Math.floor(Math.min(allBytes, capacity));
+      packed += Math.floor(Math.min(representedBytes, capacity));
       member.transmits--;
       if (member.transmits == 0) node.queued.delete(s);
     } else count.newsCrowdedOut++;
-    capacity = Math.max(capacity - allBytes, 0.0);
+    capacity = Math.max(capacity - representedBytes, 0.0);
   }
   return packed;
 }
@@ -67,6 +69,7 @@ function sortQueue(node: Node): u32 {
   }
   return length;
 }
+/** `transmits` counts down, so the least-sent update has the most left. "Alive" is the longer kind of update. */
 function goesBefore(one: Member, other: Member): bool {
   if (one.transmits != other.transmits) return one.transmits > other.transmits;
   const isLonger = one.status == Status.alive;

@@ -4,6 +4,9 @@
  * - Without an ack after the timeout it asks helpers to ping the target. memberlist also pings over TCP.
  * - A helper passes the ack on. With Lifeguard it sends a nack when no ack comes.
  * - Without any ack by the deadline the node accuses the target. Bad local health moves the deadline by whole periods.
+ *
+ * The "asker" is the node that a helper pings for, and is null in a direct probe. A "relay" is the slot in which the
+ * helper remembers that request, and `isKept` says whether it had a free one.
  */
 import { orderedPeersOf, permute } from "../../../../assembly/kernels/permutation";
 import {
@@ -42,6 +45,7 @@ export function probeNext(node: Node, first: Node): void {
 
 function startProbe(node: Node, target: Node): void {
   const probe = node.probe;
+  // 1 to 255, because 0 marks a free relay.
   const sequence = (probe.count % 255) + 1;
   count.probes++;
   probe.target = target;
@@ -85,16 +89,16 @@ function failProbe(node: Node): void {
   node.isProbing = false;
   count.failedProbes++;
   if (isDownNow(c, probe.target) == 0) count.falseSuspicions++;
-  const due = probe.nacksDue!;
-  if (due == 0) worsenHealth(node, 1);
-  else if (probe.nacks < due) worsenHealth(node, due - probe.nacks);
+  const expectedNacks = probe.nacksDue!;
+  if (expectedNacks == 0) worsenHealth(node, 1);
+  else if (probe.nacks < expectedNacks) worsenHealth(node, expectedNacks - probe.nacks);
   const s = trackedOfNode(probe.target);
   if (s != null) accuse(node, s);
 }
 
 // --- After the timeout
 
-/** Whether timeouts need no timers, because they follow the phases of the nodes. */
+/** Whether each ping times out at a fixed offset in its sender's period. If so, `eachTick` replaces the timer. */
 export function timesOutByPhase(): bool {
   return getU32(c, TIMER_KIND) == 0 && sizes.timeout < period;
 }
@@ -102,6 +106,7 @@ export function onNoAck(node: Node, m: NoAck): void {
   if (node.isProbing && node.probe.sequence == m.sequence) probeIndirectly(node);
 }
 
+/** Asks helpers to ping the target, once per probe: `nacksDue`, the number of nacks to expect, is null until then. */
 export function probeIndirectly(node: Node): void {
   const probe = node.probe;
   if (probe.nacksDue != null) return;
@@ -146,6 +151,7 @@ export function onNack(node: Node, m: Nack): void {
  */
 export function onPingRequest(node: Node, m: PingRequest): void {
   hearPacket(node, m.packet);
+  // Asker 0 and sequence 0 find a free relay.
   const relay = findRelay(node, 0, 0);
   if (relay != null) {
     node.busy = true;

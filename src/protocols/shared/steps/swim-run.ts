@@ -1,6 +1,7 @@
 /**
  * The SWIM protocol period and the engine hooks. The rules are in swim-probe.ts, swim-news.ts, swim-packets.ts and
- * swim-gossip.ts.
+ * swim-gossip.ts. `node.busy` marks a node that may have updates, timers, relays or bad health. Most nodes have none,
+ * and skipping them saves reading their memory (their "row").
  */
 import {
   MORTAL, NONE, bitsNext, countBeliever, field, forgetBelievers, getU32, isDue, measureBeliefs, nextTurn,
@@ -27,6 +28,7 @@ const RECONNECT_PHASE = 3;
 function onPeriod(node: Node, target: Node): void {
   if (node.busy) resumeTimers(node);
   if (hasOutages()) announceLeaving(node);
+  // Only a node that has lost its state has made no probe after two periods.
   const hasRestarted = node.probe.count == 0 && now >= 2 * period;
   if (hasRestarted || isDue(c, node, sizes.exchangePeriods, EXCHANGE_PHASE)) exchangeWithLiveMember(node);
   if (node.busy && isDue(c, node, sizes.reconnectPeriods, RECONNECT_PHASE)) reconnect(node);
@@ -101,6 +103,7 @@ export function swimMeasure(): void {
 
 /** The next node of the shard, from `from` on, whose bit is set in a field. */
 function nextWith(bitField: u32, from: u32): Node | null {
+  // The last argument is the number of 32-bit words up to the end of the shard.
   const node = bitsNext(field(c, bitField), from, (shard.end + 31) >>> 5);
   return node == NONE ? null : (node as Node);
 }

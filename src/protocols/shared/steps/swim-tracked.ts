@@ -1,6 +1,8 @@
 /**
  * Maps untracked members to the tracked members that represent them: one hit by the same outage, or one on the same
  * side of a partition. This is a simplification of the model, not part of SWIM.
+ * Nodes keep beliefs only about the tracked members ("subjects"), and `s` is an index among them. A "cut" is the range
+ * of ids that a partition separates from the rest.
  */
 import {
   OUTAGES_NOW, OUTAGE_HITS_AT, TRACKED_WEIGHTS_AT, cutRanges, getF64, getU32, rangeEnd, rangeFirst, trackedNode, trackedIndex,
@@ -33,7 +35,7 @@ export function isHitByOutage(s: u32): bool {
   return outagesOf(nodeOfTracked(s)) != 0;
 }
 
-/** Counts the nodes and the tracked nodes of each group. */
+/** Sets each group's weight: its nodes per tracked node, or 1 without `backgroundLoad`. */
 export function weighTracked(): void {
   if (!hasOutages()) shard.groups[UNHIT].members = nodes.length;
   else for (const node of nodes) shard.groups[groupOf(node)].members++;
@@ -80,6 +82,7 @@ export function representativeOf(node: Node, peer: Node): u32 | null {
   if (outages != 0) return shard.groups[lowestBit(outages)].firstSubject;
   const side = sideOf(peer);
   if (side == sideOf(node)) return null;
+  // Find a tracked node on the peer's side, preferably one that no outage hits.
   let found: u32 | null = null;
   for (let i = 0; i < settings.subjects; i++) {
     const s = (peer + i) % settings.subjects;

@@ -3,6 +3,9 @@
  * - A node asks for an announced transaction at once when it dialled the peer. Otherwise it waits first.
  * - One request is open for each transaction. Without an answer the node asks the next peer that announced it.
  * - A checked transaction joins the queue of each link whose peer does not know it (inv-clocks.ts).
+ *
+ * A node's links are first its outbound ones (`dialled`), then its inbound ones (`callers`). `claim(node, items, set)`
+ * reduces `items` to those neither held, requested nor in `set`, adds them to `set`, and returns their number.
  */
 import {
   bornBefore, bornNow, giveBirth, isHostile, keepRunning, leaveUnanswered, measureItems, retiredItems, startItems, takeItems, toMs,
@@ -101,6 +104,7 @@ export function startTransactions(): void {
     if (node.callers.length > 0) shard.reachable++;
     shard.links += node.dialled.length;
   }
+  // No inv yet: larger than any time, because the minimum is taken.
   shard.firstInvMs = 4294967295.0;
 }
 export function createTransactions(): void {
@@ -114,7 +118,10 @@ export function createTransactions(): void {
 
 // --- Measures. A message is counted at both its sender and its receiver.
 
-/** @returns the counts of the reachable nodes, or of the others */
+/**
+ * Counts one message. Nodes with inbound peers ("reachable") are counted apart from the others.
+ * @returns the counters of the node's class
+ */
 export function countMessage(node: Node): Traffic {
   const traffic = node.callers.length > 0 ? shard.atReachable : shard.atOthers;
   traffic.messages++;
