@@ -1,7 +1,7 @@
 /**
  * Finds, creates and migrates the history's tables in PostgreSQL, which have their own schema. Earlier versions put
  * them beside the user's tables in the current schema, where they are recognised by their columns and record hashes.
- * No table is ever dropped. The table `archive` holds the records, and the others are the index, a cache of their results.
+ * No table is ever dropped. The table `archive` holds the records, and the others an index of their results.
  */
 import { InputError } from "../../shared/errors.js";
 import { keyOf } from "./archive.js";
