@@ -1,4 +1,8 @@
-/** Fills in the defaults that `measuredAs` implies: the measures, the headline measures, and when a trial ends. */
+/**
+ * Fills in the defaults that a model's `measuredAs` implies: the measures, the headline measures (`answer`), and when a
+ * trial ends. A model may add measures of its own: `counts` (events), `gauges` (a value per node, combined over the
+ * nodes) and `until` (conditions whose time is measured). A "cell" is one accumulator that a measure is derived from.
+ */
 import { meantName } from "../shared/check.js";
 import type { Condition, Measured, Model } from "./model.js";
 import { COUNTED_KINDS } from "./protocol.js";
@@ -31,9 +35,12 @@ const PERIOD_MS = 200;
 
 /** Trials of an endless model last at least 60 periods, and at least three times the sum of its parameters in ms. */
 function endlessDefaults({ parameters, periodMs }: Declared): Partial<Protocol> {
-  const times = Object.keys(parameters).filter((name) => parameters[name]!.unit === "ms");
+  const msParameters = Object.keys(parameters).filter((name) => parameters[name]!.unit === "ms");
   const periods = (values: Parameters, ms: number): number =>
-    Math.max(detectorLength(), (3 * times.reduce((sum, name) => sum + values[name]!, 0)) / ms);
+    Math.max(
+      detectorLength(),
+      (3 * msParameters.reduce((sum, name) => sum + values[name]!, 0)) / ms,
+    );
   return {
     endless: true,
     length: (values) => Math.ceil(periods(values, periodMs?.(values) ?? PERIOD_MS)),
@@ -80,6 +87,7 @@ function standardDefaults(
   );
 }
 
+/** The default entries of a declaration, and its model extended with the state that the measures need. */
 export function measuredDefaults(model: Model, declared: Declared): Defaults {
   const { measuredAs = "rumor", counts = {}, gauges = {}, messages = {}, timers = {} } = model;
   const standard = standardDefaults(measuredAs, declared);
@@ -94,12 +102,13 @@ export function measuredDefaults(model: Model, declared: Declared): Defaults {
     model,
     declared,
   );
+  // A gathered gauge, such as a median, needs the values of all nodes at once, so each node gets a field for its value.
   const gatheredGauges = Object.keys(gauges).filter((name) =>
     isGathered(aggregationOf(name, gauges[name]!)),
   );
   const kinds = Object.keys(messages).map((name) => [name, `${name} messages`] as const);
   // The bitRounds fast paths do not count messages by kind.
-  const isCounted =
+  const countsKinds =
     kinds.length <= COUNTED_KINDS && (model.numbers ?? declared.bitRounds) === undefined;
   const tallies = f64s(Object.keys(counts));
   // Plain push and pull nodes need no start-up state. Omitting it saves memory in the largest runs.
@@ -112,7 +121,7 @@ export function measuredDefaults(model: Model, declared: Declared): Defaults {
     timesInMs: true,
     ...defaults,
     ...(Object.keys(timers).length > 0 ? WITH_TIMERS : {}),
-    ...(isCounted ? { kinds: Object.fromEntries(kinds), timers: Object.keys(timers) } : {}),
+    ...(countsKinds ? { kinds: Object.fromEntries(kinds), timers: Object.keys(timers) } : {}),
     model: {
       ...model,
       node: {
@@ -168,11 +177,12 @@ function applyConditions(
   } as Answers;
   if (measures.endsWhenAnswered !== true) return { ...defaults, measures, answer };
   // The conditions end the trial, so it has no fixed length.
-  const { length: _length, ...rest } = defaults;
+  const { length: _length, ...withoutLength } = defaults;
   // A fault may break a condition only after a timeout. So the trial waits as long as an endless one would.
   const timing = { ...endlessDefaults(declared).timing, waits: true };
-  const rests = defaults.endless === true && { endless: false, rests: () => true };
-  return { ...rest, measures, answer, timing, ...rests };
+  // A model that was endless now ends, but still goes on after a step without messages (`rests`).
+  const noLongerEndless = defaults.endless === true && { endless: false, rests: () => true };
+  return { ...withoutLength, measures, answer, timing, ...noLongerEndless };
 }
 
 const AGGREGATIONS = ["mean", "sum", "min", "max", ...GATHERED] as const;
@@ -186,10 +196,11 @@ function aggregationOf(name: string, given: Measured): (typeof AGGREGATIONS)[num
   );
 }
 
-function textOf(given: Measured, overrides: Partial<MeasureText>): MeasureText {
+/** The description of a count or gauge. What the model declares takes precedence over `fallbacks`. */
+function textOf(given: Measured, fallbacks: Partial<MeasureText>): MeasureText {
   const { of: _, ...text } = typeof given === "string" ? { meaning: given, of: "" } : given;
   const words = { label: text.meaning, says: `# ${text.meaning}` };
-  return { unit: "number", ...words, hasCurve: true, isDeclared: true, ...overrides, ...text };
+  return { unit: "number", ...words, hasCurve: true, isDeclared: true, ...fallbacks, ...text };
 }
 
 /** Extends the standard measures in `base` with the model's own counts and gauges. */

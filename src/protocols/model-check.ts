@@ -47,11 +47,13 @@ export function checkModel(model: Model): void {
       throw new Error(`it has no entry ${entry}${meantName(entry, Object.keys(ENTRIES))}`);
     }
     const sort = ENTRIES[entry as keyof Model];
+    // The keys of a mapping must be identifiers.
     const names = sort === "mapping" ? Object.keys(value) : [];
     const invalidKey = names.find((name) => !/^[A-Za-z_]\w*$/.test(name));
     if (invalidKey !== undefined)
       throw new Error(`${entry} must be a mapping with alphanumeric keys, got "${invalidKey}"`);
     if (sort !== "messages" && sort !== "timers") continue;
+    // A list may name only declared messages or timers. `[value].flat()` also accepts a single name.
     const known = sort === "timers" ? timers : messages;
     const noun = sort === "timers" ? "timer" : "message";
     const unknown = [value]
@@ -80,18 +82,19 @@ export function checkModel(model: Model): void {
 
 /** Rejects a misplaced `durable`. A restart keeps or clears a whole field, so only whole node fields can be durable. */
 function checkDurable({ node = {}, types = {}, link = {} }: Model): void {
-  const durables = (members: string | Members): string[] =>
+  // A plain type string is split into characters here, so it gives no names: a field that is no row always passes.
+  const durableNames = (members: string | Members): string[] =>
     Object.entries(members).flatMap(([name, type]) =>
       String(type).includes(" durable") ? name : [],
     );
   for (const [name, members] of Object.entries(node)) {
-    const durableCount = durables(members).length;
+    const durableCount = durableNames(members).length;
     if (durableCount !== 0 && durableCount !== Object.keys(members).length) {
       throw new Error(`${name}: either all members of a row are durable, or none`);
     }
   }
   for (const [name, members] of Object.entries({ ...types, link })) {
-    const [member] = durables(members);
+    const [member] = durableNames(members);
     if (member !== undefined)
       throw new Error(`${name}.${member}: only a member of a node can be durable`);
   }

@@ -1,4 +1,8 @@
-/** Derives parts of a protocol's declaration from its `model`: memory fields, message and link sizes, and message names. */
+/**
+ * Derives parts of a protocol's declaration from its `model`: memory fields, message and link sizes, and message names.
+ * A "column" is a piece of state as the model declares it, with one value per owner (such as a node or a shard). A
+ * "field" is the typed array that the engine allocates for it.
+ */
 import { fieldBytes, type FieldSpec } from "../shared/memory/layout.js";
 import { lettersOf, lineage, type Model, type SizeSettings } from "./model.js";
 import { HEADER_WORDS, layoutOf, type Column, type Layout } from "./model-layout.js";
@@ -11,8 +15,8 @@ type Entries = Pick<
 > &
   Pick<Protocol, "needsLinks" | "linkWords" | "scratchBytes">;
 
-/** @param given the declaration's own fields */
-export function modelEntries(model: Model, given: Protocol["fields"]): Entries {
+/** @param declaredFields the declaration's own fields */
+export function modelEntries(model: Model, declaredFields: Protocol["fields"]): Entries {
   // The layout is computed lazily, because most commands use only one protocol.
   let laidOut: Layout | undefined;
   const layout = (): Layout => (laidOut ??= layoutOf(model));
@@ -24,7 +28,7 @@ export function modelEntries(model: Model, given: Protocol["fields"]): Entries {
   const overTcp = letters.filter(({ name }) => connections.includes(name)).map(({ kind }) => kind);
   const hasDatagrams = overTcp.length < messageNames.length;
   const entries: Entries = {
-    fields: (settings) => withColumns(given(settings), layout().columns, settings),
+    fields: (settings) => withColumns(declaredFields(settings), layout().columns, settings),
     sizes: (settings) => layout().table.map(({ value }) => value(settings)),
     scratchBytes: (settings) =>
       model.measuredAs === undefined ? scratchBytes(layout(), settings) : 0,
@@ -32,6 +36,7 @@ export function modelEntries(model: Model, given: Protocol["fields"]): Entries {
     // `true` if all messages go over a connection, otherwise the kinds that do.
     ...(overTcp.length === 0 ? {} : { overTcp: !hasDatagrams || overTcp }),
   };
+  // Without link state, messages only get names. With it, the protocol needs links, and declares kinds and timers.
   if (lineage(model).every(({ link }) => link === undefined)) {
     const messages = Object.fromEntries(letters.map(({ kind, name }) => [kind, name]));
     return letters.length === 0 ? entries : { ...entries, messages };
@@ -70,7 +75,10 @@ export function isBit(type: Type): boolean {
   return type.text === "bool" || type.text === "bool:1";
 }
 
-/** The element type of the typed array that stores a column, and its size in bytes. */
+/**
+ * The element type of the typed array that stores a column, and its size in bytes. A list without a length prefix
+ * (`start` is 0) has the element type of its entries.
+ */
 function elementOf(type: Type): readonly [FieldSpec["type"], number] {
   if (type.sort === "list" && type.start === 0) return elementOf(type.entry);
   if (type.bytes === 1) return ["u8", 1];
@@ -101,11 +109,12 @@ function fieldOf(column: Column, settings: SizeSettings): FieldSpec {
  * @throws Error when a given field cannot contain its column
  */
 function withColumns(
-  given: readonly FieldSpec[],
+  declaredFields: readonly FieldSpec[],
   columns: readonly Column[],
   settings: SizeSettings,
 ): readonly FieldSpec[] {
-  const sized = given.map((field) => {
+  const sized = declaredFields.map((field) => {
+    // Only a placeholder has `changes`: its overrides of the derived field.
     if (!("changes" in field)) return field;
     const column = columns.find((each) => each.field === field.name);
     if (column === undefined) throw new Error(`the model has no field ${field.name}`);

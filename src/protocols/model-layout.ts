@@ -1,4 +1,8 @@
-/** The memory layout of a model: its fields, its messages, and the table of sizes that the host computes for the steps. */
+/**
+ * The memory layout of a model: its fields, its messages, and the table of sizes that the host computes for the steps.
+ * A `Formula` is a size that depends on the settings of a run, and an `Extent` is a formula or a constant. A "letter"
+ * is a message or a timer.
+ */
 import { meantName } from "../shared/check.js";
 import { lettersOf, lineage } from "./model.js";
 import type { Letter, Members, Model, SizeSettings, State } from "./model.js";
@@ -72,10 +76,12 @@ function namesOf(models: readonly Model[], parameters: readonly string[] | undef
   const length = (name: string): Formula => {
     if (Object.hasOwn(sizes, name)) return sizes[name]!;
     if (name === "nodes" || name === "shards") return formula(name, (settings) => settings[name]);
+    // Without a list of parameters, every other name is taken to be one.
     if (parameters?.includes(name) !== false) return formula(name, (s) => s.parameters[name]);
     const known = [...parameters, ...Object.keys(sizes), "nodes"];
     throw new Error(`${name} is neither a parameter nor a size${meantName(name, known)}`);
   };
+  // A group is the first nodes, so its size is capped at `nodes`. `name` is the parameter or size that counts it.
   const groups = mapValues(
     mergeEntries(models, (each) => each.groups),
     ({ count: name }) => {
@@ -88,7 +94,7 @@ function namesOf(models: readonly Model[], parameters: readonly string[] | undef
   );
   const enums = mergeEntries(models, (each) => each.enums);
   const declared = mergeEntries(models, (each) => each.types);
-  const numbers = [
+  const scalarTypes = [
     ...NUMBERS,
     "Node",
     "Link",
@@ -102,12 +108,12 @@ function namesOf(models: readonly Model[], parameters: readonly string[] | undef
     // A list with one entry per group member has the group's actual size.
     length: (name) => Object.values(groups).find((g) => g.name === name)?.count ?? length(name),
     type(name) {
-      if (numbers.includes(name)) return undefined;
+      if (scalarTypes.includes(name)) return undefined;
       if (!Object.hasOwn(declared, name)) {
         const hint =
           name === "number"
             ? "; write f64, or u32 for a whole number"
-            : meantName(name, [...numbers, ...Object.keys(declared)]);
+            : meantName(name, [...scalarTypes, ...Object.keys(declared)]);
         throw new Error(`there is no type ${name}${hint}`);
       }
       if (resolving.has(name)) throw new Error(`${name} contains itself`);
@@ -121,6 +127,7 @@ function namesOf(models: readonly Model[], parameters: readonly string[] | undef
   return { names, sizes, groups, enums, types };
 }
 
+/** The type and flags of a declaration, which is either one type as text or a record of members. */
 function typeOf(name: string, given: string | Members, names: Names) {
   if (typeof given !== "object") return readMember(name, given, names);
   const type = recordOf(name, given, names);
@@ -157,10 +164,11 @@ function letterType(letter: Letter, names: Names, isMeasured: boolean): RecordTy
   const members =
     isTimer && isMeasured ? { ...letter.members, [STARTED_AT]: "u32" } : letter.members;
   const type = recordOf(like, members, names, HEADER_WORDS + (isOverLink ? 1 : 0));
-  const isNumber = (type.slots[0]?.type.sort ?? "number") === "number";
-  // A timer that reuses a message's members shares its type in the steps, so it must share its layout too.
-  const isPlain = isNumber || (isTimer && !isMeasured && like === letter.name);
-  return isPlain ? type : recordOf(like, members, names, HEADER_WORDS + 1);
+  const startsWithNumber = (type.slots[0]?.type.sort ?? "number") === "number";
+  // A timer with members of its own and no STARTED_AT is never shifted. One that reuses a message's members (`like`)
+  // shares that message's type in the steps, so it must share its layout too.
+  const needsNoShift = startsWithNumber || (isTimer && !isMeasured && like === letter.name);
+  return needsNoShift ? type : recordOf(like, members, names, HEADER_WORDS + 1);
 }
 
 /**
@@ -201,6 +209,7 @@ export function layoutOf(model: Model, parameters?: readonly string[]): Layout {
     ...Object.values(groups).map(({ count }) => count),
     ...[...allTypes, links, scratch].flatMap(formulasOf),
   ];
+  // The table keeps the base model's keys at their indexes. This model's formula replaces one with the same key.
   const byKey = new Map(ownFormulas.map((each) => [each.key, each]));
   const baseFormulas = model.extends === undefined ? [] : layoutOf(model.extends).table;
   const keys = new Set([...baseFormulas, ...ownFormulas].map(({ key }) => key));

@@ -108,6 +108,7 @@ export function readMember(label: string, text: string, names: Names): Member {
   const [, base = "", optional, width, lists = "", word, bit = "0", flags = ""] = match;
   try {
     const lengths = [...lists.matchAll(/\[(.*?)\]/g)].map(([, length]) => length!);
+    // In a set the last length is its size. Other lengths wrap the type in lists, the innermost first.
     let type = base === "bits" ? setOf(lengths.pop() ?? "", names) : names.type(base);
     if (type !== undefined && (optional ?? width) !== undefined) {
       throw new Error("only a number can be nullable (?) or have a bit width");
@@ -146,6 +147,7 @@ function setOf(name: string, names: Names): Type {
   return { sort: "set", text: `bits[${name}]`, of: name, length, words, bytes, alignment: 4 };
 }
 
+/** @param name the text in the brackets: a length, "<=" and the capacity of a bounded list, or "" for no length */
 function listOf(entry: Type, name: string, names: Names): ListType {
   if (entry.sort === "number" && ![8, 16, 32, 64].includes(entry.bits)) {
     throw new Error("the entries of a list must have 8, 16 or 32 bits");
@@ -155,8 +157,8 @@ function listOf(entry: Type, name: string, names: Names): ListType {
   const text = entry.text.replace(/(?=\[)|$/, `[${name}]`);
   const { alignment } = entry;
   const start = name.startsWith("<=") ? alignment : 0;
-  const entries = length === undefined ? 0 : times(length, entry.bytes);
-  const bytes = start === 0 ? entries : roundUpTo(plus(start, entries), 4);
+  const entriesBytes = length === undefined ? 0 : times(length, entry.bytes);
+  const bytes = start === 0 ? entriesBytes : roundUpTo(plus(start, entriesBytes), 4);
   return { sort: "list", text, entry, length, start, bytes, alignment };
 }
 
@@ -173,6 +175,7 @@ type Position = Pick<Slot, "base" | "bit">;
 function alignFor(type: Type, { base, bit }: Position): Position {
   const bits = type.sort === "number" ? type.bits : type.alignment * 8;
   const wordBits = type.alignment * 8;
+  // A base that depends on the settings is only a multiple of 4, so an 8-byte member needs a new, aligned base.
   if (wordBits > 32 && base !== 0)
     return { base: roundUpTo(plus(base, Math.ceil(bit / 8)), 8), bit: 0 };
   const fits = (bit % wordBits) + bits <= wordBits;
@@ -193,7 +196,7 @@ function isMisaligned(type: Type, bit: number): boolean {
   return type.sort === "number" ? (bit % wordBits) + type.bits > wordBits : bit % 8 !== 0;
 }
 
-/** Lays members out in their order, from word `first` on. */
+/** Lays members out in their order, from word `first` on. A member with "@word.bit" lies at that position instead. */
 export function recordOf(text: string, members: Members, names: Names, first = 0): RecordType {
   let next: Position = { base: 0, bit: first * 32 };
   let end: Extent = first * 4;

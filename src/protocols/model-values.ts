@@ -12,11 +12,13 @@ interface ValueLocation {
   readonly type: Type;
   readonly bit: number;
 }
+/** Evaluates a size, offset or length for the current run. */
 type Size = (extent: Extent) => number;
 
 /** What `row` and `member` return for null, and `member` for state that a node does not have. */
 export const NULL = -1;
 
+/** For each model: `places` locates the members by name, and `keys` gives each formula's index in the size table. */
 const locationCache = new WeakMap<
   Model,
   { places: Map<string, MemberLocation>; keys: Map<string, number> }
@@ -43,14 +45,17 @@ function locateMembers(model: Model) {
 }
 
 function numberAt({ name, bits, isNullable }: NumberType, data: DataView, bit: number): number {
-  const at = bit >>> 3;
-  if (name === "f64") return bits === 64 ? data.getFloat64(at, true) : data.getFloat32(at, true);
-  if (name === "i32") return data.getInt32(at, true);
+  const firstByte = bit >>> 3;
+  if (name === "f64")
+    return bits === 64 ? data.getFloat64(firstByte, true) : data.getFloat32(firstByte, true);
+  if (name === "i32") return data.getInt32(firstByte, true);
   // Read the bytes that hold the bits, little-endian. A nullable number is stored plus 1, so that 0 is null.
   let word = 0;
-  for (let byte = (bit + bits - 1) >>> 3; byte >= at; byte--)
+  for (let byte = (bit + bits - 1) >>> 3; byte >= firstByte; byte--)
     word = 256 * word + data.getUint8(byte);
-  return ((word >>> (bit & 7)) % 2 ** bits) + (isNullable ? NULL : 0);
+  const stored = (word >>> (bit & 7)) % 2 ** bits;
+  // Adding NULL (-1) removes that offset, and turns a stored 0 into NULL.
+  return stored + (isNullable ? NULL : 0);
 }
 
 /** Follows one path segment to a record member, list entry or set element (as a bool). Returns undefined if out of range. */
@@ -117,9 +122,10 @@ export function memberNames(model: Model): string[] {
 }
 
 /**
+ * Returns a reader of one node's state.
  * @param sizes the values of the model's table of sizes
  * @param values the memory of a whole field
- * @returns the numbers at a path, as one node sees them. The list is empty for state that the node does not have, and
+ * @returns a function that gives the numbers at a path. Its result is empty for state that the node does not have, and
  *   undefined if the model has no member of this name.
  */
 export function readMembers(
@@ -135,11 +141,12 @@ export function readMembers(
     const place = places.get(name);
     if (place === undefined) return undefined;
     const { field, owner, owners, type } = place.column;
+    // Any other owner is a group, which has only the first nodes.
     if (owner !== "Node" && owner !== "world" && node >= size(owners)) return [];
-    const first = (owner === "world" ? 0 : node) * (isBit(type) ? 1 : 8 * size(type.bytes));
+    const ownerFirstBit = (owner === "world" ? 0 : node) * (isBit(type) ? 1 : 8 * size(type.bytes));
     let found: ValueLocation | undefined = {
       type: isBit(type) ? wholeNumber(1) : place.type,
-      bit: first + 8 * size(place.base) + place.bit,
+      bit: ownerFirstBit + 8 * size(place.base) + place.bit,
     };
     const { buffer, byteOffset, byteLength } = values(field);
     const data = new DataView(buffer, byteOffset, byteLength);

@@ -11,6 +11,13 @@ import { Checked, Imported, Items, Message, Node, Whole, c, deliver, scratch, se
 
 export { onDue, onHashes, onRequest } from "../shared/steps/eth-relay";
 
+// Blocks are the "items" of assembly/runtime/models/items.ts. A set of items has a limited number of slots. Each
+// message and timer carries `retired`, the number of items that have lost their slot, so that `openItems` can drop
+// stale ones.
+
+/**
+ * Whole blocks arrive. Two timers follow: `checked` when the header is checked, `imported` when the block is executed.
+ */
 export function onWhole(node: Node, m: Whole): void {
   noteWhole(node, m);
   node.inTicks.checked(1 + ticks(settings.checkMs), { retired: retiredItems(c), items: m.items });
@@ -23,6 +30,9 @@ export function onChecked(node: Node, m: Checked): void {
 export function onImported(node: Node, m: Imported): void {
   sendHashes(node, m.items);
 }
+/**
+ * The last arguments of `spread` are the number of peers that get the whole block, and whether the others get its hash.
+ */
 function sendBlocks(node: Node, blocks: Items): void {
   spread(node, blocks, Math.floor(Math.sqrt(node.links.length)), false);
 }
@@ -31,9 +41,11 @@ function sendHashes(node: Node, blocks: Items): void {
 }
 
 export function start(): void {
+  // The first block is mined at tick 0.
   startItems(c, 0);
 }
 export function beforeMessages(): void {
+  // Each link has 1 set of items to clear: `known`.
   retireItems(c, 1);
 }
 export function onMessage(node: Node, m: Message): void {

@@ -12,16 +12,19 @@ const REPEATS_MAX = 255;
 /** Random stream for a node's one decision. */
 const DECISION = 0x3e000000;
 
-/** Copies are counted only while they can still change what the node does. */
+/**
+ * The first copy informs the node. Duplicates are counted in `repeats` while they can still change what the node does.
+ */
 export function onRumor(node: Node, m: Rumor): void {
   if (node.inform(m.hops)) return;
-  const doCopiesCount = settings.copiesMax > 0 || settings.repairCopies > 0 || settings.copyPower != 0;
-  if (doCopiesCount && !isDone(node) && node.repeats < REPEATS_MAX) node.repeats++;
+  const countsDuplicates = settings.copiesMax > 0 || settings.repairCopies > 0 || settings.copyPower != 0;
+  if (countsDuplicates && !isDone(node) && node.repeats < REPEATS_MAX) node.repeats++;
 }
 
 export function onTurn(node: Node): void {
   if (!node.isInformed || isDone(node)) return;
-  // A watching node has decided not to forward, and waits to see whether enough copies arrive.
+  // An undecided node waits `wait` turns, and then decides. If it does not forward, it falls silent, or with
+  // `repairCopies` starts watching: it waits `repairWait` turns, and then forwards if too few duplicates have arrived.
   const isWatching = node.fate == Fate.watching;
   if (node.waited < (isWatching ? settings.repairWait : settings.wait)) {
     node.waited++;
@@ -30,6 +33,7 @@ export function onTurn(node: Node): void {
   else if (isWatching || settings.repairCopies == 0) node.fate = Fate.silent;
   else {
     node.fate = Fate.watching;
+    // This turn is the first of the new wait.
     node.waited = 1;
     stayActive();
   }
@@ -46,6 +50,7 @@ function decidesToForward(node: Node): bool {
   return seeded.fraction(DECISION, 0, node) < probability(node);
 }
 
+/** min(p0, kappa / degree) * hopFactor^hops * e^(-age / ageRounds) / (1 + repeats)^copyPower. */
 function probability(node: Node): f64 {
   const p = settings.kappa > 0 ? Math.min(settings.p0, settings.kappa / node.neighbours.length) : settings.p0;
   let exponent = 0.0;

@@ -3,6 +3,9 @@
  * topic (beacon-chain/p2p/gossip_scoring_params.go), scaled by its topic weight of 0.8. Decay times cover the same
  * number of messages as in Prysm, at one message per second. The P3 threshold, cap, window and activation time were
  * chosen for this model.
+ *
+ * The specification numbers the terms of a score: P1 is time in the mesh, P2 first deliveries, P3 a deficit of
+ * deliveries in the mesh, and P7 misbehaviour.
  */
 import type { Parameters } from "../protocol.js";
 import { onOff, real, whole } from "../shared/parameters.js";
@@ -47,7 +50,7 @@ export const scoreParameters = {
 };
 type Name = keyof typeof scoreParameters | "version" | "interval" | "items" | "hostile";
 
-/** v1.0 has no scores. */
+/** Whether nodes score their peers. v1.0, which is `version` 0, has no scores. */
 export const isScored = ({ scores, version }: Parameters<"scores" | "version">): boolean =>
   scores === 1 && version > 0;
 
@@ -66,7 +69,8 @@ export function scoreCaution(given: Parameters<Name>): string | undefined {
       ? "publishing ends before meshActivationMs, so no hostile node is penalised; increase items"
       : undefined;
   }
-  // An honest peer delivers about half of the messages: it gets the others from this node.
+  // The P3 counter covers the activation time, or the time constant of its decay (to 1 % in meshDecayMs) if that is
+  // less. An honest peer delivers about half of the messages in that time: it gets the others from this node.
   const expected = Math.min(meshActivationMs, given.meshDecayMs / Math.log(100)) / interval / 2;
   return meshWeight > 0 && expected < meshThreshold
     ? `an honest peer delivers about ${expected.toPrecision(2)} messages in time, so meshThreshold ${meshThreshold} penalises it too; lower it, or raise meshActivationMs and meshDecayMs`

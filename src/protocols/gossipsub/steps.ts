@@ -4,6 +4,10 @@
  * - Each heartbeat repairs the mesh, and offers the latest ids to some other peers (IHAVE). They ask for what they lack (IWANT).
  * - v1.2: a node that receives a large message asks its mesh to send no copy (IDONTWANT).
  * - With scores (steps/score.ts) a node leaves peers below a threshold out of gossip and publishing, or ignores them.
+ *
+ * Published messages are the "items" of assembly/runtime/models/items.ts. A set of items has a limited number of slots.
+ * `retired` in a message or timer counts the items that have lost their slot, so that `openItems` can drop stale ones.
+ * The sets: `node.have` was received, `node.checked` may be passed on, and `link.known` need not be sent to that peer.
  */
 import {
   bornBefore, bornNow, bornUntil, giveBirth, isChosen, keepRunning, measureItems, openItems, retireItems, retiredItems,
@@ -41,17 +45,18 @@ export function onPublish(node: Node, m: Publish): void {
   }
   if (keepsScores()) noteDeliveries(node, m.link, m.items, checkTicks(node));
   if (settings.skipSenders) m.link.known.addAll(m.items);
-  const news = takeItems(c, node, m.items);
-  if (news == 0) return;
+  // Stores the items, and leaves only the new ones in `m.items`.
+  const newCount = takeItems(c, node, m.items);
+  if (newCount == 0) return;
   m.link.known.addAll(m.items);
-  count.firstCopies += news;
-  if (isListener(node)) count.listenerFirsts += news;
-  count.hop[Math.min(m.hops, HOPS_MAX) - 1] += news;
+  count.firstCopies += newCount;
+  if (isListener(node)) count.listenerFirsts += newCount;
+  count.hop[Math.min(m.hops, HOPS_MAX) - 1] += newCount;
   countHonest(node, m.items);
   if (settings.version == Version.v1_2) refuseCopies(node, m.link, m.items);
-  const check = checkTicks(node);
-  if (check == 0) passOn(node, m.link, m.items, m.hops);
-  else node.inTicks.checked(check, { source: m.link, retired: retiredItems(c), items: m.items, hops: m.hops });
+  const checkDelay = checkTicks(node);
+  if (checkDelay == 0) passOn(node, m.link, m.items, m.hops);
+  else node.inTicks.checked(checkDelay, { source: m.link, retired: retiredItems(c), items: m.items, hops: m.hops });
 }
 /** Sends IDONTWANT to the other mesh peers, without waiting for the message to be validated. */
 function refuseCopies(node: Node, source: Link, items: Items): void {
@@ -92,7 +97,9 @@ function send(node: Node, link: Link, items: Items, hops: u32): void {
 
 // --- Gossip
 
-/** The message cache has a window for each of the last heartbeats, the newest first (mcache.go). */
+/**
+ * Adds checked messages to the cache, which has a window for each of the last heartbeats, the newest first (mcache.go).
+ */
 function remember(node: Node, items: Items): void {
   node.checked.addAll(items);
   node.cache[0].addAll(items);
@@ -104,6 +111,7 @@ export function onTurn(node: Node): void {
   if (settings.forgetDontWant) forgetRefusals(node);
   if (now < period && settings.graftAtOnce) greetPeers(node);
   else tendMesh(node);
+  // Collect the ids of all cache windows for IHAVE, and shift the windows by one heartbeat.
   const recent = scratch.items;
   recent.clear();
   for (const window of node.cache) recent.addAll(window);
@@ -116,18 +124,18 @@ export function onTurn(node: Node): void {
 function offer(node: Node, items: Items): void {
   keepRunning(c);
   const bytes = idBytes(items);
-  let left = 0;
-  for (const link of node.links) if (getsIds(link)) left++;
-  const share = settings.version == Version.v1_0 ? 0 : Math.floor(settings.gossipFactor * left);
+  let candidatesLeft = 0;
+  for (const link of node.links) if (getsIds(link)) candidatesLeft++;
+  const share = settings.version == Version.v1_0 ? 0 : Math.floor(settings.gossipFactor * candidatesLeft);
   let wanted = Math.max(share, settings.dLazy);
   for (const link of node.links) {
     if (wanted == 0) break;
     if (!getsIds(link)) continue;
-    if (isPicked(link, GOSSIP_PICK, wanted, left)) {
+    if (isPicked(link, GOSSIP_PICK, wanted, candidatesLeft)) {
       node.send.ihave(link, { retired: retiredItems(c), items }, { bytes });
       wanted--;
     }
-    left--;
+    candidatesLeft--;
   }
 }
 function getsIds(link: Link): bool {
@@ -150,13 +158,13 @@ export function onFollowup(node: Node, m: Followup): void {
   openItems(c, m);
   if (!m.items.isEmpty() && !m.items.intersects(node.have)) punish(m.source);
 }
-/** Nodes do not store a message's hop count, so the reply is counted as HOPS_MAX hops. */
+/** Sends the requested messages. Nodes do not store a message's hop count, so the reply is counted as HOPS_MAX hops. */
 export function onIwant(node: Node, m: Iwant): void {
   openItems(c, m);
   m.items.keepOnly(node.checked);
   if (!isWithholding(node) && !isBelow(m.link, settings.gossipThreshold)) send(node, m.link, m.items, HOPS_MAX);
 }
-/** Each id has 2 bytes of framing. */
+/** The wire size of a list of ids. Each id has 2 bytes of framing. */
 function idBytes(items: Items): u32 {
   return items.count() * (settings.idBytes + 2);
 }
@@ -170,6 +178,7 @@ export function start(): void {
 }
 
 export function beforeMessages(): void {
+  // Each link has 1 set of items to clear: `known`.
   retireItems(c, 1);
 }
 
@@ -183,6 +192,7 @@ export function eachTick(): void {
     const author = giveBirth(c, item, scratch.items) as Node | null;
     if (author != null) publish(author, scratch.items);
   }
+  // The trial goes on while the mesh settles, and until LAST_BEATS heartbeats after the last message.
   const linger = LAST_BEATS * period;
   if (now < linger + settings.settle * period || bornUntil(c, now - linger) < settings.items) keepRunning(c);
 }
@@ -195,16 +205,16 @@ function publish(node: Node, items: Items): void {
 export function measure(): void {
   measureItems(c);
   addTallies();
-  let ends = 0;
+  let meshSizeSum = 0;
   let least = 0xffffffff;
   let most = 0;
   for (const node of shard.nodes) {
     const size = meshSize(node);
-    ends += size;
+    meshSizeSum += size;
     least = Math.min(least, size);
     most = Math.max(most, size);
   }
-  cells.meshEnds += ends;
+  cells.meshEnds += meshSizeSum;
   cells.meshLeast = Math.min(cells.meshLeast, least);
   cells.meshMost = Math.max(cells.meshMost, most);
   if (settings.hostile > 0 || settings.slow > 0) for (const node of shard.nodes) measurePeers(node);

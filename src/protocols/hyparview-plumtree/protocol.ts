@@ -60,8 +60,10 @@ const tallies = {
 };
 const model: Model = {
   types: {
+    // An entry of a view. A lazy link is outside the broadcast tree, and carries only announcements.
     Slot: { peer: "Node?:31", isLazy: "bool:1" },
     View: "Slot[]",
+    // The peers in a shuffle or its answer.
     Entries: "Node[8]",
   },
   node: { rows: row },
@@ -84,6 +86,7 @@ const model: Model = {
   copies: ["copy"],
 };
 
+/** `observers` counts the nodes that are up, and `alone` those of them without a connection. */
 const counters = new Counters({
   names: ["observers", "connections", "alone", ...BROADCAST_COUNTS, "lastHop"],
   maxima: ["lastHop"],
@@ -131,6 +134,7 @@ const measures: Measures = {
   cells: counters.cells,
   derive(cells) {
     const at = counters.read(cells);
+    // The origin of a broadcast has it without receiving it. Each receiver needs one copy; the rest are redundant.
     const receivers = at("got") - 1;
     return {
       delivery: at("delivered") / at("owed"),

@@ -33,11 +33,15 @@ export function start(): void {
   for (const node of shard.nodes) openViews(node);
 }
 
+/**
+ * In the tick in which a broadcast is due, measures the previous one and starts the new one. The schedule has one extra
+ * entry, which only measures the last broadcast.
+ */
 export function afterTurns(): void {
   const interval = exactTicks(settings.interval);
-  const born = bornBy(now, interval, settings.broadcasts + 1);
-  if (born == 0 || bornTick(born - 1, interval) != now) return;
-  const broadcast = born - 1;
+  const dueCount = bornBy(now, interval, settings.broadcasts + 1);
+  if (dueCount == 0 || bornTick(dueCount - 1, interval) != now) return;
+  const broadcast = dueCount - 1;
   if (broadcast > 0) countReach(broadcast - 1);
   if (broadcast == settings.broadcasts) return;
   const sender = senderOf(broadcast);
@@ -45,15 +49,19 @@ export function afterTurns(): void {
 }
 /** A live node, of any shard, that starts the broadcast. */
 function senderOf(broadcast: u32): Node | null {
-  const isOne = settings.senders == Senders.one;
-  if (isOne && !isAway(origin)) return origin;
+  const hasOneSender = settings.senders == Senders.one;
+  if (hasOneSender && !isAway(origin)) return origin;
   for (let attempt = 0; attempt < TRIES; attempt++) {
-    const node = seededNode(SENDER, isOne ? 0 : broadcast + 1, attempt) as Node;
+    const node = seededNode(SENDER, hasOneSender ? 0 : broadcast + 1, attempt) as Node;
     if (!isAway(node)) return node;
   }
   return null;
 }
-/** Counts the nodes of the shard that have a broadcast, and clears the tallies of the broadcast after the next. */
+/**
+ * Counts the nodes of the shard that have a broadcast, and clears the tallies of the broadcast after the next.
+ * `live` and `got` are for this broadcast; `owed` and `delivered` are their sums over all broadcasts. The `…Of` tallies
+ * are ring buffers for the LATEST most recent broadcasts.
+ */
 function countReach(broadcast: u32): void {
   count.live = 0;
   count.got = 0;

@@ -3,6 +3,8 @@
  * - The owner of an endpoint announces its change at once (steps/truth.ts has the changes).
  * - In Kubernetes and Consul it reports to a server, which informs its watchers (steps/hub.ts).
  * - With gossip every node passes the change on (steps/gossip.ts).
+ * The servers are called hubs, and have the lowest ids. `node.heard` holds the changes that a node has received, and
+ * `node.followed` those that its proxy has applied.
  */
 import { isCut, isDownNow, isDue, trackedIndex } from "../../../assembly/internal";
 import {
@@ -33,6 +35,10 @@ export function onTurn(node: Node): void {
   else if (!isHub && isReportDue(node)) report(node);
 }
 
+/**
+ * After an outage a node learns its own changes, and catches up: by a full exchange with a peer, or a list from its
+ * hub.
+ */
 function reconnect(node: Node): void {
   for (let change = 0; change < settings.changes; change++) if (isOwnChange(node, change)) learn(node, change);
   if (settings.mode == Mode.gossip) {
@@ -66,7 +72,10 @@ function report(node: Node): void {
   for (let change = 0; change < settings.changes; change++) if (isOwnChange(node, change)) m.changes.add(change);
 }
 
-/** The first hub keeps the leases, so tracked nodes report there. All others report to the hub that they watch. */
+/**
+ * The hub to which a node reports: usually the one that it watches. In watch mode the tracked nodes (those whose
+ * crashes are measured) report to the first hub, which keeps their leases.
+ */
 function reportHub(node: Node): Node {
   const hasLease = settings.mode == Mode.watch && trackedIndex(c, settings.subjects, node) < settings.subjects;
   return nodes[hasLease ? 0 : node % settings.hubs];
@@ -107,6 +116,7 @@ export function eachTick(): void {
     for (let hub = 0; hub < settings.hubs; hub++) if (nodes[hub].isAwake) actHub(nodes[hub]);
   }
 }
+/** The owner of each change of this tick learns it, and reports it unless the mode is gossip. */
 function announceChanges(): void {
   const changes = shard.changes;
   const length = changes.length;

@@ -84,6 +84,7 @@ const parameters = {
 
 const hopCells = Array.from({ length: HOPS }, (_, hop) => `hops${hop + 1}` as const);
 
+/** `observers` counts the live nodes, and `contacts` their routing table entries. state.ts explains the SUMS. */
 const counters = new Counters({
   names: ["observers", "contacts", ...SUMS, ...hopCells, "upkeepBytes", "elapsedMs"],
   maxima: ["elapsedMs"],
@@ -200,7 +201,7 @@ export default defineProtocol({
   },
   timers: ["lookupDue", "pingOver", "comes", "again"],
   model,
-  // Long enough for a node that comes back after days.
+  // 2^22 - 1 ticks. A longer wait, such as for a node that comes back after days, takes several timers.
   timerTicks: () => 4_194_303,
   fields: (settings) => [
     modelField("tables", isStored(settings) ? {} : { count: 0 }),

@@ -19,6 +19,10 @@ type ParameterName =
 export const FEW_NODES = 0x20000;
 /** Longer paths count as this many hops. */
 export const HOPS = 12;
+/**
+ * Totals over the measured lookups: those that ended, those that succeeded, the hops of these, queries, rounds of
+ * queries, unanswered queries, and durations.
+ */
 export const SUMS = [
   "finished",
   "found",
@@ -56,14 +60,18 @@ function lookupSlots(settings: Settings): number {
   return 64 + Math.min(parameters.lookups, 4096) + (isStored(settings) ? forUpkeep : 0);
 }
 
+/** A node's stored routing table; see steps/table.ts. */
 const table = {
   contactCount: "u32",
   isJoining: "bool",
   contacts: "Contact[places]",
+  // When each contact was last heard from: the low byte of the time below FEW_NODES, otherwise the whole time.
   lowStamps: "u8[lowStampCapacity]",
   stamps: "u16[stampCapacity]",
+  // When each bucket last changed.
   changes: "u16[buckets]",
 };
+/** A shard's bookkeeping: the bucket layout, the next lookup slot and last serial, and when active outages began. */
 const rules = {
   bucketStarts: "u32[34]",
   nextSlot: "u32",
@@ -138,7 +146,9 @@ export const model: Model<ParameterName> = {
       isFollowingUp: "bool:1",
       queries: "u32",
       rounds: "u32",
+      // Queries that await an answer and are not yet slow.
       open: "u32",
+      // The number of `entries` in use.
       size: "u32",
       record: "u32?",
       entries: "Entry[entryCapacity]",
@@ -165,6 +175,8 @@ export const model: Model<ParameterName> = {
     ping: {},
     pong: {},
   },
+  // In order: a lookup's next timeout, a ping's timeout, a node's join or return, and the retry of a lookup that
+  // found no free slot.
   timers: {
     lookupDue: { slot: "u32" },
     pingOver: { peer: "Node", newcomer: "Node?" },

@@ -27,13 +27,15 @@ export { onComes } from "./steps/upkeep";
 const ASKER: u32 = 0x80000004;
 const TARGET: u32 = 0x80000005;
 const STORER: u32 = 0x80000007;
+/** Attempts to pick a node that is up. */
 const TRIES: u32 = 64;
-/** Between the stores of two records. */
+/** The time between the stores of two records. */
 const STORE_PAUSE_MS: f64 = 100;
 
 export function onTurn(node: Node): void {
   if (!isLazy()) maintainTable(node);
 }
+/** Retries a lookup that found no free slot. */
 export function onAgain(node: Node, m: Again): void {
   beginLookup(node, m.lookup);
 }
@@ -50,7 +52,7 @@ function beginLookup(node: Node, lookup: u32): void {
 
 export function start(): void {
   placeBuckets();
-  // All shards read the order, from the first tick on.
+  // One shard sorts the nodes by id. All shards read the result, from the first tick on.
   if (shard.index == 0) sortIds();
 }
 
@@ -63,6 +65,7 @@ export function eachTick(): void {
   if (settings.records > 0) storeRecords();
   if (now >= ticks(settings.after)) beginLookups(now - ticks(settings.after));
 }
+/** Starts the lookups that are due `since` ticks after the first one. `bornBy` counts those due up to a tick. */
 function beginLookups(since: u32): void {
   const interval = exactTicks(settings.interval);
   const end = bornBy(since, interval, settings.lookups);
@@ -82,9 +85,9 @@ function pickLiveNodeInShard(purpose: u32, number: u32): Node | null {
 /** Random nodes store one record after the other, and again every republishMs. */
 function storeRecords(): void {
   const pause = ticks(STORE_PAUSE_MS) + 1;
-  const since = now % ticks(settings.republishMs);
-  const record = Math.floor(since / pause);
-  if (record >= settings.records || record * pause != since) return;
+  const tickInCycle = now % ticks(settings.republishMs);
+  const record = Math.floor(tickInCycle / pause);
+  if (record >= settings.records || record * pause != tickInCycle) return;
   const node = pickLiveNodeInShard(STORER, now);
   if (node != null) lookUp(node, keyOf(record), Purpose.store, record, null, now);
 }

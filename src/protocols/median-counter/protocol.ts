@@ -1,4 +1,7 @@
-/** Push-pull that stops by itself; its steps are in steps.ts. */
+/**
+ * Push-pull that stops by itself; its steps are in steps.ts. A node passes through the paper's states: A (uninformed),
+ * B (spreading, with a rising counter), C (its last rounds of spreading) and D (silent). `stage` encodes all of them.
+ */
 import {
   defineProtocol,
   payloadBytes,

@@ -7,6 +7,7 @@
  */
 import { type Call, type Node, settings, sizes, stayActive } from "./model.js";
 
+/** `node.stage` is 0 in A, the counter in B, from `sizes.firstOfC` upwards in C (one more per round), and 255 in D. */
 const A = 0;
 const B1 = 1;
 const D = 255;
@@ -23,7 +24,10 @@ export function onCall(node: Node, m: Call): void {
   m.reply.answer({ hops: node.hops, stage: node.stage }, { isCopy: spreads(node.stage) });
 }
 
-/** Takes the rumor, if the message carries it, and compares the stages. */
+/**
+ * Takes the rumor, if the message carries it, and compares the stages for the node's next turn. `heard` marks a contact
+ * in C. `balance` is the contacts at the node's stage or later, minus those at an earlier one.
+ */
 export function onAnswer(node: Node, m: Call): void {
   if (spreads(m.stage)) node.inform(m.hops);
   if (m.stage >= sizes.firstOfC && m.stage != D) node.heard = true;

@@ -1,5 +1,5 @@
 /**
- * Speakers of MetalLB in layer 2, over memberlist. The speakers are the tracked members.
+ * Speakers of MetalLB in layer 2, over memberlist. The speakers are the tracked members, indexed by `subject`.
  * - Each address has its own order of the speakers. A speaker announces it when it believes that all speakers before it
  *   are dead.
  * - So an address has no owner until a crash is noticed, and two owners while the speakers disagree.
@@ -14,6 +14,7 @@ import { Node, c, cells, now, seeded, settings, shard, sizes } from "./model";
 
 export { onMessage, beforeMessages, eachTick, handleTurns } from "../shared/steps/swim-run";
 
+/** Random stream for the offset of a speaker's rejoin attempts within the join interval. */
 const JOIN_PHASE = 2;
 /** Random stream for the order of an address. */
 const ORDER = 0xff000000;
@@ -25,16 +26,17 @@ export function start(): void {
 /** Each speaker periodically tries to rejoin the speakers that it believes to be dead. */
 export function afterTurns(): void {
   if (settings.joinInterval == 0) return;
-  for (let s = 0; s < settings.subjects; s++) {
-    const speaker = nodeOfTracked(s) as Node;
+  for (let subject = 0; subject < settings.subjects; subject++) {
+    const speaker = nodeOfTracked(subject) as Node;
     if (!shard.has(speaker) || !speaker.isAwake || nextJoin(speaker, now) != now) continue;
     for (const missing of speaker.dead) join(speaker, nodeOfTracked(missing));
   }
 }
+/** The next tick at which there is work: that of SWIM, or a speaker's rejoin attempt. */
 export function nextWork(): u32 {
   let next = swimNextWork();
   if (settings.joinInterval == 0) return next;
-  for (let s = 0; s < settings.subjects; s++) next = Math.min(next, nextJoin(nodeOfTracked(s) as Node, now + 1));
+  for (let subject = 0; subject < settings.subjects; subject++) next = Math.min(next, nextJoin(nodeOfTracked(subject) as Node, now + 1));
   return next;
 }
 /** The speaker's next rejoin attempt at or after tick `from`. */
@@ -45,21 +47,22 @@ function nextJoin(speaker: Node, from: u32): u32 {
 
 export function measure(): void {
   swimMeasure();
-  for (let s = 0; s < settings.subjects; s++) {
-    const speaker = nodeOfTracked(s) as Node;
+  for (let subject = 0; subject < settings.subjects; subject++) {
+    const speaker = nodeOfTracked(subject) as Node;
     if (!shard.has(speaker) || !speaker.isUp) continue;
-    for (let address = 0; address < settings.addresses; address++) if (announces(speaker, s, address)) cells.owners[address]++;
+    for (let address = 0; address < settings.addresses; address++) if (announces(speaker, subject, address)) cells.owners[address]++;
   }
 }
-function announces(speaker: Node, s: u32, address: u32): bool {
-  const ownRank = rankOf(s, address);
+/** Whether the speaker is first in the address's order among the speakers that it believes to be alive. */
+function announces(speaker: Node, subject: u32, address: u32): bool {
+  const ownRank = rankOf(subject, address);
   for (let other = 0; other < settings.subjects; other++) {
-    if (other == s || speaker.dead.has(other)) continue;
+    if (other == subject || speaker.dead.has(other)) continue;
     const rank = rankOf(other, address);
-    if (rank < ownRank || (rank == ownRank && other < s)) return false;
+    if (rank < ownRank || (rank == ownRank && other < subject)) return false;
   }
   return true;
 }
-function rankOf(s: u32, address: u32): u32 {
-  return seeded.word(ORDER, s, address);
+function rankOf(subject: u32, address: u32): u32 {
+  return seeded.word(ORDER, subject, address);
 }

@@ -133,6 +133,7 @@ const IN_GROUP = { sender: "u8", receiver: "u8", range: "u16", term: "u32" };
 
 const model: Model<Name> = {
   sizes: {
+    // `keys` is the number of infos, and `places` the number of stores in a group.
     keys: ({ parameters: given }) => infosOf(given),
     storeCount: ({ nodes, parameters: given }) => Math.min(nodes, given.stores),
     places: ({ nodes, parameters: given }) => Math.min(nodes, given.stores, given.replicas),
@@ -148,8 +149,10 @@ const model: Model<Name> = {
       vote: "u32?",
       role: "Role",
       votes: "bits[7]",
+      // The tick of a leader's next heartbeat, or of another store's election timeout.
       due: "u32",
       leader: "u32?",
+      // The index and term of the log's last entry.
       last: "u32",
       lastTerm: "u32",
       // Leader only: the last entry that needs no further reply to a client, and each store's match index.
@@ -174,7 +177,7 @@ const model: Model<Name> = {
     terms: "Term[ranges][16384] scratch",
     // Per replica, a ring buffer of the writes that it is replicating as leader, indexed by log position.
     pending: "u32[ranges][replicas][1024] scratch",
-    // Only the shard of a write's client touches its entry.
+    // The number of attempts of each write. Only the shard of a write's client touches its entry.
     tries: "u8[writeCapacity]",
   },
   tallies: { tallies: f64s(TALLIES) },

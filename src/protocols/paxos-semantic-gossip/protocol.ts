@@ -82,6 +82,7 @@ const model: Model<Name> = {
       ballot: "u32",
       value: "u32",
       proposal: "u32",
+      // Whether it has new votes that wait to be sent as one merged message.
       isFresh: "bool",
       isDecided: "bool",
       votes: "Votes",
@@ -149,6 +150,7 @@ export default defineProtocol({
   roleSizes: ({ acceptors }, nodes) => ({ leader: 1, acceptors: Math.min(nodes, acceptors) - 1 }),
   knows: ({ member }) => {
     const known = { ballot: member("ballot"), decided: member("decided") };
+    // `leads` is 0 or 1 for an acceptor, and -1 for any other node, which has no role.
     const role = ["acceptor", "leader"][member("leads")];
     return role === undefined ? known : { role, ...known };
   },

@@ -19,6 +19,7 @@ export { onPrepare, onPromise } from "./steps/ballots";
 export { onMergeEnds } from "./steps/overlay";
 export { onProposal, onVote } from "./steps/proposals";
 
+/** Receives decisions that the node has missed. */
 export function onNews(node: Node, m: News): void {
   if (takeNews(node, m)) advance(node);
 }
@@ -29,6 +30,7 @@ export function onTurn(node: Node): void {
   countIfLeader(node, mark);
 }
 
+/** Counts the bytes sent since `mark`, a reading of `bytesMark()`, as leader traffic if the node leads. */
 function countIfLeader(node: Node, mark: f64): void {
   if (acceptors.has(node) && (node as Acceptor).leads) countLeaderBytes(mark);
 }
@@ -56,6 +58,7 @@ function actAsAcceptors(): void {
     for (const acceptor of acceptors) if (acceptor.isAwake) propose(acceptor);
     countLeaderBytes(mark);
   }
+  // Each acceptor whose timeout has expired starts a ballot. `nextAlarm(n)` finds the first such acceptor from n on.
   for (let due = nextAlarm(0); due != null; due = nextAlarm(due + 1)) startBallot(due as Acceptor);
 }
 

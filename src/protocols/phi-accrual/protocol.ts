@@ -24,6 +24,7 @@ import { ALARM_IS_RAISED, PHI_IS_TRUE } from "../shared/laws.js";
 
 /** UDP over IPv4, kind and sender. */
 const MESSAGE_BYTES = 28 + 8;
+/** Samples of the measures per period. */
 const STEPS_PER_PERIOD = 10;
 /** Indexes of the choices `spreading=direct`, `law=exponential` and `law=akka`. */
 const DIRECT = 1;
@@ -44,11 +45,13 @@ function checkTicks({
 const model: Model<"subjects" | "longest" | "acceptedPause" | "checkInterval"> = {
   extends: arrivalModel,
   sizes: {
+    // These three times are in 1 / PERIOD_UNITS of a period.
     firstInterval: ({ parameters }) => Math.floor(Math.min(2, parameters.longest) * PERIOD_UNITS),
     longestInterval: ({ parameters }) => Math.floor(parameters.longest * PERIOD_UNITS),
     acceptedPause: ({ parameters, ticksPerMs, periodTicks }) =>
       Math.round((parameters.acceptedPause * ticksPerMs * PERIOD_UNITS) / periodTicks),
     checkTicks,
+    // Array lengths: an entry per tracked node, or none if the settings need no squares, or no digests.
     squared: ({ parameters }) => (parameters.law === EXPONENTIAL ? 0 : parameters.subjects),
     digested: ({ parameters }) => (parameters.spreading === DIRECT ? 0 : parameters.subjects),
   },
@@ -126,6 +129,8 @@ export default defineProtocol({
   endless: true,
   length: detectorLength,
   timing: {
+    // In periods: the spread of the last heartbeat, the accepted pause, a margin for checks that are rarer than the
+    // period, and the silence at which phi reaches the threshold (threshold * ln 10 intervals).
     settles: ({ parameters: given, periodMs }) =>
       SPREAD_PERIODS +
       (given.acceptedPause + Math.max(0, given.checkInterval - periodMs) * given.threshold) /

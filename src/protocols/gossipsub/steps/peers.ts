@@ -8,10 +8,11 @@ import { Attack, Items, Node, c, cells, count, settings, ticks } from "../model"
 /** Random stream that chooses the slow nodes. */
 const SLOW: u32 = 0x736c6f77;
 
-/** A hostile node publishes its own messages, and forwards no others. */
+/** Whether the node is hostile: it publishes its own messages, and forwards no others. */
 export function isWithholding(node: Node): bool {
   return isHostile(c, node, settings.hostile);
 }
+/** Whether the node is hostile and also grafts every peer, to fill the meshes of honest nodes. */
 export function isEclipsing(node: Node): bool {
   return settings.attack == Attack.eclipse && isWithholding(node);
 }
@@ -26,6 +27,7 @@ export function isListener(node: Node): bool {
 export function meshBound(node: Node, usual: u32): u32 {
   return settings.listenerMesh > 0 && isListener(node) ? settings.listenerMesh : usual;
 }
+/** The time that the node takes to validate a message. */
 export function checkTicks(node: Node): u32 {
   if (isListener(node)) return 0;
   return ticks(isSlow(node) ? settings.checkMs + settings.slowMs : settings.checkMs);
@@ -39,6 +41,7 @@ export function countHonest(node: Node, items: Items): void {
     count.honestMs += itemAgeMs(c, item);
   }
 }
+/** Counts the mesh links ("ends") of a live honest node, and those of them that lead to hostile or slow peers. */
 export function measurePeers(node: Node): void {
   if (isWithholding(node) || !node.isUp) return;
   const isFast = !isSlow(node);

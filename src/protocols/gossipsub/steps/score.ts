@@ -3,7 +3,9 @@
  * - P1 rewards time in the mesh, and P2 messages that the peer was the first to deliver.
  * - P3 punishes a peer of the mesh that delivers too few messages in time. P3b keeps this penalty after a prune.
  * - P7 punishes broken promises, and grafts during a backoff.
- * The counters decay at each heartbeat. Without `scores` every score is 0.
+ *   A promise is a message that the peer offered and the node asked for.
+ * The counters are in `link.seen[0]`: `firsts` (P2), `deliveries` (P3), `failures` (P3b) and `penalties` (P7). They
+ * decay at each heartbeat. Without `scores` the array `link.seen` is empty, and every score is 0.
  */
 import { toMs } from "../../../../assembly/internal";
 import { Items, Link, Node, c, now, period, settings, shard, sizes, ticks } from "../model";
@@ -17,9 +19,9 @@ export function keepsScores(): bool {
 export function scoreOf(link: Link): f64 {
   if (!keepsScores()) return 0.0;
   const seen = link.seen[0];
-  const time = link.inMesh ? Math.min(1.0, toMs(c, now - seen.graftedAt) / settings.timeMs) : 0.0;
+  const meshTimeShare = link.inMesh ? Math.min(1.0, toMs(c, now - seen.graftedAt) / settings.timeMs) : 0.0;
   const excess = Math.max(0.0, seen.penalties - settings.penaltyThreshold);
-  const rewards = settings.timePoints * time + settings.firstWeight * seen.firsts;
+  const rewards = settings.timePoints * meshTimeShare + settings.firstWeight * seen.firsts;
   return rewards - settings.meshWeight * (deliveryPenalty(link) + seen.failures) - settings.penaltyWeight * excess * excess;
 }
 export function isBelow(link: Link, threshold: f64): bool {
@@ -58,11 +60,12 @@ export function noteDeliveries(node: Node, link: Link, items: Items, checkTicks:
   }
 }
 
+/** Computes each counter's decay factor per heartbeat: NEARLY_ZERO ^ (heartbeat / decay time). */
 export function startScores(): void {
-  const beat = Math.log(NEARLY_ZERO) * toMs(c, period);
-  shard.firstDecay = Math.exp(beat / settings.firstDecayMs);
-  shard.meshDecay = Math.exp(beat / settings.meshDecayMs);
-  shard.penaltyDecay = Math.exp(beat / settings.penaltyDecayMs);
+  const logDecayTimesBeatMs = Math.log(NEARLY_ZERO) * toMs(c, period);
+  shard.firstDecay = Math.exp(logDecayTimesBeatMs / settings.firstDecayMs);
+  shard.meshDecay = Math.exp(logDecayTimesBeatMs / settings.meshDecayMs);
+  shard.penaltyDecay = Math.exp(logDecayTimesBeatMs / settings.penaltyDecayMs);
 }
 export function decayScores(node: Node): void {
   for (const link of node.links) {

@@ -14,14 +14,16 @@ import {
   remember,
 } from "./views";
 
-/** The sizes of a broadcast's number, and of an address with a port. */
+/** The basic size of every message, which is that of a broadcast's number. */
 export const MESSAGE_BYTES: u32 = 8;
+/** The size of a view entry: an address with a port. */
 const ENTRY_BYTES: u32 = 6;
 /** ka and kp of the paper: entries of each view in a shuffle. */
 const SHUFFLED_ACTIVE: u32 = 3;
 const SHUFFLED_PASSIVE: u32 = 4;
 /** Attempts to get a connection between two turns. */
 const ATTEMPTS_MAX: u32 = 8;
+/** Random draws to find a reachable member to join. */
 const MEMBER_TRIES: u32 = 16;
 
 /** Ids of independent random streams. */
@@ -30,12 +32,16 @@ const EVICTED: u32 = 1;
 const CANDIDATE: u32 = 2;
 const STEP: u32 = 3;
 const SHUFFLED: u32 = 4;
+/** Separates the draws of a shuffle's entries from the draw of its receiver, which has salt 0 in the same stream. */
 const ENTRIES_SALT: u32 = 6;
 
 function bytesWith(entries: u32): u32 {
   return MESSAGE_BYTES + entries * ENTRY_BYTES;
 }
 
+/**
+ * A node's turn: drops broken connections, replaces them, and starts a shuffle. `waiting` counts unanswered NEIGHBORs.
+ */
 export function tendViews(node: Node): void {
   node.waiting = 0;
   node.attempts = 0;
@@ -53,6 +59,7 @@ export function tendViews(node: Node): void {
 export function repair(node: Node): void {
   const connected = connections(node);
   while (connected + node.waiting < settings.active && node.attempts < ATTEMPTS_MAX) {
+    // The last argument is a salt, which makes the draws of one tick differ.
     const peer = randomPassive(node, CANDIDATE, (node.attempts << 16) | node.waiting);
     if (peer == null) {
       if (connected == 0) join(node);
@@ -76,6 +83,8 @@ function connectAnyway(node: Node, peer: Node): void {
   connect(node, peer);
 }
 export function onNeighbor(node: Node, m: Neighbor): void {
+  // A request is urgent if its sender has no connection. `connect` also returns true for a peer that is connected
+  // already.
   if (m.isUrgent) connectAnyway(node, m.from);
   if (connect(node, m.from)) node.send.accept(m.from, { bytes: MESSAGE_BYTES });
   else node.send.refuse(m.from, { bytes: MESSAGE_BYTES });
@@ -95,7 +104,9 @@ export function onDisconnect(node: Node, m: Disconnect): void {
   remember(node, m.from);
   repair(node);
 }
-/** A peer that was away may use a connection that this node has dropped. TCP resets it. */
+/**
+ * Sends DISCONNECT, like a TCP reset, to a peer outside the active view. It may have missed the drop while it was away.
+ */
 export function resetUnknown(node: Node, peer: Node): void {
   if (activeSlot(node, peer) == null) node.send.disconnect(peer, { bytes: MESSAGE_BYTES });
 }
@@ -137,6 +148,10 @@ function admit(node: Node, newcomer: Node): void {
 
 // --- Shuffles
 
+/**
+ * Sends a sample of both views on a random walk. The active entries leave out the receiver. The node itself travels as
+ * `owner`, and adds one entry to the wire size.
+ */
 function shuffle(node: Node): void {
   const to = randomActive(node, null, SHUFFLED, 0)!;
   const active = Math.min(connections(node) - 1, SHUFFLED_ACTIVE);
@@ -157,6 +172,7 @@ function fillEntries(node: Node, view: View, slots: u32, except: Node | null, en
     filled++;
   }
 }
+/** Forwards the shuffle. At the end of the walk, the node answers with passive entries, and keeps those that it got. */
 export function onShuffle(node: Node, m: Shuffle): void {
   resetUnknown(node, m.from);
   const next = m.steps <= 1 ? null : randomActive(node, m.from, STEP, m.owner);

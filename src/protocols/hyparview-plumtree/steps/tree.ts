@@ -3,6 +3,7 @@
  * - A node sends a new broadcast over the links of the tree, and only announces it over its lazy links (IHAVE).
  * - A second copy makes a link lazy (PRUNE).
  * - A node that still misses an announced broadcast asks for it, and that link becomes part of the tree (GRAFT).
+ * For comparison, `spread` has two other modes: flood never makes a link lazy, and gossip sends to the passive view.
  */
 import { Copy, Graft, Have, Missing, Node, Prune, Spread, count, now, settings, ticks } from "../model";
 import { MESSAGE_BYTES, repair, resetUnknown } from "./membership";
@@ -11,6 +12,7 @@ import { activeSlot, disconnect, randomBelow, reaches } from "./views";
 /** Hops and copies are kept for this many broadcasts. */
 export const LATEST: u32 = 4;
 const HOPS_MAX: u32 = 255;
+/** Random stream for the first passive slot in gossip mode. */
 const GOSSIP_PEER: u32 = 10;
 
 /**
@@ -75,7 +77,10 @@ export function onHave(node: Node, m: Have): void {
   resetUnknown(node, m.from);
   if (!node.received.has(m.broadcast)) node.later.missing(settings.graftMs, { broadcast: m.broadcast, owner: m.from });
 }
-/** The node asks the peers that announced the broadcast, one after the other. The later waits are half as long. */
+/**
+ * Fires `graftMs` after the peer `m.owner` announced a broadcast. If that is still missing, the node asks the peer for
+ * it. Each announcement has its own timer, and `nextGraft` keeps the requests `graftMs / 2` apart.
+ */
 export function onMissing(node: Node, m: Missing): void {
   if (node.received.has(m.broadcast) || activeSlot(node, m.owner) == null) return;
   const index = m.broadcast % LATEST;

@@ -8,7 +8,9 @@ import { freshBelow } from "../../shared/steps/keyed-random";
 import { isAway } from "../../shared/steps/presence";
 import { Node, Slot, View, c, settings } from "../model";
 
+/** The base of this model's random streams; a `purpose` fills the low bits. */
 const STREAM: u32 = 0x5a000000;
+/** The purpose of the draw that picks the slot to overwrite in a full passive view. */
 const REPLACED: u32 = 0;
 
 /** A random number below `bound`. A node's draws within one tick differ only if `purpose` or `salt` differs. */
@@ -36,14 +38,14 @@ function countPeers(view: View, size: u32): u32 {
  */
 function randomPeer(node: Node, view: View, others: u32, except: Node | null, purpose: u32, salt: u32): Node | null {
   if (others == 0) return null;
-  let skipped = randomBelow(node, purpose, salt, others);
+  let toSkip = randomBelow(node, purpose, salt, others);
   let i = 0;
   while (true) {
     const peer = view[i].peer;
     i++;
     if (peer == null || peer == except) continue;
-    if (skipped == 0) return peer;
-    skipped--;
+    if (toSkip == 0) return peer;
+    toSkip--;
   }
 }
 
@@ -80,7 +82,8 @@ export function disconnect(slot: Slot): void {
 
 /**
  * Finds a peer's slot in the passive view. A passive slot never sets `isLazy`, so its word is just the peer's id plus 1
- * (0 for null). The kernel compares four words at a time, and may read up to three past the end of the view.
+ * (0 for null). `slotOf` compares four words at a time, so the length is rounded up, and a match past the end of the
+ * view is ignored.
  */
 function passiveSlot(node: Node, peer: Node | null): Slot | null {
   const index = slotOf(node.passive as u32, (settings.passive + 3) & ~3, (peer as u32) + 1);

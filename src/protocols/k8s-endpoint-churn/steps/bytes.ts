@@ -8,12 +8,12 @@ import { Mode, c, settings, shard } from "../model";
 import { allEndpoints, isEndpoint, serviceSize } from "./truth";
 
 /**
- * memberlist's message of a dead node (net.go: incarnation and two names). Nodes know the owner of each endpoint, so
- * this one message removes all endpoints of the node, or brings them back.
+ * The size of memberlist's message about a dead node (net.go: incarnation and two names). Nodes know the owner of each
+ * endpoint, so this one message removes all endpoints of the node, or brings them back.
  */
 const NODE_NEWS_BYTES = 80;
 
-/** The number of down or drained nodes that one such tracked node represents. */
+/** The number of nodes that are down or leaving, divided by the number of tracked nodes among them. */
 export function nodesPerTracked(): f64 {
   let tracked = 0;
   for (let s = 0; s < settings.subjects; s++) tracked += isGone(c, trackedNode(c, settings.subjects, s));
@@ -21,7 +21,7 @@ export function nodesPerTracked(): f64 {
   return countNodesInOutages(c, shard.downNodes, getU32(c, OUTAGES_NOW) | getU32(c, LEAVING_NOW)) / tracked;
 }
 
-/** The size of a change in a gossip packet. */
+/** The size of a change in a gossip packet. A change concerns one endpoint (`isEndpoint`), or a whole tracked node. */
 export function recordBytes(change: u32): f64 {
   return isEndpoint(change) ? settings.endpointBytes : floorBytes(nodesPerTracked() * NODE_NEWS_BYTES);
 }
@@ -33,8 +33,8 @@ export function recordBytes(change: u32): f64 {
 export function watchBytes(change: u32): f64 {
   const endpoints = isEndpoint(change) ? 1.0 : settings.endpointsPerNode * nodesPerTracked();
   const size = isEndpoint(change) ? shard.changes[change].serviceSize : serviceSize(change);
-  const sent = settings.mode == Mode.consul ? size : Math.min(size, settings.sliceSize);
-  return floorBytes(endpoints * sent * settings.endpointBytes * settings.watchShare);
+  const entriesPerEndpoint = settings.mode == Mode.consul ? size : Math.min(size, settings.sliceSize);
+  return floorBytes(endpoints * entriesPerEndpoint * settings.endpointBytes * settings.watchShare);
 }
 
 /** The size of a full list of the endpoints that a node watches. */

@@ -1,6 +1,8 @@
 /**
  * Spreads endpoint changes over memberlist. A node retransmits each new change a limited number of times, and
  * periodically exchanges its full state with a peer over TCP.
+ * `node.transmits` is the queue: for each word of 32 changes, a countdown per change of the transmits that are left
+ * (../../shared/steps/countdown.ts). A "subject" is the index of a tracked node, a sample that represents many nodes.
  */
 import { MORTAL, getU32, isDownNow, isDue, trackedNode } from "../../../../assembly/internal";
 import { coin } from "../../shared/steps/coin";

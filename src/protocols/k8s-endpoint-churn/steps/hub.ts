@@ -1,7 +1,8 @@
 /**
  * A hub is an API server or a Consul server. It sends each change to all its watchers, one after the other, at the rate
  * of its uplink. A watcher that returns lists everything again. Hubs are the first nodes, and node w watches hub w mod
- * hubs. The first hub finds the dead nodes.
+ * hubs. The first hub finds the dead nodes. Only the tracked nodes are checked; a "subject" is the index of one of
+ * them.
  */
 import { isCut, isDownNow, trackedNode, trackedIndex } from "../../../../assembly/internal";
 import { wireSize } from "../../shared/steps/wire-bytes";
@@ -15,10 +16,10 @@ const HEADER_BYTES = 400;
 /** Bytes in a millisecond at 1 Mbit/s. */
 const BYTES_OF_MBPS = 125.0;
 
-/** A report renews the lease of a tracked node. */
+/** Stores the reported changes. A report from a tracked node also renews its lease. */
 export function onReport(hub: Node, m: Report): void {
-  const s = trackedIndex(c, settings.subjects, m.from);
-  if (s < settings.subjects) world.hubs[0].afterRenewal[s] = now + 1;
+  const subject = trackedIndex(c, settings.subjects, m.from);
+  if (subject < settings.subjects) world.hubs[0].afterRenewal[subject] = now + 1;
   for (const change of m.changes) store(hub, change);
 }
 
@@ -47,6 +48,7 @@ export function onList(hub: Node, m: List): void {
 export function actHub(hub: Node): void {
   if (hub == 0) detectDeadNodes(hub);
   const state = world.hubs[hub];
+  // The bytes that the uplink can send in this tick, less the backlog from earlier ticks.
   let credit = world.credits[hub] + (settings.hubMbps * BYTES_OF_MBPS) / perMs();
   while (credit > 0) {
     if (state.sending == null) {
@@ -66,25 +68,26 @@ export function actHub(hub: Node): void {
 function detectDeadNodes(hub: Node): void {
   const hasLeases = settings.mode == Mode.watch;
   const isCheckDue = !hasLeases || now % ticksOf(settings.monitorInterval) == 0;
-  for (let s = 0; s < settings.subjects; s++) {
-    const isDrained = shard.gone[s].isDrained;
-    if ((!isCheckDue && !isDrained) || trackedNode(c, settings.subjects, s) < settings.hubs) continue;
+  for (let subject = 0; subject < settings.subjects; subject++) {
+    const isDrained = shard.gone[subject].isDrained;
+    if ((!isCheckDue && !isDrained) || trackedNode(c, settings.subjects, subject) < settings.hubs) continue;
     const isSilent = hasLeases
-      ? now + 1 - world.hubs[hub].afterRenewal[s] > ticksOf(settings.leaseDuration)
-      : goneFor(s) > shard.detectTicks;
-    if (isDrained || isSilent) store(hub, deathOf(s));
-    else if (hub.heard.has(deathOf(s)) && (hasLeases || shard.happened.has(returnOf(s)))) store(hub, returnOf(s));
+      ? now + 1 - world.hubs[hub].afterRenewal[subject] > ticksOf(settings.leaseDuration)
+      : goneFor(subject) > shard.detectTicks;
+    if (isDrained || isSilent) store(hub, deathOf(subject));
+    else if (hub.heard.has(deathOf(subject)) && (hasLeases || shard.happened.has(returnOf(subject)))) store(hub, returnOf(subject));
   }
 }
 
+/** The hub's watcher with this index, or null after its last one. */
 function watcherAt(hub: Node, index: u32): Node | null {
   const watcher = hub + (index + 1) * settings.hubs;
   return watcher < nodes.length ? nodes[watcher] : null;
 }
 
 /**
- * Sends a change to the next watcher.
- * @returns bytes
+ * Sends a change to the next watcher. After the last watcher, it removes the change from the queue.
+ * @returns the bytes sent; 0 if nothing was sent
  */
 function sendChange(hub: Node, state: Hub, change: u32): f64 {
   const watcher = watcherAt(hub, state.nextWatcher);
@@ -107,7 +110,8 @@ function sendChange(hub: Node, state: Hub, change: u32): f64 {
 }
 
 /**
- * Serves one of the waiting watchers.
+ * Serves one of the waiting watchers. A `restarted` watcher gets the full list. One that is `behind` after a partition
+ * gets the changes that it missed. `state.waiting` counts both flags.
  * @returns bytes; 0 when none can be served now
  */
 function sendList(hub: Node, state: Hub): f64 {
@@ -127,7 +131,7 @@ function sendList(hub: Node, state: Hub): f64 {
   return 0;
 }
 
-/** A watch that was cut gets all changes that the hub has heard of. */
+/** The bytes for resuming a watch after a partition: all changes that the hub has, each sized like the first. */
 function missedBytes(hub: Node): f64 {
   const first = hub.heard.next(0);
   return first == null ? HEADER_BYTES : hub.heard.count() * watchBytes(first);

@@ -6,7 +6,7 @@ import { nodesPerTracked } from "./bytes";
 /** Bit mask of the odd-numbered changes, which remove an endpoint. */
 const REMOVALS = 0xaaaaaaaa;
 /** The cell of the first crash, after those of the changes. */
-const CRASHES = 32;
+const FIRST_CRASH_CELL = 32;
 
 export function measure(): void {
   measureProxies();
@@ -14,23 +14,23 @@ export function measure(): void {
   if (!shard.isFirst) return;
   for (let hub = 0; hub < settings.hubs; hub++) cells.listsWaiting += world.hubs[hub].waiting;
   const happened = shard.happened.words;
-  for (let rest = happened[0]; rest != 0; rest &= rest - 1) cells.happened[lowestBit(rest)]++;
-  for (let rest = happened[sizes.endpointWords]; rest != 0; rest &= rest - 1) cells.happened[CRASHES + lowestBit(rest)]++;
+  for (let bits = happened[0]; bits != 0; bits &= bits - 1) cells.happened[lowestBit(bits)]++;
+  for (let bits = happened[sizes.endpointWords]; bits != 0; bits &= bits - 1) cells.happened[FIRST_CRASH_CELL + lowestBit(bits)]++;
 }
 
 /** Consecutive nodes usually have the same state, so each run of equal proxies is compared only once. */
 function measureProxies(): void {
   let followed: Changes | null = null;
-  let run = 0;
+  let runLength = 0;
   for (const node of shard.upNodes) {
     if (followed == null || !areEqual(node.followed, followed)) {
-      if (followed != null) countProxies(followed, run);
+      if (followed != null) countProxies(followed, runLength);
       followed = node.followed;
-      run = 0;
+      runLength = 0;
     }
-    run++;
+    runLength++;
   }
-  if (followed != null) countProxies(followed, run);
+  if (followed != null) countProxies(followed, runLength);
 }
 
 function areEqual(a: Changes, b: Changes): bool {
@@ -38,7 +38,11 @@ function areEqual(a: Changes, b: Changes): bool {
   return true;
 }
 
-/** Adds to the measures `proxies` proxies that have all applied the changes in `followed`. */
+/**
+ * Measures a run of equal proxies.
+ * @param followed the changes that they have applied
+ * @param proxies their number
+ */
 function countProxies(followed: Changes, proxies: f64): void {
   const happened = shard.happened.words;
   // A set of changes has the endpoint words, then one word of deaths and one of returns; see truth.ts.
@@ -52,9 +56,10 @@ function countProxies(followed: Changes, proxies: f64): void {
     deadEndpoints += popcount(unknown & REMOVALS);
     if (word == 0) countUnknown(0, unknown, proxies);
   }
+  // Tracked nodes whose endpoints the proxies have removed and not added again.
   const dropped = followed.words[deathsWord] & ~followed.words[returnsWord];
   const unseenDeaths = happened[deathsWord] & ~dropped;
-  countUnknown(CRASHES, unseenDeaths, proxies);
+  countUnknown(FIRST_CRASH_CELL, unseenDeaths, proxies);
   stale += popcount(unseenDeaths) + popcount(happened[returnsWord] & dropped);
   if (unseenDeaths != 0) deadEndpoints += settings.endpointsPerNode * nodesPerTracked() * popcount(unseenDeaths & ~stillServing());
   cells.live += proxies;
@@ -63,15 +68,16 @@ function countProxies(followed: Changes, proxies: f64): void {
   cells.deadRequests += deadEndpoints * proxies;
 }
 
+/** Adds `proxies` to the `unknown` cell of each bit in `changes`. Bit 0 has the cell `first`. */
 function countUnknown(first: u32, changes: u32, proxies: f64): void {
-  for (let rest = changes; rest != 0; rest &= rest - 1) cells.unknown[first + lowestBit(rest)] += proxies;
+  for (let bits = changes; bits != 0; bits &= bits - 1) cells.unknown[first + lowestBit(bits)] += proxies;
 }
 
 /** A bitmask of the tracked nodes that are draining: their endpoints are removed, but still answer requests. */
 function stillServing(): u32 {
   let serving = 0;
-  for (let s = 0; s < settings.subjects; s++) {
-    if (shard.gone[s].isDrained && isDownNow(c, trackedNode(c, settings.subjects, s)) == 0) serving |= 1 << s;
+  for (let subject = 0; subject < settings.subjects; subject++) {
+    if (shard.gone[subject].isDrained && isDownNow(c, trackedNode(c, settings.subjects, subject)) == 0) serving |= 1 << subject;
   }
   return serving;
 }

@@ -2,7 +2,7 @@
  * The ground truth: which endpoint changes have happened, and which tracked nodes are down or back. Each shard derives
  * it independently from the seed and the outages. A change's number is its index in a bit set: first the single
  * endpoints (even: added, odd: removed), then 32 bits for tracked nodes that went down, then 32 bits for tracked nodes
- * that returned.
+ * that returned. A "subject" is the index of a tracked node.
  */
 import { MORTAL, getU32, isDownNow, isGone, isPaused, pushPullFactor, trackedNode } from "../../../../assembly/internal";
 import { LN_10 } from "../../shared/steps/phi";
@@ -25,11 +25,11 @@ const SERVER_UP_MS = 3000;
 export function isEndpoint(change: u32): bool {
   return change < deathOf(0);
 }
-export function deathOf(s: u32): u32 {
-  return 32 * sizes.endpointWords + s;
+export function deathOf(subject: u32): u32 {
+  return 32 * sizes.endpointWords + subject;
 }
-export function returnOf(s: u32): u32 {
-  return deathOf(s) + 32;
+export function returnOf(subject: u32): u32 {
+  return deathOf(subject) + 32;
 }
 
 /** Ticks per millisecond. */
@@ -43,6 +43,7 @@ function periodsOf(ms: f64): u32 {
   return Math.max(1, Math.round((ms * perMs()) / period));
 }
 
+/** Converts the intervals of the parameters to periods and ticks, scaled by cluster size as in the real systems. */
 function setIntervals(): void {
   // Consul's agent/ae.go, staggerFn: a random part is added to an interval. It is up to the whole interval with 128
   // nodes, and one more for each doubling. The model takes the mean.
@@ -53,6 +54,7 @@ function setIntervals(): void {
   shard.syncPeriods = periodsOf(settings.proxySync);
   shard.exchangePeriods = periodsOf(settings.pushPullInterval) * pushPullFactor(nodes.length);
   // memberlist finds a dead node after the first ping, the timeouts of a probe, and the shortest suspicion.
+  // -log(1 / n) / LN_10 is log10(n).
   const suspicion = settings.suspicionMult * Math.max(1, -Math.log(1 / nodes.length) / LN_10);
   shard.detectTicks = Math.floor((FIRST_PING + 1 + suspicion) * PROBE_MS * perMs());
 }
@@ -60,12 +62,13 @@ function setIntervals(): void {
 /** Chooses times, owners and services of all changes. The result is the same in every shard. */
 export function sampleChanges(): void {
   setIntervals();
-  const batch = Math.ceil(settings.changes / BATCHES);
+  const batchSize = Math.ceil(settings.changes / BATCHES);
   const mean = settings.changeInterval as f64;
   let ms = 0.0;
   for (let index = 0; index < settings.changes; index++) {
+    // rolling: a random time within the change's batch. poisson: an exponential gap after the previous change.
     const chance = uniform(TIMES, index);
-    if (settings.pattern == Pattern.rolling) ms = mean * (1 + Math.floor(index / batch)) + chance * BATCH_MS;
+    if (settings.pattern == Pattern.rolling) ms = mean * (1 + Math.floor(index / batchSize)) + chance * BATCH_MS;
     else ms -= Math.log(chance) * mean;
     const change = shard.changes[index];
     change.tick = 1 + Math.floor(ms * perMs());
@@ -74,7 +77,7 @@ export function sampleChanges(): void {
   }
 }
 
-/** Between 0 and 1; the same during the whole trial. */
+/** A random number between 0 and 1 for a change; the same during the whole trial. */
 function uniform(purpose: u32, change: u32): f64 {
   return (seeded.word(purpose, 0, change) + 0.5) / 4294967296.0;
 }
@@ -102,23 +105,24 @@ export function noteTruth(): void {
     const owner = changes[change].owner;
     if (isDownNow(c, owner) == 0 && isPaused(c, owner) == 0) shard.happened.add(change);
   }
+  // The rest records tracked nodes that went away or returned. MORTAL is 0 if no node can fail in this trial.
   if (getU32(c, MORTAL) == 0) return;
-  for (let s = 0; s < settings.subjects; s++) {
-    const node = trackedNode(c, settings.subjects, s);
+  for (let subject = 0; subject < settings.subjects; subject++) {
+    const node = trackedNode(c, settings.subjects, subject);
     // A hub has no pods.
     if (settings.mode != Mode.gossip && node < settings.hubs) continue;
-    const gone = shard.gone[s];
+    const gone = shard.gone[subject];
     const isAway = isGone(c, node) == 1;
     if (isAway == (gone.since != null)) continue;
     gone.since = isAway ? now : null;
     gone.isDrained = isAway && isDownNow(c, node) == 0;
-    shard.happened.add(isAway ? deathOf(s) : returnOf(s));
-    shard.happened.delete(isAway ? returnOf(s) : deathOf(s));
+    shard.happened.add(isAway ? deathOf(subject) : returnOf(subject));
+    shard.happened.delete(isAway ? returnOf(subject) : deathOf(subject));
   }
 }
 
 /** Ticks for which a tracked node's endpoints have been gone, this one included; 0 while they are there. */
-export function goneFor(s: u32): u32 {
-  const since = shard.gone[s].since;
+export function goneFor(subject: u32): u32 {
+  const since = shard.gone[subject].since;
   return since == null ? 0 : now + 1 - since;
 }

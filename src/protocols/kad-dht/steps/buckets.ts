@@ -1,6 +1,7 @@
 /**
  * Computes a lazy bucket on demand by filling it with random nodes from its id range. Each contact is checked once per
  * refreshMs, and replaced only if it is down.
+ * A "rank" is an index into `world.order`, the nodes sorted by id. So a bucket's id range is `size` ranks from `first`.
  */
 import { FIRST_KEY, SECOND_KEY, getU32, mixedBelow } from "../../../../assembly/internal";
 import { fixedBelow, fixedWord } from "../../shared/steps/keyed-random";
@@ -37,22 +38,24 @@ export function computeBucket(node: Node, id: u32, bucket: u32): u32 {
   return count;
 }
 
-/** Fills a bucket from a small id range. Each node ranks the candidates in its own fixed random order. */
+/** Fills a bucket from a small id range. If not all fit, the node keeps the first in its own fixed random order. */
 function fillFromSmallRange(node: Node, bucket: u32, first: u32, size: u32, capacity: u32): u32 {
   const list = scratch.bucket;
   const preferences = scratch.preferences;
   const mayBeDown = isMortal();
-  const checked = mayBeDown ? lastCheck(node, bucket) : 0;
+  const lastCheckTick = mayBeDown ? lastCheck(node, bucket) : 0;
   let count = 0;
   for (let rank = first; rank < first + size; rank++) {
     const contact = world.order[rank];
-    // A new node asks its neighbours first, so they know it at once.
-    if (contact == node || (mayBeDown && !isUpAt(contact, now) && !isUpAt(contact, checked))) continue;
+    // A node that is down stays a contact if it was up at the last check. One that is up counts at once, because a new
+    // node asks its neighbours first.
+    if (contact == node || (mayBeDown && !isUpAt(contact, now) && !isUpAt(contact, lastCheckTick))) continue;
     if (size <= capacity) {
       list[count] = contact;
       count++;
       continue;
     }
+    // An insertion sort that keeps the `capacity` lowest preference values.
     const preference = fixedWord(contact, node ^ RANK_STREAM);
     if (count == capacity && preference >= preferences[capacity - 1]) continue;
     let place = Math.min(count, capacity - 1);
@@ -78,9 +81,9 @@ function pickFromLargeRange(node: Node, bucket: u32, first: u32, size: u32, capa
   while (true) {
     const contact = pickLiveNode(node, purpose, first + offset, choices, capacity, since);
     if (contact == null || !isMortal()) return contact;
-    const missed = firstFailedCheck(node, bucket, contact, since);
-    if (missed == null) return contact;
-    since = missed;
+    const failedCheckTick = firstFailedCheck(node, bucket, contact, since);
+    if (failedCheckTick == null) return contact;
+    since = failedCheckTick;
   }
 }
 /** A node of the ranks first, first + step, … that was up at a tick. */
@@ -98,9 +101,9 @@ function pickLiveNode(node: Node, purpose: u32, first: u32, choices: u32, step: 
 function firstFailedCheck(node: Node, bucket: u32, contact: Node, since: u32): u32 | null {
   let tick = since;
   while (true) {
-    const gone = nextDownTick(contact, tick);
-    if (gone > now) return null;
-    tick = gone + ticksToCheck(node, bucket, gone);
+    const downTick = nextDownTick(contact, tick);
+    if (downTick > now) return null;
+    tick = downTick + ticksToCheck(node, bucket, downTick);
     if (tick > now) return null;
     if (!isUpAt(contact, tick)) return tick;
   }
@@ -110,6 +113,7 @@ function ticksToCheck(node: Node, bucket: u32, tick: u32): u32 {
   const every = sizes.refreshTicks;
   return every - 1 - ((tick + fixedBelow(node, CHECK_STREAM | bucket, every)) % every);
 }
+/** The tick at which the node last checked the bucket; 0 before its first check. */
 function lastCheck(node: Node, bucket: u32): u32 {
   const next = now + ticksToCheck(node, bucket, now);
   if (next == now) return now;

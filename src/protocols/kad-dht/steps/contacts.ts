@@ -1,7 +1,7 @@
 /**
  * How contacts enter and leave a table.
  * - A node adds each peer that it hears from, if the bucket has room.
- * - Old contacts come first. A full bucket pings its oldest silent contact, and replaces it after two missed pings.
+ * - Old contacts are preferred. A full bucket pings its oldest silent contact, and replaces it after two missed pings.
  * - A contact is dropped after `failures` unanswered queries in a row, or after one if it has never answered.
  */
 import { Contact, Kind, Message, Node, PingOver, Upkeep, settings, sizes } from "../model";
@@ -14,6 +14,7 @@ import {
 
 /** The number of missed pings after which an old contact is replaced by a newcomer. */
 const PINGS_OF_OLD: u32 = 2;
+/** A contact's failure count has 5 bits. */
 const FAILURES_MAX: u32 = 31;
 
 /** Records a message from a peer. A query also refreshes a contact, provided that it has answered before. */
@@ -35,9 +36,11 @@ export function hear(node: Node, peer: Node, isAnswer: bool): void {
   contact.failures = 0;
   stampContact(node, place);
 }
+/** Puts the peer in a free or failed place. In a full bucket it pings the oldest contact, to perhaps replace it. */
 function addIfRoom(node: Node, bucket: u32, peer: Node, isAnswer: bool): void {
   const end = endPlace(bucket);
   let oldest: Contact | null = null;
+  // Ages are in units of refreshMs, so only a contact that was silent for that long is pinged.
   let oldestAge = 1.0;
   for (let place = firstPlace(bucket); place < end; place++) {
     const contact = node.contacts[place];
@@ -77,6 +80,7 @@ export function onPong(node: Node, m: Message): void {
   countUpkeep(Kind.pong);
   hear(node, m.from, true);
 }
+/** A ping's timeout. If no answer has cleared `isPinged`, the contact has failed, and may be dropped or replaced. */
 export function onPingOver(node: Node, m: PingOver): void {
   if (!node.isUp) return;
   const bucket = bucketFor(node, m.peer);

@@ -51,7 +51,7 @@ function rankOf(id: u32): u32 {
   return rank;
 }
 
-/** One bucket for each length of the common prefix. The last one has all longer prefixes. */
+/** The bucket of `other` in the table of `id`: the length of their common prefix, capped at the last bucket. */
 export function bucketOf(id: u32, other: u32): u32 {
   return Math.min(Math.clz32(id ^ other), sizes.buckets - 1);
 }
@@ -61,6 +61,7 @@ export function idMask(bucket: u32): u32 {
 }
 /** The first id of a bucket in the table of the node with this id. */
 export function firstId(id: u32, bucket: u32): u32 {
+  // A bucket's ids differ from `id` in the bit after the common prefix. The last bucket has both values of that bit.
   const flipped = bucket == sizes.buckets - 1 ? 0 : 1 << (31 - bucket);
   return (id ^ flipped) & ~idMask(bucket);
 }

@@ -5,6 +5,8 @@
  * - With `followUp` it then asks the rest of the K nearest at once, and waits for them (runLookupWithFollowup of IPFS).
  * - After `slowMs` without an answer, the node already asks another one.
  * A shard has slots for its lookups. Each slot has a timer, which frees the slot once the lookup has ended.
+ * `lookup.mark` is the word that packs `slot`, `serial` and `isUsers` (false for table maintenance). Queries and
+ * answers carry it, and it is 0 once the lookup has ended. `lookup.entries` lists the known nodes, nearest first.
  */
 import { connect, noteValue } from "../../../../assembly/internal";
 import { msOf } from "../../shared/steps/milliseconds";
@@ -17,6 +19,7 @@ import { countUpkeep, isLibp2p, sizeOf } from "./messages";
 import { hasRecord } from "./records";
 import { bucketFor, findNearest } from "./table";
 
+/** A serial number tells apart the lookups that use one slot. It has 11 bits, and is never 0. */
 const SERIAL_MAX: u32 = 0x7ff;
 /** IPFS keeps the connections to the contacts of its first buckets open. */
 const PROTECTED_BUCKETS: u32 = 2;
@@ -48,6 +51,7 @@ export function lookUp(node: Node, target: u32, purpose: Purpose, record: u32 | 
   lookup.rounds = 0;
   lookup.open = 0;
   lookup.size = 0;
+  // The node's own contacts are 1 hop away.
   if (contact != null) addEntry(lookup, contact, 1);
   if (purpose != Purpose.probe) {
     const known = findNearest(node, target);
@@ -80,8 +84,9 @@ function addEntry(lookup: Lookup, peer: Node, hops: u32): void {
   const distance = idOf(peer) ^ lookup.target;
   let place = lookup.size;
   while (place > 0 && entries[place - 1].distance > distance) place--;
-  // No two nodes have the same distance.
+  // No two nodes have the same distance, so an equal distance means that the peer is listed already.
   if (place > 0 && entries[place - 1].distance == distance) return;
+  // The shift below overwrites the entry at `last`: a new one at the end, or the one that a full list drops.
   let last = lookup.size;
   if (last < entries.length) lookup.size++;
   else {
@@ -118,17 +123,17 @@ function advanceLookup(lookup: Lookup): void {
     return;
   }
   if (settings.rounds && lookup.open > 0) return;
-  const before = lookup.queries;
+  const queriesBefore = lookup.queries;
   while (lookup.open < settings.alpha) {
     const entry = nearestUnasked(lookup);
     if (entry == null) break;
     ask(lookup, entry);
   }
-  if (lookup.queries > before) lookup.rounds++;
+  if (lookup.queries > queriesBefore) lookup.rounds++;
 }
 /** Freezes the set of the K nearest nodes, and queries any that have not been queried yet. */
 function followUp(lookup: Lookup): void {
-  const before = lookup.queries;
+  const queriesBefore = lookup.queries;
   let size = 0;
   for (let remaining = settings.k; size < lookup.size && remaining > 0; size++) {
     const entry = lookup.entries[size];
@@ -137,7 +142,7 @@ function followUp(lookup: Lookup): void {
   }
   lookup.size = size;
   lookup.isFollowingUp = true;
-  if (lookup.queries > before) lookup.rounds++;
+  if (lookup.queries > queriesBefore) lookup.rounds++;
 }
 /** Whether the `wanted` nearest nodes have answered. Silent ones do not count. */
 function haveAnswered(lookup: Lookup, wanted: u32): bool {
@@ -211,7 +216,7 @@ function entryOf(lookup: Lookup, peer: Node): Entry | null {
   for (let i = 0; i < lookup.size; i++) if (lookup.entries[i].peer == peer) return lookup.entries[i];
   return null;
 }
-/** `open` counts the entries that are asked and not yet slow. */
+/** Sets an entry's fate, and updates `lookup.open`, which counts the entries that are asked and not yet slow. */
 function setFate(lookup: Lookup, entry: Entry, fate: Fate): void {
   if (entry.fate == Fate.asked) lookup.open--;
   entry.fate = fate;
@@ -297,5 +302,6 @@ function countFound(lookup: Lookup, entry: Entry): void {
   count.found++;
   count.hopSum += entry.hops;
   count.hops[Math.min(entry.hops, count.hops.length) - 1]++;
+  // Histogram 0 holds the times of successful lookups. `since` is now the tick of the answer.
   noteValue(c, 0, msOf(entry.since - lookup.began));
 }

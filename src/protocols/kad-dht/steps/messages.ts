@@ -43,6 +43,7 @@ export function sizeOf(kind: Kind, nodes: u32 = 0): u32 {
   if (kind == Kind.ping) return PING_BYTES;
   if (kind == Kind.pong) return PONG_BYTES;
   const bytes = nodes * NODE_BYTES;
+  // Bencoding writes the length of the node list before it, in decimal.
   const digits = bytes < 10 ? 1 : bytes < 100 ? 2 : 3;
   return ANSWER_BYTES + (kind == Kind.peers ? TOKEN_BYTES : 0) + digits + bytes;
 }

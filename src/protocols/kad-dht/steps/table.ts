@@ -14,6 +14,7 @@ const STAMP_MS: f64 = 4000;
 /** Random stream for the ages of contacts and buckets in a table that starts full. */
 const FIRST_AGE: u32 = 0x80000000;
 
+/** Whether the network is small enough for the packed timestamps; the model then gives `node.stamps` no memory. */
 function hasFewNodes(): bool {
   return sizes.stampCapacity == 0;
 }
@@ -39,6 +40,7 @@ export function contactAge(node: Node, place: u32): f64 {
 export function bucketAge(node: Node, bucket: u32): f64 {
   return ageOf(node.changes[bucket]);
 }
+/** Records that a contact was heard from now, or `age` units of STAMP_MS ago. */
 export function stampContact(node: Node, place: u32, age: u32 = 0): void {
   const stamp = (stampNow() - age) & 0xffff;
   if (hasFewNodes()) {
@@ -69,6 +71,7 @@ export function addContact(node: Node, bucket: u32, place: u32, peer: Node, hasA
   const contact = node.contacts[place];
   if (isFree(contact)) node.contactCount++;
   contact.word = 0;
+  // `shortPeer` is the low bits of `longPeer`, so this sets the peer in both layouts.
   contact.longPeer = peer;
   contact.hasAnswered = hasAnswered;
   stampContact(node, place);

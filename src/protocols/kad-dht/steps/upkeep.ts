@@ -62,6 +62,7 @@ function findMember(node: Node): Node | null {
 
 // --- Refreshes
 
+/** A node's turn. The ages passed below are in units of refreshMs, so 1.0 selects what is at least that old. */
 export function maintainTable(node: Node): void {
   if (now < joinTick(node)) return;
   if (node.contactCount == 0) join(node);
@@ -80,8 +81,8 @@ function contactsIn(node: Node, bucket: u32): u32 {
 }
 
 /**
- * Looks up a random id in each bucket that did not change for `age` times refreshMs. A real table splits only full
- * buckets, so its nearest K contacts are in one bucket.
+ * Looks up a random id in each bucket that did not change for `age` times refreshMs. It stops once at most K contacts
+ * are left: a real table splits only full buckets, so it has these in one bucket.
  */
 function refreshBuckets(node: Node, age: f64): void {
   let remaining = node.contactCount;
@@ -119,8 +120,9 @@ function pingOld(node: Node, age: f64): void {
 }
 /** Once in refreshMs IPFS pings its old contacts, and looks up its own id and each bucket (rt_refresh_manager.go). */
 function runCycle(node: Node): void {
-  const turns = Math.ceil(sizes.refreshTicks / period);
-  if ((Math.floor(now / period) + node) % turns != 0) return;
+  const turnsPerCycle = Math.ceil(sizes.refreshTicks / period);
+  // Adding the node's number spreads the cycles of the nodes over the turns.
+  if ((Math.floor(now / period) + node) % turnsPerCycle != 0) return;
   // A contact is old after the number of cycles in which lookups should have asked it (dht.go).
   const k = settings.k;
   pingOld(node, settings.alpha < k ? Math.log(1 / k) / Math.log(1.0 - settings.alpha / k) : 1.0);

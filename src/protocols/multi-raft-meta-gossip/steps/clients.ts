@@ -12,21 +12,25 @@ const TRIES_MAX = 254;
 /** Replaces the count of tries when the write is done. */
 const DONE = 255;
 
+/** The time between two writes, in ticks. */
 function writeInterval(): f64 {
   return settings.writeInterval * getF64(c, TICKS_PER_MS);
 }
 
+/** Starts the writes that are due in this tick. Writes are numbered, and write w goes to the range w % ranges. */
 export function startWrites(): void {
-  const born = bornBy(now, writeInterval(), settings.writes);
-  for (let write = now == 0 ? 0 : bornBy(now - 1, writeInterval(), settings.writes); write < born; write++) {
+  const dueCount = bornBy(now, writeInterval(), settings.writes);
+  for (let write = now == 0 ? 0 : bornBy(now - 1, writeInterval(), settings.writes); write < dueCount; write++) {
     const client = clientOf(write);
     if (shard.has(client) && client.isUp) tryNext(client, write);
   }
 }
+/** Tries the leader that the client knows, and one store further for each earlier attempt. */
 function tryNext(client: Node, write: u32): void {
   const leader = client.infos[write % settings.ranges].content;
   tryAt(client, write, (leader + world.tries[write]) % sizes.places);
 }
+/** Sends the write to the store at position `place` in the range's group, and starts the retry timer. */
 function tryAt(client: Node, write: u32, place: u32): void {
   if (world.tries[write] < TRIES_MAX) world.tries[write]++;
   client.send.write(storeOf(write % settings.ranges, place), { write, place }, { bytes: settings.valueBytes });

@@ -2,6 +2,8 @@
  * Raft leader election within each group. A store that receives no heartbeats starts a new term and requests votes.
  * Each store votes once per term, and only for a candidate whose log is at least as up to date as its own. A new leader
  * announces itself by gossip.
+ * Each data range has one group. A "replica" is a store's state in a group, and `place` its position there. Votes,
+ * leaders, senders and receivers are all given as places.
  */
 import { MORTAL, getU32 } from "../../../../assembly/internal";
 import { Ask, Node, Replica, Role, Vote, c, count, nodes, now, settings, sizes, ticks, world } from "../model";
@@ -26,6 +28,7 @@ export function startGroups(): void {
     openTerm(world.groups[range][0]);
   }
 }
+/** Restarts the election timer, with a random timeout of one to two times `electionTimeout`. */
 export function waitForLeader(replica: Replica): void {
   const least = ticks(settings.electionTimeout);
   replica.due = now + least + replica.store.drawBelow(replica.range, least);
@@ -47,6 +50,7 @@ function restart(store: Node): void {
 
 /** Runs the timers of all groups: restarts, renewal of the gossiped leader, heartbeats and election timeouts. */
 export function tendGroups(): void {
+  // MORTAL: nodes can fail in this trial. A restart clears a node's state, and with it `started`.
   if (getU32(c, MORTAL) == 1) {
     for (let store = 0; store < sizes.storeCount; store++) {
       if (!nodes[store].started && nodes[store].isAwake) restart(nodes[store]);
@@ -81,6 +85,7 @@ function beat(leader: Replica): void {
 function campaign(replica: Replica): void {
   waitForLeader(replica);
   const range = replica.range;
+  // Elections stop once the table of terms is full.
   if (replica.term + 1 >= world.terms[range].length) return;
   replica.term++;
   replica.leader = null;
@@ -123,6 +128,7 @@ export function onVote(_store: Node, m: Vote): void {
   const replica = world.groups[m.range][m.receiver];
   if (replica.role == Role.candidate && m.term == replica.term) countVote(replica, m.sender);
 }
+/** Records a vote. With a majority the replica becomes leader, sends a heartbeat, and gossips its place. */
 function countVote(replica: Replica, place: u32): void {
   replica.votes.add(place);
   if (!isMajority(replica.votes.count())) return;

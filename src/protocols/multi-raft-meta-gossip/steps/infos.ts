@@ -12,11 +12,12 @@ const KNOWN_TIMES = 0;
 /** A prime that spreads the renewals of the keys over the interval. */
 const PHASE_STRIDE = 7919;
 
-/** Stores an info that the node itself creates. */
+/** Stores an info that the node itself creates. Its stamp is the tick plus 1, because 0 means "no info". */
 export function storeInfo(node: Node, key: u32, content: u32): void {
   node.infos[key].stamp = now + 1;
   node.infos[key].content = content;
 }
+/** Creates an info and gossips it, at most once per key and tick. */
 export function publish(node: Node, key: u32, content: u32): void {
   if (node.infos[key].stamp > now) return;
   storeInfo(node, key, content);
@@ -32,6 +33,7 @@ export function onInfo(node: Node, m: InfoMessage): void {
   noteValue(c, KNOWN_TIMES, now + 1 - m.stamp);
   passOn(node, m.key);
 }
+/** Sends an info to the peers that may lack it. `link.stamps` has the newest stamps that crossed the link. */
 function passOn(node: Node, key: u32): void {
   if (!settings.gossip) return;
   const info = node.infos[key];

@@ -2,6 +2,8 @@
  * Raft log replication. The leader appends a client's write to its log and sends it to the group's other stores, which
  * accept entries only if they have the preceding one. A write from the leader's own term is committed once a majority
  * has replicated it.
+ * The model stores no entries: the index and term of its last entry (`last`, `lastTerm`) stand for a whole log; see
+ * terms.ts. A store is identified by its position in the group (`place`).
  */
 import { Append, Appended, Node, Replica, Role, Write, count, settings, sizes, world } from "../model";
 import { enterTerm, waitForLeader } from "./elections";
@@ -28,6 +30,7 @@ export function onWrite(store: Node, m: Write): void {
   for (let other = 0; other < sizes.places; other++) if (other != m.place) sendLog(replica, other, replica.last - 1);
   finishWrites(replica);
 }
+/** Sends the entries after index `previous`. */
 function sendLog(leader: Replica, receiver: u32, previous: u32): void {
   const range = leader.range;
   leader.store.send.append(
@@ -37,6 +40,9 @@ function sendLog(leader: Replica, receiver: u32, previous: u32): void {
   );
 }
 
+/**
+ * `m.shared` is the last entry that both logs have. After a refusal it is only a guess, and the leader resends from it.
+ */
 export function onAppended(_store: Node, m: Appended): void {
   const leader = world.groups[m.range][m.receiver];
   if (leader.role != Role.leader || m.term != leader.term) return;
@@ -46,6 +52,7 @@ export function onAppended(_store: Node, m: Appended): void {
     finishWrites(leader);
   }
 }
+/** Commits the entries after `finished` that a majority has, counting the leader itself, and answers their clients. */
 function finishWrites(leader: Replica): void {
   const pending = world.pending[leader.range][leader.place];
   while (leader.finished < leader.last) {
@@ -73,6 +80,7 @@ export function onAppend(store: Node, m: Append): void {
   waitForLeader(replica);
   const isTaken = agreesAt(replica, m.lastTerm, m.previous);
   if (isTaken && m.last == m.previous) return;
+  // Adopt the leader's log, unless this log already contains it.
   if (isTaken && !agreesAt(replica, m.lastTerm, m.last)) {
     replica.last = m.last;
     replica.lastTerm = m.lastTerm;

@@ -28,7 +28,10 @@ export function agreesAt(replica: Replica, lastTerm: u32, index: u32): bool {
   return index <= replica.last && termAt(range, replica.lastTerm, index) == termAt(range, lastTerm, index);
 }
 
-/** No other store may lead this term, and the leader must have all writes that earlier terms finished. */
+/**
+ * Checks a new leader: no other store may lead this term, and it must have all writes that earlier terms finished.
+ * `truth` records the group's latest leader, and the index and term of its last finished (committed) write.
+ */
 export function noteLeader(leader: Replica): void {
   const truth = world.leaders[leader.range];
   if (truth.term == leader.term && truth.place != leader.place) noteBroken(c, TWO_LEADERS, leader.store);
@@ -37,7 +40,7 @@ export function noteLeader(leader: Replica): void {
   const hasFinishedWrites = agreesAt(leader, truth.finishedTerm, truth.finished);
   if (!hasFinishedWrites && leader.term > truth.finishedTerm) noteBroken(c, LOST_WRITE, leader.store);
 }
-/** All finished writes must be in one log. */
+/** Checks and records a newly finished write: all finished writes must be in one log. */
 export function noteFinished(leader: Replica): void {
   const truth = world.leaders[leader.range];
   const shared = Math.min(leader.finished, truth.finished);

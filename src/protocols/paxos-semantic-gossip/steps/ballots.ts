@@ -2,6 +2,8 @@
  * Paxos phase 1. A would-be leader asks all acceptors to promise to reject older ballots. Once a majority has promised,
  * it leads and re-proposes the values they have accepted. In the model, the leader reads those values from the
  * acceptors' durable state instead of from the promise messages.
+ * `node.ballot` is the newest ballot that a node has seen, and `node.promises` the promises that it has seen for it.
+ * `acceptor.promised` is the ballot that an acceptor has promised itself. `decided` counts the decided entries.
  */
 import { carry, openCarried } from "../../shared/steps/carried";
 import { askFor } from "../../shared/steps/decisions";
@@ -41,6 +43,7 @@ export function onPromise(node: Node, m: Promise): void {
   if (m.ballot < node.ballot) return;
   if (m.ballot > node.ballot) openBallot(node, m.ballot);
   if (node.promises.has(m.voter)) return;
+  // With `filter`, promises beyond a majority are not forwarded.
   if (!settings.filter || node.promises.count() < majority()) floodPromise(node, m.from, m.ballot, m.voter);
   node.promises.add(m.voter);
   if (acceptors.has(node)) leadIfMajority(node as Acceptor, m.ballot);
@@ -55,8 +58,8 @@ function leadIfMajority(acceptor: Acceptor, ballot: u32): void {
 }
 
 /**
- * Collects the values that a new leader must re-propose: for each entry, the one accepted in the newest ballot. Entries
- * that a promising acceptor knows to be decided are fetched from it instead.
+ * Collects in `carried` the values that a new leader must re-propose: for each entry, the one accepted in the newest
+ * ballot. Entries that a promising acceptor knows to be decided are fetched from it instead.
  */
 function takeOver(leader: Acceptor): void {
   let bestInformed = leader;

@@ -21,7 +21,8 @@ export function floodProposal(node: Node, source: Node, value: u32, ballot: u32,
 }
 
 /**
- * Passes on votes that are new to the node.
+ * Handles votes that are new to the node: filters them out, holds them back for merging, or forwards them at once.
+ * @param slot the node's state for the log entry, which already has the new votes
  * @param before the number of votes that it had
  */
 export function passVotes(node: Node, source: Node, slot: Slot, voter: Acceptor, before: u32): void {
@@ -41,7 +42,7 @@ export function passVotes(node: Node, source: Node, slot: Slot, voter: Acceptor,
   }
 }
 
-/** For each entry with new votes, all its votes go to all neighbours. */
+/** The end of `mergeWait`. For each entry with new votes (`isFresh`), all its votes go to all neighbours. */
 export function onMergeEnds(node: Node): void {
   node.isMerging = false;
   if (!node.isUp) return;

@@ -9,11 +9,12 @@ import { isRemembered, isUnderWay, majority, restartTimeout, slotOf } from "./ro
 export function propose(acceptor: Acceptor): void {
   if (!acceptor.leads) return;
   const ballot = acceptor.promised;
-  const born = requestsBorn();
+  const requestCount = requestsBorn();
   const first = Math.max(acceptor.decided, acceptor.firstProposed);
-  for (let entry = first; entry < born && isUnderWay(acceptor, entry); entry++) {
+  for (let entry = first; entry < requestCount && isUnderWay(acceptor, entry); entry++) {
     const slot = slotOf(acceptor, entry);
     if (slot.proposal >= ballot) continue;
+    // A value from an earlier ballot must be proposed again. 0 means that there is none.
     const carried = contentCarried(acceptor.carried, ballot, entry);
     const value = carried == 0 ? ballot : carried;
     slot.proposal = ballot;
@@ -65,6 +66,7 @@ export function onVote(node: Node, m: Vote): void {
   if (!isRemembered(node, m.entry)) return;
   const slot = slotOf(node, m.entry);
   if (!openVotes(slot, m.ballot, m.value)) return;
+  // A message has either a set of voters (`merged`) or a single `voter`. It is a duplicate if the node has them all.
   const isMerged = settings.mergeWait > 0;
   const merged = m.merged as u32 as Votes;
   if (isMerged ? slot.votes.countCommon(merged) == merged.count() : slot.votes.has(m.voter)) {
@@ -86,7 +88,7 @@ function decideIfMajority(node: Node, slot: Slot): void {
   if (acceptors.has(node)) checkDecision(world.ledger, node, slot.entry!, slot.value);
   advance(node);
 }
-/** Entries are executed in their order. */
+/** Moves the node past the decided entries, up to the first gap. An acceptor restarts its timeout, and may propose. */
 export function advance(node: Node): void {
   let next = node.decided;
   while (isUnderWay(node, next) && slotOf(node, next).isDecided) next++;

@@ -37,6 +37,7 @@ export function isUnderWay(node: Node, entry: u32): bool {
 export function isRemembered(node: Node, entry: u32): bool {
   return entry + settings.window >= node.decided && entry < node.decided + settings.window;
 }
+/** The node's state for a log entry, in a ring buffer. A slot that holds another entry is cleared and taken over. */
 export function slotOf(node: Node, entry: u32): Slot {
   const slot = node.slots[entry % node.slots.length];
   if (slot.entry == entry) return slot;
