@@ -1,4 +1,4 @@
-/** Reads what the operating system reports about the machine. A value that it does not report is null. */
+/** Describes the machine, from /proc and /sys, and the build, from the package's files. An unknown value is null. */
 import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -14,7 +14,7 @@ export const machineSchema = z.strictObject({
   boost: z.boolean().nullable(),
   /** Whether two hardware threads share a core. */
   smt: z.boolean().nullable(),
-  /** A guess: "docker", "kubernetes" or "virtual machine". Null when there is no sign of one. */
+  /** A guess: "docker", "podman", "kubernetes" or "virtual machine". Null when there is no sign of one. */
   container: text,
   /** The hash of package-lock.json, because different dependencies can change the times. */
   lockfile: text,
@@ -93,10 +93,13 @@ export function jiffiesOf(read: Read): readonly number[] | null {
   return counts.length === 8 ? counts : null;
 }
 
+/** The position of steal time in the result of `jiffiesOf`. */
+const STEAL_INDEX = 7;
+
 function stealShare(read: Read): number | null {
   const counts = jiffiesOf(read);
   const all = counts?.reduce((sum, count) => sum + count, 0) ?? 0;
-  return counts === null || all === 0 ? null : counts[7]! / all;
+  return counts === null || all === 0 ? null : counts[STEAL_INDEX]! / all;
 }
 
 function buildOf(
@@ -123,6 +126,7 @@ function assemblyScriptVersion(root: string): string | null {
   }
 }
 
+/** The compiler options of the release target as JSON, without `outFile`. */
 function releaseFlags(config: string): string | null {
   try {
     const { options, targets } = JSON.parse(config) as {

@@ -6,7 +6,8 @@ import { extname } from "node:path";
 export const HEAD_BYTES = 65_536;
 
 /**
- * The first of NAME.ext, NAME-2.ext, NAME-3.ext … that is free or may be replaced. Links and folders never are.
+ * The first of NAME.ext, NAME-2.ext, NAME-3.ext … that is free or may be replaced.
+ * Links and folders are never replaced.
  * @param mayReplace gets the path of a regular file
  */
 export function ownName(file: string, mayReplace: (file: string) => boolean = () => false): string {
@@ -30,14 +31,16 @@ export function readHead(file: string): string {
     handle = openSync(file, "r");
     return bytes.toString("utf8", 0, readSync(handle, bytes, 0, HEAD_BYTES, 0));
   } catch {
-    // Nothing shows that it is hearsay's.
+    // An unreadable file then counts as somebody else's, and is not replaced.
     return "";
   } finally {
     if (handle !== undefined) closeSync(handle);
   }
 }
 
-/** True for a file that begins with one record of hearsay. A list of records, as `report --json` writes it, is not one. */
+/**
+ * True for a file that begins with one record of hearsay. A list of records, as `report --json` writes it, is not one.
+ */
 export function isRecordFile(file: string): boolean {
   return /^\{\s*("schema":\s*"hearsay\.|"schema":\s*\d+,\s*"kind":\s*"measure")/.test(
     readHead(file),

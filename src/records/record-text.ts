@@ -6,25 +6,29 @@ import type { TrialRecord } from "./run/record.js";
 
 /** The count of numbers in the series of a trial. They are nearly all of a long record. */
 export function numbersIn({ series }: TrialRecord): number {
-  return series.time.length * (3 + Object.keys(series.measures ?? {}).length);
+  const fixedLists = 3; // time, coverage and messages
+  return series.time.length * (fixedLists + Object.keys(series.measures ?? {}).length);
 }
 
-/** Pieces are gathered up to this length, so that a file takes few writes. */
-const PIECE_CHARS = 2 ** 20;
+/** Small pieces of JSON are joined into chunks of this length, so that a file takes few writes. */
+const CHUNK_CHARS = 2 ** 20;
 
 /** The whole text, with a line end, in strings of about a million characters. */
 export function* recordText(value: unknown): Generator<string> {
-  let gathered = "";
+  let chunk = "";
   for (const piece of pieces(value, "\n")) {
-    gathered += piece;
-    if (gathered.length < PIECE_CHARS) continue;
-    yield gathered;
-    gathered = "";
+    chunk += piece;
+    if (chunk.length < CHUNK_CHARS) continue;
+    yield chunk;
+    chunk = "";
   }
-  yield `${gathered}\n`;
+  yield `${chunk}\n`;
 }
 
-/** @param newline a line break, followed by the indentation of the line on which the value starts */
+/**
+ * Yields the JSON of a value in small pieces.
+ * @param newline a line break, followed by the indentation of the line on which the value starts
+ */
 function* pieces(value: unknown, newline: string): Generator<string> {
   const entries = entriesOf(value);
   if (entries === undefined) {
@@ -32,11 +36,11 @@ function* pieces(value: unknown, newline: string): Generator<string> {
     return;
   }
   const [open, close] = Array.isArray(value) ? "[]" : "{}";
-  let before = `${open}${newline} `;
+  let separator = `${open}${newline} `;
   for (const [name, each] of entries) {
-    yield `${before}${name}`;
+    yield `${separator}${name}`;
     yield* pieces(each, `${newline} `);
-    before = `,${newline} `;
+    separator = `,${newline} `;
   }
   yield `${newline}${close}`;
 }

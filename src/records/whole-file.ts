@@ -55,17 +55,17 @@ function replaceFile(file: string, pieces: Iterable<string>): void {
   const folder = dirname(file);
   makeFolder(folder);
   const unfinished = unfinishedName(folder);
-  const before = statSync(file, { throwIfNoEntry: false });
+  const oldFile = statSync(file, { throwIfNoEntry: false });
   try {
     withFile(
       unfinished,
       "wx",
       (handle) => {
-        sweepUnfinished(folder, fstatSync(handle).mtimeMs);
+        removeAbandoned(folder, fstatSync(handle).mtimeMs);
         writePieces(handle, pieces);
         fsyncSync(handle);
       },
-      before?.mode,
+      oldFile?.mode,
     );
     renameSync(unfinished, file);
   } catch (error) {
@@ -99,7 +99,8 @@ function writePieces(handle: number, pieces: Iterable<string>): void {
   for (const piece of pieces) writeBytes(handle, piece);
 }
 
-const swept = new Set<string>();
+/** The folders that this process has already cleared of abandoned temporary files. */
+const cleanedFolders = new Set<string>();
 /** The age at which a temporary file counts as abandoned. Younger ones may belong to a process on another machine. */
 const ABANDONED_AFTER_MS = 3_600_000;
 
@@ -107,9 +108,9 @@ const ABANDONED_AFTER_MS = 3_600_000;
  * Removes temporary files of killed processes, once per folder.
  * @param now by the clock of the file system
  */
-function sweepUnfinished(folder: string, now: number): void {
-  if (swept.has(folder)) return;
-  swept.add(folder);
+function removeAbandoned(folder: string, now: number): void {
+  if (cleanedFolders.has(folder)) return;
+  cleanedFolders.add(folder);
   for (const name of readdirSync(folder)) {
     const pid = /^\.hearsay-(\d+)-[0-9a-f]{8}\.tmp$/.exec(name)?.[1];
     if (pid === undefined || isRunning(Number(pid))) continue;
@@ -128,11 +129,13 @@ export function isRunning(pid: number): boolean {
   }
 }
 
-/** Writes all of the text. A single write may be partial, and on a full disk only the following write fails. */
+/** Writes all of the text, and syncs it to the disk. */
 export function writeAll(handle: number, text: string): void {
   writeBytes(handle, text);
   fsyncSync(handle);
 }
+
+/** Writes in a loop, because a single write may be partial. On a full disk only the following write fails. */
 function writeBytes(handle: number, text: string): void {
   const bytes = Buffer.from(text);
   for (let done = 0; done < bytes.length;) done += writeSync(handle, bytes, done);

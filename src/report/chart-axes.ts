@@ -5,6 +5,9 @@ import type { Format } from "./format.js";
 /** Values further apart than this factor need a log scale. */
 export const LINEAR_FACTOR_MAX = 20;
 
+/** The factor by which an axis extends beyond its values, so that no mark lies on the edge. */
+const MARGIN = 1.08;
+
 /** Whether there are at least three values, each about double the previous one or more. These suit a log scale. */
 export function isDoubling(values: readonly number[]): boolean {
   const [first = 0, ...others] = [...new Set(values)].sort((a, b) => a - b);
@@ -15,11 +18,12 @@ export function isDoubling(values: readonly number[]): boolean {
 
 /** The nearest 1, 2 or 5 times a power of ten below and above, with a small margin. */
 export function logBounds(values: readonly number[]): { min: number; max: number } {
-  const low = Math.min(...values) / 1.08;
-  const high = Math.max(...values) * 1.08;
+  const low = Math.min(...values) / MARGIN;
+  const high = Math.max(...values) * MARGIN;
   return { min: roundLog(low, "down"), max: roundLog(high, "up") };
 }
 
+/** Rounds to 1, 2 or 5 times a power of ten. */
 export function roundLog(value: number, direction: "down" | "up"): number {
   const power = 10 ** Math.floor(Math.log10(value));
   const steps = [1, 2, 5, 10];
@@ -33,9 +37,11 @@ export function roundLog(value: number, direction: "down" | "up"): number {
 /** Bounds for a linear axis of about twelve ticks, with margins. The tick size is 1, 2 or 5 times a power of ten. */
 export function roundEnds(low: number, high: number): [number, number] {
   const range = high > low ? high - low : Math.max(Math.abs(low), 1e-9);
-  const raw = range / 10;
-  const power = 10 ** Math.floor(Math.log10(raw));
-  const step = power * [1, 2, 5, 10].find((each) => each * power >= raw * 0.999)!;
+  const roughStep = range / 10;
+  const power = 10 ** Math.floor(Math.log10(roughStep));
+  // The factor 0.999 tolerates rounding errors.
+  const step = power * [1, 2, 5, 10].find((each) => each * power >= roughStep * 0.999)!;
+  // Leave at least a quarter of a step free at each end.
   const ends = [Math.floor(low / step - 0.25) * step, Math.ceil(high / step + 0.25) * step];
   return ends.map((end) => Number(end.toPrecision(6))) as [number, number];
 }
@@ -70,7 +76,7 @@ export function fittingAxis(label: string, format: Format, values: readonly numb
   const most = Math.max(...values);
   return least > 0 && most / least > LINEAR_FACTOR_MAX
     ? logAxis(label, format, values)
-    : { ...zeroAxis(label, format), max: Math.max(1e-9, most) * 1.08 };
+    : { ...zeroAxis(label, format), max: Math.max(1e-9, most) * MARGIN };
 }
 
 /** The axis label, with "log scale" appended where that applies. */

@@ -1,4 +1,7 @@
-/** Heights of row-based charts. The page's Content Security Policy forbids style attributes, so each height is a CSS class. */
+/**
+ * Heights of row-based charts. The page's Content Security Policy forbids style attributes, so each height is a CSS
+ * class.
+ */
 
 /**
  * Heights in rem for up to `rows` rows. `height` leaves room for a label above each row. `wide` (wide pages) and

@@ -1,4 +1,4 @@
-/** The markup around a chart: heading, summary, canvas, key, and a table of the same data. */
+/** The markup around a chart: heading, summary, canvas, key (legend), and a table of the same data. */
 import { heightClass } from "./chart-heights.js";
 import {
   type ScatterModel,
@@ -23,6 +23,7 @@ import { htmlTable } from "./table.js";
 const KEY_ITEMS_MAX = 12;
 const REFERENCE_SWATCH =
   '<svg class="swatch-line" viewBox="0 0 30 12" width="30" height="12" aria-hidden="true"><path d="M0 6H30" stroke="currentColor" stroke-width="1" stroke-dasharray="3 3"/></svg>';
+/** SVG attributes that crop a 30 pixel wide swatch to the marker in its middle. */
 const MARKER_BOX = 'viewBox="9 0 12 12" width="12"';
 const HOLLOW = 'fill="none" stroke="currentColor" stroke-width="1.5"';
 
@@ -32,6 +33,7 @@ export function renderChart({ model, table }: ChartWithTable, heading: "h2" | "h
   const id = escape(model.id);
   const top = `<${heading} id="${id}-title">${escape(title)}</${heading}>
 <p class="summary" id="${id}-summary">${escape(asSentence(summary))}</p>`;
+  // A "race" shows ratios as large bars, and has its own markup instead of the canvas and key.
   const isRace = model.kind === "dots" && model.look === "race";
   const shown = isRace
     ? `<div class="stage">${top}\n${raceMarkup(model)}</div>`
@@ -55,8 +57,8 @@ function plotMarkup(model: ChartModel): string {
     model.kind === "lines" || model.kind === "scatter"
       ? "tall"
       : heightClass(model.rows.length, model.kind === "forest");
-  const plot = (names: string): string =>
-    `<div class="chart ${height}"><canvas role="img" tabindex="0" data-chart="${id}" aria-labelledby="${names}" aria-describedby="${id}-summary" aria-details="${id}-data"></canvas></div>`;
+  const plot = (labelIds: string): string =>
+    `<div class="chart ${height}"><canvas role="img" tabindex="0" data-chart="${id}" aria-labelledby="${labelIds}" aria-describedby="${id}-summary" aria-details="${id}-data"></canvas></div>`;
   const panels = panelsOf(model).map((name, index) => {
     const panelId = `${id}-panel-${index}`;
     return `<div><p id="${panelId}">${escape(name)}</p>${plot(`${id}-title ${panelId}`)}</div>`;

@@ -20,11 +20,11 @@ type Tabled = LinesModel | BarsModel | DotsModel;
 
 /**
  * Pairs a chart with its data table. Rows that do not fit in the chart appear only in the table.
- * @param first the title of the first column; line charts use their x-axis label instead
+ * @param firstTitle the title of the first column; line charts use their x-axis label instead
  */
-export function withTable<T extends Tabled>(model: T, first = "Run") {
+export function withTable<T extends Tabled>(model: T, firstTitle = "Run") {
   const { label } = model.kind === "lines" ? model.y : model.x;
-  const table = { caption: `${model.title}: ${label}`, ...cellsOf(model, first) };
+  const table = { caption: `${model.title}: ${label}`, ...cellsOf(model, firstTitle) };
   return { model: limitRows(model) as T, table };
 }
 
@@ -42,51 +42,67 @@ function limitRows(model: Tabled): Tabled {
       };
 }
 
-function cellsOf(model: Tabled, first: string): Omit<Table, "caption"> {
+function cellsOf(model: Tabled, firstTitle: string): Omit<Table, "caption"> {
   if (model.kind === "lines") return lineCells(model);
+  return model.kind === "dots" ? dotCells(model, firstTitle) : barCells(model, firstTitle);
+}
+
+function dotCells(model: DotsModel, firstTitle: string): Omit<Table, "caption"> {
   const text = (value: number | null | undefined): string => formatValue(value, model.x.format);
-  if (model.kind === "dots") {
-    const cell = (found: DotsModel["series"][number]["values"][number] | undefined): string => {
-      const [value, low, high] = [0, 1, 2].map((at) => text(found?.[at]));
-      return low === high ? value! : `${value} (${low} to ${high})`;
-    };
-    return {
-      columns: figureColumns(first, ...model.series.map(({ label }) => capitalised(label))),
-      rows: model.rows.map((row, at) => [
-        row,
-        ...model.series.map(({ values }) => cell(values[at])),
-      ]),
-    };
-  }
-  // Shares add up to the whole axis, so they need no total.
-  const total = model.parts.length > 1 && model.x.max === undefined ? ["All"] : [];
+  const cell = (found: DotsModel["series"][number]["values"][number] | undefined): string => {
+    const [value, low, high] = [0, 1, 2].map((at) => text(found?.[at]));
+    return low === high ? value! : `${value} (${low} to ${high})`;
+  };
   return {
-    columns: figureColumns(first, ...model.parts.map(({ label }) => capitalised(label)), ...total),
+    columns: figureColumns(firstTitle, ...model.series.map(({ label }) => capitalised(label))),
+    rows: model.rows.map((row, at) => [row, ...model.series.map(({ values }) => cell(values[at]))]),
+  };
+}
+
+function barCells(model: BarsModel, firstTitle: string): Omit<Table, "caption"> {
+  const text = (value: number | null | undefined): string => formatValue(value, model.x.format);
+  // Stacked bars get a column for their total. An axis with a `max` shows shares of it, whose total is always the same.
+  const totalColumn = model.parts.length > 1 && model.x.max === undefined ? ["All"] : [];
+  return {
+    columns: figureColumns(
+      firstTitle,
+      ...model.parts.map(({ label }) => capitalised(label)),
+      ...totalColumn,
+    ),
     rows: model.rows.map((row, at) => {
       const parts = model.parts.map(({ values }) => values[at]);
-      return [row, ...parts.map(text), ...total.map(() => text(sum(parts, (part) => part ?? 0)))];
+      return [
+        row,
+        ...parts.map(text),
+        ...totalColumn.map(() => text(sum(parts, (part) => part ?? 0))),
+      ];
     }),
   };
 }
 
 function lineCells({ x, y, series }: LinesModel): Omit<Table, "caption"> {
-  const grid = [...new Set(series.flatMap(({ points }) => points.map(([at]) => at)))];
-  grid.sort((a, b) => a - b);
-  const showsEveryPoint = grid.length <= WHOLE_ROWS_MAX;
+  const xValues = [...new Set(series.flatMap(({ points }) => points.map(([at]) => at)))];
+  xValues.sort((a, b) => a - b);
+  const showsEveryPoint = xValues.length <= WHOLE_ROWS_MAX;
   // With an event clock, each series is sampled at different times, so values must be interpolated.
   const isExact = showsEveryPoint && x.format !== "duration";
   const sampleEvenly = (_: unknown, row: number): number =>
-    grid[Math.round((row * (grid.length - 1)) / (TABLE_ROWS - 1))]!;
+    xValues[Math.round((row * (xValues.length - 1)) / (TABLE_ROWS - 1))]!;
   return {
     columns: figureColumns(capitalised(x.label), ...series.map(({ label }) => label)),
-    rows: (showsEveryPoint ? grid : Array.from({ length: TABLE_ROWS }, sampleEvenly)).map((at) => [
-      formatValue(at, x.format),
-      ...series.map(({ points }) => formatValue(readAt(points, at, isExact), y.format)),
-    ]),
+    rows: (showsEveryPoint ? xValues : Array.from({ length: TABLE_ROWS }, sampleEvenly)).map(
+      (at) => [
+        formatValue(at, x.format),
+        ...series.map(({ points }) => formatValue(readAt(points, at, isExact), y.format)),
+      ],
+    ),
   };
 }
 
-/** @param isExact return only measured values, without interpolating */
+/**
+ * The y value of a curve at `x`, interpolated linearly. Undefined outside the curve.
+ * @param isExact return only measured values, without interpolating
+ */
 function readAt(points: LineSeries["points"], x: number, isExact: boolean): number | undefined {
   const after = points.findIndex(([at]) => at >= x);
   const [x0, y0] = points[after - 1] ?? [];

@@ -68,7 +68,7 @@ export interface BarsModel extends ChartText {
   readonly parts: readonly { label: string; values: readonly (number | null)[] }[];
 }
 
-/** One line of points per row, each with its interval. */
+/** A dot plot: in each row, one dot per series, with its interval. */
 export interface DotsModel extends ChartText {
   readonly kind: "dots";
   readonly x: Axis;
@@ -174,7 +174,10 @@ export interface ChartWithTable {
 /** The marks of a row are this far below its middle, in rows. */
 export const ROW_SHIFT = 0.08;
 
-/** Extends the axes to show the goals. A log axis cannot show a goal of 0. */
+/** The factor by which an axis extends beyond a goal that was outside its bounds. */
+const GOAL_MARGIN = 1.08;
+
+/** Adds goal lines to a chart, and extends the axes to show them. A goal of 0 on a log axis is left out. */
 export function withGoals<T extends ChartModel>(model: T, given: readonly GoalLine[]): T {
   return given.reduce((marked, goal) => {
     const axis = (marked as unknown as Record<GoalLine["axis"], Axis>)[goal.axis];
@@ -183,14 +186,14 @@ export function withGoals<T extends ChartModel>(model: T, given: readonly GoalLi
     if (axis.gutter !== undefined && goal.at >= axis.gutter.at) return marked;
     const grown = {
       ...axis,
-      ...(axis.min !== undefined && axis.min > goal.at ? { min: goal.at / 1.08 } : {}),
-      ...(axis.max !== undefined && axis.max < goal.at ? { max: goal.at * 1.08 } : {}),
+      ...(axis.min !== undefined && axis.min > goal.at ? { min: goal.at / GOAL_MARGIN } : {}),
+      ...(axis.max !== undefined && axis.max < goal.at ? { max: goal.at * GOAL_MARGIN } : {}),
     };
     return { ...marked, [goal.axis]: grown, goals: [...(marked.goals ?? []), goal] };
   }, model);
 }
 
-/** Further rows are only in the table, so that the chart stays readable. */
+/** The most rows that a chart shows and stays readable. Further rows are only in its table. */
 export const CHART_ROWS_MAX = 40;
 
 /** The titles of a chart's panels. Empty for a chart of one plot. */
@@ -226,6 +229,7 @@ export function dashOf({ style, level }: Look): readonly number[] {
   return level === undefined ? DASHES[style % DASHES.length]! : [];
 }
 
+/** The SVG of each marker for the legend, centred in a box of 30 × 12. */
 export const MARKER_PATHS: Readonly<Record<(typeof MARKERS)[number], string>> = {
   circle: '<circle cx="15" cy="6" r="3.5" fill="currentColor"/>',
   rect: '<path d="M12 3h6v6h-6z" fill="currentColor"/>',

@@ -56,7 +56,7 @@ export interface ReportContent extends PageContent {
   readonly tables: readonly (readonly [heading: string, table: Table])[];
   /** The records, for JSON output. */
   readonly records: readonly object[];
-  /** The data for the CSV, JUnit (`cases`) and OpenMetrics (`families`) formats. */
+  /** The data for the CSV, JUnit (test `cases`) and OpenMetrics (metric `families`) formats. */
   readonly csv: () => Csv;
   readonly cases: () => readonly JunitCase[];
   readonly families: () => readonly Family[];
@@ -94,7 +94,7 @@ export function text(content: string, look?: TextLook): Block {
   return { kind: "text", text: content, ...(look === undefined ? {} : { look }) };
 }
 
-/** Returns no block for a table without rows. */
+/** A table block, in a list to spread. The list is empty if the table has no rows. */
 export function table(content: Table | undefined): Block[] {
   return content === undefined || content.rows.length === 0
     ? []
@@ -107,7 +107,7 @@ export function folded(title: string, blocks: readonly Block[]): Block {
 }
 
 /**
- * Leaves out charts that are not worth drawing.
+ * A block of charts, in a list to spread. It leaves out charts that are not worth drawing.
  * @param layout class of the grid that holds them: "", "wide", "narrow", "crowded"
  */
 export function charts(layout: string, given: readonly (ChartWithTable | undefined)[]): Block[] {

@@ -26,7 +26,7 @@ const node = z
   .min(0)
   .max(RECORDED_NODES_MAX - 1);
 const time = z.number().min(0);
-/** The number of a message. */
+/** The serial number of a message. */
 const message = z.int().min(1).max(RECORDED_MESSAGES_MAX);
 const text = z.string().max(VALUE_CHARS_MAX);
 const value = z.union([text, z.number(), z.boolean()]);
@@ -67,7 +67,7 @@ const messageSchema = z.strictObject({
   lost: z.enum(["on its way", "at its receiver", "at a closed port"]).optional(),
   /** Set for a datagram whose receiver gets a duplicate right after it. */
   twice: z.literal(true).optional(),
-  /** The received message that caused this one. */
+  /** The number of the message whose arrival caused this one. */
   after: message.optional(),
   /** For a packet, the port of its receiver and the size of its payload. */
   port: z.int().min(0).optional(),
@@ -103,7 +103,7 @@ const fateSchema = z.strictObject({
 });
 
 /** A partition between these nodes and all others begins. An empty list means that the partition has healed. */
-const cutSchema = z.strictObject({ at: time, apart: z.array(node) });
+const partitionSchema = z.strictObject({ at: time, apart: z.array(node) });
 
 /** A line that a node printed. */
 const logSchema = z.strictObject({ at: time, node, log: text });
@@ -112,16 +112,22 @@ const logSchema = z.strictObject({ at: time, node, log: text });
  * An invariant was violated. Without `node`, it is a cluster-wide invariant. The recording ends
  * here.
  */
-const breachSchema = z.strictObject({ at: time, node: node.optional(), broken: z.string() });
+const violationSchema = z.strictObject({ at: time, node: node.optional(), broken: z.string() });
 
 export type RecordingHeading = Readonly<z.infer<typeof headingSchema>>;
 export type SeenMessage = Readonly<z.infer<typeof messageSchema>>;
 export type SeenChange = Readonly<z.infer<typeof changeSchema>>;
 type SeenFate = Readonly<z.infer<typeof fateSchema>>;
-type SeenCut = Readonly<z.infer<typeof cutSchema>>;
+type SeenPartition = Readonly<z.infer<typeof partitionSchema>>;
 export type SeenLog = Readonly<z.infer<typeof logSchema>>;
-type SeenBreach = Readonly<z.infer<typeof breachSchema>>;
-export type SeenEvent = SeenMessage | SeenChange | SeenFate | SeenCut | SeenLog | SeenBreach;
+type SeenViolation = Readonly<z.infer<typeof violationSchema>>;
+export type SeenEvent =
+  | SeenMessage
+  | SeenChange
+  | SeenFate
+  | SeenPartition
+  | SeenLog
+  | SeenViolation;
 /** What a node knows. */
 export type Known = SeenChange["knows"];
 
@@ -130,12 +136,13 @@ export interface Recording {
   readonly events: readonly SeenEvent[];
 }
 
+/** Events have no type tag. Each kind is recognised by a field that only it has. */
 const eventSchema = (event: object): z.ZodType<SeenEvent> => {
   if ("message" in event) return messageSchema;
   if ("knows" in event) return changeSchema;
-  if ("apart" in event) return cutSchema;
+  if ("apart" in event) return partitionSchema;
   if ("log" in event) return logSchema;
-  return "broken" in event ? breachSchema : fateSchema;
+  return "broken" in event ? violationSchema : fateSchema;
 };
 
 /** @throws InputError, one line, that names the line of the file */
@@ -154,7 +161,7 @@ export function parseRecording(file: string, text: string): Recording {
   return { heading, events };
 }
 
-/** The nodes that an event refers to. */
+/** The nodes that an event refers to. A cluster-wide violation gives node 0, which always exists. */
 function nodesIn(event: SeenEvent): readonly number[] {
   if ("message" in event) return [event.from, event.to];
   return "apart" in event ? event.apart : [event.node ?? 0];
@@ -166,23 +173,23 @@ function checkEvents(
   { nodes }: RecordingHeading,
   events: readonly SeenEvent[],
 ): void {
-  let count = 0;
-  let last = 0;
+  let messageCount = 0;
+  let previousTime = 0;
   for (const [index, event] of events.entries()) {
     const where = `${file}: line ${index + 2}`;
     const unknown = nodesIn(event).find((each) => each >= nodes);
     if (unknown !== undefined) throw new InputError(`${where}: there is no node ${unknown}`);
-    if (event.at < last)
+    if (event.at < previousTime)
       throw new InputError(`${where}: "at" must not be earlier than on the previous line`);
-    last = event.at;
-    if ("after" in event && event.after !== undefined && event.after > count) {
+    previousTime = event.at;
+    if ("after" in event && event.after !== undefined && event.after > messageCount) {
       throw new InputError(
         `${where}: "after" must be the number of an earlier message, got ${event.after}`,
       );
     }
     if (!("message" in event)) continue;
-    if (event.message !== ++count) {
-      throw new InputError(`${where}: "message" must be ${count}, got ${event.message}`);
+    if (event.message !== ++messageCount) {
+      throw new InputError(`${where}: "message" must be ${messageCount}, got ${event.message}`);
     }
     if (event.arrives === undefined && event.lost === undefined) {
       throw new InputError(`${where}: a message needs an "arrives" or a "lost" field`);

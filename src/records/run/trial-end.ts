@@ -7,7 +7,7 @@ type Stop = NonNullable<ScenarioRecord["stop"]>;
 /** The largest value of --max-rounds. */
 const ROUNDS_MAX = 1e6;
 
-/** The --max-rounds to suggest when trials stopped too early: enough for all timers, or twice as many. */
+/** The --max-rounds to suggest when trials stopped too early: enough for all timers, or else twice the limit. */
 export function roundsToTry({ maxRounds, neededRounds }: Stop): number {
   const rounds = neededRounds > maxRounds ? neededRounds : 2 * maxRounds;
   // Round up to two significant digits, which is easier to type.
@@ -16,28 +16,28 @@ export function roundsToTry({ maxRounds, neededRounds }: Stop): number {
 }
 
 /**
- * Returns when the round limit stopped trials, and a higher limit to try. Reports use it to explain a missing measure.
+ * The time at which the round limit stopped trials, and a higher limit to try. It explains a missing measure.
  * @returns `end` in the unit of the series' time; undefined when no trial stopped at the limit
  */
 export function cutShort(record: FinishedRun): { end: number; tryMaxRounds: number } | undefined {
   // Trials of the default length may end at different times. The earliest end is reported for all.
-  const [cut] = trialsOf(record)
+  const [earliest] = trialsOf(record)
     .filter(({ stopped }) => stopped === "round-limit")
     .sort((a, b) => a.rounds - b.rounds);
-  if (cut === undefined) return undefined;
-  const stop = record.scenario.stop ?? { maxRounds: cut.rounds, neededRounds: 0 };
-  return { end: endOf(cut), tryMaxRounds: roundsToTry(stop) };
+  if (earliest === undefined) return undefined;
+  const stop = record.scenario.stop ?? { maxRounds: earliest.rounds, neededRounds: 0 };
+  return { end: endOf(earliest), tryMaxRounds: roundsToTry(stop) };
 }
 
-/** The events that would have begun after the end of all trials. Repetitions of an outage do not count. */
+/** The events that would have begun after the end of all trials. Repetitions of an outage (unnamed) do not count. */
 export function lateEvents(record: FinishedRun): NonNullable<ScenarioRecord["events"]> {
   const trials = trialsOf(record);
   if (trials.length === 0) return [];
   const end = trials.reduce((latest, trial) => Math.max(latest, endOf(trial)), 0);
-  // An outage of all nodes ends a trial at the time at which it begins.
-  const isEmptied = trials.some(({ series }) => series.measures?.["live"]?.at(-1) === 0);
+  // An outage of all nodes ends the trial at once. It begins exactly at `end`, but is not late.
+  const areAllNodesDown = trials.some(({ series }) => series.measures?.["live"]?.at(-1) === 0);
   return (record.scenario.events ?? []).filter(
-    ({ name, from }) => name !== "" && (isEmptied ? from > end : from >= end),
+    ({ name, from }) => name !== "" && (areAllNodesDown ? from > end : from >= end),
   );
 }
 

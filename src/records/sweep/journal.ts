@@ -19,22 +19,22 @@ export interface SweepJournal {
 
 export function openSweepJournal(file: string): SweepJournal {
   const text = existsSync(file) ? readFileSync(file, "utf8") : "";
-  // A line that was cut off must not swallow the next one.
-  let start = text === "" || text.endsWith("\n") ? "" : "\n";
+  // If the last line was cut off, the first append has to start a new line.
+  let separator = text === "" || text.endsWith("\n") ? "" : "\n";
   return {
     done: readRuns(text),
     append(run) {
       writing(file, () => {
         makeFolder(dirname(file));
-        appendFileSync(file, `${start}${JSON.stringify(run)}\n`);
+        appendFileSync(file, `${separator}${JSON.stringify(run)}\n`);
       });
-      start = "";
+      separator = "";
     },
     remove: () => rmSync(file, { force: true }),
   };
 }
 
-/** A run is repeated if its line was cut off when the process died, or has an older format. */
+/** The runs in a journal, by key. A line that is cut off or has an older format is skipped, so its run is repeated. */
 function readRuns(text: string): Map<string, SweptRun> {
   const runs = new Map<string, SweptRun>();
   for (const line of text.split("\n")) {

@@ -1,7 +1,6 @@
 /**
- * The record of a sweep: settings that take several values, and for each combination of these the summaries of its
- * trials. Each run is the result of one job. Its key is a hash of all inputs of the result, so any machine can run the
- * job.
+ * The record of a sweep, which runs a scenario for every combination of the values of some settings. A "run" holds the
+ * summarised trials of one combination. Its key is a hash of all its inputs, so it is the same on every machine.
  */
 import * as z from "zod";
 import { environmentSchema, printedFactsSchema } from "../head.js";
@@ -16,7 +15,7 @@ import {
 
 export const SWEEP_SCHEMA = "hearsay.sweep/1";
 
-/** A larger sweep keeps only summaries: its record must fit into one file. */
+/** A sweep with more trials than this keeps only their summaries, because its record must fit into one file. */
 export const TRIALS_KEPT_MAX = 100_000;
 
 const value = z.union([z.number(), z.string(), z.boolean()]);
@@ -62,7 +61,7 @@ const timingSchema = z.strictObject({
 export const sweptRunSchema = z.strictObject({
   /** A hash of the settings, the files that they name, and the module that runs them: 32 hex digits. */
   key: z.string(),
-  /** One for each setting, in their order. */
+  /** The combination: one value for each of the record's `settings`, in their order. */
   values: z.array(value),
   nodes: z.int().min(2),
   /** The number of trials behind the summaries. */

@@ -11,7 +11,7 @@ import { sweepRecordSchema, type SweepRecord } from "./record.js";
 import { sum } from "../../shared/statistics/sum.js";
 
 /**
- * @returns the file. Its name gets a number when `wanted` already holds more results, another search, or other content
+ * @returns the path written: `wanted`, or a numbered variant if that file holds more results or anything else
  * @throws InputError when it cannot be written
  */
 export function storeSweep(wanted: string, record: SweepRecord): string {
@@ -22,6 +22,7 @@ export function storeSweep(wanted: string, record: SweepRecord): string {
   });
 }
 
+/** Whether `record` is the same sweep as `stored`, optimises the same measure (`least`), and got at least as far. */
 function supersedes(record: SweepRecord, stored: SweepRecord | undefined): boolean {
   const isSame = stored?.id === record.id && stored.tune?.least === record.tune?.least;
   return isSame && progressOf(record) >= progressOf(stored);

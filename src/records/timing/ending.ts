@@ -5,7 +5,7 @@
 import type { Accepted } from "./accept.js";
 import type { TimingRecord, TimingRow } from "./record.js";
 
-/** The exit code of each word is in src/cli/gate/outcome.ts. */
+/** The outcome. "wrong" means a wrong result or a failed measurement. Exit codes are in src/cli/gate/outcome.ts. */
 export type Ending = "passed" | "regressed" | "undecided" | "wrong" | "missing" | "interrupted";
 
 export interface EndingFlags {

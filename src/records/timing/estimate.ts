@@ -21,7 +21,7 @@ export interface PairEstimate {
   readonly ci95: readonly [number, number] | null;
 }
 
-/** Returns null when nothing was timed. */
+/** Estimates the ratio of head to base, without the confirmation rounds. Returns null when nothing was timed. */
 export function pairEstimate(row: TimingRow): PairEstimate | null {
   const rounds = row.rounds.filter(({ confirms }) => !confirms).map(roundLogRatio);
   if (rounds.length === 0) return null;
@@ -36,7 +36,7 @@ export function pairEstimate(row: TimingRow): PairEstimate | null {
   return { ratio: Math.exp(centre), ci95: [Math.exp(centre - reach), Math.exp(centre + reach)] };
 }
 
-/** Nanoseconds of one call in each block of a side, round by round. */
+/** Nanoseconds of one call in each block of a side, round by round. Side A is the base, and B the head. */
 export function blocksOfSide({ rounds }: TimingRow, side: "A" | "B"): number[][] {
   return rounds.map(({ quads }) =>
     quads.flatMap(({ order, ns }) => ns.filter((_, at) => order[at] === side)),
@@ -44,8 +44,9 @@ export function blocksOfSide({ rounds }: TimingRow, side: "A" | "B"): number[][]
 }
 
 /**
- * The time of a call, and half the width of its 95 % interval as a logarithm. The interval is over rounds, or over
- * blocks if there is only one round.
+ * The time of a call (`ns`), and half the width of its 95 % interval as a logarithm (`reach`). The interval is over
+ * rounds, or over blocks if there is only one round.
+ * @param rounds the result of `blocksOfSide`
  */
 export function timeEstimate(rounds: readonly (readonly number[])[]): {
   ns: number;

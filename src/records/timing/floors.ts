@@ -1,6 +1,6 @@
 /**
  * Noise floors: the smallest change of a benchmark that counts as real. They come from A/A runs, which compare two
- * builds of the same commit on one class of machine. A floor is three robust standard deviations of these log ratios.
+ * builds of the same commit on one class of machine. A floor is three robust standard deviations of ln(head / base).
  */
 import * as z from "zod";
 import { InputError } from "../../shared/errors.js";
@@ -15,7 +15,7 @@ const MAD_TO_SD = 1.4826;
 const schema = z.strictObject({
   /** Environment class: other machines have other floors. */
   class: z.string(),
-  /** ln(head / base) of each A/A run, oldest first. */
+  /** By benchmark id: ln(head / base) of each A/A run, oldest first. */
   rows: z.record(z.string(), z.array(z.number()).max(FLOOR_VALUES_MAX)),
 });
 
@@ -38,7 +38,7 @@ export function floorOf(floors: Floors | null, id: string, least: number): numbe
   return Math.max(least, Math.expm1(3 * MAD_TO_SD * deviation));
 }
 
-/** Returns the floors with one more A/A run. The oldest values are dropped. */
+/** Returns the floors with one more A/A run. Beyond FLOOR_VALUES_MAX, the oldest values are dropped. */
 export function withRun(
   floors: Floors | null,
   environmentClass: string,

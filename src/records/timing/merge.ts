@@ -1,7 +1,7 @@
 /**
  * Merges the shards of a run, when all are present and belong to the same run. Also splits one record into parts. This
  * file changes no verdict: rows are judged together after the merge. A "canary" is a row that compares identical code,
- * and the "plan" lists the ids of all rows of the whole run.
+ * and the "plan" lists the ids of all rows of the whole run. A "part" is the record of one shard.
  */
 import { InputError } from "../../shared/errors.js";
 import { sha256 } from "../../shared/sha256.js";
@@ -33,6 +33,7 @@ export function mergeParts(parts: readonly Part[]): TimingRecord {
     shard: { index: 1, count: 1 },
     rows: rows.length,
   };
+  // Parts that were split from one record share its id, and need no list of where each was measured.
   if (commonValue(ordered, ({ id }) => id) !== null) return { header, rows };
   const shardHeaders = shards.map(({ part, rows: shardRows }) => {
     const { id, createdAt, environment } = part.record.header;
@@ -108,12 +109,16 @@ function checkedParts(parts: readonly Part[]): Part[] {
   return [...byIndex.entries()].toSorted(([a], [b]) => a - b).map(([, part]) => part);
 }
 
+/** A part, with its rows after `withOwnCanaries` has renamed them. */
 interface Shard {
   readonly part: Part;
   readonly rows: readonly TimingRow[];
 }
 
-/** The parts of a split record share their canaries. Shards that ran separately each have their own. */
+/**
+ * Renames each canary that differs from the first part's to "ID@SHARD". That happens when shards ran separately. The
+ * parts of a split record have equal canaries, which keep their ids.
+ */
 function withOwnCanaries(part: Part, first: Part): Shard {
   const known = new Map(first.record.rows.map((row) => [rowKey(row), JSON.stringify(row)]));
   const { index } = part.record.header.shard;
@@ -129,7 +134,7 @@ function sortByPlan(plan: readonly string[], shards: readonly Shard[]): TimingRo
   if (plan.length === 0) return [...shards[0]!.rows];
   const rowsById = new Map<string, TimingRow[]>();
   const owner = new Map<string, Shard>();
-  const canaries: TimingRow[] = [];
+  const unplannedCanaries: TimingRow[] = [];
   const planned = new Set(plan);
   for (const shard of shards) {
     for (const row of shard.rows) {
@@ -139,7 +144,7 @@ function sortByPlan(plan: readonly string[], shards: readonly Shard[]): TimingRo
       const isCanary = row.scope === "canary";
       if (isCanary && isInEarlierShard) continue;
       if (isCanary && !planned.has(row.id)) {
-        canaries.push(row);
+        unplannedCanaries.push(row);
         continue;
       }
       if (isInEarlierShard) {
@@ -151,13 +156,14 @@ function sortByPlan(plan: readonly string[], shards: readonly Shard[]): TimingRo
       rowsById.set(row.id, [...(rowsById.get(row.id) ?? []), row]);
     }
   }
+  // Each mention of an id in the plan takes one of its rows. The last mention takes all that remain.
   const lastPlace = new Map(plan.map((id, place) => [id, place]));
   const rows = plan.flatMap((id, place) => {
     const queue = rowsById.get(id) ?? [];
     if (queue.length === 0) throw new InputError(`the row ${id} is missing from all parts`);
     return queue.splice(0, lastPlace.get(id) === place ? queue.length : 1);
   });
-  return [...rows, ...canaries];
+  return [...rows, ...unplannedCanaries];
 }
 
 /** The value if it is the same in all parts, else null. */

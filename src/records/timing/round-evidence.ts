@@ -3,11 +3,11 @@ import * as z from "zod";
 
 const count = z.int().min(0);
 
-/** Garbage collections of one variant in the timed blocks of a round. */
+/** Garbage collections of one side, base or head, in the timed blocks of a round. */
 const collectionsSchema = z.strictObject({
   /** The time in ms that collections of any kind took within blocks. */
   ms: z.number().min(0),
-  /** Blocks of this variant that contain a full collection, counted from 0 in their order. */
+  /** Blocks of this side that contain a full collection, counted from 0 in their order. */
   majorBlocks: z.array(count),
 });
 
@@ -27,7 +27,7 @@ export const roundEvidenceSchema = z.strictObject({
 
 const reached = z.union([z.boolean(), z.literal("unknown")]);
 
-/** Measured in a separate process, with V8's native syntax enabled. */
+/** How far V8 optimised one side. A probe measures it in a separate process, with V8's native syntax enabled. */
 const variantTiersSchema = z.strictObject({
   /**
    * Whether the timed function has its own code at the top tier. One that is inlined into its loop may never get any.
@@ -46,7 +46,7 @@ const variantTiersSchema = z.strictObject({
 export const rowEvidenceSchema = z.strictObject({
   /** Bytes on the heap that one call allocates; null when it was not measured. */
   allocated: z.strictObject({ base: z.number(), head: z.number() }).nullable(),
-  /** Null if no probe ran. */
+  /** A side is null if no probe of V8's tiers ran for it. */
   tiers: z.strictObject({
     base: variantTiersSchema.nullable(),
     head: variantTiersSchema.nullable(),

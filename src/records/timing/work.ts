@@ -1,11 +1,13 @@
 /**
  * What the gate stores about a row (one benchmark) besides its times: counted work, changes to the benchmark's own
- * files, and a profile.
+ * files, and a profile. The two "sides" are the base and the head commit. A "short timing" is a brief measurement that
+ * cross-checks the counts.
  */
 import * as z from "zod";
 
 const amount = z.number().min(0);
 
+/** The fields that identify a function. */
 const place = {
   /** Empty for an anonymous function. */
   name: z.string(),
@@ -63,7 +65,7 @@ export const rowWorkSchema = z.strictObject({
 
 /** Present only if the row's benchmark differs between the two commits. */
 export const rowBenchSchema = z.strictObject({
-  /** The bench file whose head version ran on both sides. */
+  /** The benchmark file whose head version ran on both sides. */
   shared: z.string().optional(),
   /** Benchmark files of which each side ran its own version, so the sides may have had different inputs. */
   differs: z.array(z.string()).optional(),

@@ -5,7 +5,10 @@
 import * as z from "zod";
 import { measuredFields, RECORD_SCHEMAS } from "../head.js";
 
-/** The verdicts of a case, the best first. A single measure can have any of them except "skipped". */
+/**
+ * The verdicts of a case, the best first. A single measure can have any of them except "skipped". Besides "pass" and
+ * "fail", there are "open" (too few trials to decide), "off" (a near miss) and "shown" (reported but not judged).
+ */
 export const CASE_VERDICTS = ["pass", "open", "off", "fail", "shown", "skipped"] as const;
 const [pass, open, off, fail, shown] = CASE_VERDICTS;
 
@@ -35,9 +38,10 @@ const validatedCaseSchema = z.strictObject({
   index: z.int().min(0),
   label: z.string(),
   parameters: z.record(z.string(), z.unknown()),
+  /** How the case is judged: strictly ("hard"), approximately ("soft") or not at all. */
   acceptance: z.enum(["hard", "soft", "reference-only"]),
   measures: z.array(validatedMeasureSchema),
-  /** An approximate case is "off" if it is beyond its tolerance, but within three times the tolerance. */
+  /** A "soft" case is "off" if it is beyond its tolerance, but within three times the tolerance. */
   verdict: z.enum(CASE_VERDICTS),
   /**
    * Why the case was skipped or could not be measured. For a measured case, how its settings differ from the published
@@ -66,6 +70,7 @@ export function areExactRuns(
   cases: readonly ValidatedCase[],
 ): boolean {
   const measures = cases.flatMap((each) => each.measures);
+  // Only an expected value that was itself measured has a standard error.
   const isMeasured = measures.every(({ expectedError }) => expectedError !== undefined);
   return kind === "validate" && measures.length > 0 && isMeasured;
 }

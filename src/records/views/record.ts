@@ -1,5 +1,6 @@
 /**
  * The record of `hearsay views`: how peer-sampling overlays develop round by round, and how they heal after a crash.
+ * A node's view is its list of peers, and the overlay is the directed graph of all views.
  * Figures cover live nodes only. Times are in ms, and exclude the analysis of the graph.
  */
 import * as z from "zod";
@@ -28,6 +29,7 @@ const healingPointSchema = z.strictObject({
   largestShare: z.number().min(0).max(1),
 });
 
+/** The result of a trial on one backend: an entry of `arms`. */
 const viewVariantSchema = z.strictObject({
   backend: z.enum(["wasm", "ts"]),
   /** The digests of all views before the crash and at the end. */
@@ -40,7 +42,7 @@ const viewTrialSchema = z.strictObject({
   seed: z.int().min(0).max(0xffffffff),
   arms: z.array(viewVariantSchema).min(1),
   points: z.array(viewPointSchema).min(1),
-  /** histogram[d] = the number of nodes that are in d views, before the crash. */
+  /** inDegree[d] = the number of nodes that are in d views, before the crash. */
   inDegree: z.array(z.int().min(0)),
   healing: z.array(healingPointSchema),
 });

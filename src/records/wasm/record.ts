@@ -1,7 +1,8 @@
 /**
  * The record of `hearsay wasm`, which compares WASM with TypeScript: start-up phases, V8 tiers, speed at three scopes
  * (WASM_SCOPES), the cost of crossing the JS-WASM boundary, memory and module size. Times are in ns, sizes in bytes.
- * Each figure is stored with its raw samples.
+ * Each figure is stored with its raw samples. An "arm", "side" or "backend" is WASM or TypeScript.
+ * A record describes hearsay's own kernels, a user's function (`function`), or functions in several `engines`.
  */
 import * as z from "zod";
 import { measuredFields, RECORD_SCHEMA } from "../head.js";
@@ -14,6 +15,7 @@ const interval = z.tuple([z.number().nullable(), z.number().nullable()]);
 const digest = z.string().regex(/^[0-9a-f]{16}$/);
 
 export const WASM_PARTS = ["phases", "scopes", "boundary", "memory", "size"] as const;
+/** What a time includes: the kernel alone, the kernel with copying, or everything as a user calls it. */
 export const WASM_SCOPES = ["compute", "call", "end-to-end"] as const;
 /** The phases in order. For TypeScript, `compile` is loading and running its bundle. */
 export const WASM_PHASES = [
@@ -41,6 +43,7 @@ const variantSchema = z.strictObject({
   available: z.boolean(),
 });
 
+/** The start-up of one kernel on one backend, under one V8 configuration (`variant`). */
 const startSchema = z.strictObject({
   kernel: name,
   arm: z.enum(["wasm", "ts"]),
@@ -85,6 +88,7 @@ const lineSchema = z.strictObject({
   chiSquare: z.number().nullable(),
 });
 
+/** The time of a call by the bytes that cross the boundary: the measured points, and a fitted line per backend. */
 const boundarySchema = z.strictObject({
   kernel: name,
   /** The description of one operation. */
@@ -192,7 +196,7 @@ const stepSchema = z.strictObject({
   edits: z.array(z.strictObject({ file: z.string(), line: z.string() })),
 });
 
-/** The result of --why, at one size. */
+/** The result of --why, at one size. It times changes to the WASM side: alone (`tried`), then combined (`steps`). */
 const whySchema = z.strictObject({
   size: z.int().min(0),
   tried: z.array(triedSchema),
@@ -204,7 +208,9 @@ const whySchema = z.strictObject({
   }),
 });
 
-/** The result of `hearsay wasm FOLDER`. Its times are the one entry of `boundary`, whose `bytes` are sizes in `unit`. */
+/**
+ * The result of `hearsay wasm FOLDER`. Its times are the one entry of `boundary`, whose `bytes` are sizes in `unit`.
+ */
 const functionSchema = z.strictObject({
   name: z.string(),
   folder: z.string(),
@@ -302,8 +308,9 @@ export const wasmRecordSchema = z.strictObject({
   kind: z.literal("wasm"),
   ...measuredFields,
   seed: z.int(),
-  /** The number of processes for each start, and of rounds for each row. */
+  /** The number of processes for each entry of `starts`. */
   samples: z.int().min(1),
+  /** The number of timed rounds for each row. */
   rounds: z.int().min(1),
   /** The parts that the user asked for. */
   parts: z.array(z.enum(WASM_PARTS)),

@@ -14,6 +14,7 @@ export interface PatchPaths {
 }
 
 const NO_NEWLINE = "\\ No newline at end of file";
+/** The instruction in the header of a manual edit, by the kind of hunk. */
 const REMARKS = { value: "keep the rest of the line", variable: "change this where it is defined" };
 
 /** Whole-line hunks come first. Manual edits follow without a file header, so `patch` and `git apply` skip them. */
@@ -60,23 +61,29 @@ function mergeAdjacent(hunks: readonly Hunk[]): Hunk[] {
   return all;
 }
 
+/**
+ * One hunk in unified format: its header, the removed and added lines, and at most one line of context after them.
+ * @param shift the net number of lines that earlier hunks have added to the file
+ */
 function hunkLines({ line, removed, added, context, ends }: Hunk, shift: number): string[] {
-  const after = context === undefined ? [] : [context];
+  const contextLines = context === undefined ? [] : [context];
+  // The format omits a count of 1, and names an empty range by the line before it.
   const range = (start: number, count: number): string =>
     count === 1 ? String(start) : `${count === 0 ? start - 1 : start},${count}`;
-  const [oldCount, newCount] = [removed, added].map(({ length }) => length + after.length);
+  const [oldCount, newCount] = [removed, added].map(({ length }) => length + contextLines.length);
   const formatLines = (sign: string, lines: readonly string[], isLast: boolean): string[] => {
     const ended = prefixLines(sign, lines).map((each) =>
       ends?.crlf === true ? `${each}\r` : each,
     );
     if (!isLast || lines.length === 0 || ends?.open !== true) return ended;
+    // The file ends here without a line break (`open`), so its last line gets the marker and no CR.
     return [...ended.slice(0, -1), sign + lines.at(-1)!, NO_NEWLINE];
   };
   return [
     `@@ -${range(line!, oldCount!)} +${range(line! + shift, newCount!)} @@`,
-    ...formatLines("-", removed, after.length === 0),
-    ...formatLines("+", added, after.length === 0),
-    ...formatLines(" ", after, true),
+    ...formatLines("-", removed, contextLines.length === 0),
+    ...formatLines("+", added, contextLines.length === 0),
+    ...formatLines(" ", contextLines, true),
   ];
 }
 
@@ -97,6 +104,7 @@ export function diffBlocks(hunks: readonly Hunk[], nameOf: NameOf, patch?: Patch
     return [...lines, text(`Make this change by hand.${why}`, "lead")];
   }
   if (patch === undefined || hunks.some(({ file }) => !patch.paths.has(file!))) return lines;
+  // Quote the folder for the shell, unless all its characters are safe.
   const folder = /^[\w./-]*$/.test(patch.folder ?? "")
     ? patch.folder
     : `'${patch.folder!.replaceAll("'", String.raw`'\''`)}'`;

@@ -1,4 +1,7 @@
-/** The report of `hearsay advise`: the answer, the advised change, the settings read, and how they scale. */
+/**
+ * The report of `hearsay advise`: the answer, the advised change, the settings read, and how they scale. A record's
+ * `answers` are the simulated results for the user's settings, and `change.answers` those with the change applied.
+ */
 import type { AdviceRecord } from "../../../records/advice/record.js";
 import { InputError } from "../../../shared/errors.js";
 import { formatCount } from "../../../shared/units.js";
@@ -58,6 +61,7 @@ export function adviceContent(
   const outcomes = outcomeTexts(record).filter(
     (each) => risks.length === 0 || each !== noFailoverText(answers),
   );
+  // The first text becomes the headline: an advised change if there is one, else a risky host, else the outcome.
   const texts = change === null ? [...risks, ...outcomes] : [...outcomes, ...risks];
   const [answer = "", ...explanations] = [...texts, ...hostNotes(record)];
   const [chart, ...otherCharts] = chartsOf(record);
@@ -123,6 +127,7 @@ function unmodelledBlocks({ read }: AdviceRecord, nameOf: FileName): Block[] {
   return keys.length === 0 ? [] : [text(`Not in the model: ${keys.join(", ")}.`)];
 }
 
+/** The text above the diff: the goals that the user's settings do not meet, then how to apply the change. */
 function changeLead({ answers, change }: AdviceRecord): Block[] {
   const missed = goalsOf(answers, "your settings").filter(({ state }) => state !== "met");
   const isCommand = change?.diff[0]?.kind === "command";
@@ -167,7 +172,7 @@ function sectionsOf(
   others: readonly ChartWithTable[],
 ): Section[] {
   const { change, words } = record;
-  const part = (id: string, title: string, blocks: readonly Block[]): Section => ({
+  const makeSection = (id: string, title: string, blocks: readonly Block[]): Section => ({
     id,
     name: title,
     title,
@@ -177,16 +182,19 @@ function sectionsOf(
   return [
     ...(change === null
       ? []
-      : [part("change", "The change", [...changeLead(record), { kind: "diff", lines }])]),
-    part("answers", "Answers", [
+      : [makeSection("change", "The change", [...changeLead(record), { kind: "diff", lines }])]),
+    makeSection("answers", "Answers", [
       ...failoverBlocks(record, { nameOf }),
       ...table(answersTable(record)),
       ...table(tradeOffTable(record)),
       ...charts("", others),
       ...repeatBlocks(record),
     ]),
-    part("growth", "Growth", [text(limitText(record), "lead"), ...table(growthTable(record))]),
-    part("read", "What was read", [
+    makeSection("growth", "Growth", [
+      text(limitText(record), "lead"),
+      ...table(growthTable(record)),
+    ]),
+    makeSection("read", "What was read", [
       ...table(readTable(record, nameOf)),
       ...unmodelledBlocks(record, nameOf),
       text(
@@ -194,7 +202,7 @@ function sectionsOf(
         "note",
       ),
     ]),
-    part("method", "Data and method", [
+    makeSection("method", "Data and method", [
       { kind: "downloads" },
       text(
         `One ${words.victim} stops after a warm-up, and its connections stay silent. A pause is safe when the timers prove it, assuming no message loss. For longer pauses the trials give the risk and its bounds. Bytes and alarms come from runs without a crash. Growth rows marked "formula" are extrapolated from the largest simulated size.`,
@@ -214,12 +222,14 @@ function terminalBlocks(record: AdviceRecord, names: Names, patch?: PatchPaths):
     ...unmodelledBlocks(record, nameOf),
     ...table(tradeOffTable(record)),
     ...table(furtherRisksTable(record)),
+    // The terminal mentions a limit only if the smallest size in the growth table already crosses it.
     ...(record.growth[0]?.crosses.length ? [text(limitText(record), "lead")] : []),
     ...failoverBlocks(record, names),
     ...(change === null ? [] : [text(lead.text, "lead"), ...others, ...diff]),
   ];
 }
 
+/** A JUnit case that fails if the loss of one host would break the cluster. None if the hosts are unknown. */
 function hostCases(record: AdviceRecord) {
   if (record.hosts === undefined) return [];
   const message = hostRiskTexts(record, { nameOf: () => undefined }).join(" ");

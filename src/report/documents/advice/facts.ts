@@ -7,15 +7,16 @@ import type { Goal } from "../../goals.js";
 import { clearPoint, riskText, twoDigits } from "./risk.js";
 import { lostText, meanOf } from "./words.js";
 
-type Head = Pick<Fact, "name" | "unit" | "measure" | "note">;
+/** The fields of a tile (a Fact) that are the same before and after the change. */
+type FactHead = Pick<Fact, "name" | "unit" | "measure" | "note">;
 
 export function factsOf(record: AdviceRecord): Fact[] {
   const { answers, change, words } = record;
   const advised = change?.answers ?? answers;
   const fact = factMaker(record);
   const { label, measure } = answers.times[0]!;
-  const clear = clearPoint(advised);
-  const zone = advised.losses?.[0];
+  const alarmFreeTrials = clearPoint(advised);
+  const loss = advised.losses?.[0];
   // Show the pause that the timers prove safe, unless it is at most half of the longest that passed the trials.
   const isProved = (answers.pause?.safeMs ?? 0) > (answers.longestPauseMs ?? 0) / 2;
   return [
@@ -47,18 +48,18 @@ export function factsOf(record: AdviceRecord): Fact[] {
             name: "Longest pause without an alarm",
             unit: "ms",
             measure: "longestPause",
-            note: clear ? `risk ${riskText(clear)}` : "in the trials",
+            note: alarmFreeTrials ? `risk ${riskText(alarmFreeTrials)}` : "in the trials",
           },
           "higher",
           ({ longestPauseMs }) => ({ value: longestPauseMs, missing: "any" }),
         )),
-    ...(zone === undefined
+    ...(loss === undefined
       ? []
       : fact(
           {
-            name: `Loss of ${lostText(zone)}`,
+            name: `Loss of ${lostText(loss)}`,
             unit: "ms",
-            ...(zone.ms.count > 0 && { note: zone.label }),
+            ...(loss.ms.count > 0 && { note: loss.label }),
           },
           "lower",
           firstLoss,
@@ -71,6 +72,7 @@ export function factsOf(record: AdviceRecord): Fact[] {
   ].slice(0, FACTS_MAX);
 }
 
+/** The mean recovery time in the first of the simulated losses of a zone or host. */
 function firstLoss({ losses }: Answers): Reading {
   const { ms, trials, causes } = losses![0]!;
   if (ms.count === 0)
@@ -85,11 +87,13 @@ function firstLoss({ losses }: Answers): Reading {
   };
 }
 
-/** Returns a function that builds a tile from the values before and after the change. A missing value yields no tile. */
+/**
+ * Returns a function that builds a tile from the values before and after the change. A missing value yields no tile.
+ */
 function factMaker({ answers, change }: AdviceRecord) {
   const advised = change?.answers ?? answers;
   return (
-    head: Head,
+    head: FactHead,
     better: "lower" | "higher",
     read: (side: Answers) => Reading | undefined,
   ): Fact[] => {
@@ -113,10 +117,13 @@ function verdictOf(
   if (typeof before.value !== "number" || typeof now.value !== "number") return {};
   if (Math.abs(before.value - now.value) <= 0.01 * before.value) return { verdict: "same" };
   const [less, more] = now.value < before.value ? [now, before] : [before, now];
+  // A value without an interval is exact. An unknown end is NaN, so the intervals never count as separate.
   const endOf = ({ value, ci95 }: Reading, end: 0 | 1): number =>
     ci95 === undefined ? Number(value) : (ci95[end] ?? NaN);
-  if (!(endOf(less, 1) < endOf(more, 0))) return { verdict: "undecided" };
-  return { verdict: (less === now) === (better === "lower") ? "better" : "worse" };
+  const areSeparate = endOf(less, 1) < endOf(more, 0);
+  if (!areSeparate) return { verdict: "undecided" };
+  const direction = less === now ? "lower" : "higher";
+  return { verdict: direction === better ? "better" : "worse" };
 }
 
 /**
@@ -127,6 +134,7 @@ export function goalsOf({ goals, pause }: Answers, side?: string): Goal[] {
   return goals.map((goal) => {
     if (goal.measure !== "longestPause" || pause === undefined)
       return { ...goal, ...(side && { at: side }) };
+    // `asked` holds the trials with the goal's pause length. It is null if the timers prove that length safe.
     const { asked, safeMs } = pause;
     const at = (proof: string): string => (side === undefined ? proof : `${side}; ${proof}`);
     if (asked === null) return { ...goal, value: safeMs, at: at("proved by the timers") };

@@ -17,6 +17,7 @@ export interface Address {
   readonly port: string;
 }
 
+/** What a report needs to name files and hosts. */
 export interface Names {
   readonly nameOf: FileName;
   readonly addresses?: readonly Address[] | undefined;
@@ -86,6 +87,7 @@ export function failoverBlocks({ hosts }: AdviceRecord, names: Names): Block[] {
   ];
 }
 
+/** Describes the cluster after the proposed failovers. */
 function resultText({ risksLeft, loss }: NonNullable<Hosts["fix"]>): string {
   const left =
     risksLeft === 0

@@ -1,4 +1,7 @@
-/** Text, tables and charts for two risks: that a pause raises an alarm, and that measured stalls cause needless failovers. */
+/**
+ * Text, tables and charts for two risks: that a pause of a healthy node raises an alarm, and that stalls cause needless
+ * failovers. A "pause" is simulated, while "stalls" are the real pauses that the user measured (--stalls).
+ */
 import type {
   AdviceRecord,
   Answers,
@@ -20,10 +23,13 @@ const percent = (share: number): string =>
   `${share > 0.99 && share < 1 ? Math.floor(1000 * share) / 10 : twoDigits(100 * share)} %`;
 /** Formats an upper bound as a percentage. It rounds up, so that the bound stays true. */
 const upperBoundText = (share: number): string => {
+  // The value of the second significant digit. The 1e-9 keeps a rounding error from adding a whole unit.
   const unit = 10 ** (Math.floor(Math.log10(share)) - 1);
   return percent(Math.min(1, Math.ceil(share / unit - 1e-9) * unit));
 };
-const weekText = (count: number): string =>
+/** The last part of a dotted key. */
+const lastSegment = (key: string): string => key.replace(/.*\./, "");
+const weeklyCountText = (count: number): string =>
   count >= 100 ? formatCount(twoDigits(count)) : String(twoDigits(count));
 
 /** "below 1 %", "4 % (2.3 to 6.4 %)". */
@@ -36,10 +42,12 @@ export function riskText({ alarms, trials, low, high }: PausePoint): string {
 /** "41 (25 to 60)". */
 export function needlessText({ perWeek, low, high }: Omit<Needless, "harmlessMs">): string {
   if (high === 0) return "0";
-  return `${weekText(perWeek)} (${weekText(low)} to ${weekText(high)})`;
+  return `${weeklyCountText(perWeek)} (${weeklyCountText(low)} to ${weeklyCountText(high)})`;
 }
 
-/** The trial results for the longest alarm-free pause. Undefined if that length was proved safe rather than simulated. */
+/**
+ * The trial results for the longest alarm-free pause. Undefined if that length was proved safe rather than simulated.
+ */
 export function clearPoint({ pause, longestPauseMs }: Answers): PausePoint | undefined {
   return pause?.points.find(({ ms }) => ms === longestPauseMs);
 }
@@ -102,15 +110,17 @@ export function pauseChart(record: AdviceRecord): ChartWithTable | undefined {
   };
 }
 
+/** The word after a value in the trade-off table. */
 const ROLES = { today: "today", advised: "advised", other: "" } as const;
 
+/** For several values of one setting: the response time to a real crash, against needless failovers per week. */
 export function tradeOffTable({ tradeOff, words, answers }: AdviceRecord): Table | undefined {
   if (tradeOff === undefined) return undefined;
   return tableOf(
     `Fewer ${words.needless} mean a slower response to a real crash`,
     tradeOff.points,
     [
-      [tradeOff.key.replace(/.*\./, ""), ({ value, role }) => `${value} ${ROLES[role]}`.trim()],
+      [lastSegment(tradeOff.key), ({ value, role }) => `${value} ${ROLES[role]}`.trim()],
       [capitalised(answers.times[0]!.label), ({ ms }) => timeText(ms)],
       [`${capitalised(words.needless!)} per week`, needlessText],
     ],
@@ -123,7 +133,7 @@ export function tradeOffChart(record: AdviceRecord): ChartWithTable | undefined 
     ms === null ? [] : [{ ...point, ms }],
   );
   if (tradeOff === undefined || known.length < 2) return undefined;
-  const key = tradeOff.key.replace(/.*\./, "");
+  const key = lastSegment(tradeOff.key);
   const { label, measure } = answers.times[0]!;
   const series = (
     [
@@ -184,14 +194,14 @@ export function stallNotes({ stalls, answers, change, words }: AdviceRecord): st
     exposed === 1
       ? `the ${words.victim} stalls`
       : `each of the ${formatCount(exposed)} ${words.victim}s stalls`;
-  const { needless, pause } = (change ?? { answers }).answers;
+  const { needless, pause } = change?.answers ?? answers;
   const isAssumed = needless !== undefined && needless.harmlessMs > (pause?.safeMs ?? 0);
   return [
     `Read ${plural(Math.round(count), "stall")} from ${plural(nodes, "node")} in ${spanText(overMs)}, ${longest}. hearsay assumes that ${who} as often as ${nodes === 1 ? "that node" : "one of them"}.`,
     unbounded > 0
       ? "Stalls above the last bucket count as alarms, because their length is unknown."
       : // The rule of three: if no event was seen, the 95 % upper bound of the expected count is 3.
-        `The file may have missed rare, longer stalls. It shows only that the cluster has fewer than ${weekText(3 * weekly)} of them per week.`,
+        `The file may have missed rare, longer stalls. It shows only that the cluster has fewer than ${weeklyCountText(3 * weekly)} of them per week.`,
     form === "histogram" &&
       "The estimate assumes that stalls are spread evenly within each bucket. The bounds use the bucket's edges.",
     isAssumed &&

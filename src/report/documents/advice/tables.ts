@@ -1,4 +1,7 @@
-/** The tables and charts of an advice report. */
+/**
+ * The tables and charts of an advice report. `Answers` are the simulated results for one "side": the user's settings,
+ * or the settings with the advised change.
+ */
 import type { AdviceRecord, Answers, Loss } from "../../../records/advice/record.js";
 import { formatCount, formatShare } from "../../../shared/units.js";
 import { capitalised } from "../../../shared/capital.js";
@@ -25,6 +28,7 @@ const GOAL_STYLE = 4;
 const CALM_HOURS_MIN = 1;
 const UNSEEN = "not in the trial";
 
+/** The table of the settings that were read, with the origin of each and the model parameter that it sets. */
 export function readTable({ read }: AdviceRecord, nameOf: FileName): Table {
   return tableOf(
     `The settings of ${read.system}, and the parameters of ${read.protocol}`,
@@ -38,6 +42,7 @@ export function readTable({ read }: AdviceRecord, nameOf: FileName): Table {
   );
 }
 
+/** A row of a table that has one column per side. */
 type Row = readonly [label: string, text: (answers: Answers) => string];
 
 export function answersTable(record: AdviceRecord): Table {
@@ -51,6 +56,7 @@ export function answersTable(record: AdviceRecord): Table {
       ({ perHour, hours, nodeHours = hours }) => perHour > 0 || nodeHours >= CALM_HOURS_MIN,
     ),
   );
+  // Here `loss` is a packet loss rate, while `lossRows` are about losing a zone or host.
   const alarms = answers.alarms.map(({ loss }, index): Row => {
     const label = index === 0 ? capitalised(words.alarms) : `… with ${formatShare(loss)} loss`;
     return [label, (each) => alarmText(each.alarms[index]!)];
@@ -116,7 +122,9 @@ function pauseRows({ answers, words }: AdviceRecord): Row[] {
   if (answers.pause === undefined) return [longest];
   const risk = (side: Answers): string => {
     const point = clearPoint(side);
-    return point === undefined ? (side.longestPauseMs ? "none" : "") : riskText(point);
+    if (point !== undefined) return riskText(point);
+    // A pause length without trials was proved safe.
+    return side.longestPauseMs ? "none" : "";
   };
   const needless: Row = [
     `${capitalised(words.needless!)} per week`,
@@ -157,6 +165,7 @@ export function growthTable({ growth, answers }: AdviceRecord): Table {
 export function timesChart(record: AdviceRecord): ChartWithTable | undefined {
   const { answers, words } = record;
   if (answers.times.every((time) => meanOf(answers, time) === null)) return undefined;
+  // A dot is [value, low, high]. A goal has no interval, so all three are its limit.
   const goals = answers.times.map(({ measure }) => {
     const limit = answers.goals.find((goal) => goal.measure === measure)?.limit;
     return limit === undefined ? null : ([limit, limit, limit] as const);

@@ -11,6 +11,7 @@ export type FileName = (file: number) => string | undefined;
 
 export const timeText = (ms: number | null): string =>
   ms === null ? "never" : formatValue(ms, "duration");
+/** Formats the longest alarm-free pause. Null means that no pause causes an alarm. */
 export const pauseText = (ms: number | null): string =>
   ms === null ? "any" : formatValue(ms, "duration");
 export const rateText = (bytes: number): string => `${formatValue(bytes, "bytes")}/s`;
@@ -41,12 +42,12 @@ export function sidesOf({
   ];
 }
 
-/** "the leader", "a master". */
+/** The node that crashes or pauses in the trials, with its article: "the leader", "a master". */
 export function victimText({ words }: AdviceRecord): string {
   return `${words.victim === "leader" ? "the" : "a"} ${words.victim}`;
 }
 
-/** Why a crash leads to no failover in any trial. */
+/** The cause that prevented a failover in all trials, or undefined if there is no such cause. */
 export function noFailoverText({ causes = [], trials }: Answers): string | undefined {
   const cause = causes.find((each) => each.lateMs === null && each.trials === trials);
   return cause && causeText(cause, trials);
@@ -86,6 +87,7 @@ export function outcomeTexts(record: AdviceRecord): [headline: string, ...notes:
     ];
   }
   if (outcome === "undecided") return undecidedTexts(record, goals);
+  // The remaining outcome is "impossible": no change meets the goals.
   if (cause !== undefined && searched.length === 0) return [cause, `No timer can meet ${goals}.`];
   const scope = searched.length > 1 ? "No change of one or two keys" : "No value";
   return [
@@ -94,6 +96,7 @@ export function outcomeTexts(record: AdviceRecord): [headline: string, ...notes:
   ];
 }
 
+/** Says how the change did when it was verified on new seeds, and how large its safety margin is. */
 function certaintyTexts(
   { outcome }: AdviceRecord,
   { margin, answers }: NonNullable<AdviceRecord["change"]>,
@@ -139,6 +142,7 @@ function undecidedTexts(
   ];
 }
 
+/** Names the smallest cluster size in the growth table that crosses a known limit. */
 export function limitText({ growth }: AdviceRecord): string {
   const first = growth.find(({ crosses }) => crosses.length > 0);
   if (first === undefined)

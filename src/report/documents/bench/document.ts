@@ -1,4 +1,8 @@
-/** The report of the kernel benchmarks: speed-ups, times by size, and the method. */
+/**
+ * The report of the kernel benchmarks: speed-ups, times by size, and the method. A row is one benchmark at one size,
+ * and its `arms` are its variants: WASM, TypeScript, C or a package. A "whole round" is a benchmark of a complete
+ * gossip round, and the "main" kernels are those that it uses. Other "rounds" are the repetitions of a timing.
+ */
 import {
   charts,
   folded,
@@ -52,24 +56,23 @@ export function benchContent(
   { title }: { readonly title?: string } = {},
 ): ReportContent {
   const rows = latestRows(records);
-  const wrong = rows.filter(({ arms: variants }) =>
-    variants.some(({ status }) => status === "wrong"),
-  );
+  const wrong = rows.filter(({ arms }) => arms.some(({ status }) => status === "wrong"));
   const isPartial = records.some(({ status }) => status === "partial");
   const rounds = wholeRounds(rows);
   const kernels = rows.filter((row) => !rounds.includes(row));
-  const main = mainRatios(kernels, rounds.at(-1));
-  const ordered = [...new Set([...mainRows(kernels), ...kernels])];
+  const mainSpeedups = mainRatios(kernels, rounds.at(-1));
+  const mainFirst = [...new Set([...mainRows(kernels), ...kernels])];
   const throughput = (shown: readonly BenchRow[]): Block[] => [
     ...throughputBlocks(shown),
     ...changeBlocks(records.at(-1)?.previous, shown),
   ];
   const isShort = kernels.length <= DETAILED_ROWS_MAX;
-  // Omit the detailed tables if only the overview's kernels were run.
-  const others = rounds.length > 0 && kernels.length === mainRows(kernels).length ? [] : kernels;
+  // Omit the detailed tables if only whole rounds and the main kernels were run.
+  const detailedKernels =
+    rounds.length > 0 && kernels.length === mainRows(kernels).length ? [] : kernels;
   // With only one main kernel, a headline about it would hide the other requested benchmarks.
-  const hasMain = main.length > 1;
-  const times = throughput([...ordered, ...rounds.toReversed()]);
+  const hasMain = mainSpeedups.length > 1;
+  const allTimes = throughput([...mainFirst, ...rounds.toReversed()]);
   const sections = [
     ...section("round", "The whole round", [
       ...charts("narrow", roundsCharts(rounds)),
@@ -78,9 +81,9 @@ export function benchContent(
     ...section(
       "throughput",
       "Time and throughput",
-      isShort || times.length === 0 ? times : [folded("All benchmarks", times)],
+      isShort || allTimes.length === 0 ? allTimes : [folded("All benchmarks", allTimes)],
     ),
-    ...kernelSections(records, others, hasMain),
+    ...kernelSections(records, detailedKernels, hasMain),
     ...section("method", "Data and method", methodOf(records)),
   ];
   return {
@@ -89,7 +92,7 @@ export function benchContent(
     question:
       title ??
       `How fast are the kernels in WASM, compared with TypeScript${rounds.length > 0 ? "" : ", C and packages"}?`,
-    ...(hasMain ? kernelsAnswer(main, "") : answerOf(rows)),
+    ...(hasMain ? kernelsAnswer(mainSpeedups, "") : answerOf(rows)),
     ...roundAnswer(rounds.at(-1)),
     notes: [...quickNotes(records), ...timingNotes(rows)],
     state: wrong.length > 0 ? "wrong" : isPartial ? "partial" : "fine",
@@ -102,13 +105,13 @@ export function benchContent(
           ],
     chart: hasMain
       ? speedupsChart(
-          main,
+          mainSpeedups,
           "Each kernel runs alone, on data that is already in its backend's memory.",
         )
       : kernelRatioChart(rows),
     terminal: () => [
-      ...terminalBlocks(others),
-      ...throughput([...(isShort ? ordered : mainRows(kernels)), ...rounds.slice(-1)]),
+      ...terminalBlocks(detailedKernels),
+      ...throughput([...(isShort ? mainFirst : mainRows(kernels)), ...rounds.slice(-1)]),
       ...(rounds.length === 0 ? [] : [text("Time per round, by node and worker count:", "lead")]),
       ...table(roundsTable(rounds)),
     ],
@@ -245,7 +248,7 @@ const COLUMNS = [
   "ns_per_operation",
 ];
 
-/** One row per round. */
+/** One CSV row per variant and timing round. */
 function csvOf(records: readonly BenchRecord[]): Csv {
   const rows = records.flatMap(({ id, createdAt, rows: all }) =>
     all.flatMap((row) =>
@@ -277,6 +280,7 @@ function casesOf(records: readonly BenchRecord[]): JunitCase[] {
   );
 }
 
+/** The OpenMetrics metric families. They are unrelated to the kernel families above. */
 function familiesOf(records: readonly BenchRecord[]): Family[] {
   const variants = records.flatMap(({ id: record, rows }) =>
     rows.flatMap((row) =>
@@ -306,8 +310,8 @@ function familiesOf(records: readonly BenchRecord[]): Family[] {
     {
       name: "hearsay_bench_correct",
       help: "1 if the variant's result was correct, otherwise 0.",
-      samples: variants.map(({ labels, variant, isKnown }) => {
-        return { labels, value: isKnown ? Number(variant.status !== "wrong") : null };
+      samples: variants.map(({ labels, variant, isKnown: wasChecked }) => {
+        return { labels, value: wasChecked ? Number(variant.status !== "wrong") : null };
       }),
     },
   ];

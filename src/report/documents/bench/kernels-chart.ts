@@ -1,4 +1,7 @@
-/** Charts of the kernel benchmarks: time relative to WASM at the headline sizes, and time by size. */
+/**
+ * Charts of the kernel benchmarks: time relative to WASM, and time by size. A row is one benchmark at one size. Each
+ * benchmark has a "headline" size, which represents it in summaries.
+ */
 import type { BenchRow } from "../../../records/bench/record.js";
 import { logAxis, spanAxis } from "../../chart-axes.js";
 import { withTable } from "../../chart-table.js";
@@ -14,6 +17,9 @@ export const ROUND_KERNELS: ReadonlyMap<string, string> = new Map([
   ["bloom/population", KERNEL_NAMES.dedup],
   ["merkle/population-diff/fanout-16", KERNEL_NAMES.merkleDiff],
 ]);
+
+/** The first series style that neither WASM nor TypeScript uses. */
+const FIRST_FREE_STYLE = 2;
 
 /** The measured results for ROUND_KERNELS, in that order. */
 export function mainRows(rows: readonly BenchRow[]): BenchRow[] {
@@ -32,12 +38,14 @@ export function mainRatios(
   }));
 }
 
-/** WASM and TypeScript have their own colours; C and packages take the next ones. */
+/** WASM and TypeScript have their own colours; C and packages take the next ones, by their position in the list. */
 function styleOf(name: string, place: number): number {
-  return name === "wasm" || name === "ts" ? BACKEND_LOOKS[name].style : Math.max(2, place);
+  return name === "wasm" || name === "ts"
+    ? BACKEND_LOOKS[name].style
+    : Math.max(FIRST_FREE_STYLE, place);
 }
 
-/** A forest plot of TypeScript and C times relative to WASM, with each benchmark at its headline size. */
+/** A dot plot of TypeScript and C times relative to WASM, with each benchmark at its headline size. */
 export function kernelRatioChart(
   rows: readonly BenchRow[],
   id = "kernel-ratios",
@@ -46,7 +54,7 @@ export function kernelRatioChart(
   const series = ["ts", "c"]
     .map((name) => ({
       label: variantLabel(name),
-      style: styleOf(name, 2),
+      style: styleOf(name, FIRST_FREE_STYLE),
       values: atHeadlineSize.map((row) => dotOf(findVariant(row, name)?.overWasm)),
     }))
     .filter(({ values }) => values.some((value) => value !== null));
@@ -101,7 +109,9 @@ export function kernelSizeChart(id: string, rows: readonly BenchRow[]): ChartWit
   });
 }
 
-/** Each benchmark's result at its headline (representative) size, or at the largest size if --quick skipped that one. */
+/**
+ * Each benchmark's result at its headline (representative) size, or at the largest size if --quick skipped that one.
+ */
 function headlineRows(rows: readonly BenchRow[]): readonly BenchRow[] {
   const best = new Map<string, BenchRow>();
   for (const row of rows) {
@@ -115,10 +125,10 @@ function headlineRows(rows: readonly BenchRow[]): readonly BenchRow[] {
 function sizeSummary(row: BenchRow, series: readonly LineSeries[]): string {
   const largest = Math.max(...series.map(({ points }) => points.at(-1)![0]));
   // A variant may be wrong or missing at the largest size.
-  const ends = series
+  const atLargestSize = series
     .filter(({ points }) => points.at(-1)![0] === largest)
     .map(({ label, points }) => ({ label, time: points.at(-1)![1] }));
-  ends.sort((a, b) => a.time - b.time);
-  const [best] = ends;
+  atLargestSize.sort((a, b) => a.time - b.time);
+  const [best] = atLargestSize;
   return `At the largest size ${best!.label} is fastest: ${formatValue(best!.time, "nanoseconds")} per ${row.operation} (${row.scope})`;
 }

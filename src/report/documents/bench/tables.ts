@@ -1,4 +1,7 @@
-/** The tables of the kernel benchmark report. */
+/**
+ * The tables of the kernel benchmark report. A row is one benchmark at one size, and its `arms` are its variants: WASM,
+ * TypeScript, C, or a baseline (a package or a plain implementation). `overWasm` is a variant's time divided by WASM's.
+ */
 import type { BenchVariant, BenchRow, ReconcileRow } from "../../../records/bench/record.js";
 import { formatBytes, formatCount, formatNodes, trimmed } from "../../../shared/units.js";
 import { formatRange, formatValue } from "../../format.js";
@@ -23,7 +26,7 @@ export function isUnsettled({ status, note }: BenchVariant): boolean {
 /** The mark after a ratio whose interval includes 1, or is wide. */
 export const CHANCE = "?";
 /** An interval is wide when its end is more than this factor from the ratio. */
-const REACH_MAX = 1.25;
+const WIDE_INTERVAL_FACTOR = 1.25;
 export const CHANCE_MEANING = "cannot tell: the 95 % interval includes 1 or is wider than ±25 %";
 
 const OWN_VARIANTS = ["wasm", "ts", "c"];
@@ -32,7 +35,7 @@ export function findVariant({ arms: variants }: BenchRow, name: string): BenchVa
   return variants.find((variant) => variant.name === name);
 }
 
-function bestPackage({ arms: variants }: BenchRow): BenchVariant | undefined {
+function fastestBaseline({ arms: variants }: BenchRow): BenchVariant | undefined {
   return variants
     .filter(({ name, overWasm }) => !OWN_VARIANTS.includes(name) && overWasm !== null)
     .sort((a, b) => a.overWasm!.ratio - b.overWasm!.ratio)[0];
@@ -40,7 +43,7 @@ function bestPackage({ arms: variants }: BenchRow): BenchVariant | undefined {
 
 /** The variants whose ratios the overview shows. */
 export function overviewVariants(row: BenchRow): BenchVariant[] {
-  return [findVariant(row, "ts"), findVariant(row, "c"), bestPackage(row)].filter(
+  return [findVariant(row, "ts"), findVariant(row, "c"), fastestBaseline(row)].filter(
     (one) => one !== undefined,
   );
 }
@@ -48,7 +51,7 @@ export function overviewVariants(row: BenchRow): BenchVariant[] {
 /** Whether a variant's ratio may be due to chance, and so gets the CHANCE mark. */
 export function isChance({ status, overWasm }: BenchVariant): boolean {
   if (status === "wrong" || overWasm === null) return false;
-  return !isSure(overWasm) || overWasm.ci95[1]! > REACH_MAX * overWasm.ratio;
+  return !isSure(overWasm) || overWasm.ci95[1]! > WIDE_INTERVAL_FACTOR * overWasm.ratio;
 }
 
 /** One row per benchmark and size: the WASM time, and the other variants' times relative to it. */
@@ -70,13 +73,13 @@ function wasmTime(row: BenchRow): string {
   return ns === undefined ? "–" : `${formatValue(ns, "nanoseconds")}/${unit}`;
 }
 
-/** The fastest package or plain implementation, for the benches that have one. */
+/** The fastest baseline, for the benchmarks that have one. */
 export function baselineTable(rows: readonly BenchRow[]): Table {
-  return tableOf("The fastest other implementation in JavaScript", rows.filter(bestPackage), [
+  return tableOf("The fastest other implementation in JavaScript", rows.filter(fastestBaseline), [
     ["Benchmark", ({ id }) => id, "text", "benchmark"],
     ["Size", ({ size }) => formatNodes(size), "figure", "size"],
-    ["Fastest baseline", (row) => bestPackage(row)!.name, "text", "fastest baseline"],
-    ["Baseline ÷ WASM", (row) => ratioText(bestPackage(row)), "figure", "baseline/WASM"],
+    ["Fastest baseline", (row) => fastestBaseline(row)!.name, "text", "fastest baseline"],
+    ["Baseline ÷ WASM", (row) => ratioText(fastestBaseline(row)), "figure", "baseline/WASM"],
   ]);
 }
 
@@ -86,7 +89,7 @@ function ratioText(variant: BenchVariant | undefined): string {
   return `${formatValue(variant.overWasm.ratio, "ratio")}${isChance(variant) ? CHANCE : ""}`;
 }
 
-/** Every variant of every bench of one family. */
+/** Every variant of every benchmark of one family, such as "merkle". */
 export function benchTable(family: string, rows: readonly BenchRow[]): Table {
   const caption = `${family}: nanoseconds per operation, median over rounds, and time relative to WASM`;
   const variants = rows.flatMap((row) => row.arms.map((variant) => ({ ...variant, row })));

@@ -15,7 +15,7 @@ const roundNs = (row: BenchRow, backend: string) => findVariant(row, backend)?.s
 const roundText = (row: BenchRow, backend: string) =>
   formatValue(roundNs(row, backend), "nanoseconds");
 
-/** The rows of whole rounds, ordered by nodes and workers. */
+/** The rows of whole rounds, ordered by nodes (`size`) and workers. Only these rows have `workers`. */
 export function wholeRounds(rows: readonly BenchRow[]): BenchRow[] {
   return rows
     .filter(({ workers }) => workers !== undefined)
@@ -55,9 +55,10 @@ export function roundsTable(rounds: readonly BenchRow[]): Table {
 
 export function roundsCharts(rounds: readonly BenchRow[]): ChartWithTable[] {
   const timed = rounds.filter((row) => findVariant(row, "ts")?.overWasm && roundNs(row, "wasm"));
-  const sizes = [...Map.groupBy(timed, ({ size }) => size).values()];
-  const byNodes = sizes.map((rows) => rows.at(-1)!);
-  const byWorkers = sizes.findLast((rows) => rows.length > 1) ?? [];
+  const rowsBySize = [...Map.groupBy(timed, ({ size }) => size).values()];
+  // Compare node counts at the most workers of each, and worker counts at the largest node count that has several.
+  const byNodes = rowsBySize.map((rows) => rows.at(-1)!);
+  const byWorkers = rowsBySize.findLast((rows) => rows.length > 1) ?? [];
   return [...chartsBy("nodes", byNodes), ...chartsBy("workers", byWorkers)];
 }
 
@@ -100,6 +101,7 @@ function chartsBy(axis: "nodes" | "workers", rows: readonly BenchRow[]): ChartWi
     },
   ] as const;
   return plots.map(({ name, label, format, end, series }) => {
+    // The y axis must fit the last number of each point: its value, or the top of its band.
     const values = series.flatMap((line: LineSeries) =>
       (line.band ?? line.points).map((point) => point.at(-1)!),
     );

@@ -7,10 +7,10 @@ import { section, table, tablesOf, text, type ReportContent } from "../../conten
 import { formatValue, plural } from "../../format.js";
 import { tableOf, type Table } from "../../table.js";
 
-const QUALITY =
+const QUALITY_WARNING =
   "Low quality: sample order is unknown. These tools measure one program after the other, so the times include any drift in machine speed. These results cannot fail a gate.";
 
-const COLUMNS = ["source", "tool", "created_at", "bench", "sample", "ns"];
+const CSV_COLUMNS = ["source", "tool", "created_at", "bench", "sample", "ns"];
 
 export function importContent(
   runs: readonly ForeignRun[],
@@ -28,7 +28,7 @@ export function importContent(
       all.map(({ bench }) => bench),
       tools,
     ),
-    notes: [QUALITY],
+    notes: [QUALITY_WARNING],
     goals: [],
     state: "fine",
     status: `Read from ${runs.map((run) => `${run.source} (${originOf(run)})`).join(", ")}.`,
@@ -42,7 +42,7 @@ export function importContent(
     // One row per sample. A bench with only summary figures has one row with its mean, and no
     // sample number.
     csv: () => ({
-      columns: COLUMNS,
+      columns: CSV_COLUMNS,
       rows: all.flatMap(({ run: { source, tool, createdAt }, bench }) => {
         const { id, samplesNs, meanNs } = bench;
         const shared = [source, tool, createdAt, id];
@@ -116,11 +116,11 @@ function answerOf(
   tools: string,
 ): Pick<ReportContent, "answer" | "facts"> {
   const sorted = benches.toSorted((a, b) => a.meanNs - b.meanNs);
-  const ends = [...new Set([...sorted.slice(0, 1), ...sorted.slice(-1)])];
-  const times = ends.map(({ meanNs }) => timeText(meanNs)).join(" to ");
+  const fastestAndSlowest = [...new Set([...sorted.slice(0, 1), ...sorted.slice(-1)])];
+  const times = fastestAndSlowest.map(({ meanNs }) => timeText(meanNs)).join(" to ");
   const verb = benches.length === 1 ? "takes" : "take";
   return {
     answer: `${plural(benches.length, "benchmark")} from ${tools}${times && ` ${verb} ${times} per call`}.`,
-    facts: ends.map(({ id, meanNs }) => ({ name: id, unit: "ns", value: meanNs })),
+    facts: fastestAndSlowest.map(({ id, meanNs }) => ({ name: id, unit: "ns", value: meanNs })),
   };
 }

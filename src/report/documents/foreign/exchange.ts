@@ -19,7 +19,7 @@ const RESAMPLES = 10_000;
 
 export interface Exported {
   readonly text: string;
-  /** The number of rows that are left out: canaries, and rows that were not measured. */
+  /** The number of rows left out for lack of a value. Canaries and parts of files are left out too, but not counted. */
   readonly omitted: number;
   /** The number of benchmarks that were not timed because base and head do the same work. */
   readonly untimed: number;
@@ -64,9 +64,9 @@ export function renderGithubAction(record: TimingRecord): Exported {
 
 function figuresOf({ rows }: TimingRecord): Omit<Exported, "text"> & { figures: Figure[] } {
   const listed = rows.filter((row) => row.scope !== "canary" && !isPartOfFile(row));
-  const timed = listed.flatMap((row) => figureOf(row) ?? []);
+  const measured = listed.flatMap((row) => figureOf(row) ?? []);
   // If no work changed, nothing was timed. The services reject an empty list, so export step counts instead.
-  const figures = timed.length > 0 ? timed : listed.flatMap((row) => countOf(row) ?? []);
+  const figures = measured.length > 0 ? measured : listed.flatMap((row) => countOf(row) ?? []);
   if (figures.length === 0) throw new InputError("the record has no timings for the head");
   const untimed = listed.filter((row) => figureOf(row) === null && countOf(row) !== null).length;
   return { figures, omitted: listed.length - figures.length, untimed };
@@ -80,8 +80,8 @@ function countOf(row: TimingRow): Figure | null {
 }
 
 /**
- * The median of the rounds' medians. Confirmation rounds are left out, because they ran only after
- * a slow result.
+ * The head's value for a row, or null if it has none. For a timed ("wall") row it is the median of the rounds' medians.
+ * Confirmation rounds are left out, because they ran only after a slow result.
  */
 function figureOf(row: TimingRow): Figure | null {
   if (row.kind !== "wall") {
@@ -89,6 +89,7 @@ function figureOf(row: TimingRow): Figure | null {
   }
   if (row.status !== "measured") return null;
   const rounds = row.rounds.filter(({ confirms }) => !confirms);
+  // Side B is the head.
   const medians = blocksOfSide({ ...row, rounds }, "B").map(median);
   if (medians.length === 0) return null;
   const ci95 =

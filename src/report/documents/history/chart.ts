@@ -1,6 +1,6 @@
 /**
  * Charts one benchmark's trend: a point with error bars per commit, and a horizontal line (a level) for each
- * stretch between step changes (breaks).
+ * stretch between step changes (breaks). Values are log ratios, which `Math.expm1` turns into relative changes.
  */
 import { SERIES_POINTS_MAX } from "../../../shared/statistics/change-points.js";
 import { median } from "../../../shared/statistics/quantile.js";
@@ -11,12 +11,14 @@ import { changeText } from "../timing/rows.js";
 import type { TrendPoint, TrendSeries } from "./trend.js";
 
 /** With more points than this, error bars would obscure them. */
-const WHISKERS_MAX = 60;
+const ERROR_BARS_MAX = 60;
+/** The series styles of the first level, and of the levels that follow a break. */
+const LEVEL_STYLES = { first: 6, afterBreak: 1 } as const;
 
 /** @param id unique within the page */
 export function trendChart(series: TrendSeries, id: string, name: string): ChartWithTable {
   const { points } = series;
-  const isFine = points.length > WHISKERS_MAX;
+  const isFine = points.length > ERROR_BARS_MAX;
   return {
     model: {
       id,
@@ -63,7 +65,8 @@ function levels({ points, breaks }: TrendSeries): ScatterLine[] {
     const level = Math.expm1(levelOf(points.slice(start, end)));
     return {
       label: levelIndex === 0 ? "" : changeText(breaks[levelIndex - 1]!.size),
-      style: levelIndex === 0 ? 6 : 1,
+      style: levelIndex === 0 ? LEVEL_STYLES.first : LEVEL_STYLES.afterBreak,
+      // Point i is at x = i + 1, so the line extends half a position beyond its first and last point.
       points: [
         [start + 0.5, level],
         [end + 0.5, level],

@@ -1,4 +1,8 @@
-/** The history report: which benchmarks changed, at which commit, and the trend of each. */
+/**
+ * The history report: which benchmarks changed, at which commit, and the trend of each. It shows three kinds of data:
+ * times relative to a reference build (`series`), counted steps ("work"), and other exact `figures` such as file sizes.
+ * A lasting change in time is a "break" or "step change". One that only the latest point shows is "unconfirmed".
+ */
 import type { HistoryEntry } from "../../../records/history/findings.js";
 import { CHART_ROWS_MAX } from "../../chart.js";
 import { commandText } from "../../command-text.js";
@@ -42,24 +46,24 @@ export function trendContent(
   options: TrendOptions = {},
 ): PageContent {
   const named = namedSeries(trend.series);
-  const trends = inChartOrder(named)
+  const timeCharts = inChartOrder(named)
     .slice(0, CHART_ROWS_MAX)
     .map(({ name, series }, index) => trendChart(series, `trend-${index + 1}`, name));
   const work = trend.figures.filter(isWork);
-  const counts = workCharts(work);
-  const first = trends[0] ?? counts[0];
+  const countCharts = workCharts(work);
+  const topChart = timeCharts[0] ?? countCharts[0];
   const hasOnlyCounts = named.length === 0 && work.length > 0;
   const found = hasOnlyCounts ? workAnswer(work, options.timingOf) : answerOf(named);
   const sections = [
     ...section("changes", ["Changes", "Step changes"], changeBlocks(named, options)),
-    ...section("trends", "Trends", charts("narrow", trends.slice(1))),
+    ...section("trends", "Trends", charts("narrow", timeCharts.slice(1))),
     ...section("rows", "All benchmarks", table(rowsTable(named))),
     ...section("work", "Counted work", [
       ...(hasOnlyCounts ? [] : [text(COUNT_LIMITS, "lead")]),
       ...table(workTable(work, options.timingOf)),
       ...charts(
         "narrow",
-        counts.filter((chart) => chart !== first),
+        countCharts.filter((chart) => chart !== topChart),
       ),
     ]),
     ...figureSection(trend),
@@ -81,7 +85,7 @@ export function trendContent(
     state: "fine",
     status: statusOf(trend, entries),
     origins: [],
-    chart: first,
+    chart: topChart,
     sections,
     terminal: () => terminalBlocks(trend, options),
     data: { records: [trend], labels: ["trend"] },
@@ -96,15 +100,19 @@ function terminalBlocks({ series, others, ...trend }: Trend, options: TrendOptio
   const figures = trend.figures.filter((each) => !isWork(each));
   const named = namedSeries(series);
   const changed = figures.filter(({ changes }) => changes.length > 0);
-  const isWithin = changesOf(named).some(({ change }) => change.lastGood === change.firstBad);
-  const steady = figures.length - changed.length;
+  const hasChangeWithinCommit = changesOf(named).some(
+    ({ change }) => change.lastGood === change.firstBad,
+  );
+  const unchangedCount = figures.length - changed.length;
   return [
     ...table(rowsTable(named)),
     ...changeBlocks(named, options),
-    ...(isWithin ? [text(SAME_COMMIT_NOTE)] : []),
+    ...(hasChangeWithinCommit ? [text(SAME_COMMIT_NOTE)] : []),
     ...table(workTable(trend.figures.filter(isWork), options.timingOf)),
     ...table(figuresTable(options.isChosen === true ? figures : changed)),
-    ...(steady === 0 ? [] : [text(`${plural(steady, "exact figure")} never changed.`)]),
+    ...(unchangedCount === 0
+      ? []
+      : [text(`${plural(unchangedCount, "exact figure")} never changed.`)]),
     ...(others === 0
       ? []
       : [text(`${plural(others, "record")} not measured against a reference.`)]),
@@ -115,7 +123,7 @@ interface Change extends NamedSeries {
   readonly change: TrendBreak;
 }
 
-/** The changes, largest first, slower before faster. */
+/** The step changes, from the largest slowdown to the largest speed-up. */
 function changesOf(named: readonly NamedSeries[]): readonly Change[] {
   return named
     .flatMap((each) => each.series.breaks.map((change) => ({ ...each, change })))
@@ -154,20 +162,28 @@ function unconfirmedSentences(named: readonly NamedSeries[]): string[] {
     .map(({ name, size }) => `Unconfirmed: ${name} takes ${timeText(size)} in the latest commit.`);
 }
 
+/**
+ * The headline names the first step change. Failing that, it names an unconfirmed change, or says that there is none.
+ */
 function answerOf(named: readonly NamedSeries[]): Pick<PageContent, "answer" | "facts" | "notes"> {
   if (named.length === 0)
     return { answer: "Nothing has been measured against a reference yet.", notes: [] };
   const changes = changesOf(named);
-  const judged = named.filter(({ series }) => series.points.length >= POINTS_MIN).length;
-  const tooShortCount = named.length - judged;
+  const judgedCount = named.filter(({ series }) => series.points.length >= POINTS_MIN).length;
+  const tooShortCount = named.length - judgedCount;
   const counts: Fact[] = [
     {
       name: "Step changes",
       unit: "count",
-      value: judged === 0 ? null : changes.length,
+      value: judgedCount === 0 ? null : changes.length,
       missing: "cannot tell",
     },
-    { name: "Benchmarks with enough points", unit: "count", value: judged, total: named.length },
+    {
+      name: "Benchmarks with enough points",
+      unit: "count",
+      value: judgedCount,
+      total: named.length,
+    },
   ];
   const notes =
     tooShortCount === 0
@@ -181,10 +197,10 @@ function answerOf(named: readonly NamedSeries[]): Pick<PageContent, "answer" | "
     const [latest, ...others] = unconfirmed;
     if (latest !== undefined)
       return { answer: latest, facts: counts, notes: [...others, ...notes] };
-    const allRows = judged === 1 ? named[0]!.name : `${judged} benchmarks`;
-    const rows = tooShortCount > 0 ? `${judged} of ${named.length} benchmarks` : allRows;
+    const allRows = judgedCount === 1 ? named[0]!.name : `${judgedCount} benchmarks`;
+    const rows = tooShortCount > 0 ? `${judgedCount} of ${named.length} benchmarks` : allRows;
     const answer =
-      judged === 0
+      judgedCount === 0
         ? "There are too few points to detect a change."
         : `No change in time was found in ${rows}.`;
     return { answer, facts: counts, notes };

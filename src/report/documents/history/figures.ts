@@ -9,7 +9,7 @@ import { inOrder, type OrderOf } from "./commit-order.js";
 import { isPartOfFile } from "../timing/listings.js";
 
 export interface FigureSeries {
-  /** "size/dist/hearsay.wasm raw". */
+  /** The figure's name, such as "size/dist/hearsay.wasm raw". */
   readonly row: string;
   readonly unit: string;
   /** One point per commit. */
@@ -49,10 +49,12 @@ export function figureTrends(
       const seriesKey = JSON.stringify([row, unit]);
       const draft: SeriesDraft = drafts.get(seriesKey) ?? { row, unit, points: new Map() };
       drafts.set(seriesKey, draft);
-      // A new Node version or an edited benchmark changes the reference's count. Rescale to keep the series comparable.
+      // The base is the pinned reference build. A new Node version or an edited benchmark changes its step count, so
+      // keep its earlier count and scale the head's to match. Other figures have no `earlierBase`, and are not scaled.
       const earlierBase = unit === WORK_UNIT ? draft.points.get(entry.base!)?.value : undefined;
       const scale = earlierBase === undefined || figure.base === 0 ? 1 : earlierBase / figure.base;
       storePoint(draft.points, entry.base!, entry.createdAt, earlierBase ?? figure.base);
+      // Equal counts skip the multiplication, whose rounding error would look like a change.
       const head = figure.head === figure.base ? (earlierBase ?? figure.head) : scale * figure.head;
       storePoint(draft.points, entry.head!, entry.createdAt, head);
     }

@@ -1,5 +1,5 @@
 /**
- * The trend of each row: its time relative to a pinned reference build, commit by commit. A ratio
+ * The trend of each benchmark (`row`): its time relative to a pinned reference build, commit by commit. A ratio
  * to the same build within one session stays valid when the CI runner changes; a new reference is
  * linked to the old one by the session that measured both.
  */
@@ -41,13 +41,14 @@ export interface TrendBreak {
   readonly size: number;
   /** The p-value of Welch's test. */
   readonly p: number;
+  /** The commits just before and just after the change, named as in a bisection even for a speed-up. */
   readonly lastGood: string;
   readonly firstBad: string;
 }
 
 export interface TrendSeries {
   readonly row: string;
-  /** The class of the environment. */
+  /** The machine class. Each class has its own series. */
   readonly class: string;
   /** The reference at which this series restarts because it could not be linked to the previous reference. */
   readonly restartsAt?: string;
@@ -145,7 +146,10 @@ interface SeriesDraft {
   floor: number;
 }
 
-/** @param pinned the references, oldest first */
+/**
+ * Adds a point to the series that is linked to its reference (`entry.base`). An "anchor" also links its head.
+ * @param pinned the references, oldest first
+ */
 function addPoint(
   draftsByName: Map<string, SeriesDraft[]>,
   entry: HistoryEntry,
@@ -159,8 +163,8 @@ function addPoint(
   let draft = earlier.findLast(({ offsets }) => offsets.has(base));
   if (draft === undefined) {
     // This reference is not linked to an existing series. Start a new series if it is newer; otherwise drop the point.
-    const newer = pinned.slice(pinned.lastIndexOf(base));
-    if (earlier.some(({ offsets }) => newer.some((commit) => offsets.has(commit)))) return;
+    const sameOrNewer = pinned.slice(pinned.lastIndexOf(base));
+    if (earlier.some(({ offsets }) => sameOrNewer.some((commit) => offsets.has(commit)))) return;
     draft = {
       row: point.row,
       class: environmentClass,
@@ -187,29 +191,34 @@ function finishSeries(
   orderOf: OrderOf,
 ): TrendSeries {
   const ordered = inOrder(points, orderOf);
-  const least = Math.max(floor, NOISE_FLOOR * noiseOf(ordered.map(({ value }) => value)));
+  // `changePoints` ignores changes below this size, and gives points with narrow intervals more weight.
+  const raisedFloor = Math.max(floor, NOISE_FLOOR * noiseOf(ordered.map(({ value }) => value)));
   const weighted = ordered.map(({ value, low, high }) => ({
     value,
     weight: 1 / Math.max(high - low, 1e-6),
   }));
-  const breaks = changePoints(weighted, least).map(({ index, size, p }) => ({
+  const breaks = changePoints(weighted, raisedFloor).map(({ index, size, p }) => ({
     index,
     size,
     p,
     lastGood: ordered[index - 1]!.commit,
     firstBad: ordered[index]!.commit,
   }));
-  return { ...identity, points: ordered, floor: least, breaks };
+  return { ...identity, points: ordered, floor: raisedFloor, breaks };
 }
 
-/** Estimates the noise's standard deviation from the median difference between neighbours, which is robust to step changes. */
+/**
+ * Estimates the noise's standard deviation from the median difference between neighbours, which is robust to step
+ * changes.
+ */
 function noiseOf(values: readonly number[]): number {
   if (values.length < 3) return 0;
-  const steps = values
+  const differences = values
     .slice(1)
     .map((value, index) => Math.abs(value - values[index]!))
     .sort((a, b) => a - b);
-  const middle = steps[(steps.length - 1) >> 1]!;
-  // 1.4826 turns a median absolute deviation into a standard deviation. A difference of two points has √2 times the noise.
+  const middle = differences[(differences.length - 1) >> 1]!;
+  // 1.4826 turns a median absolute deviation into a standard deviation.
+  // A difference of two points has √2 times the noise.
   return (1.4826 * middle) / Math.SQRT2;
 }

@@ -52,14 +52,19 @@ function workChanges(
       const hasTimeChanged =
         (from?.disagrees || to?.disagrees) && Math.abs(time ?? 0) > TIME_CHANGE_MIN;
       if (!series.changes.includes(index) && !hasTimeChanged) return [];
+      // A count of 0 is taken as 1, so that the logarithm is finite.
       const size = Math.log((after.value || 1) / (before.value || 1));
-      return [{ name: series.row.slice(0, -WORK_METRIC.length - 1), series, index, size, time }];
+      const name = series.row.slice(0, -` ${WORK_METRIC}`.length);
+      return [{ name, series, index, size, time }];
     }),
   );
   return changes.sort((a, b) => growthOf(b) - growthOf(a));
 }
 
-/** Whether time and step count disagree: one changed substantially and the other did not follow. */
+/**
+ * Whether time and step count disagree: one changed substantially and the other did not follow. Multiplying by the sign
+ * of one change gives the other's progress in the same direction.
+ */
 function isUnexplained({ size, time }: WorkChange): boolean {
   if (time === null) return false;
   if (Math.abs(time) > TIME_CHANGE_MIN) return Math.sign(time) * size < Math.abs(time) / 4;
@@ -76,9 +81,10 @@ export function workAnswer(
   timingOf?: TimingOf,
 ): Pick<PageContent, "answer" | "facts" | "notes"> {
   const changes = workChanges(all, timingOf);
-  const largest =
+  // Lead with the largest increase or, if nothing increased, with the largest decrease.
+  const ranked =
     changes[0] !== undefined && growthOf(changes[0]) > 0 ? changes : changes.toReversed();
-  const facts = largest.slice(0, FACTS_MAX - 1).map((change): Fact => {
+  const facts = ranked.slice(0, FACTS_MAX - 1).map((change): Fact => {
     const { name, series, index, size, time } = change;
     const [before, after] = [index - 1, index].map((at) => {
       const { value, commit } = series.points[at]!;
@@ -96,7 +102,7 @@ export function workAnswer(
   });
   const commits = Math.max(...all.map(({ points }) => points.length));
   const count: Fact = { name: "Changes in counted work", unit: "count", value: changes.length };
-  const [first] = largest;
+  const [first] = ranked;
   if (first === undefined) {
     const answer = `The counted work of ${plural(all.length, "benchmark")} has not changed in ${plural(commits, "commit")}.`;
     return {

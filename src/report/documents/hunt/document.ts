@@ -1,4 +1,8 @@
-/** The report page of a hunt (a fault-injection search): the first failure or the verdict, then what was tested. */
+/**
+ * The report page of a hunt (a fault-injection search): the first failure or the verdict, then what was tested.
+ * A "case" is a cluster with a schedule of faults, and a "law" is a property that the hunt checks. "Kept" cases are
+ * earlier failures, saved with --keep. "Doubts" are the reasons why a hunt is inconclusive.
+ */
 import type { Failure, HuntResult } from "../../../records/hunt/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import type { FaultKind } from "../../../shared/fault-kinds.js";
@@ -23,7 +27,7 @@ import {
   triedLines,
 } from "./words.js";
 
-/** @param closeups one for each failure */
+/** @param closeups for each failure, its recorded messages or the reason why there are none */
 export function huntContent(
   result: HuntResult,
   closeups: readonly Closeup[],
@@ -111,6 +115,7 @@ function triedSection(result: HuntResult): Section {
   ];
   const faults = Object.entries(tried.faults) as [FaultKind, number][];
   const blocks = [
+    // The top of the page shows these lines, unless a failure takes their place.
     ...(failures.length === 0
       ? []
       : [`${headline(result)}.`, ...doubtLines(result), ...keptLines(result)]
@@ -126,6 +131,7 @@ function triedSection(result: HuntResult): Section {
           ]
         : [],
     ),
+    // Only the summary line is needed, because the tables below list the properties and faults.
     text(triedLines(result)[0]!),
     ...table(
       tableOf("Properties", rows, [

@@ -1,4 +1,6 @@
-/** Renders one hunt failure: its faults, a diagram of the last events, the log, the node states and the repeat command. */
+/**
+ * Renders one hunt failure: its faults, a diagram of the last events, the log, the node states and the repeat command.
+ */
 import type { Failure } from "../../../records/hunt/record.js";
 import type { Recording } from "../../../records/microscope/record.js";
 import { commandText } from "../../command-text.js";
@@ -31,13 +33,13 @@ export function failureMarkup(failure: Failure, closeup: Closeup): string {
   const trace = "recording" in closeup ? traceOf(closeup.recording) : undefined;
   const log = (trace?.log ?? []).slice(-LOG_LINES).map(({ line }) => logLine(line, unit));
   const views = stateTexts(failure).map((view, node) => `node ${node}  ${view}`);
-  const moments =
+  const diagram =
     "page" in closeup
       ? `<p class="note">The last moments. <a href="${escape(encodeURIComponent(closeup.page))}">Open the microscope${when}</a></p>\n${sequenceMarkup(trace!, faultMarks(failure.case))}`
       : `<p class="note">The microscope is not available: ${escape(closeup.missing)}.</p>`;
   return `<div class="failure">
 <div class="story"><ul>${story.join("")}</ul>${listing("", details)}</div>
-<div class="moments">${moments}</div>
+<div class="moments">${diagram}</div>
 <div class="evidence">${listing("The last lines of the log", log, "tail")}${listing(`Node views${when}`, views)}
 <p class="note">To reproduce:</p>
 ${commandMarkup(commandText(failure.repeat))}
@@ -47,6 +49,7 @@ ${foundLines(failure)
 </div>`;
 }
 
+/** A block of preformatted lines, with an optional title. `look` is an extra CSS class. */
 function listing(title: string, lines: readonly string[], look = ""): string {
   if (lines.length === 0) return "";
   const head = title === "" ? "" : `<p class="note">${escape(title)}:</p>`;

@@ -1,4 +1,4 @@
-/** The result of a hunt as text for a terminal. */
+/** The result of a hunt (a fault-injection search) as text for a terminal. The sentences come from words.ts. */
 import type { Failure, HuntResult } from "../../../records/hunt/record.js";
 import { commandText } from "../../command-text.js";
 import { printable } from "../../escape.js";
@@ -20,16 +20,18 @@ const INDENT = "   ";
 /** Limits on the node states printed. The page and --json show them in full. */
 const STATES = { count: 8, chars: 200 } as const;
 
+/** Wraps text after the prefix `mark`. No-break spaces keep words together, and then become ordinary spaces. */
 const wrap = (text: string, mark = ""): string[] =>
   wrapLines(printable(text), TERMINAL_COLUMNS, mark).map((line) => line.replaceAll("\u00a0", " "));
 
 export function huntText(result: HuntResult): string {
-  const parts = [
+  const paragraphs = [
     [
       ...wrap(headline(result)),
       ...doubtLines(result).flatMap((line) => wrap(line, "- ")),
       ...caveatLines(result).flatMap((line) => wrap(line)),
     ],
+    // A property that keeps becoming false ("lost again") is not a failure, but has a case to repeat.
     ...result.doubts.flatMap((doubt) =>
       doubt.kind === "lost again" ? [[`repeat: ${printable(commandText(doubt.repeat))}`]] : [],
     ),
@@ -38,7 +40,7 @@ export function huntText(result: HuntResult): string {
       wrap(line),
     ),
   ];
-  return parts.map((lines) => lines.join("\n")).join("\n\n");
+  return paragraphs.map((lines) => lines.join("\n")).join("\n\n");
 }
 
 /** Suggests the next debugging step after a failed hunt, but not after a replay. */

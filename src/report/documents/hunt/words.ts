@@ -1,4 +1,8 @@
-/** The result of a hunt in plain words, for the terminal, the page and the message of a failed test. */
+/**
+ * The result of a hunt (a fault-injection search) in plain words, for the terminal, the page and the message of a
+ * failed test. A "case" is a cluster with a schedule of faults, and a "law" is a property that the hunt checks.
+ * "Kept" cases are earlier failures, saved with --keep. A replay runs a case that the user gave instead of searching.
+ */
 import type {
   Doubt,
   Failure,
@@ -77,7 +81,8 @@ export function faultText(
   const byCount = (one: string, many: string): string => (count === 1 ? one : many);
   const end = until === undefined ? "" : timeText(until, unit);
   const restarts = `${who} ${byCount("crashes. It restarts", "crash. They restart")} at ${end}`;
-  const size = timeText(Math.abs(amount), "ms");
+  // `amount` is in ms for delays and clock jumps, and in per cent for loss and duplicates.
+  const duration = timeText(Math.abs(amount), "ms");
   const texts: Record<FaultKind, string> = {
     crash: restarts,
     wipe: `${restarts} with ${byCount("an empty disk", "empty disks")}`,
@@ -88,15 +93,15 @@ export function faultText(
         ? `${who} can receive, but not send to the others, until ${end}`
         : `${who} can send, but not receive from the others, until ${end}`,
     pause: `${who} ${byCount("is", "are")} paused until ${end}`,
-    slow: `messages to and from ${who} take ${size} longer, until ${end}`,
+    slow: `messages to and from ${who} take ${duration} longer, until ${end}`,
     loss: `the network loses ${amount}\u00a0% of the packets, until ${end}`,
     duplicates: `${amount}\u00a0% of the datagrams arrive twice, until ${end}`,
-    skew: `the clock of ${who} jumps ${size} ${amount > 0 ? "ahead" : "back"}. It is corrected at ${end}`,
+    skew: `the clock of ${who} jumps ${duration} ${amount > 0 ? "ahead" : "back"}. It is corrected at ${end}`,
     partial: `${who} ${byCount("is", "are")} cut off from ${peers} until ${end}. The other nodes reach both sides`,
     kill: `the ${byCount("process", "processes")} of ${who} ${byCount("is killed. It restarts", "are killed. They restart")} at ${end}`,
     reset: `the connections of ${who}${peers === undefined ? "" : ` to ${peers}`} are reset`,
     split: `${who} ${byCount("reads its", "read their")} streams in pieces of any size, until ${end}`,
-    slowdisk: `each file operation on ${who} takes ${size} longer, until ${end}`,
+    slowdisk: `each file operation on ${who} takes ${duration} longer, until ${end}`,
   };
   return texts[kind];
 }
@@ -106,10 +111,11 @@ export function violationLines(failure: Failure): string[] {
   const assertion = (failure.assertion ?? []).map(
     (line) => `  ${withNodeNames(line, failure.case.nodes)}`,
   );
-  return [...breachLines(failure), ...assertion];
+  return [...failedCheckLines(failure), ...assertion];
 }
 
-function breachLines(failure: Failure): string[] {
+/** The sentence for each kind of failure, followed by the operations that prove it or the stack trace. */
+function failedCheckLines(failure: Failure): string[] {
   const { kind, message, at, node, waitedUntil = 0, stack = [] } = failure;
   const { unit } = failure.case;
   const when = at === undefined ? "" : `At ${timeText(at, unit)}`;
@@ -194,7 +200,7 @@ export function triedLines({ tried, laws, elapsedMs, ended, verdict }: HuntResul
     `Tried: ${sizes} nodes, ${spanText(simulated, unit)} of simulated time, in ${formatDuration(elapsedMs)}.${end}`,
     ...(refused === 0 ? [] : [`The code under test refused ${plural(refused, "more case")}.`]),
     ...list("Injected faults", counts),
-    ...(verdict === "failed" ? [] : noteLines(tried)),
+    ...(verdict === "failed" ? [] : untestedLines(tried)),
     ...list("Invariants", quoted(laws.always)),
     ...list("Liveness properties", quoted(laws.eventually)),
     ...list(
@@ -209,7 +215,7 @@ export const caveatLines = ({ tried }: HuntResult): string[] =>
   nodeNoteLines(tried).map((line) => `Note: ${line}.`);
 
 /** Notes on what a passing hunt did not test. A reason shared by several fault kinds is listed once. */
-function noteLines({ idle, untested = [] }: HuntResult["tried"]): string[] {
+function untestedLines({ idle, untested = [] }: HuntResult["tried"]): string[] {
   return [...new Set([...idle, ...untested].map(({ reason }) => `Note: ${reason}.`))];
 }
 

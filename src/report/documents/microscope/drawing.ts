@@ -1,6 +1,7 @@
 /**
  * Draws a part of a trace: a line for each node, an arrow for each message, a dot where a node learns something. Time
  * runs to the right, or down where there is no room. It draws on a canvas, and for a page without scripts into SVG.
+ * A `Line` is the arrow of one message, and `seen` is its recorded event. A "step" is any event of the trace.
  */
 import { countBefore } from "../../../shared/bisect.js";
 import type { SeenEvent } from "../../../records/microscope/record.js";
@@ -58,12 +59,14 @@ export interface Shown {
   readonly causes?: ReadonlySet<number>;
 }
 
-/** Padding before the start of time, and after its end. */
+/** Padding in pixels before the start of time, in the wide and the tall layout, and after its end. */
 export const START = { wide: 40, tall: 32 } as const;
 export const END = 16;
 /** With this many visible messages or more, arrowheads and crosses would cover the lines. */
 const DETAILED = 600;
-/** With more visible messages than this, labels are omitted: the few that fit would look like a deliberate selection. */
+/**
+ * With more visible messages than this, labels are omitted: the few that fit would look like a deliberate selection.
+ */
 const LABELLED = 150;
 /** The size of a label in pixels: its height, and the width of a letter. */
 const LABEL = { height: 12, letter: 7 } as const;
@@ -73,13 +76,22 @@ const FULL_CIRCLE = 7;
 
 type Point = readonly [x: number, y: number];
 
+interface ArrowLook {
+  readonly width: number;
+  readonly opacity: number;
+  /** The size of the arrowhead. */
+  readonly head?: number;
+}
+
 export class Drawing {
   readonly #pen: Pen;
   readonly #trace: Trace;
   readonly #viewport: Viewport;
   readonly #colours: Colours;
+  /** The range of time that is visible. */
   readonly #from: number;
   readonly #until: number;
+  /** Whether few enough messages are visible to draw arrowheads, crosses and numbered dots. */
   #isDetailed = true;
 
   constructor(pen: Pen, trace: Trace, viewport: Viewport, colours: Colours) {
@@ -111,8 +123,10 @@ export class Drawing {
 
   #visibleLines({ kinds, node }: Shown): Line[] {
     const { lines, slowest } = this.#trace;
+    // Lines are sorted by send time. One sent up to `slowest` (the longest delay) earlier may still be under way.
     const first = firstFrom(lines, this.#from - slowest, ({ seen }) => seen.at);
-    const end = firstFrom(lines, this.#until, ({ seen }) => seen.at, true);
+    const isAfter = true;
+    const end = firstFrom(lines, this.#until, ({ seen }) => seen.at, isAfter);
     return lines.slice(first, end).filter(({ seen, kind, end: last }) => {
       if (kinds[kind] !== true || last < this.#from) return false;
       return node === undefined || seen.from === node || seen.to === node;
@@ -146,6 +160,7 @@ export class Drawing {
 
   // --- Parts
 
+  /** Sets the pen's colour, line width and opacity, and starts a new path. */
   #begin(colour: string, width: number, opacity = 1): void {
     const pen = this.#pen;
     pen.strokeStyle = colour;
@@ -162,6 +177,7 @@ export class Drawing {
   #drawTimeAxis(): void {
     const { isTall, scale, width } = this.#viewport;
     const { unit, nodes } = this.#trace.heading;
+    // Ticks are a round interval (`every`) apart, and at least `room` pixels.
     const room = isTall ? 40 : 68;
     const every = roundLog(Math.max(room / scale, unit === "rounds" ? 1 : 0.001), "up");
     const pen = this.#pen;
@@ -170,6 +186,7 @@ export class Drawing {
     for (let step = Math.ceil(this.#from / every); step * every <= this.#until; step++) {
       const time = step * every;
       this.#begin(this.#colours.rule, 1);
+      // The grid line extends 0.4 of a gap beyond the first and the last node.
       this.#line(this.#pointAt(time, -0.4), this.#pointAt(time, nodes - 0.6));
       pen.stroke();
       pen.fillStyle = this.#colours.muted;
@@ -218,12 +235,15 @@ export class Drawing {
   #drawMessages(lines: readonly Line[]): void {
     const { bad } = this.#colours;
     const ordinary = lines.filter(({ news }) => news === undefined);
-    this.#arrows(ordinary, this.#colours.muted, [1, lines.length > DETAILED ? 0.3 : 0.5]);
+    this.#arrows(ordinary, this.#colours.muted, {
+      width: 1,
+      opacity: lines.length > DETAILED ? 0.3 : 0.5,
+    });
     for (const tone of TONES) {
       this.#arrows(
         lines.filter(({ news }) => news === tone),
         this.#colours[tone === "plain" ? "good" : tone],
-        [this.#isDetailed ? 1.8 : 1.2, 1],
+        { width: this.#isDetailed ? 1.8 : 1.2, opacity: 1 },
       );
     }
     if (!this.#isDetailed) return;
@@ -234,7 +254,7 @@ export class Drawing {
     this.#pen.stroke();
   }
 
-  #arrows(lines: readonly Line[], colour: string, [width, opacity]: Point, head = 5): void {
+  #arrows(lines: readonly Line[], colour: string, { width, opacity, head = 5 }: ArrowLook): void {
     if (lines.length === 0) return;
     this.#begin(colour, width, opacity);
     for (const { seen, end, target } of lines) {
@@ -269,16 +289,16 @@ export class Drawing {
     const { changes } = this.#trace;
     const pen = this.#pen;
     const margin = 10 / this.#viewport.scale;
-    const large = Math.min(7.5, this.#gap / 2);
+    const largeRadius = Math.min(7.5, this.#gap / 2);
     for (let i = firstFrom(changes, this.#from - margin, ({ at }) => at); i < changes.length; i++) {
       const step = changes[i]!;
       if (step.at > this.#until + margin) return;
       const tone = toneOfNews(step.knows);
       const about = Object.keys(step.knows).find(isNode);
-      const isNumbered = about !== undefined && this.#isDetailed && large > 6;
+      const isNumbered = about !== undefined && this.#isDetailed && largeRadius > 6;
       const [x, y] = this.#pointAt(step.at, step.node);
       this.#begin(this.#colours[tone], 1);
-      pen.arc(x, y, isNumbered ? large : Math.min(3.5, large), 0, FULL_CIRCLE);
+      pen.arc(x, y, isNumbered ? largeRadius : Math.min(3.5, largeRadius), 0, FULL_CIRCLE);
       pen.fill();
       if (!isNumbered) continue;
       this.#text(about, [x, y + 4], {
@@ -334,7 +354,7 @@ export class Drawing {
     for (const step of this.#trace.marks) {
       const isBad = "broken" in step || ("is" in step && step.is === "down");
       if (!isBad || step.at < this.#from || step.at > this.#until) continue;
-      // A cluster-wide invariant marks every node.
+      // A cluster-wide invariant marks every node. `first`, the list of initial states, has one entry per node.
       const nodes = step.node === undefined ? this.#trace.first.keys() : [step.node];
       const [x, y] = this.#pointAt(step.at, step.node ?? 0);
       this.#begin(colour, 3);
@@ -359,7 +379,7 @@ export class Drawing {
     if (step === undefined) return;
     const { now } = this.#colours;
     const causingLines = [...(causes ?? [])].map((message) => lines[message - 1]!);
-    this.#arrows(causingLines, now, [2.2, 0.75]);
+    this.#arrows(causingLines, now, { width: 2.2, opacity: 0.75 });
     this.#begin(now, 1.5, 0.7);
     this.#line(this.#pointAt(step.at, -0.5), this.#pointAt(step.at, heading.nodes - 0.5));
     this.#pen.stroke();
@@ -367,7 +387,11 @@ export class Drawing {
   }
   #highlightStep(step: SeenEvent, colour: string): void {
     if ("message" in step)
-      this.#arrows([this.#trace.lines[step.message - 1]!], colour, [3.5, 1], 8);
+      this.#arrows([this.#trace.lines[step.message - 1]!], colour, {
+        width: 3.5,
+        opacity: 1,
+        head: 8,
+      });
     if (!("node" in step) || step.node === undefined) return;
     this.#begin(colour, 2.5);
     this.#pen.arc(...this.#pointAt(step.at, step.node), 11, 0, FULL_CIRCLE);
@@ -381,6 +405,7 @@ export class Drawing {
     this.#begin(this.#colours.paper, 1);
     if (isTall) this.#pen.fillRect(0, 0, width, 22);
     else this.#pen.fillRect(0, 22, 26, height);
+    // Number only every nth node where the numbers would overlap.
     const every = Math.ceil((isTall ? 22 : 14) / (nodes === 1 ? 99 : this.#gap));
     for (let node = 0; node < nodes; node += every) {
       const place: Point = isTall ? [this.#across(node), 16] : [13, this.#across(node) + 5];

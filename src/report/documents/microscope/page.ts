@@ -30,8 +30,10 @@ export function renderMicroscope(recording: Recording, generatedAt: string): str
   const trace = traceOf(recording);
   const { question, answer, facts, notes } = storyOf(trace);
   const { heading, steps } = trace;
+  // `broken` marks a violated invariant, and `cause` a node that its own program killed.
   const isBroken = steps.some((step) => "broken" in step || "cause" in step);
-  // The views and the log of a small cluster share the first screen with the timeline.
+  // The views and the log of a small cluster share the first screen with the timeline. This applies only to recordings
+  // of real packets, which are the messages that have `bytes`.
   const isCompact =
     heading.nodes <= COMPACT_NODES && trace.lines.some(({ seen }) => seen.bytes !== undefined);
   const body = `<header>
@@ -41,14 +43,14 @@ export function renderMicroscope(recording: Recording, generatedAt: string): str
 ${isCompact && isBroken ? "" : factTiles(facts)}${notes.map((note) => `<p class="but">${escape(note)}</p>`).join("")}
 </header>
 <main>
-${toolsOf()}
+${toolbarMarkup()}
 <div id="timeline" class="live-only${isCompact ? " compact" : ""}" tabindex="0" role="group" aria-label="Timeline. Arrow keys step through the events."><div id="space"><canvas id="lines" role="img" aria-label="A line for each of ${heading.nodes} nodes, and an arrow for each of ${formatCount(trace.lines.length)} messages"></canvas></div></div>
-<div class="scripts-only still">${stillOf(trace)}</div>
+<div class="scripts-only still">${stillMarkup(trace)}</div>
 <div class="beside${trace.log.length === 0 ? "" : " logged"}">
 <div>
 <p id="now" class="live-only" aria-live="polite"></p>
-${kindsOf(trace)}
-${legendOf(trace)}
+${kindFilterMarkup(trace)}
+${legendMarkup(trace)}
 <p class="keys live-only"><kbd>←</kbd> <kbd>→</kbd> step <kbd>Shift</kbd> <kbd>→</kbd> next change <kbd>Home</kbd> <kbd>End</kbd> <kbd>+</kbd> <kbd>−</kbd> zoom</p>
 </div>
 <div class="live-only"><h2 id="known-title">What each node knows</h2><div class="known" tabindex="0" role="group" aria-labelledby="known-title"><table id="known"></table></div>${trace.names.some(isNode) ? STATE_LEGEND : ""}${trace.log.length === 0 ? "" : LOG}</div>
@@ -70,11 +72,11 @@ ${heading.command === undefined ? "" : `<p class="about">To reproduce:</p>\n${co
   });
 }
 
-function toolsOf(): string {
+function toolbarMarkup(): string {
   return `<div class="tools live-only"><button type="button" class="play" id="play">Play</button><button type="button" id="back" aria-label="Step back">←</button><button type="button" id="forward" aria-label="Step forward">→</button><button type="button" id="change">Next change</button><span class="gap"></span><select id="node" aria-label="Filter messages by node"><option value="">All nodes</option></select><button type="button" id="less" aria-label="Show more time">−</button><button type="button" id="more" aria-label="Show less time">+</button></div>`;
 }
 
-function kindsOf({ kinds, lines, heading }: Trace): string {
+function kindFilterMarkup({ kinds, lines, heading }: Trace): string {
   const buttons = kinds.map((kind, index) => {
     const count = lines.filter((line) => line.kind === index).length;
     const meaning = heading.kinds?.[kind];
@@ -84,8 +86,8 @@ function kindsOf({ kinds, lines, heading }: Trace): string {
   return `<div class="kinds live-only" role="group" aria-label="Message types">${buttons.join("")}</div>`;
 }
 
-/** The key lists only colours that the picture uses. */
-function legendOf({ lines, changes, marks, spans }: Trace): string {
+/** The legend. It lists only the colours and symbols that the picture uses. */
+function legendMarkup({ lines, changes, marks, spans }: Trace): string {
   const tones = new Set(lines.map(({ news }) => news));
   // A real packet may carry news without changing the receiver's view, so its labels mention only the view.
   const hasPackets = lines.some(({ seen }) => seen.bytes !== undefined);
@@ -106,11 +108,12 @@ function legendOf({ lines, changes, marks, spans }: Trace): string {
 }
 
 /** A static SVG of the start of the trace, for readers without JavaScript. */
-function stillOf(trace: Trace): string {
+function stillMarkup(trace: Trace): string {
   const { lines, heading } = trace;
   const last = lines[STILL_MESSAGES]?.seen.at ?? heading.until;
   const until = last > 0 ? last : heading.until;
   const shown = { ...trace, heading: { ...heading, until } };
+  // SvgContext wants a canvas to measure text. There is none here, so this stub replaces it.
   const measure = { measureText: () => ({ fontBoundingBoxAscent: 0, fontBoundingBoxDescent: 0 }) };
   const pen = new SvgContext({}, measure as unknown as CanvasRenderingContext2D, "");
   const scale = (STILL.width - START.wide - END) / (until || 1);

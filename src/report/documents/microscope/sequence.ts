@@ -25,6 +25,10 @@ export interface FaultMark {
   readonly unlinked?: readonly number[];
 }
 
+/**
+ * What a row shows. Each kind is recognised by a field: `message` (a send), `knows` (a state change), `is` (a node goes
+ * down, pauses or returns), `apart` (a partition), `broken` (a violation) or `label` (a fault mark).
+ */
 type Step = SeenEvent | FaultMark;
 
 interface Placed {
@@ -45,6 +49,7 @@ interface Layout {
 export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): string {
   const { nodes, unit } = trace.heading;
   const { placed, arrivals, end } = layoutOf(eventsOf(trace, marks));
+  // The y position of the first row that fits within HEIGHT_MAX. Everything above it is cut off.
   const top = placed.find(({ y }) => y > end - HEIGHT_MAX)?.y ?? 0;
   const screenY = (y: number): number => y - top + ROW.labelled / 2;
   const screenX = (node: number): string =>
@@ -52,7 +57,7 @@ export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): strin
   const line = (cssClass: string, from: number, y1: number, to: number, y2: number): string =>
     `<line class="${cssClass}" x1="${screenX(from)}" y1="${screenY(y1)}" x2="${screenX(to)}" y2="${screenY(y2)}"/>`;
   const arrows: string[] = [];
-  const words: string[] = [];
+  const labels: string[] = [];
   let lastTime = "";
   for (const { step, y, isLabelled } of placed) {
     if ("message" in step && (arrivals.get(step.message) ?? y) >= top)
@@ -60,9 +65,9 @@ export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): strin
     if (y < top || !isLabelled) continue;
     const time = timeText(step.at, unit);
     if (time !== lastTime)
-      words.push(`<text class="time" x="0" y="${screenY(y) + 4}">${time}</text>`);
+      labels.push(`<text class="time" x="0" y="${screenY(y) + 4}">${time}</text>`);
     lastTime = time;
-    words.push(labelOf(step, y));
+    labels.push(labelOf(step, y));
   }
 
   function arrowOf(step: SeenMessage, y: number, arrival: number | undefined): string {
@@ -81,7 +86,8 @@ export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): strin
     const isLeft = (node ?? 0) > (nodes - 1) / 2;
     const [cssClass, name, rest = ""] = wordsOf(step);
     const whole = rest === "" ? name : `${name} ${withNodeNames(rest, nodes)}`;
-    const cut = whole.length > LABEL_CHARS_MAX ? `${whole.slice(0, LABEL_CHARS_MAX - 1)}…` : whole;
+    const shortened =
+      whole.length > LABEL_CHARS_MAX ? `${whole.slice(0, LABEL_CHARS_MAX - 1)}…` : whole;
     const place = `x="${screenX(node ?? 0)}" y="${screenY(y) + 4}" dx="${isLeft ? -8 : 8}"${isLeft ? ' text-anchor="end"' : ""}`;
     // An event of the whole cluster gets a rule across all nodes instead of a dot.
     const dot =
@@ -89,7 +95,7 @@ export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): strin
         ? line("bad", -0.1, y - 9, nodes - 0.9, y - 9)
         : `<circle class="${cssClass}" cx="${screenX(node)}" cy="${screenY(y)}" r="${"message" in step ? 2 : 4}"/>`;
     const title = "label" in step ? step.sentence : stepText(trace, step);
-    return `<g><title>${escape(title)}</title>${dot}<text class="${cssClass}" ${place}>${escape(cut.slice(0, name.length))}<tspan>${escape(cut.slice(name.length))}</tspan></text></g>`;
+    return `<g><title>${escape(title)}</title>${dot}<text class="${cssClass}" ${place}>${escape(shortened.slice(0, name.length))}<tspan>${escape(shortened.slice(name.length))}</tspan></text></g>`;
   }
 
   const nodeIds = Array.from({ length: nodes }, (_, node) => node);
@@ -105,7 +111,7 @@ export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): strin
     );
   return `<div class="sequence" tabindex="0" role="group" aria-label="The last messages and changes"><div>
 <svg class="names" width="100%" height="20" aria-hidden="true"><text class="time" x="0" y="14">node</text>${names.join("")}</svg>
-<svg width="100%" height="${screenY(end)}">${[...lanes, ...faults, ...arrows, ...words].join("")}</svg>
+<svg width="100%" height="${screenY(end)}">${[...lanes, ...faults, ...arrows, ...labels].join("")}</svg>
 </div></div>`;
 }
 
@@ -127,12 +133,15 @@ function eventsOf({ steps, heading }: Trace, marks: readonly FaultMark[]): Step[
   const death = all.findIndex((step) => "cause" in step);
   if (death >= 0) return all.slice(0, death + 1);
   const last = all.at(-1);
-  const change = all.findLastIndex((step) => !("message" in step || "broken" in step));
-  if (last === undefined || !("broken" in last) || change < 0) return all;
-  const isRecent = last.node === undefined && all.length - change < HEIGHT_MAX / ROW.labelled / 2;
-  return isRecent ? [...all.slice(0, change + 1), last] : all;
+  const lastChange = all.findLastIndex((step) => !("message" in step || "broken" in step));
+  if (last === undefined || !("broken" in last) || lastChange < 0) return all;
+  const isClusterWide = last.node === undefined;
+  const halfOfVisibleRows = HEIGHT_MAX / ROW.labelled / 2;
+  const dropsLastMessages = isClusterWide && all.length - lastChange < halfOfVisibleRows;
+  return dropsLastMessages ? [...all.slice(0, lastChange + 1), last] : all;
 }
 
+/** Gives each step and each arrival a y position. An arrival shares the row of the first step that it causes. */
 function layoutOf(steps: readonly Step[]): Layout {
   const placed: Placed[] = [];
   const arrivals = new Map<number, number>();
@@ -140,7 +149,7 @@ function layoutOf(steps: readonly Step[]): Layout {
   let y = 0;
   for (const step of steps) {
     const cause = "after" in step ? step.after : undefined;
-    // Among messages that arrive at the same instant as the step, only its cause is known to precede it.
+    // Of the messages that arrive at the same instant as the step, only its cause precedes it. Without a cause, all do.
     const hasArrived = ({ arrives, message }: SeenMessage): boolean =>
       arrives! < step.at || (arrives === step.at && (cause ?? message) === message);
     const arrived = inFlight.filter(hasArrived).sort((a, b) => a.arrives! - b.arrives!);
@@ -182,7 +191,8 @@ function wordsOf(step: Step): [cssClass: string, name: string, rest?: string] {
 function faultSpans(placed: readonly Placed[], nodes: number, end: number) {
   const spans: { cssClass: string; node: number; from: number; until: number }[] = [];
   const open = new Map<string, (typeof spans)[number]>();
-  const set = (cssClass: string, node: number, isOn: boolean, y: number): void => {
+  // Opens a span when a node's condition begins, and closes it when the condition ends.
+  const setCondition = (cssClass: string, node: number, isOn: boolean, y: number): void => {
     const key = `${cssClass} ${node}`;
     const span = open.get(key);
     if (isOn && span === undefined) open.set(key, { cssClass, node, from: y, until: end });
@@ -191,12 +201,13 @@ function faultSpans(placed: readonly Placed[], nodes: number, end: number) {
     open.delete(key);
   };
   for (const { step, y } of placed) {
-    if ("is" in step) set("off", step.node, step.is !== "up", y);
+    if ("is" in step) setCondition("off", step.node, step.is !== "up", y);
     if ("apart" in step)
-      for (let node = 0; node < nodes; node++) set("cut", node, step.apart.includes(node), y);
+      for (let node = 0; node < nodes; node++)
+        setCondition("cut", node, step.apart.includes(node), y);
     if ("unlinked" in step)
       for (let node = 0; node < nodes; node++)
-        set("cut partial", node, step.unlinked.includes(node), y);
+        setCondition("cut partial", node, step.unlinked.includes(node), y);
   }
   return [...spans, ...open.values()];
 }
