@@ -10,12 +10,12 @@ import type { Scenario } from "../simulator/scenario/scenario.js";
 import { dotsOf, type Dots } from "./dots.js";
 import { coloursByRank } from "./rumor-film.js";
 
-/** A "dot" is a node that is drawn. Larger networks are sampled. */
+/** Maximum number of "dots", the nodes that are drawn. Larger networks are sampled. */
 const DOTS_MAX = 2000;
 /** Reading a node takes up to 10 µs, so this many reads take about half a second. */
 const READS = 60_000;
 /** Bounds on the frame limit, which is otherwise READS divided by the number of dots. */
-const MOMENTS = { min: 48, max: 300 } as const;
+const FRAMES = { min: 48, max: 300 } as const;
 /** The animation continues past the last change by this fraction of its length. */
 const TAIL_SHARE = 0.15;
 /**
@@ -27,8 +27,10 @@ const PROBES = { dots: 16, perStride: 8 } as const;
 /** Networks of up to `dots` nodes show up to `values` extra values next to each node. */
 const NOTES = { dots: 9, values: 2 } as const;
 
+/** The deadline of a timer that is not running. */
 const NO_ALARM = 0xffffffff;
 
+/** One named value of a node's state (`Known`). */
 type Value = Known[string] | undefined;
 
 /** The part of a node's state that determines its colour. */
@@ -42,7 +44,7 @@ interface Focus {
 }
 
 /** One frame of the animation. Its arrays have one entry per dot. */
-interface Moment {
+interface Frame {
   readonly tick: number;
   readonly values: readonly Value[];
   readonly notes: readonly string[];
@@ -56,17 +58,19 @@ export class Camera {
   readonly #dots: Dots;
   readonly #trial: Prepared;
   readonly #kernels: Kernels;
+  /** Reads a node's state as named values. */
   readonly #knowledge: Knowledge;
-  readonly #momentsMax: number;
+  readonly #framesMax: number;
   /** The last tick to record. A failure detector may run for an hour to find false alarms; only its start is shown. */
   readonly #lastTick: number;
-  #moments: Moment[] = [];
+  #frames: Frame[] = [];
   /** Ticks between regular frames. */
   #stride: number;
   #nextFrameTick: number;
   #nextProbe = 0;
   /** When the next outage begins or ends. */
-  #nextEvent: number;
+  #nextOutageChange: number;
+  /** The time at which the animation starts. */
   readonly #startMs: number;
   #focus: Focus | undefined;
 
@@ -76,21 +80,21 @@ export class Camera {
     this.#trial = trial;
     this.#kernels = kernels;
     this.#knowledge = new Knowledge(protocol, trial.plan, parameters, trial.memory);
-    const moments = Math.floor(READS / this.#dots.ids.length);
-    this.#momentsMax = Math.min(MOMENTS.max, Math.max(MOMENTS.min, moments));
+    const frames = Math.floor(READS / this.#dots.ids.length);
+    this.#framesMax = Math.min(FRAMES.max, Math.max(FRAMES.min, frames));
     this.#lastTick = mostShownRounds(stop) * clock.periodTicks;
     const leadMs = protocol.leadMs?.(parameters, clock.tickMs * clock.periodTicks) ?? 0;
     // Without outages, skip the protocol's idle lead-in, except for its last quarter period.
     const hasNoOutages = (scenario.network.environment?.outages ?? []).length === 0;
-    const lead =
+    const leadTicks =
       clock.kind === "event" && hasNoOutages ? leadMs / clock.tickMs - clock.periodTicks / 4 : 0;
-    this.#nextFrameTick = lead < this.#lastTick ? Math.max(0, lead) : 0;
-    this.#nextEvent = nextChange(trial.plan.environment, 0);
+    this.#nextFrameTick = leadTicks < this.#lastTick ? Math.max(0, leadTicks) : 0;
+    this.#nextOutageChange = nextChange(trial.plan.environment, 0);
     this.#startMs = this.#nextFrameTick * clock.tickMs;
     // Reserve half of the frames for periods of change.
     const ticks =
       protocol.endless === true ? 2 * shownRounds(stop) * clock.periodTicks : clock.periodTicks;
-    this.#stride = Math.ceil(ticks / (this.#momentsMax - 1));
+    this.#stride = Math.ceil(ticks / (this.#framesMax - 1));
   }
 
   /**
@@ -98,13 +102,14 @@ export class Camera {
    * limit is reached, every other frame is dropped and the interval doubles.
    */
   capture(context: number, tick: number, isLast = false): void {
-    if (tick > this.#lastTick && this.#moments.length > 0) return;
+    if (tick > this.#lastTick && this.#frames.length > 0) return;
     const { environment } = this.#trial.plan;
-    const isEvent = tick >= this.#nextEvent;
-    if (!isLast && !isEvent && tick < this.#nextFrameTick && !this.#hasProbeChanged(tick)) return;
-    if (isEvent) this.#nextEvent = nextChange(environment, tick);
-    if (this.#moments.length >= this.#momentsMax && !isLast) {
-      this.#moments = this.#moments.filter((_, index) => index % 2 === 0);
+    const isOutageChange = tick >= this.#nextOutageChange;
+    if (!isLast && !isOutageChange && tick < this.#nextFrameTick && !this.#hasProbeChanged(tick))
+      return;
+    if (isOutageChange) this.#nextOutageChange = nextChange(environment, tick);
+    if (this.#frames.length >= this.#framesMax && !isLast) {
+      this.#frames = this.#frames.filter((_, index) => index % 2 === 0);
       this.#stride *= 2;
     }
     this.#nextFrameTick = tick + this.#stride;
@@ -112,9 +117,9 @@ export class Camera {
     const { read, noted = [] } = (this.#focus ??= this.#chooseFocus());
     const paused = outagesAt(environment, "pause", tick);
     const hits = this.#outageHits();
-    const before = this.#moments.at(-1)?.values;
+    const before = this.#frames.at(-1)?.values;
     const isSame = !this.#knowledge.hasChanged() && before !== undefined;
-    this.#moments.push({
+    this.#frames.push({
       tick,
       values: isSame ? before : Array.from(ids, (id) => read(this.#knowledge.of(id))),
       notes:
@@ -129,43 +134,49 @@ export class Camera {
 
   film(): Film {
     const { clock, roundTicks } = this.#trial.plan;
-    const isEvent = clock.kind === "event";
-    const moments = this.#moments;
-    const timeOf = (tick: number): number => (isEvent ? tick * clock.tickMs : tick / roundTicks);
-    const times = moments.map(({ tick }) => timeOf(tick));
-    const { states, ...key } = assignColours(moments.map(({ values }) => values));
-    for (const [at, { fates }] of moments.entries()) {
+    const isEventClock = clock.kind === "event";
+    const frames = this.#frames;
+    const timeOf = (tick: number): number =>
+      isEventClock ? tick * clock.tickMs : tick / roundTicks;
+    const times = frames.map(({ tick }) => timeOf(tick));
+    const { states, ...colourKey } = assignColours(frames.map(({ values }) => values));
+    // A node that is down or paused is drawn as such, whatever its value.
+    for (const [at, { fates }] of frames.entries()) {
       states[at] = states[at]!.map((state, dot) => fates[dot]! || state);
     }
-    const last = states.findLastIndex(
+    const lastChangedFrame = states.findLastIndex(
       (now, at) => at > 0 && now.some((state, dot) => state !== states[at - 1]![dot]),
     );
     const end = times.at(-1)!;
     const from = this.#startMs < end ? this.#startMs : 0;
+    // Play until shortly after the last change, and for at least 1 % of the trial. If nothing changes, play it all.
     const span =
-      last < 0 ? Infinity : Math.max((times[last]! - from) * (1 + TAIL_SHARE), end / 100);
+      lastChangedFrame < 0
+        ? Infinity
+        : Math.max((times[lastChangedFrame]! - from) * (1 + TAIL_SHARE), end / 100);
     return {
       caption: this.#focus!.caption,
       ...this.#dots,
-      ...key,
-      unit: isEvent ? "ms" : "rounds",
+      ...colourKey,
+      unit: isEventClock ? "ms" : "rounds",
       times,
       from,
       until: Math.min(end, from + span),
       states,
-      ...(moments[0]!.notes.length === 0 ? {} : { notes: moments.map(({ notes }) => notes) }),
-      ...(moments.some(({ alarms }) => alarms.some(Number.isFinite))
-        ? { timers: moments.map(({ alarms }) => alarms.map(timeOf)) }
+      ...(frames[0]!.notes.length === 0 ? {} : { notes: frames.map(({ notes }) => notes) }),
+      ...(frames.some(({ alarms }) => alarms.some(Number.isFinite))
+        ? { timers: frames.map(({ alarms }) => alarms.map(timeOf)) }
         : {}),
     };
   }
 
+  /** Polls the sample of nodes (see PROBES) if that is due, and returns whether any differs from the last frame. */
   #hasProbeChanged(tick: number): boolean {
     const { read, isBelief } = this.#focus ?? {};
     if (isBelief !== true || tick < this.#nextProbe) return false;
     this.#nextProbe = tick + this.#stride / PROBES.perStride;
     const { ids } = this.#dots;
-    const { values } = this.#moments.at(-1)!;
+    const { values } = this.#frames.at(-1)!;
     for (let dot = 0; dot < ids.length; dot += Math.ceil(ids.length / PROBES.dots)) {
       if (read!(this.#knowledge.of(ids[dot]!)) !== values[dot]) return true;
     }
@@ -202,12 +213,12 @@ export class Camera {
       return { caption: `“${name}” of each node`, read: (known) => known[name], noted };
     }
     const hits = this.#outageHits();
-    // Focus on the node affected by the last-listed outage.
-    const [hit] = peerIds.filter((node) => hits[node]).sort((a, b) => hits[b]! - hits[a]!);
-    if (hit !== undefined) {
+    // Focus on the node affected by the last-listed outage: that outage has the highest bit in the masks.
+    const [affectedNode] = peerIds.filter((node) => hits[node]).sort((a, b) => hits[b]! - hits[a]!);
+    if (affectedNode !== undefined) {
       return {
-        caption: `What each node believes about node ${hit}`,
-        read: (known) => known[hit],
+        caption: `What each node believes about node ${affectedNode}`,
+        read: (known) => known[affectedNode],
         isBelief: true,
       };
     }
@@ -256,37 +267,37 @@ type Coloured = Pick<Film, "legend" | "ramp"> & {
 };
 
 /** Maps values to display states: one colour per word, or a colour ramp for numbers and lists of numbers. */
-function assignColours(moments: readonly (readonly Value[])[]): Coloured {
+function assignColours(frames: readonly (readonly Value[])[]): Coloured {
   const distinct = new Set<Value>();
-  for (const values of new Set(moments)) for (const value of values) distinct.add(value);
+  for (const values of new Set(frames)) for (const value of values) distinct.add(value);
   distinct.delete(undefined);
   const distinctValues = [...distinct];
   const paint = (state: (value: Value, dot: number) => number): Uint8Array[] =>
-    moments.map((values) => Uint8Array.from(values, state));
+    frames.map((values) => Uint8Array.from(values, state));
   // Words, such as "leader" or "suspected": one colour each.
   if (distinctValues.some((value) => typeof value === "string" && /[a-z]/i.test(value))) {
     let spareCount = 0;
     const nextSpareState = (): number =>
       STATE.other + (spareCount++ % (STATE.paused - STATE.other));
-    const looks = new Map(
+    const stateOfValue = new Map(
       distinctValues.map((value) => [value, STATE_OF_WORD[String(value)] ?? nextSpareState()]),
     );
-    const legend = [...looks].map(([value, look]) => {
+    const legend = [...stateOfValue].map(([value, look]) => {
       return [look, value === "down" ? "believed down" : String(value)] as const;
     });
     legend.sort(([one], [two]) => one - two);
-    return { states: paint((value) => looks.get(value) ?? STATE.waiting), legend };
+    return { states: paint((value) => stateOfValue.get(value) ?? STATE.waiting), legend };
   }
-  const sizes = new Map(distinctValues.map((value) => [value, sizeOf(value)]));
-  const sortedSizes = [...new Set(sizes.values())].sort((a, b) => a - b);
-  if (sortedSizes.length < 2) {
+  const magnitudes = new Map(distinctValues.map((value) => [value, magnitudeOf(value)]));
+  const sortedMagnitudes = [...new Set(magnitudes.values())].sort((a, b) => a - b);
+  if (sortedMagnitudes.length < 2) {
     return { states: paint(() => STATE.waiting), legend: [[STATE.waiting, "no change"]] };
   }
   // A flag that goes from 0 to one other value: colour each node by when it did.
-  if (sortedSizes.length === 2 && sortedSizes[0] === 0) {
-    const isPositive = (value: Value): boolean => (sizes.get(value) ?? 0) > 0;
-    const since = Uint32Array.from(moments[0]!, (_, dot) => {
-      return moments.findIndex((values) => isPositive(values[dot])) + 1;
+  if (sortedMagnitudes.length === 2 && sortedMagnitudes[0] === 0) {
+    const isPositive = (value: Value): boolean => (magnitudes.get(value) ?? 0) > 0;
+    const since = Uint32Array.from(frames[0]!, (_, dot) => {
+      return frames.findIndex((values) => isPositive(values[dot])) + 1;
     });
     const colours = coloursByRank(since);
     const states = paint((value, dot) => (isPositive(value) ? colours[dot]! : STATE.waiting));
@@ -294,19 +305,21 @@ function assignColours(moments: readonly (readonly Value[])[]): Coloured {
     return { states, caption, legend: [[STATE.waiting, "not yet"]], ramp: ["early", "late"] };
   }
   // Any other numbers: colour by rank.
-  const ranks = new Map(sortedSizes.map((size, rank) => [size, rank / (sortedSizes.length - 1)]));
+  const ranks = new Map(
+    sortedMagnitudes.map((size, rank) => [size, rank / (sortedMagnitudes.length - 1)]),
+  );
   const states = paint((value) => {
-    const rank = ranks.get(sizes.get(value)!);
+    const rank = ranks.get(magnitudes.get(value)!);
     return rank === undefined ? STATE.waiting : RAMP_FIRST + Math.round(rank * (RAMP_STEPS - 1));
   });
   const isList = typeof distinctValues[0] === "string";
-  const least = sortedSizes[0] ?? 0;
-  const most = sortedSizes.at(-1) ?? least;
+  const least = sortedMagnitudes[0] ?? 0;
+  const most = sortedMagnitudes.at(-1) ?? least;
   return { states, legend: [], ramp: isList ? ["less", "more"] : [trimmed(least), trimmed(most)] };
 }
 
 /** A value's magnitude for the colour ramp. For a list such as "0 3 4", this is its sum plus its length. */
-function sizeOf(value: Value): number {
+function magnitudeOf(value: Value): number {
   if (typeof value !== "string") return Number(value) || 0;
   return (value.match(/\d+/g) ?? []).reduce((total, entry) => total + Number(entry) + 1, 0);
 }

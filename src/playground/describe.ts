@@ -16,10 +16,11 @@ const MODEL_NODES = 64;
 
 /** Lists all models. As on the command line, a built-in scenario shadows a protocol or preset of the same name. */
 export async function modelsOf(userProtocols: readonly Protocol[]): Promise<Model[]> {
-  const names = builtinNames();
+  const scenarioNames = builtinNames();
   const modelMapper = (group: Model["group"], prefix = "") => {
     return ({ id, title, measures, usualNodes = Infinity }: Protocol): Model => {
-      const nodes = Math.min(usualNodes, measures === undefined ? RUMOR_NODES : MODEL_NODES);
+      const isRumor = measures === undefined;
+      const nodes = Math.min(usualNodes, isRumor ? RUMOR_NODES : MODEL_NODES);
       return { group, name: `${prefix}${id}`, title, nodes };
     };
   };
@@ -30,7 +31,7 @@ export async function modelsOf(userProtocols: readonly Protocol[]): Promise<Mode
       return { group: "Systems", name, title, nodes: Math.min(usualNodes, MODEL_NODES) };
     },
   );
-  const scenarios = names.map(async (name): Promise<Model> => {
+  const scenarios = scenarioNames.map(async (name): Promise<Model> => {
     const { title, scenarios: parts } = await findSuite(name);
     const sizes = parts.flatMap(({ settings }) => settings.nodes ?? []).map(Number);
     return { group: "Scenarios", name, title: sizedTitle(title, sizes), nodes: undefined };
@@ -38,12 +39,13 @@ export async function modelsOf(userProtocols: readonly Protocol[]): Promise<Mode
   return [
     ...userProtocols.map(modelMapper("Your protocols", "./")),
     ...[...systems, ...protocols.map(modelMapper("Protocols"))].filter(
-      ({ name }) => !names.includes(name),
+      ({ name }) => !scenarioNames.includes(name),
     ),
     ...(await Promise.all(scenarios)),
   ];
 }
 
+/** Describes one run for the page's controls. The `parts` are the scenarios of a suite, of which `part` is running. */
 export function describe({ suite, resolved }: ReadCommand, scenario: Scenario): Description {
   const { protocol, parameters, nodes, seed, trials, network } = scenario;
   const isSuite = suite.scenarios.length > 1;

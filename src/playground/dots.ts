@@ -21,12 +21,13 @@ export function dotsOf({ nodes, network }: Scenario, most: number): Dots {
     if (targets.kind !== "range" || targets.end - targets.first !== 1) continue;
     ids[ids.findLastIndex((id) => id <= targets.first)] = targets.first;
   }
-  const layout: Layout =
-    cityPlaces !== undefined
-      ? { kind: "map", places: placesOf(ids, cityPlaces) }
-      : zones !== undefined && zones.dcs > 1
-        ? { kind: "zones", nodes: dcRange(nodes, zones, 0)[1] }
-        : { kind: "plain" };
+  let layout: Layout = { kind: "plain" };
+  if (cityPlaces !== undefined) {
+    layout = { kind: "map", places: placesOf(ids, cityPlaces) };
+  } else if (zones !== undefined && zones.dcs > 1) {
+    const [, nodesInFirstDc] = dcRange(nodes, zones, 0);
+    layout = { kind: "zones", nodes: nodesInFirstDc };
+  }
   return { nodes, ids, layout };
 }
 
@@ -42,6 +43,7 @@ function gridDots(nodes: number, most: number): Dots {
   return { nodes, ids, layout: { kind: "square", columns } };
 }
 
+/** The latitude and longitude of each dot, interleaved. Each city holds the next `nodes` consecutive ids. */
 function placesOf(ids: Uint32Array, cities: readonly CityPlace[]): Float32Array {
   const places = new Float32Array(2 * ids.length);
   let city = -1;

@@ -23,17 +23,21 @@ export class Waiting extends Error {}
 
 type Send = (reply: Reply) => void;
 
-/** @throws InputError for a wrong command, Waiting for a large run that the reader has not allowed */
+/**
+ * First traces one trial for the animation, unless the job `wants` only the "record" (the trials' results). Then runs
+ * the remaining trials, unless it wants only the "picture".
+ * @throws InputError for a wrong command, Waiting for a large run that the user has not confirmed
+ */
 export async function runJob({ command, wants, isAllowed }: Job, send: Send): Promise<void> {
-  const read = await readCommand(command);
-  const { nodes } = read.resolved;
+  const parsed = await readCommand(command);
+  const { nodes } = parsed.resolved;
   if (!isAllowed && nodes > NODES_WITHOUT_ESTIMATE_MAX)
     requireConfirmationIfLarge(await guessBytes(command, nodes), nodes);
-  const built = await read.resolved.build();
+  const built = await parsed.resolved.build();
   // TypeScript runs only if the URL asks for it, because it gives the same results.
   const backends = valuesOf(command, "backend").length > 0 ? built.backends : (["wasm"] as const);
   const scenario: Scenario = { ...built, backends, workers: 1, observe: wants !== "record" };
-  send({ kind: "described", description: describe(read, scenario) });
+  send({ kind: "described", description: describe(parsed, scenario) });
   const bytes = bytesOf(scenario);
   checkRecordSize(scenario);
   if (!isAllowed) requireConfirmationIfLarge(bytes, nodes);
@@ -41,15 +45,16 @@ export async function runJob({ command, wants, isAllowed }: Job, send: Send): Pr
   const trials = new Trials(scenario);
   const session = new Session(scenario, {});
   const isTimed = backends.includes("ts");
-  let done = 0;
+  let trialsDone = 0;
   if (wants !== "record") {
     const { result, film } = await trials.trace(watchProgress(send));
     // Skip the animation when comparing kernel times, because playing it would disturb the timings.
     if (backends.length < 2 || result.kernelMs === undefined) send({ kind: "film", film });
+    // The traced trial counts as the first one, unless the backends are being timed.
     if (!isTimed) {
       session.add("wasm", result);
       send({ kind: "record", record: session.record(trials) });
-      done = 1;
+      trialsDone = 1;
     }
     if (CAN_WATCH && nodes <= RECORDED_NODES_MAX && scenario.protocol.built === undefined) {
       send({ kind: "messages", messages: await messagesOf(scenario, film.until) });
@@ -58,21 +63,25 @@ export async function runJob({ command, wants, isAllowed }: Job, send: Send): Pr
   }
   // Warm up each backend, so that JIT compilation is not timed.
   if (isTimed) for (const backend of backends) await trials.run(backend, scenario.seed);
-  for (let spentMs = 0, recordSentAt = 0, progressSentAt = 0; done < scenario.trials; done++) {
+  for (
+    let spentMs = 0, recordSentAt = 0, progressSentAt = 0;
+    trialsDone < scenario.trials;
+    trialsDone++
+  ) {
     const start = performance.now();
     // The order alternates, as on the command line.
-    for (const backend of done % 2 === 0 ? backends : backends.toReversed()) {
-      session.add(backend, await trials.run(backend, scenario.seed + done));
+    for (const backend of trialsDone % 2 === 0 ? backends : backends.toReversed()) {
+      session.add(backend, await trials.run(backend, scenario.seed + trialsDone));
     }
     const end = performance.now();
     spentMs += end - start;
-    const isLast = done === scenario.trials - 1;
+    const isLast = trialsDone === scenario.trials - 1;
     // The record grows with every trial, so send it less often as the run progresses.
     if (isLast || end - recordSentAt > Math.max(3 * PROGRESS_MS, spentMs / 4)) {
       send({ kind: "record", record: session.record(trials) });
       recordSentAt = end;
     } else if (end - progressSentAt > PROGRESS_MS) {
-      send({ kind: "progress", trials: done + 1 });
+      send({ kind: "progress", trials: trialsDone + 1 });
       progressSentAt = end;
     }
   }

@@ -8,6 +8,7 @@ import { findSuite, suiteOf } from "../simulator/scenario/find.js";
 import type { LoadedSuite } from "../simulator/scenario/load.js";
 import { resolveScenario, type ResolvedScenario } from "../simulator/scenario/resolve.js";
 
+/** Parses a flag's text. `earlier` is the value so far, if the flag is repeated. */
 type Parser = (text: string, earlier: unknown) => unknown;
 
 /** The flags that change a scenario, by name. A flag that takes no value has no parser. */
@@ -32,13 +33,18 @@ export interface ReadCommand {
 
 /** @throws InputError with the same message that the CLI would print */
 export async function readCommand(command: Command): Promise<ReadCommand> {
-  const flagged = flagLayer(parsedFlags(command));
+  const flagSettings = flagLayer(parsedFlags(command));
   const namedProtocol = findProtocol(command.name.replace(/^\.\//, ""));
+  // Only a user-defined protocol has `built`. Any other name is looked up as on the command line.
   const suite =
     namedProtocol?.built === undefined ? await findSuite(command.name) : suiteOf(namedProtocol);
   const names = suite.scenarios.map(({ settings }) => settings.name ?? "");
+  // The pseudo-flag PART selects one of the suite's scenarios; the default is the first.
   const part = checkChoice(PART, valuesOf(command, PART).at(-1) ?? names[0]!, names);
-  return { suite, resolved: resolveScenario([suite.scenarios[names.indexOf(part)]!, flagged]) };
+  return {
+    suite,
+    resolved: resolveScenario([suite.scenarios[names.indexOf(part)]!, flagSettings]),
+  };
 }
 
 /** Parses the flags into the options object that commander would produce. */
@@ -56,6 +62,7 @@ function parsedFlags({ flags }: Command): ScenarioFlags {
     if (parse === undefined && text !== "") {
       throw new InputError(`--${name} takes no value, got ${shown(text)}`);
     }
+    // As in commander, --some-flag sets `someFlag`, and --no-some-flag sets it to false.
     const key = name
       .replace(/^no-/, "")
       .replace(/-(\w)/g, (_, first: string) => first.toUpperCase());

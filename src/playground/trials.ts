@@ -21,7 +21,7 @@ import { tsBackend } from "./stand-ins/ts.js";
 import { compileWasm, wasmBackend } from "./stand-ins/wasm.js";
 
 const now = (): number => performance.now();
-/** Reading the clock in every tick would slow small trials. */
+/** The work (nodes times ticks) between progress reports. A report in every tick would slow small trials. */
 const NODE_TICKS_PER_REPORT = 20_000;
 
 /** @param share the finished share of the trial, roughly */
@@ -30,6 +30,7 @@ export type OnProgress = (share: number) => void;
 export class Trials {
   readonly #scenario: Scenario;
   #prepared: Prepared | undefined;
+  /** The message capacity (see `withCapacity`) and tracing mode that `#prepared` was made for. */
   #capacity = 1;
   #isTraced = false;
 
@@ -53,21 +54,22 @@ export class Trials {
 
   /** Runs the first seed with per-message simulation instead of the fast path, and records its animation. */
   trace(onProgress: OnProgress): Promise<{ result: TrialResult; film: Film }> {
-    const settings = this.#scenario;
-    const { protocol, nodes, stop, clock, seed } = settings;
+    const scenario = this.#scenario;
+    const { protocol, nodes, stop, clock, seed } = scenario;
     return withCapacity(async (capacity) => {
       const prepared = this.#prepare(seed, capacity, true);
       const { plan, memory } = prepared;
-      const plain = await this.#backend("wasm", prepared);
+      const unhookedBackend = await this.#backend("wasm", prepared);
       const isRumor = plan.protocolFields.includes("since") && protocol.knows === undefined;
-      const camera = isRumor ? undefined : new Camera(settings, prepared, plain.kernels);
+      // A rumor's animation is built afterwards from its arrival times. Other protocols are sampled while they run.
+      const camera = isRumor ? undefined : new Camera(scenario, prepared, unhookedBackend.kernels);
       const progress = new Float64Array(memory.buffer, plan.fields.control!.at, 4);
       let context = 0;
       let lastTick = 0;
       let nodeTicks = 0;
-      const backend = withTickHook(plain, prepared, (c, tick) => {
-        [context, lastTick] = [c, tick];
-        camera?.capture(c, tick);
+      const backend = withTickHook(unhookedBackend, prepared, (contextAt, tick) => {
+        [context, lastTick] = [contextAt, tick];
+        camera?.capture(contextAt, tick);
         // The 100 stands for the fixed cost of a tick.
         if ((nodeTicks += nodes + 100) < NODE_TICKS_PER_REPORT) return;
         nodeTicks = 0;
@@ -77,7 +79,7 @@ export class Trials {
       });
       const result = runInline({ ...prepared, backend }, seed, { now });
       camera?.capture(context, lastTick, true);
-      const film = camera?.film() ?? rumorFilm(settings, prepared, result.series.time.at(-1) ?? 0);
+      const film = camera?.film() ?? rumorFilm(scenario, prepared, result.series.time.at(-1) ?? 0);
       return { result, film };
     }, this.#capacity);
   }
@@ -107,10 +109,11 @@ function withTickHook(
     ...backend,
     steps(symbol) {
       const steps = backend.steps(symbol);
-      const act = (c: number): void => {
-        steps.act(c);
-        const at = c >>> 2;
-        if (words[at + CONTEXT.SHARD] === plan.shards - 1) onTick(c, words[at + CONTEXT.TICK]!);
+      const act = (contextAt: number): void => {
+        steps.act(contextAt);
+        const at = contextAt >>> 2;
+        if (words[at + CONTEXT.SHARD] === plan.shards - 1)
+          onTick(contextAt, words[at + CONTEXT.TICK]!);
       };
       return { ...steps, act };
     },
@@ -130,9 +133,9 @@ export async function messagesOf(scenario: Scenario, until: number): Promise<Mes
     seed,
     true,
   );
-  const seen = recording.events.filter((event) => "message" in event);
-  const kinds = [...new Set(seen.map(({ kind }) => kind))];
-  const sent = seen.map(({ at, arrives = at, from, to, kind, lost }) => {
+  const messageEvents = recording.events.filter((event) => "message" in event);
+  const kinds = [...new Set(messageEvents.map(({ kind }) => kind))];
+  const sent = messageEvents.map(({ at, arrives = at, from, to, kind, lost }) => {
     return { at, arrives, from, to, kind: kinds.indexOf(kind), isLost: lost !== undefined };
   });
   return { kinds, sent, cutAt: recording.heading.isWhole ? undefined : recording.heading.until };

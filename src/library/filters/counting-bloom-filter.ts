@@ -14,13 +14,15 @@ export interface CountingBloomFilterOptions {
   readonly backend?: BackendName;
 }
 
+/** The size of a classic filter is a whole number of 64-bit blocks. */
+const BLOCK_BITS = 64;
 const ITEMS = { min: 1, max: 2 ** 30, integer: true };
 
 export class CountingBloomFilter extends Filter {
   readonly items: number;
   /** The shape of a classic filter, with one counter in place of each bit. */
   readonly shape: BloomShape;
-  /** The address of the counters in kernel memory. */
+  /** The address of the counters in kernel memory, two per byte. */
   readonly #at: number;
 
   constructor(options: CountingBloomFilterOptions) {
@@ -28,7 +30,7 @@ export class CountingBloomFilter extends Filter {
     warnOfUnknown("CountingBloomFilter", options, ["items", "falsePositiveRate", "backend"]);
     this.items = checkNumber("items", options.items, ITEMS);
     const rate = checkNumber("falsePositiveRate", options.falsePositiveRate ?? 0.01, RATE);
-    this.shape = shapeFor("classic", 64, this.items, rate);
+    this.shape = shapeFor("classic", BLOCK_BITS, this.items, rate);
     this.#at = this.space.allocate(this, this.bytes);
   }
 
@@ -77,6 +79,7 @@ export class CountingBloomFilter extends Filter {
     // The stored rate is the one achieved at this size, which may be below the constructor's minimum.
     const falsePositiveRate = Math.max(rate, RATE.min);
     const filter = new CountingBloomFilter({ ...options, items, falsePositiveRate });
+    // The body must match both the stored size and the size that the constructor derived from the options.
     checkBody(body, bits / 2);
     checkBody(body, filter.bytes);
     filter.space.u8.set(body, filter.#at);

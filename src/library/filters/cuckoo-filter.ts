@@ -26,14 +26,14 @@ const LOAD = 0.95;
 const PATH_BYTES = 2000;
 
 export class CuckooFilter extends Filter {
-  /** The capacity in keys. */
+  /** The capacity in keys, set by the option `items`. The property `items` counts the keys that are stored. */
   readonly room: number;
   readonly fingerprintBits: 8 | 16;
   readonly #buckets: number;
   /** The addresses of the buckets and of the scratch memory, in kernel memory. */
-  readonly #at: number;
+  readonly #bucketsAt: number;
   readonly #pathAt: number;
-  #held = 0;
+  #storedKeys = 0;
 
   /** @throws InputError naming the option, or when there is not enough memory */
   constructor(options: CuckooFilterOptions) {
@@ -45,7 +45,7 @@ export class CuckooFilter extends Filter {
       throw new InputError(`fingerprintBits must be 8 or 16, got ${String(this.fingerprintBits)}`);
     }
     this.#buckets = Math.ceil(this.room / (LOAD * BUCKET_SLOTS));
-    this.#at = this.space.allocate(this, this.bytes);
+    this.#bucketsAt = this.space.allocate(this, this.bytes);
     this.#pathAt = this.space.allocate(this, PATH_BYTES);
   }
 
@@ -55,12 +55,12 @@ export class CuckooFilter extends Filter {
 
   /** The number of stored keys. A key that was added twice counts twice. */
   get items(): number {
-    return this.#held;
+    return this.#storedKeys;
   }
 
   /** The load factor: the fraction of slots in use. */
   get load(): number {
-    return this.#held / (this.#buckets * BUCKET_SLOTS);
+    return this.#storedKeys / (this.#buckets * BUCKET_SLOTS);
   }
 
   /** The rate is 1 - (1 - 1 / (2^f - 1))^(8 * load) for non-zero f-bit fingerprints. Default: the current load. */
@@ -86,26 +86,32 @@ export class CuckooFilter extends Filter {
    */
   removeMany(keys: FilterKeys): number {
     const buffer = keyBuffer(this.space);
-    const before = this.#held;
+    const before = this.#storedKeys;
     buffer.hashInChunks(keys, (count) => {
       const { kernels } = this.space;
       const bits = this.fingerprintBits;
-      this.#held -= kernels.cuckooRemove(this.#at, this.#buckets, bits, buffer.hashesAt, count);
+      this.#storedKeys -= kernels.cuckooRemove(
+        this.#bucketsAt,
+        this.#buckets,
+        bits,
+        buffer.hashesAt,
+        count,
+      );
     });
-    return before - this.#held;
+    return before - this.#storedKeys;
   }
 
   clear(): void {
-    this.space.u8.fill(0, this.#at, this.#at + this.bytes);
-    this.#held = 0;
+    this.space.u8.fill(0, this.#bucketsAt, this.#bucketsAt + this.bytes);
+    this.#storedKeys = 0;
   }
 
   /** Bytes for `CuckooFilter.load`. */
   serialise(): Uint8Array {
-    const body = this.space.u8.slice(this.#at, this.#at + this.bytes);
+    const body = this.space.u8.slice(this.#bucketsAt, this.#bucketsAt + this.bytes);
     return pack({
       kind: "cuckoo",
-      numbers: [this.room, this.fingerprintBits, this.#held, 0],
+      numbers: [this.room, this.fingerprintBits, this.#storedKeys, 0],
       body,
     });
   }
@@ -113,11 +119,11 @@ export class CuckooFilter extends Filter {
   /** @throws InputError for bytes that are truncated, altered, or of another kind */
   static load(bytes: Uint8Array, options: { readonly backend?: BackendName } = {}): CuckooFilter {
     const { numbers, body } = unpack(bytes, ["cuckoo"]);
-    const [items, bits, held] = numbers;
+    const [items, bits, storedKeys] = numbers;
     const filter = new CuckooFilter({ ...options, items, fingerprintBits: bits as 8 | 16 });
     checkBody(body, filter.bytes);
-    filter.space.u8.set(body, filter.#at);
-    filter.#held = held;
+    filter.space.u8.set(body, filter.#bucketsAt);
+    filter.#storedKeys = storedKeys;
     return filter;
   }
 
@@ -125,7 +131,7 @@ export class CuckooFilter extends Filter {
   protected override insertHashes(hashesAt: number, count: number): void {
     if (this.#insertUntilFull(hashesAt, count) === count) return;
     const load = this.load.toFixed(3);
-    throw new InputError(`cuckoo filter: full with ${this.#held} keys, at a load of ${load}`);
+    throw new InputError(`cuckoo filter: full with ${this.#storedKeys} keys, at a load of ${load}`);
   }
 
   /** @returns the number of hashes inserted */
@@ -133,14 +139,28 @@ export class CuckooFilter extends Filter {
     const bits = this.fingerprintBits;
     const buckets = this.#buckets;
     const { kernels } = this.space;
-    const added = kernels.cuckooInsert(this.#at, buckets, bits, hashesAt, count, this.#pathAt);
-    this.#held += added;
+    const added = kernels.cuckooInsert(
+      this.#bucketsAt,
+      buckets,
+      bits,
+      hashesAt,
+      count,
+      this.#pathAt,
+    );
+    this.#storedKeys += added;
     return added;
   }
 
   protected override queryHashes(hashesAt: number, count: number, resultsAt: number): void {
     const bits = this.fingerprintBits;
-    this.space.kernels.cuckooQuery(this.#at, this.#buckets, bits, hashesAt, count, resultsAt);
+    this.space.kernels.cuckooQuery(
+      this.#bucketsAt,
+      this.#buckets,
+      bits,
+      hashesAt,
+      count,
+      resultsAt,
+    );
   }
 
   protected override addUnseenHashes(hashesAt: number, count: number, resultsAt: number): void {

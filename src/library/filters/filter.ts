@@ -1,4 +1,7 @@
-/** Base class for membership filters. It hashes the keys; subclasses insert and query the hashes. */
+/**
+ * Base class for membership filters. It hashes the keys; subclasses insert and query the 8-byte hashes. Names that end
+ * in `At` are byte addresses in the workspace, the memory on which the kernels operate.
+ */
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
 import { throwDisposed } from "../misuse.js";
@@ -6,8 +9,9 @@ import { keyBuffer, type FilterKey, type FilterKeys, type KeyBuffer } from "./ke
 
 export abstract class Filter {
   readonly #backend: BackendName;
+  /** The same buffer as `keyBuffer(this.space)`, except that the latter throws after `dispose`. */
   readonly #keys: KeyBuffer;
-  /** undefined after `dispose`. */
+  /** The workspace; undefined after `dispose`. */
   #open: Workspace | undefined;
 
   /** @throws InputError unless the backend is wasm or ts */

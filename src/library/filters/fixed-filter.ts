@@ -30,12 +30,12 @@ const SEGMENT_MAX = 2 ** 18;
 
 /**
  * Table geometry in slots. `width` is a third of the table (xor) or one segment (binary-fuse). A key's first slot is
- * below `starts`, and `places` is the total.
+ * below `starts`, and `slots` is the total.
  */
 interface Shape {
   readonly width: number;
   readonly starts: number;
-  readonly places: number;
+  readonly slots: number;
 }
 
 export class FixedFilter {
@@ -60,16 +60,17 @@ export class FixedFilter {
     this.kind = checkChoice("kind", options.kind ?? "binary-fuse", KINDS);
     // Owns the temporary allocations, which are freed once the table is built.
     const scratch = {};
-    const table = keys instanceof StoredTable ? keys : distinctHashes(this.#space, keys, scratch);
-    this.items = table.count;
+    // Either a loaded table, whose `body` is copied, or the hashes from which a new table is built.
+    const source = keys instanceof StoredTable ? keys : distinctHashes(this.#space, keys, scratch);
+    this.items = source.count;
     this.#shape = this.kind === "xor" ? xorShape(this.items) : fuseShape(this.items);
-    if ("body" in table) checkBody(table.body, this.bytes);
+    if ("body" in source) checkBody(source.body, this.bytes);
     this.#tableAt = this.#space.allocate(this, this.bytes);
-    if ("body" in table) {
-      this.#space.u8.set(table.body, this.#tableAt);
-      this.#seed = table.seed;
+    if ("body" in source) {
+      this.#space.u8.set(source.body, this.#tableAt);
+      this.#seed = source.seed;
     } else {
-      this.#seed = this.#build(table.at, scratch);
+      this.#seed = this.#build(source.at, scratch);
     }
     this.#space.release(scratch);
   }
@@ -79,7 +80,7 @@ export class FixedFilter {
   }
 
   get bytes(): number {
-    return this.#shape.places;
+    return this.#shape.slots;
   }
 
   /** A key outside the set matches one of 256 equally likely fingerprints. */
@@ -113,8 +114,8 @@ export class FixedFilter {
   static load(bytes: Uint8Array, options: { readonly backend?: BackendName } = {}): FixedFilter {
     const { kind, numbers, body } = unpack(bytes, KINDS);
     const count = checkNumber("filter: keys", numbers[0], { min: 1, max: KEYS_MAX, integer: true });
-    const table = new StoredTable({ count, seed: numbers[1], body });
-    return new FixedFilter(table, { ...options, kind: kind as FixedFilterKind });
+    const source = new StoredTable({ count, seed: numbers[1], body });
+    return new FixedFilter(source, { ...options, kind: kind as FixedFilterKind });
   }
 
   /** Frees the memory. Later calls throw an InputError. */
@@ -138,22 +139,24 @@ export class FixedFilter {
   }
 
   /**
-   * Fills the table.
+   * Fills the table by peeling (see `peelTriples`), which can get stuck and is then retried with the next seed.
    * @returns the seed with which this succeeded
    */
   #build(hashesAt: number, scratch: object): number {
     const { kernels } = this.#space;
-    const { width, starts, places } = this.#shape;
+    const { width, starts, slots } = this.#shape;
     const count = this.items;
-    // Each key has three u32 slot numbers and a one-byte fingerprint. For the scratch size, see peelTriples.
+    // Each key has three u32 slot numbers (its "places") and a one-byte fingerprint.
     const placesAt = this.#space.allocate(scratch, count * 12);
     const printsAt = this.#space.allocate(scratch, count);
-    const linksAt = this.#space.allocate(scratch, places * 12 + count * 4);
+    // Working memory of peelTriples, which must be zeroed before each attempt.
+    const linksBytes = slots * 12 + count * 4;
+    const linksAt = this.#space.allocate(scratch, linksBytes);
     for (let seed = 0; seed < ATTEMPTS; seed++) {
       if (this.kind === "xor") kernels.xorPlaces(hashesAt, count, seed, width, placesAt, printsAt);
       else kernels.fusePlaces(hashesAt, count, seed, width, starts, placesAt, printsAt);
-      this.#space.u8.fill(0, linksAt, linksAt + places * 12 + count * 4);
-      const filled = kernels.peelTriples(this.#tableAt, places, placesAt, printsAt, count, linksAt);
+      this.#space.u8.fill(0, linksAt, linksAt + linksBytes);
+      const filled = kernels.peelTriples(this.#tableAt, slots, placesAt, printsAt, count, linksAt);
       if (filled === 1) return seed;
     }
     throw new Error(`hearsay bug: no table for ${count} keys in ${ATTEMPTS} attempts`);
@@ -175,17 +178,17 @@ class StoredTable {
 
 function xorShape(items: number): Shape {
   const width = Math.ceil((32 + 1.23 * items) / 3);
-  return { width, starts: width, places: 3 * width };
+  return { width, starts: width, slots: 3 * width };
 }
 
 /** Sizing formulas from Graf and Lemire 2022, section 4, for three slots per key. */
 function fuseShape(items: number): Shape {
   const bits = Math.floor(Math.log(items) / Math.log(3.33) + 2.25);
   const width = Math.min(SEGMENT_MAX, 2 ** bits);
-  const factor =
+  const slotsPerKey =
     items === 1 ? 2 : Math.max(1.125, 0.875 + (0.25 * Math.log(1e6)) / Math.log(items));
-  const segments = Math.max(3, Math.ceil((items * factor) / width));
-  return { width, starts: (segments - 2) * width, places: segments * width };
+  const segments = Math.max(3, Math.ceil((items * slotsPerKey) / width));
+  return { width, starts: (segments - 2) * width, slots: segments * width };
 }
 
 /** Returns the sorted, deduplicated hashes of the keys. Duplicates would make peeling fail for every seed. */
@@ -195,6 +198,7 @@ function distinctHashes(
   owner: object,
 ): { readonly at: number; readonly count: number } {
   const buffer = keyBuffer(space);
+  // Collect the hashes, two words each, in a growing array.
   let hashes = new Uint32Array(0);
   let keyCount = 0;
   buffer.hashInChunks(keys, (count, from) => {
@@ -207,6 +211,7 @@ function distinctHashes(
     const { u32 } = space;
     for (let i = 0; i < 2 * count; i++) hashes[2 * from + i] = u32[buffer.hashesAt / 4 + i]!;
   });
+  // Sort them in kernel memory, then drop adjacent duplicates in place.
   const at = space.allocate(owner, keyCount * 8);
   space.u32.set(hashes.subarray(0, 2 * keyCount), at / 4);
   new BigUint64Array(space.u8.buffer, at, keyCount).sort();

@@ -1,6 +1,7 @@
 /**
  * The serialised filter format (little-endian): a 40-byte header, the body, and an XXH64 checksum of both.
  *
+ * The fields, each preceded by its byte offset:
  *   0 "HSFT" | 4 format | 5 kind | 6 two bytes of 0 | 8 four numbers, f64 | 40 body | XXH64
  */
 import { InputError } from "../../shared/errors.js";

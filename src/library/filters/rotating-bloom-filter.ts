@@ -18,17 +18,22 @@ export interface RotatingBloomFilterOptions {
   readonly backend?: BackendName;
 }
 
+/** Each generation is a split-block Bloom filter with blocks of this size. */
+const BLOCK_BITS = 256;
+const BLOCK_BYTES = BLOCK_BITS / 8;
 const ITEMS = { min: 1, max: 2 ** 30, integer: true };
 
 export class RotatingBloomFilter extends Filter {
   readonly items: number;
   /** The number of 256-bit blocks per generation. */
   readonly #blocks: number;
+  /** The requested false-positive rate of one generation. */
   readonly #rate: number;
+  /** The addresses of the generations: the two halves of one allocation, which swap roles at each rotation. */
   #activeAt: number;
-  #otherAt: number;
+  #olderAt: number;
   /** The number of keys in the active generation. */
-  #held = 0;
+  #activeKeys = 0;
   #turns = 0;
 
   constructor(options: RotatingBloomFilterOptions) {
@@ -36,14 +41,14 @@ export class RotatingBloomFilter extends Filter {
     warnOfUnknown("RotatingBloomFilter", options, ["items", "falsePositiveRate", "backend"]);
     this.items = checkNumber("items", options.items, ITEMS);
     this.#rate = checkNumber("falsePositiveRate", options.falsePositiveRate ?? 0.01, RATE);
-    this.#blocks = shapeFor("split-block", 256, this.items, this.#rate).bits / 256;
+    this.#blocks = shapeFor("split-block", BLOCK_BITS, this.items, this.#rate).bits / BLOCK_BITS;
     this.#activeAt = this.space.allocate(this, this.bytes);
-    this.#otherAt = this.#activeAt + this.bytes / 2;
+    this.#olderAt = this.#activeAt + this.bytes / 2;
   }
 
   /** The size of both generations together. */
   get bytes(): number {
-    return this.#blocks * 64;
+    return 2 * this.#blocks * BLOCK_BYTES;
   }
 
   /** The number of rotations so far. */
@@ -53,15 +58,18 @@ export class RotatingBloomFilter extends Filter {
 
   /** The false-positive rate with both generations full: 1 - (1 - f)^2, where f is the rate of one generation. */
   expectedFalsePositiveRate(): number {
-    const shape = { kind: "split-block", probes: 8, blockBits: 256 } as const;
-    const generationRate = falsePositiveRate({ ...shape, bits: this.#blocks * 256 }, this.items);
+    const shape = { kind: "split-block", probes: 8, blockBits: BLOCK_BITS } as const;
+    const generationRate = falsePositiveRate(
+      { ...shape, bits: this.#blocks * BLOCK_BITS },
+      this.items,
+    );
     return 1 - (1 - generationRate) ** 2;
   }
 
   clear(): void {
-    const at = Math.min(this.#activeAt, this.#otherAt);
+    const at = Math.min(this.#activeAt, this.#olderAt);
     this.space.kernels.filterClear(at, this.bytes);
-    this.#held = 0;
+    this.#activeKeys = 0;
   }
 
   /** Bytes for `RotatingBloomFilter.load`. */
@@ -69,8 +77,8 @@ export class RotatingBloomFilter extends Filter {
     const half = this.bytes / 2;
     const body = new Uint8Array(this.bytes);
     body.set(this.space.u8.subarray(this.#activeAt, this.#activeAt + half));
-    body.set(this.space.u8.subarray(this.#otherAt, this.#otherAt + half), half);
-    const numbers = [this.items, this.#rate, this.#held, this.#turns] as const;
+    body.set(this.space.u8.subarray(this.#olderAt, this.#olderAt + half), half);
+    const numbers = [this.items, this.#rate, this.#activeKeys, this.#turns] as const;
     return pack({ kind: "rotating", numbers, body });
   }
 
@@ -83,7 +91,11 @@ export class RotatingBloomFilter extends Filter {
     const filter = new RotatingBloomFilter({ ...options, items, falsePositiveRate: rate });
     checkBody(body, filter.bytes);
     filter.space.u8.set(body, filter.#activeAt);
-    filter.#held = checkNumber("filter: keys held", held, { min: 0, max: items, integer: true });
+    filter.#activeKeys = checkNumber("filter: keys held", held, {
+      min: 0,
+      max: items,
+      integer: true,
+    });
     filter.#turns = turns;
     return filter;
   }
@@ -97,7 +109,7 @@ export class RotatingBloomFilter extends Filter {
     kernels.splitQuery(this.#activeAt, this.#blocks, hashesAt, count, resultsAt);
     for (let i = 0; i < count; i++) {
       if (u8[resultsAt + i] === 1) continue;
-      kernels.splitQuery(this.#otherAt, this.#blocks, hashesAt + 8 * i, 1, resultsAt + i);
+      kernels.splitQuery(this.#olderAt, this.#blocks, hashesAt + 8 * i, 1, resultsAt + i);
     }
   }
 
@@ -105,24 +117,25 @@ export class RotatingBloomFilter extends Filter {
     const { kernels } = this.space;
     let done = 0;
     while (done < count) {
+      // The kernel stops early when the active generation is full, and returns the number of hashes that it handled.
       done += kernels.rotatingAdd(
         this.#activeAt,
-        this.#otherAt,
+        this.#olderAt,
         this.#blocks,
         hashesAt + 8 * done,
         count - done,
-        this.items - this.#held,
+        this.items - this.#activeKeys,
         resultsAt + done,
       );
-      this.#held += kernels.rotatingGained();
-      if (this.#held >= this.items) this.#rotate();
+      this.#activeKeys += kernels.rotatingGained();
+      if (this.#activeKeys >= this.items) this.#rotate();
     }
   }
 
   #rotate(): void {
-    [this.#activeAt, this.#otherAt] = [this.#otherAt, this.#activeAt];
+    [this.#activeAt, this.#olderAt] = [this.#olderAt, this.#activeAt];
     this.space.kernels.filterClear(this.#activeAt, this.bytes / 2);
-    this.#held = 0;
+    this.#activeKeys = 0;
     this.#turns++;
   }
 }

@@ -21,10 +21,12 @@ export interface ScalableBloomFilterOptions {
 const GROWTH = 2;
 const TIGHTENING = 0.5;
 const RATE = { min: 1e-6, max: 0.5 };
+/** The lowest false-positive rate for which a BloomFilter can be sized. */
+const SLICE_RATE_MIN = 1e-9;
 const ITEMS = { min: 1, max: 2 ** 24, integer: true };
 
 export class ScalableBloomFilter {
-  readonly #items: number;
+  readonly #firstSliceItems: number;
   readonly #rate: number;
   readonly #backend: BackendName;
   /** The slices, oldest first; undefined after `dispose`. */
@@ -33,7 +35,7 @@ export class ScalableBloomFilter {
 
   constructor(options: ScalableBloomFilterOptions = {}) {
     warnOfUnknown("ScalableBloomFilter", options, ["items", "falsePositiveRate", "backend"]);
-    this.#items = checkNumber("items", options.items ?? 1024, ITEMS);
+    this.#firstSliceItems = checkNumber("items", options.items ?? 1024, ITEMS);
     this.#rate = checkNumber("falsePositiveRate", options.falsePositiveRate ?? 0.01, RATE);
     this.#backend = options.backend ?? "wasm";
     this.#grow();
@@ -95,13 +97,14 @@ export class ScalableBloomFilter {
     return this.#open ?? throwDisposed("filter");
   }
 
+  /** Appends a slice. The rates form a geometric series that sums to the requested rate. */
   #grow(): void {
     const index = this.#slices.length;
-    const items = this.#items * GROWTH ** index;
+    const items = this.#firstSliceItems * GROWTH ** index;
     const falsePositiveRate = this.#rate * (1 - TIGHTENING) * TIGHTENING ** index;
-    if (falsePositiveRate < 1e-9) {
+    if (falsePositiveRate < SLICE_RATE_MIN) {
       throw new InputError(
-        `scalable filter is full after ${index} slices: set items higher than ${this.#items}`,
+        `scalable filter is full after ${index} slices: set items higher than ${this.#firstSliceItems}`,
       );
     }
     this.#slices.push(new BloomFilter({ items, falsePositiveRate, backend: this.#backend }));

@@ -7,14 +7,19 @@ import type { BackendName } from "../../shared/kernels/backend.js";
 import { workspace, type Workspace } from "../../shared/kernels/workspace.js";
 import { throwDisposed, warnOfUnknown } from "../misuse.js";
 
+/** Pairs per kernel call. */
 const CHUNK = 8192;
-/** The initial number of slots ("places") in the hash table. A slot holds one pair, in 8 bytes. */
+/**
+ * The initial number of slots ("places") in the hash table. A slot holds one pair, in 8 bytes. The number is always a
+ * power of two, so the kernels take `places - 1` as an index mask.
+ */
 const PLACES_MIN = 16_384;
 
 export class SeenSet {
   /** undefined after `dispose`. */
   #open: Workspace | undefined;
-  readonly #itemsAt: number;
+  /** The buffer for one chunk: CHUNK pairs of 8 bytes, followed by CHUNK results of one byte. */
+  readonly #pairsAt: number;
   #table: { readonly owner: object; readonly at: number; readonly places: number };
   #size = 0;
   /** The pair (0, 0) marks an empty slot, so its membership is stored separately. */
@@ -23,8 +28,7 @@ export class SeenSet {
   constructor(options: { readonly backend?: BackendName } = {}) {
     warnOfUnknown("SeenSet", options, ["backend"]);
     this.#open = workspace(options.backend ?? "wasm");
-    // For each pair: two u32 and a u8 result.
-    this.#itemsAt = this.#space.allocate(this, CHUNK * 9);
+    this.#pairsAt = this.#space.allocate(this, CHUNK * 9);
     this.#table = this.#newTable(PLACES_MIN);
   }
 
@@ -45,7 +49,7 @@ export class SeenSet {
         if ((this.#size + count) * 2 > this.#table.places) this.#grow(this.#size + count);
         const { at, places } = this.#table;
         const { kernels } = this.#space;
-        this.#size += kernels.seenAdd(at, places - 1, this.#itemsAt, count, resultsAt) >>> 0;
+        this.#size += kernels.seenAdd(at, places - 1, this.#pairsAt, count, resultsAt) >>> 0;
       },
       true,
     );
@@ -58,7 +62,7 @@ export class SeenSet {
       messages,
       (count, resultsAt) => {
         const { at, places } = this.#table;
-        this.#space.kernels.seenQuery(at, places - 1, this.#itemsAt, count, resultsAt);
+        this.#space.kernels.seenQuery(at, places - 1, this.#pairsAt, count, resultsAt);
       },
       false,
     );
@@ -80,14 +84,14 @@ export class SeenSet {
     return { owner, at: this.#space.allocate(owner, places * 8), places };
   }
 
-  /** Doubles the table until `size` items fill at most half of it, and rehashes. */
+  /** Doubles the table until `size` pairs fill at most half of it, and rehashes. */
   #grow(size: number): void {
     const old = this.#table;
     let { places } = old;
     while (places < size * 2) places *= 2;
     this.#table = this.#newTable(places);
     const { kernels, u32 } = this.#space;
-    const resultsAt = this.#itemsAt + CHUNK * 8;
+    const resultsAt = this.#pairsAt + CHUNK * 8;
     for (let place = 0; place < old.places; place++) {
       const cell = old.at / 4 + 2 * place;
       if (u32[cell] === 0 && u32[cell + 1] === 0) continue;
@@ -96,6 +100,11 @@ export class SeenSet {
     this.#space.release(old.owner);
   }
 
+  /**
+   * Passes the pairs to a kernel in chunks, and returns one result per pair.
+   * @param visit runs the kernel on the `count` pairs in the buffer
+   * @param isAdding whether `visit` adds pairs or only looks them up; the pair (0, 0) gets the same treatment
+   */
   #forEachChunk(
     nodes: Uint32Array,
     messages: Uint32Array,
@@ -109,7 +118,7 @@ export class SeenSet {
       );
     }
     const results = new Uint8Array(nodes.length);
-    const resultsAt = this.#itemsAt + CHUNK * 8;
+    const resultsAt = this.#pairsAt + CHUNK * 8;
     for (let from = 0; from < nodes.length; from += CHUNK) {
       const count = Math.min(CHUNK, nodes.length - from);
       const inputIndexes = this.#copyPairs(nodes, messages, from, count, isAdding, results);
@@ -122,7 +131,10 @@ export class SeenSet {
     return results;
   }
 
-  /** Copies pairs into kernel memory and returns their input indexes. The pair (0, 0) is handled here instead. */
+  /**
+   * Copies pairs into the buffer and returns their input indexes. The pair (0, 0) is not copied: it is added or looked
+   * up here, and its result is written directly to `results`.
+   */
   #copyPairs(
     nodes: Uint32Array,
     messages: Uint32Array,
@@ -142,8 +154,8 @@ export class SeenSet {
         this.#hasZero ||= isAdding;
         continue;
       }
-      u32[this.#itemsAt / 4 + 2 * inputIndexes.length] = node;
-      u32[this.#itemsAt / 4 + 2 * inputIndexes.length + 1] = message;
+      u32[this.#pairsAt / 4 + 2 * inputIndexes.length] = node;
+      u32[this.#pairsAt / 4 + 2 * inputIndexes.length + 1] = message;
       inputIndexes.push(index);
     }
     return inputIndexes;

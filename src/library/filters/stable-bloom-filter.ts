@@ -32,6 +32,7 @@ export class StableBloomFilter extends Filter {
   readonly fade: number;
   readonly #seed: number;
   readonly #cellsAt: number;
+  /** Insertions so far, modulo 2^32. With the seed, this determines which cells the next insertion decrements. */
   #added = 0;
 
   constructor(options: StableBloomFilterOptions) {
@@ -58,7 +59,7 @@ export class StableBloomFilter extends Filter {
     return (this.space.kernels.zeroCells(this.#cellsAt, this.cells) >>> 0) / this.cells;
   }
 
-  /** The steady-state fraction of zero cells. In the paper's notation: (1 / (1 + 1 / (P (1/K - 1/m))))^Max. */
+  /** The steady-state fraction of zero cells. The paper calls `fade` P, `probes` K, `cells` m and `most` Max. */
   expectedZeroShare(): number {
     const { cells, probes, most, fade } = this;
     return (1 / (1 + 1 / (fade * (1 / probes - 1 / cells)))) ** most;

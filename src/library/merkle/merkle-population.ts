@@ -1,7 +1,7 @@
 /**
  * One small Merkle tree per node, stored contiguously so that a million nodes fit in memory. Updates and comparisons
  * are batched, as in an anti-entropy round. A 64-leaf tree takes 552 bytes at fanout 16 (69 hashes), or 1016 bytes at
- * fanout 2 (127 hashes).
+ * fanout 2 (127 hashes). A "node" here is a member of the network, except in `shape.nodes`, which counts tree nodes.
  */
 import { checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -150,6 +150,7 @@ export class MerklePopulation {
     const maskBytes = new Uint8Array(masks.buffer);
     const hashesCompared = new Uint32Array(first.length);
     const { kernels, u8, u32 } = this.#space;
+    // A diff needs no keys or versions, so their buffers receive its output.
     const { nodesAt, othersAt, keysAt: masksAt, oldAt: comparedAt } = itemBuffer(this.#space);
     for (let from = 0; from < first.length; from += ITEMS_MAX) {
       const count = Math.min(ITEMS_MAX, first.length - from);
@@ -196,6 +197,7 @@ export class MerklePopulation {
     }
   }
 
+  /** Validates `count` node ids, starting at `nodes[from]`, and writes them to `at`. */
   #setNodes(
     field: string,
     at: number,

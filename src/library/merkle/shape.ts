@@ -1,6 +1,6 @@
 /**
  * Computes the levels of a Merkle tree, and writes the descriptor ("form") that the kernels read. The leaf count is a
- * power of two. With fanout 16, the root has 2, 4 or 8 children unless that count is a power of 16.
+ * power of two. If the fanout is 16 and the leaf count is not a power of 16, the root has only 2, 4 or 8 children.
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -65,7 +65,7 @@ export function merkleShape(leaves: number, fanout: number, leavesMax = LEAVES_M
 export interface KeyPlacement {
   /** 0 when keys are placed by hash. */
   readonly range: number;
-  /** Keys per leaf, or 0 when they are placed by hash. If it does not divide the range, the last leaves stay empty. */
+  /** Keys per leaf, or 0 when they are placed by hash. It is rounded up, so the last leaves may stay empty. */
   readonly width: number;
 }
 

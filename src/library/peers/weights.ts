@@ -64,6 +64,7 @@ export function checkWeights(
   let positiveCount = 0;
   for (let i = 0; i < count; i++) {
     const weight = weights[i]!;
+    // The negated form also rejects NaN.
     if (!(weight >= 0 && weight <= TOTAL_MAX)) {
       throw new InputError(`${field}[${i}] must be a number from 0 to ${TOTAL_MAX}, got ${weight}`);
     }
@@ -169,6 +170,8 @@ export function stepWeights(nodes: number, width: number, exponent: number): Flo
 /**
  * The group-to-group weights, f64[groups * groups]: `perNode` times the size of the target group, not counting the
  * sampling node.
+ * @param counts the number of nodes in each group
+ * @param perNode the weight of one peer in group `other`, as seen from a node in group `own`
  */
 export function groupRows(
   counts: Uint32Array,
@@ -185,6 +188,7 @@ export function groupRows(
 
 /** base^exponent for base > 0; relative error below 1e-13 where |exponent ln base| < 100. */
 function power(base: number, exponent: number): number {
+  // Split the base into mantissa * 2^binaryExponent, with the mantissa near 1.
   let mantissa = base;
   let binaryExponent = 0;
   for (; mantissa > Math.SQRT2; mantissa /= 2) binaryExponent++;

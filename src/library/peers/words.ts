@@ -31,9 +31,10 @@ export function randomWords(count: number, stream: number, key: DrawKey = {}): U
   const { seed, purpose, tick, backend } = checkKey("randomWords", key);
   const space = workspace(backend);
   const owner = {};
-  const filled = Math.ceil(count / 4) * 4;
-  const at = space.allocate(owner, filled * 4);
-  space.kernels.rawWords(at, filled, seed, purpose, tick, stream);
+  // The kernel generates four words at a time.
+  const paddedCount = Math.ceil(count / 4) * 4;
+  const at = space.allocate(owner, paddedCount * 4);
+  space.kernels.rawWords(at, paddedCount, seed, purpose, tick, stream);
   const words = space.u32.slice(at / 4, at / 4 + count);
   space.release(owner);
   return words;

@@ -10,25 +10,31 @@ import { unzigzag, zigzag, type MessageReader, type MessageWriter } from "./mess
 export const CELL_BYTES = 16;
 const COUNT_MAX = 2 ** 31 - 1;
 
-/** The ids of cells that hold exactly one id, split by the sign of their count. */
+/**
+ * Extracts the ids from `count` decoded cells, each of which holds exactly one id. A cell count of 1 makes the id
+ * `extra`, and -1 makes it `missing`.
+ */
 export function cellsOf({ u32 }: Workspace, at: number, count: number): Difference {
   const first = at >>> 2;
   const ids = { extra: new Uint32Array(2 * count), missing: new Uint32Array(2 * count) };
-  const filled = { extra: 0, missing: 0 };
+  const wordsUsed = { extra: 0, missing: 0 };
   for (let cell = first; cell < first + 4 * count; cell += 4) {
     const side = u32[cell] === 1 ? "extra" : "missing";
-    ids[side][filled[side]++] = u32[cell + 2]!;
-    ids[side][filled[side]++] = u32[cell + 3]!;
+    // Words 2 and 3 of the cell are idSum, which here is the id itself.
+    ids[side][wordsUsed[side]++] = u32[cell + 2]!;
+    ids[side][wordsUsed[side]++] = u32[cell + 3]!;
   }
   return {
-    extra: new BigUint64Array(ids.extra.buffer, 0, filled.extra / 2).slice().sort(),
-    missing: new BigUint64Array(ids.missing.buffer, 0, filled.missing / 2).slice().sort(),
+    extra: new BigUint64Array(ids.extra.buffer, 0, wordsUsed.extra / 2).slice().sort(),
+    missing: new BigUint64Array(ids.missing.buffer, 0, wordsUsed.missing / 2).slice().sort(),
   };
 }
 
 /**
  * Appends cells to a message. An empty cell is a single zero byte. Any other cell is a varint followed by checkSum and
  * idSum. The varint is 1 + zigzag(count - expected count), so typical counts take one byte.
+ * @param count the number of cells
+ * @param expected predicts the count field of each cell; the reader must make the same prediction
  */
 export function writeCells(
   space: Workspace,
@@ -62,10 +68,10 @@ export function readCells(
     const cell = at + i * CELL_BYTES;
     const tag = reader.varint();
     if (tag === 0) continue;
-    const value = unzigzag(tag - 1) + expected(i);
-    if (Math.abs(value) > COUNT_MAX)
-      throw new InputError(`message has an out-of-range cell count: ${value}`);
-    u32[cell >>> 2] = value;
+    const idCount = unzigzag(tag - 1) + expected(i);
+    if (Math.abs(idCount) > COUNT_MAX)
+      throw new InputError(`message has an out-of-range cell count: ${idCount}`);
+    u32[cell >>> 2] = idCount;
     u8.set(reader.raw(CELL_BYTES - 4), cell + 4);
   }
 }

@@ -50,13 +50,13 @@ export function reconcileCurve(options: ReconcileCurveOptions): ReconcileCurveRo
   const { items, differences, methods = RECONCILE_METHODS, seed = 1, backend = "wasm" } = options;
   checkNumber("items", items, { min: 1, max: 2 ** 24, integer: true });
   checkNumber("seed", seed, { min: 0, max: 2 ** 32 - 1, integer: true });
-  return differences.flatMap((wanted) => {
-    checkNumber("differences", wanted, { min: 0, max: 2 * items, integer: true });
-    const [a, b] = differingSets(items, wanted, seed);
+  return differences.flatMap((differenceSize) => {
+    checkNumber("differences", differenceSize, { min: 0, max: 2 * items, integer: true });
+    const [a, b] = differingSets(items, differenceSize, seed);
     return methods.map((method) => {
       const found = reconcile(a, b, { ...options.settings, method, backend });
       const { bytes, messages, roundTrips, fellBack } = found;
-      return { method, items, differences: wanted, bytes, messages, roundTrips, fellBack };
+      return { method, items, differences: differenceSize, bytes, messages, roundTrips, fellBack };
     });
   });
 }
@@ -68,11 +68,12 @@ export function differingSets(
   seed: number,
 ): [a: BigUint64Array, b: BigUint64Array] {
   const { kernels } = workspace("wasm");
-  const extra = Math.floor(differences / 2);
-  const ids = BigUint64Array.from({ length: items + differences - extra }, (_, i) =>
+  const onlyInA = Math.floor(differences / 2);
+  const onlyInB = differences - onlyInA;
+  const ids = BigUint64Array.from({ length: items + onlyInB }, (_, i) =>
     // XXH64 is a bijection on 64-bit words, so the ids are distinct.
     bigintOf(kernels.xxh64Of8(i, 0, seed, 0), kernels.xxh64High()),
   );
-  // The sets are overlapping windows into `ids`, offset by `extra`.
-  return [ids.subarray(0, items), ids.subarray(extra)];
+  // The sets are overlapping windows into `ids`, offset by `onlyInA`.
+  return [ids.subarray(0, items), ids.subarray(onlyInA)];
 }

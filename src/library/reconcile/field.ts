@@ -24,17 +24,20 @@ const TABLE_BYTES = 256 * ELEMENT_BYTES;
 export class Field {
   readonly bits: FieldBits;
   readonly space: Workspace;
-  readonly #squareAt: number;
-  readonly #tableAt: number;
+  /** The lookup table for squaring, built once. */
+  readonly #squareTableAt: number;
+  /** The lookup table for multiplying by one factor, rebuilt for each factor. */
+  readonly #timesTableAt: number;
+  /** Scratch for one element. */
   readonly #elementAt: number;
 
   private constructor(bits: FieldBits, space: Workspace) {
     this.bits = bits;
     this.space = space;
-    this.#squareAt = space.allocate(this, 2 * TABLE_BYTES + ELEMENT_BYTES);
-    this.#tableAt = this.#squareAt + TABLE_BYTES;
-    this.#elementAt = this.#tableAt + TABLE_BYTES;
-    space.kernels.gfSquareTable(this.#squareAt, bits);
+    this.#squareTableAt = space.allocate(this, 2 * TABLE_BYTES + ELEMENT_BYTES);
+    this.#timesTableAt = this.#squareTableAt + TABLE_BYTES;
+    this.#elementAt = this.#timesTableAt + TABLE_BYTES;
+    space.kernels.gfSquareTable(this.#squareTableAt, bits);
   }
 
   /** The shared instance for this number of bits and this backend. */
@@ -47,40 +50,40 @@ export class Field {
     return field;
   }
 
-  /** Adds the odd powers of `count` non-zero elements to the `capacity` syndromes. */
+  /** Adds the odd powers of `count` non-zero elements to the `capacity` syndromes (the sums of those powers). */
   addSyndromes(syndromesAt: number, capacity: number, elementsAt: number, count: number): void {
-    const scratch = [this.#tableAt, this.#squareAt, this.#elementAt] as const;
+    const scratch = [this.#timesTableAt, this.#squareTableAt, this.#elementAt] as const;
     const { gfSyndromes } = this.space.kernels;
     gfSyndromes(syndromesAt, capacity, elementsAt, count, this.bits, ...scratch);
   }
 
   /** to[i] = from[i]^2. */
   square(toAt: number, fromAt: number, count: number): void {
-    this.space.kernels.gfMap(toAt, fromAt, count, this.#squareAt);
+    this.space.kernels.gfMap(toAt, fromAt, count, this.#squareTableAt);
   }
 
   /** to[i] = from[i] * factor. */
   scale(toAt: number, fromAt: number, count: number, factorAt: number): void {
     const { gfTimesTable, gfMap } = this.space.kernels;
-    gfTimesTable(this.#tableAt, factorAt, this.bits);
-    gfMap(toAt, fromAt, count, this.#tableAt);
+    gfTimesTable(this.#timesTableAt, factorAt, this.bits);
+    gfMap(toAt, fromAt, count, this.#timesTableAt);
   }
 
   /** to[i] += from[i] * factor. */
   addScaled(toAt: number, fromAt: number, count: number, factorAt: number): void {
     const { gfTimesTable, gfMapAdd } = this.space.kernels;
-    gfTimesTable(this.#tableAt, factorAt, this.bits);
-    gfMapAdd(toAt, fromAt, count, this.#tableAt);
+    gfTimesTable(this.#timesTableAt, factorAt, this.bits);
+    gfMapAdd(toAt, fromAt, count, this.#timesTableAt);
   }
 
-  /** Sum of a[i] * b[-i]. */
+  /** Writes the sum of a[i] * b[last - i] to `outAt`: `b` is read backwards from `bLastAt`. */
   dot(outAt: number, aAt: number, bLastAt: number, count: number): void {
     this.space.kernels.gfDot(outAt, aAt, bLastAt, count, this.bits);
   }
 
   /** 1 / a; a is not 0. */
   invert(outAt: number, aAt: number): void {
-    this.space.kernels.gfInvert(outAt, aAt, this.bits, this.#squareAt);
+    this.space.kernels.gfInvert(outAt, aAt, this.bits, this.#squareTableAt);
   }
 
   /**
@@ -89,7 +92,7 @@ export class Field {
    */
   divide(polyAt: number, length: number, divisorAt: number, degree: number): void {
     const { gfDivide } = this.space.kernels;
-    gfDivide(polyAt, length, divisorAt, degree, this.bits, this.#tableAt);
+    gfDivide(polyAt, length, divisorAt, degree, this.bits, this.#timesTableAt);
   }
 
   isZero(at: number): boolean {

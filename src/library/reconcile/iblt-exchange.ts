@@ -18,7 +18,7 @@ import {
 import { StrataEstimator } from "./strata.js";
 
 export interface IbltSettings {
-  /** The difference size that the first table is sized for. If undefined, `a` sends a strata estimator. */
+  /** The difference size that the first table is sized for. If undefined, it is estimated; see strata.ts. */
   readonly estimate: number | undefined;
   readonly hashes: number;
   readonly seed: number;
@@ -34,6 +34,7 @@ export function ibltExchange(sides: Sides, settings: IbltSettings): Difference |
   const answer = exchange.send("b", buildFirstAnswer(sides, receivedRequest, settings));
   if (answer.byte() === EQUAL) return NO_DIFFERENCE;
   const { checksum } = readSummary(answer);
+  // The latest message from `b`, positioned at its table.
   let table = answer;
   for (let attempt = 0; ; attempt++) {
     const cells = table.varint();
@@ -106,6 +107,7 @@ function createTable(
   });
 }
 
+/** Appends the table of `b`'s set, preceded by its cell count. */
 function writeTable(
   writer: MessageWriter,
   sides: Sides,

@@ -1,6 +1,8 @@
 /**
  * An invertible Bloom lookup table (IBLT). Each id is summed into several cells. Subtracting one set's table from
  * another's leaves only their difference, which can be decoded if it is small enough for the number of cells.
+ * The table has `hashes` equal partitions, and an id has one cell in each. Decoding ("peeling") repeatedly removes the
+ * id of a cell that holds only one.
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -125,9 +127,8 @@ export class Iblt {
     if (reader.word32() !== MAGIC || reader.byte() !== VERSION) {
       throw new InputError(`bytes must begin with the header of an IBLT of version ${VERSION}`);
     }
-    if (
-      new MessageReader(bytes.subarray(body.length)).word64() !== xxh64Of(body, workspace(backend))
-    ) {
+    const storedChecksum = new MessageReader(bytes.subarray(body.length)).word64();
+    if (storedChecksum !== xxh64Of(body, workspace(backend))) {
       throw new InputError("IBLT checksum mismatch: the data is truncated or corrupt");
     }
     const hashes = reader.byte();
@@ -140,6 +141,7 @@ export class Iblt {
   /** Appends only the cells to a message, for a receiver that knows the options. */
   writeCells(writer: MessageWriter): void {
     const net = this.#netCount();
+    // Cell counts are encoded relative to their mean, which keeps them short.
     const expected = Math.round(net / this.#partCells);
     writer.varint(zigzag(net));
     writeCells(this.#space, writer, this.#tableAt, this.cells, () => expected);
@@ -172,6 +174,7 @@ export class Iblt {
     }
   }
 
+  /** Decodes a copy of this table, after subtracting `other` if it is given. */
   #decode(other: Iblt | undefined): IbltDecoded {
     const space = this.#space;
     const { ibltSubtract, ibltPeel, ibltOccupied } = space.kernels;
@@ -183,7 +186,8 @@ export class Iblt {
     if (other !== undefined) ibltSubtract(copyAt, other.#tableAt, this.cells);
     const outAt = copyAt + bytes;
     const { hashes, seed } = this;
-    const found = ibltPeel(copyAt, this.#partCells, hashes, seed, outAt, outAt + bytes);
+    const stackAt = outAt + bytes;
+    const found = ibltPeel(copyAt, this.#partCells, hashes, seed, outAt, stackAt);
     const isComplete = ibltOccupied(copyAt, this.cells) === 0;
     const decoded = { ...cellsOf(space, outAt, found), isComplete };
     space.release(owner);

@@ -42,11 +42,11 @@ export function sortedIds(field: string, ids: Ids): BigUint64Array {
     throw new InputError(`${field} must have at most ${IDS_MAX} ids, got ${sorted.length}`);
   }
   sorted.sort();
-  let kept = 0;
+  let distinctCount = 0;
   for (let i = 0; i < sorted.length; i++) {
-    if (i === 0 || sorted[i] !== sorted[i - 1]) sorted[kept++] = sorted[i]!;
+    if (i === 0 || sorted[i] !== sorted[i - 1]) sorted[distinctCount++] = sorted[i]!;
   }
-  return sorted.subarray(0, kept);
+  return sorted.subarray(0, distinctCount);
 }
 
 /**
@@ -112,16 +112,16 @@ export function differenceOf(own: BigUint64Array, other: BigUint64Array): Differ
   let i = 0;
   let j = 0;
   while (i < own.length || j < other.length) {
-    const left = own[i];
-    const right = other[j];
-    if (left === right) {
+    const ownId = own[i];
+    const otherId = other[j];
+    if (ownId === otherId) {
       i++;
       j++;
-    } else if (right === undefined || (left !== undefined && left < right)) {
-      extra.push(left!);
+    } else if (otherId === undefined || (ownId !== undefined && ownId < otherId)) {
+      extra.push(ownId!);
       i++;
     } else {
-      missing.push(right);
+      missing.push(otherId);
       j++;
     }
   }

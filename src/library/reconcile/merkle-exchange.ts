@@ -9,7 +9,7 @@ import { MessageWriter } from "./message.js";
 import { NO_DIFFERENCE, type Sides } from "./sides.js";
 
 export interface MerkleSettings {
-  /** If undefined, a power of two is chosen that gives side a four to eight ids per leaf. */
+  /** If undefined, a power of two is chosen that gives side `a` four to eight ids per leaf. */
   readonly leaves: number | undefined;
   readonly fanout: MerkleFanout;
   readonly levelsPerMessage: number;
@@ -22,22 +22,23 @@ const FORM_BYTES = 2;
 export function merkleExchange(sides: Sides, settings: MerkleSettings): Difference {
   const { a, b, exchange } = sides;
   const leaves = settings.leaves ?? leavesFor(a.ids.length);
-  const own = treeOf(sides, a, leaves, settings);
-  const theirs = treeOf(sides, b, leaves, settings);
-  const diff = own.diff(theirs, { levelsPerMessage: settings.levelsPerMessage });
+  const treeA = treeOf(sides, a, leaves, settings);
+  const treeB = treeOf(sides, b, leaves, settings);
+  const diff = treeA.diff(treeB, { levelsPerMessage: settings.levelsPerMessage });
+  // The descent's messages are not built: `diff` computes their cost, which is added to the totals.
   exchange.add({ ...diff, bytes: diff.bytes + FORM_BYTES });
   const differing = new Set(diff.leaves);
   let found = NO_DIFFERENCE;
   if (differing.size > 0) {
-    const sentIds = idsIn(theirs, b.ids, differing);
+    const sentIds = idsIn(treeB, b.ids, differing);
     const received = exchange.send(
       "b",
       new MessageWriter().varint(sentIds.length).words64(sentIds),
     );
-    found = differenceOf(idsIn(own, a.ids, differing), received.words64(received.varint()));
+    found = differenceOf(idsIn(treeA, a.ids, differing), received.words64(received.varint()));
   }
-  own.dispose();
-  theirs.dispose();
+  treeA.dispose();
+  treeB.dispose();
   return found;
 }
 

@@ -5,7 +5,8 @@
 import { InputError } from "../../shared/errors.js";
 
 const BYTES_START = 256;
-const TWO_TO_7 = 2 ** 7;
+/** A varint byte carries 7 bits of the value, lowest first. Its top bit (0x80) is set if more bytes follow. */
+const VARINT_BASE = 2 ** 7;
 const TWO_TO_32 = 2 ** 32;
 
 export class MessageWriter {
@@ -22,8 +23,8 @@ export class MessageWriter {
   /** @param value a whole number, 0 .. 2^53 - 1 */
   varint(value: number): this {
     let rest = value;
-    for (; rest >= TWO_TO_7; rest = Math.floor(rest / TWO_TO_7))
-      this.byte((rest % TWO_TO_7) | 0x80);
+    for (; rest >= VARINT_BASE; rest = Math.floor(rest / VARINT_BASE))
+      this.byte((rest % VARINT_BASE) | 0x80);
     return this.byte(rest);
   }
 
@@ -86,7 +87,7 @@ export class MessageReader {
 
   varint(): number {
     let value = 0;
-    for (let scale = 1; ; scale *= TWO_TO_7) {
+    for (let scale = 1; ; scale *= VARINT_BASE) {
       const byte = this.byte();
       value += (byte & 0x7f) * scale;
       if (!Number.isSafeInteger(value)) throw new InputError("message has a number above 2^53 - 1");
@@ -112,6 +113,7 @@ export class MessageReader {
     return this.#bytes.subarray(at, at + count);
   }
 
+  /** Advances by `count` bytes, and returns the offset at which they start. */
   #take(count: number): number {
     const at = this.#at;
     if (count > this.left) {

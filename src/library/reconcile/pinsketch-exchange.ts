@@ -2,6 +2,7 @@
  * Set reconciliation with PinSketch, as in Erlay (Naumenko et al. 2019). Side `b` sends a sketch, which side `a` merges
  * with its own and decodes. If the capacity was too small, `b` extends the sketch with more syndromes. In fields under
  * 64 bits, the elements are salted hashes of the ids, so `a` must then request the full ids that it lacks.
+ * A sketch of capacity c consists of c syndromes; see pinsketch.ts. Below, `own` is side `a` and `theirs` is `b`.
  */
 import type { FieldBits } from "./field.js";
 import { explainsChecksums, wordsOf, type Difference, type IdSet } from "./id-set.js";
@@ -64,6 +65,7 @@ function exchangeWithSalt(
   const received: Part[] = [];
   const opening = writeSummary(new MessageWriter().byte(DIFFERENT), sides.b);
   opening.byte(Number(theirs.hasZero));
+  // Each message from `b` carries the syndromes from .. end - 1, so `end` is the current capacity.
   let from = 0;
   let end = Math.min(capacity, capacityMax(bits));
   let reader = exchange.send("b", opening.raw(encodeSyndromes(sides, theirs, bits, from, end)));
@@ -76,8 +78,8 @@ function exchangeWithSalt(
     if (elements !== undefined) {
       const found = resolveIds(sides, own, theirs, theyHaveZero, bits, elements);
       if (explainsChecksums(sides.space, sides.a.checksum, summary.checksum, found)) return found;
-      // A spare syndrome confirms the decoding, so the mismatch comes from colliding short ids. A larger sketch cannot
-      // help.
+      // If the sketch had spare capacity, the decoding is trustworthy, so the mismatch comes from ids that hash to the
+      // same element. A larger sketch cannot help with that.
       if (elements.length < end) return undefined;
     }
     from = end;
@@ -143,6 +145,7 @@ function resolveIds(
 ): Difference {
   const extra = [...elements].flatMap((element) => own.ids.get(element) ?? []);
   const unknown = elements.filter((element) => !own.ids.has(element));
+  // At 64 bits, the elements are the ids. Otherwise `a` sends the elements, little-endian, and `b` returns the ids.
   let missing = [...unknown];
   if (bits !== 64 && unknown.length > 0) {
     const request = new MessageWriter().varint(unknown.length);

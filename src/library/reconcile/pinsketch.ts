@@ -1,6 +1,7 @@
 /**
  * PinSketch (Dodis et al. 2004), as in minisketch. A sketch of capacity c is the size of c elements, and can recover
  * any set of up to c elements. XORing two sketches gives the sketch of their symmetric difference.
+ * The sketch consists of c "syndromes": the sums of the elements' 1st, 3rd, 5th ... powers in GF(2^bits).
  */
 import { checkNumber } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -26,7 +27,7 @@ export class PinSketch {
   readonly backend: BackendName;
   readonly capacity: number;
   readonly bits: FieldBits;
-  /** undefined after `dispose`. */
+  /** The field arithmetic and its workspace; undefined after `dispose`. */
   #open: Field | undefined;
   /** u64[capacity]: sums of the powers 1, 3, 5 .. of all elements. */
   readonly #syndromesAt: number;
@@ -146,7 +147,10 @@ export class PinSketch {
     return this.#open ?? throwDisposed("sketch");
   }
 
-  /** Calls `visit` with the index, byte address and bit shift of each nibble in the given syndromes. */
+  /**
+   * Calls `visit` with the index, byte address and bit shift of each nibble in the given syndromes. Serialising works
+   * in nibbles because a 12-bit syndrome does not fill whole bytes.
+   */
   #eachNibble(
     from: number,
     end: number,
@@ -154,12 +158,12 @@ export class PinSketch {
   ): void {
     checkNumber("end", end, { min: 0, max: this.capacity, integer: true });
     checkNumber("from", from, { min: 0, max: end, integer: true });
-    const perElement = this.bits / 4;
+    const nibblesPerElement = this.bits / 4;
     let i = 0;
     for (let element = from; element < end; element++) {
       const at = this.#syndromesAt + element * ELEMENT_BYTES;
-      for (let place = 0; place < perElement; place++) {
-        visit(i++, at + (place >>> 1), 4 * (place & 1));
+      for (let nibble = 0; nibble < nibblesPerElement; nibble++) {
+        visit(i++, at + (nibble >>> 1), 4 * (nibble & 1));
       }
     }
   }

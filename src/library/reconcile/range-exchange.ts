@@ -1,7 +1,7 @@
 /**
  * Range-based reconciliation (Meyer, SRDS 2023), as in negentropy. A range whose fingerprints differ is split into
  * buckets of equal size. A small range is sent as a list of ids. A message is a list of ranges, each with its upper
- * bound. Ranges that it omits at the end are reconciled.
+ * bound. Trailing ranges that are already reconciled are omitted.
  */
 import { differenceOf, type Difference } from "./id-set.js";
 import { MessageWriter, type MessageReader } from "./message.js";
@@ -48,15 +48,15 @@ export function rangeExchange(
   };
   let messagesToList = 0;
   let firstListIds = 0;
-  let from: "a" | "b" = "a";
+  let sender: "a" | "b" = "a";
   let message: MessageWriter | undefined = peers.a.open();
-  for (; message !== undefined; from = from === "a" ? "b" : "a") {
-    const incoming = exchange.send(from, message);
-    if (messagesToList === 0 && peers[from].lists > 0) {
+  for (; message !== undefined; sender = sender === "a" ? "b" : "a") {
+    const incoming = exchange.send(sender, message);
+    if (messagesToList === 0 && peers[sender].lists > 0) {
       messagesToList = exchange.messages;
-      firstListIds = peers[from].listedIds / peers[from].lists;
+      firstListIds = peers[sender].listedIds / peers[sender].lists;
     }
-    message = peers[from === "a" ? "b" : "a"].answer(incoming);
+    message = peers[sender === "a" ? "b" : "a"].answer(incoming);
   }
   sets.a.dispose();
   sets.b.dispose();
@@ -68,12 +68,13 @@ export function rangeExchange(
   };
 }
 
-/** One side of the exchange. It answers messages from its own set. The asking side also collects the difference. */
+/** One side of the exchange. It answers messages from its own set. The initiator (`a`) also collects the difference. */
 class RangePeer {
   readonly #set: FingerprintedSet;
   readonly #settings: RangeSettings;
   readonly #isInitiator: boolean;
   readonly #found: Difference[] = [];
+  /** The numbers of fingerprints, of id lists and of ids in those lists that this side has sent. */
   fingerprints = 0;
   lists = 0;
   listedIds = 0;
@@ -91,7 +92,7 @@ class RangePeer {
     return outgoing.writer;
   }
 
-  /** The answer to a message. The asking side returns undefined when all ranges are reconciled. */
+  /** The answer to a message. The initiator returns undefined when all ranges are reconciled. */
   answer(incoming: MessageReader): MessageWriter | undefined {
     const set = this.#set;
     const outgoing = new RangeMessage();
@@ -144,8 +145,8 @@ class RangePeer {
     let start = from;
     for (let bucket = 0; bucket < buckets; bucket++) {
       const next = start + Math.floor(count / buckets) + (bucket < count % buckets ? 1 : 0);
-      const until = bucket === buckets - 1 ? bound : boundBetween(ids[next - 1]!, ids[next]!);
-      outgoing.range(until, FINGERPRINT).raw(this.#set.fingerprint(start, next));
+      const bucketBound = bucket === buckets - 1 ? bound : boundBetween(ids[next - 1]!, ids[next]!);
+      outgoing.range(bucketBound, FINGERPRINT).raw(this.#set.fingerprint(start, next));
       this.fingerprints++;
       start = next;
     }
@@ -165,6 +166,7 @@ class RangePeer {
 class RangeMessage {
   readonly writer = new MessageWriter();
   isEmpty = true;
+  /** The upper bound of the reconciled ranges that are not written yet. They are written only if a range follows. */
   #skipped: bigint | undefined;
 
   skip(bound: bigint): void {

@@ -14,13 +14,13 @@ const HASHED_BYTES = 24;
 
 /** An upper bound greater than every id. */
 export const BOUND_END = 2n ** 64n;
-/** Length byte of a bound that is BOUND_END. */
+/** The length byte that encodes BOUND_END. Other bounds have at most 8 bytes. */
 const END_LENGTH = 9;
 
 export class FingerprintedSet {
   readonly ids: BigUint64Array;
   readonly #space: Workspace;
-  /** Prefix sums of the id hashes: four words per index, 0 .. ids.length. */
+  /** Prefix sums of the id hashes: for each index 0 .. ids.length, two 64-bit sums as four words, low first. */
   readonly #sums: Uint32Array;
   readonly #hashInputAt: number;
 
@@ -44,8 +44,10 @@ export class FingerprintedSet {
       u32[words + half + 1] =
         this.#sums[4 * end + half + 1]! - this.#sums[4 * from + half + 1]! - borrow;
     }
+    // The range's size, as a u64.
     u32[words + 4] = end - from;
     u32[words + 5] = 0;
+    // The fingerprint is two XXH64 hashes of that input, with seeds 0 and 2.
     const result = new Uint32Array(4);
     for (let half = 0; half < 4; half += 2) {
       result[half] = kernels.xxh64(this.#hashInputAt, HASHED_BYTES, half, 0);
@@ -87,11 +89,11 @@ function prefixSums({ kernels }: Workspace, ids: BigUint64Array): Uint32Array {
   return sums;
 }
 
-/** Returns the shortest byte prefix of `id`, zero-padded, that is greater than `below`. */
-export function boundBetween(below: bigint, id: bigint): bigint {
+/** Returns the shortest byte prefix of `id`, zero-padded, that is greater than `previousId`. */
+export function boundBetween(previousId: bigint, id: bigint): bigint {
   for (let shift = 56n; shift > 0n; shift -= 8n) {
     const prefix = (id >> shift) << shift;
-    if (prefix > below) return prefix;
+    if (prefix > previousId) return prefix;
   }
   return id;
 }

@@ -41,9 +41,10 @@ export function ratelessExchange(sides: Sides, settings: RatelessSettings): Diff
   // The decoder returns 0 until it has the whole difference.
   for (let symbolsUsed = 0; symbolsUsed === 0;) {
     const from = decoder.taken;
-    const count = Math.max(settings.symbolsPerMessage, from >>> 4);
+    const count = Math.max(settings.symbolsPerMessage, Math.floor(from / 16));
     theirs.write(message, from, from + count);
     const reader = exchange.send("b", message);
+    // Only the first message begins with the summary (size and checksum) of `b`'s set.
     if (summary === undefined) {
       reader.byte(); // Skips DIFFERENT.
       summary = readSummary(reader);

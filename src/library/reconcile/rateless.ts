@@ -1,6 +1,6 @@
 /**
  * Rateless IBLT (Yang, Gilad, Alizadeh 2024). An encoder makes any number of coded symbols of a set. A decoder reads
- * the symbols of another set until it knows the difference.
+ * the symbols of another set until it knows the difference. A symbol is stored as one IBLT cell; see cells.ts.
  */
 import type { Workspace } from "../../shared/kernels/workspace.js";
 import { CELL_BYTES, readCells, writeCells } from "./cells.js";
@@ -11,6 +11,9 @@ import type { MessageReader, MessageWriter } from "./message.js";
 const SOURCE_BYTES = 24;
 /** Initial number of symbols. The buffer doubles as needed. */
 const SYMBOLS_START = 64;
+/** The sign with which `ratelessEncode` sums ids into cells. */
+const ADD = 1;
+const SUBTRACT = -1;
 
 /** The mean number of ids in a symbol, for a set of `count` ids. Messages store counts relative to it. */
 function expectedCount(count: number, symbol: number): number {
@@ -23,10 +26,13 @@ export interface PlacedIds {
   readonly count: number;
 }
 
+/** The encoder: computes the symbols of one set on demand, and keeps them. */
 export class CodedSymbols {
+  /** The number of ids in the set. */
   readonly count: number;
   readonly #space: Workspace;
   readonly #sourcesAt: number;
+  /** The symbols encoded so far: `end` cells at address `at`. */
   #cells: { readonly owner: object; readonly at: number; readonly end: number };
 
   constructor(space: Workspace, { at, count }: PlacedIds, seed: number) {
@@ -47,8 +53,15 @@ export class CodedSymbols {
     grown.at = space.allocate(grown.owner, wanted * CELL_BYTES);
     space.u8.copyWithin(grown.at, at, at + encodedCount * CELL_BYTES);
     space.release(owner);
-    const fresh = grown.at + encodedCount * CELL_BYTES;
-    space.kernels.ratelessEncode(fresh, encodedCount, wanted, this.#sourcesAt, this.count, 1);
+    const newCellsAt = grown.at + encodedCount * CELL_BYTES;
+    space.kernels.ratelessEncode(
+      newCellsAt,
+      encodedCount,
+      wanted,
+      this.#sourcesAt,
+      this.count,
+      ADD,
+    );
     this.#cells = grown;
     return grown.at;
   }
@@ -152,7 +165,11 @@ export class RatelessDecoder {
     return this.#memory.cellsAt + this.#taken * CELL_BYTES;
   }
 
-  /** The new cells hold the other set's symbols. Subtracts the local symbols, and the ids that were found before. */
+  /**
+   * Continues decoding with the cells from .. end - 1, which hold the other set's symbols. It first subtracts the local
+   * symbols and cancels the ids found so far, which leaves only the unknown part of the difference.
+   * @returns as `read`
+   */
   #decode(from: number, end: number): number {
     const { ibltSubtract, ratelessEncode, ratelessDecode } = this.#space.kernels;
     const ownAt = this.#own.encodeUpTo(end) + from * CELL_BYTES;
@@ -160,8 +177,8 @@ export class RatelessDecoder {
     const at = cellsAt + from * CELL_BYTES;
     const [missing, extra] = this.#foundCounts();
     ibltSubtract(at, ownAt, end - from);
-    ratelessEncode(at, from, end, missingAt, missing, -1);
-    ratelessEncode(at, from, end, extraAt, extra, 1);
+    ratelessEncode(at, from, end, missingAt, missing, SUBTRACT);
+    ratelessEncode(at, from, end, extraAt, extra, ADD);
     this.#taken = end;
     const lists = [missingAt, extraAt, this.#foundAt, stackAt] as const;
     return ratelessDecode(cellsAt, from, end, ...lists, this.#seed);

@@ -25,6 +25,7 @@ export function decodeSyndromes(
   const owner = {};
   try {
     const degree = findLocator(field, owner, syndromesAt, capacity, outAt);
+    // Nothing is left to factor: decoding failed, the set is empty, or the only coefficient is the root.
     if (degree <= 1) return degree;
     return new RootFinder(field, owner, outAt, degree).split() ? degree : -1;
   } finally {
@@ -55,13 +56,15 @@ function findLocator(
     if (i % 2 === 0) copy(field, cell(powerSumsAt, i), cell(syndromesAt, i / 2), 1);
     else field.square(cell(powerSumsAt, i), cell(powerSumsAt, (i - 1) / 2), 1);
   }
+  // `connection` is the current polynomial, of degree `length`. `former` is its value before the length last grew,
+  // `shift` steps ago. The discrepancy is the error with which the polynomial predicts the next power sum.
   const connectionAt = cell(powerSumsAt, 2 * capacity);
   const formerAt = cell(connectionAt, polynomialCells);
   const copyAt = cell(formerAt, polynomialCells);
   const discrepancyAt = cell(copyAt, polynomialCells);
   const formerDiscrepancyAt = cell(copyAt, polynomialCells + 1);
   const factorAt = cell(copyAt, polynomialCells + 2);
-  for (const at of [connectionAt, formerAt, formerDiscrepancyAt]) field.set(at, 1, 0);
+  for (const at of [connectionAt, formerAt, formerDiscrepancyAt]) setToOne(field, at);
   let length = 0;
   let formerLength = 0;
   let shift = 1;
@@ -71,6 +74,7 @@ function findLocator(
       const grows = 2 * length <= n;
       if (grows && n + 1 - length > capacity) return -1;
       if (grows) copy(field, copyAt, connectionAt, length + 1);
+      // connection += (discrepancy / formerDiscrepancy) * x^shift * former
       field.invert(factorAt, formerDiscrepancyAt);
       field.scale(factorAt, factorAt, 1, discrepancyAt);
       field.addScaled(cell(connectionAt, shift), formerAt, formerLength + 1, factorAt);
@@ -86,12 +90,17 @@ function findLocator(
   }
   // A leading 0 would be a root 0, which is not a valid element.
   if (field.isZero(cell(connectionAt, length))) return -1;
+  // The locator is the connection polynomial with its coefficients reversed.
   for (let i = 0; i < length; i++) copy(field, cell(outAt, i), cell(connectionAt, length - i), 1);
   return length;
 }
 
 function copy({ space }: Field, toAt: number, fromAt: number, count: number): void {
   space.u8.copyWithin(toAt, fromAt, fromAt + count * ELEMENT_BYTES);
+}
+
+function setToOne(field: Field, at: number): void {
+  field.set(at, 1, 0);
 }
 
 interface Factor {
@@ -106,10 +115,11 @@ class RootFinder {
   readonly #degree: number;
   /** x^(2^i) modulo the polynomial, i < bits: u64[degree] each. */
   readonly #powersAt: number;
-  /** u64[2 * degree + 2] each. */
+  /** The trace polynomial and two scratch polynomials: u64[2 * degree + 2] each. */
   readonly #traceAt: number;
   readonly #leftAt: number;
   readonly #rightAt: number;
+  /** Scratch for one element. */
   readonly #elementAt: number;
 
   constructor(field: Field, owner: object, at: number, degree: number) {
@@ -142,7 +152,8 @@ class RootFinder {
   #splitsInField(): boolean {
     const field = this.#field;
     const degree = this.#degree;
-    field.set(cell(this.#powersAt, 1), 1, 0);
+    // The first power is x itself, and each further one is the square of the previous one.
+    setToOne(field, cell(this.#powersAt, 1));
     for (let i = 1; i < field.bits; i++) {
       const powerAt = cell(this.#powersAt, i * degree);
       this.#squareIntoLeft(cell(powerAt, -degree));
@@ -187,7 +198,7 @@ class RootFinder {
     }
   }
 
-  /** Splits the factor into two, if the trace separates some of its roots. */
+  /** Splits the factor in place into gcd(factor, trace) and the quotient, if the trace separates some of its roots. */
   #splitFactor(factor: Factor): readonly Factor[] {
     const field = this.#field;
     const { at, degree } = factor;
@@ -195,9 +206,10 @@ class RootFinder {
     field.divide(this.#rightAt, this.#degree, at, degree);
     const common = this.#commonDivisor(factor);
     if (common.degree === 0 || common.degree === degree) return [factor];
+    // Divide in whichever scratch polynomial does not hold the gcd. The dividend needs its leading 1 written out.
     const restAt = common.at === this.#leftAt ? this.#rightAt : this.#leftAt;
     copy(field, restAt, at, degree);
-    field.set(cell(restAt, degree), 1, 0);
+    setToOne(field, cell(restAt, degree));
     field.divide(restAt, degree + 1, common.at, common.degree);
     copy(field, at, common.at, common.degree);
     const second = { at: cell(at, common.degree), degree: degree - common.degree };
@@ -217,9 +229,10 @@ class RootFinder {
       while (divisorDegree >= 0 && field.isZero(cell(divisor, divisorDegree))) divisorDegree--;
       if (divisorDegree < 0) return { at: dividend, degree: dividendDegree };
       if (divisorDegree === 0) return { at: divisor, degree: 0 };
+      // Make the divisor monic, as `divide` requires.
       field.invert(this.#elementAt, cell(divisor, divisorDegree));
       field.scale(divisor, divisor, divisorDegree, this.#elementAt);
-      field.set(cell(dividend, dividendDegree), 1, 0);
+      setToOne(field, cell(dividend, dividendDegree));
       field.divide(dividend, dividendDegree + 1, divisor, divisorDegree);
       [dividend, divisor] = [divisor, dividend];
       dividendDegree = divisorDegree;

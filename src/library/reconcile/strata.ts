@@ -14,7 +14,7 @@ import type { MessageReader, MessageWriter } from "./message.js";
 const STRATA = 32;
 const STRATUM_CELLS = 80;
 /** High seed word for the hash that assigns ids to strata. */
-const PLACE_SEED_HIGH = 2;
+const STRATUM_SEED_HIGH = 2;
 
 export interface StrataOptions {
   /** The seed of the tables, as in Iblt. Default: 0. */
@@ -41,10 +41,8 @@ export class StrataEstimator {
   /** Adds ids that are not yet in the estimator. */
   insert(ids: Ids): void {
     const strata = this.#strata;
-    for (const [i, stratumIds] of strataOf(
-      workspace(this.backend),
-      idArray("ids", ids),
-    ).entries()) {
+    const idsByStratum = groupByStratum(workspace(this.backend), idArray("ids", ids));
+    for (const [i, stratumIds] of idsByStratum.entries()) {
       if (stratumIds.length === 0) continue;
       strata[i]!.insert(stratumIds);
       this.#holdsIds[i] = 1;
@@ -59,6 +57,7 @@ export class StrataEstimator {
     for (let i = STRATA - 1; i >= 0; i--) {
       if (this.#holdsIds[i] === 0 && other.#holdsIds[i] === 0) continue;
       const decoded = own[i]!.decodeDifference(theirs[i]!);
+      // The strata above i, which were decoded, hold about 2^-(i+1) of all ids.
       if (!decoded.isComplete) return Math.max(1, found) * 2 ** (i + 1);
       found += decoded.extra.length + decoded.missing.length;
     }
@@ -95,12 +94,12 @@ export class StrataEstimator {
 }
 
 /** The ids of each stratum. */
-function strataOf({ kernels }: Workspace, ids: BigUint64Array): BigUint64Array[] {
+function groupByStratum({ kernels }: Workspace, ids: BigUint64Array): BigUint64Array[] {
   const words = wordsOf(ids);
   const stratumOfId = new Uint8Array(ids.length);
   const sizes = new Uint32Array(STRATA);
   for (let i = 0; i < ids.length; i++) {
-    const hash = kernels.xxh64Of8(words[i * 2]!, words[i * 2 + 1]!, 0, PLACE_SEED_HIGH);
+    const hash = kernels.xxh64Of8(words[i * 2]!, words[i * 2 + 1]!, 0, STRATUM_SEED_HIGH);
     // Counts the trailing zeros of the hash's low word, up to 31.
     const marked = hash | 0x80000000;
     stratumOfId[i] = 31 - Math.clz32(marked & -marked);

@@ -11,7 +11,7 @@ const FIRST_LINKS = 2;
 
 /**
  * @param offsets links of node v are targets[offsets[v] .. offsets[v + 1])
- * @param counted the nodes to include; default: all
+ * @param counted the nodes that count towards the result; default: all. The links of all nodes are followed
  */
 export function componentsOf(
   offsets: Uint32Array,
@@ -23,6 +23,7 @@ export function componentsOf(
   for (let node = 0; node < nodes; node++) parents[node] = node;
   const graph = { offsets, targets, parents };
   const setsAfterFirstPass = unionLinks(graph, nodes, 0, FIRST_LINKS);
+  // The second pass follows all remaining links: no node has more than `targets.length`.
   const sets = unionLinks(graph, setsAfterFirstPass, FIRST_LINKS, targets.length);
   if (sets === 1 && counted === undefined) {
     return { count: 1, largest: nodes };

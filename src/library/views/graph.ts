@@ -15,6 +15,7 @@ export interface OutGraph {
   readonly deadLinks: number;
 }
 
+/** Adds the reverse direction: the nodes that link to v are inSources[inOffsets[v] .. inOffsets[v + 1]). */
 export interface ViewGraph extends OutGraph {
   readonly inOffsets: Uint32Array;
   readonly inSources: Uint32Array;
@@ -32,6 +33,7 @@ export interface ViewSource {
 export function snapshot(source: ViewSource): ViewGraph {
   const graph = outLinks(source);
   const { nodes, outOffsets, outTargets } = graph;
+  // Counting sort of the links by target: count them, take prefix sums, then place each link.
   const inOffsets = new Uint32Array(nodes + 1);
   for (const target of outTargets) inOffsets[target + 1]!++;
   for (let node = 0; node < nodes; node++) inOffsets[node + 1]! += inOffsets[node]!;
@@ -49,13 +51,14 @@ export function snapshot(source: ViewSource): ViewGraph {
 export function outLinks(source: ViewSource): OutGraph {
   const { nodes } = source;
   const live = liveNodes(source);
-  let total = 0;
-  for (const node of live) total += source.sizeOf(node);
-  const targets = new Uint32Array(total);
+  let allLinks = 0;
+  for (const node of live) allLinks += source.sizeOf(node);
+  const targets = new Uint32Array(allLinks);
   const outOffsets = new Uint32Array(nodes + 1);
   let liveLinks = 0;
   for (let node = 0; node < nodes; node++) {
     if (source.isAlive(node)) {
+      // Append the whole view, then compact it in place so that only live targets remain.
       const end = liveLinks + source.copyView(node, targets, liveLinks);
       for (let entry = liveLinks; entry < end; entry++) {
         const target = targets[entry]!;
@@ -65,7 +68,7 @@ export function outLinks(source: ViewSource): OutGraph {
     outOffsets[node + 1] = liveLinks;
   }
   const outTargets = targets.subarray(0, liveLinks);
-  return { nodes, live, outOffsets, outTargets, deadLinks: total - liveLinks };
+  return { nodes, live, outOffsets, outTargets, deadLinks: allLinks - liveLinks };
 }
 
 export function liveNodes(source: Pick<ViewSource, "nodes" | "isAlive">): Uint32Array {

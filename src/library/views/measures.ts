@@ -5,6 +5,9 @@
 import { componentsOf, type Components } from "./components.js";
 import type { OutGraph, ViewGraph } from "./graph.js";
 
+/** The distance of a node that the search has not reached. */
+const UNVISITED = -1;
+
 export interface InDegree {
   readonly mean: number;
   /** Standard deviation over the nodes. */
@@ -64,16 +67,16 @@ export function clustering(graph: ViewGraph, sample: Uint32Array): number {
       neighbours.push(peer);
     });
     if (neighbours.length < 2) continue;
-    let links = 0;
+    let linksAmongNeighbours = 0;
     for (const peer of neighbours) {
       for (let entry = outOffsets[peer]!; entry < outOffsets[peer + 1]!; entry++) {
         const other = outTargets[entry]!;
         if (mark[other] !== node + 1) continue;
         // Count a mutual link only once, from the node with the lower id.
-        if (other > peer || !hasLink(graph, other, peer)) links++;
+        if (other > peer || !hasLink(graph, other, peer)) linksAmongNeighbours++;
       }
     }
-    sum += links / ((neighbours.length * (neighbours.length - 1)) / 2);
+    sum += linksAmongNeighbours / ((neighbours.length * (neighbours.length - 1)) / 2);
     counted++;
   }
   return counted === 0 ? 0 : sum / counted;
@@ -85,14 +88,15 @@ export function pathLength(graph: ViewGraph, sources: Uint32Array): PathLength {
   const distances = new Int32Array(graph.nodes);
   let sum = 0;
   let reached = 0;
-  let farthest = 0;
+  let eccentricitySum = 0;
   for (const source of sources) {
-    distances.fill(-1);
+    distances.fill(UNVISITED);
     distances[source] = 0;
     queue[0] = source;
     let end = 1;
     for (let at = 0; at < end; at++) {
       const node = queue[at]!;
+      // The distance of the node's unvisited neighbours.
       const distance = distances[node]! + 1;
       end = enqueueUnvisited(
         graph.outTargets,
@@ -112,14 +116,15 @@ export function pathLength(graph: ViewGraph, sources: Uint32Array): PathLength {
         queue,
         end,
       );
-      sum += distance - 1;
+      sum += distances[node]!;
     }
+    // The queue now holds the source and then every node that it reaches, with the farthest one last.
     reached += end - 1;
-    farthest += distances[queue[end - 1]!]!;
+    eccentricitySum += distances[queue[end - 1]!]!;
   }
   return {
     mean: reached === 0 ? 0 : sum / reached,
-    eccentricityMean: farthest / sources.length,
+    eccentricityMean: eccentricitySum / sources.length,
     sources: sources.length,
   };
 }
@@ -137,7 +142,7 @@ function enqueueUnvisited(
   let end = queued;
   for (let entry = offsets[node]!; entry < offsets[node + 1]!; entry++) {
     const peer = targets[entry]!;
-    if (distances[peer] !== -1) continue;
+    if (distances[peer] !== UNVISITED) continue;
     distances[peer] = distance;
     queue[end++] = peer;
   }
@@ -149,7 +154,7 @@ export function components({ live, outOffsets, outTargets }: OutGraph): Componen
   return componentsOf(outOffsets, outTargets, live);
 }
 
-/** Calls `see` for every link to or from a node. A link in both directions is visited twice. */
+/** Calls `onPeer` for every link to or from a node. A link in both directions is visited twice. */
 function eachNeighbour(graph: ViewGraph, node: number, onPeer: (peer: number) => void): void {
   const { outOffsets, outTargets, inOffsets, inSources } = graph;
   for (let entry = outOffsets[node]!; entry < outOffsets[node + 1]!; entry++) {

@@ -1,6 +1,7 @@
 /**
  * The memory of a peer sampling service. One block holds the context, scratch space, liveness bits and view rows. SCAMP
  * also allocates list chunks on demand. The layouts are defined in assembly/views.
+ * The context holds the kernels' settings, and a row holds one node's view. SCAMP's views are linked lists of chunks.
  */
 import {
   AGES_OFFSET,
@@ -49,6 +50,7 @@ export function rowLayout({ protocol, view, parameters }: ViewSettings): RowLayo
     const slots = roundUp(active + passive, 4);
     return { rowBytes: roundUp(4 * (2 + slots), 16), slots, agesOffset: 0 };
   }
+  // An id takes 4 bytes and an age 2, so a vector holds four ids or eight ages.
   const slots = roundUp(view, 4);
   return { rowBytes: 4 * slots + 2 * roundUp(view, 8), slots, agesOffset: 4 * slots };
 }
@@ -70,12 +72,13 @@ export function rowWords(settings: ViewSettings): ContextWords {
 
 export class ViewMemory {
   readonly space: Workspace;
+  /** The address of the context, which `word` and `setWord` access. */
   readonly context: number;
   readonly layout: RowLayout;
   readonly #owner: object;
   readonly #aliveAt: number;
   readonly rows: Region;
-  readonly #chunks: Region[] = [];
+  readonly #chunkRegions: Region[] = [];
 
   constructor(space: Workspace, owner: object, settings: ViewSettings) {
     const { nodesMax, seed } = settings;
@@ -130,23 +133,23 @@ export class ViewMemory {
     const chunks = Math.max(1024, Math.ceil(values / CHUNK_VALUES));
     const region = { bytes: chunks * CHUNK_BYTES, at: 0 };
     region.at = this.space.allocate(this.#owner, region.bytes);
-    const last = this.#chunks.at(-1);
+    const last = this.#chunkRegions.at(-1);
     if (last !== undefined) {
-      // Move the unused chunks of the previous region to the free list.
+      // Move the unused chunks of the previous region to the free list. A chunk's first word links to the next.
       const end = last.at + last.bytes;
       for (let chunk = this.word(CHUNK_NEXT); chunk < end; chunk += CHUNK_BYTES) {
         this.space.u32[chunk >>> 2] = this.word(CHUNK_FREE);
         this.setWord(CHUNK_FREE, chunk);
       }
     }
-    this.#chunks.push(region);
+    this.#chunkRegions.push(region);
     this.setWord(CHUNK_NEXT, region.at);
     this.setWord(CHUNKS_LEFT, this.word(CHUNKS_LEFT) + chunks);
   }
 
   /** Bytes of rows and chunks. */
   bytes(): number {
-    return this.#chunks.reduce((sum, { bytes }) => sum + bytes, this.rows.bytes);
+    return this.#chunkRegions.reduce((sum, { bytes }) => sum + bytes, this.rows.bytes);
   }
 }
 

@@ -23,13 +23,14 @@ export interface CyclonOptions extends CommonOptions {
   readonly protocol: "cyclon";
   /** View size, 1 .. 64; default 20. */
   readonly view?: number;
-  /** Entries swapped, own descriptor included, 1 .. view; default 8. */
+  /** Entries swapped, own descriptor included, 1 .. min(view, 32); default 8. */
   readonly shuffle?: number;
   /** Length of the random walks when a node joins, 1 .. 64; default 5. */
   readonly joinWalk?: number;
   readonly start?: ViewStart;
 }
 
+/** The generic peer sampling framework of Jelasity et al. 2007. The letters c, H and S are the paper's. */
 export interface FrameworkOptions extends CommonOptions {
   readonly protocol: "framework";
   /** View size (c), 2 .. 64; default 30. */
@@ -143,7 +144,11 @@ export function checkOptions(options: PeerSamplingOptions): ViewSettings {
       return { ...shared, ...framework(options) };
     case "newscast":
       warnOfUnknown(callee, options, [...COMMON, "view", "start"]);
-      return { ...shared, ...initialView(options, 20, 1), parameters: [] };
+      return {
+        ...shared,
+        ...initialView(options, { defaultSize: 20, sizeMin: 1 }),
+        parameters: [],
+      };
     case "scamp":
       warnOfUnknown(callee, options, [...COMMON, "copies", "leaseRounds"]);
       return { ...shared, ...scamp(options) };
@@ -164,7 +169,7 @@ export function checkOptions(options: PeerSamplingOptions): ViewSettings {
 type ProtocolViewSettings = Pick<ViewSettings, "view" | "start" | "parameters">;
 
 function cyclon(options: CyclonOptions): ProtocolViewSettings {
-  const { view, start } = initialView(options, 20, 1);
+  const { view, start } = initialView(options, { defaultSize: 20, sizeMin: 1 });
   const shuffle = checkWhole(
     "shuffle",
     options.shuffle ?? Math.min(8, view),
@@ -179,7 +184,7 @@ function cyclon(options: CyclonOptions): ProtocolViewSettings {
 }
 
 function framework(options: FrameworkOptions): ProtocolViewSettings {
-  const { view, start } = initialView(options, 30, 2);
+  const { view, start } = initialView(options, { defaultSize: 30, sizeMin: 2 });
   const half = Math.floor(view / 2);
   const healer = checkWhole("healer", options.healer ?? Math.min(1, half), 0, half);
   const swapper = checkWhole("swapper", options.swapper ?? half - healer, 0, Math.ceil(view / 2));
@@ -217,10 +222,10 @@ function hyparview(options: HyParViewOptions): ProtocolViewSettings {
   return { view: active, start: null, parameters };
 }
 
+/** Checks `view` and `start`. The number of other nodes caps the view's size, and also its default and minimum. */
 function initialView(
   options: { readonly nodes: number; readonly view?: number; readonly start?: ViewStart },
-  defaultSize: number,
-  sizeMin: number,
+  { defaultSize, sizeMin }: { readonly defaultSize: number; readonly sizeMin: number },
 ): { readonly view: number; readonly start: ViewStart } {
   const start = checkChoice("start", options.start ?? "random", [
     "random",

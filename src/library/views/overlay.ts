@@ -10,7 +10,7 @@ import { PeerSamplingService } from "./service.js";
 /** The views and protocol settings that a trial needs to keep the overlay running. */
 export interface LiveViews {
   readonly protocol: Exclude<ViewProtocol, "scamp">;
-  /** Words of the context that describe the rows; see assembly/views/context.ts. */
+  /** The kernels' settings: the row layout and the protocol's parameters. See assembly/views/context.ts. */
   readonly words: ContextWords;
   readonly rowBytes: number;
   /** Maximum number of peers that a node can have. */
@@ -37,8 +37,8 @@ const ROUNDS = 20;
  * Wire sizes in bytes: IPv4 and UDP headers per message; address, port and age per entry. HyParView uses TCP and has no
  * ages.
  */
-const DATAGRAM = { message: 28, entry: 8 };
-const CONNECTION = { message: 40, entry: 6 };
+const UDP_WIRE_BYTES = { message: 28, entry: 8 };
+const TCP_WIRE_BYTES = { message: 40, entry: 6 };
 
 /** Progress callback, called before each round while the overlay is being built. */
 export type OnRound = (round: number, rounds: number) => void;
@@ -71,7 +71,7 @@ export function buildOverlay(
       rowBytes: rowLayout(settings).rowBytes,
       view: settings.view,
       rounds: ROUNDS,
-      wire: protocol === "hyparview" ? CONNECTION : DATAGRAM,
+      wire: protocol === "hyparview" ? TCP_WIRE_BYTES : UDP_WIRE_BYTES,
       rows: service.rows(),
     };
     return { offsets, targets, live };
@@ -86,14 +86,14 @@ function resizePreset(name: OverlayName, nodes: number, view: number | undefined
   const { protocol } = preset;
   if (protocol === "scamp") return preset;
   if (protocol === "hyparview") return view === undefined ? preset : { ...preset, active: view };
-  const length = view ?? Math.min(Number(preset["view"] ?? 20), nodes - 1);
-  if (protocol !== "framework") return { ...preset, view: length };
-  const half = Math.floor(length / 2);
+  const viewSize = view ?? Math.min(Number(preset["view"] ?? 20), nodes - 1);
+  if (protocol !== "framework") return { ...preset, view: viewSize };
+  const half = Math.floor(viewSize / 2);
   // In the presets, `healer` and `swapper` are either 0 or half a view.
   const scaleToView = (field: "healer" | "swapper"): number => (preset[field] === 0 ? 0 : half);
   return {
     ...preset,
-    view: length,
+    view: viewSize,
     healer: scaleToView("healer"),
     swapper: scaleToView("swapper"),
   };

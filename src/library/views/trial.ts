@@ -1,6 +1,6 @@
 /**
  * Runs an overlay from start-up through a crash. Graph measures are taken on the first backend only; the others run so
- * that digests and times can be compared.
+ * that digests (hashes of all views) and times can be compared. A "variant" or "arm" is the run on one backend.
  */
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { PeerSamplingService, type HealingStep, type ViewMeasures } from "./service.js";
@@ -69,14 +69,12 @@ export function runOverlay(plan: OverlayPlan): OverlayTrial {
   let survivors = 0;
   const variants = plan.backends.map((backend, index) => {
     const report = (step: string): void => plan.onStep?.(backend, step);
+    const isMeasured = index === 0;
     report("start");
     const service = new PeerSamplingService({ ...settings, nodes, seed, backend });
     try {
-      const variant = {
-        backend,
-        ...runVariant(plan, service, report, index === 0 ? looks : undefined),
-      };
-      if (index === 0) {
+      const variant = runVariant(plan, service, report, isMeasured ? looks : undefined);
+      if (isMeasured) {
         healing.push(...variant.healing);
         ({ bytesPerNode, liveNodes: survivors } = service);
       }
@@ -88,7 +86,10 @@ export function runOverlay(plan: OverlayPlan): OverlayTrial {
   return { arms: variants, looks, healing, survivors, bytesPerNode };
 }
 
-/** @param looks receives the graph measurements; if undefined, none are taken */
+/**
+ * Runs the rounds, the crash and the healing rounds on one backend.
+ * @param looks receives the graph measurements; if undefined, none are taken, and `healing` stays empty
+ */
 function runVariant(
   { nodes, rounds, crash, healRounds, now }: OverlayPlan,
   service: PeerSamplingService,
@@ -112,7 +113,7 @@ function runVariant(
     elapsedMs += now() - start;
     measureAfter(round);
   }
-  const before = service.digest();
+  const digestBeforeCrash = service.digest();
   const reportHealing = (round: number): void => report(`crash, round ${round} of ${healRounds}`);
   let healing: readonly HealingStep[] = [];
   if (crash > 0 && looks !== undefined) {
@@ -124,5 +125,5 @@ function runVariant(
       service.run(1);
     }
   }
-  return { digests: [before, service.digest()], elapsedMs, healing };
+  return { digests: [digestBeforeCrash, service.digest()], elapsedMs, healing };
 }

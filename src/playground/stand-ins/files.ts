@@ -29,7 +29,7 @@ export function readdirSync(): string[] {
 }
 
 export function readFileSync(path: string): string {
-  return path.endsWith("/cities.csv") ? PACKAGED.cities : readEdgeList();
+  return path.endsWith("/cities.csv") ? PACKAGED.cities : refuseToRead();
 }
 
 export function loadSuite(path: string): Promise<LoadedSuite> {
@@ -39,10 +39,11 @@ export function loadSuite(path: string): Promise<LoadedSuite> {
   return Promise.resolve({ ...suite, scenarios });
 }
 
-export function readEdgeList(): never {
+function refuseToRead(): never {
   throw new InputError("the playground cannot read files: run this on the command line");
 }
-export const readChurnTrace = readEdgeList;
+export const readEdgeList = refuseToRead;
+export const readChurnTrace = refuseToRead;
 
 /** Playground records are never stored, so their id and machine details can be empty. */
 export const randomUUID = (): string => "";
