@@ -7,12 +7,16 @@ import { escape } from "../../escape.js";
 import { addressText, commandOf, PART, type Address, type Flag } from "../../playground/address.js";
 import { packedEngine, type OwnModule } from "../../playground/parts.js";
 
+/** The run to start with if a browser can reproduce none of the report's. An address is a scenario name plus flags. */
 const DEFAULT_ADDRESS: Address = { name: "push", flags: [["nodes", "100000"]] };
 
-/** @param gone users' protocols in the page whose compiled steps could not be found */
+/**
+ * @param userModules the compiled users' protocols to embed in the page
+ * @param gone the names of users' protocols whose WebAssembly build could not be found
+ */
 export function trySection(
   runs: readonly { readonly record: RunRecord }[],
-  own: readonly OwnModule[],
+  userModules: readonly OwnModule[],
   gone: readonly string[],
 ): Section[] {
   const [start = DEFAULT_ADDRESS] = runs
@@ -22,7 +26,7 @@ export function trySection(
 ${goneNote(gone)}<p class="note scripts-only">Enable JavaScript to run trials on this page.</p>
 <div class="try-run live-only"><button type="button" class="primary" id="try-run" data-address="${escape(addressText(start))}">Run in this browser</button></div>
 <div id="try-result"></div>
-${packedEngine(own)}`;
+${packedEngine(userModules)}`;
   return section("try", "Try it here", [{ kind: "html", html }]);
 }
 
@@ -41,20 +45,25 @@ function goneNote(gone: readonly string[]): string {
 function addressOf(record: RunRecord): Address | undefined {
   const { scenario, arms: variants, digestKind } = record;
   const { protocol, steps, nodes, seed, network, clock, parameters } = scenario;
+  // Only a user's protocol has `steps`. An address names it as a path.
   const name = steps === undefined ? protocol : `./${protocol}`;
-  const first = variants.flatMap(({ trials }) => trials).find((trial) => trial.seed === seed);
-  const digest = digestKind === "course" ? first?.digest : undefined;
+  const firstTrial = variants.flatMap(({ trials }) => trials).find((trial) => trial.seed === seed);
+  const digest = digestKind === "course" ? firstTrial?.digest : undefined;
   const [verb, ...args] = argumentsOf(record.command);
-  const typed = commandOf(args);
+  const typedCommand = commandOf(args);
   // A bare name refers to a built-in scenario. Exclude demo, whose sizes depend on the machine.
-  const isShipped = /^[\w-]+(\.\d+)?$/.test(typed.name) && typed.name !== "demo";
-  const canReuseCommand = steps === undefined ? isShipped : basename(typed.name) === protocol;
-  const hasFile = network["topology"] === "file" || typed.flags.some(([flag]) => flag === "mix");
+  const isBuiltInScenario =
+    /^[\w-]+(\.\d+)?$/.test(typedCommand.name) && typedCommand.name !== "demo";
+  const canReuseCommand =
+    steps === undefined ? isBuiltInScenario : basename(typedCommand.name) === protocol;
+  const hasFile =
+    network["topology"] === "file" || typedCommand.flags.some(([flag]) => flag === "mix");
   if (verb === "run" && canReuseCommand && !hasFile) {
-    const flags = typed.flags.filter(([flag]) => flag !== "backend");
+    const flags = typedCommand.flags.filter(([flag]) => flag !== "backend");
     if (steps !== undefined) return { name, flags, digest };
-    const part: Flag[] = typed.name === scenario.name ? [] : [[PART, scenario.name]];
-    return { name: typed.name, flags: [...flags, ...part], digest };
+    // If the built-in scenario has several runs, the PART flag selects this one.
+    const part: Flag[] = typedCommand.name === scenario.name ? [] : [[PART, scenario.name]];
+    return { name: typedCommand.name, flags: [...flags, ...part], digest };
   }
   // Only simple scenario files can be expressed as flags. Omit the digest, since the file's stop rule may differ.
   const { topology, latency, lossRatio, ...rest } = network;

@@ -37,6 +37,7 @@ export interface Measured {
   readonly outage?: "lasting" | "returned" | "none" | undefined;
 }
 
+/** Where the round limit (--max-rounds) stopped a trial. */
 export interface Limit {
   /** The end of the trial, in ms or rounds. */
   readonly at: number;
@@ -211,9 +212,11 @@ export function isLeast(run: Measured, name: string): boolean {
   if (run.limit === undefined || meanOf(run, name) === null) return false;
   const { unit, total } = textOf(run.record, name);
   if (lacks(run, name)) return unit === "ms" || unit === "rounds";
+  // A total would have kept growing if the trial had run to its own end.
   return run.record.scenario.endless !== true && total === true && !isFault(run, name);
 }
 
+/** The words for a time of 0 until a condition first holds, holds for good, or holds after a fault. */
 const AT_ONCE = {
   first: "from the start",
   lasting: "throughout",
@@ -249,6 +252,7 @@ export function cellText(run: Measured, name: string): string {
   const [from, to] = possibleInterval(value, measure.unit === "share");
   if (from === low && to === high && isCentred(value.mean, value.ci95))
     return `${text}${halfWidth === "" ? "" : ` ± ${halfWidth}`}${trialsNote}`;
+  // The interval was clipped to possible values or is asymmetric, so show its two ends instead of ±.
   const format = formatOf(measure);
   const [least, most] = [from, to].map((end) =>
     end === 0 || end === 1
@@ -284,12 +288,14 @@ function templateOf(run: Measured, measure: Measure, isFirst: boolean): readonly
   const fallback = `${labelOf(measure)}: #`;
   const words = (isFirst ? measure.leads : undefined) ?? measure.says ?? fallback;
   const { measures = {} } = run.record;
-  // "100 % do not know" and "0 % do not know" are hard to read.
+  // "100 % do not know" and "0 % do not know" are hard to read, so such a residue is phrased as its opposite, coverage.
+  // The two are opposites only if the model defines both or neither.
   const hasOpposite = Object.hasOwn(measures, "residue") === Object.hasOwn(measures, "coverage");
   const opposite = hasOpposite ? textOf(run.record, "coverage").says : undefined;
   if (name === "residue" && opposite !== undefined && (mean === 0 || mean === 1))
     return [opposite, mean === 0 ? "all" : "none"];
   if (condition !== undefined || (unit !== "number" && unit !== "per hour")) return [words, text];
+  // `one` is the singular form of the template.
   return [Number(text) === 1 ? (one ?? fallback) : words, text];
 }
 
@@ -316,17 +322,17 @@ export function unfinishedText(run: Measured, name: string): string | undefined 
   return `${textOf(run.record, cause).better === "higher" ? "only " : ""}${phraseOf(run, cause)}`;
 }
 
-/** Whether the measure is a cost. */
+/** Whether the measure is a cost: traffic or energy. */
 export function isCost({ name, unit }: Pick<Measure, "name" | "unit">): boolean {
   return ["bytes", "bytes/s", "joules"].includes(unit) || name === "messagesPerNode";
 }
 
-/** Whether the measure counts faults: false alarms, nodes that were missed. */
+/** Whether the measure counts faults, such as false alarms. Only these define `none`, their phrase for no fault. */
 export function isFault(run: Measured, name: string): boolean {
   return textOf(run.record, name).none !== undefined;
 }
 
-/** Whether a measure of faults has its best possible value. */
+/** Whether a measure of faults has its best possible value: 0, or 1 where higher is better. */
 export function isFlawless(run: Measured, name: string): boolean {
   return (
     isFault(run, name) && meanOf(run, name) === Number(textOf(run.record, name).better === "higher")

@@ -1,7 +1,8 @@
 /**
  * Builds a sweep's headline: the cheapest setting that meets the goals or, without goals, the effect of the main
  * numeric setting. Non-numeric choices are ranked instead. A "line" is a series of combinations that differ in
- * only one setting.
+ * only one setting. A "contest" is a group of combinations that ran under the same conditions and so can be ranked.
+ * `ranged` holds the settings that have several values, and `names` the measures to report, the main one first.
  */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { listInWords } from "../../../shared/words.js";
@@ -87,31 +88,33 @@ function effectAnswer(
   const along = mainSetting(ranged);
   const contests = contestsOf(ranged, all).filter(({ group }) => group.length > 1);
   const rankings = firstAndLast(contests).map((contest) => rankingOf(contest, names));
+  // One list of answers per numeric setting, the main setting first.
   const [mainEffects = [], ...otherEffects] = [
     along,
     ...ranged.filter((each) => each !== along && each.isNumeric),
   ].map((setting) => (setting === undefined ? [] : lineAnswers(setting, ranged, all, names)));
-  const isRanked = along?.isChoice !== true && contests.length > 0;
-  const hasChoices = ranged.filter(({ isChoice }) => isChoice).length > 1;
-  const [first = listAnswer(all, (each) => availableNames(each, names)), ...others] = isRanked
+  const isRankingFirst = along?.isChoice !== true && contests.length > 0;
+  const hasSeveralChoices = ranged.filter(({ isChoice }) => isChoice).length > 1;
+  // The candidate answers by priority: the first is the headline, and the others may become notes.
+  const [first = listAnswer(all, (each) => availableNames(each, names)), ...others] = isRankingFirst
     ? [...rankings, ...mainEffects]
     : [
         ...mainEffects,
-        ...(hasChoices ? rankings.slice(0, 1) : []),
+        ...(hasSeveralChoices ? rankings.slice(0, 1) : []),
         ...otherEffects.flatMap((each) => each.slice(0, 1)),
       ];
   // If every combination was too short, there is no need to name them.
   if (all.every((each) => meanOf(each, names[0]!) === null && isTooShort(each, names[0]!))) {
     return { sentence: lackText(all[0]!, names[0]!), facts: first.facts, notes: [] };
   }
-  // Lines along different settings can end at the same combination.
+  // Skip an answer that only reports combinations without a value (`lacking`) that the headline already reports.
   const isNew = ({ lacking }: SweepAnswer): boolean =>
     !lacking?.every(({ run }) => first.lacking?.some((each) => each.run === run));
   const more = others
     .filter(isNew)
     .slice(0, NOTES_MAX)
     .map(({ sentence }) => sentence);
-  const total = isRanked ? [] : totalNote(all, names);
+  const total = isRankingFirst ? [] : totalNote(all, names);
   // Differing conditions, such as cluster size, are never ranked against each other, so they need no note.
   const conditions = ranged.filter(({ isChoice }) => !isChoice);
   const [sameConditions = []] = groupedBy(conditions, all);

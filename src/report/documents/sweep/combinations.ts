@@ -64,7 +64,7 @@ export function combinationsOf(sweep: SweepRecord): Combination[] {
     });
     const { goals = [] } = run;
     // The record omits a measure that no trial has. The headline and goal measures get an empty summary below.
-    const asked = [...(record.scenario.answer ?? []), ...goals.map(({ measure }) => measure)];
+    const wantedNames = [...(record.scenario.answer ?? []), ...goals.map(({ measure }) => measure)];
     const end = endOf(scenario, run);
     const settings = new Map(sweep.settings.map(({ field }, at) => [field, run.values[at]!]));
     const each: Combination = {
@@ -77,12 +77,13 @@ export function combinationsOf(sweep: SweepRecord): Combination[] {
       run,
       goals,
       curves: run.curves,
+      // True if a named fault is scheduled for after the end of the trials.
       isLate: (scenario.events ?? []).some(
         ({ name, from }) => name !== "" && (run.atRoundLimit > 0 ? from >= end : from > end),
       ),
       state: worstState(goals),
     };
-    const empty = asked
+    const empty = wantedNames
       .filter((name) => valueOf(each, name) === undefined)
       .map((name) => [name, summarize([])] as const);
     return { ...each, variant: { summary: { ...run.summary, ...Object.fromEntries(empty) } } };
@@ -94,7 +95,7 @@ function oldScenario(
   { settings, scenario }: SweepRecord,
   { values, summary, nodes }: SweptRun,
 ): Partial<ScenarioRecord> {
-  const given = (group: string) =>
+  const sweptValuesUnder = (group: string) =>
     Object.fromEntries(
       settings.flatMap(({ field }, at) =>
         field.startsWith(group) ? [[field.slice(group.length), values[at]!]] : [],
@@ -107,8 +108,8 @@ function oldScenario(
   return {
     nodes,
     protocol: protocol < 0 ? scenario.protocol : String(values[protocol]),
-    parameters: { ...scenario.parameters, ...given("parameters.") },
-    network: { ...scenario.network, ...given("network.") },
+    parameters: { ...scenario.parameters, ...sweptValuesUnder("parameters.") },
+    network: { ...scenario.network, ...sweptValuesUnder("network.") },
     clock: { ...scenario.clock, kind: isEvent ? "event" : "round" },
   };
 }
@@ -201,14 +202,18 @@ export function namesOf({ tune }: SweepRecord, all: readonly Combination[]): str
   const traffic =
     endless === true && clock.kind === "event" ? "bytesPerNodeSecond" : "bytesPerNode";
   const answers = comparedNames(all, [...new Set(all.flatMap(answerNames))]);
-  const isCovered = (name: string): boolean => name === "residue" && goals.includes("coverage");
-  const asked =
+  const isImpliedByGoal = (name: string): boolean =>
+    name === "residue" && goals.includes("coverage");
+  const wantedNames =
     goals.length === 0
       ? answers
-      : [...goals, ...answers.filter((name) => isFault(first, name) && !isCovered(name))];
-  const hasCost = goals.length === 0 && asked.some((name) => isCost(textOf(first.record, name)));
-  const cost = tune === undefined ? (hasCost ? [] : [traffic]) : [tune.least];
-  return [...new Set([...asked, ...cost])].filter((name) =>
+      : [...goals, ...answers.filter((name) => isFault(first, name) && !isImpliedByGoal(name))];
+  const hasCost =
+    goals.length === 0 && wantedNames.some((name) => isCost(textOf(first.record, name)));
+  const defaultCost = hasCost ? [] : [traffic];
+  // `tune.least` is the measure that `hearsay tune` optimises.
+  const cost = tune === undefined ? defaultCost : [tune.least];
+  return [...new Set([...wantedNames, ...cost])].filter((name) =>
     all.some((each) => valueOf(each, name) !== undefined),
   );
 }

@@ -53,8 +53,8 @@ export function sweepContent(
   );
   const { sentence, facts, notes, judged = [], chosen = [] } = answer;
   const goals = judged.flatMap(({ run, goals: combinationGoals }) => {
-    const at = all.find((each) => each.run === run)!.label;
-    return combinationGoals.map((goal) => ({ ...goal, at }));
+    const combinationLabel = all.find((each) => each.run === run)!.label;
+    return combinationGoals.map((goal) => ({ ...goal, at: combinationLabel }));
   });
   const isPartial = record.status === "partial";
   // The page shows only the chosen combination's goals, but a missed goal in any combination causes exit code 1.
@@ -62,11 +62,11 @@ export function sweepContent(
     record.tune === undefined ? all.filter(({ state }) => state === "missed").length : 0;
   const timed = timedCombinations(all);
   const speedTables = timed.length === 0 ? [] : [speedTable(record, timed)];
-  const ofSpeed = speedCharts(timed);
+  const timingCharts = speedCharts(timed);
   const moreCharts = names.flatMap((name) => parameterCharts(record, all, name, chosen));
-  // Take out the headline's chart: the time per trial if the answer is about speed, otherwise the first measure.
-  const chart = (facts[0]?.measure === "elapsedMs" && ofSpeed.pop()) || moreCharts.shift();
-  const repeating = repeatBlocks(record);
+  // Take the headline's chart out of its list: time per trial for an answer about speed, else the first measure.
+  const chart = (facts[0]?.measure === "elapsedMs" && timingCharts.pop()) || moreCharts.shift();
+  const rerunBlocks = repeatBlocks(record);
   const results = resultsTable(record, all, names);
   const status = `${plural(all.length, "combination")}${missed > 0 ? `, ${formatCount(missed)} with a missed goal` : ""}${isPartial ? ". Interrupted: run the same command to resume" : ""}.`;
   const front = frontChart(contestsOf(rangedOf(record), all)[0], names, chosen);
@@ -74,14 +74,14 @@ export function sweepContent(
     ...section(
       "speed",
       ["Speed", "Time and memory on this machine"],
-      [...speedTables.flatMap(table), ...charts("wide", ofSpeed)],
+      [...speedTables.flatMap(table), ...charts("wide", timingCharts)],
     ),
     ...courseSection([...courseCharts(all).values()].flat()),
     ...chartSections(moreCharts, front),
     ...section(
       "results",
       ["Results", `All ${formatCount(all.length)} combinations`],
-      [...repeating, ...table(results)],
+      [...rerunBlocks, ...table(results)],
     ),
     ...section("data", "Data", [
       text(`Each combination uses seeds starting at ${record.scenario.seed}.`),
@@ -102,7 +102,7 @@ export function sweepContent(
     terminal: () => [
       ...firstRows(results, record.tune === undefined ? ROWS_MAX : TUNED_ROWS_MAX),
       ...speedTables.flatMap((each) => firstRows(each, ROWS_MAX)),
-      ...repeating,
+      ...rerunBlocks,
       text(status, "lead"),
     ],
     data: { records },
@@ -185,8 +185,9 @@ function questionOf(record: SweepRecord): string {
   const { settings, runs, scenario } = record;
   const size = `${formatCount(scenario.nodes)} nodes`;
   // The title is the user's text, and may name the size already.
-  const isSized = record.title.includes(size) || runs.some(({ nodes }) => nodes !== scenario.nodes);
-  const title = isSized ? record.title : `${record.title}, ${size}`;
+  const shouldOmitSize =
+    record.title.includes(size) || runs.some(({ nodes }) => nodes !== scenario.nodes);
+  const title = shouldOmitSize ? record.title : `${record.title}, ${size}`;
   // The question names a setting that users choose, if there is one, and not a condition such as loss.
   const choices = rangedOf(record).filter(({ isChoice }) => isChoice);
   const asked = choices.length > 0 ? choices : settings;

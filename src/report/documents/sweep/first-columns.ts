@@ -18,18 +18,21 @@ export function firstColumns(
   shown: readonly string[],
 ): { readonly name: string; readonly title: string }[] {
   const goals = (runs[0]?.goals ?? []).map(({ measure }) => measure);
-  const usual = ["allKnow", "timeTo99", "coverage"].find((name) =>
+  // Version 0.1.0 showed the goals' measures, else the scenario's `answer`, else the first of these that has a value.
+  const fallback = ["allKnow", "timeTo99", "coverage"].find((name) =>
     all.some((each) => typeof valueOf(each, name)?.mean === "number"),
   );
-  const asked = goals.length > 0 ? goals : (scenario.answer ?? [usual]);
+  const asked = goals.length > 0 ? goals : (scenario.answer ?? [fallback]);
   const cost = scenario.clock.kind === "event" ? "bytesPerNodeSecond" : "bytesPerNode";
   return [...new Set([...asked, tune?.least, cost, ...shown])].flatMap((name) => {
     const record = all.find((each) => name !== undefined && valueOf(each, name))?.record;
     if (name === undefined || record === undefined) return [];
     const { protocol, steps } = record.scenario;
     // A user's protocol may give the name of a built-in measure another meaning.
-    const isOwn = steps !== undefined && Object.hasOwn(record.measures ?? {}, name);
-    const phrase = isOwn ? undefined : (PHRASES.get(`${protocol} ${name}`) ?? PHRASES.get(name));
+    const isUserDefined = steps !== undefined && Object.hasOwn(record.measures ?? {}, name);
+    const phrase = isUserDefined
+      ? undefined
+      : (PHRASES.get(`${protocol} ${name}`) ?? PHRASES.get(name));
     return [{ name, title: capitalised(phrase ?? measurePhrase(textOf(record, name))) }];
   });
 }

@@ -21,6 +21,8 @@ import { mainSetting, rangedOf, type Combination, type Ranged } from "./combinat
 const LINES_MAX = 7;
 /** The most panels that a reader can compare. The table has the other combinations. */
 const PANELS_MAX = 12;
+/** A linear axis that panels share ends at this multiple of the largest value. */
+const HEADROOM = 1.08;
 
 /**
  * Plots a measure against the main setting, with a second setting as colour and any others as panels. Different
@@ -41,10 +43,12 @@ export function parameterCharts(
   return groups.flatMap((group, at) => {
     const made = parameterChart(ranged, along, group, name);
     if (made === undefined) return [];
+    // An ID contains the unit, so only a later group with the same unit needs a suffix to be unique.
     const id = units.indexOf(units[at]!) === at ? made.model.id : `${made.model.id}-${at}`;
     const chart = { ...made, model: { ...made.model, id } };
     const model = withGoals(chart.model, goalLines(group[0]!, name));
     const drawn = new Set(panelsOf(model));
+    // Circle the chosen combinations, unless their panel is not drawn or a log axis cannot show their value.
     const marked = group.filter(({ run }) => chosen.some((each) => each.run === run));
     const points = linesOf(ranged, marked, along, shownFor(name))
       .filter(({ panel }) => panel === undefined || drawn.has(panel))
@@ -74,22 +78,22 @@ function parameterChart(
   if (new Set(values).size < 2) return undefined;
   const positive = values.filter((value) => value > 0);
   if (positive.length === 0) return undefined;
-  const isLog = Math.max(...positive) / Math.min(...positive) > LINEAR_FACTOR_MAX;
+  const isLogY = Math.max(...positive) / Math.min(...positive) > LINEAR_FACTOR_MAX;
   const series = drawn.map((line) => ({
     ...line,
-    points: line.points.filter(([, y]) => !isLog || y > 0),
+    points: line.points.filter(([, y]) => !isLogY || y > 0),
   }));
   const notes = [
-    isLog && positive.length < values.length ? "Values of 0 cannot be shown on this scale." : "",
+    isLogY && positive.length < values.length ? "Values of 0 cannot be shown on this scale." : "",
     panels.length > PANELS_MAX
       ? `These are the first ${PANELS_MAX} of ${panels.length} panels.`
       : "",
   ];
   // Panels can be compared only on equal axes.
   const hasPanels = panels.length > 1;
-  const linear = { min: 0, ...(hasPanels ? { max: Math.max(...positive) * 1.08 } : {}) };
+  const linearBounds = { min: 0, ...(hasPanels ? { max: Math.max(...positive) * HEADROOM } : {}) };
   const settingValues = along.values.map(Number).sort((a, b) => a - b);
-  const isWide =
+  const isLogX =
     (settingValues[0]! > 0 && settingValues.at(-1)! / settingValues[0]! > LINEAR_FACTOR_MAX) ||
     isDoubling(settingValues);
   const { name: axis, unit } = along;
@@ -103,13 +107,13 @@ function parameterChart(
       x: {
         label: unit === "" || unit === axis ? axis : `${axis}, ${unit}`,
         format: along.field === "network.lossRatio" ? "percent" : numberFormat,
-        scale: isWide ? "log" : "linear",
-        ...(hasPanels || isWide ? { min: settingValues[0]!, max: settingValues.at(-1)! } : {}),
+        scale: isLogX ? "log" : "linear",
+        ...(hasPanels || isLogX ? { min: settingValues[0]!, max: settingValues.at(-1)! } : {}),
       },
       y: {
         ...axisOf(measure),
-        scale: isLog ? "log" : "linear",
-        ...(isLog ? (hasPanels ? logBounds(positive) : {}) : linear),
+        scale: isLogY ? "log" : "linear",
+        ...(isLogY ? (hasPanels ? logBounds(positive) : {}) : linearBounds),
       },
       series,
     },
@@ -157,14 +161,14 @@ function linesOf(
 ): LineSeries[] {
   const others = ranged.filter((setting) => setting !== along);
   const colour = colourSetting(others);
-  const ofColour = colour ? [colour] : [];
-  const ofPanel = others.filter((each) => each !== colour);
-  return groupedBy(ofPanel, all).flatMap((panelCombinations) =>
-    groupedBy(ofColour, panelCombinations)
+  const colourSettings = colour ? [colour] : [];
+  const panelSettings = others.filter((each) => each !== colour);
+  return groupedBy(panelSettings, all).flatMap((panelCombinations) =>
+    groupedBy(colourSettings, panelCombinations)
       .map((line): LineSeries => ({
-        label: wordsOf(ofColour, line[0]!).join(", "),
+        label: wordsOf(colourSettings, line[0]!).join(", "),
         ...lookOf(colour, line[0]!),
-        ...(ofPanel.length > 0 && { panel: wordsOf(ofPanel, line[0]!).join(", ") }),
+        ...(panelSettings.length > 0 && { panel: wordsOf(panelSettings, line[0]!).join(", ") }),
         points: pointsAlong(along, line, (each) => meanOf(each, name)),
       }))
       .filter(({ points }) => points.length > 0)

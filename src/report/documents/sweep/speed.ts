@@ -23,6 +23,7 @@ export function timedCombinations(all: readonly Combination[]): Timed[] {
 }
 
 export function speedTable({ settings }: SweepRecord, timed: readonly Timed[]): Table {
+  // `workers` is the number actually used, which can be below the setting of the same name.
   const usesFewer = timed.some((each) => each.workers < Number(each.settings.get("workers")));
   const table = tableOf("Mean time per trial, ± 95 % confidence interval, and memory use", timed, [
     ...settings.map((setting, at): Cell<Timed> => [
@@ -108,22 +109,25 @@ export function speedupNotes(timed: readonly Timed[]): string[] {
 export function workersAnswer(timed: readonly Timed[]): Answer<Combination> | undefined {
   const othersOf = ({ settings }: Timed): string =>
     JSON.stringify([...settings].filter(([field]) => field !== "workers"));
+  // The last group of combinations that differ only in their worker count, the fewest workers first.
   const line = [...Map.groupBy(timed, othersOf).values()]
     .findLast(({ length }) => length > 1)
     ?.toSorted((a, b) => Number(a.settings.get("workers")) - Number(b.settings.get("workers")));
   if (line === undefined) return undefined;
-  if (line[0]!.workers === line.at(-1)!.workers)
+  const fewest = line[0]!;
+  const most = line.at(-1)!;
+  if (fewest.workers === most.workers)
     return { sentence: "these trials cannot use more workers", facts: [], notes: [] };
-  const backend = BACKENDS.find((name) => name in line[0]!.elapsedMs)!;
+  const backend = BACKENDS.find((name) => name in fewest.elapsedMs)!;
   const readingOf = ({ elapsedMs, label }: Timed) => {
     const { mean, ci95 } = elapsedMs[backend]!;
     return { value: mean!, ci95, of: label };
   };
-  const before = readingOf(line[0]!);
-  const after = readingOf(line.at(-1)!);
+  const before = readingOf(fewest);
+  const after = readingOf(most);
   const name = `Time per trial on ${BACKEND_LOOKS[backend].label}`;
   // These times are unpaired, and background load hurts high worker counts most, so a verdict needs idle cores.
-  const hadFreeCores = [line[0]!, line.at(-1)!].every((each) => each.waitedShare === undefined);
+  const hadFreeCores = [fewest, most].every((each) => each.waitedShare === undefined);
   const isBelow = (low: typeof before, high: typeof before): boolean =>
     hadFreeCores && (low.ci95[1] ?? Infinity) < (high.ci95[0] ?? 0);
   const verdict = isBelow(after, before)

@@ -10,6 +10,10 @@ import { exceptionOf } from "../run/answer/statement.js";
 import { isFault, isFlawless, meanOf, textOf } from "../run/values.js";
 import type { Combination } from "./combinations.js";
 
+/**
+ * In the search's result, `choice` is the key of the chosen combination, `least` is the optimised measure, `undecided`
+ * lists the rivals that could not be ruled out, and `unseen` describes a goal that limits a rare event.
+ */
 export function tuneAnswer(
   { choice, least, undecided, unseen }: NonNullable<SweepRecord["tune"]>,
   all: readonly Combination[],
@@ -21,8 +25,8 @@ export function tuneAnswer(
     best === undefined
       ? `${plural(rivals, "setting")} may still succeed`
       : `${plural(rivals, "other setting")} may be better`;
-  const isCut = all.some(({ goals }) => goals.some(({ cutShort }) => cutShort));
-  const remedy = isCut ? "a higher --max-rounds" : "more --trials or a longer --budget";
+  const isCutShort = all.some(({ goals }) => goals.some(({ cutShort }) => cutShort));
+  const remedy = isCutShort ? "a higher --max-rounds" : "more --trials or a longer --budget";
   const undecidedNotes = rivals === 0 ? [] : [`${rivalsText}: ${remedy} may decide`];
   if (rivals > 0 && unseen !== undefined) {
     undecidedNotes.push(
@@ -34,18 +38,17 @@ export function tuneAnswer(
     return { ...noneAnswer({ all, names, noun: "setting" }, isSure), notes: undecidedNotes };
   }
   const [bestWord, betterWord] = superlative(best, least);
-  const meets =
+  const soFar = rivals > 0 ? " so far" : "";
+  const qualifier =
     best.goals.length > 0
       ? ` ${rivals > 0 ? "known to meet" : "that meets"} ${goalWord(all)}`
-      : rivals > 0
-        ? " so far"
-        : "";
+      : soFar;
   const betterButMissed = all.filter(
     (each) => scoreOf(each, least) < scoreOf(best, least) && each.state === "missed",
   ).length;
   const missedNote = `${plural(betterButMissed, `${betterWord} setting`)} ${betterButMissed === 1 ? "misses" : "miss"} a goal`;
   return {
-    sentence: `${best.label} is the ${bestWord} setting${meets}${exceptionOf([best], [least, ...names])}`,
+    sentence: `${best.label} is the ${bestWord} setting${qualifier}${exceptionOf([best], [least, ...names])}`,
     facts: factsOf(best, [...new Set([least, ...names])], best.label),
     notes: [
       ...faultNote(best, all, names),
@@ -64,14 +67,14 @@ function faultNote(
   names: readonly string[],
 ): string[] {
   const unconstrained = freeNames(best, names);
-  const { pool } = leastFaultyPool(
+  const { pool: leastFaulty } = leastFaultyPool(
     all.filter(({ state }) => state === "met").concat(best),
     unconstrained,
   );
   const fault = unconstrained.find(
     (name) => isFault(best, name) && meanOf(best, name) !== null && !isFlawless(best, name),
   );
-  if (fault === undefined || pool.includes(best)) return [];
+  if (fault === undefined || leastFaulty.includes(best)) return [];
   return [
     `Other settings meet the goals with fewer faults (${labelOf(textOf(best.record, fault))}): add a goal for ${fault} if that matters`,
   ];

@@ -30,6 +30,7 @@ export function comparisonsOf(
 
 function comparisonOf(best: TimedTask, other: TimedTask): Comparison {
   const ratio = other.time.ns / best.time.ns;
+  // `ratioReach` is the half-width of a 95 % interval on a log scale. The two errors add in quadrature.
   const errorFactor = Math.exp(Math.hypot(best.time.ratioReach, other.time.ratioReach));
   const interval = `${factorText(ratio / errorFactor)} to ${factorText(ratio * errorFactor)}`;
   const isClear = ratio / errorFactor > 1;

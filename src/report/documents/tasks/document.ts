@@ -203,7 +203,10 @@ function timesTable(tasks: readonly Task[]): Table {
   );
 }
 
-/** Formats an interval as ±percent or, if it is too wide to be symmetric, as a ×÷ factor. */
+/**
+ * Formats an interval as ±percent or, if it is too wide to be symmetric, as a ×÷ factor.
+ * @param reach the interval's half-width on a log scale
+ */
 function reachText(reach: number): string {
   if (reach > Math.log(1.5))
     return `×÷${formatValue(Number(Math.exp(reach).toPrecision(2)), "number")}`;
@@ -216,19 +219,19 @@ const NAME_MAX = 32;
 /** The comparisons of a group follow its tasks, as rows without figures. A long name has a line of its own. */
 function terminalTable(tasks: readonly Task[], comparisons: readonly Comparison[]): Table {
   const whole = timesTable(tasks);
-  const remark = (title: string, line: string): string[] => [
+  const textRow = (title: string, line: string): string[] => [
     title,
     line,
     ...whole.columns.slice(2).map(() => "–"),
   ];
   const rows = whole.rows.flatMap((row, at) => {
     const { title, name, time } = tasks[at]!;
-    const after =
-      tasks[at + 1]?.title === title ? [] : comparisons.filter((one) => one.title === title);
-    const taskRows = name.length > NAME_MAX ? [remark(title, name), row.with(1, "")] : [row];
+    const isLastOfGroup = tasks[at + 1]?.title !== title;
+    const groupComparisons = isLastOfGroup ? comparisons.filter((one) => one.title === title) : [];
+    const taskRows = name.length > NAME_MAX ? [textRow(title, name), row.with(1, "")] : [row];
     return [
-      ...(time === null ? [remark(title, `${name}: not timed`)] : taskRows),
-      ...after.map(({ sentence }) => remark(title, `→ ${sentence}`)),
+      ...(time === null ? [textRow(title, `${name}: not timed`)] : taskRows),
+      ...groupComparisons.map(({ sentence }) => textRow(title, `→ ${sentence}`)),
     ];
   });
   return { ...whole, rows };

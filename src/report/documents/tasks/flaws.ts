@@ -30,6 +30,7 @@ export function flawWarnings(
   return flaws.flatMap(({ side, kind, detail }) => {
     const affectsBothSides =
       !comparesTwoTasks && flaws.some((other) => other.kind === kind && other.side !== side);
+    // A flaw of both sides is reported once, from the head's entry.
     if (affectsBothSides && side === "base") return [];
     const name = tasks === undefined ? id : [...tasks[side].group, tasks[side].name].join(" > ");
     const where =

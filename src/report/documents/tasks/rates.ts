@@ -21,7 +21,7 @@ const TEXTS = { items: itemsText, bytes: (bytes: number) => formatBytes(Math.rou
 export function rateCells<Row extends Amounts>(
   rows: readonly Row[],
   nsOf: (row: Row) => number | undefined,
-  side?: readonly [string, string],
+  side?: readonly [page: string, terminal: string],
 ): Cell<Row>[] {
   const declared = (["items", "bytes"] as const).filter((key) =>
     rows.some((row) => row[key] !== undefined),

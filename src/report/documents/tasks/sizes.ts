@@ -15,8 +15,10 @@ export interface SizedTask {
 
 /** A number with an optional magnitude suffix (1e3, 1,000, 10k, 4 KiB) that is not part of a word like "sha256". */
 const NUMBER = /(?<![a-z\d.])(\d+(?:[,_]\d{3})*(?:\.\d+)?(?:e\d+)?)(?: ?([kmg])(i?b)?\b| ?b\b)?/gi;
+/** A number counts as the input size only if it takes at least this many values. */
 const SIZES_MIN = 3;
 
+/** The value of a match of NUMBER: "10k" is 10,000, and "4 KiB" or "4 kB" is 4,096. */
 function valueOf([, digits, multiple, bytes]: RegExpMatchArray | readonly string[]): number {
   const power = multiple === undefined ? 0 : "kmg".indexOf(multiple.toLowerCase()) + 1;
   return Number(digits!.replace(/[,_]/g, "")) * (bytes === undefined ? 1000 : 1024) ** power;
@@ -28,10 +30,12 @@ export function sizedTasks(tasks: readonly TimedTask[]): SizedTask[] {
   const families = Map.groupBy(tasks, (task) => labelOf(task).replace(NUMBER, "\0"));
   return [...families.values()].flatMap((family) => {
     const numbers = family.map((task) => [...labelOf(task).matchAll(NUMBER)].map(valueOf));
+    // Transpose: a column holds the first (second, ...) number of every task's label.
     const columns = numbers[0]!.map((_, at) => numbers.map((taskNumbers) => taskNumbers[at]!));
     const [sizes = []] = columns.toSorted((a, b) => new Set(b).size - new Set(a).size);
     if (new Set(sizes).size < SIZES_MIN) return [];
     return family.map((task, index) => {
+      // Replace the size with "n" wherever the label has it, and keep the other numbers.
       let at = 0;
       const [title, ...name] = labelOf(task)
         .replace(NUMBER, (text) => (columns[at++]!.join() === sizes.join() ? "n" : text))

@@ -26,6 +26,7 @@ interface TaskTime {
   readonly reach: number;
   /** The same for the ratio to the group's first task. */
   readonly ratioReach: number;
+  /** Bytes allocated per call, if measured. */
   readonly allocated: number | null;
 }
 
@@ -73,30 +74,33 @@ export function isOneProcess(rows: readonly TimingRow[]): boolean {
   return rows.every(({ rounds }) => rounds.length <= 1 && rounds[0]?.evidence === undefined);
 }
 
+/** Each row compares the group's first task (base, side "A") with another task (head, side "B"), or with itself. */
 function tasksOfGroup(title: string, rows: readonly TimingRow[]): Task[] {
   const timed = rows.filter(({ rounds }) => rounds.length > 0);
   // In a single process, every row holds the same samples of the first task, so count them once.
   const independent = isOneProcess(timed) ? timed.slice(0, 1) : timed;
   const blocks = independent.flatMap((row) => blocksOfSide(row, "A"));
   const allocated = timed[0]?.evidence?.allocated?.base ?? null;
-  const first = timed.length === 0 ? null : { ...timeEstimate(blocks), ratioReach: 0, allocated };
+  const firstTaskTime =
+    timed.length === 0 ? null : { ...timeEstimate(blocks), ratioReach: 0, allocated };
   const tasks = new Map<string, Task>();
   for (const row of rows) {
     const { base, head } = row.tasks!;
     const isTimedRow = row.rounds.length > 0;
     const problem = isTimedRow ? null : (row.note ?? row.status);
     if (base.name === head.name) {
-      tasks.set(base.name, { ...base, title, problem, time: isTimedRow ? first : null });
+      tasks.set(base.name, { ...base, title, problem, time: isTimedRow ? firstTaskTime : null });
       continue;
     }
+    // The first task appears in every row. Prefer its facts from the first row that was timed.
     if (!tasks.has(base.name) || row === timed[0]) {
-      tasks.set(base.name, { ...base, title, problem: null, time: first });
+      tasks.set(base.name, { ...base, title, problem: null, time: firstTaskTime });
     }
     tasks.set(head.name, {
       ...head,
       title,
       problem,
-      time: isTimedRow ? headTime(row, first!) : null,
+      time: isTimedRow ? headTime(row, firstTaskTime!) : null,
     });
   }
   const flaws = rows.flatMap(({ tasks: sides, flaws = [] }) =>
@@ -106,10 +110,10 @@ function tasksOfGroup(title: string, rows: readonly TimingRow[]): Task[] {
   return [...tasks.values()].map((task) => ({ ...task, flaw: byName.get(task.name) }));
 }
 
-function headTime(row: TimingRow, first: TaskTime): TaskTime {
+function headTime(row: TimingRow, firstTaskTime: TaskTime): TaskTime {
   const { ratio, ci95 } = pairEstimate(row)!;
   return {
-    ns: first.ns * ratio,
+    ns: firstTaskTime.ns * ratio,
     reach: timeEstimate(blocksOfSide(row, "B")).reach,
     ratioReach: ci95 === null ? Infinity : Math.log(ci95[1] / ratio),
     allocated: row.evidence?.allocated?.head ?? null,

@@ -17,6 +17,7 @@ const nameOf = ({ group, name }: TaskFacts): string => [...group, name].join(" >
 
 /** @param hasSides whether base and head are different builds */
 export function taskWarnings(rows: readonly TimingRow[], hasSides = true): string[] {
+  // One entry per side of each timed row, so a task can have several. `blocks` holds its block times by round.
   const sides = rows.flatMap((row) =>
     row.tasks === undefined || row.kind !== "wall" || row.metric !== "wall"
       ? []
@@ -28,10 +29,10 @@ export function taskWarnings(rows: readonly TimingRow[], hasSides = true): strin
   const byTask = [...Map.groupBy(sides, (task) => `${task.file} ${nameOf(task)}`).values()];
   const warnAbout = (has: (task: TaskFacts) => boolean, line: string): string[] =>
     withNames(
-      byTask.filter((samples) => samples.some(has)).map(([task]) => nameOf(task!)),
+      byTask.filter((entries) => entries.some(has)).map(([task]) => nameOf(task!)),
       line,
     );
-  // The first task of a group appears in several rows, so its warnings must be deduplicated.
+  // The first task of a group appears in several rows, so keep one warning per name and cause (the text before ":").
   const flaws = new Map(
     rows
       .flatMap((row) => flawWarnings(row, hasSides))
@@ -42,9 +43,9 @@ export function taskWarnings(rows: readonly TimingRow[], hasSides = true): strin
     notes.map((line) => (isOneFile ? line : `${file}: ${line}`)),
   );
   return [
-    ...[...Map.groupBy(flaws.values(), ([, line]) => line)].flatMap(([line, samples]) =>
+    ...[...Map.groupBy(flaws.values(), ([, line]) => line)].flatMap(([line, entries]) =>
       withNames(
-        samples.map(([name]) => name),
+        entries.map(([name]) => name),
         line,
       ),
     ),
@@ -56,8 +57,8 @@ export function taskWarnings(rows: readonly TimingRow[], hasSides = true): strin
       ({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone !== true,
       "about as fast as an empty call, so the time is meaningless. The optimiser may have removed the work.",
     ),
-    ...byTask.flatMap((samples) => {
-      const task = samples.at(-1)!;
+    ...byTask.flatMap((entries) => {
+      const task = entries.at(-1)!;
       const ns = task.blocks.length === 0 ? Infinity : median(task.blocks.flat());
       return task.isEmpty || !isTooFast(task, ns)
         ? []
@@ -69,15 +70,15 @@ export function taskWarnings(rows: readonly TimingRow[], hasSides = true): strin
     ),
     ...withNames(
       byTask
-        .map((samples) => samples.at(-1)!)
+        .map((entries) => entries.at(-1)!)
         .filter(mayHaveLostWork)
         .map(nameOf),
       "no result is returned, and the time suggests that the optimiser removed work. Return the result, or in Vitest assign it to a variable outside the task.",
     ),
-    ...byTask.flatMap((samples) => {
-      const rare = samples.findLast((task) => task.rare !== null)?.rare;
-      const line = rare ? rareText(rare) : unevenText(samples.at(-1)!.blocks);
-      return line === null ? [] : [`${nameOf(samples[0]!)}: ${line}`];
+    ...byTask.flatMap((entries) => {
+      const rare = entries.findLast((task) => task.rare !== null)?.rare;
+      const line = rare ? rareText(rare) : unevenText(entries.at(-1)!.blocks);
+      return line === null ? [] : [`${nameOf(entries[0]!)}: ${line}`];
     }),
     ...new Set(notes),
   ];
@@ -116,11 +117,11 @@ function rareText({ everyCalls, meanNs, medianNs, isIncluded }: RareCalls): stri
 
 /** Warns about occasional slow calls that calibration missed but that show up in the timed blocks. */
 function unevenText(rounds: readonly (readonly number[])[]): string | null {
-  const shares = rounds.flatMap((blocks) => blocks.map((ns) => ns / median(blocks)));
+  const multiplesOfMedian = rounds.flatMap((blocks) => blocks.map((ns) => ns / median(blocks)));
   const uneven = rounds.filter((blocks) => mean(blocks) >= MEAN_OVER_MEDIAN * median(blocks));
   // Require several uneven rounds, since background load can disturb any one of them.
   if (uneven.length < Math.max(2, rounds.length / 2)) return null;
   const usual = median(rounds.flat());
-  const times = `mean ${timeText(usual * mean(shares))}, median ${timeText(usual)}`;
+  const times = `mean ${timeText(usual * mean(multiplesOfMedian))}, median ${timeText(usual)}`;
   return `a few blocks took much longer (${times}). The reported time excludes them. They come from occasional slow calls or from other programs.`;
 }

@@ -30,14 +30,17 @@ export function wordsOf(
   title?: string,
 ): Pick<PageContent, "question" | "answer" | "notes"> & { readonly findings: readonly string[] } {
   const headers = records.map(({ header }) => header);
-  const ahead = new Set(headers.flatMap(({ baseAhead }) => baseAhead ?? []).map(baseAheadWords));
-  const [answer, ...findings] = [...ahead, ...findingsOf(records, all)].map((each) =>
+  const baseAheadWarnings = new Set(
+    headers.flatMap(({ baseAhead }) => baseAhead ?? []).map(baseAheadWords),
+  );
+  const [answer, ...findings] = [...baseAheadWarnings, ...findingsOf(records, all)].map((each) =>
     asSentence(`${each}.`),
   );
   const judged = judgedRows(all);
   const isTimed = ({ row }: Measured): boolean => row.rounds.length > 0;
   const canaries = headers.flatMap((header) => header.canaries);
-  // When steps are counted, noise checks (canaries) run only if a verdict depends on them.
+  // Decide whether to add a note on the noise checks (canaries). When steps are counted, they run only if a verdict
+  // depends on them, so their absence is not always worth a note.
   const isStepCounted = ({ row }: Measured): boolean =>
     row.kind === "count" || row.work !== undefined;
   const isOfClusters = judged.length === 0 && all.some(({ row }) => row.kind === "cluster");
@@ -109,28 +112,28 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
   const slower = inState("regressed");
   const faster = inState("improved").toReversed();
   const clusters = [clusterWords(rows) ?? []].flat();
-  const isClusterFirst = failedClusters(rows).length > 0;
+  const hasFailedCluster = failedClusters(rows).length > 0;
   const wrong = codeRows.filter(({ row }) => stateOf(row) === "wrong");
-  const [grown] = grownUsage(rows);
+  const [worstUsageRise] = grownUsage(rows);
   const unstableCanary = records
     .flatMap(({ header }) => header.canaries)
     .find(({ stable }) => !stable);
   const isUnsteady =
     unstableCanary !== undefined && judged.length > 0 && slower.length + faster.length === 0;
-  const isAccepted = slower.every((each) => each.isAccepted);
+  const areAllAccepted = slower.every((each) => each.isAccepted);
   const serious = [
-    isClusterFirst && clusters,
+    hasFailedCluster && clusters,
     wrong.length > 0 &&
       `base and head give different results in ${wrong[0]!.name}${wrong.length > 1 ? ` and ${plural(wrong.length - 1, "more benchmark")}` : ""}`,
-    !isAccepted && changeWords(slower, "slower"),
+    !areAllAccepted && changeWords(slower, "slower"),
     growthWords(rows, "regressed"),
     suspectWords(all),
     flawWords(judged, "was not compared", voidingFlaw),
     flawWords(judged, "may be broken", resultFlaw),
     // Accepted regressions rank below flaws.
-    isAccepted && changeWords(slower, "slower"),
-    grown &&
-      `benchmark ${grown.id} needs more ${formatOf(grown) === "bytes" ? "memory" : "time"}: ${usageText(grown)}`,
+    areAllAccepted && changeWords(slower, "slower"),
+    worstUsageRise &&
+      `benchmark ${worstUsageRise.id} needs more ${formatOf(worstUsageRise) === "bytes" ? "memory" : "time"}: ${usageText(worstUsageRise)}`,
     isUnsteady &&
       `this run is too noisy for a verdict: ${unstableCanary.id}, which compares identical code, changed by ${changeText(unstableCanary.delta)}`,
     behaviourWords(rows),
@@ -144,7 +147,7 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
     ...(hasNoRegression ? [noRegressionWords(judged)] : []),
     ...growthWords(rows, "advisory"),
     ...changeWords(faster, "faster"),
-    ...(isClusterFirst ? [] : clusters),
+    ...(hasFailedCluster ? [] : clusters),
   ];
 }
 

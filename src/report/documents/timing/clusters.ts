@@ -74,6 +74,7 @@ export function clusterListing(all: readonly TimingRow[]): Listing[] {
   );
   const changes = rows
     .filter((row) => stateOf(row) !== "same")
+    // The first character of a state's words is its symbol, such as ▲.
     .map((row) => `${STATE_WORDS[stateOf(row)].slice(0, 1)} ${row.id} ${clusterText(row)}`);
   return [{ name: NAME, summary: counts.join(", "), changes }];
 }

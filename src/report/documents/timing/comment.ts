@@ -62,7 +62,7 @@ export function renderTimingComment(
     ),
   );
   const moved = mostMoved(rows.filter(isNotable));
-  const above = [
+  const aboveFullTable = [
     COMMENT_MARKER,
     `### ${endingText(records, rows, options)} · ${line(question)}`,
     [`**${line(answer)}**`, ...findings.map(line)].join("  \n"),
@@ -70,7 +70,7 @@ export function renderTimingComment(
     ...(moved.length === 0 ? [] : [renderMarkdownTable(verdictTable(moved))]),
   ];
   const remarks = [...workRemarks(all), ...taskWarnings(all.map(({ row }) => row))];
-  const below = [
+  const belowFullTable = [
     ...workFindings(all).map(({ heading, lines }) =>
       [line(heading), ...lines.map((each) => `- ${line(each)}`)].join("\n"),
     ),
@@ -82,9 +82,11 @@ export function renderTimingComment(
     [...limitList([...machines], "machines", 3), ...notes].map(line).join("  \n"),
     ...commandBlocks(headers.map(({ command }) => printable(command))),
   ];
+  // The characters left for the collapsed table of all rows. Each part is followed by two newlines.
   const room =
-    COMMENT_CHARS_MAX - [...above, ...below].reduce((sum, part) => sum + part.length + 2, 0);
-  return `${[...above, ...(moved.length < rows.length ? foldedTable(rows, room) : []), ...below].join("\n\n")}\n`;
+    COMMENT_CHARS_MAX -
+    [...aboveFullTable, ...belowFullTable].reduce((sum, part) => sum + part.length + 2, 0);
+  return `${[...aboveFullTable, ...(moved.length < rows.length ? foldedTable(rows, room) : []), ...belowFullTable].join("\n\n")}\n`;
 }
 
 function endingText(

@@ -20,17 +20,19 @@ const CANARY_ROUNDS = 16;
 const MARGIN = 1.3;
 /** The assumed duration of a round, if the record has none. */
 const USUAL_ROUND_MS = 1500;
+/** The advice for a row with fewer than ROUNDS_MIN rounds whose rough estimate asks for more than ROUNDS_MIN. */
+const ROUNDS_IF_UNCERTAIN = 20;
 
 export function decidingWords(rows: readonly Measured[]): string[] {
-  const open = rows.filter(({ row }) => needsMoreRounds(row));
-  if (open.length === 0) return [];
-  // If there were too few rounds for a first verdict, blame the budget, even on a noisy machine.
+  const undecided = rows.filter(({ row }) => needsMoreRounds(row));
+  if (undecided.length === 0) return [];
+  // If there were too few rounds for a first verdict (`look` is 0), blame the budget, even on a noisy machine.
   const isHopeless = ({ row, record }: Measured): boolean =>
     (isUnstable(row, record) && row.verdict.look > 0) || roundsFor(row) > ROUNDS_ADVISED_MAX;
-  const noisy = open.filter(isHopeless);
-  const decidable = open.filter((one) => !isHopeless(one));
+  const noisy = undecided.filter(isHopeless);
+  const decidable = undecided.filter((one) => !isHopeless(one));
   // Suggest --count only if the step counts differ.
-  const counts = noisy.some(({ row: { work } }) => work?.isRepeatable === true && !work.isEqual)
+  const countFlag = noisy.some(({ row: { work } }) => work?.isRepeatable === true && !work.isEqual)
     ? ", --count"
     : "";
   const sentence = ({ length }: readonly Measured[], remedy: () => string): string[] =>
@@ -42,7 +44,10 @@ export function decidingWords(rows: readonly Measured[]): string[] {
         decidable.map(({ row }) => row),
       ),
     ),
-    ...sentence(noisy, () => `a quieter machine (hearsay doctor)${counts}, or longer benchmarks`),
+    ...sentence(
+      noisy,
+      () => `a quieter machine (hearsay doctor)${countFlag}, or longer benchmarks`,
+    ),
   ];
 }
 
@@ -80,13 +85,14 @@ function roundsFor(row: TimingRow): number {
   const distance = Math.max(1e-4, Math.abs(Math.abs(mean) - Math.log1p(floor)));
   const needed = rounds * ((2.5 * error) / distance) ** 2;
   // A few rounds are not enough to call a row hopeless.
-  if (rounds < ROUNDS_MIN) return needed > ROUNDS_MIN ? 20 : ROUNDS_MIN;
+  if (rounds < ROUNDS_MIN) return needed > ROUNDS_MIN ? ROUNDS_IF_UNCERTAIN : ROUNDS_MIN;
+  // An unconfirmed slowdown lacks only its confirmation. Otherwise round up to an even count, and add at least two.
   return obstacle === "unconfirmed" ? rounds : Math.max(rounds + 2, 2 * Math.ceil(needed / 2));
 }
 
 /** Estimates --rounds and --budget for a rerun, including the time to rebuild and to repeat the other benchmarks. */
-function flagsFor({ header, rows }: TimingRecord, open: readonly TimingRow[]): string {
-  const roundsNeeded = Math.max(ROUNDS_MIN, ...open.map(roundsFor));
+function flagsFor({ header, rows }: TimingRecord, undecided: readonly TimingRow[]): string {
+  const roundsNeeded = Math.max(ROUNDS_MIN, ...undecided.map(roundsFor));
   const hadBudget = flagsOf(argumentsOf(header.command), ["--budget"]).length > 0;
   // `looks` lists the round counts after which verdicts are checked, so its last entry is the run's round limit.
   const setsRoundsFlag = roundsNeeded > header.looks.at(-1)! || !hadBudget;
@@ -96,20 +102,22 @@ function flagsFor({ header, rows }: TimingRecord, open: readonly TimingRow[]): s
       row.scope !== "canary" &&
       (row.rounds.length > 0 || needsMoreRounds(row)),
   );
-  const meanMs = (of: readonly TimingRow[]): number | undefined => {
+  const meanRoundMs = (of: readonly TimingRow[]): number | undefined => {
     const rounds = of.flatMap((row) => row.rounds);
     const ms = rounds.reduce((sum, { costMs }) => sum + costMs, 0);
     return rounds.length === 0 ? undefined : ms / rounds.length;
   };
-  const usualMs = meanMs(rows) ?? USUAL_ROUND_MS;
+  const usualMs = meanRoundMs(rows) ?? USUAL_ROUND_MS;
+  // The time that the rerun will spend on one row.
   const rowMs = (row: TimingRow): number => {
-    const wanted = open.includes(row) ? roundsFor(row) : ratiosOf(row).length;
-    if (!setsRoundsFlag && wanted <= SHORT_ROUNDS) return wanted * (meanMs([row]) ?? usualMs);
+    const wanted = undecided.includes(row) ? roundsFor(row) : ratiosOf(row).length;
+    if (!setsRoundsFlag && wanted <= SHORT_ROUNDS) return wanted * (meanRoundMs([row]) ?? usualMs);
     const rounds = setsRoundsFlag
       ? roundsNeeded
       : (header.looks.find((look) => look >= wanted) ?? wanted);
     const isSlower = ratiosOf(row).reduce((sum, ratio) => sum + ratio - row.verdict.floor, 0) > 0;
-    return (1 + rounds + (isSlower ? ROUNDS_MIN : 0)) * (meanMs([row]) ?? usualMs);
+    // Allow for one extra round, and for the rounds that confirm a slowdown.
+    return (1 + rounds + (isSlower ? ROUNDS_MIN : 0)) * (meanRoundMs([row]) ?? usualMs);
   };
   const ms = timed.reduce((sum, row) => sum + rowMs(row), CANARY_ROUNDS * usualMs);
   const minutes = Math.max(1, Math.ceil((MARGIN * ((header.setupMs ?? 0) + ms)) / 60_000));

@@ -83,7 +83,7 @@ export function pairedContent(
           ...remarkBlocks(judgedRows(all), accepted),
         ]),
         ...rowSection(records, timed, raw()),
-        ...exactSections(all),
+        ...listingSections(all),
         ...section("canaries", "Noise check", table(canaryTable(records))),
         ...environmentSection(records, counted.length > 0),
         ...section(
@@ -160,13 +160,14 @@ function rowSection(
 }
 
 /**
- * Sections for memory and loading, protocol behaviour and file sizes. Changes come first, and the rest is collapsed.
+ * Sections for results other than speed: clusters, memory and loading, protocol behaviour and file sizes. In the last
+ * two, changes come first and the rest is collapsed.
  */
-function exactSections(all: readonly Measured[]): readonly Section[] {
-  const plain = all.map(({ row }) => row);
-  return listingsOf(plain).flatMap(({ name, summary }) => {
-    if (name === "Clusters") return clusterSection(plain, summary);
-    if (name === "Memory and loading") return usageSection(plain, summary);
+function listingSections(all: readonly Measured[]): readonly Section[] {
+  const allRows = all.map(({ row }) => row);
+  return listingsOf(allRows).flatMap(({ name, summary }) => {
+    if (name === "Clusters") return clusterSection(allRows, summary);
+    if (name === "Memory and loading") return usageSection(allRows, summary);
     const rows = all.filter(({ row }) => row.kind === (name === "Sizes" ? "size" : "exact"));
     const [same, changed] = [true, false].map((isSame) =>
       rows.filter(({ row }) => (row.verdict.state === "same") === isSame),

@@ -33,7 +33,7 @@ export function factsOf(all: readonly Measured[]): readonly Fact[] {
   if (rows.length === 0 || all.some(({ row }) => stateOf(row) === "wrong")) return [];
   const inState = (state: VerdictState) => rows.filter(({ row }) => row.verdict.state === state);
   const grown = grownUsage(all.map(({ row }) => row))[0];
-  const rises = all.filter(({ row }) => row === grown).map(usageFact);
+  const usageFacts = all.filter(({ row }) => row === grown).map(usageFact);
   const changes = [
     ...byWeight(inState("regressed")).map(changeFact),
     ...suspectsOf(all).map(({ name, row, change, ci95, isTime }): Fact => ({
@@ -42,11 +42,11 @@ export function factsOf(all: readonly Measured[]): readonly Fact[] {
       verdict: "undecided",
       note: sidesText(row) ?? undefined,
     })),
-    ...rises,
+    ...usageFacts,
     ...byWeight(inState("improved")).map(changeFact),
   ];
   // If every benchmark is among the changes, there is nothing left to count.
-  if (changes.length - rises.length === rows.length) return changes.slice(0, FACTS_MAX);
+  if (changes.length - usageFacts.length === rows.length) return changes.slice(0, FACTS_MAX);
   const notSlower = inState("equivalent").length + inState("improved").length;
   // Next to a regression, "0 of 140" would read as if every row were slower.
   if (notSlower === 0 && inState("regressed").length > 0) return changes.slice(0, FACTS_MAX);

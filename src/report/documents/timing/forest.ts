@@ -22,8 +22,8 @@ import { cellsOf } from "./tables.js";
 const FIRST_ROWS = 16;
 const NEXT_ROWS = 40;
 /**
- * The axis ends at this quantile of all interval ends, and at most at tenfold. Marks beyond it are
- * drawn at the edge.
+ * The axis ends just past this quantile of all interval ends, and at most at a change of +900 % (tenfold). Marks
+ * beyond it are drawn at the edge.
  */
 const AXIS_QUANTILE = 0.95;
 const AXIS_LIMIT_MAX = 9;
@@ -37,12 +37,11 @@ export function forestCharts(all: readonly Measured[]): readonly ChartWithTable[
   const charts: ChartWithTable[] = [];
   for (let from = 0; from < rows.length;) {
     const to = Math.min(rows.length, from + (from === 0 ? FIRST_ROWS : NEXT_ROWS));
-    const title =
-      to === rows.length && from === 0
+    const firstTitle =
+      to === rows.length
         ? "Change by benchmark"
-        : from === 0
-          ? `The ${to} of ${rows.length} benchmarks that changed most`
-          : `Benchmarks ${from + 1} to ${to} of ${rows.length}`;
+        : `The ${to} of ${rows.length} benchmarks that changed most`;
+    const title = from === 0 ? firstTitle : `Benchmarks ${from + 1} to ${to} of ${rows.length}`;
     const shown = rows.slice(from, to).toSorted((a, b) => rank(b.row) - rank(a.row));
     charts.push(forestChart(`forest-${charts.length + 1}`, title, shown, axisLimit));
     from = to;

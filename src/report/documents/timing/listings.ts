@@ -1,4 +1,7 @@
-/** Summarises a timing record's deterministic results: protocol behaviour and built file sizes. */
+/**
+ * Summarises a timing record's results other than speed, one listing per kind. The listings of protocol behaviour and
+ * built file sizes are made here, and those of clusters and memory use are imported.
+ */
 import type { TimingRow } from "../../../records/timing/record.js";
 import { formatCount } from "../../../shared/units.js";
 import { formatValue, plural } from "../../format.js";

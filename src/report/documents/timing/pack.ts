@@ -18,6 +18,7 @@ const RAW_MAX = 1_200_000;
 /** The most important rows get both their quads and their warm-ups before any other row gets space. */
 const WHOLE_ROWS = 12;
 
+/** A row with the index of its record, and its index (`place`) among that record's rows. */
 interface LocatedRow {
   readonly record: number;
   readonly place: number;
@@ -34,11 +35,13 @@ export interface PackedRaw {
 
 export function packRaw(records: readonly TimingRecord[], limit: number = RAW_MAX): PackedRaw {
   const exact = packRows(records, limit, true);
-  return exact.warmUps === exact.packed.rows.length ? exact : packRows(records, limit, false);
+  // A row gets its warm-ups only after its quads.
+  const didAllFit = exact.warmUps === exact.packed.rows.length;
+  return didAllFit ? exact : packRows(records, limit, false);
 }
 
 function packRows(records: readonly TimingRecord[], limit: number, isExact: boolean): PackedRaw {
-  const places = placesOf(records);
+  const locatedRows = locateRows(records);
   let room = limit;
   const takeSpace = (text: string): string | null => {
     if (text.length > room) return null;
@@ -47,6 +50,7 @@ function packRows(records: readonly TimingRecord[], limit: number, isExact: bool
   };
   // Passing 0 as the calls per block makes the encoder keep the times unrounded.
   const calls = (row: TimingRow): number => (isExact ? 0 : row.blockCalls);
+  // The packed texts by index in `locatedRows`. Null: it did not fit. No entry: it was not tried.
   const quads = new Map<number, string | null>();
   const warmUps = new Map<number, string | null>();
   const addQuads = ({ row }: LocatedRow, index: number): void => {
@@ -57,13 +61,13 @@ function packRows(records: readonly TimingRecord[], limit: number, isExact: bool
     warmUps.set(index, takeSpace(pack(warmUpsOf(row, calls(row)))));
   };
   // The most important rows get all their data.
-  places.slice(0, WHOLE_ROWS).forEach((place, index) => {
-    addQuads(place, index);
-    addWarmUps(place, index);
+  locatedRows.slice(0, WHOLE_ROWS).forEach((located, index) => {
+    addQuads(located, index);
+    addWarmUps(located, index);
   });
-  places.forEach(addQuads);
-  places.forEach(addWarmUps);
-  const rows = places.map(({ record, place, name }, index): PackedRow => ({
+  locatedRows.forEach(addQuads);
+  locatedRows.forEach(addWarmUps);
+  const rows = locatedRows.map(({ record, place, name }, index): PackedRow => ({
     record,
     place,
     name,
@@ -77,8 +81,8 @@ function packRows(records: readonly TimingRecord[], limit: number, isExact: bool
   };
 }
 
-/** Every row with its position in its record. Canaries come last. */
-function placesOf(records: readonly TimingRecord[]): LocatedRow[] {
+/** Every row with its position in its record, the most important first. Canaries (noise checks) come last. */
+function locateRows(records: readonly TimingRecord[]): LocatedRow[] {
   const judged = byWeight(measuredRows(records)).map(({ row, record, name }) => ({
     record: records.indexOf(record),
     place: record.rows.indexOf(row),

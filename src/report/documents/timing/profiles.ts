@@ -39,7 +39,7 @@ export function profilesOf(all: readonly Measured[]): readonly ShownProfile[] {
   return all.flatMap(({ row, name }): ShownProfile[] => {
     if (row.profile === undefined) return [];
     const { functions, files } = row.profile;
-    const [base, head] = (["base", "head"] as const).map((side) => {
+    const [baseScale, headScale] = (["base", "head"] as const).map((side) => {
       const sampled = sum(functions, (one) => one[side]);
       return sampled === 0 ? 0 : (sideTime(row, side) ?? sampled) / sampled;
     });
@@ -47,7 +47,10 @@ export function profilesOf(all: readonly Measured[]): readonly ShownProfile[] {
       {
         name,
         sides: ["Base", "Head"],
-        functions: functions.map((one) => ({ ...one, ns: [base! * one.base, head! * one.head] })),
+        functions: functions.map((one) => ({
+          ...one,
+          ns: [baseScale! * one.base, headScale! * one.head],
+        })),
         files: [files.base, files.head],
       },
     ];
@@ -74,6 +77,7 @@ function profileTable({ name, sides, functions }: ShownProfile, count = Infinity
 
 function profileChart(profile: ShownProfile, index: number): ChartWithTable {
   const { name, sides, functions } = profile;
+  // Head minus base, or 0 if there is only one side.
   const growth = ({ ns }: ShownProfile["functions"][number]): number => ns.at(-1)! - ns[0]!;
   const grown = functions.toSorted((a, b) => growth(b) - growth(a))[0];
   const shown = functions.slice(0, CHART_FUNCTIONS);

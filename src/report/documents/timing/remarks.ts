@@ -23,8 +23,8 @@ export function terminalBlocks(
   accepted: readonly Accepted[],
 ): Block[] {
   const rows = byWeight(judgedRows(all));
-  const listed = byWeight(judgedRows(all)).filter(isNotable);
-  const exact = listingsOf(records.flatMap((record) => record.rows)).flatMap(
+  const notable = byWeight(judgedRows(all)).filter(isNotable);
+  const listingBlocks = listingsOf(records.flatMap((record) => record.rows)).flatMap(
     ({ name, summary, changes }) => [
       text(`${name}: ${summary}.`),
       ...changes.slice(0, CHANGES_MAX).map((change) => text(change, "note")),
@@ -40,11 +40,11 @@ export function terminalBlocks(
   return [
     // A suspected slowdown does not fail the run, so it goes first, where it cannot be overlooked.
     ...(suspect === null ? [] : [text(`? ${asSentence(suspect)}.`)]),
-    ...table(verdictTable(timedRows(listed))),
-    ...table(countTable(listed.filter(({ row }) => row.kind === "count"))),
+    ...table(verdictTable(timedRows(notable))),
+    ...table(countTable(notable.filter(({ row }) => row.kind === "count"))),
     ...reasonLines(judgedRows(all)).map((line) => text(line)),
     ...workRemarks(all).map((line) => text(line)),
-    ...exact,
+    ...listingBlocks,
     ...remarkBlocks(rows, accepted),
     ...workFindings(all).flatMap(({ heading, lines }) => [
       text(heading, "lead"),

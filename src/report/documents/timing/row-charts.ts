@@ -13,6 +13,8 @@ import { roundEnds, shareAxis } from "../../chart-axes.js";
 
 /** Share of a round's width over which its quads are spread. */
 const SPREAD = 0.6;
+/** The series style of the lines that mark the floor. */
+const FLOOR_STYLE = 6;
 const SHOWN_QUANTILES = [0.05, 0.25, 0.5, 0.75, 0.95] as const;
 
 /** The cumulative distributions of the per-quad changes and the per-round medians. */
@@ -34,7 +36,7 @@ export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWith
       series: [
         { label: "quads", style: 0, points: cumulativeSteps(quads, low, high) },
         { label: "round medians", style: 1, points: cumulativeSteps(medians, low, high) },
-        ...floors.map((at) => ({ label: "floor", style: 6, points: verticalLine(at) })),
+        ...floors.map((at) => ({ label: "floor", style: FLOOR_STYLE, points: verticalLine(at) })),
       ],
     },
     table: tableOf(
@@ -65,7 +67,7 @@ function verticalLine(x: number): [number, number][] {
   ];
 }
 
-/** The two limits of the floor's band. */
+/** The lower and upper limit of the changes that do not count: a factor of 1 + floor either way. */
 function floorsOf({ floor }: TimingRow["verdict"]): readonly number[] {
   return [1 / (1 + floor) - 1, floor];
 }
@@ -113,7 +115,7 @@ export function differencesChart(row: TimingRow): ChartWithTable {
       ],
       lines: [0, ...floorsOf(verdict)].map((y) => ({
         label: "no change, and the floor",
-        style: 6,
+        style: FLOOR_STYLE,
         isReference: true,
         points: ends.map((x): [number, number] => [x, y]),
       })),

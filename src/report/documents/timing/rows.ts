@@ -79,7 +79,7 @@ export function rank(row: TimingRow): number {
   return delta === null ? -Infinity : delta / Math.log1p(Math.max(floor, 1e-4));
 }
 
-/** The timed rows. The others are exact metrics, which are reported separately from speed. */
+/** The timed rows. The others hold step counts, or results other than speed. */
 export function timedRows(rows: readonly Measured[]): readonly Measured[] {
   return rows.filter(({ row }) => row.kind === "wall");
 }
@@ -92,11 +92,12 @@ export function judgedRows(rows: readonly Measured[]): readonly Measured[] {
 /** Whether short tables list this benchmark. They omit it if its counts are equal and there is nothing else to report. */
 export function isNotable({ row }: Measured): boolean {
   const { kind, rounds, verdict, work, bench, flaws } = row;
-  const isTimed =
+  // A verdict from step counts is notable unless it is "equivalent". A verdict from times is notable if a round ran.
+  const hasNotableVerdict =
     kind === "count" || verdict.reason === "counts"
       ? verdict.state !== "equivalent"
       : rounds.length > 0;
-  return work?.isEqual !== true || isTimed || bench !== undefined || flaws !== undefined;
+  return work?.isEqual !== true || hasNotableVerdict || bench !== undefined || flaws !== undefined;
 }
 
 /** Whether the verdict's change refers to step counts rather than time. */
@@ -141,7 +142,7 @@ export function byWeight(rows: readonly Measured[]): readonly Measured[] {
   return [...rows].sort((a, b) => weight(b) - weight(a));
 }
 
-/** Median over all blocks of a side, in the row's unit: mostly ns of a call; null where nothing was timed. */
+/** Median over all blocks of a side, in the row's unit (usually ns per call); null where nothing was timed. */
 export function sideTime(row: TimingRow, side: "base" | "head"): number | null {
   const times = blocksOfSide(row, side === "base" ? "A" : "B").flat();
   return times.length === 0 ? null : median(times);

@@ -30,15 +30,17 @@ export function suspectsOf(all: readonly Measured[]): readonly Suspect[] {
       if (row.status !== "measured" || (state !== "inconclusive" && state !== "advisory"))
         return [];
       if (voidingFlaw(row) !== undefined) return [];
+      // A step-counted row may also have been timed briefly. That time then takes priority over its steps.
       const timedChange = row.kind === "count" ? clockChange(row) : null;
       const { delta, ci95 } =
         timedChange === null ? estimateOf(row) : { ...row.verdict, delta: timedChange };
-      const margin =
+      // The log ratio to exceed: the floor, plus a tolerance for the noise of such a brief timing.
+      const threshold =
         Math.log1p(floor) + (timedChange !== null && isOfSteps(row) ? CLOCK_TOLERANCE : 0);
       // A row without any round has only its counts.
       const change = delta ?? (row.work?.isRepeatable === true ? workDelta(row.work) : null);
       const isTime = row.rounds.length > 0;
-      return change !== null && change > margin && hasEvidence(row)
+      return change !== null && change > threshold && hasEvidence(row)
         ? [{ ...measured, change, ci95, isTime }]
         : [];
     })

@@ -93,6 +93,7 @@ export function verdictTable(rows: readonly Measured[]): Table {
     CELLS.filter(([title]) => title !== "Work" || isCounted(rows)),
   );
   const titles = ["Base", "Head", "Change", "95 % interval", "Verdict"];
+  // The terminal width of these columns: each one's longest text, plus a gap of 2.
   const width = sum(
     cellsOf(...titles),
     ([title, cell]) =>
@@ -102,13 +103,16 @@ export function verdictTable(rows: readonly Measured[]): Table {
       ) + 2,
   );
   // Drop the interval column rather than split the table. The key figures below give the intervals of the changes.
-  const short = titles.filter((title) => width <= FIGURES_WIDTH_MAX || title !== "95 % interval");
+  const terminalTitles = titles.filter(
+    (title) => width <= FIGURES_WIDTH_MAX || title !== "95 % interval",
+  );
   return withShort(
     table,
-    Object.fromEntries(["Benchmark", ...short].map((title) => [title, title])),
+    Object.fromEntries(["Benchmark", ...terminalTitles].map((title) => [title, title])),
   );
 }
 
+/** Whether any row has step counts, which the "Work" column shows. */
 export function isCounted(rows: readonly Measured[]): boolean {
   return rows.some(({ row }) => row.work !== undefined);
 }

@@ -14,7 +14,7 @@ const GAP = 6;
 
 const SIDES = ["base", "head"] as const;
 
-interface Block extends ScatterPoint {
+interface PlacedBlock extends ScatterPoint {
   readonly side: (typeof SIDES)[number];
   /** What V8 did in this block, or had done before it. */
   readonly event?: keyof typeof EVENTS;
@@ -34,15 +34,15 @@ const EVENTS = {
 } as const;
 
 export function timeLineChart(row: TimingRow): ChartWithTable {
-  const blocks: Block[] = [];
+  const blocks: PlacedBlock[] = [];
   const shades: Shade[] = [];
-  let end = 0;
+  let nextX = 0;
   row.rounds.forEach((round, index) => {
     const name = `round ${index + 1}${round.confirms ? " (confirmation)" : ""}`;
     const warmUp = SIDES.flatMap((side) => warmUpBlocks(row, round, side));
     const all = [...warmUp, ...timedBlocks(round)].map(({ ns, words, ...block }, place) => ({
       ...block,
-      x: end + place,
+      x: nextX + place,
       y: ns,
       words: [
         `${name}, ${words}`,
@@ -51,13 +51,13 @@ export function timeLineChart(row: TimingRow): ChartWithTable {
       ],
     }));
     blocks.push(...all);
-    if (warmUp.length > 0) shades.push({ from: end - 0.5, to: end + warmUp.length - 0.5 });
-    end += all.length + GAP;
+    if (warmUp.length > 0) shades.push({ from: nextX - 0.5, to: nextX + warmUp.length - 0.5 });
+    nextX += all.length + GAP;
   });
   const [min, max] = scaleOf(row);
   const beyond = blocks.filter(({ y }) => y > max || y < min).length;
   const edge = beyond === 0 ? "" : `; ${plural(beyond, "block")} out of range, drawn at the edge`;
-  const pointsOf = (isShown: (block: Block) => boolean): ScatterPoint[] =>
+  const pointsOf = (isShown: (block: PlacedBlock) => boolean): ScatterPoint[] =>
     blocks
       .filter(isShown)
       .map(({ x, y, words }) => ({ x, y: Math.min(max, Math.max(min, y)), words }));
@@ -69,7 +69,7 @@ export function timeLineChart(row: TimingRow): ChartWithTable {
       summary: `${plural(row.rounds.length, "round")} of two fresh processes; warm-up is shaded${edge}`,
       kind: "scatter",
       isFine: true,
-      x: { label: "block", format: "count", scale: "linear", min: 0, max: end },
+      x: { label: "block", format: "count", scale: "linear", min: 0, max: nextX },
       y: { label, format: "number", scale: "linear", min, max },
       series: [
         ...SIDES.map((side, style) => ({
@@ -89,7 +89,8 @@ export function timeLineChart(row: TimingRow): ChartWithTable {
   };
 }
 
-interface PlottedBlock extends Pick<Block, "side" | "event"> {
+/** A block before it has a position in the chart. */
+interface MeasuredBlock extends Pick<PlacedBlock, "side" | "event"> {
   readonly ns: number;
   readonly words: string;
 }
@@ -97,8 +98,8 @@ interface PlottedBlock extends Pick<Block, "side" | "event"> {
 function warmUpBlocks(
   { evidence }: TimingRow,
   { warmUp }: MeasuredRound,
-  side: Block["side"],
-): PlottedBlock[] {
+  side: PlacedBlock["side"],
+): MeasuredBlock[] {
   const shown = sampleEvenly(warmUp[side]);
   const settledAt = evidence?.tiers[side]?.blocks ?? Infinity;
   const settled = shown.find(({ block }) => block >= settledAt);
@@ -110,12 +111,14 @@ function warmUpBlocks(
   }));
 }
 
-function timedBlocks({ quads, evidence }: MeasuredRound): PlottedBlock[] {
-  const count = { base: 0, head: 0 };
+function timedBlocks({ quads, evidence }: MeasuredRound): MeasuredBlock[] {
+  // `majorBlocks` lists the blocks with a full garbage collection, by their index among one side's blocks.
+  const nextBlockIndex = { base: 0, head: 0 };
   return quads.flatMap(({ order, ns }, quad) =>
     ns.map((time, place) => {
       const side = order[place] === "A" ? "base" : "head";
-      const isCollected = evidence?.collections[side].majorBlocks.includes(count[side]++) === true;
+      const isCollected =
+        evidence?.collections[side].majorBlocks.includes(nextBlockIndex[side]++) === true;
       return {
         side,
         ns: time,
@@ -145,7 +148,7 @@ function scaleOf({ rounds }: TimingRow): readonly [min: number, max: number] {
 }
 
 function mediansTable(row: TimingRow): Table {
-  const medianOf = (round: MeasuredRound, side: Block["side"]): string =>
+  const medianOf = (round: MeasuredRound, side: PlacedBlock["side"]): string =>
     formatValue(sideTime({ ...row, rounds: [round] }, side), formatOf(row));
   return tableOf("Median block time by round", row.rounds, [
     ["Round", (_, index) => String(index + 1)],

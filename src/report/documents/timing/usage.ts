@@ -7,6 +7,7 @@ import { tableOf } from "../../table.js";
 import { formatOf, STATE_WORDS, type Listing } from "./rows.js";
 
 const NAME = "Memory and loading";
+/** Verdict states, worst first. "advisory" is a rise that does not fail the run. */
 const ORDER = ["regressed", "advisory", "inconclusive", "improved", "equivalent"] as const;
 
 function worstFirst(all: readonly TimingRow[]): TimingRow[] {
@@ -47,7 +48,7 @@ export function usageListing(all: readonly TimingRow[]): Listing[] {
       [count - rows.length, "did not change"],
     ] as const
   ).flatMap(([some, words]) => (some === 0 ? [] : [`${plural(some, "figure")} ${words}`]));
-  const isAdvice = rows.some(
+  const shouldSuggestFlag = rows.some(
     ({ verdict }) => verdict.state === "advisory" && verdict.note === null,
   );
   const changes = rows.map((row) => {
@@ -55,7 +56,7 @@ export function usageListing(all: readonly TimingRow[]): Listing[] {
     const sign = STATE_WORDS[state === "advisory" ? "regressed" : state].slice(0, 1);
     return `${sign} ${row.id} ${row.metric}: ${usageText(row)}${note === null ? "" : `; ${note}`}`;
   });
-  const summary = `${counts.join(", ")}${isAdvice ? " (add --also usage to fail on an increase)" : ""}`;
+  const summary = `${counts.join(", ")}${shouldSuggestFlag ? " (add --also usage to fail on an increase)" : ""}`;
   return [{ name: NAME, summary, changes }];
 }
 

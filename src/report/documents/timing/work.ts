@@ -29,7 +29,7 @@ export const COUNT_LIMITS =
 export const CLOCK_CHECK =
   "Each changed benchmark was also timed briefly to check its counts. This can miss a change of a few per cent.";
 
-const UNSTEADY = "not repeatable, because two counts of the same commit differ";
+const NOT_REPEATABLE = "not repeatable, because two counts of the same commit differ";
 
 /** Limits for the terminal and pull request comments. The page shows everything. */
 const ROWS_MAX = 5;
@@ -83,8 +83,10 @@ function causesOf({ row: { work } }: OfRow, direction: number): readonly Functio
 function causeOf(measured: OfRow): FunctionWork | undefined {
   const direction = directionOf(measured);
   const [first] = causesOf(measured, direction);
-  const isShown = direction * changeOfWork(measured) > Math.log1p(measured.row.verdict.floor) / 2;
-  if (first === undefined || !isShown) return undefined;
+  // Counts explain a change only if they moved in its direction by more than half the floor.
+  const didCountsMove =
+    direction * changeOfWork(measured) > Math.log1p(measured.row.verdict.floor) / 2;
+  if (first === undefined || !didCountsMove) return undefined;
   // Work done only during the first calls cannot explain the time of a warm call.
   const isEarly = measured.row.work!.outside?.some(
     (one) => one.when === "first" && placeText(one) === placeText(first),
@@ -164,7 +166,7 @@ export function workRemarks(all: readonly Measured[]): readonly string[] {
   return [...Map.groupBy(remarks, ({ remark }) => remark)].map(([remark, rows]) => {
     const names = rows.map(({ measured }) => measured.name);
     if (names.length === 1) return `${names[0]}: ${remark}`;
-    return `${names.length} benchmarks: ${remark}${remark === UNSTEADY ? `: ${namesText(names)}` : ""}`;
+    return `${names.length} benchmarks: ${remark}${remark === NOT_REPEATABLE ? `: ${namesText(names)}` : ""}`;
   });
 }
 
@@ -203,7 +205,7 @@ function countRemarks(measured: Measured): string[] {
         `${reasonToTime(work)}, but no edited function ran, and a short timed run found no change`,
       ];
   }
-  if (!work.isRepeatable) return [UNSTEADY];
+  if (!work.isRepeatable) return [NOT_REPEATABLE];
   if (work.uncounted !== null) return [`some work is not counted: it ${work.uncounted}`];
   const isPassed = kind === "count" && verdict.state === "equivalent";
   const idle = work.functions.filter(({ hasIdleCode }) => hasIdleCode).map(placeText);

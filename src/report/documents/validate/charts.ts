@@ -23,17 +23,19 @@ const CHARTS_MAX = 4;
  */
 export function publishedCharts(id: string, cases: readonly ValidatedCase[]): ChartWithTable[] {
   const judged = cases.filter(({ measures }) => measures.length > 0);
-  const axis = widestParameter(judged);
-  if (axis === undefined) return [];
+  const xParameter = widestParameter(judged);
+  if (xParameter === undefined) return [];
   const names = [...new Set(judged.flatMap(({ measures }) => measures.map(({ name }) => name)))];
   return names
-    .map((name) => publishedChart(id, name, axis, judged))
+    .map((name) => publishedChart(id, name, xParameter, judged))
     .filter((chart) => chart !== undefined)
     .slice(0, CHARTS_MAX);
 }
 
 interface Point {
+  /** The values of the other parameters, in words. */
   readonly group: string;
+  /** The value of the parameter on the x axis. */
   readonly at: number;
   readonly published: number;
   readonly measured: number;
@@ -42,14 +44,14 @@ interface Point {
 function publishedChart(
   id: string,
   name: string,
-  axis: string,
+  xParameter: string,
   cases: readonly ValidatedCase[],
 ): ChartWithTable | undefined {
   const points = cases.flatMap((each): Point[] => {
-    const at = numberOf(each.parameters[axis]);
+    const at = numberOf(each.parameters[xParameter]);
     const measure = each.measures.find((candidate) => candidate.name === name);
     if (at === undefined || measure === undefined || measure.measured === null) return [];
-    const group = groupOf(each, axis, cases);
+    const group = groupOf(each, xParameter, cases);
     return [{ group, at, published: measure.expected, measured: measure.measured }];
   });
   const groups = [...new Set(points.map(({ group }) => group))].filter(
@@ -73,16 +75,16 @@ function publishedChart(
       },
     ];
   });
-  const places = shown.map(({ at }) => at);
+  const xValues = shown.map(({ at }) => at);
   const values = shown.flatMap(({ published, measured }) => [published, measured]);
   const isWide = (all: readonly number[]): boolean =>
     Math.min(...all) > 0 && Math.max(...all) / Math.min(...all) > LINEAR_FACTOR_MAX;
   return withTable({
     id: `published-${id}-${name}`.replaceAll(/[^a-zA-Z0-9-]+/g, "-"),
-    title: `${capitalised(name)}, by ${axis}`,
-    summary: missSummary(name, axis, shown),
+    title: `${capitalised(name)}, by ${xParameter}`,
+    summary: missSummary(name, xParameter, shown),
     kind: "lines",
-    x: { ...spanAxis(axis, "number", places), scale: isWide(places) ? "log" : "linear" },
+    x: { ...spanAxis(xParameter, "number", xValues), scale: isWide(xValues) ? "log" : "linear" },
     y: isWide(values)
       ? logAxis(name, "number", values)
       : { ...zeroAxis(name, "number"), min: Math.min(0, ...values) },
@@ -91,7 +93,7 @@ function publishedChart(
 }
 
 /** Describes where the measured and published values differ most. */
-function missSummary(name: string, axis: string, points: readonly Point[]): string {
+function missSummary(name: string, xParameter: string, points: readonly Point[]): string {
   const furthest = points.reduce((most, point) =>
     relativeError(point) > relativeError(most) ? point : most,
   );
@@ -99,7 +101,7 @@ function missSummary(name: string, axis: string, points: readonly Point[]): stri
   const [place, ours, theirs] = [at, measured, published].map((value) =>
     formatValue(value, "number"),
   );
-  return `The measure "${name}" is furthest from its published value when ${axis} = ${place}: ${ours} measured, ${theirs} published.`;
+  return `The measure "${name}" is furthest from its published value when ${xParameter} = ${place}: ${ours} measured, ${theirs} published.`;
 }
 
 function relativeError({ published, measured }: Point): number {
@@ -121,11 +123,11 @@ function widestParameter(cases: readonly ValidatedCase[]): string | undefined {
 /** The other parameters that distinguish cases, in words. */
 function groupOf(
   { parameters }: ValidatedCase,
-  axis: string,
+  xParameter: string,
   cases: readonly ValidatedCase[],
 ): string {
   return Object.entries(parameters)
-    .filter(([name]) => name !== axis)
+    .filter(([name]) => name !== xParameter)
     .filter(([name]) => {
       const values = cases.map((each) => JSON.stringify(each.parameters[name]));
       return new Set(values.filter((value) => value !== undefined)).size > 1;
@@ -152,6 +154,7 @@ export function deviationChart(
       if (reach === null || reach === 0 || measured === null) return [];
       // `reach` is the tolerance: how far the measured value may lie from the expected one.
       const off = (measured - expected) / reach;
+      // Half of the difference's 95 % interval, also as a share of the tolerance.
       const error = (1.96 * Math.hypot(standardError, expectedError)) / reach;
       return [{ label: `${label}: ${name}`, off, low: off - error, high: off + error }];
     }),

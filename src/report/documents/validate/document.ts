@@ -1,4 +1,8 @@
-/** The validation report, which compares models with published figures or real systems. */
+/**
+ * The validation report, which compares models with published figures or real systems. A case's `acceptance` is "hard"
+ * (it must lie within its tolerance), "soft" (a moderate miss is "off", not "fail") or "reference-only" (not judged).
+ * The verdict "open" means that more trials are needed, and a measure's `reach` is its tolerance.
+ */
 import {
   charts,
   ofRecords,
@@ -80,6 +84,7 @@ function answerOf(
     const name = `${capitalised(CASE_KINDS[acceptance])} cases that pass`;
     return ofKind.length === 0 ? [] : [{ name, unit: "count", value, total: ofKind.length }];
   });
+  // The number of failed cases is shown even if it is 0.
   const rest = Object.entries({
     Failed: failed,
     Undecided: withVerdict("open"),
@@ -138,8 +143,8 @@ function terminalBlocks(
     ...[...sources].flatMap(([id, sourceCases]) => {
       const shown = isMany ? sourceCases.filter(isMissed) : sourceCases;
       if (shown.length === 0) return [];
-      const { citation, sides } = sourceOf(records, id, sourceCases, words);
-      const rows = table(caseTable(id, shown, sides));
+      const { citation, sides: sourceWords } = sourceOf(records, id, sourceCases, words);
+      const rows = table(caseTable(id, shown, sourceWords));
       return [text(`${id}: ${citation}`, "lead"), ...rows, ...differences(shown)];
     }),
   ];
@@ -156,17 +161,19 @@ function sectionsOf(
     ...(ids.length < 2 ? [] : section("overview", "Sources", table(sourceTable(ids, cases)))),
     ...[...sources].flatMap(([id, sourceCases]) => {
       const title = sourceTitle(id);
-      const { citation, sides } = sourceOf(records, id, sourceCases, words);
+      const { citation, sides: sourceWords } = sourceOf(records, id, sourceCases, words);
       return section(id, title, [
         text(citation),
         ...differences(sourceCases),
         ...charts("narrow", publishedCharts(title, sourceCases)),
-        ...(ids.length < 2 ? [] : charts("wide", [deviationChart(title, sourceCases, sides)])),
+        ...(ids.length < 2
+          ? []
+          : charts("wide", [deviationChart(title, sourceCases, sourceWords)])),
         {
           kind: "folded",
           title: plural(sourceCases.length, "case"),
           isOpen: ids.length <= SOURCES_OPEN || sourceCases.some(isMissed),
-          blocks: table(caseTable(title, sourceCases, sides)),
+          blocks: table(caseTable(title, sourceCases, sourceWords)),
         },
       ]);
     }),
@@ -195,13 +202,13 @@ const COLUMNS = [
 function csvOf(records: readonly ValidateRecord[]): Csv {
   const rows = records.flatMap(({ id, createdAt, cases }) =>
     cases.flatMap(({ source, index, label, acceptance, measures, verdict, note }) => {
-      const place = [id, createdAt, source, index, label, acceptance];
+      const caseColumns = [id, createdAt, source, index, label, acceptance];
       return measures.length === 0
-        ? [[...place, null, null, null, null, null, null, verdict, note]]
+        ? [[...caseColumns, null, null, null, null, null, null, verdict, note]]
         : measures.map((measure) => {
             const { name, expected, measured, standardError, reach, runs } = measure;
             const figures = [name, expected, measured, standardError, reach, runs];
-            return [...place, ...figures, measure.verdict, note];
+            return [...caseColumns, ...figures, measure.verdict, note];
           });
     }),
   );

@@ -30,25 +30,37 @@ export function caseTable(id: string, cases: readonly ValidatedCase[], words: Wo
   const expected = words.expected.toLowerCase();
   const measured = words.measured.toLowerCase();
   const rows = cases.flatMap(
-    (of): { of: ValidatedCase; one?: ValidatedCase["measures"][number] }[] =>
-      of.note !== null && of.measures.length === 0
-        ? [{ of }]
-        : of.measures.map((one) => ({ of, one })),
+    (
+      validatedCase,
+    ): { validatedCase: ValidatedCase; measure?: ValidatedCase["measures"][number] }[] =>
+      validatedCase.note !== null && validatedCase.measures.length === 0
+        ? [{ validatedCase }]
+        : validatedCase.measures.map((measure) => ({ validatedCase, measure })),
   );
   const reason = ({ verdict, note }: ValidatedCase): string =>
     `${verdict === "skipped" ? "skipped" : "failed"}: ${note}`;
-  const hasError = rows.some(({ one }) => one?.expectedError !== undefined);
+  const hasError = rows.some(({ measure }) => measure?.expectedError !== undefined);
   return tableOf(`${id}: ${expected} and ${measured}`, rows, [
-    ["Case", ({ of }) => of.label, "text", { title: "case", isHeading: true }],
-    ["Kind", ({ of }) => CASE_KINDS[of.acceptance], "text"],
-    ["Measure", ({ of, one }) => one?.name ?? reason(of), "text", "measure"],
-    [words.expected, ({ one }) => figure(one?.expected), "figure", expected],
-    hasError && ["± standard error", ({ one }) => figure(one?.expectedError)],
-    [words.measured, ({ one }) => figure(one?.measured), "figure", measured],
-    ["± standard error", ({ one }) => figure(one?.standardError)],
-    ["May differ by", ({ one }) => figure(one?.reach), "figure", "may differ"],
-    ["Runs", ({ one }) => String(one?.runs ?? "–")],
-    ["Verdict", ({ one }) => (one ? VERDICTS[one.verdict] : "–"), "text", "verdict"],
+    [
+      "Case",
+      ({ validatedCase }) => validatedCase.label,
+      "text",
+      { title: "case", isHeading: true },
+    ],
+    ["Kind", ({ validatedCase }) => CASE_KINDS[validatedCase.acceptance], "text"],
+    [
+      "Measure",
+      ({ validatedCase, measure }) => measure?.name ?? reason(validatedCase),
+      "text",
+      "measure",
+    ],
+    [words.expected, ({ measure }) => figure(measure?.expected), "figure", expected],
+    hasError && ["± standard error", ({ measure }) => figure(measure?.expectedError)],
+    [words.measured, ({ measure }) => figure(measure?.measured), "figure", measured],
+    ["± standard error", ({ measure }) => figure(measure?.standardError)],
+    ["May differ by", ({ measure }) => figure(measure?.reach), "figure", "may differ"],
+    ["Runs", ({ measure }) => String(measure?.runs ?? "–")],
+    ["Verdict", ({ measure }) => (measure ? VERDICTS[measure.verdict] : "–"), "text", "verdict"],
   ]);
 }
 

@@ -10,6 +10,7 @@ export const CASE_KINDS = {
 
 export interface Words {
   readonly title: string;
+  /** The labels of the reference value and of the model's value. */
   readonly expected: string;
   readonly measured: string;
   /** The description of the tolerance. */

@@ -117,14 +117,15 @@ function lineOf(
   const shown = [...values].filter(([, all]) => scale !== "log" || all.some((value) => value > 0));
   if (shown.length === 0) return undefined;
   const sorted = shown.sort(([a], [b]) => a - b);
-  const count = overlay.trials.length;
-  const mean = (all: readonly number[]): number => Number((sum(all) / count).toPrecision(6));
+  const trialCount = overlay.trials.length;
+  const mean = (all: readonly number[]): number => Number((sum(all) / trialCount).toPrecision(6));
   const line = sorted.map(([x, all]): Point => [x, mean(all)]);
-  if (count < 2) return { label, style, points: line };
+  if (trialCount < 2) return { label, style, points: line };
   const band = sorted.map(([x, all]) => {
-    const known = scale === "log" ? all.filter((value) => value > 0) : all;
-    const low = all.length < count && scale !== "log" ? 0 : Math.min(...known);
-    return [x, low, Math.max(...known)] as const;
+    // A trial without a point at this x counts as 0, as in the mean, unless the scale is logarithmic.
+    const drawable = scale === "log" ? all.filter((value) => value > 0) : all;
+    const low = all.length < trialCount && scale !== "log" ? 0 : Math.min(...drawable);
+    return [x, low, Math.max(...drawable)] as const;
   });
   return { label, style, points: line, band };
 }

@@ -7,7 +7,7 @@ import { halfText, formatValue, type Format } from "../../format.js";
 import { ratioCells, type Ratio } from "../../ratio-words.js";
 import { tableOf, type CellText, type Table } from "../../table.js";
 
-/** Labels each overlay with its name, and a number if several records have that name. */
+/** Labels each overlay with its name. Overlays of the same name are told apart by node count, and then by a number. */
 export function labelledOverlays(records: readonly ViewsRecord[]): LabelledOverlay[] {
   const all = records.flatMap(({ overlays, nodes }) =>
     overlays.map((overlay) => ({ overlay, nodes })),
@@ -15,8 +15,10 @@ export function labelledOverlays(records: readonly ViewsRecord[]): LabelledOverl
   const seen = new Map<string, number>();
   return all.map(({ overlay, nodes }, style) => {
     const namesakes = all.filter(({ overlay: { name } }) => name === overlay.name);
-    const isSame = namesakes.every((other) => other.nodes === nodes);
-    const name = isSame ? overlay.name : `${overlay.name}, ${formatValue(nodes, "count")} nodes`;
+    const isSameSize = namesakes.every((other) => other.nodes === nodes);
+    const name = isSameSize
+      ? overlay.name
+      : `${overlay.name}, ${formatValue(nodes, "count")} nodes`;
     const count = (seen.get(name) ?? 0) + 1;
     seen.set(name, count);
     return { label: count === 1 ? name : `${name} (${count})`, style, overlay };
@@ -73,6 +75,7 @@ function meanCell(of: (trial: ViewTrial) => number | undefined, format: Format) 
   };
 }
 
+/** The first round after the crash without a dead link, or undefined if there is none. */
 export const healedRound = ({ healing }: ViewTrial): number | undefined =>
   healing.find(({ deadLinksPerNode }) => deadLinksPerNode === 0)?.round;
 

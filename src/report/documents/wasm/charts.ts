@@ -111,16 +111,17 @@ export function ratioChart(
   const sizes = [...new Set(all.map(({ bytes }) => bytes))].sort((a, b) => a - b);
   if (sizes.length < 2) return undefined;
   const x = spanAxis(`size in ${unit}`, "count", sizes, 1.3);
+  // 0.9 and 1.1 keep the "equally fast" line inside the chart.
   const y = logAxis(SPEEDUP_AXIS, "ratio", [0.9, 1.1, ...all.map((each) => each.tsOverWasm.ratio)]);
-  const within = (value: number): number => Math.min(y.max, Math.max(y.min, value));
+  const clampToAxis = (value: number): number => Math.min(y.max, Math.max(y.min, value));
   const series = lines.map(({ label, points }, style) => ({
     label,
     style,
     points: points.map(({ bytes, tsOverWasm: { ratio, ci95 } }) => ({
       x: bytes,
       y: ratio,
-      low: within(ci95[0] ?? ratio),
-      high: within(ci95[1] ?? ratio),
+      low: clampToAxis(ci95[0] ?? ratio),
+      high: clampToAxis(ci95[1] ?? ratio),
       words: [`${label}, ${formatValue(bytes, "count")} ${unit}`, formatValue(ratio, "ratio")],
     })),
   }));
@@ -158,7 +159,7 @@ export function ratioChart(
 /** The number of points at which a fitted line is plotted. On log axes it is a curve. */
 const CURVE_POINTS = 41;
 
-/** One chart per kernel: medians, both fitted lines, and where they cross. */
+/** One chart per kernel of time by batch size (a `Boundary`): medians, both fitted lines, and where they cross. */
 export function boundaryCharts(boundary: readonly Boundary[]): ChartWithTable[] {
   return boundary.flatMap((each) => boundaryChart(each) ?? []);
 }
@@ -176,8 +177,8 @@ function boundaryChart(each: Boundary): ChartWithTable | undefined {
   const times = plotted.flatMap(({ arms: variants }) => variants.map(({ median }) => median));
   const x = spanAxis("bytes per batch", "count", [from, to], 1.3);
   const y = logAxis("time per call", "nanoseconds", times);
-  const at = breakEven?.bytes ?? 0;
-  const label = `break-even, ${formatBytes(Math.ceil(at))}`;
+  const breakEvenBytes = breakEven?.bytes ?? 0;
+  const label = `break-even, ${formatBytes(Math.ceil(breakEvenBytes))}`;
   const model: ScatterModel = {
     id: `boundary-${kernel}`,
     title: `Time by batch size: ${kernel}`,
@@ -185,7 +186,10 @@ function boundaryChart(each: Boundary): ChartWithTable | undefined {
     kind: "scatter",
     x,
     y,
-    goals: at >= x.min && at <= x.max ? [{ axis: "x", at, label }] : [],
+    goals:
+      breakEvenBytes >= x.min && breakEvenBytes <= x.max
+        ? [{ axis: "x", at: breakEvenBytes, label }]
+        : [],
     series: BACKEND_VARIANTS.map(({ variant, label }, style) => ({
       label,
       style,
@@ -215,6 +219,7 @@ const BACKEND_VARIANTS = [
   { variant: "ts", label: "TypeScript" },
 ] as const;
 
+/** Points of the fitted line (c0 ns per call plus c1 ns per byte), evenly spaced on a log axis of bytes. */
 function curveOf(line: BoundaryLine | null, from: number, to: number): [number, number][] {
   return Array.from({ length: line === null ? 0 : CURVE_POINTS }, (_, index) => {
     const bytes = from * (to / from) ** (index / (CURVE_POINTS - 1));

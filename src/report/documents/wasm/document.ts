@@ -48,6 +48,8 @@ export function wasmContent(
   records: readonly WasmRecord[],
   { title }: { readonly title?: string } = {},
 ): ReportContent {
+  // A record covers hearsay's kernels, a user's function, or a comparison of engines. The headline comes from the
+  // engines if there are any, then from the functions.
   let content = kernelsContent(records, title);
   const functions = records.filter((record) => record.function !== undefined);
   const engines = records.filter((record) => record.engines !== undefined);
@@ -65,8 +67,9 @@ function withFirst(first: Pick<ReportContent, "sections">, rest: ReportContent):
 function kernelsContent(records: readonly WasmRecord[], title: string | undefined): ReportContent {
   const parts = partsOf(records.filter((record) => record.function === undefined));
   const isPartial = records.some(({ status }) => status === "partial");
-  const timed = parts.scopes.length + parts.starts.length + parts.boundary.length;
-  const compared = timed === 0 ? "No timings were recorded." : "All results matched before timing.";
+  const timedCount = parts.scopes.length + parts.starts.length + parts.boundary.length;
+  const checkNote =
+    timedCount === 0 ? "No timings were recorded." : "All results matched before timing.";
   const sections = sectionsOf(parts);
   return {
     ...ofRecords(records, sections),
@@ -77,7 +80,7 @@ function kernelsContent(records: readonly WasmRecord[], title: string | undefine
     state: isPartial ? "partial" : "fine",
     status: [
       `${plural(records.length, "record")}${isPartial ? ", interrupted: the results are valid, but rows are missing" : ""}.`,
-      compared,
+      checkNote,
     ],
     chart:
       scopesChart(parts.scopes) ??
@@ -120,6 +123,7 @@ function terminalBlocks(parts: WasmParts): Block[] {
     memoryTable(memory),
   ].flatMap(table);
   if (size === null) return measured;
+  // `against` is another module's size to compare with, if any.
   const sizes = sizeTable(size, against);
   const functions = against === null ? functionsTable(size) : moversTable(against, size);
   return [

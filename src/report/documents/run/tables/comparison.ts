@@ -15,7 +15,7 @@ export type Pair = readonly [base: Run, other: Run];
 /** One measure of both runs. */
 export interface Change {
   readonly label: string;
-  /** Mean and half of its interval. */
+  /** The table cells of the base and of the other run, such as "7.9 s ± 0.8". */
   readonly values: readonly [string, string];
   /**
    * The other run's mean divided by the base's; undefined if a mean is missing or not above zero.
@@ -23,7 +23,10 @@ export interface Change {
   readonly ratio?: { readonly ratio: number; readonly ci95: Interval };
   /** Which direction is better, if any. */
   readonly better?: "lower" | "higher";
-  /** "not compared" applies to wall times from different machine classes. */
+  /**
+   * How the other run's mean compares with the base's. "same": the summaries are identical. "open": there is no ratio,
+   * or it is not significant. "not compared": these are wall times from different machine classes.
+   */
   readonly verdict: "higher" | "lower" | "same" | "open" | "not compared";
 }
 
@@ -33,15 +36,15 @@ export interface Change {
  */
 export function changesOf([base, other]: Pair): Change[] {
   const isComparable = isSameClass(base.record.environment, other.record.environment);
-  const known = new Set(shownNames(other));
+  const otherNames = new Set(shownNames(other));
   const names = shownNames(base).filter(
-    (name) => known.has(name) && isSameMeasure(base, other, name),
+    (name) => otherNames.has(name) && isSameMeasure(base, other, name),
   );
-  const shared = comparedNames([base, other], names)
+  const simulated = comparedNames([base, other], names)
     .filter((name) => !MACHINE_TIMES.includes(name))
     .map((name) => changeOf([base, other], name, { suffix: "", isComparable: true }));
-  if (!asksForSpeed([base, other])) return shared;
-  const timed = base.record.arms.flatMap((variant) => {
+  if (!asksForSpeed([base, other])) return simulated;
+  const wallTimes = base.record.arms.flatMap((variant) => {
     const match = other.record.arms.find(({ backend }) => backend === variant.backend);
     if (match === undefined) return [];
     const suffix = `, ${BACKEND_LOOKS[variant.backend].label}`;
@@ -53,7 +56,7 @@ export function changesOf([base, other]: Pair): Change[] {
       (name) => changeOf(sides, name, { suffix, isComparable }),
     );
   });
-  return [...shared, ...timed];
+  return [...simulated, ...wallTimes];
 }
 
 function changeOf(

@@ -49,26 +49,26 @@ export function rankingTable(
   const sizesDiffer = new Set(runs.map(({ record }) => record.scenario.nodes)).size > 1;
   const measures = measureColumns(runs, names);
 
-  const counts = new Set(runs.map(({ trials }) => trials.length));
-  const [count] = counts.size === 1 ? counts : [];
+  const trialCounts = new Set(runs.map(({ trials }) => trials.length));
+  const [commonTrialCount] = trialCounts.size === 1 ? trialCounts : [];
   const hasGoals = runs.some(({ goals }) => goals.length > 0);
-  return tableOf(meansCaption(count), rankRuns(runs), [
+  return tableOf(meansCaption(commonTrialCount), rankRuns(runs), [
     ["Run", ({ label }) => label],
     ...measures.map(measureCell),
     hasGoals && ["Goals", goalsText, "text"],
     ...committeeCells(runs),
     sizesDiffer && ["Nodes", ({ record }) => formatCount(record.scenario.nodes)],
-    count === undefined && ["Trials", ({ trials }) => String(trials.length)],
+    commonTrialCount === undefined && ["Trials", ({ trials }) => String(trials.length)],
   ]);
 }
 
 /**
  * A table of one run's means, one row per measure.
- * @param first the title of the first column
+ * @param firstTitle the title of the first column
  */
-export function meansTable(caption: string, first: string, run: Run, names: string[]): Table {
+export function meansTable(caption: string, firstTitle: string, run: Run, names: string[]): Table {
   const rows = names.map((name) => [headOf(textOf(run.record, name)), cellText(run, name)]);
-  return { caption, columns: figureColumns(first, "Mean"), rows };
+  return { caption, columns: figureColumns(firstTitle, "Mean"), rows };
 }
 
 export function measureCell<T extends Measured>({ name, measure, has }: MeasureColumn<T>): Cell<T> {
@@ -88,8 +88,8 @@ export function isOrdered(runs: readonly Run[]): boolean {
 }
 
 /**
- * Orders the runs, with comparable runs together: first the answer's run, then by goals, faults and
- * the first measure. Pairs stay neighbours.
+ * Orders the runs, with comparable runs together: first the run that the headline chooses, then by goals, faults and
+ * the first measure. If runs are paired with baselines, the given order is kept.
  */
 function rankRuns(runs: readonly Run[]): readonly Run[] {
   if (pairsOf(runs).length > 0) return runs;
@@ -102,12 +102,14 @@ function rankRuns(runs: readonly Run[]): readonly Run[] {
       (a, b) =>
         standing(a) - standing(b) ||
         Number(hasFault(a)) - Number(hasFault(b)) ||
+        // Two infinite scores give NaN, which `|| 0` turns into a tie.
         scoreOf(a, main) - scoreOf(b, main) ||
         0,
     );
   });
 }
 
+/** Whether a headline measure that counts faults, such as false alarms, is short of its best possible value. */
 function hasFault(run: Run): boolean {
   return answerNames(run).some((name) => isFault(run, name) && !isFlawless(run, name));
 }

@@ -75,7 +75,8 @@ const metricCost = (title: string, name: string, format?: Format): Cost => [
   name,
 ];
 
-const COPY_COSTS: readonly Cost[] = [
+/** Cost columns for models that spread a rumor, which count rumor messages and requests separately. */
+const RUMOR_COSTS: readonly Cost[] = [
   metricCost("Rumor messages per node", "messagesPerNode"),
   metricCost("Redundant per node", "redundancy"),
   metricCost("Bytes per node", "bytesPerNode"),
@@ -94,26 +95,27 @@ const MESSAGE_COSTS: readonly Cost[] = [
   ["Messages sent", (run) => formatValue(allMessages(run, 1), "count")],
 ];
 
-/** TypeScript nodes count these exactly. */
+/** Extra cost columns for nodes written in TypeScript, which count their payload and socket writes exactly. */
 const SOCKET_COSTS: readonly Cost[] = [
   metricCost("Payload per node", "payloadBytesPerNode"),
   metricCost("Writes per node", "writesPerNode"),
 ];
 
+/** Rumor messages plus requests per trial. `divisor` is the node count for a figure per node, or 1 for the total. */
 function allMessages(run: Run, divisor: number): number | null {
-  const copies = meanOf(run, "messages");
-  return copies === null ? null : (copies + (meanOf(run, "requests") ?? 0)) / divisor;
+  const rumorMessages = meanOf(run, "messages");
+  return rumorMessages === null ? null : (rumorMessages + (meanOf(run, "requests") ?? 0)) / divisor;
 }
 
 /** @param shown measures to omit because another table shows them */
 export function costTable(runs: readonly Run[], shown: readonly string[] = []): Table {
-  const all = runs.some(
+  const basicCosts = runs.some(
     (run) => isProgram(run) || run.record.scenario.omitted?.includes("messages"),
   )
     ? MESSAGE_COSTS
-    : COPY_COSTS;
+    : RUMOR_COSTS;
   const hasSockets = runs.some((run) => meanOf(run, "writesPerNode") !== null);
-  const costs = [...all, ...(hasSockets ? SOCKET_COSTS : [])].filter(
+  const costs = [...basicCosts, ...(hasSockets ? SOCKET_COSTS : [])].filter(
     ([, , name = ""]) => !shown.includes(name),
   );
   const hasTop = runs.some(({ record }) => record.observed?.load.topShare !== undefined);
@@ -149,12 +151,12 @@ export function backendTable(runs: readonly Run[]): Table {
     const variant = variantOf(run, backend);
     return meanText(variant?.summary[metric], format, variant?.trials.length ?? 0);
   };
-  const compared = (text: (ratio: Ratio) => string) => (run: Run) =>
+  const speedupCell = (text: (ratio: Ratio) => string) => (run: Run) =>
     speedupOf(run) ? text(speedupOf(run)!) : "–";
   return tableOf("Time per trial on each backend: mean over trials, with its 95 % interval", runs, [
     ["Run", ({ label }) => label, "text", "Run"],
-    ["Speed-up", compared(speedupText), "figure", "Speed-up"],
-    ["95 % interval", compared(intervalText), "figure", "95 % interval"],
+    ["Speed-up", speedupCell(speedupText), "figure", "Speed-up"],
+    ["95 % interval", speedupCell(intervalText), "figure", "95 % interval"],
     ["WASM", time("wasm", "elapsedMs", "duration"), "figure", "WASM"],
     ["TypeScript", time("ts", "elapsedMs", "duration"), "figure", "TypeScript"],
     ["WASM / node·round", time("wasm", "nsPerNodeRound", "nanoseconds")],
@@ -224,9 +226,9 @@ export function detailTable(run: Run): Table {
  * @param hasTimes whether to include wall times
  */
 export function metricsTable(run: Run, hasTimes = true): Table {
-  const rowOf = (of: Run, name: string, suffix = ""): string[] => {
+  const rowOf = (onBackend: Run, name: string, suffix = ""): string[] => {
     const measure = textOf(run.record, name);
-    const summary = valueOf(of, name)!;
+    const summary = valueOf(onBackend, name)!;
     const { count, mean, stddev, min, p50, p90, p99, max } = summary;
     const [low, high] = possibleInterval(summary, measure.unit === "share");
     return [
