@@ -10,19 +10,19 @@ import {
 import { plural } from "../format.js";
 
 /** The most serious state comes first. */
-const STATES = ["wrong", "partial", "missed", "undecided"] as const;
+const PROBLEM_STATES = ["wrong", "partial", "missed", "undecided"] as const;
 
 export function overviewContent(
   parts: readonly ReportContent[],
   title?: string,
 ): PageContent & Pick<ReportContent, "tables"> {
-  const stateOf = ({ state, goals }: ReportContent): string[] => [
+  const statesOf = ({ state, goals }: ReportContent): string[] => [
     state,
     ...goals.map((goal) => goal.state),
   ];
-  const worst = STATES.find((state) => parts.flatMap(stateOf).includes(state));
+  const worst = PROBLEM_STATES.find((state) => parts.flatMap(statesOf).includes(state));
   // The headline comes from the report in the worst state, since that state is also the page's.
-  const lead = parts.find((part) => worst && stateOf(part).includes(worst)) ?? parts[0]!;
+  const lead = parts.find((part) => worst && statesOf(part).includes(worst)) ?? parts[0]!;
   return {
     kind: "overview",
     question: title ?? plural(parts.length, "report"),

@@ -4,7 +4,7 @@ import { withNodeNames } from "../../../shared/node-names.js";
 import type { Trace } from "./trace.js";
 import { contentText, knownText, stepText, timeText } from "./words.js";
 
-/** The order of lines that have the same time. */
+/** The order of lines that have the same time. An instant arrival has no delay, so it must follow its send step. */
 const ORDER = { fault: 0, arrival: 1, step: 2, instantArrival: 3 } as const;
 
 /** @param faults descriptions of the injected faults, some of which leave no event in a recording */
@@ -17,19 +17,21 @@ export function traceLines(
     const content = withNodeNames(contentText(message), nodes);
     return content === "" ? message.kind : content;
   };
+  // A step with `knows` is a state change, and one with `message` is a send.
   const textOf = (step: SeenEvent): string => {
     if ("knows" in step) return `node ${step.node} changes: ${knownText(step.knows)}`;
     if (!("message" in step)) return stepText(trace, step).replace(/^Node/, "node");
     return `node ${step.from} sends to ${step.to}${connectionText(step)}${lossText(step)}: ${payloadText(step)}`;
   };
+  // Arrivals are not steps, so derive them from the messages (`trace.lines`, the lines of the diagram).
   const arrivals = trace.lines.flatMap(({ seen }) => {
     const { at, arrives = Infinity, lost, from, to, twice } = seen;
     if (lost !== undefined || arrives > until) return [];
-    // An arrival sorts before simultaneous events, unless the message was also sent at that instant.
-    return (twice ? ["", " (duplicate)"] : [""]).map((copy) => ({
+    // A message that arrives twice gets two lines.
+    return (twice ? ["", " (duplicate)"] : [""]).map((suffix) => ({
       at: arrives,
       order: arrives > at ? ORDER.arrival : ORDER.instantArrival,
-      text: `node ${to} gets from ${from}${connectionText(seen)}${copy}: ${payloadText(seen)}`,
+      text: `node ${to} gets from ${from}${connectionText(seen)}${suffix}: ${payloadText(seen)}`,
     }));
   });
   return [

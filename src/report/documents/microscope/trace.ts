@@ -1,6 +1,9 @@
 /**
  * A recording prepared for the microscope, the page that steps through a trial message by message: steps in order
  * of time, messages to draw, and the nodes' state at any step.
+ *
+ * A step is a recorded event, and its kind shows in its fields: `message` (a send), `knows` (a change of a node's
+ * state, where `after` is the ID of the message that caused it), `is` (a node goes down, up or is paused) or `log`.
  */
 import type {
   Known,
@@ -75,7 +78,7 @@ export interface Trace {
   readonly heading: RecordingHeading;
   /** The kinds of messages, in the order in which they first appear. */
   readonly kinds: readonly string[];
-  /** In order of sending. */
+  /** One per message, in order of sending. Message IDs start at 1, so a message is at index ID - 1. */
   readonly lines: readonly Line[];
   /** The longest duration of any line. */
   readonly slowest: number;
@@ -143,6 +146,7 @@ function linesOf(
   for (const step of steps) {
     if ("knows" in step && step.after !== undefined) news.set(step.after, toneOfNews(step.knows));
   }
+  // A message lost in transit has no arrival time, so its line lasts for half the median delay.
   const delays = messages.flatMap(({ at, arrives }) =>
     arrives === undefined ? [] : [arrives - at],
   );
@@ -166,17 +170,18 @@ function spansOf(first: readonly Known[], steps: readonly SeenEvent[], end: numb
   const open = first.map((knows, node): Span => {
     return { node, from: 0, until: end, tone: toneOfState(knows), fate: "up" };
   });
-  const change = (node: number, until: number, news: Partial<Span>): void => {
+  /** Closes the node's open span at `until`, and opens one with the new tone or fate. */
+  const startSpan = (node: number, until: number, update: Partial<Span>): void => {
     const span = open[node]!;
     if (until > span.from) spans.push({ ...span, until });
-    open[node] = { ...span, from: until, ...news };
+    open[node] = { ...span, from: until, ...update };
   };
   for (const step of steps) {
-    if ("is" in step) change(step.node, step.at, { fate: step.is });
+    if ("is" in step) startSpan(step.node, step.at, { fate: step.is });
     if (!("knows" in step)) continue;
     Object.assign(known[step.node]!, step.knows);
     const tone = toneOfState(known[step.node]!);
-    if (tone !== open[step.node]!.tone) change(step.node, step.at, { tone });
+    if (tone !== open[step.node]!.tone) startSpan(step.node, step.at, { tone });
   }
   return [...spans, ...open];
 }
@@ -213,8 +218,9 @@ function learnedFrom(
 
 /** The state of all nodes, which can move step by step in either direction. */
 export class StateCursor {
-  /** The last step that is applied. */
+  /** The index of the last step that is applied; -1 before the first. */
   at = -1;
+  /** What each node knows after that step. */
   readonly now: Known[];
   readonly fates: Fate[];
   readonly #steps: readonly SeenEvent[];
@@ -243,13 +249,14 @@ export class StateCursor {
   }
 
   #back(step: SeenEvent): void {
+    // `at` has already moved back, so the step to undo is at `at + 1`.
     const before = this.#before[this.at + 1];
     if ("knows" in step) this.now[step.node] = before as Known;
     else if ("is" in step) this.fates[step.node] = before as Fate;
   }
 }
 
-/** The first and last id of each range in a sorted list. A role, or several partitions, may cut off several ranges. */
+/** Splits sorted node IDs into ranges of consecutive IDs: [1, 2, 3, 7] gives [[1, 3], [7, 7]]. */
 export function rangesOf(nodes: readonly number[]): [number, number][] {
   const firsts = nodes.filter((node, place) => nodes[place - 1] !== node - 1);
   const lasts = nodes.filter((node, place) => nodes[place + 1] !== node + 1);

@@ -8,7 +8,7 @@ import { rangesOf, isNode, StateCursor, type Line, type Trace } from "./trace.js
 
 type Unit = "ms" | "rounds";
 
-/** "4,115 ms", "2.4 s" where that is exact enough, "after 3 rounds". */
+/** A time or a duration: "4,115 ms", "3 rounds". Round 0 is "the start". */
 export function timeText(at: number, unit: Unit): string {
   if (unit === "rounds")
     return at === 0 ? "the start" : `${rounded(at)} ${at === 1 ? "round" : "rounds"}`;
@@ -24,6 +24,7 @@ function rounded(value: number): string {
   return String(Math.round(value * 100) / 100);
 }
 
+/** Describes one step. Message IDs (`message`, `after`) start at 1, so a message's line is at index ID - 1. */
 export function stepText({ heading, lines }: Trace, step: SeenEvent): string {
   if ("message" in step) {
     const content = withNodeNames(contentText(step), heading.nodes);
@@ -49,7 +50,7 @@ export function stepText({ heading, lines }: Trace, step: SeenEvent): string {
     return `The network is partitioned between ${nodesText(step.apart)} and the rest.`;
   }
   if ("log" in step) return `Node ${step.node} prints: ${step.log}`;
-  return `${breakerText(step.node)}: ${step.broken}.`;
+  return `${violationSubject(step.node)}: ${step.broken}.`;
 }
 
 function fateText({ seen, news }: Line, unit: Unit): string {
@@ -73,6 +74,7 @@ export function contentText({ hex = "", json, text, bytes = 0 }: SeenMessage): s
   const binary = hex.replace(/..(?!$)/g, "$& ");
   const words = json === undefined ? (text ?? "") : JSON.stringify(json);
   const recordedBytes = hex.length / 2 + new TextEncoder().encode(words).length;
+  // Show tabs and line breaks as \t, \r and \n.
   const line = words.replace(/[\t\r\n]/g, (space) => JSON.stringify(space).slice(1, -1));
   return (
     [binary, line].filter(Boolean).join(" ") +
@@ -94,7 +96,7 @@ export function briefContent(message: SeenMessage): string {
   return others.map(([name, value]) => `${name} ${JSON.stringify(value)}`).join(", ");
 }
 
-function breakerText(node: number | undefined): string {
+function violationSubject(node: number | undefined): string {
   return node === undefined
     ? "The cluster violates an invariant"
     : `Node ${node} violates an invariant`;
@@ -136,6 +138,7 @@ export interface Story {
   readonly notes: readonly string[];
 }
 
+/** The top of the page. Its answer is the most notable thing in the trace, from a violated invariant downwards. */
 export function storyOf(trace: Trace): Story {
   const { heading, lines } = trace;
   const { title, nodes, isWhole, until, unit, from, notes = [] } = heading;
@@ -161,7 +164,7 @@ export function storyOf(trace: Trace): Story {
   return {
     question: `${title}: which messages do ${plural(nodes, "node")} send?`,
     answer:
-      brokenText(trace) ??
+      violationText(trace) ??
       deathText(trace) ??
       crashText(trace) ??
       spreadText(trace) ??
@@ -179,10 +182,10 @@ export function storyOf(trace: Trace): Story {
   };
 }
 
-function brokenText({ steps, heading }: Trace): string | undefined {
+function violationText({ steps, heading }: Trace): string | undefined {
   const last = steps.at(-1);
   if (last === undefined || !("broken" in last)) return undefined;
-  return `${breakerText(last.node)} after ${shortTime(last.at, heading.unit)}: ${last.broken}.`;
+  return `${violationSubject(last.node)} after ${shortTime(last.at, heading.unit)}: ${last.broken}.`;
 }
 
 /** Describes the first node that died from an error in its own program. */
@@ -246,13 +249,13 @@ function spreadText(trace: Trace): string | undefined {
     const who = knowingCount === nodes ? `All ${nodes}` : `${knowingCount} of ${nodes}`;
     return `${who} nodes know the rumor after ${lastTime("informed", true)}.`;
   }
-  const most = Math.max(...end.now.map(({ decided = 0 }) => Number(decided)));
-  if (!(most > 0)) return undefined;
-  const knowingCount = end.now.filter(({ decided }) => decided === most).length;
+  const mostDecided = Math.max(...end.now.map(({ decided = 0 }) => Number(decided)));
+  if (!(mostDecided > 0)) return undefined;
+  const knowingCount = end.now.filter(({ decided }) => decided === mostDecided).length;
   const who =
     knowingCount === nodes ? `all ${nodes} nodes know` : `${knowingCount} of ${nodes} nodes know`;
-  const what = most === 1 ? "1 entry is" : `${formatCount(most)} entries are`;
-  return `After ${lastTime("decided", most)} ${who} that ${what} decided.`;
+  const what = mostDecided === 1 ? "1 entry is" : `${formatCount(mostDecided)} entries are`;
+  return `After ${lastTime("decided", mostDecided)} ${who} that ${what} decided.`;
 }
 
 function messageCountText({ lines, heading: { nodes, until, unit } }: Trace): string {

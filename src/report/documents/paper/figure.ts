@@ -31,7 +31,7 @@ export interface Choice extends Look {
   readonly mean?: boolean | undefined;
 }
 
-/** More lines cannot be distinguished in grey, and more rows do not fit on a page. */
+/** The limits of a figure: more lines cannot be distinguished in greyscale, and more rows do not fit on a page. */
 export const LINES_MAX = 12;
 const ROWS_MAX = 40;
 
@@ -46,18 +46,20 @@ export function figureOf(results: Results, choice: Choice): { figure: Figure; no
   const x =
     choice.x === undefined ? mainSetting(results, by) : findSetting(results, "--x", choice.x);
   if (by.includes(x)) throw new InputError(`--x and --by must differ, got ${x.name} for both`);
-  const chosen = distinguishingSettings(results, [x, ...by]);
+  // x comes first, then the --by settings, then any others that are needed to tell the results apart.
+  const distinguishing = distinguishingSettings(results, [x, ...by]);
   const isNumeric = all.every((each) => typeof each.settings.get(x.field) === "number");
   // A numeric x gives a line chart. Otherwise the figure has labelled rows, and only --by separates the series.
-  const lineSettings = isNumeric ? chosen.slice(1) : by;
-  const rowSettings = chosen.filter((each) => !lineSettings.includes(each));
+  const lineSettings = isNumeric ? distinguishing.slice(1) : by;
+  const rowSettings = distinguishing.filter((each) => !lineSettings.includes(each));
   const shown = all.filter((each) => typeof valueOf(each, name)?.mean === "number");
   if (shown.length === 0)
     throw new InputError(`--measure ${name} has no value to show: ${missingText(all[0]!, name)}`);
   checkUnits(shown, name);
-  const [differing] = choice.yTitle === undefined ? wordingNotes(shown, name) : [];
-  if (differing !== undefined)
-    throw new InputError(`${differing}: use --y-title to plot them on one axis anyway`);
+  const [meaningConflict] = choice.yTitle === undefined ? wordingNotes(shown, name) : [];
+  if (meaningConflict !== undefined)
+    throw new InputError(`${meaningConflict}: use --y-title to plot them on one axis anyway`);
+  // Choose the display unit of each axis. A `size` is the divisor from the stored unit to the display unit.
   const along = settingShown(x, isNumeric ? shown.map((each) => numberAt(x, each)) : []);
   const rows = [...new Set(shown.map((each) => labelOf(rowSettings, each)))];
   const means = shown.map((each) => valueOf(each, name)!.mean!);
@@ -76,7 +78,7 @@ export function figureOf(results: Results, choice: Choice): { figure: Figure; no
       points: line.map((each) => pointOf(each, name, placeOf(each), size)),
     })),
   };
-  return { figure, notes: notesOf(all, name, chosen) };
+  return { figure, notes: notesOf(all, name, distinguishing) };
 }
 
 /** The measure to plot. Default: the first headline measure common to all results. */
@@ -101,8 +103,8 @@ function mainSetting(results: Results, by: readonly Setting[]): Setting {
     .filter((each) => each.field !== "seed")
     .filter((each) => valuesOf(each).every((value) => typeof value === "number"))
     .sort((a, b) => count(b) - count(a));
-  const named = results.settings.filter(({ field }) => /^(scenario|record)$/.test(field));
-  return numeric ?? candidates[0] ?? named.find((each) => !by.includes(each)) ?? by[0]!;
+  const identifiers = results.settings.filter(({ field }) => /^(scenario|record)$/.test(field));
+  return numeric ?? candidates[0] ?? identifiers.find((each) => !by.includes(each)) ?? by[0]!;
 }
 
 function checkUnits(shown: readonly Result[], name: string): void {
@@ -142,6 +144,7 @@ function pointOf(result: Result, name: string, at: number, size: number): Figure
   };
 }
 
+/** Why a mean is doubtful: it is a lower bound, some trials have no value, or the round limit cut trials short. */
 function doubtOf(result: Result, name: string): FigurePoint["doubt"] {
   if (isLeast(result, name)) return "least";
   if (valueOf(result, name)!.count < result.trials.length) return "partial";

@@ -22,6 +22,7 @@ export function withLook(given: Figure, look: Look): { figure: Figure; notes: st
   const x = axisLook("x", look.xTitle, look);
   const y = axisLook("y", look.yTitle, look);
   const { along, value } = given;
+  // A figure has a `value` axis, plotted `along` a second axis or a list of rows. With rows, x and y both mean `value`.
   if ("rows" in along && Object.keys(x).some((key) => key in y))
     throw new InputError(
       "this figure is drawn as rows and has only one axis: set x or y, not both",
@@ -51,29 +52,32 @@ function applyLegend(figure: Figure, legend: readonly string[]): Figure {
   const labels = [...series.map(({ label }) => label), ...("rows" in along ? along.rows : [])];
   // Labels may contain non-breaking spaces, which users type as plain spaces.
   const normaliseSpaces = (text: string): string => text.replace(/\s+/g, " ").trim();
-  const whole = [...new Set(labels.map(normaliseSpaces))].filter((label) => label !== "");
-  const known = [...new Set([...whole, ...whole.flatMap((label) => label.split(", "))])];
-  const names = new Map(
+  const wholeLabels = [...new Set(labels.map(normaliseSpaces))].filter((label) => label !== "");
+  const labelsAndParts = [
+    ...new Set([...wholeLabels, ...wholeLabels.flatMap((label) => label.split(", "))]),
+  ];
+  const replacements = new Map(
     legend.map((entry) => {
       const [, old = "", name = ""] = /^(.*?)=(.+)$/s.exec(entry) ?? [];
-      if (known.includes(normaliseSpaces(old))) return [normaliseSpaces(old), name];
-      const lines = whole.length === 0 ? "this figure has no labels" : whole.map(shown).join(", ");
+      if (labelsAndParts.includes(normaliseSpaces(old))) return [normaliseSpaces(old), name];
+      const labelList =
+        wholeLabels.length === 0 ? "this figure has no labels" : wholeLabels.map(shown).join(", ");
       throw new InputError(
-        `--legend must be OLD=NEW where OLD is a label in the figure (${lines}), got ${shown(entry)}${meantName(old, known)}`,
+        `--legend must be OLD=NEW where OLD is a label in the figure (${labelList}), got ${shown(entry)}${meantName(old, labelsAndParts)}`,
       );
     }),
   );
-  const nameOf = (label: string): string =>
-    names.get(normaliseSpaces(label)) ??
+  const renamed = (label: string): string =>
+    replacements.get(normaliseSpaces(label)) ??
     label
       .split(", ")
-      .map((part) => names.get(normaliseSpaces(part)) ?? part)
+      .map((part) => replacements.get(normaliseSpaces(part)) ?? part)
       .join(", ");
   return {
     ...figure,
-    along: "rows" in along ? { rows: along.rows.map(nameOf) } : along,
-    series: series.map((each) => ({ ...each, label: nameOf(each.label) })),
-    hasLegend: series.some(({ label }) => nameOf(label) !== label),
+    along: "rows" in along ? { rows: along.rows.map(renamed) } : along,
+    series: series.map((each) => ({ ...each, label: renamed(each.label) })),
+    hasLegend: series.some(({ label }) => renamed(label) !== label),
   };
 }
 
@@ -91,6 +95,6 @@ function dropPointsOffLogScale(figure: Figure): { figure: Figure; notes: string[
   ) as [number, number];
   if (after === 0)
     throw new InputError("a log axis needs values above 0, and this figure has none");
-  const left = `a log axis cannot show 0 or less: ${plural(before - after, "point")} left out`;
-  return { figure: { ...figure, series }, notes: before === after ? [] : [left] };
+  const droppedNote = `a log axis cannot show 0 or less: ${plural(before - after, "point")} left out`;
+  return { figure: { ...figure, series }, notes: before === after ? [] : [droppedNote] };
 }

@@ -50,6 +50,7 @@ function seriesNames({ all }: Results): string[] {
     ),
   );
   return [...new Set([...curveNames(all), COVERAGE, ...stored])].filter(
+    // Only the existence of a curve matters here, so two points are enough.
     (name) => coursesOf(all, name, 2).length > 0,
   );
 }
@@ -73,6 +74,7 @@ function noCurves({ all }: Results): InputError {
   );
 }
 
+/** The measure to plot without --measure: the one that illustrates the headline, or else the first with a curve. */
 function defaultName(results: Results): string {
   const [leading] = results.all.flatMap(
     (each) => leadingCurve(each, answerNames(each)[0] ?? "") ?? [],
@@ -83,14 +85,15 @@ function defaultName(results: Results): string {
   return name;
 }
 
-function settingsOf(results: Results, { by = [] }: Choice) {
+/** The settings that label the curves: those of --by, and any others that are needed to tell the runs apart. */
+function labelSettings(results: Results, { by = [] }: Choice) {
   const given = by.map((each) => findSetting(results, "--by", each));
   const chosen = distinguishingSettings(results, given);
   return chosen.length > 0 ? chosen : [findSetting(results, "--by", "scenario")];
 }
 
 function missingNotes(results: Results, choice: Choice, courses: readonly Course<Result>[]) {
-  const settings = settingsOf(results, choice);
+  const settings = labelSettings(results, choice);
   return results.all
     .filter((each) => courses.every(({ run }) => run !== each))
     .map((each) => `${labelOf(settings, each)}: no curve for ${courses[0]!.measure.name}`);
@@ -108,7 +111,7 @@ export function timeFigure(results: Results, choice: Choice): { figure: Figure; 
       `${name} has no curve: there is no time at which all trials have a finite value`,
     );
   checkAlike(courses, name, choice);
-  const settings = settingsOf(results, choice);
+  const settings = labelSettings(results, choice);
   checkCount(courses.length, LINES_MAX, "lines", settings);
   const lines = courses.map((course) => ({ ...lineOf(course), run: course.run }));
   const { scenario } = courses[0]!.run.record;
@@ -119,6 +122,7 @@ export function timeFigure(results: Results, choice: Choice): { figure: Figure; 
       : settingShown({ field: "time", name: "Time", unit: "ms" }, ends);
   const values = lines.flatMap(({ points }) => points.map(([, y]) => y));
   const { title, size } = measureShown(courses[0]!.measure, values);
+  // Vertical lines mark where each fault begins and ends.
   const faults = courses.flatMap(({ run }) => faultsOf(run.record.scenario));
   const marks = faults.flatMap(({ from, to }) => [from, ...(to === null ? [] : [to])]);
   const end = Math.max(...ends);
@@ -147,11 +151,13 @@ export function timeFigure(results: Results, choice: Choice): { figure: Figure; 
       faultNames.size === 0 ? "" : `Vertical lines: ${[...faultNames].join("; ")}.`,
     ],
   };
-  const notes = courseNotes(courses).map((note) => (note === BANDS && choice.mean ? MEANS : note));
+  const notes = courseNotes(courses).map((note) =>
+    note === BANDS && choice.mean ? MEANS_NOTE : note,
+  );
   return { figure, notes: [...notes, ...missingNotes(results, choice, courses)] };
 }
 
-const MEANS = "Lines are means over the trials; bands span the 10th to the 90th percentile.";
+const MEANS_NOTE = "Lines are means over the trials; bands span the 10th to the 90th percentile.";
 
 /** Replaces a curve's medians with means, keeping its gaps. */
 function withMeans(course: Course<Result>): Course<Result> {
@@ -188,7 +194,8 @@ export function timeCsv(
   const customNames = curveNames(results.all);
   const names = choice.measure ?? (customNames.length > 0 ? customNames : [defaultName(results)]);
   const groups = names.map((name) => chosenCourses(results, name, Infinity));
-  const settings = settingsOf(results, choice);
+  const settings = labelSettings(results, choice);
+  // Each kind of clock has its own time column, and a row fills only that of its run.
   const clocks = [...new Set(groups.flat().map(({ run }) => run.record.scenario.clock.kind))];
   const rows = groups.flat().flatMap((course) => {
     const { run, measure } = course;

@@ -46,7 +46,8 @@ export function resultsOf(
   const swept = sweeps.flatMap(({ settings }) => settings);
   const byField = new Map<string, Setting>();
   const add = ({ field, name, unit }: Setting): void => {
-    // `--latency` sets two fields, a distribution and a number. Reserve the short name for the number.
+    // A setting whose short name is taken goes by its full field. `--latency` sets two fields, a distribution
+    // (network.latency) and a number, and the short name is reserved for the number.
     const isTaken =
       field === "network.latency" || [...byField.values()].some((other) => other.name === name);
     byField.set(field, { field, name: isTaken ? field : name, unit });
@@ -73,13 +74,15 @@ function sweepResults(sweep: SweepRecord): Result[] {
   return combinationsOf(sweep).map((each) => {
     const { scenario } = each.record;
     const stored = each.run.trialValues;
-    const none = Array<null>(each.trials.length).fill(null);
+    const missingValues = Array<null>(each.trials.length).fill(null);
     return {
       ...each,
       settings: new Map([...scenarioSettings(scenario, sweep.id), ...each.settings]),
       valuesOf:
         stored &&
-        ((name) => stored[name] ?? stored[storedTime(name, scenario.clock.kind) ?? ""] ?? none),
+        // A time such as timeTo99 may be stored under a name with its unit, such as roundsTo99.
+        ((name) =>
+          stored[name] ?? stored[storedTime(name, scenario.clock.kind) ?? ""] ?? missingValues),
     };
   });
 }
@@ -104,7 +107,8 @@ export function distinguishingSettings(
   given: readonly Setting[],
 ): Setting[] {
   const groupCount = (chosen: readonly Setting[]): number => groupedBy(chosen, all).length;
-  // Prefer scenario names as labels, unless all are unique and the axis is numeric: a line's points must share a label.
+  // Try the scenario name first, since it is the best label. The exception is a numeric axis on which every result
+  // has its own name: each point would then become a separate line.
   const nameCount = new Set(all.map(({ record }) => record.scenario.name)).size;
   const hasNumericAxis = given.some(({ field }) => typeof all[0]!.settings.get(field) === "number");
   const priority = ({ field }: Setting): number =>

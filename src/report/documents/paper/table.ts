@@ -38,7 +38,7 @@ export function paperTable(results: Results, choice: Choice): GroupedTable {
     (each) => each !== x,
   );
   const settings = chosen.length > 0 ? chosen : [findSetting(results, "--by", "scenario")];
-  const rows = rowsOf(all, settings);
+  const rows = sortedGroups(all, settings);
   const heads = settings.map((setting): Column => {
     const isNumber = typeof all[0]!.settings.get(setting.field) === "number";
     return { title: setting.name, align: isNumber ? "right" : "left" };
@@ -57,7 +57,8 @@ export function paperTable(results: Results, choice: Choice): GroupedTable {
     throw new InputError(
       "with --x, a table requires a single --measure that all runs report in the same unit",
     );
-  const columns = rowsOf(all, [x]).map((columnResults) => ({
+  // With --x: one column per value of x, under a shared heading that starts after the setting columns.
+  const columns = sortedGroups(all, [x]).map((columnResults) => ({
     title: labelOf([x], columnResults[0]!),
     has: (result: Result) => columnResults.includes(result),
     text: first.text,
@@ -66,22 +67,22 @@ export function paperTable(results: Results, choice: Choice): GroupedTable {
 }
 
 /**
- * Groups results with equal settings into rows, sorted by the settings. Numbers ascend, and words
+ * Groups results with equal settings, and sorts the groups by those settings. Numbers ascend, and words
  * keep their order.
  */
-function rowsOf(all: readonly Result[], settings: readonly Setting[]): Result[][] {
+function sortedGroups(all: readonly Result[], settings: readonly Setting[]): Result[][] {
   const [first, ...others] = settings;
   if (first === undefined) return [[...all]];
   const numberOf = ([result]: Result[]): number => Number(result!.settings.get(first.field));
   return groupedBy([first], all)
     .sort((a, b) => numberOf(a) - numberOf(b) || 0)
-    .flatMap((group) => rowsOf(group, others));
+    .flatMap((group) => sortedGroups(group, others));
 }
 
 /** A measure's columns. There are several if runs define it with different units or descriptions. */
 function columnsOf(all: readonly Result[], name: string): MeasureColumn[] {
-  const having = all.filter((each) => valueOf(each, name) !== undefined);
-  return [...Map.groupBy(having, (each) => measureKey(each, name)).values()].map((group) => {
+  const withMeasure = all.filter((each) => valueOf(each, name) !== undefined);
+  return [...Map.groupBy(withMeasure, (each) => measureKey(each, name)).values()].map((group) => {
     const means = group.flatMap((each) => valueOf(each, name)!.mean ?? []);
     const { title, size } = measureShown(textOf(group[0]!.record, name), means);
     const members = new Set(group);
@@ -100,7 +101,10 @@ function decimalsFor(value: number, digits: number): number {
   return Math.min(20, Math.max(0, digits - 1 - Math.floor(Math.log10(Math.abs(value)))));
 }
 
-/** Formats a cell as "10.8 ± 1.0", using the column's decimals, or more if needed for two significant digits. */
+/**
+ * Formats a cell as "10.8 ± 1.0", using the column's decimals, or more if needed for two significant digits.
+ * @param size the divisor from the stored unit to the column's unit
+ */
 function cellOf(result: Result, name: string, size: number, columnDecimals: number): string {
   const summary = valueOf(result, name)!;
   if (summary.mean === null) return missingText(result, name);
@@ -115,14 +119,15 @@ function cellOf(result: Result, name: string, size: number, columnDecimals: numb
   );
   const format = (value: number): string => (value / size).toFixed(decimals);
   const [low, high] = summary.ci95;
-  const [from, to] = possibleInterval(summary, isShare);
+  const [clampedLow, clampedHigh] = possibleInterval(summary, isShare);
   const { length } = result.trials;
   const trialsNote = summary.count < length ? ` (${summary.count} of ${length})` : "";
   if (isLeast(result, name)) return `at least ${format(summary.mean)}${trialsNote}`;
   const suffix = `${trialsNote}${isCutShort(result, name) ? ", cut short" : ""}`;
   if (low === null || high === null || low === high) return `${format(summary.mean)}${suffix}`;
-  if (from !== low || to !== high || !isCentred(summary.mean, summary.ci95))
-    return `${format(summary.mean)} (${format(from!)} to ${format(to!)})${suffix}`;
+  // An interval that is clamped to the possible values, or asymmetric, cannot be written with ±.
+  if (clampedLow !== low || clampedHigh !== high || !isCentred(summary.mean, summary.ci95))
+    return `${format(summary.mean)} (${format(clampedLow!)} to ${format(clampedHigh!)})${suffix}`;
   // A narrow interval is rounded up: 0 would claim certainty.
   const half = Math.max((high - low) / 2, size * 10 ** -decimals);
   return `${format(summary.mean)} ± ${format(half)}${suffix}`;

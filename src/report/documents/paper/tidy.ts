@@ -26,9 +26,11 @@ export function tidyCsv(results: Results, asked: readonly string[] = []): Csv {
     );
   }
   const names = asked.length > 0 ? chosenMeasures(results, asked) : measureNames(results);
-  const shown = new Map(all.map((each) => [each, asked.length > 0 ? names : shownNames(each)]));
+  const namesByResult = new Map(
+    all.map((each) => [each, asked.length > 0 ? names : shownNames(each)]),
+  );
   const has = (result: Result, { name, unit }: MeasureColumn): boolean =>
-    shown.get(result)!.includes(name) && unitIn(result.record, name) === unit;
+    namesByResult.get(result)!.includes(name) && unitIn(result.record, name) === unit;
   const measures = names.flatMap((name) =>
     [...new Set(all.map(({ record }) => unitIn(record, name)))]
       .map((unit) => ({ name, unit }))
@@ -36,11 +38,12 @@ export function tidyCsv(results: Results, asked: readonly string[] = []): Csv {
   );
   const settings = results.settings.filter(({ field }) => field !== "seed");
   const rows = all.flatMap((result) => {
-    const given = settings.map(({ field }) => result.settings.get(field) ?? null);
+    const settingValues = settings.map(({ field }) => result.settings.get(field) ?? null);
     const values = measures.map((each) => (has(result, each) ? result.valuesOf!(each.name) : []));
     return Array.from({ length: result.trials.length }, (_, trial) => [
-      ...given,
+      ...settingValues,
       trial,
+      // Trial k uses seed + k, as an unsigned 32-bit integer.
       (result.record.scenario.seed + trial) >>> 0,
       ...values.map((each) => each[trial] ?? null),
     ]);

@@ -39,17 +39,17 @@ const DISPLAY_UNITS: Readonly<Record<string, readonly UnitScale[]>> = {
   number: [["", 1]],
 };
 
-/** The largest unit in which the median is at least 1. */
+/** Picks the largest display unit in which the median of the non-zero magnitudes is at least 1. */
 function inUnit(label: string, unit: string, values: readonly number[]): Shown {
-  const sizes = values
+  const magnitudes = values
     .map(Math.abs)
     .filter((value) => value > 0)
     .sort((a, b) => a - b);
-  const median = sizes[sizes.length >> 1] ?? 1;
-  const steps = Object.hasOwn(DISPLAY_UNITS, unit) ? DISPLAY_UNITS[unit]! : [[unit, 1] as const];
-  const [name, size] = steps.findLast((step) => step[1] <= median) ?? steps[0]!;
-  const isNeeded = name !== "" && name !== label.toLowerCase();
-  return { title: isNeeded ? `${label} (${name})` : label, size };
+  const median = magnitudes[magnitudes.length >> 1] ?? 1;
+  const scales = Object.hasOwn(DISPLAY_UNITS, unit) ? DISPLAY_UNITS[unit]! : [[unit, 1] as const];
+  const [name, size] = scales.findLast((scale) => scale[1] <= median) ?? scales[0]!;
+  const showsUnit = name !== "" && name !== label.toLowerCase();
+  return { title: showsUnit ? `${label} (${name})` : label, size };
 }
 
 export function measureShown(measure: Measure, values: readonly number[]): Shown {

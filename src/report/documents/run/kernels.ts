@@ -29,11 +29,14 @@ const KERNELS = Object.entries(KERNEL_NAMES).map(([key, name]): Part => [
   ({ kernelMs }) => kernelMs![key as keyof typeof KERNEL_NAMES],
 ]);
 /** The label for time spent outside the kernels, mostly on the model's own lists and version tracking. */
-const REST = "model and messages";
+const OUTSIDE_KERNELS = "model and messages";
 const PARTS: readonly Part[] = [
   ...KERNELS,
   ["Merkle updating", ({ kernelMs }) => kernelMs!.merkleUpdate],
-  [REST, ({ kernelMs, elapsedMs }) => Math.max(0, elapsedMs - sum(Object.values(kernelMs!)))],
+  [
+    OUTSIDE_KERNELS,
+    ({ kernelMs, elapsedMs }) => Math.max(0, elapsedMs - sum(Object.values(kernelMs!))),
+  ],
 ];
 const WHOLE: Part = ["the whole round", ({ elapsedMs }) => elapsedMs];
 
@@ -61,7 +64,7 @@ function trialsOf(run: Run, backend: RunVariant["backend"]): readonly TrialRecor
   return variantOf(run, backend)?.trials ?? [];
 }
 
-/** A kernel's ratio, paired by seed. Undefined for a kernel that did not run. */
+/** A part's time in `slower` divided by its time in `faster`, paired by seed. Undefined if the part did not run. */
 function ratioOf(
   [name, ms]: Part,
   slower: readonly TrialRecord[],
@@ -89,6 +92,7 @@ export function kernelRatios(run: Run): NamedRatio[] {
 }
 
 export function kernelChart(run: Run): ChartWithTable {
+  // A speed-up's `rounds` counts pairs of trials, not gossip rounds.
   const pairs = plural(speedupOf(run)!.rounds, "pair");
   const turns = run.record.comparison.speedup?.inLockstep ? ", interleaved round by round" : "";
   const { model } = speedupsChart(kernelRatios(run), `${capitalised(pairs)} of trials${turns}.`);
@@ -185,7 +189,7 @@ export function threadsChart(
     geometricMean(trials.map(({ kernelMs }) => sum(Object.values(kernelMs!))));
   const parts = [
     { label: "kernels", values: sides.map(inKernels) },
-    { label: REST, values: sides.map((trials) => total(trials) - inKernels(trials)) },
+    { label: OUTSIDE_KERNELS, values: sides.map((trials) => total(trials) - inKernels(trials)) },
   ];
   const texts = {
     id: "threads-time",

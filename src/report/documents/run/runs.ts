@@ -1,4 +1,7 @@
-/** Prepares run records for a report, giving each a unique label and selecting its trials. */
+/**
+ * Prepares run records for a report, giving each a unique label and selecting its trials. Also has the helpers that
+ * read a run's settings and tell what kind of model it ran. A record's `arms` are its variants, one per backend.
+ */
 import type {
   RunVariant,
   RunRecord,
@@ -49,7 +52,10 @@ export function prepareRuns(given: readonly RunRecord[]): Run[] {
   });
 }
 
-/** Whether the nodes tracked by a failure detector stayed down, returned or never failed, taking the worst trial. */
+/**
+ * Whether the nodes tracked by a failure detector stayed down, returned or never failed, taking the worst trial.
+ * Undefined if the trials do not record this.
+ */
 function outageOf(trials: readonly TrialRecord[]): Run["outage"] {
   const down = trials.map(({ series }) => series.measures?.["subjectsDown"]);
   if (down.some((counts) => counts === undefined)) return undefined;

@@ -21,6 +21,7 @@ import { axisOf, headOf } from "../../../measure-words.js";
 import { tableOf, type Cell } from "../../../table.js";
 import { costChart, POINTS_MIN } from "../charts/plane.js";
 
+/** With more runs than this, the chart does not show a curve per run. */
 const CURVES_MAX = 7;
 
 /**
@@ -59,7 +60,7 @@ function customMeasureChart(
 }
 
 function defaultChart(runs: readonly Run[], best: Run | undefined): ChartWithTable | undefined {
-  // If most runs have no baseline, a chart of the pairs would leave them out.
+  // A chart of pairs leaves out unpaired runs, so it needs more than one pair per three runs.
   const isCompared = hasBaselines(runs) && pairsOf(runs).length > runs.length / 3;
   return (
     (isCompared ? pairsChart(runs) : undefined) ??
@@ -76,16 +77,19 @@ function hasBaselines(runs: readonly Run[]): boolean {
 
 /** The chart for runs that differ in one numeric setting. */
 function sweptChart(runs: readonly Run[]): ChartWithTable | undefined {
-  const rumors = runs.filter((run) => !spreadsNothing(run));
-  const sweeps = sweepsOf(rumors);
-  const asksForResidue = rumors.some(({ record }) => record.scenario.answer?.[0] === "residue");
+  const rumorRuns = runs.filter((run) => !spreadsNothing(run));
+  const sweeps = sweepsOf(rumorRuns);
+  const asksForResidue = rumorRuns.some(({ record }) => record.scenario.answer?.[0] === "residue");
   const growth = (["round", "event"] as const).flatMap((clock) => {
     return growthChart(growthOf(sweeps, clock)) ?? [];
   });
   return growth[0] ?? (asksForResidue ? reliabilityChart(sweeps) : undefined);
 }
 
-/** The answer's measure for each run, with its interval, beside the value of its baseline. */
+/**
+ * The answer's measure for each run, with its interval, beside the value of its baseline. A pair is [baseline, run].
+ * One pair gets curves if possible, a shared baseline becomes a reference line, and otherwise each row has two dots.
+ */
 function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
   const pairs = pairsOf(runs);
   const name = answerNames(pairs[0]?.[1] ?? runs[0]!)[0]!;
@@ -98,13 +102,13 @@ function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
   );
   if (comparable.length === 0) return undefined;
   const shown = comparable.slice(0, CHART_ROWS_MAX);
-  // A pair is [baseline, run]. These are the distinct protocols on each side.
+  // The distinct protocols among the baselines, and among the runs. One on each side makes them the legend's labels.
   const protocols = [0, 1].map((side) => [
     ...new Set(shown.map((pair) => pair[side]!.record.scenario.protocol)),
   ]);
   const comparesTwoProtocols =
     protocols.every(({ length }) => length === 1) && protocols[0]![0] !== protocols[1]![0];
-  const [before, after] = comparesTwoProtocols
+  const [baselineLabel, runLabel] = comparesTwoProtocols
     ? protocols.map(([id]) => id!)
     : ["compared with", "this run"];
   const [base, first] = shown[0]!;
@@ -120,8 +124,8 @@ function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
     name,
     `Further ${betterSide} is better. The table below explains missing marks.`,
     [
-      { label: after!, runs: changed },
-      { label: before!, runs: shown.map(([base]) => base) },
+      { label: runLabel!, runs: changed },
+      { label: baselineLabel!, runs: shown.map(([base]) => base) },
     ],
   );
 }
@@ -185,10 +189,10 @@ function dotsChart(
 
 /** For a few runs: the share of nodes that know the rumor, or know of a crash, over time. */
 function curvesChart(runs: readonly Run[]): ChartWithTable | undefined {
-  const clocks = (["round", "event"] as const).map((clock) =>
+  const runsByClock = (["round", "event"] as const).map((clock) =>
     runs.filter(({ record }) => record.scenario.clock.kind === clock),
   );
-  const sameClock = clocks.toSorted((a, b) => b.length - a.length)[0]!;
+  const sameClock = runsByClock.toSorted((a, b) => b.length - a.length)[0]!;
   const clock = sameClock[0]!.record.scenario.clock.kind;
   if (sameClock.length > CURVES_MAX) return undefined;
   const isSpread = sameClock.every((run) => {

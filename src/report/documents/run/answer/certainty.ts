@@ -1,4 +1,7 @@
-/** The `Answer` type (a report's headline, key figures and notes), and significance tests for two means. */
+/**
+ * The `Answer` type (a report's headline, key figures and notes), significance tests for two means, and helpers
+ * that list or count runs in a sentence.
+ */
 import type { Summary } from "../../../../records/run/record.js";
 import { studentTQuantile } from "../../../../shared/statistics/distributions.js";
 import { ratioOfMeans } from "../../../../shared/statistics/interval.js";
@@ -25,6 +28,7 @@ export interface Answer<T = Measured> {
   readonly judged?: readonly T[];
 }
 
+/** A change of setting (`cause`, in words) multiplies the mean of `measure` by `ratio`. */
 export interface Effect {
   readonly cause: string;
   readonly measure: Measure;
@@ -59,14 +63,15 @@ const INTEGER_STDDEV_MAX = 0.5;
  * The largest difference that chance can explain between two runs that each gave the same integer in every trial.
  * A difference of 1 is significant once each run has four trials.
  */
-function integerChanceMargin(trials: number, others: number): number {
-  const t = studentTQuantile(0.975, trials + others - 2);
-  return t * INTEGER_STDDEV_MAX * Math.sqrt(1 / trials + 1 / others);
+function integerChanceMargin(trials: number, otherTrials: number): number {
+  const t = studentTQuantile(0.975, trials + otherTrials - 2);
+  return t * INTEGER_STDDEV_MAX * Math.sqrt(1 / trials + 1 / otherTrials);
 }
 
 function meansDiffer(a: Known, b: Known): boolean {
   if (a.mean === b.mean) return false;
   if (a.mean > 0 && b.mean > 0) return isSure(ratioOfMeans(b, a));
+  // Without two positive means there is no ratio. They differ only if one is 0 and the other's interval excludes 0.
   const [zero, other] = a.mean === 0 ? [a, b] : [b, a];
   const [low, high] = other.ci95;
   return zero.mean === 0 && low !== null && high !== null && (low > 0 || high < 0);
@@ -104,6 +109,7 @@ export function moreTrials(a: Known, b: Known): string {
     : Math.hypot(halfWidth(a), halfWidth(b));
   const trials = Math.ceil(a.count * (margin / Math.abs(a.mean - b.mean)) ** 2);
   // A huge estimate is not worth quoting: the means may be close by chance, and the true difference larger.
+  // The negated test also catches NaN, which results from a missing interval.
   if (!(trials <= TRIALS_MAX)) return "more trials would narrow the intervals";
   return `about ${formatCount(Math.max(trials, a.count + 1))} trials of each would decide`;
 }

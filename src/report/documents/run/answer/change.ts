@@ -27,6 +27,11 @@ const isProven = (a: Measured, b: Measured, name: string): boolean =>
   meanOf(b, name) !== null &&
   ["better", "worse", "changed"].includes(verdictOf(a, b, name) ?? "");
 
+/**
+ * States how a measure changes from the first run to the last. If some runs have no value for the main measure, the
+ * headline names those runs instead.
+ * @param names the measures, the main one first
+ */
 export function changeAnswer<T extends Measured>(
   change: Change<T>,
   names: readonly string[],
@@ -37,6 +42,7 @@ export function changeAnswer<T extends Measured>(
   const main = names[0]!;
   const facts = comparedFacts(first, last, names);
   const proven = tileNames([last, first], names).filter((name) => isProven(first, last, name));
+  // `valueless` runs have no value in any trial, whereas `lacks` holds once a single trial misses an expected value.
   const valueless = runs.filter((run) => meanOf(run, main) === null);
   const unreachable = valueless.filter((run) => lacks(run, main) && !isTooShort(run, main));
   // If no run reached the target, compare the shares of unreached nodes (the residue) instead.
@@ -44,8 +50,8 @@ export function changeAnswer<T extends Measured>(
   if (!isByResidue && runs.some((run) => valueless.includes(run) || lacks(run, main))) {
     const namedRuns = runsToName(runs, main, { valueless, unreachable });
     // Describe the run with the shortest round limit, so that the headline holds for every run it names.
-    const end = ({ limit }: T): number => limit?.at ?? Number.MAX_VALUE;
-    const described = namedRuns.reduce((a, b) => (end(b) < end(a) ? b : a));
+    const limitTime = ({ limit }: T): number => limit?.at ?? Number.MAX_VALUE;
+    const described = namedRuns.reduce((a, b) => (limitTime(b) < limitTime(a) ? b : a));
     const where = listInWords([change.nameOf(namedRuns), ...conditions].filter(Boolean));
     const text = namedRuns.length === 1 ? statementOf(described, names) : lackText(described, main);
     return {
@@ -74,12 +80,12 @@ export function changeAnswer<T extends Measured>(
   const condition = listInWords(conditions);
   const where = condition && `with ${condition}, `;
   if (isLate) return { sentence: where + LATE, facts, notes: [`without that fault, ${text}`] };
-  const isPlain = exception === "" && notes.length === 0 && isProven(first, last, name);
+  const isUnqualified = exception === "" && notes.length === 0 && isProven(first, last, name);
   return {
     sentence: where + text,
     facts,
     notes,
-    effect: isPlain ? ratioOf(change, name) : undefined,
+    effect: isUnqualified ? ratioOf(change, name) : undefined,
   };
 }
 
@@ -117,6 +123,7 @@ const NEGLIGIBLE_CHANGE = 0.15;
 /**
  * The headline for one measure, followed by its notes.
  * @param exception a caveat appended to the claim
+ * @param turn the run at which the measure changes direction, if any
  */
 function effectOf<T extends Measured>(
   change: Change<T>,
@@ -148,14 +155,18 @@ function effectOf<T extends Measured>(
       claim(b.mean > a.mean ? "raises" : "lowers", isUnseen ? "" : ` to ${valueText(last, name)}`),
     ];
   }
+  // No change is proven: say why, or how small the change must be.
   const question = `whether ${setting} changes ${label}`;
   if (runs.some((run) => isCutShort(run, name)))
     return [`the round limit is too short to tell ${question}`];
   if (runs.every((run) => verdictOf(first, run, name) === "same"))
     return [claim("leaves", ` at ${valueText(last, name)}`)];
-  const most = Math.max(...runs.slice(1).map((run) => largestPlausibleChange(first, run, name)));
-  if (most > NEGLIGIBLE_CHANGE) return [`the trials cannot tell ${question}`, moreTrials(a, b)];
-  return [claim("changes", ` by at most ${Math.max(1, Math.ceil(100 * most))} %`)];
+  const largestChange = Math.max(
+    ...runs.slice(1).map((run) => largestPlausibleChange(first, run, name)),
+  );
+  if (largestChange > NEGLIGIBLE_CHANGE)
+    return [`the trials cannot tell ${question}`, moreTrials(a, b)];
+  return [claim("changes", ` by at most ${Math.max(1, Math.ceil(100 * largestChange))} %`)];
 }
 
 /** The largest relative change within the ratio's confidence interval, or Infinity if that is unbounded. */
@@ -189,7 +200,7 @@ export function effectText(effects: readonly Effect[]): string {
   const label = `the ${labelOf(measure)}`;
   const percent = range((ratio) => 100 * Math.abs(ratio - 1));
   if (ratios.every((ratio) => ratio >= 1.5))
-    return `${cause} multiplies ${label} by ${range(Number)}`;
+    return `${cause} multiplies ${label} by ${range((ratio) => ratio)}`;
   if (ratios.every((ratio) => ratio <= 0.1))
     return `${cause} divides ${label} by ${range((ratio) => 1 / ratio)}`;
   if (ratios[0]! > 1) return `${cause} adds ${percent} % to ${label}`;

@@ -50,6 +50,7 @@ function placeOf(model: ChartModel, label: string): readonly [number, number] | 
   }
   if (model.kind !== "dots" || model.series.length > 1) return undefined;
   const row = model.rows.indexOf(label);
+  // A dot is [mean, low, high], and is drawn ROW_SHIFT below the middle of its row.
   const [value] = model.series[0]?.values[row] ?? [];
   return value === undefined ? undefined : [value, row + ROW_SHIFT];
 }

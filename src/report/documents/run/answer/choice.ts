@@ -38,6 +38,7 @@ export function scoreOf(run: Measured, name: string): number {
   const value = valueOf(run, name);
   const { better } = textOf(run.record, name);
   if (value === undefined || lacks(run, name)) return Infinity;
+  // A "needless" measure is allowed to have no value, and then scores 0.
   if (value.mean === null && absenceOf(run, name) !== "needless") return Infinity;
   return (better === "higher" ? -1 : 1) * (value.mean ?? 0);
 }
@@ -67,7 +68,7 @@ interface Pool<T> {
   readonly pool: readonly T[];
   /** A qualifier for the headline: " without a false alarm", " with the fewest faults", or "" if no run was excluded. */
   readonly words: string;
-  /** Whether the pool is entirely free of the deciding fault. */
+  /** Whether the pool is entirely free of the deciding fault: the first fault measure in which any run has faults. */
   readonly isClean?: boolean;
   /** The measures that are left to compare the pool by. */
   readonly rest: readonly string[];
@@ -80,23 +81,23 @@ export function leastFaultyPool<T extends Measured>(
 ): Pool<T> {
   const first = runs[0]!;
   const faults = names.filter((name) => isFault(first, name));
-  const fewest = faults.map((fault) => rankedBy(runs, fault)[0]);
+  const leastFaultyRuns = faults.map((fault) => rankedBy(runs, fault)[0]);
   const pool = runs.filter((run) =>
-    faults.every((fault, at) => !hasMoreFaults(run, fewest[at] ?? run, fault)),
+    faults.every((fault, at) => !hasMoreFaults(run, leastFaultyRuns[at] ?? run, fault)),
   );
-  const clean = faults.filter(
+  const absentFaults = faults.filter(
     (fault) => pool.length > 0 && pool.every((run) => isFlawless(run, fault)),
   );
-  const rest = names.filter((name) => !clean.includes(name));
+  const rest = names.filter((name) => !absentFaults.includes(name));
   if (pool.length === runs.length) return { pool, words: "", rest: rest.length > 0 ? rest : names };
   const deciding = faults.find((fault) => runs.some((run) => !isFlawless(run, fault)))!;
-  const words = clean.includes(deciding)
+  const words = absentFaults.includes(deciding)
     ? textOf(first.record, deciding).none!
     : "with the fewest faults";
   return {
     pool,
     words: ` ${words}`,
-    isClean: clean.includes(deciding),
+    isClean: absentFaults.includes(deciding),
     rest: rest.length > 0 ? rest : names,
   };
 }
@@ -108,13 +109,13 @@ export function bestOf<T extends Measured>(
   noun = "run",
 ): Answer<T> {
   const { pool, words: qualifier, isClean, rest } = leastFaultyPool(runs, names);
-  // A measure that is equal in all runs decides nothing.
+  // Rank by the first remaining measure in which the pool's runs differ, or else by the first remaining measure.
   const decides = (name: string): boolean =>
     new Set(pool.map((run) => scoreOf(run, name))).size > 1;
   const main = rankedBy(pool, rest[0]!).length === 0 ? rest[0]! : (rest.find(decides) ?? rest[0]!);
   const [best, ...others] = rankedBy(pool, main);
   if (best === undefined) return noBest(runs, names, noun);
-  const shown = [main, ...names.filter((name) => name !== main)];
+  const mainFirst = [main, ...names.filter((name) => name !== main)];
   if (pool.length === runs.length && !decides(main)) {
     const sentence = `in ${allOf(runs.length, noun)}: ${statementOf(best, names)}`;
     return { sentence, facts: factsOf(best, names), notes: [], chosen: [best] };
@@ -125,6 +126,7 @@ export function bestOf<T extends Measured>(
   const runnerUp = others[0] ?? rankedBy(losers, main)[0] ?? runs.find((run) => run !== best)!;
   const [bestWord, betterWord] = superlative(best, main);
   const onMeasure = bestWord === "best" ? ` on ${labelOf(textOf(best.record, main))}` : "";
+  // "the fastest of 4 runs", or "the fastest of the 3 runs without a false alarm".
   const rankText = `the ${bestWord} of ${qualifier && "the "}${plural(pool.length, noun)}${qualifier || onMeasure}`;
   const [bestLabel, other] = [best, runnerUp].map((run) => labelIn(run, noun));
   let claim = `${bestLabel} is ${rivals.length > 0 ? "among " : ""}${rankText}`;
@@ -133,12 +135,12 @@ export function bestOf<T extends Measured>(
   else if (runs.length === 2 && others.length === 1)
     claim = `${bestLabel} is ${betterWord} than ${other}${onMeasure}`;
   return {
-    sentence: `${claim}${exceptionOf([best], shown)}`,
-    facts: comparedFacts(runnerUp, best, shown),
+    sentence: `${claim}${exceptionOf([best], mainFirst)}`,
+    facts: comparedFacts(runnerUp, best, mainFirst),
     notes: [
       ...rivalNote(best, rivals, main),
-      ...cheaperNote(best, others, shown),
-      ...faultyNote(best, losers, shown),
+      ...cheaperNote(best, others, mainFirst),
+      ...faultyNote(best, losers, mainFirst),
     ],
     chosen: [best],
   };
@@ -163,9 +165,9 @@ function noBest<T extends Measured>(
       : runs.every((run) => isTooShort(run, main))
         ? `the trials are too short to tell which ${noun} is best`
         : `no ${noun} is best in every respect`;
-  const shown =
+  const featuredRun =
     rankedBy(runs, main)[0] ?? runsWithValue[0] ?? rankedBy(runs, "residue")[0] ?? runs[0]!;
-  return { sentence, facts: factsOf(shown, names, shown.label), notes: [] };
+  return { sentence, facts: factsOf(featuredRun, names, featuredRun.label), notes: [] };
 }
 
 /** The answer for runs that are not comparable: the first one's result, and a tile for each. */

@@ -24,16 +24,18 @@ function whyIncomparable(a: Measured, b: Measured): string | undefined {
     return "question";
   if (one.nodes !== other.nodes) return "number of nodes";
   if (!isSameWork(a, b)) return "workload";
-  const isSame = CONDITION_SETTINGS.every(
+  const hasSameFaults = CONDITION_SETTINGS.every(
     (name) => String(one.network[name] ?? 0) === String(other.network[name] ?? 0),
   );
-  return isSame ? undefined : "faults";
+  return hasSameFaults ? undefined : "faults";
 }
 
 /** Explains why some runs are not ranked against the first. */
-export function apartNote(runs: readonly Measured[], nouns: string): string[] {
+export function apartNote(runs: readonly Measured[], pluralNoun: string): string[] {
   const why = [...new Set(runs.flatMap((run) => whyIncomparable(runs[0]!, run) ?? []))];
-  return why.length === 0 ? [] : [`${nouns} that differ in ${listInWords(why)} are not compared`];
+  return why.length === 0
+    ? []
+    : [`${pluralNoun} that differ in ${listInWords(why)} are not compared`];
 }
 
 /** Whether both runs define a measure with the same unit and description. */

@@ -17,6 +17,7 @@ export interface Contest<T> {
   readonly group: readonly T[];
 }
 
+/** All runs that have goals, and how to rank and name them. */
 export interface Judging<T> {
   readonly all: readonly T[];
   /** The names of the measures to report, the main one first. */
@@ -45,7 +46,7 @@ function cheapestOf<T extends Measured>(
   { names, cost, noun }: Judging<T>,
 ) {
   const byScore = (name: string) => (a: T, b: T) => scoreOf(a, name) - scoreOf(b, name) || 0;
-  // Among equal costs the first measure decides, not the order of the records.
+  // Cheapest first. Among equal costs the first measure decides, not the order of the records.
   const order = group.toSorted(byScore(names[0]!)).sort(byScore(cost));
   const met = order.filter((run) => stateOf(run) === "met");
   const leastFaulty =
@@ -54,6 +55,7 @@ function cheapestOf<T extends Measured>(
   const cheaper = best === undefined ? order : order.slice(0, order.indexOf(best));
   // Undecided runs that would win on cost if they turned out to meet the goals.
   const open = cheaper.filter((run) => stateOf(run) === "undecided");
+  // Build the claim: "X is the cheapest run that meets the goal", weakened by ties and undecided runs.
   const isTied = others.some((run) => !areApart(run, best!, cost));
   const isOnly = met.length === 1;
   const isSure = (isOnly ? order : cheaper).every((run) => stateOf(run) !== "undecided");
@@ -89,15 +91,18 @@ export function goalAnswer<T extends Measured>(
   const undecided = inState("undecided");
   const results = contests.map((contest) => cheapestOf(contest, judging));
   const isPartlyMissed = missed.length > 0 && missed.length < all.length;
+  // If no group has two runs, there is nothing to choose from, and the answer only counts the runs.
   const hasNoRivals = results.every(({ group }) => group.length === 1);
-  const decidable = (hasNoRivals ? undecided : results.flatMap((each) => each.open)).filter(
-    ({ goals }) => !goals.some(isBeyondTrials),
-  );
+  const decidableByMoreTrials = (
+    hasNoRivals ? undecided : results.flatMap((each) => each.open)
+  ).filter(({ goals }) => !goals.some(isBeyondTrials));
   const notes = [
     ...(isPartlyMissed ? [`A goal is missed with ${nameOf(missed)}`] : []),
-    ...(decidable.length === 0
+    ...(decidableByMoreTrials.length === 0
       ? []
-      : [`${trialsToDecide(decidable)} (--trials) would decide ${nameOf(decidable)}`]),
+      : [
+          `${trialsToDecide(decidableByMoreTrials)} (--trials) would decide ${nameOf(decidableByMoreTrials)}`,
+        ]),
   ];
   if (met.length === 0) return { ...noneAnswer(judging), notes };
   const judged = results.map(({ best, group }) => best ?? closestOf(group, names));
@@ -117,7 +122,7 @@ export function goalAnswer<T extends Measured>(
   // Lead with a condition under which no run meets the goals, or else with the last, which is usually the hardest.
   const featured = results.find(({ best }) => best === undefined) ?? results.at(-1)!;
   const claim = featured.claim ?? noneAnswer({ ...judging, all: featured.group }).sentence;
-  const rest = {
+  const commonFields = {
     notes: [...notes, ...featured.notes],
     judged,
     chosen: results.flatMap(({ best }) => best ?? []),
@@ -126,9 +131,9 @@ export function goalAnswer<T extends Measured>(
     return {
       sentence: claim,
       facts: factsOf(featured.best!, names, featured.best!.label),
-      ...rest,
+      ...commonFields,
     };
-  // The featured condition always gets a tile, if need be the last one.
+  // Each condition gets a tile, up to FACTS_MAX. If the featured one is beyond that limit, it takes the last tile.
   const leadingCount = results.indexOf(featured) < FACTS_MAX ? FACTS_MAX : FACTS_MAX - 1;
   const shown = results.filter((each, at) => each === featured || at < leadingCount);
   const facts = shown.map(({ condition, best }): Fact => ({
@@ -137,7 +142,7 @@ export function goalAnswer<T extends Measured>(
     value: best?.label ?? null,
     missing: "none",
   }));
-  return { sentence: `with ${featured.condition}, ${claim}`, facts, ...rest };
+  return { sentence: `with ${featured.condition}, ${claim}`, facts, ...commonFields };
 }
 
 /** The answer when no run is chosen. Its facts are those of the run that comes closest. */

@@ -36,6 +36,7 @@ function untrackedText({ trials }: Run): string {
   return `in ${untrackedTrials.length} of ${trials.length} trials the fault on role ${roles} hit only nodes that the model does not track, so it goes undetected. Increase the "subjects" parameter`;
 }
 
+/** The model's own reason for being unsure of a trial's result; "" if it gave none. */
 function unsureText({ trials }: Run): string {
   return trials.find(({ unsure }) => unsure !== undefined)?.unsure?.why ?? "";
 }
@@ -43,11 +44,11 @@ function unsureText({ trials }: Run): string {
 function dropsText({ trials }: Run): string {
   const drops = sum(trials.map(({ queueDrops = 0 }) => queueDrops));
   if (drops === 0) return "";
-  const each = Math.ceil(drops / trials.length);
-  return `full queues dropped ${formatCount(each)} ${each === 1 ? "message" : "messages"} per trial. environment.queueMs sets how long a message may wait for a link`;
+  const dropsPerTrial = Math.ceil(drops / trials.length);
+  return `full queues dropped ${formatCount(dropsPerTrial)} ${dropsPerTrial === 1 ? "message" : "messages"} per trial. environment.queueMs sets how long a message may wait for a link`;
 }
 
-function closedText({ trials }: Run): string {
+function closedConnectionsText({ trials }: Run): string {
   const closed = Math.ceil(sum(trials.map(({ busyClosed = 0 }) => busyClosed)) / trials.length);
   if (closed === 0) return "";
   return `nodes closed ${formatCount(closed)} busy ${closed === 1 ? "connection" : "connections"} per trial, so some messages may arrive too early or too late. Increase environment.keptConnections`;
@@ -60,16 +61,22 @@ function idleText({ trials }: Run): string {
 }
 
 export function incidentNotes(runs: readonly Run[]): string[] {
-  return [unsureText, vacancyText, untrackedText, dropsText, closedText, idleText].flatMap(
-    (textOf) => {
-      const affected = runs.filter((run) => textOf(run) !== "");
-      const texts = new Set(runs.map(textOf));
-      if (texts.size === 1) return affected.length === 0 ? [] : [...texts];
-      const notes = affected.map((run) => `${run.label}: ${textOf(run)}`);
-      if (notes.length <= NOTES_MAX) return notes;
-      return [`${notes[0]}; the same applies to ${notes.length - 1} more runs`];
-    },
-  );
+  return [
+    unsureText,
+    vacancyText,
+    untrackedText,
+    dropsText,
+    closedConnectionsText,
+    idleText,
+  ].flatMap((textOf) => {
+    const affected = runs.filter((run) => textOf(run) !== "");
+    const texts = new Set(runs.map(textOf));
+    // If all runs have the same text, one note without a run label is enough.
+    if (texts.size === 1) return affected.length === 0 ? [] : [...texts];
+    const notes = affected.map((run) => `${run.label}: ${textOf(run)}`);
+    if (notes.length <= NOTES_MAX) return notes;
+    return [`${notes[0]}; the same applies to ${notes.length - 1} more runs`];
+  });
 }
 
 /** The faults that happened in a run: "node 5 down", "30 % cut off for 20 s". */

@@ -1,4 +1,4 @@
-/** Compares runs in pairs: what was changed, and its effect on the main measures. */
+/** Compares runs in pairs of [baseline, run]: what was changed, and its effect on the main measures. */
 import { formatValue } from "../../../format.js";
 import { networkSettings, quoted, type Run } from "../runs.js";
 import type { Pair } from "../tables/comparison.js";
@@ -53,15 +53,16 @@ function effectFactor(pair: Pair): number {
 /** Among pairs with the same baseline, picks the largest improvement, or else the largest effect. */
 function headlinePair(pairs: readonly Pair[]): Pair {
   // Prefer changes that users control (settings) over changed conditions such as faults.
-  const chosen = pairs.filter((pair) => !isOtherCondition(pair));
+  const settingChanges = pairs.filter((pair) => !isOtherCondition(pair));
   const gain = (pair: Pair): number => Number(verdictOf(...pair, namesOf(pair)[0]!) === "better");
-  return (chosen.length > 0 ? chosen : pairs).reduce((best, pair) =>
+  return (settingChanges.length > 0 ? settingChanges : pairs).reduce((best, pair) =>
     (gain(pair) - gain(best) || effectFactor(pair) - effectFactor(best)) > 0 ? pair : best,
   );
 }
 
 export function pairsAnswer(runs: readonly Run[]): Answer<Run> | undefined {
   const pairs = pairsOf(runs).filter((pair) => namesOf(pair).length > 0);
+  // Pairs with the same baseline and the same main measure compete for one sentence.
   const alike = Map.groupBy(pairs, (pair) => `${pair[0].index} ${namesOf(pair)[0]}`);
   const [first, ...others] = [...alike.values()]
     .map(headlinePair)
@@ -74,13 +75,15 @@ export function pairsAnswer(runs: readonly Run[]): Answer<Run> | undefined {
 
 /** @param isAlone whether these are the only two runs in the report */
 function pairAnswer(pair: Pair, isAlone: boolean): Answer<Run> {
+  // The cause reads "going from A to B", with setting values (`sides`) if possible and run labels otherwise.
+  // A run that names its own baseline is the cause by itself.
   const sides = sidesOf(pair);
   const runs = pair.map((run, at) => ({ ...run, label: sides?.[at] ?? run.label }));
   const namesBaseline = sides === undefined && pair[1].record.scenario.against !== undefined;
   const unnamed = sides === undefined && !namesBaseline ? unnamedConditions(pair) : [];
-  const size = (at: number): string =>
+  const sizeSuffix = (at: number): string =>
     unnamed.includes("nodes") ? ` with ${sideText(pair[at]!, "nodes")}` : "";
-  const [from, to] = sides ?? pair.map(({ label }, at) => `${quoted(label)}${size(at)}`);
+  const [from, to] = sides ?? pair.map(({ label }, at) => `${quoted(label)}${sizeSuffix(at)}`);
   const cause = namesBaseline ? to! : `going from ${from} to ${to}`;
   const nameOf = (some: readonly Run[]): string => {
     if (some.length > 1) return isAlone ? "" : `${from} and ${to}`;
@@ -106,12 +109,17 @@ function settingsOf({ record: { scenario } }: Run): Settings {
 /** The conditions that differ between two runs whose labels name only a protocol or a preset. */
 function unnamedConditions(pair: Pair): string[] {
   const scenarios = pair.map(({ record }) => record.scenario);
-  const isPlain = scenarios.every(({ name, protocol, title }) => [protocol, title].includes(name));
-  if (!isPlain || scenarios[0]!.title === scenarios[1]!.title) return [];
+  const hasDefaultNames = scenarios.every(({ name, protocol, title }) =>
+    [protocol, title].includes(name),
+  );
+  if (!hasDefaultNames || scenarios[0]!.title === scenarios[1]!.title) return [];
   return CONDITIONS.filter((name) => sideText(pair[0], name) !== sideText(pair[1], name));
 }
 
-/** If two runs differ in just one setting, labels each by its value: "0 % loss" and "20 % loss". */
+/**
+ * If two runs differ in just one setting, labels each by its value: "0 % loss" and "20 % loss". Runs with equal
+ * settings and titles are labelled by position. Undefined where the runs' own labels are to be used.
+ */
 function sidesOf(pair: Pair): string[] | undefined {
   const [a, b] = pair.map(settingsOf) as [Settings, Settings];
   const changed = Object.keys({ ...a, ...b }).filter((name) => a[name] !== b[name]);

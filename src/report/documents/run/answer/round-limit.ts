@@ -28,18 +28,21 @@ export function limitNotes<T extends Measured>(
   nameOf: (some: readonly T[]) => string,
   inHeadline: readonly T[] = [],
 ): string[] {
-  const cut = runs.filter((run) => isCut(run, measuresOf(run)));
+  const cutShortRuns = runs.filter((run) => isCut(run, measuresOf(run)));
   const isReported = (run: T): boolean =>
-    cut.includes(run) || inHeadline.some(({ variant }) => variant === run.variant);
+    cutShortRuns.includes(run) || inHeadline.some(({ variant }) => variant === run.variant);
   const lacking = runs.filter((run) => !isReported(run) && lacks(run, measuresOf(run)[0] ?? ""));
   const notes: string[] = [];
-  if (cut.length > 0) {
-    const [end, ...others] = new Set(cut.map(({ limit }) => limit!.end));
-    const rounds = cut.reduce((most, { limit }) => Math.max(most, limit!.tryMaxRounds ?? 0), 0);
+  if (cutShortRuns.length > 0) {
+    const [end, ...others] = new Set(cutShortRuns.map(({ limit }) => limit!.end));
+    const suggestedRounds = cutShortRuns.reduce(
+      (most, { limit }) => Math.max(most, limit!.tryMaxRounds ?? 0),
+      0,
+    );
     const when = others.length === 0 ? ` after ${end}` : "";
-    const which = cut.length === runs.length ? "" : ` with ${nameOf(cut)}`;
+    const which = cutShortRuns.length === runs.length ? "" : ` with ${nameOf(cutShortRuns)}`;
     notes.push(
-      `The round limit ended trials${when}${which}${rounds === 0 ? "" : `: try --max-rounds ${rounds}`}`,
+      `The round limit ended trials${when}${which}${suggestedRounds === 0 ? "" : `: try --max-rounds ${suggestedRounds}`}`,
     );
   }
   if (lacking.length > 0 && lacking.length < runs.length) {

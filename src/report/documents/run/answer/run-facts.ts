@@ -51,6 +51,7 @@ export function isCutShort(run: Measured, name: string): boolean {
   return isFault(run, name) && !isRate && run.limit.tryMaxRounds !== undefined;
 }
 
+/** A measure's mean and interval as a tile shows them, or the reason why there is no value. */
 function readingOf(run: Measured, name: string): Reading {
   const value = valueOf(run, name);
   const cutShortAt = isCutShort(run, name) ? run.limit!.end : undefined;
@@ -106,6 +107,7 @@ export function verdictOf(base: Measured, run: Measured, name: string): Verdict 
     if (!isSure) return "undecided";
     return valueless === run ? "worse" : "better";
   }
+  // A run that saw no events has only an upper bound on its rate.
   const baseBound = unseenRate(base, name);
   const runBound = unseenRate(run, name);
   if (baseBound !== undefined && runBound !== undefined) return undefined;
@@ -152,10 +154,12 @@ export function tileNames(runs: readonly Measured[], requested: readonly string[
     (name, at) => at === 0 || has(name),
   );
   const traffic = runs[0]!.record.scenario.endless === true ? ["bytesPerNodeSecond"] : [];
+  // A lone tile gets a second one, on traffic or duration.
   const filler = [...traffic, "bytesPerNode", "rounds"].find(
     (name) => has(name) && !names.includes(name),
   );
   if (names.length < 2 && filler !== undefined) names.push(filler);
+  // Lower ranks are kept first: the headline, faults that occurred, other measures, faults that did not occur.
   const rank = (name: string): number => {
     if (name === names[0]) return 0;
     if (!isFault(runs[0]!, name)) return 2;
@@ -181,6 +185,7 @@ export function factsOf(run: Measured, names: readonly string[], of?: string): F
 }
 
 function goalFact(run: Measured, goal: GoalRecord): Fact {
+  // `of` is the statistic that the goal limits, such as the mean.
   const { of, value, state, trials, trialsMissed } = goal;
   const fact = factOf(run, goal.measure);
   const advice = goal.trialsNeeded === undefined ? undefined : whyUndecided(goal);
@@ -213,13 +218,13 @@ export function comparedFacts(base: Measured, run: Measured, names: readonly str
     const fact = { ...factOf(run, name), of: run.label };
     if (valueOf(base, name) === undefined || !isSameMeasure(base, run, name)) return fact;
     const before = { ...readingOf(base, name), of: base.label };
-    const isProvenLonger = (least: Measured, other: Measured): boolean =>
-      isLeast(least, name) &&
-      lacks(least, name) &&
+    const isProvenLonger = (bounded: Measured, other: Measured): boolean =>
+      isLeast(bounded, name) &&
+      lacks(bounded, name) &&
       !lacks(other, name) &&
       textOf(run.record, name).better === "lower" &&
-      meanOf(least, name)! > (meanOf(other, name) ?? Infinity) &&
-      areApart(least, other, name);
+      meanOf(bounded, name)! > (meanOf(other, name) ?? Infinity) &&
+      areApart(bounded, other, name);
     // Even a lower bound can prove that a run is slower.
     const lowerBoundVerdict = isProvenLonger(base, run)
       ? "better"

@@ -38,14 +38,14 @@ export function hidesResidue(run: Measured, names: readonly string[]): boolean {
 
 /** Why some or all trials lack a measure: "not all nodes learn of a crash within 1 min". */
 export function lackText(run: Measured, name: string): string {
-  const some = someTrials(run, name);
+  const inSomeTrials = someTrials(run, name);
   if (isTooShort(run, name)) {
     const label = labelOf(textOf(run.record, name));
-    return `${some ? "some trials are" : "the round limit is"} too short to measure the ${label}`;
+    return `${inSomeTrials ? "some trials are" : "the round limit is"} too short to measure the ${label}`;
   }
-  if (some === "") return phraseOf(run, name, true);
+  if (inSomeTrials === "") return phraseOf(run, name, true);
   if (!lacks(run, name) || run.record.status === "partial")
-    return `${some}, ${phraseOf(run, name, true)}`;
+    return `${inSomeTrials}, ${phraseOf(run, name, true)}`;
   const trialsWithValue = valueOf(run, name)!.count;
   const all = run.trials.length;
   return `in ${all - trialsWithValue} of ${all} trials, ${missingPhrase(run, textOf(run.record, name))}`;
@@ -72,7 +72,8 @@ export function statementOf(run: Measured, names: readonly string[]): string {
     why === "interrupted" || (why !== undefined && lacks(run, main) && !main.startsWith("timeTo"));
   // A failure in any measure outranks the main one: a failed failover matters more than the detection time.
   const failed = names.find((each) => meanOf(run, each) === null && isFailure(run, each));
-  const name = mainExplainsItself ? main : hidesResidue(run, names) ? "residue" : (failed ?? main);
+  const mostPressing = (): string => (hidesResidue(run, names) ? "residue" : (failed ?? main));
+  const name = mainExplainsItself ? main : mostPressing();
   if (meanOf(run, name) === null || someTrials(run, name) !== "") return lackText(run, name);
   const phrase = valuePhrase(run, name);
   if (stopsHoldingText(run, name) !== "") return phrase + stopsHoldingText(run, name);
@@ -88,11 +89,14 @@ export function valuePhrase(run: Measured, name: string): string {
     : phraseOf(run, name, true);
 }
 
-/** Whether the round limit ended trials too early for one of these measures, or for a fault. */
+/**
+ * Whether the round limit ended trials too early for one of these measures, or before a scheduled fault. This judges
+ * the run as a whole; `isCutShort` judges one measure, and `isTooShort` one missing value.
+ */
 export function isCut(run: Measured, names: readonly string[]): boolean {
   if (run.record.scenario.endless !== true) return run.limit !== undefined;
-  const isHit = run.isLate === true || names.some((name) => isCutShort(run, name));
-  return isHit && run.limit?.tryMaxRounds !== undefined;
+  const isAffected = run.isLate === true || names.some((name) => isCutShort(run, name));
+  return isAffected && run.limit?.tryMaxRounds !== undefined;
 }
 
 /**

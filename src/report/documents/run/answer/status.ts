@@ -12,7 +12,7 @@ export function statusText(runs: readonly Run[]): string {
   const missed = runs.filter((run) => stateOf(run) === "missed");
   const parts = [plural(runs.length, "run")];
   if (partial.length === 0) parts.push(runs.length === 1 ? "complete" : "all complete");
-  else parts.push(`${partial.length} interrupted (${names(partial)})`);
+  else parts.push(`${partial.length} interrupted (${labelList(partial)})`);
   if (runs.length > 1 && missed.length > 0) parts.push(`${missed.length} with a missed goal`);
   const caveat =
     partial.length === 0 ? "" : ". The results of an interrupted run are valid but incomplete";
@@ -23,12 +23,13 @@ export function statusText(runs: readonly Run[]): string {
 function agreementText(runs: readonly Run[]): string {
   const differing = runs.filter(({ record }) => record.agreement.digestsEqual === false);
   if (differing.length > 0)
-    return `. WRONG OUTPUT: the backends' digests differ in ${names(differing)}`;
+    return `. WRONG OUTPUT: the backends' digests differ in ${labelList(differing)}`;
   const compared = runs.filter(
     ({ record }) => record.agreement.digestsEqual === true && hasBothBackends(record),
   );
   if (compared.length > 0)
     return `. Both backends gave equal digests${compared.length < runs.length ? ` in ${compared.length} of them` : ""}`;
+  // TypeScript nodes run the same code on both backends, so a single backend needs no mention for them.
   return runs.every(({ record }) => !hasBothBackends(record)) && !runs.every(isOfNodes)
     ? ". Only one backend ran, so there was nothing to compare"
     : "";
@@ -39,4 +40,4 @@ export function hasBothBackends({ arms: variants }: Pick<RunRecord, "arms">): bo
   return variants.filter(({ trials }) => trials.length > 0).length > 1;
 }
 
-const names = (runs: readonly Run[]): string => firstInWords(runs.map(({ label }) => label));
+const labelList = (runs: readonly Run[]): string => firstInWords(runs.map(({ label }) => label));

@@ -15,7 +15,10 @@ export interface Invalid {
 
 const hasWorkload = ({ trials }: Run): boolean => trials[0]?.verdict !== undefined;
 
-/** @returns the sentence that precedes the answer, "" without a workload; and the notes that explain it */
+/**
+ * @returns the sentence that precedes the answer ("" without a workload), the notes that explain it, and the page's
+ * state (undefined unless a run is invalid or undecided)
+ */
 export function verdictOf(all: readonly Run[], invalid: readonly Invalid[]) {
   const runs = all.filter(hasWorkload);
   if (runs.length === 0) return { sentence: "", notes: [], state: undefined };
@@ -29,6 +32,7 @@ export function verdictOf(all: readonly Run[], invalid: readonly Invalid[]) {
   const names = new Set(runs.map(({ trials }) => trials[0]!.verdict!.workload));
   const under = `under ${listInWords([...names].map((name) => (name === "own" ? "your workload" : name)))}`;
   const total = runs.length + invalid.length;
+  // "Valid under W." for one implementation, "2 of 3 are invalid under W." for several.
   const countSentence = (count: number, word: string): string =>
     total === 1
       ? `${word[0]!.toUpperCase()}${word.slice(1)} ${under}.`
@@ -55,10 +59,16 @@ export function workloadChart(
 ): ChartWithTable | undefined {
   if (runs.length === 0 || !runs.every(hasWorkload)) return undefined;
   if (runs.some(({ goals }) => goals.length > 0)) return undefined;
-  const [traffic, median, longest, ...others] = answerNames(runs[0]!);
-  if (traffic !== "messagesPerOperation" || longest === undefined) return undefined;
+  // The chart needs the usual headline measures of a workload: traffic, then median and longest latency.
+  const [traffic, medianLatency, longestLatency, ...others] = answerNames(runs[0]!);
+  if (traffic !== "messagesPerOperation" || longestLatency === undefined) return undefined;
   if (runs.length > 1)
-    return planeChart(runs, { id: "answer", names: [median!, traffic, longest, ...others] });
-  const chart = [longest, "availability"].map((name) => curves.get(name)?.[0]).find(isWorthDrawing);
+    return planeChart(runs, {
+      id: "answer",
+      names: [medianLatency!, traffic, longestLatency, ...others],
+    });
+  const chart = [longestLatency, "availability"]
+    .map((name) => curves.get(name)?.[0])
+    .find(isWorthDrawing);
   return chart && withNotes(chart);
 }

@@ -28,17 +28,17 @@ export function bytesChart(runs: readonly Run[]): ChartWithTable | undefined {
   const most = ranked.reduce((worst, row) => (row.value > worst.value ? row : worst));
   const bytes = (value: number): string => formatValue(value, "bytes");
   const factor = least.value > 0 ? most.value / least.value : 0;
-  const rest =
+  const mostText =
     most === least
       ? ""
       : `; ${most.label} sends ${bytes(most.value)}${factor > 0 ? `, ${formatValue(factor, "number")} times as much` : ""}`;
-  const views = runs.some((run) => meanOf(run, "viewBytesPerNode") !== null)
+  const viewsNote = runs.some((run) => meanOf(run, "viewBytesPerNode") !== null)
     ? " View exchanges are excluded."
     : "";
   return withTable({
     id: "bytes",
     title: "Bytes sent",
-    summary: `${lead}${least.label} sends ${bytes(least.value)} ${per}${rest}. All messages count.${views}`,
+    summary: `${lead}${least.label} sends ${bytes(least.value)} ${per}${mostText}. All messages count.${viewsNote}`,
     kind: "bars",
     x: zeroAxis(`bytes sent ${per}`, "bytes"),
     rows: rows.map(({ label }) => label),

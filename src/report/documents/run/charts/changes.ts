@@ -26,16 +26,16 @@ export function changesChart(
     .slice(0, CHART_ROWS_MAX);
   if (plotted.length === 0) return undefined;
   const values = plotted.map((each) => dotOf(each)!);
-  const isMeasured = values.some(([, low, high]) => low < high);
+  const hasIntervals = values.some(([, low, high]) => low < high);
   const count = (verdict: Change["verdict"]): string =>
     String(changes.filter((change) => change.verdict === verdict).length || "none");
   const all = plural(changes.length, "measure");
-  const summary = isMeasured
+  const summary = hasIntervals
     ? `Of ${all} for ${labels[1]}: ${count("higher")} higher, ${count("lower")} lower, ${count("same")} unchanged, ${count("open")} undecided. ${DECIDED_BY}`
     : `Too few trials for intervals: any of these ${all} may differ by chance.`;
   const texts = { id: "change-ratios", title: `${labels[1]} relative to ${labels[0]}`, summary };
   const series = [
-    { label: isMeasured ? "ratio with its 95 % interval" : "ratio", style: 0, values },
+    { label: hasIntervals ? "ratio with its 95 % interval" : "ratio", style: 0, values },
   ];
   return {
     model: ratioDots(

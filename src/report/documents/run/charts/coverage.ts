@@ -27,6 +27,7 @@ export function coverageChart(runs: readonly Run[], clock: Clock): ChartWithTabl
   });
 }
 
+/** Says when the fastest and the slowest run reach 99 % of the nodes. */
 function coverageSummary(runs: readonly Run[], clock: Clock): string {
   const reached = runs
     .flatMap((run) => {
@@ -34,24 +35,25 @@ function coverageSummary(runs: readonly Run[], clock: Clock): string {
       return at === null ? [] : [{ label: run.label, at }];
     })
     .sort((a, b) => a.at - b.at);
-  const band = runs.some(({ trials }) => trials.length > 1)
+  const bandNote = runs.some(({ trials }) => trials.length > 1)
     ? " Lines are medians over the trials; bands span the 10th to the 90th percentile."
     : "";
-  const first = reached[0];
-  if (first === undefined) return `${reachWords(runs).noneHas("99 %")}${band}`;
+  const fastest = reached[0];
+  if (fastest === undefined) return `${reachWords(runs).noneHas("99 %")}${bandNote}`;
   const timeText = (at: number): string =>
     clock === "round" ? `round ${formatValue(at, "number")}` : formatValue(at, "duration");
-  const last = reached.at(-1)!;
+  const slowest = reached.at(-1)!;
   if (runs.some(hasStream)) {
-    const slowest = last === first ? "" : `, in ${quoted(last.label)} within ${timeText(last.at)}`;
-    return `Each node is weighted by the share of items it has. In ${quoted(first.label)}, 99 % of the deliveries arrive within ${timeText(first.at)} of the item's creation${slowest}.${band}`;
+    const slowestText =
+      slowest === fastest ? "" : `, in ${quoted(slowest.label)} within ${timeText(slowest.at)}`;
+    return `Each node is weighted by the share of items it has. In ${quoted(fastest.label)}, 99 % of the deliveries arrive within ${timeText(fastest.at)} of the item's creation${slowestText}.${bandNote}`;
   }
   if (reached.length === 1)
-    return `${quoted(first.label)} reaches 99 % at ${timeText(first.at)}.${band}`;
-  if (timeText(first.at) === timeText(last.at)) {
+    return `${quoted(fastest.label)} reaches 99 % at ${timeText(fastest.at)}.${bandNote}`;
+  if (timeText(fastest.at) === timeText(slowest.at)) {
     const all = runs.length === 2 ? "Both" : "All";
     const who = reached.length === runs.length ? all : `${reached.length} of ${runs.length} runs`;
-    return `${who} reach 99 % at ${timeText(first.at)}.${band}`;
+    return `${who} reach 99 % at ${timeText(fastest.at)}.${bandNote}`;
   }
-  return `On average, ${reachWords(runs).between} between ${timeText(first.at)} (${quoted(first.label)}) and ${timeText(last.at)} (${quoted(last.label)}).${band}`;
+  return `On average, ${reachWords(runs).between} between ${timeText(fastest.at)} (${quoted(fastest.label)}) and ${timeText(slowest.at)} (${quoted(slowest.label)}).${bandNote}`;
 }

@@ -40,7 +40,7 @@ export function growthChart(growths: readonly Growth[]): ChartWithTable | undefi
           ],
         })),
       })),
-      lines: [...growths.map(fittedLine), ...growths.flatMap(knownCurve)],
+      lines: [...growths.map(fittedLine), ...growths.flatMap(publishedCurve)],
     },
     table: pointsTable(growths),
   };
@@ -70,12 +70,13 @@ function fittedLine({ label, style, points, line }: Growth): ScatterLine {
   };
 }
 
-function knownCurve({ style, points, known }: Growth): ScatterLine[] {
+function publishedCurve({ style, points, known }: Growth): ScatterLine[] {
   if (known === undefined) return [];
   const sizes = points.map(({ nodes }) => nodes);
   const low = Math.min(...sizes);
   const high = Math.max(...sizes);
-  const places = Array.from(
+  // Cluster sizes that are evenly spaced on a log scale.
+  const curveSizes = Array.from(
     { length: CURVE_POINTS },
     (_, index) => low * (high / low) ** (index / (CURVE_POINTS - 1)),
   );
@@ -84,7 +85,7 @@ function knownCurve({ style, points, known }: Growth): ScatterLine[] {
       label: "published formula",
       style,
       isReference: true,
-      points: places.map((nodes) => [nodes, known.rounds(nodes)]),
+      points: curveSizes.map((nodes) => [nodes, known.rounds(nodes)]),
     },
   ];
 }

@@ -48,6 +48,7 @@ function lookupHops({ trials }: Run): number[] {
     const hops = /^hops(\d+)Share$/.exec(name)?.[1];
     if (hops !== undefined) histogram[Number(hops)] = values.at(-1) ?? 0;
   }
+  // Fill the holes of the sparse array.
   return Array.from(histogram, (share) => share ?? 0);
 }
 
@@ -67,7 +68,7 @@ function chartOf(
     return { run, shares, mean: sum(shares.map((share, value) => share * value)) };
   });
   if (plotted.length === 0) return undefined;
-  // The chart ends one step after the largest value.
+  // The chart ends one step after the largest value that occurs. `end` is exclusive, hence + 2.
   const end = Math.max(...plotted.map(({ shares }) => shares.findLastIndex(Boolean))) + 2;
   const series = plotted.map(({ run, shares }): LineSeries => {
     const points = shares

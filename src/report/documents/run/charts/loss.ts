@@ -40,14 +40,17 @@ export function lossCharts(sweeps: readonly Sweep[], clock: Clock): ChartWithTab
   });
 }
 
-/** Compares the largest loss rate of each line with its smallest, which is 0 if the suite has such a run. */
+/** For each line, the value at the highest loss rate: as a share for the residue, otherwise relative to the lowest. */
 function lossSummary(lossSweeps: readonly Sweep[], name: string): string {
   const texts = lossSweeps.flatMap(({ label, runs }) => {
-    const [from = null, to = null] = [runs[0]!, runs.at(-1)!].map((run) =>
+    const [atLowestLoss = null, atHighestLoss = null] = [runs[0]!, runs.at(-1)!].map((run) =>
       meanOfAllTrials(run, name),
     );
-    if (name === "residue") return to ? `${label} ${formatValue(to, "percent")}` : [];
-    return from ? `${label} ${to === null ? "misses nodes" : formatValue(to / from, "ratio")}` : [];
+    if (name === "residue")
+      return atHighestLoss ? `${label} ${formatValue(atHighestLoss, "percent")}` : [];
+    return atLowestLoss
+      ? `${label} ${atHighestLoss === null ? "misses nodes" : formatValue(atHighestLoss / atLowestLoss, "ratio")}`
+      : [];
   });
   const lead =
     name === "residue" ? "At the highest loss" : "At the highest loss, relative to the lowest";

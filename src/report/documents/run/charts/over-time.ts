@@ -1,6 +1,6 @@
 /**
  * Shared parts of charts over rounds or simulated time: the time axis, the highlighted lines,
- * outages, and the table.
+ * shaded faults, and the table.
  */
 import { zeroAxis } from "../../../chart-axes.js";
 import { withTable } from "../../../chart-table.js";
@@ -44,7 +44,7 @@ export function timeChart(
 }
 
 /** The time axis extends to this multiple of the time of the last change. */
-const SETTLED = 1.3;
+const TAIL_FACTOR = 1.3;
 
 /** Trims the flat tail after the last change or fault, so that the interesting part fills the chart. */
 export function untilSettled(series: readonly LineSeries[], runs: readonly Run[]): LineSeries[] {
@@ -55,7 +55,7 @@ export function untilSettled(series: readonly LineSeries[], runs: readonly Run[]
     )?.[0] ?? 0;
   const changes = series.flatMap(({ points, band }) => [lastChange(points), lastChange(band)]);
   const faults = (eventsIn(runs).shades ?? []).map(({ from, to }) => to ?? from);
-  const end = Math.max(...changes) === 0 ? Infinity : SETTLED * Math.max(...changes, ...faults);
+  const end = Math.max(...changes) === 0 ? Infinity : TAIL_FACTOR * Math.max(...changes, ...faults);
   return series.map(({ points, band, ...line }) => ({
     ...line,
     points: points.filter(([x]) => x <= end),

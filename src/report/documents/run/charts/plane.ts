@@ -1,4 +1,7 @@
-/** A scatter plot of runs by two measures, with their Pareto front. */
+/**
+ * A scatter plot of runs by two measures, with their Pareto front. A ring around a point shows a third measure, one
+ * of faults. A gutter is a position off an axis's scale, for points that the scale cannot show.
+ */
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import { fittingAxis, logAxis } from "../../../chart-axes.js";
 import type { Axis, ChartWithTable, ScatterPoint } from "../../../chart.js";
@@ -66,6 +69,7 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
   const yMeasure = measure(yName);
   const x = xAxis(runs, xMeasure);
   const y = yAxis(runs, yMeasure);
+  // A missing x, or a y of 0, goes into the gutter of its axis.
   const positionOf = (run: Measured) =>
     [meanOf(run, xName) ?? x.gutter?.at ?? 0, meanOf(run, yName) || (y.gutter?.at ?? 0)] as const;
   const fault = names.slice(2).find((name) => isFault(sample, name));
@@ -119,6 +123,7 @@ function xAxis(runs: readonly Measured[], measure: Measure): Axis {
   const { label, format } = axisOf(measure);
   const axis = fittingAxis(label, format, values);
   if (values.length === runs.length) return axis;
+  // The factor for one padding. The gutter lies two paddings beyond the largest value, and the axis ends one later.
   const step = axis.scale === "log" ? (axis.max / axis.min!) ** GUTTER : 1 + GUTTER;
   const at = (Math.max(...values) || 1) * step ** 2;
   return { ...axis, max: at * step, gutter: { at, label: "no value" } };

@@ -27,9 +27,12 @@ interface Reliability {
 }
 
 interface ReliabilityPoint {
+  /** The parameter's value. */
   readonly value: number;
   readonly run: Run;
+  /** Rumor messages per node. */
   readonly copies: number;
+  /** The share of nodes that were never informed. */
   readonly residue: number;
   /** The number of trials that informed all nodes. */
   readonly completeTrials: number;
@@ -42,16 +45,16 @@ export function reliabilitiesOf(sweeps: readonly Sweep[]): Reliability[] {
 }
 
 export function reliabilityChart(sweeps: readonly Sweep[]): ChartWithTable | undefined {
-  const found = reliabilitiesOf(sweeps);
-  if (found.length === 0) return undefined;
+  const reliabilities = reliabilitiesOf(sweeps);
+  if (reliabilities.length === 0) return undefined;
   return {
     model: {
       id: "reliability",
       title: "Cost of each additional nine of reliability",
-      summary: reliabilitySummary(found),
-      ...scatterParts(found),
+      summary: reliabilitySummary(reliabilities),
+      ...scatterParts(reliabilities),
     },
-    table: reliabilityTable(found),
+    table: reliabilityTable(reliabilities),
   };
 }
 
@@ -65,6 +68,7 @@ function fitReliability(sweep: Sweep, style: number): Reliability | undefined {
   });
   const missed = points.filter(({ residue }) => residue > 0);
   if (missed.length < POINTS_MIN) return undefined;
+  // -log10(residue) is the number of nines: a residue of 0.001 means 99.9 %.
   const line = leastSquares(
     missed.map(({ residue }) => -Math.log10(residue)),
     missed.map(({ copies }) => copies),
@@ -74,9 +78,9 @@ function fitReliability(sweep: Sweep, style: number): Reliability | undefined {
 }
 
 function scatterParts(
-  found: readonly Reliability[],
+  reliabilities: readonly Reliability[],
 ): Pick<ScatterModel, "kind" | "x" | "y" | "series" | "lines"> {
-  const plotted = found.map((each) => ({
+  const plotted = reliabilities.map((each) => ({
     ...each,
     points: each.points.filter(({ residue }) => residue > 0),
   }));
@@ -111,8 +115,10 @@ function scatterParts(
   };
 }
 
-function reliabilitySummary(found: readonly Reliability[]): string {
-  const costs = found.flatMap(({ label, line }) => (line === null ? [] : [{ label, ...line }]));
+function reliabilitySummary(reliabilities: readonly Reliability[]): string {
+  const costs = reliabilities.flatMap(({ label, line }) =>
+    line === null ? [] : [{ label, ...line }],
+  );
   const texts = costs
     .toSorted((a, b) => a.slope - b.slope)
     .map(({ label, slope, ci95 }) => {
@@ -122,8 +128,8 @@ function reliabilitySummary(found: readonly Reliability[]): string {
   return `Extra rumor messages per node for each additional nine of reliability (95 % interval of the fitted line): ${texts.join(", ")}.`;
 }
 
-function reliabilityTable(found: readonly Reliability[]): Table {
-  const rows = found.flatMap((of) => of.points.map((point) => ({ ...point, of })));
+function reliabilityTable(reliabilities: readonly Reliability[]): Table {
+  const rows = reliabilities.flatMap((of) => of.points.map((point) => ({ ...point, of })));
   return tableOf("Rumor messages and nodes missed, by parameter value: means over trials", rows, [
     ["Runs", ({ of }) => of.label],
     ["Parameter", ({ of, value }) => `${of.parameter} ${value}`],

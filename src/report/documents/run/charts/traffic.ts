@@ -32,12 +32,10 @@ function trafficSummary(series: readonly LineSeries[], isRound: boolean): string
   peaks.sort((a, b) => b.value - a.value);
   const top = peaks[0];
   if (top === undefined) return "No rumor messages were sent.";
-  const place = isRound
-    ? `round ${formatValue(top.at, "number")}`
-    : formatValue(top.at, "duration");
-  const copies = formatValue(top.value, "number");
-  const rate = `${copies} ${copies === "1" ? "rumor message" : "rumor messages"} per node per ${isRound ? "round" : "second"}`;
+  const when = isRound ? `round ${formatValue(top.at, "number")}` : formatValue(top.at, "duration");
+  const amount = formatValue(top.value, "number");
+  const rate = `${amount} ${amount === "1" ? "rumor message" : "rumor messages"} per node per ${isRound ? "round" : "second"}`;
   const lead =
     peaks.length === 1 ? "Traffic is highest" : `Traffic is highest in ${quoted(top.label)}`;
-  return `${lead} at ${place}: ${rate}.`;
+  return `${lead} at ${when}: ${rate}.`;
 }

@@ -8,7 +8,9 @@ import { figureColumns } from "../../../table.js";
 import type { Run } from "../runs.js";
 
 /** A chart with more trials than this draws small marks. */
-const LARGE_MAX = 60;
+const LARGE_MARKS_MAX = 60;
+/** The y axis extends by this factor beyond the extreme values. */
+const HEADROOM = 1.08;
 
 export function trialsChart({ record, trials }: Run, name: string): ChartWithTable | undefined {
   const measure = measureIn(record, name);
@@ -30,14 +32,15 @@ export function trialsChart({ record, trials }: Run, name: string): ChartWithTab
       title,
       summary: `The trials differ only in their seed.${missing === 0 ? "" : ` ${plural(missing, "trial")} without a value ${missing === 1 ? "has" : "have"} no mark.`}`,
       x: { label: "trial", format: "count", scale: "linear", min: 0.5, max: trials.length + 0.5 },
-      y: { ...axisOf(measure), scale: "linear", min: least * 1.08, max: most * 1.08 },
+      y: { ...axisOf(measure), scale: "linear", min: least * HEADROOM, max: most * HEADROOM },
       series: [{ label: "", style: 0, points }],
       lines: [],
-      ...(points.length > LARGE_MAX ? { isFine: true } : {}),
+      ...(points.length > LARGE_MARKS_MAX ? { isFine: true } : {}),
     },
     table: {
       caption: title,
       columns: figureColumns("Trial", headOf(measure)),
+      // A point's words, its seed and its value, are also the two cells of its row.
       rows: points.map(({ words }) => words),
     },
   };

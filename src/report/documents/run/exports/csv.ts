@@ -51,9 +51,9 @@ function measures({
   cpuMsPerNode,
   metrics,
 }: TrialRecord): [name: string, value: number | null][] {
-  const ofNodes = cpuMsPerNode === undefined ? {} : { cpuMsPerNode };
+  const cpuTime = cpuMsPerNode === undefined ? {} : { cpuMsPerNode };
   return [
-    ...Object.entries({ rounds, elapsedMs, nsPerNodeRound, ...ofNodes }),
+    ...Object.entries({ rounds, elapsedMs, nsPerNodeRound, ...cpuTime }),
     ...Object.entries(metrics),
   ];
 }

@@ -15,20 +15,20 @@ const HIGHLIGHTED_LINES = 6;
 export function highlightFewLines(model: LinesModel, runs: readonly Measured[]): LinesModel {
   if (runs.length <= LINES_MAX) return model;
   const { series, summary } = model;
-  const focus = focusOf(runs);
-  const chosen = focus.flatMap((label, style) => {
+  const highlighted = highlightedLabels(runs);
+  const chosen = highlighted.flatMap((label, style) => {
     const found = series.find((each) => each.label === label);
     return found === undefined ? [] : [{ ...found, style }];
   });
   const others = series
-    .filter(({ label }) => !focus.includes(label))
+    .filter(({ label }) => !highlighted.includes(label))
     .map(({ band: _, ...each }) => ({ ...each, isFaint: true }));
   const note = `${others.length} of ${series.length} runs are greyed out. Hover over a line to see its name.`;
   return { ...model, summary: `${summary} ${note}`, series: [...chosen, ...others] };
 }
 
 /** The labels of the fastest run, the slowest, and some evenly between them. */
-function focusOf(runs: readonly Measured[]): string[] {
+function highlightedLabels(runs: readonly Measured[]): string[] {
   const ranked = runs
     .map((run) => ({
       label: run.label,

@@ -20,7 +20,7 @@ export interface GrowthPoint {
 
 export interface Growth {
   readonly label: string;
-  /** Style of its first run. */
+  /** The index that selects the line's look in a chart: its position among the cluster-size sweeps. */
   readonly style: number;
   readonly clock: "round" | "event";
   /** Share of the nodes, in percent, whose time is reported. */
@@ -67,6 +67,7 @@ function fitGrowth(
   }
   const line = leastSquares(xs, ys);
   if (line === null || new Set(xs).size < SWEEP_VALUES_MIN) return undefined;
+  // Published formulas give the rounds until all nodes are informed. Fit the same kind of line to their values.
   const rule = display.percent === 100 ? knownRounds(sweep.runs[0]!.record.scenario) : undefined;
   const published = rule && xs.map((x) => rule.rounds(2 ** x));
   // This fit cannot fail, because the same x values were just fitted above.
@@ -79,6 +80,7 @@ function intervalOf(
   { mean, trials }: Pick<GrowthPoint, "mean" | "trials">,
   { residualStddev, points }: Line,
 ): Pick<GrowthPoint, "low" | "high"> {
+  // `points` is the number of trials in the fit, and the line uses up two degrees of freedom.
   const spread = residualStddev ?? 0;
   const halfWidth = (studentTQuantile(0.975, Math.max(1, points - 2)) * spread) / Math.sqrt(trials);
   return { low: mean - halfWidth, high: mean + halfWidth };

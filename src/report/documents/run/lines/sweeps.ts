@@ -31,6 +31,7 @@ export function sweepsOf(runs: readonly Run[], valuesMin = SWEEP_VALUES_MIN): Sw
   return addLabels(sweeps);
 }
 
+/** Labels each sweep by its runs' common name, or by protocol if that is ambiguous. Repeated labels are numbered. */
 function addLabels(sweeps: readonly Omit<Sweep, "label">[]): Sweep[] {
   const seen = new Map<string, number>();
   const names = sweeps.map(({ field, runs }) => {
@@ -55,6 +56,7 @@ const CONNECTIVES = ["at", "for", "in", "of", "to", "until", "with", ","];
 
 /** The common start of the titles ("Rumor mongering by push"), or else of the names ("rm-push" for rm-push-k1, …). */
 function commonName(scenarios: readonly ScenarioRecord[]): string {
+  // Each word keeps its leading space, so that joining them restores the title.
   const words = sharedStart(scenarios.map(({ title }) => title.split(/(?= )|(?=, )/)));
   const end = words.findLastIndex((word) => !CONNECTIVES.includes(word.trim())) + 1;
   const name = sharedStart(scenarios.map((each) => each.name.split("-"))).join("-");

@@ -16,6 +16,7 @@ export function gilbertCells(width: number, height: number): Uint32Array {
 
   /** Fills the block at (x, y), spanned by the direction of travel (ax, ay) and its perpendicular (bx, by). */
   const fill = (x: number, y: number, ax: number, ay: number, bx: number, by: number): void => {
+    // Both vectors are parallel to an axis, so one term of each sum is 0.
     const length = Math.abs(ax + ay);
     const breadth = Math.abs(bx + by);
     const alongX = Math.sign(ax);

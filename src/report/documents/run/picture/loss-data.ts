@@ -12,11 +12,11 @@ const CHANGE_BYTES_MAX = 9;
 export interface LossCounts {
   /** The nodes that are down at each step. Step 0 is unused. */
   readonly down: readonly number[];
-  /** Nodes in ranges that a partition cuts off at each step. */
+  /** The number of nodes that a partition cuts off at each step. */
   readonly cut: readonly number[];
   /** Nodes that were down at any time. */
   readonly everDown: number;
-  /** The number of nodes whose list of changes was truncated. */
+  /** The number of nodes whose list of changes was truncated. Unlike `cut`, this has nothing to do with partitions. */
   readonly cutNodes: number;
   /** The number of nodes at which a message was lost, and the maximum at one node. */
   readonly losing: number;
@@ -33,6 +33,7 @@ export function countLosses(label: string, losses: Losses, { nodes, steps }: Pic
   const cut = new Array<number>(steps + 1).fill(0);
   // Partitions may overlap. To count each node once, track per step the end of the node range counted so far.
   const countedEnd = new Array<number>(steps + 1).fill(0);
+  // A partition cuts off the nodes [first, end) during the steps [from, until).
   for (const { first, end, from, until } of losses.cuts.toSorted((a, b) => a.first - b.first)) {
     if (first > end || end > nodes || until > steps + 1) {
       throw new InputError(`${field}.cuts must lie within ${nodes} nodes and ${steps} steps`);
@@ -43,7 +44,7 @@ export function countLosses(label: string, losses: Losses, { nodes, steps }: Pic
     }
   }
   return {
-    ...countDown(`${field}.changes`, losses.changes, nodes, steps),
+    ...countDownNodes(`${field}.changes`, losses.changes, nodes, steps),
     cut,
     cutNodes: losses.cutNodes ?? 0,
     losing: lost.reduce((count, value) => count + Number(value > 0), 0),
@@ -51,7 +52,7 @@ export function countLosses(label: string, losses: Losses, { nodes, steps }: Pic
   };
 }
 
-function countDown(
+function countDownNodes(
   field: string,
   packed: string | undefined,
   nodes: number,

@@ -30,7 +30,7 @@ export function networkSection(runs: readonly Run[]): Section[] {
  * @param informed per node, 1 plus the step at which it was informed, or 0 if it never was
  */
 function drawing(links: readonly number[], informed: readonly number[], text: string): string {
-  const last = informed.reduce((max, step) => Math.max(max, step), 1);
+  const last = informed.reduce((max, stepPlusOne) => Math.max(max, stepPlusOne), 1);
   const places = informed.map((_, node) => {
     const angle = (2 * Math.PI * node) / informed.length - Math.PI / 2;
     return [Math.cos(angle), Math.sin(angle)].map((at) => (SIZE / 2 + RADIUS * at).toFixed(1));
@@ -40,10 +40,12 @@ function drawing(links: readonly number[], informed: readonly number[], text: st
     lines.push(`M${places[links[link]!]!.join(" ")}L${places[links[link + 1]!]!.join(" ")}`);
   }
   const radius = Math.max(3, Math.min(9, 500 / informed.length)).toFixed(1);
-  const dots = informed.map((step, node) => {
+  const dots = informed.map((stepPlusOne, node) => {
     const [x, y] = places[node]!;
-    const shade = step === 0 ? 0 : 1 - (0.8 * (step - 1)) / last;
-    const name = step === 0 ? `node ${node}: never` : `node ${node}: step ${step - 1}`;
+    // The opacity falls from 1 for the first node towards 0.2 for the last. A node never informed is hollow.
+    const shade = stepPlusOne === 0 ? 0 : 1 - (0.8 * (stepPlusOne - 1)) / last;
+    const name =
+      stepPlusOne === 0 ? `node ${node}: never` : `node ${node}: step ${stepPlusOne - 1}`;
     return `<circle cx="${x}" cy="${y}" r="${radius}" fill-opacity="${shade.toFixed(2)}"><title>${name}</title></circle>`;
   });
   const linkOpacity = links.length > 600 ? 0.2 : 0.45;

@@ -9,7 +9,7 @@ import type { Run } from "../runs.js";
 import { unpack } from "../../../unpack.js";
 import { sum } from "../../../../shared/statistics/sum.js";
 
-/** The bytes of one place: its node count, latitude and longitude. */
+/** The bytes of one place (a location on the map that hosts nodes): its node count, latitude and longitude. */
 const PLACE_BYTES = 8;
 
 /** The budget for all pictures on a page, in base64 characters. It keeps the page under 4 MB. */
@@ -54,7 +54,10 @@ export function readPictures(runs: readonly Run[]): Pictures {
   return { shown, leftOut };
 }
 
-/** The records to embed in the page, stripped of pictures that exceeded the budget. */
+/**
+ * The records to embed in the page, stripped of pictures that exceeded the budget.
+ * @param stored maps each run's record to the record as it was read from its file
+ */
 export function recordsWithin(
   runs: readonly Run[],
   { leftOut }: Pictures,

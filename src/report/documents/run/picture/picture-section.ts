@@ -18,30 +18,31 @@ export function pictureSection(pictures: Pictures): Section[] {
 
 /**
  * The markup for the picture, its controls and its collapsed details. src/browser/picture.ts animates it.
- * @param isFirst whether the picture is at the top of the page, where it has a heading and autoplays once
+ * @param isAtTop whether the picture is at the top of the page, where it has a heading and autoplays once
  */
-export function pictureMarkup({ shown, leftOut }: Pictures, isFirst = false): string | undefined {
+export function pictureMarkup({ shown, leftOut }: Pictures, isAtTop = false): string | undefined {
   if (shown.length === 0) return undefined;
-  // Prefer a run with geographic positions, then one with losses. Other runs show only a random pattern.
-  const first =
+  // The run that is selected at first. Prefer one with geographic positions (its order is "hilbert"), then one with
+  // losses. Other runs show only a random pattern.
+  const initial =
     shown.find(({ picture }) => picture.order === "hilbert") ??
     shown.find(({ lossCounts }) => lossCounts !== undefined) ??
     shown[0]!;
   const hasPlaces = shown.some(({ picture }) => picture.order === "hilbert");
   const options = shown.map((each) => {
-    const selected = each === first ? " selected" : "";
+    const selected = each === initial ? " selected" : "";
     return `<option value="${each.run.index}"${selected}>${escape(each.run.label)}</option>`;
   });
   const omitted =
     leftOut.length === 0
       ? ""
       : `<p class="note">To keep this page small, it omits the pictures of ${escape(leftOut.map(({ label }) => label).join(", "))}. A report of only these records shows them.</p>`;
-  const heading = `<h2>A rumor spreads among <span id="picture-nodes">${formatCount(first.picture.nodes)}</span> nodes</h2>\n`;
-  return `<div class="stage-figure"${isFirst ? ' id="picture"' : ""}>
-<div class="stage picture" id="picture-panel"${isFirst ? " data-plays" : ""}>
-<div class="picture-top">${isFirst ? heading : ""}<p class="picture-choice"><span><select id="picture-run" aria-label="Run">${options.join("")}</select></span> <span><select id="picture-layout" aria-label="Layout"><option value="map">World map</option><option value="plain">Hilbert curve</option></select></span> <span class="second-choice"><select id="losses-mode" aria-label="Second picture"><option value="fates">Down, cut off, never reached</option><option value="lost">Messages lost per node</option></select></span></p></div>
+  const heading = `<h2>A rumor spreads among <span id="picture-nodes">${formatCount(initial.picture.nodes)}</span> nodes</h2>\n`;
+  return `<div class="stage-figure"${isAtTop ? ' id="picture"' : ""}>
+<div class="stage picture" id="picture-panel"${isAtTop ? " data-plays" : ""}>
+<div class="picture-top">${isAtTop ? heading : ""}<p class="picture-choice"><span><select id="picture-run" aria-label="Run">${options.join("")}</select></span> <span><select id="picture-layout" aria-label="Layout"><option value="map">World map</option><option value="plain">Hilbert curve</option></select></span> <span class="second-choice"><select id="losses-mode" aria-label="Second picture"><option value="fates">Down, cut off, never reached</option><option value="lost">Messages lost per node</option></select></span></p></div>
 <div class="picture-frames">
-<div class="picture-frame"><canvas id="picture-canvas" width="1000" height="1000" role="img" aria-label="${escape(pictureSummary(first))}" aria-details="picture-table-${first.run.index}"></canvas>
+<div class="picture-frame"><canvas id="picture-canvas" width="1000" height="1000" role="img" aria-label="${escape(pictureSummary(initial))}" aria-details="picture-table-${initial.run.index}"></canvas>
 <p class="picture-legend" id="picture-legend"></p></div>
 ${LOSS_PICTURE}
 </div>
@@ -139,6 +140,7 @@ function pictureTable({
   for (let step = 1; step <= steps; step++) {
     informed += stepCounts[step]!;
     newlyInformed += stepCounts[step]!;
+    // Rows are the first step, every `stride`-th step after it, and the last step.
     if (step > 1 && step < steps && (step - 1) % stride !== 0) continue;
     rows.push([
       stepText(step, stepUnit),

@@ -1,4 +1,7 @@
-/** Notes for a named condition whose time alone would mislead: it held from the start, or it later stopped holding. */
+/**
+ * Notes for a named condition whose time alone would mislead: it held from the start, or it later stopped holding.
+ * A condition has several measures, told apart by `condition.part`. Part "first" is the time at which it first holds.
+ */
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import { conditionNames } from "../../../../shared/condition-names.js";
 import { plural } from "../../../format.js";
@@ -11,28 +14,31 @@ type Condition = NonNullable<Measure["condition"]>;
  * How a condition fared over the trials. `falseAtEnd` counts the trials in which it held once but is false at the
  * end. `isLost` is true if it stopped holding in any trial. `lasting` names the measure of when it holds for good.
  */
-function courseOf(run: Measured, { name }: Condition) {
+function historyOf(run: Measured, { name }: Condition) {
   const { lasting, lost } = conditionNames(name);
   const reached = valueOf(run, name)?.count ?? 0;
   const falseAtEnd = reached - (valueOf(run, lasting)?.count ?? 0);
   return { falseAtEnd, isLost: (valueOf(run, lost)?.max ?? 0) > 0, lasting };
 }
 
-/** A caveat to the time at which a condition first holds, such as ", but this does not last", or "". */
+/**
+ * A caveat to the time at which a condition first holds, such as ", but this does not last", or "".
+ * @param isNamed whether the sentence already names the condition, so that "this" can refer to it
+ */
 export function stopsHoldingText(run: Measured, name: string, isNamed = true): string {
   const { condition } = textOf(run.record, name);
   if (condition?.part !== "first") return "";
-  const { falseAtEnd, isLost } = courseOf(run, condition);
-  const named = isNamed ? "this" : `“${condition.meaning}”`;
-  if (falseAtEnd === 0) return isLost ? `, but ${named} temporarily stops holding` : "";
-  return `, but ${named} does not ${falseAtEnd < run.trials.length ? "always " : ""}last`;
+  const { falseAtEnd, isLost } = historyOf(run, condition);
+  const subject = isNamed ? "this" : `“${condition.meaning}”`;
+  if (falseAtEnd === 0) return isLost ? `, but ${subject} temporarily stops holding` : "";
+  return `, but ${subject} does not ${falseAtEnd < run.trials.length ? "always " : ""}last`;
 }
 
 /** Whether a condition's measure is redundant. For example, if it never stopped holding, the first time says it all. */
 export function isRepetition(run: Measured, name: string): boolean {
   const { condition } = textOf(run.record, name);
   if (condition === undefined || condition.part === "afterFault") return false;
-  if (condition.part !== "first") return !courseOf(run, condition).isLost;
+  if (condition.part !== "first") return !historyOf(run, condition).isLost;
   // With `sameAs`, the time at which it first holds is reported under two names.
   return (run.record.scenario.answer ?? []).some((other) => {
     const otherCondition = textOf(run.record, other).condition;
@@ -45,9 +51,9 @@ export function isRepetition(run: Measured, name: string): boolean {
 /** @param isAlone whether this is the report's only run */
 function notesOf(run: Measured, condition: Condition, isAlone: boolean): string[] {
   const words = `“${condition.meaning}”`;
-  const { falseAtEnd, isLost, lasting } = courseOf(run, condition);
+  const { falseAtEnd, isLost, lasting } = historyOf(run, condition);
   const { min, max } = valueOf(run, condition.name) ?? {};
-  const isHeadline = isAlone && max === 0 && answerNames(run)[0] === condition.name;
+  const isInHeadline = isAlone && max === 0 && answerNames(run)[0] === condition.name;
   const some =
     falseAtEnd < run.trials.length ? `${falseAtEnd} of ${plural(run.trials.length, "trial")}` : "";
   const end =
@@ -55,7 +61,7 @@ function notesOf(run: Measured, condition: Condition, isAlone: boolean): string[
       ? `it holds from ${valueText(run, lasting)} to the end of the trial`
       : `it does not hold at the end of ${some || (falseAtEnd === 1 ? "the trial" : "any trial")}`;
   return [
-    ...(min === 0 && !isHeadline
+    ...(min === 0 && !isInHeadline
       ? [`${words} holds from the start${max === 0 ? "" : " in some trials"}`]
       : []),
     ...(isLost ? [`${words} held, then stopped holding; ${end}`] : []),

@@ -1,4 +1,8 @@
-/** Time-series charts of gauges, counts and conditions, shared by report pages and paper figures. */
+/**
+ * Time-series charts of gauges, counts and conditions, shared by report pages and paper figures. A condition with a
+ * `share` is about a share of the nodes, and its curve shows the nodes where it holds. Any other is true or false per
+ * trial, and its curve shows the trials in which it holds.
+ */
 import type { TimeCurve } from "../../../../records/sweep/record.js";
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import { COVERAGE, timeCurve } from "../../../../records/curves.js";
@@ -13,7 +17,7 @@ import { isBorrowed, measureKey } from "./wording.js";
 
 const LINES_MAX = 40;
 /** A gauge that falls or grows by more than this factor is exponential, and gets a log axis. */
-const EXPONENTIAL = 1000;
+const EXPONENTIAL_FACTOR = 1000;
 
 /** The course of one measure over time, in one run. */
 export interface Course<T extends Measured> {
@@ -78,6 +82,7 @@ export function coursesOf<T extends Measured>(
     const isOfTrials = measure.condition !== undefined && measure.condition.share === undefined;
     return { run, curve, measure: plottedMeasure(measure), isOfTrials };
   });
+  // A run without the series may use its coverage curve instead, described like the first recorded course.
   const first = recorded.find((course) => course !== undefined);
   return runs.flatMap((run, index) => {
     if (recorded[index] !== undefined || first === undefined) return recorded[index] ?? [];
@@ -93,6 +98,7 @@ export function alikeCourses<T extends Measured>(
 ): Course<T>[][] {
   const declaring = courses.find(({ run }) => valueOf(run, name) !== undefined) ?? courses[0];
   const keyOf = ({ run, measure }: Course<T>): string => {
+    // A stand-in curve (see coursesOf) shares the declaring run's measure, and so takes that run's key.
     const described = measure === declaring!.measure ? declaring!.run : run;
     // Drop the time unit, which the clock kind in the key already implies.
     return `${run.record.scenario.clock.kind} ${measureKey(described, name).replace(/^(ms|rounds) /, "")}`;
@@ -113,7 +119,7 @@ export function isExponential(courses: readonly Course<Measured>[]): boolean {
   const falls = courses.every(({ curve: { mean } }) => mean.at(-1)! < mean[0]!);
   if (total === true || (unit === "share" && !falls) || values.some((y) => y < 0)) return false;
   const most = positive.reduce((a, b) => Math.max(a, b), 0);
-  return positive.some((value) => most / value > EXPONENTIAL);
+  return positive.some((value) => most / value > EXPONENTIAL_FACTOR);
 }
 
 export const BANDS =

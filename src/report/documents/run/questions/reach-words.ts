@@ -10,8 +10,9 @@ export interface ReachWords {
   /** The titles of their charts. */
   readonly reached: string;
   readonly left: string;
-  /** The title of the section, followed by the wording of its table of times. */
+  /** The title of the section. */
   readonly section: string;
+  /** For the section's table of times: its title, what the times wait for, and the label of the final coverage. */
   readonly otherTimes: string;
   readonly until: string;
   readonly atEnd: string;

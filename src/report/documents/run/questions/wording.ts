@@ -1,4 +1,7 @@
-/** Decides whether measures with the same name are comparable. Two protocols may use one name for different things, so descriptions must match too. */
+/**
+ * Decides whether measures with the same name are comparable. Two protocols may use one name for different things,
+ * so their descriptions (their "wording") must match too.
+ */
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import { meanOf, textOf, valueOf, type Measured } from "../values.js";
 
