@@ -53,7 +53,9 @@ function parameter(values: readonly number[], name: keyof typeof parameters): nu
 
 /** A matching pairs any two nodes, so it needs the complete graph. */
 function traffic(settings: ProtocolSettings): TrafficBounds {
-  if (settings.edges > 0 && settings.parameters.pairing === 1) {
+  const isSparseGraph = settings.edges > 0;
+  const usesMatching = settings.parameters.pairing === 1;
+  if (usesMatching && isSparseGraph) {
     throw new InputError(
       "pairing=matching needs the complete graph; use pairing=peers on other topologies",
     );
@@ -66,11 +68,11 @@ function traffic(settings: ProtocolSettings): TrafficBounds {
  * estimate is `result`: the value at the end of the previous epoch, or its input during the first epoch.
  */
 function fields({ parameters }: ProtocolSettings<"epochRounds">): ReturnType<Protocol["fields"]> {
-  const used = parameters.epochRounds > 0 ? {} : { count: 0 };
+  const sizeOverride = parameters.epochRounds > 0 ? {} : { count: 0 };
   return [
     modelField("value"),
-    modelField("epoch", { digest: false, ...used }),
-    modelField("result", used),
+    modelField("epoch", { digest: false, ...sizeOverride }),
+    modelField("result", sizeOverride),
   ];
 }
 
@@ -111,9 +113,9 @@ function initialSquaredErrors(
   nodes: number,
   aggregate: number,
 ): number {
-  const trueValue = [counterValue("sums") / nodes, counterValue("most"), counterValue("least")][
-    aggregate
-  ]!;
+  const average = counterValue("sums") / nodes;
+  const trueValue = [average, counterValue("most"), counterValue("least")][aggregate]!;
+  // The sum of (value - trueValue)^2, multiplied out.
   const ofAllNodes =
     counterValue("squares") -
     2 * trueValue * counterValue("offsets") +
@@ -165,13 +167,13 @@ export default defineProtocol({
     reached: ESTIMATE_REACHED,
     named,
     cells: CELLS,
-    derive(cells, first, { nodes, parameters: given }) {
+    derive(cells, first, { nodes, parameters: parameterValues }) {
       const counterValue = counterReader(cells);
       const initialValue = counterReader(first);
       // `first` holds the counters of the first sample, so `cells === first` identifies that sample.
       const squaredErrors =
         cells === first
-          ? initialSquaredErrors(counterValue, nodes, parameter(given, "aggregate"))
+          ? initialSquaredErrors(counterValue, nodes, parameter(parameterValues, "aggregate"))
           : counterValue("misses");
       const offsets = counterValue("offsets");
       return {

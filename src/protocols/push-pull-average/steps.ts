@@ -56,7 +56,7 @@ function call(node: Node, peer: Node, epoch: u32): void {
   node.send.call(peer, { fails, epoch, value: node.value });
 }
 
-/** The called node changes its value at once, and sends the difference to the caller. */
+/** The callee updates its value at once. It answers with half the difference or, for max and min, its old value. */
 export function onCall(node: Node, m: Call): void {
   if (m.fails || !isOfThisEpoch(node, m)) return;
   const isAverage = settings.aggregate == Aggregate.average;
@@ -69,7 +69,7 @@ export function onAnswer(node: Node, m: Call): void {
   if (isOfThisEpoch(node, m)) applyExchange(node, m.value);
 }
 
-/** Averages: moves the value by `amount`. Extremes: keeps the larger or the smaller. */
+/** When averaging, `amount` is added to the value. For max and min it is the peer's value, and the extreme is kept. */
 function applyExchange(node: Node, amount: f64): void {
   if (settings.aggregate == Aggregate.average) node.value += amount;
   else if (settings.aggregate == Aggregate.max ? amount > node.value : amount < node.value) node.value = amount;
@@ -112,6 +112,7 @@ function driftBy(epoch: u32): f64 {
 export function measure(): void {
   const rounds = now / period;
   const truth = initialAggregate() + settings.drift * rounds;
+  // The first sample has no earlier counters, so `truth` and `mean` are NaN. It measures from 0 instead.
   const target = Number.isNaN(truth) ? 0.0 : truth;
   const mean = lastCells.sums / nodes.length;
   const pivot = Number.isNaN(mean) ? 0.0 : mean;

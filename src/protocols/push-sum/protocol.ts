@@ -87,7 +87,8 @@ export default defineProtocol({
       const initialValue = counterReader(first);
       const truth = initialValue("sums") / initialValue("weights");
       const defined = counterValue("defined");
-      // The first sample measures deviations from 0, and later samples from the true value.
+      // The steps measure errors from the true value, but do not know it in the first sample and use 0 instead.
+      // The `isFirst` branches shift these counters to the true value: (x - t)^2 = x^2 - 2tx + t^2.
       const isFirst = cells === first;
       const meanError = counterValue("errors") / defined - (isFirst ? truth : 0);
       const meanSquare = isFirst

@@ -11,6 +11,7 @@ import {
 /** Random stream for the nodes' input values. */
 const INPUT = 0x38000000;
 
+/** Estimates converge to total sum / total weight: a total weight of n gives the average, and of 1 the sum or count. */
 export function start(): void {
   for (const node of shard.nodes) {
     node.sum = settings.aggregate == Aggregate.count ? 1 : inputOf(node);
@@ -42,6 +43,7 @@ export function onShare(node: Node, m: Share): void {
 /** The true value is the total sum divided by the total weight at the start. Errors are measured from it. */
 export function measure(): void {
   const truth = firstCells.sums / firstCells.weights;
+  // During the first sample `truth` is still NaN, so errors are measured from 0.
   const pivot = Number.isNaN(truth) ? 0 : truth;
   const tolerance = settings.tolerance;
   for (const node of shard.upNodes) {

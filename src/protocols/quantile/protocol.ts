@@ -96,12 +96,17 @@ export default defineProtocol({
     reached: ESTIMATE_REACHED,
     named,
     cells: [...CELLS, ...sums(Array.from({ length: BINS_MAX }, (_, index) => `bin${index}`))],
-    derive(cells, first, { nodes, parameters: given }) {
+    derive(cells, first, { nodes, parameters: parameterValues }) {
       const counterValue = counterReader(cells);
       const bins = cells.slice(CELLS.length);
       const firstBins = first.slice(CELLS.length);
-      const truth = quantileOf(firstBins, parameter(given, "bins"), parameter(given, "level"));
-      // The first sample measures deviations from 0, and later samples from the true value.
+      const truth = quantileOf(
+        firstBins,
+        parameter(parameterValues, "bins"),
+        parameter(parameterValues, "level"),
+      );
+      // The steps do not know the true value in the first sample, and measure errors from 0. Shift them to the true
+      // value with (x - t)^2 = x^2 - 2tx + t^2.
       const squaredErrors =
         cells === first
           ? counterValue("squares") -
@@ -123,7 +128,7 @@ export default defineProtocol({
     }),
   },
   wireBytes: ({ bins }) => vectorBytes(8 * bins),
-  // The first bin at which the cumulative share reaches one half.
+  // A node's state is shown as its median bin: the first at which the cumulative share reaches one half.
   knows: ({ row }) => {
     let left = 0.5;
     const shares = Array.from(row("shares"));
@@ -132,8 +137,8 @@ export default defineProtocol({
 });
 
 /** The quantile of a histogram from 0 to 1, interpolated within its bin. */
-function quantileOf(sums: readonly number[], bins: number, level: number): number {
-  const shares = sums.slice(0, bins);
+function quantileOf(histogram: readonly number[], bins: number, level: number): number {
+  const shares = histogram.slice(0, bins);
   const wanted = level * shares.reduce((total, share) => total + share, 0);
   let below = 0;
   for (const [bin, share] of shares.entries()) {

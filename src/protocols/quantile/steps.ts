@@ -37,6 +37,7 @@ export function onTurn(node: Node): void {
 
 /** The called node changes its bins at once, and sends the changes to the caller. */
 export function onCall(node: Node, m: Call): void {
+  // The reply is filled in place below. It is null if the message is lost.
   const answer = m.reply.answer({});
   const own = node.shares;
   for (let bin = 0; bin < settings.bins; bin++) {
@@ -51,7 +52,10 @@ export function onAnswer(node: Node, m: Answer): void {
   for (let bin = 0; bin < settings.bins; bin++) own[bin] += m.changes[bin];
 }
 
-/** The true value is the quantile of the histogram of all values at the start. */
+/**
+ * The true value is the quantile of the histogram of all values at the start, which `firstCells` holds. During the
+ * first sample `firstCells` is still NaN, so errors are measured from 0.
+ */
 export function measure(): void {
   const isStart = Number.isNaN(firstCells.defined);
   for (let bin = 0; bin < settings.bins; bin++) scratch.all[bin] = firstCells.bin[bin];
@@ -74,13 +78,13 @@ export function measure(): void {
 function quantileOf(shares: Histogram): f64 {
   let total = 0.0;
   for (const share of shares) total += share;
-  const level = total * settings.level;
+  const wantedMass = total * settings.level;
   let below = 0.0;
   for (let bin = 0; bin < settings.bins; bin++) {
     const share = shares[bin];
-    if (share > 0 && below + share >= level) return (bin + (level - below) / share) / settings.bins;
+    if (share > 0 && below + share >= wantedMass) return (bin + (wantedMass - below) / share) / settings.bins;
     below += share;
   }
-  // Rounding left the level just above the sum, or the histogram is empty, in which case 0 / 0 gives NaN.
+  // Rounding left the wanted mass just above the sum, or the histogram is empty, in which case 0 / 0 gives NaN.
   return total > 0 ? 1.0 : 0.0 / total;
 }

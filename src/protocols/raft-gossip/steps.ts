@@ -30,6 +30,7 @@ const ASKED = 4;
 
 // --- Learners
 
+/** A "news" message tells a learner how many requests are decided. */
 export function onNews(node: Node, m: News): void {
   const known = node.decided;
   // Voters get decisions from the log.
@@ -51,10 +52,11 @@ export function onMessage(node: Node, m: Message): void {
 }
 function receiveAsVoter(voter: Voter, m: Message): void {
   startIfNew(voter);
-  // Only a leader's bytes are counted. No single message makes a follower the leader, so a follower needs no mark.
-  const mark = voter.role == Role.follower ? 0.0 : bytesMark();
+  // `bytesMark` reads the byte counter, and `countLeaderBytes` attributes the bytes sent since then to the leader.
+  // No single message makes a follower the leader, so a follower skips the reading.
+  const bytesBefore = voter.role == Role.follower ? 0.0 : bytesMark();
   deliver(voter, m);
-  if (voter.role == Role.leader) countLeaderBytes(mark);
+  if (voter.role == Role.leader) countLeaderBytes(bytesBefore);
 }
 
 export function eachTick(): void {
@@ -63,17 +65,19 @@ export function eachTick(): void {
 }
 function actAsVoters(): void {
   if (now == 0) startVoters();
+  // If nodes can go down (MORTAL), a voter may just have restarted.
   if (getU32(c, MORTAL) == 1) for (const voter of voters) if (voter.isAwake) startIfNew(voter);
   watchLeader();
-  for (let due = nextAlarm(0); due != null; due = nextAlarm(due + 1)) onAlarm(due as Voter);
-  const mark = bytesMark();
-  if (serveClients()) countLeaderBytes(mark);
+  // Each voter has one timer, its "alarm". Visit the voters whose alarm is due, in order of id.
+  for (let dueVoter = nextAlarm(0); dueVoter != null; dueVoter = nextAlarm(dueVoter + 1)) onAlarm(dueVoter as Voter);
+  const bytesBefore = bytesMark();
+  if (serveClients()) countLeaderBytes(bytesBefore);
 }
 function onAlarm(voter: Voter): void {
-  const mark = bytesMark();
+  const bytesBefore = bytesMark();
   if (voter.role == Role.leader) onLeaderAlarm(voter);
   else onElectionTimeout(voter);
-  if (voter.role == Role.leader) countLeaderBytes(mark);
+  if (voter.role == Role.leader) countLeaderBytes(bytesBefore);
 }
 /** Starts the voters with an established leader, or with start=nobody leaves them to elect one. */
 function startVoters(): void {
@@ -82,16 +86,17 @@ function startVoters(): void {
     count.coldStart = 1;
     return;
   }
-  const mark = bytesMark();
+  const bytesBefore = bytesMark();
   for (const voter of voters) {
     follow(voter, 1);
     if (isPolled()) startPolling(voter);
   }
   lead(voters[settings.leader]);
   startBeats(voters[settings.leader]);
-  countLeaderBytes(mark);
+  countLeaderBytes(bytesBefore);
 }
 
+/** The next tick in which anything is due. The engine skips the idle ticks before it. */
 export function nextWork(): u32 {
   // Churn can change who is up in any tick.
   if (getU32(c, CHURN) != 0 || isWatchDue()) return now + 1;

@@ -18,6 +18,7 @@ export const cause: NonNullable<Measures["cause"]> = (
   const hasLostElection = elections! > promotions!;
   const valkeyNote =
     cluster.parameters.fastElection === 1 ? "; a real Valkey can try again sooner" : "";
+  // Every shard has a master again. Only a promotion that took longer than one retry needs an explanation.
   if (shardsWithoutMaster === 0) {
     return hasLostElection && (promotedAll ?? 0) > retryMs(cluster.parameters)
       ? {
@@ -26,10 +27,11 @@ export const cause: NonNullable<Measures["cause"]> = (
         }
       : undefined;
   }
+  // Some shard still has no master. Report the first reason that applies.
   if (cluster.parameters.replicas === 0) return { text: "the masters have no replicas" };
   const masters = groupsOf(cluster);
-  const up = Math.max(0, masters - Math.round(shardsWithoutMaster));
-  if (2 * up <= masters) return { text: noMajority(up, masters, "masters") };
+  const mastersUp = Math.max(0, masters - Math.round(shardsWithoutMaster));
+  if (2 * mastersUp <= masters) return { text: noMajority(mastersUp, masters, "masters") };
   if (shardsLost > 0) {
     const reducedTableNote =
       "; in a cluster with more nodes than `columns`, the model puts replicas next to their masters";

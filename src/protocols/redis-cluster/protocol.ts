@@ -39,13 +39,15 @@ const HEADER_BYTES = 2256;
 function traffic(settings: ProtocolSettings<ParameterName>): TrafficBounds {
   const { nodes, parameters, periodTicks, delayTicksMax } = settings;
   const burst = Math.min(nodes, sizeOf(model, "burst", settings));
-  const perTickOfRun = (2 * nodes * burst) / Math.max(1, periodTicks / CRON_RUNS_PER_SECOND);
+  const ticksPerCronRun = Math.max(1, periodTicks / CRON_RUNS_PER_SECOND);
+  const messagesPerTick = (2 * nodes * burst) / ticksPerCronRun;
   // Nodes without a column are pinged again whether or not they answered, in every half of the timeout.
+  // This is the longest delay, in half timeouts: a period is 1000 ms, hence the factor 2 * 1000.
   const halfTimeoutsInFlight = (2000 * delayTicksMax) / periodTicks / parameters.nodeTimeout;
-  const pairs = nodes ** 2 * (columnsOf(settings) === nodes ? 1 : 1 + halfTimeoutsInFlight);
+  const pairsBound = nodes ** 2 * (columnsOf(settings) === nodes ? 1 : 1 + halfTimeoutsInFlight);
   return {
-    perTick: Math.ceil(perTickOfRun + Math.min(nodes ** 2, BURST_TOTAL / 2)) + 4096,
-    inFlight: Math.ceil(Math.min(perTickOfRun * (delayTicksMax + 1), pairs)) + 4096,
+    perTick: Math.ceil(messagesPerTick + Math.min(nodes ** 2, BURST_TOTAL / 2)) + 4096,
+    inFlight: Math.ceil(Math.min(messagesPerTick * (delayTicksMax + 1), pairsBound)) + 4096,
   };
 }
 
@@ -67,8 +69,8 @@ const counters = new Counters({ names: [...PLAIN_COUNTERS, ...GROUP_COUNTERS, "s
  * Extrapolates a count from the followed groups to the whole cluster. The factor is the ratio of all initial masters
  * that are down to the followed ones that are down. With a full table the count is already exact.
  */
-function extrapolate(groups: number, at: Read<(typeof GROUP_COUNTERS)[number]>): number {
-  const scale = at("firstsDown") / Math.max(1, at("followedFirstsDown"));
+function extrapolate(groups: number, counterValue: Read<(typeof GROUP_COUNTERS)[number]>): number {
+  const scale = counterValue("firstsDown") / Math.max(1, counterValue("followedFirstsDown"));
   return Math.max(0, groups) * Math.max(1, scale);
 }
 
@@ -137,17 +139,21 @@ const measures: Measures = (() => {
     named,
     cells: counters.cells,
     derive(cells) {
-      const at = counters.read(cells);
+      const counterValue = counters.read(cells);
       return {
-        ...Object.fromEntries(PLAIN_COUNTERS.map((name) => [name, at(name)])),
-        shardsWithoutMaster: extrapolate(at("followedGroups") - at("servedGroups"), at),
-        shardsLost: extrapolate(at("lostGroups"), at),
-        staleReplicas: at("staleReplicas"),
+        ...Object.fromEntries(PLAIN_COUNTERS.map((name) => [name, counterValue(name)])),
+        shardsWithoutMaster: extrapolate(
+          counterValue("followedGroups") - counterValue("servedGroups"),
+          counterValue,
+        ),
+        shardsLost: extrapolate(counterValue("lostGroups"), counterValue),
+        staleReplicas: counterValue("staleReplicas"),
       };
     },
   });
   return {
     ...detector,
+    // The digest leaves out the last two counters: `lostGroups` and `staleReplicas`.
     undigested: 2,
     cause,
     open: (values, faults) =>
@@ -175,13 +181,14 @@ const measures: Measures = (() => {
 function summary(series: Series): Record<string, number | null> {
   const { subjectsDown = [], suspectedShare = [], promotions = [], adoptions = [] } = series;
   const last = (name: string): number => lastOf(series[name]);
-  const crash = subjectsDown.findIndex((down) => down > 0);
+  const crashStep = subjectsDown.findIndex((down) => down > 0);
   const stepsUntil = (values: readonly number[], least: number): number | null => {
     const step = values.findIndex((value) => value >= least);
-    return crash < 0 || least === 0 || step < 0 ? null : stepsBetween(crash, step, series);
+    return crashStep < 0 || least === 0 || step < 0 ? null : stepsBetween(crashStep, step, series);
   };
   const down = last("subjectsDown");
-  const unaware = areaOf(
+  // The integral over time of the down nodes, each weighted by the share of observers that do not suspect it yet.
+  const unsuspectedSteps = areaOf(
     subjectsDown.map((n, step) => n * (1 - suspectedShare[step]!)),
     series,
   );
@@ -189,8 +196,9 @@ function summary(series: Series): Record<string, number | null> {
   // While a shard still waits for a master, the time of the last promotion is unknown.
   const isWaiting = waitingShards(last("shardsWithoutMaster"), last("shardsLost")) > 0;
   return {
+    // MIN_VALUE: the first step with any share above 0.
     pfailFirstSteps: stepsUntil(suspectedShare, Number.MIN_VALUE),
-    pfailMeanSteps: down > 0 && last("suspectedShare") === 1 ? unaware / down : null,
+    pfailMeanSteps: down > 0 && last("suspectedShare") === 1 ? unsuspectedSteps / down : null,
     promotedFirstSteps: stepsUntil(promotions, 1),
     promotedAllSteps: isWaiting ? null : stepsUntil(promotions, last("promotions")),
     adoptedAllSteps: isWaiting ? null : stepsUntil(adoptions, last("adoptions")),

@@ -1,4 +1,7 @@
-/** Node roles that a fault can target. A node is a master when it believes that it owns its group's slots. */
+/**
+ * Node roles that a fault can target. A group is an initial master with its replicas. A node is a master when it
+ * believes that it owns its group's hash slots.
+ */
 import type { Roles, RoleState } from "../protocol.js";
 import { columnsOf, type ParameterName } from "./state.js";
 
@@ -22,10 +25,13 @@ function isMaster(state: RoleState<ParameterName>): boolean {
   // A seat is `group * groupSize + position in the group`. With a reduced table it equals the id (steps/seats.ts).
   const hasSeats = columnsOf(state) === nodes;
   const seat = hasSeats ? member("seats", node) : node;
-  const place = seat % (parameters.replicas + 1);
-  // The column of the group's initial master records which position owns the slots.
-  const column = columnOf(state, hasSeats ? member("seated", seat - place) : seat - place);
-  return place === (column < 0 ? 0 : member("owners", column, "member"));
+  const position = seat % (parameters.replicas + 1);
+  const firstSeat = seat - position;
+  const initialMaster = hasSeats ? member("seated", firstSeat) : firstSeat;
+  // The initial master's column records which position owns the slots. Without a column, it stays position 0.
+  const column = columnOf(state, initialMaster);
+  const ownerPosition = column < 0 ? 0 : member("owners", column, "member");
+  return position === ownerPosition;
 }
 
 export const roles: Roles<ParameterName> = {

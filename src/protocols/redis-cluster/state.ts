@@ -52,6 +52,7 @@ export function groupsOf({ nodes, parameters }: Cluster): number {
 function reportBytes(cluster: Cluster): readonly [number, number, number] {
   return [2 * groupsOf(cluster), 8 * Math.ceil(groupsOf(cluster) / 32), 4];
 }
+/** The bytes that each node has for failure reports. */
 function reportCapacity({ nodes, parameters }: Cluster): number {
   return (parameters.reportMegabytes * 2 ** 20) / nodes;
 }
@@ -81,8 +82,10 @@ function entriesOf({ nodes, parameters }: Cluster): number {
   const wanted = Math.max(ENTRIES_MIN, Math.floor(nodes / parameters.gossipDivisor));
   return Math.min(wanted, Math.max(0, nodes - 2));
 }
+/** The node timeout in tenths of a second. */
 const timeoutOf = ({ parameters }: Cluster): number => Math.floor(parameters.nodeTimeout / 100);
 
+/** A node's frequently used state: its epochs, its election, its pending broadcasts, and its flags for each column. */
 const row = {
   currentEpoch: "u32",
   lastVoteEpoch: "u32",
@@ -124,7 +127,7 @@ export const model: Model<ParameterName> = {
     groups: groupsOf,
     seats: (cluster) => (columnsOf(cluster) < cluster.nodes ? 0 : cluster.nodes),
     quorum: (cluster) => Math.floor(groupsOf(cluster) / 2) + 1,
-    // In tenths of a second.
+    // The next three are in tenths of a second.
     timeout: timeoutOf,
     halfTimeout: (cluster) => Math.floor(timeoutOf(cluster) / 2),
     validity: (cluster) => Math.floor(cluster.parameters.reportValidity * timeoutOf(cluster)),
@@ -140,7 +143,9 @@ export const model: Model<ParameterName> = {
   types: {
     Columns: "bits[columns]",
     Row: row,
+    // A time per column, in tenths of a second.
     Stamps: "u16[columns]",
+    // Who owns a group's slots: a position in the group, and its configEpoch. Kept in the initial master's column.
     Owner: { member: "u32:4", epoch: "u32:12" },
     Times: "u16[groups]",
     Marks: { recent: "bits[groups]", older: "bits[groups]" },
@@ -148,7 +153,8 @@ export const model: Model<ParameterName> = {
     ReportTimes: "Times[columns]",
     ReportMarks: "Marks[columns]",
     ReportCounts: "Counts[columns]",
-    // `wellColumn` overlays `column` and `isFail`. It equals `column` unless the entry is FAIL, and needs no masking.
+    // A gossip entry about one node. `wellColumn` overlays `column` and `isFail`: it equals `column` unless the entry
+    // is FAIL, and needs no masking.
     Entry: { column: "u32:15", isFail: "bool:1", pong: "u16", wellColumn: "u16 @0" },
     // The body of a ping or pong: the sender's claim to its slots, and a gossip section.
     Beat: {

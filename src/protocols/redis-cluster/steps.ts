@@ -30,8 +30,8 @@ export function onMessage(node: Node, m: Message): void {
 }
 
 /**
- * clusterCron.
- * @param run its number within the second
+ * One run of a node's periodic work: Redis's clusterCron.
+ * @param run the number of the run within the second, from 0
  */
 function cron(node: Node, run: u32): void {
   const time = tenths();
@@ -72,14 +72,17 @@ export function afterTurns(): void {
   for (let run = 1; run < runs(); run++) for (const node of shard.nodesAtPhase(lagOf(run))) cron(node, run);
 }
 
+/** The next tick in which some node's cron runs. The engine skips the idle ticks before it. */
 export function nextWork(): u32 {
-  // The "counts" form has work in every tick. Large clusters have too few idle ticks to be worth skipping.
+  // Skip nothing if failure reports are stored as counts, which need work in every tick, or if there are at least as
+  // many nodes as ticks between two runs, which leaves few idle ticks.
   if (sizes.reportForm == ReportForm.counts || nodes.length >= lagOf(1)) return now + 1;
   let next = NONE;
   for (let run = 0; run < runs(); run++) next = Math.min(next, nextTurn(c, lagOf(run)));
   return next;
 }
 
+/** Cron runs per period: RUNS, or 1 if the period has too few ticks for that many. */
 function runs(): u32 {
   return period < RUNS ? 1 : RUNS;
 }

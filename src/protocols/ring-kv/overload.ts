@@ -1,7 +1,7 @@
 /**
  * Detects overload. When queues overflow or packets are full, entries crowd each other out in bursts, which a sample of
  * tracked instances cannot reproduce (docs/tracked-nodes.md has the errors). So small rings track every instance, and
- * larger ones flag their results as unreliable.
+ * larger ones flag their results as unreliable. The parameter `subjects` is the number of tracked instances.
  */
 import type { Measures, Parameters, ProtocolSettings } from "../protocol.js";
 import { subjects } from "../shared/detector.js";
@@ -26,10 +26,11 @@ export function trackedForOverload(
 ): { subjects?: number } {
   // The entries that a node receives in a heartbeat interval.
   const entries = nodes * retransmitLimit({ nodes, parameters: given });
-  const merged = (given.mergesPerSecond * given.heartbeatInterval) / 1000;
-  const hasRoom =
-    entries <= Math.min(merged, given.queue) && nodes * entryBytes <= given.packetBytes;
-  return hasRoom || nodes > subjects.max ? {} : { subjects: nodes };
+  const mergeCapacity = (given.mergesPerSecond * given.heartbeatInterval) / 1000;
+  const queueKeepsUp = entries <= Math.min(mergeCapacity, given.queue);
+  const ringFitsPacket = nodes * entryBytes <= given.packetBytes;
+  const isTooLargeToTrack = nodes > subjects.max;
+  return (queueKeepsUp && ringFitsPacket) || isTooLargeToTrack ? {} : { subjects: nodes };
 }
 
 /**

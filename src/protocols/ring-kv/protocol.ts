@@ -1,4 +1,7 @@
-/** A ring in a gossiped key-value store; its steps are in steps.ts. */
+/**
+ * A hash ring in a gossiped key-value store; its steps are in steps.ts. Each node runs one instance. Nodes keep entries
+ * only for the tracked instances (`subjects`), which represent all others.
+ */
 import { defineProtocol } from "../define.js";
 import type { Measures, ParameterSpec } from "../protocol.js";
 import { believerField, CALM_NODE_ROUNDS, detectorMeasures, subjects } from "../shared/detector.js";
@@ -134,16 +137,16 @@ const measures = detectorMeasures({
   subjectsAt: 0,
   cells: counters.cells,
   derive(cells) {
-    const at = counters.read(cells);
-    const newest = at("firstBeats");
-    const knownByAll = at("firstKnown");
+    const counterValue = counters.read(cells);
+    const newest = counterValue("firstBeats");
+    const knownByAll = counterValue("firstKnown");
     return {
-      droppedShare: ratio(at("dropped"), at("offered")),
-      entriesLeftOut: at("leftOut"),
-      heartbeatAgeTicks: ratio(at("ages"), at("known")),
-      oldestHeartbeatAgeTicks: ratio(at("oldest"), at("watchers")),
-      ghosts: at("ghosts"),
-      messagesWaiting: at("backlog"),
+      droppedShare: ratio(counterValue("dropped"), counterValue("offered")),
+      entriesLeftOut: counterValue("leftOut"),
+      heartbeatAgeTicks: ratio(counterValue("ages"), counterValue("known")),
+      oldestHeartbeatAgeTicks: ratio(counterValue("oldest"), counterValue("watchers")),
+      ghosts: counterValue("ghosts"),
+      messagesWaiting: counterValue("backlog"),
       // Neither maximum nor minimum is finite while nobody is up.
       firstBeats: Number.isFinite(newest) ? newest : 0,
       firstKnownByAll: Number.isFinite(knownByAll) ? knownByAll : 0,
@@ -204,6 +207,7 @@ export default defineProtocol({
         transmits: "u8",
         hasLeft: "bool:1",
         isUnhealthy: "bool:1",
+        // Overlays the two booleans, so that both can be tested at once.
         flags: "u8 @0.24",
       },
       Beats: "u16[subjects]",
@@ -235,6 +239,7 @@ export default defineProtocol({
   },
   measures: {
     ...measures,
+    // The digest leaves out the last two counters: `firstBeats` and `firstKnown`.
     undigested: 2,
     unsure: (measured, run) =>
       unsureUnderOverload(

@@ -4,7 +4,8 @@
  * - A node that receives a newer entry passes it on in its next packets. Periodically it exchanges the whole ring.
  * - Received entries wait in a queue, which drops them when it is full.
  * - An instance whose heartbeat is older than the timeout is unhealthy.
- * Each tracked instance represents several: its entry takes the bytes and the work of all of them.
+ * Only `settings.subjects` instances are tracked, with the index `s`. Each represents `weight()` instances on average:
+ * its entry takes the bytes and the work of all of them. `entry.beats` is the number of its newest known heartbeat.
  */
 import { REDUNDANT, acquit, convict, countArrived, hasTurn, trackedIndex, trackedWeight } from "../../../assembly/internal";
 import { coin } from "../shared/steps/coin";
@@ -23,22 +24,23 @@ const QUEUE_PLACE = 0xfc100001;
 export function onTurn(node: Node): void {
   const ownIndex = trackedIndex(c, settings.subjects, node);
   if (ownIndex < settings.subjects) heartbeat(node, ownIndex);
-  let queued = expireEntries(node, ownIndex);
+  let toGossip = expireEntries(node, ownIndex);
   watchPartitions(node);
   const forgotten = memberToRejoin(node);
   if (forgotten != null) exchange(node, forgotten);
   const isExchangeDue = hasTurn(c, node, sizes.exchangeMs / settings.gossipInterval);
-  if (queued == 0 && !isExchangeDue) return;
+  if (toGossip == 0 && !isExchangeDue) return;
   const peers = node.choosePeers();
   if (isExchangeDue && peers.length > 0 && !hasForgotten(node, peers[0])) exchange(node, peers[0]);
   // memberlist's queue.go, GetBroadcasts: the packet to each peer is one transmit.
-  for (let i = 0; i < peers.length && queued > 0; i++) {
+  for (let i = 0; i < peers.length && toGossip > 0; i++) {
     if (hasForgotten(node, peers[i])) continue;
-    sendEntries(node, peers[i], i, queued);
-    queued = countTransmit(node);
+    sendEntries(node, peers[i], i, toGossip);
+    toGossip = countTransmit(node);
   }
 }
 
+/** Updates a tracked node's own entry: with a tombstone if it has left, or else with a heartbeat if one is due. */
 function heartbeat(node: Node, ownIndex: u32): void {
   const entry = node.entries[ownIndex];
   if (ownIndex == leaver() && leaverHasLeft()) {
@@ -64,27 +66,27 @@ function expireEntries(node: Node, ownIndex: u32): u32 {
   const oldestSafeBeat = now > timeout ? Math.floor((now - timeout) / beatTicks()) + 3 : now + beatTicks() > timeout ? 2 : 1;
   const entries = node.entries;
   const subjects = settings.subjects;
-  let queued = 0;
+  let toGossip = 0;
   for (let s = 0; s < subjects; s++) {
     const entry = entries[s];
     if (isTombstoneOver && entry.hasLeft) entry.clear();
-    if (entry.transmits > 0) queued++;
+    if (entry.transmits > 0) toGossip++;
     if (entry.beats >= oldestSafeBeat || entry.beats == 0 || s == ownIndex || entry.hasLeft || entry.isUnhealthy) continue;
     if (now - beatTick(s, entry.beats) <= timeout) continue;
     entry.isUnhealthy = true;
     convict(c, subjects, node, s);
   }
-  return queued;
+  return toGossip;
 }
 
 /**
  * Sends the entries with transmits left, as many as fit into a packet.
  * @param packetIndex the index of the packet in this turn
  */
-function sendEntries(node: Node, peer: Node, packetIndex: u32, queued: u32): void {
+function sendEntries(node: Node, peer: Node, packetIndex: u32, toGossip: u32): void {
   const meanWeight = weight();
   // Heartbeats are not simultaneous, so an entry competes with all entries that the other tracked instances represent.
-  const fitProbability = settings.packetBytes / sizes.entryBytes / (1.0 + (queued - 1) * meanWeight);
+  const fitProbability = settings.packetBytes / sizes.entryBytes / (1.0 + (toGossip - 1) * meanWeight);
   const entries = node.entries;
   const subjects = settings.subjects;
   const beats = scratch.beats;
@@ -103,15 +105,15 @@ function sendEntries(node: Node, peer: Node, packetIndex: u32, queued: u32): voi
   const bytes = wireSize(c, packed * sizes.entryBytes);
   node.send.entries(peer, { leaverHasLeft: entries[leaver()].hasLeft, beats }, { bytes });
 }
-/** @returns entries that still have transmits left */
+/** Uses up one transmit of every entry, and returns the number of entries that have transmits left. */
 function countTransmit(node: Node): u32 {
-  let queued = 0;
+  let toGossip = 0;
   for (const entry of node.entries) {
     if (entry.transmits == 0) continue;
     entry.transmits--;
-    if (entry.transmits > 0) queued++;
+    if (entry.transmits > 0) toGossip++;
   }
-  return queued;
+  return toGossip;
 }
 
 export function onEntries(node: Node, m: Entries): void {
@@ -141,6 +143,7 @@ export function onExchange(node: Node, m: Entries): void {
 export function onExchangeAnswer(node: Node, m: Entries): void {
   merge(node, m, 1.0);
 }
+/** Fills an outgoing message with the node's whole ring. */
 function writeRing(node: Node, m: Entries | null): void {
   if (m != null) for (let s = 0; s < settings.subjects; s++) m.beats[s] = node.entries[s].beats;
 }
@@ -150,10 +153,10 @@ function ringSize(): u32 {
 
 /**
  * Merges newer entries into the node's ring. On equal heartbeats, a tombstone wins.
- * @param share the probability that an entry survives the receive queue
+ * @param survivalProbability the probability that an entry survives the receive queue
  * @returns whether any entry was newer
  */
-function merge(node: Node, m: Entries, share: f64): bool {
+function merge(node: Node, m: Entries, survivalProbability: f64): bool {
   rediscover(node, m.from);
   const entries = node.entries;
   const subjects = settings.subjects;
@@ -162,7 +165,7 @@ function merge(node: Node, m: Entries, share: f64): bool {
   for (let s = 0; s < subjects; s++) {
     const beats = m.beats[s];
     if (beats == 0) continue;
-    if (share < 1.0 && coin(c, QUEUE_PLACE | (s << 1), node) >= share) continue;
+    if (survivalProbability < 1.0 && coin(c, QUEUE_PLACE | (s << 1), node) >= survivalProbability) continue;
     const entry = entries[s];
     const hasLeft = m.leaverHasLeft && s == leaver();
     if (s == ownIndex || !(beats > entry.beats || (hasLeft && !entry.hasLeft))) continue;

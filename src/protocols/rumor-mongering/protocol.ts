@@ -37,6 +37,7 @@ const model: Model = {
   // What the receiver of a copy reports about it.
   enums: { Verdict: ["none", "needed", "known"] },
   types: {
+    // The outcomes of a node's contacts (calls in which it sent the rumor). `all` overlays the three flags.
     Contacts: {
       wasUseful: "bool:1",
       wasUseless: "bool:1",
@@ -45,7 +46,7 @@ const model: Model = {
     },
   },
   node: {
-    // Useless contacts so far; 255 = removed.
+    // Rounds with useless contacts so far; 255 = the node has stopped spreading.
     counter: "u8",
     // Contacts and accepted connections since its last turn.
     contacts: "Contacts",
@@ -55,7 +56,8 @@ const model: Model = {
     bearers: "u32",
   },
   messages: {
-    // Hops and counter are those of an infective sender. `attempt` counts the refusals before a call.
+    // `hops` and `counter` are the sender's if it is infective (still spreads the rumor), and 0 otherwise.
+    // `attempt` counts the refusals before a call.
     call: {
       hops: "u16",
       counter: "u8",

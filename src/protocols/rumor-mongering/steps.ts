@@ -2,8 +2,10 @@
  * Rumor mongering (Demers et al. 1987).
  * - Infective nodes spread the rumor, and are removed when they lose interest.
  * - Removed nodes keep the rumor but no longer spread it.
- * - Parameters choose the variant: push, pull or both; blind or with feedback; by coin or counter; minimization;
- *   connection limit and hunting.
+ * - A `call` pushes the rumor or asks for it. The reply is a `rumor` if it carries the rumor, or else an `answer`.
+ *   `feedback` replies to a `rumor`. Each reply has a verdict: whether the copy that it answers was needed.
+ * - With feedback only useless contacts cost interest; a "blind" node counts all, and so needs no verdict.
+ * - Under a connection limit a call can be refused, and the caller then "hunts" for another peer.
  */
 import { SENT, countSent, knewAt } from "../../../assembly/internal";
 import {
@@ -26,6 +28,7 @@ export function onTurn(node: Node): void {
 function call(node: Node, peer: Node, isInfective: bool, attempt: u32): void {
   const hasRumor = isInfective && settings.mode != Mode.pull;
   const isCopy = hasRumor && !isLimited();
+  // A blind node counts the contact at once: as not needed (false), and without the peer's counter (null).
   if (isCopy && isBlind()) noteContact(node, peer, false, null);
   const hops = isInfective ? node.hops : 0;
   const counter = isInfective ? node.counter : 0;
@@ -87,6 +90,7 @@ function hunt(node: Node, m: Call): void {
   if (peer != null) call(node, peer, isInfective, attempt);
 }
 
+/** Informs the node, and returns the verdict for the sender. */
 function takeRumor(node: Node, m: Call, isInfective: bool, isNeeded: bool): Verdict {
   node.inform(m.hops);
   if (isNeeded) return Verdict.needed;
@@ -95,6 +99,7 @@ function takeRumor(node: Node, m: Call, isInfective: bool, isNeeded: bool): Verd
   return Verdict.known;
 }
 
+/** The sender's counter of useless contacts, or null if the sender is not infective. */
 function counterIn(m: Call): u32 | null {
   return m.isInfective ? m.counter : null;
 }

@@ -32,6 +32,7 @@ export interface ExactOutcome {
 
 interface UserEvent {
   readonly id: number;
+  /** Its Lamport time. */
   readonly time: number;
 }
 interface Queued {
@@ -44,10 +45,12 @@ interface Member {
   readonly buffer: ({ time: number; readonly events: UserEvent[] } | undefined)[];
   readonly delivered: Set<number>;
   queue: Queued[];
+  /** The millisecond within a gossip interval at which the member acts. */
   readonly phase: number;
+  /** The offset of its full state exchanges, in gossip intervals. */
   readonly exchangePhase: number;
 }
-type Delivery = () => void;
+type Arrival = () => void;
 type Stream = ReturnType<typeof seededStream>;
 
 const UDP_BYTES = 1400;
@@ -67,12 +70,12 @@ class ExactRun {
   /** By event id: the time of its creation, and of its latest delivery. */
   readonly #createdAt: number[] = [];
   readonly #lastDeliveredAt: number[] = [];
-  /** The deliveries of each millisecond. */
-  readonly #due: Delivery[][] = [];
+  /** The messages that arrive in each millisecond. */
+  readonly #due: Arrival[][] = [];
   #now = 0;
   #copies = 0;
   #tooOld = 0;
-  #order = 0;
+  #nextQueueOrder = 0;
   #queueDepthMax = 0;
 
   constructor(settings: ExactSettings, seed: number) {
@@ -94,12 +97,12 @@ class ExactRun {
   step(ms: number): void {
     const { events, eventIntervalMs, gossipMs } = this.#settings;
     this.#now = ms;
-    for (const delivery of this.#due[ms] ?? []) delivery();
+    for (const arrival of this.#due[ms] ?? []) arrival();
     this.#due[ms] = [];
     const id = ms / eventIntervalMs;
-    if (Number.isInteger(id) && id < events) this.#fire(id);
+    if (Number.isInteger(id) && id < events) this.#createEvent(id);
     this.#members.forEach((member, self) => {
-      if (ms % gossipMs === member.phase) this.#beat(member, self);
+      if (ms % gossipMs === member.phase) this.#takeTurn(member, self);
     });
   }
 
@@ -120,7 +123,7 @@ class ExactRun {
     };
   }
 
-  #fire(id: number): void {
+  #createEvent(id: number): void {
     const member = this.#members[this.#stream.below(this.#settings.nodes)]!;
     const event = { id, time: member.clock };
     this.#createdAt[id] = this.#now;
@@ -128,7 +131,7 @@ class ExactRun {
     this.#enqueue(member, event);
   }
 
-  #beat(member: Member, self: number): void {
+  #takeTurn(member: Member, self: number): void {
     const { gossipMs, pushPullMs } = this.#settings;
     this.#gossip(member, self);
     const every = Math.round(pushPullMs / gossipMs);
@@ -161,7 +164,7 @@ class ExactRun {
   }
 
   #enqueue(member: Member, event: UserEvent): void {
-    member.queue.push({ event, order: this.#order++, transmits: 0 });
+    member.queue.push({ event, order: this.#nextQueueOrder++, transmits: 0 });
     this.#queueDepthMax = Math.max(this.#queueDepthMax, member.queue.length);
   }
 
@@ -179,25 +182,26 @@ class ExactRun {
   #gossip(member: Member, self: number): void {
     const { gossipNodes, lossRatio } = this.#settings;
     if (member.queue.length === 0) return;
-    for (const other of this.#others(self, gossipNodes)) {
+    for (const other of this.#randomPeers(self, gossipNodes)) {
       const events = this.#packet(member);
       if (events.length === 0) return;
       if (this.#stream.below(1_000_000) < lossRatio * 1_000_000) continue;
-      this.#later(() => {
+      this.#afterLatency(() => {
         this.#copies += events.length;
         for (const event of events) if (this.#handle(other, event)) this.#enqueue(other, event);
       });
     }
   }
 
+  /** A push-pull exchange of clock and buffer. The partner replies with its state from before the merge. */
   #exchange(member: Member, self: number): void {
-    const [partner] = this.#others(self, 1);
+    const [partner] = this.#randomPeers(self, 1);
     const clock = member.clock;
     const events = bufferedBy(member);
-    this.#later(() => {
+    this.#afterLatency(() => {
       const partnerClock = partner!.clock;
       const partnerEvents = bufferedBy(partner!);
-      this.#later(() => {
+      this.#afterLatency(() => {
         this.#merge(member, partnerClock, partnerEvents);
       });
       this.#merge(partner!, clock, events);
@@ -210,11 +214,11 @@ class ExactRun {
     for (const event of events) this.#handle(member, event);
   }
 
-  #later(delivery: Delivery): void {
-    (this.#due[this.#now + this.#settings.latencyMs] ??= []).push(delivery);
+  #afterLatency(onArrival: Arrival): void {
+    (this.#due[this.#now + this.#settings.latencyMs] ??= []).push(onArrival);
   }
 
-  #others(self: number, wanted: number): Member[] {
+  #randomPeers(self: number, wanted: number): Member[] {
     const { nodes } = this.#settings;
     const chosen = new Set<number>();
     while (chosen.size < Math.min(wanted, nodes - 1)) {

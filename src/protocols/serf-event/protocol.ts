@@ -31,7 +31,7 @@ type Sized = Pick<SizeSettings<Name>, "nodes" | "parameters">;
 const transmits = (settings: Sized): number => Math.min(TRANSMITS_MAX, retransmitLimit(settings));
 /** The bits of an event's transmit counter. */
 const digits = (settings: Sized): number => 32 - Math.clz32(transmits(settings));
-/** A member stores its events in cells of 32 slots. */
+/** A member stores its events in `Cell` records of 32 slots each. */
 const cellCount = ({ parameters: given }: Sized): number => slotCount(given) / 32;
 // The MessagePack sizes of shared/memberlist.ts. Serf's acks carry a coordinate.
 const pingBytes = ({ parameters: given }: Sized): number => 46 + 2 * given.nameBytes;
@@ -44,7 +44,7 @@ function capacityBeside(usedBytes: number, settings: Sized): number {
   return Math.max(0, Math.floor(capacity / partBytes(settings)));
 }
 
-/** Cells that the steps add up. */
+/** Measurement counters that the steps add up. */
 const TALLIES = [
   "owed",
   "delivered",
@@ -145,30 +145,31 @@ const measures: Measures = {
   named,
   cells: counters.cells,
   derive(cells, _, settings) {
-    const at = counters.read(cells);
-    const held = sum(counters.slice(cells, HOLDERS)) + at("delivered");
+    const counterValue = counters.read(cells);
+    // All deliveries so far: those of the events that still have a slot, plus those of retired events.
+    const held = sum(counters.slice(cells, HOLDERS)) + counterValue("delivered");
     const periodMs = parameterIn(settings, parameters, "gossipInterval");
     const spreads = SHARES.map((share) => {
-      const periods = at(`spread${share}`) / at(`reached${share}`);
+      const periods = counterValue(`spread${share}`) / counterValue(`reached${share}`);
       return [`spreadMsTo${share}`, periods * periodMs] as const;
     });
     return {
       ...Object.fromEntries(spreads),
-      deliveredShare: at("covered") / at("live"),
-      eventsToAll: at("reached100"),
-      copiesPerDelivery: at("copies") / held,
-      repairedShare: at("repaired") / held,
-      tooOld: at("tooOld"),
-      merged: at("merged"),
-      expired: at("expired"),
-      crowdedOut: at("crowdedOut"),
-      exchangesRefused: at("exchangesRefused"),
-      queueDepth: at("queued") / at("live"),
-      queueDepthMax: at("queueDepthMax"),
+      deliveredShare: counterValue("covered") / counterValue("live"),
+      eventsToAll: counterValue("reached100"),
+      copiesPerDelivery: counterValue("copies") / held,
+      repairedShare: counterValue("repaired") / held,
+      tooOld: counterValue("tooOld"),
+      merged: counterValue("merged"),
+      expired: counterValue("expired"),
+      crowdedOut: counterValue("crowdedOut"),
+      exchangesRefused: counterValue("exchangesRefused"),
+      queueDepth: counterValue("queued") / counterValue("live"),
+      queueDepthMax: counterValue("queueDepthMax"),
       ...(parameterIn(settings, parameters, "leaves") === 1 && {
-        leaveMs: (at("leaveWaits") / at("leavesSent")) * periodMs,
-        leaveTimeoutShare: at("leaveTimeouts") / at("leavesSent"),
-        takenForFailedShare: at("unaware") / at("leavesEnded"),
+        leaveMs: (counterValue("leaveWaits") / counterValue("leavesSent")) * periodMs,
+        leaveTimeoutShare: counterValue("leaveTimeouts") / counterValue("leavesSent"),
+        takenForFailedShare: counterValue("unaware") / counterValue("leavesEnded"),
       }),
     };
   },
@@ -282,6 +283,7 @@ const model: Model<Name> = {
   types: {
     Row: row,
     Events: "bits[slots]",
+    // For 32 slots: a bit mask of the events that the member has, and bit-sliced counters of their transmits left.
     Cell: { held: "u32", transmits: "u32[digits]" },
     Leave: { event: "u32", stage: "Stage", announcedAt: "u32" },
     // How many coverage milestones (SHARES) an event has reached.

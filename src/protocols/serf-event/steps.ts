@@ -4,6 +4,9 @@
  * - In each gossip interval a member sends packets from its queue to some members, which queue the events that are new.
  * - Pings and acks carry the events that fit.
  * - An exchange of full state carries the clock and the event buffer. Its events are delivered, but not passed on.
+ *
+ * The model tracks recent events in a ring of slots. `shard.born` counts the events created so far, and `shard.over`
+ * those that have lost their slot. Messages carry `over`, so that the receiver can map slots back to events.
  */
 import { ATTEMPTS, EXCHANGE, PARTNERS, drawnMember, dueBits, isListed } from "../../../assembly/internal";
 import { wireSize } from "../shared/steps/wire-bytes";
@@ -21,12 +24,13 @@ export { previewMessages } from "./steps/read-ahead";
 
 /** Random stream for the target of a ping. */
 const TARGETS = 0xed000000;
+/** These select independent random phases for a member's ping timer and its exchange timer. */
 const PROBE_PHASE = 0;
 const EXCHANGE_PHASE = 1;
 const MIB = 1048576.0;
 
 /** One gossip interval of a member. */
-function beat(node: Node, isProbeDue: bool, isExchangeDue: bool): void {
+function takeTurn(node: Node, isProbeDue: bool, isExchangeDue: bool): void {
   if (depthOf(node) > 0) gossip(node);
   if (isProbeDue) {
     const bytes = sizes.pingBytes + pack(node, sizes.pingCapacity);
@@ -86,6 +90,7 @@ function pack(node: Node, capacity: u32): u32 {
 
 // --- Exchanges of full state
 
+/** `sizes.refusedMiB` is 0 unless the state is too large for memberlist. It is then the limit, and exchanges fail. */
 export function onExchange(node: Node, m: Exchange): void {
   if (sizes.refusedMiB == 0) {
     const bytes = packState(node);
@@ -131,8 +136,8 @@ export function eachTick(): void {
  */
 function mustContinue(): bool {
   if (count.queued > 0.0 || shard.openLeaves > 0) return true;
-  const repairs = sizes.exchangePeriods > 0 && sizes.refusedMiB == 0 && settings.eventNames == 0;
-  return shard.isFirst && (shard.born < settings.events || (shard.isIncomplete && repairs));
+  const canRepair = sizes.exchangePeriods > 0 && sizes.refusedMiB == 0 && settings.eventNames == 0;
+  return shard.isFirst && (shard.born < settings.events || (shard.isIncomplete && canRepair));
 }
 
 /** Skips idle members, which are the majority. Bit i of each mask refers to member i of the batch. */
@@ -141,7 +146,7 @@ export function handleTurns(batch: TurnBatch): void {
   const exchanges = dueBits(c, batch, batch.length, sizes.exchangePeriods, EXCHANGE_PHASE);
   for (let left = readBusy(batch) | probes | exchanges; left != 0; left &= left - 1) {
     const i = lowestBit(left);
-    beat(batch[i], ((probes >>> i) & 1) == 1, ((exchanges >>> i) & 1) == 1);
+    takeTurn(batch[i], ((probes >>> i) & 1) == 1, ((exchanges >>> i) & 1) == 1);
   }
 }
 

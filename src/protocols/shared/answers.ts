@@ -1,6 +1,6 @@
 /**
  * The headline measures that a report shows first, by scenario ("calm" means no faults). Several models share these
- * lists; see `Answers` in ../measure-text.ts.
+ * lists; see `Answers` in ../measure-text.ts. "residue" is the share of nodes that were not reached.
  */
 import type { Answers } from "../measure-text.js";
 

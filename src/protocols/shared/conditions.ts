@@ -1,6 +1,8 @@
 /**
  * Named conditions, such as "all nodes have one colour": their cells, their series, and the texts of their measures.
  * src/simulator/metrics/conditions.ts computes the times from the series.
+ * A condition is either per node, and holds once it is true for a `share` of the live nodes, or has a function `when`
+ * of the whole cluster's values. Each yields two series: that share (0 or 1 with `when`), and whether it holds.
  */
 import { conditionNames } from "../../shared/condition-names.js";
 import { meantName, shown } from "../../shared/check.js";
@@ -16,7 +18,7 @@ type Values = Readonly<Record<string, number>>;
 /** The cell that counts the nodes that are up. */
 export const ASKED = "askedNodes";
 /** The keys that a condition may have. */
-const ENTRIES = [
+const CONDITION_KEYS = [
   "meaning",
   "share",
   "when",
@@ -28,13 +30,13 @@ const ENTRIES = [
 /** The headline measures of a run, most important first. The "after a fault" times apply only to runs with faults. */
 export function conditionAnswers(conditions: Conditions): string[] {
   const all = Object.entries(conditions);
-  // The name that built-in models share must come first, because the first measure decides what can be compared.
-  const firsts = all.flatMap(([name, { sameAs }]) =>
+  // `sameAs` names the equivalent measure of built-in models. It comes first, which decides what can be compared.
+  const headlines = all.flatMap(([name, { sameAs }]) =>
     sameAs === undefined
       ? [conditionNames(name).afterFault, name]
       : [sameAs, conditionNames(name).afterFault],
   );
-  return [...new Set(firsts)];
+  return [...new Set(headlines)];
 }
 
 /**
@@ -58,6 +60,7 @@ export function withConditions(
   ]);
   const perNodeNames = entries.flatMap(([name, { when }]) => (when === undefined ? name : []));
   const ending = entries.flatMap(([name, { ends }]) => (ends === true ? name : []));
+  // The trial waits for the conditions with `ends`, or for all conditions if none has it.
   const awaited = ending.length > 0 ? ending : Object.keys(conditions);
   const firstOwnCell = base.cells.length;
   return {
@@ -65,7 +68,8 @@ export function withConditions(
     named: { ...Object.fromEntries(texts), ...base.named },
     cells: [...base.cells, ...sums([ASKED, ...perNodeNames])],
     ...(ending.length > 0 && { endsWhenAnswered: true }),
-    // Each awaited condition that does not hold yet adds the share of the nodes for which it is still false.
+    // How much is still unanswered. Each awaited condition that does not hold yet adds the share of the nodes for
+    // which it is still false.
     open: (values, run) =>
       awaited.reduce(
         (sum, name) =>
@@ -136,6 +140,7 @@ function evaluateWhen(
   }
 }
 
+/** The measures of a condition: when it first holds, when it holds for good, how often it is lost, and its recovery. */
 function textsOf(name: string, { meaning, share, when, sameAs }: Condition) {
   const { lasting, lost, afterFault } = conditionNames(name);
   const condition = { name, meaning, ...(when === undefined && { share: share ?? 1 }) };
@@ -192,8 +197,8 @@ function checkCondition(name: string, condition: Condition): void {
   if (!/^[a-z][A-Za-z0-9]*$/.test(name))
     fail(" must have an alphanumeric name that starts in lower case");
   const { meaning, share, when, ends, sameAs, promised } = condition;
-  const wrong = Object.keys(condition).find((key) => !ENTRIES.some((each) => each === key));
-  if (wrong !== undefined) fail(` has no entry ${wrong}${meantName(wrong, ENTRIES)}`);
+  const wrong = Object.keys(condition).find((key) => !CONDITION_KEYS.some((each) => each === key));
+  if (wrong !== undefined) fail(` has no entry ${wrong}${meantName(wrong, CONDITION_KEYS)}`);
   if (typeof meaning !== "string" || meaning.trim() === "")
     fail(' needs a meaning, such as "all nodes have one colour"');
   if (share !== undefined && !(typeof share === "number" && share > 0 && share <= 1))

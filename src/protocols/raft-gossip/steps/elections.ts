@@ -13,9 +13,11 @@ import { follow, isPolled, majority, restartTimeout } from "./voters";
 export function onElectionTimeout(voter: Voter): void {
   restartTimeout(voter);
   if (isPolled()) {
+    // Messages do not restart a polled timer. They extend `leaseEnd`, which is 0 while no leader is known.
     if (now < voter.leaseEnd) return;
     voter.leaseEnd = 0;
   }
+  // Elections stop once the table of terms is full.
   if (voter.term + 1 >= world.terms.length) return;
   if (settings.preVote) askAll(voter, Role.asking);
   else campaign(voter);
@@ -26,6 +28,7 @@ function campaign(voter: Voter): void {
   voter.vote = voter;
   askAll(voter, Role.candidate);
 }
+/** Asks all voters for pre-votes (Role.asking) or votes (Role.candidate), and counts the voter's own. */
 function askAll(voter: Voter, role: Role): void {
   voter.role = role;
   voter.votes = 0;
@@ -44,6 +47,7 @@ export function onPreVote(voter: Voter, m: PreVote): void {
   if (!m.isGranted && m.term > voter.term) follow(voter, m.term);
   if (m.isGranted && voter.role == Role.asking && m.term == voter.term + 1) countVote(voter, m.from as Voter);
 }
+/** Votes and requests for them have the same fields as pre-votes, and therefore share their types. */
 export function onVote(voter: Voter, m: PreVote): void {
   if (!m.isGranted && m.term > voter.term) follow(voter, m.term);
   if (m.isGranted && voter.role == Role.candidate && m.term == voter.term) countVote(voter, m.from as Voter);
@@ -75,8 +79,8 @@ export function onAskVote(voter: Voter, m: AskPreVote): void {
     if (settings.quorumCheck) restartTimeout(voter);
   }
   const candidate = m.from as Voter;
-  const isFree = voter.vote == null || voter.vote == candidate;
-  const isGranted = m.term == voter.term && isFree && isUpToDate(voter, m);
+  const isVoteAvailable = voter.vote == null || voter.vote == candidate;
+  const isGranted = m.term == voter.term && isVoteAvailable && isUpToDate(voter, m);
   if (isGranted) {
     voter.vote = candidate;
     restartTimeout(voter);

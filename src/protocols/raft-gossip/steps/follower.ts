@@ -1,7 +1,7 @@
 /**
  * A Raft follower accepts entries only if its log contains the preceding entry (section 3.5 of Ongaro's thesis), and
- * replies to the leader. With gossip, it also forwards each round of entries once, and sends missing entries to other
- * voters.
+ * replies to the leader. With gossip (`settings.relay`), it also forwards each round (a numbered broadcast of the
+ * leader) once, and sends missing entries to other voters. Such repairs have the round number REPAIR_ROUND.
  */
 import { ticksOf } from "../../shared/steps/decisions";
 import { Append, Voter, countRedundant, settings, voters, world } from "../model";
@@ -29,13 +29,16 @@ export function onAppend(voter: Voter, m: Append): void {
   }
   const isNewRound = !settings.relay || m.round > voter.relayed;
   const matchesLog = m.previous <= voter.last && agreeAt(voter.lastTerm, m.lastTerm, m.previous);
-  const isNews = matchesLog && appendEntries(voter, m);
-  if (m.last != m.previous && !isNewRound && !isNews) countRedundant();
-  if (settings.relay && (isNewRound || (isNews && m.round != REPAIR_ROUND))) {
+  const hasNewEntries = matchesLog && appendEntries(voter, m);
+  // A message is redundant if it carries entries (it is no heartbeat), but brings nothing new.
+  if (m.last != m.previous && !isNewRound && !hasNewEntries) countRedundant();
+  // Forward a new round, and also an older one whose entries were new. Repairs are not forwarded.
+  if (settings.relay && (isNewRound || (hasNewEntries && m.round != REPAIR_ROUND))) {
     if (isNewRound) voter.relayed = m.round;
     passOn(voter, m.lastTerm, m.previous, m.last, m.commit, m.round);
   }
-  if (matchesLog && (isNewRound || isNews)) voter.send.appended(leader, { term: voter.term, shared: m.last, isTaken: true });
+  // Acknowledge or refuse, but stay silent on duplicates. `shared` is the last index that both logs have, or may have.
+  if (matchesLog && (isNewRound || hasNewEntries)) voter.send.appended(leader, { term: voter.term, shared: m.last, isTaken: true });
   if (!matchesLog && (isNewRound || m.round == REPAIR_ROUND)) refuse(voter, m, leader);
 }
 
@@ -44,14 +47,14 @@ export function onAppend(voter: Voter, m: Append): void {
  * @returns whether any entry was new
  */
 function appendEntries(voter: Voter, m: Append): bool {
-  const isNews = voter.last < m.last || !agreeAt(voter.lastTerm, m.lastTerm, m.last);
-  if (isNews) {
+  const hasNewEntries = voter.last < m.last || !agreeAt(voter.lastTerm, m.lastTerm, m.last);
+  if (hasNewEntries) {
     voter.last = m.last;
     voter.lastTerm = m.lastTerm;
   }
   const commit = Math.min(m.commit, m.last);
   if (commit > voter.commit) decide(voter, commit);
-  return isNews;
+  return hasNewEntries;
 }
 
 /**
@@ -60,12 +63,13 @@ function appendEntries(voter: Voter, m: Append): bool {
  */
 function refuse(voter: Voter, m: Append, leader: Voter): void {
   const isGossip = settings.relay && m.round != REPAIR_ROUND;
-  const isShort = voter.last < m.previous;
-  const mayBeInFlight = isShort && termAt(m.lastTerm, voter.last + 1) == m.term && voter.lackedAfter != voter.last;
+  const isLogTooShort = voter.last < m.previous;
+  // Wait only if the first missing entry is of the current term, and the voter has not yet waited for this gap.
+  const mayBeInFlight = isLogTooShort && termAt(m.lastTerm, voter.last + 1) == m.term && voter.lackedAfter != voter.last;
   voter.lackedAfter = voter.last;
   if (isGossip && mayBeInFlight) return;
-  // Where two logs differ in an entry, all entries of its term may differ.
-  const shared = isShort ? voter.last : world.terms[termAt(voter.lastTerm, m.previous)].first - 1;
+  // Where two logs differ in an entry, all entries of its term may differ, so go back to the end of the term before.
+  const shared = isLogTooShort ? voter.last : world.terms[termAt(voter.lastTerm, m.previous)].first - 1;
   let helper = settings.relay ? (m.from as Voter) : leader;
   if (isGossip && helper == leader) {
     const other = voter.drawBelow(HELPER, voters.length - 1);

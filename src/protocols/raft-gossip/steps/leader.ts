@@ -1,7 +1,7 @@
 /**
  * The Raft leader (section 3.5 of Ongaro's thesis) appends client requests to its log and replicates them in numbered
  * rounds. An entry is committed once a majority has stored it. If a voter rejects entries, the leader retries from an
- * earlier index.
+ * earlier index. A leader keeps the number of its current round in `heard`. `settings.relay` turns gossip on.
  */
 import { setAlarm } from "../../shared/steps/alarms";
 import { requestsBorn, ticksOf } from "../../shared/steps/decisions";
@@ -55,6 +55,7 @@ export function serveClients(): bool {
   advanceCommit(leader);
   return true;
 }
+/** Appends the client requests that the leader's log still lacks, and returns whether there were any. */
 function takeRequests(leader: Voter): bool {
   const requested = requestsBorn();
   const logged = requestsIn(leader.lastTerm, leader.last);
@@ -69,7 +70,7 @@ export function onLeaderAlarm(leader: Voter): void {
     return;
   }
   if (settings.quorumCheck && now >= leader.quorumAt) {
-    if (takeAnswers(leader) < majority()) {
+    if (countAndClearAnswers(leader) < majority()) {
       follow(leader, leader.term);
       return;
     }
@@ -93,7 +94,7 @@ function votersInLease(leader: Voter): u32 {
   return found;
 }
 /** Counts the voters that answered since the last call, and the leader itself. */
-function takeAnswers(leader: Voter): u32 {
+function countAndClearAnswers(leader: Voter): u32 {
   let answers = 1;
   for (const other of voters) {
     if (other != leader && leader.progress[other].hasAnswered) answers++;
@@ -137,11 +138,12 @@ export function onAppended(voter: Voter, m: Appended): void {
   if (voter.role == Role.leader) {
     voter.progress[other].hasAnswered = true;
     voter.progress[other].answeredAt = now;
-    if (m.isTaken) onTaken(voter, other, m.shared);
+    if (m.isTaken) onAccepted(voter, other, m.shared);
     else onRefused(voter, other, m.shared);
   } else if (!m.isTaken && settings.relay) help(voter, other, m.shared);
 }
-function onTaken(leader: Voter, other: Voter, shared: u32): void {
+/** A voter accepted entries: its log matches the leader's up to the index `shared`. */
+function onAccepted(leader: Voter, other: Voter, shared: u32): void {
   const progress = leader.progress[other];
   const wasHeldBack = isHeldBack(progress);
   const isNews = shared > progress.match;
@@ -157,15 +159,18 @@ function onTaken(leader: Voter, other: Voter, shared: u32): void {
   const wasTruncated = isNews && settings.appendMax > 0 && progress.next == shared + 1;
   if ((wasTruncated || wasHeldBack) && !isHeldBack(progress) && progress.next <= leader.last) sendMissing(leader, other);
 }
+/** A voter rejected entries: its log can match the leader's at most up to the index `shared`. Resends from there. */
 function onRefused(leader: Voter, other: Voter, shared: u32): void {
   const progress = leader.progress[other];
   // A rejection can cover a whole term, including entries that are known to match.
   const next = Math.max(shared, progress.match) + 1;
   if (progress.isProbing && next >= progress.next) return;
   progress.next = next;
+  // Clear the flag so that `sendMissing` does not hold this message back.
   progress.isProbing = false;
   sendMissing(leader, other);
   if (settings.inFlightMax == 0) return;
+  // With flow control that message is a probe: undo its advance of `next`, and send no more entries until an answer.
   progress.next = next;
   progress.isProbing = true;
 }

@@ -1,7 +1,8 @@
 /**
  * Pings and pongs on the cluster bus. Each carries the sender's slot claim and a gossip section, which lists random
  * nodes with their last pong time, plus all suspected (PFAIL) nodes. A master's entry about a failing node counts as a
- * failure report. See table.ts for columns and reduced tables.
+ * failure report. This message body is called a "beat". A "column" is a node's table entry about one peer; a "reduced"
+ * table has columns for only some peers (table.ts). Times are in tenths of a second, and stored as wrapping "stamps".
  */
 import { firstKey, mixed, mulHigh, rejectBelow, secondKey } from "../../../../assembly/internal";
 import { Beat, Node, Ping, Pong, Update, c, count, nodes, scratch, settings, sizes } from "../model";
@@ -65,6 +66,7 @@ export function hearFrom(node: Node, peer: Node): void {
   if (silence > sizes.halfTimeout) ping(node, peer);
 }
 
+/** Handles the three parts of a ping or pong: a master's slot claim, its PFAIL reports, and the gossip entries. */
 function readBeat(node: Node, sender: Node, beat: Beat, time: u32): void {
   if (beat.isMaster) hearClaim(node, sender, beat.configEpoch);
   if (beat.isMaster && beat.hasPfails) {
@@ -76,19 +78,20 @@ function readBeat(node: Node, sender: Node, beat: Beat, time: u32): void {
     }
   }
   count.mentions += beat.length;
+  // The fast `takePongs` handles neither failure reports nor stamps that have wrapped.
   if (beat.hasFails || !node.reported.isEmpty() || !areStampsOrdered(time)) readEntries(node, sender, beat, time);
   else if (settings.trustPongs) takePongs(node, beat, time);
 }
 
 /** The higher epoch owns the slots. A master that claims slots which another one has won gets an UPDATE. */
 function hearClaim(node: Node, master: Node, configEpoch: u32): void {
-  const slots = slotsColumn(master);
-  if (slots == null) return;
-  const owner = node.owners[slots];
+  const ownerColumn = slotsColumn(master);
+  if (ownerColumn == null) return;
+  const owner = node.owners[ownerColumn];
   if (configEpoch > owner.epoch) adopt(owner, configEpoch, memberOf(master));
   else if (configEpoch < owner.epoch && owner.member != memberOf(master)) {
     const member = owner.member;
-    node.send.update(master, { epoch: 0, slots, configEpoch: owner.epoch, member }, { bytes: UPDATE_BYTES });
+    node.send.update(master, { epoch: 0, slots: ownerColumn, configEpoch: owner.epoch, member }, { bytes: UPDATE_BYTES });
   }
 }
 export function onUpdate(node: Node, m: Update): void {
@@ -164,11 +167,11 @@ function sectionBytes(node: Node): u32 {
 }
 
 function writeBeat(beat: Beat, node: Node, peer: Node): void {
-  const slots = slotsColumn(node);
+  const ownerColumn = slotsColumn(node);
   const hasPfails = !node.pfails.isEmpty();
   const hasFails = !node.fails.isEmpty();
-  beat.isMaster = memberOf(node) == (slots == null ? 0 : node.owners[slots].member);
-  beat.configEpoch = slots == null ? 0 : node.owners[slots].epoch;
+  beat.isMaster = memberOf(node) == (ownerColumn == null ? 0 : node.owners[ownerColumn].member);
+  beat.configEpoch = ownerColumn == null ? 0 : node.owners[ownerColumn].epoch;
   beat.hasPfails = hasPfails;
   beat.hasFails = hasFails;
   if (hasPfails) beat.pfails.copy(node.pfails);
@@ -206,6 +209,7 @@ function writeEntries(beat: Beat, node: Node, peer: Node): u32 {
     taken.add(column);
     const entry = entries[length];
     entry.pong = pongs[column];
+    // `wellColumn` overlays `column` and `isFail`, so this also clears `isFail`.
     entry.wellColumn = column;
     length++;
   }

@@ -1,6 +1,7 @@
 /**
  * The part of clusterCron that pings nodes and marks them as suspected (PFAIL). Each run sends at most one burst of
- * pings; the rest wait for the next run. See table.ts for columns and reduced tables.
+ * pings; the rest wait for the next run. A "column" is a node's table entry about one peer. A "reduced" table has
+ * columns for only some peers, and each stands for the ids up to the next (table.ts). Times are in tenths of a second.
  */
 import { isDownNow } from "../../../../assembly/internal";
 import { pick, pickOther } from "../../shared/steps/coin";
@@ -11,10 +12,10 @@ import { ageOf, columnNode, columnOf, isMaster, isReduced, stampOf, suspect } fr
 
 /** Each second, a node samples this many peers and pings the one with the oldest pong. */
 const SAMPLES = 5;
-/** Random streams for the sampled peers, the columns that they borrow, and the targets of pingBlock and pingOwed. */
+/** Random streams for the sampled peers, their borrowed columns, and the targets of pingRepresented and pingOwed. */
 const SAMPLE = 0xfc000000;
 const STAND_IN = 0xfc000010;
-const BLOCK = 0xfc000040;
+const REPRESENTED = 0xfc000040;
 const OTHERS = 0xfc800000;
 
 /** Pings the sampled peer with the oldest pong. A peer without a column borrows a random column's pong time. */
@@ -83,10 +84,10 @@ function watchColumns(node: Node, word: u32, run: u32, time: u32, capacity: u32)
       awaitPong(node, column, stamp);
       ping(node, columnNode(column));
       pinged++;
-      if (isReduced()) pinged += pingBlock(node, column, capacity - pinged);
+      if (isReduced()) pinged += pingRepresented(node, column, capacity - pinged);
     }
   }
-  // Pings that did not fit into the burst are due in the next run.
+  // Check again once the oldest pong exceeds half the timeout. Pings that did not fit are thus due in the next run.
   node.nextWatch[word] = time + 1 + half - Math.min(oldestAge, half);
   return pinged;
 }
@@ -100,6 +101,7 @@ function watchOpenPing(node: Node, column: u32, run: u32, time: u32): void {
   if (silence > sizes.halfTimeout && run == 0 && !isGone(c, node, columnNode(column))) ping(node, columnNode(column));
   if (silence <= sizes.timeout || node.pfails.has(column) || node.fails.has(column)) return;
   suspect(node, column);
+  // With a single master, no other master's report will ever trigger this check.
   if (sizes.groups == 1 || (settings.failInCron && isMaster(node, node))) failIfMajority(node, column, time);
 }
 
@@ -109,11 +111,11 @@ function watchOpenPing(node: Node, column: u32, run: u32, time: u32): void {
  * once.
  * @returns the number of pings sent, at most `capacity`; the rest are added to `owedPings`
  */
-function pingBlock(node: Node, column: u32, capacity: u32): u32 {
+function pingRepresented(node: Node, column: u32, capacity: u32): u32 {
   const first = columnNode(column) + 1;
   const size = (column + 1 < sizes.columns ? columnNode(column + 1) : nodes.length) - first;
   const pings = Math.min(size, capacity);
-  const offset = pings < size ? pick(c, BLOCK | column, node, size) : 0;
+  const offset = pings < size ? pick(c, REPRESENTED | column, node, size) : 0;
   for (let i = 0; i < pings; i++) {
     const peer = nodes[first + ((offset + i) % size)];
     if (peer != node && isDownNow(c, peer) == 0) ping(node, peer);

@@ -1,6 +1,7 @@
 /**
  * The reaction to a node that is FAIL: all nodes are informed, and a replica asks the masters for votes. With a majority
- * it takes over the slots in a new epoch.
+ * it takes over the hash slots in a new epoch. A "column" is a node's table entry about one peer (table.ts). A master
+ * and its replicas form a group, and a "member" is a position in it. `node.owners` says which member owns the slots.
  */
 import { pick } from "../../shared/steps/coin";
 import { AuthAck, AuthRequest, Fail, Node, c, count, nodes, now, period, settings, sizes } from "../model";
@@ -26,29 +27,33 @@ export function onFail(node: Node, m: Fail): void {
 }
 
 /** The column of a replica's master, when `node` believes that this master is FAIL; otherwise null. */
-function failedMasterOf(node: Node, replica: Node, slots: u32): u32 | null {
-  const master = columnOf(mateOf(replica, node.owners[slots].member));
+function failedMasterOf(node: Node, replica: Node, ownerColumn: u32): u32 | null {
+  const master = columnOf(mateOf(replica, node.owners[ownerColumn].member));
   return master != null && node.fails.has(master) ? master : null;
 }
 
-/** clusterHandleSlaveFailover: in every run of the cron, and after a vote. */
+/**
+ * Advances the election of a replica whose master is FAIL: schedules it, asks for votes, and takes over on a majority.
+ * This is Redis's clusterHandleSlaveFailover, called in every run of the cron and after each vote.
+ */
 export function failOver(node: Node): void {
-  const slots = slotsColumn(node);
-  if (slots == null || node.owners[slots].member == memberOf(node)) return;
-  if (failedMasterOf(node, node, slots) == null || isStale(node)) {
+  const ownerColumn = slotsColumn(node);
+  if (ownerColumn == null || node.owners[ownerColumn].member == memberOf(node)) return;
+  if (failedMasterOf(node, node, ownerColumn) == null || isStale(node)) {
     node.electionAt = null;
     return;
   }
   const authTimeoutMs = Math.max(2 * settings.nodeTimeout, AUTH_TIMEOUT_MIN_MS);
   const previousStart = node.electionAt;
   if (previousStart == null || now > previousStart + ticksOf(2 * authTimeoutMs)) {
-    node.electionAt = now + electionDelay(node, node.owners[slots].member);
+    node.electionAt = now + electionDelay(node, node.owners[ownerColumn].member);
     node.electionEpoch = 0;
     node.votes = 0;
     if (!settings.fastElection) return;
   }
   const begins = node.electionAt!;
   if (now < begins || now > begins + ticksOf(authTimeoutMs)) return;
+  // Epoch 0 means that the replica has not asked for votes yet. `broadcast` sends the requests, and later the win.
   if (node.electionEpoch == 0) {
     node.currentEpoch++;
     node.electionEpoch = node.currentEpoch;
@@ -56,7 +61,7 @@ export function failOver(node: Node): void {
     node.nextReceiver = 0;
     count.elections++;
   } else if (node.votes >= sizes.quorum) {
-    adopt(node.owners[slots], node.electionEpoch, memberOf(node));
+    adopt(node.owners[ownerColumn], node.electionEpoch, memberOf(node));
     node.electionAt = null;
     node.hasWon = true;
     node.nextReceiver = 0;
@@ -64,7 +69,10 @@ export function failOver(node: Node): void {
   }
 }
 
-/** The model assumes that the replication offsets of replicas follow their positions in the group. */
+/**
+ * The ticks that a replica waits before it asks for votes. Redis ranks replicas by replication offset; the model ranks
+ * them by their position in the group, skipping the master's.
+ */
 function electionDelay(node: Node, master: u32): u32 {
   const rank = memberOf(node) > master ? memberOf(node) - 1 : memberOf(node);
   if (!settings.fastElection) {
@@ -88,9 +96,9 @@ function ticksOf(ms: f64): u32 {
 /** A master votes at most once per epoch, and once per two node timeouts for replicas of the same master. */
 export function onAuthRequest(node: Node, m: AuthRequest): void {
   if (!isMaster(node, node) || m.epoch < node.currentEpoch || node.lastVoteEpoch == node.currentEpoch) return;
-  const slots = slotsColumn(m.from);
-  if (slots == null || isMaster(node, m.from) || node.owners[slots].epoch > m.configEpoch) return;
-  const master = failedMasterOf(node, m.from, slots);
+  const ownerColumn = slotsColumn(m.from);
+  if (ownerColumn == null || isMaster(node, m.from) || node.owners[ownerColumn].epoch > m.configEpoch) return;
+  const master = failedMasterOf(node, m.from, ownerColumn);
   const stamp = stampOf(tenths());
   if (master == null || ageOf(stamp, node.voteTimes[master]) < 2 * sizes.timeout) return;
   node.lastVoteEpoch = node.currentEpoch;

@@ -1,6 +1,7 @@
 /**
  * Measures failure detection for the tracked nodes, and counts the master-replica groups without a master. FAIL counts
- * as declaring a node down; both PFAIL and FAIL count as suspecting it.
+ * as declaring a node down; both PFAIL and FAIL count as suspecting it. A "column" is a node's table entry about one
+ * peer; a "reduced" table has columns for only some peers (table.ts).
  */
 import { countBeliever, forgetBelievers, isDownNow, measureBeliefs } from "../../../../assembly/internal";
 import { addTallies, c, cells, nodes, settings, shard, sizes } from "../model";
@@ -23,20 +24,21 @@ export function measure(): void {
 /**
  * Counts the served groups: those in which a live member believes that it owns the slots. Only groups with a column can
  * fail over, so with a reduced table the result is extrapolated from the number of initial masters that are down.
+ * In the counters, a "followed" group is one with a column, and a "first" is a group's initial master (member 0).
  */
 function measureMasters(): void {
   for (let column = 0; column < sizes.columns; column++) {
     const first = columnNode(column);
     if (memberOf(first) != 0) continue;
-    const seat = groupOf(first) * sizes.groupSize;
-    const members = Math.min(sizes.groupSize, nodes.length - seat);
+    const firstSeat = groupOf(first) * sizes.groupSize;
+    const members = Math.min(sizes.groupSize, nodes.length - firstSeat);
     if (shard.has(first)) {
       cells.followedGroups++;
       if (!first.isUp) cells.followedFirstsDown++;
-      if (!first.isUp && isAllDown(seat, members)) cells.lostGroups++;
+      if (!first.isUp && isAllDown(firstSeat, members)) cells.lostGroups++;
     }
     for (let member = 0; member < members; member++) {
-      const node = nodeAt(seat + member);
+      const node = nodeAt(firstSeat + member);
       if (!shard.has(node) || !node.isUp || node.owners[column].member != member) continue;
       cells.servedGroups++;
       break;
@@ -47,15 +49,16 @@ function measureMasters(): void {
   for (let id = size * Math.ceil(shard.first / size); id < shard.end; id += size) if (!nodes[id].isUp) cells.firstsDown++;
 }
 
-function isAllDown(seat: u32, members: u32): bool {
-  for (let member = 0; member < members; member++) if (isDownNow(c, nodeAt(seat + member)) == 0) return false;
+function isAllDown(firstSeat: u32, members: u32): bool {
+  for (let member = 0; member < members; member++) if (isDownNow(c, nodeAt(firstSeat + member)) == 0) return false;
   return true;
 }
 
+/** Counts one node's suspicion of the column's node, if that is tracked: as `suspected` if it is down, or `wrongly`. */
 function countVerdict(column: u32, isFail: bool): void {
-  const s = trackedOfColumn(column);
-  if (s == null) return;
-  if (isFail) countBeliever(c, settings.subjects, s);
+  const tracked = trackedOfColumn(column);
+  if (tracked == null) return;
+  if (isFail) countBeliever(c, settings.subjects, tracked);
   if (isDownNow(c, columnNode(column)) == 1) cells.suspected++;
   else cells.wrongly++;
 }

@@ -1,7 +1,10 @@
 /**
- * Stores which masters have reported a node as failing, in one of three forms depending on memory: a timestamp per
- * report; a bit per master in two time windows; or only a count per window, with a random draw deciding whether a
- * reporter was already counted.
+ * Stores which masters have reported a node as failing, for each "column" (a node's table entry about one peer).
+ * The form depends on the available memory:
+ * - "times": a timestamp per master, or 0 for no report.
+ * - "marks": a bit per master in each of two time windows, `recent` and `older`.
+ * - "counts": only a count per window, in units of `countUnit` reports. A random draw decides whether a reporter was
+ *   already counted.
  */
 import { SEED, getU32, threefry, threefrySecond } from "../../../../assembly/internal";
 import {
@@ -14,6 +17,7 @@ import { ageOf, isMaster, stampOf } from "./table";
 const COIN = 0xfe000000;
 const TWO_TO_32 = 4294967296.0;
 
+// `node.reports` is raw bytes. These three functions view them in each of the forms.
 function timesOf(node: Node, column: u32): Times {
   return (node.reports as u32 as ReportTimes)[column];
 }
@@ -40,7 +44,7 @@ export function withdrawReport(node: Node, column: u32, master: Node): void {
   }
 }
 
-/** Masters whose reports are valid. */
+/** The number of masters whose report about the column's node has not expired. */
 export function reportsOf(node: Node, column: u32, time: u32): u32 {
   if (sizes.reportForm == ReportForm.counts) return reportCount(countsOf(node, column));
   if (sizes.reportForm == ReportForm.marks) {
@@ -89,7 +93,7 @@ function reportCount(counts: Counts): u32 {
 function countReport(node: Node, column: u32, master: Node): void {
   const counts = countsOf(node, column);
   const draw = coin(node, column, master) * Math.max(otherReporters(node, column), reportCount(counts));
-  if (!isWholeUnit() || draw < counts.recent * sizes.countUnit) return;
+  if (!shouldChangeCount() || draw < counts.recent * sizes.countUnit) return;
   if (draw < reportCount(counts)) counts.older--;
   counts.recent++;
 }
@@ -99,8 +103,9 @@ function uncountReport(node: Node, column: u32, master: Node): void {
   const counts = countsOf(node, column);
   if (reportCount(counts) == 0) return;
   const others = otherReporters(node, column);
+  // Of the `groups - others` masters that do not report now, `reportCount - others` are still counted.
   const draw = coin(node, column, master) * (sizes.groups - others);
-  if (draw >= reportCount(counts) - others || !isWholeUnit()) return;
+  if (draw >= reportCount(counts) - others || !shouldChangeCount()) return;
   if (counts.older > 0) counts.older--;
   else counts.recent--;
 }
@@ -110,7 +115,7 @@ function coin(node: Node, column: u32, master: Node): f64 {
   return threefry(getU32(c, SEED), (now * 0x9e3779b1) ^ (COIN | column), master, node) / TWO_TO_32;
 }
 /** True with probability 1 / `countUnit`. It uses the second random word of the preceding `coin` call. */
-function isWholeUnit(): bool {
+function shouldChangeCount(): bool {
   return (threefrySecond() as f64) * sizes.countUnit < TWO_TO_32;
 }
 

@@ -1,7 +1,7 @@
 /**
  * Assigns nodes to groups, each a master and its replicas. A node's seat is `group * groupSize + position`.
- * Without zones, and in a reduced table, the seat is the id. With zones the nodes are dealt to the seats
- * zone by zone, so that the members of a group are in different zones.
+ * With zones (data centres), seats are dealt to the zones in turn, so that a group's members are in different zones.
+ * Without zones the seat is the id. So it is with a reduced table (table.ts), where `sizes.seats` is 0.
  */
 import { DC_SIZE, RACK_SIZE, getU32 } from "../../../../assembly/internal";
 import { Node, Placement, c, nodes, settings, sizes, world } from "../model";
@@ -33,6 +33,7 @@ export function dealSeats(): void {
   const isApart = settings.placement == Placement.apart && getU32(c, DC_SIZE) != 0;
   const zoneSize = isApart ? getU32(c, DC_SIZE) : nodes.length;
   const hostSize = isApart ? getU32(c, RACK_SIZE) : nodes.length;
+  // Zones and hosts have consecutive ids. The zone changes fastest, then the host, then the node within its host.
   let dealt = 0;
   for (let offsetInHost = 0; offsetInHost < hostSize; offsetInHost++) {
     for (let offsetInZone = offsetInHost; offsetInZone < zoneSize; offsetInZone += hostSize) {
@@ -47,14 +48,14 @@ export function dealSeats(): void {
 }
 
 /**
- * Rotates the master's position from group to group. Otherwise, with groups of 2 in 2 zones, all masters would share a
- * zone.
+ * The seat of the node that is dealt as number `dealt`. Positions are rotated from group to group; otherwise, with
+ * groups of 2 in 2 zones, all masters would share a zone. An incomplete last group is not rotated.
  */
 function rotatedSeat(dealt: u32, zoneSize: u32): u32 {
   const size = sizes.groupSize;
   const group = Math.floor(dealt / size);
   if ((group + 1) * size > nodes.length) return dealt;
-  // The last zone may be smaller, and is then used up first.
+  // `zones` is the number of zones that still have nodes to deal. The last zone may be smaller, and runs out first.
   const zoneCount = Math.ceil(nodes.length / zoneSize);
   const zones = group * size < zoneCount * (nodes.length - (zoneCount - 1) * zoneSize) ? zoneCount : zoneCount - 1;
   // With `common` = gcd(size, zones), the pattern of zones repeats every zones / common groups. Rotate at each repeat.

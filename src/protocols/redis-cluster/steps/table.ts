@@ -46,18 +46,23 @@ export function isReduced(): bool {
 export function columnNode(column: u32): Node {
   return isReduced() ? world.columnNodes[column] : nodes[column];
 }
+/** The column about `node`, or null if a reduced table has none. */
 export function columnOf(node: Node): u32 | null {
   if (!isReduced()) return node;
+  // If the run lists its tracked nodes (TRACKED_AT), search for the column. Otherwise it can be computed.
   const column = getU32(c, TRACKED_AT) != 0 ? placeIn(world.columnNodes, sizes.columns, node) : spreadColumn(node);
   return column < sizes.columns ? column : null;
 }
-/** The tracked node of a column, or null. */
+/** The index of a column's node among the tracked nodes, or null if it is not tracked. */
 export function trackedOfColumn(column: u32): u32 | null {
-  const s = trackedIndex(c, settings.subjects, columnNode(column));
-  return s < settings.subjects ? s : null;
+  const subject = trackedIndex(c, settings.subjects, columnNode(column));
+  return subject < settings.subjects ? subject : null;
 }
 
-/** Tracked nodes are spread over the ids, and the other columns over the ids between them. */
+/**
+ * The node of a column in the evenly spaced sample. By default every `stride`-th id is tracked (measured), and each
+ * such stride has `subjectColumns` columns: the tracked node's, then others at even distances.
+ */
 function spreadNode(column: u32): u32 {
   const perTracked = sizes.subjectColumns;
   return Math.floor(column / perTracked) * sizes.stride + Math.floor(((column % perTracked) * sizes.stride) / perTracked);
@@ -66,13 +71,13 @@ function spreadNode(column: u32): u32 {
 function spreadColumn(node: u32): u32 {
   const stride = sizes.stride;
   const perTracked = sizes.subjectColumns;
-  const s = Math.floor(node / stride);
-  const offset = node - s * stride;
-  if (offset == 0) return s * perTracked;
+  const subject = Math.floor(node / stride);
+  const offset = node - subject * stride;
+  if (offset == 0) return subject * perTracked;
   if (perTracked == 1) return sizes.columns;
   // The first column of this stride whose node is at or after the offset. The next line tests that it is exactly there.
   const index = Math.floor((offset * perTracked + stride - 1) / stride);
-  return index < perTracked && index * stride < (offset + 1) * perTracked ? s * perTracked + index : sizes.columns;
+  return index < perTracked && index * stride < (offset + 1) * perTracked ? subject * perTracked + index : sizes.columns;
 }
 
 /**
@@ -87,15 +92,15 @@ export function listColumns(): void {
   for (let i = 0; i < subjects; i++) if (spreadColumn(trackedNode(c, subjects, i)) >= sizes.columns) toDisplace++;
   let untrackedLeft = sizes.columns - (subjects - toDisplace);
   let pendingDisplacements = 0;
-  let s = 0;
+  let subject = 0;
   let sampleIndex = 0;
   let column = 0;
   // Merge the two sorted lists. A list that is used up yields nodes.length.
   while (column < sizes.columns) {
-    const nextTracked = s < subjects ? trackedNode(c, subjects, s) : nodes.length;
+    const nextTracked = subject < subjects ? trackedNode(c, subjects, subject) : nodes.length;
     const nextSampled = sampleIndex < sizes.columns ? spreadNode(sampleIndex) : nodes.length;
     if (nextSampled <= nextTracked) sampleIndex++;
-    if (nextTracked <= nextSampled) s++;
+    if (nextTracked <= nextSampled) subject++;
     if (nextTracked < nextSampled) pendingDisplacements++;
     if (nextSampled < nextTracked) {
       // Drop this sampled node if a tracked one has taken its column, or if all remaining ones must go anyway.
@@ -143,12 +148,12 @@ export function markFail(node: Node, column: u32, time: u32): void {
   node.pfails.delete(column);
   node.fails.add(column);
   node.failTimes[column] = stampOf(time);
-  const s = trackedOfColumn(column);
-  if (s != null) convict(c, settings.subjects, node, s);
+  const subject = trackedOfColumn(column);
+  if (subject != null) convict(c, settings.subjects, node, subject);
 }
 export function clearFail(node: Node, column: u32): void {
   node.fails.delete(column);
   node.unannounced.delete(column);
-  const s = trackedOfColumn(column);
-  if (s != null) acquit(c, settings.subjects, s);
+  const subject = trackedOfColumn(column);
+  if (subject != null) acquit(c, settings.subjects, subject);
 }

@@ -1,4 +1,7 @@
-/** Measures of a ring: verdicts, the age of heartbeats, queues, and instances that have left but are still known. */
+/**
+ * Measures of a ring: who is considered unhealthy, the age of heartbeats, queues, and "ghosts" (instances that have
+ * left but are still known). `s` indexes the tracked instances; `entry.beats` is the newest known heartbeat's number.
+ */
 import { countBeliever, forgetBelievers, isGone, measureBeliefs, trackedNode } from "../../../../assembly/internal";
 import { Entry, Node, addTallies, c, cells, now, scratch, settings, shard } from "../model";
 import { waitingNow } from "./queue";
@@ -20,13 +23,14 @@ export function measureRing(): void {
     for (const s of scratch.ageless) nodeBeats -= beatsOf(node.entries[s]);
     beats += nodeBeats;
     live++;
+    // For tracked instance 0: the newest heartbeat that any node has, and the newest that all have.
     cells.firstBeats = Math.max(cells.firstBeats, node.entries[0].beats);
     cells.firstKnown = Math.min(cells.firstKnown, node.entries[0].beats);
     if (live <= WATCHERS) measureOldest(node);
     if (node.waiting != 0) cells.backlog += Math.min(waitingNow(node), 1.0 * settings.queue);
   }
   if (leaverHasLeft()) cells.ghosts += live - scratch.unknowing[leaver()];
-  // An age is the time since heartbeat 0, minus an interval for each heartbeat.
+  // The age of heartbeat n is (time since heartbeat 0) - n * interval. Sum the two terms separately over all entries.
   let ages = -beats * beatTicks();
   for (let s = 0; s < settings.subjects; s++) {
     if (scratch.ageless.has(s)) continue;
@@ -40,8 +44,8 @@ export function measureRing(): void {
 }
 
 /**
- * Counts a node's verdicts, and its entries without a heartbeat.
- * @returns the sum of its heartbeats
+ * Counts the instances that a node considers unhealthy, and its entries without a heartbeat.
+ * @returns the sum of its heartbeat numbers, without those of instances that have left
  */
 function countEntries(node: Node): u32 {
   const entries = node.entries;

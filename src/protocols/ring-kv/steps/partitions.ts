@@ -1,7 +1,8 @@
 /**
  * Models long partitions: memberlist declares the other side dead, so the two sides forget each other. A node
  * rediscovers a side when it receives a message from it, but contacts a forgotten side only to rejoin (dskit's
- * rejoin_interval).
+ * rejoin_interval). The engine describes a partition as a range of node ids that is cut off from the rest. A `Split` is
+ * a node's record of one: the range, the turns that it has lasted, and whether the other side is forgotten.
  */
 import { SEED, cutRanges, drawBelow, getU32, isDue, rangeEnd, rangeFirst } from "../../../../assembly/internal";
 import { Node, Split, c, nodes, now, settings, sizes } from "../model";
@@ -24,7 +25,7 @@ export function watchPartitions(node: Node): void {
   for (let range = 0; range < cutRanges(c); range++) addSplit(node, rangeFirst(c, range), rangeEnd(c, range));
   for (let index = node.splitCount; index > 0; index--) {
     const split = node.splits[index - 1];
-    split.turns = isStillCut(split) ? split.turns + 1 : 0;
+    split.turns = isStillActive(split) ? split.turns + 1 : 0;
     if (1.0 * split.turns * settings.gossipInterval > forgetMs(split.end - split.first)) split.isForgotten = true;
     if (split.turns == 0 && !split.isForgotten) removeSplit(node, split);
   }
@@ -44,7 +45,7 @@ function removeSplit(node: Node, split: Split): void {
   split.copy(node.splits[node.splitCount]);
   node.splits[node.splitCount].clear();
 }
-function isStillCut(split: Split): bool {
+function isStillActive(split: Split): bool {
   for (let range = 0; range < cutRanges(c); range++) {
     if (rangeFirst(c, range) == split.first && rangeEnd(c, range) == split.end) return true;
   }
@@ -54,8 +55,8 @@ function isStillCut(split: Split): bool {
  * The time until the smaller side has declared all others dead, and sends them no more gossip. Fitted to swim-lifeguard; see
  * the README.
  */
-function forgetMs(cutOff: u32): f64 {
-  const side = Math.min(cutOff, nodes.length - cutOff);
+function forgetMs(rangeSize: u32): f64 {
+  const side = Math.min(rangeSize, nodes.length - rangeSize);
   const suspicionMs = SUSPICION_MS * Math.max(Math.log(nodes.length) / LN_10, 1.0);
   if (nodes.length < 4) return 15000.0 + suspicionMs + GOSSIP_TO_DEAD_MS;
   const probesMs = (PROBE_MS * (nodes.length - side)) / side;
@@ -69,6 +70,7 @@ export function hasForgotten(node: Node, peer: Node): bool {
   }
   return false;
 }
+/** Whether the two are on opposite sides of a split whose sides have forgotten each other. */
 function separates(split: Split, node: Node, peer: Node): bool {
   return split.isForgotten && isInside(split, node) != isInside(split, peer);
 }
@@ -89,6 +91,7 @@ export function memberToRejoin(node: Node): Node | null {
   for (let step = 0; step < node.splitCount; step++) {
     const split = node.splits[(start + step) % node.splitCount];
     if (!split.isForgotten) continue;
+    // The other side is `others` ids from `first`. Seen from inside the range, it wraps around the last id.
     const inside = split.end - split.first;
     const first = isInside(split, node) ? split.end : split.first;
     const others = isInside(split, node) ? nodes.length - inside : inside;

@@ -1,6 +1,7 @@
 /**
- * Models a node's receive queue. A tracked entry carries the load of w instances whose entries would really arrive at
- * different times. Its drop probability is therefore smoothed; otherwise nodes would miss all of its copies too often.
+ * Models a node's receive queue. Only some instances are tracked, and a tracked entry carries the load of w = weight()
+ * instances whose entries would really arrive at different times. Its drop probability is therefore smoothed; otherwise
+ * nodes would miss all of its copies too often.
  */
 import { Node, count, now, settings, sizes } from "../model";
 import { ticksOf, weight } from "./times";
@@ -15,17 +16,18 @@ const RECENT: f64 = 0.2;
  */
 export function enqueue(node: Node, tracked: u32, arriving: f64): f64 {
   const waiting = waitingNow(node);
-  // A tracked entry needs only one free place.
+  // A tracked entry weighs w but needs only one free place, so the queue gets w - 1 extra places.
   const freePlaces = settings.queue + weight() - 1.0 - waiting;
-  const dropping = freePlaces >= arriving ? 0.0 : 1.0 - Math.max(freePlaces / arriving, 0.0);
-  node.waiting = waiting + (1.0 - dropping) * arriving;
+  const dropRate = freePlaces >= arriving ? 0.0 : 1.0 - Math.max(freePlaces / arriving, 0.0);
+  node.waiting = waiting + (1.0 - dropRate) * arriving;
   node.countedAt = now;
   count.offered += arriving;
-  count.dropped += dropping * arriving;
-  // Only one of the w entries sees the current drop rate. The others see the recent average.
-  const recent = node.dropping + (dropping - node.dropping) * Math.min(1.0, tracked / (RECENT * settings.subjects * sizes.transmits));
-  node.dropping = recent;
-  return 1.0 - recent - (dropping - recent) / weight();
+  count.dropped += dropRate * arriving;
+  // Only one of the w entries sees the current drop rate. The others see its moving average, `node.dropping`.
+  // A node receives `subjects * transmits` tracked entries per heartbeat interval, which sets the window's length.
+  const averageDropRate = node.dropping + (dropRate - node.dropping) * Math.min(1.0, tracked / (RECENT * settings.subjects * sizes.transmits));
+  node.dropping = averageDropRate;
+  return 1.0 - averageDropRate - (dropRate - averageDropRate) / weight();
 }
 
 /** Entries in a node's queue: those of the last count, minus those that it has merged since. */

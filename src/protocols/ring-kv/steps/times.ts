@@ -13,7 +13,7 @@ export function ticksOf(ms: f64): f64 {
 export function beatTicks(): f64 {
   return ticksOf(settings.heartbeatInterval);
 }
-/** When tracked node `s` has heartbeat number `beats`. Number 1 is before the start, and number 2 at a random phase. */
+/** The tick of heartbeat number `beats` of tracked instance `s`. Number 2 is the first one after the start. */
 export function beatTick(s: u32, beats: u32): f64 {
   return (phaseOf(s) + beats - 2.0) * beatTicks();
 }
@@ -27,6 +27,7 @@ function phaseOf(s: u32): f64 {
   const draw = phaseWord(c, BEAT_PHASE, s) / 4294967296.0;
   const randomShare = 1.0 - Math.sqrt(Math.max(0.0, 1.0 - 1.0 / weight()));
   if (draw < randomShare) return draw / randomShare;
+  // Multiplying by `phaseStride` shuffles the evenly spaced phases among the instances.
   const even = phaseWord(c, EVEN_PHASE, 0) / 4294967296.0 + (s * sizes.phaseStride) / settings.subjects;
   return even - Math.floor(even);
 }
@@ -34,13 +35,13 @@ function phaseOf(s: u32): f64 {
 export function weight(): f64 {
   return nodes.length / settings.subjects;
 }
-/** The number of the latest heartbeat of a tracked node that has never stopped. */
+/** The number of the latest heartbeat of a tracked instance that has never stopped. */
 export function beatsByNow(s: u32): u32 {
   const secondBeatTick = beatTick(s, 2);
   return now < secondBeatTick ? 1 : Math.floor((now - secondBeatTick) / beatTicks()) + 2;
 }
 
-/** The tracked node that leaves at `leaveAt`. */
+/** The index of the tracked instance that leaves at `leaveAt`. */
 export function leaver(): u32 {
   return settings.subjects - 1;
 }

@@ -31,6 +31,7 @@ function nextCall(): Call | null {
 /** Marks the calls beyond the limit as refused. The others are a uniform choice of this tick's calls. */
 export function admitCallers(): void {
   previewInbox(c);
+  // Count each node's calls. The second pass admits each with the probability free connections / calls left.
   for (let m = nextCall(); m != null; m = nextCall()) m.to.openCalls++;
   previewInbox(c);
   for (let m = nextCall(); m != null; m = nextCall()) {
@@ -42,7 +43,7 @@ export function admitCallers(): void {
   }
 }
 
-/** Counts the copies that reach each node without the rumor in this tick. */
+/** For each node that lacks the rumor, counts in `bearers` the calls that bring it in this tick. */
 export function countArrivingCopies(): void {
   previewInbox(c);
   for (let m = nextCall(); m != null; m = nextCall()) {
@@ -51,9 +52,9 @@ export function countArrivingCopies(): void {
 }
 
 /**
- * Whether the caller's copy is needed. With a snapshot, every copy is needed whose receiver lacked the rumor at the
- * start of the round. In sequence only the first copy is needed, and each copy of a tick is equally likely to be the
- * first.
+ * Whether the caller's copy is needed. With judgement=snapshot, every copy is needed whose receiver lacked the rumor at
+ * the start of the round. With judgement=sequential only the first copy is needed, and each copy of a tick is equally
+ * likely to be the first.
  */
 export function isFirstCopy(node: Node, m: Call): bool {
   if (settings.judgement != Judgement.sequential || !hasRounds) {
@@ -65,7 +66,7 @@ export function isFirstCopy(node: Node, m: Call): bool {
   return isFirst;
 }
 
-/** A number below `bound`. A node makes at most one call in a tick. */
+/** A random number below `bound`. Tick and caller identify the call, since a node makes at most one per tick. */
 function randomFor(m: Call, purpose: u32, bound: u32): u32 {
   return seeded.below(purpose, now, m.from, bound);
 }

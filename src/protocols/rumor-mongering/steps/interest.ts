@@ -1,4 +1,8 @@
-/** How a node loses interest: it notes its contacts, and evaluates them at its next turn. */
+/**
+ * How a node loses interest in the rumor and is "removed" (stops spreading it): by a coin with probability 1 / k per
+ * useless contact, or when its counter of useless rounds reaches k. It notes the outcomes as flags in `node.contacts`
+ * (`all` overlays them), and evaluates them at its next turn.
+ */
 import { Interest, Minimization, Node, Removal, now, seeded, settings } from "../model";
 
 /** Counter of a removed node. */

@@ -15,6 +15,7 @@ const BLOCK_WORDS = 8;
 export function askFilters(copies: u32): void {
   if (settings.filter == Filter.exact) return;
   const salt = seeded.word(TRIAL_SALT, 0, 0);
+  // With a factor of 0, all nodes use the same keys, and so have the same false positives.
   const factor = settings.salt == Salt.own ? NODE_SALT : 0;
   const batch = scratch.batch;
   for (let i = 0; i < copies; i++) batch.keys[i] = (batch.receivers[i] * factor + salt) ^ batch.rumors[i];
@@ -23,10 +24,11 @@ export function askFilters(copies: u32): void {
     return;
   }
   const rotates = settings.filter == Filter.rotating;
+  // Split-block filters. `active` is a generation's number; `other` is the other generation's address, or 0 for none.
   const active = rotates ? generation() : 0;
-  const other = rotates ? filterOf(nodes[0], 1 - active) : 0;
+  const otherAddress = rotates ? filterOf(nodes[0], 1 - active) : 0;
   const blocks = Math.floor(sizes.filterWords / BLOCK_WORDS);
-  populationAddUnseen(filterOf(nodes[0], active), other, blocks, batch.receivers, batch.keys, copies, batch.isUnseen);
+  populationAddUnseen(filterOf(nodes[0], active), otherAddress, blocks, batch.receivers, batch.keys, copies, batch.isUnseen);
 }
 
 function askClassic(copies: u32): void {
@@ -46,6 +48,7 @@ function generation(): u32 {
   return Math.floor(now / ticksOf(settings.rotateRounds)) & 1;
 }
 
+/** The address of a node's filter of generation `number`, 0 or 1. */
 function filterOf(node: Node, number: u32): u32 {
   if (number == 0) return node.filters;
   return node.otherFilters;

@@ -1,4 +1,8 @@
-/** Counts which nodes have received which rumor. No decision of a node depends on these counts. */
+/**
+ * Counts which nodes have received which rumor. No decision of a node depends on these counts. A rumor is "owed" to
+ * each node that is up when it retires. A node's `cell` has a bit per rumor: `given` if received, and `refused` if
+ * wrongly rejected by the filter. `count` holds the shard's running totals, and `cells` the counters of this sample.
+ */
 import { SHARDS, getU32 } from "../../../../assembly/internal";
 import { c, cells, count, now, period, popcount, shard, world } from "../model";
 import { bitOf, bornBefore, cellOf, retiredBefore, slotOf } from "./lives";
@@ -59,6 +63,7 @@ export function measure(): void {
 /** Counts the nodes reached by rumors that all shards have retired in an earlier tick. */
 function measureRetiredRumors(): void {
   const end = retiredBefore(now);
+  // `count.judged` is the number of rumors that earlier calls have measured.
   for (let rumor = Math.floor(count.judged); rumor < end; rumor++) {
     let delivered = 0.0;
     let owed = 0.0;

@@ -1,7 +1,8 @@
 /**
  * How a Serf member handles a user event (serf.go, handleUserEvent). It advances its Lamport clock past the event's
  * time, and drops the event if it is too old for the buffer or is a duplicate (same time and name). Otherwise it
- * delivers the event and queues it for gossip.
+ * delivers the event and queues it for gossip. Events are numbered, and the recent ones have a slot in a ring. Those
+ * below `shard.over` have lost their slot. A set of events is a bit per slot, in `sizes.cells` words.
  */
 import { LAST_TICK, countLatest } from "../../../../assembly/internal";
 import {
@@ -31,6 +32,7 @@ export function giveBirth(event: u32): void {
 function clockOf(node: Node): u32 {
   return node.latestTime + 1;
 }
+/** Advances the member's Lamport clock past `time`. */
 export function witness(node: Node, time: u32): void {
   if (time > node.latestTime) node.latestTime = time;
 }
@@ -46,7 +48,8 @@ function isTooOld(node: Node, event: u32): bool {
  */
 export function takeCopies(node: Node, first: u32, events: Events, isExchange: bool): bool {
   let isNew = false;
-  // The slots are a ring. The word of the oldest event is read twice, because the newest events are in its lower bits.
+  // The slots are a ring. Walk its words backwards, starting and ending at the word of the oldest event: that word's
+  // bits below the oldest slot are the newest events (first step), and its other bits are the oldest (last step).
   const oldestSlot = slotOf(first);
   const newestMask = (1 << (oldestSlot & 31)) - 1;
   for (let step = 0; step <= sizes.cells; step++) {

@@ -15,8 +15,10 @@ export function followLeaves(): void {
   const end = bornBefore(now);
   for (let event = shard.over; event < end; event++) {
     const node = senderOf(event);
+    // Each event is a leave intent. Its time is 0 if its sender was down, and it was never sent.
     if (!shard.has(node) || timeOf(event) == 0) continue;
     const leave = shard.leaves[slotOf(event)];
+    // Slots are reused, so a record of another event starts afresh.
     if (leave.event != event) leave.stage = Stage.leaving;
     leave.event = event;
     advance(node, leave);

@@ -57,7 +57,10 @@ export function takePacket(node: Node, capacity: u32): void {
   count.queued -= finished;
 }
 
-/** Picks tier by tier: a tier has the events with the same number of transmits left. */
+/**
+ * Fills `scratch.packet` when not all queued events fit. A tier is the events with the same number of transmits left.
+ * Whole tiers are added, highest first; the mask `~packet[i]` excludes the events that are already picked.
+ */
 function pickFirst(node: Node, capacity: u32): void {
   const packet = scratch.packet.words;
   const tier = scratch.tier;

@@ -49,6 +49,7 @@ export function reachedShare(event: u32): f64 {
   return lastCells.slot[slotOf(event)] / lastCells.live;
 }
 
+/** Counts the holders of each event that has a slot, and the coverage. */
 export function measureEvents(): void {
   const live = getU32(c, MORTAL) == 1 ? recount() : shard.nodes.length;
   let delivered = 0.0;
@@ -61,6 +62,8 @@ export function measureEvents(): void {
     cells.slot[slotOf(event)] += shard.reached[slotOf(event)];
   }
   cells.live += live;
+  // Coverage is the delivered share of all (event, member) pairs, expressed as a number of members. `count.owed` and
+  // `count.delivered` are the pairs of the events that are over.
   const pairs = count.owed + 1.0 * live * events;
   if (pairs > 0.0) cells.covered += (live * (count.delivered + delivered)) / pairs;
   cells.queueDepthMax = Math.max(cells.queueDepthMax, shard.depthMax);
@@ -87,7 +90,10 @@ function recount(): u32 {
   return live;
 }
 
-/** Records spread times from the previous step's totals, so their resolution is one step (a tenth of a period). */
+/**
+ * Records spread times from the previous step's totals, so their resolution is one step (a tenth of a period).
+ * Also sets `shard.isIncomplete`: whether some event may not have reached all members yet.
+ */
 function recordSpreadTimes(): void {
   const last = shard.lastStep;
   const end = bornBefore(last);
@@ -103,6 +109,7 @@ function recordSpreadTimes(): void {
  */
 function recordMilestones(event: u32, periods: f64): bool {
   const progress = shard.progress[slotOf(event)];
+  // `progress.shares` counts the milestones reached, 0 to 4. It starts afresh when the slot has a new event.
   if (progress.event != event) progress.shares = 0;
   progress.event = event;
   const share = reachedShare(event);
