@@ -3,6 +3,7 @@
  * random word below a column's threshold selects its own item; any other word selects its alias. The table is built in
  * one sweep over light and heavy items (Hübschle-Schneider, Sanders 2019, Parallel Weighted Random Sampling, section
  * 4.1). The f64 operations have a fixed order, so both backends produce the same bytes.
+ * A light item weighs less than one column; all others are heavy.
  * Twin: src/shared/kernels/alias.ts.
  */
 
@@ -20,6 +21,7 @@ export function aliasBuild(weightsAt: u32, tableAt: u32, count: u32, scratchAt: 
   let total: f64 = 0;
   for (let i: u32 = 0; i < count; i++) total += load<f64>(weightsAt + (i << 3));
   const columnsPerWeight = <f64>count / total;
+  // The scratch list has the light items at its front, read forwards, and the heavy ones at its back, read backwards.
   let lightAt = scratchAt;
   const lightsEnd = scratchAt + (partition(weightsAt, columnsPerWeight, count, scratchAt) << 2);
   let heavyAt = scratchAt + (count << 2) - 4;
@@ -50,6 +52,8 @@ export function aliasBuild(weightsAt: u32, tableAt: u32, count: u32, scratchAt: 
     heavyAt -= isHeavySpent << 2;
     lightAt += 4 - (isHeavySpent << 2);
   }
+  // At most one of these loops runs. Remaining light items are topped up from the last heavy item, and each remaining
+  // heavy item from the next one.
   for (; lightAt < lightsEnd; lightAt += 4) {
     const light = load<u32>(lightAt);
     const part = load<f64>(weightsAt + (light << 3)) * columnsPerWeight;

@@ -6,6 +6,7 @@
 
 /** A saturated counter is never decremented, because its true value is unknown. */
 const SATURATED: u32 = 15;
+/** 2^32 divided by the golden ratio, the multiplier of Fibonacci hashing. */
 const GOLDEN: u32 = 0x9e3779b9;
 
 /** Avalanche mix of a word (Appleby, MurmurHash3, fmix32). */
@@ -21,7 +22,7 @@ function placeBelow(low: u32, high: u32, probe: u32, size: u32): u32 {
   return <u32>((<u64>mixed(low + probe * (high | 1)) * <u64>size) >>> 32);
 }
 
-function counterAt(base: u32, place: u32): u32 {
+function readCounter(base: u32, place: u32): u32 {
   return (<u32>load<u8>(base + (place >>> 1)) >>> ((place & 1) << 2)) & 15;
 }
 
@@ -42,7 +43,7 @@ export function countingInsert(
     const low = load<u32>(hashesAt + (i << 3)), high = load<u32>(hashesAt + (i << 3), 4);
     for (let probe: u32 = 0; probe < probes; probe++) {
       const place = placeBelow(low, high, probe, size);
-      const value = counterAt(filterAt, place);
+      const value = readCounter(filterAt, place);
       if (value < SATURATED) setCounter(filterAt, place, value + 1);
     }
   }
@@ -56,12 +57,13 @@ export function countingRemove(
     const low = load<u32>(hashesAt + (i << 3)), high = load<u32>(hashesAt + (i << 3), 4);
     for (let probe: u32 = 0; probe < probes; probe++) {
       const place = placeBelow(low, high, probe, size);
-      const value = counterAt(filterAt, place);
+      const value = readCounter(filterAt, place);
       if (value > 0 && value < SATURATED) setCounter(filterAt, place, value - 1);
     }
   }
 }
 
+/** Writes 1 for each hash whose counters are all above 0, else 0. Returns the number of ones. */
 export function countingQuery(
   filterAt: u32, size: u32, probes: u32, hashesAt: u32, count: u32, resultAt: u32,
 ): u32 {
@@ -70,7 +72,7 @@ export function countingQuery(
     const low = load<u32>(hashesAt + (i << 3)), high = load<u32>(hashesAt + (i << 3), 4);
     let hit: u32 = 1;
     for (let probe: u32 = 0; probe < probes && hit == 1; probe++) {
-      hit = u32(counterAt(filterAt, placeBelow(low, high, probe, size)) > 0);
+      hit = u32(readCounter(filterAt, placeBelow(low, high, probe, size)) > 0);
     }
     store<u8>(resultAt + i, <u8>hit);
     hits += hit;

@@ -160,16 +160,20 @@ function fingerprintOf(hash: u64): u32 {
   return <u32>(hash ^ (hash >>> 32)) & 0xff;
 }
 
-/** The slot in one third of an xor filter. The thirds use the hash bits from 63, 42 and 21 downwards. */
+/**
+ * A key's slot in part 0, 1 or 2 of an xor filter. The parts use the hash bits from 63, 42 and 21 downwards.
+ * @param third the number of slots in each part
+ */
 function xorPlace(hash: u64, third: u32, part: u32): u32 {
   return part * third + scaleBelow(<u32>rotl<u64>(hash, 32 + 21 * part), third);
 }
 
-/** Place in the first of three neighbouring segments; `starts` = segments times their length. */
+/** A key's first slot in a binary fuse filter. `starts` is the number of slots that can be a first slot. */
 function fuseStart(hash: u64, starts: u32): u32 {
   return scaleBelow(<u32>(hash >>> 32), starts);
 }
 
+/** A key's second (`part` 1) or third (`part` 2) slot, in the segments of `length` slots that follow `start`'s. */
 function fusePlace(hash: u64, start: u32, length: u32, part: u32): u32 {
   // As in the paper, the offsets in the second and third segments come from other bits of the hash.
   const offset = part == 1 ? <u32>(hash >>> 18) : <u32>hash;
@@ -222,6 +226,7 @@ export function fusePlaces(
 export function peelTriples(
   filterAt: u32, slots: u32, placesAt: u32, printsAt: u32, count: u32, scratchAt: u32,
 ): u32 {
+  // The scratch holds two words per slot (see updateSlot), a queue of slots with one key, and the keys in peel order.
   const queueAt = scratchAt + (slots << 3), orderAt = queueAt + (slots << 2);
   for (let key: u32 = 0; key < count; key++) {
     const at = placesAt + key * 12;
@@ -294,6 +299,7 @@ export function xorQuery(
   return hits;
 }
 
+/** Like xorQuery, for a binary fuse filter. */
 export function fuseQuery(
   filterAt: u32, length: u32, starts: u32, seed: u32, hashesAt: u32, count: u32, resultAt: u32,
 ): u32 {

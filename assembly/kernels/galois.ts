@@ -71,6 +71,7 @@ export function gfInvert(outAt: u32, aAt: u32, bits: u32, squareAt: u32): void {
   const last = bits - 1;
   let power = a;
   let k: u32 = 1;
+  // Reads the bits of `last` below its top bit. Each bit doubles k, and a set bit adds 1. power = a^(2^k - 1).
   for (let shift = 30 - clz(last); i32(shift) >= 0; shift--) {
     let raised = power;
     for (let i: u32 = 0; i < k; i++) raised = applyMap(raised, squareAt);

@@ -36,7 +36,7 @@ export function escapeJson(value: unknown): string {
   return JSON.stringify(value).replace(UNPRINTABLE, escaped).replaceAll("<", escaped("<"));
 }
 
-/** Text for a cell of a GitHub-flavoured table: one line, no markup, no HTML, no mention. */
+/** Text for a cell of a GitHub-flavoured table: one line, no markup, no HTML, no @mention. */
 export function escapeMarkdown(text: string | number): string {
   return printable(String(text).replace(/\s+/g, " "))
     .replace(/[\\`*_[\]#|~$]/g, "\\$&")
@@ -46,5 +46,6 @@ export function escapeMarkdown(text: string | number): string {
 
 /** Several lines for a terminal: each control character other than a line break becomes "?". */
 export function printableLines(text: string): string {
+  // The double negation matches Unicode category C (control, format, unassigned ...), except \n.
   return text.replace(/[^\P{C}\n]/gu, "?");
 }

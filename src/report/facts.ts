@@ -61,7 +61,7 @@ export function readingText(unit: FactUnit, reading: Reading): string {
   if (isUnseen(unit, { value, ci95 })) return "none seen";
   if (unit === "ratio" && digits !== undefined)
     return `${value < 10 ? value.toPrecision(digits) : Math.round(value)}×`;
-  if (!isOfMeasure(unit)) return formatValue(value, unit);
+  if (!isMeasureUnit(unit)) return formatValue(value, unit);
   return meanWords({ unit }, { mean: value, ci95: [ci95?.[0] ?? null, ci95?.[1] ?? null] })[0];
 }
 
@@ -70,11 +70,11 @@ function isUnseen(unit: FactUnit, { value, ci95 }: Reading): boolean {
   return unit === "per hour" && value === 0 && (ci95?.[1] ?? 0) > 0;
 }
 
-function isOfMeasure(unit: FactUnit): unit is Measure["unit"] {
+function isMeasureUnit(unit: FactUnit): unit is Measure["unit"] {
   return unit !== "ratio" && unit !== "change" && unit !== "count";
 }
 
-/** "± 0.8", or "(2.7× to 3.1×)" where the value is not in the middle; "" without an interval. */
+/** "± 0.8", or "(2.7× to 3.1×)" for a ratio or an asymmetric interval; "of 5" with a total; else "". */
 function intervalText({
   unit,
   value,
@@ -85,7 +85,8 @@ function intervalText({
   if (total !== undefined) return `of ${formatValue(total, "count")}`;
   if (typeof value !== "number" || low === null || high === null || low === high) return "";
   if (isUnseen(unit, { value, ci95: [low, high] })) return `(up to ${trimmed(high)} possible)`;
-  if (isOfMeasure(unit) && Math.abs(low + high - 2 * value) <= 0.01 * (high - low)) {
+  const isSymmetric = Math.abs(low + high - 2 * value) <= 0.01 * (high - low);
+  if (isMeasureUnit(unit) && isSymmetric) {
     const [, half] = meanWords({ unit }, { mean: value, ci95: [low, high] });
     return half && `± ${half}`;
   }
@@ -95,7 +96,7 @@ function intervalText({
   if (from === to) return "";
   // The mean is rounded more coarsely than the bounds. Widen them to include it, avoiding "0.67 (0.556 to 0.667)".
   const mean = readingText(unit, { value, digits, ci95: [low, high] });
-  const isInside = isOfMeasure(unit) && low <= value && value <= high;
+  const isInside = isMeasureUnit(unit) && low <= value && value <= high;
   return `(${isInside && isAbove(from, mean) ? mean : from} to ${isInside && isAbove(mean, to) ? mean : to})`;
 }
 
@@ -153,23 +154,23 @@ function limitText({ value, trials, cutShortAt, isLeast }: Reading): string {
   return joinNonEmpty([trials && `in ${trials[0]} of ${trials[1]} trials`, cut], ", ");
 }
 
-/** Formats the earlier value and the caveat on the current one. A caveat that applies to both is written once. */
-function sidesOf(fact: Fact): { readonly was: string; readonly limit: string } {
+/** Formats the earlier value (`was`) and the caveat on the current one (`limit`). A caveat on both appears once. */
+function beforeAndLimitTexts(fact: Fact): { readonly was: string; readonly limit: string } {
   const { unit, before } = fact;
   const limit = limitText(fact);
   if (before === undefined) return { was: "", limit };
   const text = readingText(unit, before);
   const limitBefore = limitText(before);
   if (limitBefore !== limit) return { was: `${joinNonEmpty([text, limitBefore], " ")} →`, limit };
-  const isAlike = fact.value === null && text === readingText(unit, fact);
-  return isAlike
+  const areBothMissing = fact.value === null && text === readingText(unit, fact);
+  return areBothMissing
     ? { was: "", limit: joinNonEmpty([limit, "in both"], " ") }
     : { was: `${text} →`, limit: limit && `both ${limit}` };
 }
 
 /** What follows the name in a line: "12.4 s → 7.9 s ± 0.8", then "✓ 36 % less". A line may break between them. */
 export function factParts(fact: Fact): string[] {
-  const { was, limit } = sidesOf(fact);
+  const { was, limit } = beforeAndLimitTexts(fact);
   const values = joinNonEmpty([was, readingText(fact.unit, fact), intervalText(fact)], " ");
   const limited = joinNonEmpty([values, limit], fact.value === null ? " " : ", ");
   return [limited, joinNonEmpty([verdictText(fact), fact.note], "; ")].filter(Boolean);
@@ -185,7 +186,7 @@ export function withOwnNames(facts: readonly Fact[]): readonly Fact[] {
     : facts;
 }
 
-/** The runs that a fact's values belong to: "fanout 1 → fanout 3". */
+/** A fact's "owners" are the runs that its values belong to: "fanout 1 → fanout 3". */
 export function ownersText({ before, of }: Fact): string {
   return joinNonEmpty([before?.of, of], " → ");
 }
@@ -209,7 +210,7 @@ function tile(fact: Fact, owners: string): string {
   const { name, unit, value, verdict, note } = fact;
   const part = (tag: string, kind: string, words: string | undefined): string =>
     words ? `<${tag} class="${kind}">${escape(words)}</${tag}>` : "";
-  const { was, limit } = sidesOf(fact);
+  const { was, limit } = beforeAndLimitTexts(fact);
   const figures = [
     part("span", "before", was),
     part(
@@ -219,8 +220,8 @@ function tile(fact: Fact, owners: string): string {
     ),
     part("span", "interval", intervalText(fact)),
   ];
-  const kinds = joinNonEmpty(["fact", verdict, value === null ? "unreached" : ""], " ");
-  return `<li class="${kinds}">${part("p", "name", name)}<p class="figures">${joinNonEmpty(figures, " ")}</p>${[
+  const classes = joinNonEmpty(["fact", verdict, value === null ? "unreached" : ""], " ");
+  return `<li class="${classes}">${part("p", "name", name)}<p class="figures">${joinNonEmpty(figures, " ")}</p>${[
     part("p", "limit", limit),
     part("p", "verdict", unbroken(verdictText(fact))),
     part("p", "detail", joinNonEmpty([owners, note], "; ")),

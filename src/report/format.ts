@@ -76,9 +76,10 @@ export function formatMean(mean: number, half: number, format: Format): string {
 
 /** An interval's half-width as a bare number, in the unit in which the mean is shown. */
 export function halfText(mean: number, half: number, format: Format): string {
-  const found = /^([\d.,]+)(\D*)$/.exec(formatValue(mean, format));
-  const shown = Number(found?.[1]?.replaceAll(",", ""));
-  if (found === null || !(shown > 0)) return formatValue(half, format);
+  const numberAndUnit = /^([\d.,]+)(\D*)$/.exec(formatValue(mean, format));
+  const shown = Number(numberAndUnit?.[1]?.replaceAll(",", ""));
+  if (numberAndUnit === null || !(shown > 0)) return formatValue(half, format);
+  // shown / mean is the unit conversion that formatValue applied, such as 0.001 from ms to s.
   const scaled = half * (shown / mean);
   return scaled >= 100 ? formatCount(scaled) : String(Number(scaled.toPrecision(2)));
 }
@@ -99,25 +100,25 @@ export function formatRounded(
   format: Format,
 ): readonly [value: string, half: string] {
   const text = formatValue(mean, format);
-  const found = /^(-?[\d.,]+)(\D*)$/.exec(text);
-  if (half === null || half <= 0 || mean === 0 || found === null) return [text, ""];
-  // For a share close to 100 %, the last digits matter.
+  const numberAndUnit = /^(-?[\d.,]+)(\D*)$/.exec(text);
+  if (half === null || half <= 0 || mean === 0 || numberAndUnit === null) return [text, ""];
+  // Omit a negligible half-width, except for a share: close to 100 %, the last digits matter.
   if (format !== "percent" && half < SPREAD_SHOWN_MIN * Math.abs(mean)) return [text, ""];
   // Infer the unit conversion from the formatted mean, in order to apply it to the half-width too.
-  const ratio = Number(found[1]!.replaceAll(",", "")) / mean;
+  const ratio = Number(numberAndUnit[1]!.replaceAll(",", "")) / mean;
   const factor = FACTORS.find((each) => Math.abs(each / ratio - 1) < 0.02);
   if (factor === undefined) return [text, formatValue(half, format)];
   const scaledHalf = half * factor;
   const power = Math.floor(Math.log10(scaledHalf));
-  // A leading digit of 1 gets a second digit; from 1.95 on it would round to 2.
-  const digits = Math.max(0, (scaledHalf / 10 ** power < 1.95 ? 1 : 0) - power);
+  // The number of decimals. A leading digit of 1 gets a second digit; from 1.95 on it would round to 2.
+  const decimals = Math.max(0, (scaledHalf / 10 ** power < 1.95 ? 1 : 0) - power);
   const round = (value: number): string =>
-    digits === 0 ? formatCount(value) : value.toFixed(Math.min(digits, 12));
+    decimals === 0 ? formatCount(value) : value.toFixed(Math.min(decimals, 12));
   const rounded = round(mean * factor);
   // Only exactly 1 is shown as 100 %, and only exactly 0 as 0.
   const isMisleading =
     (format === "percent" && mean < 1 && Number(rounded) >= 100) || +rounded === 0;
-  return [isMisleading ? text : `${rounded}${found[2]}`, round(scaledHalf)];
+  return [isMisleading ? text : `${rounded}${numberAndUnit[2]}`, round(scaledHalf)];
 }
 
 const UNITS = /(\d) (%|×|[µmn]?s|min|h|[KMGTP]?i?B(?:\/s)?)(?![\w])/g;

@@ -61,7 +61,7 @@ export function whyUndecided({
   return value === limit ? "the value is exactly at the limit" : "more trials would decide it";
 }
 
-/** The interval that leaves a goal undecided: " (16.2 s to 20.4 s)". */
+/** Follows the value: " (cut short)", the interval that leaves a goal undecided (" (16.2 s to 20.4 s)"), or "". */
 function rangeOf({ state, of = "mean", cutShort, ci95: [low, high], unit }: Goal): string {
   if (cutShort === true) return " (cut short)";
   if (state !== "undecided" || low === null || high === null) return "";
@@ -69,6 +69,7 @@ function rangeOf({ state, of = "mean", cutShort, ci95: [low, high], unit }: Goal
   return ` (${[low, high].map((end) => unitText({ unit: unit as Measure["unit"] }, end)).join(" to ")})`;
 }
 
+/** The goals as HTML list items: the page's counterpart of goalText. */
 export function goalItems(goals: readonly Goal[]): string {
   return goals
     .map((goal) => {

@@ -50,22 +50,23 @@ export function meanWords(
   const half = low === null || high === null ? null : (high - low) / 2;
   const format = formatOf(measure);
   const threeDigits = formatValue(mean ?? 0, format);
+  // From one minute on, the half-width is a duration of its own, in whole seconds.
   if (format === "duration" && Math.abs(mean ?? 0) >= 60_000) {
     return [
       threeDigits,
       half === null || half < 500 ? "" : formatValue(Math.round(half / 1000) * 1000, format),
     ];
   }
-  const [intervalRounded, halfText] = formatRounded(mean ?? 0, half, format);
+  const [meanAtIntervalPrecision, halfText] = formatRounded(mean ?? 0, half, format);
   const significantDigits = (text: string): number =>
     text.replace(/^[-0.]*|[^\d.].*$|\./g, "").length;
   // Rounding 9.66 to 10 gives two digits, but only one is significant.
-  const isCarried = parseFloat(threeDigits) < 10 && parseFloat(intervalRounded) === 10;
+  const isCarried = parseFloat(threeDigits) < 10 && parseFloat(meanAtIntervalPrecision) === 10;
   // However wide the interval is, one digit is too coarse to compare two means.
   // A half-width of a twelfth of the mean makes formatRounded keep a second digit.
   const meanText =
-    (significantDigits(intervalRounded) > 1 && !isCarried) || half === null
-      ? intervalRounded
+    (significantDigits(meanAtIntervalPrecision) > 1 && !isCarried) || half === null
+      ? meanAtIntervalPrecision
       : formatRounded(mean ?? 0, Math.abs(mean ?? 0) / 12, format)[0];
   const decimals = (text: string): number => /\.(\d+)/.exec(text)?.[1]?.length ?? 0;
   const digits = significantDigits(meanText);
@@ -76,13 +77,15 @@ export function meanWords(
       halfText,
     ];
   }
-  // A narrow interval is rounded up to the last digit that is shown.
+  // The interval is so narrow that the mean got more than three digits. Show three, and round the half-width up to
+  // the last of them.
   const shownDecimals =
     format === "percent" ? decimals(threeDigits) : Math.max(0, decimals(meanText) - (digits - 3));
-  const rounded = (Math.ceil(Number(halfText) * 10 ** shownDecimals) / 10 ** shownDecimals).toFixed(
-    shownDecimals,
-  );
-  return [withSuffix(measure, threeDigits), Number(halfText) > 0 ? rounded : halfText];
+  const halfRoundedUp = (
+    Math.ceil(Number(halfText) * 10 ** shownDecimals) /
+    10 ** shownDecimals
+  ).toFixed(shownDecimals);
+  return [withSuffix(measure, threeDigits), Number(halfText) > 0 ? halfRoundedUp : halfText];
 }
 
 /** "time until all know of a crash". */
@@ -97,7 +100,7 @@ export function headOf(measure: Measure): string {
 
 /** An axis label and format. The label includes any part of the unit that the ticks do not show. */
 export function axisOf(measure: Measure): Pick<Axis, "label" | "format"> {
-  const unit =
-    measure.label === undefined && measure.unit !== "rounds" ? "" : UNIT_TEXTS[measure.unit][2];
+  const [, , axisSuffix] = UNIT_TEXTS[measure.unit];
+  const unit = measure.label === undefined && measure.unit !== "rounds" ? "" : axisSuffix;
   return { label: `${headOf(measure)}${unit}`, format: formatOf(measure) };
 }

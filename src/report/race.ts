@@ -14,23 +14,28 @@ const LETTER_SHARE = 0.042;
 
 export function raceMarkup({ rows, series, reference }: DotsModel): string {
   const { label, values } = series[0]!;
-  const { at = 1, label: other = "" } = reference ?? {};
+  const { at: baseline = 1, label: baselineLabel = "" } = reference ?? {};
   const known = values.filter((value) => value !== null);
-  const longest = Math.max(at, ...known.map(([ratio]) => ratio));
-  const end = Math.min(REACH_MAX * longest, Math.max(longest, ...known.map(([, , high]) => high)));
-  const place = (value: number): string => `${Math.min(100, (100 * value) / end).toFixed(1)}%`;
+  const longest = Math.max(baseline, ...known.map(([ratio]) => ratio));
+  const axisEnd = Math.min(
+    REACH_MAX * longest,
+    Math.max(longest, ...known.map(([, , high]) => high)),
+  );
+  const percentOfAxis = (value: number): string =>
+    `${Math.min(100, (100 * value) / axisEnd).toFixed(1)}%`;
   /** @param labelEnd the value at which the error bar starts, which limits the room for the label */
   const bar = (look: string, name: string, value: number, labelEnd = value): string => {
-    const isInside = labelEnd / end >= name.length * LETTER_SHARE;
-    // A label that does not fit goes after the bar, unless it would collide with the error bar.
+    const isInside = labelEnd / axisEnd >= name.length * LETTER_SHARE;
+    // A label that does not fit follows the baseline's bar. On a ratio's bar it is omitted: the error bar is there.
     const text = `<text ${isInside ? 'x="8"' : 'x="100%" dx="6"'} y="50%">${escape(name)}</text>`;
-    return `<svg class="${look}" width="${place(value)}">${isInside || look === "race-other" ? text : ""}</svg>`;
+    return `<svg class="${look}" width="${percentOfAxis(value)}">${isInside || look === "race-other" ? text : ""}</svg>`;
   };
-  const whisker = (low: number, high: number): string => {
-    const caps = (high > end ? [low] : [low, high]).map(
-      (value) => `<line x1="${place(value)}" x2="${place(value)}" y1="0" y2="100%"/>`,
+  const errorBar = (low: number, high: number): string => {
+    const caps = (high > axisEnd ? [low] : [low, high]).map(
+      (value) =>
+        `<line x1="${percentOfAxis(value)}" x2="${percentOfAxis(value)}" y1="0" y2="100%"/>`,
     );
-    return `<svg class="race-interval" width="100%"><line x1="${place(low)}" x2="${place(high)}" y1="50%" y2="50%"/>${caps.join("")}</svg>`;
+    return `<svg class="race-interval" width="100%"><line x1="${percentOfAxis(low)}" x2="${percentOfAxis(high)}" y1="50%" y2="50%"/>${caps.join("")}</svg>`;
   };
   const items = values.flatMap((value, row) => {
     if (value === null) return [];
@@ -39,8 +44,8 @@ export function raceMarkup({ rows, series, reference }: DotsModel): string {
     const doubt = isSure({ ci95 }) ? "" : " <em>may be chance</em>";
     const bars = [
       bar("race-own", label, ratio, low),
-      low < high ? whisker(low, high) : "",
-      bar("race-other", other, at),
+      low < high ? errorBar(low, high) : "",
+      bar("race-other", baselineLabel, baseline),
     ];
     return `<li><span>${escape(rows[row]!)}${doubt}</span> <div aria-hidden="true">${bars.join("")}</div> <b>${speedupText({ ratio })} <small>${low < high ? intervalText({ ci95 }) : "no interval"}</small></b></li>`;
   });

@@ -15,6 +15,7 @@ export interface NamedRatio {
   readonly ci95: Readonly<Interval>;
 }
 
+/** Whether a ratio is significant: its interval excludes 1. */
 export function isSure({ ci95: [low, high] }: Pick<NamedRatio, "ci95">): boolean {
   return low !== null && high !== null && (low > 1 || high < 1);
 }
@@ -51,7 +52,7 @@ export function ratioCells<Row>(
   ];
 }
 
-/** A ratio in a chart of dots. */
+/** A ratio for a dot chart, as [ratio, low, high]. A missing bound is replaced by the ratio. */
 export function dotOf(found: Ratio | null | undefined): readonly [number, number, number] | null {
   if (found === null || found === undefined) return null;
   return [found.ratio, found.ci95[0] ?? found.ratio, found.ci95[1] ?? found.ratio];

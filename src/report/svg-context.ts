@@ -5,6 +5,7 @@
  */
 import { escape } from "./escape.js";
 
+/** A canvas transform [a, b, c, d, e, f], which maps (x, y) to (ax + cy + e, bx + dy + f). */
 type Matrix = readonly [number, number, number, number, number, number];
 
 const IDENTITY: Matrix = [1, 0, 0, 1, 0, 0];
@@ -23,9 +24,10 @@ export class SvgContext {
   readonly canvas: object;
   readonly #measure: CanvasRenderingContext2D;
   readonly #hatching: string;
-  readonly #parts: string[] = [];
+  readonly #elements: string[] = [];
   readonly #definitions: string[] = [];
   readonly #prefix: string;
+  /** The states pushed by save(). `kept` holds the public properties. */
   readonly #stack: { kept: object; matrix: Matrix; dash: readonly number[]; clip: number }[] = [];
   #matrix: Matrix = IDENTITY;
   #dash: readonly number[] = [];
@@ -34,6 +36,7 @@ export class SvgContext {
   #path = "";
 
   /**
+   * @param measure a real canvas context, used only to measure text
    * @param hatching the colour of the hatch lines that replace pattern fills
    * @param prefix keeps clip path IDs unique when a file contains several drawings
    */
@@ -47,7 +50,7 @@ export class SvgContext {
   /** The rendered markup, without an enclosing svg element. */
   markup(): string {
     const definitions = this.#definitions.join("");
-    return `${definitions === "" ? "" : `<defs>${definitions}</defs>`}${this.#parts.join("\n")}`;
+    return `${definitions === "" ? "" : `<defs>${definitions}</defs>`}${this.#elements.join("\n")}`;
   }
 
   save(): void {
@@ -146,20 +149,22 @@ export class SvgContext {
 
   fill(): void {
     if (this.#path === "") return;
-    const paint = this.#paint("fill", this.fillStyle);
-    this.#add(`<path d="${this.#path}" ${paint}${this.#clipping()}/>`);
+    const paint = this.#paintAttributes("fill", this.fillStyle);
+    this.#add(`<path d="${this.#path}" ${paint}${this.#clipAttribute()}/>`);
   }
 
   stroke(): void {
     if (this.#path === "" || this.lineWidth === 0) return;
-    this.#add(`<path d="${this.#path}" fill="none" ${this.#line()}${this.#clipping()}/>`);
+    this.#add(
+      `<path d="${this.#path}" fill="none" ${this.#strokeAttributes()}${this.#clipAttribute()}/>`,
+    );
   }
 
   clip(): void {
     const id = this.#definitions.length + 1;
     const path = `<path d="${this.#path}"/>`;
     this.#definitions.push(
-      `<clipPath id="clip${this.#prefix}${id}"${this.#clipping()}>${path}</clipPath>`,
+      `<clipPath id="clip${this.#prefix}${id}"${this.#clipAttribute()}>${path}</clipPath>`,
     );
     this.#clip = id;
   }
@@ -176,17 +181,17 @@ export class SvgContext {
     this.stroke();
   }
 
-  /** Does nothing: Chart.js calls it on a drawing that is still empty. */
+  /** Erases nothing: Chart.js calls it on a drawing that is still empty. */
   clearRect(): void {
     this.beginPath();
   }
 
   fillText(text: string, x: number, y: number): void {
-    this.#text(text, x, y, this.#paint("fill", this.fillStyle));
+    this.#addText(text, x, y, this.#paintAttributes("fill", this.fillStyle));
   }
 
   strokeText(text: string, x: number, y: number): void {
-    this.#text(text, x, y, `fill="none" ${this.#line()}`);
+    this.#addText(text, x, y, `fill="none" ${this.#strokeAttributes()}`);
   }
 
   measureText(text: string): TextMetrics {
@@ -194,7 +199,7 @@ export class SvgContext {
     return this.#measure.measureText(text);
   }
 
-  #text(text: string, x: number, y: number, paint: string): void {
+  #addText(text: string, x: number, y: number, paint: string): void {
     if (text === "") return;
     const { fontBoundingBoxAscent: up, fontBoundingBoxDescent: down } = this.measureText(text);
     const shift = { top: up, hanging: up, middle: (up - down) / 2, bottom: -down };
@@ -205,17 +210,17 @@ export class SvgContext {
       ? `x="${twoDecimals(x)}" y="${twoDecimals(baseline)}" transform="matrix(${this.#matrix.map(twoDecimals).join(" ")})"`
       : `x="${twoDecimals(x + this.#matrix[4])}" y="${twoDecimals(baseline + this.#matrix[5])}"`;
     const element = `<text ${place} text-anchor="${anchor}" ${fontOf(this.font)} ${paint}>${escape(text)}</text>`;
-    this.#add(this.#clip === 0 ? element : `<g${this.#clipping()}>${element}</g>`);
+    this.#add(this.#clip === 0 ? element : `<g${this.#clipAttribute()}>${element}</g>`);
   }
 
-  #line(): string {
+  #strokeAttributes(): string {
     const dash = this.#dash.length === 0 ? "" : ` stroke-dasharray="${this.#dash.join(" ")}"`;
     const ends = `stroke-linecap="${this.lineCap}" stroke-linejoin="${this.lineJoin}"`;
-    const paint = this.#paint("stroke", this.strokeStyle);
+    const paint = this.#paintAttributes("stroke", this.strokeStyle);
     return `${paint} stroke-width="${twoDecimals(this.lineWidth)}" ${ends}${dash}`;
   }
 
-  #paint(what: "fill" | "stroke", style: unknown): string {
+  #paintAttributes(what: "fill" | "stroke", style: unknown): string {
     const opacity =
       this.globalAlpha === 1 ? "" : ` ${what}-opacity="${twoDecimals(this.globalAlpha)}"`;
     if (typeof style === "string") return `${what}="${escape(style)}"${opacity}`;
@@ -224,12 +229,12 @@ export class SvgContext {
     return `${what}="url(#hatching)"${opacity}`;
   }
 
-  #clipping(): string {
+  #clipAttribute(): string {
     return this.#clip === 0 ? "" : ` clip-path="url(#clip${this.#prefix}${this.#clip})"`;
   }
 
   #add(part: string): void {
-    this.#parts.push(part);
+    this.#elements.push(part);
   }
 
   #transformedPoint(x: number, y: number): string {

@@ -65,7 +65,7 @@ export type Cell<Row> = readonly [
   short?: string | ShortColumn | undefined,
 ];
 
-/** Cells that are `false` are left out. */
+/** Builds a table from column definitions. Definitions that are `false` are left out. */
 export function tableOf<Row>(
   caption: string,
   rows: readonly Row[],
@@ -105,12 +105,12 @@ export function withShort(
 
 /** Removes numeric columns that have no value in any row. Text columns stay. */
 export function withoutEmpty({ caption, columns, rows }: Table): Table {
-  const isFull = (index: number): boolean =>
+  const isKept = (index: number): boolean =>
     columns[index]!.align === "left" || rows.length === 0 || rows.some((row) => row[index] !== "–");
   return {
     caption,
-    columns: columns.filter((_, index) => isFull(index)),
-    rows: rows.map((row) => row.filter((_, index) => isFull(index))),
+    columns: columns.filter((_, index) => isKept(index)),
+    rows: rows.map((row) => row.filter((_, index) => isKept(index))),
   };
 }
 
@@ -187,8 +187,8 @@ export function htmlTable(table: Table): string {
           : `<td${alignment[index] ?? ""}>${escape(text)}</td>`,
       );
     // Mark a row that has the same name as the previous one, so that they can be styled as a group.
-    const again = rows[at - 1]?.[0] === row[0] ? ' class="again"' : "";
-    return `<tr${again}>${cells.join("")}</tr>`;
+    const repeatClass = rows[at - 1]?.[0] === row[0] ? ' class="again"' : "";
+    return `<tr${repeatClass}>${cells.join("")}</tr>`;
   });
   return `<div class="scroll" tabindex="0"><table>
 <caption>${escape(caption)}</caption>

@@ -108,6 +108,7 @@ function typoDistance(name: string, candidate: string): number {
   const meant = candidate.toLowerCase();
   const { toWhole, toPrefix } = editDistances(typed, meant);
   // Fractions rank candidates between whole numbers of typos. Typos are rare in the first letter, so that costs extra.
+  // The other ways to match: the start of any word costs 0.5, and a prefix with few typos costs those plus 0.25.
   const typos = [toWhole + (typed[0] === meant[0] ? 0 : 0.25)];
   if (typed.length >= PART_CHARS_MIN) {
     const words = candidate
@@ -119,7 +120,7 @@ function typoDistance(name: string, candidate: string): number {
   return Math.min(...typos);
 }
 
-/** A user's value for a one-line message: no control codes, about 60 characters at most. */
+/** A user's value for a one-line message: no control codes, no password, about 60 characters at most. */
 export function shown(value: unknown): string {
   if (typeof value === "string" && mayHavePassword(value)) return "an address";
   const text = typeof value === "string" ? JSON.stringify(value) : String(value);

@@ -25,6 +25,7 @@ export class TrialFailure extends Error {
 
 /** Which property was violated, and when: in ms on the event clock, or in rounds on the round clock. */
 export interface Breach {
+  /** The violated property, also called a law or invariant. */
   readonly law: string;
   readonly at: number;
   /** Absent for a cluster-wide property. */
@@ -47,6 +48,7 @@ export class BrokenLaw extends TrialFailure {
   constructor(message: string, broken: Breach) {
     super(message);
     this.broken = broken;
+    // `lines` makes the CLI print several lines (see inLines): the message, then the proof's operations.
     if (broken.proof) Object.assign(this, { lines: [message, ...broken.proof.slice(1)] });
   }
 }

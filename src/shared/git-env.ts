@@ -24,6 +24,7 @@ const REPOSITORY_VARIABLES = new Set(
 export function isolatedEnv(env = process.env, hooks = devNull): NodeJS.ProcessEnv {
   const kept = Object.entries(env).filter(([name]) => !REPOSITORY_VARIABLES.has(name));
   const settings = Object.entries({ "core.hooksPath": hooks, "core.fsmonitor": "false" });
+  // git reads settings from numbered KEY and VALUE variables. Ours are appended to those already there.
   const count = Number(env["GIT_CONFIG_COUNT"]) || 0;
   const added = settings.flatMap(([key, value], at): [string, string][] => [
     [`GIT_CONFIG_KEY_${count + at}`, key],

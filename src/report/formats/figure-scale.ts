@@ -30,8 +30,9 @@ export function scaleOf(
   const all = [...values, ...ends];
   const isWide = least > 0 && most / least > LINEAR_FACTOR_MAX;
   // Sizes such as 2, 4, … 256 lie between the usual ticks of a log scale.
-  const isBinary = values.every((value) => Number.isInteger(Math.log2(value)));
-  const canTickEachValue = !isWide || (isBinary && new Set(values).size <= OWN_TICKS_MAX);
+  const arePowersOfTwo = values.every((value) => Number.isInteger(Math.log2(value)));
+  const canTickEachValue = !isWide || (arePowersOfTwo && new Set(values).size <= OWN_TICKS_MAX);
+  // A setting that roughly doubles at each step gets a log scale with a tick at each of its values.
   if (!hasZero && canTickEachValue && scale !== "linear" && isDoubling(values)) {
     const share = (value: number): number => Math.log(value / least) / Math.log(most / least);
     return { isLog: true, share, ticks: [...new Set(values)].sort((a, b) => a - b), minor: [] };
@@ -50,9 +51,10 @@ const withoutFloatNoise = (value: number): number => Number(value.toPrecision(12
 function linearScale(values: readonly number[], isInteger: boolean): Scale {
   const [least, most] = extremes(values);
   const span = most - least || Math.abs(most) || 1;
-  const raw = Math.max(span / (TICKS_MAX - 1), Number(isInteger));
-  const power = 10 ** Math.floor(Math.log10(raw));
-  const step = power * [1, 2, 5, 10].find((each) => each * power >= raw * 0.999)!;
+  // The step is the next 1, 2 or 5 times a power of ten, and at least 1 for integers. 0.999 absorbs rounding errors.
+  const stepMin = Math.max(span / (TICKS_MAX - 1), isInteger ? 1 : 0);
+  const power = 10 ** Math.floor(Math.log10(stepMin));
+  const step = power * [1, 2, 5, 10].find((each) => each * power >= stepMin * 0.999)!;
   const first = Math.floor(withoutFloatNoise(least / step));
   const count = Math.max(1, Math.ceil(withoutFloatNoise(most / step)) - first);
   const ticks = Array.from({ length: count + 1 }, (_, index) =>
@@ -69,16 +71,20 @@ function logScale(least: number, most: number): Scale {
     { length: Math.ceil(Math.log10(max)) - first + 1 },
     (_, at) => first + at,
   );
-  const within = (factors: readonly number[]): number[] =>
+  const ticksAtMultiples = (factors: readonly number[]): number[] =>
     powers
       .flatMap((power) => factors.map((factor) => withoutFloatNoise(factor * 10 ** power)))
       .filter((tick) => tick >= min && tick <= max);
-  const decades = within([1]);
+  const decades = ticksAtMultiples([1]);
+  // On a wide axis, only every `stride`-th power of ten gets a label.
   const stride = Math.ceil(decades.length / (TICKS_MAX + 1));
   return {
     isLog: true,
     share: (value) => (value > min ? Math.log(value / min) / Math.log(max / min) : 0),
-    ticks: decades.length < 3 ? within([1, 2, 5]) : decades.filter((_, at) => at % stride === 0),
-    minor: stride > 1 ? decades : within([2, 3, 4, 5, 6, 7, 8, 9]),
+    ticks:
+      decades.length < 3
+        ? ticksAtMultiples([1, 2, 5])
+        : decades.filter((_, at) => at % stride === 0),
+    minor: stride > 1 ? decades : ticksAtMultiples([2, 3, 4, 5, 6, 7, 8, 9]),
   };
 }

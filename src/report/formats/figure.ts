@@ -38,8 +38,10 @@ export interface FigureSeries {
 }
 
 export interface FigurePoint {
+  /** The x value, or the row index. */
   readonly at: number;
   readonly value: number;
+  /** `low` and `high` are the ends of the error bar. */
   readonly low: number;
   readonly high: number;
   /** Why the value needs a caveat. Such a point is hollow. */
@@ -51,9 +53,9 @@ const WIDTH = 238;
 const PLOT_HEIGHT = 125;
 const RIGHT = WIDTH - 10;
 /** The height of a line of text. */
-const LINE = 10;
+const LINE_HEIGHT = 10;
 /** Mean width of a character of the font, with some room. */
-const CHARACTER = 4.3;
+const CHARACTER_WIDTH = 4.3;
 /** The width of the line sample in front of a legend label. */
 const SWATCH = 24;
 /** Dark enough for print, and distinct for colour-blind readers. */
@@ -66,12 +68,13 @@ const DOUBTS = {
 
 /** Markup, and the height at which the next part begins. */
 type Part = readonly [svg: string, bottom: number];
+/** Maps data to coordinates. `series` is the index of a series, also called `style` because it selects the look. */
 type ToPosition = (at: number, value: number, series: number) => readonly [x: number, y: number];
 
 export function renderFigure(figure: Figure): string {
   const { along, value, series, title = "" } = figure;
   const [heading, top] = paragraph(title, 2, 0, WIDTH - 4, ' font-weight="bold"');
-  const [key, keyEnd] = legend(
+  const [legendSvg, legendEnd] = legend(
     series.length > 1 || figure.hasLegend === true ? series : [],
     top + 2,
     "rows" in along,
@@ -82,13 +85,13 @@ export function renderFigure(figure: Figure): string {
   const scale = scaleOf(
     points.map((point) => point.value),
     ends,
-    true,
+    /* hasZero */ true,
     value.scale,
   );
   const [plot, plotEnd] =
     "rows" in along
-      ? rowPlot(figure, along.rows, scale, keyEnd + 2)
-      : linePlot(figure, along, scale, keyEnd + 6);
+      ? rowPlot(figure, along.rows, scale, legendEnd + 2)
+      : linePlot(figure, along, scale, legendEnd + 6);
   const doubts = [...new Set(points.flatMap(({ doubt }) => (doubt ? DOUBTS[doubt] : [])))];
   const notes = [
     doubts.length > 0 ? `Hollow: ${doubts.join("; or ")}` : "",
@@ -99,7 +102,7 @@ export function renderFigure(figure: Figure): string {
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}pt" height="${height}pt" viewBox="0 0 ${WIDTH} ${height}" font-family="Helvetica, Arial, sans-serif" font-size="8" role="img">
 <title>${escape(title || value.label)}</title>
 <rect width="${WIDTH}" height="${height}" fill="#fff"/>
-${[heading, key, plot, note].filter((part) => part !== "").join("\n")}
+${[heading, legendSvg, plot, note].filter((part) => part !== "").join("\n")}
 </svg>
 `;
 }
@@ -120,14 +123,16 @@ function segment(x0: number, y0: number, x1: number, y1: number, attributes: str
 
 /** Lines that fit into a width. A longer word is cut into pieces. */
 function wrapToWidth(content: string, width: number): string[] {
-  const most = Math.floor(width / CHARACTER);
+  const most = Math.floor(width / CHARACTER_WIDTH);
   return content.match(new RegExp(`\\S.{0,${most - 1}}(?=\\s|$)|\\S{${most}}`, "gu")) ?? [];
 }
 
 function paragraph(content: string, x: number, top: number, width: number, attributes = ""): Part {
   const lines = wrapToWidth(content, width);
-  const svg = lines.map((line, at) => text(escape(line), x, top + (at + 1) * LINE, attributes));
-  return [svg.join("\n"), top + lines.length * LINE];
+  const svg = lines.map((line, at) =>
+    text(escape(line), x, top + (at + 1) * LINE_HEIGHT, attributes),
+  );
+  return [svg.join("\n"), top + lines.length * LINE_HEIGHT];
 }
 
 function marker(style: number, [x, y]: readonly [number, number], isHollow = false): string {
@@ -138,6 +143,7 @@ function marker(style: number, [x, y]: readonly [number, number], isHollow = fal
       isHollow ? `fill="#fff" stroke="${colour}"` : `fill="${colour}"`,
     )
     .replace("currentColor", colour);
+  // The shapes in MARKER_PATHS are centred on (15, 6).
   return `<g transform="translate(${round(x)} ${round(y)}) scale(.62) translate(-15 -6)">${shape}</g>`;
 }
 
@@ -150,7 +156,8 @@ function lineLook(style: number): string {
 /** Entries are in as many equal columns as fit. */
 function legend(series: readonly FigureSeries[], top: number, hasRows: boolean): Part {
   if (series.length === 0) return ["", top];
-  const widest = Math.max(...series.map(({ label }) => label.length)) * CHARACTER + SWATCH + 6;
+  const widest =
+    Math.max(...series.map(({ label }) => label.length)) * CHARACTER_WIDTH + SWATCH + 6;
   const columns = Math.max(1, Math.floor((WIDTH - 4) / widest));
   let y = top;
   let bottom = top;
@@ -158,7 +165,7 @@ function legend(series: readonly FigureSeries[], top: number, hasRows: boolean):
     if (style % columns === 0) y = bottom;
     const x = 4 + (style % columns) * widest;
     const [words, end] = paragraph(label, x + SWATCH, y, WIDTH - SWATCH - 6);
-    bottom = Math.max(end, y + LINE);
+    bottom = Math.max(end, y + LINE_HEIGHT);
     const line = isLoose ? "" : segment(x, y + 7.3, x + 20, y + 7.3, lineLook(style));
     return `${line}${marker(style, [x + 10, y + 7.3])}${words}`;
   });
@@ -181,7 +188,7 @@ const AXIS = 'stroke="#000" stroke-width="0.5"';
 const GRID = 'stroke="#ddd" stroke-width="0.4"';
 const MIDDLE = ' text-anchor="middle"';
 
-/** @returns the axis, and a function that maps a value to its position */
+/** @returns the axis's markup, its lower edge, and a function that maps a value to its x position */
 function bottomAxis(axis: FigureAxis, scale: Scale, left: number, y: number) {
   const xOf = (value: number): number => left + 5 + scale.share(value) * (RIGHT - left - 10);
   const [label, bottom] = paragraph(axis.label, (left + RIGHT) / 2, y + 13, RIGHT - left, MIDDLE);
@@ -202,15 +209,15 @@ function linePlot(figure: Figure, along: FigureAxis, scale: Scale, top: number):
   const ticks = scale.ticks.map((tick) => tickText(value, scale, tick));
   const label = wrapToWidth(value.label, PLOT_HEIGHT + 20);
   const widest = Math.max(...ticks.map((tick) => tick.replace(/<.*?>/g, "").length));
-  const left = label.length * LINE + widest * 4.6 + 8;
+  const left = label.length * LINE_HEIGHT + widest * 4.6 + 8;
   const base = top + PLOT_HEIGHT;
   const yOf = (at: number): number => base - scale.share(at) * PLOT_HEIGHT;
-  const places = series.flatMap(({ points, band = [] }) =>
+  const xValues = series.flatMap(({ points, band = [] }) =>
     [...points, ...band].map(({ at }) => at),
   );
   const { svg, bottom, xOf } = bottomAxis(
     along,
-    scaleOf(places, [], false, along.scale),
+    scaleOf(xValues, [], /* hasZero */ false, along.scale),
     left,
     base,
   );
@@ -223,17 +230,17 @@ function linePlot(figure: Figure, along: FigureAxis, scale: Scale, top: number):
     ...scale.ticks.map((at, index) =>
       text(ticks[index]!, left - 5, yOf(at) + 2.8, ' text-anchor="end"'),
     ),
-    ...label.map((line, at) => text(escape(line), -(top + base) / 2, 8 + at * LINE, turned)),
+    ...label.map((line, at) => text(escape(line), -(top + base) / 2, 8 + at * LINE_HEIGHT, turned)),
     segment(left, top, left, base, AXIS),
     svg,
     ...(figure.marks ?? []).map((at) => vertical(xOf(at), top, base)),
     ...bandsOf(series, place),
-    ...marks(series, place, false),
+    ...seriesShapes(series, place, /* hasRows */ false),
   ];
   return [parts.join("\n"), bottom];
 }
 
-/** The name of a row is above its marks, so long names take no width from the axis. */
+/** The name of a row is above its points, so long names take no width from the axis. */
 function rowPlot(
   { value, series }: Figure,
   rows: readonly string[],
@@ -259,7 +266,7 @@ function rowPlot(
     ...grid,
     ...rowLayouts.map(({ label }) => label),
     svg,
-    ...marks(series, place, true),
+    ...seriesShapes(series, place, /* hasRows */ true),
   ];
   return [parts.join("\n"), bottom];
 }
@@ -284,7 +291,11 @@ function bandsOf(series: readonly FigureSeries[], place: ToPosition): string[] {
 const CURVE_MARKERS = 6;
 
 /** Lines, error bars and markers. */
-function marks(series: readonly FigureSeries[], place: ToPosition, hasRows: boolean): string[] {
+function seriesShapes(
+  series: readonly FigureSeries[],
+  place: ToPosition,
+  hasRows: boolean,
+): string[] {
   const [capX, capY] = hasRows ? [0, 2] : [2, 0];
   return series.flatMap(({ points: given, band, isLoose = hasRows }, style) => {
     const points = given.toSorted((a, b) => a.at - b.at);

@@ -56,12 +56,13 @@ const HEAD_MAX = 16;
 export function renderLatex(table: GroupedTable, title?: string): string {
   const { caption, columns, rows, group } = table;
   const line = (cells: readonly string[]): string => `${cells.join(" & ")} \\\\`;
+  // A wrapped header is a nested tabular. `align[0]` is LaTeX's column type, "l" or "r".
   const heads = columns.map(({ title: head, align }) => {
     const lines = head.match(new RegExp(`\\S.{0,${HEAD_MAX - 1}}(?=\\s|$)|\\S+`, "gu")) ?? [""];
     if (lines.length === 1) return escapeLatex(head);
     return `\\begin{tabular}[b]{@{}${align[0]}@{}}${lines.map(escapeLatex).join(" \\\\ ")}\\end{tabular}`;
   });
-  const above = ({ title: words, first }: Group) => [
+  const groupHeaderLines = ({ title: words, first }: Group) => [
     line([
       ...Array<string>(first).fill(""),
       `\\multicolumn{${columns.length - first}}{c}{${escapeLatex(words)}}`,
@@ -71,7 +72,7 @@ export function renderLatex(table: GroupedTable, title?: string): string {
   const tabular = [
     `\\begin{tabular}{${columns.map(({ align }) => align[0]).join("")}}`,
     "\\toprule",
-    ...(group === undefined ? [] : above(group)),
+    ...(group === undefined ? [] : groupHeaderLines(group)),
     line(heads),
     "\\midrule",
     ...rows.map((row) => line(row.map(wholeText).map(escapeLatex))),

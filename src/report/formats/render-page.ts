@@ -25,12 +25,13 @@ export function renderPage(content: PageContent, generatedAt: string): string {
   const scripts = Object.entries(data).map(
     ([id, value]) => `<script type="application/json" id="${id}">${escapeJson(value)}</script>`,
   );
-  const body = `${renderTop(content, generatedAt)}
+  // A page with its own `opening` markup shows that first, and moves the overview below the sections.
+  const body = `${renderHeader(content, generatedAt)}
 <main>
-${content.opening ?? renderFirst(content)}
+${content.opening ?? renderOverview(content)}
 ${links.length === 0 ? "" : `<nav aria-label="Sections"><ul>${links.join("")}</ul></nav>`}
 ${sections.map((each) => renderSection(each, content.chart?.model.id)).join("\n")}
-${content.opening === undefined ? "" : renderFirst(content)}${renderOrigin(content)}
+${content.opening === undefined ? "" : renderOverview(content)}${renderOrigin(content)}
 </main>
 ${scripts.join("\n")}`;
   const values = content.facts?.map(({ value }) =>
@@ -65,7 +66,7 @@ function statusMarkup(status: PageContent["status"]): string {
 }
 
 /** The summary for a reader in a hurry, without the chart. */
-function renderTop(content: PageContent, generatedAt: string): string {
+function renderHeader(content: PageContent, generatedAt: string): string {
   const { question, answer, notes, state, status } = content;
   const facts = isRace(content.chart) ? [] : (content.facts ?? []);
   const above = notes.slice(0, NOTES_ABOVE).map((note) => `<p class="but">${escape(note)}</p>`);
@@ -82,8 +83,8 @@ ${above.join("\n")}
 </header>`;
 }
 
-/** The goals and the answer's chart, with the command and further notes beside it. */
-function renderFirst(content: PageContent): string {
+/** The overview: the goals that have no tile, and the answer's chart, with the command and further notes beside it. */
+function renderOverview(content: PageContent): string {
   const { notes, aside = [], picture = "", facts = [], origins } = content;
   const goals = content.goals.filter((goal) => factOfGoal(goal, facts) === undefined);
   const chart = isWorthDrawing(content.chart) ? content.chart : undefined;
@@ -101,15 +102,18 @@ ${beside.length === 0 ? "" : `<ul class="also">${beside.join("")}</ul>`}
 </div>`;
 }
 
-function renderSection({ id, title, blocks }: Section, shown: string | undefined): string {
+function renderSection(
+  { id, title, blocks }: Section,
+  overviewChartId: string | undefined,
+): string {
   return `<section id="${escape(id)}">
 <h2>${escape(title)}</h2>
-${blocks.map((block) => renderBlock(block, shown)).join("\n")}
+${blocks.map((block) => renderBlock(block, overviewChartId)).join("\n")}
 </section>`;
 }
 
-/** @param shown id of a chart that is at the top already */
-function renderBlock(block: Block, shown: string | undefined): string {
+/** @param overviewChartId the chart that the overview shows, which is not repeated */
+function renderBlock(block: Block, overviewChartId: string | undefined): string {
   switch (block.kind) {
     case "text":
       return renderText(block.text, block.look);
@@ -120,12 +124,12 @@ function renderBlock(block: Block, shown: string | undefined): string {
     case "diff":
       return diffMarkup(block.lines);
     case "charts": {
-      const remaining = block.charts.filter(({ model }) => model.id !== shown);
+      const remaining = block.charts.filter(({ model }) => model.id !== overviewChartId);
       if (remaining.length === 0) return "";
       return `<div class="charts ${block.layout}">${remaining.map((chart) => renderChart(chart)).join("\n")}</div>`;
     }
     case "folded": {
-      const inner = block.blocks.map((each) => renderBlock(each, shown)).join("\n");
+      const inner = block.blocks.map((each) => renderBlock(each, overviewChartId)).join("\n");
       return `<details${block.isOpen ? " open" : ""}><summary>${escape(block.title)}</summary>\n${inner}\n</details>`;
     }
     case "downloads":

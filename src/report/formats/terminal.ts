@@ -58,6 +58,7 @@ export function factLines(given: readonly Fact[]): string[] {
     [...factParts(fact), ...(owners[at] === shared ? [] : [`(${owners[at]})`])].map(printable),
   );
   const room = TERMINAL_COLUMNS - INDENT.length - GAP.length;
+  // The name column is as wide as the longest name that may share a line with its value.
   const longest = widest(values.map((parts) => parts.join(GAP)));
   const width = widest(
     names.filter(({ length }) => length <= Math.max(FACT_NAME_MAX, room - longest)),
@@ -69,6 +70,7 @@ export function factLines(given: readonly Fact[]): string[] {
     const [first = "", ...rest] = parts.flatMap((part) =>
       wrapLines(unbroken(part), TERMINAL_COLUMNS, margin),
     );
+    // Every value line begins with the blank margin. A name that fits overwrites the margin of the first line.
     const start = INDENT + name;
     return name.length > width
       ? [indented(name), first, ...rest]
@@ -78,6 +80,7 @@ export function factLines(given: readonly Fact[]): string[] {
   return [...head, ...lines].map((line) => line.replaceAll("\u00a0", " "));
 }
 
+/** The tables that have "short" columns, which are those marked for the terminal. */
 function shortTables({ sections }: TerminalContent): Block[] {
   return tablesOf(sections).flatMap(([, table]): Block[] =>
     table.columns.some(({ short }) => short !== undefined) ? [{ kind: "table", table }] : [],
@@ -130,14 +133,14 @@ interface ShortTable {
   readonly headings: readonly string[];
 }
 
-function shortTable(table: Table): ShortTable {
-  const isMarked = table.columns.some(({ short }) => short !== undefined);
+function toShortTable(table: Table): ShortTable {
+  const hasShortColumns = table.columns.some(({ short }) => short !== undefined);
   const { columns, rows } = withoutEmpty(table);
   const cellOf = (row: Table["rows"][number], index: number): string =>
     printable(asMarkedText(row[index] ?? "").text).replaceAll("\u00a0", " ");
   const heading = columns.findIndex(({ short }) => short?.isHeading === true);
   const kept = [...columns.keys()].filter(
-    (index) => index !== heading && (!isMarked || columns[index]!.short !== undefined),
+    (index) => index !== heading && (!hasShortColumns || columns[index]!.short !== undefined),
   );
   return {
     columns: kept.map((index) => {
@@ -166,35 +169,36 @@ function inColour(line: string, cell: MarkedText | undefined, stream: Screen): s
  * truncated on a terminal but kept whole in a pipe, so that grep finds them.
  */
 function terminalTable(table: Table, screen: Screen): string {
-  const { columns, rows, coloured, headings } = shortTable(table);
+  const { columns, rows, coloured, headings } = toShortTable(table);
   const indent = headings.some((heading) => heading !== "") ? INDENT : "";
   const isTerminal = screen.isTTY === true;
   const width = Math.max(TERMINAL_COLUMNS, isTerminal ? (screen.columns ?? 0) : 0) - indent.length;
   // Below a heading, a row with text and no figure is a remark: it takes the whole line.
   const isRemark = (row: readonly string[]): boolean =>
     indent !== "" && row.slice(1).every((cell) => cell === "–");
-  const figures = rows.filter((row) => !isRemark(row));
+  const dataRows = rows.filter((row) => !isRemark(row));
   const wrapsTitles = table.columns.every(({ short }) => short === undefined);
   const heads = wrapsTitles
-    ? wrapTitles(columns, figures, width)
+    ? wrapTitles(columns, dataRows, width)
     : [columns.map(({ title }) => title)];
-  const parts = splitColumns(columns, [...heads, ...figures], width).map((indexes) => {
+  const parts = splitColumns(columns, [...heads, ...dataRows], width).map((indexes) => {
     const headLines = heads.filter((line) => indexes.some((index) => line[index] !== ""));
-    const cells = [...headLines, ...figures].map((row) => indexes.map((index) => row[index]!));
+    const cells = [...headLines, ...dataRows].map((row) => indexes.map((index) => row[index]!));
     const aligned = alignedLines(
       indexes.map((index) => columns[index]!),
       cells,
       isTerminal ? width : Infinity,
     );
-    let next = headLines.length;
+    // `aligned` has no lines for headings or remarks, so it needs its own cursor.
+    let alignedIndex = headLines.length;
     const body = rows.flatMap((row, at) => [
       ...(headings[at] === (headings[at - 1] ?? "") ? [] : [wrapped(headings[at]!)]),
       ...(isRemark(row)
         ? [indented(row[0]!)]
-        : [indent + inColour(aligned[next++]!, coloured[at], screen)]),
+        : [indent + inColour(aligned[alignedIndex++]!, coloured[at], screen)]),
     ]);
     const head =
-      figures.length === 0
+      dataRows.length === 0
         ? []
         : aligned
             .slice(0, headLines.length)
@@ -221,6 +225,7 @@ function wrapTitles(columns: readonly Column[], rows: Rows, width: number): stri
     wrapLines(title.replaceAll(" %", "\u00a0%"), Math.max(TITLE_MIN, widths[index]!)),
   );
   const height = Math.max(...folded.map(({ length }) => length));
+  // Titles with fewer lines are aligned at the bottom.
   return Array.from({ length: height }, (_, line) =>
     folded.map((lines) => (lines[line - height + lines.length] ?? "").replaceAll("\u00a0", " ")),
   );
@@ -228,7 +233,7 @@ function wrapTitles(columns: readonly Column[], rows: Rows, width: number): stri
 
 /** Splits columns across tables that fit the width. Each table repeats the leading columns that identify a row. */
 function splitColumns(columns: readonly Column[], rows: Rows, width: number): number[][] {
-  const needs = columns.map(({ align }, index) => {
+  const minWidths = columns.map(({ align }, index) => {
     const full = widest(rows.map((row) => row[index]!));
     return GAP.length + (align === "left" ? Math.min(full, NAME_MIN) : full);
   });
@@ -236,13 +241,13 @@ function splitColumns(columns: readonly Column[], rows: Rows, width: number): nu
     ({ align, isKey }, index) => index > 0 && align === "right" && isKey !== true,
   );
   const all = [...columns.keys()];
-  const names = firstFigure < 0 ? all : all.slice(0, firstFigure);
-  const parts = [[...names]];
-  for (const index of all.slice(names.length)) {
+  const keyColumns = firstFigure < 0 ? all : all.slice(0, firstFigure);
+  const parts = [[...keyColumns]];
+  for (const index of all.slice(keyColumns.length)) {
     const part = parts.at(-1)!;
-    const needed = sum([...part, index], (each) => needs[each]!) - GAP.length;
-    if (needed <= width || part.length === names.length) part.push(index);
-    else parts.push([...names, index]);
+    const needed = sum([...part, index], (each) => minWidths[each]!) - GAP.length;
+    if (needed <= width || part.length === keyColumns.length) part.push(index);
+    else parts.push([...keyColumns, index]);
   }
   return parts;
 }

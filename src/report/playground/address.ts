@@ -1,6 +1,7 @@
 /**
  * Parses and builds playground addresses: URL fragments such as `consul-lan&nodes=500&crash=17@10s` that encode
  * the arguments of `hearsay run`. Values are validated by the command's own parsers, not here.
+ * Four keys are not flags: `vs` (the pinned run, see changesTo), `at`, `v` (version) and `digest`.
  */
 import { shellWord } from "../../shared/shell.js";
 import { formatCount } from "../../shared/units.js";
@@ -25,7 +26,7 @@ export interface Address extends Command {
   readonly digest?: string | undefined;
 }
 
-/** Selects one run of a built-in scenario that has several. The command line runs all of them. */
+/** The flag that selects one run of a built-in scenario that has several. The command line runs all of them. */
 export const PART = "scenario";
 /** Flags of `run` that change no result, and whether each takes a value. An address leaves them out. */
 const TERMINAL_ONLY_FLAGS: Readonly<Record<string, boolean>> = {
@@ -86,10 +87,12 @@ export function commandOf(args: readonly string[]): Command {
   const flags: Flag[] = [];
   let name = "";
   for (let at = 0; at < args.length; at++) {
+    // Expand the short flag -o to --out.
     const word = args[at]!.replace(/^-o(.*)/, (_, rest) => (rest ? `--out=${rest}` : "--out"));
     if (!word.startsWith("--")) name ||= word;
     if (!word.startsWith("--") || word === "--") continue;
     const [key, value] = splitFlag(word.slice(2));
+    // A flag that is not in the table takes the next word as its value, unless that word is a flag.
     const takesNext =
       !word.includes("=") && (TERMINAL_ONLY_FLAGS[key] ?? !args[at + 1]?.startsWith("--"));
     const flag = [key, takesNext ? (args[++at] ?? "") : value] as const;

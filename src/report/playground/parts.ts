@@ -12,7 +12,10 @@ export interface OwnModule {
   readonly wasm: Uint8Array;
 }
 
-/** src/browser/playground/runner.ts reads these elements. A worker runs the scripts in their order. */
+/**
+ * An inert script element that holds `content`, deflated and in base64. src/browser/playground/runner.ts reads these
+ * elements, and a worker runs the scripts in document order.
+ */
 function packedElement(attribute: string, content: Uint8Array | string): string {
   const text = deflateRawSync(content).toString("base64");
   return `<script type="application/octet-stream" ${attribute}>${text}</script>`;

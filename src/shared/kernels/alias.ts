@@ -28,6 +28,7 @@ export function aliasBuild(
   let total = 0;
   for (let i = weights; i < weights + count; i++) total += values[i]!;
   const columnsPerWeight = count / total;
+  // The scratch list has the light items at its front, read forwards, and the heavy ones at its back, read backwards.
   let lightAt = scratchAt >>> 2;
   const lightsEnd = lightAt + partition(weights, columnsPerWeight, count, lightAt);
   let heavyAt = lightAt + count - 1;
@@ -58,6 +59,8 @@ export function aliasBuild(
     heavyAt -= isHeavySpent;
     lightAt += 1 - isHeavySpent;
   }
+  // At most one of these loops runs. Remaining light items are topped up from the last heavy item, and each remaining
+  // heavy item from the next one.
   for (; lightAt < lightsEnd; lightAt++) {
     const light = words[lightAt]!;
     setColumn(table, light, thresholdOf(values[weights + light]! * columnsPerWeight), heavy);

@@ -1,5 +1,6 @@
 /**
  * Kernels for counting Bloom filters, stable Bloom filters and an exact hash set.
+ * Parameters that end in `At` are byte addresses. Each 64-bit hash is a pair of u32 words, low word first.
  * TypeScript version of assembly/kernels/bloom-cells.ts.
  */
 import { u32, u8 } from "./memory.js";
@@ -7,6 +8,7 @@ import { mixed, scaled } from "./words.js";
 
 /** A saturated counter is never decremented, because its true value is unknown. */
 const SATURATED = 15;
+/** 2^32 divided by the golden ratio, the multiplier of Fibonacci hashing. */
 const GOLDEN = 0x9e3779b9;
 
 /** The cell index for one probe of a hash, below `size`, by double hashing. */
@@ -14,7 +16,7 @@ function placeBelow(low: number, high: number, probe: number, size: number): num
   return scaled(mixed((low + Math.imul(probe, high | 1)) | 0), size);
 }
 
-function counterAt(base: number, place: number): number {
+function readCounter(base: number, place: number): number {
   return (u8[base + (place >>> 1)]! >>> ((place & 1) << 2)) & 15;
 }
 
@@ -41,7 +43,7 @@ export function countingInsert(
     const high = u32[hashes + 2 * i + 1]!;
     for (let probe = 0; probe < probes; probe++) {
       const place = placeBelow(low, high, probe, size);
-      const value = counterAt(filterAt, place);
+      const value = readCounter(filterAt, place);
       if (value < SATURATED) setCounter(filterAt, place, value + 1);
     }
   }
@@ -61,12 +63,13 @@ export function countingRemove(
     const high = u32[hashes + 2 * i + 1]!;
     for (let probe = 0; probe < probes; probe++) {
       const place = placeBelow(low, high, probe, size);
-      const value = counterAt(filterAt, place);
+      const value = readCounter(filterAt, place);
       if (value > 0 && value < SATURATED) setCounter(filterAt, place, value - 1);
     }
   }
 }
 
+/** Writes 1 for each hash whose counters are all above 0, else 0. Returns the number of ones. */
 export function countingQuery(
   filterAt: number,
   size: number,
@@ -82,7 +85,7 @@ export function countingQuery(
     const high = u32[hashes + 2 * i + 1]!;
     let hit = 1;
     for (let probe = 0; probe < probes && hit === 1; probe++) {
-      hit = counterAt(filterAt, placeBelow(low, high, probe, size)) > 0 ? 1 : 0;
+      hit = readCounter(filterAt, placeBelow(low, high, probe, size)) > 0 ? 1 : 0;
     }
     u8[resultAt + i] = hit;
     hits += hit;

@@ -19,10 +19,10 @@ export function digestRange(at: number, bytes: number, stateAt: number): void {
   let d = words[state + 3]! | 0;
   const end = (at + bytes) / 4;
   for (let p = at >>> 2; p < end; p += 4) {
-    a = mixed(a, words[p]!);
-    b = mixed(b, words[p + 1]!);
-    c = mixed(c, words[p + 2]!);
-    d = mixed(d, words[p + 3]!);
+    a = mixIntoLane(a, words[p]!);
+    b = mixIntoLane(b, words[p + 1]!);
+    c = mixIntoLane(c, words[p + 2]!);
+    d = mixIntoLane(d, words[p + 3]!);
   }
   words[state] = a;
   words[state + 1] = b;
@@ -40,7 +40,7 @@ export function digestFinish(stateAt: number): void {
   u32[state + 1] = finalMix(b ^ c);
 }
 
-function mixed(lane: number, word: number): number {
+function mixIntoLane(lane: number, word: number): number {
   const k = Math.imul(rotl(Math.imul(word, 0xcc9e2d51), 15), 0x1b873593);
   return (Math.imul(rotl(lane ^ k, 13), 5) + 0xe6546b64) | 0;
 }

@@ -182,6 +182,8 @@ let highWord = 0;
 /**
  * Returns the hash itself for seed 0, and otherwise rehashes it. If peeling fails, a new seed maps all keys to new
  * slots.
+ * @param hash the u32 index of the hash
+ * @returns the low word; the high word is left in `highWord`
  */
 function seededHash(hash: number, seed: number): number {
   const low = u32[hash]!;
@@ -280,6 +282,7 @@ export function peelTriples(
 ): number {
   const words = u32;
   const places = placesAt >>> 2;
+  // The scratch holds two words per slot (see updateSlot), a queue of slots with one key, and the keys in peel order.
   const links = scratchAt >>> 2;
   const queue = links + 2 * slots;
   const order = queue + slots;

@@ -4,10 +4,13 @@ import { listInWords } from "../../../shared/words.js";
 import { factorText } from "../../format.js";
 import { fasterSide, sizeText } from "./function-answer.js";
 
+/** The outcome for one function in one engine at one size. */
 interface Verdict {
+  /** The engine's name. */
   readonly label: string;
-  /** Null if undecided. */
+  /** The faster side, WASM or TypeScript. Null if undecided. */
   readonly side: ReturnType<typeof fasterSide>;
+  /** TypeScript time divided by WASM time. */
   readonly ratio: number;
 }
 
@@ -58,26 +61,31 @@ export function enginesAnswer(functions: readonly FunctionInEngines[]): string {
     const topic = `${functions.length > 1 ? `on ${each.name} ` : ""}at ${sizeText(size, each.unit)}`;
     return `The engines disagree ${topic}: WASM is faster in ${enginesWith(verdicts, "WASM")}, TypeScript in ${enginesWith(verdicts, "TypeScript")}.`;
   }
-  return answerWithoutSplit(functions, timed, timed.length === rows.length);
+  return answerWithoutDisagreement(functions, timed, timed.length === rows.length);
 }
 
-/** The headline when no engines disagree. It uses the largest size, which all functions in a record share. */
-function answerWithoutSplit(
+/**
+ * The headline when no engines disagree. It uses the largest size, which all functions in a record share.
+ * @param isComplete whether every function was timed in every engine
+ */
+function answerWithoutDisagreement(
   functions: readonly FunctionInEngines[],
   timed: readonly EngineRow[],
   isComplete: boolean,
 ): string {
   const { sizes, unit } = functions[0]!;
-  const at = `at ${sizeText(sizes.at(-1)!, unit)}`;
+  const atLargestSize = `at ${sizeText(sizes.at(-1)!, unit)}`;
   const verdicts = functions.flatMap((each) => verdictsAt(each, sizes.at(-1)!));
   const decided = verdicts.filter(({ side }) => side !== null);
-  if (decided.length === 0) return `Neither side is clearly faster ${at}; more rounds may decide.`;
-  if (disagree(verdicts)) return `The faster side ${at} depends on the kernel.`;
+  if (decided.length === 0)
+    return `Neither side is clearly faster ${atLargestSize}; more rounds may decide.`;
+  // The engines agree on each function, so a disagreement here is between functions (kernels).
+  if (disagree(verdicts)) return `The faster side ${atLargestSize} depends on the kernel.`;
   const side = decided[0]!.side!;
   if (decided.length < verdicts.length) {
     const cases =
       functions.length > 1 ? `${decided.length} of ${verdicts.length} cases` : labelsOf(decided);
-    return `${side} is faster ${at} in ${cases}; undecided in ${enginesWith(verdicts, null)}.`;
+    return `${side} is faster ${atLargestSize} in ${cases}; undecided in ${enginesWith(verdicts, null)}.`;
   }
   const factors = verdicts.map(({ ratio }) => Math.max(ratio, 1 / ratio));
   const range = [
@@ -88,6 +96,6 @@ function answerWithoutSplit(
     ? "faster"
     : `${range.join(" to ")} times as fast`;
   if (timed.every(({ label }) => label === timed[0]!.label))
-    return `In ${labelsOf(timed)}, ${side} is ${gain} ${at}.`;
-  return `${isComplete ? "The engines" : labelsOf(timed)} agree: ${side} is ${gain} ${at}.`;
+    return `In ${labelsOf(timed)}, ${side} is ${gain} ${atLargestSize}.`;
+  return `${isComplete ? "The engines" : labelsOf(timed)} agree: ${side} is ${gain} ${atLargestSize}.`;
 }

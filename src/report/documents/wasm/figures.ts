@@ -4,13 +4,17 @@ import type { JunitCase } from "../../formats/junit.js";
 import type { Family } from "../../formats/openmetrics.js";
 import type { WasmRecord } from "../../../records/wasm/record.js";
 
+/** One measured quantity with all its samples. */
 interface Value {
+  /** The part of the comparison: "phases", "scopes", "boundary", "engines", "memory" or "size". */
   readonly part: string;
   readonly kernel: string;
+  /** The backend: "wasm" or "ts". */
   readonly arm: string;
-  /** The V8 flag variant, the timing scope, or the part of the module whose size is given. */
+  /** The V8 flag variant, the timing scope, the engine, or the piece of the module whose size is given. */
   readonly of: string;
   readonly measure: string;
+  /** The size of the input batch, or null if the quantity has none. */
   readonly bytes: number | null;
   readonly unit: "ns" | "bytes";
   readonly samples: readonly number[];
@@ -31,7 +35,7 @@ function batchesOf({ scopes, boundary, engines = [] }: WasmRecord) {
     ),
   );
   const inNode = [...scopes.map((row) => ({ part: "scopes", ...row })), ...points].flatMap(
-    ({ arms: variants, ...batch }) => variants.map((variant) => ({ ...batch, ...variant })),
+    ({ arms, ...batch }) => arms.map((arm) => ({ ...batch, ...arm })),
   );
   return [...inNode, ...inEngines];
 }
@@ -131,17 +135,15 @@ const COLUMNS = [
 
 export function csvOf(records: readonly WasmRecord[]): Csv {
   const rows = records.flatMap((record) =>
-    valuesOf(record).flatMap(
-      ({ part, kernel, arm: variant, of, measure, bytes, unit, samples }) => {
-        const place = [record.id, record.createdAt, part, kernel, variant, of, measure, bytes];
-        return samples.map((value, index) => [...place, index + 1, value, unit]);
-      },
-    ),
+    valuesOf(record).flatMap(({ part, kernel, arm, of, measure, bytes, unit, samples }) => {
+      const keyCells = [record.id, record.createdAt, part, kernel, arm, of, measure, bytes];
+      return samples.map((value, index) => [...keyCells, index + 1, value, unit]);
+    }),
   );
   return { columns: COLUMNS, rows };
 }
 
-/** Medians and sizes. */
+/** The OpenMetrics gauges: median times, speed-ups and module sizes. */
 export function familiesOf(records: readonly WasmRecord[]): Family[] {
   const timed = records.flatMap((record) => [
     ...record.starts.flatMap(({ kernel, arm: backend, variant, phases }) =>

@@ -47,13 +47,14 @@ export function functionsContent(
   const record = records.at(-1)!;
   const fn = record.function!;
   const { name, unit, notes, sizes, loader, why } = fn;
+  // The timings of a user's function, one point per size, are stored as the record's first `boundary` entry.
   const points = record.boundary[0]?.points ?? [];
   const inputs = Math.min(...sizes.map((size) => size.inputs));
   const compared =
     sizes.length === 0
       ? "No results were compared."
       : `Results were equal for ${inputs} inputs at each size.`;
-  const rounds = Math.min(...points.map(({ arms: variants }) => variants[0].ns.length));
+  const rounds = Math.min(...points.map(({ arms }) => arms[0].ns.length));
   const facts = points.length === 0 ? [] : factsOf(fn, points);
   const status = [
     record.status === "partial" && "Interrupted: parts are missing.",
@@ -70,8 +71,9 @@ export function functionsContent(
     fn.isResident && "The data stayed in the module, so copying was not timed.",
   ];
   const last = points.at(-1);
-  const next = last && why === undefined && !wins(last.tsOverWasm) && whyHint(fn);
-  const marks = advisedSteps(fn).map(({ label, tsOverWasm }) => {
+  const hint = last && why === undefined && !wasmWins(last.tsOverWasm) && whyHint(fn);
+  // Each build that --why recommends is one more point in the chart.
+  const advisedPoints = advisedSteps(fn).map(({ label, tsOverWasm }) => {
     return { label, points: [{ bytes: why!.size, tsOverWasm }] };
   });
   return {
@@ -81,23 +83,23 @@ export function functionsContent(
       : `${name} was not timed by size.`,
     facts,
     notes: notes.map((line) => `Warning: ${line}`),
-    status: [...status, next].filter((line) => typeof line === "string"),
+    status: [...status, hint].filter((line) => typeof line === "string"),
     chart: ratioChart(
       "ratio-by-size",
-      [{ label: name, points }, ...marks],
+      [{ label: name, points }, ...advisedPoints],
       unit,
       breakEvenOf(points),
     ),
     sections: records.flatMap((each, at) => sectionsOf(each, records.length === 1 ? 0 : at + 1)),
     terminal: () => [
       ...[sizesTable, ratesTable, startsTable, spaceTable].flatMap((of) => table(of(record))),
-      ...profileBlocks(fn, null),
+      ...profileBlocks(fn, null), // null selects the terminal form
       ...adviceBlocks(fn),
     ],
   };
 }
 
-function wins({ ratio, ci95 }: Ratio): boolean {
+function wasmWins({ ratio, ci95 }: Ratio): boolean {
   return (ci95[0] ?? ratio) > 1;
 }
 
@@ -107,22 +109,23 @@ function whyHint({ path, folder }: WasmFunction): string {
   return `To find the cause: ${command.replaceAll(" ", "\u00a0")}`;
 }
 
-/** If there is no room for this tile, the ratio moves to the status lines. */
+/** The name of the tile for `fn.plain`. If there is no room for the tile, the ratio moves to the status lines. */
 const PLAIN_FACT = "Speed-up of line-by-line port";
 
 function factsOf(fn: WasmFunction, points: Boundary["points"]): Fact[] {
   const { bytes, tsOverWasm } = points.at(-1)!;
   const at = `at ${sizeText(bytes, fn.unit)}`;
-  const found = whyFacts(fn);
+  const whyTiles = whyFacts(fn);
   const plain = fn.plain;
-  const bound = boundFacts(points, fn);
-  const hasRoom = found.length + bound.length < FACTS_MAX - 1;
+  const boundTiles = boundFacts(points, fn);
+  // One tile is always taken by the main speed-up.
+  const hasRoom = whyTiles.length + boundTiles.length < FACTS_MAX - 1;
   return [
     ratioFact(fn.why ? "WASM speed-up as written" : "WASM speed-up", tsOverWasm, at),
-    ...found,
+    ...whyTiles,
     ...(plain && hasRoom ? [ratioFact(PLAIN_FACT, plain)] : []),
-    ...(found.length === 0 ? rangeFacts(points, fn.unit) : []),
-    ...bound,
+    ...(whyTiles.length === 0 ? rangeFacts(points, fn.unit) : []),
+    ...boundTiles,
   ];
 }
 
@@ -242,7 +245,7 @@ function timesChart(
 ): ChartWithTable | undefined {
   const points = all.filter(({ bytes }) => bytes > 0);
   if (points.length < 2) return undefined;
-  const times = points.flatMap(({ arms: variants }) => variants.map(({ median }) => median));
+  const times = points.flatMap(({ arms }) => arms.map(({ median }) => median));
   return withTable({
     id: `times-by-size${suffix}`,
     kind: "lines",

@@ -12,29 +12,31 @@ export type WasmParts = Pick<
   readonly size: ModuleSize | null;
   /** The module that `size` is compared with. */
   readonly against: ModuleSize | null;
-  /** The numbers of processes and rounds, for the text about the method. */
+  /** The number of processes behind `starts`. */
   readonly samples: number;
+  /** The number of rounds behind `scopes` and `boundary`. */
   readonly rounds: number;
 };
 
 /** Parts may come from several records (--only); two records with sizes are compared with each other. */
 export function partsOf(records: readonly WasmRecord[]): WasmParts {
-  const last = <K extends "starts" | "scopes" | "boundary" | "memory">(part: K): WasmRecord[K] =>
-    records.findLast((record) => record[part].length > 0)?.[part] ?? [];
-  const sized = records.flatMap(({ size }) => size ?? []);
-  const now = sized.at(-1);
-  const before = now?.against ?? (sized.length > 1 ? sized[0]!.module : null);
+  const latestPart = <K extends "starts" | "scopes" | "boundary" | "memory">(
+    part: K,
+  ): WasmRecord[K] => records.findLast((record) => record[part].length > 0)?.[part] ?? [];
+  const sizeResults = records.flatMap(({ size }) => size ?? []);
+  const latestSize = sizeResults.at(-1);
+  const baseline = latestSize?.against ?? (sizeResults.length > 1 ? sizeResults[0]!.module : null);
   return {
     variants: records.findLast(({ starts }) => starts.length > 0)?.variants ?? [],
-    starts: last("starts"),
-    scopes: last("scopes"),
+    starts: latestPart("starts"),
+    scopes: latestPart("scopes"),
     // Sort the no-op, which measures only call overhead, last.
-    boundary: last("boundary").toSorted(
+    boundary: latestPart("boundary").toSorted(
       (a, b) => Number(a.kernel === NO_WORK) - Number(b.kernel === NO_WORK),
     ),
-    memory: last("memory"),
-    size: now?.module ?? null,
-    against: before,
+    memory: latestPart("memory"),
+    size: latestSize?.module ?? null,
+    against: baseline,
     samples: records.findLast(({ starts }) => starts.length > 0)?.samples ?? 0,
     rounds:
       records.findLast(({ scopes, boundary }) => scopes.length + boundary.length > 0)?.rounds ?? 0,

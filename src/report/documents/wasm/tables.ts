@@ -1,4 +1,7 @@
-/** The tables that compare WASM with TypeScript. */
+/**
+ * The tables that compare WASM with TypeScript. A column is [page title, cell text, kind, terminal title], and the
+ * terminal shows only columns that have a terminal title. A row's `arms` are its timings: [WASM, TypeScript].
+ */
 import { moversOf } from "../../../records/wasm/movers.js";
 import {
   WASM_PHASES,
@@ -61,8 +64,8 @@ export function phasesTable(starts: readonly WasmStart[]): Table {
       const { median, ci95 } = phases.find(({ phase }) => phase === name)!;
       return { text: timeText(median), detail: ci95.includes(null) ? "" : ` (${timeRange(ci95)})` };
     };
-    const isShort = ["compile", "first-call", "steady"].includes(name);
-    return [PHASE_LABELS[name], text, "figure", isShort ? name.replace("-", " ") : undefined];
+    const isInTerminal = ["compile", "first-call", "steady"].includes(name);
+    return [PHASE_LABELS[name], text, "figure", isInTerminal ? name.replace("-", " ") : undefined];
   };
   return tableOf(caption, starts, [
     KERNEL,
@@ -127,7 +130,7 @@ export function boundaryTable(boundary: readonly Boundary[]): Table {
     const found = exponents?.[side];
     return found ? `${trimmed(found.b)} (${formatRange(found.ci95, "number")})` : "–";
   };
-  const surely = ({ side, surelyFasterFrom: bytes }: Row): string =>
+  const clearlyFasterText = ({ side, surelyFasterFrom: bytes }: Row): string =>
     side === "ts" ? "" : bytes === null ? "nowhere" : formatBytes(bytes);
   return tableOf(caption, rows, [
     KERNEL,
@@ -144,7 +147,7 @@ export function boundaryTable(boundary: readonly Boundary[]): Table {
       "figure",
       "wasm is faster",
     ],
-    ["Clearly faster from", surely, "figure", "clear from"],
+    ["Clearly faster from", clearlyFasterText, "figure", "clear from"],
   ]);
 }
 
@@ -165,7 +168,13 @@ export function memoryTable(memory: readonly MemoryRow[]): Table {
   ]);
 }
 
-function partsOf({ rawBytes, gzipBytes, brotliBytes, sections }: ModuleSize): Map<string, number> {
+/** The byte count for each row of the size table, by row name. */
+function bytesByPart({
+  rawBytes,
+  gzipBytes,
+  brotliBytes,
+  sections,
+}: ModuleSize): Map<string, number> {
   const parts = new Map([
     ["whole module", rawBytes],
     ["gzip, level 9", gzipBytes],
@@ -189,8 +198,8 @@ function signed(bytes: number): string {
  * known.
  */
 export function sizeTable(size: ModuleSize, against: ModuleSize | null): Table {
-  const now = partsOf(size);
-  const before = against && partsOf(against);
+  const now = bytesByPart(size);
+  const before = against && bytesByPart(against);
   const rows = [...new Set([...now.keys(), ...(before?.keys() ?? [])])].map((name) => {
     return { name, is: now.get(name) ?? 0, was: before?.get(name) ?? 0 };
   });
@@ -220,6 +229,7 @@ export function functionsTable({ functions, file, rawBytes }: ModuleSize): Table
   );
 }
 
+/** The functions whose size changed ("movers"). */
 export function moversTable(before: ModuleSize, after: ModuleSize): Table {
   const movers = moversOf(before, after);
   const shown = movers.slice(0, FUNCTIONS_MAX);

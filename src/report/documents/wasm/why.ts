@@ -1,4 +1,8 @@
-/** Reports the findings of `hearsay wasm --why`: confirmed edits and their trade-offs, all variants tried, and profiles. */
+/**
+ * Reports the findings of `hearsay wasm --why`: recommended builds, all changes tried, and profiles. Each change (a
+ * "variant" in the output) is first timed alone (`why.tried`). A "step" (`why.steps`) then tests a change on top of
+ * those already kept. A change's `price` is its trade-off. `isResident` means that the data stays in the module.
+ */
 import {
   TIME_PARTS,
   type Ratio,
@@ -33,7 +37,7 @@ const titlesOf = ({ tried }: Advised): string => listInWords(tried.map(({ title 
 export function advisedSteps({ why }: WasmFunction): Advised[] {
   return (why?.steps ?? []).flatMap(({ tsOverWasm, ...step }) => {
     if (tsOverWasm === null) return [];
-    const tried = step.changes.flatMap((id) => why!.tried.filter((one) => one.id === id));
+    const tried = step.changes.flatMap((id) => why!.tried.filter((change) => change.id === id));
     const label = step.isResident ? "without copying" : "best build";
     return [{ ...step, tsOverWasm, tried, label }];
   });
@@ -66,13 +70,13 @@ export function whyFacts(fn: WasmFunction): Fact[] {
   );
   const parts = why.profiles.wasm?.parts;
   if (steps.length > 0 || parts === undefined) return steps;
-  const most = TIME_PARTS.toSorted((a, b) => parts[b] - parts[a])[0]!;
+  const largestPart = TIME_PARTS.toSorted((a, b) => parts[b] - parts[a])[0]!;
   return [
     {
       name: "Largest share of WASM time",
       unit: "share",
-      value: parts[most],
-      note: PART_NAMES[most],
+      value: parts[largestPart],
+      note: PART_NAMES[largestPart],
     },
   ];
 }
@@ -81,13 +85,13 @@ export function adviceBlocks(fn: WasmFunction): Block[] {
   const { why, unit, kind } = fn;
   if (why === undefined) return [];
   const steps = advisedSteps(fn);
-  const failures = why.tried.flatMap((one) => {
-    const failure = one.failure ?? stepOf(why, one)?.failure;
+  const failures = why.tried.flatMap((change) => {
+    const failure = change.failure ?? stepOf(why, change)?.failure;
     // A variant's trade-off often explains why it failed.
-    const price = one.price === null ? "" : `. Trade-off: ${one.price}`;
-    return failure ? [text(`${one.title}: ${failure}${price}`, "note")] : [];
+    const price = change.price === null ? "" : `. Trade-off: ${change.price}`;
+    return failure ? [text(`${change.title}: ${failure}${price}`, "note")] : [];
   });
-  const nothing =
+  const noAdviceText =
     why.tried.length > 0
       ? "No variant was confirmed as faster, so there is no advice."
       : "No variant was tried.";
@@ -96,7 +100,7 @@ export function adviceBlocks(fn: WasmFunction): Block[] {
     ...table(variantsTable(why, unit)),
     ...(why.tried.length === 0 ? [] : [text(METHOD, "note")]),
     ...failures,
-    ...(steps.length === 0 ? [text(nothing + reason, "lead")] : []),
+    ...(steps.length === 0 ? [text(noAdviceText + reason, "lead")] : []),
     ...steps.flatMap((step, at) => stepBlocks(step, steps[at - 1])),
   ];
 }
@@ -124,30 +128,31 @@ function stepBlocks(step: Advised, before: Advised | undefined): Block[] {
   ];
 }
 
+/** The last step that tested this change, if any. */
 function stepOf({ steps }: Why, { id }: TriedChange): WhyStep | undefined {
   return steps.findLast((step) => step.id === id);
 }
 
-function outcomeOf(why: Why, one: TriedChange): string {
-  const step = stepOf(why, one);
-  if (one.status === "same-code") return "same code";
-  if (one.status === "failed" || step?.failure) return "fails";
+function outcomeOf(why: Why, change: TriedChange): string {
+  const step = stepOf(why, change);
+  if (change.status === "same-code") return "same code";
+  if (change.status === "failed" || step?.failure) return "fails";
   if (step === undefined) return "not used";
   return step.isKept ? "kept" : "not confirmed";
 }
 
 function variantsTable(why: Why, unit: string): Table {
-  const order = (one: TriedChange): number => {
-    const step = stepOf(why, one);
+  const order = (change: TriedChange): number => {
+    const step = stepOf(why, change);
     return step === undefined ? why.steps.length : why.steps.indexOf(step);
   };
   const tried = why.tried.toSorted((a, b) => order(a) - order(b));
-  const gain = (one: TriedChange) => stepOf(why, one)?.gain;
+  const gain = (change: TriedChange) => stepOf(why, change)?.gain;
   return tableOf(`Gain of each variant at ${sizeText(why.size, unit)}`, tried, [
     ["Variant", ({ title }) => title, "text", "variant"],
     ["Screening", ({ firstGain }) => ratioText(firstGain), "figure", "screening"],
     ...ratioCells("Gain in new rounds", gain, "gain", "95 % interval"),
-    ["Outcome", (one) => outcomeOf(why, one), "text", ""],
+    ["Outcome", (change) => outcomeOf(why, change), "text", ""],
   ]);
 }
 
@@ -175,7 +180,10 @@ const truncateStart = (name: string): string =>
 export const percent = (share: number | undefined): string =>
   share === undefined ? "–" : `${Math.round(100 * share)} %`;
 
-/** @param suffix makes the id of the page's chart unique. It is null for the terminal. */
+/**
+ * Shows where each side spends its time, by kind of work and by function.
+ * @param suffix makes the id of the page's chart unique. Null selects the terminal form: no chart and fewer functions.
+ */
 export function profileBlocks({ why, unit }: WasmFunction, suffix: string | null): Block[] {
   const isPage = suffix !== null;
   if (why === undefined) return [];
@@ -194,7 +202,7 @@ export function profileBlocks({ why, unit }: WasmFunction, suffix: string | null
     functions
       .slice(0, isPage ? undefined : TERMINAL_FUNCTIONS)
       .filter(({ share }) => share >= 2 * SHARE_MIN)
-      .map((one) => ({ label, ...one })),
+      .map((change) => ({ label, ...change })),
   );
   const title = "The hottest functions. An inlined function may count as its caller";
   const functions = tableOf(title, hottest, [
