@@ -35,8 +35,10 @@ export function ratelessEncode(
   cellsAt: u32, start: u32, end: u32, sourcesAt: u32, count: u32, sign: i32,
 ): void {
   const sourcesEnd = sourcesAt + count * SOURCE_BYTES;
-  const last = <f64>end;
+  const endAsDouble = <f64>end;
+  // A cell is one vector: `counts` is added to its count, and `sums` is XORed into its checksum and id sum.
   const counts = i32x4.replace_lane(i32x4.splat(0), 0, sign);
+  // The address that symbol 0 would have.
   const base = cellsAt - (start << 4);
   for (let source = sourcesAt; source < sourcesEnd; source += SOURCE_BYTES) {
     if (load<u32>(source, SOURCE_NEXT) >= end) continue;
@@ -49,7 +51,7 @@ export function ratelessEncode(
       v128.store(cell, i32x4.add(v128.xor(v128.load(cell), sums), counts));
       state *= MULTIPLIER;
       next = nextSymbol(next, state);
-    } while (next < last);
+    } while (next < endAsDouble);
     store<u64>(source, state, SOURCE_STATE);
     store<u32>(source, wholeToU32(min(next, NEVER)), SOURCE_NEXT);
   }
@@ -69,33 +71,34 @@ export function ratelessDecode(
   cellsAt: u32, from: u32, end: u32, plusAt: u32, minusAt: u32, foundAt: u32, stackAt: u32,
   seed: u32,
 ): u32 {
-  const last = <f64>end;
+  const endAsDouble = <f64>end;
   for (let symbolsUsed = from + 1; symbolsUsed <= end; symbolsUsed++) {
     store<u32>(stackAt, symbolsUsed - 1);
     // Peel: remove the id of a pure symbol from all its symbols, and push those that become pure.
     for (let depth: u32 = 1; depth != 0; ) {
       const cell = cellsAt + (load<u32>(stackAt + (--depth << 2)) << 4);
       if (!isPure(cell, seed)) continue;
-      const sums = v128.load(cell);
+      const pureCell = v128.load(cell);
       const isPlus = load<i32>(cell) == 1;
-      const counts = v128.and(sums, i64x2(0xffffffff, 0));
-      const mask = v128.xor(sums, counts);
-      const slot = foundAt + (isPlus ? 0 : 4);
-      const found = load<u32>(slot);
+      // Split the cell into its count, which is subtracted, and its checksum and id, which are XORed out.
+      const counts = v128.and(pureCell, i64x2(0xffffffff, 0));
+      const sums = v128.xor(pureCell, counts);
+      const counterAt = foundAt + (isPlus ? 0 : 4);
+      const found = load<u32>(counterAt);
       if (found == end) return 0; // Valid input cannot contain more ids than symbols.
-      store<u32>(slot, found + 1);
+      store<u32>(counterAt, found + 1);
       const id = load<u64>(cell, 8);
       const hash = hashOf(id, seed);
       let state = hash;
       let next: f64 = 0;
-      while (next < last) {
+      while (next < endAsDouble) {
         const index = wholeToU32(next);
         const other = cellsAt + (index << 4);
-        const left = i32x4.sub(v128.xor(v128.load(other), mask), counts);
-        v128.store(other, left);
+        const updatedCell = i32x4.sub(v128.xor(v128.load(other), sums), counts);
+        v128.store(other, updatedCell);
         // A symbol becomes pure (holds a single id) at most once, so only false matches can fill the stack.
-        const rest = i32x4.extract_lane(left, 0);
-        if (isPlusOrMinusOne(rest) && index < symbolsUsed && depth < end && checksumMatches(other, seed)) {
+        const newCount = i32x4.extract_lane(updatedCell, 0);
+        if (isPlusOrMinusOne(newCount) && index < symbolsUsed && depth < end && checksumMatches(other, seed)) {
           store<u32>(stackAt + (depth++ << 2), index);
         }
         state *= MULTIPLIER;

@@ -1,7 +1,8 @@
 /**
  * Invertible Bloom lookup tables (Eppstein et al., SIGCOMM 2011; Goodrich, Mitzenmacher 2011) for 64-bit ids. A table
  * has `hashes` equal partitions of 16-byte cells { i32 count, u32 checkSum, u64 idSum }. Every id is in one cell of
- * each partition. Twin: src/shared/kernels/iblt.ts.
+ * each partition. The low word of the id's hash is its checksum, `check`, and the high word is a `step`:
+ * check + i * step selects the cell in partition i. Twin: src/shared/kernels/iblt.ts.
  */
 import { xxh64Of8, xxh64High } from "./xxhash";
 
@@ -19,17 +20,18 @@ export function ibltAdd(
   tableAt: u32, partCells: u32, hashes: u32, seed: u32, idsAt: u32, count: u32, sign: i32,
 ): void {
   const end = idsAt + (count << 3);
+  // A cell is one vector: `counts` is added to its count, and `sums` is XORed into its checksum and id sum.
   const counts = i32x4.replace_lane(i32x4.splat(0), 0, sign);
   for (let p = idsAt; p < end; p += 8) {
     const check = xxh64Of8(load<u32>(p), load<u32>(p, 4), seed, 0);
     const step = xxh64High();
     const sums = i64x2(<u64>check << 32, load<u64>(p));
-    let part = tableAt;
+    let partAt = tableAt;
     let word = check;
     for (let i: u32 = 0; i < hashes; i++) {
-      const cell = part + (scaleBelow(mixWord(word), partCells) << CELL_SHIFT);
+      const cell = partAt + (scaleBelow(mixWord(word), partCells) << CELL_SHIFT);
       v128.store(cell, i32x4.add(v128.xor(v128.load(cell), sums), counts));
-      part += partCells << CELL_SHIFT;
+      partAt += partCells << CELL_SHIFT;
       word += step;
     }
   }
@@ -83,6 +85,7 @@ export function ibltPeel(
       if (found == cells) return found;
       const sums = v128.load(cell);
       v128.store(outAt + (found++ << CELL_SHIFT), sums);
+      // Remove the id from its cell in every partition, and push the cells that may now hold a single id.
       let firstOfPart: u32 = 0;
       let word = check;
       for (let i: u32 = 0; i < hashes; i++) {

@@ -60,6 +60,7 @@ export function permuteRun(
       v128.store(at, v128.or(moved, wrapAroundLanes(sum, bounds)));
     }
   }
+  // Turn the pairs back into indices, and then cycle-walk the few that are out of range.
   for (let at = outAt; at < end; at += 16) {
     const pairs = v128.load(at);
     v128.store(at, i32x4.add(i32x4.mul(i32x4.shr_u(pairs, 16), allRights), v128.and(pairs, i32x4.splat(0xffff))));
@@ -80,8 +81,8 @@ export function permuteInverse(image: u32, size: u32, key0: u32, key1: u32): u32
  * For each node, the peer at `position` in its own permutation of all other nodes.
  * @param outAt    u32[count], for nodes from .. from + count - 1
  * @param bound    nodes - 1, at least 1
- * @param epoch each epoch uses a different permutation
- * @param position place in the order, 0 .. bound - 1
+ * @param epoch    number of the pass through all peers; each uses a different permutation
+ * @param position 0 .. bound - 1
  */
 export function orderedPeers(
   outAt: u32, from: u32, count: u32, bound: u32, seed: u32, epoch: u32, position: u32,
@@ -92,6 +93,7 @@ export function orderedPeers(
     const node = from + i;
     const key0 = threefry(seed, ORDER, epoch, node);
     const rank = cycleWalk(position, bound, leftRange, rightRange, key0, threefrySecond());
+    // A rank counts only the other nodes, so skip the node itself.
     store<u32>(outAt + (i << 2), rank + u32(rank >= node));
   }
 }
@@ -112,6 +114,7 @@ export function orderedPeersOf(placesAt: u32, nodesAt: u32, count: u32, bound: u
       v128.store(at, i32x4.sub(ranks, i32x4.ge_u(ranks, nodes)));
       continue;
     }
+    // A small size needs more rounds, and an out-of-range rank needs cycle walking: redo the four nodes one by one.
     for (let i = k; i < min<u32>(count, k + 4); i++) {
       const place = load<u32>(placesAt + (i << 2));
       orderedPeers(placesAt + (i << 2), load<u32>(nodesAt + (i << 2)), 1, bound, seed, place / bound, place % bound);

@@ -43,7 +43,8 @@ function inBoth(oneAt: u32, otherAt: u32, peer: u32): u32 {
  * Replaces the random words of a block of 1024 nodes by neighbours. A node that does not call gets 0.
  * @param callersAt bits[1024], then a spare word. A node with no neighbour left for this slot loses its bit.
  * @param startsAt, endsAt u32[1024]: the neighbours of a node are these words at `targetsAt`
- * @param first node of the first word
+ * @param slot which of each node's `fanout` calls this is
+ * @param first the first node of the block
  */
 export function pickNeighbours(
   wordsAt: u32, callersAt: u32, startsAt: u32, endsAt: u32, targetsAt: u32, slot: u32, fanout: u32, seed: u32, round: u32,
@@ -53,28 +54,29 @@ export function pickNeighbours(
   const zeroAt = callersAt + 128;
   store<u32>(zeroAt, 0);
   const slots = i32x4.splat(slot), fanouts = i32x4.splat(fanout), targets = i32x4.splat(targetsAt);
-  const zeros = i32x4.splat(zeroAt), bits = i32x4(1, 2, 4, 8);
-  for (let word: u32 = 0; word < 128; word += 4) {
-    const callers = load<u32>(callersAt + word);
+  const zeroAddresses = i32x4.splat(zeroAt), bits = i32x4(1, 2, 4, 8);
+  for (let callersOffset: u32 = 0; callersOffset < 128; callersOffset += 4) {
+    const callers = load<u32>(callersAt + callersOffset);
     let remainingCallers: u32 = 0;
     for (let lane: u32 = 0; lane < 32; lane += 4) {
-      const at = (word << 5) + (lane << 2);
+      const at = (callersOffset << 5) + (lane << 2);
       if (callers == 0) {
-        v128.store(wordsAt + at, zeros);
+        v128.store(wordsAt + at, zeroAddresses);
         continue;
       }
       const starts = v128.load(startsAt + at);
       const degrees = i32x4.sub(v128.load(endsAt + at), starts);
-      const low = i64x2.extmul_low_i32x4_u(v128.load(wordsAt + at), degrees);
-      const high = i64x2.extmul_high_i32x4_u(v128.load(wordsAt + at), degrees);
+      // The high word of word * degree selects the neighbour, and the low word shows whether that is biased.
+      const products01 = i64x2.extmul_low_i32x4_u(v128.load(wordsAt + at), degrees);
+      const products23 = i64x2.extmul_high_i32x4_u(v128.load(wordsAt + at), degrees);
       const isCalling = v128.and(i32x4.eq(v128.and(i32x4.splat(callers >>> lane), bits), bits), i32x4.gt_s(degrees, slots));
       // A node with no more neighbours than the fanout calls each in turn.
       const isSampled = i32x4.gt_s(degrees, fanouts);
-      const places = v128.bitselect(v128.shuffle<i32>(low, high, 1, 3, 5, 7), slots, isSampled);
-      v128.store(wordsAt + at, v128.bitselect(i32x4.add(targets, i32x4.shl(i32x4.add(starts, places), 2)), zeros, isCalling));
+      const places = v128.bitselect(v128.shuffle<i32>(products01, products23, 1, 3, 5, 7), slots, isSampled);
+      v128.store(wordsAt + at, v128.bitselect(i32x4.add(targets, i32x4.shl(i32x4.add(starts, places), 2)), zeroAddresses, isCalling));
       remainingCallers |= <u32>i32x4.bitmask(isCalling) << lane;
       // The exact rejection threshold needs a division. It is below the degree, so test against that first.
-      const lowProducts = v128.shuffle<i32>(low, high, 0, 2, 4, 6);
+      const lowProducts = v128.shuffle<i32>(products01, products23, 0, 2, 4, 6);
       const mayBeBiased = v128.and(v128.and(isCalling, isSampled), i32x4.lt_u(lowProducts, degrees));
       if (v128.any_true(mayBeBiased)) {
         replaceBiased(
@@ -83,7 +85,7 @@ export function pickNeighbours(
         );
       }
     }
-    store<u32>(callersAt + word, remainingCallers);
+    store<u32>(callersAt + callersOffset, remainingCallers);
   }
   // These loads miss the cache. A separate loop lets them overlap.
   for (let at = wordsAt; at < wordsAt + 4096; at += 8) {

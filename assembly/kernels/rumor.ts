@@ -1,7 +1,7 @@
 /**
  * One synchronous round of push, pull or push-pull of a single rumor on the complete graph, with one bit for each node.
  * It is the fast path of models whose messages only mean "you are informed". All contacts read the state at the start
- * of the round. Each worker writes its own `next` field, and the fields are merged by OR, so the result does not depend
+ * of the round. Each worker writes its own `next` bitmap. These are merged by OR, so the result does not depend
  * on the order of the nodes. There is no branch inside a word of 32 nodes. Words with only informed or only uninformed
  * nodes need half of the work. Twin: src/shared/kernels/rumor.ts.
  */
@@ -48,12 +48,14 @@ export function rumorRound(
       const peersAt = scratchAt + (slot << 12);
       peerBlock(peersAt, nodes, seed, slot, tick, block);
       if (lossBelow != 0) sampleLosses(lossPushAt, lossReplyAt, push, pull, seed, slot, tick, block);
+      // 32 nodes at a time, one bit each. `callers` are those that push, and `dropped` those whose call is lost.
+      // `calls` is the address of their 32 peers.
       for (let node: u32 = 0; node < size; node += 32) {
-        const mask: u32 = size - node >= 32 ? 0xffffffff : (1 << (size - node)) - 1;
+        const inRange: u32 = size - node >= 32 ? 0xffffffff : (1 << (size - node)) - 1;
         const wordAt = blockAt + (node >>> 3);
         const callers = push != 0 ? load<u32>(wordAt) : 0;
         let dropped: u32 = 0;
-        const losable = pull == LOSSY_PULL ? mask : callers;
+        const losable = pull == LOSSY_PULL ? inRange : callers;
         if (lossBelow != 0 && losable != 0) {
           dropped = losable & lossMask(lossPushAt + (node << 2), lossBelow);
           lost += popcnt(dropped & callers);
@@ -61,12 +63,13 @@ export function rumorRound(
         pushed += popcnt(callers);
         const calls = peersAt + (node << 2);
         if (pull == 0) {
+          // With buckets, runBuckets has already delivered the pushes.
           if (marksAt != 0) pushMarked(nextAt, calls, callers & ~dropped, marksAt);
           else if (bucketsAt == 0) pushWord(nextAt, calls, callers & ~dropped);
           continue;
         }
-        // Nobody answers a call that was lost.
-        let answers = mask & ~dropped & (bucketsAt != 0
+        // Each of the three branches returns which peers are informed. Nobody answers a call that was lost.
+        let answers = inRange & ~dropped & (bucketsAt != 0
           ? takeAnswers(bucketsAt, calls)
           : marksAt == 0
           ? pullWord(informedAt, nextAt, calls, callers & ~dropped)
@@ -144,7 +147,7 @@ function bitOf(base: u32, index: u32): u32 {
 
 /**
  * Ends a round for the words [fromWord, toWord): informed gains all workers' `next`, which are zeroed.
- * @param nextAt    first worker's field; the others follow at multiples of `stride` bytes
+ * @param nextAt    first worker's bitmap; the others follow at multiples of `stride` bytes
  * @param fromWord  index of u32 words, a multiple of 4; so is toWord
  * @returns nodes newly informed in the range
  */
@@ -173,7 +176,7 @@ export function mergeRound(
 }
 
 /**
- * The same round as rumorRound, for bit fields that are larger than the cache: see rumor-buckets.ts. The result is equal,
+ * The same round as rumorRound, for bitmaps that are larger than the cache: see rumor-buckets.ts. The result is equal,
  * because OR does not depend on the order.
  * @param bucketShift log2 of the nodes of one bucket
  * @param capacity    contacts of one bucket, at least 1024 times the fanout
@@ -210,6 +213,7 @@ function sortBlock(
   for (let slot: u32 = 0; slot < fanout; slot++) {
     const peersAt = scratchAt + (slot << 12);
     peerBlock(peersAt, nodes, seed, slot, tick, first >>> 10);
+    // Only lost pushes matter here, so the reply address and `pull` are 0.
     if (lossBelow != 0) sampleLosses(lossAt, 0, push, 0, seed, slot, tick, first >>> 10);
     for (let node: u32 = 0; node < size; node += 32) {
       let pushes = push != 0 ? load<u32>(blockAt + (node >>> 3)) : 0;

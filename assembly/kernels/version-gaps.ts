@@ -51,28 +51,28 @@ export function gapsBelow(out: u32, row: u32, count: u32, newest: u32): void {
     widests = i16x8.max_u(widests, gap);
   }
   let sum = sumOf(sums);
-  let number = sumOf(i32x4.extadd_pairwise_i16x8_u(gapCounts));
+  let positiveGaps = sumOf(i32x4.extadd_pairwise_i16x8_u(gapCounts));
   let widest = largestOf(i32x4.max_u(i32x4.extend_low_i16x8_u(widests), i32x4.extend_high_i16x8_u(widests)));
   for (; i < count; i++) {
     const gap = newest - min<u32>(newest, load<u16>(row + (i << 1)));
     sum += gap;
-    number += u32(gap != 0);
+    positiveGaps += u32(gap != 0);
     widest = max<u32>(widest, gap);
   }
   store<u32>(out, sum);
-  store<u32>(out, number, 4);
+  store<u32>(out, positiveGaps, 4);
   store<u32>(out, widest, 8);
 }
 
 /** Index of the widest of up to 32 gaps (u32 each). Ties go to the first. */
 export function widestGap(gaps: u32, count: u32): u32 {
   // Pack each gap with its reversed index, so that the maximum is the first of the widest gaps.
-  let places = i32x4(31, 30, 29, 28);
+  let reversedIndexes = i32x4(31, 30, 29, 28);
   let keys = i32x4.splat(0);
   let i: u32 = 0;
   for (; i + 4 <= count; i += 4) {
-    keys = i32x4.max_u(keys, v128.or(i32x4.shl(v128.load(gaps + (i << 2)), 5), places));
-    places = i32x4.sub(places, i32x4.splat(4));
+    keys = i32x4.max_u(keys, v128.or(i32x4.shl(v128.load(gaps + (i << 2)), 5), reversedIndexes));
+    reversedIndexes = i32x4.sub(reversedIndexes, i32x4.splat(4));
   }
   let key = largestOf(keys);
   for (; i < count; i++) key = max<u32>(key, (load<u32>(gaps + (i << 2)) << 5) | (31 - i));

@@ -1,11 +1,12 @@
 /**
  * Compares the versions that a node has heard with those in a message. Each word of `heard` packs a 26-bit version
- * above 6 timestamp bits. Each word of `words` has a version in its low 26 bits, and flags above them. The *Bits
+ * above 6 timestamp bits. The message's `words` have a version in their low 26 bits, and flags above them. The *Bits
  * functions compare `count` (1 .. 32) entries and return one bit per entry.
  * Twin: src/shared/kernels/versions.ts.
  */
 const TIME_BITS: u32 = 6;
 const VERSION_MASK: u32 = 0x3ffffff;
+/** A full timestamp has 22 bits, and wraps around. Only its top TIME_BITS are in `heard`. */
 const TIME_MASK: u32 = 0x3fffff;
 /** An interval window packs the number of intervals into the high bits, and their sum into the low SUM_BITS. */
 const SUM_BITS: u32 = 22;
@@ -14,7 +15,7 @@ const SUM_MASK: u32 = 0x3fffff;
 /** Bit i is set if words[i] has any of `flags` and a later version than heard[i]. */
 export function laterBits(heard: u32, words: u32, flags: u32, count: u32): u32 {
   const masks = i32x4.splat(VERSION_MASK);
-  const marks = i32x4.splat(flags);
+  const flagMasks = i32x4.splat(flags);
   const zero = i32x4.splat(0);
   let bits: u32 = 0;
   let i: u32 = 0;
@@ -22,7 +23,7 @@ export function laterBits(heard: u32, words: u32, flags: u32, count: u32): u32 {
     const word = v128.load(words + (i << 2));
     const version = i32x4.shr_u(v128.load(heard + (i << 2)), TIME_BITS);
     const isLater = i32x4.gt_s(v128.and(word, masks), version);
-    bits |= <u32>i32x4.bitmask(v128.and(isLater, i32x4.ne(v128.and(word, marks), zero))) << i;
+    bits |= <u32>i32x4.bitmask(v128.and(isLater, i32x4.ne(v128.and(word, flagMasks), zero))) << i;
   }
   for (; i < count; i++) {
     const word = load<u32>(words + (i << 2));
@@ -35,7 +36,7 @@ export function laterBits(heard: u32, words: u32, flags: u32, count: u32): u32 {
 /** Bit i is set if words[i] has any of `flags` and an earlier version than heard[i]. */
 export function earlierBits(heard: u32, words: u32, flags: u32, count: u32): u32 {
   const masks = i32x4.splat(VERSION_MASK);
-  const marks = i32x4.splat(flags);
+  const flagMasks = i32x4.splat(flags);
   const zero = i32x4.splat(0);
   let bits: u32 = 0;
   let i: u32 = 0;
@@ -43,7 +44,7 @@ export function earlierBits(heard: u32, words: u32, flags: u32, count: u32): u32
     const word = v128.load(words + (i << 2));
     const version = i32x4.shr_u(v128.load(heard + (i << 2)), TIME_BITS);
     const isEarlier = i32x4.gt_s(version, v128.and(word, masks));
-    bits |= <u32>i32x4.bitmask(v128.and(isEarlier, i32x4.ne(v128.and(word, marks), zero))) << i;
+    bits |= <u32>i32x4.bitmask(v128.and(isEarlier, i32x4.ne(v128.and(word, flagMasks), zero))) << i;
   }
   for (; i < count; i++) {
     const word = load<u32>(words + (i << 2));
@@ -122,7 +123,7 @@ export function writeChosen(
  * The mean covers the node's window, plus `prior` assumed intervals that sum to `priorSum`.
  * @param heard   u32[count]; the low 6 bits are the top bits of the last version's 22-bit arrival time
  * @param last    u16[count], the low 16 bits of that time
- * @param windows u32[count]
+ * @param windows u32[count], each node's interval window (see SUM_BITS)
  */
 export function isAnySilent(
   heard: u32, last: u32, windows: u32, count: u32, now: u32, prior: f64, priorSum: f64, limit: f64,
@@ -160,7 +161,7 @@ export function isAnySilent(
   }
   return 0;
 }
-/** The test of isAnySilent for the two low lanes. All integers are below 2^31. */
+/** silence > limit * mean interval, multiplied out, for the two low lanes. All integers are below 2^31. */
 function exceeds(
   silence: v128, samples: v128, sum: v128, priors: v128, priorSums: v128, limits: v128,
 ): v128 {

@@ -36,8 +36,9 @@ export function isRandom({
   nodes,
   network: { topology, rewire, sources },
 }: RecordedNetwork): boolean {
-  // With `rewire` 0, a small world is a plain lattice and so not random.
+  // Centrality weights depend on the seed if they are estimated from a sample of `sources` nodes.
   const isSampled = typeof sources === "number" && sources < nodes;
+  // With `rewire` 0, a small world is a plain lattice and so not random.
   return isSampled || (rewire !== 0 && RANDOM_TOPOLOGIES.some((name) => name === topology));
 }
 

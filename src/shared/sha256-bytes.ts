@@ -28,7 +28,7 @@ function rootsOfPrimes(count: number, root: (prime: number) => number): Int32Arr
 
 export function plainSha256(bytes: Uint8Array): Uint8Array {
   constants ??= { initial: rootsOfPrimes(8, Math.sqrt), rounds: rootsOfPrimes(ROUNDS, Math.cbrt) };
-  // Section 5.1.1: a one bit, zeros, and the length in bits.
+  // Section 5.1.1: pad with a one bit, zeros, and the length in bits as a u64. That takes at least 9 bytes.
   const padded = new Uint8Array(Math.ceil((bytes.length + 9) / BLOCK_BYTES) * BLOCK_BYTES);
   const view = new DataView(padded.buffer);
   padded.set(bytes);
@@ -47,7 +47,7 @@ function rotate(word: number, bits: number): number {
   return (word >>> bits) | (word << (32 - bits));
 }
 
-/** Section 6.2.2, step 1. */
+/** Fills `schedule` from the block at `at` (section 6.2.2, step 1). */
 function expand(view: DataView, at: number): void {
   for (let t = 0; t < 16; t++) schedule[t] = view.getInt32(at + 4 * t);
   for (let t = 16; t < ROUNDS; t++) {
@@ -59,7 +59,7 @@ function expand(view: DataView, at: number): void {
   }
 }
 
-/** Section 6.2.2, steps 2 to 4. */
+/** Mixes `schedule` into the state (section 6.2.2, steps 2 to 4). */
 function compress(state: Int32Array, rounds: Int32Array): void {
   let [a = 0, b = 0, c = 0, d = 0, e = 0, f = 0, g = 0, h = 0] = state;
   for (let t = 0; t < ROUNDS; t++) {

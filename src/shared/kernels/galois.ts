@@ -1,12 +1,12 @@
 /**
  * GF(2^bits) arithmetic for PinSketch. Squaring and multiplying by a constant are linear maps, applied through lookup
  * tables four input bits at a time. An element is two 32-bit words, so private functions return their result in the
- * module variables `low` and `high`.
+ * module variables `low` and `high`. `bits` is 12, 32 or 64. Addition is XOR. Names ending in `At` are byte addresses.
  * TypeScript version of assembly/kernels/galois.ts.
  */
 import { u32 } from "./memory.js";
 
-/** Table size in words per four input bits: sixteen 64-bit entries. */
+/** A table has one "window" per four input bits: the 64-bit images of their sixteen values. This is its size. */
 const WINDOW_WORDS = 32;
 
 /** The current element. */
@@ -100,6 +100,7 @@ export function gfInvert(outAt: number, aAt: number, bits: number, squareAt: num
   low = aLow;
   high = aHigh;
   let k = 1;
+  // Follow the bits of `last` below its highest one: each bit doubles k, and a set bit then adds 1.
   for (let shift = 30 - Math.clz32(last); shift >= 0; shift--) {
     const powerLow = low;
     const powerHigh = high;
@@ -175,7 +176,10 @@ export function gfSyndromes(
   }
 }
 
-/** Multiplies by x. The moduli are those of the AssemblyScript twin. */
+/**
+ * Multiplies the current element by x, and subtracts the modulus on overflow. The moduli are x^64 + x^4 + x^3 + x + 1,
+ * x^32 + x^7 + x^3 + x^2 + 1 and x^12 + x^3 + 1.
+ */
 function timesX(bits: number): void {
   if (bits === 64) {
     const carry = high >>> 31;
@@ -207,11 +211,11 @@ function multiply(aLow: number, aHigh: number, bLow: number, bHigh: number, bits
 function addImage(tableAt: number, bit: number): void {
   const words = u32;
   const window = (tableAt >>> 2) + (bit >>> 2) * WINDOW_WORDS;
-  const half = 1 << (bit & 3);
-  if (half === 1) words[window] = words[window + 1] = 0;
-  for (let i = window; i < window + half * 2; i += 2) {
-    words[i + half * 2] = words[i]! ^ low;
-    words[i + half * 2 + 1] = words[i + 1]! ^ high;
+  const filled = 1 << (bit & 3);
+  if (filled === 1) words[window] = words[window + 1] = 0;
+  for (let i = window; i < window + filled * 2; i += 2) {
+    words[i + filled * 2] = words[i]! ^ low;
+    words[i + filled * 2 + 1] = words[i + 1]! ^ high;
   }
 }
 

@@ -7,6 +7,7 @@
 import { u32 } from "./memory.js";
 import { xxh64High, xxh64Of8 } from "./xxhash.js";
 
+/** An id's generator starts at the id's 64-bit hash. Each step multiplies the state by this constant, modulo 2^64. */
 const MULTIPLIER_LOW = 0xe4dd58b5;
 const MULTIPLIER_HIGH = 0xda942042;
 const SOURCE_WORDS = 6;
@@ -59,27 +60,27 @@ export function ratelessEncode(
 ): void {
   const words = u32;
   const base = (cellsAt >>> 2) - start * CELL_WORDS;
-  const last = (sourcesAt >>> 2) + count * SOURCE_WORDS;
-  for (let source = sourcesAt >>> 2; source < last; source += SOURCE_WORDS) {
+  const sourcesEnd = (sourcesAt >>> 2) + count * SOURCE_WORDS;
+  for (let source = sourcesAt >>> 2; source < sourcesEnd; source += SOURCE_WORDS) {
     let next = words[source + NEXT_SYMBOL]!;
     if (next >= end) continue;
     const idLow = words[source]!;
     const idHigh = words[source + 1]!;
     const check = words[source + CHECKSUM]!;
-    let low = words[source + STATE_LOW]!;
-    let high = words[source + STATE_HIGH]!;
+    let stateLow = words[source + STATE_LOW]!;
+    let stateHigh = words[source + STATE_HIGH]!;
     do {
       const cell = base + next * CELL_WORDS;
       words[cell] = (words[cell]! + sign) | 0;
       words[cell + 1] = words[cell + 1]! ^ check;
       words[cell + 2] = words[cell + 2]! ^ idLow;
       words[cell + 3] = words[cell + 3]! ^ idHigh;
-      high = productHigh(low, high);
-      low = Math.imul(low, MULTIPLIER_LOW) >>> 0;
-      next = nextSymbol(next, low, high);
+      stateHigh = productHigh(stateLow, stateHigh);
+      stateLow = Math.imul(stateLow, MULTIPLIER_LOW) >>> 0;
+      next = nextSymbol(next, stateLow, stateHigh);
     } while (next < end);
-    words[source + STATE_LOW] = low;
-    words[source + STATE_HIGH] = high;
+    words[source + STATE_LOW] = stateLow;
+    words[source + STATE_HIGH] = stateHigh;
     words[source + NEXT_SYMBOL] = next;
   }
 }
@@ -115,16 +116,17 @@ export function ratelessDecode(
       if (!isPure(cell, seed)) continue;
       const count = words[cell]!;
       const isPlus = count === 1;
-      const slot = (foundAt >>> 2) + (isPlus ? 0 : 1);
-      const found = words[slot]!;
+      const counterWord = (foundAt >>> 2) + (isPlus ? 0 : 1);
+      const found = words[counterWord]!;
       if (found === end) return 0; // Valid symbols hold no more ids than there are symbols.
-      words[slot] = found + 1;
+      words[counterWord] = found + 1;
       const idLow = words[cell + 2]!;
       const idHigh = words[cell + 3]!;
       const check = words[cell + 1]!;
+      // Restart the id's generator from its hash. The low word is the checksum, so only the high word is needed.
       xxh64Of8(idLow, idHigh, seed, 0);
-      let low = check;
-      let high = xxh64High();
+      let stateLow = check;
+      let stateHigh = xxh64High();
       let next = 0;
       while (next < end) {
         const other = cells + next * CELL_WORDS;
@@ -134,15 +136,15 @@ export function ratelessDecode(
         words[other + 3] = words[other + 3]! ^ idHigh;
         // A symbol becomes pure (holds a single id) at most once, so only false matches can fill the stack.
         if (next < symbolsUsed && depth < end && isPure(other, seed)) words[stack + depth++] = next;
-        high = productHigh(low, high);
-        low = Math.imul(low, MULTIPLIER_LOW) >>> 0;
-        next = nextSymbol(next, low, high);
+        stateHigh = productHigh(stateLow, stateHigh);
+        stateLow = Math.imul(stateLow, MULTIPLIER_LOW) >>> 0;
+        next = nextSymbol(next, stateLow, stateHigh);
       }
       const source = ((isPlus ? plusAt : minusAt) >>> 2) + found * SOURCE_WORDS;
       words[source] = idLow;
       words[source + 1] = idHigh;
-      words[source + STATE_LOW] = low;
-      words[source + STATE_HIGH] = high;
+      words[source + STATE_LOW] = stateLow;
+      words[source + STATE_HIGH] = stateHigh;
       words[source + NEXT_SYMBOL] = next;
       words[source + CHECKSUM] = check;
     }
@@ -157,21 +159,22 @@ export function ratelessDecode(
 function isPure(cell: number, seed: number): boolean {
   const words = u32;
   const count = words[cell]!;
+  // A count of -1 reads as 0xffffffff.
   if (count !== 1 && count !== 0xffffffff) return false;
   return xxh64Of8(words[cell + 2]!, words[cell + 3]!, seed, 0) === words[cell + 1]!;
 }
 
 /** High word of the generator's next state; both words 0 .. 2^32 - 1. */
-function productHigh(low: number, high: number): number {
+function productHigh(stateLow: number, stateHigh: number): number {
   // Multiply by each 16-bit half of `low` separately, so that the products stay exact (below 2^49).
-  const carry = ((low & 0xffff) * MULTIPLIER_LOW * TWO_TO_MINUS_16) >>> 0;
-  const top = (((low >>> 16) * MULTIPLIER_LOW + carry) * TWO_TO_MINUS_16) >>> 0;
-  return (top + Math.imul(low, MULTIPLIER_HIGH) + Math.imul(high, MULTIPLIER_LOW)) >>> 0;
+  const carry = ((stateLow & 0xffff) * MULTIPLIER_LOW * TWO_TO_MINUS_16) >>> 0;
+  const top = (((stateLow >>> 16) * MULTIPLIER_LOW + carry) * TWO_TO_MINUS_16) >>> 0;
+  return (top + Math.imul(stateLow, MULTIPLIER_HIGH) + Math.imul(stateHigh, MULTIPLIER_LOW)) >>> 0;
 }
 
 /** The symbol after `index`: skips ceil((index + 1.5) * (2^32 / sqrt(state + 1) - 1)), at least one. */
-function nextSymbol(index: number, low: number, high: number): number {
-  const root = Math.sqrt(high * TWO_TO_32 + low + 1);
+function nextSymbol(index: number, stateLow: number, stateHigh: number): number {
+  const root = Math.sqrt(stateHigh * TWO_TO_32 + stateLow + 1);
   const skip = Math.ceil((index + 1.5) * (TWO_TO_32 / root - 1));
   const next = index + (skip > 1 ? skip : 1);
   return next < NEVER ? next : NEVER;

@@ -1,7 +1,8 @@
 /**
  * Kernels for invertible Bloom lookup tables. Each id maps to one cell per partition. A cell is four words: a count,
  * the XOR of the checksums, and the 64-bit XOR of the ids. Partitions have at most 2^21 cells, so that the product
- * which selects a cell is exact as a double.
+ * which selects a cell is exact as a double. The low word of an id's hash is its checksum, `check`, and the high word
+ * is a `step`: check + i * step selects the cell in partition i.
  * TypeScript version of assembly/kernels/iblt.ts.
  */
 import { u32 } from "./memory.js";
@@ -35,15 +36,15 @@ export function ibltAdd(
     const idHigh = words[p + 1]!;
     const check = xxh64Of8(idLow, idHigh, seed, 0);
     const step = xxh64High();
-    let part = table;
+    let partStart = table;
     let word = check | 0;
     for (let i = 0; i < hashes; i++) {
-      const cell = part + cellBelow(word, partCells) * CELL_WORDS;
+      const cell = partStart + cellBelow(word, partCells) * CELL_WORDS;
       words[cell] = (words[cell]! + sign) | 0;
       words[cell + 1] = words[cell + 1]! ^ check;
       words[cell + 2] = words[cell + 2]! ^ idLow;
       words[cell + 3] = words[cell + 3]! ^ idHigh;
-      part += partWords;
+      partStart += partWords;
       word = (word + step) | 0;
     }
   }
@@ -119,17 +120,18 @@ export function ibltPeel(
       words[out + 2] = idLow;
       words[out + 3] = idHigh;
       out += CELL_WORDS;
+      // Remove the id from its cell in every partition, and push the cells that may now hold a single id.
       let firstOfPart = 0;
       let word = check | 0;
       for (let i = 0; i < hashes; i++) {
         const other = firstOfPart + cellBelow(word, partCells);
         const at = table + other * CELL_WORDS;
-        const left = (words[at]! - count) >>> 0;
-        words[at] = left;
+        const newCount = (words[at]! - count) >>> 0;
+        words[at] = newCount;
         words[at + 1] = words[at + 1]! ^ check;
         words[at + 2] = words[at + 2]! ^ idLow;
         words[at + 3] = words[at + 3]! ^ idHigh;
-        if (isSingle(left)) words[stack + depth++] = other;
+        if (isSingle(newCount)) words[stack + depth++] = other;
         firstOfPart += partCells;
         word = (word + step) | 0;
       }

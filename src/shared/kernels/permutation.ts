@@ -57,8 +57,8 @@ export function permuteInverse(image: number, size: number, key0: number, key1: 
  * For each node, the peer at `position` in its own permutation of all other nodes.
  * @param outAt    u32[count], for nodes from .. from + count - 1
  * @param bound    nodes - 1, at least 1
- * @param epoch each epoch uses a different permutation
- * @param position place in the order, 0 .. bound - 1
+ * @param epoch    number of the pass through all peers; each uses a different permutation
+ * @param position 0 .. bound - 1
  */
 export function orderedPeers(
   outAt: number,
@@ -77,6 +77,7 @@ export function orderedPeers(
     const node = from + i;
     const key0 = threefry(seed, ORDER, epoch, node);
     const rank = cycleWalk(position, bound, leftRange, rightRange, key0, threefrySecond());
+    // A rank counts only the other nodes, so skip the node itself. `+` of a boolean avoids a branch.
     words[out + i] = rank + +(rank >= node);
   }
 }

@@ -19,7 +19,7 @@ const PEER = 0x10000000;
 export const ROUNDING = 2048;
 const TWO_TO_MINUS_32 = 2 ** -32;
 
-/** Kept signed, because V8 would heap-allocate a value above 2^31. */
+/** Second output word of the last Threefry call. Kept signed, because V8 would heap-allocate a value above 2^31. */
 let secondWord = 0;
 
 /** First output word of Threefry-2x32-13 with key (key0, key1) and counter (counter0, counter1). */
@@ -188,7 +188,7 @@ export function rawLanes(
 
 /**
  * Fills u32[1024] at `at` with one peer per node of the block: uniform over all other nodes.
- * Peers of slot k differ from those of slots 0..k-1, whose blocks are right below `at`.
+ * Peers of slot k differ from those of slots 0..k-1, whose blocks directly precede `at`.
  * @param nodes 2 .. 2^32 - 1
  * @param slot  which of the node's `fanout` peers, 0 .. 63
  */
@@ -214,6 +214,7 @@ export function peerBlock(
     const word = words[cell]!;
     const low = Math.imul(word, bound);
     let peer = (word * ratio) >>> 0;
+    // Rarely, the sample is biased or the double may have rounded up (see ROUNDING).
     if ((low + ROUNDING) >>> 0 < slowPathBelow) {
       const isRejected = low >>> 0 < reject;
       peer =

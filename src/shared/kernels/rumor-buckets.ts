@@ -1,12 +1,12 @@
 /**
- * Speeds up rumor rounds when the bitmap of informed nodes exceeds the cache. Contacts are sorted into buckets by peer,
- * so that each bucket's part of the bitmap fits in L2. Processing a bucket yields one answer bit per contact: whether
- * the peer is informed.
+ * Speeds up rumor rounds when the bitmap of informed nodes exceeds the cache. A "contact" is one node's call to a peer.
+ * Contacts are sorted into buckets by peer, so that each bucket's part of the bitmap fits in L2. Processing a bucket
+ * delivers its pushes, and yields one answer bit per contact: whether the peer is informed.
  * TypeScript version of assembly/kernels/rumor-buckets.ts, which documents the memory layout.
  */
 import { u32 } from "./memory.js";
 
-/** Word offsets of the header fields. The buckets' cursors follow the header. */
+/** Word offsets of the header fields. After them come the cursors: the index of each bucket's next contact. */
 const SHIFT = 0;
 const BUCKETS = 1;
 const CAPACITY = 2;
@@ -41,7 +41,7 @@ export function roomOfBuckets(at: number): number {
 
 /**
  * Distributes the contacts of 32 calling nodes into buckets.
- * @param calls  index of the word with the first peer
+ * @param calls  word index of a u32[32], the peer of each caller
  * @param pushes bit i: caller i pushes the rumor
  */
 export function sortCalls(at: number, calls: number, pushes: number): void {
@@ -78,7 +78,7 @@ export function runBuckets(at: number, informedAt: number, nextAt: number): void
   }
 }
 
-/** @returns bit i: the peer of contact i is informed */
+/** Sets the bits of pushed peers in `next`. Bit i of the result: the peer of contact i is informed. */
 function runContacts(informed: number, next: number, contacts: number, count: number): number {
   const words = u32;
   let answers = 0;

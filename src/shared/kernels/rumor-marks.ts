@@ -6,12 +6,13 @@
  */
 import { u32 } from "./memory.js";
 
+/** Word 0 of the summary holds `groupShift`, and word 1 holds `plain`. The mark bits follow this header. */
 const HEADER_WORDS = 4;
 
 /**
  * Computes words [from, to) of the mark bitmap.
  * @param groupShift log2 of the nodes of a group, 6 or more
- * @param plain      0 or 0xffffffff
+ * @param plain      each word of a plain group: 0 (all uninformed) or 0xffffffff (all informed)
  */
 export function markGroups(
   informedAt: number,
@@ -26,14 +27,14 @@ export function markGroups(
   const marksWord = marksAt >>> 2;
   words[marksWord] = groupShift;
   words[marksWord + 1] = plain;
-  const size = 2 ** (groupShift - 5);
+  const groupWords = 2 ** (groupShift - 5);
   const end = (informedAt >>> 2) + Math.ceil(nodes / 64) * 2;
-  let group = (informedAt >>> 2) + from * 32 * size;
+  let group = (informedAt >>> 2) + from * 32 * groupWords;
   for (let word = from; word < to; word++) {
     let marks = 0;
     for (let bit = 0; bit < 32 && group < end; bit++) {
       let differingBits = 0;
-      for (const stop = Math.min(group + size, end); group < stop; group++) {
+      for (const stop = Math.min(group + groupWords, end); group < stop; group++) {
         differingBits |= words[group]! ^ plain;
       }
       if (differingBits !== 0) marks |= 1 << bit;
@@ -42,11 +43,15 @@ export function markGroups(
   }
 }
 
-/** Sets the peer's bit in `next` for every set bit of `callers`, unless all of the peer's group are informed. */
+/**
+ * Pushes the rumor for 32 nodes: sets each caller's peer in `next`, unless its group is known to be informed.
+ * @param calls   word index of a u32[32], the peer of each node; `next` and `marksWord` are word indexes too
+ * @param callers bit i: node i pushes
+ */
 export function pushMarked(next: number, calls: number, callers: number, marksWord: number): void {
   if (callers === 0) return;
-  const isFull = u32[marksWord + 1] !== 0;
-  pushEach(next, calls, isFull ? callers & marksOf(calls, marksWord) : callers);
+  const isPlainInformed = u32[marksWord + 1] !== 0;
+  pushEach(next, calls, isPlainInformed ? callers & marksOf(calls, marksWord) : callers);
 }
 
 /** Pushes as pushMarked does, and returns which of the 32 peers are informed. */

@@ -43,7 +43,8 @@ export function peersInBoth(oneAt: number, otherAt: number, calls: number): numb
  * Replaces the random words of a block of 1024 nodes by neighbours. A node that does not call gets 0.
  * @param callersAt bits[1024], then a spare word. A node with no neighbour left for this slot loses its bit.
  * @param startsAt, endsAt u32[1024]: the neighbours of a node are these words at `targetsAt`
- * @param first node of the first word
+ * @param slot which of each node's `fanout` calls this is
+ * @param first the first node of the block
  */
 export function pickNeighbours(
   wordsAt: number,
@@ -73,6 +74,7 @@ export function pickNeighbours(
       words[callers + (i >>> 5)]! ^= 1 << i;
       continue;
     }
+    // A node with no more neighbours than the fanout calls each in turn.
     let place = degree <= fanout ? slot : mulHigh(word, degree);
     // The rejection threshold is below `degree`, so testing `degree` first usually avoids a division.
     const lowProduct = Math.imul(word, degree) >>> 0;

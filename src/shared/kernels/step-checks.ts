@@ -9,14 +9,15 @@ const NULL = 0xffffffff;
 const DRAWS_MAX = 2 ** 16;
 /** Number of record moves that are tracked. A step exceeds this only when it sorts a long list. */
 const MOVES_MAX = 256;
-/** How many draw numbers `node.draw` has. Peer choices are numbered after them. */
+/** A "draw" is a random value fixed by node, tick and a draw number below this limit. Peer choices come after. */
 const DRAW_NUMBERS = 256;
 
 let toleratesReads = false;
 let warnings: Record<string, string> = {};
+/** The draws made in `drawTick`, each a node id and a draw number packed into one key. */
 const draws = new Set<number>();
 let drawTick = -1;
-let actor = NULL;
+let actingNode = NULL;
 /** A ring buffer of the most recently moved address ranges, as (from, end) pairs. */
 const moves = new Uint32Array(2 * MOVES_MAX);
 let moveCount = 0;
@@ -27,7 +28,7 @@ let moveCount = 0;
  */
 export function takeWarnings(): Record<string, string> {
   const taken = warnings;
-  [warnings, drawTick, actor] = [{}, -1, NULL];
+  [warnings, drawTick, actingNode] = [{}, -1, NULL];
   return taken;
 }
 
@@ -40,6 +41,7 @@ export function tolerateReads(): void {
   toleratesReads = true;
 }
 
+/** Throws for an invalid access. After tolerateReads, an invalid read only warns. */
 function fail(place: string, text: string, isWrite: boolean): void {
   // The main thread recognises this error by its name.
   if (isWrite || !toleratesReads)
@@ -104,7 +106,8 @@ export function stranger(from: number, to: number, place: string): void {
   warn("stranger", place, `${text}; use node.gossip or node.neighbours to follow the topology`);
 }
 
-function isRepeated(tick: number, nodeId: number, drawNumber: number): boolean {
+/** Records a draw, and returns whether the node has already made it in this tick. */
+function recordAndTestRepeat(tick: number, nodeId: number, drawNumber: number): boolean {
   if (tick !== drawTick) draws.clear();
   drawTick = tick;
   const key = nodeId * 2 * DRAW_NUMBERS + drawNumber;
@@ -117,7 +120,7 @@ function isRepeated(tick: number, nodeId: number, drawNumber: number): boolean {
 export function drawn(tick: number, nodeId: number, drawNumber: number, place: string): number {
   if (drawNumber >= DRAW_NUMBERS)
     warn("draw", place, `uses draw number ${drawNumber}; use 0 to 255, or node.random()`);
-  else if (isRepeated(tick, nodeId, drawNumber)) {
+  else if (recordAndTestRepeat(tick, nodeId, drawNumber)) {
     const text = `repeats draw ${drawNumber} of its node in the same tick or round, so it gets the same random number`;
     warn("repeat", place, `${text}; node.random() gives a new one at each call`);
   }
@@ -129,7 +132,7 @@ export function drawn(tick: number, nodeId: number, drawNumber: number, place: s
  * @param kind the message kind, or 0 for `choosePeers`. Different kinds may deliberately go to the same peers
  */
 export function chose(tick: number, nodeId: number, kind: number, place: string): number {
-  if (isRepeated(tick, nodeId, DRAW_NUMBERS + kind)) {
+  if (recordAndTestRepeat(tick, nodeId, DRAW_NUMBERS + kind)) {
     const text = "chooses peers again in the same tick or round, so it gets the same ones";
     warn("repeat", place, `${text}; for independent ones, choose with node.random()`);
   }
@@ -138,12 +141,12 @@ export function chose(tick: number, nodeId: number, kind: number, place: string)
 
 /** Records which node's handler is running; NULL outside handlers. */
 export function acting(nodeId: number): void {
-  actor = nodeId;
+  actingNode = nodeId;
 }
 
 /** Warns if a handler changes the state of another node. */
 export function changed(nodeId: number, place: string): number {
-  if (actor !== NULL && nodeId !== actor)
+  if (actingNode !== NULL && nodeId !== actingNode)
     warn("foreign", place, "changes the state of another node directly; send a message instead");
   return nodeId;
 }

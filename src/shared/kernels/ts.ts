@@ -6,6 +6,7 @@ import { findSteps, type Backend } from "./backend.js";
 import type { Kernels } from "./functions.js";
 import type { listen } from "./witness.js";
 
+/** The exports of a backend's JavaScript bundle. */
 export interface Bundle extends Kernels {
   bindMemory(buffer: ArrayBufferLike): void;
   readonly takeWarnings?: Backend["takeWarnings"];
@@ -21,13 +22,13 @@ export interface WatchedBundle extends Bundle {
 
 /**
  * Binds the bundle to `memory`. The binding is per thread, so a thread runs one TypeScript trial at a time.
- * @param built folder with the bundle of a user's protocol
+ * @param built folder with the bundle of a user's protocol; omit it for the built-in protocols
  */
 export async function tsBackend(memory: WebAssembly.Memory, built?: string): Promise<Backend> {
   return bindBackend(await loadBundle("backend-ts.js", built), memory);
 }
 
-/** Like tsBackend with a separate bundle, for a trial that the microscope records. */
+/** Like tsBackend, but loads the WatchedBundle, so that the trial's messages can be recorded. */
 export async function watchedBackend(
   memory: WebAssembly.Memory,
   built?: string,

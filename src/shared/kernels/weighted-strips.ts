@@ -8,7 +8,7 @@ import { u32 } from "./memory.js";
 import { NO_PEER, STRIP_NODES } from "./peer-sampling.js";
 import { rawWords, rejectBelow } from "./random.js";
 
-/** Random stream ids; the low byte is the slot. */
+/** Random stream ids for the alias column, its threshold test and the group member. The low byte is the peer's slot. */
 const STREAM = 0x80000000;
 const CHOICE = 0x90000000;
 const MEMBER = 0xa0000000;
@@ -19,8 +19,8 @@ const FLIP = 0x80000000;
 const TWO_TO_MINUS_32 = 2 ** -32;
 
 /**
- * Fills u32[STRIP_NODES] with samples from an alias table. A sample is rejected if it would be biased or, when `width`
- * is 0, if it is the node itself.
+ * Fills u32[STRIP_NODES] with samples from an alias table. A sample is rejected if it would be biased.
+ * @param width 0: the samples are node ids, and the node itself is rejected too. Otherwise they are steps on a torus
  * @param wordsAt u32[2 * STRIP_NODES], may begin at `at`
  * @returns true when any is NO_PEER
  */
@@ -44,7 +44,7 @@ export function sampleItems(
   const rejectFlipped = rejectBelow(columns) ^ FLIP;
   const self = width === 0 ? strip * STRIP_NODES : NO_PEER;
   const step = width === 0 ? 1 : 0;
-  let marks = 0;
+  let anyRejected = 0;
   for (let i = 0; i < STRIP_NODES; i++) {
     const word = words[randomWords + i]!;
     const low = Math.imul(word, columns);
@@ -52,15 +52,18 @@ export function sampleItems(
     const column = (word * ratio - (low >>> 0) * TWO_TO_MINUS_32 + 0.5) >>> 0;
     const item = aliasItem(tableAt, column, words[randomWords + i + STRIP_NODES]!);
     // All ones (NO_PEER) if the sample is rejected, otherwise 0.
-    const mark = -(+((low ^ FLIP) < rejectFlipped) | +(item === self + i * step));
-    words[first + i] = item | mark;
-    marks |= mark;
+    const rejectMask = -(+((low ^ FLIP) < rejectFlipped) | +(item === self + i * step));
+    words[first + i] = item | rejectMask;
+    anyRejected |= rejectMask;
   }
-  return marks !== 0;
+  return anyRejected !== 0;
 }
 
 /**
- * Fills u32[STRIP_NODES] at `at` with peers by group, NO_PEER where a word has to be rejected.
+ * Fills u32[STRIP_NODES] at `at` with peers sampled by group, or NO_PEER where a sample would be biased.
+ * @param groupsAt the group (rack, data centre) of each node
+ * @param startsAt where each group starts in `membersAt`, the node ids sorted by group
+ * @param tablesAt for each group, an alias table of the groups that its members call
  * @param wordsAt u32[3 * STRIP_NODES]; must not overlap `at`
  * @returns true when any is NO_PEER
  */

@@ -10,7 +10,7 @@ export const PRIME_3 = 0x165667b19e3779f9n;
 export const PRIME_4 = 0x85ebca77c2b2ae63n;
 export const PRIME_5 = 0x27d4eb2f165667c5n;
 
-/** Absorbs words `from` .. `end` - 1, a multiple of 4, into the four lanes. */
+/** Absorbs words `from` .. `end` - 1 into XXH64's four accumulators ("lanes"), in whole "stripes" of four words. */
 export function absorbStripes(
   lanes: BigUint64Array,
   words: BigUint64Array,
@@ -76,7 +76,7 @@ export function hashPair(
 
 const stripeLanes = new BigUint64Array(4);
 
-/** Writes the XXH64 of `count` words from `words[from]` on, a multiple of 4, seed 0, to `words[at]`. */
+/** Writes the XXH64 (seed 0) of `count` words from `words[from]` on to `words[at]`. `count` is a multiple of 4. */
 export function hashStripes(words: BigUint64Array, at: number, from: number, count: number): void {
   if (count === 16) return hashSixteen(words, at, from);
   if (count === 4) return hashFour(words, at, from);
@@ -92,8 +92,8 @@ export function hashStripes(words: BigUint64Array, at: number, from: number, cou
 }
 
 /**
- * hashStripes for the usual nodes of a Merkle tree, unrolled so that the lanes stay in registers. It cannot share code with
- * hashFour: V8 allocates a BigInt that lives across a branch too.
+ * hashStripes for 16 words, the usual node of a Merkle tree. Unrolled so that the lanes stay in registers. It cannot
+ * share code with hashFour, because V8 also allocates a BigInt that lives across a branch.
  */
 function hashSixteen(words: BigUint64Array, at: number, from: number): void {
   let a = BigInt.asUintN(64, PRIME_1 + PRIME_2 + words[from]! * PRIME_2);

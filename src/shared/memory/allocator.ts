@@ -59,6 +59,7 @@ export class Allocator {
     this.#free.splice(index, 0, { at, bytes });
     this.#merge(index);
     this.#merge(index - 1);
+    // A free range at the very top lowers the end instead of staying in the list.
     const last = this.#free.at(-1);
     if (last !== undefined && last.at + last.bytes === this.#end) {
       this.#end = last.at;

@@ -18,6 +18,7 @@ export function isAddress(text: string): boolean {
 export function mayHavePassword(text: string): boolean {
   const scheme = text.indexOf("://");
   if (scheme >= 0 && text.includes("@", scheme)) return true;
+  // `(?!…)` exempts HIDDEN_ADDRESS.
   return /\b(postgres(ql)?|pg):\/\/(?!…)|\bsocket:\/|password\s*=/i.test(text);
 }
 
@@ -44,7 +45,8 @@ export function urlOf(address: string): string | undefined {
   // The syntax of libpq: a value is a word or is in single quotes, and a backslash escapes the next character.
   const pair = /\s*(\w+)\s*=\s*(?:'((?:\\.|[^'\\])*)'|((?:\\.|[^\s'\\])(?:\\.|[^\s\\])*))/gsy;
   const found = [...address.matchAll(pair)];
-  if (found.map(([text]) => text).join("") !== address.trimEnd()) return undefined;
+  const isFullyParsed = found.map(([text]) => text).join("") === address.trimEnd();
+  if (!isFullyParsed) return undefined;
   const pairs = found.map(([, key, quoted, word]) => [
     key,
     (quoted ?? word)!.replace(/\\(.)/gs, "$1"),

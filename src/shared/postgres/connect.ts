@@ -54,18 +54,19 @@ export async function connect(flag: string, address: string): Promise<Connection
   return attempt(config);
 }
 
-const noted = new Set<string>();
+const shownWarnings = new Set<string>();
 
 /** Warns once that the certificate is not verified. Version 0.1.0 verified it in these modes, so users may rely on that. */
 function noteUnchecked(flag: string, mode: string): void {
-  if (noted.has(`${flag} ${mode}`)) return;
-  noted.add(`${flag} ${mode}`);
+  if (shownWarnings.has(`${flag} ${mode}`)) return;
+  shownWarnings.add(`${flag} ${mode}`);
   process.stderr.write(
     `  ${flag}: sslmode=${mode} does not check the certificate; verify-full does\n`,
   );
 }
 
 interface Tls {
+  /** The address, with any TLS parameters that pg needs appended. */
   readonly url: string;
   /** Whether to retry without TLS if the server does not support it. */
   readonly isOptional: boolean;
@@ -82,17 +83,18 @@ function withTls(flag: string, url: string): Tls {
   if (!TLS_MODES.includes(mode)) {
     throw new InputError(`${flag}: sslmode must be one of ${TLS_MODES.join(", ")}`);
   }
-  const authority = query.get("sslrootcert") ?? PGSSLROOTCERT ?? "";
+  const caFile = query.get("sslrootcert") ?? PGSSLROOTCERT ?? "";
   const isOptional = mode === "allow" || mode === "prefer";
   // Without a user-supplied CA, any publicly signed certificate would pass, so the host name must be verified too.
-  const needsFullVerification = mode === "verify-ca" && authority === "";
+  const needsFullVerification = mode === "verify-ca" && caFile === "";
   const strictMode = needsFullVerification ? "verify-full" : mode;
+  // pg's "prefer" means TLS without verification. The fallback to no TLS is in `connect`.
   const added = new URLSearchParams({
     sslmode: isOptional || mode === "no-verify" ? "prefer" : strictMode,
-    sslrootcert: authority,
+    sslrootcert: caFile,
     uselibpqcompat: "true",
   });
-  const unchecked = isOptional || (mode === "require" && authority === "") ? mode : null;
+  const unchecked = isOptional || (mode === "require" && caFile === "") ? mode : null;
   return {
     url: `${url}${url.includes("?") ? "&" : "?"}${added.toString()}`,
     isOptional,
@@ -100,7 +102,10 @@ function withTls(flag: string, url: string): Tls {
   };
 }
 
-/** @param parse creates a throwaway client, so that pg resolves the address and environment variables */
+/**
+ * Builds the client settings. The password is looked up only when the server asks for it.
+ * @param parse creates a throwaway client, so that pg resolves the address and environment variables
+ */
 function configOf(flag: string, parse: () => Client): ClientConfig {
   let parsed: Login & { readonly password: string | null };
   try {

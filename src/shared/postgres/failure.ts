@@ -42,6 +42,7 @@ export function connectionFailure(error: unknown): string {
   }
   if (message === NO_TLS)
     return "the server does not support TLS: use ?sslmode=prefer or ?sslmode=disable";
+  // insufficient_privilege is not in REASONS, because for a statement it has other causes.
   if (code === "42501") return "this user may not connect to the database";
   if (code !== "") return REASONS[code] ?? `the connection failed (${code})`;
   return message.includes("timeout") ? NO_SERVER : "the server does not appear to be PostgreSQL";

@@ -15,6 +15,7 @@ export interface Login {
  * @returns undefined if no line matches or the file is missing. Like psql, ignores a file that others can access.
  */
 export function storedPassword({ host, port, database, user }: Login): string | undefined {
+  // The accepted values of the first four fields. "localhost" also matches a socket folder.
   const acceptedByField = [
     [host, ...(host.startsWith("/") ? ["localhost"] : [])],
     [`${port}`],
@@ -23,6 +24,7 @@ export function storedPassword({ host, port, database, user }: Login): string | 
   ];
   for (const line of readPasswordFile().split(/\r?\n/)) {
     if (line.startsWith("#")) continue;
+    // Split at each colon that no backslash escapes.
     const fields = [...`${line}:`.matchAll(/((?:\\.|[^:\\])*):/gy)].map(([, field]) => field!);
     const isMatch =
       fields.length >= 5 &&

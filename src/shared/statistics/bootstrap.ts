@@ -3,33 +3,34 @@ import { normalCdf, normalQuantile } from "./distributions.js";
 import { quantile } from "./quantile.js";
 
 export interface BootstrapOptions {
+  /** Confidence level, such as 0.95. */
   readonly level: number;
   readonly resamples: number;
   /** Uniform in [0, 1). */
   readonly random: () => number;
 }
 
-/** Interval of `statistic` over at least two values. */
+/** The confidence interval of `statistic`. Needs at least two values. */
 export function bcaInterval(
   values: readonly number[],
   statistic: (sample: readonly number[]) => number,
   { level, resamples, random }: BootstrapOptions,
 ): [number, number] {
   const observed = statistic(values);
-  const samples = Array.from({ length: resamples }, () =>
+  const estimates = Array.from({ length: resamples }, () =>
     statistic(values.map(() => values[Math.floor(random() * values.length)]!)),
   ).sort((a, b) => a - b);
-  if (samples[0] === samples.at(-1)) return [samples[0]!, samples[0]!];
-  const below = samples.filter((sample) => sample < observed).length;
-  const equal = samples.filter((sample) => sample === observed).length;
+  if (estimates[0] === estimates.at(-1)) return [estimates[0]!, estimates[0]!];
+  const below = estimates.filter((sample) => sample < observed).length;
+  const equal = estimates.filter((sample) => sample === observed).length;
   // Ties count half, because a resampled median often equals the original. Clamping keeps the quantile finite.
-  const ratio = (below + equal / 2) / resamples;
+  const shareBelow = (below + equal / 2) / resamples;
   const halfStep = 0.5 / resamples;
-  const bias = normalQuantile(Math.min(1 - halfStep, Math.max(halfStep, ratio)));
+  const bias = normalQuantile(Math.min(1 - halfStep, Math.max(halfStep, shareBelow)));
   const acceleration = skewOfJackknife(values, statistic);
   const adjustedQuantile = (probability: number): number => {
     const shift = bias + normalQuantile(probability);
-    return quantile(samples, normalCdf(bias + shift / (1 - acceleration * shift)));
+    return quantile(estimates, normalCdf(bias + shift / (1 - acceleration * shift)));
   };
   return [adjustedQuantile((1 - level) / 2), adjustedQuantile((1 + level) / 2)];
 }

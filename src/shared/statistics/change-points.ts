@@ -23,7 +23,7 @@ export interface ChangePoint {
 export interface Fit {
   /** First index of each segment; the first is 0. */
   readonly starts: readonly number[];
-  /** Sum of w |y - weighted median| over all segments, penalties left out. */
+  /** Sum of weight * |value - weighted median of its segment| over all points, without penalties. */
   readonly cost: number;
 }
 
@@ -50,6 +50,7 @@ export function changePoints(
   const points = series.slice(offset);
   if (points.length < POINTS_MIN) return [];
   let starts = chosenFit(points).starts;
+  // Remove the weakest failing break and test again, because merging two segments changes the adjacent breaks.
   for (;;) {
     const breaks = breaksOf(points, starts);
     const weak = breaks.filter(
@@ -66,7 +67,7 @@ export function changePoints(
   }
 }
 
-/** Tries a geometric grid of penalties, and returns the fit that minimises jumps * 4 ln(n) / n + ln(cost). */
+/** Tries a geometric grid of penalties, and returns the fit that minimises breaks * 4 ln(n) / n + ln(cost). */
 export function chosenFit(points: readonly SeriesPoint[]): Fit {
   const costs = segmentCosts(points);
   const count = points.length;
@@ -80,9 +81,9 @@ export function chosenFit(points: readonly SeriesPoint[]): Fit {
   for (let step = 0; step < GRID_VALUES; step++) {
     const gamma = costWithoutBreak * GRID_LEAST ** (step / (GRID_VALUES - 1));
     const fit = fitOf(costs, gamma);
-    const jumps = fit.starts.length - 1;
+    const breakCount = fit.starts.length - 1;
     const score =
-      ((4 * Math.log(count)) / count) * jumps + Math.log(Math.max(fit.cost, negligibleCost));
+      ((4 * Math.log(count)) / count) * breakCount + Math.log(Math.max(fit.cost, negligibleCost));
     if (score < bestScore) [best, bestScore] = [fit, score];
   }
   return best;
@@ -114,7 +115,7 @@ function fitOf(costs: readonly Float64Array[], gamma: number): Fit {
   return { starts, cost };
 }
 
-/** [left][right]: sum of w |y - weighted median| from left to right, both included. */
+/** The cost of every possible segment: entry [left][right] is for the points from left to right, both included. */
 function segmentCosts(points: readonly SeriesPoint[]): readonly Float64Array[] {
   const count = points.length;
   return points.map((_, left) => {
@@ -151,6 +152,7 @@ function costAround(points: readonly SeriesPoint[], level: number): number {
   return cost;
 }
 
+/** The candidate change point ("break") at the start of each segment but the first. */
 function breaksOf(
   points: readonly SeriesPoint[],
   starts: readonly number[],

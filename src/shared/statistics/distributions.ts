@@ -11,7 +11,7 @@ const TERMS_MAX = 1000;
 const TINY = 1e-300;
 /** Above this many degrees of freedom, use Hill's expansion, because the continued fraction loses precision. */
 const FREEDOM_EXACT_MAX = 200;
-/** Below this distance the series converges fast, above it the continued fraction does. */
+/** For the normal tail: below this z the series converges fast, and above it the continued fraction does. */
 const NORMAL_SERIES_MAX = 2.5;
 
 /** P(Z <= z) of the standard normal; z may be infinite. */
@@ -121,7 +121,7 @@ function normalUpperTail(z: number): number {
 function studentTUpperTail(t: number, freedom: number): number {
   if (t === Infinity) return 0;
   if (freedom > FREEDOM_EXACT_MAX) return normalUpperTail(equivalentZ(t, freedom));
-  // freedom / (freedom + t^2), in a form in which a huge t does not overflow.
+  // x is freedom / (freedom + t^2), in a form in which a huge t does not overflow.
   const ratio = (t / freedom) * t;
   const x = 1 / (1 + ratio);
   const complement = ratio === Infinity ? 1 : ratio / (1 + ratio);
@@ -145,6 +145,7 @@ function farTail(t: number, freedom: number): number {
   return Math.exp(a * (Math.log(freedom) - 2 * Math.log(t)) - logBeta(a, 0.5)) / freedom;
 }
 
+/** The continued fraction of regularizedBeta. Each iteration applies one even and one odd term by Lentz's method. */
 function betaFraction(x: number, a: number, b: number): number {
   let numerator = 1;
   let denominator = 1 / awayFromZero(1 - ((a + b) * x) / (a + 1));

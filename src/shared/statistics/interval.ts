@@ -32,6 +32,7 @@ export function meanInterval(values: readonly number[]): MeanInterval {
 /** The exact two-sided confidence interval for `seen` events in `count` trials (Clopper and Pearson 1934). */
 export function binomialInterval(seen: number, count: number, level = 0.95): [number, number] {
   const highest = (events: number): number => highestChance(events, count, (1 + level) / 2, 1e-12);
+  // The lower bound for the events is 1 minus the upper bound for the non-events.
   return [1 - highest(count - seen), highest(seen)];
 }
 
@@ -87,7 +88,10 @@ export interface SampleFigures {
   readonly count: number;
   readonly mean: number;
   readonly stddev: number | null;
-  /** Confidence interval of the mean. It overrides `stddev` if it implies more spread towards the other sample's mean. */
+  /**
+   * Confidence interval of the mean, which may be asymmetric. ratioOfMeans converts the end that faces the other
+   * sample's mean to a standard deviation, and uses that if it exceeds `stddev`.
+   */
   readonly ci95?: Readonly<Interval>;
 }
 
@@ -104,7 +108,7 @@ export function ratioOfMeans(
     "a ratio of means requires both means to be positive",
   );
   const ratio = sample.mean / base.mean;
-  const parts: { variance: number; freedom: number }[] = [];
+  const logMeanErrors: { variance: number; freedom: number }[] = [];
   for (const [current, other] of [
     [sample, base],
     [base, sample],
@@ -116,11 +120,11 @@ export function ratioOfMeans(
       (Math.abs(boundTowardsOther - mean) * Math.sqrt(count)) / studentTQuantile(0.975, count - 1);
     // The 1 % margin allows for rounded interval bounds.
     const spread = impliedStddev > 1.01 * stddev ? impliedStddev : stddev;
-    parts.push({ variance: (spread / mean) ** 2 / count, freedom: count - 1 });
+    logMeanErrors.push({ variance: (spread / mean) ** 2 / count, freedom: count - 1 });
   }
-  const variance = sum(parts, (part) => part.variance);
+  const variance = sum(logMeanErrors, (part) => part.variance);
   if (variance === 0) return { ratio, ci95: [ratio, ratio] };
-  const welchTerms = parts.map((part) => part.variance ** 2 / part.freedom);
+  const welchTerms = logMeanErrors.map((part) => part.variance ** 2 / part.freedom);
   const freedom = variance ** 2 / sum(welchTerms, (each) => each);
   const halfWidth = studentTQuantile(0.975, freedom) * Math.sqrt(variance);
   return { ratio, ci95: [ratio * Math.exp(-halfWidth), ratio * Math.exp(halfWidth)] };
