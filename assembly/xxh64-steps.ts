@@ -1,6 +1,6 @@
 /**
  * The steps of XXH64 on 64-bit words, shared by the kernels that hash. Some steps take the primes as arguments, so that a
- * loop can keep them in registers. The twins use src/shared/kernels/xxh64-steps.ts.
+ * loop can keep them in registers. The TypeScript backend's version is src/shared/kernels/xxh64-steps.ts.
  */
 
 export const PRIME_1: u64 = 0x9e3779b185ebca87;
@@ -60,10 +60,12 @@ function merged(hash: u64, lane: u64): u64 {
   return (hash ^ round(0, lane)) * PRIME_1 + PRIME_4;
 }
 
+/** Mixes 8 bytes of input into the hash. */
 export function absorbed8(hash: u64, word: u64, p1: u64, p2: u64, p4: u64): u64 {
   return rotl<u64>(hash ^ (rotl<u64>(word * p2, 31) * p1), 27) * p1 + p4;
 }
 
+/** The final avalanche of XXH64. */
 export function finished(hash: u64, p2: u64, p3: u64): u64 {
   let h = (hash ^ (hash >>> 33)) * p2;
   h = (h ^ (h >>> 29)) * p3;

@@ -46,6 +46,7 @@ export function answers(c: u32, node: u32, peer: u32): bool {
   if (first == end) return true;
   const isInside = node >= first && node < end;
   if (isInside == (peer >= first && peer < end)) return true;
+  // The two are on different sides. A partial partition separates them only if the outer one is among the OTHERS.
   const outside = isInside ? peer : node;
   return getU32(c, OTHERS_END) != 0 && (outside < getU32(c, OTHERS_FIRST) || outside >= getU32(c, OTHERS_END));
 }

@@ -93,6 +93,7 @@ function walk(c: u32, walkers: u32, walking: u32, newcomer: u32): void {
 function fetchLists(c: u32, walkers: u32, count: u32): void {
   let sum: u32 = 0;
   for (let k: u32 = 0; k < count; k++) {
+    // Word 1 of a list is the address of its last chunk (lists.ts).
     sum = sum ^ getU32(getU32(scampView(c, getU32(walkers, k)), 1), 0);
   }
   // Store the checksum, so that no compiler removes the loads.
@@ -132,7 +133,7 @@ function unlink(c: u32, from: u32, to: u32): void {
 }
 
 /**
- * Unsubscribes a node. Of the nodes that know it, copies + 1 simply forget it. The others replace it with an entry from
+ * Unsubscribes a node. Of the nodes that know it, P0 + 1 simply forget it. The others replace it with an entry from
  * its view, so that the number of links shrinks in step with the number of nodes.
  * @returns 0 when too few chunks were free and nothing was done, else 1
  */
@@ -171,6 +172,7 @@ export function scampRound(c: u32, first: u32, end: u32): u32 {
     const leaseEnds = getU32(c, ROUND) % lease == phase;
     openEvent(c, SCAMP_RENEWAL, node);
     const renews = isAlive(c, node) == 1 && (leaseEnds || !isKnown(c, node));
+    // The node itself stands for "no renewal".
     const contact = renews ? liveContact(c, node) : node;
     if (contact != node && !hasRoom(c, contact)) return position;
     if (leaseEnds) {
@@ -182,6 +184,7 @@ export function scampRound(c: u32, first: u32, end: u32): u32 {
   return end;
 }
 
+/** Whether any live node has `node` in its view. */
 function isKnown(c: u32, node: u32): bool {
   const holders = knownBy(c, node);
   for (let k: u32 = 0; k < listLength(holders); k++) {

@@ -1,7 +1,8 @@
 /**
- * Parks messages and timers for paused nodes, and on a round clock also messages that wait for a cut to end. Each
- * shard keeps one list in arrival order. When a pause ends, the shard reads this list before its inbox, so new
- * messages cannot overtake parked ones.
+ * Parks messages and timers for paused nodes, and on a round clock also messages that wait for a partition to end.
+ * Each shard keeps one list in arrival order. When a pause ends, the shard reads this list before its inbox, so new
+ * messages cannot overtake parked ones. The list's LIST_NOTE holds the earliest tick at which a wait ends.
+ * While the inbox is only previewed (INBOX_PREVIEW), the list is read but neither cleared nor freed.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, setU32 } from "../../memory";
@@ -36,6 +37,7 @@ export function openParked(c: u32): void {
  * @returns its first message
  */
 export function nextParked(c: u32): u32 {
+  // The chunk that was read last, which is freed below; 0 if there is none to free.
   const read = getU32(c, INBOX_READ);
   const chunk = getU32(c, PARKED_CHUNK);
   const next = getU32(chunk, CHUNK_NEXT);

@@ -1,6 +1,7 @@
 /**
  * Iterates over a shard's awake nodes whose period began `lag` ticks ago, by index into the phase-sorted list. It keeps
- * no cursor in the context, so iterations can be nested or run during a turn.
+ * no cursor in the context, so iterations can be nested or run during a turn. A node's "phase" is the tick within
+ * the period at which it acts (timers.ts). ROWS is not 0 when the nodes' rows are to be prefetched (ahead.ts).
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32 } from "../../memory";
@@ -33,22 +34,22 @@ export function firstAtPhase(c: u32, lag: u32, end: u32): u32 {
   return nextAtPhase(c, first, end);
 }
 
-/** The first place from `from` on whose node is awake; `end` when there is none. @inline */
+/** The first index from `from` on whose node is awake; `end` when there is none. @inline */
 export function nextAtPhase(c: u32, from: u32, end: u32): u32 {
   return (getU32(c, ROWS) | getU32(c, MORTAL) | getU32(c, PAUSES_NOW)) == 0 ? from : findAtPhase(c, from, end);
 }
 function findAtPhase(c: u32, from: u32, end: u32): u32 {
   const nodes = getU32(c, PHASE_NODES_AT);
-  let place = from;
-  for (; place < end; place++) {
-    if (getU32(c, ROWS) != 0 && place % NODES_AHEAD == 0) readRowsFrom(c, place, end);
-    if (isAwake(c, getU32(nodes, place)) == 1) break;
+  let index = from;
+  for (; index < end; index++) {
+    if (getU32(c, ROWS) != 0 && index % NODES_AHEAD == 0) readRowsFrom(c, index, end);
+    if (isAwake(c, getU32(nodes, index)) == 1) break;
   }
-  return place;
+  return index;
 }
 
-/** Reads ahead up to the next place that is a multiple of NODES_AHEAD. */
-function readRowsFrom(c: u32, place: u32, end: u32): void {
-  const count = NODES_AHEAD - (place % NODES_AHEAD);
-  readAhead(c, getU32(c, PHASE_NODES_AT) + (place << 2), 4, end - place < count ? end - place : count);
+/** Prefetches the nodes' rows up to the next index that is a multiple of NODES_AHEAD. */
+function readRowsFrom(c: u32, index: u32, end: u32): void {
+  const count = NODES_AHEAD - (index % NODES_AHEAD);
+  readAhead(c, getU32(c, PHASE_NODES_AT) + (index << 2), 4, end - index < count ? end - index : count);
 }

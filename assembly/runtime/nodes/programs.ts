@@ -65,6 +65,7 @@ export function countHeaders(c: u32, from: u32, to: u32, bytes: u32): void {
   if (getU32(c, DC_SIZE) != 0) countCarried(c, to, from, bytes);
 }
 
+/** Fills in a packet. `m` is 0 if no message was created. */
 function writePacket(m: u32, handle: u32, bytes: u32): void {
   if (m == 0) return;
   setU32(m, PACKET_HANDLE, handle);
@@ -76,7 +77,10 @@ export function countTaken(c: u32): void {
   countArrived(c, ARRIVED);
 }
 
-/** Sets a timer of any length. A timer longer than WAIT_MAX is set again for the remaining ticks. */
+/**
+ * Sets a timer of any length. A timer longer than WAIT_MAX is set again for the remaining ticks.
+ * @param life identifies the node's current incarnation; it is stored in the timer
+ */
 export function setAlarm(c: u32, node: u32, kind: u32, id: u32, ticks: u32, life: u32): void {
   const delay = ticks < WAIT_MAX ? ticks : WAIT_MAX;
   const m = later(c, node, kind, delay, id);

@@ -12,6 +12,7 @@ import { noteIrregular } from "../messages/wheel";
 import { exponentialOf } from "../numbers/math";
 
 const TIMER_STREAM: u32 = 0x35000000;
+/** The value of TIMER_KIND for Poisson timers. The other random timers take a fresh phase in each period. */
 const POISSON: u32 = 1;
 
 /** Ticks from now to the next action of a node, at least 1. */
@@ -35,21 +36,26 @@ function poissonWait(c: u32, node: u32): u32 {
 }
 
 /**
- * A wait longer than a message can store is cut into stages.
+ * A wait longer than a message can store is split into several timers, its "stages" (unrelated to batch stages).
  * @returns the ticks of the first stage; the caller stores the rest in the timer's payload
  */
 export function firstStage(ticks: u32): u32 {
   return ticks < WAIT_MAX ? ticks : WAIT_MAX;
 }
 
-/** Gives the deferred timers in [first, end) the waits of timerWait. */
+/**
+ * Computes timerWait for the deferred timers (stages/deferred.ts) in [first, end). Poisson waits are first computed in
+ * bulk, into the column POST_ROW. A 0 there means that the wait must be computed singly.
+ */
 export function stageWaits(c: u32, first: u32, end: u32): void {
+  // The number of items, rounded up to whole SIMD vectors of four.
   const count = (((end - first) >>> 2) + 3) & ~3;
   if (getU32(c, TIMER_KIND) == POISSON) {
     threefryOfNodes(first + POST_RANDOM, first + POST_ROW, first + POST_TO, count, getU32(c, SEED), TIMER_STREAM, getU32(c, TICK));
     roundExponentials(first, end, getU32(c, PERIOD));
   } else clear(first + POST_ROW, count << 2);
   for (let item = first; item < end; item += 4) {
+    // An item that has a delay already is not a random timer.
     if (loadU32(item + POST_DELAY) != 0) continue;
     const rounded = loadU32(item + POST_ROW);
     const ticks = rounded != 0 ? rounded : timerWait(c, loadU32(item + POST_TO));

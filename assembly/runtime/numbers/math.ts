@@ -57,7 +57,7 @@ export function exponential(x: f64): f64 {
   if (x < -700.0) return 0.0;
   // x = r - halvings ln 2 with |r| <= ln 2 / 2, where 18 terms of the series leave 1e-24.
   const halvings = toF64(toU32(0.5 - x * 1.4426950408889634));
-  // The last term is the part of ln 2 that a double cannot hold.
+  // `rest` is r. Its last term is the part of ln 2 that a double cannot hold.
   const rest = x + halvings * LN_2 + halvings * 2.3190468138462996e-17;
   let sum: f64 = 1.0;
   for (let k: f64 = 18; k > 0; k = k - 1.0) sum = 1.0 + (sum * rest) / k;
@@ -73,6 +73,7 @@ export function normalBelow(x: f64): f64 {
   tail = tail * t + 1.781477937;
   tail = tail * t - 0.356563782;
   tail = tail * t + 0.31938153;
+  // The probability of a value above |x|. The constant is 1 / sqrt(2 pi).
   const above = tail * t * 0.3989422804014327 * exponential(-0.5 * size * size);
   return x < 0 ? above : 1.0 - above;
 }

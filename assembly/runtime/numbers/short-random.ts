@@ -16,7 +16,7 @@ export function secondKey(c: u32): u32 {
   return mul32(getU32(c, TICK), 0x85ebca6b) ^ getU32(c, SECOND_KEY);
 }
 
-/** A random word for (keys, a, b). */
+/** Hashes the keys `first` and `second` and two arbitrary words, such as a node and a purpose, into a random word. */
 export function mixed(first: u32, second: u32, a: u32, b: u32): u32 {
   let h = a ^ first;
   h = mul32(h ^ (h >>> 16), 0x7feb352d);
@@ -40,7 +40,7 @@ export function postWord(c: u32, from: u32, purpose: u32): u32 {
 
 /**
  * An unbiased random number below `bound`.
- * @param b its bits 8 .. 17 count attempts
+ * @param b as in `mixed`; bits 8 .. 17 must be 0, because they count the attempts of rejection sampling
  */
 export function mixedBelow(first: u32, second: u32, a: u32, b: u32, bound: u32): u32 {
   let attempt: u32 = 0;

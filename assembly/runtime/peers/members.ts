@@ -56,6 +56,7 @@ export function dueBits(c: u32, list: u32, count: u32, periods: u32, what: u32):
 function duePhase(c: u32, periods: u32, what: u32): u32 {
   // Four caches are shared by the kinds of events.
   const cache = TURNS + mul32(what & 3, TURN_WORDS);
+  // The tick plus 1, so that an empty cache does not match tick 0.
   const now = getU32(c, TICK) + 1;
   if (getU32(c, cache + TURN_TICK) != now || getU32(c, cache + TURN_PERIODS) != periods) {
     const periodInCycle = div32(now - 1, getU32(c, PERIOD)) % periods;
@@ -74,7 +75,7 @@ export function phaseWord(c: u32, what: u32, node: u32): u32 {
 export function hasTurn(c: u32, node: u32, ratio: f64): bool {
   return isDue(c, node, ratio < 1.0 ? 1 : toU32(ratio), TURN_PHASE);
 }
-/** Ticks of a millisecond, where a period is `periodMs` long. */
+/** Ticks per millisecond, where a period is `periodMs` long. */
 export function ticksPerMs(c: u32, periodMs: f64): f64 {
   return toF64(getU32(c, PERIOD)) / periodMs;
 }

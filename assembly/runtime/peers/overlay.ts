@@ -2,7 +2,8 @@
  * Links with state at both ends, for protocols that declare `linkWords`. A half-link is a record in its node's row:
  * peer, mirror (the half-link at the other end), then the protocol's own words. The peers that the node dialled come
  * first, then those that called it. A link is identified by the index of a half-link. A message has the index of the
- * receiver's half-link, so the receiver need not search.
+ * receiver's half-link, so the receiver need not search. The table at ENDS_AT has two words per node: its first
+ * half-link, and the first one of its callers.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { div32, getU32, mul32, setU32 } from "../../memory";
@@ -53,6 +54,7 @@ export function closeLink(c: u32, link: u32): void {
 /** Resets the links of the shard's nodes. The engine calls it before a trial. */
 export function clearLinks(c: u32): void {
   const end = firstLink(c, getU32(c, END));
+  // The initial (peer, mirror) of each half-link. The address is 0 if no node is ever down, so that links never change.
   const first = getU32(c, FIRST_LINKS_AT);
   for (let link = firstLink(c, getU32(c, FIRST)); link < end; link++) {
     if (first == 0) setLink(c, link, peerOf(c, link), mirrorOf(c, link));

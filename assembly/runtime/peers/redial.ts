@@ -5,6 +5,7 @@
  *
  * network/closed-links.ts calls this file, and only when nodes can be down. HELLO tells the new peer the index of its
  * caller's half-link (see overlay.ts). Messages sent before HELLO arrives lack that index, so their receiver searches.
+ * An "end" is a half-link.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32 } from "../../memory";
@@ -74,6 +75,7 @@ export function redial(c: u32, node: u32, link: u32): u32 {
   }
   for (let attempt: u32 = 0; attempt < TRIES; attempt++) {
     const peer = drawBelow(getU32(c, SEED), REDIALS | attempt, getU32(c, TICK), link, getU32(c, NODES));
+    // A peer without half-links for callers accepts no connections.
     if (peer == node || firstCaller(c, peer) == endLink(c, peer)) continue;
     if (isUpAnywhere(c, peer) == 0 || endWith(c, node, peer, link) != NOWHERE_TO) continue;
     setLink(c, link, peer, firstCaller(c, peer));
@@ -91,6 +93,7 @@ export function welcome(c: u32, node: u32, caller: u32, mirror: u32): bool {
   let link = endWith(c, node, caller, NOWHERE_TO);
   const end = endLink(c, node);
   if (link == NOWHERE_TO) {
+    // Take the first place for callers that is closed, or whose peer is down.
     link = firstCaller(c, node);
     while (link < end && !isClosed(c, link) && isUpAnywhere(c, peerOf(c, link)) == 1) link++;
   }

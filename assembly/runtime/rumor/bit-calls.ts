@@ -1,7 +1,7 @@
 /**
  * Simulates a round of rumor spreading with bit operations, for scenarios with a graph, faults or zones.
  * kernels/rumor.ts handles the plain complete graph. Both choose the same peers and losses as the message path
- * (peers.ts).
+ * (peers.ts). Nodes are handled in blocks of 1024, so a block with one word per node takes 4096 (1 << 12) bytes.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { addF64, getBit, getU32, loadU32, lowestBit, mul32, popcount, setU32, toF64 } from "../../memory";
@@ -67,12 +67,14 @@ export function callRound(
         const informed = getU32(informedAt, node >>> 5);
         const calling = getU32(callersAt, (node - first) >>> 5);
         if (calling == 0) continue;
+        // Outbound: `copies` are the calls that carry the rumor, and `dropped` the calls that the network loses.
         const copies: u32 = push != 0 ? calling & informed : 0;
         let dropped: u32 = lossBelow == 0 ? 0 : (pull == LOSSY_PULL ? calling : copies) & lossMask(lossAt + offset, lossBelow);
         if (isCut) dropped |= blockedCalls(leaving, node, calls, false);
         const answers: u32 = pull == NO_PULL ? 0 : calling & ~dropped & peersInBoth(informedAt, upWhenCalled, calls);
         // A peer that answers is up and informed, so a copy changes nothing there.
         const lostAtPeers = informPeers(nextAt, upWhenCalled, calls, copies & ~dropped & ~answers);
+        // Inbound: `returned` are the answers that the network delivers, and `heard` those whose caller is still up.
         let returned = lossBelow == 0 ? answers : answers & ~lossMask(lossAt + 4096 + offset, lossBelow);
         if (isCut) returned &= ~blockedCalls(arriving, node, calls, true);
         if (hasZones) countCrossings(leaving, resultAt, node, calls, calling & ~copies & ~dropped, copies & ~dropped, returned);
@@ -95,6 +97,8 @@ function neighbourBlock(
   peersAt: u32, freeAt: u32, first: u32, end: u32, slot: u32, fanout: u32, seed: u32, round: u32, graphAt: u32, targetsAt: u32,
 ): void {
   const callersAt = freeAt + CALLERS;
+  // The bounds of each node's neighbour list. A fixed graph has them in its offsets. For views that change
+  // (`targetsAt` is 0), listViews writes them into the scratch space.
   const startsAt = targetsAt == 0 ? freeAt : graphAt + mul32(first, 4);
   const endsAt = startsAt + (targetsAt == 0 ? 4096 : 4);
   if (targetsAt == 0) listViews(graphAt, first, end, startsAt, endsAt);
@@ -119,7 +123,9 @@ function isRepeated(cell: u32, slot: u32): bool {
 
 /**
  * Informs the peers of the callers.
- * @returns how many of them are down
+ * @param calls address of the peers of 32 nodes
+ * @param callers a bit for each of these nodes that informs its peer
+ * @returns how many of the peers are down
  */
 function informPeers(nextAt: u32, upAt: u32, calls: u32, callers: u32): u32 {
   let down: u32 = 0;

@@ -1,7 +1,7 @@
 /**
- * Stores contacts (the compact messages of contacts.ts) in the timing wheel; a "draft" is a contact not yet sent. All
- * contacts due in one window of ticks ("stretch") go into the list for its first tick, so that few lists are written at
- * a time. The receiver then sorts them by tick, within its own cache.
+ * Stores contacts (compact calls and answers; see contacts.ts) in the timing wheel. A "draft" is one not yet sent.
+ * All contacts due in one window of ticks ("stretch") go into the list for its first tick, so that few lists are
+ * written at a time. The receiver then sorts them by tick, within its own cache.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { clear, div32, getU32, getU8, leadingZeros, loadU32, mul32, setU32, storeU32, toF64 } from "../../memory";
@@ -58,6 +58,7 @@ function sortStretch(c: u32): void {
       if (keepsChunks) giveBack(c, chunk, chunk);
       chunk = next;
     }
+    // LIST_NOTE counts the redundant answers that appendNear did not store.
     addArrived(c, REDUNDANT, toF64(getU32(list, LIST_NOTE)));
     if (!keepsChunks) continue;
     clearList(list);
@@ -85,6 +86,7 @@ function keptAt(c: u32, worker: u32, from: u32): u32 {
   return table + mul32(mul32(worker, workers) + from, CURSOR_BYTES);
 }
 
+/** Copies the contacts at the addresses [start, end) into the lists of their ticks. */
 function sortRun(c: u32, start: u32, end: u32): void {
   const lists = getU32(c, SCRATCH_AT) + SORTED_LISTS;
   // These bits hold the tick within the stretch, times 4. Shifted by 2, they are the byte offset of its list.
@@ -95,7 +97,10 @@ function sortRun(c: u32, start: u32, end: u32): void {
     setU32(sorted, CONTACT_INFO, getU32(m, CONTACT_INFO));
   }
 }
-/** @returns the first contact that needs a new chunk */
+/**
+ * The fast path of sortRun.
+ * @returns the first contact that needs a new chunk
+ */
 function sortUntilFull(lists: u32, placeBits: u32, start: u32, end: u32): u32 {
   for (let m = start; m < end; m += CONTACT_BYTES) {
     const word = getU32(m, CONTACT_INFO);
@@ -161,6 +166,7 @@ function appendNear(c: u32, first: u32, end: u32): u32 {
     const list = lists + ((mul32(due & mask, shards) + (mul32(to >>> SHARD_BLOCK_SHIFT, scale) >>> SCALE_SHIFT)) << 4);
     const m = getU32(list, LIST_FREE);
     const word = loadU32(draft + DRAFT_KIND);
+    // A draft with neither flag is an answer to a caller that has the rumor already. It is only counted.
     if ((word & (ASKS | CARRIES)) == 0) {
       setU32(list, LIST_NOTE, getU32(list, LIST_NOTE) + 1);
       continue;

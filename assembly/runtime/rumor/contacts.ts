@@ -3,6 +3,8 @@
  * src/simulator/engine/plan/plan.ts). Calls are answered from the state at the start of the tick, so their order within
  * a tick does not matter and any worker may run any shard.
  *
+ * A "contact" is a call or an answer in 8 bytes. Its flags say whether it ASKS for the rumor or CARRIES it.
+ *
  * Whether a node is informed is unpredictable, so the loops never branch on it. They work on blocks in separate passes:
  * first list the outgoing messages ("drafts") by receiver, sender and kind, then assign all delays.
  * `c` is the address of the worker's context (layout/context.ts).
@@ -39,8 +41,8 @@ export function receiveContacts(c: u32): void {
 }
 
 /**
- * Informed nodes answer the chunk's calls. Uninformed nodes that receive a copy are listed in place, in the chunk,
- * which holds at most one block.
+ * Informed nodes answer the chunk's calls. Uninformed nodes that receive a copy are listed in the chunk itself, over
+ * the contacts already read, up to CHUNK_NEWS_END. A chunk's answers fit into one block of drafts.
  */
 function answerChunk(c: u32, chunk: u32, end: u32): void {
   const start = chunk + CHUNK_HEADER_BYTES;
@@ -106,6 +108,7 @@ export function callPeers(c: u32, pushes: u32, pulls: u32): void {
     informedCount += callBlock(c, nodes + (index << 2), index + DRAFTS < end ? DRAFTS : end - index, uninformedKind, informedKind);
   }
   const uninformed = end - getU32(row, PHASE_FIRST) - informedCount;
+  // Calls that only ask count as requests. Calls that carry the rumor count as sent copies.
   const calls = (informedKind == ASKS ? informedCount : 0) + (uninformedKind == ASKS ? uninformed : 0);
   addSent(c, REQUESTED, toF64(calls));
   addSent(c, SENT, toF64((informedKind & CARRIES) != 0 ? informedCount : 0));
@@ -151,7 +154,7 @@ function draftCalls(informed: u32, drafts: u32, nodes: u32, count: u32, uninform
 }
 /**
  * Converts random words to peers, as mixedBelow does.
- * @returns the first draft whose word may have to be replaced
+ * @returns the first draft whose word may give a biased peer, which the caller then samples with mixedBelow
  */
 function takePeers(first: u32, end: u32, others: u32): u32 {
   for (let draft = first; draft < end; draft += 4) {

@@ -24,7 +24,10 @@ export function informOrigin(c: u32): void {
   setU32(field(c, SINCE_FIELD), getU32(c, ORIGIN), 1);
 }
 
-/** When a node was informed: round + 2 on a round clock, tick + 1 on an event clock. 0 = not yet. */
+/**
+ * When a node was informed: round + 2 on a round clock, tick + 1 on an event clock. The offsets leave 0 for "not yet",
+ * and 1 for the origin, which knows the rumor before round 0.
+ */
 export function since(c: u32, node: u32): u32 {
   return getU32(field(c, SINCE_FIELD), node);
 }
@@ -48,7 +51,7 @@ export function isActive(c: u32, node: u32, activeRounds: u32): bool {
   return getU32(c, ROUND) + 1 - since(c, node) < activeRounds;
 }
 
-/** Length of the path over which `node` was informed. */
+/** Length of the path over which `node` was informed; 0 if the trial does not record hops. */
 export function hops(c: u32, node: u32): u32 {
   const hopsAt = field(c, HOPS_FIELD);
   return hopsAt == 0 ? 0 : getU16(hopsAt, node);
@@ -111,8 +114,8 @@ export function countLoad(c: u32, node: u32): void {
 }
 
 /**
- * Counts a message that `node` sends. The messages of its last round are also counted separately. A trial on a round
- * clock ends after the next round has begun, and all counts exclude the messages of that round.
+ * Counts a message that `node` sends. Those of its latest round are also counted separately, so that they can be
+ * subtracted: a trial on a round clock ends just after a new round has begun, and no count includes that round.
  */
 export function countLoadSent(c: u32, node: u32): void {
   const load = field(c, LOAD_FIELD);

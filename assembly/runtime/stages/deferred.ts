@@ -59,9 +59,11 @@ export function firstDeferred(c: u32): u32 {
 export function endOfDeferred(c: u32): u32 {
   return firstDeferred(c) + (getU32(c, DEFERRED_COUNT) << 2);
 }
+/** The outbox entry that the item must precede. */
 export function entryAfter(item: u32): u32 {
   return loadU32(item + POST_EDGE);
 }
+/** Address of the DEFERRED_BYTES that hold the part of an item's message after the header. */
 function wordsOfItem(c: u32, item: u32): u32 {
   return getU32(c, OUTBOX_AT) + POST_DEFERRED_WORDS + mul32(item - firstDeferred(c), DEFERRED_BYTES >>> 2);
 }

@@ -1,6 +1,7 @@
 /**
  * Reads and writes outbox entries (outbox.ts). The outbox is stored by column, and an entry is identified by its
- * address in the first column.
+ * address in the first column. In names, "post" means an entry. Each entry also has a "row" outside the columns, which
+ * holds its payload and the protocol's own words.
  * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, loadU32, mul32, setU32, storeU32 } from "../../memory";
@@ -11,7 +12,7 @@ import { POST_BYTES, POST_EDGE, POST_KIND, POST_PAYLOAD } from "../layout/outbox
 import { NO_EDGE } from "../layout/values";
 
 /**
- * Writes the last entry of the outbox.
+ * Appends an entry to the outbox, at `index`.
  * @returns its row
  */
 export function addPost(c: u32, index: u32, from: u32, to: u32, kind: u32, payload: u32, bytes: u32): u32 {
@@ -60,7 +61,7 @@ export function gatherPayloads(c: u32, first: u32, count: u32): void {
   }
 }
 
-/** Copies the protocol's own words into a message. */
+/** Copies the protocol's own words from the row at `words` into a message. */
 export function copyOwnWords(c: u32, m: u32, words: u32): void {
   const end = getU32(c, OWN_WORDS_END);
   for (let word = HEADER_WORDS; word < end; word++) setU32(m, word, getU32(words, word));

@@ -37,6 +37,7 @@ export function sendPostedFirst(c: u32): void {
   const isSmallBatch = getU32(c, OUTBOX_COUNT) < STAGED_MESSAGES_MIN;
   sendPosted(c);
   if (!isSmallBatch) return;
+  // Switch off every kind of batching.
   setU32(c, STAGING, 0);
   setU32(c, REPLY_STAGING, 0);
   setU32(c, STAGED_SLOTS, 0);
@@ -61,6 +62,7 @@ function sendSingly(c: u32, count: u32): void {
     const to = loadU32(entry + POST_TO);
     const kind = wholeKind(c, loadU32(entry + POST_KIND));
     const bytes = bytesOfPost(entry);
+    // An entry with SAME_WORDS shares the payload and the protocol's own words of the entry before it.
     if ((kind & SAME_WORDS) == 0) words = wordsOfPost(c, index);
     const payload = getU32(words, MESSAGE_PAYLOAD);
     countPosted(c, from, kind, bytes);

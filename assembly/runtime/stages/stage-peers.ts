@@ -1,6 +1,7 @@
 /**
  * The first batch stage (see stages.ts): chooses the receivers of messages flagged ANY_PEER, with the same results
- * as choosePeers.
+ * as choosePeers. A "slot" is the index of a peer within one action. The entries of an action are adjacent, so those
+ * of its earlier slots begin at `entry - (slot << 2)`.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, loadU32, mul32, mulHigh, storeU32 } from "../../memory";
@@ -40,6 +41,8 @@ export function stagePeers(c: u32, first: u32, end: u32, allNeedPeers: bool): u3
     else readSomeTargets(getU32(c, TARGETS_AT), first, newEnd);
     return newEnd;
   }
+  // The complete graph, on an event clock. Each pass takes over where the faster one before it stops: takeAnyPeers,
+  // takePeers, choosePeerSlowly. If the first pass chose a peer twice in one action, the second starts from the top.
   const others = getU32(c, NODES) - 1;
   let firstSlow = takeAnyPeers(first, end, others);
   if (hasRepeats(first, firstSlow, getU32(c, SLOTS))) firstSlow = first;
@@ -64,6 +67,7 @@ function takeBlockWords(c: u32, first: u32, end: u32, column: u32): void {
     entry = next;
   }
 }
+/** Adds to each entry's kind the flags that say whether the message of its slot is lost. */
 function addFates(c: u32, first: u32, end: u32): void {
   for (let entry = first; entry < end; entry += 4) {
     const kind = loadU32(entry + POST_KIND);
@@ -73,7 +77,7 @@ function addFates(c: u32, first: u32, end: u32): void {
 
 /**
  * Converts random words to peers.
- * @returns the first entry whose word may have to be replaced
+ * @returns the first entry whose word may be biased, or gives the peer of an earlier slot
  */
 function takePeers(first: u32, end: u32, others: u32): u32 {
   for (let entry = first; entry < end; entry += 4) {
@@ -148,6 +152,7 @@ function dropSurplus(c: u32, first: u32, end: u32): u32 {
   return kept;
 }
 
+/** Sets the receiver of each ANY_PEER entry to the target of its edge. */
 function readSomeTargets(targets: u32, first: u32, end: u32): void {
   for (let entry = first; entry < end; entry += 4) {
     if ((loadU32(entry + POST_KIND) & ANY_PEER) != 0) storeU32(entry + POST_TO, getU32(targets, loadU32(entry + POST_EDGE)));

@@ -18,11 +18,13 @@ export interface BuiltIn {
   /** The top of the repository. */
   readonly root: string;
   readonly protocols: readonly Protocol[];
+  /** Declarations of the steps that several protocols share. */
   readonly families: readonly Declaration[];
 }
 
-/** The vocabulary of each generated type declaration file, by absolute path. */
+/** Maps the absolute path of each generated model.ts to its vocabulary: the names and types that steps may use. */
 export function modelFiles({ root, protocols, families }: BuiltIn): Map<string, Vocabulary> {
+  // Each entry is [generated file, where it is declared (for error messages), declaration].
   const own = protocols.map(
     (each) => [`${each.id}/model.ts`, `${each.id}/protocol.ts`, each] as const,
   );

@@ -32,7 +32,8 @@ export async function buildGo(path: string): Promise<Buffer<ArrayBuffer>> {
   const go = async (...words: string[]): Promise<string> =>
     (await promisify(execFile)("go", words, { cwd, env })).stdout.trim();
   try {
-    // The overlay only saves time. Go refuses it for a toolchain in its module cache.
+    // The overlay applies PATCHES, which only make the program faster. If that fails, build without it: Go refuses
+    // an overlay for a toolchain in its module cache.
     await writeOverlay(await go("env", "GOROOT"), folder)
       .then((overlay) => go("build", `-overlay=${overlay}`, ...args))
       .catch(() => go("build", ...args));
@@ -111,7 +112,10 @@ if fd == 0 && len(b) > 0 {
   ],
 };
 
-/** @returns the file for `go build -overlay` */
+/**
+ * Writes patched copies of the standard library's files into `folder`.
+ * @returns the file for `go build -overlay`
+ */
 async function writeOverlay(root: string, folder: string): Promise<string> {
   const replaced: Record<string, string> = {};
   for (const [name, patches] of Object.entries(PATCHES)) {

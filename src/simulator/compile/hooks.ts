@@ -27,7 +27,8 @@ export function hasExport(text: string, name: string): boolean {
 /**
  * Whether the steps define a hook. A function that they call themselves, or that is an invariant,
  * is not a hook: steps that predate the hooks may use the same names.
- * @param text portable steps, with the calls of their gauges and conditions
+ * @param text the portable source of the steps, including the generated calls to gauges and conditions
+ * @param laws the names of the protocol's invariants
  */
 export function hasHook(text: string, name: string, laws: readonly string[]): boolean {
   const code = text.replace(/\/\*[^]*?\*\/|\/\/.*/g, "");

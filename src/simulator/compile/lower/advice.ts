@@ -90,6 +90,7 @@ export function forTypes(
   return isEnumeration ? `write \`as ${wanted}\`` : undefined;
 }
 
+/** The table's advice as a suffix for an error message, or "" if it has none. */
 export function adviceFor(table: Readonly<Record<string, string>>, key: string): string {
   return Object.hasOwn(table, key) ? `; ${table[key]}` : "";
 }

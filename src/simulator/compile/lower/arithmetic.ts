@@ -4,7 +4,8 @@
  *
  * An integer result has `code` for its low 32 bits, `exact` for its full value as an f64, and a
  * `range`. `whole` (whole.ts) drops `exact` when the range proves that 32 bits are enough.
- * `acts` marks a value whose code may have side effects.
+ * `acts` marks a value whose code may have side effects. In a file that `wraps`, integer arithmetic
+ * wraps at 32 bits instead. ANY is the unbounded range, and SMALL the range that fits both i32 and u32.
  */
 import { withoutNull } from "../vocabulary/shapes.js";
 import { checkedNumber } from "./checks.js";
@@ -146,7 +147,7 @@ export function power(frame: Frame, base: Value, exponent: Value): Value {
   return whole(frame, { ...fromFloat(exact, "u32", range, true), acts });
 }
 
-/** The power of two constants, if it is a small integer. */
+/** `base ** exponent`, if both are constants and the result is an integer in SMALL. */
 function foldPower(base: number | undefined, exponent: number | undefined): number | undefined {
   if (base === undefined || exponent === undefined) return undefined;
   const result = base ** exponent;

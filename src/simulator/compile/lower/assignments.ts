@@ -19,9 +19,13 @@ import { literal } from "./whole.js";
 
 /** The target of an assignment: a variable or a member. */
 interface AssignmentTarget {
+  /** Its value before the assignment. */
   readonly old: Value;
-  /** @param counts whether the assignment is an increment by 1 */
-  readonly write: (node: Ast, value: Value, counts?: boolean) => string;
+  /**
+   * Returns the code that stores `value`.
+   * @param isIncrement whether the assignment is an increment by 1
+   */
+  readonly write: (node: Ast, value: Value, isIncrement?: boolean) => string;
 }
 
 /** The code of an expression whose value is not needed. */
@@ -51,6 +55,8 @@ export function assignment(frame: Frame, node: Ast): Value {
 }
 
 /**
+ * Returns the `code` that writes the target, and the `value` of the assignment expression. `hold` saves a value in a
+ * temporary variable.
  * @param before collects the expressions that must run before the returned code
  * @param isValueUsed whether the assignment is part of a larger expression
  */
@@ -74,10 +80,10 @@ function assign(frame: Frame, node: Ast, before: string[], isValueUsed: boolean)
   let value = node.sign === "=" ? right : compute(frame, node, node.sign.slice(0, -1), old, right);
   // Incrementing a typed value, such as a Node, keeps its type.
   if (isUpdate && shapeOf(frame, old.type)) value = { code: value.code, type: old.type };
-  const counts = node.sign === "++" && old.exact === undefined;
+  const isIncrement = node.sign === "++" && old.exact === undefined;
   if (isValueUsed && !yieldsOld) value = hold(frame, node, value, before);
   return {
-    code: target.write(node.sign === "=" ? node.right : node, value, counts),
+    code: target.write(node.sign === "=" ? node.right : node, value, isIncrement),
     value: yieldsOld ? old : value,
   };
 }
@@ -104,6 +110,7 @@ function targetOf(
   isDelayed: boolean,
 ): AssignmentTarget {
   const { file } = frame;
+  // An assertion without a type is `x!`.
   const target = given.kind === "Assertion" && given.toType === null ? given.expression : given;
   if (target.kind.endsWith("Access"))
     return memberTarget({ ...frame, changed: target }, target, before, isDelayed);
@@ -118,13 +125,14 @@ function targetOf(
   const { guess } = local;
   return {
     old,
-    write: (node, value, counts) =>
+    write: (node, value, isIncrement) =>
       guess
-        ? assignmentCode(frame, node, { name, guess }, value, counts)
+        ? assignmentCode(frame, node, { name, guess }, value, isIncrement)
         : `${name} = ${convert(frame, node, value, local.type)}`,
   };
 }
 
+/** The target `a.b` or `a[i]`. A member's `get` and `set` are code templates, in which `%v` is the new value. */
 function memberTarget(
   frame: Frame,
   target: Ast,
@@ -148,7 +156,7 @@ function memberTarget(
   );
   // A template may evaluate the owner and index twice or out of order, so they may need temporaries.
   const needsTemporaries = isDelayed || [owner, ...indexes].some(({ acts }) => acts);
-  const [self, ...rest] = [owner, ...indexes].map((each) =>
+  const [self, ...heldIndexes] = [owner, ...indexes].map((each) =>
     needsTemporaries ? hold(frame, target, each, before) : each,
   );
   const fillTemplate = (template: string): string =>
@@ -157,7 +165,7 @@ function memberTarget(
       target,
       template,
       self!,
-      rest.map(({ code }) => code),
+      heldIndexes.map(({ code }) => code),
       member,
     );
   return {

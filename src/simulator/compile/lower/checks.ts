@@ -1,7 +1,7 @@
 /**
  * Adds runtime checks to the checked variant of steps, which runs only in TypeScript. The checks
  * call src/shared/kernels/step-checks.ts and change no result. For unchecked steps, each function
- * here returns the code unchanged.
+ * here returns the code unchanged. Despite its name, `checksIndexes` switches all of the checks on.
  */
 import { NONE, contextWord } from "../vocabulary/shapes.js";
 import type { StepFile } from "./source.js";
@@ -17,6 +17,7 @@ interface Frame {
 /** The name from which checked steps import their checks. */
 export const CHECKS_MODULE = "hearsay/checks";
 
+/** The functions of step-checks.ts that lowered code calls, each as `check$name`. */
 const IMPORTED = [
   ..."index present number unsigned node divisor extreme stranger".split(" "),
   ..."drawn chose changed moved movesSoFar unmoved".split(" "),
@@ -71,7 +72,7 @@ export function withWarning(
   return `check$${check}(${[code, ...more, placeCode(frame, node)].join(", ")})`;
 }
 
-/** Throws unless the value is below `bound`. */
+/** Wraps the code of an index in a runtime check that it is below `bound`. */
 export function checkedIndex(
   frame: Frame,
   node: Ast,

@@ -1,4 +1,7 @@
-/** Lowers conditions, and the operators that choose a value: `?:`, `&&`, `||`, `??` and `?.`. */
+/**
+ * Lowers conditions, and the operators that choose a value: `?:`, `&&`, `||`, `??` and `?.`. A type that ends in `?` is
+ * nullable. `hold` saves a value in a temporary variable, and appends that assignment to `before`.
+ */
 import { NONE, withoutNull } from "../vocabulary/shapes.js";
 import {
   anyActs,
@@ -53,6 +56,7 @@ function truthOf(frame: Frame, node: Ast, value: Value): Value {
     checkNullTest(frame, node, value);
     return isPresent(frame, value);
   }
+  // This test is false for both 0 and NaN, as in JavaScript.
   if (type === "f64" || exact !== undefined)
     return bool(`(Math.abs(${exact ?? code}) > 0.0)`, value);
   // Neither 0 nor null (0xffffffff): subtracting 1 turns those into the two largest u32 values.
@@ -98,9 +102,9 @@ export function choose(frame: Frame, node: Ast, test: Value, a: Value, b: Value)
   const type = commonType(frame, node, a.type, b.type);
   const acts = anyActs(test, a, b);
   // After `<`, asc would read `(name ?` as the start of a function's type.
-  const start = /^[\w$]+$/.test(test.code) ? "!!" : "";
+  const boolPrefix = /^[\w$]+$/.test(test.code) ? "!!" : "";
   const either = (code: (value: Value) => string): string =>
-    `(${start}${test.code} ? ${code(a)} : ${code(b)})`;
+    `(${boolPrefix}${test.code} ? ${code(a)} : ${code(b)})`;
   if (type !== "u32" && type !== "i32")
     return { code: either((each) => convert(frame, node, each, type)), type, acts };
   const isClamped =
@@ -153,23 +157,24 @@ function orElse(frame: Frame, node: Ast): Value {
     node.left.kind === "Chain"
       ? chain(frame, node.left)
       : { guard: undefined, value: valueOf(frame, node.left) };
-  const other = valueOf(frame, node.right);
-  if (value.type === "null") return other;
+  const fallback = valueOf(frame, node.right);
+  if (value.type === "null") return fallback;
   checkNullTest(frame, node.left, value);
-  if (!value.type.endsWith("?")) return guard ? choose(frame, node, guard, value, other) : value;
+  if (!value.type.endsWith("?")) return guard ? choose(frame, node, guard, value, fallback) : value;
   const before: string[] = [];
   const held = hold(frame, node, value, before);
   const isThere = guardOf(sequence(before, isPresent(frame, held).code));
   const test = guard ? shortCircuit(guard, "&&", isThere) : isThere;
   const present = { ...held, type: withoutNull(held.type) };
-  return choose(frame, node, test, present, other);
+  return choose(frame, node, test, present, fallback);
 }
 
 /** Rejects `a?.b` without a fallback, because steps cannot represent undefined. */
 export function refuseChain(frame: Frame, node: Ast): never {
   const { type } = chain(frame, node).value;
-  const other =
-    type === "bool" ? "false" : shapeOf(frame, type) || !fits(frame, type, "f64") ? "null" : "0";
+  const isPlainNumber = !shapeOf(frame, type) && fits(frame, type, "f64");
+  const emptyValue = isPlainNumber ? "0" : "null";
+  const fallback = type === "bool" ? "false" : emptyValue;
   const source = frame.file.source(node);
-  return frame.file.fail(node, `${source} may be undefined; write (${source} ?? ${other})`);
+  return frame.file.fail(node, `${source} may be undefined; write (${source} ?? ${fallback})`);
 }

@@ -1,6 +1,7 @@
 /**
  * Translates ("lowers") the expressions of a protocol's steps to portable code. Functions declare their types, so the
  * type of each expression follows in one pass. A file's `words` are its model's vocabulary; portable files have none.
+ * A type that ends in `?` is nullable, and `frame.result` is undefined outside functions.
  */
 import { meantName } from "../../../shared/check.js";
 import {
@@ -104,14 +105,14 @@ function ownerOf(frame: Frame, node: Ast): Value {
 }
 
 function element(frame: Frame, node: Ast): Value {
-  const at = node.elementExpression;
-  const [self, index] = lowerEach(frame, [node, at], (each) =>
-    (each === at ? expression : ownerOf)(frame, each),
+  const indexNode = node.elementExpression;
+  const [self, index] = lowerEach(frame, [node, indexNode], (each) =>
+    (each === indexNode ? expression : ownerOf)(frame, each),
   );
   const member = memberOf(frame, node, self!);
   const value = apply(frame, node, member, [
     self!,
-    { code: indexCode(frame, at, index!), type: "u32", acts: anyActs(index!) },
+    { code: indexCode(frame, indexNode, index!), type: "u32", acts: anyActs(index!) },
   ]);
   return { ...value, isEntry: shapeOf(frame, self!.type)?.each?.isLive === true };
 }
@@ -119,6 +120,7 @@ function element(frame: Frame, node: Ast): Value {
 /** `x as T`, and `x!`. A whole number keeps its low 32 bits. */
 function cast(frame: Frame, node: Ast): Value {
   const value = expression(frame, node.expression);
+  // `x!` has no `toType`.
   if (node.toType === null && !value.type.endsWith("?")) return value;
   const type = node.toType === null ? withoutNull(value.type) : frame.file.typeOf(node.toType);
   const acts = anyActs(value);
@@ -190,6 +192,7 @@ function javaScriptGlobal(frame: Frame, node: Ast, call: Ast | undefined): Value
   );
 }
 
+/** Lowers a read of a member of `self`, or a call to it. Only methods have `takes`, their parameter list. */
 function useMember(
   frame: Frame,
   node: Ast,
@@ -210,6 +213,7 @@ function useMember(
       node.property?.text === "length" && shapeOf(frame, self.type)?.each !== undefined;
     const isId = member.get === "%0" && member.type === "u32" && node.property?.text === "id";
     if (!isLength && !isId) return value;
+    // Lengths and ids have a known range. The list of all nodes is never empty.
     return { ...value, range: [self.type === "nodes" ? 1 : 0, SMALL[1]] };
   }
   if (member.sends !== undefined) return send(frame, call, member, self);
@@ -234,6 +238,7 @@ function enumMember({ file }: Frame, node: Ast, found: Declaration): Value {
   return { code: `(${file.source(node)} as u32)`, type: "u32" };
 }
 
+/** Lowers a reference to a top-level constant, which may be declared in another file. */
 function constant(frame: Frame, node: Ast, { file, node: found }: Declaration): Value {
   if (found.kind === "FunctionDeclaration") frame.file.fail(node, `${node.text} must be called`);
   if (found.kind !== "VariableDeclaration") file.refuse(found);

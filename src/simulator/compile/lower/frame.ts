@@ -13,6 +13,7 @@ import { bitsOf, constantOf, floatOf, isWithin, limitsOf, literal, rangeOf } fro
 
 export interface Frame {
   readonly file: StepFile;
+  /** The names and types that the protocol's model gives to its steps. */
   readonly words: Vocabulary;
   readonly scopes: Map<string, Local>[];
   /** Generated helper functions to append to the lowered file, by name. */
@@ -33,6 +34,7 @@ export interface Frame {
   readonly guards?: string[];
   /** Whether constants are replaced by their values. */
   readonly inlines?: boolean;
+  /** The types inferred so far for variables. Lowering is repeated until they stop changing. */
   readonly guesses: Guesses;
   readonly errors: StepError[];
   /** Lowers an expression. Passed in the frame because expression and call lowering are mutually recursive. */
@@ -113,6 +115,7 @@ export function isEnumeration({ words }: Frame, type: string): boolean {
   return Object.hasOwn(words.shapes, `typeof ${withoutNull(type)}`);
 }
 
+/** The description of a type of the vocabulary, such as a node, a list or an enum; undefined for numbers and bool. */
 export function shapeOf({ words }: Frame, type: string): Shape | undefined {
   return Object.hasOwn(words.shapes, withoutNull(type))
     ? words.shapes[withoutNull(type)]
@@ -167,6 +170,7 @@ export function checkedOwner(frame: Frame, access: Ast, given: Value): Value {
     ? given
     : checkedValue(frame, node, given, isChanged(frame, access));
   const withCode = (code: string): Value => ({ code, type: owner.type, acts: anyActs(owner) });
+  // Warn if the entry that this variable refers to may have moved in its list.
   if (local?.isReference === true && local.isOuter !== true)
     owner = withCode(withWarning(frame, node, "unmoved", owner.code, `${given.code}$$since`));
   if (isChanged(frame, access) && fits(frame, type, "Node"))
@@ -202,6 +206,7 @@ function unsigned(frame: Frame, node: Ast, value: Value): string {
   demand(frame, exact);
   if (!frame.checksIndexes) return code;
   const checked = withWarning(frame, node, "unsigned", exact);
+  // Code with side effects must run only once, so its result is derived from the checked value where that is possible.
   if (acts !== true) return `(${checked}, ${code})`;
   if (value.isClamped === true) return `$floor_f64(${checked})`;
   return isWithin(rangeOf(value), [-(2 ** 53), 2 ** 53]) ? `word$(${checked})` : code;
@@ -245,9 +250,10 @@ export function commonType(frame: Frame, node: Ast, a: string, b: string): strin
   }
   const type = fits(frame, a, b) ? b : fits(frame, b, a) ? a : undefined;
   const isNullable = [a, b].some((each) => each.endsWith("?") || each === "null");
-  const isPlain = [a, b].some((each) => each === "f64" || each === "i32");
-  if (type === undefined || (isNullable && isPlain)) {
-    const advice = isNullable && isPlain ? "; use a sentinel value, such as -1 or Infinity" : "";
+  const isNeverNull = [a, b].some((each) => each === "f64" || each === "i32");
+  if (type === undefined || (isNullable && isNeverNull)) {
+    const advice =
+      isNullable && isNeverNull ? "; use a sentinel value, such as -1 or Infinity" : "";
     frame.file.fail(node, `${shownType(a)} and ${shownType(b)} are incompatible${advice}`);
   }
   return isNullable ? `${withoutNull(type)}?` : type;
