@@ -25,7 +25,10 @@ interface Part {
 /** Model sections whose entries can be split further, into individual members. */
 const WITH_MEMBERS = ["types", "node", "messages", "timers"];
 
-/** @param first the error of the whole declaration */
+/**
+ * Combines the errors of the declaration and the steps into one, without follow-on errors.
+ * @param first the error of the whole declaration
+ */
 export function allErrors(first: Error, declared: unknown, check: Check, folder: string): Error {
   if (!isMapping(declared) || errorOf(check, minimalDeclaration(declared)) !== undefined)
     return first;
@@ -56,6 +59,7 @@ function errorOf(check: Check, declared: Mapping): string | undefined {
 /** A minimal declaration of the same kind, whose placeholders are then replaced by the user's entries. */
 function minimalDeclaration({ model }: Mapping): Mapping {
   if (!isMapping(model)) return { summary: "none" };
+  // A rumor model needs a message that carries the rumor, so the user's first message stands in for it.
   const { measuredAs, messages } = model;
   const [copy = ""] = isMapping(messages) ? Object.keys(messages) : [];
   const ofRumor = measuredAs === "rumor" && { messages: { [copy]: {} }, copies: [copy] };
@@ -76,7 +80,7 @@ function largestValidDeclaration(
   };
   let refused = partsOf({ path: [], value: { summary: "", ...declared } });
   for (;;) {
-    // A part may depend on a later one, so each pass retries all rejected parts.
+    // A part may depend on a later one, so each pass retries all refused parts.
     const stillRefused = refused.filter((part) => !tryAdd(part));
     // Once no whole part can be added, the parts are split into their entries.
     const isStuck = stillRefused.length === refused.length;
@@ -89,6 +93,7 @@ function largestValidDeclaration(
   }
 }
 
+/** Whether a part's entries can be tried one by one. `parameters` splits once, `model` down to entries or members. */
 function canSplit({ path: [top, entry = "", ...within], value }: Part): boolean {
   if (!isMapping(value)) return false;
   if (top === "parameters") return entry === "";
@@ -106,13 +111,14 @@ function partsOf({ path, value }: Part): Part[] {
 /** A part with this value creates an empty mapping, or keeps the mapping that is already at its path. */
 const EMPTY = Symbol("empty");
 
+/** A copy of the mapping with the part's value at its path. */
 function withPart(to: Mapping, { path: [name = "", ...path], value }: Part): Mapping {
   const old = (to[name] ?? {}) as Mapping;
   if (path.length > 0) return { ...to, [name]: withPart(old, { path, value }) };
   return { ...to, [name]: value === EMPTY ? old : value };
 }
 
-/** Whether the text uses a name declared by one of the rejected parts, which suggests a follow-on error. */
+/** Whether the text uses a name declared by one of the refused parts, which suggests a follow-on error. */
 function mentions(text: string, parts: readonly Part[]): boolean {
   const words = new Set(text.toLowerCase().match(/\w+/g));
   return parts

@@ -80,12 +80,16 @@ export function fieldsOf(
   const parameters = Object.fromEntries(
     Object.entries(specs).map(([name, { default: value }]) => [name, value]),
   );
-  const [some = [], others = []] = SETTINGS.map((settings) => fields({ ...settings, parameters }));
-  const names = (list: typeof some): string => list.map(({ name }) => name).join();
-  if (names(some) !== names(others)) throw new Error(`${id}: its fields depend on settings`);
-  return some;
+  const [smallTrialFields = [], largeTrialFields = []] = SETTINGS.map((settings) =>
+    fields({ ...settings, parameters }),
+  );
+  const names = (list: typeof smallTrialFields): string => list.map(({ name }) => name).join();
+  if (names(smallTrialFields) !== names(largeTrialFields))
+    throw new Error(`${id}: its fields depend on settings`);
+  return smallTrialFields;
 }
 
+/** The names of the runtime's getter and setter for each element type. */
 const ACCESS: Readonly<Record<Exclude<ElementType, "i16">, readonly [string, string]>> = {
   u8: ["getU8", "setU8"],
   u16: ["getU16", "setU16"],
@@ -99,6 +103,7 @@ const ACCESS: Readonly<Record<Exclude<ElementType, "i16">, readonly [string, str
  * @param shared the names of fields that get no accessors
  */
 export function accessors(protocol: Declaration, shared: readonly string[]): string {
+  // `use` records each runtime function that the generated code must import.
   const used = new Set<string>();
   const use = (name: string): string => {
     used.add(name);

@@ -18,7 +18,7 @@ import { esbuild } from "./compile.js";
 import { nearestFile, projectFiles } from "./node-files.js";
 import { PLACE_NAMES, placeText, preparedSource, type Layout } from "./node-sources.js";
 
-/** esbuild namespaces for the virtual modules that this file generates. */
+/** esbuild namespaces of generated modules: requests to the host, wrappers of native packages, and hearsay/node. */
 const NAMESPACE = { host: "host", native: "native", own: "hearsay" } as const;
 /** Marks the plugin's own calls of `resolve`, so that its resolve hooks do not recurse. */
 const INNER = { isInner: true };
@@ -110,6 +110,10 @@ function withRelativeSources(text: string, folder: string): string {
   return JSON.stringify({ ...map, sources });
 }
 
+/**
+ * Registers the plugin's hooks.
+ * @param refusals collects a message for each unsupported feature that the sources use
+ */
 function setup(
   bundler: Esbuild.PluginBuild,
   file: string,
@@ -170,6 +174,7 @@ interface NativePackage {
   readonly missing: string | undefined;
 }
 
+/** Redirects an import to the host, or to a substitute for a native package. undefined leaves it to esbuild. */
 async function resolveImport(
   bundler: Esbuild.PluginBuild,
   { path, kind, importer, resolveDir }: Esbuild.OnResolveArgs,
@@ -197,6 +202,7 @@ async function resolveImport(
     !isNative(importedPackage)
   )
     return undefined;
+  // The import enters a native package. Prefer the importer's browser replacement, or else wrap the package.
   const { name = path } = manifestOf(importedPackage);
   // An importer with a fallback must see the optional package fail, so that it uses the fallback.
   if (importingPackage !== undefined && isOptional(importingPackage, name)) return undefined;

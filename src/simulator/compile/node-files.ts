@@ -22,7 +22,7 @@ export interface ProjectFiles {
   /** The folder that nodes see as "/". */
   readonly root: string;
   readonly listed: readonly string[];
-  /** See `files` of NodeBundle. */
+  /** Base64 contents by virtual path. A path that ends in "/" is an empty folder. */
   readonly contents: ReadonlyMap<string, string>;
 }
 
@@ -84,7 +84,7 @@ async function readList(path: string): Promise<string[] | undefined> {
   }
 }
 
-/** Finds an object literal with both `start` and `files`, outside all functions. */
+/** The `files` of the node's definition, recognised as an object literal with `start` outside all functions. */
 function findList(tree: unknown): string[] | undefined {
   if (typeof tree !== "object" || tree === null) return undefined;
   const node = tree as Partial<EsNode>;

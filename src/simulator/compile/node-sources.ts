@@ -10,6 +10,7 @@ import { isFile } from "../../shared/paths.js";
 
 /** The variable that replaces `import.meta`, and that `__dirname` and `__filename` are read from. */
 const META = "__hearsayMeta";
+/** The bundler's substitutions for the names through which a module reads its own path. */
 export const PLACE_NAMES = {
   "import.meta": META,
   __dirname: `${META}.dirname`,
@@ -42,7 +43,7 @@ export function placeText(filename: string, isMain = false): string {
   return isMain ? `${text}globalThis.process.argv[1] = ${META}.filename;` : text;
 }
 
-/** Where the modules of a bundle appear on a node's volume. */
+/** Where the modules of a bundle appear on a node's virtual disk. */
 export interface Layout {
   /** The root of the project if the node lists its files, or else the folder of the node's file. */
   readonly folder: string;
@@ -53,6 +54,7 @@ export interface Layout {
 }
 
 /**
+ * Rewrites a module for the bundler, and adds the data files that it names to the layout's `files`.
  * @param isMain whether the module should see itself as the main module, as with `node FILE`
  * @returns the new text of the module, with the same lines; undefined if it needs no change
  */
@@ -89,6 +91,7 @@ export function preparedSource(
 const replacePadded = (text: string) => (old: string) =>
   text + old.slice(text.length).replace(/./g, " ");
 
+/** The data files that the source may name: each name alone, and joined to the path segments before it. */
 function namedFiles(text: string): string[] {
   const names = [...text.matchAll(DATA_FILE)].flatMap(([, before, name]) => [
     name!,

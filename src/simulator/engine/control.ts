@@ -31,14 +31,15 @@ export const CONTROL_WORDS = {
   taken: 64,
 } as const;
 export const PARTS_MAX = 256;
+// Words 4 to 47, which CONTROL_WORDS leaves free, hold the progress, the hash states and the counts below.
 /** Progress for display, as f64 indices into the control block. */
 export const PROGRESS_ROUND = 2;
 export const PROGRESS_INFORMED = 3;
 export const CONTROL_BYTES = 4 * (CONTROL_WORDS.taken + PARTS_MAX);
-/** Two u32[4] hash states: the digest being computed, and the running digest of every step's counts. */
+/** Byte offsets of two u32[4] hash states: the digest being computed, and the running digest of every step's counts. */
 export const DIGEST_STATE_OFFSET = 32;
 export const COURSE_STATE_OFFSET = 48;
-/** f64[16]: a buffer for the counts to be hashed. */
+/** The byte offset of an f64[16] buffer for the counts to be hashed. */
 export const COUNTS_OFFSET = 64;
 export const COUNTS_LENGTH = 16;
 

@@ -1,4 +1,7 @@
-/** Lowers function declarations, and the callbacks passed to list methods. */
+/**
+ * Lowers function declarations, and the callbacks passed to list methods, to portable code (see lower.ts). Every
+ * generated function takes `c$`, the address of the worker's context, as its first parameter.
+ */
 import { condition } from "./conditions.js";
 import {
   attempt,
@@ -26,6 +29,7 @@ import {
   storedType,
 } from "./variables.js";
 
+/** A function's return type. `guess` holds the state of its inference, and is set only if the type is not declared. */
 type Result = Pick<Local, "type" | "guess">;
 /** The result of a function whose type has an error. Its body is still searched for other errors. */
 const UNKNOWN: Result = { type: "" };
@@ -35,7 +39,8 @@ export function hidesContext({ file, node }: Declaration): boolean {
   const [first] = node.parameters;
   const isCallableFromPortable = file.wraps || file.source(node).startsWith("export");
   const declaresContext = first?.name.text === "c" && first.type?.text === "u32";
-  return file.words !== undefined && !(isCallableFromPortable && declaresContext);
+  const isLowered = file.words !== undefined;
+  return isLowered && !(isCallableFromPortable && declaresContext);
 }
 
 /** A function's return type: the declared one, or else the one inferred from its `return` statements. */
@@ -56,30 +61,35 @@ function inferResult(frame: Frame, node: Ast, guess: Guess): void {
   Object.assign(guess, { state: "open", isRead: true });
   const draft: Frame = { ...frame, functions: new Map(), errors: [] };
   attempt(draft, () =>
-    lowerUntilStable(draft, () => textOf(draft, node, { type: guess.type ?? "f64", guess })),
+    lowerUntilStable(draft, () => lowerOnce(draft, node, { type: guess.type ?? "f64", guess })),
   );
   Object.assign(guess, { state: "known", error: draft.errors[0] });
   frame.errors.push(...draft.errors);
 }
 
-/** @param prologue generates a prologue for the body, given the name of the first parameter */
+/**
+ * The portable text of a function declaration.
+ * @param prologue generates a prologue for the body, given the name of the first parameter
+ */
 export function functionText(frame: Frame, node: Ast, prologue?: (name: string) => string): string {
   const result = attempt(frame, () => resultOf(frame, { file: frame.file, node })) ?? UNKNOWN;
   const start = { ...frame.cursor! };
   return lowerUntilStable(frame, () => {
     // Each pass emits the whole function again, so rewind the output line.
     Object.assign(frame.cursor!, start);
-    return textOf(frame, node, result, prologue);
+    return lowerOnce(frame, node, result, prologue);
   });
 }
 
-function textOf(
+/** One lowering pass over a function. */
+function lowerOnce(
   frame: Frame,
   node: Ast,
   result: Result,
   prologue?: (name: string) => string,
 ): string {
   const { file } = frame;
+  // `c$` replaces a context parameter that the source declares.
   const parameters = node.parameters.slice(hidesContext({ file, node }) ? 0 : 1).map((each) => {
     const name = each.name.text;
     const type = resultOrError(frame, () => file.parameterType(each));
@@ -93,6 +103,7 @@ function textOf(
   return `function ${node.name.text}(c$: u32${parameterList(parameters)}): ${storedType(result)} ${body}`;
 }
 
+/** How to lower the operand of `return`; undefined selects the default, a conversion to the declared type. */
 function returnLowering(result: Result): Frame["returned"] {
   const { guess } = result;
   if (guess !== undefined)
@@ -104,6 +115,7 @@ const parameterList = (list: readonly (readonly [string, Local])[]): string =>
   list.map(([name, local]) => `, ${name}: ${storedType(local)}`).join("");
 
 function bodyText(frame: Frame, node: Ast, parameters: Map<string, Local>, prologue = ""): string {
+  // Collects the types of the body's temporaries, which are then declared inside its braces.
   const held: string[] = [];
   const inner = { ...frame, held };
   const body = block(inner, node.body, parameters, prologue).slice(1, -1);
@@ -120,12 +132,13 @@ function bodyText(frame: Frame, node: Ast, parameters: Map<string, Local>, prolo
 /**
  * Lifts a callback to a top-level function. Captured variables become extra parameters.
  * @param takes the types of the callback's own parameters
+ * @param result "bool" for a predicate, or the number type of a comparator
  * @returns the function's name and three lists of the captured variables: `parameters` declares them in the generated
  * loop function, `passed` forwards them from there to the callback, and `given` supplies them at the call site
  */
-export function callback(frame: Frame, given: Ast, takes: readonly string[], result: string) {
+export function callback(frame: Frame, argument: Ast, takes: readonly string[], result: string) {
   const { file } = frame;
-  const node = asFunction(frame, given, takes.length);
+  const node = asFunction(frame, argument, takes.length);
   if (node.parameters.length > takes.length)
     file.fail(node, `this callback takes at most ${takes.length} parameters`);
   const ownParameters = takes.map((type, index) => {

@@ -1,6 +1,7 @@
 /**
  * Generates the calls from the engine to the handlers in steps. For example, a ping is dispatched
- * to `onPing`.
+ * to `onPing`. Also checks the signatures of handlers and hooks, and generates the code that starts a node.
+ * vocabulary/shapes.ts explains the placeholders, such as `%0`, in the code templates.
  */
 import { dirname } from "node:path";
 import { meantName } from "../../../shared/check.js";
@@ -16,8 +17,9 @@ import { read } from "./variables.js";
 /**
  * Generates a call to a function that the file declares, imports or re-exports. The function may omit trailing
  * parameters.
- * @param results the allowed return types, separated by spaces
+ * @param results the allowed return types, separated by spaces. Error messages show the first.
  * @param takes its parameters, as "name: Type". The call passes variables of these names.
+ * @returns the call and the function's declaration (`node`), whose kind is "Missing" after an error
  */
 export function engineCall(
   frame: Frame,
@@ -53,8 +55,9 @@ function checkedCall(frame: Frame, name: string, results: string, takes: readonl
   const result =
     results.split(" ").find((each) => each === "void" || fits(frame, type, each)) ??
     failSignature();
+  // A function of another file is imported under a name of its own.
   const localName = found.file === file ? name : `${name}$`;
-  const from = relativePath(dirname(file.path), found.file.path).slice(0, -3);
+  const from = relativePath(dirname(file.path), found.file.path).slice(0, -".ts".length);
   if (localName !== name)
     frame.functions.set(
       localName,
@@ -94,11 +97,10 @@ export function checkHandlers(frame: Frame): void {
       attempt(frame, () => file.fail(node.name, text));
     }
   }
-  const laws = words.laws.map((name) => [name, "bool u32"]);
-  for (const [name = "", result = ""] of [
-    ...(file.find("onTurn") ? [["onTurn", "void"]] : []),
-    ...laws,
-  ]) {
+  // The functions that the engine calls with a node, each as [name, allowed return types].
+  const invariants = words.laws.map((name) => [name, "bool u32"]);
+  const nodeFunctions = [...(file.find("onTurn") ? [["onTurn", "void"]] : []), ...invariants];
+  for (const [name = "", result = ""] of nodeFunctions) {
     const { node } = engineCall(frame, name, result, ["node: Node"]);
     const isExported = file.statements.includes(node) && file.source(node).startsWith("export");
     if (node.kind !== "Missing" && (!isExported || node.parameters.length === 0)) {
@@ -165,6 +167,7 @@ export function startStatement(frame: Frame, node: string): string {
   const onStart =
     frame.file.find("onStart") && engineCall(frame, "onStart", "void", ["node: Node"]).code;
   const restart = "restart$" in frame.words.functions ? "restart$(c$, node); " : "";
+  // `startedAt` is null (0xffffffff) until the node has started.
   // Call isUp first: under churn, that call is what clears the state of a restarted node.
   const body = `if ($isUp(c$, node) == 1 && ${get} == 0xffffffff) { ${set}; ${restart}${onStart ?? ""}; }`;
   const filled = body.replaceAll("%0", "node").replace("%v", () => "$getU32(c$, $TICK)");
@@ -177,11 +180,11 @@ export function startStatement(frame: Frame, node: string): string {
  * has no effect at a node that is down, or that has restarted since it set the timer.
  */
 export function deliverText(frame: Frame): string {
-  const started = startedAt(frame)?.get.replace("%0", "node");
+  const nodeStartedAt = startedAt(frame)?.get.replace("%0", "node");
   const cases = frame.words.letters.map(
     ({ name, kind, shape, needsUp, startedAt: timerStartedAt }) => {
       const notRestarted =
-        timerStartedAt === undefined ? "" : ` && ${started} == ${timerStartedAt}`;
+        timerStartedAt === undefined ? "" : ` && ${nodeStartedAt} == ${timerStartedAt}`;
       const { code } = engineCall(frame, `on${capitalised(name)}`, "void", [
         "node: Node",
         `m: ${shape}`,

@@ -1,6 +1,7 @@
 /**
  * Lowers the list calls that no template can express: those with a callback or an object literal,
- * and the random pick.
+ * and the random pick. In each function, `self` is the value before the dot, and `before` collects the assignments
+ * to temporaries that must run first (see order.ts).
  */
 import { INDEX, withoutNull, type Member } from "../vocabulary/shapes.js";
 import { choose } from "./conditions.js";
@@ -22,6 +23,7 @@ export function withCallback(frame: Frame, call: Ast, { type, loop }: Member, se
     loop!.takes,
     loop!.result,
   );
+  // The method's loop becomes a function of its own. In its template, `%f(` calls the callback.
   const body = loop!.body.replaceAll("%f(", () => `${name}(c$${passed}, `);
   const result = ["i32", "bool"].includes(type) ? type : "u32";
   frame.functions.set(
@@ -38,16 +40,17 @@ export function pushLiteral(frame: Frame, call: Ast, { takes, grows }: Member, s
   const { members } = shapeOf(frame, type)!;
   const before: string[] = [];
   const list = hold(frame, call, self, before);
-  const given = lowerEach(frame, names, (name, index) => {
+  const memberValues = lowerEach(frame, names, (name, index) => {
     const member = Object.hasOwn(members, name.text) ? members[name.text]! : undefined;
     if (member === undefined || member.takes !== undefined)
       return frame.file.fail(name, `${type} has no ${name.text}`);
     const code = codeAs(frame, values[index]!, member.type);
     return [member, hold(frame, name, { code, type: member.type }, before).code] as const;
   });
+  // Appends a zeroed entry. Its address is 0 if the list is full, and `push` then returns 0 instead of the length.
   const entry = hold(frame, call, { code: fill(frame, call, grows!, list, []), type }, before);
   // A member without a setter is a record, list or set, and is copied into the new entry.
-  const writes = given.map(([{ get, set, type: inner }, code]) =>
+  const writes = memberValues.map(([{ get, set, type: inner }, code]) =>
     set === undefined
       ? fill(
           frame,
@@ -69,7 +72,7 @@ export function pushLiteral(frame: Frame, call: Ast, { takes, grows }: Member, s
 /** `node.pick(number, list)`: the entry at `node.drawBelow(number, list.length)`, or null. */
 export function pick(frame: Frame, call: Ast, member: Member, self: Value): Value {
   const { file } = frame;
-  const [first, second] = call.args;
+  const [numberArgument, listArgument] = call.args;
   const failUsage = (): never =>
     file.fail(
       call,
@@ -77,23 +80,24 @@ export function pick(frame: Frame, call: Ast, member: Member, self: Value): Valu
     );
   if (call.args.length !== 2) failUsage();
   const before: string[] = [];
-  const number = codeAs(frame, first!, "u32");
+  const number = codeAs(frame, numberArgument!, "u32");
   const [node, drawNumber, list] = [
     self,
     { code: number, type: "u32" },
-    valueOf(frame, second!),
+    valueOf(frame, listArgument!),
   ].map((each) => hold(frame, call, each, before));
   const { [INDEX]: entry, length } = shapeOf(frame, list!.type)?.members ?? {};
   if (entry === undefined || length === undefined) return failUsage();
   if (["f64", "i32", "bool"].includes(withoutNull(entry.type))) {
-    const name = file.source(second!);
+    const name = file.source(listArgument!);
     file.fail(
       call,
       `${shownType(entry.type)} cannot be null for an empty list; write ${name}[node.drawBelow(0, ${name}.length)]`,
     );
   }
   const count = fill(frame, call, length.get, list!, []);
-  const drawn: string[] = [];
+  // The draw has its own list of assignments, so that it runs only if the list is not empty.
+  const drawAssignments: string[] = [];
   const index = hold(
     frame,
     call,
@@ -101,9 +105,9 @@ export function pick(frame: Frame, call: Ast, member: Member, self: Value): Valu
       code: fill(frame, call, getterOf(frame, call, member), node!, [drawNumber!.code, count]),
       type: "u32",
     },
-    drawn,
+    drawAssignments,
   );
-  const chosen = after(drawn, {
+  const chosen = after(drawAssignments, {
     code: fill(frame, call, entry.get, list!, [index.code]),
     type: entry.type,
   });

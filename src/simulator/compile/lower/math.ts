@@ -1,4 +1,9 @@
-/** Lowers `Math` and `Number`, so that both backends compute identical values. */
+/**
+ * Lowers `Math` and `Number`, so that both backends compute identical values.
+ *
+ * An integer result has `code` for its 32-bit value and, if it may overflow, `exact` for JavaScript's value as an f64
+ * (see whole.ts). In a file with `wraps` set, integers wrap at 2^32 and need no `exact`. `acts` marks side effects.
+ */
 import { meantName } from "../../../shared/check.js";
 import { isUnsigned, numberOf, numberType, power, signedResult } from "./arithmetic.js";
 import { checkedNumber, withWarning } from "./checks.js";
@@ -40,6 +45,7 @@ function rounding(name: string): Rule {
     const acts = anyActs(value!);
     if (isUnsigned(value!)) return numberOf(frame, call, value!);
     const exact = `Math.${name}(${x})`;
+    // Rounding `a / b` down is an integer division if both operands are unsigned.
     const [a, b] = value!.quotient ?? [];
     if (a && b && [a, b].every(isUnsigned) && (name === "floor" || name === "trunc")) {
       const needsZeroCheck = !(frame.file.wraps || rangeOf(b)[0] >= 1);
@@ -49,9 +55,9 @@ function rounding(name: string): Rule {
     }
     if (frame.file.wraps && name !== "ceil")
       return { code: `$floor_f64(${x}${name === "round" ? " + 0.5" : ""})`, type: "u32", acts };
-    const isPositive = (value!.quotient ?? [value!]).every((each) => rangeOf(each)[0] >= 0);
+    const isNonNegative = (value!.quotient ?? [value!]).every((each) => rangeOf(each)[0] >= 0);
     return whole(frame, {
-      ...fromFloat(exact, "u32", isPositive ? [0, Infinity] : ANY, true),
+      ...fromFloat(exact, "u32", isNonNegative ? [0, Infinity] : ANY, true),
       acts,
     });
   };
@@ -69,6 +75,7 @@ function minOrMax(name: "min" | "max"): Rule {
     const fitsType =
       type !== "f64" &&
       values.every((each, i) => each.exact === undefined && isWithin(ranges[i]!, limitsOf(type)));
+    // Compare in the result type if that loses nothing. Otherwise compare the exact values as f64.
     if (fitsType || frame.file.wraps) {
       const codes = values.map((each) =>
         type === "f64" ? floatOf(frame, each) : bitsOf(each, type),
@@ -106,14 +113,17 @@ const predicate =
     return after(before, { code: template.replaceAll("%1", () => x), type: "bool" });
   };
 
-/** The supported functions, each as [argument count, rule]. A count of 0 means one or more. */
+/** The argument count of a function that takes one or more arguments. */
+const VARIADIC = 0;
+
+/** The supported functions, each as [argument count, rule]. */
 const FUNCTIONS: Readonly<Record<string, readonly [number, Rule]>> = {
   "Math.floor": [1, rounding("floor")],
   "Math.ceil": [1, rounding("ceil")],
   "Math.round": [1, rounding("round")],
   "Math.trunc": [1, rounding("trunc")],
-  "Math.min": [0, minOrMax("min")],
-  "Math.max": [0, minOrMax("max")],
+  "Math.min": [VARIADIC, minOrMax("min")],
+  "Math.max": [VARIADIC, minOrMax("max")],
   "Math.abs": [1, absolute],
   "Math.sign": [
     1,
@@ -195,7 +205,7 @@ export function math(frame: Frame, node: Ast, name: string, call: Ast | undefine
   }
   const [count, rule] = FUNCTIONS[name]!;
   const { args } = call ?? file.fail(node, `${name} must be called`);
-  if (count === 0 ? args.length === 0 : args.length !== count)
+  if (count === VARIADIC ? args.length === 0 : args.length !== count)
     file.fail(node, `${name} takes ${["numbers", "one number", "two numbers"][count]}`);
   const values = valuesOf(frame, args).map((each, i) => checkedNumber(frame, args[i]!, each));
   for (const [i, { type }] of values.entries()) checkType(frame, args[i]!, type, "f64");

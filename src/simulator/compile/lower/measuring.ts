@@ -1,6 +1,7 @@
 /**
  * Generates `measure` for a model with `measuredAs`. It loops over a shard's live nodes and accumulates into cells (f64
- * counters), which are declared in src/protocols/shared/offered.ts and measured.ts.
+ * counters), which are declared in src/protocols/shared/offered.ts and measured.ts. Per node it records the standard
+ * measures that `measuredAs` selects, the model's gauges, and its `until` conditions.
  */
 import type { Model } from "../../../protocols/model.js";
 import { ASKED } from "../../../protocols/shared/conditions.js";
@@ -14,6 +15,7 @@ type Parts = readonly [before: string, each: string, after: string];
 
 const addToCell = (cell: number, amount = "1.0"): string => `$addCell(c$, ${cell}, ${amount});`;
 
+/** The code for the standard measures. Cell 0 counts the informed nodes of a rumor, and all live nodes for "own". */
 function measuredAsParts(frame: Frame, sort: NonNullable<Model["measuredAs"]>): Parts {
   const { shapes } = frame.words;
   const setting = (name: string): string => shapes["settings"]!.members[name]!.get;
@@ -48,6 +50,7 @@ function measuredAsParts(frame: Frame, sort: NonNullable<Model["measuredAs"]>): 
   }
 }
 
+/** The statement that stores a node's value of a gauge, for statistics that need all values (see `isGathered`). */
 function setSample({ words }: Frame, gauge: string, value: string): string {
   const { set } = words.shapes["Node"]!.members[sampleName(gauge)]!;
   return `${set!.replaceAll("%0", "node").replace("%v", () => value)};`;
@@ -55,14 +58,14 @@ function setSample({ words }: Frame, gauge: string, value: string): string {
 
 /** Resets the per-node gauge samples to NaN, so that nodes that are down contribute no value. */
 function clearedSamples(frame: Frame, { gauges = {} }: Model): string {
-  const clears = Object.entries(gauges).flatMap(([name, given]) =>
-    typeof given !== "string" && isGathered(given.of) ? setSample(frame, name, "NaN") : [],
+  const clears = Object.entries(gauges).flatMap(([name, gaugeSpec]) =>
+    typeof gaugeSpec !== "string" && isGathered(gaugeSpec.of) ? setSample(frame, name, "NaN") : [],
   );
   if (clears.length === 0) return "";
   return `for (let node = $getU32(c$, $FIRST); node < end$$; node++) { ${clears.join(" ")} }`;
 }
 
-/** Statements that count, for each `until` condition, the nodes that satisfy it. */
+/** Statements that count, for each `until` condition, the nodes that satisfy it. Cell ASKED counts live nodes. */
 function conditionParts(frame: Frame, { until = {} }: Model): string[] {
   const cells = frame.words.numbered.cell;
   const parts = Object.keys(until)
@@ -80,7 +83,8 @@ const EACH_UP =
 
 /**
  * Generates code that starts all nodes before a measure reads their state. Until `onStart` runs, a node's state is all
- * zeros, so the nodes would seem to agree. The generated `start` does so too, and the engine sends its messages.
+ * zeros, so the nodes would seem to agree. The code runs in `measure`, and in a generated `start`, whose messages the
+ * engine sends.
  * @returns the generated start functions, and the call to insert in `measure`
  */
 function startParts(frame: Frame, model: Model): readonly [functions: string, call: string] {
@@ -95,15 +99,15 @@ function startParts(frame: Frame, model: Model): readonly [functions: string, ca
     userStart !== undefined && userStart.file.source(userStart.node).startsWith("export");
   if (!readsState || (hasStart && userStart.file === frame.file)) return ["", ""];
   const begin = frame.file.find("onStart") === undefined ? "" : startStatement(frame, "node");
-  const origin =
+  const informOrigin =
     measuredAs === "rumor"
       ? "if ($getU32(c$, $ORIGIN) >= $getU32(c$, $FIRST) && $getU32(c$, $ORIGIN) < $getU32(c$, $END)) $informOrigin(c$);"
       : "";
-  if (begin === "" && origin === "") return ["", ""];
+  if (begin === "" && informOrigin === "") return ["", ""];
   const functions = `function beginAll$(c$: u32): void {
   ${begin && `const end$$ = $getU32(c$, $END); ${EACH_UP}${begin}`}
 }
-function start$(c$: u32): void { ${origin} beginAll$(c$); }
+function start$(c$: u32): void { ${informOrigin} beginAll$(c$); }
 export { start$ as start };
 `;
   return [functions, "beginAll$(c$); "];
@@ -112,11 +116,11 @@ export { start$ as start };
 /** Statements that record each gauge for one node: as a per-node sample, or in a sum, minimum or maximum. */
 function gaugeParts(frame: Frame, { gauges = {} }: Model): string[] {
   const cells = frame.words.numbered.cell;
-  const parts = Object.entries(gauges).map(([name, given]) => {
+  const parts = Object.entries(gauges).map(([name, gaugeSpec]) => {
     const { node, ...value } = engineCall(frame, name, "f64 bool", ["node: Node"]);
     const code =
       value.type === "bool" ? `(${value.code} ? 1.0 : 0.0)` : convert(frame, node, value, "f64");
-    const of = typeof given === "string" ? undefined : given.of;
+    const of = typeof gaugeSpec === "string" ? undefined : gaugeSpec.of;
     if (isGathered(of)) return setSample(frame, name, code);
     if (of !== "min" && of !== "max") return addToCell(cells.indexOf(name), code);
     const found = frame.file.find(name);

@@ -32,7 +32,10 @@ export function memberOf(frame: Frame, node: Ast, self: Value): Member {
   return frame.file.fail(node, `${owner} has no ${name}${hint || meantName(name, known)}`);
 }
 
-/** Substitutes the owner (`self`) and the arguments into a member's template. */
+/**
+ * Substitutes the owner (`self`) for `%0`, the arguments for `%1`, `%2`, …, and the address of the owner's row of state
+ * for `%@`. If the member has a `bound`, checked steps test the first argument against it.
+ */
 export function fill(
   frame: Frame,
   node: Ast,
@@ -53,7 +56,8 @@ export function fill(
       });
     }
     if (placeholder !== "@") return given[Number(placeholder) - 1]!;
-    // `%@` is a row address. For a variable that is never reassigned, it is computed once, at the declaration.
+    // `%@` is a row address. For a variable that is never reassigned, it is computed once: registering it in
+    // `rows` adds a constant to the variable's declaration.
     if (self.local?.isFixed !== true) return withSelf(row!.address);
     self.local.rows.set(row!.name, withSelf(row!.address));
     return `${self.code}$${row!.name}`;
@@ -94,9 +98,9 @@ export function argumentsOf(
   const list = takes.map(({ name, type }) => `${name}: ${shownType(type)}`).join(", ");
   const failUsage = (): never => file.fail(call, `${file.source(call.expression)} takes (${list})`);
   if (nodes.length > takes.length) failUsage();
-  return lowerEach(frame, takes, ({ name, type, otherwise }, index) => {
+  return lowerEach(frame, takes, ({ name, type, otherwise: defaultCode }, index) => {
     const node = nodes[index];
-    if (node === undefined) return { code: otherwise ?? failUsage(), type };
+    if (node === undefined) return { code: defaultCode ?? failUsage(), type };
     const value = valueOf(frame, node);
     const isIndex = name === PLACE && type === "u32";
     const code = isIndex ? indexCode(frame, node, value) : convert(frame, node, value, type);

@@ -49,7 +49,10 @@ function entriesOf(
   });
 }
 
-/** Generates the runtime call that posts a message or sets a timer. */
+/**
+ * Generates the runtime call that posts a message or sets a timer. `letter` describes that message or timer.
+ * @param options the names of the options that the send specifies, which are parameters of the generated function
+ */
 function postCode(
   { letter, route, bytes: defaultBytes, connection }: Sending,
   payload: string,
@@ -71,8 +74,8 @@ function postCode(
   if (letter.isOverLink) return `$postOverLink(c$, from, to, ${kind}, ${bytes}, ${after})`;
   if (route === "gossip") return `$postToPeers(c$, from, ${kind}, ${payload}, ${bytes})`;
   if (route === "reply") return `$postReply(c$, from, ${kind}, ${payload}, ${bytes})`;
-  const first = `c$, from, to, ${kind}, ${payload}, ${bytes}`;
-  return after === "0" ? `$post(${first})` : `$postAfter(${first}, after)`;
+  const postArguments = `c$, from, to, ${kind}, ${payload}, ${bytes}`;
+  return after === "0" ? `$post(${postArguments})` : `$postAfter(${postArguments}, after)`;
 }
 
 /** In checked steps: the statement that checks the receivers of a send, and the source location that it reports. */
@@ -96,9 +99,10 @@ export function send(
   self: Value,
 ): Value {
   const { letter, route, members, refusals, writes } = sends!;
-  const first = argumentsOf(frame, call, takes, call.args.slice(0, takes.length));
-  const targets = first.map(({ code, type: target }) =>
-    target === "Node"
+  // Lower the arguments: the positional ones (a receiver or a delay), the message's members, and the options.
+  const positional = argumentsOf(frame, call, takes, call.args.slice(0, takes.length));
+  const positionalCodes = positional.map(({ code, type: argumentType }) =>
+    argumentType === "Node"
       ? checkedIndex(frame, call.args[0]!, code, {
           bound: contextWord("NODES"),
           isWrite: true,
@@ -107,7 +111,7 @@ export function send(
       : code,
   );
   const rest = call.args.slice(takes.length);
-  const given = members.length === 0 ? [] : entriesOf(frame, call, rest.shift(), members);
+  const givenMembers = members.length === 0 ? [] : entriesOf(frame, call, rest.shift(), members);
   const known = OPTIONS.filter(({ name }) => name !== "after" || route === "send");
   const options = letter.isTimer ? [] : entriesOf(frame, call, rest.shift(), known);
   if (rest.length > 0)
@@ -116,29 +120,37 @@ export function send(
     if (name in refusals) frame.file.fail(call, `the option ${name} ${refusals[name]}`);
   }
 
+  // Generate one function per combination of arguments. The parameter of member `x` is named `x_`.
   const parameters = [
     ...takes,
-    ...given.map((each) => ({ ...each, name: `${each.name}_` })),
+    ...givenMembers.map((each) => ({ ...each, name: `${each.name}_` })),
     ...options,
   ];
   const name = [route, letter.name, ...parameters.map((each) => each.name), ""].join("$");
-  const typed = parameters.map((each) => `, ${each.name}: ${portableType(each.type)}`).join("");
-  const written = writes(given.map((each) => each.name));
+  const parameterList = parameters
+    .map((each) => `, ${each.name}: ${portableType(each.type)}`)
+    .join("");
+  const written = writes(givenMembers.map((each) => each.name));
   const post = postCode(
     sends!,
     written.payload,
     options.map((each) => each.name),
   );
+  // A timer may record when its node started, so that it can be dropped after a restart.
   const started = frame.words.shapes["Node"]!.members["startedAt"]?.get.replace("%0", "from");
   const isStamped = letter.type.slots.some((slot) => slot.name === STARTED_AT);
   const stamp = isStamped ? `const ${STARTED_AT}_ = ${started}; ` : "";
   const check = checkOf(frame, call, sends!);
-  const head = `function ${name}(c$: u32, from: u32${typed}${check ? ", place$: string" : ""}): u32`;
+  const head = `function ${name}(c$: u32, from: u32${parameterList}${check ? ", place$: string" : ""}): u32`;
   frame.functions.set(
     name,
     `${head} { ${check?.code ?? ""}${stamp}const m = ${post}; ${written.rest} return m; }`,
   );
-  const codes = [self.code, ...targets, ...[...given, ...options].map(({ code }) => code)];
+  const codes = [
+    self.code,
+    ...positionalCodes,
+    ...[...givenMembers, ...options].map(({ code }) => code),
+  ];
   if (check) codes.push(check.place);
   return { code: `${name}(c$, ${codes.join(", ")})`, type, acts: true };
 }

@@ -63,6 +63,7 @@ export function block(
     (each) =>
       moveTo(frame, each.range.start) + (attempt(frame, () => statement(inner, each)) ?? ""),
   );
+  // A second pass, because the rows that a variable needs are known only after all its uses are lowered.
   const lines = splitStatements.map((each, index) => {
     const name = each.kind === "Variable" ? each.declarations[0]!.name.text : "";
     return codes[index] + (scope.has(name) ? rowDeclarations(name, scope.get(name)!) : "");
@@ -139,6 +140,7 @@ function expressionStatement(frame: Frame, node: Ast): string {
 function returnStatement(frame: Frame, node: Ast): string {
   const { value } = node;
   if (value === null) {
+    // The result type is "" if it has an error.
     const isVoid = frame.result === "void" || frame.result === "";
     return isVoid ? "return;" : frame.file.fail(node, `must return ${shownType(frame.result!)}`);
   }
@@ -152,20 +154,21 @@ const exhaustiveSwitches = new WeakSet<Ast>();
 
 /** Whether control can reach the end of the statement. It must have been lowered already. */
 export function mayEnd(node: Ast): boolean {
-  const isEndless = (node.condition as Ast | null) === null || node.condition?.kind === "True";
+  // A missing condition, as in `for (;;)`, counts as true.
+  const isAlwaysTrue = (node.condition as Ast | null) === null || node.condition?.kind === "True";
   switch (node.kind) {
     case "Block":
     case "SwitchCase":
       return node.statements.every(mayEnd);
     case "If":
-      return mayEnd(node.ifTrue) || (node.ifFalse === null ? !isEndless : mayEnd(node.ifFalse));
+      return mayEnd(node.ifTrue) || (node.ifFalse === null ? !isAlwaysTrue : mayEnd(node.ifFalse));
     case "While":
     case "For":
-      return !isEndless || breaks(node.body);
+      return !isAlwaysTrue || breaks(node.body);
     case "Do":
       return (
         breaks(node.body) ||
-        (!isEndless && (mayEnd(node.body) || contains(node, ({ kind }) => kind === "Continue")))
+        (!isAlwaysTrue && (mayEnd(node.body) || contains(node, ({ kind }) => kind === "Continue")))
       );
     case "Switch": {
       const hasAll = exhaustiveSwitches.has(node) || node.cases.some(({ label }) => label === null);
@@ -205,6 +208,7 @@ function conditionalCount(frame: Frame, node: Ast): string {
   return `${name} = (((${testOf(frame, node.condition)} ? 1 : 0) as u32) + ${name}) >>> 0;`;
 }
 
+/** Lowers `for (initializer; condition; incrementor)`. */
 function countedLoop(frame: Frame, node: Ast): string {
   const { initializer: from, incrementor: step } = node;
   if (from?.kind === "Variable" && from.text === "const")
@@ -217,34 +221,35 @@ function countedLoop(frame: Frame, node: Ast): string {
   return `for (${head.map((each) => each ?? "").join("; ")}) ${block(frame, node.body)}`;
 }
 
-/** `for … of` becomes a counted loop. */
+/** `for … of` becomes a counted loop, built from the templates of the iterable's type (see Walk in shapes.ts). */
 function forOfLoop(frame: Frame, node: Ast): string {
   const name = node.declarations[0]!.name.text;
   const head = resultOrError(frame, () => {
     if (node.declarations[0]!.kind === "LoopPattern") frame.file.refuse(node.declarations[0]!);
     const iterable = valueOf(frame, node.iterable);
-    const each = shapeOf(frame, iterable.type)?.each;
+    const walk = shapeOf(frame, iterable.type)?.each;
     return [
       iterable,
-      each ?? frame.file.fail(node, `cannot iterate over ${shownType(iterable.type)}`),
+      walk ?? frame.file.fail(node, `cannot iterate over ${shownType(iterable.type)}`),
     ] as const;
   });
   if (head instanceof StepError)
     return block(frame, node.body, new Map([[name, failedLocal(head)]]));
-  const [iterable, each] = head;
+  const [iterable, walk] = head;
   const isFixed = node.text === "const" || !isAssigned(node.body, name);
   const at = `${name}$$at`;
   const end = `${name}$$end`;
+  // The iterable is evaluated once, into a variable. A global such as `nodes` has no code and needs none.
   const self = iterable.code === "" ? iterable : { code: `${name}$$of`, type: iterable.type };
   const fillTemplate = (template: string): string => fill(frame, node, template, self, [at, end]);
   const owner = self === iterable ? "" : `${self.code}: u32 = ${iterable.code}, `;
-  const initialiser = `${owner}${end}: u32 = ${fillTemplate(each.end)}, ${at}: u32 = ${fillTemplate(each.from)}`;
-  const item = ` ${isFixed ? "const" : "let"} ${name}: ${portableType(each.type)} = ${fillTemplate(each.item ?? "%1")};`;
-  const body = block(frame, node.body, new Map([[name, newLocal(each.type, isFixed)]]), item);
+  const initialiser = `${owner}${end}: u32 = ${fillTemplate(walk.end)}, ${at}: u32 = ${fillTemplate(walk.from)}`;
+  const item = ` ${isFixed ? "const" : "let"} ${name}: ${portableType(walk.type)} = ${fillTemplate(walk.item ?? "%1")};`;
+  const body = block(frame, node.body, new Map([[name, newLocal(walk.type, isFixed)]]), item);
   // As in JavaScript, forEach does not visit entries that are appended during the loop.
-  const limit = node.sign === "forEach" && each.isLive && !each.isOpen ? `${end} > ${at} && ` : "";
-  const test = `${at} ${each.isOpen ? "!=" : "<"} ${each.isLive ? fillTemplate(each.end) : end}`;
-  const step = `${at} = ${fillTemplate(each.next ?? "%1 + 1")}`;
+  const limit = node.sign === "forEach" && walk.isLive && !walk.isOpen ? `${end} > ${at} && ` : "";
+  const test = `${at} ${walk.isOpen ? "!=" : "<"} ${walk.isLive ? fillTemplate(walk.end) : end}`;
+  const step = `${at} = ${fillTemplate(walk.next ?? "%1 + 1")}`;
   return `for (let ${initialiser}; ${limit}${test}; ${step}) ${body}`;
 }
 

@@ -11,6 +11,7 @@ export interface Value {
   readonly type: string;
   /** Whether the expression may have side effects, and so must be evaluated exactly once. */
   readonly acts?: boolean;
+  /** Set if the expression is a plain variable. */
   readonly local?: Local;
   /**
    * For an integer that may overflow its type: code for its exact value as an f64. Emit either this
@@ -31,6 +32,7 @@ export interface Value {
 export const NULL: Value = { code: "", type: "null" };
 /** The inferred type and range of a variable or function result that has no declared type. */
 export interface Guess {
+  /** The index in `Guesses.all`. */
   readonly id: number;
   type?: string;
   /** The variable has no initialiser. */
@@ -41,13 +43,14 @@ export interface Guess {
   most: number;
   /** The variable is incremented with `++`. */
   counts?: boolean;
+  /** An assigned value may be negative. */
   isNegative?: boolean;
   /** An assigned value may overflow the type, and is reduced to its low bits (`wraps`) or clamped (`clamps`). */
   wraps?: boolean;
   clamps?: boolean;
   /** Some code needs the exact value, not only the low 32 bits. */
   isRead?: boolean;
-  /** For a function: whether its result is still being inferred. */
+  /** For a function: "open" while its result is being inferred, and "known" afterwards. */
   state?: "open" | "known";
   /** For a function: the first error in its body. */
   error?: StepError | undefined;
@@ -66,7 +69,9 @@ export interface Local {
   readonly error?: StepError;
   /** Whether the variable is never reassigned. */
   readonly isFixed: boolean;
+  /** Set if the type is inferred. */
   readonly guess?: Guess;
+  /** For a constant: `range` and `isEntry` of its initial Value. */
   readonly range?: Range;
   readonly isEntry?: boolean;
   /** In checked steps, whether the variable refers to a record. `NAME$$since` records when it was bound. */

@@ -1,7 +1,10 @@
 /**
  * Lowers variables and infers their types. A variable without a declared type must hold every value
  * assigned to it, including later ones, so a function is lowered repeatedly until the inferred
- * types stop changing.
+ * types stop changing. What is inferred about a variable is kept in its `Guess` (values.ts).
+ *
+ * An integer that may overflow 32 bits is "wide": it is stored as an f64. If its low 32 bits must stay exact too, a
+ * second variable, `NAME$$word`, holds them.
  */
 import { portableType, withoutNull } from "../vocabulary/shapes.js";
 import {
@@ -48,11 +51,13 @@ export function guessOf({ guesses }: Frame, node: Ast): Guess {
 
 /** Repeats `lower` until the inferred types stop changing. Only the errors of the last pass are kept. */
 export function lowerUntilStable(frame: Frame, lower: () => string): string {
-  for (const errors = frame.errors.length; ; frame.errors.length = errors) {
+  const earlierErrorCount = frame.errors.length;
+  for (;;) {
     const { version } = frame.guesses;
     const text = lower();
     demand(frame, text);
     if (frame.guesses.version === version) return text;
+    frame.errors.length = earlierErrorCount;
   }
 }
 
@@ -66,6 +71,7 @@ function isWide({ type, clamps, wraps, isRead }: Guess): boolean {
 /** Whether a second variable tracks the low 32 bits. Hashes need them, and an f64 loses them in a large product. */
 const tracksLowBits = (guess: Guess): boolean => isWide(guess) && guess.wraps === true;
 
+/** Code for the low 32 bits of a value just assigned to `name`. If it has side effects, `name` is read instead. */
 const lowBits = (name: string, value: Value): string =>
   value.acts === true ? `word$(${name})` : wordOf(value);
 
@@ -121,6 +127,7 @@ export function widenAndStore(
   learn(frame, guess, { type });
   if (type === "null") return "";
   if (!isInteger(type) || frame.file.wraps) return convert(frame, node, value, type);
+  // Record the sign, and either how the value may overflow or its upper bound.
   const [least, most] = rangeOf(value);
   if (least < 0) learn(frame, guess, { isNegative: true });
   if (counts) learn(frame, guess, { counts });
@@ -195,6 +202,7 @@ function declaration(frame: Frame, node: Ast, scope: Map<string, Local>, isFixed
   return `${name}: ${portableType(type)} = ${code}`;
 }
 
+/** Code for the value of a variable without an initialiser: null if it is nullable, otherwise zero. */
 function firstValue(frame: Frame, node: Ast, type: string): string {
   return type.endsWith("?") ? convert(frame, node, NULL, type) : zeroOf(type);
 }

@@ -1,14 +1,16 @@
 /**
- * How the lowering represents integers. Each has code for its low 32 bits, which is all that a
- * store or an index needs. If its range shows that JavaScript's value may differ, as for `a - b`,
- * it also has code for that exact value as an f64.
+ * How the lowering (lower.ts) represents integers. Each has `code` for its low 32 bits, which is all that a store or an
+ * index needs. If its range shows that JavaScript's value may differ, as for `a - b`, it also has `exact`, code for
+ * that value as an f64. The file ends with the numeric helper functions that lowered code calls.
  */
 import { portableType } from "../vocabulary/shapes.js";
 import type { Range, Value } from "./values.js";
 
 /** The part of a frame that numbers depend on. */
 interface Frame {
+  /** `wraps`: whether the file's integer arithmetic wraps at 2^32, so that no value needs `exact`. */
   readonly file: { readonly wraps: boolean };
+  /** The return type of the current function; undefined outside functions. */
   readonly result: string | undefined;
 }
 
@@ -69,7 +71,7 @@ export function whole(frame: Frame, value: Value & { exact: string; range: Range
   return isWithin(range, limitsOf(type)) ? { code, type, range, acts } : value;
 }
 
-/** An integer that is available only as an f64. */
+/** An integer that is available only as an f64. Its `code` takes the low bits, or clamps to u32 if `isClamped`. */
 export function fromFloat(exact: string, type: string, range: Range, isClamped = false) {
   const code = isClamped ? `$floor_f64(${exact})` : bitsOf({ code: exact, type: "f64" }, type);
   return { code, type, exact, range, isClamped };

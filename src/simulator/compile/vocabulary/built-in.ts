@@ -2,10 +2,12 @@
 import { INDEX, NONE, contextWord, method, range, scope } from "./shapes.js";
 import type { Member, Shape } from "./shapes.js";
 
+/** Code for the bounds of the current shard's node ids, [FIRST, END). */
 const FIRST = contextWord("FIRST");
 const END = contextWord("END");
 /** Repeating a draw within a tick returns the same number, so checked steps warn about it. */
 const DRAWN = { checkedSelf: "check$drawn($drawTick(c$), %0, %1, %p)" };
+/** A read-only property. With "%0" as its template it only gives the owner another type, as in `node.send`. */
 const value = (type: string, get: string): Member => ({ type, get });
 
 function nodeMembers(): Shape["members"] {
@@ -42,12 +44,13 @@ function nodeMembers(): Shape["members"] {
 
 /** @param hasLinks whether the trial stores the links of a node in place of its edges */
 function neighbours(hasLinks: boolean): Shape {
-  const [from, end, at] = hasLinks
+  // `peerCall` is the start of a call, which is completed below with the position of a neighbour.
+  const [from, end, peerCall] = hasLinks
     ? ["$firstLink(c$, %0)", "$endLink(c$, %0)", "$peerOf(c$,"]
     : ["$firstNeighbourPlace(c$, %0)", "$endNeighbourPlace(c$, %0)", "$neighbourInPlace(c$, %0,"];
   const length = value("u32", `(${end} - ${from})`);
-  const entry = { ...value("Node", `${at} ${from} + %1)`), bound: length.get };
-  const each = { type: "Node", from, end, item: `${at} %1)` };
+  const entry = { ...value("Node", `${peerCall} ${from} + %1)`), bound: length.get };
+  const each = { type: "Node", from, end, item: `${peerCall} %1)` };
   return { ...scope({ length, [INDEX]: entry }), each };
 }
 
@@ -86,6 +89,7 @@ function nodesAtPhase(): Shape {
 /** The types of the batches that hooks receive; see entry.ts. A model's own types may shadow these names. */
 export function batchShapes(): Record<string, Shape> {
   const end = contextWord("TAKEN_END");
+  // A batch is the address of its first entry, and ends at `end`. A TurnBatch has 4 bytes per node.
   const length = value("u32", `((${end} - %0) >>> 2)`);
   const entry = { ...value("Node", "$getU32(%0, %1)"), bound: length.get };
   const next = `%1 + ${contextWord("MESSAGE_BYTES")}`;

@@ -18,24 +18,26 @@ export function addCells(draft: Draft): void {
   for (const [table, word] of Object.entries(TABLES)) {
     const cell = (index: string): Member => {
       const place = `${contextWord(word)}, ${index}`;
+      // `firstCells` and `lastCells` are read-only.
       const set = table === "cells" ? { set: `$setF64(${place}, %v)` } : {};
       return { type: "f64", get: `$getF64(${place})`, ...set };
     };
     const { members } = draft.shapes[table]!;
-    for (const [list, [first, ...more]] of lists) {
+    for (const [listName, [first, ...more]] of lists) {
       const bound = `(${more.length + 1} as u32)`;
       const entry = { ...cell(`${names.indexOf(first!)} + %1`), bound };
-      draft.shapes[`${table}.${list}`] = scope({
+      draft.shapes[`${table}.${listName}`] = scope({
         length: { type: "u32", get: bound },
         [INDEX]: entry,
       });
-      members[list] = { type: `${table}.${list}`, get: "" };
+      members[listName] = { type: `${table}.${listName}`, get: "" };
     }
     for (const [index, name] of names.entries()) members[name] = cell(String(index));
   }
   addTallies(draft);
 }
 
+/** Generates `addTallies`. A tally is a member of `count`: a number or a list of numbers that steps increase. */
 function addTallies({ shapes, globals, functions }: Draft): void {
   const cells = shapes["cells"]!.members;
   const addCode = (to: Member, amount: string): string =>
@@ -43,13 +45,14 @@ function addTallies({ shapes, globals, functions }: Draft): void {
   const statements = Object.entries(shapes["count"]!.members).map(([name, tally]) => {
     const cell = Object.hasOwn(cells, name) ? cells[name]! : undefined;
     if (cell?.type === "f64" && tally.type === "f64") return `${addCode(cell, tally.get)};`;
+    // Otherwise both must be lists, which are added entry by entry.
     const [to, from] = [cell, tally].map((each) => shapes[each?.type ?? ""]?.members[INDEX]);
     if (to === undefined || from?.type !== "f64") return "";
-    const step = addCode(
+    const addEntry = addCode(
       to,
       from.get.replace("%0", () => tally.get),
     ).replaceAll("%1", "i");
-    return `for (let i: u32 = 0; i < $min_u32(${to.bound}, ${from.bound}); i++) ${step};`;
+    return `for (let i: u32 = 0; i < $min_u32(${to.bound}, ${from.bound}); i++) ${addEntry};`;
   });
   functions["addTallies$"] = `function addTallies$(c$: u32): void { ${statements.join(" ")} }`;
   globals["addTallies"] = method("void", "addTallies$(c$)");

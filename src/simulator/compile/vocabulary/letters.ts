@@ -33,6 +33,7 @@ export function addLetters(draft: Draft, transport: Transport): void {
     checkLetter(draft, letter);
     const isTaken = Object.hasOwn({ ...shapes, ...aliases }, capitalised(letter.name));
     const typeName = `${capitalised(letter.name)}${isTaken ? "Message" : ""}`;
+    // `like` names the message whose members this one reuses. The two then share one type.
     const sameShapeAs = draft.letters.find(({ name, isOverLink }) => {
       return name === letter.like && isOverLink === letter.isOverLink;
     });
@@ -46,6 +47,7 @@ export function addLetters(draft: Draft, transport: Transport): void {
     if (sameShapeAs === undefined && layout.link !== undefined && !letter.isOverLink) {
       refuseLink(draft, typeName, letter);
     }
+    // A timer may store its node's start time, which reveals whether the node has restarted since.
     const stamp = letter.type.slots.find(({ name }) => name === STARTED_AT);
     // The engine itself sets the broken-connection timer, without the node's start time.
     const isStamped = stamp !== undefined && letter.name !== transport.onBreak;
@@ -103,6 +105,7 @@ function addSending(draft: Draft, letter: Letter, shape: string, transport: Tran
       isOptional: isView || (type.sort !== "number" && !hasLength(type)),
     };
   });
+  // A view overlays another member, so it adds nothing to the wire size.
   const sizes = slots
     .filter(({ isView }) => !isView)
     .map(({ name, type }) =>
@@ -135,7 +138,10 @@ function addSending(draft: Draft, letter: Letter, shape: string, transport: Tran
   add("m", "reply");
 }
 
-/** Generates the writes of a message's members, with one store per word. Member `x` is read from the variable `x_`. */
+/**
+ * Generates the writes of a message's members, with one store per word. Member `x` is read from the variable `x_`.
+ * @returns code for the `payload` word, and the statements that write the `rest` into the message `m`
+ */
 function writesOf(draft: Draft, type: RecordType, given: readonly string[]) {
   const slots = type.slots.filter(({ name }) => given.includes(name));
   const isPacked = (slot: Slot): boolean => slot.type.sort === "number" && slot.type.name !== "f64";

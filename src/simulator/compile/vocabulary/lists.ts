@@ -1,6 +1,8 @@
 /**
- * Generates the methods of lists. A bounded list is stored as a length word followed by its
- * entries. Unused entries are zero, so equal lists have equal bytes.
+ * Generates the portable code of the methods of lists in steps; shapes.ts explains the template syntax.
+ *
+ * A fixed-length list can only be searched and reordered. A bounded list can also grow up to its capacity, and shrink.
+ * It is stored as a length word followed by its entries. Unused entries are zero, so equal lists have equal bytes.
  */
 import { NONE, PLACE, method, portableType, withoutNull } from "./shapes.js";
 import type { Member, Shape, Vocabulary } from "./shapes.js";
@@ -55,7 +57,8 @@ function toolsOf(
       checkedFunctions[callee] = functions[callee]!.replace("{", () => `{ ${notes.join(" ")}`);
     },
     /**
-     * Defines a method that is implemented by a generated function.
+     * Adds a function to the vocabulary, and returns a method that calls it. Generated code can also call the function
+     * through `functionName`, so internal helpers discard the method.
      * @param takes each as "name type"
      */
     define: (name: string, type: string, body: string, ...takes: string[]): Member => {
@@ -73,8 +76,8 @@ function toolsOf(
 }
 type Tools = ReturnType<typeof toolsOf>;
 
-export function listMethods(words: Vocabulary, list: ListCode): Shape["members"] {
-  const tools = toolsOf(words, list);
+export function listMethods(vocabulary: Vocabulary, list: ListCode): Shape["members"] {
+  const tools = toolsOf(vocabulary, list);
   return {
     ...searchMethods(tools, list),
     ...orderMethods(tools, list),
@@ -89,7 +92,7 @@ function searchMethods(
   { define, forEachIndex, get, put }: Tools,
   { entry, length }: ListCode,
 ): Shape["members"] {
-  const none = nullCodeOf(entry);
+  const nullCode = nullCodeOf(entry);
   /** A method that returns `found` at the first entry that passes the callback (or fails it, with "!"). */
   const searchMethod = (type: string, found: string, notFound: string, negation = ""): Member => {
     const body = `${forEachIndex} { const x = ${get("i")}; if (${negation}%f(x, i)) return ${found}; } return ${notFound};`;
@@ -101,12 +104,12 @@ function searchMethods(
     some: searchMethod("bool", "true", "false"),
     every: searchMethod("bool", "false", "true", "!"),
     findIndex: searchMethod("i32", "(i as i32)", "-1"),
-    ...(none !== undefined && {
-      find: searchMethod(`${withoutNull(entry.type)}?`, "x", none),
+    ...(nullCode !== undefined && {
+      find: searchMethod(`${withoutNull(entry.type)}?`, "x", nullCode),
       at: define(
         "at",
         `${withoutNull(entry.type)}?`,
-        `${indexFromOffset} return i < ${length} ? ${get("i")} : ${none};`,
+        `${indexFromOffset} return i < ${length} ? ${get("i")} : ${nullCode};`,
         "offset i32",
       ),
     }),
@@ -175,6 +178,7 @@ function addMethods(
   const lengthen = `const n = ${length}; if (n >= ${capacity}) return 0; $setU32(list, 0, n + 1);`;
   const grows = define("grow", "u32", `${lengthen} return ${address("n")};`).get;
   // The value is copied before entries move, because it may be one of them.
+  // PLACE is the name of the index parameter.
   const pushThenSwapDown = `const end = ${functionName("push")}(c$, list, value); for (let j = end; j > 1 && j - 1 > ${PLACE}; j--) ${functionName("swap")}(c$, list, j - 1, j - 2); return end;`;
   const push = define("push", "u32", `${lengthen} ${put("n", "value")} return n + 1;`, value);
   return {
@@ -190,7 +194,7 @@ function removeMethods(
   list: ListCode,
 ): Shape["members"] {
   const { entry, entryBytes, length } = list;
-  const none = nullCodeOf(entry);
+  const nullCode = nullCodeOf(entry);
   const bytesFrom = (index: string): string => `$mul32(${length} - ${index}, ${entryBytes})`;
   define(
     "shorten",
@@ -202,11 +206,12 @@ function removeMethods(
   const removeAt = define("removeAt", "bool", closeGap, `${PLACE} u32`);
   reportMoves("shorten", [`$min_u32(n, ${length})`, length]);
   reportMoves("removeAt", [`$min_u32(${PLACE}, ${length})`, length]);
+  /** A method that removes one entry. It returns the entry, or null, unless that is composite or has no null. */
   const takeMethod = (name: string, index: string): Member => {
     const removal = `${functionName("removeAt")}(c$, list, ${index});`;
-    if (none === undefined || isComposite(entry))
+    if (nullCode === undefined || isComposite(entry))
       return define(name, "void", `if (${length} > 0) ${removal}`);
-    const body = `if (${length} == 0) return ${none}; const x = ${get(index)}; ${removal} return x;`;
+    const body = `if (${length} == 0) return ${nullCode}; const x = ${get(index)}; ${removal} return x;`;
     return define(name, `${withoutNull(entry.type)}?`, body);
   };
   const findAndRemove = `const i = ${functionName("indexOf")}(c$, list, value); return i >= 0 && ${functionName("removeAt")}(c$, list, i as u32);`;

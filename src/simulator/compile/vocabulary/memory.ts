@@ -58,14 +58,18 @@ function shapeOf(draft: Draft, type: RecordType | ListType | SetType): Shape {
   const entriesAt = (address: string): string =>
     type.start === 0 ? address : `(${address} + ${type.start})`;
   const entry = entryOf(draft, type.entry, entriesAt("%0"), "%1");
+  // A list of unknown length can only be indexed.
   if (type.length === undefined) return { members: { [INDEX]: entry } };
   // A bounded list starts with a length word, so its entries begin at a nonzero offset.
   const isBounded = type.start > 0;
   const capacity = extentCode(draft, type.length);
   const end = isBounded ? "$getU32(%0, 0)" : capacity;
-  const raise = isBounded ? undefined : { u32: "raiseU32", f32: "raiseF32" }[type.entry.text];
-  const merging = raise && {
-    keepLarger: method("bool", `($${raise}(%0, %1, ${end}) == 1)`, `other ${type.text}`),
+  // Fixed-length lists of u32 or f32 get `keepLarger`, an element-wise maximum.
+  const maximumFunction = isBounded
+    ? undefined
+    : { u32: "raiseU32", f32: "raiseF32" }[type.entry.text];
+  const merging = maximumFunction && {
+    keepLarger: method("bool", `($${maximumFunction}(%0, %1, ${end}) == 1)`, `other ${type.text}`),
   };
   const methods = listMethods(draft, {
     text: type.text,
@@ -87,14 +91,16 @@ function shapeOf(draft: Draft, type: RecordType | ListType | SetType): Shape {
   };
 }
 
+/** The type of a set's elements, given the name of what the set ranges over. */
+function elementTypeOf({ layout, model }: Draft, of: SetType["of"]): string {
+  if (of === "nodes") return "Node";
+  if (of === "subjects" && model.measuredAs === "detector") return "Subject";
+  return Object.entries(layout.groups).find(([, { name }]) => name === of)?.[0] ?? "u32";
+}
+
+/** The shape of a set, stored as one bit per element. Also adds the shape of its raw `words` to the vocabulary. */
 function setShape(draft: Draft, { text, of, length, words }: SetType): Shape {
-  const group = Object.entries(draft.layout.groups).find(([, { name }]) => name === of)?.[0];
-  const type =
-    of === "nodes"
-      ? "Node"
-      : of === "subjects" && draft.model.measuredAs === "detector"
-        ? "Subject"
-        : (group ?? "u32");
+  const type = elementTypeOf(draft, of);
   const bound = extentCode(draft, length);
   const wordCount = extentCode(draft, words);
   const elementMethod = (result: string, get: string): Member => ({
@@ -164,6 +170,7 @@ export function entryOf(draft: Draft, type: Type, address: string, index: string
  * @param wordBits the width of each memory access, which is 8 or 16 for a record of that size
  */
 export function slotMember(draft: Draft, slot: Slot, record: string, wordBits = 32): Member {
+  // The member starts `base` bytes plus `bit` bits into the record.
   const { type, base, bit } = slot;
   const address = base === 0 ? record : `(${record} + ${extentCode(draft, base)})`;
   if (type.sort !== "number") {
@@ -184,7 +191,7 @@ export function slotMember(draft: Draft, slot: Slot, record: string, wordBits = 
   };
 }
 
-/** The record's slots without padding, whose names begin with `_`. */
+/** The slots that steps can access. Padding and internal slots, whose names begin with `_`, are left out. */
 export function namedSlots({ slots }: RecordType): Slot[] {
   return slots.filter(({ name }) => !name.startsWith("_"));
 }

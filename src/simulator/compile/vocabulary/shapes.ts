@@ -2,7 +2,8 @@
  * The vocabulary is a table of the types ("shapes") and members that steps can use. Every value is a number: a node's
  * id, a link's index, or an address. Each member has a template for the portable code that it compiles to. In these
  * templates `%0` is the value itself, `%@` the address of its row, `%1` the first argument, `%v` the assigned value,
- * and `$name` an export of assembly/internal.ts.
+ * `c$` the worker's context, and `$name` an export of assembly/internal.ts. A row is the record that holds the state of
+ * one node or link. "Checked steps" are compiled with the runtime checks of lower/checks.ts.
  */
 import type { Model } from "../../../protocols/model.js";
 import type { Layout } from "../../../protocols/model-layout.js";
@@ -16,7 +17,9 @@ export interface Argument {
 export interface Member {
   /** Ends in `?` if nullable. */
   readonly type: string;
+  /** The template that reads a property or calls a method. */
   readonly get: string;
+  /** The template that assigns a property; absent if it cannot be assigned. */
   readonly set?: string;
   /** The parameters, if the member is a method. */
   readonly takes?: readonly Argument[];
@@ -43,6 +46,7 @@ export interface Member {
   /** The error to report if the member is unavailable in this model. */
   readonly refusal?: string;
 }
+/** How a method sends a "letter" (a message or a timer). `route` is the name before it, as in `node.send.ping`. */
 export interface Sending {
   readonly letter: Layout["letters"][number];
   readonly route: "send" | "gossip" | "reply" | "later" | "inTicks";
@@ -105,7 +109,7 @@ export interface Vocabulary {
   readonly functions: Record<string, string>;
   /** Replacements for some of `functions`, used in checked steps. */
   readonly checkedFunctions: Record<string, string>;
-  /** For each of these runtime accessors, the names in index order. */
+  /** The names of fields, settings, cells and sizes. Generated code refers to each by its index in the list. */
   readonly numbered: Readonly<Record<"field" | "setting" | "cell" | "modelSize", string[]>>;
 }
 
@@ -115,6 +119,7 @@ export const INDEX = "[index: number]";
 export const PLACE = "index";
 /** Code for null, in every type that is not an address. */
 export const NONE = "(0xffffffff as u32)";
+/** The types that portable code has too. All others become u32. */
 export const PLAIN = ["u32", "i32", "f64", "bool", "void"];
 
 export const portableType = (type: string): string => (PLAIN.includes(type) ? type : "u32");
@@ -125,8 +130,8 @@ export const scope = (members: Shape["members"] = {}): Shape => ({ isScope: true
 /** @param takes each as "name type", or "name type default" */
 export function method(type: string, get: string, ...takes: string[]): Member {
   const list = takes.map((each) => {
-    const [name = "", given = "", otherwise] = each.split(" ");
-    return { name, type: given, ...(otherwise === undefined ? {} : { otherwise }) };
+    const [name = "", parameterType = "", otherwise] = each.split(" ");
+    return { name, type: parameterType, ...(otherwise === undefined ? {} : { otherwise }) };
   });
   return { type, get, takes: list };
 }

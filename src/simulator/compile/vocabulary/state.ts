@@ -1,6 +1,9 @@
 /**
  * Adds a model's declared state to the vocabulary (see shapes.ts), as members of nodes, groups, links, shards and
  * `world`.
+ *
+ * A field is an array in memory with one entry per owner, such as a node or a shard. A column describes one field. If
+ * its entries are "rows", they are records whose members steps access directly on the owner, as in `node.x`.
  */
 import { isBit } from "../../../protocols/model-entries.js";
 import type { Column } from "../../../protocols/model-layout.js";
@@ -20,6 +23,7 @@ export function addState(draft: Draft): void {
   for (const [owner, columns] of Map.groupBy(layout.columns, (column) => column.owner)) {
     const members: Members = {};
     for (const column of columns) addAll(members, columnMembers(draft, column));
+    // Steps access the model's `tallies` through the global `count`.
     const shape = shapes[owner === "tallies" ? "count" : owner]!;
     // Declared names shadow built-in ones, so that adding a built-in never breaks an existing model.
     Object.assign(shape.members, shape.isScope ? {} : forgetMethod(draft, owner, columns), members);
@@ -28,6 +32,7 @@ export function addState(draft: Draft): void {
     addAll(shapes["Link"]!.members, rowMembers(draft, layout.link, "state", "$linkState(c$, %0)"));
   }
   if (draft.model.measuredAs !== undefined) addRestart(draft);
+  // Unless scratch is stored in a field, which is handled above, the context points to it.
   if (layout.columns.some(({ owner }) => owner === "scratch")) return;
   addAll(
     shapes["scratch"]!.members,
@@ -41,11 +46,11 @@ function addRestart(draft: Draft): void {
   const lost = columns.filter(({ owner, flags }) => owner in groups && !flags.includes("durable"));
   const clears = lost.map((column) => {
     const { type } = column;
-    const at = `$field(c$, ${draft.numbered.field.indexOf(column.field)})`;
+    const fieldAddress = `$field(c$, ${draft.numbered.field.indexOf(column.field)})`;
     const bytes = extentCode(draft, type.bytes);
     const clear = isBit(type)
-      ? `$clearBit(${at}, node)`
-      : `$clear(${at} + $mul32(node, ${bytes}), ${bytes})`;
+      ? `$clearBit(${fieldAddress}, node)`
+      : `$clear(${fieldAddress} + $mul32(node, ${bytes}), ${bytes})`;
     return `if (node < ${extentCode(draft, groups[column.owner]!.count)}) ${clear};`;
   });
   if (link !== undefined && link.slots.length > 0) {
@@ -69,6 +74,7 @@ export function addTracked({ shapes, globals, numbered }: Draft): void {
   };
 }
 
+/** The members of a row, whose templates share its address (`%@`) so that it can be computed once. */
 function rowMembers(draft: Draft, type: RecordType, name: string, address: string): Members {
   const members = Object.entries(membersOf(draft, type, "%@"));
   return Object.fromEntries(
@@ -82,14 +88,14 @@ function indexOfOwner(owner: string): string {
   return ["shard", "tallies", "scratch"].includes(owner) ? contextWord("SHARD") : "%0";
 }
 
-/** The part of a field that belongs to one owner. */
-function partOf(draft: Draft, { field, owner, type }: Column): Member {
-  const at = `$field(c$, ${draft.numbered.field.indexOf(field)})`;
+/** Accesses one owner's entry in a field. */
+function entryOfOwner(draft: Draft, { field, owner, type }: Column): Member {
+  const fieldAddress = `$field(c$, ${draft.numbered.field.indexOf(field)})`;
   if (owner === "world" && type.sort !== "number")
-    return { ...entryOf(draft, type, at, "0"), get: at };
+    return { ...entryOf(draft, type, fieldAddress, "0"), get: fieldAddress };
   const index = indexOfOwner(owner);
-  if (!isBit(type)) return entryOf(draft, type, at, index);
-  const place = `${at}, ${index}`;
+  if (!isBit(type)) return entryOf(draft, type, fieldAddress, index);
+  const place = `${fieldAddress}, ${index}`;
   const get = decodeCode(type as NumberType, `$getBit(${place})`);
   return { type: "bool", get, set: `$writeBit(${place}, ${encodeCode(type as NumberType, "%v")})` };
 }
@@ -97,26 +103,27 @@ function partOf(draft: Draft, { field, owner, type }: Column): Member {
 function columnMembers(draft: Draft, column: Column): Members {
   const { field, type, isRow } = column;
   // Rows are anonymous in steps. The prefix avoids a clash with a declared type.
-  const part = partOf(
+  const entry = entryOfOwner(
     draft,
     isRow ? { ...column, type: { ...type, text: `row.${field}` } } : column,
   );
-  if (!isRow) return { [field]: part };
+  if (!isRow) return { [field]: entry };
   const record = type as RecordType;
-  return part.get.includes("%0")
-    ? rowMembers(draft, record, field, part.get)
-    : membersOf(draft, record, part.get);
+  const addressDependsOnOwner = entry.get.includes("%0");
+  return addressDependsOnOwner
+    ? rowMembers(draft, record, field, entry.get)
+    : membersOf(draft, record, entry.get);
 }
 
 /** `forget()` clears the rows of an owner, each from its first member that is not durable. */
 function forgetMethod(draft: Draft, owner: string, columns: readonly Column[]): Members {
   const clears = columns.flatMap((column) => {
     const { type, isRow, field } = column;
-    const first =
+    const firstVolatile =
       type.sort === "record" && type.slots.find(({ flags }) => !flags.includes("durable"));
-    if (!isRow || !first) return [];
-    const row = partOf(draft, { ...column, type: { ...type, text: `row.${field}` } }).get;
-    const durableBytes = `(${extentCode(draft, first.base)} + ${first.bit >>> 3})`;
+    if (!isRow || !firstVolatile) return [];
+    const row = entryOfOwner(draft, { ...column, type: { ...type, text: `row.${field}` } }).get;
+    const durableBytes = `(${extentCode(draft, firstVolatile.base)} + ${firstVolatile.bit >>> 3})`;
     const bytes = `${extentCode(draft, type.bytes)} - ${durableBytes}`;
     return [`$clear(${row.replaceAll("%0", "node")} + ${durableBytes}, ${bytes});`];
   });

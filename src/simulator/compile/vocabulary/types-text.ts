@@ -21,6 +21,7 @@ const CALLBACKS: Readonly<Record<string, readonly string[]>> = {
   f64: ["a", "b"],
 };
 
+/** The text after a member's name: `: Type` for a property, or `(parameters): Type` for a method. See Member. */
 function signature({ type, get, takes, sends, loop, grows, picks }: Member): string {
   if (picks === true)
     return "<T>(number: u32, list: { readonly length: u32; readonly [index: number]: T }): T | null";
@@ -29,8 +30,10 @@ function signature({ type, get, takes, sends, loop, grows, picks }: Member): str
       .map((each, i) => `${CALLBACKS[loop.result]![i]}: ${typeScriptName(each)}`)
       .join(", ");
     const result = loop.result === "bool" ? "unknown" : loop.result;
+    // The callback is optional if the method also has a template that works without one, as `sort` may.
     return `(callback${get === "" ? "" : "?"}: (${list}) => ${result}): ${typeScriptName(type)}`;
   }
+  // `push` onto a list of records also accepts an object literal.
   if (grows !== undefined)
     return `(value: ${typeScriptName(takes![0]!.type)} | Members$<${typeScriptName(takes![0]!.type)}>): u32`;
   if (takes === undefined) return `: ${typeScriptName(type)}`;
@@ -59,12 +62,12 @@ export function typesText({ shapes, aliases, globals }: Vocabulary, steps: strin
     const head = isScope
       ? "{\n"
       : `${base ?? "number"} & {\n  readonly $${typeScriptName(type)}: true;\n`;
-    const walk =
+    const iterationMethods =
       each === undefined
         ? ""
         : `  [Symbol.iterator](): Iterator<${typeScriptName(each.type)}>;\n` +
           `  forEach(callback: (entry: ${typeScriptName(each.type)}, index: u32) => unknown): void;\n`;
-    return `export type ${typeScriptName(type)} = ${head}${lines.join("")}${walk}};\n`;
+    return `export type ${typeScriptName(type)} = ${head}${lines.join("")}${iterationMethods}};\n`;
   });
   const names = Object.entries(aliases).map(
     ([name, type]) => `export type ${name} = ${typeScriptName(type)};\n`,

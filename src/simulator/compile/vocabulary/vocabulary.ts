@@ -53,7 +53,8 @@ function draftOf(declaration: Declaration): Draft {
   const draft: Draft = {
     model,
     layout,
-    // Built-in models declare real message sizes, and bitRounds uses the sizes of push and pull.
+    // Members add to a message's wire size, except in models without `measuredAs`, which declare real message sizes,
+    // and with `bitRounds`, which uses the sizes of push and pull.
     sizesMembers: model.measuredAs !== undefined && declaration.bitRounds === undefined,
     shapes: builtInShapes(hasLinks),
     globals: builtInGlobals(),
@@ -70,6 +71,7 @@ function draftOf(declaration: Declaration): Draft {
       modelSize: layout.table.map(({ key }) => key),
     },
   };
+  // The model's enumerations, sizes and types. `nameOf` adds a record, list or set to the shapes on first use.
   for (const [type, names] of Object.entries(layout.enums)) addNames(draft, type, names);
   for (const [name, size] of Object.entries(layout.sizes)) {
     draft.shapes["sizes"]!.members[name] = { type: "u32", get: extentCode(draft, size) };
@@ -81,7 +83,8 @@ function draftOf(declaration: Declaration): Draft {
     if (nameOf(draft, type) !== name) draft.aliases[name] = nameOf(draft, type);
   }
   if (model.measuredAs !== undefined) {
-    refuseMissing(draft.shapes["Node"]!, Field[0] === "informed", hasLinks);
+    const isRumor = Field[0] === "informed";
+    refuseMissing(draft.shapes["Node"]!, isRumor, hasLinks);
   }
   if (model.measuredAs === "detector") addTracked(draft);
   addState(draft);
@@ -107,6 +110,7 @@ function addNames(draft: Draft, type: string, names: readonly string[]): void {
   );
 }
 
+/** Adds each parameter as a member of `settings`: an f64, a u32, a bool (off/on), or an enumeration of its choices. */
 function addSettings(draft: Draft, parameters: Protocol["parameters"]): void {
   const { shapes, aliases } = draft;
   const { members } = shapes["settings"]!;

@@ -2,6 +2,9 @@
  * Tracks which nodes are up during a round on the bit path, which stores one bit per node (see bit-rounds.ts). A round
  * has three moments: calls leave, calls arrive, and answers arrive. Each moment has its own context and bit field of
  * live nodes. See assembly/runtime/rumor/bit-calls.ts.
+ *
+ * The bit fields are `upBits` (live nodes, per moment), `hitBits` (affected nodes, per outage) and `keptBits` (nodes
+ * whose state survives this round's churn). A mask of outages has bit i set for outage i.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import { batchOf } from "../../network/batches.js";
@@ -26,8 +29,9 @@ export class BitLives {
   /** The length of one bit field, in words. */
   readonly #fieldWords: number;
   readonly #surroundings: readonly Surroundings[];
-  /** Per moment: the tick at which its live bits expire, and a mask of the outages that erase node state. */
+  /** Per moment: the tick at which its live bits expire. */
   readonly #expiresAt = new Array<number>(UP_MOMENTS).fill(0);
+  /** Per moment: a mask of the outages that begin then and erase node state. */
   readonly #forgetting = new Array<number>(UP_MOMENTS).fill(0);
   /** The currently marked batch of a long rolling restart, by outage index. */
   readonly #batches = new Map<number, number>();
@@ -49,10 +53,12 @@ export class BitLives {
     const { plan, seed } = task;
     this.contexts.forEach((context, moment) => this.#writeContext(context, moment));
     if (plan.environment.churnForgets) {
+      // Churn clears a single field, which has 1 bit per node.
       words[this.#run.at("fieldWidths") / 4] = 1;
       this.#field("keptBits", 0).fill(0xffffffff);
     }
     plan.environment.outages.forEach(({ nodes, turns }, index) => {
+      // The batches of a rolling restart, which has `turns`, are marked later by #markBatches.
       if (turns === undefined) this.#markHits(nodes, index, seed);
     });
   }
@@ -60,7 +66,8 @@ export class BitLives {
   /** Updates the live bits of all three moments. Runs before the nodes make their calls in this round. */
   update(round: number): void {
     const { roundTicks, environment } = this.#run.task.plan;
-    [0, 1, roundTicks].forEach((offset, moment) => {
+    const tickOffsetOfMoment = [0, 1, roundTicks];
+    tickOffsetOfMoment.forEach((offset, moment) => {
       const tick = round * roundTicks + offset;
       const surroundings = this.#surroundings[moment]!;
       const before = (moment + UP_MOMENTS - 1) % UP_MOMENTS;
@@ -70,6 +77,7 @@ export class BitLives {
       this.#forgetting[moment] = surroundings.write(tick);
       this.#run.words[this.contexts[moment]! / 4 + CONTEXT.TICK] = tick;
       if (tick < this.#expiresAt[moment]!) return;
+      // Under churn the bits expire at once, because nodes may come and go in every round.
       this.#expiresAt[moment] = environment.churn === 0 ? surroundings.until : 0;
       if (isRepeated) return this.#field("upBits", moment).set(this.#field("upBits", before));
       this.#markBatches(moment, tick);
@@ -132,6 +140,7 @@ export class BitLives {
     });
   }
 
+  /** Marks the nodes of the current batch of each active rolling restart. */
   #markBatches(moment: number, tick: number): void {
     const { plan, seed } = this.#run.task;
     plan.environment.outages.forEach(({ nodes, turns, from, every }, index) => {

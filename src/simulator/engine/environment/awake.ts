@@ -19,7 +19,7 @@ type Ids = Readonly<Record<"first" | "end", number>>;
 export class AwakeMarks {
   readonly #run: TrialRun;
   readonly #context: number;
-  /** Per shard, the tick at which all awake bits must be recomputed. */
+  /** Per shard, the tick at which all awake bits must be recomputed; Infinity if the trial keeps no such bits. */
   readonly #until: Float64Array;
   /** Ranges of ids that contain all nodes whose outages begin or end at the tick #changedAt. */
   #changed: readonly Ids[] = [];
@@ -51,7 +51,7 @@ export class AwakeMarks {
     this.#eachChanged(tick, () => kernels.forgetHit(this.#context, outages));
   }
 
-  /** Under churn, the bits expire at the start of the next period, a tick on which all threads agree. */
+  /** Recomputes all bits of a shard. Under churn they expire with the period, at a tick on which all threads agree. */
   #markShard(shard: number, tick: number): void {
     const { environment, clock } = this.#run.task.plan;
     const nextPeriod = tick + clock.periodTicks - (tick % clock.periodTicks);
@@ -68,23 +68,23 @@ export class AwakeMarks {
   /** Calls `visit` with the context narrowed to each range of changed nodes, rounded out to multiples of 32. */
   #eachChanged(tick: number, visit: () => void): void {
     const { words, task } = this.#run;
-    const c = this.#context >>> 2;
+    const contextIndex = this.#context >>> 2;
     if (tick !== this.#changedAt) {
       this.#changed = changedIds(task.plan.environment.outages, tick, task.plan.nodes);
       this.#changedAt = tick;
     }
-    const shardFirst = words[c + FIRST]!;
-    const shardEnd = words[c + END]!;
+    const shardFirst = words[contextIndex + FIRST]!;
+    const shardEnd = words[contextIndex + END]!;
     for (const ids of this.#changed) {
       const first = Math.max(shardFirst, 32 * Math.floor(ids.first / 32));
       const end = Math.min(shardEnd, 32 * Math.ceil(ids.end / 32));
       if (first >= end) continue;
-      words[c + FIRST] = first;
-      words[c + END] = end;
+      words[contextIndex + FIRST] = first;
+      words[contextIndex + END] = end;
       visit();
     }
-    words[c + FIRST] = shardFirst;
-    words[c + END] = shardEnd;
+    words[contextIndex + FIRST] = shardFirst;
+    words[contextIndex + END] = shardEnd;
   }
 }
 
@@ -94,8 +94,11 @@ function changedIds(outages: readonly PlannedOutage[], tick: number, nodeCount: 
   for (const outage of outages) {
     const { nodes, turns, from, every } = outage;
     if (!has(outage, "stopsNodes")) continue;
-    if (nextBeginning(outage, tick - 1) !== tick && ticksLeft(outage, tick - 1) !== 1) continue;
+    const beginsOrEnds =
+      nextBeginning(outage, tick - 1) === tick || ticksLeft(outage, tick - 1) === 1;
+    if (!beginsOrEnds) continue;
     if (nodes.kind !== "range") return [{ first: 0, end: nodeCount }];
+    // An outage with `turns` runs batches of a rolling restart, and only its current batch changes.
     const batch = turns && turns.first + turns.step * Math.floor((tick - from) / every);
     changed.push(batch === undefined ? nodes : batchOf(nodes, turns!.batches, batch));
   }

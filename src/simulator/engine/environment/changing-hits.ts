@@ -47,10 +47,9 @@ export class ChangingHits {
     if (this.#run.task.plan.environment.tracked === 0) return;
     this.#outages.forEach(({ nodes, turns }, index) => {
       if (nodes.kind !== "role" || turns !== undefined) return;
-      this.#setHits(
-        index,
-        this.#choose(nodes, index, 0, () => true, new Set()),
-      );
+      // At tick 0, every node counts as up and none as tracked.
+      const chosen = this.#choose(nodes, index, 0, () => true, new Set());
+      this.#setHits(index, chosen);
     });
   }
 
@@ -107,6 +106,10 @@ export class ChangingHits {
     return this.#run.words.subarray(first, first + this.#run.task.plan.nodes);
   }
 
+  /**
+   * Marks the nodes of an outage that begins at `tick`. Several outages share the batches of a rolling restart: each
+   * runs batch `turns.first` and every `turns.step`-th one after it.
+   */
   #mark(outage: PlannedOutage, index: number, tick: number, context: number): void {
     const { nodes, turns, from, every } = outage;
     if (turns === undefined) {
@@ -123,8 +126,9 @@ export class ChangingHits {
       );
     }
     const hits = this.#hits;
-    // Clears the bit of the previous batch, and sets that of this batch.
-    for (const each of batch < turns.step ? [batch] : [batch - turns.step, batch]) {
+    // Toggling clears the marks of this outage's previous batch, if any, and sets those of the new batch.
+    const toggledBatches = batch < turns.step ? [batch] : [batch - turns.step, batch];
+    for (const each of toggledBatches) {
       if (nodes.kind === "range") {
         const { first, end } = batchOf(nodes, turns.batches, each);
         for (let node = first; node < end; node++) hits[node]! ^= 1 << index;
@@ -152,11 +156,12 @@ export class ChangingHits {
     const bit = 1 << index;
     const { task, backend, words } = this.#run;
     // Only crashes that began before this tick exclude a node, so simultaneous outages may choose the same one.
-    const down =
+    const ongoingCrashes =
       outagesAt(task.plan.environment, "crash", tick - 1) &
       outagesAt(task.plan.environment, "crash", tick);
     const isUp = (node: number): boolean =>
-      (hits[node]! & down) === 0 && (backend.kernels.lifeAt(context, node, tick) & 1) === 1;
+      (hits[node]! & ongoingCrashes) === 0 &&
+      (backend.kernels.lifeAt(context, node, tick) & 1) === 1;
     const tracked = this.#tracked();
     const chosen = this.#choose(role, index, tick, isUp, tracked);
     if (chosen.length > 0 && chosen.length < (role.count ?? 0))
@@ -188,6 +193,7 @@ export class ChangingHits {
     const { seed } = this.#run.task;
     const hits = this.#hits;
     const holders = this.#holders(role, tick).filter(isUp);
+    // `Math.ceil(share)` makes any positive share hit at least one node.
     const wanted =
       share === undefined
         ? (count ?? Infinity)

@@ -9,6 +9,7 @@ export const LATENCY_KINDS = { constant: 0, quantiles: 1, edge: 2, distance: 3, 
 export interface DelayTables {
   /** One of LATENCY_KINDS. */
   readonly kind: number;
+  /** The delay in ticks if the latency is constant; otherwise 1. */
   readonly constant: number;
   /** Delays in ticks, indexed by quantile, by edge, or by the dot product of two nodes' positions. */
   readonly table: Uint16Array;
@@ -74,8 +75,10 @@ export function delayTables(
 }
 
 /**
- * Builds the tail tables, ordered by level and then by zone. A distribution without a tail repeats its last entry. A
- * delay beyond 16 bits is clamped, and run/caveats.ts warns about it.
+ * Builds the tail tables: TAIL_LEVELS successively finer tables per distribution, ordered by level and then by
+ * distribution. A distribution without a tail repeats its last entry. A delay beyond 16 bits is clamped, and
+ * run/caveats.ts warns about it.
+ * @param tables the quantile tables: one, or two for delays within and across zones
  */
 function tailOf(
   tables: Uint16Array,
@@ -85,11 +88,11 @@ function tailOf(
   const tail = new Uint16Array(TAIL_LEVELS * tables.length);
   for (let index = 0; index < tail.length; index++) {
     const level = Math.floor(index / tables.length);
-    const zone = Math.floor((index % tables.length) / QUANTILES);
-    const ms = tailsMs[zone]?.[level * QUANTILES + (index % QUANTILES)];
+    const distribution = Math.floor((index % tables.length) / QUANTILES);
+    const ms = tailsMs[distribution]?.[level * QUANTILES + (index % QUANTILES)];
     tail[index] =
       ms === undefined
-        ? tables[(zone + 1) * QUANTILES - 1]!
+        ? tables[(distribution + 1) * QUANTILES - 1]!
         : Math.min(DELAY_TICKS_MAX, Math.max(1, Math.round(ms / tickMs)));
   }
   return tail;

@@ -10,7 +10,7 @@ interface Applied {
    * null if the host applies the effect.
    */
   readonly activeWord: number | null;
-  /** The outage's entry in the table at OUTAGE_AMOUNTS_AT, a u32. */
+  /** Computes the outage's entry in the table at OUTAGE_AMOUNTS_AT: its strength as a u32. null if it has none. */
   readonly amount: ((outage: Outage, ticksOf: (time: Duration) => number) => number) | null;
   /** Whether the amount is a delay in ticks, added once for an affected sender and once for an affected receiver. */
   readonly delaysByAmount: boolean;
@@ -27,7 +27,7 @@ const OF_LINKS: Applied = {
 };
 
 /**
- * The program host applies these effects, and reads the amount from the plan. See
+ * The host of nodes that run as programs applies these effects, and reads the amount from the plan. See
  * src/simulator/programs/faults.ts.
  */
 const OF_HOST: Applied = {

@@ -1,6 +1,7 @@
 /**
  * Temporary loss and duplication faults. They affect all links, so they only change the thresholds
- * in a worker's context.
+ * in a worker's context. A threshold, named `…Below`, is a probability times 2^32: the event occurs if a random u32 is
+ * below it.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import type { Network } from "../../network/network.js";
@@ -79,6 +80,7 @@ export function writeRatios(
   );
   words[CONTEXT.LOSS_BELOW] = loss;
   words[CONTEXT.UNACKED_BELOW] = unackedBelow(loss);
+  // The tick at which the last loss fault ends, and the baseline thresholds that apply from then on.
   words[CONTEXT.LOSS_UNTIL] = Math.max(0, ...lossy.map(([, until]) => until));
   words[CONTEXT.LATER_LOSS_BELOW] = lossBelow;
   words[CONTEXT.LATER_UNACKED_BELOW] = unackedBelow(lossBelow);

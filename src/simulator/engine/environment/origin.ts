@@ -36,6 +36,7 @@ export function pickOrigin(network: Network, seed: number): Origin {
   );
 }
 
+/** Whether the nodes that an outage hits at the start are ineligible as the origin. */
 type IsAvoided = (outage: Outage) => boolean;
 
 function sampleOrigin(network: Network, seed: number, isAvoided: IsAvoided): Origin | undefined {
@@ -48,7 +49,9 @@ function sampleOrigin(network: Network, seed: number, isAvoided: IsAvoided): Ori
       return { origin, reachable: topology.nodes };
     }
     const { offsets } = topology.csr;
-    if (topology.csr.targets.length > 0 && offsets[origin] === offsets[origin + 1]) continue;
+    const hasEdges = topology.csr.targets.length > 0;
+    const isIsolated = offsets[origin] === offsets[origin + 1];
+    if (hasEdges && isIsolated) continue;
     return {
       origin,
       reachable: topology.isConnected === true ? topology.nodes : countReachable(topology, origin),
@@ -78,6 +81,7 @@ function downAtStart(
   return (node) => {
     if (down.has(node)) return true;
     if (churn?.kind !== "trace") return false;
+    // A host's first change in the trace brings it up, so it starts up only if that change is at time 0.
     const first = churn.offsets[node];
     return first === undefined || churn.timesMs[first] !== 0;
   };

@@ -38,6 +38,7 @@ export function eachHit(
   const units = starts?.length ?? nodes;
   let wanted = Math.max(Math.ceil(selector.share), Math.round(selector.share * units));
   for (let unit = 0; unit < units && wanted > 0; unit++) {
+    // Select this unit with the probability wanted / (units left).
     if (mulHigh(threefry(seed, OUTAGE_STREAM | index, 0, unit), units - unit) >= wanted) continue;
     wanted--;
     const first = starts?.[unit] ?? unit;

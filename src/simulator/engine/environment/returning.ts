@@ -60,6 +60,7 @@ export class ReturningNodes {
     return this.#counted;
   }
 
+  /** Counts the nodes that a temporary outage hits and no permanent one. Each mask has bit i set for outage i. */
   #scan(temporary: number, permanent: number): Returning {
     const { nodes, fields, protocolFields } = this.#plan;
     const informedAt = protocolFields[0] === "informed" ? fields["informed"]!.at / 4 : undefined;
@@ -78,6 +79,7 @@ export class ReturningNodes {
     const { nodes, fields } = this.#plan;
     const { hitBits, outageHits } = fields;
     let bits = 0;
+    // The bit path stores one bit field per outage (`hitBits`). The other paths store one outage mask per node.
     if (hitBits !== undefined) {
       for (let rest = outages; rest !== 0; rest &= rest - 1) {
         const outage = 31 - Math.clz32(rest & -rest); // The index of the lowest set bit.

@@ -6,9 +6,12 @@ export interface SelectionPlan {
   readonly kind: number;
   /** First tick at which peers are uniform again. */
   readonly untilTick: number;
+  /** For the spatial rule: the nodes per row of the grid. Like the following fields, it is 0 under other rules. */
   readonly rowNodes: number;
+  /** For the zones rule: a peer is chosen outside the data centre, or rack, if a random u32 is below the threshold. */
   readonly outsideDcBelow: number;
   readonly outsideRackBelow: number;
+  /** For the nearest rule: the number of random candidates from which the nearest is chosen. */
   readonly candidates: number;
 }
 

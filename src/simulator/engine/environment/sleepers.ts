@@ -11,9 +11,9 @@ import type { PlannedOutage } from "./planned-faults.js";
 /** After a partition, a connection retries within the length of the partition plus this margin. */
 const RESEND_MS = 1000;
 /**
- * A randomly timed turn may fall while its node sleeps. `turnTicks` is at least two periods, so
- * after this many times `turnTicks` of awake time, the probability that a node has had no turn is
- * e^-16. That is the one in ten million that ending.ts accepts for a Poisson wait.
+ * How long a node with randomly timed turns must be awake, in multiples of `turnTicks`, to count as having had a turn.
+ * `turnTicks` is at least two periods, so the probability of no turn in that time is at most e^-16. That is the one in
+ * ten million that ending.ts accepts for a Poisson wait.
  */
 const RANDOM_TURNS = 8;
 
@@ -35,8 +35,9 @@ export class Sleepers {
   readonly #repeated: readonly PlannedOutage[];
   /** Whether nodes without the rumor send messages too. */
   #haveRequests = false;
-  /** Under churn: the nodes with no turn since the silence began, and the tick by which all others will have had one. */
+  /** Under churn: the nodes with no turn since the silence began; undefined until the first silent step. */
   #awaitingTurn: number[] | undefined;
+  /** The tick by which all other nodes will have had a turn. */
   #turnsDoneAt = 0;
 
   /** @param turnTicks the number of ticks within which every awake node has a turn */
@@ -49,12 +50,13 @@ export class Sleepers {
     this.#repeated = stopping.filter(repeatsForever);
   }
 
-  /** true while a temporary outage is active. */
+  /** true while a temporary outage is active. Outages that repeat forever do not count. */
   areAway(tick: number): boolean {
     for (const outage of this.#finite) if (ticksLeft(outage, tick) > 0) return true;
     return false;
   }
 
+  /** Whether any sleeper may come back: under churn, or from any outage with an end, repeated or not. */
   mayReturn(tick: number): boolean {
     const hasChurn = this.#run.task.plan.environment.churn !== 0;
     return hasChurn || [...this.#finite, ...this.#repeated].some((each) => lastsAround(each, tick));
@@ -116,12 +118,12 @@ export class Sleepers {
   /** The time in which each node of a repeated outage has a turn, if it ever has one. */
   #ticksToWake({ from, until, every }: PlannedOutage): number {
     const { timer, periodTicks } = this.#run.task.plan.clock;
-    const awake = every - (until - from);
-    if (awake <= 0) return 0;
-    if (awake >= this.#turnTicks) return every + this.#turnTicks;
+    const awakeTicks = every - (until - from);
+    if (awakeTicks <= 0) return 0;
+    if (awakeTicks >= this.#turnTicks) return every + this.#turnTicks;
     // Turns and outages repeat together after the least common multiple of their periods.
     if (timer === "periodic") return (every * periodTicks) / greatestDivisor(every, periodTicks);
-    return (RANDOM_TURNS * this.#turnTicks * every) / awake;
+    return (RANDOM_TURNS * this.#turnTicks * every) / awakeTicks;
   }
 
   #areChurnedIdle(tick: number): boolean {
@@ -132,16 +134,17 @@ export class Sleepers {
     return this.#awaitingTurn?.length === 0 && tick >= this.#turnsDoneAt;
   }
 
+  /** Whether nodes without the rumor have work to do, such as pulling. */
   get #actsWithoutNews(): boolean {
     return !this.#run.task.plan.dies && (!this.#run.isRumor || this.#haveRequests);
   }
 
   #nodesWithWork(): number[] {
     const { words, task, isRumor } = this.#run;
-    const informed = isRumor && !this.#actsWithoutNews ? this.#run.at("informed") : undefined;
+    const informedAt = isRumor && !this.#actsWithoutNews ? this.#run.at("informed") : undefined;
     const nodes: number[] = [];
     for (let node = 0; node < task.plan.nodes; node++) {
-      if (informed === undefined || hasBit(words, informed, node)) nodes.push(node);
+      if (informedAt === undefined || hasBit(words, informedAt, node)) nodes.push(node);
     }
     return nodes;
   }

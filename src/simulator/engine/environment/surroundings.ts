@@ -23,9 +23,11 @@ export class Surroundings {
   /** The values last written to the context are valid for the ticks [from, until). */
   from = 0;
   until = 0;
+  /** A mask of the outages that begin at the tick `from` and erase node state. */
   #forgetting = 0;
   readonly #environment: EnvironmentPlan;
   readonly #plan: TrialPlan;
+  /** The loss and duplication faults, which affect all links. */
   readonly #linkOutages: readonly PlannedOutage[];
   readonly #words: Uint32Array;
 
@@ -41,11 +43,11 @@ export class Surroundings {
 
   /** @returns a mask of the outages that begin at this tick and erase node state */
   write(tick: number): number {
-    if (tick < this.from || tick >= this.until) this.#change(tick);
+    if (tick < this.from || tick >= this.until) this.#rewrite(tick);
     return tick === this.from ? this.#forgetting : 0;
   }
 
-  #change(tick: number): void {
+  #rewrite(tick: number): void {
     const environment = this.#environment;
     const words = this.#words;
     for (const effect of EFFECT_NAMES) {
@@ -64,6 +66,7 @@ export class Surroundings {
     }
     words[CONTEXT.LEAVING_NOW] = noticedAt(environment, tick);
     words[CONTEXT.PAUSED_UNTIL] = pausedUntil(environment, tick);
+    // CUT_… is the first id range that is cut off completely. #writeCuts describes all partitions.
     [words[CONTEXT.CUT_FIRST], words[CONTEXT.CUT_END]] = cutAt(environment, tick);
     this.#writeCuts(partitionsAt(environment, tick));
     this.#forgetting = forgettingAt(environment, tick);
@@ -72,8 +75,8 @@ export class Surroundings {
   }
 
   /**
-   * The first partition by id range has dedicated context words, for batched sends. See
-   * assembly/runtime/network/partitions.ts.
+   * Writes the active partitions ("cuts"). The first that separates an id range from all other nodes has the words
+   * BLOCK_…, which batched sends read. The others follow in a list. See assembly/runtime/network/partitions.ts.
    */
   #writeCuts(cuts: readonly PlannedPartition[]): void {
     const words = this.#words;
