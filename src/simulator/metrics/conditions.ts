@@ -11,6 +11,7 @@ import { amount, inUnitOf, onAxis } from "../network/duration.js";
 import type { FaultTime as Time, MeasuredRun } from "./common.js";
 import type { Metrics } from "./counts.js";
 
+/** When a fault begins, when it ends (null: never), and its repeat interval (null: it happens once). */
 interface Span {
   readonly from: Time;
   readonly until: Time | null;
@@ -47,6 +48,7 @@ export function hasFaults(run: MeasuredRun): boolean {
   return spansOf(run).length > 0;
 }
 
+/** The protocol's conditions. Each has several measures; `measure` names the time until it first holds. */
 function conditionsOf({ measures }: Pick<Protocol, "measures">) {
   return Object.entries(measures?.named ?? {}).flatMap(([name, { condition }]) =>
     condition?.part === "first" ? { measure: name, ...condition } : [],
@@ -92,6 +94,7 @@ export function conditionMetrics(run: MeasuredRun, { time, measures }: Series): 
   const metrics: Metrics = {};
   for (const { measure, name } of conditionsOf(run.protocol)) {
     const names = conditionNames(name);
+    // For each step: 1 if the condition holds, 0 if not.
     const holds = measures[names.holds] ?? [];
     metrics[measure] = time[holds.indexOf(1)] ?? null;
     metrics[names.lasting] = holds.at(-1) === 1 ? time[holds.lastIndexOf(0) + 1]! : null;
@@ -105,6 +108,7 @@ export function conditionMetrics(run: MeasuredRun, { time, measures }: Series): 
   return metrics;
 }
 
+/** The longest of the times; null if any is null, because then that recovery never happened. */
 function longest(times: readonly (number | null)[]): number | null {
   return times.includes(null) ? null : times.reduce((most, each) => Math.max(most!, each!), 0);
 }
@@ -123,25 +127,27 @@ function recoveries(run: MeasuredRun, time: readonly number[], holds: readonly n
     countBefore(time, (each) => (kind === "round" ? each < moment : each <= moment));
   // For each fault, its repetitions within the trial. `moment` is the time from which recovery is counted.
   const faults = spansOf(run).map(({ from, until, every }) => {
-    const step = every === null ? Infinity : Math.max(at(every), time[1] ?? 1);
-    const count = 1 + Math.max(0, Math.floor((end - at(until ?? from)) / step));
+    // The time between repetitions is at least one step of the series.
+    const period = every === null ? Infinity : Math.max(at(every), time[1] ?? 1);
+    const count = 1 + Math.max(0, Math.floor((end - at(until ?? from)) / period));
     return Array.from({ length: count }, (_, repetition) => {
-      const shift = repetition === 0 ? 0 : repetition * step;
-      return { start: at(from) + shift, moment: at(until ?? from) + shift, step };
+      const shift = repetition === 0 ? 0 : repetition * period;
+      return { start: at(from) + shift, moment: at(until ?? from) + shift, period };
     });
   });
-  const starts = faults.flat().flatMap(({ start, step }) => [start, start + step]);
+  // The starts of all faults, including each one's next repetition, which may lie beyond the end of the trial.
+  const starts = faults.flat().flatMap(({ start, period }) => [start, start + period]);
   starts.sort((a, b) => a - b);
   const since = heldSince(holds);
   return faults.map((repetitions) => {
     const times = repetitions.flatMap(({ moment }, repetition) => {
-      const first = firstStepAfter(moment);
+      const firstStep = firstStepAfter(moment);
       const nextFaultStart = starts[countBefore(starts, (start) => start <= moment)] ?? Infinity;
-      const last = Math.max(first, firstStepAfter(nextFaultStart) - 1);
-      const held = holds.indexOf(1, last);
+      const lastStepBeforeNextFault = Math.max(firstStep, firstStepAfter(nextFaultStart) - 1);
+      const heldStep = holds.indexOf(1, lastStepBeforeNextFault);
       // Ignore a final repetition if the trial ends before it can recover.
-      if (held < 0) return repetition > 0 && nextFaultStart > end ? [] : null;
-      return Number(Math.max(0, time[since[held]!]! - moment).toPrecision(12));
+      if (heldStep < 0) return repetition > 0 && nextFaultStart > end ? [] : null;
+      return Number(Math.max(0, time[since[heldStep]!]! - moment).toPrecision(12));
     });
     return longest(times);
   });

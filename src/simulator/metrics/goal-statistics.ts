@@ -14,6 +14,7 @@ export interface Goal {
   /** The goal as the user wrote it: "allKnow <= 10 s". */
   readonly text: string;
   readonly measure: string;
+  /** The statistic over the trials that is compared with the limit. */
   readonly of: (typeof STATISTICS)[number];
   readonly comparison: "<=" | ">=" | "<" | ">";
   /** In the unit of the measure, as a record stores it. */
@@ -28,8 +29,11 @@ export interface Decision {
 }
 
 interface Observations {
+  /** The measure's value in each trial. */
   readonly values: readonly number[];
+  /** Simulated hours of all trials together. */
   readonly hours: number;
+  /** For a single rumor: how it ended in each trial. */
   readonly fates?: readonly Fate[] | undefined;
 }
 
@@ -70,7 +74,11 @@ export function stateWithin(
   return holds(goal, low) ? "met" : "missed";
 }
 
-/** @param observed at least one trial */
+/**
+ * Tests a goal on a mean by its confidence interval, and a goal on a quantile by counting the trials that miss it.
+ * @param observed at least one trial
+ * @param level the confidence level, such as 0.95
+ */
 export function decide(goal: Goal, observed: Observations, level: number): Decision {
   if (goal.of === "mean") return decideMean(goal, observed, level);
   const trials = observed.values.length;
@@ -86,6 +94,7 @@ export function decide(goal: Goal, observed: Observations, level: number): Decis
 /** The fewest trials that can meet a goal on a quantile: 29 for p90 and 299 for p99, at 95 %. 0 for a mean. */
 export function fewestTrials(goal: Goal, level = 0.95): number {
   if (goal.of === "mean") return 0;
+  // Extrapolate from one imaginary trial that meets any limit.
   const values = [isUpper(goal) ? -Infinity : Infinity];
   return decide(goal, { values, hours: 0 }, level).trialsNeeded ?? 1;
 }

@@ -85,6 +85,7 @@ export function parseGoal(field: string, text: string, run: MeasuredRun): Goal {
   return { text, measure: name, of, comparison, limit: value, unit: measure.unit };
 }
 
+/** Converts `limit` from the `unit` that the user wrote ("" for none) to `measured`, the unit of the measure. */
 function convertLimit(
   field: string,
   text: string,
@@ -156,6 +157,7 @@ export function judgeGoals(
     };
     const result = judgeGoal(goal, sample, level);
     if (!trials.some(({ hasDeath }) => hasDeath)) return result;
+    // A node that died on its own makes every goal missed, whatever the values are.
     const { value, ci95 } = result;
     const trialsMissed = sample.values.filter(
       (each, trial) => trials[trial]!.hasDeath || each === null || !holds(goal, each),
@@ -181,12 +183,16 @@ export function judgeGoal(goal: Goal, sample: GoalSample, level = 0.95): GoalRes
   const isProvenHigh = result.state === (isUpper(goal) ? "missed" : "met");
   if (sample.isLowerBound === true && result.value !== null && !isProvenHigh)
     return { ...result, state: "undecided", lowerBound: true };
+  // Trials that the round limit cut short could have changed the verdict, had they run longer.
   const mayStillMeet =
     sample.values.includes(null) && result.state !== "met" && !isSurelyMissed(goal, sample, level);
   const mayStillMiss = sample.isUnfinished === true && result.state !== "missed";
   if (!mayStillMeet && !mayStillMiss) return statistical;
-  const known = sample.values.map((value, trial) => value ?? sample.atLeast?.[trial] ?? null);
-  const trialsMissed = known.filter(
+  const valuesOrBounds = sample.values.map(
+    (value, trial) => value ?? sample.atLeast?.[trial] ?? null,
+  );
+  // A trial without a value can only count as missing an upper limit: its true value may be arbitrarily high.
+  const trialsMissed = valuesOrBounds.filter(
     (value, trial) =>
       !holds(goal, value ?? Infinity) && (sample.values[trial] !== null || isUpper(goal)),
   ).length;
@@ -200,6 +206,7 @@ function isSurelyMissed(
   level: number,
 ): boolean {
   const lowerBounds = values.map((value, trial) => value ?? atLeast[trial] ?? null);
+  // A trial with neither a value nor a lower bound was not cut short: the event never happened in it.
   if (lowerBounds.includes(null)) return true;
   if (!isUpper(goal)) return false;
   const missesAlways = lowerBounds.every((value) => !holds(goal, value!));

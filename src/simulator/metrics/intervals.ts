@@ -15,6 +15,7 @@ export interface Fate {
 }
 
 interface EndedTrial {
+  /** Why the trial ended; "quiescent" if the rumor had stopped spreading. */
   readonly stopped: string;
   readonly metrics: Metrics;
 }
@@ -87,8 +88,9 @@ export function trialInterval(
     const chance = unseenChance(known.length, level);
     return [mean - chance, mean + chance];
   }
-  const isMixed = Object.hasOwn(IF_DEAD, name) && fates?.length === known.length;
-  const shifts = isMixed ? shiftsByDeaths(IF_DEAD[name]!, known, fates, level) : [];
+  // A rumor that dies out gives a very different value, so widen the interval by the uncertain chance of that.
+  const dependsOnFate = Object.hasOwn(IF_DEAD, name) && fates?.length === known.length;
+  const shifts = dependsOnFate ? shiftsByDeaths(IF_DEAD[name]!, known, fates, level) : [];
   return [mean + Math.min(-margin, ...shifts), mean + Math.max(margin, ...shifts)];
 }
 
@@ -113,13 +115,13 @@ function shiftsByDeaths(
   const dead = values.filter((_, trial) => fates[trial]!.hasDiedOut);
   const missed = sum(fates, (fate) => fate.missed) / fates.length;
   if (alive.length < 2 || missed < MISSED_MIN) return [];
-  const share = dead.length / values.length;
+  const deadShare = dead.length / values.length;
   const [chanceLow, chanceHigh] = binomialInterval(dead.length, values.length, level);
   // On a random graph, a rumor fails to start about as often as it fails to reach a given node.
   const deathChanceMax = dead.length > 0 ? chanceHigh : Math.min(chanceHigh, missed);
   const { mean, margin } = meanAndMargin(alive, level);
   const gap = (dead.length > 0 ? sum(dead) / dead.length : ifDead) - mean;
-  const shift = (chance: number): number => Math.hypot(gap * chance, margin * (1 - share));
+  const shift = (chance: number): number => Math.hypot(gap * chance, margin * (1 - deadShare));
   const side = gap < 0 ? -1 : 1;
-  return [side * shift(deathChanceMax - share), -side * shift(share - chanceLow)];
+  return [side * shift(deathChanceMax - deadShare), -side * shift(deadShare - chanceLow)];
 }

@@ -3,6 +3,7 @@ import type { MeasureText } from "../../protocols/measure-text.js";
 import { capitalised } from "../../shared/capital.js";
 import type { Metrics } from "./counts.js";
 
+/** The meaning of each message kind, by the kind's name. */
 type Kinds = Readonly<Record<string, string>>;
 
 /** Kinds with these names need a different label, to avoid a clash with the common rumor measures. */
@@ -43,7 +44,8 @@ export function kindMeasures(kinds: readonly string[]): string[] {
 }
 
 /**
- * Totals of a trial, from its series.
+ * Totals of a trial.
+ * @param series the running total of each measure at each step; index 0 is the start of the trial
  * @param startSteps the steps before the first news, whose traffic is left out
  */
 export function kindTotals(

@@ -24,7 +24,8 @@ const TOP = 0.01;
 
 /**
  * Messages that each node sent and received in the finished rounds.
- * @param rows   u32[3 * nodes], as assembly/runtime/rumor/infection.ts writes them
+ * @param rows   u32[3 * nodes], as assembly/runtime/rumor/infection.ts writes them. For each node: all its messages,
+ * the last round in which it sent, and the messages that it sent in that round
  * @param rounds the number of finished rounds; Infinity on an event clock, where every message counts
  */
 export function loadOfNodes(rows: Uint32Array, rounds: number): Uint32Array {
@@ -40,13 +41,13 @@ export function loadDistribution(counts: Uint32Array): LoadDistribution {
   invariant(counts.length > 0, "load of no nodes");
   let sum = 0;
   let max = 0;
-  const high = new Uint32Array(65_536);
+  const upperHistogram = new Uint32Array(65_536);
   for (const count of counts) {
     sum += count;
     if (count > max) max = count;
-    high[count >>> 16]!++;
+    upperHistogram[count >>> 16]!++;
   }
-  const valueAt = (rank: number): number => countAtRank(counts, high, rank);
+  const valueAt = (rank: number): number => countAtRank(counts, upperHistogram, rank);
   const edges = logEdges(max);
   return {
     mean: sum / counts.length,
@@ -100,13 +101,13 @@ function countByBin(counts: Uint32Array, edges: readonly number[]): number[] {
 
 /**
  * The count at zero-based `rank` of the ascending order.
- * @param high u32[65536], a histogram of the counts' upper 16 bits
+ * @param upperHistogram u32[65536], a histogram of the counts' upper 16 bits
  */
-function countAtRank(counts: Uint32Array, high: Uint32Array, rank: number): number {
-  const upper = cellOfRank(high, rank);
-  const low = new Uint32Array(65_536);
-  for (const count of counts) if (count >>> 16 === upper.cell) low[count & 0xffff]!++;
-  return upper.cell * 65_536 + cellOfRank(low, upper.rest).cell;
+function countAtRank(counts: Uint32Array, upperHistogram: Uint32Array, rank: number): number {
+  const upper = cellOfRank(upperHistogram, rank);
+  const lowerHistogram = new Uint32Array(65_536);
+  for (const count of counts) if (count >>> 16 === upper.cell) lowerHistogram[count & 0xffff]!++;
+  return upper.cell * 65_536 + cellOfRank(lowerHistogram, upper.rest).cell;
 }
 
 /** The cell of a histogram in which `rank` falls, and the rank within it. */

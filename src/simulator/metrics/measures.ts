@@ -95,6 +95,7 @@ const SOCKET_TEXTS = {
   },
 } as const satisfies Record<string, MeasureText>;
 
+/** The measures of a program. `declared` is set only for a TypeScript node, and `watch` only in a profiled run. */
 function programTexts({ declared, watch }: Program): Readonly<Record<string, MeasureText>> {
   const { cpuMsPerNode, workPerNode } = NODE_TEXTS;
   return {
@@ -106,6 +107,7 @@ function programTexts({ declared, watch }: Program): Readonly<Record<string, Mea
   };
 }
 
+/** The texts of all measures that belong to this model rather than to every run. */
 function ownTexts({
   measures,
   kinds = {},
@@ -219,7 +221,7 @@ export interface TrialSetting {
 
 const MS_PER_HOUR = 3_600_000;
 
-/** The measures of a trial by name, and the metrics that they are computed from. */
+/** Computes the values of the measures that the trial does not already store under their own names. */
 export function namedMetrics(
   measures: readonly Measure[],
   trial: MeasuredTrial,
@@ -233,7 +235,10 @@ export function namedMetrics(
   return Object.fromEntries(entries);
 }
 
-/** One measure of one trial; null where the trial does not have it. */
+/**
+ * One measure of one trial; null where the trial does not have it. It is either stored directly, or derived from the
+ * metric `from` by converting ticks or steps to ms, or a count to an hourly rate.
+ */
 export function valueOf(
   { name, unit, from = name }: Measure,
   trial: MeasuredTrial,
@@ -252,7 +257,10 @@ export function valueOf(
     if (countedIn(from) === "steps") return value * stepMs(series.time);
   }
   if (unit === "per hour") {
-    const hours = watchedHours(trial, Number(parameters["subjects"] ?? parameters["writers"]));
+    const hours = trackedUptimeHours(
+      trial,
+      Number(parameters["subjects"] ?? parameters["writers"]),
+    );
     return hours > 0 ? value / hours : null;
   }
   return value;
@@ -275,8 +283,11 @@ function stepMs([from = 0, to = from]: readonly number[]): number {
   return to - from;
 }
 
-/** The total uptime of the tracked nodes, in hours. It is the denominator of hourly rates such as false alarms. */
-function watchedHours(
+/**
+ * The total uptime of the tracked nodes, in hours. It is the denominator of hourly rates such as false alarms.
+ * @param subjects the number of tracked nodes: the sample of nodes whose state the model follows
+ */
+function trackedUptimeHours(
   { series: { time, measures }, isWeighted }: MeasuredTrial,
   subjects: number,
 ): number {

@@ -13,6 +13,7 @@ type Declared = Pick<RunRecord, "scenario" | "measures">;
 /** Fills in an old record from the model's current declaration. New records and custom protocols are unchanged. */
 export function withDeclarations<T extends Declared>(record: T): T {
   const { scenario } = record;
+  // Only a custom protocol has `steps`, and only a new record has `omitted`.
   const protocol = scenario.steps === undefined ? findProtocol(scenario.protocol) : undefined;
   if (scenario.omitted !== undefined || protocol === undefined) return record;
   const parameters = Object.fromEntries(

@@ -8,14 +8,15 @@ import { measurePhrase, SHARED_MEASURES, type MeasuredTrial } from "./measures.j
 /** The measure to rank runs by: its rate if it is a total over a fixed-length trial, otherwise the measure itself. */
 export function comparable(measure: Measure, { protocol, clock }: MeasuredRun): Measure {
   if (measure.total !== true || protocol.endless !== true) return measure;
-  const isTimed = clock.kind === "event";
-  if (isTimed && measure.name === "bytesPerNode") return SHARED_MEASURES.get("bytesPerNodeSecond")!;
-  const [suffix, span] = isTimed ? ["PerSecond", "second"] : ["PerRound", "round"];
-  const timed = measure.unit === "bytes" ? "bytes/s" : "per second";
+  const isEventClock = clock.kind === "event";
+  if (isEventClock && measure.name === "bytesPerNode")
+    return SHARED_MEASURES.get("bytesPerNodeSecond")!;
+  const [suffix, span] = isEventClock ? ["PerSecond", "second"] : ["PerRound", "round"];
+  const perSecondUnit = measure.unit === "bytes" ? "bytes/s" : "per second";
   return {
     name: `${measure.name}${suffix}`,
     rateOf: measure.name,
-    unit: isTimed ? timed : measure.unit,
+    unit: isEventClock ? perSecondUnit : measure.unit,
     ...(measure.better === undefined ? {} : { better: measure.better }),
     meaning: `${measurePhrase(measure)}, in a ${span}`,
     label: `rate of ${measure.label ?? measurePhrase(measure)}`,
@@ -29,10 +30,13 @@ export function withRate<T extends MeasuredTrial>(
   clock: "round" | "event",
 ): T {
   if (rateOf === undefined) return trial;
-  const length = (trial.series.time.at(-1) ?? 0) / (clock === "event" ? 1000 : 1);
+  const secondsOrRounds = (trial.series.time.at(-1) ?? 0) / (clock === "event" ? 1000 : 1);
   const total = trial.metrics[rateOf] ?? null;
   return {
     ...trial,
-    metrics: { ...trial.metrics, [name]: total === null || length === 0 ? null : total / length },
+    metrics: {
+      ...trial.metrics,
+      [name]: total === null || secondsOrRounds === 0 ? null : total / secondsOrRounds,
+    },
   };
 }

@@ -24,6 +24,7 @@ export function unfinishedShare(
 /**
  * A percentile of the nodes becomes null when too few nodes were reached. Any other time with unfinished work keeps its
  * value, as a lower bound.
+ * @returns the corrected metrics, and the names of the measures that are only lower bounds
  */
 export function withUnfinished(
   measured: Metrics,
@@ -39,7 +40,9 @@ export function withUnfinished(
   for (const { name, from = name, population, quantile = 0, unfinished } of measures) {
     if (unfinished === undefined || typeof measured[name] !== "number") continue;
     const shares = unfinished.map((counter) => shareIn(counter) - ROUNDING);
-    if (population === "nodes" && quantile > 0 && shares[0]! > 1 - quantile) {
+    // The 99th percentile, for example, does not exist if more than 1 % of the nodes were never reached.
+    const isQuantileUnreached = population === "nodes" && quantile > 0 && shares[0]! > 1 - quantile;
+    if (isQuantileUnreached) {
       metrics[name] = null;
       metrics[from] = null;
     } else if (Math.max(...shares) > Math.min(TOLERATED_SHARE, 1 - quantile))

@@ -37,6 +37,7 @@ export function contentOf({ body, port, signal, end }: SentPacket, frames?: Fram
     return { kind: signal === undefined ? UNNAMED : `TCP ${signal}`, ...facts };
   const payload = frames?.payload ?? body;
   const start = textStart(payload);
+  // Shown in hex: the frame headers and the bytes before the text, or the first bytes if there is no text.
   const binary = [
     ...(frames?.headers ?? []),
     ...payload.subarray(0, start ?? CONTENT_BYTES_MAX.hex),
@@ -66,6 +67,7 @@ function textStart(body: Uint8Array): number | undefined {
     const text = decodeText(body.subarray(start), CONTENT_BYTES_MAX.text, true);
     return text === undefined || CONTROL_CHARACTER.test(text) ? undefined : text;
   };
+  // Try each possible length of a binary header, shortest first.
   const last = Math.max(0, Math.min(HEAD_BYTES_MAX, body.length - HEAD_BYTES_MAX));
   const starts = Array.from({ length: last + 1 }, (_, start) => start);
   const first = starts.find((start) => textFrom(start) !== undefined);

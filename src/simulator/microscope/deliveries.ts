@@ -31,6 +31,7 @@ export interface Deliveries {
   /** The numbers of datagrams sent and lost. Accurate only in a trial with partitions or bandwidth limits. */
   datagrams: number;
   lost: number;
+  /** The first message that arrived too soon. The watch stops there. */
   early?: EarlyMessage;
 }
 
@@ -81,7 +82,7 @@ class DeliveryWatch implements Witness {
   readonly #tickMs: number;
   readonly #neededMs: (bytes: number) => number;
   /** Messages in flight, by receiver, sender and kind. */
-  readonly #underWay = new Map<string, Sent[]>();
+  readonly #inFlight = new Map<string, Sent[]>();
 
   constructor(memory: WebAssembly.Memory, tickMs: number, neededMs: (bytes: number) => number) {
     this.#words = new Uint32Array(memory.buffer);
@@ -92,6 +93,7 @@ class DeliveryWatch implements Witness {
   sent(c: number, m: number): void {
     const context = this.#words.subarray(c >>> 2);
     const word = this.#words[(m >>> 2) + MESSAGE_INFO]!;
+    // A timer has none of these flags.
     if ((word & COUNTING_FLAGS) === 0) return;
     if ((context[CONTEXT.LEAVING_SIZE]! & CONNECTED) === 0) this.deliveries.datagrams++;
     // LEAVING_SIZE is not set for a message that bypassed the link model, so fall back to its fixed size.
@@ -100,18 +102,19 @@ class DeliveryWatch implements Witness {
       (word & CONTROL ? context[CONTEXT.CONTROL_BYTES]! : 0);
     const bytes = Math.max(fixed, context[CONTEXT.LEAVING_SIZE]! & SIZE_MAX);
     const sent = { bytes, tick: context[CONTEXT.TICK]!, neededMs: this.#neededMs(bytes) };
-    const others = this.#underWay.get(this.#keyOf(m));
-    if (others === undefined) this.#underWay.set(this.#keyOf(m), [sent]);
+    const others = this.#inFlight.get(this.#keyOf(m));
+    if (others === undefined) this.#inFlight.set(this.#keyOf(m), [sent]);
     else others.push(sent);
   }
 
   /** Matches a delivery to a send. Among indistinguishable sends, picks the one that could arrive first. */
   taken(c: number, m: number): void {
+    // Address 0 means that no message is left.
     if (m === 0) return;
     const { deliveries } = this;
     const isDuplicate = m === this.#words[(c >>> 2) + CONTEXT.SECOND_COPY_AT];
     if (isDuplicate) deliveries.duplicates++;
-    const candidates = isDuplicate ? [] : (this.#underWay.get(this.#keyOf(m)) ?? []);
+    const candidates = isDuplicate ? [] : (this.#inFlight.get(this.#keyOf(m)) ?? []);
     if (candidates.length === 0) return;
     const earliest = ({ tick, neededMs }: Sent): number => tick * this.#tickMs + neededMs;
     const { bytes, tick, neededMs } = candidates.sort((a, b) => earliest(b) - earliest(a)).pop()!;

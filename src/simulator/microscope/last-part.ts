@@ -10,32 +10,33 @@ import type { Known, SeenEvent } from "../../records/microscope/record.js";
  * numbers.
  */
 export function lastPart(events: readonly SeenEvent[], from: number): SeenEvent[] {
-  const known = new Map<number, Known>();
-  const early: SeenEvent[] = [];
+  const stateByNode = new Map<number, Known>();
+  const keptEarlier: SeenEvent[] = [];
   for (const event of events.filter(({ at }) => at < from)) {
-    if ("knows" in event) known.set(event.node, { ...known.get(event.node), ...event.knows });
+    if ("knows" in event)
+      stateByNode.set(event.node, { ...stateByNode.get(event.node), ...event.knows });
     else if ("message" in event) {
       const isInFlight = (event.arrives ?? -1) >= from;
-      if (isInFlight) early.push(event);
-    } else if (!("log" in event)) early.push(event);
+      if (isInFlight) keptEarlier.push(event);
+    } else if (!("log" in event)) keptEarlier.push(event);
   }
   return [
-    ...early,
-    ...[...known].map(([node, knows]) => ({ at: from, node, knows })),
+    ...keptEarlier,
+    ...[...stateByNode].map(([node, knows]) => ({ at: from, node, knows })),
     ...events.filter(({ at }) => at >= from),
   ];
 }
 
-/** Numbers the messages from 1. An event loses its `after` if that message was left out. */
+/** Numbers the messages from 1. An event loses `after`, the message that caused it, if that was left out. */
 export function renumberMessages(events: readonly SeenEvent[]): SeenEvent[] {
-  const numbers = new Map<number | undefined, number>();
+  const newNumbers = new Map<number | undefined, number>();
   return events.map((event) => {
     if (!("message" in event || "knows" in event)) return event;
     const { after: oldAfter, ...others } = event;
-    const after = numbers.get(oldAfter);
+    const after = newNumbers.get(oldAfter);
     const renewed = after === undefined ? others : { ...others, after };
     if (!("message" in event)) return renewed;
-    numbers.set(event.message, numbers.size + 1);
-    return { ...renewed, message: numbers.size };
+    newNumbers.set(event.message, newNumbers.size + 1);
+    return { ...renewed, message: newNumbers.size };
   });
 }

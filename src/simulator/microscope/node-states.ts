@@ -25,41 +25,45 @@ export interface News {
 
 export class NodeStates implements News {
   readonly #scripts: ScriptHost;
-  readonly #others: News;
+  readonly #engineNews: News;
   readonly #nodes: number;
   readonly #changed = new Set<number>();
-  readonly #last = new Map<number, ReadonlyMap<string, Known[string]>>();
+  /** For each node, the fields as they were last reported. */
+  readonly #lastReported = new Map<number, ReadonlyMap<string, Known[string]>>();
+  /** The field names of all nodes so far. Each is a column on the page. */
   readonly #fields = new Set<string>();
 
   /** @param others the engine's own view of the nodes, such as their membership reports */
   constructor(scripts: ScriptHost, others: News, nodes: number) {
     this.#nodes = nodes;
     this.#scripts = scripts;
-    this.#others = others;
+    this.#engineNews = others;
     scripts.watchStates((_, node) => this.#changed.add(node));
   }
 
   /** Marks all states as changed, because a state that reads the clock can change while its node is idle. */
   readAllAgain(): void {
-    for (const node of this.#last.keys()) this.#changed.add(node);
+    for (const node of this.#lastReported.keys()) this.#changed.add(node);
   }
 
   hasChanged(): boolean {
-    return this.#others.hasChanged() || this.#changed.size > 0;
+    return this.#engineNews.hasChanged() || this.#changed.size > 0;
   }
 
   newsOf(node: number): Known | undefined {
-    const others = this.#others.newsOf(node);
+    const others = this.#engineNews.newsOf(node);
+    // undefined: unchanged, or the node is down or starting. null: the node has no state to show.
     const state = this.#changed.delete(node)
       ? this.#scripts.inspector.readState(node, (own) => own ?? null)
       : undefined;
-    const before = this.#last.get(node);
+    const before = this.#lastReported.get(node);
     // A node that is down keeps its last state.
     if (state === undefined || (state === null && before === undefined)) return others;
     const now = new Map(
       this.#fieldsOf(state).map(([name, value]) => [name, valueOf(value, this.#nodes)]),
     );
-    this.#last.set(node, now);
+    this.#lastReported.set(node, now);
+    // The fields that changed, and "" for each field that has disappeared.
     const news = [
       ...[...now].filter(([name, value]) => before?.get(name) !== value),
       ...[...(before?.keys() ?? [])].filter((name) => !now.has(name)).map((name) => [name, ""]),

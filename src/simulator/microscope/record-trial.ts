@@ -44,6 +44,7 @@ export function checkRecordable(nodes: number): void {
 type Settings = Omit<TrialSettings, "workers" | "observe">;
 
 interface Focus {
+  /** Omits node state and liveness. */
   readonly onlyMessages?: boolean;
   /** If set, recording stops at this time at the latest, and drops its oldest events when full. */
   readonly endAt?: number;
@@ -120,6 +121,7 @@ export async function recordOn<T>(
     namedParameters(protocol, plan),
     memory,
   );
+  // The host runs programs and TypeScript nodes. It reports their logs, packet contents and states.
   const host = onlyMessages ? undefined : backend.host;
   const states = host?.scripts && new NodeStates(host.scripts, knowledge, nodes);
   const recorder = new Recorder(memory, bundle, states ?? knowledge, clock, endAt !== undefined);
@@ -148,7 +150,7 @@ export async function recordOn<T>(
   });
   const ending = await running.finally(() => bundle.listen(undefined));
   const error = "error" in ending ? ending.error : undefined;
-  const broken = breachOf(error);
+  const broken = violationEvent(error);
   // A violation is noticed only at the end of its step.
   const until = broken?.at ?? clock.timeOf(recorder.lastTick);
   const recording: Recording = {
@@ -184,9 +186,9 @@ function withDeaths(events: readonly SeenEvent[], crashes: readonly Crash[]): re
     cause,
   }));
   const diedAt = new Map(crashes.map(({ node, ms }) => [node, ms]));
-  const isLater = (event: SeenEvent): boolean =>
+  const isStatusAfterDeath = (event: SeenEvent): boolean =>
     "is" in event && event.at >= (diedAt.get(event.node) ?? Infinity);
-  return [...events.filter((event) => !isLater(event)), ...deaths].sort(
+  return [...events.filter((event) => !isStatusAfterDeath(event)), ...deaths].sort(
     (one, other) => one.at - other.at,
   );
 }
@@ -205,15 +207,19 @@ function eventsUntil(events: readonly SeenEvent[], until: number, broken?: SeenE
 }
 
 /**
- * The event for a violated invariant. A node's death is not included, because it has its own event.
+ * The event for a violated invariant (`BrokenLaw`). A node's death, which is the case with a `stack`, is not included,
+ * because it has its own event.
  */
-function breachOf(error: unknown): SeenEvent | undefined {
+function violationEvent(error: unknown): SeenEvent | undefined {
   if (!(error instanceof BrokenLaw) || error.broken.stack !== undefined) return undefined;
   const { at, node, law } = error.broken;
   return { at, ...(node === undefined ? {} : { node }), broken: law };
 }
 
-/** Wraps a backend so that its steps call `look` in each tick, after all nodes have acted. */
+/**
+ * Wraps a backend so that its steps call `look` in each tick, after all nodes have acted. `c` is the address of the
+ * worker's context.
+ */
 function withInspection(
   backend: Backend,
   look: (c: number, tick: number) => void,

@@ -29,9 +29,11 @@ import { lastPart, renumberMessages } from "./last-part.js";
 import type { News } from "./node-states.js";
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
-/** Identifies a message among those that are due in the same tick. */
+
 interface InFlightMessage {
+  /** The message's event, which is updated when it arrives, waits or is lost. */
   readonly seen: Mutable<SeenMessage>;
+  /** Identifies the message among those that are due in the same tick. */
   readonly key: string;
 }
 
@@ -71,16 +73,19 @@ export class Recorder implements Witness {
   readonly #knowledge: News;
   readonly #keepsEnd: boolean;
   readonly #clock: Clock;
-  readonly #due = new Map<number, InFlightMessage[]>();
+  /** Messages in flight, by the tick in which they are due. */
+  readonly #inFlight = new Map<number, InFlightMessage[]>();
   readonly #nodeStatuses: NodeStatus[] = [];
-  readonly #names = new Set<string>();
+  readonly #messageNames = new Set<string>();
+  /** The numbers of the messages that carry stream data and have not arrived yet. */
   readonly #streamMessages = new Set<number | undefined>();
   /** For each node: the last packet of a stream that it got in this tick. */
   readonly #unread = new Map<number, number>();
   /** The content of the packet that the engine is about to report. */
   #content: Content | undefined;
+  /** The last recorded list of partitioned nodes, joined with commas for comparison. */
   #cutOffNodes = "";
-  #count = 0;
+  #messageCount = 0;
   /** The node that is acting, and the message that it handles. A timer has no message. */
   #taken: { readonly node: number; readonly message?: number } | undefined;
   /** The last message that arrived. */
@@ -107,6 +112,7 @@ export class Recorder implements Witness {
 
   sent(c: number, m: number, ticks: number): void {
     const word = this.#word(m, MESSAGE_INFO);
+    // A timer has none of these flags.
     if ((word & COUNTING_FLAGS) === 0) return;
     const tick = this.#word(c, CONTEXT.TICK);
     const kind = this.#kindOf(word);
@@ -131,22 +137,25 @@ export class Recorder implements Witness {
     this.#recordMessage(this.#word(c, CONTEXT.TICK), UNKNOWN_KIND, node, to).lost = "on its way";
   }
 
+  /** A message that is due is lost at its receiver. */
   gone(c: number, m: number): void {
-    const waiting = this.#takeInFlight(this.#word(c, CONTEXT.TICK), m);
-    if (waiting === undefined) return;
-    const { seen } = waiting;
+    const inFlight = this.#takeInFlight(this.#word(c, CONTEXT.TICK), m);
+    if (inFlight === undefined) return;
+    const { seen } = inFlight;
     const isRefused = seen.connection !== undefined && this.hasEnded(seen.to);
     seen.lost = isRefused ? "at a closed port" : "at its receiver";
   }
 
+  /** A message that is due has to wait `ticks` longer for its receiver. */
   waiting(c: number, m: number, ticks: number): void {
     const tick = this.#word(c, CONTEXT.TICK);
-    const waiting = this.#takeInFlight(tick, m);
-    if (waiting === undefined) return;
-    waiting.seen.arrives = this.#clock.timeOf(tick + ticks);
-    this.#addInFlight(tick + ticks, waiting);
+    const inFlight = this.#takeInFlight(tick, m);
+    if (inFlight === undefined) return;
+    inFlight.seen.arrives = this.#clock.timeOf(tick + ticks);
+    this.#addInFlight(tick + ticks, inFlight);
   }
 
+  /** The engine has finished with the previous message and takes the next. `m` is 0 if none is left. */
   taken(c: number, m: number): void {
     if (this.#word(c, CONTEXT.INBOX_PREVIEW) !== 0) return;
     const tick = this.#word(c, CONTEXT.TICK);
@@ -168,7 +177,7 @@ export class Recorder implements Witness {
   look(c: number, tick: number): void {
     this.#settle(c, tick);
     this.lastTick = tick;
-    this.#due.delete(tick);
+    this.#inFlight.delete(tick);
     this.#recordFaults(c, tick);
     this.askAll(this.#word(c, CONTEXT.NODES));
     this.#unread.clear();
@@ -190,9 +199,9 @@ export class Recorder implements Witness {
    * @param isStream whether this is stream data, which is read only after all of the tick's packets arrive
    */
   posted(content: Content, isStream: boolean): void {
-    if (isStream) this.#streamMessages.add(this.#count + 1);
-    if (this.#names.size < NAMES_MAX) this.#names.add(content.kind);
-    this.#content = this.#names.has(content.kind) ? content : { ...content, kind: UNNAMED };
+    if (isStream) this.#streamMessages.add(this.#messageCount + 1);
+    if (this.#messageNames.size < NAMES_MAX) this.#messageNames.add(content.kind);
+    this.#content = this.#messageNames.has(content.kind) ? content : { ...content, kind: UNNAMED };
   }
 
   /** Records whether a socket read the last arrival, which the engine does not know. */
@@ -234,11 +243,11 @@ export class Recorder implements Witness {
   }
 
   #recordMessage(tick: number, kind: string, from: number, to: number): Mutable<SeenMessage> {
-    if (this.#count === RECORDED_MESSAGES_MAX && !this.#keepsEnd) throw new RecordingFull();
+    if (this.#messageCount === RECORDED_MESSAGES_MAX && !this.#keepsEnd) throw new RecordingFull();
     const after = this.#taken?.node === from ? this.#taken.message : this.#unread.get(from);
     const seen: Mutable<SeenMessage> = {
       at: this.#clock.timeOf(tick),
-      message: ++this.#count,
+      message: ++this.#messageCount,
       kind,
       from,
       to,
@@ -250,17 +259,17 @@ export class Recorder implements Witness {
     return seen;
   }
 
-  #addInFlight(due: number, waiting: InFlightMessage): void {
-    const others = this.#due.get(due);
-    if (others === undefined) this.#due.set(due, [waiting]);
-    else others.push(waiting);
+  #addInFlight(due: number, inFlight: InFlightMessage): void {
+    const others = this.#inFlight.get(due);
+    if (others === undefined) this.#inFlight.set(due, [inFlight]);
+    else others.push(inFlight);
   }
 
   #takeInFlight(tick: number, m: number): InFlightMessage | undefined {
-    const waiting = this.#due.get(tick) ?? [];
+    const inFlight = this.#inFlight.get(tick) ?? [];
     const key = this.#keyOf(m);
-    const index = waiting.findIndex((each) => each.key === key);
-    return index < 0 ? undefined : waiting.splice(index, 1)[0];
+    const index = inFlight.findIndex((each) => each.key === key);
+    return index < 0 ? undefined : inFlight.splice(index, 1)[0];
   }
 
   #keyOf(m: number): string {

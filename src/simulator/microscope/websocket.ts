@@ -20,7 +20,9 @@ export interface Frames {
 
 /** Reads one direction of a connection. */
 class FrameReader {
+  /** The bytes so far of a header that is not complete yet. */
   #header: number[] = [];
+  /** The current frame's masking key (empty if it has none), payload length, and payload bytes read so far. */
   #mask: number[] = [];
   #payloadBytes = 0;
   #position = 0;
@@ -40,6 +42,7 @@ class FrameReader {
     return { headers: Uint8Array.from(headers), payload: payload.subarray(0, length) };
   }
 
+  /** Starts a frame once its header is complete: opcode byte, mask bit and length, extended length, masking key. */
   #addToHeader(byte: number): void {
     this.#header.push(byte);
     const [, second, ...rest] = this.#header;

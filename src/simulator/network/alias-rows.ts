@@ -5,6 +5,7 @@
  */
 import { invariant } from "../../shared/errors.js";
 
+/** The threshold of a column that needs no alias. */
 const FULL = 0xffffffff;
 
 /** Builds tables one after the other into `table`; scratch is kept between rows. */
@@ -38,28 +39,28 @@ export class AliasRows {
     invariant(total > 0 && Number.isFinite(total), "weights of a row do not add up");
     const perWeight = count / total;
     // One worklist holds underfull (light) columns at its front, and overfull (heavy) ones at its back.
-    let lights = 0;
-    let heavies = count;
+    let lightEnd = 0;
+    let heavyStart = count;
     for (let index = 0; index < count; index++) {
       this.#remainingWeights[index]! *= perWeight;
-      if (this.#remainingWeights[index]! < 1) this.#worklist[lights++] = index;
-      else this.#worklist[--heavies] = index;
+      if (this.#remainingWeights[index]! < 1) this.#worklist[lightEnd++] = index;
+      else this.#worklist[--heavyStart] = index;
     }
-    while (lights > 0 && heavies < count) {
-      const light = this.#worklist[--lights]!;
-      const heavy = this.#worklist[heavies]!;
+    while (lightEnd > 0 && heavyStart < count) {
+      const light = this.#worklist[--lightEnd]!;
+      const heavy = this.#worklist[heavyStart]!;
       this.#set(first + light, Math.floor(this.#remainingWeights[light]! * 2 ** 32), heavy);
       this.#remainingWeights[heavy]! -= 1 - this.#remainingWeights[light]!;
       // The heavy column that has become light takes the free slot of the light column.
       if (this.#remainingWeights[heavy]! < 1) {
-        heavies++;
-        this.#worklist[lights++] = heavy;
+        heavyStart++;
+        this.#worklist[lightEnd++] = heavy;
       }
     }
     // The remaining columns are full except for rounding errors.
-    for (let i = 0; i < lights; i++)
+    for (let i = 0; i < lightEnd; i++)
       this.#set(first + this.#worklist[i]!, FULL, this.#worklist[i]!);
-    for (let i = heavies; i < count; i++)
+    for (let i = heavyStart; i < count; i++)
       this.#set(first + this.#worklist[i]!, FULL, this.#worklist[i]!);
   }
 

@@ -15,6 +15,8 @@ const ROLLING_BITS = 3;
  * All outages of a trial. Each batch of a rolling restart is an outage of its own if the total stays within
  * OUTAGES_MAX. Otherwise, or for a restart by role, the engine reuses a few bits; see
  * src/simulator/engine/environment/changing-hits.ts.
+ * @param described the outages in the user's settings
+ * @param sleep the pauses of duty-cycled nodes
  */
 export function withBatches(
   described: readonly Outage[],
@@ -23,8 +25,11 @@ export function withBatches(
 ): Outage[] {
   const bitsOf = ({ batches = 1, nodes }: Outage): number =>
     nodes.kind === "role" && batches > 1 ? ROLLING_BITS : batches;
-  const count = described.reduce((sum, outage) => sum + bitsOf(outage), sleep.length);
-  const outages = [...(count > OUTAGES_MAX ? described : described.flatMap(inBatches)), ...sleep];
+  const bitsIfSplit = described.reduce((sum, outage) => sum + bitsOf(outage), sleep.length);
+  const outages = [
+    ...(bitsIfSplit > OUTAGES_MAX ? described : described.flatMap(inBatches)),
+    ...sleep,
+  ];
   if (outages.length <= OUTAGES_MAX) return outages;
   throw new InputError(
     `${field("outages")} must contain at most ${OUTAGES_MAX}, got ${outages.length}`,

@@ -1,6 +1,6 @@
 /**
  * Builds a network from a user's settings. It checks every field, builds topology and latency, and describes the result
- * for the record.
+ * for the record. Each builder returns a `Described`: a `part` of the network, and its `description` for the record.
  */
 import type { BuiltOverlay, OnRound } from "../../library/views/overlay.js";
 import { basename } from "node:path";
@@ -152,7 +152,7 @@ interface GraphOptions {
   readonly onRound?: OnRound | undefined;
 }
 
-/** Reads the file or loads the code that the topology needs. */
+/** Reads the file or loads the code that the topology needs, and returns a function that builds it for a seed. */
 async function topologyBuilder(
   spec: NetworkSpec,
   reader: Reader,
@@ -169,7 +169,11 @@ async function topologyBuilder(
   if (isOverlay(topology)) return overlayBuilder(spec, topology, reader, nodes);
   return ({ seed }) => {
     const { part, description } = generateGraph(topology, spec, reader, nodes, seed);
-    return graphOf(part, { ...description, edges: part.targets.length / 2 }, components(part));
+    return describedGraph(
+      part,
+      { ...description, edges: part.targets.length / 2 },
+      components(part),
+    );
   };
 }
 
@@ -195,6 +199,7 @@ async function overlayBuilder(
     topologyOfOverlay(spec, reader, buildOverlay(name, nodes, seed, degree, onRound), degree);
 }
 
+/** `live` holds the overlay's changing views, if it has any. They are dropped if the user freezes the overlay. */
 function topologyOfOverlay(
   spec: NetworkSpec,
   reader: Reader,
@@ -213,7 +218,7 @@ function topologyOfOverlay(
   const csr = buildCsr({ nodes, sources, targets }, { symmetric: !directed });
   const size = degree === undefined ? {} : { degree, frozen };
   const edges = csr.targets.length / (directed ? 1 : 2);
-  const { part, description } = graphOf(csr, { ...size, directed, edges }, components(csr));
+  const { part, description } = describedGraph(csr, { ...size, directed, edges }, components(csr));
   return live === undefined || frozen
     ? { part, description }
     : { part: { kind: "graph", nodes, csr, views: live }, description };
@@ -230,11 +235,14 @@ async function topologyOfFile(spec: NetworkSpec, reader: Reader): Promise<Descri
   const { edges, notes } = list;
   const file = { file: basename(spec.file), directed, edges };
   const read = notes.length === 0 ? {} : { read: notes.join("; ") };
-  return { ...graphOf(list.csr, { ...file, ...read }, list), given: { names: list.ids, notes } };
+  return {
+    ...describedGraph(list.csr, { ...file, ...read }, list),
+    given: { names: list.ids, notes },
+  };
 }
 
 /** Wraps a graph as a topology, and adds its mean degree and connectivity to the description. */
-function graphOf(
+function describedGraph(
   csr: Csr,
   description: Network["description"],
   { parts, largestComponent }: Components,
@@ -403,7 +411,10 @@ function logNormalOf(reader: Reader, latencyMs: number): Described<Unbounded> {
   return { part, description: { latencyMs, latencySigma: sigma } };
 }
 
-/** Zones, when a setting asks for them. A rack has at least one node. `hosts` overrides `racks`, even from a preset. */
+/**
+ * The data centres and racks; undefined if all nodes share one rack. A rack has at least one node. With `hosts` above
+ * 1, each host counts as a rack, and `racks` is ignored, even if a preset sets it.
+ */
 function zonesOf(reader: Reader, nodes: number): Zones | undefined {
   const dcs = reader.number("dcs", { max: nodes });
   const racks = reader.number("racks", { max: Math.floor(nodes / dcs) });

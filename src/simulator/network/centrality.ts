@@ -113,7 +113,9 @@ class ShortestPaths {
   readonly #order: Uint32Array;
   /** Distance + 1, 0 = not reached. */
   readonly #levels: Uint32Array;
-  readonly #counts: Float64Array;
+  /** For each node, the number of shortest paths from the source to it. */
+  readonly #pathCounts: Float64Array;
+  /** Brandes' dependency: the share of shortest paths that pass through a node, summed over all targets. */
   readonly #through: Float64Array;
 
   constructor(csr: Csr) {
@@ -121,7 +123,7 @@ class ShortestPaths {
     this.#csr = csr;
     this.#order = new Uint32Array(nodes);
     this.#levels = new Uint32Array(nodes);
-    this.#counts = new Float64Array(nodes);
+    this.#pathCounts = new Float64Array(nodes);
     this.#through = new Float64Array(nodes);
   }
 
@@ -135,18 +137,19 @@ class ShortestPaths {
       for (let edge = offsets[node]!; edge < offsets[node + 1]!; edge++) {
         const peer = targets[edge]!;
         if (this.#levels[peer] !== this.#levels[node]! + 1) continue;
-        through += (this.#counts[node]! / this.#counts[peer]!) * (1 + this.#through[peer]!);
+        through += (this.#pathCounts[node]! / this.#pathCounts[peer]!) * (1 + this.#through[peer]!);
       }
       this.#through[node] = through;
       if (node !== source) scores[node]! += through;
     }
   }
 
+  /** Fills in the order, levels and path counts for one source, and returns the number of nodes reached. */
   #search(source: number): number {
     const { offsets, targets } = this.#csr;
     this.#levels.fill(0);
     this.#levels[source] = 1;
-    this.#counts[source] = 1;
+    this.#pathCounts[source] = 1;
     this.#order[0] = source;
     let end = 1;
     for (let head = 0; head < end; head++) {
@@ -156,10 +159,10 @@ class ShortestPaths {
         const peer = targets[edge]!;
         if (this.#levels[peer] === 0) {
           this.#levels[peer] = nextLevel;
-          this.#counts[peer] = 0;
+          this.#pathCounts[peer] = 0;
           this.#order[end++] = peer;
         }
-        if (this.#levels[peer] === nextLevel) this.#counts[peer]! += this.#counts[node]!;
+        if (this.#levels[peer] === nextLevel) this.#pathCounts[peer]! += this.#pathCounts[node]!;
       }
     }
     invariant(end <= this.#order.length, "a search met more nodes than there are");

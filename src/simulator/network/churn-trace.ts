@@ -14,7 +14,7 @@ import { checkOneReading, isMissing, nodeName, quantityOf, type Decimals } from 
 
 export interface ChurnTrace {
   readonly hosts: number;
-  /** Changes of host h are times[offsets[h] .. offsets[h + 1]): up, down, up, … */
+  /** The changes of host h are timesMs[offsets[h] .. offsets[h + 1]): up, down, up, … */
   readonly offsets: Uint32Array;
   readonly timesMs: Float64Array;
   readonly lengthMs: number;
@@ -30,7 +30,7 @@ const LINE_BYTES_MAX = 2 ** 16;
 const UNIX_SECONDS_MIN = 1e9;
 
 /** Accepted names for each column, in order of preference. */
-const WORDS = {
+const COLUMN_NAMES = {
   node: ["node", "nodeid", "host", "hostname", "peer", "machine", "address", "ip", "name", "id"],
   up: ["up", "start", "begin", "join", "joined", "online"],
   down: ["down", "end", "stop", "leave", "left", "offline"],
@@ -40,7 +40,7 @@ const DATE = /^\d{4}[-/]\d\d[-/]\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(Z|[-+]\
 /** Matches dates in other formats, which are rejected as ambiguous. */
 const OTHER_DATE = /^\d{1,4}([-./ ])(?:\d\d?|[a-z]{3,9})\1\d{1,4}\b|^[a-z]{3,9}\.? \d/i;
 /** Labels that spreadsheets give to a totals row. */
-const SUMS = /^(?:(?:grand |sub)?totals?|sum|summe|gesamt|average|mean):?$/i;
+const TOTALS_LABEL = /^(?:(?:grand |sub)?totals?|sum|summe|gesamt|average|mean):?$/i;
 
 interface Column {
   readonly index: number;
@@ -49,7 +49,7 @@ interface Column {
   readonly unit: string;
 }
 
-interface Layout extends Readonly<Record<keyof typeof WORDS, Column>> {
+interface Layout extends Readonly<Record<keyof typeof COLUMN_NAMES, Column>> {
   readonly label: string;
   readonly names: readonly string[];
   readonly firstLine: number;
@@ -102,7 +102,7 @@ function layoutOf(label: string, { rows, decimals, commentAbove }: Sample): Layo
     // R writes no header cell for the column of row names.
     const hasRowNames = next?.cells.length === header.cells.length + 1 && next.cells.at(-1) !== "";
     const names = hasRowNames ? ["", ...header.cells] : header.cells;
-    const [node, up, down] = Object.values(WORDS).map((words) =>
+    const [node, up, down] = Object.values(COLUMN_NAMES).map((words) =>
       columnOf(names, words, `${label}:${header.line}`),
     );
     if (node === undefined || up === undefined || down === undefined) continue;
@@ -154,12 +154,13 @@ function sessionOf(row: Row, layout: Layout): Session {
   const host = normalName(nodeName(cell(node), () => place(node)));
   if (host === "")
     throw new InputError(`${place(node)} must name a node, got ${shown(cell(node))}`);
-  if (SUMS.test(host)) {
+  if (TOTALS_LABEL.test(host)) {
     throw new InputError(
       `${place(node)} is ${shown(host)}, which looks like a totals row; remove the row, or rename the node`,
     );
   }
   const upS = secondsOf(cell(up), up, layout.decimals, () => place(up));
+  // Also rejects NaN, which stands for a cell that is not a time.
   if (!(upS >= 0))
     throw new InputError(`${place(up)} must be a non-negative time, got ${shown(cell(up))}`);
   if (isMissing(cell(down)) || quantityOf(cell(down))?.number === STILL_UP)
@@ -175,6 +176,7 @@ function sessionOf(row: Row, layout: Layout): Session {
 function secondsOf(cell: string, column: Column, decimals: Decimals, place: () => string): number {
   const date = DATE.exec(cell);
   if (date !== null) {
+    // A time without a zone is read as UTC, not as this machine's local time.
     const zone = date[1] === undefined && cell.includes(":") ? "Z" : "";
     return Date.parse(cell.replaceAll("/", "-") + zone) / 1000;
   }
@@ -222,14 +224,15 @@ function traceOf(sessions: readonly Session[], label: string): ChurnTrace {
   const times: number[] = [];
   sorted.forEach(({ session: { host, upS, downS, line }, rank }, index) => {
     const before = sorted[index - 1];
-    const isNew = before?.rank !== rank;
-    if (isNew) offsets.push(times.length);
+    const isNewHost = before?.rank !== rank;
+    if (isNewHost) offsets.push(times.length);
     else if (upS < times.at(-1)!) {
       throw new InputError(
         `${label}:${line}: sessions of node ${shown(host)} must not overlap, but this one overlaps the session on line ${before.session.line}`,
       );
     }
-    if (!isNew && upS === times.at(-1)!) times.pop();
+    // A session that begins as the previous one ends extends it.
+    if (!isNewHost && upS === times.at(-1)!) times.pop();
     else times.push(upS);
     times.push(downS === STILL_UP ? endS : downS);
   });

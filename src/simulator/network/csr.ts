@@ -1,6 +1,7 @@
 /**
  * Builds graphs in compressed sparse row (CSR) form from edge arrays, without allocating an object per edge. A node's
- * row lists its neighbours in ascending order.
+ * row lists its neighbours in ascending order. A "listed" edge is one from the input, and a "mirrored" edge is its
+ * reverse. `callers` has a bit per entry, which is set if that neighbour dialled (opened the link to) the row's node.
  */
 import { componentsOf } from "../../library/views/components.js";
 import type { Csr } from "./network.js";
@@ -15,7 +16,7 @@ export interface Edges {
   readonly latencyMs?: Float32Array | undefined;
 }
 
-/** Rows under construction. Each holds the node's listed edges, then the reversed edges from `middles[node]` on. */
+/** Rows under construction. Each holds the node's listed edges, then the mirrored edges from `middles[node]` on. */
 interface Rows extends Required<Omit<Csr, "latencyMs">> {
   readonly middles: Uint32Array;
 }
@@ -52,6 +53,7 @@ export function buildCsr(edges: Edges, options: { readonly symmetric: boolean })
   const csr = { offsets, targets: fitted, callers: rows.callers };
   if (edges.latencyMs === undefined) return csr;
   const latencyMs = new Float32Array(kept);
+  // Mirrored edges are written first, so that a listed edge's own latency overwrites theirs.
   if (options.symmetric) writeLatencies(latencyMs, csr, targets, sources, edges.latencyMs);
   writeLatencies(latencyMs, csr, sources, targets, edges.latencyMs);
   return { ...csr, latencyMs };
@@ -94,6 +96,7 @@ function mergeRows({ offsets, targets, callers, middles }: Rows): number {
     const end = offsets[node + 1]! | 0;
     sortRange(targets, first, middle);
     sortRange(targets, middle, end);
+    // Copy the listed entries, because the merge may overwrite them. NO_NODE marks their end.
     if (listed.length <= middle - first) listed = new Int32Array(2 * (middle - first));
     for (let entry = first; entry < middle; entry++) listed[entry - first] = targets[entry]!;
     listed[middle - first] = NO_NODE;
@@ -107,6 +110,7 @@ function mergeRows({ offsets, targets, callers, middles }: Rows): number {
       nextMirrored += isCaller;
       nextListed += isCaller ^ 1;
       if (peer === last) {
+        // A repeat is dropped, but if it is the other direction, it decides who dialled.
         if (isCaller === 1 && !dialsFirst(node, peer))
           callers[(kept - 1) >> 3]! |= 1 << ((kept - 1) & 7);
       } else if (peer !== node) {

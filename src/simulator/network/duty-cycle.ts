@@ -15,17 +15,29 @@ const GROUPS = 10;
  * @param every the time from one wake-up of a node to the next
  */
 export function dutyCycle(nodes: number, awakeShare: number, every: Duration): Outage[] {
-  const at = (periods: number): Duration => inUnitOf(every, periods * amount(every));
+  const afterPeriods = (periods: number): Duration => inUnitOf(every, periods * amount(every));
   const sleep = { effect: "pause", notice: null, stateLost: false } as const;
   return Array.from({ length: GROUPS }, (_, group) => {
     const ids = batchOf({ first: 0, end: nodes }, GROUPS, group);
     // Sleep begins when the time awake ends, at this share of each period.
     const from = (group / GROUPS + awakeShare) % 1;
     const until = from + 1 - awakeShare;
-    const regular = { ...sleep, nodes: ids, from: at(from), until: at(until), every };
+    const regular = {
+      ...sleep,
+      nodes: ids,
+      from: afterPeriods(from),
+      until: afterPeriods(until),
+      every,
+    };
     // If the sleep wraps around the end of the period, the group also starts the trial asleep.
-    const early = { ...sleep, nodes: ids, from: at(0), until: at(until - 1), every: null };
-    return until > 1 + 1e-9 ? [early, regular] : [regular];
+    const sleepAtStart = {
+      ...sleep,
+      nodes: ids,
+      from: afterPeriods(0),
+      until: afterPeriods(until - 1),
+      every: null,
+    };
+    return until > 1 + 1e-9 ? [sleepAtStart, regular] : [regular];
   })
     .flat()
     .filter(({ nodes: { first, end } }) => first < end);

@@ -47,6 +47,7 @@ export interface EdgeListOptions {
 export async function readEdgeList(file: string, options: EdgeListOptions = {}): Promise<EdgeList> {
   const label = pathLabel(file);
   let found: FoundEdges | undefined;
+  // A format that fits the start of the file may fail further on. The file is then read again in the next format.
   for (let attempt = 0; found === undefined; attempt++) {
     found = await readText(file, label, (text) => readEdges(text, label, options, attempt));
   }
@@ -121,6 +122,7 @@ async function readEdges(
 }
 
 interface Compacted {
+  /** Each node's id or name in the file. */
   readonly ids: Uint32Array | readonly string[];
   /** Maps an end of an edge in the file to its node. */
   readonly ranks: (end: number) => number;
@@ -157,6 +159,7 @@ function compactNames(
 }
 
 function compactByLookUp(sources: Uint32Array, targets: Uint32Array, largest: number): Compacted {
+  // First holds 1 for each id that occurs, and then that id's node.
   const ranks = new Uint32Array(largest + 1);
   for (const list of [sources, targets]) {
     for (let edge = 0; edge < list.length; edge++) ranks[list[edge]!] = 1;

@@ -46,18 +46,18 @@ export function buildEnvironment(
   const reader = new SettingsReader(ENVIRONMENT, spec, fieldIn("environment", surroundings));
   const duplicateRatio = reader.number("duplicateRatio");
   const duplicatesAll = reader.choice("duplicated") === "all";
-  const hasSpans = spec.outages?.some((each) => effectOf(each) === "duplicate") === true;
-  if (spec.duplicated !== undefined && spec.duplicateRatio === undefined && !hasSpans) {
+  const hasDuplicateFaults = spec.outages?.some((each) => effectOf(each) === "duplicate") === true;
+  if (spec.duplicated !== undefined && spec.duplicateRatio === undefined && !hasDuplicateFaults) {
     throw new InputError(`${reader.field("duplicated")} has no effect without duplicateRatio`);
   }
   const partitions = (spec.partitions ?? []).map((partition, index) =>
     partitionOf(partition, fieldIn(`environment.partitions[${index}]`, surroundings), surroundings),
   );
-  const described = (spec.outages ?? []).map((outage, index) =>
+  const userOutages = (spec.outages ?? []).map((outage, index) =>
     outageOf(outage, fieldIn(`environment.outages[${index}]`, surroundings), surroundings),
   );
   const sleep = sleepOf(spec, surroundings);
-  const outages = withBatches(described, sleep.outages, reader.field);
+  const outages = withBatches(userOutages, sleep.outages, reader.field);
   const churn = spec.churn === undefined ? undefined : churnOf(spec.churn, surroundings);
   const { description: transportDescription, ...transport } = transportOf(spec, surroundings);
   return {
@@ -72,10 +72,10 @@ export function buildEnvironment(
     },
     description: {
       ...(duplicateRatio > 0 ? { duplicateRatio } : {}),
-      ...((duplicateRatio > 0 || hasSpans) && duplicatesAll ? { duplicated: "all" } : {}),
+      ...((duplicateRatio > 0 || hasDuplicateFaults) && duplicatesAll ? { duplicated: "all" } : {}),
       ...(partitions.length > 0 ? { partitions: partitions.map(partitionText).join("; ") } : {}),
-      ...(described.length > 0
-        ? { outages: described.map((each) => outageText(each, surroundings)).join("; ") }
+      ...(userOutages.length > 0
+        ? { outages: userOutages.map((each) => outageText(each, surroundings)).join("; ") }
         : {}),
       ...(churn === undefined ? {} : { churn: churnText(churn, spec.churn!) }),
       ...transportDescription,

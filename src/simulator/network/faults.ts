@@ -1,4 +1,7 @@
-/** Checks the settings of partitions and outages, and adds their defaults. */
+/**
+ * Checks the settings of partitions and outages, adds their defaults, and describes them in words for the record. An
+ * outage is any other fault with a time span, such as a crash, a pause or a slow node.
+ */
 import { checkChoice, checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { FAULTS } from "../../shared/fault-kinds.js";
@@ -52,7 +55,7 @@ export function partitionOf(
   const reader = new SettingsReader(PARTITION, spec, field);
   const direction = reader.choice("direction");
   const span = spanOf(spec, field, surroundings);
-  const side = cutOff(spec, field, surroundings);
+  const side = partitionSide(spec, field, surroundings);
   return {
     ...span,
     ...side,
@@ -63,7 +66,7 @@ export function partitionOf(
 }
 
 /** The ids on one side of a partition. */
-function cutOff(
+function partitionSide(
   spec: PartitionSpec,
   field: Field,
   surroundings: Surroundings,
@@ -104,10 +107,11 @@ function othersOf(
     surroundings,
     names,
   );
-  const shared = Math.max(first, firstGroup.first ?? 0);
-  if (shared >= Math.min(end, firstGroup.end ?? 0)) return { others: { first, end } };
+  // Two ranges overlap if the later start lies before the earlier end.
+  const laterStart = Math.max(first, firstGroup.first ?? 0);
+  if (laterStart >= Math.min(end, firstGroup.end ?? 0)) return { others: { first, end } };
   throw new InputError(
-    `${field("otherFirst")}: the two groups must not overlap, but both contain node ${shared}`,
+    `${field("otherFirst")}: the two groups must not overlap, but both contain node ${laterStart}`,
   );
 }
 
@@ -194,19 +198,19 @@ export function outageOf(spec: OutageSpec, field: Field, surroundings: Surroundi
     tracked,
     ...batches,
     ...othersOf(spec, nodes.kind === "range" ? nodes : {}, field, surroundings),
-    ...amountOf(effect)?.read(spec, field),
+    ...strengthOf(effect)?.read(spec, field),
   };
 }
 
 /** How strong an effect is. */
-interface Amount {
+interface Strength {
   /** Checks the settings of the effect. */
   readonly read: (spec: OutageSpec, field: Field) => Partial<Outage>;
   /** Words that follow the name of the effect. */
   readonly text: (outage: Outage) => string;
 }
 
-const AMOUNTS: Readonly<Record<keyof typeof EFFECT_SETTINGS, Amount>> = {
+const STRENGTHS: Readonly<Record<keyof typeof EFFECT_SETTINGS, Strength>> = {
   delay: {
     read: (spec, field) => ({ delay: delayOf(spec, field) }),
     text: ({ delay }) => `by ${durationText(delay!)}`,
@@ -221,9 +225,9 @@ const AMOUNTS: Readonly<Record<keyof typeof EFFECT_SETTINGS, Amount>> = {
   },
 };
 
-function amountOf(effect: Effect): Amount | undefined {
+function strengthOf(effect: Effect): Strength | undefined {
   const { amount: setting } = FAULTS[effect];
-  return setting && AMOUNTS[setting];
+  return setting && STRENGTHS[setting];
 }
 
 /** A year. */
@@ -296,7 +300,7 @@ function everyOf(
   );
 }
 
-/** The nodes that an outage names: a data centre, consecutive ids, or a share of all units. */
+/** The nodes of an outage: a role, a data centre, consecutive ids, or a share of all nodes, racks or data centres. */
 function affectedNodes(
   spec: OutageSpec,
   field: Field,
@@ -428,7 +432,7 @@ function othersText(preposition: string, others: Ids | undefined): string {
 
 /** What an outage does to its nodes, as words that follow their names. */
 export function effectText(outage: Outage): string {
-  const strength = amountOf(outage.effect)?.text(outage);
+  const strength = strengthOf(outage.effect)?.text(outage);
   const { word } = EFFECTS[outage.effect];
   return strength === undefined
     ? word + othersText("towards", outage.others)

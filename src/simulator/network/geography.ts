@@ -73,15 +73,15 @@ export function placeVector({ lat, lon }: Place): readonly [number, number, numb
     PLACE_SCALE * Math.sin(radians(lat)),
   ] as const;
   let best: readonly [number, number, number] = [0, 0, 0];
-  let bestLength = 0;
+  let bestSquaredLength = 0;
   for (let corner = 0; corner < 8; corner++) {
     const x = Math.floor(exact[0]) + (corner & 1);
     const y = Math.floor(exact[1]) + ((corner >> 1) & 1);
     const z = Math.floor(exact[2]) + (corner >> 2);
-    const length = x * x + y * y + z * z;
-    if (length > bestLength && length <= PLACE_SCALE ** 2) {
+    const squaredLength = x * x + y * y + z * z;
+    if (squaredLength > bestSquaredLength && squaredLength <= PLACE_SCALE ** 2) {
       best = [x, y, z];
-      bestLength = length;
+      bestSquaredLength = squaredLength;
     }
   }
   return best;

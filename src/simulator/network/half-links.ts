@@ -7,7 +7,7 @@ import { InputError } from "../../shared/errors.js";
 import type { Csr } from "./network.js";
 
 export interface HalfLinks {
-  /** u32[entries]: new index of each entry of the graph's rows. Ends of one node stay together. */
+  /** u32[entries]: where each entry of the graph's rows moves within its row, so that dialled peers come first. */
   readonly places: Uint32Array;
   /** u32[entries]: for each entry of the graph's rows, the entry of the same link at its peer. */
   readonly mirrors: Uint32Array;
@@ -29,6 +29,7 @@ export function halfLinks({ offsets, targets, callers }: Csr): HalfLinks {
       mirrors[entry] = mirror;
     }
   }
+  // Whether the entry's peer dialled (opened the link to) the row's node. `callers` has one bit per entry.
   const isCaller = (entry: number): boolean =>
     callers !== undefined && ((callers[entry >> 3]! >> (entry & 7)) & 1) === 1;
   const dialled = new Uint32Array(nodes);

@@ -42,10 +42,12 @@ export const PARETO_MS_MIN = 5.5;
  * @param meanMs PARETO_MS_MIN or more
  */
 export function paretoLatency(meanMs: number): Unbounded {
+  // At survival probability s, the delay is (meanMs - 5) * s^(-1 / shape). Its integral over s gives an entry's mean,
+  // and is proportional to s^power.
   const power = 1 - 1 / (0.2 * meanMs);
-  const above = (entry: number): number => (1 - entry / QUANTILES_LENGTH) ** power;
+  const integralAbove = (entry: number): number => (1 - entry / QUANTILES_LENGTH) ** power;
   const quantilesMs = Float64Array.from({ length: QUANTILES_LENGTH }, (_, entry) => {
-    const part = (above(entry) - above(entry + 1)) / power;
+    const part = (integralAbove(entry) - integralAbove(entry + 1)) / power;
     return (meanMs - 5) * QUANTILES_LENGTH * part;
   });
   const tailMs = tailOf(
@@ -60,13 +62,14 @@ export function shareAbove(tailMs: Float64Array, ms: number): number {
   return index < 0 ? 0 : tailShares(index)[0];
 }
 
-/** The survival probabilities at the start and end of a tail entry. */
+/** The survival probabilities (the shares of longer delays) at the start and end of a tail entry. */
 function tailShares(index: number): [from: number, to: number] {
   const width = QUANTILES_LENGTH ** -(2 + Math.floor(index / QUANTILES_LENGTH));
   const left = QUANTILES_LENGTH - (index % QUANTILES_LENGTH);
   return [left * width, (left - 1) * width];
 }
 
+/** Builds the tail tables, one after the other. `delayMs` gives an entry's delay from its `tailShares`. */
 function tailOf(delayMs: (from: number, to: number) => number): Float64Array {
   const length = TAIL_LEVELS * QUANTILES_LENGTH;
   return Float64Array.from({ length }, (_, index) => delayMs(...tailShares(index)));

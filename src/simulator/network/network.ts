@@ -160,7 +160,7 @@ export type Churn =
     }
   | {
       readonly kind: "trace";
-      /** Changes of host h are times[offsets[h] .. offsets[h + 1]): up, down, up, … in ms of the trace. */
+      /** The changes of host h are timesMs[offsets[h] .. offsets[h + 1]): up, down, up, … in ms of the trace. */
       readonly offsets: Uint32Array;
       readonly timesMs: Float64Array;
       readonly lengthMs: number;
@@ -225,10 +225,12 @@ export interface Energy {
 }
 
 /**
- * How nodes choose their peers, where the choice is not uniform. `weighted`: neighbours by an alias table for each row,
- * u32[2 * half-edges]; see alias-rows.ts. `zones`: peers outside the data centre, outside the rack, within the rack;
- * needs zones. `nearest`: the nearest of some uniform samples. `spatial`: peers by distance on a torus with rows of
- * `rowNodes` (a ring has one row), from one table of all steps, u32[2 * (nodes - 1)].
+ * How nodes choose their peers, where the choice is not uniform.
+ * `weighted`: neighbours by an alias table for each row, u32[2 * half-edges]; see alias-rows.ts.
+ * `zones`: given shares of the peers are outside the data centre or the rack, and the rest within it; needs zones.
+ * `nearest`: the nearest of `candidates` uniform samples.
+ * `spatial`: peers by distance on a torus with rows of `rowNodes` (a ring has one row). All nodes share one alias table
+ * of the offsets to a peer, u32[2 * (nodes - 1)].
  */
 export type SelectionRule =
   | { readonly kind: "weighted"; readonly table: Uint32Array }

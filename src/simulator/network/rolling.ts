@@ -21,6 +21,7 @@ export function batchesOf(
   cluster: ClusterSizes,
 ): Rolling {
   const { until, every, nodes } = outage;
+  // The user sets either the number of batches or their size. `name` is the setting that is used.
   const name = given.batches === undefined ? "batchSize" : "batches";
   if (given[name] === undefined) return {};
   if (name === "batches" && given.batchSize !== undefined) {
@@ -45,6 +46,7 @@ export function batchesOf(
   return nodes.kind === "role" ? { batches, batchSize: value } : { batches };
 }
 
+/** The most nodes that an outage by role can affect. Which nodes have the role is known only during the trial. */
 function mostHolders(
   { role, share = 1, count = Infinity }: Outage["nodes"] & { kind: "role" },
   { nodes, roleSizes }: ClusterSizes,

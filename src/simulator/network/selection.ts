@@ -28,7 +28,7 @@ export type Reader = SettingsReader<typeof NETWORK>;
 export interface Described<T> {
   readonly part: T;
   readonly description: Network["description"];
-  /** Only for a file; see Network. */
+  /** Only for a topology from a file: its node names, and the assumptions made in reading it. */
   readonly given?: Pick<Network, "names" | "notes">;
 }
 
@@ -98,6 +98,7 @@ function ruleOf(
   }
 }
 
+/** Checks that the topology is a graph with fixed neighbours, as this selection requires. */
 function graphFor(
   reader: Reader,
   name: SelectionName,
@@ -195,6 +196,8 @@ function byDistance(reader: Reader, spec: NetworkValues, nodes: number): Describ
   const rows = new AliasRows(nodes - 1, nodes - 1);
   const weights = weightsByDistance(nodes, rho);
   const rowCount = nodes / rowNodes;
+  // All nodes share one table. Entry `index` is the offset index + 1 to a peer, as steps right and down on the torus.
+  // Its distance takes the shorter way round in each direction.
   rows.build(0, nodes - 1, (index) => {
     const right = (index + 1) % rowNodes;
     const down = (index + 1 - right) / rowNodes;

@@ -1,7 +1,7 @@
 /**
  * Reads adjacency lists, which have one line per node: its name and neighbours (networkx, "a: b
  * c"), or only its neighbours, after a header line with counts (METIS). They are recognised by
- * features that edge lists never have.
+ * features that edge lists never have. The "owner" of a line is the node whose neighbours it lists.
  */
 import { InputError } from "../../../shared/errors.js";
 import { cellsOf, separatorOf } from "../../../shared/text/cells.js";
@@ -59,6 +59,7 @@ function isRagged(data: readonly string[]): boolean {
 /** Checks line by line whether a file follows the rules of a format. */
 interface FormatCheck {
   accepts(line: string): boolean;
+  /** Whether the lines so far form a whole graph, with no node's line missing. */
   readonly isComplete: boolean;
   /** Whether the file could also be an edge list in which some lines have extra columns. */
   readonly mayBeEdges?: boolean;
@@ -68,6 +69,7 @@ interface FormatCheck {
 class MetisCheck implements FormatCheck {
   #nodes = NaN;
   #neighboursLeft = 0;
+  /** The last row read. Row 0 is the header, and row i belongs to node i. */
   #row = -1;
 
   accepts(line: string): boolean {
@@ -147,7 +149,8 @@ export class AdjacencyParser {
   readonly #wantsLatency: boolean;
   /** The number of nodes whose line has been read. */
   #nodes = 0;
-  #isStarted = false;
+  #isPastMetisHeader = false;
+  /** False once a line breaks the rules of the format. The rest of the file is then ignored. */
   #fits = true;
 
   constructor(label: string, kind: AdjacencyKind, wantsLatency: boolean) {
@@ -188,8 +191,8 @@ export class AdjacencyParser {
     if (this.#kind === "metis") {
       if (/^\s*%/.test(line)) return;
       // The first line counts nodes and edges.
-      if (this.#isStarted) this.#readNeighbours(`${this.#nodes + 1}`, line);
-      this.#isStarted = true;
+      if (this.#isPastMetisHeader) this.#readNeighbours(`${this.#nodes + 1}`, line);
+      this.#isPastMetisHeader = true;
     } else if (!isComment(line)) {
       const [owner = ""] = cellsOf(line, "");
       this.#readNeighbours(owner.replace(/:$/, ""), line.trim().slice(owner.length));

@@ -92,7 +92,7 @@ function latencyColumn(name: string): LatencyColumn | undefined {
   };
 }
 
-/** Counts and deviations of latencies are not latencies. */
+/** Matches names such as "rtt_count" or "latency_std", which describe latencies but do not hold them. */
 const NO_LATENCY =
   /(^|[^a-z])(cnt|count|num|n|samples|std|stdev|sd|var|variance|loss|jitter)([^a-z]|$)/i;
 

@@ -15,13 +15,13 @@ const TEXT_BYTES_MAX = 2 ** 29 - 24;
 
 /** Detects the format from the start of a file. Returns undefined for line-based formats. */
 export function documentKind(head: string, label: string): DocumentKind | undefined {
-  const bare = head.replace(/^(\s*(#|\/\/).*\n)+/, "").trimStart();
-  if (bare.startsWith("<")) return "xml";
-  if (/^(\[|\{)/.test(bare)) return "json";
-  if (/^\s*(strict\s+)?(di)?graph\b[^[\n]*\{/i.test(bare)) {
+  const withoutComments = head.replace(/^(\s*(#|\/\/).*\n)+/, "").trimStart();
+  if (withoutComments.startsWith("<")) return "xml";
+  if (/^(\[|\{)/.test(withoutComments)) return "json";
+  if (/^\s*(strict\s+)?(di)?graph\b[^[\n]*\{/i.test(withoutComments)) {
     throw new InputError(`${label} is a Graphviz DOT file; convert it to GML with gv2gml`);
   }
-  return /^\s*(\w+\s+("[^"]*"|[-\d.]+)\s+)*graph\s*\[/i.test(bare) ? "gml" : undefined;
+  return /^\s*(\w+\s+("[^"]*"|[-\d.]+)\s+)*graph\s*\[/i.test(withoutComments) ? "gml" : undefined;
 }
 
 /** @throws InputError in one line when the document is broken, too long or without an edge */
@@ -31,7 +31,7 @@ export async function readDocument(
   label: string,
   wantsLatency: boolean,
 ): Promise<FoundEdges> {
-  const read = {
+  const loadReader = {
     xml: async () => (await import("./graph-xml.js")).readXml,
     gml: async () => (await import("./gml.js")).readGml,
     json: async () => (await import("./graph-json.js")).readJson,
@@ -47,6 +47,7 @@ export async function readDocument(
     }
   }
   const collector = new EdgeCollector(label, wantsLatency);
-  (await read())(textOf(Buffer.concat(parts)), collector);
+  const reader = await loadReader();
+  reader(textOf(Buffer.concat(parts)), collector);
   return collector.finish();
 }

@@ -10,8 +10,9 @@ export class EdgeCollector {
   readonly #label: string;
   readonly #store: EdgeStore;
   readonly #wantsLatency: boolean;
-  #latency: LatencyColumn | undefined;
+  #latencyAttribute: LatencyColumn | undefined;
   readonly #nodes = new Set<string>();
+  /** Set by a reader if the file declares its graph directed. It only adds a note. */
   isDirected = false;
 
   constructor(label: string, wantsLatency: boolean) {
@@ -36,8 +37,10 @@ export class EdgeCollector {
 
   finish(): FoundEdges {
     const notes: string[] = [];
-    if (this.#latency?.isExact === false) {
-      notes.push(`attribute ${this.#latency.name} is assumed to hold ${this.#latency.unit}`);
+    if (this.#latencyAttribute?.isExact === false) {
+      notes.push(
+        `attribute ${this.#latencyAttribute.name} is assumed to hold ${this.#latencyAttribute.unit}`,
+      );
     }
     if (this.isDirected) {
       notes.push(
@@ -48,11 +51,11 @@ export class EdgeCollector {
   }
 
   #latencyOf(attributes: Attributes): number {
-    this.#latency ??= findLatency(Object.keys(attributes));
-    if (this.#latency === undefined) {
+    this.#latencyAttribute ??= findLatency(Object.keys(attributes));
+    if (this.#latencyAttribute === undefined) {
       throw noLatency(this.#label, ["source", "target", ...Object.keys(attributes)]);
     }
     const place = (): string => `${this.#label}: edge ${this.#store.size + 1}`;
-    return latencyMs(attributes[this.#latency.name], this.#latency, place);
+    return latencyMs(attributes[this.#latencyAttribute.name], this.#latencyAttribute, place);
   }
 }

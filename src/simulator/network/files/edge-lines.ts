@@ -130,6 +130,7 @@ export class EdgeLineParser {
     if (latency !== undefined) {
       const column = text.toString("latin1", this.#at, end);
       delay = DECIMAL.test(column) ? Number(column) * latency.msPerUnit : NaN;
+      // NaN fails this test too. The general parser then reads the cell or reports the error.
       if (!(delay <= LATENCY_MS_MAX)) return false;
     }
     this.#store.add(source, target, delay);
@@ -172,9 +173,9 @@ export class EdgeLineParser {
       hasIds && cells[column] === "NA" ? "" : nodeName(cells[column] ?? "", place);
     const source = nameIn(ends[0]);
     const target = nameIn(ends[1]);
-    const surplus =
+    const hasExtraCells =
       columns === 2 && sections === undefined && cells.slice(2).some((cell) => cell !== "");
-    if (cells.length < columns || columns < 2 || surplus) this.#fail(line);
+    if (cells.length < columns || columns < 2 || hasExtraCells) this.#fail(line);
     if (source === "" || target === "") {
       this.#firstIncompleteLine ||= this.#lines.line;
       this.#incompleteLines++;
@@ -211,6 +212,7 @@ function isHeader({ sources, targets, names }: FoundEdges): boolean {
     return false;
   }
   const [from = "", to = "", ...others] = names;
+  // Words with digits look like node names, except a pair such as "host1 host2" whose stem no other name has.
   const stem = /^(\D+)1 \1[2]$/.exec(`${from} ${to}`)?.[1];
   const looksLikeNodeNames = stem === undefined || others.some((name) => name.startsWith(stem));
   if (/\d/.test(from + to) && looksLikeNodeNames) return false;

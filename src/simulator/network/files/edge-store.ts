@@ -35,7 +35,9 @@ export class EdgeStore {
   #sources = new Uint32Array(1024);
   #targets = new Uint32Array(1024);
   #latencies: Float32Array | undefined;
-  #numbers: Map<string, number> | undefined;
+  /** The index of each name, in order of appearance; undefined while all endpoints are numeric ids. */
+  #indexByName: Map<string, number> | undefined;
+  /** The number of edges. */
   size = 0;
   /** The line on which the first non-numeric name appeared, or 0 if unknown. */
   namedLine = 0;
@@ -47,7 +49,7 @@ export class EdgeStore {
   }
 
   get isNamed(): boolean {
-    return this.#numbers !== undefined;
+    return this.#indexByName !== undefined;
   }
 
   /** Adds an edge between two numeric ids. Use `addNamed` once `isNamed` is true. */
@@ -62,19 +64,21 @@ export class EdgeStore {
 
   /** Adds an edge whose endpoints are given as text, which may be numeric. */
   addNamed(source: string, target: string, latencyMs: number): void {
-    if (this.#numbers === undefined) {
+    if (this.#indexByName === undefined) {
       const from = idOf(source);
       const to = idOf(target);
       if (from !== undefined && to !== undefined) {
         this.add(from, to, latencyMs);
         return;
       }
-      this.#numbers = new Map();
+      // This is the first name, so convert the ids stored so far to names too.
+      this.#indexByName = new Map();
       for (const list of [this.#sources, this.#targets]) {
-        for (let edge = 0; edge < this.size; edge++) list[edge] = this.#numberOf(`${list[edge]!}`);
+        for (let edge = 0; edge < this.size; edge++)
+          list[edge] = this.#indexOfName(`${list[edge]!}`);
       }
     }
-    this.add(this.#numberOf(source), this.#numberOf(target), latencyMs);
+    this.add(this.#indexOfName(source), this.#indexOfName(target), latencyMs);
   }
 
   /** @throws InputError when there is no edge */
@@ -84,7 +88,7 @@ export class EdgeStore {
       sources: this.#sources.slice(0, this.size),
       targets: this.#targets.slice(0, this.size),
       latencyMs: this.#latencies?.slice(0, this.size),
-      names: this.#numbers === undefined ? undefined : [...this.#numbers.keys()],
+      names: this.#indexByName === undefined ? undefined : [...this.#indexByName.keys()],
       nodes,
       notes: [...notes, ...this.#oddNames()],
     };
@@ -92,26 +96,27 @@ export class EdgeStore {
 
   /** A few names among many numbers may be typing errors: "n.a.", "1O". */
   #oddNames(): string[] {
-    const names = [...(this.#numbers?.keys() ?? [])];
+    const names = [...(this.#indexByName?.keys() ?? [])];
     const odd = names.filter((name) => !/^\d+$/.test(name));
     if (odd.length === 0 || odd.length * 3 > names.length) return [];
     const place = this.namedLine > 0 ? ` (line ${this.namedLine})` : "";
     return [`node ${shown(odd[0])}${place} is not a number, unlike most other nodes`];
   }
 
-  #numberOf(spelling: string): number {
-    const numbers = this.#numbers!;
-    const exact = numbers.get(spelling);
+  /** The index of a name. A new name is added. */
+  #indexOfName(spelling: string): number {
+    const indexes = this.#indexByName!;
+    const exact = indexes.get(spelling);
     if (exact !== undefined) return exact;
     const name = normalName(spelling);
-    const known = numbers.get(name);
+    const known = indexes.get(name);
     if (known !== undefined) return known;
-    if (numbers.size === NAMES_MAX) {
+    if (indexes.size === NAMES_MAX) {
       const limit = `at most ${formatCount(NAMES_MAX)} nodes may have names`;
       throw new InputError(`${this.#label}: ${limit}; use whole numbers as ids`);
     }
-    numbers.set(name, numbers.size);
-    return numbers.size - 1;
+    indexes.set(name, indexes.size);
+    return indexes.size - 1;
   }
 
   #grow(): void {

@@ -12,7 +12,7 @@ import { binaryKind, utf16Of } from "../../../shared/text/decode.js";
 import { readFailure } from "../../../shared/text/file.js";
 import { expandsTooFar, packingOf, unpackedBytesMax } from "../../../shared/text/packed.js";
 
-/** Text of a file: the first megabyte (or the whole text, where it is shorter), and the rest. */
+/** Text of a file: the first megabyte (or all of a shorter file) for detecting the format, and a stream of it all. */
 export interface FileText {
   readonly head: Buffer;
   /** Whether the head is the whole text. */
@@ -69,6 +69,7 @@ async function readUnchanged<T>(
   return outcome.value;
 }
 
+/** Detects compression from the first bytes, and decompresses the file if necessary. */
 async function readPacked<T>(
   handle: FileHandle,
   size: number,
@@ -138,7 +139,7 @@ async function readPlain<T>(
   const raw = first.length === 1 ? first[0]! : Buffer.concat(first);
   const convert = converterOf(raw, label);
   const text = convert(raw, isWhole);
-  const head = UTF8_MARK.equals(text.subarray(0, 3)) ? text.subarray(3) : text;
+  const head = UTF8_BOM.equals(text.subarray(0, 3)) ? text.subarray(3) : text;
   async function* all(): AsyncGenerator<Buffer> {
     yield head;
     while (!isWhole) {
@@ -153,7 +154,7 @@ async function readPlain<T>(
   return consume({ head, isWhole, chunks: all() });
 }
 
-const UTF8_MARK = Buffer.from([0xef, 0xbb, 0xbf]);
+const UTF8_BOM = Buffer.from([0xef, 0xbb, 0xbf]);
 
 type Converter = (chunk: Buffer, isLast: boolean) => Buffer;
 

@@ -47,6 +47,7 @@ export function readGml(text: string, collector: EdgeCollector): void {
   }
 
   readList(0);
+  // Text remains if a stray "]" ended the top level. At the end of the text, the failed match resets lastIndex to 0.
   if (text.slice(token.lastIndex).trim() !== "" && token.lastIndex > 0) {
     throw collector.failure(`is not valid GML near character ${token.lastIndex}`);
   }

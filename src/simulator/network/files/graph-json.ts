@@ -22,6 +22,7 @@ export function readJson(text: string, collector: EdgeCollector): void {
     }
   }
   const edges = graph["links"] ?? graph["edges"] ?? (Array.isArray(content) ? content : undefined);
+  // Edges come in three forms: nodes that list their neighbours, a list of edges, or a map of names to neighbours.
   const nodesWithNeighbours = [nodes, edges].find(
     (list) => Array.isArray(list) && list.some(hasNeighbours),
   );
@@ -63,11 +64,12 @@ function adjacencyRows(
   collector: EdgeCollector,
 ): readonly (readonly [string, unknown])[] {
   const rows = Object.entries(graph);
-  const others = rows.flatMap(([, each]) =>
+  // The neighbours of all rows. "" marks a value that cannot name a neighbour.
+  const neighbours = rows.flatMap(([, each]) =>
     Array.isArray(each) ? each.map(nameOf) : isMapping(each) ? Object.keys(each) : [""],
   );
-  const known = others.filter((name) => Object.hasOwn(graph, name)).length;
-  if (others.includes("") || 2 * known < others.length) {
+  const known = neighbours.filter((name) => Object.hasOwn(graph, name)).length;
+  if (neighbours.includes("") || 2 * known < neighbours.length) {
     throw collector.failure('has neither "links" nor "edges"');
   }
   return rows;
@@ -88,7 +90,7 @@ function parseDocument(text: string, collector: EdgeCollector): unknown {
   }
 }
 
-/** The mapping with links or edges: the document, or its "graph" or "elements". */
+/** The mapping with links or edges: the document, or its "graph", "elements" or "data". */
 function graphIn(content: unknown): Mapping {
   if (!isMapping(content)) return {};
   const inner = [content, content["graph"], content["elements"], content["data"]];
@@ -128,8 +130,8 @@ function isNeighbours(key: string, value: unknown): boolean {
 
 function readNodesWithNeighbours(nodes: readonly unknown[], collector: EdgeCollector): void {
   const rows = nodes.filter(isMapping).map((node): [string, unknown] => {
-    const others = Object.entries(node).find(([key, value]) => isNeighbours(key, value))?.[1];
-    return [nameOf(node), others ?? []];
+    const neighbours = Object.entries(node).find(([key, value]) => isNeighbours(key, value))?.[1];
+    return [nameOf(node), neighbours ?? []];
   });
   readNeighbours(rows, collector);
 }
@@ -139,14 +141,14 @@ function readNeighbours(
   rows: readonly (readonly [string, unknown])[],
   collector: EdgeCollector,
 ): void {
-  for (const [owner, others] of rows) {
-    const names = Array.isArray(others) ? others.map(nameOf) : [];
-    if ((!Array.isArray(others) && !isMapping(others)) || names.includes("")) {
+  for (const [owner, neighbours] of rows) {
+    const names = Array.isArray(neighbours) ? neighbours.map(nameOf) : [];
+    if ((!Array.isArray(neighbours) && !isMapping(neighbours)) || names.includes("")) {
       throw collector.failure('has neither "links" nor "edges"');
     }
     collector.node(owner);
     for (const other of names) collector.edge(owner, other, {});
-    for (const [other, edge] of isMapping(others) ? Object.entries(others) : []) {
+    for (const [other, edge] of isMapping(neighbours) ? Object.entries(neighbours) : []) {
       collector.edge(owner, other, isMapping(edge) ? edge : { latency: edge });
     }
   }

@@ -12,7 +12,8 @@ export function readXml(text: string, collector: EdgeCollector): void {
   const parser = sax.parser(true, { position: false });
   /** Names of attributes by their ids. */
   const names: Record<string, string> = {};
-  let edge: OpenEdge | undefined;
+  let openEdge: OpenEdge | undefined;
+  /** The attribute whose value is the text of the open <data> element. GEXF uses <attvalue> instead. */
   let openDataName: string | undefined;
 
   parser.onerror = ({ message }) => {
@@ -36,27 +37,27 @@ export function readXml(text: string, collector: EdgeCollector): void {
         break;
       case "edge": {
         const { source = "", target = "", ...rest } = attributes as Record<string, string>;
-        edge = { source, target, attributes: rest };
+        openEdge = { source, target, attributes: rest };
         break;
       }
       case "data":
         openDataName = names[attribute("key")] ?? attribute("key");
         break;
       case "attvalue":
-        if (edge !== undefined)
-          edge.attributes[names[attribute("for")] ?? attribute("for")] = attribute("value");
+        if (openEdge !== undefined)
+          openEdge.attributes[names[attribute("for")] ?? attribute("for")] = attribute("value");
         break;
     }
   };
   parser.ontext = (value) => {
-    if (edge !== undefined && openDataName !== undefined)
-      edge.attributes[openDataName] = value.trim();
+    if (openEdge !== undefined && openDataName !== undefined)
+      openEdge.attributes[openDataName] = value.trim();
   };
   parser.onclosetag = (name) => {
     if (name.endsWith("data")) openDataName = undefined;
-    if (!/^(.*:)?edge$/.test(name) || edge === undefined) return;
-    collector.edge(edge.source, edge.target, edge.attributes);
-    edge = undefined;
+    if (!/^(.*:)?edge$/.test(name) || openEdge === undefined) return;
+    collector.edge(openEdge.source, openEdge.target, openEdge.attributes);
+    openEdge = undefined;
   };
   parser.write(text).close();
 }

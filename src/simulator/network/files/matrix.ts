@@ -23,6 +23,7 @@ import {
 } from "./table.js";
 import { isMissing, quantityOf } from "./values.js";
 
+/** Where the names and values of a matrix are in its table. */
 interface Shape {
   /** The node of each column. */
   readonly names: readonly string[];
@@ -45,6 +46,7 @@ const SAMPLE_ROWS = 200;
 const EDGE_COLUMNS_MAX = 16;
 /** A table with a larger share of non-numeric cells is not a matrix, not even one with typing errors. */
 const NON_NUMERIC_SHARE_MAX = 0.25;
+/** How cells are read as latencies: in ms, unless a cell has its own unit. */
 const CELLS: LatencyColumn = { name: "cells", msPerUnit: 1, isExact: false, unit: "ms" };
 
 /** Parses a cell as a number, latency or boolean. Text such as "3a" is a name, and gives undefined. */
@@ -72,10 +74,11 @@ export function matrixLayout(head: string, isWhole: boolean): MatrixLayout | und
   const firstFilled = ({ cells }: Row): number => cells.findIndex((cell) => cell !== "");
   // The number of empty columns on the left.
   const margin = Math.min(width, ...rows.map(firstFilled));
-  let shape = namedShape(rows, margin) ?? plainShape(sample, [0, width], isWhole);
-  if (margin > 0) shape ??= plainShape(sample, [margin, width], isWhole);
+  // Try by names, then by values (with and without the margin), then by names below some title rows.
+  let shape = shapeByNames(rows, margin) ?? shapeByValues(sample, [0, width], isWhole);
+  if (margin > 0) shape ??= shapeByValues(sample, [margin, width], isWhole);
   for (let top = 1; top <= ROWS_ABOVE_HEADER_MAX; top++)
-    shape ??= namedShape(rows.slice(top), margin);
+    shape ??= shapeByNames(rows.slice(top), margin);
   if (shape === undefined) return undefined;
   const firstLine = shape.header === undefined ? rows[0]!.line : shape.header.line + 1;
   return { ...shape, separator, decimals, firstLine };
@@ -94,7 +97,7 @@ function keyOf(name: string): string {
  * Recognises a matrix by row labels, in the first or last column, that match the header.
  * @param margin the number of empty columns on the left
  */
-function namedShape([header, ...rows]: readonly Row[], margin: number): Shape | undefined {
+function shapeByNames([header, ...rows]: readonly Row[], margin: number): Shape | undefined {
   if (header === undefined || rows.length < 2) return undefined;
   const written = header.cells.slice(0, filledWidth(header.cells));
   // R writes no cell above the names of the rows.
@@ -109,6 +112,7 @@ function namedShape([header, ...rows]: readonly Row[], margin: number): Shape | 
     // A number in the corner cell, or many repeated row labels, indicates an edge list.
     if (quantityOf(titles[nameColumn] ?? "") !== undefined || labelSet.size * 2 <= rows.length)
       continue;
+    // A column of remarks has no row of its own, and no numbers.
     const isRemark = (column: number): boolean =>
       !labelSet.has(keyOf(titles[column]!)) &&
       rows.every(({ cells }) => quantityOf(cells[column] ?? "") === undefined);
@@ -149,9 +153,9 @@ function nonNumericShare(cells: readonly string[]): number {
 
 /**
  * A matrix that is recognised by its values, with or without names. It is square. If it is as narrow as an edge list,
- * it must also have an empty diagonal or be symmetric.
+ * it must also have an empty diagonal or be symmetric. Only the columns `from` to `to - 1` are examined.
  */
-function plainShape(
+function shapeByValues(
   sample: Sample,
   [from, to]: readonly [number, number],
   isWhole: boolean,
@@ -163,15 +167,15 @@ function plainShape(
   const header = nonNumericShare(written) > 0.5 ? firstRow : undefined;
   if (header !== undefined && endsByWord(header.cells) !== undefined) return undefined;
   const rows = sample.rows.slice(Number(header !== undefined));
-  const isLabelled =
+  const hasRowLabels =
     rows.filter(({ cells }) => !isValue(cells[from] ?? "")).length * 2 > rows.length;
   // pandas and R number the rows, and leave the cell above the numbers empty or omit it.
-  const isNumbered = header !== undefined && filledCount(header.cells) === to - from - 1;
-  const isUnlabelled =
+  const hasRowNumbers = header !== undefined && filledCount(header.cells) === to - from - 1;
+  const hasBlankRowLabels =
     header !== undefined &&
     rows.every(({ cells }) => cells[from] === "") &&
     rows.length === to - from - 1;
-  const firstColumn = from + Number(isLabelled || isNumbered || isUnlabelled);
+  const firstColumn = from + Number(hasRowLabels || hasRowNumbers || hasBlankRowLabels);
   const size = to - firstColumn;
   // If only the start of the file is known, its rows cannot be counted, so its width must rule out an edge list.
   const mayBeSquare = isWhole ? rows.length === size : size > EDGE_COLUMNS_MAX;
@@ -225,6 +229,7 @@ export class MatrixParser {
     );
     this.#unreadRows = new Set(names);
     if (this.#unreadRows.size === names.length && !this.#unreadRows.has("")) return;
+    // A column name is empty or repeated.
     const name = names.find((each, at) => each === "" || names.indexOf(each) < at)!;
     const place = cellPlace(label, header!.line, layout.columns[names.lastIndexOf(name)]!, name);
     throw new InputError(`${place} must have a unique name`);
@@ -257,7 +262,7 @@ export class MatrixParser {
       this.#notes[0] ??= `line ${line} (${shown(cells.join(""))}) is skipped as a comment below the matrix`;
       return;
     }
-    const owner = this.#ownerOf({ cells, line });
+    const owner = this.#claimRow({ cells, line });
     const count = isTriangle ? names.length - this.#unreadRows.size : names.length;
     const end = columns[count - 1]! + 1;
     const endMax = Math.max(end, header?.cells.length ?? 0);
@@ -284,8 +289,8 @@ export class MatrixParser {
     }
   }
 
-  /** The node of a row; undefined when all rows have been read. */
-  #ownerOf({ cells, line }: Row): string | undefined {
+  /** Finds the node of a row, and marks its row as read. Returns undefined when all rows have been read. */
+  #claimRow({ cells, line }: Row): string | undefined {
     const { names, nameColumn } = this.#layout;
     if (nameColumn === undefined) {
       const owner = names[names.length - this.#unreadRows.size];

@@ -58,19 +58,20 @@ const NO_END = /^(|id|index|no|nr|time.*|date|weight|label|type|kind|key|unnamed
  * @param wantsLatency the user asked for latencies
  */
 export function tableLayout(label: string, head: string, wantsLatency: boolean): TableLayout {
-  const known = sectionLayout(label, head, wantsLatency);
-  if (known !== undefined) return known;
+  const fixedLayout = sectionLayout(label, head, wantsLatency);
+  if (fixedLayout !== undefined) return fixedLayout;
   const sample = sampleOf(head, { rowsMax: SAMPLE_ROWS, isWhole: true });
   const { separator, decimals } = sample;
   const above = rowsAboveHeader(sample.rows);
   const rows = sample.rows.slice(above);
   const notes = titleNotes([...sample.titles, ...sample.rows.slice(0, above)]);
-  let start = 0;
+  // Skip a line of counts and a header, if present, to find the first edge.
+  let firstEdgeRow = 0;
   const counts = countsOf(rows);
-  if (counts?.isEdge === false) start++;
-  const header = headerOf(rows.slice(start)) ?? commentHeader(sample, rows[start]);
-  start += header?.rows ?? 0;
-  const edges = rows.slice(start);
+  if (counts?.isEdge === false) firstEdgeRow++;
+  const header = headerOf(rows.slice(firstEdgeRow)) ?? commentHeader(sample, rows[firstEdgeRow]);
+  firstEdgeRow += header?.rows ?? 0;
+  const edges = rows.slice(firstEdgeRow);
   const columns = edges[0]?.cells.length ?? 0;
   // R writes no header cell for the column of row names.
   const hasRowNames = header?.names.length === columns - 1;
@@ -143,6 +144,7 @@ function titleNotes([first, ...others]: readonly Row[]): string[] {
   return [`line ${first.line} (${shown(text)}) is skipped as a title${more}`];
 }
 
+/** Reads the first row as node and edge counts, if it has that form. */
 function countsOf([first, second]: readonly Row[]): Counts | undefined {
   if (first === undefined || second === undefined) return undefined;
   const numbers = first.cells.map(Number);
@@ -166,13 +168,14 @@ function headerOf([first, ...rest]: readonly Row[]): Header | undefined {
     ({ cells }) => cells.filter((cell) => WHOLE.test(cell)).length > 1,
   );
   if (holdsNumbers && others.length > 0) return { names, rows: 1 };
-  const known = new Set(others.flatMap(({ cells }) => cells));
+  // A word that appears again in a later row is a node name.
+  const laterCells = new Set(others.flatMap(({ cells }) => cells));
   const [from, to] = endColumns(names) ?? [0, 1];
-  if (known.has(names[from]!) || known.has(names[to] ?? "")) return undefined;
+  if (laterCells.has(names[from]!) || laterCells.has(names[to] ?? "")) return undefined;
   // On their own, "host1 host2" may be node names. With a third column they are a header.
   const ends = names.length > 2 ? endColumns(names) : endsByWord(names);
-  const isKnown = ends !== undefined && names[from]!.length > 1;
-  return isKnown ? { names, rows: 1 } : undefined;
+  const namesEndpoints = ends !== undefined && names[from]!.length > 1;
+  return namesEndpoints ? { names, rows: 1 } : undefined;
 }
 
 /** Reads a header from the last comment before the edges, such as "# from to latency_s". */
@@ -194,7 +197,7 @@ function endsOf(
 ): readonly [number, number] {
   const named = endColumns(names ?? []);
   const columns = edges[0]?.cells.length ?? 0;
-  // "a b c" may name nodes or columns.
+  // Single letters such as "a b c" may name nodes or columns, so they count only as a guess.
   if (named !== undefined && (columns < 3 || names![named[0]]!.length > 1)) return named;
   if (columns < 3) return [0, 1];
   const isTime = (column: number): boolean =>

@@ -36,7 +36,7 @@ export interface SampleOptions {
   readonly rowsMax: number;
   /** False if the text is only the start of the file, so that its last line may be cut off. */
   readonly isWhole: boolean;
-  /** See cellsOf. */
+  /** Whether leading or trailing tabs, and a separator after a final quote, produce empty cells. */
   readonly isExact?: boolean;
 }
 
@@ -66,17 +66,18 @@ export function sampleOf(
   const all = data
     .map(([text, line]) => ({ cells: cellsOf(text, separator, isExact), line }))
     .filter(({ cells }) => filledCount(cells) > 0);
-  const start = Math.max(
+  const titleCount = Math.max(
     0,
     all.findIndex(({ cells }) => filledCount(cells) > 1),
   );
-  const rows = all.slice(start);
+  const rows = all.slice(titleCount);
   return {
     separator,
     decimals: decimalsOf(rows, separator),
-    titles: all.slice(0, start),
+    titles: all.slice(0, titleCount),
     rows,
     commentAbove: ({ line }) => {
+      // Line numbers start at 1, so this is the line above.
       const text = lines[line - 2];
       return text === undefined || !isComment(text) ? undefined : text.replace(/^[\s#%/]+/, "");
     },
@@ -84,8 +85,8 @@ export function sampleOf(
 }
 
 /**
- * Detects the separator from the later lines, because titles at the top may contain anything. So
- * may a footnote below a wide table.
+ * Detects the separator from the later lines, because titles at the top may contain anything. If they show none (""),
+ * it tries again without the last line, which may be a footnote below a wide table.
  */
 function separatorIn(lines: readonly string[]): Separator {
   const later = lines.slice(lines.length > 3 ? lines.length >> 1 : 0);

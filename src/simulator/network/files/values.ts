@@ -31,6 +31,7 @@ export function decimalsOf(
   rows: readonly { readonly cells: readonly string[] }[],
   separator: string,
 ): Decimals {
+  // TWO_WAYS matches a number such as 1,250, which proves nothing: it can mean 1.25 or 1250.
   const showsComma = (cell: string): boolean => /^-?[\d.]+,\d+$/.test(cell) && !TWO_WAYS.test(cell);
   if (rows.some(({ cells }) => cells.some(showsComma))) return "comma";
   return separator === ";" ? "either" : "point";
@@ -66,7 +67,9 @@ export function checkOneReading(cell: string, decimals: Decimals, place: () => s
   throw new InputError(`${place()} ${shown(cell)} is ambiguous; ${advice}`);
 }
 
+/** A whole number with a decimal point: 12.0. */
 const FLOAT = /^(\d+)\.0*$/;
+/** Scientific notation such as 1.23E+11. Captures the decimals, the "e+" in its original case, and the exponent. */
 const EXPONENT = /^\d(?:\.(\d+))?(e\+)(\d{1,2})$/i;
 
 /**
