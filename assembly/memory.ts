@@ -1,6 +1,7 @@
 /**
- * The only way portable code touches memory, and the few integer operations whose meaning differs
- * between the languages. Twin: src/shared/kernels/memory.ts. Addresses are bytes; an index counts elements.
+ * Memory access for portable code, which runs both as AssemblyScript and as TypeScript, and the few integer operations
+ * whose meaning differs between the two. src/shared/kernels/memory.ts has the same functions for TypeScript.
+ * Addresses are in bytes; an index counts elements.
  */
 
 export function getU8(base: u32, index: u32): u32 {
@@ -51,7 +52,7 @@ export function addF64(base: u32, index: u32, amount: f64): void {
   store<f64>(at, load<f64>(at) + amount);
 }
 
-/** 1 when bit `index` of the bit field at `base` is set, else 0. */
+/** 1 when bit `index` of the bit field at `base` is set, else 0. Shift counts wrap at 32, so `index` needs no mask. */
 export function getBit(base: u32, index: u32): u32 {
   return (load<u32>(base + ((index >>> 5) << 2)) >>> index) & 1;
 }
@@ -100,51 +101,52 @@ export function toU32(value: f64): u32 {
   return <u32>value;
 }
 /**
- * Element-wise maximum of two rows of `count` words, stored in `to`.
+ * Element-wise maximum of two rows of `count` words, stored in `to`. SIMD takes four words at a time, and a scalar
+ * loop takes the rest.
  * @returns 1 if any element changed
  */
 export function raiseU32(to: u32, from: u32, count: u32): u32 {
-  let raised = i32x4.splat(0);
+  let changedBits = i32x4.splat(0);
   const vectorsEnd = to + ((count & ~3) << 2);
   let at = to;
-  let other = from;
+  let fromAt = from;
   for (; at < vectorsEnd; at += 16) {
     const current = v128.load(at);
-    const most = i32x4.max_u(current, v128.load(other));
-    raised = v128.or(raised, v128.xor(current, most));
-    v128.store(at, most);
-    other += 16;
+    const maximum = i32x4.max_u(current, v128.load(fromAt));
+    changedBits = v128.or(changedBits, v128.xor(current, maximum));
+    v128.store(at, maximum);
+    fromAt += 16;
   }
-  let hasChanged: u32 = v128.any_true(raised) ? 1 : 0;
+  let hasChanged: u32 = v128.any_true(changedBits) ? 1 : 0;
   for (const end = to + (count << 2); at < end; at += 4) {
-    if (load<u32>(other) > load<u32>(at)) {
-      store<u32>(at, load<u32>(other));
+    if (load<u32>(fromAt) > load<u32>(at)) {
+      store<u32>(at, load<u32>(fromAt));
       hasChanged = 1;
     }
-    other += 4;
+    fromAt += 4;
   }
   return hasChanged;
 }
-/** The same for floats. */
+/** Like raiseU32, for f32 values. */
 export function raiseF32(to: u32, from: u32, count: u32): u32 {
-  let raised = i32x4.splat(0);
+  let changedBits = i32x4.splat(0);
   const vectorsEnd = to + ((count & ~3) << 2);
   let at = to;
-  let other = from;
+  let fromAt = from;
   for (; at < vectorsEnd; at += 16) {
     const current = v128.load(at);
-    const most = f32x4.pmax(current, v128.load(other));
-    raised = v128.or(raised, v128.xor(current, most));
-    v128.store(at, most);
-    other += 16;
+    const maximum = f32x4.pmax(current, v128.load(fromAt));
+    changedBits = v128.or(changedBits, v128.xor(current, maximum));
+    v128.store(at, maximum);
+    fromAt += 16;
   }
-  let hasChanged: u32 = v128.any_true(raised) ? 1 : 0;
+  let hasChanged: u32 = v128.any_true(changedBits) ? 1 : 0;
   for (const end = to + (count << 2); at < end; at += 4) {
-    if (load<f32>(other) > load<f32>(at)) {
-      store<f32>(at, load<f32>(other));
+    if (load<f32>(fromAt) > load<f32>(at)) {
+      store<f32>(at, load<f32>(fromAt));
       hasChanged = 1;
     }
-    other += 4;
+    fromAt += 4;
   }
   return hasChanged;
 }

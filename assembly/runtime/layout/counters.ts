@@ -9,6 +9,7 @@ export const INFORMED: u32 = 0;
 export const SENT: u32 = 1;
 export const REQUESTED: u32 = 2;
 export const LOST: u32 = 3;
+/** Copies that arrived at a node that already had the rumor. */
 export const REDUNDANT: u32 = 4;
 export const REQUESTS_LOST: u32 = 5;
 export const REQUESTS_ARRIVED: u32 = 6;
@@ -30,7 +31,7 @@ export const LIVE: u32 = 14;
 export const LIVE_INFORMED: u32 = 15;
 /** With zones: bytes that the network carried, excluding lost messages. */
 export const CARRIED: u32 = 16;
-/** With links, as a step ends: WAITING_BYTES of a worker. */
+/** With links: the worker's share of the bytes in the timing wheel as a step ends (WAITING_BYTES in context.ts). */
 export const WAITING: u32 = 17;
 /** Messages that entered the wheel, less those that left it. Timers do not count. */
 export const UNDER_WAY: u32 = 18;

@@ -1,4 +1,7 @@
-/** Memory layout of partitions, link rates, connections and geographic positions. */
+/**
+ * Memory layout of partitions, link rates, connections and geographic positions. Each `@offsets` section lists the
+ * indexes of one record. A comment that names several things describes the constants below it, in order.
+ */
 // @values
 export const CUT_WORDS: u32 = 6;
 export const PLANNED_CUT_WORDS: u32 = 8;
@@ -17,7 +20,7 @@ export const FIRST_ID: u32 = 0;
 export const END_ID: u32 = 1;
 export const ROLE_BIT: u32 = 2;
 export const CUT_PASSES: u32 = 3;
-/** For a partial partition: the id range from which its nodes are cut off. Otherwise both words are 0. */
+/** A "partial" partition cuts its nodes off from this id range only. For any other partition both words are 0. */
 export const OTHERS_FIRST_ID: u32 = 4;
 export const OTHERS_END_ID: u32 = 5;
 // @offsets cut u32[CUT_WORDS..PLANNED_CUT_WORDS]
@@ -39,7 +42,8 @@ export const LONGEST_WAIT: u32 = 2;
 /** From here on: bytes per tick up and down for each class of nodes. */
 export const CLASS_RATES: u32 = 4;
 
-// The traffic of one node.
+// The traffic of one node. A "burst" is the large messages that it sends in one tick, which share its uplink.
+// A "transfer" is a large message that has a share of its downlink. See network/transport.ts.
 // @offsets traffic f64[TRAFFIC_WORDS / 2]
 /** When its small messages will have left; when its open burst starts. */
 export const SMALL_BUSY: u32 = 0;
@@ -74,6 +78,7 @@ export const NEXT_NUMBER: u32 = 4;
 export const TURN: u32 = 5;
 export const NEXT_LOOK: u32 = 6;
 
+// A connection stalls while its sender waits for an acknowledgement; see network/stalls.ts.
 // @offsets stall u32[STALL_WORDS]
 /** The sender sends nothing new in the ticks [STALL_FROM, RESUME). RESUME is 0 until the first recovery. */
 export const STALL_FROM: u32 = 0;

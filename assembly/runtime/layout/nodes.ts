@@ -3,7 +3,7 @@
 export const LOAD_BYTES: u32 = 12;
 export const TURN_WORDS: u32 = 3;
 
-// One end of a link; see peers/overlay.ts.
+// One end of a link, also called a half-link; see peers/overlay.ts.
 // @offsets link u32[LINK_OWN + 1]
 /** The node at the other end, and the half-link there. */
 export const LINK_PEER: u32 = 0;
@@ -11,13 +11,13 @@ export const LINK_MIRROR: u32 = 1;
 /** From here on: the protocol's own words. */
 export const LINK_OWN: u32 = 2;
 
-// Where a node's links begin, and those that other nodes dialled.
+// A node's half-links: the index of the first that it dialled itself, and of the first that another node dialled.
 // @offsets ends u32[2]
 export const ENDS_DIALLED: u32 = 0;
 export const ENDS_CALLERS: u32 = 1;
 
 // @offsets queue of a link u32[2]
-/** The tick until which it is busy, and the bytes of that tick that are taken. */
+/** The tick until which the link is busy, and the bytes of that tick's capacity that are already used. */
 export const QUEUE_BUSY: u32 = 0;
 export const QUEUE_TAKEN: u32 = 1;
 
@@ -33,7 +33,7 @@ export const LOAD_IN_ROUND: u32 = 2;
 export const AHEAD_AT: u32 = 0;
 export const AHEAD_BYTES: u32 = 1;
 
-// The nodes of one phase, as places in the list at PHASE_NODES_AT.
+// The nodes that act in the same tick of each period (a "phase"), as an index range in the list at PHASE_NODES_AT.
 // @offsets phase u32[2]
 export const PHASE_FIRST: u32 = 0;
 export const PHASE_END: u32 = 1;

@@ -1,8 +1,12 @@
-/** The outbox of a worker (stages/outbox.ts), and the other tables in its memory. */
+/**
+ * Memory layout of a worker's outbox (stages/outbox.ts), which collects sent messages ("entries") so that they are
+ * processed in batches. Other per-worker tables share the block. The POST_ constants are byte offsets from OUTBOX_AT.
+ */
 // @values
 /** The outbox is flushed at BATCH entries. Its capacity, OUTBOX_ENTRIES, leaves room for one more node's peers. */
 export const BATCH: u32 = 252;
 export const OUTBOX_ENTRIES: u32 = 320;
+/** Capacities of POST_FRESH and POST_ACTORS. */
 export const FRESH_BITS: u32 = 16384;
 export const LISTED_ACTORS: u32 = 128;
 /** Maximum number of deferred items, and maximum size of each without its header. */

@@ -1,4 +1,4 @@
-/** Reads the header of a message; see layout/message.ts. */
+/** Accessors for the header of the message at address `m`; see layout/message.ts. */
 import { getU32, setU32 } from "../../memory";
 import {
   COUNTING_FLAGS, DELAY_SHIFT, KIND_NUMBER, MESSAGE_FROM, MESSAGE_INFO, MESSAGE_PAYLOAD, MESSAGE_TO, WAITED, WAIT_MAX,

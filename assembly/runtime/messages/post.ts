@@ -4,6 +4,9 @@
  *
  * Each function returns the address at which to write the payload (MESSAGE_PAYLOAD) and the protocol's own words. It is
  * valid until the next message or timer is sent, and does not reveal whether the message is lost.
+ *
+ * The fast path appends to the outbox. STAGING, REPLY_STAGING and PEER_STAGING hold the batch size, or 0 while that
+ * path is off, so a single comparison detects both a full outbox and a disabled path.
  * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32 } from "../../memory";

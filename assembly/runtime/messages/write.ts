@@ -35,6 +35,8 @@ export function writeTimer(c: u32, node: u32, kind: u32, ticks: u32, payload: u3
 
 /** Writes a message into the wheel. @returns its address; 0 when the trial has to end @inline */
 export function writeMessage(c: u32, to: u32, from: u32, word: u32, ticks: u32, payload: u32): u32 {
+  // `word` becomes MESSAGE_INFO: kind, flags and delay. Shards run a stretch of ticks independently of each other, so a
+  // message that is due within this stretch must stay in this shard, and must take at least a tick.
   if (getU32(c, TICK) + ticks < getU32(c, STRETCH_END) && (ticks == 0 || !isInThisShard(c, to))) {
     setU32(c, OVERFLOW, SENT_TOO_LATE);
     return 0;

@@ -14,6 +14,7 @@ const ESTIMATES: u32 = 1;
 const ERROR_SQUARES: u32 = 2;
 const FOLLOWERS: u32 = 1;
 const LEADERS: u32 = 2;
+/** The lowest and the highest id that any node follows. They are equal when the followers agree. */
 const LEAST_LEADER: u32 = 3;
 const MOST_LEADER: u32 = 4;
 
@@ -39,6 +40,7 @@ export function noteFollower(c: u32, node: u32, leader: u32): void {
 /**
  * Counts what a node believes about the tracked node with index `s` (see tracked.ts).
  * @param verdicts bit set of the tracked nodes that it believed to be down at the last step; updated here
+ * @param isDown whether the node now believes that `s` is down
  */
 export function noteVerdict(c: u32, trackedCount: u32, node: u32, s: u32, verdicts: u32, isDown: bool): void {
   if (getBit(verdicts, s) == 1) {

@@ -34,7 +34,7 @@ export function firstOfInbox(c: u32): u32 {
   openInbox(c);
   return nextMessage(c);
 }
-/** One of `count` peers that were just chosen. */
+/** The peer at `index` among those that were just chosen. `count`, their number, is not read. */
 export function chosenAmong(c: u32, count: u32, index: u32): u32 {
   return chosenPeer(c, index);
 }
@@ -57,6 +57,7 @@ export function neighbourInPlace(c: u32, node: u32, place: u32): u32 {
 /** The rounds or periods that have passed since a node was informed: 0 in its first one, and without the rumor. */
 export function informedFor(c: u32, node: u32): u32 {
   const isEvent = getU32(c, EVENT_CLOCK) == 1;
+  // The time at which the node was informed, on the same scale as `time`; 0 if it has no rumor.
   const stamp = since(c, node);
   const time = isEvent ? getU32(c, TICK) : getU32(c, ROUND) + 1;
   if (stamp == 0 || stamp >= time) return 0;
@@ -71,6 +72,7 @@ export function seededExponential(c: u32, purpose: u32, first: u32, second: u32)
   const word = threefry(getU32(c, SEED), purpose, first, second);
   return 0.0 - naturalLog((toF64(word) + (toF64(threefrySecond()) + 0.5) / 4294967296.0) / 4294967296.0);
 }
+/** Maps `index` through a random permutation of 0 .. count - 1, which `purpose` and `number` select. */
 export function seededPermute(c: u32, purpose: u32, number: u32, index: u32, count: u32): u32 {
   const key = threefry(getU32(c, SEED), purpose, number, 0);
   return permute(index, count, key, threefrySecond());
@@ -80,6 +82,7 @@ export function seededUnpermute(c: u32, purpose: u32, number: u32, index: u32, c
   return permuteInverse(index, count, key, threefrySecond());
 }
 
+// The `Math` functions of steps. The suffix is the type of the arguments.
 export function min_u32(a: u32, b: u32): u32 {
   return b < a ? b : a;
 }

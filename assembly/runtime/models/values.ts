@@ -12,7 +12,7 @@ const VALUE: u32 = 0x38000000;
 const PEAK: u32 = 1;
 const LINEAR: u32 = 2;
 
-/** uniform: random in (0, 1); peak: 1 at the origin, else 0; linear: (node + 0.5) / nodes. */
+/** A node's initial value. PEAK: 1 at the origin, else 0. LINEAR: (node + 0.5) / nodes. Otherwise uniform in (0, 1). */
 export function firstValue(c: u32, kind: u32, node: u32): f64 {
   if (kind == PEAK) return node == getU32(c, ORIGIN) ? 1.0 : 0.0;
   if (kind == LINEAR) return (toF64(node) + 0.5) / toF64(getU32(c, NODES));
@@ -39,7 +39,7 @@ export function lastCell(c: u32, cell: u32): f64 {
   return getF64(getU32(c, LAST_CELLS_AT), cell);
 }
 
-/** 1 when `value` lies within `tolerance` times |truth| of the truth; 0 while the truth is unknown. */
+/** 1 when `value` lies within `tolerance` times |truth| of the truth; 0 while the truth is unknown (NaN). */
 export function isWithin(value: f64, truth: f64, tolerance: f64): u32 {
   const error = value > truth ? value - truth : truth - value;
   const allowed = (truth < 0 ? 0.0 - truth : truth) * tolerance;

@@ -26,12 +26,17 @@ export function blockedCalls(c: u32, node: u32, calls: u32, isAnswer: bool): u32
   }
   return blocked;
 }
-/** A mask of the calls with an endpoint in the second group of a partial partition; all ones if it is not partial. */
+/**
+ * A mask of the calls with an endpoint in [first, end): the only nodes that a "partial" partition cuts its own
+ * nodes off from. Returns all ones for an ordinary partition, whose `end` is 0.
+ */
 function reachingOthers(first: u32, end: u32, node: u32, calls: u32): u32 {
   if (end == 0) return 0xffffffff;
   return (callersBelow(node, end) & ~callersBelow(node, first)) | peersWithin(calls, first, end);
 }
+/** A mask of the calls, or answers, that cross the border of [first, end) in a direction that `passes` lacks. */
 function blockedBy(first: u32, end: u32, passes: u32, node: u32, calls: u32, isAnswer: bool): u32 {
+  // `callers`, `peers` and `senders` mark the calls for which that endpoint is inside the partition.
   const callers = callersBelow(node, end) & ~callersBelow(node, first);
   const peers = peersWithin(calls, first, end);
   const senders = isAnswer ? peers : callers;
@@ -64,7 +69,7 @@ function callersBelow(node: u32, id: u32): u32 {
   if (id <= node) return 0;
   return id - node >= 32 ? 0xffffffff : ~(0xffffffff << (id - node));
 }
-/** A mask of the callers whose peer is in [first, end). lossMask serves here as a comparison of 32 words. */
+/** A mask of the callers whose peer is in [first, end). lossMask marks the words below a threshold. */
 function peersWithin(calls: u32, first: u32, end: u32): u32 {
   return lossMask(calls, end) & ~lossMask(calls, first);
 }

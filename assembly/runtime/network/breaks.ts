@@ -1,6 +1,7 @@
 /**
  * Handles messages that a connection delays or gives up on. A held message is lost if either node goes down in the
  * meantime. If BREAK_KIND is set, the sender gets a timer for each lost message, with the peer as its payload.
+ * For nodes that are programs, BREAK_KIND equals RETURN_KIND: the lost packet itself returns to its sender.
  * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, setU32 } from "../../memory";
@@ -23,7 +24,7 @@ import { beginsWithin, longestCut } from "./partitions";
 /**
  * Sends over a connection on a round clock. A partition ("cut") holds the message back, or breaks the connection if it
  * lasts long enough.
- * @returns as `departure`
+ * @returns `latency`, or DROPPED if the connection breaks
  */
 export function leaveInRound(c: u32, from: u32, to: u32, latency: u32): u32 {
   const ticks = longestCut(c, from, to, getU32(c, TICK));
@@ -36,7 +37,7 @@ export function leaveInRound(c: u32, from: u32, to: u32, latency: u32): u32 {
 /**
  * Handles a departing message whose connection will break. It normally counts as lost at once. If the cause may be a
  * future cut, the message instead stays in the wheel until the break, so that the cut affects no earlier count.
- * @returns as `departure`
+ * @returns ticks that the message stays in the wheel, or DROPPED
  */
 export function abandon(c: u32, from: u32, to: u32, latency: u32): u32 {
   const ticks = getU32(c, LEAVING_BREAK);
@@ -60,7 +61,7 @@ export function markHeld(c: u32, m: u32): void {
   setU32(c, LEAVING_HELD, 0);
   if (getU32(c, CHECKS_HELD) != 0) setU32(m, MESSAGE_INFO, (getU32(m, MESSAGE_INFO) & ~WAITED) | MARKED);
 }
-/** true for a message that markHeld marked. Only while CHECKS_HELD is set. */
+/** true for a message that markHeld marked. Only while CHECKS_HELD is set. `>>> 0` keeps the top bit unsigned. */
 export function isHeldMessage(m: u32): bool {
   const info = getU32(m, MESSAGE_INFO);
   return (info & (MARKED | WAITED)) >>> 0 == MARKED && (info & COUNTING_FLAGS) != 0;

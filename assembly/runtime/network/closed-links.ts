@@ -1,6 +1,6 @@
 /**
  * Handles the control messages that open and close links between peers, and returns unanswered requests to their
- * senders.
+ * senders. HELLO asks a peer to accept a new link, and NO_SUCH_LINK tells a node to close its end of one.
  * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, setU32 } from "../../memory";
@@ -37,6 +37,7 @@ function sendLinkControl(c: u32, to: u32, from: u32, kind: u32, link: u32): void
 export function handleLinkEvent(c: u32, m: u32, kind: u32): bool {
   const node = messageTo(m);
   const peer = messageFrom(m);
+  // A node that is down ignores link control. Its timers and returning requests still reach the protocol.
   if (isUp(c, node) == 0) return kind != HELLO && kind != NO_SUCH_LINK;
   if (kind == HELLO) {
     if (!welcome(c, node, peer, messagePayload(m))) sendLinkControl(c, peer, node, NO_SUCH_LINK, messagePayload(m));
@@ -44,7 +45,7 @@ export function handleLinkEvent(c: u32, m: u32, kind: u32): bool {
   }
   if (kind == NO_SUCH_LINK) closeEnd(c, node, peer);
   else if (peer != node) {
-    // A request without an answer. By now its link may have another peer, which did nothing wrong.
+    // An unanswered request. Its link may have another peer by now, so look up the link to the original peer.
     setMessagePayload(m, endWith(c, node, peer, messagePayload(m)));
   }
   return kind != NO_SUCH_LINK;

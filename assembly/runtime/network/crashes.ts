@@ -13,12 +13,16 @@ import { dropOrders } from "./connections";
 import { clearForgotten } from "./forgotten";
 import { trafficOf } from "./rates";
 
-/** true when a crash has stopped the message with this tail, which would be complete by now. */
+/**
+ * true when a crash has aborted a message that would otherwise be complete by now.
+ * @param tail address of the message's size and transfer times (layout/message.ts)
+ */
 export function isStopped(c: u32, from: u32, to: u32, tail: u32): bool {
   if ((getU32(tail, TAIL_SIZE) & CONNECTED) == 0) return false;
   const sent = getU32(tail, TAIL_SENT);
   const latency = getU32(tail, TAIL_LATENCY);
   const due = getU32(tail, TAIL_DUE) & DUE_TICK;
+  // The bytes leave from `sent` to `due - latency`, and arrive from `sent + latency` to `due`. The span may be empty.
   if (due <= sent + latency) return false;
   return wasDownWithin(c, from, sent, due - latency) || wasDownWithin(c, to, sent + latency, due);
 }
@@ -32,6 +36,7 @@ export function noteSender(c: u32, node: u32): void {
   const uplinks = getU32(c, UPLINK_AT);
   const isBusy = getU32(trafficOf(c, node), LATE_UNTIL) > now || (uplinks != 0 && getF64(uplinks, node) > toF64(now));
   if (!isBusy || !wasDown(c, node, last)) return;
+  // The node has restarted with messages still pending: clear its queues and its ordering state.
   if (uplinks != 0) setF64(uplinks, node, 0.0);
   setF64(trafficOf(c, node), SMALL_BUSY, 0.0);
   dropOrders(c, node);

@@ -14,7 +14,7 @@ import { mixed } from "../numbers/short-random";
 export function noteForgotten(c: u32, node: u32, peer: u32, last: u32): void {
   setU32(c, BUSY_CLOSED, getU32(c, BUSY_CLOSED) + 1);
   const row = rowOf(c, node);
-  // A message that waits at its receiver comes after those that arrive in the same tick.
+  // HAS_TAILS is 0 or 1. With tails, add a tick: a message that waits at its receiver comes after that tick's arrivals.
   const until = last + getU32(c, HAS_TAILS);
   raise(row, FORGOTTEN_UNTIL, until);
   raise(row, cellOf(c, node, peer, 0), until);
@@ -26,6 +26,7 @@ export function behindForgotten(c: u32, node: u32, peer: u32, tick: u32): u32 {
   // A node always runs on the same worker, so if this worker has evicted no busy connection, neither has the node.
   return getU32(c, BUSY_CLOSED) == 0 ? tick : behindCells(c, node, peer, tick);
 }
+/** Each of the peer's two cells is an upper bound, so the lower one is used. */
 function behindCells(c: u32, node: u32, peer: u32, tick: u32): u32 {
   const row = rowOf(c, node);
   if (getU32(row, FORGOTTEN_UNTIL) <= tick) return tick;
@@ -42,6 +43,7 @@ export function clearForgotten(c: u32, node: u32): void {
 function rowOf(c: u32, node: u32): u32 {
   return getU32(c, FORGOTTEN_AT) + mul32(node, getU32(c, FORGOTTEN_WORDS) << 2);
 }
+/** Word index of a peer's cell for hash function 0 or 1. A row with a cell per node needs no hash. */
 function cellOf(c: u32, node: u32, peer: u32, hash: u32): u32 {
   const cells = getU32(c, FORGOTTEN_WORDS) - FORGOTTEN_CELLS;
   return FORGOTTEN_CELLS + (cells == getU32(c, NODES) ? peer : mulHigh(mixed(hash, 0, node, peer) >>> 0, cells));

@@ -30,6 +30,7 @@ export function throughCuts(c: u32, from: u32, to: u32, first: u32, last: u32, b
   const complete = received > last ? received : last;
   if (complete <= first || firstCutWithin(c, from, to, getU32(c, TICK) + 1, complete) == NO_TICK) return last;
   const oneWay = latencyOf(c, from, to, IN_ORDER, NO_EDGE);
+  // Each pass sends from the tick `leaves` until the next cut, with `ticksLeft` ticks of the transfer still to go.
   let leaves = first > getU32(c, TICK) + oneWay ? first - oneWay : getU32(c, TICK);
   let ticksLeft = complete - first;
   let due = last;
@@ -40,6 +41,7 @@ export function throughCuts(c: u32, from: u32, to: u32, first: u32, last: u32, b
     const resumes = acknowledgedAfterCut(c, from, to, cut, oneWay << 1, timeoutTicks(c, oneWay << 1));
     // NEVER_COMPLETE is the top bit. With it, `leaves` holds the tick at which the connection breaks.
     leaves = resumes == NO_TICK ? NEVER_COMPLETE + cut + getU32(c, BREAK_TICKS) : resumes;
+    // Record the interruption, so that later messages of the connection wait for it.
     setU32(stallOf(c, openConnection(c, from, to)), INTERRUPTED_UNTIL, leaves);
     if ((leaves & DUE_TICK) > getU32(trafficOf(c, from), LATE_UNTIL)) setU32(trafficOf(c, from), LATE_UNTIL, leaves & DUE_TICK);
     if (resumes == NO_TICK) return leaves;
@@ -51,5 +53,6 @@ export function throughCuts(c: u32, from: u32, to: u32, first: u32, last: u32, b
 function pendingBreak(c: u32, from: u32, to: u32): u32 {
   const connection = getU32(trafficOf(c, from), LATE_UNTIL) > getU32(c, TICK) ? findConnection(c, from, to) : 0;
   const until: u32 = connection == 0 ? 0 : getU32(stallOf(c, connection), INTERRUPTED_UNTIL);
+  // One comparison tests both that the flag NEVER_COMPLETE is set and that the break is still ahead.
   return until > NEVER_COMPLETE + getU32(c, TICK) ? until : 0;
 }

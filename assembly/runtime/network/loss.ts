@@ -1,7 +1,8 @@
 /**
- * Decides losses before a message is sent. Calls and their answers are keyed by the caller's peer slot, to match
- * the bit path (bit-calls.ts). Steps can also ask whether a message will be lost. carry.ts decides the loss of all
- * other datagrams.
+ * Decides losses before a message is sent. A call (or "push") goes to one of the peers that a node chose, and its
+ * "slot" is that peer's position among them. Losses of calls and their answers (or "replies") are keyed by slot, to
+ * match the bitmap-based rounds in bit-calls.ts. Steps can also ask whether a message will be lost. carry.ts decides
+ * the loss of all other datagrams.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, mul32, setU32 } from "../../memory";
@@ -52,6 +53,7 @@ function isSlotLost(c: u32, node: u32, slot: u32, purpose: u32, sampled: u32, fi
   if (getU32(c, EVENT_CLOCK) == 1) {
     return threefry(getU32(c, SEED), purpose | slot, drawTick(c), node) < below ? 1 : 0;
   }
+  // A block has one word for each of 2^10 consecutive nodes, so it takes 2^12 bytes.
   openBlock(c, node >>> 10);
   const words = getU32(c, SCRATCH_AT) + (first << 12);
   for (let next = getU32(c, sampled); next <= slot; next++) {

@@ -1,6 +1,13 @@
 /**
  * Decides which messages a partition ("cut") drops, and which nodes it isolates. No partition is active while the
  * context's partition words are 0.
+ *
+ * A partition separates an id range, or the nodes of a role, from all others. A "partial" one separates them only from
+ * a second id range. Its PASSES_* flags may let one direction, or connections, through. There are three stores:
+ * - One active partition is in the context itself: BLOCK_* for isBlocked, and CUT_* for isCut and isCutOff.
+ * - The other active ones are the "further" cuts.
+ * - The "planned" cuts are all partitions of the trial that cut connections, with their start and end ticks.
+ * isBlocked tests one message, isCut a pair of nodes, and isCutOff a single node.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, mul32 } from "../../memory";
@@ -87,6 +94,7 @@ export function hasCutIds(c: u32): bool {
 export function cutRanges(c: u32): u32 {
   return 1 + (getU32(c, FURTHER_CUTS) << 1);
 }
+/** Range 0 is at CUT_FIRST. Odd ranges are a further cut's own ids, and even ranges its second group. */
 export function rangeFirst(c: u32, range: u32): u32 {
   if (range == 0) return getU32(c, CUT_FIRST);
   return getU32(furtherCut(c, (range - 1) >>> 1), (range & 1) == 1 ? FIRST_ID : OTHERS_FIRST_ID);
@@ -94,6 +102,7 @@ export function rangeFirst(c: u32, range: u32): u32 {
 export function rangeEnd(c: u32, range: u32): u32 {
   if (range == 0) return getU32(c, CUT_END);
   const cut = furtherCut(c, (range - 1) >>> 1);
+  // A partition that lets connections through cuts nobody off, so its ranges are empty.
   if ((getU32(cut, CUT_PASSES) & PASSES_CONNECTIONS) != 0) return rangeFirst(c, range);
   return getU32(cut, (range & 1) == 1 ? END_ID : OTHERS_END_ID);
 }

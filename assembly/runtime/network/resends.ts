@@ -82,16 +82,18 @@ export function recover(c: u32, from: u32, to: u32, start: u32, firstFate: u32, 
     let lastSentAt = segmentSentAt;
     let inFlight: u32 = 1;
     let isRevealed = false;
+    // Later segments leave every `gap` ticks, until one is acknowledged, the window is full or the timeout expires.
     for (; !isRevealed && inFlight < window && gap < expiresAt - lastSentAt; inFlight++) {
       lastSentAt += gap;
       const laterFate = fateOf(c, from, to, lastSentAt, oneWay, postWord(c, from, attempt++));
       if (laterFate == ACK_LOST) timedSegmentAt = lastSentAt;
       isRevealed = laterFate == ACKED;
     }
-    // A window is full only when an acknowledgement is overdue.
+    // A full window stops the sender, but no earlier than when the segment's acknowledgement is overdue.
     if (!isRevealed && inFlight >= window) {
       stopsSendingAt = earlierTick(stopsSendingAt, lastSentAt < segmentSentAt + roundTrip ? segmentSentAt + roundTrip : lastSentAt + 1);
     }
+    // Only the first transmission is followed by a probe.
     if (!isRevealed && segmentSentAt == start) {
       // The probe for a single segment is that segment. It waits for a delayed acknowledgement too.
       lastSentAt = inFlight > 1 ? earlierTick(lastSentAt + probeWait, expiresAt) : expiresAt;
@@ -101,6 +103,7 @@ export function recover(c: u32, from: u32, to: u32, start: u32, firstFate: u32, 
       expiresAt = lastSentAt + timeout;
     }
     if (!isRevealed) break;
+    // If only its acknowledgement was lost, the later acknowledgement covers the segment. Otherwise it is resent.
     if (deliveredAt != NO_TICK) {
       return writeRecovery(c, start, deliveredAt, lastSentAt + roundTrip, stopsSendingAt, timedSegmentAt);
     }

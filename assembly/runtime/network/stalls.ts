@@ -85,18 +85,21 @@ export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size:
   if ((isBusy || isInterrupted(c, stall)) && wasDown(c, from, lastUsed)) resetConnection(c, connection);
   if (isInterrupted(c, stall) && reachableFrom(c, from, to, now) != now) stallBehindInterrupted(c, from, to, stall);
   let tick = now;
+  // Messages are already waiting for the end of a stall: queue behind them.
   if (now < getU32(stall, FLUSH)) {
     const bytesAhead = toF64(getU32(stall, WAITING_SIZE));
     tick = joinWaiting(c, from, stall, size, roundTrip);
     // Small messages share a segment, and its fate.
     if (toU32(bytesAhead / SEGMENT_BYTES) == toU32(toF64(getU32(stall, WAITING_SIZE)) / SEGMENT_BYTES)) return tick;
   }
+  // The message would leave during a stall: it starts a new queue, or is lost if the connection will break.
   if (tick < getU32(stall, RESUME) && (tick >= getU32(stall, STALL_FROM) || isBlockedAt(c, from, to, tick))) {
     if (willBreak(stall)) return loseWaiting(c, stall, roundTrip);
     tick = startWaiting(c, from, stall, size, roundTrip);
   }
   const fate = fateOf(c, from, to, tick, roundTrip >>> 1, word);
   if (fate == ACKED) return tick;
+  // The segment or its acknowledgement is lost. `gap` is the time since the previous message; NO_TICK for the first.
   const gap = getU32(connection, WINDOW) == 0 ? NO_TICK : now - lastUsed;
   const recovery = recover(c, from, to, tick, fate, roundTrip, gap, firstTimeout(c, stall, tick, roundTrip, gap));
   const hasStalled = noteStall(c, from, to, stall, tick, roundTrip, recovery);
@@ -187,7 +190,7 @@ function loseWaiting(c: u32, stall: u32, roundTrip: u32): u32 {
 
 /**
  * Starts a new queue of messages that wait for the end of the stall, with this message first.
- * @returns as joinWaiting
+ * @returns the tick at which the last byte of the message leaves
  */
 function startWaiting(c: u32, from: u32, stall: u32, size: f64, roundTrip: u32): u32 {
   setU32(stall, FLUSH, getU32(stall, RESUME));

@@ -1,6 +1,7 @@
 /**
  * A fixed-size latency histogram in the style of HdrHistogram (Tene). Each power of two is divided into 1024 equal
- * buckets, which gives three significant digits.
+ * buckets, which gives three significant digits. An "octave" is the range between two consecutive powers of two, and a
+ * "step" is a bucket's position within its octave.
  */
 import { invariant } from "../errors.js";
 
@@ -20,7 +21,7 @@ export class LatencyHistogram {
 
   /** @param ns not negative; fractions are cut off */
   record(ns: number): void {
-    this.#counts[cellOf(ns)]!++;
+    this.#counts[bucketOf(ns)]!++;
     this.#count++;
   }
 
@@ -28,28 +29,30 @@ export class LatencyHistogram {
   percentile(share: number): number {
     invariant(this.#count > 0, "an empty histogram has no percentiles");
     const rank = Math.max(1, Math.ceil(share * this.#count));
-    let below = 0;
-    for (const [cell, count] of this.#counts.entries()) {
-      below += count;
-      if (below >= rank) return middleOf(cell);
+    let cumulativeCount = 0;
+    for (const [bucket, count] of this.#counts.entries()) {
+      cumulativeCount += count;
+      if (cumulativeCount >= rank) return middleOf(bucket);
     }
     throw new Error("hearsay bug: a histogram lost values");
   }
 }
 
-function cellOf(ns: number): number {
+function bucketOf(ns: number): number {
   const value = Math.min(Math.floor(ns), 2 ** OCTAVES - 1);
   if (value < STEPS) return value;
+  // Octave 0 starts at STEPS, and a bucket is 2^octave wide. The exact buckets come first, hence `octave + 1` below.
   const octave = Math.floor(Math.log2(value)) - STEPS_BITS;
-  // Divide, because shifts are limited to 32 bits. `step` is negative if log2 rounded up to the next integer.
+  // Divide, because shifts are limited to 32 bits.
   const step = Math.floor(value / 2 ** octave) - STEPS;
+  // `step` is negative if log2 rounded up to an integer. The value is then in the previous octave's last bucket.
   return step < 0 ? octave * STEPS + STEPS - 1 : (octave + 1) * STEPS + step;
 }
 
 /** The midpoint of a bucket's range. */
-function middleOf(cell: number): number {
-  if (cell < STEPS) return cell;
-  const octave = Math.floor(cell / STEPS) - 1;
+function middleOf(bucket: number): number {
+  if (bucket < STEPS) return bucket;
+  const octave = Math.floor(bucket / STEPS) - 1;
   const width = 2 ** octave;
-  return ((cell % STEPS) + STEPS) * width + (width - 1) / 2;
+  return ((bucket % STEPS) + STEPS) * width + (width - 1) / 2;
 }

@@ -28,10 +28,11 @@ const TRIM = 0.2;
  */
 export function trimmedEstimate(values: readonly number[]): MeanEstimate {
   const sorted = values.toSorted((a, b) => a - b);
-  const cut = Math.floor(TRIM * values.length);
-  const kept = sorted.slice(cut, values.length - cut);
+  const trimmedPerEnd = Math.floor(TRIM * values.length);
+  const kept = sorted.slice(trimmedPerEnd, values.length - trimmedPerEnd);
   const low = kept[0]!;
   const high = kept.at(-1)!;
+  // The standard error uses the winsorized sample, in which each trimmed value is replaced by the nearest kept one.
   const winsorized = values.map((value) => Math.min(high, Math.max(low, value)));
   const spread = meanInterval(winsorized).stddev ?? NaN;
   const count = kept.length;
@@ -39,7 +40,10 @@ export function trimmedEstimate(values: readonly number[]): MeanEstimate {
   return { mean: meanInterval(kept).mean, standardError, count };
 }
 
-/** @param tail the probability that is left out at each end */
+/**
+ * The confidence interval of the mean; 95 % by default.
+ * @param tail the probability that is left out at each end
+ */
 export function intervalOf(
   { mean, standardError, count }: MeanEstimate,
   tail = 0.025,

@@ -51,7 +51,7 @@ export function signFlipP(values: readonly number[], random: () => number): numb
 /** Signed ranks of the absolute values. A sign-flip test on them is Wilcoxon's signed-rank test (1945). */
 export function signedRanks(values: readonly number[]): number[] {
   const sortedSizes = values.map(Math.abs).sort((a, b) => a - b);
-  // Ties get the mean of their ranks.
+  // Ties get the mean of their first and last rank. The + 2 turns both indexes into 1-based ranks.
   return values.map((value) => {
     const size = Math.abs(value);
     return (Math.sign(value) * (sortedSizes.indexOf(size) + sortedSizes.lastIndexOf(size) + 2)) / 2;
@@ -68,7 +68,7 @@ export function ksDistance(first: readonly number[], second: readonly number[]):
   let j = 0;
   let largestGap = 0;
   while (i < a.length && j < b.length) {
-    // Advance both samples past tied values before comparing their distributions.
+    // Advance both samples past tied values before comparing their distributions. `!(x > value)` also passes NaN.
     const value = Math.min(a[i]!, b[j]!);
     while (i < a.length && !(a[i]! > value)) i++;
     while (j < b.length && !(b[j]! > value)) j++;
@@ -102,9 +102,11 @@ export function mannKendall(values: readonly number[]): MannKendall {
   // Not Map.groupBy: `hearsay wasm --engine` also runs this in Node 20.
   const counts = new Map<number, number>();
   for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
+  // The variance of `s` without a trend. Each group of t equal values reduces it.
   const ties = sum(counts.values(), (t) => t * (t - 1) * (2 * t + 5));
   const variance = (n * (n - 1) * (2 * n + 5) - ties) / 18;
   if (!(variance > 0)) return { s, p: 1 };
+  // Normal approximation; the - 1 is the continuity correction.
   const z = Math.max(0, Math.abs(s) - 1) / Math.sqrt(variance);
   return { s, p: Math.min(1, 2 * normalCdf(-z)) };
 }

@@ -18,7 +18,7 @@ export interface Line {
 }
 
 /**
- * @param xs, ys of equal length, all finite
+ * Fits a line with equal weights. `xs` and `ys` must be finite and of equal length.
  * @returns null if there are fewer than two distinct x values
  */
 export function leastSquares(xs: readonly number[], ys: readonly number[]): Line | null {
@@ -62,10 +62,10 @@ export function weightedLeastSquares(
     "a weight is not above 0",
   );
   if (new Set(xs).size < 2) return null;
-  const total = sum(weights);
+  const totalWeight = sum(weights);
   // Sum the offsets from the first value, so that the mean of identical values is exact.
   const meanOf = (values: readonly number[]): number =>
-    values[0]! + sum(values.keys(), (i) => weights[i]! * (values[i]! - values[0]!)) / total;
+    values[0]! + sum(values.keys(), (i) => weights[i]! * (values[i]! - values[0]!)) / totalWeight;
   const meanX = meanOf(xs);
   const meanY = meanOf(ys);
   let spreadX = 0;
@@ -80,18 +80,25 @@ export function weightedLeastSquares(
   const slope = spreadXY / spreadX;
   const intercept = meanY - slope * meanX;
   if (points === 2) {
-    const open: Interval = [null, null];
-    return { slope, intercept, slopeCi95: open, interceptCi95: open, chiSquare: null, points };
+    const unbounded: Interval = [null, null];
+    return {
+      slope,
+      intercept,
+      slopeCi95: unbounded,
+      interceptCi95: unbounded,
+      chiSquare: null,
+      points,
+    };
   }
   // Use centred values, to avoid cancellation when the intercept is large.
-  let squares = 0;
+  let residualSquares = 0;
   for (let i = 0; i < points; i++) {
-    squares += weights[i]! * (ys[i]! - meanY - slope * (xs[i]! - meanX)) ** 2;
+    residualSquares += weights[i]! * (ys[i]! - meanY - slope * (xs[i]! - meanX)) ** 2;
   }
-  const chiSquare = squares / (points - 2);
+  const chiSquare = residualSquares / (points - 2);
   const t = studentTQuantile(0.975, points - 2);
   const slopeHalfWidth = t * Math.sqrt(chiSquare / spreadX);
-  const interceptHalfWidth = t * Math.sqrt(chiSquare * (1 / total + meanX ** 2 / spreadX));
+  const interceptHalfWidth = t * Math.sqrt(chiSquare * (1 / totalWeight + meanX ** 2 / spreadX));
   return {
     slope,
     intercept,

@@ -8,15 +8,15 @@ export type Separator = "\t" | ";" | "," | "|" | "";
 
 /** The most reliable separator first: a comma may be part of a name or of a number. */
 const SEPARATORS = ["\t", ";", "|", ","] as const;
-/** An arrow between two nodes separates them, too: "a -> b", "a -- b". */
-const BLANKS = /\s*[\t;|,]\s*|\s*<?[-=]{1,2}>\s*|\s+--\s+|\s+/;
-/** Matches one cell: either quoted, with "" as an escaped quote, or running up to the next separator. */
-const QUOTED: Readonly<Record<Separator, RegExp>> = {
+/** What the separator "" matches: whitespace, any other separator, or an arrow between nodes ("a -> b", "a -- b"). */
+const ANY_SEPARATOR = /\s*[\t;|,]\s*|\s*<?[-=]{1,2}>\s*|\s+--\s+|\s+/;
+/** Matches one cell: quoted, with "" as an escaped quote (group 1), or running up to the next separator (group 2). */
+const CELL_PATTERNS: Readonly<Record<Separator, RegExp>> = {
   "\t": /[^\S\t]*(?:"((?:[^"]|"")*)"|([^\t]*))[^\S\t]*(?:\t|$)/y,
   ";": /\s*(?:"((?:[^"]|"")*)"|([^;]*))\s*(?:;|$)/y,
   "|": /\s*(?:"((?:[^"]|"")*)"|([^|]*))\s*(?:\||$)/y,
   ",": /\s*(?:"((?:[^"]|"")*)"|([^,]*))\s*(?:,|$)/y,
-  "": new RegExp(`\\s*(?:"((?:[^"]|"")*)"|([^\\s;|,]*))(?:${BLANKS.source}|$)`, "y"),
+  "": new RegExp(`\\s*(?:"((?:[^"]|"")*)"|([^\\s;|,]*))(?:${ANY_SEPARATOR.source}|$)`, "y"),
 };
 
 /** A number such as 1,250, which can mean 1.25 or 1250. */
@@ -31,18 +31,20 @@ const BRACKETS = /^(?:\((.*)\)|\[(.*)\])[,;]?$/;
  */
 export function cellsOf(line: string, separator: Separator, isExact = false): string[] {
   const trimmed = isExact && separator === "\t" ? line : line.trim();
-  const [, pair, list] = BRACKETS.exec(trimmed) ?? [];
-  const text = pair ?? list ?? trimmed;
+  const [, inParentheses, inBrackets] = BRACKETS.exec(trimmed) ?? [];
+  const text = inParentheses ?? inBrackets ?? trimmed;
   if (!text.includes('"')) {
-    return separator === "" ? text.split(BLANKS) : text.split(separator).map((cell) => cell.trim());
+    return separator === ""
+      ? text.split(ANY_SEPARATOR)
+      : text.split(separator).map((cell) => cell.trim());
   }
   const cells: string[] = [];
-  const pattern = QUOTED[separator];
+  const pattern = CELL_PATTERNS[separator];
   pattern.lastIndex = 0;
   while (pattern.lastIndex < text.length) {
     const found = pattern.exec(text);
-    // Quotes within a cell are part of it, as in 5" or {"weight": 1}.
-    if (found === null) return text.split(separator === "" ? BLANKS : separator);
+    // No match: the quotes do not enclose cells, as in 5" or {"weight": 1}. Treat them as ordinary characters.
+    if (found === null) return text.split(separator === "" ? ANY_SEPARATOR : separator);
     cells.push((found[1]?.replaceAll('""', '"') ?? found[2]!).trim());
   }
   if (isExact && separator !== "" && text.endsWith(separator)) cells.push("");
@@ -60,7 +62,7 @@ export function separatorOf(lines: readonly string[]): Separator {
     multiCellLines.every((line) => withoutQuotesAndEnd(line).includes(separator)),
   );
   // "1 2 0,5": blanks separate the cells, and the comma is a decimal mark.
-  return found === "," && multiCellLines.every((line) => /^\s*\d+\s+\d+\s/.test(line))
-    ? ""
-    : (found ?? "");
+  const isDecimalComma =
+    found === "," && multiCellLines.every((line) => /^\s*\d+\s+\d+\s/.test(line));
+  return isDecimalComma ? "" : (found ?? "");
 }

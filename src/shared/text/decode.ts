@@ -27,7 +27,10 @@ export function lineText(bytes: Buffer): string {
   return isUtf8(bytes) ? bytes.toString("utf8") : WINDOWS.decode(bytes);
 }
 
-/** Chooses the encoding per line, so that a truncated character or one Windows-1252 line does not garble the whole file. */
+/**
+ * Chooses the encoding per line, so that a truncated character or one Windows-1252 line does not garble the whole file.
+ * Invalid UTF-8 is halved at line ends until each part is valid, or is a single line.
+ */
 function decodeByLine(bytes: Buffer): string {
   if (isUtf8(bytes)) return bytes.toString("utf8");
   const middle = bytes.length >> 1;
@@ -43,8 +46,8 @@ export function normalName(name: string): string {
 }
 
 /**
- * Describes a file that is not text.
- * @param head its first bytes, unpacked
+ * Describes a file that is not text. Returns undefined for text.
+ * @param head its first bytes, after decompression
  * @returns the end of a sentence that begins with the name of the file
  */
 export function binaryKind(head: Buffer): string | undefined {

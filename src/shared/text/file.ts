@@ -48,7 +48,7 @@ export async function readTextStream(
   }
 }
 
-/** A pipe, as in `<(command)`, has no size, so bytes are counted while they arrive. */
+/** Reads a whole file. A pipe, as in `<(command)`, has no size, so the limit is also checked while bytes arrive. */
 function readBytes(file: string, label: string, bytesMax: number): Buffer {
   const handle = openSync(file, "r");
   try {
@@ -80,6 +80,7 @@ function contentOf(stored: Buffer, label: string, bytesMax: number): string {
 function decompress(bytes: Buffer, label: string, bytesMax: number): Buffer {
   const packing = packingOf(bytes);
   if (packing !== "gzip" && packing !== "zstd") return bytes;
+  // Two limits apply: the caller's, and one relative to the compressed size. The error names the lower one.
   const maxOutputLength = Math.min(bytesMax, unpackedBytesMax(bytes.length));
   const unpack = packing === "gzip" ? zlib.gunzipSync : zlib.zstdDecompressSync;
   try {

@@ -17,8 +17,10 @@ export type Failure = (problem: string, at: number) => Error;
 
 const NONE: readonly never[] = [];
 
+/** A list or a mapping. The caller chooses how scalars are represented. */
 export class Collection<Scalar> {
   readonly isMap: boolean;
+  /** Whether it is written in brackets or braces, as in JSON. */
   readonly isFlow: boolean;
   /** The items of a list. In a mapping, each key is followed by its value. */
   items: readonly (Collection<Scalar> | Scalar)[] = NONE;
@@ -44,24 +46,26 @@ interface TreeReader<Scalar> {
 }
 
 /**
- * @param events consumed by this call, because they take more memory than the tree
+ * Builds the tree from the parser's events.
+ * @param events emptied by this call, because they take more memory than the tree
  * @returns the content of each document
  */
 export function treeOf<Scalar>(
   events: Event[],
   { failure, scalarOf, nameAt }: TreeReader<Scalar>,
 ): (Collection<Scalar> | Scalar)[] {
-  /** A stack of the items of all open collections. `starts` holds the index of each collection's first item. */
+  /** A stack: each open collection, followed by its items so far. `starts` holds the index of each one's first item. */
   const nodes: (Collection<Scalar> | Scalar)[] = [];
   const starts: number[] = [];
   const anchors = new Map<string, Collection<Scalar> | Scalar>();
+  /** The source offset that the events have reached. An event marks a missing anchor or value by a negative offset. */
   let at = 0;
   events.reverse();
   for (let event; (event = events.pop()) !== undefined;) {
     if (event.type === EVENT_ID.DOCUMENT) continue;
     if (event.type === EVENT_ID.POP) {
       const start = starts.pop();
-      if (start === undefined) continue;
+      if (start === undefined) continue; // The end of a document.
       const closed = nodes[start - 1] as Collection<Scalar>;
       if (start < nodes.length) closed.items = nodes.splice(start);
       closed.to = at;
@@ -72,7 +76,7 @@ export function treeOf<Scalar>(
     if (event.type === EVENT_ID.ALIAS) {
       node = anchors.get(anchor!);
       if (node instanceof Collection) node.isAliased = true;
-      at = event.anchorStart - 1;
+      at = event.anchorStart - 1; // The "*" before the name.
       if (node === undefined)
         throw failure("this alias has no matching anchor earlier in the file", at);
     } else if (event.type === EVENT_ID.SCALAR) {
@@ -110,7 +114,8 @@ export function eventsOf(source: string, failure: Failure): Event[] {
   for (let reparsedChars = 0; ; reparsedChars += text.length + ATTEMPT_COST_CHARS) {
     try {
       const events = parseEvents(text, {});
-      if (addedBlanks.length > 0) for (const event of events) moveEvent(event, toSourceOffset);
+      if (addedBlanks.length > 0)
+        for (const event of events) restoreSourceOffsets(event, toSourceOffset);
       return events;
     } catch (error) {
       if (!(error instanceof YAMLException)) throw error;
@@ -123,24 +128,25 @@ export function eventsOf(source: string, failure: Failure): Event[] {
           : error.reason;
         throw failure(`this is not valid ${kind} (${cause})`, at);
       }
+      // An insertion is an offset in `source` that gets one blank. Later repairs keep the earlier insertions.
       // Closing brackets are the usual cause, so the first repair indents all of them.
       const earlierInsertions =
         reparsedChars > 0
-          ? addedBlanks.map((blank, count) => blank - count)
+          ? addedBlanks.map((blank, blanksBefore) => blank - blanksBefore)
           : Array.from(source.matchAll(/^ *[\]}]/gm), ({ index }) => index);
       const lineStart = source.lastIndexOf("\n", at - 1) + 1;
       const newInsertions = Array<number>(REPAIR_INDENT).fill(lineStart);
-      // Each insertion is an offset in `source` that gets one blank.
       const insertions = [...earlierInsertions, ...newInsertions].sort((a, b) => a - b);
+      // Cut the source at each insertion, and join the pieces with a blank.
       text = [0, ...insertions]
-        .map((from, count) => source.slice(from, insertions[count]))
+        .map((from, piece) => source.slice(from, insertions[piece]))
         .join(" ");
-      addedBlanks = insertions.map((index, count) => index + count);
+      addedBlanks = insertions.map((offset, blanksBefore) => offset + blanksBefore);
     }
   }
 }
 
-const OFFSETS = [
+const OFFSET_FIELDS = [
   "start",
   "valueStart",
   "valueEnd",
@@ -150,7 +156,8 @@ const OFFSETS = [
   "tagEnd",
 ];
 
-function moveEvent(event: object, toSourceOffset: (offset: number) => number): void {
+function restoreSourceOffsets(event: object, toSourceOffset: (offset: number) => number): void {
   const offsets = event as Record<string, number>;
-  for (const name of OFFSETS) if (name in offsets) offsets[name] = toSourceOffset(offsets[name]!);
+  for (const name of OFFSET_FIELDS)
+    if (name in offsets) offsets[name] = toSourceOffset(offsets[name]!);
 }
