@@ -38,6 +38,7 @@ export function runPacked(...[task, protocol, backend, memory]: Trial): PackedRe
 /** Runs a helper thread, which takes work from thread 0 until the trial ends. */
 export function helpTrial(...[task, protocol, backend, memory]: Trial): void {
   const run = new TrialRun(task, backend, memory);
+  // A helper needs the job definitions, but does not run the loop.
   loopOf(run, protocol);
   run.team.serve(task.worker);
 }
@@ -56,7 +57,7 @@ function loopOf(run: TrialRun, protocol: Protocol): () => PackedResult {
   return () => ({ ...loop(), ...kernelTimes(run), ...incidentsOf(run) });
 }
 
-/** Steps that run whole blocks of nodes: assembly/runtime/rumor/contacts.ts. */
+/** The steps of the "contacts" fast path, which run whole blocks of nodes: assembly/runtime/rumor/contacts.ts. */
 function contactSteps({ bitRounds }: Protocol, { kernels }: Backend): Steps {
   const pushes = Number(bitRounds?.push);
   const pulls = Number(bitRounds?.pull);

@@ -3,7 +3,8 @@
  * beginning of the previous one and add faults at the moments when its nodes changed state. A case depends only on the
  * seed, its own chain and the hunt's first case, never on the order in which workers finish.
  *
- * Times are fractions of `within`, the liveness deadline, and of `opening`, the time by which the first fault begins.
+ * A state change names a node, a time and a "part": the piece of the node's state that changed. Durations are chosen
+ * relative to `within`, the liveness deadline, and to `opening`, the time by which the first fault begins.
  */
 import type { Case, Fault, Untested } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
@@ -82,6 +83,7 @@ const OUTAGES = [
   "kill",
   "reset",
 ] as const;
+/** The placeholder node range of a fault that hits all links. */
 const ALL_LINKS = { first: 0, count: 1 } as const;
 /** The offset of the chains' random streams, which keeps them apart from those of single cases. */
 const CHAIN_STREAMS = 2 ** 30;
@@ -193,12 +195,12 @@ class Schedule {
     );
     // Sometimes end the active faults here, so that, for example, a node returns in the middle of an election.
     const heals = this.#stream.below(3) === 0;
-    const kept = faults
+    const earlierFaults = faults
       .filter((fault) => fault.from <= at)
       .map((fault) =>
         heals && at < from && from < (fault.until ?? 0) ? { ...fault, until: from } : fault,
       );
-    this.case = { ...this.case, faults: kept };
+    this.case = { ...this.case, faults: earlierFaults };
     const isAimed = this.#stream.below(4) > 0;
     // A short fault ends while the change is still under way.
     const length = this.#stream.pick([
@@ -231,6 +233,7 @@ class Schedule {
     }
   }
 
+  /** Adds the first fault of a pursuit, to provoke state changes: a poor network, or one random fault. */
   beginPursuit(): void {
     const { kinds, opening } = this.#space;
     const poor = POOR_KINDS.filter((kind) => kinds.includes(kind));
@@ -292,6 +295,7 @@ class Schedule {
     this.#addIfAllowed(kind, { first: 0, count }, 1, length, kind === "split" ? {} : { amount });
   }
 
+  /** Adds a fault after the start or end of the given one, sometimes on the same node. */
   #addAfter({ from, until = from, first }: Fault): Fault | undefined {
     const gap = this.#stream.pick([
       0,
@@ -342,11 +346,11 @@ class Schedule {
   ): Pick<Fault, "first" | "count"> {
     const { nodes } = this.case;
     // A partial partition needs a second group, and a node that reaches both.
-    const most =
+    const maxCount =
       restarts(kind) || isOfEachNode(kind)
         ? nodes
         : Math.max(1, nodes - (kind === "partial" ? 2 : 1));
-    const count = this.#stream.below(5) < 3 ? 1 : 1 + this.#stream.below(most);
+    const count = this.#stream.below(5) < 3 ? 1 : 1 + this.#stream.below(maxCount);
     return { first: Math.max(0, Math.min(node - this.#stream.below(count), nodes - count)), count };
   }
 
@@ -365,12 +369,14 @@ class Schedule {
       return {};
     // An index among the nodes outside the first group.
     const place = this.#stream.below(outside);
-    const [start, end] = place < first ? [place, first] : [place + count, this.case.nodes];
-    const most = Math.min(end - start, outside - 1);
+    const isBefore = place < first;
+    const start = isBefore ? place : place + count;
+    const end = isBefore ? first : this.case.nodes;
+    const maxCount = Math.min(end - start, outside - 1);
     return {
       others: {
         first: start,
-        count: this.#stream.below(2) === 0 ? 1 : 1 + this.#stream.below(most),
+        count: this.#stream.below(2) === 0 ? 1 : 1 + this.#stream.below(maxCount),
       },
     };
   }

@@ -16,12 +16,13 @@ export function brokenCounts(
   { clock, network, protocol }: Scenario,
   { series }: TrialResult,
 ): string | undefined {
-  // On a round clock all messages arrive within their round, unless a cut holds them.
+  // On a round clock all messages arrive within their round, unless a partition holds them.
   const unbalancedStep = series.inFlight.findIndex((count, round) =>
     clock.kind === "round" && !isHolding(network, round) ? count !== 0 : count < 0,
   );
   if (unbalancedStep >= 0)
     return `some sent messages were neither delivered nor counted as lost in round ${unbalancedStep + 1}`;
+  // Only a plain rumor without faults must never lose an informed node. It starts with one, the origin.
   if (network.environment !== undefined || protocol.measures !== undefined) return undefined;
   const shrinkingStep = series.informed.findIndex(
     (count, step) => count < (series.informed[step - 1] ?? 1),

@@ -1,6 +1,9 @@
 /**
  * Runs the trials of one case (a cluster size, seed and fault schedule) and reports what failed. Input and output are
  * plain data, so that a remote queue runner can do the work.
+ *
+ * A "law" is a property under test. `within` is the deadline of liveness properties, counted from the time at which
+ * the faults have "settled": they have ended, and the data that they delayed has arrived.
  */
 import type { Case, Finding, FindingKind, TimeUnit } from "../../records/hunt/record.js";
 import { BrokenLaw, Hangs, InputError, LimitReached, TrialFailure } from "../../shared/errors.js";
@@ -173,29 +176,31 @@ class CaseTrials {
   }
 
   async findings(): Promise<Finding[]> {
-    const given = await scenarioOf(this.#settings);
+    const baseScenario = await scenarioOf(this.#settings);
     const { laws, until, length, isBrief, isHurried } = this.#depth;
-    if (laws === "given") return (await this.#runAndCheck(given)).findings;
-    const { within, from, staying } = lawsOf(given);
-    const faultsEnd = Math.max(from, lastFault(given));
+    if (laws === "given") return (await this.#runAndCheck(baseScenario)).findings;
+    const { within, from, staying } = lawsOf(baseScenario);
+    const faultsEnd = Math.max(from, lastFault(baseScenario));
     this.#faultsEnd = faultsEnd;
     const end = length ?? (until === undefined ? undefined : Math.min(until, faultsEnd + within));
     if (end !== undefined)
-      return (await this.#runAndCheck(await this.#scenarioUntil(given, end))).findings;
-    if (isHurried === true) return this.#checkLiveness(given, BRIEF * within, []);
+      return (await this.#runAndCheck(await this.#scenarioUntil(baseScenario, end))).findings;
+    if (isHurried === true) return this.#checkLiveness(baseScenario, BRIEF * within, []);
     if (isBrief === true) {
+      // Try a short trial first. The full one is needed only if this leaves a liveness property in doubt.
       const { trial: brief, findings: found } = await this.#runAndCheck(
-        await this.#scenarioUntil(given, faultsEnd + BRIEF * within),
+        await this.#scenarioUntil(baseScenario, faultsEnd + BRIEF * within),
       );
       // An `eventuallyAlways` property that the faults disturbed may become false again, so it needs the full trial.
       const allHold = brief.laws!.eventually.every(({ law, spans }) => {
-        const [since = Infinity, lost] = spans.at(-1) ?? [];
+        const [since = Infinity, lostAt] = spans.at(-1) ?? [];
+        const holdsAtEnd = lostAt === null;
         const mayRelapse = staying.includes(law) && spans.length > 1 && since > this.#firstFault;
-        return lost === null && !mayRelapse;
+        return holdsAtEnd && !mayRelapse;
       });
       if (found.length > 0 || allHold) return found;
     }
-    return this.#checkLiveness(given, within, staying);
+    return this.#checkLiveness(baseScenario, within, staying);
   }
 
   /**
@@ -203,38 +208,40 @@ class CaseTrials {
    * @param staying the `eventuallyAlways` properties, which are watched for another `within`
    */
   async #checkLiveness(
-    given: Scenario,
+    baseScenario: Scenario,
     within: number,
     staying: readonly string[],
   ): Promise<Finding[]> {
     const watchTime = staying.length === 0 ? within : 2 * within;
     let end = this.#faultsEnd + watchTime;
-    let { trial, findings } = await this.#runAndCheck(await this.#scenarioUntil(given, end));
+    let { trial, findings } = await this.#runAndCheck(await this.#scenarioUntil(baseScenario, end));
     // Data that TCP delivers after the last fault may use up half of `within`. If it takes longer, rerun for longer.
     for (
-      let more = watchTime;
-      findings.length === 0 && more <= HELD_PATIENCE * watchTime;
-      more *= 2
+      let extraTime = watchTime;
+      findings.length === 0 && extraTime <= HELD_PATIENCE * watchTime;
+      extraTime *= 2
     ) {
       if (this.seen.settled! + watchTime <= end + within / 2) break;
-      end = this.seen.settled! + more;
-      ({ trial, findings } = await this.#runAndCheck(await this.#scenarioUntil(given, end)));
+      end = this.seen.settled! + extraTime;
+      ({ trial, findings } = await this.#runAndCheck(await this.#scenarioUntil(baseScenario, end)));
     }
     if (findings.length > 0) return findings;
     const { seen } = this;
     const settled = seen.settled!;
-    const late = await this.#lateFindings(given, trial, settled, within);
+    const late = await this.#lateFindings(baseScenario, trial, settled, within);
     if (late.length > 0) return late;
+    // `#lateFindings` may have overwritten `seen.stop` for a further trial.
     this.seen = seen;
     const due = settled + within;
     return trial.laws!.eventually.flatMap(({ law, spans }): Finding[] => {
       const at = staying.includes(law) ? relapseOf(spans, due) : undefined;
       if (at === undefined) return [];
-      const message = `eventuallyAlways ${JSON.stringify(law)} became false again at ${at} ${unitOf(given)}, but had to stay true from ${due}`;
+      const message = `eventuallyAlways ${JSON.stringify(law)} became false again at ${at} ${unitOf(baseScenario)}, but had to stay true from ${due}`;
       return [{ kind: "unstable", law, message, at, due, ...trial.laws!.lastLosses.get(law) }];
     });
   }
 
+  /** Runs one trial, stores what it showed in `seen`, and checks everything but liveness. */
   async #runAndCheck(scenario: Scenario): Promise<{ trial: FinishedTrial; findings: Finding[] }> {
     const { compares, watchesStates, laws } = this.#depth;
     const watches = laws === "given" ? undefined : watchesStates === true ? "states" : "laws";
@@ -281,6 +288,7 @@ class CaseTrials {
     return { trial, findings: counts === undefined ? [] : [plainFinding("counts", counts)] };
   }
 
+  /** Describes how the result depends on the backend, the workers or the fast path; undefined if it does not. */
   async #difference(
     scenario: Scenario,
     { digest }: FinishedTrial,
@@ -302,42 +310,45 @@ class CaseTrials {
 
   /** Finds the liveness properties that are false at their deadline and stay false for all of `within`. */
   async #lateFindings(
-    given: Scenario,
+    baseScenario: Scenario,
     first: FinishedTrial,
-    faultsEnd: number,
+    settled: number,
     within: number,
   ): Promise<Finding[]> {
     const { end } = first.laws!;
     const gapIn = ({ laws }: FinishedTrial, law: string, time: number) =>
-      gapAt(laws!.eventually.find((each) => each.law === law)?.spans ?? [], time, faultsEnd);
+      gapAt(laws!.eventually.find((each) => each.law === law)?.spans ?? [], time, settled);
     // Trials end on a round boundary, which may be after the deadline.
-    const due = Math.min(end, faultsEnd + within);
+    const due = Math.min(end, settled + within);
     const falseAtDeadline = this.seen.eventually.flatMap((law) => {
       const gap = gapIn(first, law, due);
       if (gap === undefined) return [];
       // The end of a fault shows only at the end of the next step.
-      const isFalseSinceFault = gap.from <= faultsEnd + STEP_ROUNDS * roundLength(given.clock);
-      return [{ law, at: (isFalseSinceFault ? faultsEnd : gap.from) + within }];
+      const isFalseSinceFault = gap.from <= settled + STEP_ROUNDS * roundLength(baseScenario.clock);
+      return [{ law, at: (isFalseSinceFault ? settled : gap.from) + within }];
     });
     if (falseAtDeadline.length === 0) return [];
     // If a property held after the last fault and then became false, its deadline counts from that moment.
-    const latest = Math.max(...falseAtDeadline.map(({ at }) => at));
+    const lastDeadline = Math.max(...falseAtDeadline.map(({ at }) => at));
     const watches = "laws";
     // A finding reports the node states at the end of its trial, so that trial must end at the deadline.
     const trial =
-      latest <= end && end < latest + roundLength(given.clock)
+      lastDeadline <= end && end < lastDeadline + roundLength(baseScenario.clock)
         ? first
-        : await this.#run(await this.#scenarioUntil(given, latest), "wasm", { watches });
+        : await this.#run(await this.#scenarioUntil(baseScenario, lastDeadline), "wasm", {
+            watches,
+          });
     const late = falseAtDeadline.filter(
       ({ law, at }) => (gapIn(trial, law, due)?.until ?? Infinity) > at,
     );
     const isWaiting = late.length > 0 && this.#depth.laws === "waiting";
-    const longest = (isWaiting && (await this.#runLonger(given, latest - within, within))) || trial;
+    const longest =
+      (isWaiting && (await this.#runLonger(baseScenario, lastDeadline - within, within))) || trial;
     return late.map(({ law, at }): Finding => {
       const until = isWaiting ? (gapIn(longest, law, due)?.until ?? null) : null;
       const waitedUntil = until ?? longest.laws!.end;
       const outcome = until === null ? `is still false at` : "only becomes true at";
-      const message = `eventually ${JSON.stringify(law)} ${outcome} ${waitedUntil} ${unitOf(given)}, but was due at ${at}`;
+      const message = `eventually ${JSON.stringify(law)} ${outcome} ${waitedUntil} ${unitOf(baseScenario)}, but was due at ${at}`;
       const kind = until === null ? "stuck" : "slow";
       const assertion = trial.laws!.assertions?.get(law);
       return {
@@ -354,13 +365,13 @@ class CaseTrials {
 
   /** Reruns the case for much longer. Returns undefined if no such trial completes; another case will show why. */
   async #runLonger(
-    given: Scenario,
+    baseScenario: Scenario,
     from: number,
     within: number,
   ): Promise<FinishedTrial | undefined> {
     for (const patience of PATIENCE) {
       try {
-        const stop = stopAt(given, from + patience * within);
+        const stop = stopAt(baseScenario, from + patience * within);
         return await this.#run(await scenarioOf({ ...this.#settings, stop }), "wasm", {
           watches: "laws",
         });
@@ -371,8 +382,9 @@ class CaseTrials {
     return undefined;
   }
 
-  #scenarioUntil(given: Scenario, end: number): Promise<Scenario> {
-    const stop = stopAt(given, end);
+  /** The scenario with a trial that lasts until `end`. Also records that length in `seen.stop`. */
+  #scenarioUntil(baseScenario: Scenario, end: number): Promise<Scenario> {
+    const stop = stopAt(baseScenario, end);
     this.seen = { ...this.seen, stop };
     return scenarioOf({ ...this.#settings, stop });
   }

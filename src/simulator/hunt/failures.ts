@@ -1,6 +1,9 @@
 /**
  * Collects the distinct failures of a hunt: classifies them as slow or stuck, shrinks them, and checks that they
  * reproduce.
+ *
+ * A liveness property (a "law") that misses its deadline is "late". Only a long trial shows whether it is "slow" (it
+ * holds in the end) or "stuck"; a short trial reports every late property as stuck.
  */
 import { findProtocol } from "../../protocols/registry.js";
 import type { Case, Failure, Finding } from "../../records/hunt/record.js";
@@ -20,7 +23,7 @@ const TRIES_MAX = 500;
 /** The same limit for a case that hangs. It is lower because each such try takes seconds. */
 const HANG_TRIES_MAX = 30;
 /** The maximum number of long trials spent on a slow property, looking for a case in which it is stuck. */
-const WAITS_MAX = 12;
+const LONG_TRIALS_MAX = 12;
 /** How often shrinking may restart from a later case that is smaller than the best one so far. */
 const RESTARTS_MAX = 3;
 /** The most thorough checks, used for cases saved by earlier hunts and to confirm a shrunk failure. */
@@ -45,8 +48,11 @@ const isLate = ({ kind }: Finding): boolean => kind === "slow" || kind === "stuc
 
 export class Failures {
   readonly #setup: HuntSetup;
+  /** The failures by their `keyOf`. */
   readonly #all = new Map<string, Failure>();
-  readonly #waits = new Map<string, number>();
+  /** The long trials spent so far, by property. */
+  readonly #longTrials = new Map<string, number>();
+  /** How often shrinking was restarted, by failure key. */
   readonly #restarts = new Map<string, number>();
 
   constructor(setup: HuntSetup) {
@@ -82,17 +88,17 @@ export class Failures {
   }
 
   /** Records a finding of a random case, and shrinks it if it is new. */
-  async add({ index, case: testCase, outcome }: Examined, first: Finding): Promise<void> {
+  async add({ index, case: testCase, outcome }: Examined, original: Finding): Promise<void> {
     const { onEvent, elapsedMs } = this.#setup;
     const found = { case: testCase, number: index + 1, isKept: false, elapsedMs: elapsedMs() };
     const isNewLate =
-      isLate(first) && !this.all.some((each) => isLate(each) && each.law === first.law);
-    if (isNewLate) onEvent?.({ kind: "found", finding: first, number: found.number });
+      isLate(original) && !this.all.some((each) => isLate(each) && each.law === original.law);
+    if (isNewLate) onEvent?.({ kind: "found", finding: original, number: found.number });
     let shrunk = isNewLate
-      ? await this.#shrinkIfStuck({ case: testCase, finding: first })
+      ? await this.#shrinkIfStuck({ case: testCase, finding: original })
       : undefined;
     if (shrunk === undefined) {
-      const finding = isLate(first) ? await this.#slowOrStuck(testCase, first) : first;
+      const finding = isLate(original) ? await this.#slowOrStuck(testCase, original) : original;
       const key = keyOf(finding);
       if (this.#countIfKnown(key))
         return this.#shrinkAgain(key, { case: testCase, finding }, outcome);
@@ -108,13 +114,13 @@ export class Failures {
    * Shrinks a late property with short trials, and uses one long trial to confirm that the result is stuck.
    * @returns undefined if it is not
    */
-  async #shrinkIfStuck(first: Broken): Promise<Shrunk | undefined> {
-    const { case: testCase, isSmallest } = await this.#shrink(first, {
+  async #shrinkIfStuck(original: Broken): Promise<Shrunk | undefined> {
+    const { case: testCase, isSmallest } = await this.#shrink(original, {
       laws: "all",
       isHurried: true,
     });
     const rerun = await this.#examine(testCase, FULL);
-    const finding = rerun?.findings.find((each) => keyOf(each) === keyOf(first.finding));
+    const finding = rerun?.findings.find((each) => keyOf(each) === keyOf(original.finding));
     return (
       finding && {
         ...this.#describe({ case: testCase, finding }, rerun!),
@@ -137,10 +143,10 @@ export class Failures {
    */
   async #slowOrStuck(testCase: Case, finding: Finding): Promise<Finding> {
     const { law } = finding;
-    const waits = this.#waits.get(law) ?? 0;
+    const longTrials = this.#longTrials.get(law) ?? 0;
     if (this.#all.has(keyOf(finding))) return finding;
-    if (waits === WAITS_MAX) return { ...finding, kind: "slow" };
-    this.#waits.set(law, waits + 1);
+    if (longTrials === LONG_TRIALS_MAX) return { ...finding, kind: "slow" };
+    this.#longTrials.set(law, longTrials + 1);
     const outcome = await this.#examine(testCase, { laws: "waiting" });
     return outcome?.findings.find((each) => each.law === law) ?? outcome?.findings[0] ?? finding;
   }
@@ -164,8 +170,8 @@ export class Failures {
   }
 
   /** Shrinks with cheap trials first, and falls back to expensive ones if the result fails differently at full depth. */
-  async #shrinkAndConfirm(first: Broken, outcome: Outcome): Promise<Shrunk> {
-    const { finding } = first;
+  async #shrinkAndConfirm(original: Broken, outcome: Outcome): Promise<Shrunk> {
+    const { finding } = original;
     const key = keyOf(finding);
     const compares = finding.kind === "differs" || finding.kind === "error";
     const isHurried = finding.kind === "hangs";
@@ -174,21 +180,21 @@ export class Failures {
         ? { laws: "all", compares, isBrief: isLate(finding) }
         : { laws: "all", until: finding.at + BRIEF * this.#setup.space.within, isHurried };
     const { signal } = this.#setup;
-    const unshrunk = { ...first, isSmallest: false };
+    const unshrunk = { ...original, isSmallest: false };
     const depths: Depth[] = isLate(finding) ? [cheap, { laws: "waiting" }] : [cheap];
     // The first of these cases that fails again in a full trial is reported.
     const candidates = [
-      ...depths.map((depth) => () => this.#shrink(first, depth)),
+      ...depths.map((depth) => () => this.#shrink(original, depth)),
       () => Promise.resolve(unshrunk),
     ];
-    let last = unshrunk;
+    let lastOfSameKind = unshrunk;
     for (const candidate of candidates) {
       const simplest = await candidate();
       // A slow property looks stuck in a cheap trial.
-      if (simplest.finding.kind === finding.kind) last = simplest;
+      if (simplest.finding.kind === finding.kind) lastOfSameKind = simplest;
       const rerun = await this.#examine(simplest.case, FULL);
       if (rerun === undefined || rerun.limit !== undefined)
-        return { ...this.#describe(last, outcome), isSmallest: false, repeats: true };
+        return { ...this.#describe(lastOfSameKind, outcome), isSmallest: false, repeats: true };
       const same = rerun.findings.find((each) => keyOf(each) === key);
       if (same === undefined) continue;
       const { isSmallest } = simplest;
@@ -198,20 +204,20 @@ export class Failures {
         repeats: true,
       };
     }
-    const fallback = signal.aborted ? last : first;
+    const fallback = signal.aborted ? lastOfSameKind : original;
     return { ...this.#describe(fallback, outcome), isSmallest: false, repeats: signal.aborted };
   }
 
-  async #shrink(first: Broken, depth: Depth): ReturnType<typeof shrink> {
+  async #shrink(original: Broken, depth: Depth): ReturnType<typeof shrink> {
     const { space, examiner, signal } = this.#setup;
-    const { finding } = first;
+    const { finding } = original;
     const key = keyOf(
       isLate(finding) && depth.laws === "all" ? { ...finding, kind: "stuck" } : finding,
     );
     const test = async (testCase: Case): Promise<Finding | undefined> =>
       (await this.#examine(testCase, depth))?.findings.find((each) => keyOf(each) === key);
     const failsWithoutFaults = async (nodes: number): Promise<boolean> =>
-      (await test({ ...first.case, nodes, faults: [] })) !== undefined;
+      (await test({ ...original.case, nodes, faults: [] })) !== undefined;
     // Do not shrink to a cluster that is too small to work at all, because that is a different failure.
     const smallestSize = Math.min(...space.sizes);
     const isTooFew =
@@ -219,7 +225,7 @@ export class Failures {
       space.allowsSize(2) &&
       (await failsWithoutFaults(2)) &&
       !(await failsWithoutFaults(smallestSize));
-    return shrink(first, {
+    return shrink(original, {
       stages: stagesFor(findProtocol(this.#setup.protocol)!),
       isAllowed: (testCase) =>
         isAllowed(space, testCase) && !(isTooFew && testCase.nodes < smallestSize),
@@ -237,6 +243,7 @@ export class Failures {
     return unlessAborted(examiner.examine({ protocol, case: testCase, depth }), signal);
   }
 
+  /** Adds to a finding what a report needs: its case, its settings, and the arguments that replay it. */
   #describe(
     { case: testCase, finding }: Broken,
     { stop }: Outcome,

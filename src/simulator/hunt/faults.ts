@@ -32,6 +32,7 @@ export const inOrder = (faults: readonly Fault[]): Fault[] =>
 
 const msText = (ms: number): string => (ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`);
 
+/** A fault as the value of its flag, in the form WHO@FROM..UNTIL. An amount follows WHO, or replaces it if a ratio. */
 function textOf(fault: Fault, unit: TimeUnit): string {
   const { from, until, amount = 0, direction } = fault;
   const times = (until === undefined ? [from] : [from, until]).map(unit === "ms" ? msText : String);
@@ -50,6 +51,7 @@ export function settingsOf({ nodes, seed, unit, faults, settings }: Case): Plain
   let all: PlainSettings = { ...settings, nodes, seed };
   for (const fault of faults) {
     const { flag, adds } = rowOf(fault);
+    // A kind without a flag of its own uses the flag of the fault that it adds.
     const field = (flag === undefined ? adds : faultName(fault.kind)) as FaultFlag;
     all = { ...all, [field]: [...(all[field] ?? []), textOf(fault, unit)] };
   }
@@ -75,11 +77,13 @@ export function caseOf(
   return { nodes, seed, unit, faults: inOrder(faults), settings };
 }
 
+/** Parses the value of a fault flag. Returns undefined for a fault that a hunt could not have generated. */
 function faultOf(flag: FaultFlag, text: string, nodes: number, unit: TimeUnit): Fault | undefined {
   // Roles, hosts and zones begin with a letter.
   const spec = /(^|\/)\D/.test(text) ? undefined : parseFault(flag, text, { nodes });
   if (spec === undefined || (spec.share ?? spec.transport) !== undefined) return undefined;
   const { first = 0, count = 1, from, until, ratio, direction, otherFirst, otherCount = 1 } = spec;
+  // NaN marks a time that a case cannot express. It rejects the fault at the end of this function.
   const timeOf = (time: DurationText): number =>
     typeof time === "string" ? (quantityIn("ms", time) ?? NaN) : unit === "rounds" ? time : NaN;
   const size = spec.delay ?? spec.offset;

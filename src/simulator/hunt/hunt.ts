@@ -1,6 +1,6 @@
 /**
  * Runs a hunt: checks the properties of a model, protocol, program or TypeScript node under random faults. Prints
- * nothing.
+ * nothing. The "kept" cases (`options.first`, such as failures saved by earlier hunts) run first, then random cases.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { HuntResult, KeptOutcome } from "../../records/hunt/record.js";
@@ -82,7 +82,8 @@ class Hunt {
   readonly #protocol: string;
   readonly #space: Space;
   readonly #options: HuntOptions;
-  readonly #lanes: Examiner;
+  /** Runs the kept cases and the shrinking. Random cases use the examiner passed to `run`, which may be remote. */
+  readonly #localExaminer: Examiner;
   readonly #tally: Tally;
   readonly #failures: Failures;
   readonly #relapses: Relapses;
@@ -104,7 +105,7 @@ class Hunt {
     this.#protocol = protocol;
     this.#space = space;
     this.#options = options;
-    this.#lanes = lanes;
+    this.#localExaminer = lanes;
     this.#tally = new Tally(space);
     const signal = this.#orInterrupt(this.#shrinkEnd);
     const { onEvent } = options;
@@ -154,7 +155,10 @@ class Hunt {
     }
   }
 
-  /** @throws LimitReached */
+  /**
+   * Adds a case to the tally, and reports the first warning from a workload's clients.
+   * @throws LimitReached
+   */
   #count({ case: testCase, outcome }: Examined, isKept: boolean): void {
     checkWithinLimits(outcome);
     this.#tally.add(testCase, outcome, isKept);
@@ -171,10 +175,13 @@ class Hunt {
     for await (const each of search({
       cases: first.length,
       chainLength: 1,
-      ahead: 2 * this.#lanes.width,
+      ahead: 2 * this.#localExaminer.width,
       caseAt: (index) => first[index]!,
       examine: (testCase, index) =>
-        this.#lanes.examine({ protocol: protocolAt(index), case: testCase, depth: FULL }, index),
+        this.#localExaminer.examine(
+          { protocol: protocolAt(index), case: testCase, depth: FULL },
+          index,
+        ),
       signal,
     })) {
       const { refused, findings } = each.outcome;
@@ -207,10 +214,10 @@ class Hunt {
     for await (const each of search({
       cases: otherSeeds,
       chainLength: 1,
-      ahead: this.#lanes.width,
-      caseAt: (later) => ({ ...kept, seed: (kept.seed + 1 + later) % 2 ** 32 }),
+      ahead: this.#localExaminer.width,
+      caseAt: (attempt) => ({ ...kept, seed: (kept.seed + 1 + attempt) % 2 ** 32 }),
       examine: (testCase) =>
-        this.#lanes.examine({ protocol, case: testCase, depth: { laws: "waiting" } }),
+        this.#localExaminer.examine({ protocol, case: testCase, depth: { laws: "waiting" } }),
       signal,
     })) {
       this.#count(each, true);
@@ -238,6 +245,7 @@ class Hunt {
     const protocol = this.#protocol;
     const failures = this.#failures;
     const isBounded = (cases ?? budgetMs) !== undefined;
+    // Case 0 has no faults. What its nodes leave unused decides the weights of the fault kinds in later cases.
     const firstOutcome = Promise.withResolvers<Outcome>();
     const spaceAt = async (index: number): Promise<Space> =>
       faults === undefined && isWeighted(index)

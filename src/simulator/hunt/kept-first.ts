@@ -27,6 +27,7 @@ export async function withKeptFirst(
   const current = readKept(subject);
   const { older } = current;
   const files = older === undefined ? [current] : [current, older];
+  // For each kept case, the id of the subject under the case's own workload, if it has one.
   const firstProtocols: (string | undefined)[] = [];
   for (const kept of files) {
     for (const [index, { settings }] of kept.failures.entries())
@@ -65,7 +66,7 @@ class Keeper {
   readonly #file: string;
   readonly #added = new Set<Case>();
   /** The failures that are not in the file yet, each with the case that it replaces there. */
-  readonly #waiting = new Map<Failure, Case | undefined>();
+  readonly #unwritten = new Map<Failure, Case | undefined>();
   #error: string | undefined;
 
   constructor(file: string) {
@@ -78,13 +79,13 @@ class Keeper {
   }
 
   add(failure: Failure, replaces: Case | undefined): void {
-    if (failure.repeats) this.#waiting.set(failure, replaces);
+    if (failure.repeats) this.#unwritten.set(failure, replaces);
     this.write();
   }
 
   write(): void {
     try {
-      for (const [failure, replaces] of this.#waiting) {
+      for (const [failure, replaces] of this.#unwritten) {
         // Only replace a case that this hunt added.
         const outdated = replaces !== undefined && this.#added.has(replaces) ? replaces : undefined;
         const workload = workloadToKeep(failure, this.#file);
@@ -92,7 +93,7 @@ class Keeper {
         if (keepFailures(this.#file, [{ ...failure, ...workload }], replaced) > 0)
           this.#added.add(failure.case);
         if (outdated !== undefined) this.#added.delete(outdated);
-        this.#waiting.delete(failure);
+        this.#unwritten.delete(failure);
       }
       this.#error = undefined;
     } catch (error) {

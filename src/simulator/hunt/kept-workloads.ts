@@ -7,7 +7,11 @@ import { InputError } from "../../shared/errors.js";
 import { isWorkloadFile } from "../run/own-workload.js";
 import { openProtocol } from "../run/suite.js";
 
-/** @param file the file of kept failures */
+/**
+ * The workload fields to save with a failure: the workload that the user chose, `workload: null` for the one that the
+ * subject declares itself, or no fields if there is no workload.
+ * @param file the file of kept failures
+ */
 export function workloadToKeep({ settings }: Failure, file: string): KeptWorkload {
   const { choice, declared } = findProtocol(String(settings["protocol"]))?.program ?? {};
   if (choice === undefined) return declared?.workload ? { workload: null } : {};
@@ -40,7 +44,7 @@ export async function openKeptWorkloads(
   return failures.map((failure) => ids.get(keyOf(failure)));
 }
 
-/** Makes a workload's path relative to another folder. Built-in workload names are returned unchanged. */
+/** Makes a workload's path relative to another folder; "" is the working directory. Built-in names stay unchanged. */
 function rebasePath(name: string, from: string, to: string): string {
   if (!isWorkloadFile(name)) return name;
   const path = relative(to, resolve(from, name)).replaceAll(sep, "/");

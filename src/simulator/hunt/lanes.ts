@@ -36,11 +36,14 @@ export class Lanes implements Examiner {
 
   examine(examination: Examination, order = -1): Promise<Outcome> {
     return this.#lanes.use(async (lane) => {
+      // After `close`, a waiting case never runs and its promise never settles.
       if (this.#isClosed) return new Promise<never>(() => undefined);
       lane.station ??= { pool: new WorkerPool(this.#threads, true) };
       const outcome = await examine(examination, lane.station);
-      const isStuck = outcome.findings.some(({ kind }) => kind === "hangs" || kind === "error");
-      if (isStuck || outcome.limit !== undefined) await closeLane(lane);
+      const mayBeUnresponsive = outcome.findings.some(
+        ({ kind }) => kind === "hangs" || kind === "error",
+      );
+      if (mayBeUnresponsive || outcome.limit !== undefined) await closeLane(lane);
       return outcome;
     }, order);
   }

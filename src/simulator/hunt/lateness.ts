@@ -33,5 +33,6 @@ export const lossesOf = (spans: Spans): number[] => spans.flatMap(([, until]) =>
 /** When a property last became false, provided that it was false at `due` or later. */
 export function relapseOf(spans: Spans, due: number): number | undefined {
   const [from = 0, until = null] = spans.at(-1) ?? [];
-  return until !== null || from > due ? lossesOf(spans).at(-1) : undefined;
+  const wasFalseSinceDue = until !== null || from > due;
+  return wasFalseSinceDue ? lossesOf(spans).at(-1) : undefined;
 }

@@ -4,8 +4,9 @@ import type { Case } from "../../records/hunt/record.js";
 import type { SeededStream } from "../../shared/seeded.js";
 import type { PlainSettings } from "../scenario/schema.js";
 
-/** Size limits for single-shard clusters, where a property sees all state, and for clusters split across workers. */
+/** The size limit for single-shard clusters, where a property sees all state. */
 const NODES_MAX = 1000;
+/** The size limit for clusters that are split across workers. */
 const SHARED_NODES_MAX = 5000;
 /** Protocols with properties of their own are tried on small clusters, where each fault hits much of the state. */
 const SMALL_NODES = { min: 5, max: 13 } as const;
@@ -13,10 +14,11 @@ const USUAL_NODES_MIN = 12;
 const ROUNDS = 40;
 /** A changed parameter is at most this far above its minimum. Large values take time and find no more errors. */
 const PARAMETER_REACH = 8;
+/** The smallest cluster to which a case shrinks. */
 const NODES_MIN = 3;
 
 /** Settings that have an effect only together. */
-const NETWORK: readonly (readonly string[])[] = [
+const NETWORK_SETTING_GROUPS: readonly (readonly string[])[] = [
   ["latency", "latencyMsMin", "latencyMsMax"],
   ["topology", "degree"],
   ["lossRatio"],
@@ -33,8 +35,8 @@ export function randomSettings(protocol: Protocol, stream: SeededStream): PlainS
   const nodes = isSmall
     ? SMALL_NODES.min + stream.below(SMALL_NODES.max - SMALL_NODES.min + 1)
     : USUAL_NODES_MIN + stream.below(stream.pick([20, 200, nodesMax - USUAL_NODES_MIN]));
-  const isTimed = stream.pick([false, false, true]) || !protocol.clocks.includes("round");
-  const usesEventClock = isTimed && protocol.clocks.includes("event");
+  const prefersEventClock = stream.pick([false, false, true]) || !protocol.clocks.includes("round");
+  const usesEventClock = prefersEventClock && protocol.clocks.includes("event");
   const from = 1 + stream.below(6);
   const state = isProgram ? "lost" : stream.pick(["kept", "lost"] as const);
   const spans = [0, 3, 6, 9].map((later) => {
@@ -98,7 +100,7 @@ export function* fewerSettings(current: Case): Generator<Case> {
     yield changed({ environment: without(environment!, [key]) });
   for (const fewer of [Math.ceil(nodes / 4), Math.ceil(nodes / 2), nodes - 1])
     if (fewer >= NODES_MIN) yield { ...current, nodes: fewer };
-  for (const keys of NETWORK) yield changed({ network: without(network, keys) });
+  for (const keys of NETWORK_SETTING_GROUPS) yield changed({ network: without(network, keys) });
   for (const key of Object.keys(parameters))
     yield changed({ parameters: without(parameters, [key]) });
 }

@@ -1,6 +1,6 @@
 /**
  * Plain `hearsay check`: a short hunt with mild faults, and with random settings and sizes. Each case compares backends
- * and workers. The metamorphic tests come last.
+ * and workers. Metamorphic tests come last: they compare runs whose settings differ in ways that should not matter.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { Case } from "../../records/hunt/record.js";
@@ -81,12 +81,14 @@ export async function checkProtocol(
     const warnings = await metamorphicWarnings(protocol, seed, runAll);
     return { cases, faulty, ...(faster && { faster }), ...(warnings.length > 0 && { warnings }) };
   } catch (error) {
+    // Report a failed trial or run as a FailedCase, with the settings that reproduce it.
     const trial = failedTrialOf(error);
     if (trial !== undefined) {
       const { scenario, at } = trial;
       const settings = { ...scenario.settings, seed: trial.seed } as Settings;
       const replay = trialArguments(scenario, trial.seed, at);
-      throw new FailedCase((error as Error).message, seed, settings, at === undefined, replay);
+      const isError = at === undefined;
+      throw new FailedCase((error as Error).message, seed, settings, isError, replay);
     }
     if (!(error instanceof FailedRun)) throw error;
     throw new FailedCase(error.message, seed, error.settings, !(error.cause instanceof BrokenLaw));

@@ -28,6 +28,7 @@ export class Relapses {
     this.#setup = setup;
   }
 
+  /** Tests each property that became false well after the faults of this passing case had ended (`settled`). */
   async add(testCase: Case, { findings, losses = [], settled = 0 }: Outcome): Promise<void> {
     const triesMax = TRIES.first + ++this.#cases / TRIES.cases;
     if (findings.length > 0 || testCase.faults.length === 0) return;
@@ -52,7 +53,9 @@ export class Relapses {
     };
     const times = (await lossesIn(testCase))?.filter((at) => at > settled + within) ?? [];
     const last = times.at(-1) ?? 0;
-    if (times.length < RELAPSES || last < (settled + length) / 2) return;
+    const midpoint = (settled + length) / 2;
+    // A property that was stable for the second half of the wait has calmed down.
+    if (times.length < RELAPSES || last < midpoint) return;
     const lossesWithoutFaults = await lossesIn({ ...testCase, faults: [] });
     if (lossesWithoutFaults === undefined) return;
     this.#decided.add(law);

@@ -71,6 +71,7 @@ export function trialArguments(
   const due = protocol.program?.declared?.workload
     ? Infinity
     : Math.max(from, lastFault(scenario)) + within;
+  // A replay runs until `due` by default, so only a later failure, or one at an unknown time, needs its own length.
   const isInTime = at !== undefined && at <= due;
   const maxRounds =
     at === undefined ? scenario.stop.maxRounds : Math.ceil(at / roundLength(clock)) + 1;
@@ -101,6 +102,7 @@ function tableFlags(table: Settings, values: Values): [string[], Values] {
   const flags: string[] = [];
   const withoutFlag: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(values)) {
+    // The table has flags in the form "--name <value>". A flag that takes no value cannot be used here.
     const [flag, placeholder] = table[name]?.flag?.split(" <") ?? [];
     if (placeholder === undefined) withoutFlag[name] = value;
     else flags.push(flag!, String(value));
@@ -111,7 +113,7 @@ function tableFlags(table: Settings, values: Values): [string[], Values] {
 /** `--latency` and `--network` each hold several settings. */
 function networkFlags({ latency, topology, ...details }: NetworkValues): [string[], Values] {
   const values: Record<string, unknown> = { ...details };
-  const take = (name: string): string => {
+  const removeAsText = (name: string): string => {
     const value = String(values[name]);
     delete values[name];
     return value;
@@ -119,16 +121,17 @@ function networkFlags({ latency, topology, ...details }: NetworkValues): [string
   const compoundFlags: string[] = [];
   if (topology !== undefined) {
     const isFrozen = topology !== "file" && details.frozen === true;
-    if (isFrozen) take("frozen");
+    if (isFrozen) removeAsText("frozen");
     compoundFlags.push(
       "--network",
-      topology === "file" ? take("file") : topology + (isFrozen ? ":frozen" : ""),
+      topology === "file" ? removeAsText("file") : topology + (isFrozen ? ":frozen" : ""),
     );
   }
   if (latency !== undefined) {
+    // The settings of this latency kind follow it in order, as in uniform:5:50, up to the first that is unset.
     const fields = readersOf(NETWORK, "latency", latency);
     const missing = fields.findIndex((name) => values[name] === undefined);
-    const parts = fields.slice(0, missing < 0 ? fields.length : missing).map(take);
+    const parts = fields.slice(0, missing < 0 ? fields.length : missing).map(removeAsText);
     compoundFlags.push("--latency", [latency, ...parts].join(":"));
   }
   const [flags, withoutFlag] = tableFlags(NETWORK, values);

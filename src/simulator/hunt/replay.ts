@@ -49,6 +49,7 @@ export async function replay(
     },
     close: () => pool.close(),
   };
+  // A hunt with this one fixed case, and no random ones.
   const singleCase = {
     seed: testCase.seed,
     nodes: [testCase.nodes],
@@ -62,6 +63,7 @@ export async function replay(
   return { result, log: pool.seen?.log ?? [], recording: pool.seen?.recording };
 }
 
+/** A worker pool that captures the log and recording of the case, and runs it in this thread under a debugger. */
 class ReplayPool extends WorkerPool {
   /** The log and recording of the first trial, which is the case itself. */
   seen: Omit<Replay, "result"> | undefined;

@@ -28,9 +28,9 @@ export interface Search {
 
 export async function* search(plan: Search): AsyncGenerator<Examined> {
   const { cases, chainLength, ahead, caseAt, examine, signal } = plan;
-  const waiting: Promise<Examined>[] = [];
-  const start = async (index: number, before?: Promise<Examined>): Promise<Examined> => {
-    const last = await before;
+  const notYetYielded: Promise<Examined>[] = [];
+  const start = async (index: number, previousInChain?: Promise<Examined>): Promise<Examined> => {
+    const last = await previousInChain;
     const testCase = await caseAt(
       index,
       last && { case: last.case, changes: last.outcome.changes },
@@ -38,17 +38,18 @@ export async function* search(plan: Search): AsyncGenerator<Examined> {
     return { index, case: testCase, outcome: await examine(testCase, index) };
   };
   for (let next = 0; signal?.aborted !== true;) {
-    while (next < cases && waiting.length <= (ahead - 1) * chainLength) {
-      let before: Promise<Examined> | undefined;
+    // Start whole chains while there is room. Each case waits for the previous one of its chain.
+    while (next < cases && notYetYielded.length <= (ahead - 1) * chainLength) {
+      let previousInChain: Promise<Examined> | undefined;
       for (const end = Math.min(cases, next + chainLength); next < end; next++) {
-        before = start(next, before);
+        previousInChain = start(next, previousInChain);
         // Avoid an unhandled rejection: the error is thrown when its case is awaited, but the search may end first.
-        before.catch(() => undefined);
-        waiting.push(before);
+        previousInChain.catch(() => undefined);
+        notYetYielded.push(previousInChain);
       }
     }
-    const due = waiting.shift();
-    const examined = due && (await unlessAborted(due, signal));
+    const oldest = notYetYielded.shift();
+    const examined = oldest && (await unlessAborted(oldest, signal));
     if (examined === undefined) return;
     yield examined;
   }

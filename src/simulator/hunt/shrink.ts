@@ -32,6 +32,7 @@ export async function shrink(
   const tried = new Set<string>();
   for (let stage = 0, stagesWithoutProgress = 0; stagesWithoutProgress < stages.length;) {
     const proposed = [...stages[stage]!(simplest.case, simplest.finding)];
+    // (JSON key, case) pairs. The Map removes duplicates.
     const untried = [...new Map(proposed.map((each) => [JSON.stringify(each), each]))].filter(
       ([key, each]) => !tried.has(key) && isSimpler(each, simplest.case) && isAllowed(each),
     );
@@ -59,7 +60,7 @@ export async function shrink(
 
 /**
  * Findings with the same key are the same failure. Errors are keyed by location, because messages may contain ids and
- * times.
+ * times. Without a location, the key is the message without the words that contain digits.
  */
 export function keyOf({ kind, law, stack }: Finding): string {
   if (["always", "slow", "stuck", "unstable"].includes(kind)) return `${kind} ${law}`;

@@ -12,6 +12,7 @@ export type ShrinkStage = (current: Case, finding: Finding) => Iterable<Case>;
 const SEEDS = 3;
 /** Times are rounded to multiples of these values, the coarsest first. */
 const GRAINS = { ms: [1000, 100, 10], rounds: [1] } as const;
+/** For some fault kinds, a simpler kind to try instead. */
 const MILDER: Readonly<Partial<Record<FaultKind, FaultKind>>> = {
   wipe: "crash",
   cut: "partition",
@@ -65,6 +66,7 @@ export function isSimpler(one: Case, other: Case): boolean {
 
 /** The measures of a case's complexity, the most important first. They are compared in this order. */
 function costsOf({ nodes, faults, unit, settings }: Case): number[] {
+  // Round numbers are simpler: count the grains that do not divide a time, and the significant digits of an amount.
   const roughness = (time: number): number => GRAINS[unit].filter((g) => time % g !== 0).length;
   const digits = (amount: number): number => String(Math.abs(amount)).replace(/0+$/, "").length;
   const { rate = Infinity, timeLimit = Infinity } = loadOf(settings);
@@ -90,6 +92,7 @@ const withFaults = (current: Case, faults: readonly Fault[]): Case => ({
   faults: inOrder(faults),
 });
 
+/** Extends a stage, so that it proposes each of its candidates with SEEDS consecutive seeds. */
 function withSeeds(stage: ShrinkStage): ShrinkStage {
   return function* (current, finding) {
     for (let seedOffset = 0; seedOffset < SEEDS; seedOffset++)
@@ -104,6 +107,7 @@ function* eachChanged(current: Case, changes: (fault: Fault) => Iterable<Fault>)
       yield withFaults(current, current.faults.with(index, changed));
 }
 
+/** Tries only the faults up to the failure, no faults, each fault alone, ever smaller deletions, and then merges. */
 function* fewerFaults(current: Case, { at = Infinity }: Finding): Generator<Case> {
   const { faults } = current;
   yield withFaults(
@@ -142,7 +146,7 @@ function* fewerNodes(current: Case): Generator<Case> {
       removed === 1 && nodes <= 8 ? [...Array(nodes).keys()].toReversed() : [remaining, 0];
     for (const first of firsts) {
       const newIdOf = (node: number): number => node - Math.min(removed, Math.max(0, node - first));
-      const group = (ids: Pick<Fault, "first" | "count">) => {
+      const renumbered = (ids: Pick<Fault, "first" | "count">) => {
         const start = newIdOf(ids.first);
         const end = newIdOf(ids.first + ids.count);
         // A fault whose nodes are gone moves to a neighbour.
@@ -150,13 +154,18 @@ function* fewerNodes(current: Case): Generator<Case> {
       };
       const faults = current.faults.map((fault) => {
         if (hitsAllLinks(fault)) return fault;
-        return { ...fault, ...group(fault), ...(fault.others && { others: group(fault.others) }) };
+        return {
+          ...fault,
+          ...renumbered(fault),
+          ...(fault.others && { others: renumbered(fault.others) }),
+        };
       });
       yield { ...current, nodes: remaining, faults };
     }
   }
 }
 
+/** Gives one fault a milder kind, or fewer nodes. */
 function narrowerFaults(current: Case): Generator<Case> {
   return eachChanged(current, function* (fault) {
     const { kind, first, count, direction: _, others, ...rest } = fault;

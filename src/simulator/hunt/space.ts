@@ -74,8 +74,8 @@ export async function spaceOf(protocol: Protocol, options: HuntOptions): Promise
 
 function withLatency({ clocks }: Protocol, settings: PlainSettings): PlainSettings {
   const { network, clock, preset } = settings;
-  const isChosen = (network?.latency ?? preset) !== undefined || clock?.kind === "round";
-  if (isChosen || !clocks.includes("event")) return settings;
+  const hasOwnLatency = (network?.latency ?? preset) !== undefined || clock?.kind === "round";
+  if (hasOwnLatency || !clocks.includes("event")) return settings;
   return { ...settings, network: { ...network, ...LATENCY } };
 }
 
@@ -83,13 +83,14 @@ function withLatency({ clocks }: Protocol, settings: PlainSettings): PlainSettin
 async function scenariosBySize(
   { id, program }: Protocol,
   settings: PlainSettings,
-  { nodes: chosen, label }: HuntOptions,
+  { nodes: userChoice, label }: HuntOptions,
 ): Promise<Scenario[]> {
   const build = (nodes?: number): Promise<Scenario> =>
     scenarioOf({ ...settings, protocol: id, ...(nodes !== undefined && { nodes }) }, label);
-  if (chosen?.length === 0) throw new InputError("nodes must list at least one cluster size");
-  if (chosen === undefined && settings.network?.topology === "file") return [await build()];
+  if (userChoice?.length === 0) throw new InputError("nodes must list at least one cluster size");
+  if (userChoice === undefined && settings.network?.topology === "file") return [await build()];
   const declaredNodes = program?.declared?.nodes;
+  // Programs get smaller clusters than models: up to the size that they declare (at most 16), or else up to 12.
   const defaultSizes =
     declaredNodes !== undefined
       ? [
@@ -97,14 +98,14 @@ async function scenariosBySize(
           Math.min(declaredNodes, MODEL_SIZES[2]!),
         ]
       : [...SMALL_SIZES, ...(program === undefined ? MODEL_SIZES : MODEL_SIZES.slice(0, 2))];
-  const sizes = chosen ?? defaultSizes;
+  const sizes = userChoice ?? defaultSizes;
   const built = new Map<number, Scenario>();
   let refusal: unknown;
   for (const nodes of new Set(sizes)) {
     try {
       built.set(nodes, await build(nodes));
     } catch (error) {
-      if (chosen !== undefined || !(error instanceof InputError)) throw error;
+      if (userChoice !== undefined || !(error instanceof InputError)) throw error;
       refusal = error;
     }
   }
@@ -121,22 +122,22 @@ function kindsOf(
   const possible = FAULT_KINDS.filter((kind) => !excluded.includes(kind));
   if (requested === "all") return possible;
   if (requested === undefined) return possible.filter((kind) => kind !== "stop");
-  const chosen = checkFaultKinds("--faults", requested);
-  for (const kind of chosen) {
+  const userChoice = checkFaultKinds("--faults", requested);
+  for (const kind of userChoice) {
     const needed = lackedBy(scenario, kind);
     if (needed !== undefined)
       throw new InputError(
         `--faults ${faultName(kind)} requires ${needed}, got ${scenario.protocol.id}`,
       );
   }
-  return FAULT_KINDS.filter((kind) => chosen.includes(kind));
+  return FAULT_KINDS.filter((kind) => userChoice.includes(kind));
 }
 
 /** Whether a case lies in the search space. Both generation and shrinking use this check. */
 export function isAllowed({ kinds, cutsMax, allowsSize }: Space, { nodes, faults }: Case): boolean {
   const stopped = sum(faults, ({ kind, count }) => (kind === "stop" ? count : 0));
   if (!allowsSize(nodes) || faults.length > FAULTS_MAX || 2 * stopped >= nodes) return false;
-  const cuts = faults.filter(isCut);
+  const cuts = faults.filter(isPartition);
   return faults.every((fault, index) => {
     const { kind, first, count, from, until = Infinity, amount = 1 } = fault;
     const isValid =
@@ -150,14 +151,14 @@ export function isAllowed({ kinds, cutsMax, allowsSize }: Space, { nodes, faults
       hasFittingOthers(fault, nodes) &&
       (!hitsAllLinks(fault) || amount < 100);
     if (!isValid) return false;
-    if (!isCut(fault)) return !faults.slice(0, index).some((other) => collide(fault, other));
-    return (
-      count < nodes && cuts.filter((cut) => cut.from <= from && from < cut.until!).length <= cutsMax
-    );
+    if (!isPartition(fault)) return !faults.slice(0, index).some((other) => collide(fault, other));
+    const isActiveAtStart = (cut: Fault): boolean => cut.from <= from && from < cut.until!;
+    return count < nodes && cuts.filter(isActiveAtStart).length <= cutsMax;
   });
 }
 
-const isCut = (fault: Fault): boolean => rowOf(fault).adds === "partition";
+/** Whether a fault is any kind of partition, not just the one-way kind "cut". */
+const isPartition = (fault: Fault): boolean => rowOf(fault).adds === "partition";
 const stopsNodes = (fault: Fault): boolean =>
   rowOf(fault).adds === "crash" || rowOf(fault).effect?.stopsNodes === true;
 

@@ -33,16 +33,18 @@ export class Tally {
   readonly #space: Space;
   readonly #faults: Map<FaultKind, number>;
   /** For each injected fault kind: why it had no effect, or null once it has had one. */
-  readonly #idle = new Map<FaultKind, string | null>();
+  readonly #noEffectReasons = new Map<FaultKind, string | null>();
   readonly #eventually: Set<string>;
+  /** For each `sometimes` property, the number of cases in which it came true. */
   readonly #sometimes: Map<string, number>;
   readonly #sizes = new Set<number>();
+  /** The reason for each random case that the subject rejected. */
   readonly #refusedCases: string[] = [];
   /** What no case has exercised so far. */
   #untested: Outcome["untested"];
   /** For each case with a workload: why it has no verdict, or undefined if it has one. */
-  readonly #unjudged: NonNullable<Outcome["clients"]>["undecided"][] = [];
-  /** Whether any case wrote to `disk`. */
+  readonly #workloadDoubts: NonNullable<Outcome["clients"]>["undecided"][] = [];
+  /** Whether any case wrote to `disk`. Unlike the other untested features, one such case is enough for its note. */
   #usesDisk = false;
   #notes: NodeNotes = {};
   #successes = 0;
@@ -57,6 +59,7 @@ export class Tally {
     this.#sometimes = new Map(space.laws.sometimes.map((law) => [law, 0]));
   }
 
+  /** @param isKept true for a given case, such as a saved failure, which does not count among the random cases */
   add({ nodes, faults }: Case, outcome: Outcome, isKept: boolean): void {
     if (outcome.refused !== undefined) {
       if (!isKept) this.#refusedCases.push(outcome.refused);
@@ -73,11 +76,11 @@ export class Tally {
     this.#usesDisk ||= untested?.includes("disk") === true;
     this.#successes += outcome.clients?.successes ?? 0;
     if (outcome.clients && outcome.findings.length === 0)
-      this.#unjudged.push(outcome.clients.undecided);
+      this.#workloadDoubts.push(outcome.clients.undecided);
     for (const { kind } of faults.filter(({ from }) => from <= outcome.simulated)) {
       this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1);
       const note = outcome.idle?.find((each) => each.kind === kind)?.note ?? null;
-      if (this.#idle.get(kind) !== null) this.#idle.set(kind, note);
+      if (this.#noEffectReasons.get(kind) !== null) this.#noEffectReasons.set(kind, note);
     }
     for (const law of outcome.eventually) this.#eventually.add(law);
     for (const { law, at } of outcome.sometimes)
@@ -103,7 +106,7 @@ export class Tally {
       simulated: this.#simulated,
       unit: this.#space.unit,
       faults: Object.fromEntries(this.#faults),
-      idle: [...this.#idle].flatMap(([kind, reason]) => {
+      idle: [...this.#noEffectReasons].flatMap(([kind, reason]) => {
         const cause = causeOf(kind);
         return reason === null
           ? []
@@ -139,9 +142,11 @@ export class Tally {
       return [{ kind: "no case" }, ...doubts];
     // In a search, at least one case must have had successes of every request type. A saved case may have been shrunk
     // to very few requests, so any success is enough there.
-    const isAllIdle = isSearch ? !this.#unjudged.includes(undefined) : this.#successes === 0;
-    const withoutVerdict = this.#unjudged.filter(
-      (each) => each !== undefined && (isAllIdle || !each.isIdle),
+    const lacksSuccesses = isSearch
+      ? !this.#workloadDoubts.includes(undefined)
+      : this.#successes === 0;
+    const withoutVerdict = this.#workloadDoubts.filter(
+      (each) => each !== undefined && (lacksSuccesses || !each.isIdle),
     );
     if (withoutVerdict.length > 0)
       doubts.push({
@@ -151,9 +156,10 @@ export class Tally {
       });
     if (!isSearch) return doubts;
     if (always.length + eventually.length + sometimes.length === 0) doubts.push({ kind: "no law" });
-    if (this.#idle.size === 0) doubts.push({ kind: "no fault" });
-    else if (![...this.#idle.values()].includes(null)) doubts.push({ kind: "no effect" });
-    if (this.#messages + this.#unjudged.length === 0) doubts.push({ kind: "no message" });
+    if (this.#noEffectReasons.size === 0) doubts.push({ kind: "no fault" });
+    else if (![...this.#noEffectReasons.values()].includes(null))
+      doubts.push({ kind: "no effect" });
+    if (this.#messages + this.#workloadDoubts.length === 0) doubts.push({ kind: "no message" });
     for (const { law, cases: count } of sometimes)
       if (count === 0) doubts.push({ kind: "never happened", law });
     return doubts;

@@ -64,7 +64,7 @@ function isPossible({ needs }: Pick<Measure, "needs">, faults: Faults): boolean 
 }
 
 /** The headline shows at most this many of a protocol's own measures. */
-const OWN_MAX = 2;
+const HEADLINE_MEASURES_MAX = 2;
 
 /**
  * Default headline measures for a protocol that declares none, and for old records of such protocols. A protocol
@@ -79,7 +79,7 @@ export function undeclaredAnswers(ownMeasures: readonly Measure[], isEndless: bo
   const headlineFor = (faults: Partial<Faults>): string[] => [
     ...ownMeasures
       .filter((measure) => isPossible(measure, { ...CALM, ...faults }))
-      .slice(0, OWN_MAX)
+      .slice(0, HEADLINE_MEASURES_MAX)
       .map(({ name }) => name),
     isEndless ? "bytesPerNodeSecond" : "bytesPerNode",
   ];
@@ -124,13 +124,14 @@ const RUMOR_ONLY_MEASURES = ["messagesPerNode", "redundancy", "messages", "reque
 
 /**
  * The measures that are stored in a run's record but hidden in its tables and pages. A measure that the user asks for
- * is always shown.
+ * is shown, unless it needs a kind of fault that the run lacks.
  */
 export function hiddenMeasures(run: AnsweredRun): string[] {
   const answers = answersOf(run);
   const { protocol } = run;
   const ownMeasures = modelMeasures(protocol);
   const requested = [...answerOfRun(run), ...(run.goals ?? []).map(({ measure }) => measure)];
+  // Whether the model spreads news at all, and whether that news is a single rumor.
   const spreads = answers.spreads ?? answers.calm.some((name) => name.startsWith("timeTo"));
   const hasRumor =
     spreads && protocol.program === undefined && protocol.measures?.reached === undefined;

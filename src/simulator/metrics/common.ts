@@ -43,7 +43,10 @@ export interface MeasuredRun {
   };
 }
 
-/** Reason why a run does not have a measure, or undefined when it has it. */
+/**
+ * Returns the reason why a run lacks a measure, or undefined if it has it. Each check below is named for the runs that
+ * have the measure: `inZones` gives a reason for a run without zones.
+ */
 type Absence = (run: MeasuredRun) => string | undefined;
 
 export const onEventClock: Absence = ({ clock }) =>
@@ -62,7 +65,7 @@ const ofRumors: Absence = ({ protocol }) =>
   protocol.measures === undefined && protocol.program === undefined
     ? undefined
     : `does not apply: ${protocol.id} spreads no single rumor`;
-/** Models that only monitor nodes count all nodes as covered from the start. */
+/** Coverage needs a model that spreads something. One that only monitors nodes counts all as covered from the start. */
 const ofSpread: Absence = ({ protocol }) => {
   if (protocol.measures?.spreadsNothing === true) return `is not a measure of ${protocol.id}`;
   const cell = protocol.measures?.cells[protocol.measures.covered ?? 0]?.name;

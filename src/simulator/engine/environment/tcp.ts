@@ -1,6 +1,7 @@
 /**
- * Plans how loss and partitions affect connections. The rules are in resends.ts, stalls.ts and
- * breaks.ts of assembly/runtime/network.
+ * Plans how loss and partitions affect connections. A connection resends a lost message, and "holds" (delays) one that
+ * a partition (a "cut") blocks. It "breaks" when no acknowledgement arrives before its timeout. The rules are in
+ * resends.ts, stalls.ts and breaks.ts of assembly/runtime/network.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import { PACKET } from "../../../../assembly/runtime/layout/message.js";
@@ -35,7 +36,9 @@ const PLANNED_HOLD_MAX = { event: 8192, round: 4 };
 
 /** Retransmission delays in ticks; all 0 if nothing is retransmitted. */
 export interface Resends {
+  /** The wait before the first resend. Each further wait is twice as long. */
   readonly first: number;
+  /** The sum of all waits, for a message that needs every resend. */
   readonly longest: number;
   readonly mean: number;
 }
@@ -55,8 +58,9 @@ export function planResends({ protocol, parameters, network, clock }: TrialSetti
   };
 }
 
-/** Plain data, because a plan is sent between threads. */
+/** When connections break, and what the runtime must track for that. Plain data, to be sent between threads. */
 export interface BreakPlan {
+  /** Ticks without an acknowledgement after which a connection breaks. */
   readonly ticks: number;
   /** The kind of the timer that reports a break; 0 = none. */
   readonly kind: number;
@@ -89,15 +93,16 @@ export function planBreaks(settings: TrialSettings): BreakPlan | undefined {
   const ticks = breakTicks(settings);
   const kind = breakKind(protocol);
   const hasCuts = partitions.some(cutsConnections);
-  const resends = planResends(settings).first > 0;
-  if (!hasCuts && !resends && kind === 0 && !stopsTransfers(settings)) return undefined;
+  const hasResends = planResends(settings).first > 0;
+  if (!hasCuts && !hasResends && kind === 0 && !stopsTransfers(settings)) return undefined;
   const hasCrashes = outages.some((each) => has(each, "endsProcess"));
   const isMortal = hasCrashes || churn !== undefined;
   // A message that is held up by one fault may be lost to another.
-  const causes = partitions.filter(cutsConnections).length + Number(resends) + Number(isMortal);
+  const faultCount =
+    partitions.filter(cutsConnections).length + Number(hasResends) + Number(isMortal);
   // With bandwidth or window limits, a partition may begin in the middle of a transmission.
   const leavesSlowly = (bandwidth ?? connections) !== undefined;
-  const checksHeld = causes > 1 || (hasCuts && (clock.kind === "round" || leavesSlowly));
+  const checksHeld = faultCount > 1 || (hasCuts && (clock.kind === "round" || leavesSlowly));
   return { ticks, kind, hasCuts, checksHeld, recordsOutages: hasCrashes };
 }
 
@@ -133,7 +138,10 @@ export function breakTicks({ protocol, parameters, network, clock }: TrialSettin
   return Math.min(Math.max(1, ticks), BREAK_TICKS_MAX);
 }
 
-/** @throws InputError when `onBreak` names no timer with one node */
+/**
+ * The message kind that tells a node of a broken connection; 0 = none. A program gets the news as a packet.
+ * @throws InputError when `onBreak` names no timer with one node
+ */
 function breakKind({ id, onBreak, model, program }: Protocol): number {
   if (program !== undefined) return PACKET;
   if (onBreak === undefined) return 0;
@@ -154,6 +162,7 @@ export function plannedHolds(settings: TrialSettings): { share: number; ticks: n
   return network.environment!.partitions.filter(cutsConnections).flatMap((cut) => {
     if (cut.until === null) return [];
     const length = Math.max(0, inTicks(cut.until, clock) - inTicks(cut.from, clock));
+    // The share of nodes that are cut off. For the holders of a role it is not known yet, so assume the worst case.
     const inside = cut.holders === undefined ? (cut.end - cut.first) / nodes : 0.5;
     // With exponential backoff, the successful retry may come after twice the partition's length.
     const ticks = Math.min(Math.ceil(2 * length), breaks.ticks, PLANNED_HOLD_MAX[clock.kind]);
@@ -199,7 +208,10 @@ export function breakFields(plan: CutPlan, nodes: number): FieldSpec[] {
   ].filter(({ count }) => count > 0);
 }
 
-/** @param lossBelow a packet is lost if a random u32 is below this threshold */
+/**
+ * The context words for breaks, as (index, value) pairs.
+ * @param lossBelow a packet is lost if a random u32 is below this threshold
+ */
 export function breakContext(
   plan: CutPlan,
   lossBelow: number,

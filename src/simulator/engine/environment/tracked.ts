@@ -39,7 +39,7 @@ export function trackedNodes(hits: Hits, trackedCount: number): number[] {
   const spread = spreadNodes(nodes, trackedCount);
   const faultCount = hits.outages.length + hits.partitions.length;
   const quota = Math.max(1, Math.floor(trackedCount / 2 / faultCount));
-  const chosen = new Set(
+  const affected = new Set(
     groupsOf(hits).flatMap(({ has, getsFullQuota }) => {
       const members: number[] = [];
       for (let node = 0; node < nodes; node++) if (has(node)) members.push(node);
@@ -47,9 +47,9 @@ export function trackedNodes(hits: Hits, trackedCount: number): number[] {
       return [spread.find(has) ?? members[0]!];
     }),
   );
-  const others = spread.filter((node) => !chosen.has(node));
-  const kept = pickEvenly(others, Math.max(0, trackedCount - chosen.size));
-  return [...chosen, ...kept].slice(0, trackedCount).sort((a, b) => a - b);
+  const others = spread.filter((node) => !affected.has(node));
+  const evenlySpaced = pickEvenly(others, Math.max(0, trackedCount - affected.size));
+  return [...affected, ...evenlySpaced].slice(0, trackedCount).sort((a, b) => a - b);
 }
 
 /** The nodes of each outage, and the smaller side of each partition. */
@@ -73,24 +73,25 @@ function groupsOf({ byNode, outages, partitions }: Hits): Group[] {
  * stratum, whose size is divided among its tracked nodes. The weights are normalised to a mean of 1.
  */
 export function trackedWeights({ byNode, partitions }: Hits, ids: readonly number[]): number[] {
-  const cuts = partitions.slice(0, PARTITIONS_MAX);
+  const weightedPartitions = partitions.slice(0, PARTITIONS_MAX);
+  // A stratum's key has a bit per fault: 32 for the outages, then one for each partition.
   const stratumOf = (node: number): number =>
-    cuts.reduce(
+    weightedPartitions.reduce(
       (stratum, { first, end }, index) =>
         node >= first && node < end ? stratum + 2 ** (32 + index) : stratum,
       byNode[node]!,
     );
-  const groups = new Map(ids.map((node) => [stratumOf(node), { nodes: 0, tracked: 0 }]));
-  for (const node of ids) groups.get(stratumOf(node))!.tracked++;
+  const strata = new Map(ids.map((node) => [stratumOf(node), { nodes: 0, tracked: 0 }]));
+  for (const node of ids) strata.get(stratumOf(node))!.tracked++;
   let represented = 0;
   for (let node = 0; node < byNode.length; node++) {
-    const group = groups.get(stratumOf(node));
-    if (group === undefined) continue;
-    group.nodes++;
+    const stratum = strata.get(stratumOf(node));
+    if (stratum === undefined) continue;
+    stratum.nodes++;
     represented++;
   }
   return ids.map((node) => {
-    const { nodes, tracked } = groups.get(stratumOf(node))!;
+    const { nodes, tracked } = strata.get(stratumOf(node))!;
     return (nodes * ids.length) / (tracked * represented);
   });
 }

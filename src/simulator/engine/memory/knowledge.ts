@@ -1,5 +1,5 @@
 /**
- * Reads what each node knows from a trial's memory, as named values such as `{ informed: true }`.
+ * Reads what each node knows from a trial's memory, as a "view": named values such as `{ informed: true }`.
  * The microscope, the playground and property checks use it. A protocol can define these values
  * with `knows`; otherwise they are derived from its model or from its per-node fields.
  */
@@ -66,6 +66,7 @@ export class Knowledge {
   get tracked(): readonly number[] {
     const { nodes, environment, fields } = this.#plan;
     const { subjects, writers } = this.#parameters;
+    // Depending on the model, one of these parameters gives the number of tracked nodes.
     const count = subjects ?? writers ?? 0;
     const hasTable = environment.tracked > 0;
     if (!hasTable) return spreadNodes(nodes, count);

@@ -6,8 +6,10 @@ import { writeEnvironment } from "../environment/environment-memory.js";
 import type { TrialPlan } from "../plan/plan.js";
 
 /**
- * Writes the half-link records, and each node's first link and first incoming link; see
- * assembly/runtime/peers/overlay.ts.
+ * Writes the half-links, each of which is one node's end of a link; see assembly/runtime/peers/overlay.ts.
+ * - "links" has a record per half-link: the peer, the index of the peer's half (its mirror), then protocol state.
+ * - "firstLinks", if planned, keeps a copy of the initial peer and mirror.
+ * - "ends" has two indexes per node: its first half-link, and its first incoming one, which follows those it dialled.
  */
 function writeLinks(
   { fields, linkWords }: TrialPlan,
@@ -18,12 +20,13 @@ function writeLinks(
   const links = new Uint32Array(memory.buffer, fields.links!.at, fields.links!.count);
   const ends = new Uint32Array(memory.buffer, fields.ends!.at, fields.ends!.count);
   const { firstLinks } = fields;
-  const first = firstLinks && new Uint32Array(memory.buffer, firstLinks.at, firstLinks.count);
+  const initialLinks =
+    firstLinks && new Uint32Array(memory.buffer, firstLinks.at, firstLinks.count);
   for (let entry = 0; entry < targets.length; entry++) {
     const record = places[entry]! * linkWords;
     links[record] = targets[entry]!;
     links[record + 1] = places[mirrors[entry]!]!;
-    first?.set(links.subarray(record, record + 2), 2 * places[entry]!);
+    initialLinks?.set(links.subarray(record, record + 2), 2 * places[entry]!);
   }
   for (let node = 0; node < offsets.length; node++) {
     ends[2 * node] = offsets[node]!;

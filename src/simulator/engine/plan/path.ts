@@ -6,9 +6,9 @@ import { isCalm, suitsBits, type EnvironmentPlan } from "../environment/environm
 export type Path = "bits" | "contacts" | "mailbox";
 
 /**
- * Uniform calls can run for whole blocks of nodes at once: with the bit kernels on a round clock,
- * and with assembly/runtime/rumor/contacts.ts on an event clock. This is possible only when no
- * measure needs the sender of a message or the load of a node.
+ * A plain rumor, whose nodes call uniformly random peers, can run for whole blocks of nodes at once: on the "bits" path
+ * with a round clock, and on the "contacts" path (assembly/runtime/rumor/contacts.ts) with an event clock. This is
+ * possible only when no measure needs the sender of a message or the load of a node.
  */
 export function pathOf(
   settings: TrialSettings,

@@ -45,7 +45,10 @@ export function findRemedies(
   return [...(nodes === undefined ? [] : [`--nodes ${formatNodes(nodes)}`]), ...others];
 }
 
-/** Replaces per-edge delays with their maximum, because converting them all can take a second per candidate plan. */
+/**
+ * Replaces per-edge delays with their maximum, because converting them all can take a second per candidate plan.
+ * @returns the simplified network, and the bytes of the u16 delay table that its plans leave out
+ */
 function withOneDelay(network: Network): { network: Network; tableBytes: number } {
   const { latency, topology } = network;
   const delays = topology.kind === "graph" ? topology.csr.latencyMs : undefined;
@@ -67,7 +70,7 @@ function nodesThatFit(settings: TrialSettings, fits: Fits): number | undefined {
     for (let digit = 9; digit >= 1; digit--) {
       const fewer = digit * power;
       if (fewer >= nodes || fewer < 2) continue;
-      const topology = firstNodes(network.topology, fewer);
+      const topology = shrunkTopology(network.topology, fewer);
       if (fits({ nodes: fewer, observe, network: { ...network, topology } })) return fewer;
     }
   }
@@ -75,7 +78,7 @@ function nodesThatFit(settings: TrialSettings, fits: Fits): number | undefined {
 }
 
 /** A graph of fewer nodes with the same mean degree. Only its sizes are valid. */
-function firstNodes(topology: Topology, nodes: number): Topology {
+function shrunkTopology(topology: Topology, nodes: number): Topology {
   if (topology.kind === "complete") return { kind: "complete", nodes };
   const { csr, views } = topology;
   const edges = Math.ceil((csr.targets.length / topology.nodes) * nodes);
@@ -143,14 +146,14 @@ function nearestFitting(
   fits: (value: number) => boolean,
 ): number | undefined {
   // Try the ends of the range first: most parameters do not affect memory.
-  const end = (distinctPeers === true ? [min] : [min, max]).find(fits);
-  if (end === undefined || choices !== undefined || value === 0) return undefined;
-  const factor = end < value ? 0.5 : 2;
+  const fittingLimit = (distinctPeers === true ? [min] : [min, max]).find(fits);
+  if (fittingLimit === undefined || choices !== undefined || value === 0) return undefined;
+  const factor = fittingLimit < value ? 0.5 : 2;
   for (let step = 1; step <= STEPS_MAX; step++) {
     const tried = value * factor ** step;
     if (tried <= min || tried >= max) break;
     const candidate = integer ? Math.floor(tried) : tried;
     if (fits(candidate)) return candidate;
   }
-  return end;
+  return fittingLimit;
 }

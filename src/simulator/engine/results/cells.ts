@@ -1,7 +1,7 @@
 /**
  * Collects the cells (accumulators) in which a protocol measures its own state. Each shard fills
  * its own cells, and thread 0 combines them in shard order, so the result is bit-identical for any
- * number of workers.
+ * number of workers. Even and odd steps use separate sets of per-shard cells, which `parity` selects.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import { HISTOGRAM_DOUBLES } from "../../../../assembly/runtime/layout/measures.js";
@@ -17,6 +17,7 @@ import type { TrialRun } from "../trial-run.js";
 /** The value with which a cell begins. */
 const NEUTRAL = { sum: 0, min: Infinity, max: -Infinity } as const;
 
+/** The starting values and index lists of the cells, computed once per plan. */
 const listsOf = perPlan((_, { cells, kept = [], isUsed }: Measures, settings: MeasureSettings) => {
   const all = Int32Array.from(cells.keys());
   return {
@@ -28,17 +29,19 @@ const listsOf = perPlan((_, { cells, kept = [], isUsed }: Measures, settings: Me
 });
 
 export class Cells implements Question {
+  /** What the protocol's `open` function last returned; 0 means that its question is answered. */
   unanswered = 0;
   /** The values most recently derived from the combined cells in `last`. */
   values: Readonly<Record<string, number>> = {};
   readonly #histograms: readonly ShardedHistogram[];
+  /** The number of values in all histograms at the last check. */
   #histogramValues = 0;
   readonly endsWhenAnswered: boolean;
   readonly #faults: { readonly hasReturns: boolean };
   readonly #run: TrialRun;
   readonly #measures: Measures;
   readonly #settings: MeasureSettings;
-  readonly #count: number;
+  readonly #cellCount: number;
   readonly #neutral: Float64Array;
   /** Indexes of all cells, and of those that steps may write. */
   readonly #all: Int32Array;
@@ -47,10 +50,12 @@ export class Cells implements Question {
   readonly #kept: readonly { readonly index: number; readonly column: Column }[];
   /** Where the per-shard cells start in `doubles`, and views of them by step parity and shard. */
   readonly #shardCellsAt: number;
-  readonly #rows: readonly (readonly Float64Array[])[];
-  /** Where the initial combined cells start in `doubles`. They are followed by #table, the latest combined cells. */
+  readonly #shardCells: readonly (readonly Float64Array[])[];
+  /** Where the initial combined cells start in `doubles`. The latest ones follow them. */
   readonly #initialCellsAt: number;
-  readonly #table: Float64Array;
+  /** The latest combined cells, in the trial's memory. */
+  readonly #lastInMemory: Float64Array;
+  /** The initial and the latest combined cells as plain arrays, for the protocol's `derive`. */
   #initial: readonly number[] = [];
   readonly #last: number[];
   /** The values that were derived last: their names, and their series. */
@@ -71,7 +76,7 @@ export class Cells implements Question {
     this.#faults = {
       hasReturns: outages.some((outage) => has(outage, "endsProcess") && outage.until < NEVER),
     };
-    this.#count = measures.cells.length;
+    this.#cellCount = measures.cells.length;
     const { neutral, all, used, kept } = listsOf(run.task.plan, measures, settings);
     this.#neutral = neutral;
     this.#all = all;
@@ -81,11 +86,12 @@ export class Cells implements Question {
     this.#shardCellsAt = run.at("cells") / 8;
     this.#initialCellsAt = run.at("allCells") / 8;
     const { shards } = run.task.plan;
-    const row = (first: number): Float64Array => run.doubles.subarray(first, first + this.#count);
-    this.#table = row(this.#initialCellsAt + this.#count);
-    this.#rows = [0, 1].map((parity) =>
+    const row = (first: number): Float64Array =>
+      run.doubles.subarray(first, first + this.#cellCount);
+    this.#lastInMemory = row(this.#initialCellsAt + this.#cellCount);
+    this.#shardCells = [0, 1].map((parity) =>
       Array.from({ length: shards }, (_, shard) =>
-        row(this.#shardCellsAt + (parity * shards + shard) * this.#count),
+        row(this.#shardCellsAt + (parity * shards + shard) * this.#cellCount),
       ),
     );
   }
@@ -95,11 +101,12 @@ export class Cells implements Question {
   }
 
   /**
-   * Points the context at the zeroed cells of a shard.
+   * Points the context at the cells of a shard, and resets them to their starting values.
    * @param parity of the step that is measured
    */
   open(context: number, shard: number, parity: number): void {
-    const first = this.#shardCellsAt + (parity * this.#run.task.plan.shards + shard) * this.#count;
+    const first =
+      this.#shardCellsAt + (parity * this.#run.task.plan.shards + shard) * this.#cellCount;
     this.#run.doubles.set(this.#neutral, first);
     this.#run.words[(context >>> 2) + CONTEXT.CELLS_AT] = 8 * first;
   }
@@ -115,8 +122,8 @@ export class Cells implements Question {
     this.#gather(parity);
     const hasChanged = this.#combine(parity, isStart ? this.#all : this.#used);
     run.addTableToDigest(
-      this.#initialCellsAt + this.#count,
-      this.#count - (this.#measures.undigested ?? 0),
+      this.#initialCellsAt + this.#cellCount,
+      this.#cellCount - (this.#measures.undigested ?? 0),
     );
     if (isStart) {
       this.#initial = [...cells];
@@ -142,7 +149,7 @@ export class Cells implements Question {
    * nothing may count as exact.
    */
   clear(): void {
-    this.#run.doubles.fill(NaN, this.#initialCellsAt, this.#initialCellsAt + 2 * this.#count);
+    this.#run.doubles.fill(NaN, this.#initialCellsAt, this.#initialCellsAt + 2 * this.#cellCount);
   }
 
   /** Computes the cells that need the values of all nodes, and stores them in the first shard. */
@@ -152,7 +159,7 @@ export class Cells implements Question {
     for (const { cell, field, of } of gathered) {
       const first = this.#run.at(field) / 8;
       const values = this.#run.doubles.subarray(first, first + this.#settings.nodes);
-      this.#rows[parity]![0]![cells.findIndex(({ name }) => name === cell)] = of(values);
+      this.#shardCells[parity]![0]![cells.findIndex(({ name }) => name === cell)] = of(values);
     }
   }
 
@@ -180,13 +187,13 @@ export class Cells implements Question {
   }
 
   /**
-   * Combines the cells of all shards into #last and #table.
+   * Combines the cells of all shards into #last and #lastInMemory.
    * @returns whether any cell changed
    */
   #combine(parity: number, indexes: Int32Array): boolean {
-    const rows = this.#rows[parity]!;
+    const rows = this.#shardCells[parity]!;
     const cells = rows.length === 1 ? rows[0]! : this.#combineShards(rows);
-    const table = this.#table;
+    const table = this.#lastInMemory;
     for (const { index, column } of this.#kept) column.add((table[index] = cells[index]!));
     let hasChanged = false;
     for (let position = 0; position < indexes.length; position++) {

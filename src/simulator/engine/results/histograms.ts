@@ -22,11 +22,11 @@ export class ShardedHistogram implements Histogram {
   }
 
   get count(): number {
-    return this.#total(VALUES_COUNT);
+    return this.#sumOverShards(VALUES_COUNT);
   }
 
   get mean(): number {
-    return this.#total(VALUES_SUM) / this.count;
+    return this.#sumOverShards(VALUES_SUM) / this.count;
   }
 
   quantile(share: number): number {
@@ -36,20 +36,21 @@ export class ShardedHistogram implements Histogram {
     let rank = Math.min(count, Math.max(1, Math.ceil(share * count * (1 - Number.EPSILON))));
     let group = 0;
     for (; group < GROUPS - 1; group++) {
-      const values = this.#total(GROUP_COUNTS + group);
+      const values = this.#sumOverShards(GROUP_COUNTS + group);
       if (values >= rank) break;
       rank -= values;
     }
+    // `bin` is the index of a bin's count. Its sum is at the next index.
     let bin = VALUE_BINS + 2 * GROUP_BINS * group;
     for (const last = bin + 2 * (GROUP_BINS - 1); bin < last; bin += 2) {
-      rank -= this.#total(bin);
+      rank -= this.#sumOverShards(bin);
       if (rank <= 0) break;
     }
     // Return the bin's mean, which is exact if all its values are equal.
-    return this.#total(bin + 1) / this.#total(bin);
+    return this.#sumOverShards(bin + 1) / this.#sumOverShards(bin);
   }
 
-  #total(index: number): number {
+  #sumOverShards(index: number): number {
     let total = 0;
     for (let at = index; at < this.#doubles.length; at += HISTOGRAM_DOUBLES) {
       total += this.#doubles[at]!;

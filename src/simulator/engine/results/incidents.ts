@@ -22,27 +22,30 @@ import type { Incidents, TrialRun } from "../trial-run.js";
 export function incidentsOf(run: TrialRun): Incidents {
   const { workers, environment } = run.task.plan;
   const contexts = Array.from({ length: workers }, (_, worker) => contextOf(run, worker));
-  const words = (word: number): number[] => contexts.map((c) => run.words[c / 4 + word]!);
-  const bitsOf = (word: number): number => words(word).reduce((all, bits) => all | bits);
-  const total = (double: number): number => sum(contexts, (c) => run.doubles[c / 8 + double]!);
-  const queueDrops = sum(words(QUEUE_DROPS));
-  const busyClosed = sum(words(BUSY_CLOSED));
-  const largestUnderLoss = Math.max(...words(LARGEST_UNDER_LOSS));
-  const vacant = bitsOf(VACANT_ROLES);
-  const scarce = bitsOf(SCARCE_ROLES);
-  const untracked = bitsOf(UNTRACKED_ROLES);
+  const wordPerWorker = (word: number): number[] => contexts.map((c) => run.words[c / 4 + word]!);
+  const unionOfBits = (word: number): number =>
+    wordPerWorker(word).reduce((all, bits) => all | bits);
+  const sumOfDoubles = (double: number): number =>
+    sum(contexts, (c) => run.doubles[c / 8 + double]!);
+  const queueDrops = sum(wordPerWorker(QUEUE_DROPS));
+  const busyClosed = sum(wordPerWorker(BUSY_CLOSED));
+  const largestUnderLoss = Math.max(...wordPerWorker(LARGEST_UNDER_LOSS));
+  // Each of these masks has one bit per outage.
+  const vacant = unionOfBits(VACANT_ROLES);
+  const scarce = unionOfBits(SCARCE_ROLES);
+  const untracked = unionOfBits(UNTRACKED_ROLES);
   const departures = {
-    datagrams: total(DATAGRAMS_LEFT),
-    connected: total(CONNECTED_LEFT),
-    bytes: total(BYTES_LEFT),
+    datagrams: sumOfDoubles(DATAGRAMS_LEFT),
+    connected: sumOfDoubles(CONNECTED_LEFT),
+    bytes: sumOfDoubles(BYTES_LEFT),
   };
   const rolesOf = (bits: number): string[] =>
     environment.outages.flatMap(({ nodes }, index) =>
       nodes.kind === "role" && (bits & (1 << index)) !== 0 ? [nodes.role] : [],
     );
-  const isCounted = words(CHECKS_DEPARTURES)[0] !== 0;
+  const countsDepartures = wordPerWorker(CHECKS_DEPARTURES)[0] !== 0;
   return {
-    ...(isCounted && { departures }),
+    ...(countsDepartures && { departures }),
     ...(queueDrops > 0 && { queueDrops }),
     ...(busyClosed > 0 && { busyClosed }),
     ...(largestUnderLoss > 0 && { largestUnderLoss }),

@@ -50,6 +50,7 @@ export class Column {
   #steps = 0;
 
   add(value: number): void {
+    // `Object.is` lets NaN continue a run of NaN.
     if (value !== this.#value && !Object.is(value, this.#value)) {
       this.#close();
       this.#value = value;
@@ -117,11 +118,13 @@ export class SeriesWriter {
 
 /** Decodes the series. All-zero series share one array, so treat them as read-only. */
 export function unpackSeries({ counts, measures }: PackedSeries): TrialSeries {
-  const zeros = new Map<number, number[]>();
+  const zerosByLength = new Map<number, number[]>();
   const valuesOf = (runs: Runs): number[] => {
-    if (runs.length !== 2 || !Object.is(runs[0], 0)) return expandRuns(runs);
-    if (!zeros.has(runs[1]!)) zeros.set(runs[1]!, expandRuns(runs));
-    return zeros.get(runs[1]!)!;
+    const isAllZero = runs.length === 2 && Object.is(runs[0], 0);
+    if (!isAllZero) return expandRuns(runs);
+    const steps = runs[1]!;
+    if (!zerosByLength.has(steps)) zerosByLength.set(steps, expandRuns(runs));
+    return zerosByLength.get(steps)!;
   };
   return { ...mapValues(counts, valuesOf), measures: mapValues(measures, valuesOf) };
 }

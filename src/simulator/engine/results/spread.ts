@@ -40,6 +40,7 @@ export class OutageTicks {
   }
 }
 
+/** Collects the coverage curve: a point for each tick at which the counts of informed or live nodes changed. */
 export class Spread {
   readonly points = { ticks: [] as number[], informed: [] as number[], live: [] as number[] };
   lastInformedTick = 0;
@@ -55,16 +56,17 @@ export class Spread {
 
   /**
    * Adds a step, whose counts must already be recorded in the run.
-   * @param gained nodes that the step informed
+   * @param gainedInStep nodes that the step informed
    * @param reported for a model that does not count these nodes: the last tick at which an item arrived, or -1
    */
-  note(step: number, before: NodeCounts, gained: number, reported: number): void {
+  note(step: number, before: NodeCounts, gainedInStep: number, reported: number): void {
     const { isRumor, informings } = this.#run;
     const { informed, live } = this.#run.reach;
     this.lastInformedTick = Math.max(this.lastInformedTick, reported);
-    if (gained === 0 && step > 0 && informed === before.informed && live === before.live) return;
+    if (gainedInStep === 0 && step > 0 && informed === before.informed && live === before.live)
+      return;
     const hasOutage = this.#outages.last !== undefined && (isRumor || informings > 0);
-    if (gained > 0 || hasOutage) return this.#noteTicks(step, before, gained);
+    if (gainedInStep > 0 || hasOutage) return this.#noteTicks(step, before, gainedInStep);
     const isReported = reported >= 0 && informed > before.informed;
     this.#add(isReported ? reported : (step + 1) * this.#stepTicks, informed, live);
   }
@@ -73,24 +75,26 @@ export class Spread {
    * Ticks before the step's first outage change are counted forwards from its start, and ticks after the last are
    * counted backwards from its end. Churn is treated as happening at the start of the step.
    */
-  #noteTicks(step: number, before: NodeCounts, gained: number): void {
+  #noteTicks(step: number, before: NodeCounts, gainedInStep: number): void {
     const { doubles, task } = this.#run;
     const { informed, live } = this.#run.reach;
+    // Without an outage change, -1 makes all ticks count backwards from the end.
     const { first = -1, last = -1 } = this.#outages;
     const ticks = this.#stepTicks;
-    const tables = this.#run.at("gains") / 8 + (step % COUNT_RING) * ticks;
+    // Each worker has a ring of tables, one per step, with the nodes informed in each tick. This is worker 0's table.
+    const firstTableAt = this.#run.at("gains") / 8 + (step % COUNT_RING) * ticks;
     let gainedSoFar = 0;
     for (let offset = 0; offset < ticks; offset++) {
       const tick = step * ticks + offset;
-      let gains = 0;
+      let gainedInTick = 0;
       for (let worker = 0; worker < task.plan.workers; worker++) {
-        gains += doubles[tables + worker * COUNT_RING * ticks + offset]!;
+        gainedInTick += doubles[firstTableAt + worker * COUNT_RING * ticks + offset]!;
       }
-      gainedSoFar += gains;
-      if (gains > 0) this.lastInformedTick = Math.max(this.lastInformedTick, tick);
-      if (gains === 0 && tick !== last) continue;
+      gainedSoFar += gainedInTick;
+      if (gainedInTick > 0) this.lastInformedTick = Math.max(this.lastInformedTick, tick);
+      if (gainedInTick === 0 && tick !== last) continue;
       if (tick < first) this.#add(tick, before.informed + gainedSoFar, before.live);
-      else if (tick >= last) this.#add(tick, informed - gained + gainedSoFar, live);
+      else if (tick >= last) this.#add(tick, informed - gainedInStep + gainedSoFar, live);
     }
   }
 

@@ -40,13 +40,15 @@ export class Totals {
   readonly #run: TrialRun;
   readonly #stepTicks: number;
   #inFlight = 0;
+  /** Copies of the rumor that were sent, and have neither arrived nor been lost. */
   #copies = 0;
   /** The last tick of the step at which a model reported an arrival; -1 without one. */
   #reportedTick = -1;
+  /** The cumulative messages and bytes of each message kind, in pairs. */
   readonly #kinds: number[];
   readonly #kindColumns: readonly Column[];
   /** A step's counters, summed over all workers. */
-  readonly #total: Float64Array;
+  readonly #stepCounters: Float64Array;
   readonly #countsAt: number;
 
   constructor(run: TrialRun, stepTicks: number) {
@@ -56,7 +58,7 @@ export class Totals {
     this.spread = new Spread(run, stepTicks, this.outages);
     this.#kinds = new Array<number>(2 * run.task.plan.kinds.length).fill(0);
     this.#kindColumns = kindMeasures(run.task.plan.kinds).map((name) => run.writer.measure(name));
-    this.#total = new Float64Array(FIRST_KIND_COUNTER + this.#kinds.length);
+    this.#stepCounters = new Float64Array(FIRST_KIND_COUNTER + this.#kinds.length);
     this.#countsAt = run.at("counts") / 8;
     this.#noteKinds();
   }
@@ -68,8 +70,8 @@ export class Totals {
   close(step: number, covered?: number): Activity {
     const run = this.#run;
     const { plan } = run.task;
-    const totals = this.#sum(step % COUNT_RING);
-    const total = (counter: number): number => totals[counter]!;
+    const stepCounters = this.#sum(step % COUNT_RING);
+    const total = (counter: number): number => stepCounters[counter]!;
     const gained = total(INFORMED);
     const sent = total(SENT);
     const requests = total(REQUESTED);
@@ -97,8 +99,7 @@ export class Totals {
     }
     this.rounds = isEventClock ? time / plan.clock.periodTicks : time;
     this.duplicates += total(DUPLICATED);
-    // Contacts are not counted by the wheel, so the number in flight is derived from sends and
-    // arrivals.
+    // On the "contacts" fast path the wheel does not count messages in flight, so they follow from sends and arrivals.
     const arrived = gained + redundant + total(REQUESTS_ARRIVED);
     this.#copies += sent - lost - gained - redundant;
     this.#inFlight += plan.path === "contacts" ? sent + requests - arrived : total(UNDER_WAY);
@@ -127,17 +128,19 @@ export class Totals {
     this.#kindColumns.forEach((column, index) => column.add(this.#kinds[index]! / plan.nodes));
   }
 
+  /** Sums the workers' counter tables in one slot of their rings. Also sets #reportedTick. */
   #sum(slot: number): Float64Array {
     const { doubles, task } = this.#run;
-    const total = this.#total;
+    const stepCounters = this.#stepCounters;
     this.#reportedTick = -1;
     for (let worker = 0; worker < task.plan.workers; worker++) {
-      const cell = this.#countsAt + (worker * COUNT_RING + slot) * COUNTERS;
-      for (let i = 0; i < total.length; i++) {
-        total[i] = (worker === 0 ? 0 : total[i]!) + doubles[cell + i]!;
+      const tableAt = this.#countsAt + (worker * COUNT_RING + slot) * COUNTERS;
+      for (let i = 0; i < stepCounters.length; i++) {
+        stepCounters[i] = (worker === 0 ? 0 : stepCounters[i]!) + doubles[tableAt + i]!;
       }
-      this.#reportedTick = Math.max(this.#reportedTick, doubles[cell + LAST_TICK]! - 1);
+      // LAST_TICK holds tick + 1, so that 0 means no report.
+      this.#reportedTick = Math.max(this.#reportedTick, doubles[tableAt + LAST_TICK]! - 1);
     }
-    return total;
+    return stepCounters;
   }
 }
