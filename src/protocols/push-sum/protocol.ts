@@ -39,6 +39,16 @@ function counterReader(cells: readonly number[]): (counter: Counter) => number {
   return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
 }
 
+/**
+ * The sum of (sum - weight * truth)^2 at the start, from counters that were taken around 0. Each weight is then 0 or 1,
+ * so "errors" holds the sums of the nodes with a weight, and a node without one adds its whole square.
+ */
+function firstPotential(counterValue: (counter: Counter) => number, truth: number): number {
+  const sumsWithoutWeight = counterValue("sums") - counterValue("errors");
+  const ifAllHadWeight = counterValue("potential") - truth * truth * counterValue("weights");
+  return ifAllHadWeight + 2 * truth * sumsWithoutWeight;
+}
+
 const named: Measures["named"] = {
   errorRelativeRms: {
     label: "estimation error",
@@ -102,9 +112,7 @@ export default defineProtocol({
         estimateMax: counterValue("most"),
         errorSquareMean: Math.max(0, meanSquare),
         errorRelativeRms: Math.sqrt(Math.max(0, meanSquare)) / Math.abs(truth),
-        potential: isFirst
-          ? counterValue("potential") - truth * truth * counterValue("weights")
-          : counterValue("potential"),
+        potential: isFirst ? firstPotential(counterValue, truth) : counterValue("potential"),
         sumDrift: counterValue("sums") / initialValue("sums") - 1,
         weightDrift: counterValue("weights") / initialValue("weights") - 1,
       };

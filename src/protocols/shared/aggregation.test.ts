@@ -59,6 +59,13 @@ describe.each(["wasm", "ts"] as const)("on %s", (backend) => {
     expect(Math.abs(estimateMax!.at(-1)! / truth - 1)).toBeLessThan(0.0011);
   });
 
+  it("push-sum starts a count with the potential that its definition gives", async () => {
+    const options = { protocol: "push-sum", nodes: NODES, parameters: { aggregate: 2 } };
+    const { potential } = (await inlineExecutor(backend, options)).runTrial(3).series.measures;
+    // Each sum is 1. The origin has all the weight, so it deviates by 1 - n, and each other node by 1.
+    expect(potential![0]).toBe((1 - NODES) ** 2 + (NODES - 1));
+  });
+
   it.each([
     ["max", 1, 1 - 0.5 / NODES],
     ["min", 2, 0.5 / NODES],
