@@ -201,6 +201,7 @@ it("matrices and lists of neighbours", async () => {
     "a b / b",
     "a : b c / # c / d:",
     "a: b / c d",
+    "# p,,r / 0,1,0 / 0,0,1 / 0,0,0",
   ];
   expect(await readAll(texts)).toMatchSnapshot();
   const timed = [

@@ -200,10 +200,11 @@ function shapeByValues(
   return names.length === size ? { names: names.map(normalName), header, columns } : undefined;
 }
 
-/** Reads column names from a comment such as "# a, b, c". */
+/** Reads column names from a comment such as "# a, b, c". It must have a different name for each column. */
 function commentNames(comment: string | undefined, size: number): string[] | undefined {
   const names = cellsOf(comment ?? "", separatorOf([comment ?? ""]));
-  return names.length === size && new Set(names).size === size ? names : undefined;
+  const distinct = new Set(names.map(normalName).filter((name) => name !== ""));
+  return names.length === size && distinct.size === size ? names : undefined;
 }
 
 /** Receives the text of one file with push(), and returns its edges from finish(). */
