@@ -130,7 +130,7 @@ it.each<[string, World]>([
   expect(kept).toEqual([]);
   expect(text).toContain("No variant was confirmed as faster");
   expect(text.includes("results differ")).toBe(world.wrong !== undefined);
-  expect(/global\s+ones/.test(text)).toBe(world.wrong !== undefined);
+  expect(/including\s+globals/.test(text)).toBe(world.wrong !== undefined);
 });
 
 it.each<[World, string | undefined]>([

@@ -149,7 +149,7 @@ describe("an environment", () => {
 
   it("has no milliseconds on a round clock", () => {
     expect(() => build({ churn: { session: "30 min" } }, "round")).toThrow(
-      "environment.churn.session must be a number of rounds on a round clock (--clock event, or clock.kind " +
+      "environment.churn.session must be a number of rounds on a round clock (to give a time, use --clock event, " +
         'or clock.kind in a file), got "30 min"',
     );
     expect(() => build({ uplinkKbps: 1 }, "round")).toThrow(
