@@ -1,8 +1,8 @@
 /**
  * Derives latency from geographic distance. Locations are unit vectors of 16-bit integers. The dot product of two
- * locations is the index of their delay in a table. RTT = intercept + k * 2 d / (speed of light in fibre), and one way
- * takes half of it. Each pair of nodes has its own factor of route inflation. No delay is shorter than that of light in
- * a straight fibre.
+ * locations is the index of their delay in a table. At a great-circle distance d, with routes k times as long,
+ * RTT = intercept + k * 2 d / (speed of light in fibre), and one way takes half of it. Each pair of nodes multiplies
+ * this by its own random factor, the route inflation. No delay is shorter than that of light in a straight fibre.
  */
 import type { Latency } from "./network.js";
 import { normalQuantile } from "./latency.js";
@@ -54,11 +54,11 @@ const PLACE_ERROR_KM = 1;
 
 /** Great-circle distance, by the haversine formula. */
 export function haversineKm(from: Place, to: Place): number {
-  const latitudes = radians(to.lat - from.lat) / 2;
-  const longitudes = radians(to.lon - from.lon) / 2;
+  const halfLatDifference = radians(to.lat - from.lat) / 2;
+  const halfLonDifference = radians(to.lon - from.lon) / 2;
   const h =
-    Math.sin(latitudes) ** 2 +
-    Math.cos(radians(from.lat)) * Math.cos(radians(to.lat)) * Math.sin(longitudes) ** 2;
+    Math.sin(halfLatDifference) ** 2 +
+    Math.cos(radians(from.lat)) * Math.cos(radians(to.lat)) * Math.sin(halfLonDifference) ** 2;
   return 2 * EARTH_RADIUS_KM * Math.asin(Math.min(1, Math.sqrt(h)));
 }
 
@@ -110,8 +110,8 @@ export function distanceLatency(
     const { nearKm, farKm } = distancesAt(index);
     const delayMs = oneWayMs(model, (nearKm + farKm) / 2);
     delayMsByDot[index] = delayMs;
-    const floorMs = (farKm + 2 * PLACE_ERROR_KM) / FIBRE_KM_PER_MS;
-    inflationMin = Math.max(inflationMin, floorMs / delayMs);
+    const straightFibreMs = (farKm + 2 * PLACE_ERROR_KM) / FIBRE_KM_PER_MS;
+    inflationMin = Math.max(inflationMin, straightFibreMs / delayMs);
   }
   const inflation = new Float64Array(INFLATION_LENGTH);
   for (let step = 0; step < INFLATION_LENGTH; step++) {

@@ -64,9 +64,11 @@ export function shareAbove(tailMs: Float64Array, ms: number): number {
 
 /** The survival probabilities (the shares of longer delays) at the start and end of a tail entry. */
 function tailShares(index: number): [from: number, to: number] {
-  const width = QUANTILES_LENGTH ** -(2 + Math.floor(index / QUANTILES_LENGTH));
-  const left = QUANTILES_LENGTH - (index % QUANTILES_LENGTH);
-  return [left * width, (left - 1) * width];
+  // The main table is at depth 1, and the first tail table at depth 2.
+  const tableDepth = 2 + Math.floor(index / QUANTILES_LENGTH);
+  const entryShare = QUANTILES_LENGTH ** -tableDepth;
+  const entriesToEnd = QUANTILES_LENGTH - (index % QUANTILES_LENGTH);
+  return [entriesToEnd * entryShare, (entriesToEnd - 1) * entryShare];
 }
 
 /** Builds the tail tables, one after the other. `delayMs` gives an entry's delay from its `tailShares`. */

@@ -139,7 +139,7 @@ export interface Outage {
       };
   /** Whether a node that comes back has forgotten everything. */
   readonly stateLost: boolean;
-  /** Whether up to half of the nodes that a failure detector's model tracks are chosen from these nodes. */
+  /** A failure detector's model tracks only a sample of the nodes. If true, up to half of it is drawn from `nodes`. */
   readonly tracked?: boolean;
 }
 

@@ -59,10 +59,10 @@ export function selectionOf(
   if (name === "uniform") return undefined;
   const rounds = reader.number("directedRounds");
   const { part: rule, description } = ruleOf(reader, spec, name, input, seed);
-  const phase = rounds === 0 ? {} : { directedRounds: rounds };
+  const roundsDescription = rounds === 0 ? {} : { directedRounds: rounds };
   return {
     part: { rule, directedRounds: rounds },
-    description: { selection: name, ...description, ...phase },
+    description: { selection: name, ...description, ...roundsDescription },
   };
 }
 
@@ -147,11 +147,11 @@ function weightedRule(
   const nodes = scores.length;
   checkBudget(8 * targets.length, nodes);
   const weights = scores.map((score) => score ** alpha);
-  let longest = 0;
+  let degreeMax = 0;
   for (let node = 0; node < nodes; node++) {
-    longest = Math.max(longest, offsets[node + 1]! - offsets[node]!);
+    degreeMax = Math.max(degreeMax, offsets[node + 1]! - offsets[node]!);
   }
-  const rows = new AliasRows(targets.length, longest);
+  const rows = new AliasRows(targets.length, degreeMax);
   for (let node = 0; node < nodes; node++) {
     const first = offsets[node]!;
     rows.build(first, offsets[node + 1]! - first, (index) => weights[targets[first + index]!]!);
@@ -159,6 +159,7 @@ function weightedRule(
   return { kind: "weighted", table: rows.table };
 }
 
+/** The rule that picks given shares of a node's peers outside its data centre and outside its rack. */
 function byZones(
   reader: Reader,
   spec: NetworkValues,
@@ -170,11 +171,11 @@ function byZones(
       `${reader.field("selection")} "zones" needs ${reader.field("dcs")} or ${reader.field("racks")} above 1`,
     );
   }
-  const shareOutside = (field: "outsideDc" | "outsideRack", count: number): number => {
-    if (count > 1) return reader.number(field);
-    if (spec[field] !== undefined) {
-      const what = field === "outsideDc" ? "data centre" : "rack";
-      throw new InputError(`${reader.field(field)} has no effect with one ${what}: leave it out`);
+  const shareOutside = (setting: "outsideDc" | "outsideRack", zoneCount: number): number => {
+    if (zoneCount > 1) return reader.number(setting);
+    if (spec[setting] !== undefined) {
+      const what = setting === "outsideDc" ? "data centre" : "rack";
+      throw new InputError(`${reader.field(setting)} has no effect with one ${what}: leave it out`);
     }
     return 0;
   };
@@ -188,6 +189,7 @@ function byZones(
   return { part: rule, description };
 }
 
+/** The rule that picks a peer at distance d on a ring or torus with weight d^-rho. */
 function byDistance(reader: Reader, spec: NetworkValues, nodes: number): Described<SelectionRule> {
   const space = reader.choice("space");
   const rho = reader.number("rho");

@@ -24,12 +24,12 @@ export function kOut(nodes: number, degree: number, seed: number): Csr {
   const edges = emptyEdges(nodes, nodes * degree);
   const { sources, targets } = edges;
   for (let node = 0, edge = 0; node < nodes; node++) {
-    for (const first = edge; edge < first + degree; edge++) {
+    for (const firstEdge = edge; edge < firstEdge + degree; edge++) {
       let peer: number;
       do {
         peer = stream.below(nodes - 1);
         if (peer >= node) peer++;
-      } while (includesIn(targets, first, edge, peer)); // Retry if the node has already picked this peer.
+      } while (includesIn(targets, firstEdge, edge, peer)); // Retry if the node has already picked this peer.
       sources[edge] = node;
       targets[edge] = peer;
     }
@@ -63,7 +63,9 @@ export function smallWorld(nodes: number, degree: number, rewire: number, seed: 
     includesIn(targets, other * degree, (other + 1) * degree, one);
   for (let step = 0; step < degree; step++) {
     for (let node = 0; node < nodes; node++) {
-      if (stream.unit() >= rewire || degrees[node] === nodes - 1) continue;
+      const keepsEdge = stream.unit() >= rewire;
+      const isLinkedToAll = degrees[node] === nodes - 1;
+      if (keepsEdge || isLinkedToAll) continue;
       let peer: number;
       do {
         peer = stream.below(nodes - 1);
@@ -102,19 +104,19 @@ export function scaleFree(nodes: number, degree: number, seed: number): Csr {
     }
   }
   for (let node = coreNodes; node < nodes; node++) {
-    const first = edge;
-    while (edge < first + degree) {
-      const missing = first + degree - edge;
+    const firstEdge = edge;
+    while (edge < firstEdge + degree) {
+      const missing = firstEdge + degree - edge;
       for (let k = 0; k < missing; k++) {
-        // Pick one of the 2 * first edge ends so far. Targets start at index `count` of `ends`, so the index is
-        // `end < first ? end : end + count - first`, computed here without a branch.
-        const end = stream.below(2 * first);
-        picked[k] = end + ((edgeCount - first) & ((first - 1 - end) >> 31));
+        // Pick one of the 2 * firstEdge edge ends so far. Targets start at `ends[edgeCount]`, so the index is
+        // `end < firstEdge ? end : end + edgeCount - firstEdge`, computed here without a branch.
+        const end = stream.below(2 * firstEdge);
+        picked[k] = end + ((edgeCount - firstEdge) & ((firstEdge - 1 - end) >> 31));
       }
       // Replace each index with the node at that end. These loads miss the cache; a separate loop overlaps them.
       for (let k = 0; k < missing; k++) picked[k] = ends[picked[k]!]!;
       for (let k = 0; k < missing; k++) {
-        if (includesIn(targets, first, edge, picked[k]!)) continue;
+        if (includesIn(targets, firstEdge, edge, picked[k]!)) continue;
         sources[edge] = node;
         targets[edge++] = picked[k]!;
       }
@@ -139,16 +141,16 @@ export function reachableOverlay(
   const edges = emptyEdges(nodes, nodes * degree);
   const { sources, targets } = edges;
   for (let node = 0, edge = 0; node < nodes; node++) {
-    for (const first = edge; edge < first + degree; edge++) {
-      const hasDialled = (peer: number): boolean =>
+    for (const firstEdge = edge; edge < firstEdge + degree; edge++) {
+      const wasDialledBy = (peer: number): boolean =>
         peer < node && includesIn(targets, peer * degree, (peer + 1) * degree, node);
       let peer: number;
       let samples = 0;
       do peer = Math.floor((stream.below(reachable) * nodes) / reachable);
       while (
         peer === node ||
-        includesIn(targets, first, edge, peer) ||
-        (samples++ < ATTEMPTS_MAX * reachable && hasDialled(peer))
+        includesIn(targets, firstEdge, edge, peer) ||
+        (samples++ < ATTEMPTS_MAX * reachable && wasDialledBy(peer))
       );
       sources[edge] = node;
       targets[edge] = peer;
@@ -176,10 +178,12 @@ export function grid(nodes: number, options: { readonly torus: boolean }): Csr {
     const atRowEnd = column === width - 1 || node === nodes - 1;
     const atColumnEnd = node + width >= nodes;
     // Without a torus, the last node of a row or column gets a self-loop, which buildCsr drops.
+    const afterRowEnd = options.torus ? rowStart : node;
+    const afterColumnEnd = options.torus ? column : node;
     sources[2 * node] = node;
-    targets[2 * node] = atRowEnd ? (options.torus ? rowStart : node) : node + 1;
+    targets[2 * node] = atRowEnd ? afterRowEnd : node + 1;
     sources[2 * node + 1] = node;
-    targets[2 * node + 1] = atColumnEnd ? (options.torus ? column : node) : node + width;
+    targets[2 * node + 1] = atColumnEnd ? afterColumnEnd : node + width;
   }
   return buildCsr(edges, { symmetric: true });
 }

@@ -34,25 +34,26 @@ const CONNECTION_SETTINGS = [
  * @throws InputError
  */
 export function transportOf(spec: TransportSpec, surroundings: Surroundings): Transport {
-  const { clock, hasCallers } = surroundings;
+  const { clock, hasCallers: nodesDialOthers } = surroundings;
   const field = fieldIn("environment", surroundings);
   const isSet = (name: keyof TransportSpec): boolean => spec[name] !== undefined;
   const firstSet = [...RATE_SETTINGS, ...QUEUE_SETTINGS, ...CONNECTION_SETTINGS].find(isSet);
   if (firstSet !== undefined && clock === "round") {
     throw new InputError(`${field(firstSet)} requires an event clock: set network.latency`);
   }
-  const withoutEffect = RATE_SETTINGS.some(isSet) ? undefined : QUEUE_SETTINGS.find(isSet);
+  const hasRates = RATE_SETTINGS.some(isSet);
+  const withoutEffect = hasRates ? undefined : QUEUE_SETTINGS.find(isSet);
   if (withoutEffect !== undefined) {
     throw new InputError(
       `${field(withoutEffect)} has no effect without uplinkKbps or downlinkKbps`,
     );
   }
-  if (isSet("reachableKbps") && hasCallers === false) {
+  if (isSet("reachableKbps") && nodesDialOthers === false) {
     throw new InputError(
       `${field("reachableKbps")} needs a network in which nodes dial others, such as reachable`,
     );
   }
-  const bandwidth = RATE_SETTINGS.some(isSet) ? bandwidthOf(spec, surroundings) : undefined;
+  const bandwidth = hasRates ? bandwidthOf(spec, surroundings) : undefined;
   const connections = connectionsOf(spec, field);
   const breakAfter =
     spec.breakAfter === undefined
@@ -75,9 +76,8 @@ function bandwidthOf(spec: TransportSpec, names: FieldNames): Bandwidth {
   const reader = new SettingsReader(ENVIRONMENT, spec, field);
   // A rate of 0 means unlimited.
   const defaults = ratesOf(spec, field, { uplinkKbps: 0, downlinkKbps: 0 });
-  // An omitted list passes the length check.
-  const { length = 1 } = spec.nodeRates ?? {};
-  if (length === 0 || length > NODE_RATES_MAX) {
+  const length = spec.nodeRates?.length;
+  if (length !== undefined && (length === 0 || length > NODE_RATES_MAX)) {
     throw new InputError(
       `${field("nodeRates")} must contain 1 to ${NODE_RATES_MAX} entries, got ${length}`,
     );
@@ -109,8 +109,8 @@ function connectionsOf(spec: TransportSpec, field: Field): Connections | undefin
   reader.refuseUnused();
   if (spec.windowUpdates !== undefined && spec.windowBytes === undefined)
     throw new InputError(`${field("windowUpdates")} has no effect without windowBytes`);
-  if (state === "warm" && (spec.windowBytes ?? spec.keptConnections) === undefined)
-    return undefined;
+  const hasLimit = (spec.windowBytes ?? spec.keptConnections) !== undefined;
+  if (state === "warm" && !hasLimit) return undefined;
   return {
     state,
     handshakeRtts: state === "new" ? reader.number("handshakeRtts") : 0,

@@ -90,6 +90,7 @@ export function lookUp(
   });
 }
 
+/** Records, for the user, that the running node tried to reach an address outside the cluster. */
 export function noteUnreachable(address: string): void {
   running().world.noteRefusal(
     `${address} is not a node, so it cannot be reached; ${INSTEAD.names}`,
@@ -119,11 +120,11 @@ export function notFound(hostname: string): Error {
  * Validates a port and returns it as a number.
  * @throws RangeError as Node does
  */
-export function checkPort(port: unknown, least: 0 | 1): number {
+export function checkPort(port: unknown, portMin: 0 | 1): number {
   const isGiven = typeof port === "number" || (typeof port === "string" && port.trim() !== "");
   const number = isGiven ? Number(port) : NaN;
-  if (Number.isInteger(number) && number >= least && number < 2 ** 16) return number;
-  const message = `Port should be ${least === 0 ? ">=" : ">"} 0 and < 65536. Received ${String(port)}.`;
+  if (Number.isInteger(number) && number >= portMin && number < 2 ** 16) return number;
+  const message = `Port should be ${portMin === 0 ? ">=" : ">"} 0 and < 65536. Received ${String(port)}.`;
   throw coded("ERR_SOCKET_BAD_PORT", message, RangeError);
 }
 

@@ -64,11 +64,9 @@ export function loadAlone(bundle: NodeBundle, nodes: number, patches: PatchSet):
     },
   });
   nodeProcess.load();
-  for (
-    let count = 0;
-    count < ALARMS_MAX && !nodeProcess.definition && alarmMs !== undefined;
-    count++
-  ) {
+  for (let alarms = 0; alarms < ALARMS_MAX; alarms++) {
+    const isLoaded = nodeProcess.definition !== undefined;
+    if (isLoaded || alarmMs === undefined) break;
     nowMs = alarmMs;
     alarmMs = undefined;
     nodeProcess.loop.fireTimers(alarmId);

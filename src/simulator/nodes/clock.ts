@@ -94,14 +94,19 @@ interface Span {
 }
 
 const timeline = perNode(() => ({ entries: [] as Entry[] }));
-const record = (entry: Entry): Entry => (timeline().entries.push(entry), entry);
+function record(entry: Entry): Entry {
+  timeline().entries.push(entry);
+  return entry;
+}
 /** A predicate for entries. An omitted name or type matches any. */
 const matching = (name?: string, type?: string) => (entry: Entry) =>
   (name ?? entry.name) === entry.name && (type ?? entry.entryType) === entry.entryType;
+/** The matching entries, in chronological order. */
 const entries = (name?: string, type?: string): Entry[] =>
   timeline()
     .entries.filter(matching(name, type))
     .sort((a, b) => a.startTime - b.startTime);
+/** Builds `performance.clearMarks` or `performance.clearMeasures`. */
 const clearFunction = (type: string) => (name?: string) => {
   timeline().entries = timeline().entries.filter((entry) => !matching(name, type)(entry));
 };

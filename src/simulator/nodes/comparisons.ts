@@ -50,7 +50,8 @@ function withSameClasses(values: readonly unknown[]): unknown[] {
     if (prototype === null || !Object.hasOwn(prototype, "constructor")) return prototype;
     // The first prototype seen with this name and source text stands for all later ones.
     const classKey = `${prototype.constructor.name} ${String(prototype.constructor)}`;
-    return prototypes.get(classKey) ?? prototypes.set(classKey, prototype).get(classKey)!;
+    if (!prototypes.has(classKey)) prototypes.set(classKey, prototype);
+    return prototypes.get(classKey)!;
   };
   const copyOf = (value: unknown): unknown => {
     if (typeof value !== "object" || value === null) return value;

@@ -52,7 +52,9 @@ export interface NodeContext {
 type NodeHandlers = Readonly<Record<string, (request: any) => unknown>>;
 
 /** Properties by name. Each receives the views and ids of the running nodes, and returns a boolean or uses assertions. */
-type NodeLaws<View> = Readonly<Record<string, (views: View[], ids: number[]) => boolean | void>>;
+type NodeProperties<View> = Readonly<
+  Record<string, (views: View[], ids: number[]) => boolean | void>
+>;
 
 /** A value shared by all nodes, or a function that computes it per node. */
 type ForEachNode<Value> = Value | ((context: NodeContext) => Value);
@@ -73,13 +75,13 @@ export interface NodeDefinition<View = unknown> {
   /** Restart the node this long after it exits or has an uncaught error. Numbers are in seconds. */
   readonly restartAfter?: number | string;
   /** Invariants, which must hold at all times. */
-  readonly always?: NodeLaws<View>;
+  readonly always?: NodeProperties<View>;
   /** Liveness properties, which must eventually hold. A run measures the time until each does. */
-  readonly eventually?: NodeLaws<View>;
+  readonly eventually?: NodeProperties<View>;
   /** Like `eventually`, but a hunt (a search for faults that break a property) also requires them to stay true. */
-  readonly eventuallyAlways?: NodeLaws<View>;
+  readonly eventuallyAlways?: NodeProperties<View>;
   /** Properties that must be true at least once in a hunt, to show that it reached the interesting states. */
-  readonly sometimes?: NodeLaws<View>;
+  readonly sometimes?: NodeProperties<View>;
   /** Named values that a run plots over time. Each receives the same arguments as a property. */
   readonly gauges?: Readonly<Record<string, (views: View[], ids: number[]) => number>>;
   /** Kinds of faults that the node does not claim to survive, such as "wipe". A hunt leaves them out. */

@@ -100,9 +100,9 @@ class Socket extends inheritable(EventEmitter) {
     }
     this.type = type;
     if (typeof listener === "function") this.on("message", listener);
-    const close = (): unknown => this.#state === "closed" || this.close();
-    if (signal?.aborted === true) close();
-    else signal?.addEventListener("abort", close, { once: true });
+    const closeIfOpen = (): unknown => this.#state === "closed" || this.close();
+    if (signal?.aborted === true) closeIfOpen();
+    else signal?.addEventListener("abort", closeIfOpen, { once: true });
   }
 
   /** Rejects udp6 here and not in the constructor, because packages may create an IPv6 socket and never use it. */
@@ -141,9 +141,11 @@ class Socket extends inheritable(EventEmitter) {
     if (nodeOf(address) !== running().id && !isGroup(address))
       return systemError("bind", "EADDRNOTAVAIL", { address, port: requestedPort });
     const { reuseAddr = false, reusePort } = this.#options;
+    // Two sockets can share a port only if both set `reuseAddr`.
     const conflicting = bindings()
       .get(requestedPort)
       ?.find((other) => !(reuseAddr && other.reuseAddr));
+    // Linux would also allow these two kinds of sharing, but they are not simulated.
     if (conflicting !== undefined && (reusePort || areApart(address, conflicting.address)))
       return sharedPort(requestedPort);
     if (port === undefined || conflicting !== undefined)
@@ -222,14 +224,15 @@ class Socket extends inheritable(EventEmitter) {
       number: 0,
       body,
     };
-    // A group address belongs to no node, so `packet.peer` is this node.
-    if (packet.peer !== loop.id) loop.send(packet);
+    const isToOtherNode = peer !== undefined && peer !== loop.id;
+    if (isToOtherNode) loop.send(packet);
     else if (isGroup(address))
       return this.#postToGroup({ ...packet, number: addressWord(address) }, address);
     else if (peer !== undefined) sendToSelf(packet, isLocal(address));
     return undefined;
   }
 
+  /** Sends a broadcast or multicast datagram, or returns the error. */
   #postToGroup(packet: Packet, address: string): Error | undefined {
     if (isBroadcast(address) && !this.#mayBroadcast)
       return systemError("send", "EACCES", { address, port: packet.toPort });
@@ -363,9 +366,11 @@ function returnThis(this: Socket): Socket {
 const ignoredOption = (name: string) =>
   function (this: Socket, value: unknown): void {
     try {
+      // Throws if the socket is closed or not bound.
       this.address();
     } catch (error) {
-      if (!name.endsWith("Size")) throw error;
+      const isBufferSize = name.endsWith("Size");
+      if (!isBufferSize) throw error;
       throw coded("ERR_SOCKET_BUFFER_SIZE", `Could not get or set buffer size: ${String(error)}`);
     }
     if (name.endsWith("TTL") && !(Number(value) >= 0 && Number(value) < 256))

@@ -102,8 +102,8 @@ export function diskUse(disks: Disks): { filesWritten?: number; diskWrites?: num
  * parent folder, because a node's own state is always missing at its first start.
  */
 export function missingFiles(disks: Disks): string[] {
-  const all = disks.flatMap((disk) => disk ?? []);
-  const created = new Set(all.flatMap((disk) => [...disk.created]));
+  const existingDisks = disks.flatMap((disk) => disk ?? []);
+  const created = new Set(existingDisks.flatMap((disk) => [...disk.created]));
   const isExpectedToBeMissing = (path: string): boolean =>
     path !== "/" &&
     (SYSTEM_FOLDERS.includes(path) ||
@@ -111,11 +111,13 @@ export function missingFiles(disks: Disks): string[] {
       created.has(path) ||
       isExpectedToBeMissing(posix.dirname(path)));
   const missing = new Map(
-    all.flatMap((disk) => [...disk.missing].filter(([path]) => !isExpectedToBeMissing(path))),
+    existingDisks.flatMap((disk) =>
+      [...disk.missing].filter(([path]) => !isExpectedToBeMissing(path)),
+    ),
   );
-  const [first] = missing;
-  if (first === undefined) return [];
-  const [path, { bundle, stack }] = first;
+  const [firstMissing] = missing;
+  if (firstMissing === undefined) return [];
+  const [path, { bundle, stack }] = firstMissing;
   const others = missing.size > 1 ? ` and ${missing.size - 1} more` : "";
   return [withCaller(`reading ${path}${others}, which no node has; ${ADVICE}`, bundle, stack)];
 }

@@ -91,6 +91,7 @@ function datedFile(): typeof File {
 
 function replaceGlobals(patches: PatchSet): void {
   const { queueMicrotask, console } = globalThis;
+  // `realm` is the thread's global object.
   patches.replace(realm, {
     ...refuseAll("MessageChannel Worker", INSTEAD.threads),
     ...refuseAll("PerformanceObserver PerformanceMark", "use performance.now()"),
@@ -285,8 +286,9 @@ export async function inSimulation<T>(patches: PatchSet, run: () => T): Promise<
   await loadMemfs();
   checkInternals(new PatchSet());
   return outsideMicrotask(() => {
-    const before = realWork();
-    const undoRedirection = redirectProcess(before);
+    // Work that is already active is not a node's. `redirectProcess` adds to this list during the trial.
+    const allowedWork = realWork();
+    const undoRedirection = redirectProcess(allowedWork);
     try {
       checkQueues();
       process.on("unhandledRejection", (error, promise) =>
@@ -298,11 +300,11 @@ export async function inSimulation<T>(patches: PatchSet, run: () => T): Promise<
       replaceMembers(patches);
       replaceGlobals(patches);
       const result = run();
-      checkNoRealWork(before);
-      const frozen = patches.restore();
-      if (frozen !== undefined)
+      checkNoRealWork(allowedWork);
+      const frozenName = patches.restore();
+      if (frozenName !== undefined)
         throw new TrialFailure(
-          `a node froze ${frozen}, a built-in object that all nodes and trials share`,
+          `a node froze ${frozenName}, a built-in object that all nodes and trials share`,
         );
       return result;
     } finally {
@@ -313,12 +315,12 @@ export async function inSimulation<T>(patches: PatchSet, run: () => T): Promise<
   });
 }
 
-/** Fails the trial if more real timers, sockets or requests of some kind are active than `before` lists. */
-function checkNoRealWork(before: readonly string[]): void {
+/** Fails the trial if more real timers, sockets or requests of some kind are active than `allowedWork` lists. */
+function checkNoRealWork(allowedWork: readonly string[]): void {
   const count = (kinds: readonly string[], kind: string): number =>
     kinds.filter((each) => each === kind).length;
   const after = realWork();
-  const started = after.find((kind) => count(after, kind) > count(before, kind));
+  const started = after.find((kind) => count(after, kind) > count(allowedWork, kind));
   if (started === undefined) return;
   throw new TrialFailure(`a node started a real ${started}, which the trial cannot wait for`);
 }

@@ -94,7 +94,10 @@ export function serveHttp(server: EventEmitter, socket: Served, progress: Progre
   const { onIncoming } = parser;
   progressOf.set(socket, progress);
   parser[parser.constructor.kOnMessageBegin] = onMessageBegin;
-  parser.onIncoming = (request, ...values) => onIncoming((progress.request = request), ...values);
+  parser.onIncoming = (request, ...values) => {
+    progress.request = request;
+    return onIncoming(request, ...values);
+  };
 }
 
 /** Whether the HTTP server still owns the socket, which is no longer the case after an upgrade. */
@@ -186,7 +189,10 @@ export function replaceZlibWork(patches: PatchSet, later: (completion: () => voi
 /** Tests the HTTP internals by serving one request from an in-memory stream. Also sets `parserPrototype`. */
 function servesHttp(): boolean {
   const seen: string[] = [];
-  const write = (bytes: Buffer, _: unknown, done: () => void) => (seen.push(String(bytes)), done());
+  const write = (bytes: Buffer, _: unknown, done: () => void) => {
+    seen.push(String(bytes));
+    done();
+  };
   const socket: Served = new Duplex({ read() {}, write });
   const progress: Progress = { begin: () => void seen.push("begun"), request: undefined };
   const server = new (process.getBuiltinModule("node:events"))();
@@ -203,13 +209,11 @@ function servesHttp(): boolean {
     isServed(socket) && parser.socket === socket && progress.request?.complete === true;
   socket.destroy();
   undestroy(socket);
-  return (
-    hasExpectedFields &&
-    [parserPrototype.initialize, Reflect.get(parserPrototype, "close")].every(
-      (each) => typeof each === "function",
-    ) &&
-    seen.join().startsWith("begun,true,HTTP/1.1 200 OK\r\nDate: today\r\n")
-  );
+  if (!hasExpectedFields) return false;
+  const parserMethods = [parserPrototype.initialize, Reflect.get(parserPrototype, "close")];
+  if (!parserMethods.every((each) => typeof each === "function")) return false;
+  // Expected in this order: the call of `begin`, the result of `isAnswering`, and the response.
+  return seen.join().startsWith("begun,true,HTTP/1.1 200 OK\r\nDate: today\r\n");
 }
 
 /** Tests that patched zlib streams complete a write without the thread pool. */

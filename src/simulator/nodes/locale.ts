@@ -21,7 +21,8 @@ const { parse } = Date;
 export function parseDate(given: unknown): number {
   const text = String(given);
   if (HAS_ZONE.test(text) || Number.isNaN(parse(text))) return parse(text);
-  return parse(/\dT\d/i.test(text) ? `${text}Z` : `${text} UTC`);
+  const isIsoDateTime = /\dT\d/i.test(text);
+  return parse(isIsoDateTime ? `${text}Z` : `${text} UTC`);
 }
 
 /**

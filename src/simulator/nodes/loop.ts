@@ -250,18 +250,23 @@ export class Loop {
     let rounds = 0;
     // The end-of-turn callbacks may queue more work, hence the outer loop.
     do {
-      for (; this.#hasWork() && rounds < ROUNDS_MAX && !this.failure; rounds++) this.#round();
+      for (; this.#needsRound(rounds); rounds++) this.#round();
       while (this.#endOfTurn.length > 0) this.#endOfTurn.shift()!();
-    } while (this.#hasWork() && rounds < ROUNDS_MAX && !this.failure);
+    } while (this.#needsRound(rounds));
     if (this.failure !== undefined) return;
-    const waitMs = this.#hasWork() ? this.world.nowMs() + WAIT_MS : Infinity;
-    const dueMs = Math.min(waitMs, this.timers.first?.dueMs ?? Infinity);
+    const leftoverWorkDueMs = this.#hasWork() ? this.world.nowMs() + WAIT_MS : Infinity;
+    const dueMs = Math.min(leftoverWorkDueMs, this.timers.first?.dueMs ?? Infinity);
     if (dueMs >= this.#alarmMs) return;
     this.#alarmMs = dueMs;
     this.#alarmId = (this.#alarmId + 1) >>> 0;
     this.world.setAlarm(this.#alarmId, dueMs);
   }
 
+  #needsRound(roundsSoFar: number): boolean {
+    return this.#hasWork() && roundsSoFar < ROUNDS_MAX && !this.failure;
+  }
+
+  /** Runs the input, immediate and close phases once each. */
   #round(): void {
     for (const callback of this.#input.splice(0)) this.#run(callback);
     for (const callback of this.#immediates.splice(0)) this.#run(callback);

@@ -128,8 +128,10 @@ Object.assign(lookup, { [Symbol.for("nodejs.util.promisify.custom")]: promisedLo
 function ownChannels(): Members {
   const channels = real("diagnostics_channel") as Record<string, Callback>;
   const symbols = new Map<unknown, symbol>();
-  const symbolOf = (name: unknown): symbol =>
-    symbols.get(name) ?? symbols.set(name, Symbol(String(name))).get(name)!;
+  const symbolOf = (name: unknown): symbol => {
+    if (!symbols.has(name)) symbols.set(name, Symbol(String(name)));
+    return symbols.get(name)!;
+  };
   const functionsByName = ["channel", "subscribe", "unsubscribe", "hasSubscribers"].map((key) => [
     key,
     (name: unknown, listener: unknown) => channels[key]!(symbolOf(name), listener),
@@ -163,8 +165,9 @@ function refusedModule(name: string): Members {
   }
   const members: Members = {};
   for (const [key, { value }] of Object.entries(Object.getOwnPropertyDescriptors(real(name)))) {
-    if (/^(constants|codes|[A-Z][A-Z\d_]+)$/.test(key) && typeof value !== "function")
-      members[key] = value;
+    const isConstant =
+      /^(constants|codes|[A-Z][A-Z\d_]+)$/.test(key) && typeof value !== "function";
+    if (isConstant) members[key] = value;
     else if (!key.startsWith("_") && key !== "prototype") members[key] = refuse(key);
   }
   return members;
@@ -204,8 +207,8 @@ function load(name: string): unknown {
     if (name.startsWith("readline")) patches.replace(...crlfDelayPatch());
     return real(name);
   }
-  const refusals =
-    refusedModules.get(name) ?? refusedModules.set(name, refusedModule(name)).get(name)!;
+  if (!refusedModules.has(name)) refusedModules.set(name, refusedModule(name));
+  const refusals = refusedModules.get(name)!;
   const simulated = SIMULATED[name]?.() ?? {};
   // Class prototypes are shared between nodes, so snapshot them on the first load in a trial.
   // The cached `refusals` object is in the snapshot only as a marker that this has been done.

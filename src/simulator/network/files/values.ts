@@ -27,6 +27,7 @@ const VALUE = /^([-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?)\s*(\p{L}*)$/iu;
 const GROUPED =
   /^[-+]?\d{1,3}(?:(?:[ \u00a0\u202f'’]\d{3})+|(?:,\d{3}){2,}|(?:\.\d{3}){2,}|,\d{3}(?=\.\d)|\.\d{3}(?=,\d))(?!\d)/;
 
+/** Infers a table's decimal mark from its cells, or else from its column separator. */
 export function decimalsOf(
   rows: readonly { readonly cells: readonly string[] }[],
   separator: string,
@@ -60,9 +61,11 @@ export function quantityOf(cell: string): Quantity | undefined {
  * @throws InputError for a number such as 1,250, unless its mark is the table's decimal mark
  */
 export function checkOneReading(cell: string, decimals: Decimals, place: () => string): void {
+  // TWO_WAYS matches only such ambiguous numbers, and captures their comma or point.
   const mark = TWO_WAYS.exec(cell)?.[1];
-  if (mark === undefined || decimals === "either" || mark === (decimals === "comma" ? "," : "."))
-    return;
+  if (mark === undefined || decimals === "either") return;
+  const decimalMark = decimals === "comma" ? "," : ".";
+  if (mark === decimalMark) return;
   const advice = `write it without a ${mark === "," ? "comma" : "point"}`;
   throw new InputError(`${place()} ${shown(cell)} is ambiguous; ${advice}`);
 }
@@ -83,12 +86,14 @@ export function nodeName(cell: string, place: () => string): string {
   if (MISSING.test(cell)) return "";
   const whole = FLOAT.exec(cell)?.[1];
   if (whole !== undefined) return whole;
-  const [, decimals = "", mark, exponent] = EXPONENT.exec(cell) ?? [];
-  if (mark === undefined) return cell;
+  const [, fractionDigits = "", exponentPrefix, exponent] = EXPONENT.exec(cell) ?? [];
+  if (exponentPrefix === undefined) return cell;
   const isWhole = Number.isInteger(Number(cell));
   if (!isWhole) return cell;
   // R writes an exact 1e+05. A spreadsheet writes 1.23E+11, which is exact only if it shows all digits.
-  if (mark === "e+" || decimals.length >= Number(exponent)) return `${BigInt(Number(cell))}`;
+  const isWrittenByR = exponentPrefix === "e+";
+  const showsAllDigits = fractionDigits.length >= Number(exponent);
+  if (isWrittenByR || showsAllDigits) return `${BigInt(Number(cell))}`;
   throw new InputError(
     `${place()}: a spreadsheet has rounded node ${cell}; format the column as text and save again`,
   );

@@ -52,7 +52,10 @@ const CURVES: readonly Curve[] = [
 export function curveOf(name: string | undefined): Curve {
   const curve = CURVES.find(({ names }) => names.some((each) => each === name));
   if (curve !== undefined) return curve;
-  throw refusal(`the curve ${name}`, `use ${CURVES.map(({ names }) => names[1]).join(", ")}`);
+  throw refusal(
+    `the curve ${name}`,
+    `use ${CURVES.map(({ names: [, jwkName] }) => jwkName).join(", ")}`,
+  );
 }
 
 /** Decodes big-endian bytes. */
@@ -88,7 +91,8 @@ export function randomScalar({ bytes, order }: Curve): Buffer {
 
 /** The two coordinates of the public key. */
 export function pointOf({ names, bytes }: Curve, scalar: Buffer): readonly [Buffer, Buffer] {
-  const pair = createECDH(names[0]);
+  const [opensslName] = names;
+  const pair = createECDH(opensslName);
   pair.setPrivateKey(scalar);
   // An uncompressed point: one format byte, then x, then y.
   const point = pair.getPublicKey();
@@ -98,15 +102,15 @@ export function pointOf({ names, bytes }: Curve, scalar: Buffer): readonly [Buff
 /** Replaces `crypto.createECDH`. Its `generateKeys` uses the node's seeded random numbers. */
 export function seededEcdh(name: string): ECDH {
   const pair = createECDH(name);
-  const generateKeys = (...form: ["hex"]): unknown => {
+  const generateKeys = (...encodingArgs: ["hex"]): unknown => {
     pair.setPrivateKey(randomScalar(curveOf(name)));
-    return pair.getPublicKey(...form);
+    return pair.getPublicKey(...encodingArgs);
   };
   return Object.assign(pair, { generateKeys });
 }
 
 /** Builds a private key from the text fields (`head`) and the binary fields (`parts`) of a JSON Web Key. */
-function fromParts(head: Record<string, string>, parts: Record<string, Buffer>): KeyObject {
+function fromJwkFields(head: Record<string, string>, parts: Record<string, Buffer>): KeyObject {
   const texts = Object.entries(parts).map(
     ([name, bytes]) => [name, bytes.toString("base64url")] as const,
   );
@@ -130,7 +134,7 @@ function rsaKey(bits: number, e: bigint): KeyObject {
   const d = inverse(e, (p - 1n) * (q - 1n));
   const parts = { n: p * q, e, d, p, q, dp: d % (p - 1n), dq: d % (q - 1n), qi: inverse(q, p) };
   const bytes = Object.entries(parts).map(([name, number]) => [name, bytesOf(number)] as const);
-  return fromParts({ kty: "RSA" }, Object.fromEntries(bytes));
+  return fromJwkFields({ kty: "RSA" }, Object.fromEntries(bytes));
 }
 
 export interface KeyOptions {
@@ -147,7 +151,8 @@ export function randomPrivateKey(type: string, options: KeyOptions): KeyObject {
     const curve = curveOf(options.namedCurve);
     const d = randomScalar(curve);
     const [x, y] = pointOf(curve, d);
-    return fromParts({ kty: "EC", crv: curve.names[1] }, { d, x, y });
+    const [, jwkName] = curve.names;
+    return fromJwkFields({ kty: "EC", crv: jwkName }, { d, x, y });
   }
   const format = PREFIXED_KEYS[type];
   if (format === undefined)

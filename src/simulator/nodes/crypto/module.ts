@@ -33,13 +33,10 @@ function randomFillSync<T extends ArrayBufferView | ArrayBuffer>(
 /** Takes (end) or (least, end). The result is below `end`. */
 function randomInt(first: number, second?: number): number {
   const [least, end] = second === undefined ? [0, first] : [first, second];
-  if (
-    Number.isSafeInteger(least) &&
-    Number.isSafeInteger(end) &&
-    end > least &&
-    end - least < 2 ** 48
-  )
-    return least + Math.floor(randomUnit() * (end - least));
+  const areIntegers = Number.isSafeInteger(least) && Number.isSafeInteger(end);
+  // Node limits the range to 48 bits.
+  const isValidRange = areIntegers && end > least && end - least < 2 ** 48;
+  if (isValidRange) return least + Math.floor(randomUnit() * (end - least));
   throw coded("ERR_OUT_OF_RANGE", 'The value of "max" is out of range', RangeError);
 }
 
@@ -49,8 +46,8 @@ interface PairOptions extends KeyOptions {
 }
 
 function generateKeyPairSync(type: string, options: PairOptions = {}) {
-  const encode = (key: KeyObject, form: object | undefined): unknown =>
-    form === undefined ? key : key.export(form as { format: "jwk" });
+  const encode = (key: KeyObject, encoding: object | undefined): unknown =>
+    encoding === undefined ? key : key.export(encoding as { format: "jwk" });
   const key = randomPrivateKey(type, options);
   return {
     publicKey: encode(real.createPublicKey(key), options.publicKeyEncoding),

@@ -76,23 +76,21 @@ export function seededSign(
 ): Buffer {
   const key = ecdsaKey(keyArgument);
   if (key === undefined) return sign(hash, data, keyArgument as KeyObject);
-  return ecdsa(
-    createHash(hash ?? "sha256")
-      .update(data)
-      .digest(),
-    key,
-    keyArgument as KeyWithOptions,
-  );
+  const hasher = createHash(hash ?? "sha256");
+  return ecdsa(hasher.update(data).digest(), key, keyArgument as KeyWithOptions);
 }
 
 /** Replaces `crypto.createSign`. The key type is unknown until `sign`, so data feeds both a real signer and a hash. */
 export function seededSigner(name: string): Sign {
   const signer = createSign(name);
   const hash = createHash(name);
-  const update = signer.update.bind(signer);
+  const realUpdate = signer.update.bind(signer);
   const realSign = signer.sign.bind(signer);
   return Object.assign(signer, {
-    update: (...data: [string]) => (hash.update(...data), update(...data)),
+    update: (...data: [string]) => {
+      hash.update(...data);
+      return realUpdate(...data);
+    },
     sign: (keyArgument: KeyObject, encoding?: "hex") => {
       const key = ecdsaKey(keyArgument);
       const signature = key

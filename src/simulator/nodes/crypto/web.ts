@@ -77,6 +77,13 @@ function secretBits({ name, length, hash }: Algorithm): number {
   return length ?? (name === "HMAC" && /384|512/.test(hashOf(hash)) ? 1024 : 512);
 }
 
+/** The key type in node:crypto for an asymmetric WebCrypto algorithm. "ECD" covers ECDSA and ECDH. */
+function keyTypeOf(algorithmName: string): string {
+  if (algorithmName.startsWith("RSA")) return "rsa";
+  if (algorithmName.startsWith("ECD")) return "ec";
+  return algorithmName.toLowerCase();
+}
+
 async function generateKey(
   given: AlgorithmArgument,
   extractable: boolean,
@@ -88,7 +95,7 @@ async function generateKey(
     const bytes = toArrayBuffer(randomBuffer(secretBits(algorithm) / 8));
     return subtleOfNode.importKey("raw", bytes, given, extractable, uses);
   }
-  const type = name.startsWith("RSA") ? "rsa" : name.startsWith("ECD") ? "ec" : name.toLowerCase();
+  const type = keyTypeOf(name);
   const exponent = publicExponent && Number(numberOf(viewOf(publicExponent)));
   const key = randomPrivateKey(type, { ...algorithm, publicExponent: exponent });
   const privateBytes = toArrayBuffer(key.export({ format: "der", type: "pkcs8" }));
@@ -146,7 +153,8 @@ function signatureArguments(algorithm: Algorithm, key: CryptoKey, use: "sign" | 
 
 function sign(given: AlgorithmArgument, key: CryptoKey, data: BufferSource): ArrayBuffer {
   const [hash, options] = signatureArguments(algorithmOf(given), key, "sign");
-  if (key.type !== "secret") return toArrayBuffer(seededSign(hash, viewOf(data), options));
+  const isHmac = key.type === "secret";
+  if (!isHmac) return toArrayBuffer(seededSign(hash, viewOf(data), options));
   return toArrayBuffer(real.createHmac(hash!, options.key).update(viewOf(data)).digest());
 }
 
@@ -157,7 +165,8 @@ function verify(
   data: BufferSource,
 ): boolean {
   const [hash, options] = signatureArguments(algorithmOf(given), key, "verify");
-  if (key.type !== "secret") return real.verify(hash, viewOf(data), options, viewOf(signature));
+  const isHmac = key.type === "secret";
+  if (!isHmac) return real.verify(hash, viewOf(data), options, viewOf(signature));
   return real
     .createHmac(hash!, options.key)
     .update(viewOf(data))
@@ -270,14 +279,10 @@ const subtle = {
       extractable: boolean,
       uses: KeyUsage[],
     ) => {
-      const bytes = derive(
-        "deriveKey",
-        given,
-        key,
-        /^(HKDF|PBKDF2)$/.test(algorithmOf(derivedAlgorithm).name)
-          ? null
-          : secretBits(algorithmOf(derivedAlgorithm)),
-      );
+      // A key for HKDF or PBKDF2 has no length of its own, so it takes the whole shared secret.
+      const takesWholeSecret = /^(HKDF|PBKDF2)$/.test(algorithmOf(derivedAlgorithm).name);
+      const bits = takesWholeSecret ? null : secretBits(algorithmOf(derivedAlgorithm));
+      const bytes = derive("deriveKey", given, key, bits);
       return subtleOfNode.importKey("raw", bytes, derivedAlgorithm, extractable, uses);
     },
   ),

@@ -40,9 +40,9 @@ export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }
     // Changing the mode or owner must not update mtime.
     for (const name of ["chmod", "chown"] as const) {
       const change = inode[name].bind(inode);
-      inode[name] = (first: number, second: number = 0) => {
+      inode[name] = (modeOrUid: number, gid: number = 0) => {
         const { mtime } = inode;
-        change(first, second);
+        change(modeOrUid, gid);
         inode.mtime = mtime;
       };
     }
@@ -52,10 +52,11 @@ export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }
   core.mkdirp = (path, mode) => {
     if (core.getResolvedLink(segmentsOf(path))?.node.isDirectory() === false)
       fail("EEXIST", "mkdir", path);
-    let first = path;
-    while (core.getResolvedLink(segmentsOf(posix.dirname(first))) === null)
-      first = posix.dirname(first);
-    return mkdirp(path, mode) === undefined ? undefined : first;
+    let topmostMissing = path;
+    while (core.getResolvedLink(segmentsOf(posix.dirname(topmostMissing))) === null)
+      topmostMissing = posix.dirname(topmostMissing);
+    const hasCreatedAny = mkdirp(path, mode) !== undefined;
+    return hasCreatedAny ? topmostMissing : undefined;
   };
   // The mode of a new file applies only to later calls of `open`.
   const open = core.open.bind(core);

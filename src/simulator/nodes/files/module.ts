@@ -45,10 +45,14 @@ const BYTE_COUNT_FIELDS: Readonly<Record<string, string>> = {
   write: "bytesWritten",
   writev: "bytesWritten",
 };
+/** The standard file descriptors. */
+const STDIN = 0;
+const STDOUT = 1;
+const STDERR = 2;
 const DEVICES: Readonly<Record<string, number>> = {
-  "/dev/stdin": 0,
-  "/dev/stdout": 1,
-  "/dev/stderr": 2,
+  "/dev/stdin": STDIN,
+  "/dev/stdout": STDOUT,
+  "/dev/stderr": STDERR,
 };
 /** The key for the asynchronous `cp` of memfs, which unlike `cpSync` awaits its filter. */
 const CP_ASYNC = "cpAsync";
@@ -90,20 +94,20 @@ const ownFs = perNode(() => {
   return { volume, plain, promises: memfs.promises as unknown as Functions };
 });
 
-/** Performs one system call immediately. Descriptors 0, 1 and 2 are stdin, stdout and stderr. */
+/** Performs one system call immediately. */
 function call(name: string, ...values: unknown[]): unknown {
   checkNotExited();
   const file = (values[0] = fileOf(values[0]));
-  if (file === 0 && name.startsWith("read"))
+  if (file === STDIN && name.startsWith("read"))
     throw refusal(`${name} on stdin`, "listen to process.stdin");
   if (name === "open" && typeof file === "number") return file;
   if (name === "open") values[1] ??= "r";
   if (name === "open" && /^(as|sa)\+?$/.test(String(values[1]))) {
-    // memfs does not know these flags.
+    // memfs does not know the flags for synchronous appending ("as", "as+"), so pass them as a number.
     const { O_APPEND, O_CREAT, O_RDWR, O_SYNC, O_WRONLY } = fileClasses().constants;
     values[1] = O_APPEND | O_CREAT | O_SYNC | (String(values[1]).endsWith("+") ? O_RDWR : O_WRONLY);
   }
-  if (name === "close" && (file === 0 || file === 1 || file === 2)) return undefined;
+  if (name === "close" && (file === STDIN || file === STDOUT || file === STDERR)) return undefined;
   try {
     const result = ownFs().plain[name]!(...values);
     if (name === "exists" && result === false) noteMissing(file);
@@ -127,9 +131,9 @@ function noteMissing(file: unknown): void {
 }
 
 /** Writes a file as Node does, with separate open, write and close calls. A read or crash in between may find it empty. */
-const writeFileSteps = (usualFlag: string): Steps =>
+const writeFileSteps = (defaultFlag: string): Steps =>
   function* (target, data, given) {
-    const { flag = usualFlag, mode, encoding, flush, signal } = optionsOf(given);
+    const { flag = defaultFlag, mode, encoding, flush, signal } = optionsOf(given);
     if (typeof data !== "string" && !ArrayBuffer.isView(data)) {
       const kinds = "of type string or an instance of Buffer, TypedArray, or DataView";
       throw coded("ERR_INVALID_ARG_TYPE", `The "data" argument must be ${kinds}`, TypeError);
@@ -153,6 +157,7 @@ function stepsOf(name: string): Steps {
   if (name === "appendFile") return writeFileSteps("a");
   return function* (...values) {
     const isSynchronousWrite = name.startsWith("write") && ownFs().volume.isSynchronous(values[0]);
+    // The suffix matches fsync, fdatasync and CP_ASYNC.
     yield isSynchronousWrite || name.endsWith("sync") ? FSYNC_MS : CALL_MS;
     const { signal } = name === "readFile" ? optionsOf(values[1]) : {};
     if (signal?.aborted === true) throw abortError(signal);
@@ -181,12 +186,12 @@ function callbackFunction(name: string): Callback {
     checkFunction(done, "cb");
     if (name === "read") values = readArguments(values);
     const file = fileOf(values[0]);
-    if (name === "read" && file === 0) return readStdin(values, done);
-    if (name === "readFile" && file === 0) return readAllStdin(optionsOf(values[1]), done);
+    if (name === "read" && file === STDIN) return readStdin(values, done);
+    if (name === "readFile" && file === STDIN) return readAllStdin(optionsOf(values[1]), done);
     const run = steps(...values);
     const wait = (leastMs: number): void => {
       const loop = running();
-      if (file === 1 || file === 2) return loop.onInput(advance);
+      if (file === STDOUT || file === STDERR) return loop.onInput(advance);
       // Calls that overlap end in any order, as in the thread pool.
       const ms = leastMs + Math.floor(randomUnit() * (2 * leastMs + 1));
       new Timeout(advance, ms + loop.world.diskDelayMs(loop.id), [], false);
@@ -219,7 +224,9 @@ function readArguments([fd, ...rest]: unknown[]): unknown[] {
     const { buffer = Buffer.alloc(2 ** 14) } = (rest[0] ?? {}) as { buffer?: unknown };
     rest.unshift(buffer);
   }
-  if (rest.length > 2) return [fd, rest[0], rest[1] ?? 0, rest[2], rest[3] ?? null];
+  // `rest` is now (buffer, offset, length, position) or (buffer, options).
+  const isPositional = rest.length > 2;
+  if (isPositional) return [fd, rest[0], rest[1] ?? 0, rest[2], rest[3] ?? null];
   const given = (rest[1] ?? {}) as { offset?: number; length?: number; position?: number };
   const { offset = 0, length = (rest[0] as Buffer).byteLength - offset, position } = given;
   return [fd, rest[0], offset, length, position ?? null];
@@ -304,8 +311,9 @@ const withIterableData =
   async (file, data, options) => {
     const isPlainData = typeof data !== "object" || data === null || ArrayBuffer.isView(data);
     const isIterable = !isPlainData && (Symbol.iterator in data || Symbol.asyncIterator in data);
+    const iterable = isIterable ? (data as AsyncIterable<string>) : [];
     const parts: Buffer[] = [];
-    for await (const part of isIterable ? (data as AsyncIterable<string>) : [])
+    for await (const part of iterable)
       parts.push(Buffer.from(bytesOf(part, optionsOf(options).encoding)));
     return promiseFunction(name)(file, isIterable ? Buffer.concat(parts) : data, options);
   };

@@ -65,6 +65,7 @@ export function fileClasses() {
 /** The data files of each bundle. All volumes share these bytes until they write. */
 const decodedFiles = new WeakMap<NodeBundle, (readonly [string, Buffer])[]>();
 
+const isStdoutOrStderr = (fd: number): fd is 1 | 2 => fd === 1 || fd === 2;
 const nowMs = (): number => running().world.nowMs();
 const randomUpTo = (most: number): number => Math.floor(randomUnit() * (most + 1));
 
@@ -106,8 +107,10 @@ export class Volume implements Files {
       return fd;
     };
     core.write = (fd, bytes, offset = 0, length = bytes.length - offset, position) => {
-      if (fd === 1 || fd === 2)
-        return (ownStdio().write(fd, bytes.subarray(offset, offset + length)), length);
+      if (isStdoutOrStderr(fd)) {
+        ownStdio().write(fd, bytes.subarray(offset, offset + length));
+        return length;
+      }
       const written = write(fd, bytes, offset, length, position);
       if (this.isSynchronous(fd)) this.sync(fd);
       return written;
@@ -139,8 +142,9 @@ export class Volume implements Files {
     this.#powerLostMs = undefined;
     this.#isRecording = false;
     // A random prefix of the uncommitted directory changes survives. Undo the others, newest first.
-    const names = this.#nameChanges.filter(({ atMs }) => atMs + COMMIT_MS > lostMs);
-    for (const change of names.slice(randomUpTo(names.length)).reverse()) change.undo();
+    const uncommitted = this.#nameChanges.filter(({ atMs }) => atMs + COMMIT_MS > lostMs);
+    const survivorCount = randomUpTo(uncommitted.length);
+    for (const change of uncommitted.slice(survivorCount).reverse()) change.undo();
     const dirty = this.#dataChanges.filter(
       (each) => !each.isSynced && each.atMs + WRITE_BACK_MS > lostMs,
     );
@@ -151,7 +155,7 @@ export class Volume implements Files {
 
   /** fsync: makes this file's content and all directory changes durable. */
   sync(fd: number): void {
-    if (fd === 1 || fd === 2) return;
+    if (isStdoutOrStderr(fd)) return;
     const { node } = this.#core.getFileByFdOrThrow(fd, "fsync");
     for (const change of this.#unsynced.get(node)?.splice(0) ?? []) change.isSynced = true;
     this.#nameChanges = [];
@@ -245,12 +249,12 @@ export class Volume implements Files {
       if (replaced !== undefined) remove(replaced);
       if (link.node.isDirectory() && !Object.hasOwn(link, "setChild")) this.#watchFolder(link);
       // Merge the two halves of a rename into one atomic change.
-      const moved =
+      const renameRemoval =
         this.#nameChanges.at(-1)?.removed === link ? this.#nameChanges.pop() : undefined;
       const undo = (): void => {
         remove(link);
         if (replaced !== undefined) putBack(name, replaced);
-        moved?.undo();
+        renameRemoval?.undo();
       };
       this.#noteName({ atMs: nowMs(), undo });
       if (this.#isRecording) this.#created.add(link.getPath());
@@ -266,22 +270,29 @@ export class Volume implements Files {
 const copyOf = (bytes: Uint8Array): Buffer => Buffer.from(new Uint8Array(bytes).buffer);
 
 /** Appends a change, and occasionally drops the changes that are old enough to be durable. */
-function withRecent<T extends { atMs: number }>(changes: T[], change: T, ageMs: number): T[] {
+function withRecent<T extends { atMs: number }>(
+  changes: T[],
+  change: T,
+  durableAfterMs: number,
+): T[] {
   changes.push(change);
-  if (changes[0]!.atMs + 2 * ageMs > change.atMs) return changes;
-  return changes.filter(({ atMs }) => atMs + ageMs > change.atMs);
+  // Waiting until the oldest change has twice that age avoids a filter on every append.
+  if (changes[0]!.atMs + 2 * durableAfterMs > change.atMs) return changes;
+  return changes.filter(({ atMs }) => atMs + durableAfterMs > change.atMs);
 }
 
 /** Simulates a torn write: keeps a random prefix of a file's changes, and part of the next one. */
 function tear(changes: readonly DataChange[]): void {
-  const lost = changes.slice(randomUpTo(changes.length)).reverse();
-  for (const change of lost) {
+  const lostNewestFirst = changes.slice(randomUpTo(changes.length)).reverse();
+  for (const change of lostNewestFirst) {
     const { inode, at, length, oldSize, oldBytes } = change;
     // The oldest lost write may keep its bytes up to `end`. Within the old content, only whole sectors are kept.
-    const isTorn = change === lost.at(-1) && length > 0;
+    const isTorn = change === lostNewestFirst.at(-1) && length > 0;
     let end = isTorn ? at + randomUpTo(length - 1) : at;
     if (end < oldSize) end = Math.max(at, end - (end % SECTOR_BYTES));
-    inode.truncate(end > at ? Math.max(oldSize, end) : oldSize);
-    inode.write(oldBytes, end - at, oldBytes.length - (end - at), end);
+    const keptBytes = end - at;
+    // Restore the old size, unless the kept bytes extend the file, and then the old content after them.
+    inode.truncate(keptBytes > 0 ? Math.max(oldSize, end) : oldSize);
+    inode.write(oldBytes, keptBytes, oldBytes.length - keptBytes, end);
   }
 }

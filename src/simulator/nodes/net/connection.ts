@@ -108,7 +108,7 @@ export class Connection {
 
   readonly #unread = new ByteQueue();
   /** The values of `#readBytes` at which the peer expects an update of its window. */
-  readonly #updatesAt: number[] = [];
+  readonly #updateOffsets: number[] = [];
   #readBytes = 0;
   #isReading = true;
   #receivedPackets = 0;
@@ -121,9 +121,9 @@ export class Connection {
     this.remotePort = remotePort;
     this.#endpointId = end;
     tables().connections.set(end, this);
-    if (this.#isDialled) tables().dialling.add(localPort);
-    this.#state = this.#isDialled ? "opening" : "accepting";
-    if (this.#isDialled) this.#dial(0);
+    if (this.#isDialler) tables().dialling.add(localPort);
+    this.#state = this.#isDialler ? "opening" : "accepting";
+    if (this.#isDialler) this.#dial(0);
     else {
       this.#timeOutAfter(SYN_RETRY.ms);
       this.#send(PACKET.accept);
@@ -193,7 +193,7 @@ export class Connection {
    * handle window updates, so the whole send buffer is flushed immediately.
    */
   closeAtExit(): void {
-    if (this.#isUnannounced && !this.#isDialled) return this.reset();
+    if (this.#isUnannounced && !this.#isDialler) return this.reset();
     this.#noteBreak();
     if (!this.#isClosed) this.close();
     this.#flush(Infinity);
@@ -258,7 +258,7 @@ export class Connection {
     return wasUsed;
   }
 
-  get #isDialled(): boolean {
+  get #isDialler(): boolean {
     return (this.#endpointId & 1) === 0;
   }
 
@@ -274,7 +274,7 @@ export class Connection {
     this.#state = "open";
     this.#isUnannounced = true;
     // Complete the handshake: the server needs one more packet, even if there is no data.
-    if (this.#isDialled) this.#flushLater();
+    if (this.#isDialler) this.#flushLater();
   }
 
   #takeReset(): void {
@@ -296,7 +296,7 @@ export class Connection {
     if (this.#state === "accepting") this.#open();
     if (this.#isClosed && body.length > 0) return this.reset();
     this.#unread.push(body);
-    if (kind === PACKET.push) this.#updatesAt.push(this.#readBytes + this.#unread.length);
+    if (kind === PACKET.push) this.#updateOffsets.push(this.#readBytes + this.#unread.length);
     if (kind !== PACKET.end) return;
     this.#peerFin = "arrived";
     if (this.#ownFin === "sent") this.#forget();
@@ -315,8 +315,8 @@ export class Connection {
   }
 
   #pollLater(): void {
-    if (this.#isPollQueued || !(this.#isUnannounced || this.#isReadable() || this.#isWritable()))
-      return;
+    if (this.#isPollQueued) return;
+    if (!this.#isUnannounced && !this.#isReadable() && !this.#isWritable()) return;
     this.#isPollQueued = true;
     running().onInput(() => {
       guarded(() => (this.#isUnannounced ? this.#announce() : this.#poll()));
@@ -338,7 +338,7 @@ export class Connection {
 
   #announce(): void {
     this.#isUnannounced = false;
-    if (this.#isDialled) return this.owner?.opened();
+    if (this.#isDialler) return this.owner?.opened();
     const listener = listeners().get(this.localPort);
     if (listener === undefined) this.reset();
     else listener.accept(this);
@@ -368,8 +368,10 @@ export class Connection {
     if (this.#unread.length > 0) {
       const length = world.streams.readBytes(Math.min(READ_BYTES_MAX, this.#unread.length));
       this.#readBytes += length;
-      for (; this.#readBytes >= (this.#updatesAt[0] ?? Infinity); this.#updatesAt.shift())
+      while (this.#updateOffsets.length > 0 && this.#readBytes >= this.#updateOffsets[0]!) {
         if (!this.isGone) this.#send(PACKET.window);
+        this.#updateOffsets.shift();
+      }
       const bytes = this.#unread.take(length);
       // As in Node, the bytes of a read have a buffer of their own.
       owner.read(bytes.byteOffset === 0 ? bytes : Buffer.alloc(length, bytes));
@@ -405,7 +407,7 @@ export class Connection {
     const windowBytes = limitBytes ?? running().world.streams.windowBytes(this.peer);
     const bytesPerUpdate = Math.ceil(windowBytes / UPDATES_PER_WINDOW);
     const unsent = this.#unsent;
-    const needsHandshakePacket = (): boolean => this.#isDialled && this.#sentPackets === 0;
+    const needsHandshakePacket = (): boolean => this.#isDialler && this.#sentPackets === 0;
     while ((unsent.length > 0 && this.#pendingBytes < windowBytes) || needsHandshakePacket()) {
       const body = unsent.take(Math.min(READ_BYTES_MAX, bytesPerUpdate));
       this.#bytesSinceRequest += body.length;
@@ -442,7 +444,7 @@ export class Connection {
     this.#replyTimeout?.close();
     this.#keepAlive?.close();
     tables().connections.delete(this.#endpointId);
-    if (this.#isDialled) tables().dialling.delete(this.localPort);
+    if (this.#isDialler) tables().dialling.delete(this.localPort);
   }
 }
 
@@ -457,11 +459,9 @@ export function receiveSegment(packet: Packet): void {
   if (connection !== undefined) return connection.take(packet);
   const listener = kind === PACKET.open ? listeners().get(toPort) : undefined;
   if (listener !== undefined && isReachable(listener.address, peer))
-    new Connection(peer, end, toPort, fromPort);
-  else {
-    const reset = resetFor(packet);
-    if (reset !== undefined) transmit(reset);
-  }
+    return void new Connection(peer, end, toPort, fromPort);
+  const reset = resetFor(packet);
+  if (reset !== undefined) transmit(reset);
 }
 
 /** The kernel's answer to a packet that has no socket. It ignores a late window update for a finished connection. */

@@ -94,7 +94,9 @@ export class Server extends inheritable(EventEmitter) {
       this.#connectionCount--;
       this.#closeWhenDrained();
     });
-    if (this.#connectionCount++ >= (this.maxConnections ?? Infinity)) {
+    const wasFull = this.#connectionCount >= (this.maxConnections ?? Infinity);
+    this.#connectionCount++;
+    if (wasFull) {
       const { localAddress, localPort, localFamily, remoteAddress, remotePort, remoteFamily } =
         socket;
       this.emit("drop", {
@@ -115,10 +117,10 @@ export class Server extends inheritable(EventEmitter) {
   /** Stops listening. The "close" event is emitted once all connections have ended. */
   close(listener?: Callback): this {
     this.#calls++;
-    const values = this.listening
+    const listenerArguments = this.listening
       ? []
       : [coded("ERR_SERVER_NOT_RUNNING", "Server is not running.")];
-    if (typeof listener === "function") this.once("close", () => listener(...values));
+    if (typeof listener === "function") this.once("close", () => listener(...listenerArguments));
     if (this.#local !== undefined) listeners().delete(this.#local.port);
     this.#local = undefined;
     this.#closeWhenDrained();
