@@ -72,6 +72,7 @@ export function hiddenMeasureNotes(protocol: Protocol): string[] {
  * @throws InputError
  */
 export function checkConditionNames(protocol: Protocol, file: string): void {
+  // Each condition has one measure for the time at which it first holds.
   const firstTimeMeasures = modelMeasures(protocol).filter(
     ({ condition }) => condition?.part === "first",
   );
@@ -83,7 +84,8 @@ export function checkConditionNames(protocol: Protocol, file: string): void {
     const field = `${file}: until.${condition!.name}`;
     const isCommon = COMMON_MEASURES.some((measure) => measure.name === name);
     // A measure has the name of its condition, unless `sameAs` gives it another.
-    if (name === condition!.name) {
+    const hasSameAs = name !== condition!.name;
+    if (!hasSameAs) {
       if (isCommon || name === "live")
         throw new InputError(`${field}: this name is taken by a built-in measure; choose another`);
     } else if (!builtinTimeNames.includes(name) || name === "elapsedMs") {
@@ -91,6 +93,7 @@ export function checkConditionNames(protocol: Protocol, file: string): void {
         `${field}.sameAs must be a time that a built-in protocol measures, such as timeTo99, got ${shown(name)}${meantName(name, builtinTimeNames)}`,
       );
     } else if (isCommon && protocol.measures!.spreadsNothing !== true) {
+      // A protocol that spreads something gets the common spreading times from the engine.
       throw new InputError(`${field}.sameAs: the protocol already has ${name}`);
     }
   }

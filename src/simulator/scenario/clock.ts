@@ -11,7 +11,10 @@ import type { ClockSettings, Scenario } from "./scenario.js";
 
 type Parameters = Readonly<Record<string, number>>;
 
-interface Given {
+/** Periods that differ by less than this share are equal, apart from floating-point error. */
+const RELATIVE_TOLERANCE = 1e-9;
+
+interface UserInput {
   readonly settings: PlainSettings;
   readonly parameters: Parameters;
 }
@@ -19,11 +22,11 @@ interface Given {
 /** Chooses the event clock if messages take time, otherwise the protocol's first clock. */
 export function resolveClock(
   protocol: Protocol,
-  given: Given,
+  input: UserInput,
   spec: NetworkSpec,
   label: Label,
 ): { readonly clock: ClockSettings; readonly notes: readonly string[] } {
-  const { clock = {} } = given.settings;
+  const { clock = {} } = input.settings;
   const hasLatency = spec.latency !== "round";
   const kind = clock.kind ?? (hasLatency ? "event" : protocol.clocks[0]!);
   if (!protocol.clocks.includes(kind)) checkChoice(label("clock.kind"), kind, protocol.clocks);
@@ -38,17 +41,18 @@ export function resolveClock(
     return { clock: { kind, ...rounds }, notes: [] };
   }
   const tickMs = clock.tickMs ?? CLOCK.tickMs.default;
-  const modelPeriodMs = protocol.periodMs?.(given.parameters);
+  const modelPeriodMs = protocol.periodMs?.(input.parameters);
   const periodMs = clock.periodMs ?? modelPeriodMs ?? CLOCK.periodMs.default;
   const periodTicks = Math.round(periodMs / tickMs);
-  if (periodTicks < 1 || Math.abs(periodTicks * tickMs - periodMs) > 1e-9 * periodMs) {
+  const isBetweenTicks = Math.abs(periodTicks * tickMs - periodMs) > RELATIVE_TOLERANCE * periodMs;
+  if (periodTicks < 1 || isBetweenTicks) {
     throw new InputError(
       `${label("clock.periodMs")} must be a multiple of the tick of ${tickMs} ms, got ${periodMs}`,
     );
   }
   const timer = clock.timer ?? CLOCK.timer.default;
-  const scaling = scalingNotes(protocol, given, modelPeriodMs, label);
-  const faultTimes = faultNotes(given.settings, periodMs, label);
+  const scaling = scalingNotes(protocol, input, modelPeriodMs, label);
+  const faultTimes = faultNotes(input.settings, periodMs, label);
   return { clock: { kind, tickMs, periodTicks, timer }, notes: [...scaling, ...faultTimes] };
 }
 
@@ -61,7 +65,7 @@ function rejectPeriodFlag(periodMs: number | undefined, label: Label, why: strin
 /** Notes for a model whose period is set by a parameter. Another period scales all times of such a model. */
 function scalingNotes(
   protocol: Protocol,
-  { settings: { clock = {} }, parameters }: Given,
+  { settings: { clock = {} }, parameters }: UserInput,
   modelPeriodMs: number | undefined,
   label: Label,
 ): string[] {
@@ -115,12 +119,15 @@ export function ranParameters({
   if (modelPeriodMs === undefined || clock.kind === "round") return { ...parameters };
   const scale = (clock.tickMs * clock.periodTicks) / modelPeriodMs;
   const name = periodParameter(protocol, parameters);
-  if (Math.abs(scale - 1) < 1e-9 || name === undefined) return { ...parameters };
+  const isModelPeriod = Math.abs(scale - 1) < RELATIVE_TOLERANCE;
+  if (isModelPeriod || name === undefined) return { ...parameters };
+  // A model with `timesInMs` is not scaled: only its period is replaced.
   if (protocol.timesInMs === true) return { ...parameters, [name]: modelPeriodMs * scale };
   const entries = Object.entries(parameters).map(([each, value]) => {
     const unit = protocol.parameters[each]?.unit ?? "";
     if (unit === "ms") return [each, value * scale];
-    return [each, unit.endsWith("/s") ? value / scale : value];
+    const isRate = unit.endsWith("/s");
+    return [each, isRate ? value / scale : value];
   });
   return Object.fromEntries(entries) as Record<string, number>;
 }

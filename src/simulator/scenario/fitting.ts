@@ -42,11 +42,9 @@ export function fitToCluster(
   const { outages, partitions } = environment ?? {};
   const moveIntoNetwork = <Event extends Partition>(event: Event): Event =>
     isBuiltin ? withinNetwork(event, nodes, smallerNetwork.dcs ?? 1) : event;
+  const fitOutage = (outage: Outage): Outage => fittedBatches(moveIntoNetwork(outage), nodes);
   const events = {
-    ...(outages &&
-      isLoose("environment", "outages") && {
-        outages: outages.map((each) => fittedBatches(moveIntoNetwork(each), nodes)),
-      }),
+    ...(outages && isLoose("environment", "outages") && { outages: outages.map(fitOutage) }),
     ...(partitions &&
       isLoose("environment", "partitions") && { partitions: partitions.map(moveIntoNetwork) }),
   };
@@ -89,24 +87,25 @@ export function withoutUnread(
 
 /** Reduces `dcs` and `racks` so that each has at least one node, and `degree` so that there are enough peers. */
 function fittedNetwork(network: Network, nodes: number, isLoose: IsLoose): Network {
+  // Returns the capped setting as an override to spread, or no override if the setting must stay.
   const atMost = (name: "dcs" | "racks" | "degree", most: number): Partial<Network> => {
     const value = network[name];
     if (value === undefined || !isLoose("network", name)) return {};
     return { [name]: Math.max(1, Math.min(value, Math.floor(most))) };
   };
   if (network.topology === "reachable" && nodes === 2 && isLoose("network", "topology")) {
-    // With two nodes, one dials the other.
+    // Two nodes are too few for this topology, so use k-out, in which one dials the other.
     const { reachable: _, ...others } = network;
     return fittedNetwork({ ...others, topology: "k-out" }, nodes, isLoose);
   }
-  const { dcs = 1 } = { ...network, ...atMost("dcs", nodes) };
+  const { dcs: fittedDcs = 1 } = { ...network, ...atMost("dcs", nodes) };
   const { topology = "k-out" } = network;
   // These two need `degree` other nodes. The rest get room for twice that, as a ring has `degree` on either side.
   const isOneSided = topology === "k-out" || topology === "scale-free";
   return {
     ...network,
     ...atMost("dcs", nodes),
-    ...atMost("racks", nodes / dcs),
+    ...atMost("racks", nodes / fittedDcs),
     ...atMost("degree", isOneSided ? nodes - 1 : (nodes - 1) / 2),
   };
 }

@@ -45,11 +45,12 @@ export function lawsOf(
 ): DeclaredLaws {
   const { protocol, parameters, clock } = scenario;
   const { program, excludedFaults = [] } = protocol;
+  // Of all programs, only a TypeScript node declares its properties in advance.
   const declared = program?.declared;
   const isWasmProgram = program !== undefined && declared === undefined;
   const usesConnections = program === undefined && connectedKinds(protocol, parameters) === true;
   const timePerRound = roundLength(clock);
-  const { within, from } = lawRounds(scenario);
+  const { within: withinRounds, from: fromRound } = lawRounds(scenario);
   const excluded = checkFaultKinds("excludedFaults", declared?.excludedFaults ?? excludedFaults);
   // A WebAssembly program lists none here: its membership properties apply only if it reports its view of the members.
   const laws = isWasmProgram ? [] : declaredLaws(protocol, parameters);
@@ -60,8 +61,8 @@ export function lawsOf(
     eventually: [...namesOfKind("eventually"), ...namesOfKind("eventuallyAlways")],
     staying: namesOfKind("eventuallyAlways"),
     sometimes: namesOfKind("sometimes"),
-    within: declared?.withinMs ?? Math.ceil(Number((within * timePerRound).toFixed(6))),
-    from: program?.rumorAtMs ?? Math.ceil(from * timePerRound),
+    within: declared?.withinMs ?? ceilIgnoringFloatError(withinRounds * timePerRound),
+    from: program?.rumorAtMs ?? Math.ceil(fromRound * timePerRound),
     excludedFaults: [
       ...new Set([
         ...excluded,
@@ -76,6 +77,10 @@ export function lawsOf(
       ]),
     ],
   };
+}
+
+function ceilIgnoringFloatError(value: number): number {
+  return Math.ceil(Number(value.toFixed(6)));
 }
 
 /** The requirement of a fault kind that the protocol or its clock does not meet, if any. */

@@ -81,15 +81,17 @@ export function withEnoughWork(planned: Planned, chosen: object): Planned["param
   const { work, settles } = protocol.timing ?? {};
   const events = eventsOf(planned);
   if (events === undefined || work === undefined || settles === undefined) return parameters;
-  const { count, lasts: lastWorkRound } = work;
+  const { count: countName, lasts: lastWorkRound } = work;
   const run = timedRun(planned, events);
-  if (count in chosen || events.lastStart <= lastWorkRound(run)) return parameters;
-  // `count` is the name of the parameter. Raising it by one shows how many rounds each item adds.
-  const oneMore = { ...run.parameters, [count]: parameters[count]! + 1 };
+  if (countName in chosen || events.lastStart <= lastWorkRound(run)) return parameters;
+  // Raising the count by one shows how many rounds each item adds.
+  const itemCount = parameters[countName]!;
+  const oneMore = { ...run.parameters, [countName]: itemCount + 1 };
   const roundsPerItem = lastWorkRound({ ...run, parameters: oneMore }) - lastWorkRound(run);
-  const extraItems = Math.ceil((events.last + settles(run) - lastWorkRound(run)) / roundsPerItem);
-  const countMax = protocol.parameters[count]!.max;
-  return { ...parameters, [count]: Math.min(countMax, parameters[count]! + extraItems) };
+  const roundsWithoutWork = events.last + settles(run) - lastWorkRound(run);
+  const extraItems = Math.ceil(roundsWithoutWork / roundsPerItem);
+  const countMax = protocol.parameters[countName]!.max;
+  return { ...parameters, [countName]: Math.min(countMax, itemCount + extraItems) };
 }
 
 /** The times, in rounds, that decide how long a trial must be. */
@@ -181,13 +183,16 @@ function earliestEnd(
   if (events === undefined) return 0;
   const { timing, measures } = planned.protocol;
   const justAfterEvents = events.last + STEP_ROUNDS;
-  if (timing?.waits) {
+  const monitorsAfterWork = timing?.waits; // Nodes still watch each other once all work is done.
+  if (monitorsAfterWork) {
     // Work that an event delays keeps the trial running by itself.
     const hasPendingWork = events.lastStart < lastWork;
     return hasPendingWork ? justAfterEvents : clampRounds(planned, events.last + settling);
   }
+  // Such a model keeps the trial running by itself until its result is complete.
   if (measures?.endsWhenAnswered === true) return justAfterEvents;
-  return coverage < 1 ? 0 : afterLastErasure(planned, maxRounds);
+  const needsFullCoverage = coverage >= 1;
+  return needsFullCoverage ? afterLastErasure(planned, maxRounds) : 0;
 }
 
 /**
@@ -212,11 +217,11 @@ export function lawRounds(planned: Planned): { within: number; from: number } {
   const { within, timing, length, model } = protocol;
   // The deadline must not depend on the faults, or shrinking a case would change it.
   const run = { ...timedRun(planned, undefined), hasReturns: true, hasManyDown: true };
-  const modelLength =
-    length?.(parameters) ?? (model?.until === undefined ? 0 : STOP.maxRounds.default);
-  const usual = Math.max(WITHIN_ROUNDS, modelLength, timing?.settles?.(run) ?? 0);
+  const hasEndCondition = model?.until !== undefined;
+  const modelLength = length?.(parameters) ?? (hasEndCondition ? STOP.maxRounds.default : 0);
+  const defaultDeadline = Math.max(WITHIN_ROUNDS, modelLength, timing?.settles?.(run) ?? 0);
   // A number is in rounds. Text is a time with a unit.
-  const deadline = typeof within === "function" ? within(run) : (within ?? usual);
+  const deadline = typeof within === "function" ? within(run) : (within ?? defaultDeadline);
   // A round has no length in ms. It counts as the period that the protocol has on an event clock.
   const roundMs =
     clock.kind === "event"
@@ -239,15 +244,16 @@ function allowedOverrun(
 ): StopRule["goesOn"] {
   const { protocol, nodes, parameters, network } = planned;
   const { churn, outages = [] } = network.environment ?? {};
-  const isEndless = protocol.endless === true;
+  const isEndless = protocol.endless === true; // The model does not end at full coverage.
   // With recurring faults the result never settles, so running longer does not help.
   const hasRecurringFaults = churn !== undefined || outages.some(({ every }) => every !== null);
-  if (isEndless && (hasRecurringFaults || protocol.measures?.open === undefined)) return undefined;
-  // `usual` is the model's normal length, in rounds. Both the overrun and the patience are measured against it.
-  const usual = isEndless && afterEvent > 0 ? afterEvent : STOP.maxRounds.default;
-  const mostRounds = clampRounds(planned, maxRounds + (OVERRUN_FACTOR_MAX - 1) * usual);
+  const reportsUnfinishedResult = protocol.measures?.open !== undefined;
+  if (isEndless && (hasRecurringFaults || !reportsUnfinishedResult)) return undefined;
+  // Both the overrun and the patience (how long a trial waits for progress) scale with the model's normal length.
+  const usualRounds = isEndless && afterEvent > 0 ? afterEvent : STOP.maxRounds.default;
+  const mostRounds = clampRounds(planned, maxRounds + (OVERRUN_FACTOR_MAX - 1) * usualRounds);
   if (protocol.refuses?.({ nodes, parameters, rounds: mostRounds }) !== undefined) return undefined;
-  return { patienceRounds: isEndless ? usual : usual / 2, mostRounds };
+  return { patienceRounds: isEndless ? usualRounds : usualRounds / 2, mostRounds };
 }
 
 /** The same rule with a fixed round limit, which trials may not overrun. */
@@ -271,5 +277,7 @@ function defaultRoundLimit({ length }: Protocol, needed: number, falseAlarmRound
 function falseAlarmSearchRounds({ protocol, nodes, network, clock }: Planned): number {
   if (network.environment?.churn !== undefined) return 0;
   const roundsMax = FALSE_ALARM_SEARCH_MS_MAX / (clock.tickMs * clock.periodTicks);
-  return Math.min(roundsMax, (protocol.timing?.calmNodeRounds ?? 0) / nodes);
+  // The model asks for a total of fault-free rounds over all nodes, so a larger cluster needs fewer rounds.
+  const wantedNodeRounds = protocol.timing?.calmNodeRounds ?? 0;
+  return Math.min(roundsMax, wantedNodeRounds / nodes);
 }

@@ -64,16 +64,16 @@ const FILE_BYTES_MAX = 16 * 1024 * 1024;
 export async function loadSuite(file: string): Promise<LoadedSuite> {
   const { value, lineOf } = await readContent(file);
   const { parseSettings, pathText } = await import("./schema.js");
-  const where = (path: FieldPath): string => {
+  const locationOf = (path: FieldPath): string => {
     const text = pathText(path);
     return `${file}${lineOf(path)}: ${text === "" ? "the file" : text}`;
   };
-  const suite = parseSettings(value, where);
+  const suite = parseSettings(value, locationOf);
   const isSuite = typeof value === "object" && value !== null && "scenarios" in value;
   const scenarios = suite.scenarios.map((settings, index) => ({
     settings: withResolvedPaths(dirname(file), withAnswer(suite.answer, settings)),
     label: (field: string) =>
-      where([...(isSuite ? ["scenarios", index] : []), ...fieldPath(field)]),
+      locationOf([...(isSuite ? ["scenarios", index] : []), ...fieldPath(field)]),
   }));
   checkNamesDiffer(scenarios);
   checkAgainst(scenarios);
@@ -131,14 +131,12 @@ function parseJson(file: string, text: string): unknown {
 async function readYaml(file: string, text: string): Promise<Content> {
   const { parseYaml } = await import("../../shared/text/yaml.js");
   const { scenarioSettingsSchema } = await import("./schema.js");
-  const { value, lineOf, templates } = parseYaml(pathLabel(file), text);
+  const { value, lineOf, templates: anchorKeys } = parseYaml(pathLabel(file), text);
   const isField = (key: string): boolean =>
     key === "scenarios" || Object.hasOwn(scenarioSettingsSchema.shape, key);
+  const anchorOnlyKeys = anchorKeys.filter((key) => !isField(key));
   return {
-    value: withoutKeys(
-      value,
-      templates.filter((key) => !isField(key)),
-    ),
+    value: withoutKeys(value, anchorOnlyKeys),
     lineOf: (path) => {
       const line = lineOf(path);
       return line === undefined ? "" : `:${line}`;
@@ -153,6 +151,7 @@ function withoutKeys(value: unknown, keys: readonly string[]): unknown {
 }
 
 async function readModule(file: string): Promise<Content> {
+  // Report a missing file in the usual words, rather than as a failed import.
   reading(pathLabel(file), () => statSync(file));
   let module: { readonly default?: unknown };
   try {

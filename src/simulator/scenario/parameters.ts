@@ -68,10 +68,13 @@ export function plainValue(
   spec: (Pick<ParameterSpec, "unit" | "choices"> & { readonly max?: number }) | undefined,
   value: number | string,
 ): number | string {
-  const choice = spec?.choices?.find((each) => each === SWITCHES[value]);
-  if (typeof value !== "string") return choice ?? value;
+  const onOrOff = spec?.choices?.find((each) => each === SWITCHES[value]);
+  if (onOrOff !== undefined) return onOrOff;
+  if (typeof value !== "string") return value;
   const isShare = spec?.unit === "" && spec.choices === undefined && (spec.max ?? Infinity) <= 1;
-  return choice ?? quantityIn(isShare ? "share" : (spec?.unit ?? ""), value) ?? value;
+  const unit = isShare ? "share" : (spec?.unit ?? "");
+  // Text that is not a quantity, such as the name of a choice, stays as it is.
+  return quantityIn(unit, value) ?? value;
 }
 
 /**
@@ -174,7 +177,8 @@ export function fitRanges(
 ): string[] {
   return (protocol.ranges ?? []).flatMap(([minName, maxName]) => {
     const isInverted = parameters[minName]! > parameters[maxName]!;
-    if (!isInverted || chosen.includes(minName) === chosen.includes(maxName)) return [];
+    const isExactlyOneSet = chosen.includes(minName) !== chosen.includes(maxName);
+    if (!isInverted || !isExactlyOneSet) return [];
     const [given, other] = chosen.includes(minName) ? [minName, maxName] : [maxName, minName];
     const givenSpec = protocol.parameters[given]!;
     const otherSpec = protocol.parameters[other]!;

@@ -53,15 +53,15 @@ function hasVariants(text: string): boolean {
 }
 
 function faultRange(field: FaultFlag, texts: readonly string[]): Range[] {
-  const [listed, second] = texts.filter(hasVariants);
-  if (second !== undefined) {
+  const [firstList, secondList] = texts.filter(hasVariants);
+  if (secondList !== undefined) {
     throw new InputError(
-      `only one ${field} may list variants, got ${shown(listed)} and ${shown(second)}`,
+      `only one ${field} may list variants, got ${shown(firstList)} and ${shown(secondList)}`,
     );
   }
   return rangeOf(
     field,
-    listed?.split(",").map((text) => text.trim()),
+    firstList?.split(",").map((text) => text.trim()),
   );
 }
 
@@ -133,9 +133,11 @@ export function rangeTitle(
 ): { readonly name: string; readonly unit: string } {
   const name = field.replace(/.*\./, "");
   if (field.startsWith("parameters.")) return { name, unit: parameters[name]?.unit ?? "" };
+  // A top-level field, such as "nodes", has no group.
   const [group, key = ""] = field.includes(".") ? field.split(".") : ["", field];
   const table: Settings = group === "" ? RUN : (TABLES[group as keyof typeof TABLES] ?? {});
   const setting = table[key];
+  // The flag's name, without its dashes and its argument.
   const flag = /^--([\w-]+)/.exec(setting?.flag ?? "")?.[1];
   return { name: flag ?? name, unit: setting?.kind === "number" ? (setting.range.unit ?? "") : "" };
 }

@@ -74,9 +74,9 @@ function insertionIndex(
   { from }: PartitionSpec,
   partitionEntries: readonly { spec: PartitionSpec }[],
 ): number {
-  const amount = (time: DurationText): number =>
+  const asNumber = (time: DurationText): number =>
     typeof time === "number" ? time : (quantityIn("ms", time) ?? NaN);
-  const next = partitionEntries.findIndex(({ spec }) => amount(spec.from) > amount(from));
+  const next = partitionEntries.findIndex(({ spec }) => asNumber(spec.from) > asNumber(from));
   return next < 0 ? partitionEntries.length : next;
 }
 
@@ -93,8 +93,8 @@ export function parseFault(
   const { adds, amount, others } = FAULTS[name];
   const [, firstGroup = target, secondGroup] = (others && /^(.+)\/(.+)$/.exec(target)) ?? [];
   const otherGroup = secondGroup === undefined ? undefined : parseOthers(secondGroup, cluster);
-  if (otherGroup === undefined && (secondGroup !== undefined || others === "needed"))
-    return undefined;
+  const expectsOtherGroup = secondGroup !== undefined || others === "needed";
+  if (expectsOtherGroup && otherGroup === undefined) return undefined;
   const span = {
     from: timeOf(from),
     ...(until === undefined ? {} : { until: timeOf(until) }),
@@ -102,8 +102,8 @@ export function parseFault(
   };
   if (adds === "partition") {
     const cut = parseCut(firstGroup, cluster);
-    // The flag --cut requires a direction.
-    return name === "cut" && cut?.direction === undefined ? undefined : mergeIfParsed(cut, span);
+    const lacksRequiredDirection = name === "cut" && cut?.direction === undefined;
+    return lacksRequiredDirection ? undefined : mergeIfParsed(cut, span);
   }
   const effect = (adds ?? name) as Effect;
   const outage = {
@@ -153,9 +153,9 @@ function parseRatio(text: string): { ratio: number } | undefined {
 
 function mergeIfParsed<A extends object, const B extends object>(
   selection: A | undefined,
-  span: B,
+  otherFields: B,
 ): (A & B) | undefined {
-  return selection && { ...span, ...selection };
+  return selection && { ...otherFields, ...selection };
 }
 
 /** A time without a unit is in rounds. */
@@ -174,9 +174,9 @@ function parseNodes(text: string, cluster: Cluster): NodeSelection | undefined {
   if (percent !== undefined) return { share: Number(percent) / 100 };
   if (dc !== undefined) return zoneOf(Number(dc), cluster);
   const [, role, part, percentSign] = /^([a-z]+)(?::([\d.]+)(%?))?$/i.exec(text) ?? [];
-  if (names !== undefined && (!roles.includes(role ?? "") || names.some((each) => each === text))) {
-    return text === "" ? undefined : { first: text };
-  }
+  const isRole = roles.includes(role ?? "");
+  const isReadAsName = names !== undefined && (!isRole || names.some((each) => each === text));
+  if (isReadAsName) return text === "" ? undefined : { first: text };
   const [, first, last = first] = /^(\d+)(?:\.\.(\d+))?$/.exec(text) ?? [];
   if (first === text) return { first: Number(first) }; // A single id, not a range.
   if (first !== undefined) return { first: Number(first), count: Number(last) - Number(first) + 1 };
@@ -187,7 +187,10 @@ function parseNodes(text: string, cluster: Cluster): NodeSelection | undefined {
 
 /** @throws InputError for a zone that exists, and is empty */
 function zoneOf(dc: number, { nodes, zones }: Cluster): NodeSelection {
-  if (zones === undefined || dc >= zones.dcs || dcRange(nodes, zones, dc)[0] < nodes) return { dc };
+  const exists = zones !== undefined && dc < zones.dcs;
+  if (!exists) return { dc };
+  const [firstNode] = dcRange(nodes, zones, dc);
+  if (firstNode < nodes) return { dc };
   throw new InputError(`zone:${dc} has no node, because the zones before it are filled first`);
 }
 

@@ -69,7 +69,9 @@ function parameterValue(value: Value, { sets, convert }: SystemKey, protocol: Pr
   if (convert === undefined) return plain;
   const { choices } = protocol.parameters[sets] ?? {};
   if (typeof plain === "number") return convert(plain);
-  return choices?.includes(plain) === true ? choices[convert(choices.indexOf(plain))]! : plain;
+  if (choices === undefined || !choices.includes(plain)) return plain;
+  const convertedIndex = convert(choices.indexOf(plain));
+  return choices[convertedIndex]!;
 }
 
 /**
@@ -80,6 +82,7 @@ export function impliedParameters(
   layers: readonly SettingsLayer[],
   protocol: Protocol,
 ): (settings: PlainSettings) => PlainSettings {
+  // A rule computes further parameters from the current ones. Each rule sees the results of the earlier rules.
   const rules = layers.flatMap((layer) =>
     keysIn(layer, protocol).flatMap(({ key }) => key.implies ?? []),
   );
@@ -89,9 +92,12 @@ export function impliedParameters(
   const defaults = Object.entries(protocol.parameters).map(([name, spec]) => [name, spec.default]);
   return (settings) =>
     rules.reduce(({ parameters = {}, ...others }, rule) => {
-      const all = { ...Object.fromEntries(defaults), ...parameters } as Record<string, number>;
+      const currentValues = { ...Object.fromEntries(defaults), ...parameters } as Record<
+        string,
+        number
+      >;
       // A value that is not a number is refused later, under its own name.
-      const computed = Object.entries(rule(all)).filter(
+      const computed = Object.entries(rule(currentValues)).filter(
         ([name, value]) => !setDirectly.includes(name) && Number.isFinite(value),
       );
       return { ...others, parameters: { ...parameters, ...Object.fromEntries(computed) } };
@@ -104,6 +110,7 @@ export function systemRefusal(
   preset: string | undefined,
   parameters: Readonly<Record<string, number>>,
 ): string | undefined {
+  // A system that lists no presets applies to every run.
   return systems
     .filter(({ presets }) => presets?.includes(preset ?? "") ?? true)
     .map((system) => refusalOf(system, parameters))

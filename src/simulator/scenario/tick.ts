@@ -17,6 +17,9 @@ type Distances = Pick<Network, "latency" | "topology">;
 /** The share of latencies that may be shorter than a tick. They are rounded up to one tick. */
 const SHORT_SHARE_MAX = 0.1;
 
+/** As the limit up to which latencies are ignored, this value is below all of them. */
+const IGNORE_NONE = -1;
+
 /**
  * Relative rounding error per hop. Above `tolerated`, the tick is shortened until the error is
  * within `aim`.
@@ -34,6 +37,7 @@ type Linked = Pick<Scenario, "protocol" | "parameters" | "network" | "clock">;
 /** Shortens the tick if rounding would distort transmission times. Use it only if the user has not set a tick. */
 export function withTickForRates(scenario: Linked): ClockSettings {
   const { clock, protocol, network } = scenario;
+  // Endless models, such as failure detectors, keep their tick, because their timers take seconds.
   if (protocol.endless === true || linkError(scenario, clock.tickMs) <= LINK_ERROR.tolerated)
     return clock;
   const periodMs = clock.periodTicks * clock.tickMs;
@@ -64,11 +68,12 @@ function linkError({ protocol, parameters, network, clock }: Linked, tickMs: num
     const nodeKbps = (bandwidth.nodeRates ?? [bandwidth]).map((rates) => rates[direction]);
     const kbps = [...nodeKbps, bandwidth.reachableKbps ?? 0].filter((rate) => rate > 0);
     if (kbps.length === 0) continue;
-    errorMs += Math.min(
-      tickMs / 2,
-      (BURST_MESSAGES * largestBits) / kbps.reduce((a, b) => Math.min(a, b)),
-    );
-    hopMs += nodeKbps.includes(0) ? 0 : bits / largest(kbps);
+    // Assume the worst case: the error of the slowest link, relative to a hop over the fastest link.
+    const slowestKbps = kbps.reduce((a, b) => Math.min(a, b));
+    const burstMs = (BURST_MESSAGES * largestBits) / slowestKbps;
+    errorMs += Math.min(tickMs / 2, burstMs);
+    const hasUnlimitedLink = nodeKbps.includes(0);
+    hopMs += hasUnlimitedLink ? 0 : bits / largest(kbps);
   }
   return errorMs / hopMs;
 }
@@ -80,7 +85,7 @@ function medianOf(values: ArrayLike<number>): number {
     { length: count },
     (_, at) => values[Math.floor((at * values.length) / count)]!,
   );
-  return sample.sort((a, b) => a - b)[count >>> 1] ?? 0;
+  return sample.sort((a, b) => a - b)[Math.floor(count / 2)] ?? 0;
 }
 
 /**
@@ -108,8 +113,8 @@ export function withFineTick(
 function tickFor(network: Network, periodMs: number, label: Label): number {
   const usable = usableTicks(network, periodMs);
   // Ignore links with zero latency, which a user's network may have, because no tick is short enough for them.
-  // A constant latency is never ignored, hence -1.
-  const ignoredUpToMs = network.latency.kind === "constant" ? -1 : 0;
+  // A constant latency is never ignored.
+  const ignoredUpToMs = network.latency.kind === "constant" ? IGNORE_NONE : 0;
   const fitting = usable.find((ms) => {
     return isOnTick(network, ms) && shareShorter(network, ms, ignoredUpToMs) <= SHORT_SHARE_MAX;
   });
@@ -166,11 +171,12 @@ export function linkCaution(
 }
 
 /** The share of latencies that are longer than `above` but shorter than a tick, in the table where it is largest. */
-function shareShorter(network: Distances, tickMs: number, above = -1): number {
+function shareShorter(network: Distances, tickMs: number, above = IGNORE_NONE): number {
+  const almostTickMs = tickMs * (1 - 1e-6); // Allows for floating-point error in a latency of exactly one tick.
   const shares = latenciesOf(network).map((values) => {
     let shorter = 0;
     for (let i = 0; i < values.length; i++) {
-      if (values[i]! > above && values[i]! < tickMs * (1 - 1e-6)) shorter++;
+      if (values[i]! > above && values[i]! < almostTickMs) shorter++;
     }
     return values.length === 0 ? 0 : shorter / values.length;
   });

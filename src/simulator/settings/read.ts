@@ -21,7 +21,10 @@ export interface FieldNames {
   readonly sources?: ReadonlyMap<string, string>;
 }
 
-/** Returns the name of a field for a message, or the name of its group if `name` is omitted. */
+/**
+ * Returns the name of a field for a message, or the name of its group if `name` is omitted. Pass "later" for a field
+ * that does not begin the message.
+ */
 export type Field = (name?: string, place?: "later") => string;
 
 /** @param group "network", "environment.churn" */
@@ -29,7 +32,8 @@ export function fieldIn(group: string, { label, later, sources }: FieldNames = {
   return (name, place) => {
     const path = name === undefined ? group : `${group}.${name}`;
     if (place === "later") return later?.(path) ?? path;
-    return sources?.has(group) ? `${sources.get(group)}: ${name ?? path}` : (label?.(path) ?? path);
+    if (sources?.has(group)) return `${sources.get(group)}: ${name ?? path}`;
+    return label?.(path) ?? path;
   };
 }
 

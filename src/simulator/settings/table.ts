@@ -365,7 +365,7 @@ export const CLOCK = {
     choices: {
       periodic: "at a fixed interval, each with its own phase",
       poisson: "at exponentially distributed intervals",
-      fresh: "a new phase in each period",
+      fresh: "once per period, at a random moment",
     },
   },
 } as const satisfies Settings;

@@ -65,7 +65,7 @@ export class WorkerPool {
    * Counts the reasons not to reuse the threads: trials that are running, failed or ran a program,
    * and the shutdown of the threads. They are passed on only if this is 0.
    */
-  #unclean = 0;
+  #reasonsNotToReuse = 0;
   /** Whether the threads were handed to `idleThreads`, so that this pool may no longer use them. */
   #isPassedOn = false;
 
@@ -86,7 +86,7 @@ export class WorkerPool {
     pacing?: Pacing,
   ): Promise<FinishedTrial> {
     if (this.#isPassedOn) throw new TrialAborted();
-    this.#unclean++;
+    this.#reasonsNotToReuse++;
     const { memory, module, built, program, ...rest } = job;
     const { plan } = job;
     const controlAt = plan.fields.control?.at ?? 0;
@@ -109,7 +109,8 @@ export class WorkerPool {
     });
     try {
       const result = await this.#awaitWorkers(tasks, signal);
-      if (program === undefined) this.#unclean--;
+      // The trial has succeeded, so the threads are clean again, unless they ran a program.
+      if (program === undefined) this.#reasonsNotToReuse--;
       return result;
     } finally {
       stopServing?.();
@@ -120,11 +121,11 @@ export class WorkerPool {
   async close(): Promise<void> {
     if (this.#isPassedOn) return;
     const { piscina } = this.#pool;
-    if (this.#unclean === 0 && idleThreads.offerSpare(this.threads, this.#pool)) {
+    if (this.#reasonsNotToReuse === 0 && idleThreads.offerSpare(this.threads, this.#pool)) {
       this.#isPassedOn = true;
       return;
     }
-    this.#unclean++;
+    this.#reasonsNotToReuse++;
     // A thread may still run out of memory while it is stopped. Its trial has failed already.
     piscina.on("error", () => undefined);
     await piscina.destroy();
@@ -155,6 +156,7 @@ export class WorkerPool {
   async #run(job: SentJob, setup: SharedSetup): Promise<FinishedTrial | undefined> {
     const outcome = await this.send(job);
     if ("needsSetup" in outcome) return this.#run({ ...job, setup }, setup);
+    // Only worker 0 has a result. For the others it is undefined.
     if ("result" in outcome) return outcome.result && withSeries(outcome.result);
     const error = failureOf(outcome.failure);
     if (error instanceof TrialFailure)
@@ -188,13 +190,15 @@ export class WorkerPool {
   }
 }
 
+/** Rebuilds an error that a worker has sent as plain data. */
 function failureOf({ name, message, broken }: SentFailure): Error {
   if (name === "TrialAborted") return new TrialAborted();
   if (name === "InputError") return new InputError(message);
   if (name === "LimitReached") return new LimitReached(message);
   if (name === "StepFault") return new StepFault(message);
   if (broken !== undefined) return new BrokenLaw(message, broken);
-  return new (name === "MailboxesFull" ? MailboxesFull : TrialFailure)(message);
+  if (name === "MailboxesFull") return new MailboxesFull(message);
+  return new TrialFailure(message);
 }
 
 function asFailure(error: unknown): Error {

@@ -37,6 +37,10 @@ type Rule = readonly [expected: string, fits: (value: unknown) => boolean];
 const isFunction = (value: unknown): boolean => typeof value === "function";
 const everyValue = (value: unknown, fits: Rule[1]): boolean =>
   isMapping(value) && Object.values(value).every(fits);
+const isTime = (time: unknown): boolean =>
+  isMapping(time) && typeof time["meaning"] === "string" && isFunction(time["samples"]);
+/** The name "answer" is reserved for the built-in response time. */
+const isTimeName = (name: string): boolean => /^(?!answer$)[a-z]+$/.test(name);
 const FLAG: Rule = ["true or false", (value) => typeof value === "boolean"];
 const CHECKERS: Rule = [
   'an object such as { "no id comes twice": (history) => … }',
@@ -58,13 +62,7 @@ const RULES: Readonly<Record<keyof Workload, Rule>> = {
   eventually: CHECKERS,
   times: [
     "an object such as { stable: { meaning, samples } }, with lowercase names",
-    // The name "answer" is reserved for the built-in response time.
-    (times) =>
-      everyValue(
-        times,
-        (time) =>
-          isMapping(time) && typeof time["meaning"] === "string" && isFunction(time["samples"]),
-      ) && Object.keys(times as object).every((name) => /^(?!answer$)[a-z]+$/.test(name)),
+    (times) => everyValue(times, isTime) && Object.keys(times as object).every(isTimeName),
   ],
   hasTopology: FLAG,
   clientsPerNode: ["a positive integer", (count) => Number.isInteger(count) && Number(count) > 0],
@@ -80,9 +78,9 @@ function checkWorkload(given: unknown): Workload {
   for (const key of Object.keys(given)) checkChoice("a key of the workload", key, keys);
   for (const key of keys) {
     const [expected, fits] = RULES[key];
-    const isOmitted = given[key] === undefined && key !== "replies" && key !== "generator";
-    if (!isOmitted && !fits(given[key]))
-      throw new InputError(`the workload's ${key} must be ${expected}`);
+    const isRequired = key === "replies" || key === "generator";
+    if (given[key] === undefined && !isRequired) continue;
+    if (!fits(given[key])) throw new InputError(`the workload's ${key} must be ${expected}`);
   }
   const workload = given as unknown as Workload;
   if (workload.final !== undefined && !Object.hasOwn(workload.replies, workload.final.type))

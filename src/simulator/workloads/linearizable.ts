@@ -82,10 +82,12 @@ function search<T extends Access>(
     const read = next.find(({ access: { needs = value, sets } }) => !sets && needs === value);
     for (const entry of read === undefined ? next : [read]) {
       const rest = open.filter((other) => other !== entry);
-      const { needs = value, sets = needs } = entry.access;
-      if (completes(rest, done | entry.bit, used, sets)) return true;
+      // An access that writes nothing leaves the value that it read, which also resolves the wildcard ANY.
+      const valueAfter = entry.access.sets ?? entry.access.needs ?? value;
+      if (completes(rest, done | entry.bit, used, valueAfter)) return true;
     }
     if (read !== undefined) return false;
+    // No open access leads to a valid order, so try to apply an access with an unknown outcome first.
     // Identical unknown accesses that have all started are interchangeable, so try only one of each.
     // A write of the current value changes nothing, so it counts as tried.
     const tried = new Set([value]);
@@ -118,14 +120,17 @@ function proofOf<T extends Access>(history: readonly T[], last: T, budget: Budge
       const mayAct = access.sets !== undefined && access.end >= from && access.start <= last.end;
       return mayAct ? [{ ...access, end: Infinity }] : [];
     });
-    return search(window, from === -Infinity ? ABSENT : ANY, budget).verdict === "violated";
+    const startsWithHistory = from === -Infinity;
+    return search(window, startsWithHistory ? ABSENT : ANY, budget).verdict === "violated";
   };
   const starts = history.map(({ start }) => start).filter((start) => start <= last.start);
+  // Take the shortest window that still shows the violation, or else the whole history.
   const from = starts.findLast((start) => fails(history, start)) ?? -Infinity;
   let kept = history;
-  for (const read of history) {
-    if (read === last || read.sets !== undefined || !isInside(read, from)) continue;
-    const fewer = kept.filter((other) => other !== read);
+  for (const access of history) {
+    const isRead = access.sets === undefined;
+    if (access === last || !isRead || !isInside(access, from)) continue;
+    const fewer = kept.filter((other) => other !== access);
     if (fails(fewer, from)) kept = fewer;
   }
   return [...kept.filter((access) => access !== last && isInside(access, from)), last];

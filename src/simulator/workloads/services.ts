@@ -24,17 +24,18 @@ interface Version {
 const error = (code: number, text: string): Body => ({ type: "error", code, text });
 
 /** Applies a request to one version of a key. Returns the reply, and the new value if the request writes. */
-function apply(held: Version | undefined, request: Body): { reply: Body; written?: unknown } {
+function apply(stored: Version | undefined, request: Body): { reply: Body; written?: unknown } {
   const { type, value = null, from, to = null, create_if_not_exists: creates } = request;
   if (type === "write") return { reply: { type: "write_ok" }, written: value };
   if (type !== "read" && type !== "cas")
     return { reply: error(ERROR.notSupported, "the type must be read, write or cas") };
-  if (held === undefined && !(type === "cas" && creates === true))
+  const mayCreateKey = type === "cas" && creates === true;
+  if (stored === undefined && !mayCreateKey)
     return { reply: error(ERROR.keyDoesNotExist, "key does not exist") };
-  if (type === "read") return { reply: { type: "read_ok", value: held!.value } };
-  if (held === undefined || canonical(held.value) === canonical(from))
+  if (type === "read") return { reply: { type: "read_ok", value: stored!.value } };
+  if (stored === undefined || canonical(stored.value) === canonical(from))
     return { reply: { type: "cas_ok" }, written: to };
-  const text = `current value ${canonical(held.value)} is not ${canonical(from)}`;
+  const text = `current value ${canonical(stored.value)} is not ${canonical(from)}`;
   return { reply: error(ERROR.preconditionFailed, text) };
 }
 
@@ -51,9 +52,11 @@ function sequential(states: number, random: Random): Service {
     const versions = keys.get(key) ?? [];
     const oldestStamp = Math.max(lastSeenStampByClient.get(client) ?? 0, newestStamp - states + 1);
     const chosenStamp = oldestStamp + random(newestStamp - oldestStamp + 1);
-    const held = versions.findLast(({ stamp }) => stamp <= chosenStamp);
-    const { reply, written } = apply(held, request);
-    if (written === undefined || (held && canonical(written) === canonical(held.value))) {
+    const stored = versions.findLast(({ stamp }) => stamp <= chosenStamp);
+    const { reply, written } = apply(stored, request);
+    const changesNothing =
+      written === undefined || (stored && canonical(written) === canonical(stored.value));
+    if (changesNothing) {
       lastSeenStampByClient.set(client, chosenStamp);
       return reply;
     }

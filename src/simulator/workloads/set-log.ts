@@ -88,7 +88,8 @@ export class SetLog {
         continue;
       }
       if (read.start >= (log.lastMiss?.start ?? 0)) log.lastMiss = read;
-      if (read.isFinal && log.known && log.known.end < read.start) log.finalMiss ??= read;
+      const wasKnownBeforeRead = log.known !== undefined && log.known.end < read.start;
+      if (read.isFinal && wasKnownBeforeRead) log.finalMiss ??= read;
     }
   }
 
@@ -117,7 +118,8 @@ export class SetLog {
   stableLatencies() {
     return this.#knownValues().flatMap(({ known, lastMiss }) => {
       const at = known!.end;
-      return lastMiss?.isFinal ? [] : { at, ms: Math.max(0, (lastMiss?.start ?? 0) - at) };
+      const isMissingAtEnd = lastMiss?.isFinal;
+      return isMissingAtEnd ? [] : { at, ms: Math.max(0, (lastMiss?.start ?? 0) - at) };
     });
   }
 
@@ -125,7 +127,8 @@ export class SetLog {
   spreadTimes() {
     return this.#knownValues().map(({ value, add: { start }, lastMiss }) => {
       const endMs = Math.max(start, lastMiss?.start ?? 0, this.everywhereMs[value] ?? 0);
-      return { at: start, ms: lastMiss?.isFinal ? Infinity : endMs - start };
+      const isMissingAtEnd = lastMiss?.isFinal;
+      return { at: start, ms: isMissingAtEnd ? Infinity : endMs - start };
     });
   }
 
