@@ -83,9 +83,14 @@ export function decide(goal: Goal, observed: Observations, level: number): Decis
   if (goal.of === "mean") return decideMean(goal, observed, level);
   const trials = observed.values.length;
   const misses = observed.values.filter((value) => !holds(goal, value)).length;
-  const allowed = isUpper(goal) ? 1 - PROBABILITIES[goal.of] : PROBABILITIES[goal.of];
+  // The share of trials that may miss the limit: 0.1 for "p90 <= limit", and 0.9 for "p90 >= limit".
+  const allowedMissShare = isUpper(goal) ? 1 - PROBABILITIES[goal.of] : PROBABILITIES[goal.of];
+  // The verdict after `count` trials, if the same share of them misses the limit.
   const stateAfter = (count: number) =>
-    binomialTest({ trials: count, misses: (misses * count) / trials, allowed }, level);
+    binomialTest(
+      { trials: count, misses: (misses * count) / trials, allowed: allowedMissShare },
+      level,
+    );
   const state = stateAfter(trials);
   if (state !== "undecided") return { state };
   return undecided(trials, (count) => stateAfter(count) !== "undecided");
@@ -99,19 +104,24 @@ export function fewestTrials(goal: Goal, level = 0.95): number {
   return decide(goal, { values, hours: 0 }, level).trialsNeeded ?? 1;
 }
 
-/** A goal on a quantile holds if a trial misses its limit with at most the `allowed` probability. One-sided and exact. */
+/** A quantile goal holds if a trial misses its limit with probability at most `allowedMissShare`. One-sided, exact. */
 function binomialTest(
-  { trials, misses, allowed }: Readonly<Record<"trials" | "misses" | "allowed", number>>,
+  {
+    trials,
+    misses,
+    allowed: allowedMissShare,
+  }: Readonly<Record<"trials" | "misses" | "allowed", number>>,
   level: number,
 ): Decision["state"] {
   const hits = trials - misses;
   // One counterexample settles a goal on a minimum or maximum. Its absence can never be proven, so
   // we accept a fixed number of unanimous trials.
   const isEnough = trials >= UNANIMOUS_TRIALS_MIN;
-  if (allowed === 0) return misses > 0 ? "missed" : isEnough ? "met" : "undecided";
-  if (allowed === 1) return hits > 0 ? "met" : isEnough ? "missed" : "undecided";
-  if (hits > 0 && regularizedBeta(allowed, misses + 1, hits) >= level) return "met";
-  if (misses > 0 && regularizedBeta(1 - allowed, hits + 1, misses) >= level) return "missed";
+  if (allowedMissShare === 0) return misses > 0 ? "missed" : isEnough ? "met" : "undecided";
+  if (allowedMissShare === 1) return hits > 0 ? "met" : isEnough ? "missed" : "undecided";
+  if (hits > 0 && regularizedBeta(allowedMissShare, misses + 1, hits) >= level) return "met";
+  if (misses > 0 && regularizedBeta(1 - allowedMissShare, hits + 1, misses) >= level)
+    return "missed";
   return "undecided";
 }
 
@@ -125,7 +135,9 @@ function decideMean(goal: Goal, observed: Observations, level: number): Decision
   if (state === "met" || low === null || high === null) return { state };
   const mean = summarize(values).mean!;
   if (allowsNoException(goal, low, high) && !holds(goal, mean)) return { state: "missed" };
-  const marginAfter = projectedMargin(values, goal.limit > mean ? high - mean : mean - low, level);
+  // The goal is decided once the interval has shrunk so far that it excludes the limit.
+  const marginTowardsLimit = goal.limit > mean ? high - mean : mean - low;
+  const marginAfter = projectedMargin(values, marginTowardsLimit, level);
   return undecided(values.length, (count) => marginAfter(count) < Math.abs(goal.limit - mean));
 }
 
@@ -178,7 +190,8 @@ function holdsDespiteOutliers(goal: Goal, usual: number, share: number): boolean
     { ci95: [-Infinity, Infinity], min: usual, max: usual },
     goal.unit === "share",
   );
-  return holds(goal, (1 - share) * usual + share * (isUpper(goal) ? most! : least!));
+  const worst = isUpper(goal) ? most! : least!;
+  return holds(goal, (1 - share) * usual + share * worst);
 }
 
 /**
@@ -193,8 +206,9 @@ export function intervalOfMean(
 ): Interval {
   const summary = summarize(values);
   if (unit === "per hour" && summary.max === 0) {
-    // When 3 events are expected, the chance to see none is 5 %.
-    return [0, hours > 0 ? -Math.log(1 - level) / hours : null];
+    // The expected count at which the chance to see no event is 1 - level: about 3, at 95 %.
+    const plausibleEventsMax = -Math.log(1 - level);
+    return [0, hours > 0 ? plausibleEventsMax / hours : null];
   }
   const [low, high] = trialInterval({ name: measure, unit }, values, fates, level);
   if (low === null || high === null) return [null, null];

@@ -156,7 +156,8 @@ export function judgeGoals(
       atLeast: trials.map(({ atLeast }) => atLeast?.[index]),
     };
     const result = judgeGoal(goal, sample, level);
-    if (!trials.some(({ hasDeath }) => hasDeath)) return result;
+    const hasAnyNodeDied = trials.some(({ hasDeath }) => hasDeath);
+    if (!hasAnyNodeDied) return result;
     // A node that died on its own makes every goal missed, whatever the values are.
     const { value, ci95 } = result;
     const trialsMissed = sample.values.filter(
@@ -191,11 +192,12 @@ export function judgeGoal(goal: Goal, sample: GoalSample, level = 0.95): GoalRes
   const valuesOrBounds = sample.values.map(
     (value, trial) => value ?? sample.atLeast?.[trial] ?? null,
   );
-  // A trial without a value can only count as missing an upper limit: its true value may be arbitrarily high.
-  const trialsMissed = valuesOrBounds.filter(
-    (value, trial) =>
-      !holds(goal, value ?? Infinity) && (sample.values[trial] !== null || isUpper(goal)),
-  ).length;
+  const trialsMissed = valuesOrBounds.filter((value, trial) => {
+    const missesLimit = !holds(goal, value ?? Infinity);
+    // The true value of a trial without one may be arbitrarily high, so it may still meet a lower limit.
+    const isConclusive = sample.values[trial] !== null || isUpper(goal);
+    return missesLimit && isConclusive;
+  }).length;
   return { ...result, trialsMissed, state: "undecided", cutShort: true };
 }
 
@@ -215,11 +217,13 @@ function isSurelyMissed(
   );
 }
 
+/** The verdict of the statistical tests alone, without regard to unreliable values or the round limit. */
 function judgeByValues(goal: Goal, sample: GoalSample, level: number): GoalResult {
   const trials = sample.values.length;
   const values = sample.values.filter((value) => value !== null);
   const trialsMissed = trials - values.filter((value) => holds(goal, value)).length;
-  if (trials === 0 || values.length < trials) {
+  const lacksValues = trials === 0 || values.length < trials;
+  if (lacksValues) {
     const result = { ...goal, value: null, ci95: [null, null], trials, trialsMissed } as const;
     if (trials === 0) return { ...result, state: "undecided" };
     if (goal.of === "mean") return { ...result, state: "missed" };
@@ -227,7 +231,7 @@ function judgeByValues(goal: Goal, sample: GoalSample, level: number): GoalResul
     const worst = isUpper(goal) ? Infinity : -Infinity;
     const filled = (missing: number): number[] => sample.values.map((each) => each ?? missing);
     const decision = decide(goal, { ...sample, values: filled(worst) }, level);
-    // When the event never happened, its time is longer than any other.
+    // For the reported quantile, an event that never happened is later than any other, whichever way the goal points.
     const isTime = goal.unit === "ms" || goal.unit === "rounds";
     const sorted = filled(isTime ? Infinity : worst).sort((a, b) => a - b);
     const value = quantile(sorted, PROBABILITIES[goal.of]);

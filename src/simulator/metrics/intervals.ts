@@ -78,13 +78,9 @@ export function trialInterval(
   const { mean, margin } = meanAndMargin(known, level);
   // If all trials took the same number of rounds, widen the interval, because another trial might differ by a round.
   // Trial lengths and times of 0 are exempt, as they are often fixed.
-  if (
-    margin === 0 &&
-    unit === "rounds" &&
-    name !== "rounds" &&
-    Number.isInteger(mean) &&
-    mean > 0
-  ) {
+  const isSameRoundCount = margin === 0 && unit === "rounds" && Number.isInteger(mean);
+  const mayVary = name !== "rounds" && mean > 0;
+  if (isSameRoundCount && mayVary) {
     const chance = unseenChance(known.length, level);
     return [mean - chance, mean + chance];
   }
@@ -113,15 +109,18 @@ function shiftsByDeaths(
 ): number[] {
   const alive = values.filter((_, trial) => !fates[trial]!.hasDiedOut);
   const dead = values.filter((_, trial) => fates[trial]!.hasDiedOut);
-  const missed = sum(fates, (fate) => fate.missed) / fates.length;
-  if (alive.length < 2 || missed < MISSED_MIN) return [];
+  const meanUnreached = sum(fates, (fate) => fate.missed) / fates.length;
+  if (alive.length < 2 || meanUnreached < MISSED_MIN) return [];
   const deadShare = dead.length / values.length;
   const [chanceLow, chanceHigh] = binomialInterval(dead.length, values.length, level);
   // On a random graph, a rumor fails to start about as often as it fails to reach a given node.
-  const deathChanceMax = dead.length > 0 ? chanceHigh : Math.min(chanceHigh, missed);
+  const deathChanceMax = dead.length > 0 ? chanceHigh : Math.min(chanceHigh, meanUnreached);
   const { mean, margin } = meanAndMargin(alive, level);
-  const gap = (dead.length > 0 ? sum(dead) / dead.length : ifDead) - mean;
+  const meanOfDead = dead.length > 0 ? sum(dead) / dead.length : ifDead;
+  const gap = meanOfDead - mean;
   const shift = (chance: number): number => Math.hypot(gap * chance, margin * (1 - deadShare));
-  const side = gap < 0 ? -1 : 1;
-  return [side * shift(deathChanceMax - deadShare), -side * shift(deadShare - chanceLow)];
+  const towardsDead = gap < 0 ? -1 : 1;
+  const ifMoreDie = towardsDead * shift(deathChanceMax - deadShare);
+  const ifFewerDie = -towardsDead * shift(deadShare - chanceLow);
+  return [ifMoreDie, ifFewerDie];
 }

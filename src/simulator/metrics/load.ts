@@ -20,7 +20,7 @@ export interface LoadDistribution {
 
 const EDGES_PER_DOUBLING = 4;
 /** topShare is the load of this share of the nodes. */
-const TOP = 0.01;
+const BUSIEST_SHARE = 0.01;
 
 /**
  * Messages that each node sent and received in the finished rounds.
@@ -54,7 +54,8 @@ export function loadDistribution(counts: Uint32Array): LoadDistribution {
     p50: quantileByRank(counts.length, 0.5, valueAt),
     p99: quantileByRank(counts.length, 0.99, valueAt),
     max,
-    topShare: sum === 0 ? 0 : sumOfTop(counts, Math.ceil(TOP * counts.length), valueAt) / sum,
+    topShare:
+      sum === 0 ? 0 : sumOfTop(counts, Math.ceil(BUSIEST_SHARE * counts.length), valueAt) / sum,
     edges,
     bins: countByBin(counts, edges),
   };

@@ -134,7 +134,8 @@ const UNIT_WORDS: Readonly<Record<MeasureUnit, readonly [thing: string, unit: st
 
 /** Describes a measure, as in "time from a crash until all nodes know of it". */
 export function measurePhrase({ unit, meaning }: Pick<Measure, "unit" | "meaning">): string {
-  return `${UNIT_WORDS[unit][0]}${meaning}`;
+  const [leadingWords] = UNIT_WORDS[unit];
+  return `${leadingWords}${meaning}`;
 }
 
 /** Like `measurePhrase`, followed by the unit and direction: "… (ms or rounds, lower is better)". */
@@ -148,6 +149,7 @@ export function measureLine(measure: Measure): string {
  * its wording for coverage.
  */
 export function recordedMeasures(run: MeasuredRun): Measure[] {
+  // The model's own wording for coverage, if it has one.
   const reached = run.protocol.measures?.reached;
   return [
     ...modelMeasures(run.protocol),
@@ -159,8 +161,8 @@ export function recordedMeasures(run: MeasuredRun): Measure[] {
 /** A measure with the unit that it has on a clock: a time is in ms or in rounds. */
 export function onClock(measure: Measure, clock: "round" | "event"): Measure {
   // On a round clock, ticks and steps cannot be converted to milliseconds.
-  const isCounted = measure.unit === "ms" && countedIn(measure.from ?? "") !== undefined;
-  return measure.unit === "time" || isCounted
+  const isFromTicksOrSteps = measure.unit === "ms" && countedIn(measure.from ?? "") !== undefined;
+  return measure.unit === "time" || isFromTicksOrSteps
     ? { ...measure, unit: clock === "event" ? "ms" : "rounds" }
     : measure;
 }
@@ -185,6 +187,7 @@ export function whyAbsent(name: string, run: MeasuredRun): string | undefined {
   const { protocol, clock, network } = run;
   const own = ownTexts(protocol)[name] ?? faultTexts(run)[name];
   if (own === undefined) {
+    // A common measure has its own rule, `absence`, which returns the reason.
     const common = COMMON.find((measure) => measure.name === name);
     return common === undefined ? `is not a measure of ${protocol.id}` : common.absence?.(run);
   }
@@ -192,8 +195,9 @@ export function whyAbsent(name: string, run: MeasuredRun): string | undefined {
   if (own.condition?.part === "afterFault" && !hasFaults(run))
     return "requires a fault that begins or ends during the trial (--crash 10%@5s, --partition)";
   const { outages = [], churn } = network.environment ?? {};
-  const isCalm = outages.length === 0 && churn === undefined;
-  return own.needs !== undefined && isCalm ? "requires a node that crashes (--crash)" : undefined;
+  const hasNoCrashes = outages.length === 0 && churn === undefined;
+  const needsCrash = own.needs !== undefined;
+  return needsCrash && hasNoCrashes ? "requires a node that crashes (--crash)" : undefined;
 }
 
 /** Data of a finished or stored trial. */
@@ -248,8 +252,8 @@ export function valueOf(
   if (Object.hasOwn(metrics, name)) return metrics[name]!;
   if (name === "rounds" || name === "elapsedMs" || name === "nsPerNodeRound") return trial[name];
   if (name === "cpuMsPerNode") return trial[name] ?? null;
-  const stored = storedTime(name, clock.kind);
-  if (stored !== undefined) return metrics[stored] ?? null;
+  const storedName = storedTime(name, clock.kind);
+  if (storedName !== undefined) return metrics[storedName] ?? null;
   const value = metrics[from] ?? null;
   if (value === null) return null;
   if (clock.kind === "event" && (unit === "time" || unit === "ms")) {
@@ -257,16 +261,18 @@ export function valueOf(
     if (countedIn(from) === "steps") return value * stepMs(series.time);
   }
   if (unit === "per hour") {
-    const hours = trackedUptimeHours(
-      trial,
-      Number(parameters["subjects"] ?? parameters["writers"]),
-    );
+    // Depending on the model, either parameter gives the number of tracked nodes.
+    const trackedNodes = Number(parameters["subjects"] ?? parameters["writers"]);
+    const hours = trackedUptimeHours(trial, trackedNodes);
     return hours > 0 ? value / hours : null;
   }
   return value;
 }
 
-/** "roundsTo99" for timeTo99 on a round clock; undefined for a measure that is not such a time. */
+/**
+ * The metric that stores a time on this clock: "roundsTo99" for the measure timeTo99 on a round clock. Each stored
+ * time names its measure in `standsFor`. Undefined for a measure that is not such a time.
+ */
 export function storedTime(name: string, clock: "round" | "event"): string | undefined {
   const unit = clock === "round" ? "rounds" : "ms";
   return STORED_TIMES.find((each) => each.standsFor === name && each.unit === unit)?.name;
@@ -279,8 +285,8 @@ export function countedIn(from: string): "ticks" | "steps" | undefined {
 }
 
 /** Simulated time of a step of an event clock's series. */
-function stepMs([from = 0, to = from]: readonly number[]): number {
-  return to - from;
+function stepMs([firstMs = 0, secondMs = firstMs]: readonly number[]): number {
+  return secondMs - firstMs;
 }
 
 /**

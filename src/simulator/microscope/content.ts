@@ -44,10 +44,10 @@ export function contentOf({ body, port, signal, end }: SentPacket, frames?: Fram
   ];
   const hex = hexOf(binary.slice(0, CONTENT_BYTES_MAX.hex));
   if (start === undefined) return { kind: UNNAMED, ...facts, hex };
-  const rest = payload.subarray(start);
-  const kind = nameOf(decodeText(rest, SEARCHED_BYTES, false)!);
-  const text = decodeText(rest, CONTENT_BYTES_MAX.text, false)!;
-  const json = rest.length <= CONTENT_BYTES_MAX.text ? parseJson(text) : undefined;
+  const textBytes = payload.subarray(start);
+  const kind = nameOf(decodeText(textBytes, SEARCHED_BYTES, false)!);
+  const text = decodeText(textBytes, CONTENT_BYTES_MAX.text, false)!;
+  const json = textBytes.length <= CONTENT_BYTES_MAX.text ? parseJson(text) : undefined;
   // Show JSON only if it round-trips, because parsing rounds large numbers and drops duplicate keys.
   const isJson = json !== undefined && JSON.stringify(json) === text.trim();
   return {
@@ -68,13 +68,13 @@ function textStart(body: Uint8Array): number | undefined {
     return text === undefined || CONTROL_CHARACTER.test(text) ? undefined : text;
   };
   // Try each possible length of a binary header, shortest first.
-  const last = Math.max(0, Math.min(HEAD_BYTES_MAX, body.length - HEAD_BYTES_MAX));
-  const starts = Array.from({ length: last + 1 }, (_, start) => start);
-  const first = starts.find((start) => textFrom(start) !== undefined);
-  if (first === undefined || first === 0) return first;
+  const headerBytesMax = Math.max(0, Math.min(HEAD_BYTES_MAX, body.length - HEAD_BYTES_MAX));
+  const starts = Array.from({ length: headerBytesMax + 1 }, (_, start) => start);
+  const earliestStart = starts.find((start) => textFrom(start) !== undefined);
+  if (earliestStart === undefined || earliestStart === 0) return earliestStart;
   // The last byte of a length prefix may happen to be printable.
   const isJson = (start: number): boolean => parseJson(textFrom(start) ?? "") !== undefined;
-  return [first, first + 1].find(isJson) ?? first;
+  return [earliestStart, earliestStart + 1].find(isJson) ?? earliestStart;
 }
 
 /**
@@ -103,7 +103,11 @@ function nameOf(text: string): string {
   if (request !== undefined || status !== undefined) return request ?? `HTTP ${status}`;
   const json = parseJson(text) ?? parseJson(line);
   if (json !== undefined) return nameIn(json) ?? UNNAMED;
-  return NAME_FIELD.exec(text)?.[1] ?? /^[a-z][\w-]+(?=[\s:,;|]|$)/i.exec(line)?.[0] ?? UNNAMED;
+  // JSON that is truncated or embedded in other text does not parse, but may still show a name field.
+  const fieldValue = NAME_FIELD.exec(text)?.[1];
+  if (fieldValue !== undefined) return fieldValue;
+  const firstWord = /^[a-z][\w-]+(?=[\s:,;|]|$)/i.exec(line)?.[0];
+  return firstWord ?? UNNAMED;
 }
 
 /** The message name in parsed JSON. It also looks in `body`, where Maelstrom and others put the message. */

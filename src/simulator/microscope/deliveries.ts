@@ -95,12 +95,14 @@ class DeliveryWatch implements Witness {
     const word = this.#words[(m >>> 2) + MESSAGE_INFO]!;
     // A timer has none of these flags.
     if ((word & COUNTING_FLAGS) === 0) return;
-    if ((context[CONTEXT.LEAVING_SIZE]! & CONNECTED) === 0) this.deliveries.datagrams++;
+    // LEAVING_SIZE holds the size of the message being sent, and a flag for a message on a connection.
+    const isDatagram = (context[CONTEXT.LEAVING_SIZE]! & CONNECTED) === 0;
+    if (isDatagram) this.deliveries.datagrams++;
     // LEAVING_SIZE is not set for a message that bypassed the link model, so fall back to its fixed size.
-    const fixed =
+    const fixedBytes =
       (word & COPY ? context[CONTEXT.COPY_BYTES]! : 0) +
       (word & CONTROL ? context[CONTEXT.CONTROL_BYTES]! : 0);
-    const bytes = Math.max(fixed, context[CONTEXT.LEAVING_SIZE]! & SIZE_MAX);
+    const bytes = Math.max(fixedBytes, context[CONTEXT.LEAVING_SIZE]! & SIZE_MAX);
     const sent = { bytes, tick: context[CONTEXT.TICK]!, neededMs: this.#neededMs(bytes) };
     const others = this.#inFlight.get(this.#keyOf(m));
     if (others === undefined) this.#inFlight.set(this.#keyOf(m), [sent]);
@@ -116,13 +118,16 @@ class DeliveryWatch implements Witness {
     if (isDuplicate) deliveries.duplicates++;
     const candidates = isDuplicate ? [] : (this.#inFlight.get(this.#keyOf(m)) ?? []);
     if (candidates.length === 0) return;
-    const earliest = ({ tick, neededMs }: Sent): number => tick * this.#tickMs + neededMs;
-    const { bytes, tick, neededMs } = candidates.sort((a, b) => earliest(b) - earliest(a)).pop()!;
+    const earliestArrivalMs = ({ tick, neededMs }: Sent): number => tick * this.#tickMs + neededMs;
+    // Sort the earliest to the end, and remove it from the messages in flight.
+    candidates.sort((a, b) => earliestArrivalMs(b) - earliestArrivalMs(a));
+    const { bytes, tick, neededMs } = candidates.pop()!;
     const ms = (this.#words[(c >>> 2) + CONTEXT.TICK]! - tick) * this.#tickMs;
     // Times are rounded to ticks.
     if (ms + this.#tickMs < neededMs) deliveries.early = { bytes, ms, neededMs };
-    if (deliveries.early !== undefined || ++deliveries.count === DELIVERIES_MAX)
-      throw new WatchOver();
+    if (deliveries.early !== undefined) throw new WatchOver();
+    deliveries.count++;
+    if (deliveries.count === DELIVERIES_MAX) throw new WatchOver();
   }
 
   lost(): void {

@@ -33,11 +33,11 @@ export class NodeStates implements News {
   /** The field names of all nodes so far. Each is a column on the page. */
   readonly #fields = new Set<string>();
 
-  /** @param others the engine's own view of the nodes, such as their membership reports */
-  constructor(scripts: ScriptHost, others: News, nodes: number) {
+  /** @param engineNews the engine's own view of the nodes, such as their membership reports */
+  constructor(scripts: ScriptHost, engineNews: News, nodes: number) {
     this.#nodes = nodes;
     this.#scripts = scripts;
-    this.#engineNews = others;
+    this.#engineNews = engineNews;
     scripts.watchStates((_, node) => this.#changed.add(node));
   }
 
@@ -51,24 +51,25 @@ export class NodeStates implements News {
   }
 
   newsOf(node: number): Known | undefined {
-    const others = this.#engineNews.newsOf(node);
+    const engineNews = this.#engineNews.newsOf(node);
     // undefined: unchanged, or the node is down or starting. null: the node has no state to show.
     const state = this.#changed.delete(node)
       ? this.#scripts.inspector.readState(node, (own) => own ?? null)
       : undefined;
     const before = this.#lastReported.get(node);
+    const hasNeverHadState = state === null && before === undefined;
     // A node that is down keeps its last state.
-    if (state === undefined || (state === null && before === undefined)) return others;
+    if (state === undefined || hasNeverHadState) return engineNews;
     const now = new Map(
       this.#fieldsOf(state).map(([name, value]) => [name, valueOf(value, this.#nodes)]),
     );
     this.#lastReported.set(node, now);
-    // The fields that changed, and "" for each field that has disappeared.
-    const news = [
-      ...[...now].filter(([name, value]) => before?.get(name) !== value),
-      ...[...(before?.keys() ?? [])].filter((name) => !now.has(name)).map((name) => [name, ""]),
-    ];
-    return news.length === 0 ? others : { ...others, ...(Object.fromEntries(news) as Known) };
+    const changedFields = [...now].filter(([name, value]) => before?.get(name) !== value);
+    const removedNames = [...(before?.keys() ?? [])].filter((name) => !now.has(name));
+    const news = [...changedFields, ...removedNames.map((name) => [name, ""])];
+    return news.length === 0
+      ? engineNews
+      : { ...engineNews, ...(Object.fromEntries(news) as Known) };
   }
 
   /** Splits a state into fields without running any of the node's code, such as a getter. */

@@ -124,7 +124,8 @@ export async function recordOn<T>(
   // The host runs programs and TypeScript nodes. It reports their logs, packet contents and states.
   const host = onlyMessages ? undefined : backend.host;
   const states = host?.scripts && new NodeStates(host.scripts, knowledge, nodes);
-  const recorder = new Recorder(memory, bundle, states ?? knowledge, clock, endAt !== undefined);
+  const dropsOldest = endAt !== undefined;
+  const recorder = new Recorder(memory, bundle, states ?? knowledge, clock, dropsOldest);
   host?.watchLog((at, node, line) => recorder.printed(at, node, withNodeNames(line, nodes)));
   const webSockets = new WebSockets();
   host?.watchPackets((packet) =>
@@ -233,7 +234,7 @@ function withInspection(
       const steps = backend.steps(symbol);
       return {
         ...steps,
-        // Churn can take a node down in any tick, so each tick is inspected.
+        // Churn can take a node down in any tick, so report work as always due, which makes each tick run.
         ...(skipsIdleTicks ? {} : { nextWork: () => 0 }),
         act: (c) => {
           steps.act(c);
@@ -251,8 +252,9 @@ function clockOf({ kinds, messages }: Protocol, { clock, roundTicks }: TrialPlan
   return {
     timeOf: (tick) => (clock.kind === "event" ? tick * clock.tickMs : tick / roundTicks),
     kindOf: (kind, { isCopy, isControl }) => {
-      const unnamed = isCopy || !isControl ? "copy" : "request";
-      return names?.[kind] ?? (kind <= 2 ? unnamed : `${unnamed} ${kind}`);
+      const genericName = isCopy || !isControl ? "copy" : "request";
+      // Without a name, only kinds above 2 show their number.
+      return names?.[kind] ?? (kind <= 2 ? genericName : `${genericName} ${kind}`);
     },
   };
 }

@@ -79,8 +79,8 @@ export class Recorder implements Witness {
   readonly #messageNames = new Set<string>();
   /** The numbers of the messages that carry stream data and have not arrived yet. */
   readonly #streamMessages = new Set<number | undefined>();
-  /** For each node: the last packet of a stream that it got in this tick. */
-  readonly #unread = new Map<number, number>();
+  /** For each node: the number of the last stream message that it got in this tick, taken as the cause of its acts. */
+  readonly #lastStreamMessage = new Map<number, number>();
   /** The content of the packet that the engine is about to report. */
   #content: Content | undefined;
   /** The last recorded list of partitioned nodes, joined with commas for comparison. */
@@ -111,11 +111,11 @@ export class Recorder implements Witness {
   }
 
   sent(c: number, m: number, ticks: number): void {
-    const word = this.#word(m, MESSAGE_INFO);
+    const info = this.#word(m, MESSAGE_INFO);
     // A timer has none of these flags.
-    if ((word & COUNTING_FLAGS) === 0) return;
+    if ((info & COUNTING_FLAGS) === 0) return;
     const tick = this.#word(c, CONTEXT.TICK);
-    const kind = this.#kindOf(word);
+    const kind = this.#kindOf(info);
     const seen = this.#recordMessage(
       tick,
       kind,
@@ -157,7 +157,8 @@ export class Recorder implements Witness {
 
   /** The engine has finished with the previous message and takes the next. `m` is 0 if none is left. */
   taken(c: number, m: number): void {
-    if (this.#word(c, CONTEXT.INBOX_PREVIEW) !== 0) return;
+    const isOnlyPreview = this.#word(c, CONTEXT.INBOX_PREVIEW) !== 0;
+    if (isOnlyPreview) return;
     const tick = this.#word(c, CONTEXT.TICK);
     this.#settle(c, tick);
     if (m === 0) return;
@@ -166,7 +167,8 @@ export class Recorder implements Witness {
     const seen = isDuplicate ? this.#arrival?.seen : this.#takeInFlight(tick, m)?.seen;
     const message = seen?.message;
     this.#arrival = { seen, isDuplicate };
-    if (this.#streamMessages.delete(message)) this.#unread.set(this.#word(m, MESSAGE_TO), message!);
+    if (this.#streamMessages.delete(message))
+      this.#lastStreamMessage.set(this.#word(m, MESSAGE_TO), message!);
     this.#taken = {
       node: this.#word(m, MESSAGE_TO),
       ...(message === undefined ? {} : { message }),
@@ -180,9 +182,13 @@ export class Recorder implements Witness {
     this.#inFlight.delete(tick);
     this.#recordFaults(c, tick);
     this.askAll(this.#word(c, CONTEXT.NODES));
-    this.#unread.clear();
-    if (this.events.length > EVENTS_MAX && !this.#keepsEnd) throw new RecordingFull();
-    if (this.events.length <= 2 * LAST_EVENTS || !this.#keepsEnd) return;
+    this.#lastStreamMessage.clear();
+    if (this.#keepsEnd) this.#dropOldEvents();
+    else if (this.events.length > EVENTS_MAX) throw new RecordingFull();
+  }
+
+  #dropOldEvents(): void {
+    if (this.events.length <= 2 * LAST_EVENTS) return;
     this.from = this.events.at(-LAST_EVENTS)!.at;
     this.events = lastPart(this.events, this.from);
   }
@@ -191,7 +197,7 @@ export class Recorder implements Witness {
   askAll(nodes: number): void {
     if (!this.#knowledge.hasChanged()) return;
     for (let node = 0; node < nodes; node++)
-      this.#recordState(this.lastTick, node, this.#unread.get(node));
+      this.#recordState(this.lastTick, node, this.#lastStreamMessage.get(node));
   }
 
   /**
@@ -199,7 +205,8 @@ export class Recorder implements Witness {
    * @param isStream whether this is stream data, which is read only after all of the tick's packets arrive
    */
   posted(content: Content, isStream: boolean): void {
-    if (isStream) this.#streamMessages.add(this.#messageCount + 1);
+    const nextMessage = this.#messageCount + 1;
+    if (isStream) this.#streamMessages.add(nextMessage);
     if (this.#messageNames.size < NAMES_MAX) this.#messageNames.add(content.kind);
     this.#content = this.#messageNames.has(content.kind) ? content : { ...content, kind: UNNAMED };
   }
@@ -219,8 +226,9 @@ export class Recorder implements Witness {
 
   /** All events in order of time. */
   finish(): readonly SeenEvent[] {
-    const [pushed, ...others] = this.#pushedKinds;
-    const kind = others.length === 0 && pushed !== undefined ? pushed : "message";
+    // The kind of a lost push is known only if all pushes were of one kind.
+    const pushedKinds = [...this.#pushedKinds];
+    const kind = pushedKinds.length === 1 ? pushedKinds[0]! : "message";
     for (const event of this.events) {
       if ("message" in event && event.kind === UNKNOWN_KIND)
         (event as Mutable<SeenMessage>).kind = kind;
@@ -235,6 +243,7 @@ export class Recorder implements Witness {
     this.#taken = undefined;
   }
 
+  /** @param after the number of the message that caused the change */
   #recordState(tick: number, node: number, after?: number): void {
     const knows = this.#knowledge.newsOf(node);
     if (knows === undefined) return;
@@ -244,7 +253,9 @@ export class Recorder implements Witness {
 
   #recordMessage(tick: number, kind: string, from: number, to: number): Mutable<SeenMessage> {
     if (this.#messageCount === RECORDED_MESSAGES_MAX && !this.#keepsEnd) throw new RecordingFull();
-    const after = this.#taken?.node === from ? this.#taken.message : this.#unread.get(from);
+    // The number of the message that caused this one, if any.
+    const after =
+      this.#taken?.node === from ? this.#taken.message : this.#lastStreamMessage.get(from);
     const seen: Mutable<SeenMessage> = {
       at: this.#clock.timeOf(tick),
       message: ++this.#messageCount,
@@ -282,32 +293,41 @@ export class Recorder implements Witness {
     ].join();
   }
 
-  #kindOf(word: number): string {
-    const flags = { isCopy: (word & COPY) !== 0, isControl: (word & CONTROL) !== 0 };
-    return this.#clock.kindOf(word & KIND_NUMBER, flags);
+  #kindOf(info: number): string {
+    const flags = { isCopy: (info & COPY) !== 0, isControl: (info & CONTROL) !== 0 };
+    return this.#clock.kindOf(info & KIND_NUMBER, flags);
   }
 
   /** Records which nodes are down or paused, and the partitions. */
   #recordFaults(c: number, tick: number): void {
     const at = this.#clock.timeOf(tick);
-    const canChange =
+    const canStatusChange =
       this.#word(c, CONTEXT.MORTAL) !== 0 || this.#word(c, CONTEXT.PAUSING_OUTAGES) !== 0;
-    for (let node = 0; canChange && node < this.#word(c, CONTEXT.NODES); node++) {
-      const isUp = this.#bundle.isUp(c, node) === 1;
-      const is = !isUp ? "down" : this.#bundle.isPaused(c, node) === 1 ? "paused" : "up";
-      if (is !== (this.#nodeStatuses[node] ?? "up")) this.events.push({ at, node, is });
-      this.#nodeStatuses[node] = is;
+    for (let node = 0; canStatusChange && node < this.#word(c, CONTEXT.NODES); node++) {
+      const status = this.#statusOf(c, node);
+      const previous = this.#nodeStatuses[node] ?? "up";
+      if (status !== previous) this.events.push({ at, node, is: status });
+      this.#nodeStatuses[node] = status;
     }
-    const hasCuts = this.#word(c, CONTEXT.CUT_END) + this.#word(c, CONTEXT.FURTHER_CUTS) > 0;
-    const nodes = Array.from({ length: hasCuts ? this.#word(c, CONTEXT.NODES) : 0 }, (_, id) => id);
+    const hasPartitions = this.#word(c, CONTEXT.CUT_END) + this.#word(c, CONTEXT.FURTHER_CUTS) > 0;
+    const nodes = Array.from(
+      { length: hasPartitions ? this.#word(c, CONTEXT.NODES) : 0 },
+      (_, id) => id,
+    );
     const apart = nodes.filter((node) => this.#bundle.isCutOff(c, node));
     if (apart.join() === this.#cutOffNodes) return;
     this.#cutOffNodes = apart.join();
     this.events.push({ at, apart });
   }
 
-  #word(address: number, word: number): number {
-    return this.#words[(address >>> 2) + word]!;
+  #statusOf(c: number, node: number): NodeStatus {
+    if (this.#bundle.isUp(c, node) !== 1) return "down";
+    return this.#bundle.isPaused(c, node) === 1 ? "paused" : "up";
+  }
+
+  /** Reads u32 number `index` of the structure at byte `address`. */
+  #word(address: number, index: number): number {
+    return this.#words[(address >>> 2) + index]!;
   }
 }
 type NodeStatus = "up" | "down" | "paused";

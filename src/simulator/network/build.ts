@@ -117,8 +117,8 @@ async function buildFirst(
   const topology = topologyOf({ seed, onRound });
   const latency = latencyOf(spec, reader, topology.part);
   const zones = zonesOf(reader, topology.part.nodes);
-  const parts = { latency: latency.part, zones };
-  const selection = selectionOf(spec, { ...parts, topology: topology.part }, seed, field);
+  const sameForAllSeeds = { latency: latency.part, zones };
+  const selection = selectionOf(spec, { ...sameForAllSeeds, topology: topology.part }, seed, field);
   const network: Network = {
     topology: topology.part,
     latency: latency.part,
@@ -135,13 +135,14 @@ async function buildFirst(
       ...zones,
       ...selection?.description,
     },
+    // For a graph from a file: its node names, and notes on how it was read.
     ...topology.given,
     order: spec.latency === "cities" ? "hilbert" : "id",
     ...(latency.cityPlaces === undefined ? {} : { cityPlaces: latency.cityPlaces }),
   };
-  const graphOfSeed = (other: number): Graph => {
-    const { part } = topologyOf({ seed: other });
-    const chosen = selectionOf(spec, { ...parts, topology: part }, other);
+  const graphOfSeed = (trialSeed: number): Graph => {
+    const { part } = topologyOf({ seed: trialSeed });
+    const chosen = selectionOf(spec, { ...sameForAllSeeds, topology: part }, trialSeed);
     return { topology: part, ...(chosen === undefined ? {} : { selection: chosen.part }) };
   };
   return { network, graphOfSeed };
@@ -160,8 +161,8 @@ async function topologyBuilder(
 ): Promise<(options: GraphOptions) => Described<Topology>> {
   const { topology } = spec;
   if (topology === "file") {
-    const read = await topologyOfFile(spec, reader);
-    return () => read;
+    const fromFile = await topologyOfFile(spec, reader);
+    return () => fromFile;
   }
   checkNumber("nodes", nodes, NODES_RANGE);
   if (topology === "complete")
@@ -216,9 +217,13 @@ function topologyOfOverlay(
   const sources = new Uint32Array(targets.length);
   for (let node = 0; node < nodes; node++) sources.fill(node, offsets[node], offsets[node + 1]);
   const csr = buildCsr({ nodes, sources, targets }, { symmetric: !directed });
-  const size = degree === undefined ? {} : { degree, frozen };
+  const viewSettings = degree === undefined ? {} : { degree, frozen };
   const edges = csr.targets.length / (directed ? 1 : 2);
-  const { part, description } = describedGraph(csr, { ...size, directed, edges }, components(csr));
+  const { part, description } = describedGraph(
+    csr,
+    { ...viewSettings, directed, edges },
+    components(csr),
+  );
   return live === undefined || frozen
     ? { part, description }
     : { part: { kind: "graph", nodes, csr, views: live }, description };
@@ -249,6 +254,7 @@ function describedGraph(
 ): Described<Topology> {
   const nodes = csr.offsets.length - 1;
   const meanNeighbours = Number((csr.targets.length / nodes).toPrecision(4));
+  // `parts` counts connected components. In a directed graph, a single one need not mean that all reach all.
   const isConnected = parts === 1 && description["directed"] !== true;
   return {
     part: { kind: "graph", nodes, csr, isConnected },
@@ -295,8 +301,8 @@ function generateGraph(
     case "reachable": {
       const degree = degreeOf(spec, reader, nodes, Math.floor((nodes - 1) / 2));
       // At least 2 * degree + 1 nodes can be reached, so that each node finds enough peers.
-      const least = Math.min(nodes, 2 * degree + 1);
-      const reachable = Math.max(least, Math.round(reader.number("reachable") * nodes));
+      const reachableMin = Math.min(nodes, 2 * degree + 1);
+      const reachable = Math.max(reachableMin, Math.round(reader.number("reachable") * nodes));
       checkBudget(csrBytes(nodes, 2 * nodes * degree), nodes);
       return {
         part: reachableOverlay(nodes, degree, reachable, seed),
@@ -308,15 +314,15 @@ function generateGraph(
 
 /** Validates the user's degree. Without one, returns the default, capped at what a small network allows. */
 function degreeOf(spec: NetworkSpec, reader: Reader, nodes: number, degreeMax: number): number {
-  const widest = NETWORK.degree.range.max;
-  const max = Math.min(widest, degreeMax);
+  const settingMax = NETWORK.degree.range.max;
+  const max = Math.min(settingMax, degreeMax);
   if (max < 1) {
     throw new InputError(
       `${reader.field("topology")} ${spec.topology} needs 3 nodes or more, got ${nodes}`,
     );
   }
   if (spec.degree === undefined) return Math.min(reader.number("degree"), max);
-  return reader.number("degree", { max, unit: max < widest ? `at ${nodes} nodes` : "peers" });
+  return reader.number("degree", { max, unit: max < settingMax ? `at ${nodes} nodes` : "peers" });
 }
 
 function latencyOf(

@@ -40,15 +40,19 @@ export function coreness({ offsets, targets }: Csr): Float64Array {
   const next = starts.slice();
   const order = new Uint32Array(nodes);
   const places = new Uint32Array(nodes);
-  for (let node = 0; node < nodes; node++)
-    order[(places[node] = next[remainingDegrees[node]!]!++)] = node;
+  for (let node = 0; node < nodes; node++) {
+    const place = next[remainingDegrees[node]!]!++;
+    places[node] = place;
+    order[place] = node;
+  }
+  // Remove the nodes, lowest remaining degree first. A node's remaining degree at its removal is its coreness.
   for (let place = 0; place < nodes; place++) {
     const node = order[place]!;
     for (let edge = offsets[node]!; edge < offsets[node + 1]!; edge++) {
       const peer = targets[edge]!;
       const degree = remainingDegrees[peer]!;
       if (degree <= remainingDegrees[node]!) continue;
-      // Swaps the peer with the first of its bin, which then starts one further on.
+      // The peer loses a neighbour. Swap it to the front of its bin, and move the bin's start past it.
       const start = starts[degree]!;
       const other = order[start]!;
       order[places[peer]!] = other;
@@ -116,7 +120,7 @@ class ShortestPaths {
   /** For each node, the number of shortest paths from the source to it. */
   readonly #pathCounts: Float64Array;
   /** Brandes' dependency: the share of shortest paths that pass through a node, summed over all targets. */
-  readonly #through: Float64Array;
+  readonly #dependencies: Float64Array;
 
   constructor(csr: Csr) {
     const nodes = csr.offsets.length - 1;
@@ -124,7 +128,7 @@ class ShortestPaths {
     this.#order = new Uint32Array(nodes);
     this.#levels = new Uint32Array(nodes);
     this.#pathCounts = new Float64Array(nodes);
-    this.#through = new Float64Array(nodes);
+    this.#dependencies = new Float64Array(nodes);
   }
 
   addFrom(source: number, scores: Float64Array): void {
@@ -133,14 +137,15 @@ class ShortestPaths {
     // Accumulate dependencies from the farthest nodes back towards the source.
     for (let index = reached - 1; index >= 0; index--) {
       const node = this.#order[index]!;
-      let through = 0;
+      let dependency = 0;
       for (let edge = offsets[node]!; edge < offsets[node + 1]!; edge++) {
         const peer = targets[edge]!;
         if (this.#levels[peer] !== this.#levels[node]! + 1) continue;
-        through += (this.#pathCounts[node]! / this.#pathCounts[peer]!) * (1 + this.#through[peer]!);
+        dependency +=
+          (this.#pathCounts[node]! / this.#pathCounts[peer]!) * (1 + this.#dependencies[peer]!);
       }
-      this.#through[node] = through;
-      if (node !== source) scores[node]! += through;
+      this.#dependencies[node] = dependency;
+      if (node !== source) scores[node]! += dependency;
     }
   }
 

@@ -23,6 +23,7 @@ export interface ChurnTrace {
 const HEADER = "node,up_s,down_s";
 /** The down time of a session that has not ended. */
 const STILL_UP = -1;
+/** The layout is inferred from a sample: at most this many characters and rows from the start of the file. */
 const HEAD_CHARS = 2 ** 20;
 const SAMPLE_ROWS = 100;
 const LINE_BYTES_MAX = 2 ** 16;
@@ -80,7 +81,8 @@ export function readChurnTrace(file: string): ChurnTrace {
   const sessions: Session[] = [];
   const options = { ...layout, separator: sample.separator, lineBytesMax: LINE_BYTES_MAX };
   const reader = rowReader(options, (row) => {
-    if (!repeats(layout.names, row.cells)) sessions.push(sessionOf(row, layout));
+    const isRepeatedHeader = repeats(layout.names, row.cells);
+    if (!isRepeatedHeader) sessions.push(sessionOf(row, layout));
   });
   reader.push(Buffer.from(text));
   reader.finish();
@@ -92,6 +94,7 @@ export function readChurnTrace(file: string): ChurnTrace {
 /** The header is the first row that names all three columns, or the comment above the first row. */
 function layoutOf(label: string, { rows, decimals, commentAbove }: Sample): Layout {
   const [first = { cells: [], line: 1 }] = rows;
+  // A data row has at least two numbers.
   const firstDataRow = rows.findIndex(
     ({ cells }) => cells.filter((cell) => quantityOf(cell)).length > 1,
   );
@@ -120,9 +123,10 @@ function columnOf(
   place: string,
 ): Column | undefined {
   const isUnit = (word: string): boolean => unitMs(word) !== undefined;
+  const isSuffix = (word: string): boolean => isUnit(word) || /^(time|at|in|id|name)$/.test(word);
   const stems = names.map((name) =>
     wordsOf(name)
-      .filter((word, at) => at === 0 || !(isUnit(word) || /^(time|at|in|id|name)$/.test(word)))
+      .filter((word, at) => at === 0 || !isSuffix(word))
       .join(" "),
   );
   const word = words.find((each) => stems.includes(each));
@@ -143,10 +147,9 @@ function sessionOf(row: Row, layout: Layout): Session {
   const { label, names, node, up, down } = layout;
   const place = ({ index, name }: Column): string => cellPlace(label, line, index, name);
   const cell = ({ index }: Column): string => cells[index]!;
-  if (
-    cells.length <= Math.max(node.index, up.index, down.index) ||
-    cells.slice(names.length).some((each) => each !== "")
-  ) {
+  const lacksCells = cells.length <= Math.max(node.index, up.index, down.index);
+  const hasExtraCells = cells.slice(names.length).some((each) => each !== "");
+  if (lacksCells || hasExtraCells) {
     throw new InputError(
       `${label}:${line}: expected ${names.length} columns as in the header, got ${cells.length}`,
     );
@@ -196,6 +199,7 @@ function secondsOf(cell: string, column: Column, decimals: Decimals, place: () =
     );
   }
   const ms = unitMs(unit) ?? NaN;
+  // Both branches are number * ms / 1000, arranged so that the factor is a whole number and adds no rounding error.
   return ms >= 1000 ? number * (ms / 1000) : number / (1000 / ms);
 }
 
@@ -225,14 +229,15 @@ function traceOf(sessions: readonly Session[], label: string): ChurnTrace {
   sorted.forEach(({ session: { host, upS, downS, line }, rank }, index) => {
     const before = sorted[index - 1];
     const isNewHost = before?.rank !== rank;
+    const previousDownS = times.at(-1)!;
     if (isNewHost) offsets.push(times.length);
-    else if (upS < times.at(-1)!) {
+    else if (upS < previousDownS) {
       throw new InputError(
         `${label}:${line}: sessions of node ${shown(host)} must not overlap, but this one overlaps the session on line ${before.session.line}`,
       );
     }
     // A session that begins as the previous one ends extends it.
-    if (!isNewHost && upS === times.at(-1)!) times.pop();
+    if (!isNewHost && upS === previousDownS) times.pop();
     else times.push(upS);
     times.push(downS === STILL_UP ? endS : downS);
   });

@@ -67,12 +67,12 @@ export function placesFromCities(nodes: number): Placement {
   const places = new Int16Array(nodes * 4);
   const firstNodes = new Uint32Array(cities.length + 1);
   cities.forEach((city, index) => {
-    const first = firstNodes[index]!;
-    const next = first + shares[index]!;
-    firstNodes[index + 1] = next;
-    if (next === first) return;
+    const firstNode = firstNodes[index]!;
+    const endNode = firstNode + shares[index]!;
+    firstNodes[index + 1] = endNode;
+    if (endNode === firstNode) return;
     const [x, y, z] = placeVector(city);
-    for (let node = first; node < next; node++) {
+    for (let node = firstNode; node < endNode; node++) {
       places[4 * node] = x;
       places[4 * node + 1] = y;
       places[4 * node + 2] = z;
@@ -99,14 +99,14 @@ export function apportion(seats: number, weights: readonly number[]): number[] {
   const total = weights.reduce((sum, weight) => sum + BigInt(weight), 0n);
   const products = weights.map((weight) => BigInt(seats) * BigInt(weight));
   const shares = products.map((product) => Number(product / total));
-  const left = seats - shares.reduce((sum, share) => sum + share, 0);
+  const seatsLeft = seats - shares.reduce((sum, share) => sum + share, 0);
   const byRemainder = products
     .map((product, index) => ({ index, remainder: Number(product % total) }))
     .sort(
       (one, other) =>
         other.remainder - one.remainder || weights[other.index]! - weights[one.index]!,
     );
-  for (const { index } of byRemainder.slice(0, left)) shares[index]!++;
+  for (const { index } of byRemainder.slice(0, seatsLeft)) shares[index]!++;
   return shares;
 }
 

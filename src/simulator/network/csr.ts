@@ -49,7 +49,8 @@ export function buildCsr(edges: Edges, options: { readonly symmetric: boolean })
   if (options.symmetric) distribute(rows.targets, rows.middles.slice(), targets, sources);
   const kept = mergeRows(rows);
   // The rows stay in memory as long as the network, so they are copied when many entries were removed.
-  const fitted = rows.targets[kept < entries * FITTED_SHARE ? "slice" : "subarray"](0, kept);
+  const isWorthCopying = kept < entries * FITTED_SHARE;
+  const fitted = isWorthCopying ? rows.targets.slice(0, kept) : rows.targets.subarray(0, kept);
   const csr = { offsets, targets: fitted, callers: rows.callers };
   if (edges.latencyMs === undefined) return csr;
   const latencyMs = new Float32Array(kept);
@@ -92,6 +93,7 @@ function mergeRows({ offsets, targets, callers, middles }: Rows): number {
   let listed = new Int32Array(INSERTED_MAX);
   let kept = 0;
   for (let node = 0, first = 0; node + 1 < offsets.length; node++) {
+    // `| 0` keeps values in 32-bit signed integer arithmetic.
     const middle = middles[node]! | 0;
     const end = offsets[node + 1]! | 0;
     sortRange(targets, first, middle);
@@ -100,7 +102,7 @@ function mergeRows({ offsets, targets, callers, middles }: Rows): number {
     if (listed.length <= middle - first) listed = new Int32Array(2 * (middle - first));
     for (let entry = first; entry < middle; entry++) listed[entry - first] = targets[entry]!;
     listed[middle - first] = NO_NODE;
-    let last = -1;
+    let lastPeer = -1;
     // Picks the smaller id without a branch, because the CPU could not predict it.
     for (let nextListed = 0, nextMirrored = middle, left = end - first; left > 0; left--) {
       const dialled = listed[nextListed]!;
@@ -109,13 +111,14 @@ function mergeRows({ offsets, targets, callers, middles }: Rows): number {
       const peer = dialled ^ ((dialled ^ caller) & -isCaller); // isCaller ? caller : dialled
       nextMirrored += isCaller;
       nextListed += isCaller ^ 1;
-      if (peer === last) {
+      if (peer === lastPeer) {
         // A repeat is dropped, but if it is the other direction, it decides who dialled.
         if (isCaller === 1 && !dialsFirst(node, peer))
           callers[(kept - 1) >> 3]! |= 1 << ((kept - 1) & 7);
       } else if (peer !== node) {
+        // Keep the peer as entry number `kept`, with the bit of the same number in `callers`.
         callers[kept >> 3]! |= isCaller << (kept & 7);
-        targets[kept++] = last = peer;
+        targets[kept++] = lastPeer = peer;
       }
     }
     offsets[node + 1] = kept;
@@ -191,12 +194,12 @@ export function withoutIsolated(csr: Csr): { csr: Csr; kept: Uint8Array | undefi
   const kept = new Uint8Array(nodes);
   for (let entry = 0; entry < targets.length; entry++) kept[targets[entry]!] = 1;
   for (let node = 0; node < nodes; node++) if (offsets[node] !== offsets[node + 1]) kept[node] = 1;
-  const ranks = new Uint32Array(nodes);
+  const newIds = new Uint32Array(nodes);
   let count = 0;
   const keptOffsets = new Uint32Array(nodes + 1);
   for (let node = 0; node < nodes; node++) {
     if (kept[node] === 0) continue;
-    ranks[node] = count;
+    newIds[node] = count;
     keptOffsets[count++] = offsets[node]!;
   }
   keptOffsets[count] = targets.length;
@@ -204,7 +207,7 @@ export function withoutIsolated(csr: Csr): { csr: Csr; kept: Uint8Array | undefi
     csr: {
       ...csr,
       offsets: keptOffsets.slice(0, count + 1),
-      targets: targets.map((node) => ranks[node]!),
+      targets: targets.map((node) => newIds[node]!),
     },
     kept,
   };

@@ -72,7 +72,9 @@ export async function readEdgeList(file: string, options: EdgeListOptions = {}):
       : compacted.ids.filter((_: unknown, node: number) => kept[node] === 1);
   const deadEnd = firstDeadEnd(csr);
   if (deadEnd !== undefined) throw deadEndFailure(label, ids[deadEnd]!);
-  const isolated = Math.max(found.nodes ?? 0, compacted.ids.length) - nodes;
+  // Some formats declare their nodes, and may then have more than the edges mention.
+  const nodesInFile = Math.max(found.nodes ?? 0, compacted.ids.length);
+  const isolated = nodesInFile - nodes;
   return {
     csr,
     nodes,
@@ -112,10 +114,12 @@ async function readEdges(
   const document = documentKind(start, label);
   if (document !== undefined) return readDocument(document, chunks, label, latency);
   const matrix = matrixLayout(start, isWhole);
-  const kind = matrix === undefined ? adjacencyKinds(label, start, isWhole)[attempt] : undefined;
+  // Each attempt tries the next possible kind of adjacency list. When none is left, the file is read as an edge table.
+  const adjacencyKind =
+    matrix === undefined ? adjacencyKinds(label, start, isWhole)[attempt] : undefined;
   let parser: MatrixParser | AdjacencyParser | EdgeLineParser;
   if (matrix !== undefined) parser = new MatrixParser(label, matrix, latency);
-  else if (kind !== undefined) parser = new AdjacencyParser(label, kind, latency);
+  else if (adjacencyKind !== undefined) parser = new AdjacencyParser(label, adjacencyKind, latency);
   else parser = new EdgeLineParser(label, tableLayout(label, start, latency));
   for await (const chunk of chunks) parser.push(chunk);
   return parser.finish();
@@ -144,6 +148,7 @@ function compactIds({ sources, targets, names }: FoundEdges): Compacted {
     : compactBySearch(sources, targets);
 }
 
+/** For a file with node names: each end of an edge is an index into `names`. */
 function compactNames(
   sources: Uint32Array,
   targets: Uint32Array,
@@ -154,8 +159,11 @@ function compactNames(
     names[one]! < names[other]! ? -1 : 1,
   );
   const ranks = new Uint32Array(names.length);
-  for (const [rank, name] of order.entries()) ranks[name] = rank;
-  return { ids: order.map((name) => names[name]!), ranks: (name) => ranks[name]! };
+  for (const [rank, nameIndex] of order.entries()) ranks[nameIndex] = rank;
+  return {
+    ids: order.map((nameIndex) => names[nameIndex]!),
+    ranks: (nameIndex) => ranks[nameIndex]!,
+  };
 }
 
 function compactByLookUp(sources: Uint32Array, targets: Uint32Array, largest: number): Compacted {

@@ -60,6 +60,7 @@ export function buildEnvironment(
   const outages = withBatches(userOutages, sleep.outages, reader.field);
   const churn = spec.churn === undefined ? undefined : churnOf(spec.churn, surroundings);
   const { description: transportDescription, ...transport } = transportOf(spec, surroundings);
+  const hasDuplicates = duplicateRatio > 0 || hasDuplicateFaults;
   return {
     environment: {
       duplicateRatio,
@@ -72,7 +73,7 @@ export function buildEnvironment(
     },
     description: {
       ...(duplicateRatio > 0 ? { duplicateRatio } : {}),
-      ...((duplicateRatio > 0 || hasDuplicateFaults) && duplicatesAll ? { duplicated: "all" } : {}),
+      ...(hasDuplicates && duplicatesAll ? { duplicated: "all" } : {}),
       ...(partitions.length > 0 ? { partitions: partitions.map(partitionText).join("; ") } : {}),
       ...(userOutages.length > 0
         ? { outages: userOutages.map((each) => outageText(each, surroundings)).join("; ") }
@@ -94,7 +95,8 @@ function sleepOf(
   const reader = new SettingsReader(ENVIRONMENT, spec, fieldIn("environment", surroundings));
   const awakeShare = reader.number("awakeShare");
   const sleeps = awakeShare < 1;
-  if (sleeps !== (wakeEvery !== undefined)) {
+  const hasWakePeriod = wakeEvery !== undefined;
+  if (sleeps !== hasWakePeriod) {
     throw new InputError(
       `${reader.field("awakeShare")} must be below 1 if, and only if, environment.wakeEvery is set`,
     );
@@ -108,7 +110,9 @@ function sleepOf(
     const name = sleeps ? "awakeShare" : "awakeMilliwatts";
     throw new InputError(`${reader.field(name)} requires an event clock: set network.latency`);
   }
-  const every = sleeps ? parseDuration(reader.field("wakeEvery"), wakeEvery!, clock) : undefined;
+  const wakePeriod = sleeps
+    ? parseDuration(reader.field("wakeEvery"), wakeEvery!, clock)
+    : undefined;
   const energy =
     awakeMilliwatts === undefined
       ? undefined
@@ -118,10 +122,10 @@ function sleepOf(
           sendMicrojoules: reader.number("sendMicrojoules"),
         };
   return {
-    outages: every === undefined ? [] : dutyCycle(nodes, awakeShare, every),
+    outages: wakePeriod === undefined ? [] : dutyCycle(nodes, awakeShare, wakePeriod),
     ...(energy === undefined ? {} : { energy }),
     description: {
-      ...(every === undefined ? {} : { awakeShare, wakeEvery: durationText(every) }),
+      ...(wakePeriod === undefined ? {} : { awakeShare, wakeEvery: durationText(wakePeriod) }),
       ...(energy === undefined
         ? {}
         : { awakeMilliwatts: energy.awakeMilliwatts, sendMicrojoules: energy.sendMicrojoules }),
@@ -133,7 +137,7 @@ function churnOf(spec: ChurnSpec, surroundings: Surroundings): Churn {
   const reader = new SettingsReader(CHURN, spec, fieldIn("environment.churn", surroundings));
   const law = reader.choice("law");
   const stateLost = reader.choice("state") === "lost";
-  const time = (name: "session" | "downtime" | "hour"): Duration => {
+  const requiredDuration = (name: "session" | "downtime" | "hour"): Duration => {
     const value = spec[name];
     if (value === undefined)
       throw new InputError(`${reader.field(name)} is required for ${law} churn`);
@@ -145,11 +149,13 @@ function churnOf(spec: ChurnSpec, surroundings: Surroundings): Churn {
       throw new InputError(`${reader.field("file")} is required for trace churn`);
     }
     const { offsets, timesMs, lengthMs } = readChurnTrace(spec.file);
-    return { kind: "trace", offsets, timesMs, lengthMs, hour: time("hour"), stateLost };
+    // `hour` is the simulated time that one hour of the trace takes.
+    return { kind: "trace", offsets, timesMs, lengthMs, hour: requiredDuration("hour"), stateLost };
   }
+  // The Weibull distribution with shape 1 is the exponential one. Without a downtime, nodes never return.
   const shape = law === "exponential" ? 1 : reader.number("shape");
-  const down = spec.downtime === undefined ? null : time("downtime");
-  return { kind: "sessions", up: time("session"), down, shape, stateLost };
+  const down = spec.downtime === undefined ? null : requiredDuration("downtime");
+  return { kind: "sessions", up: requiredDuration("session"), down, shape, stateLost };
 }
 
 function churnText(churn: Churn, spec: ChurnSpec): string {

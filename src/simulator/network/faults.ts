@@ -72,6 +72,7 @@ function partitionSide(
   surroundings: Surroundings,
 ): Pick<Partition, "first" | "end" | "holders"> {
   if (spec.role !== undefined) {
+    // The side consists of the role's holders, so its id range is empty.
     return { first: 0, end: 0, holders: withRole(spec, spec.role, field, surroundings) };
   }
   checkOneOf({ share: spec.share, dc: spec.dc, first: spec.first }, field);
@@ -107,9 +108,11 @@ function othersOf(
     surroundings,
     names,
   );
-  // Two ranges overlap if the later start lies before the earlier end.
+
   const laterStart = Math.max(first, firstGroup.first ?? 0);
-  if (laterStart >= Math.min(end, firstGroup.end ?? 0)) return { others: { first, end } };
+  const earlierEnd = Math.min(end, firstGroup.end ?? 0);
+  const areDisjoint = laterStart >= earlierEnd;
+  if (areDisjoint) return { others: { first, end } };
   throw new InputError(
     `${field("otherFirst")}: the two groups must not overlap, but both contain node ${laterStart}`,
   );
@@ -167,25 +170,26 @@ export function outageOf(spec: OutageSpec, field: Field, surroundings: Surroundi
       `${field("until")} must be set, because a wiped disk only affects a node that restarts`,
     );
   }
-  if (surroundings.clock === "round" && FAULTS[effect].needs !== undefined) {
+  const needsEventClock = FAULTS[effect].needs !== undefined;
+  if (surroundings.clock === "round" && needsEventClock) {
     throw new InputError(
       `${field("effect")} ${effect} requires an event clock, got a round clock: set a latency`,
     );
   }
   reader.refuseUnused();
-  const given = spanOf(spec, field, surroundings);
+  const userSpan = spanOf(spec, field, surroundings);
   const { isInstant } = EFFECTS[effect];
-  if (isInstant && given.until !== null)
+  if (isInstant && userSpan.until !== null)
     throw new InputError(
       `${field("until")} has no effect, because a ${effect} is instantaneous: leave it out`,
     );
-  const span = isInstant ? { ...given, until: given.from } : given;
+  const span = isInstant ? { ...userSpan, until: userSpan.from } : userSpan;
   const every = everyOf(spec, span, field, surroundings);
   const notice = noticeOf(spec, effect, field, surroundings);
   const nodes = isOfLinks(effect)
     ? noNodes(spec, effect, field)
     : affectedNodes(spec, field, surroundings);
-  const batches = batchesOf(spec, { ...given, every, nodes }, field, surroundings);
+  const batches = batchesOf(spec, { ...userSpan, every, nodes }, field, surroundings);
   const tracked = spec.tracked ?? OUTAGE.tracked.default;
   return {
     ...span,
@@ -242,13 +246,16 @@ function offsetOf({ offset }: OutageSpec, field: Field): number {
   );
 }
 
+/** What messages call several faults with this effect. */
+const pluralOf = (effect: Effect): string => FAULTS[effect].words[1];
+
 /** The empty node range of an effect on all links. Rejects any setting that selects nodes. */
 function noNodes(spec: OutageSpec, effect: Effect, field: Field): Outage["nodes"] {
   const ways = ["share", "of", "dc", "first", "role", "count", "batches", "batchSize"] as const;
   const given = ways.find((name) => spec[name] !== undefined);
   if (given === undefined) return { kind: "range", first: 0, end: 0 };
   throw new InputError(
-    `${field(given)} has no effect for ${FAULTS[effect].words[1]}, which act on all links: leave it out`,
+    `${field(given)} has no effect for ${pluralOf(effect)}, which act on all links: leave it out`,
   );
 }
 
@@ -270,9 +277,7 @@ function noticeOf(
 ): Duration | null {
   if (notice === undefined) return null;
   if (!EFFECTS[effect].endsProcess) {
-    throw new InputError(
-      `${field("notice")} has no effect for ${FAULTS[effect].words[1]}: leave it out`,
-    );
+    throw new InputError(`${field("notice")} has no effect for ${pluralOf(effect)}: leave it out`);
   }
   if (role !== undefined) {
     throw new InputError(
@@ -400,7 +405,8 @@ function consecutiveIds(
 }
 
 function spanText({ from, until }: Span): string {
-  if (until !== null && !isLater(until, from)) return `at ${durationText(from)}`;
+  const isInstant = until !== null && !isLater(until, from);
+  if (isInstant) return `at ${durationText(from)}`;
   return `from ${durationText(from)}${until === null ? "" : ` until ${durationText(until)}`}`;
 }
 
@@ -451,7 +457,8 @@ export function outageText(outage: Outage, surroundings: Surroundings): string {
   const { stateLost, batches = 1 } = outage;
   const who = affectedText(outage, surroundings);
   const again = outage.every === null ? "" : `, again every ${durationText(outage.every)}`;
-  const stateWord = outage.diskLost === true ? "wiped" : stateLost ? "lost" : "kept";
+  const lostOrKept = stateLost ? "lost" : "kept";
+  const stateWord = outage.diskLost === true ? "wiped" : lostOrKept;
   const state = EFFECTS[outage.effect].endsProcess ? `, state ${stateWord}` : "";
   const notice = outage.notice === null ? "" : `, announced ${durationText(outage.notice)} before`;
   const size = outage.batchSize === undefined ? "" : ` of ${outage.batchSize}`;

@@ -75,7 +75,9 @@ class MetisCheck implements FormatCheck {
   accepts(line: string): boolean {
     if (/^\s*%/.test(line)) return true;
     const cells = line.trim() === "" ? [] : line.trim().split(/\s+/).map(Number);
-    if (++this.#row === 0) {
+    this.#row++;
+    if (this.#row === 0) {
+      // A format other than 0 means that the lines also hold weights.
       const [nodes = 0, edges = NaN, format = 0] = cells;
       this.#nodes = nodes;
       this.#neighboursLeft = 2 * edges;
@@ -83,10 +85,9 @@ class MetisCheck implements FormatCheck {
     }
     this.#neighboursLeft -= cells.length;
     const isNeighbour = (id: number): boolean => id <= this.#nodes && id !== this.#row;
-    return (
-      cells.length === 0 ||
-      (this.#row <= this.#nodes && this.#neighboursLeft >= 0 && cells.every(isNeighbour))
-    );
+    if (cells.length === 0) return true;
+    const isWithinCounts = this.#row <= this.#nodes && this.#neighboursLeft >= 0;
+    return isWithinCounts && cells.every(isNeighbour);
   }
 
   get isComplete(): boolean {
@@ -99,7 +100,10 @@ class RaggedCheck implements FormatCheck {
   readonly #label: string;
   readonly #owners = new Set<string>();
   readonly #withoutOwnLine = new Set<string>();
-  /** Links that only one of their ends has named. Undefined after a line that cannot be an edge. */
+  /**
+   * Links that only one of their ends has named. If any remain, the file may be an edge list. Undefined after a line
+   * that cannot be an edge.
+   */
   #oneWay: Set<string> | undefined = new Set();
 
   constructor(label: string) {
@@ -110,9 +114,13 @@ class RaggedCheck implements FormatCheck {
     if (isComment(line)) return true;
     const [owner = "", ...others] = cellsOf(line, "");
     if (this.#owners.has(owner)) return false;
-    const names = Math.max(this.#owners.size + this.#withoutOwnLine.size, this.#oneWay?.size ?? 0);
-    if (names + others.length >= NAMES_MAX) throw ambiguousFormat(this.#label);
-    if (others.length === 0 || others.length >= EDGE_COLUMNS_MAX) this.#oneWay = undefined;
+    const largestSetSize = Math.max(
+      this.#owners.size + this.#withoutOwnLine.size,
+      this.#oneWay?.size ?? 0,
+    );
+    if (largestSetSize + others.length >= NAMES_MAX) throw ambiguousFormat(this.#label);
+    const cannotBeEdge = others.length === 0 || others.length >= EDGE_COLUMNS_MAX;
+    if (cannotBeEdge) this.#oneWay = undefined;
     for (const other of others) {
       const wasListedInReverse = this.#oneWay?.delete(`${other} ${owner}`);
       if (wasListedInReverse === false) this.#oneWay!.add(`${owner} ${other}`);

@@ -44,13 +44,13 @@ export function endsByWord(names: readonly string[]): readonly [number, number] 
 /** Indices of the columns that name the two ends of an edge; undefined where the names do not identify them. */
 export function endColumns(names: readonly string[]): readonly [number, number] | undefined {
   const words = names.map(plainWord);
-  const pairs = PAIRS.flatMap(([one, other]) =>
+  const pairsBySuffix = PAIRS.flatMap(([one, other]) =>
     words.flatMap((word, index) => {
       const partner = word.endsWith(one) ? words.indexOf(word.slice(0, -1) + other) : -1;
       return partner < 0 ? [] : [[index, partner] as const];
     }),
   );
-  return endsByWord(names) ?? pairs[0];
+  return endsByWord(names) ?? pairsBySuffix[0];
 }
 
 /** "Node_A" -> "nodea". */
@@ -102,9 +102,11 @@ export function findLatency(names: readonly string[]): LatencyColumn | undefined
     .filter((name) => !NO_LATENCY.test(name))
     .map(latencyColumn)
     .filter((column) => column !== undefined);
-  const rank = ({ name, isRoundTrip }: LatencyColumn): number =>
-    Number(isRoundTrip) * 2 + Number(!/avg|mean|median|p50/i.test(name));
-  return found.sort((one, other) => rank(one) - rank(other))[0];
+  const penalty = ({ name, isRoundTrip }: LatencyColumn): number => {
+    const isAverage = /avg|mean|median|p50/i.test(name);
+    return (isRoundTrip === true ? 2 : 0) + (isAverage ? 0 : 1);
+  };
+  return found.sort((one, other) => penalty(one) - penalty(other))[0];
 }
 
 /**

@@ -47,11 +47,9 @@ export class EdgeLineParser {
     this.#label = label;
     this.#layout = layout;
     this.#store = new EdgeStore(label, latency !== undefined);
-    this.#suitsFastPath =
-      ends[0] === 0 &&
-      ends[1] === 1 &&
-      (latency?.column ?? 2) === 2 &&
-      latency?.decimals !== "comma";
+    const areEndsFirst = ends[0] === 0 && ends[1] === 1;
+    const isLatencyThirdOrAbsent = (latency?.column ?? 2) === 2;
+    this.#suitsFastPath = areEndsFirst && isLatencyThirdOrAbsent && latency?.decimals !== "comma";
     this.#lines = new LineSplitter(label, LINE_BYTES_MAX, (text, start, end) => {
       if (this.#lines.line > layout.skippedLines) this.#readLine(text, start, end);
     });
@@ -76,19 +74,23 @@ export class EdgeLineParser {
     const found = this.#store.finish([...this.#layout.notes, ...notes]);
     const { counts, hasHeader } = this.#layout;
     if (counts !== undefined) return this.#withoutCounts(found, counts);
-    return hasHeader || !isHeader(found) ? found : withoutHeader(found);
+    const wasHeaderReadAsEdge = !hasHeader && isHeader(found);
+    return wasHeaderReadAsEdge ? withoutHeader(found) : found;
   }
 
   /** Treats a first line such as "5 6" as node and edge counts if exactly 6 edges follow. */
   #withoutCounts(found: FoundEdges, { nodes, edges, line, isEdge }: Counts): FoundEdges {
     const size = found.sources.length;
+    // `isEdge`: the line of counts also has the form of an edge, so it was stored as the first one.
     if (!isEdge) {
       if (edges === size) return { ...found, nodes };
       const expected = `${this.#layout.columns} columns, or the number of edges (${size})`;
       throw new InputError(`${this.#label}:${line}: expected ${expected}, got "${nodes} ${edges}"`);
     }
-    if (edges !== size - 1 || (found.names === undefined && !areIdsWithin(found, nodes)))
-      return found;
+    const edgesAfterFirst = size - 1;
+    if (edges !== edgesAfterFirst) return found;
+    const hasNumericIds = found.names === undefined;
+    if (hasNumericIds && !areIdsWithin(found, nodes)) return found;
     const meaning = `line ${line} (${nodes} ${edges}) is read as the node and edge counts`;
     const note = `${meaning}, because it matches the line count; if it is an edge, put a header "from to" above it`;
     return { ...withoutFirst(found, note), nodes };
@@ -125,7 +127,8 @@ export class EdgeLineParser {
     if (source === NOT_A_NUMBER || !this.#skipSeparator(text, end)) return false;
     const target = this.#readId(text, end);
     if (target === NOT_A_NUMBER || source > NODE_ID_MAX || target > NODE_ID_MAX) return false;
-    if (columns === 2 ? this.#at !== end : !this.#skipSeparator(text, end)) return false;
+    const isTargetComplete = columns === 2 ? this.#at === end : this.#skipSeparator(text, end);
+    if (!isTargetComplete) return false;
     let delay = 0;
     if (latency !== undefined) {
       const column = text.toString("latin1", this.#at, end);
@@ -169,6 +172,7 @@ export class EdgeLineParser {
     const { place } = this.#lines;
     const cells = rowCells(line, separator, place);
     if (cells === undefined || repeats(header, cells)) return;
+    // Where nodes have numeric ids, "NA" is a missing value and not a name.
     const nameIn = (column: number): string =>
       hasIds && cells[column] === "NA" ? "" : nodeName(cells[column] ?? "", place);
     const source = nameIn(ends[0]);

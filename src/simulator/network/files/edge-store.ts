@@ -28,7 +28,7 @@ const EDGES_MAX = 2 ** 29;
 /** The maximum size of a Map in V8. */
 const NAMES_MAX = 2 ** 24;
 
-const WHOLE = /^(0|[1-9]\d{0,9})$/;
+const WHOLE_NUMBER = /^(0|[1-9]\d{0,9})$/;
 
 export class EdgeStore {
   readonly #label: string;
@@ -90,17 +90,18 @@ export class EdgeStore {
       latencyMs: this.#latencies?.slice(0, this.size),
       names: this.#indexByName === undefined ? undefined : [...this.#indexByName.keys()],
       nodes,
-      notes: [...notes, ...this.#oddNames()],
+      notes: [...notes, ...this.#notesOnOddNames()],
     };
   }
 
   /** A few names among many numbers may be typing errors: "n.a.", "1O". */
-  #oddNames(): string[] {
+  #notesOnOddNames(): string[] {
     const names = [...(this.#indexByName?.keys() ?? [])];
-    const odd = names.filter((name) => !/^\d+$/.test(name));
-    if (odd.length === 0 || odd.length * 3 > names.length) return [];
+    const nonNumeric = names.filter((name) => !/^\d+$/.test(name));
+    const areOverAThird = nonNumeric.length * 3 > names.length;
+    if (nonNumeric.length === 0 || areOverAThird) return [];
     const place = this.namedLine > 0 ? ` (line ${this.namedLine})` : "";
-    return [`node ${shown(odd[0])}${place} is not a number, unlike most other nodes`];
+    return [`node ${shown(nonNumeric[0])}${place} is not a number, unlike most other nodes`];
   }
 
   /** The index of a name. A new name is added. */
@@ -131,7 +132,7 @@ export class EdgeStore {
 }
 
 function idOf(name: string): number | undefined {
-  const id = WHOLE.test(name) ? Number(name) : undefined;
+  const id = WHOLE_NUMBER.test(name) ? Number(name) : undefined;
   return id !== undefined && id <= NODE_ID_MAX ? id : undefined;
 }
 

@@ -101,7 +101,8 @@ async function checkExpansion(
   const counter = new Writable({
     write: (chunk: Buffer, _, done) => {
       bytes += chunk.length;
-      done(bytes > unpackedBytesMax(unpacker.bytesWritten) ? expandsTooFar(label) : null);
+      const packedBytes = unpacker.bytesWritten;
+      done(bytes > unpackedBytesMax(packedBytes) ? expandsTooFar(label) : null);
     },
   });
   await pipeline(packed, unpacker, counter);
@@ -130,9 +131,12 @@ async function readPlain<T>(
   let isWhole = false;
   while (bytes < READ_BYTES && !isWhole) {
     const next = await source.next();
-    if (next.done === true) isWhole = true;
-    else bytes += next.value.length;
-    if (next.done !== true) first.push(next.value);
+    if (next.done === true) {
+      isWhole = true;
+    } else {
+      bytes += next.value.length;
+      first.push(next.value);
+    }
   }
   if (bytes === 0)
     throw new InputError(`${label} is empty after decompression, expected an edge list`);
@@ -167,19 +171,21 @@ function converterOf(head: Buffer, label: string): Converter {
   const encoding = utf16Of(head);
   const decoder = encoding === undefined ? undefined : new TextDecoder(encoding);
   /** Carriage returns at the end of a chunk. The next chunk shows whether a "\n" follows. */
-  let held: Buffer = Buffer.alloc(0);
+  let pendingReturns: Buffer = Buffer.alloc(0);
   return (chunk, isLast) => {
     const bytes =
       decoder === undefined ? chunk : Buffer.from(decoder.decode(chunk, { stream: !isLast }));
-    if (held.length === 0 && !bytes.includes(RETURN)) return bytes;
-    const text = Buffer.concat([held, bytes]);
+    if (pendingReturns.length === 0 && !bytes.includes(RETURN)) return bytes;
+    const text = Buffer.concat([pendingReturns, bytes]);
     // "\r\n" and "\r\r\n" stay as they are, so up to two final "\r" wait for the next chunk.
     let end = text.length;
     while (!isLast && end > text.length - 2 && text[end - 1] === RETURN) end--;
-    held = text.subarray(end);
+    pendingReturns = text.subarray(end);
     for (let at = 0; at < end; at++) {
-      if (text[at] !== RETURN || text[at + 1] === NEWLINE) continue;
-      if (text[at + 1] !== RETURN || text[at + 2] !== NEWLINE) text[at] = NEWLINE;
+      if (text[at] !== RETURN) continue;
+      const leadsToNewline =
+        text[at + 1] === NEWLINE || (text[at + 1] === RETURN && text[at + 2] === NEWLINE);
+      if (!leadsToNewline) text[at] = NEWLINE;
     }
     return text.subarray(0, end);
   };

@@ -43,10 +43,12 @@ function isMatrix(content: unknown): content is Matrix {
     row.every((cell) => cell === null || typeof cell === "number");
   if (!content.every(isRow)) return false;
   const rows = content as Matrix;
-  return (
-    rows.length > 3 ||
-    rows.every((row, at) => !row[at] && row.every((cell, other) => cell === rows[other]![at]))
+  if (rows.length > 3) return true;
+  const hasEmptyDiagonal = rows.every((row, node) => !row[node]);
+  const isSymmetric = rows.every((row, node) =>
+    row.every((cell, other) => cell === rows[other]![node]),
   );
+  return hasEmptyDiagonal && isSymmetric;
 }
 
 function readMatrix(rows: Matrix, collector: EdgeCollector): void {
@@ -65,11 +67,12 @@ function adjacencyRows(
 ): readonly (readonly [string, unknown])[] {
   const rows = Object.entries(graph);
   // The neighbours of all rows. "" marks a value that cannot name a neighbour.
-  const neighbours = rows.flatMap(([, each]) =>
-    Array.isArray(each) ? each.map(nameOf) : isMapping(each) ? Object.keys(each) : [""],
-  );
-  const known = neighbours.filter((name) => Object.hasOwn(graph, name)).length;
-  if (neighbours.includes("") || 2 * known < neighbours.length) {
+  const neighbours = rows.flatMap(([, value]) => {
+    if (Array.isArray(value)) return value.map(nameOf);
+    return isMapping(value) ? Object.keys(value) : [""];
+  });
+  const neighboursWithRow = neighbours.filter((name) => Object.hasOwn(graph, name)).length;
+  if (neighbours.includes("") || 2 * neighboursWithRow < neighbours.length) {
     throw collector.failure('has neither "links" nor "edges"');
   }
   return rows;
@@ -148,7 +151,8 @@ function readNeighbours(
     }
     collector.node(owner);
     for (const other of names) collector.edge(owner, other, {});
-    for (const [other, edge] of isMapping(neighbours) ? Object.entries(neighbours) : []) {
+    if (!isMapping(neighbours)) continue;
+    for (const [other, edge] of Object.entries(neighbours)) {
       collector.edge(owner, other, isMapping(edge) ? edge : { latency: edge });
     }
   }

@@ -52,8 +52,10 @@ const CELLS: LatencyColumn = { name: "cells", msPerUnit: 1, isExact: false, unit
 /** Parses a cell as a number, latency or boolean. Text such as "3a" is a name, and gives undefined. */
 function numberIn(cell: string): number | undefined {
   const { number, unit = "" } = quantityOf(cell) ?? {};
-  if (number === undefined)
-    return /^(true|yes)$/i.test(cell) ? 1 : /^(false|no)$/i.test(cell) ? 0 : undefined;
+  if (number === undefined) {
+    if (/^(true|yes)$/i.test(cell)) return 1;
+    return /^(false|no)$/i.test(cell) ? 0 : undefined;
+  }
   return unit === "" || shortUnitMs(unit) !== undefined ? number : undefined;
 }
 
@@ -99,19 +101,20 @@ function keyOf(name: string): string {
  */
 function shapeByNames([header, ...rows]: readonly Row[], margin: number): Shape | undefined {
   if (header === undefined || rows.length < 2) return undefined;
-  const written = header.cells.slice(0, filledWidth(header.cells));
+  const headerCells = header.cells.slice(0, filledWidth(header.cells));
   // R writes no cell above the names of the rows.
   const lacksCornerCell =
-    written.length > 2 &&
-    rows[0]!.cells.length === written.length + 1 &&
-    rows.some(({ cells }) => cells[margin] === written[margin]);
-  const titles = lacksCornerCell ? written.toSpliced(margin, 0, "") : written;
+    headerCells.length > 2 &&
+    rows[0]!.cells.length === headerCells.length + 1 &&
+    rows.some(({ cells }) => cells[margin] === headerCells[margin]);
+  const titles = lacksCornerCell ? headerCells.toSpliced(margin, 0, "") : headerCells;
   for (const nameColumn of new Set([margin, titles.length - 1])) {
     const labels = rows.map(({ cells }) => keyOf(cells[nameColumn] ?? ""));
     const labelSet = new Set(labels);
     // A number in the corner cell, or many repeated row labels, indicates an edge list.
-    if (quantityOf(titles[nameColumn] ?? "") !== undefined || labelSet.size * 2 <= rows.length)
-      continue;
+    const hasNumberInCorner = quantityOf(titles[nameColumn] ?? "") !== undefined;
+    const areMostLabelsDistinct = labelSet.size * 2 > rows.length;
+    if (hasNumberInCorner || !areMostLabelsDistinct) continue;
     // A column of remarks has no row of its own, and no numbers.
     const isRemark = (column: number): boolean =>
       !labelSet.has(keyOf(titles[column]!)) &&
@@ -122,7 +125,8 @@ function shapeByNames([header, ...rows]: readonly Row[], margin: number): Shape 
     const keys = columns.map((column) => keyOf(titles[column]!));
     const columnKeys = new Set(keys);
     const matchedLabels = labels.filter((label) => columnKeys.has(label)).length;
-    if (matchedLabels < 2 || matchedLabels * 2 <= rows.length) continue;
+    const doMostLabelsMatch = matchedLabels * 2 > rows.length;
+    if (matchedLabels < 2 || !doMostLabelsMatch) continue;
     const values = rows.flatMap(({ cells }) => columns.map((column) => cells[column] ?? ""));
     const hasNumbers =
       nonNumericShare(values) <= NON_NUMERIC_SHARE_MAX &&
@@ -136,11 +140,12 @@ function shapeByNames([header, ...rows]: readonly Row[], margin: number): Shape 
     if (!hasNumbers && !isSquare) continue;
     // If rows are in column order, some labels may differ from the header, such as abbreviations.
     const isInOrder = labels.every((label, row) => !columnKeys.has(label) || label === keys[row]);
+    const matchesRowsByPosition = isInOrder && matchedLabels < rows.length;
     return {
       names: columns.map((column) => normalName(titles[column]!)),
       header,
       columns,
-      nameColumn: isInOrder && matchedLabels < rows.length ? undefined : nameColumn,
+      nameColumn: matchesRowsByPosition ? undefined : nameColumn,
       isTriangle: rows.every(({ cells }, row) => cells.length === columns[row]! + 1),
     };
   }
@@ -163,10 +168,10 @@ function shapeByValues(
   const [firstRow] = sample.rows;
   if (firstRow === undefined) return undefined;
   // Ignore missing values when deciding whether the first row is a header, because "NA" may be a name.
-  const written = firstRow.cells.slice(from + 1, to).filter((cell) => !isMissing(cell));
-  const header = nonNumericShare(written) > 0.5 ? firstRow : undefined;
+  const possibleNames = firstRow.cells.slice(from + 1, to).filter((cell) => !isMissing(cell));
+  const header = nonNumericShare(possibleNames) > 0.5 ? firstRow : undefined;
   if (header !== undefined && endsByWord(header.cells) !== undefined) return undefined;
-  const rows = sample.rows.slice(Number(header !== undefined));
+  const rows = header === undefined ? sample.rows : sample.rows.slice(1);
   const hasRowLabels =
     rows.filter(({ cells }) => !isValue(cells[from] ?? "")).length * 2 > rows.length;
   // pandas and R number the rows, and leave the cell above the numbers empty or omit it.
@@ -175,7 +180,8 @@ function shapeByValues(
     header !== undefined &&
     rows.every(({ cells }) => cells[from] === "") &&
     rows.length === to - from - 1;
-  const firstColumn = from + Number(hasRowLabels || hasRowNumbers || hasBlankRowLabels);
+  const hasLabelColumn = hasRowLabels || hasRowNumbers || hasBlankRowLabels;
+  const firstColumn = hasLabelColumn ? from + 1 : from;
   const size = to - firstColumn;
   // If only the start of the file is known, its rows cannot be counted, so its width must rule out an edge list.
   const mayBeSquare = isWhole ? rows.length === size : size > EDGE_COLUMNS_MAX;
@@ -183,7 +189,8 @@ function shapeByValues(
   if (rows.some(({ cells }) => cells.length < to)) return undefined;
   const grid = rows.map(({ cells }) => cells.slice(firstColumn, to));
   // Three columns with a name among them are an edge list.
-  if (nonNumericShare(grid.flat()) > (size > 3 ? NON_NUMERIC_SHARE_MAX / 2 : 0)) return undefined;
+  const toleratedShare = size > 3 ? NON_NUMERIC_SHARE_MAX / 2 : 0;
+  if (nonNumericShare(grid.flat()) > toleratedShare) return undefined;
   const number = (row: number, column: number): number =>
     quantityOf(grid[row]![column]!)?.number ?? 0;
   const hasEmptyDiagonal = (): boolean => grid.every((_, row) => !(number(row, row) > 0));
@@ -264,16 +271,17 @@ export class MatrixParser {
       return;
     }
     const owner = this.#claimRow({ cells, line });
-    const count = isTriangle ? names.length - this.#unreadRows.size : names.length;
-    const end = columns[count - 1]! + 1;
-    const endMax = Math.max(end, header?.cells.length ?? 0);
-    if (owner === undefined || cells.length < end || filledWidth(cells) > endMax) {
+    // Row k of a triangle has k values, and k is the number of rows claimed so far.
+    const valueCount = isTriangle ? names.length - this.#unreadRows.size : names.length;
+    const cellsMin = columns[valueCount - 1]! + 1;
+    const cellsMax = Math.max(cellsMin, header?.cells.length ?? 0);
+    if (owner === undefined || cells.length < cellsMin || filledWidth(cells) > cellsMax) {
       const got = owner === undefined ? "one more row" : `a row of ${cells.length - columns[0]!}`;
       throw new InputError(
         `${this.#label}:${line}: expected a square matrix of ${names.length} nodes, got ${got}`,
       );
     }
-    for (let node = 0; node < count; node++) {
+    for (let node = 0; node < valueCount; node++) {
       const cell = cells[columns[node]!]!;
       if (cell === "0" || isMissing(cell)) continue;
       const place = (): string =>

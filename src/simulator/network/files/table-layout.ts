@@ -47,11 +47,11 @@ interface Header {
 
 /** Number of rows that are examined. */
 const SAMPLE_ROWS = 100;
-const WHOLE = /^\d+$/;
+const WHOLE_NUMBER = /^\d+$/;
 /** Matches a Unix timestamp or a date, so that a leading time column is not mistaken for node ids. */
 const TIME = /^(1\d{9}(\d{3})?(\.\d+)?|\d{4}-\d\d-\d\d.*)$/;
 /** Names of columns that are not an end of an edge. */
-const NO_END = /^(|id|index|no|nr|time.*|date|weight|label|type|kind|key|unnamed.*)$/i;
+const NON_ENDPOINT_NAME = /^(|id|index|no|nr|time.*|date|weight|label|type|kind|key|unnamed.*)$/i;
 
 /**
  * @param head text from the start of the file
@@ -134,7 +134,8 @@ function rowsAboveHeader(rows: readonly Row[]): number {
   const { cells: names } = rows[index]!;
   const ends = endsByWord(names)!.map((column) => names[column]!);
   const others = rows.filter(({ cells }) => !repeats(names, cells));
-  return others.some(({ cells }) => ends.some((end) => cells.includes(end))) ? 0 : index;
+  const areNodeNames = others.some(({ cells }) => ends.some((end) => cells.includes(end)));
+  return areNodeNames ? 0 : index;
 }
 
 function titleNotes([first, ...others]: readonly Row[]): string[] {
@@ -149,11 +150,12 @@ function countsOf([first, second]: readonly Row[]): Counts | undefined {
   if (first === undefined || second === undefined) return undefined;
   const numbers = first.cells.map(Number);
   const [nodes = 0] = numbers;
-  const areCounts = nodes > 1 && first.cells.every((cell) => WHOLE.test(cell));
+  const areCounts = nodes > 1 && first.cells.every((cell) => WHOLE_NUMBER.test(cell));
   // Matrix Market writes "rows columns entries", and a graph has as many columns as rows.
   const isSquareMatrix = numbers.length === 3 && numbers[1] === nodes;
   if (!areCounts || (numbers.length > 2 && !isSquareMatrix)) return undefined;
-  const edges = numbers.slice(1).at(-1) ?? 0;
+  // The edge count comes last. A line with a single number has none.
+  const edges = numbers.length > 1 ? numbers.at(-1)! : 0;
   const isEdge = first.cells.length === second.cells.length;
   return { nodes, edges, line: first.line, isEdge };
 }
@@ -165,7 +167,7 @@ function headerOf([first, ...rest]: readonly Row[]): Header | undefined {
   const others = rest.filter(({ cells }) => !repeats(names, cells));
   if (names.some((name) => /^[-+]?\d/.test(name))) return undefined;
   const holdsNumbers = others.every(
-    ({ cells }) => cells.filter((cell) => WHOLE.test(cell)).length > 1,
+    ({ cells }) => cells.filter((cell) => WHOLE_NUMBER.test(cell)).length > 1,
   );
   if (holdsNumbers && others.length > 0) return { names, rows: 1 };
   // A word that appears again in a later row is a node name.
@@ -174,6 +176,7 @@ function headerOf([first, ...rest]: readonly Row[]): Header | undefined {
   if (laterCells.has(names[from]!) || laterCells.has(names[to] ?? "")) return undefined;
   // On their own, "host1 host2" may be node names. With a third column they are a header.
   const ends = names.length > 2 ? endColumns(names) : endsByWord(names);
+  // Single letters, as in "a b c", may be node names too.
   const namesEndpoints = ends !== undefined && names[from]!.length > 1;
   return namesEndpoints ? { names, rows: 1 } : undefined;
 }
@@ -205,7 +208,8 @@ function endsOf(
   const isFraction = (column: number): boolean =>
     edges.some(({ cells }) => /^-?\d*[.,]\d*[1-9]\d*$/.test(cells[column] ?? ""));
   const mayBeEnd = (column: number): boolean => {
-    if (names !== undefined) return !NO_END.test(names[column] ?? "") && !isFraction(column);
+    if (names !== undefined)
+      return !NON_ENDPOINT_NAME.test(names[column] ?? "") && !isFraction(column);
     const isLeadingTime = column === 0 && isTime(0) && !isTime(1);
     return !isLeadingTime;
   };
@@ -218,7 +222,9 @@ function endsOf(
     );
   }
   // "from to latency" has a note of its own; the attributes that networkx writes are not a column.
-  if (!(wantsLatency && columns === 3) && !edges[0]!.cells[2]!.startsWith("{")) {
+  const isThirdLatency = wantsLatency && columns === 3;
+  const isThirdAttributes = edges[0]!.cells[2]!.startsWith("{");
+  if (!isThirdLatency && !isThirdAttributes) {
     notes.push(
       `columns ${from + 1} and ${to + 1} are assumed to be the endpoints; to use others, name them "from" and "to" in a header`,
     );

@@ -66,10 +66,9 @@ export function sampleOf(
   const all = data
     .map(([text, line]) => ({ cells: cellsOf(text, separator, isExact), line }))
     .filter(({ cells }) => filledCount(cells) > 0);
-  const titleCount = Math.max(
-    0,
-    all.findIndex(({ cells }) => filledCount(cells) > 1),
-  );
+  // The rows above the first one with several cells are titles. Without such a row, there are no titles.
+  const firstWideRow = all.findIndex(({ cells }) => filledCount(cells) > 1);
+  const titleCount = Math.max(0, firstWideRow);
   const rows = all.slice(titleCount);
   return {
     separator,
@@ -89,11 +88,12 @@ export function sampleOf(
  * it tries again without the last line, which may be a footnote below a wide table.
  */
 function separatorIn(lines: readonly string[]): Separator {
-  const later = lines.slice(lines.length > 3 ? lines.length >> 1 : 0);
+  const later = lines.length > 3 ? lines.slice(Math.floor(lines.length / 2)) : lines;
   const found = separatorOf(later);
   if (found !== "" || later.length < 3) return found;
   const withoutLast = separatorOf(later.slice(0, -1));
-  return cellsOf(later[0]!, withoutLast).length > 3 ? withoutLast : "";
+  const isWideTable = cellsOf(later[0]!, withoutLast).length > 3;
+  return isWideTable ? withoutLast : "";
 }
 
 export function filledCount(cells: readonly string[]): number {
@@ -107,6 +107,7 @@ export function repeats(header: readonly string[] | undefined, cells: readonly s
 
 /**
  * The cells of a line; undefined for a comment or an empty row.
+ * @param isExact as in `SampleOptions`
  * @throws InputError for a quote that does not end
  */
 export function rowCells(
@@ -119,7 +120,9 @@ export function rowCells(
   const cells = cellsOf(line, separator, isExact);
   // Spreadsheets write empty rows as separators alone.
   if (cells.every((cell) => cell === "")) return undefined;
-  if (line.includes('"') && line.split('"').length % 2 === 0) {
+  // An odd number of quotes splits the line into an even number of pieces.
+  const hasUnclosedQuote = line.includes('"') && line.split('"').length % 2 === 0;
+  if (hasUnclosedQuote) {
     throw new InputError(`${place()}: a quoted cell must end on the same line, got ${shown(line)}`);
   }
   return cells;
