@@ -26,34 +26,35 @@ import { ownStdio } from "./stdio.js";
 import { bindings, hasReceiver, receiveDatagram } from "./udp.js";
 import { PACKET, type Packet, type World } from "./world.js";
 
+/** The names through which a bundle's code reaches the node's own module loader and globals. */
 const PARAMETERS = "require, __need, __loaded, globalThis, global, process, console";
 /** The size of the per-thread cache of compiled bundles. A mixed cluster needs several. */
 const COMPILED_MAX = 8;
 
-type Evaluate = (...values: unknown[]) => Promise<void>;
-const compiled = new Map<string, Evaluate>();
+type RunBundle = (...values: unknown[]) => Promise<void>;
+const compiled = new Map<string, RunBundle>();
 
 /** Compiles the bundle to a function. Each call of it creates fresh modules, which share V8's optimised code. */
-function compile({ key, code }: NodeBundle): Evaluate {
+function compile({ key, code }: NodeBundle): RunBundle {
   if (!compiled.has(key)) {
     if (compiled.size === COMPILED_MAX) compiled.clear();
     // The inner function lets the bundle redeclare the parameter names. The wrapper adds no leading lines, because
     // debuggers disagree on how a line offset applies to a source map.
     const source = `((${PARAMETERS}) => (async function () {${code}\n})())`;
     const script = new Script(source, { filename: BUNDLE_URL });
-    compiled.set(key, script.runInThisContext() as Evaluate);
+    compiled.set(key, script.runInThisContext() as RunBundle);
   }
   return compiled.get(key)!;
 }
 
 /** Sets argv and env. The definition is known only after loading, so statically imported modules do not see them. */
 function setArguments({ argv = [], env = {} }: NodeDefinition, context: NodeContext): void {
-  const evaluate = (value: unknown): unknown =>
+  const valueForNode = (value: unknown): unknown =>
     typeof value === "function" ? (value as (context: NodeContext) => unknown)(context) : value;
   const process = ownProcess() as NodeJS.Process;
   const readWhileUnset = new Set(unsetVariables());
-  process.argv.push(...checkedArgv("argv", evaluate(argv)));
-  for (const [name, value] of checkedEnv("env", evaluate(env))) {
+  process.argv.push(...checkedArgv("argv", valueForNode(argv)));
+  for (const [name, value] of checkedEnv("env", valueForNode(env))) {
     process.env[name] = value;
     const why = `a module read process.env.${name} before the node's environment was set`;
     if (readWhileUnset.has(name))
@@ -136,8 +137,15 @@ export class NodeProcess {
    * @returns how many were in use
    */
   sever(isPeer: (peer: number) => boolean): number {
-    const severed = () => remoteConnections().filter((each) => isPeer(each.peer) && each.sever());
-    return this.#inKernel(severed).length;
+    return this.#inKernel(() => {
+      let inUse = 0;
+      for (const connection of remoteConnections()) {
+        if (!isPeer(connection.peer)) continue;
+        const wasInUse = connection.sever();
+        if (wasInUse) inUse++;
+      }
+      return inUse;
+    });
   }
 
   /** Closes the sockets of a process that has ended, as its kernel would. */
@@ -153,6 +161,7 @@ export class NodeProcess {
     const delay = this.definition?.restartAfter;
     const error = this.loop.failure?.error;
     if (delay === undefined || error instanceof InputError || isRefusal(error)) return undefined;
+    // A string has its own unit, and a number is in seconds.
     return typeof delay === "string" ? checkTime("restartAfter", delay) : 1000 * delay;
   }
 
@@ -194,7 +203,8 @@ export class NodeProcess {
     for (const message of this.bundle.refusals ?? []) this.loop.world.noteRefusal(message);
     const global = ownGlobal();
     const globals = [global, global, ownProcess(), ownConsole()];
-    // The arguments are those of `PARAMETERS`. The bundle passes its default export to `loaded`.
+    // The arguments fill `PARAMETERS`: `require` also serves as `__need`, and `global` as `globalThis`.
+    // The bundle passes its default export to `loaded`.
     await compile(this.bundle)(require, require, loaded, ...globals);
     this.definition = checkDefinition(exported);
   }

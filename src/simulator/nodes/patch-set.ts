@@ -42,6 +42,7 @@ export class PatchSet {
     const descriptors = descriptorsOf(object);
     this.#objects.set(object, descriptors);
     this.snapshot(Object.getPrototypeOf(object));
+    // A class's `prototype` is recorded at any depth, but its members never are.
     if (depth === 0) return this.snapshot(descriptors.get("prototype")?.value);
     descriptors.forEach(({ value }, key) =>
       this.snapshot(value, key === "prototype" ? 0 : depth - 1),
@@ -73,10 +74,12 @@ export class PatchSet {
   restore(): string | undefined {
     let frozen: string | undefined;
     for (const [object, descriptors] of this.#objects) {
+      // Delete the properties that were added.
       for (const key of Reflect.ownKeys(object)) {
         if (descriptors.has(key) || NODEJS_SYMBOLS.test(String(key))) continue;
         if (!Reflect.deleteProperty(object, key)) frozen ??= propertyName(object, key);
       }
+      // Put back those that were changed or deleted.
       descriptors.forEach((before, key) => {
         if (isSame(before, Reflect.getOwnPropertyDescriptor(object, key))) return;
         if (!Reflect.defineProperty(object, key, before)) frozen ??= propertyName(object, key);

@@ -21,16 +21,16 @@ export const USER = 1000;
  * Logs a warning. Kinds that Node emits only once per thread are dropped, so that logs do not depend on earlier trials.
  */
 export function emitWarning(warning: string | Error, kind?: string | { type?: string }): void {
-  const given = typeof kind === "object" ? kind.type : kind;
-  const name = typeof warning === "string" ? (given ?? "Warning") : warning.name;
+  const kindName = typeof kind === "object" ? kind.type : kind;
+  const name = typeof warning === "string" ? (kindName ?? "Warning") : warning.name;
   if (name === "DeprecationWarning" || name === "ExperimentalWarning") return;
   const error = typeof warning === "string" ? Object.assign(new Error(warning), { name }) : warning;
   print(`${name}: ${error.message}\n`);
   real.nextTick(() => running().events?.emit("warning", error));
 }
 
-function exit(given?: number): never {
-  const code = given ?? running().events?.exitCode ?? 0;
+function exit(requestedCode?: number): never {
+  const code = requestedCode ?? running().events?.exitCode ?? 0;
   const error = new Error(`the node called process.exit(${code})`);
   running().exit(error, code);
   throw error;
@@ -44,7 +44,7 @@ const MEMORY_USAGE = {
   external: 0,
   arrayBuffers: 0,
 };
-const user = (): number => USER;
+const userId = (): number => USER;
 
 /** The members of `process` of which each node gets its own copy on first use. */
 const COPIED_PER_NODE = {
@@ -71,10 +71,10 @@ const SHARED_PROCESS_MEMBERS = {
   memoryUsage: Object.assign(() => ({ ...MEMORY_USAGE }), { rss: () => MEMORY_USAGE.rss }),
   constrainedMemory: () => 0,
   availableMemory: () => MACHINE_MEMORY_BYTES,
-  getuid: user,
-  geteuid: user,
-  getgid: user,
-  getegid: user,
+  getuid: userId,
+  geteuid: userId,
+  getgid: userId,
+  getegid: userId,
   getgroups: () => [USER],
   argv0: "node",
   exitCode: undefined,
@@ -117,7 +117,12 @@ export const unsetVariables = perNode(() => new Set<PropertyKey>());
 
 /** The handler behind `process.env`. It records reads of unset variables and, as Node does, stores only strings. */
 const ENV: ProxyHandler<Record<PropertyKey, unknown>> = {
-  get: (values, name) => values[name] ?? void unsetVariables().add(name),
+  get: (values, name) => {
+    const value = values[name];
+    if (value !== undefined && value !== null) return value;
+    unsetVariables().add(name);
+    return undefined;
+  },
   set: (values, name, value) => Reflect.set(values, name, String(value)),
 };
 
@@ -150,6 +155,7 @@ function printTime(label = "default"): void {
   if (startMs !== undefined) print(`${label}: ${uptimeMs() - startMs}ms\n`);
 }
 
+/** Methods that always go to the real Console. They are typed as "log" so that they accept any arguments. */
 const DELEGATED_METHODS =
   "dir dirxml table assert count countReset group groupCollapsed groupEnd clear".split(
     " ",
@@ -182,7 +188,10 @@ const CONSOLE = {
   trace: (...values: unknown[]) => realConsole().error(new Error(values.join(" "))),
   time: (label = "default") => void consoleTimers().set(label, uptimeMs()),
   timeLog: printTime,
-  timeEnd: (label = "default") => (printTime(label), void consoleTimers().delete(label)),
+  timeEnd: (label = "default") => {
+    printTime(label);
+    consoleTimers().delete(label);
+  },
   timeStamp: () => undefined,
   Console,
 };

@@ -8,6 +8,9 @@ export const BUNDLE_URL = "hearsay-node.js";
 const BUNDLE_POSITION = /hearsay-node\.js:(\d+):(\d+)/g;
 const MISSING_FILE_ADVICE = "if it is a project file, add it to `files` in the node's definition";
 const FRAME = /^\s+at /;
+/** Splits a path in node_modules into the innermost package's name and the file within that package. */
+const PACKAGE_AND_FILE = /^.*node_modules\/((?:@[^/]+\/)?[^/]+)\/(.*)/;
+const COLUMN_SUFFIX = /:\d+$/;
 /** Modules that the bundler writes itself. */
 const GENERATED = /(^|\/)(host:|native:|<stdin>)/;
 /** Enough to get past the frames of node:http and undici. */
@@ -41,7 +44,8 @@ export function withSources(bundle: NodeBundle, text: string): string {
     FRAME.test(line) &&
     /(:\d+:\d+|<anonymous>)\)?( \{|,)?$/.test(line) &&
     !line.includes(BUNDLE_URL);
-  // Keep the punctuation that util.inspect prints after an error's last frame.
+  // Each kept line brings its own leading newline. A foreign frame leaves only the punctuation that util.inspect
+  // prints after an error's last frame, which thus joins the previous line.
   const keptText = (line: string): string =>
     isForeign(line) ? (/( \{|,)$/.exec(line)?.[0] ?? "") : `\n${line}`;
   return text
@@ -68,9 +72,9 @@ export function currentStack(): string {
 /** Adds the innermost caller within the bundle: "… (called by package got, dist/index.js:12)". */
 export function withCaller(message: string, bundle: NodeBundle, stack: string): string {
   for (const [, line, column] of stack.matchAll(BUNDLE_POSITION)) {
-    const place = placeIn(bundle, Number(line), Number(column))?.replace(/:\d+$/, "");
+    const place = placeIn(bundle, Number(line), Number(column))?.replace(COLUMN_SUFFIX, "");
     if (place === undefined || GENERATED.test(place)) continue;
-    const [, name, file] = /^.*node_modules\/((?:@[^/]+\/)?[^/]+)\/(.*)/.exec(place) ?? [];
+    const [, name, file] = PACKAGE_AND_FILE.exec(place) ?? [];
     return `${message} (called ${name === undefined ? `at ${place}` : `by package ${name}, ${file}`})`;
   }
   return message;
@@ -83,6 +87,11 @@ export interface Thrown {
   readonly stack: readonly string[];
 }
 
+/** The location in a frame, which has the form "name (location)", "async location" or just "location". */
+function placeOfFrame(frame: string): string {
+  return /\((.*)\)$/.exec(frame)?.[1] ?? frame.replace(/^async /, "");
+}
+
 export function describeThrown(bundle: NodeBundle, error: unknown): Thrown {
   if (!(error instanceof Error) && !types.isNativeError(error))
     return { cause: `it threw ${inspect(error, { breakLength: Infinity })}`, stack: [] };
@@ -91,7 +100,7 @@ export function describeThrown(bundle: NodeBundle, error: unknown): Thrown {
     .filter((line) => FRAME.test(line) && !line.includes(BUNDLE_URL))
     .map((line) => line.replace(FRAME, ""));
   const frame = stack.find((each) => !each.includes("node_modules")) ?? stack[0];
-  const place = frame && (/\((.*)\)$/.exec(frame)?.[1] ?? frame.replace(/^async /, ""));
+  const place = frame && placeOfFrame(frame);
   const text = `${error.name}: ${error.message}`.replace(/\s*\n\s*/g, " ");
   const { code, syscall } = error as { code?: unknown; syscall?: unknown };
   const hint = code === "ENOENT" && syscall === "open" ? `; ${MISSING_FILE_ADVICE}` : "";

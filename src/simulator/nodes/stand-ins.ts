@@ -32,7 +32,8 @@ function copyOfClass(original: Class): object {
   const { [original.name]: copy } = {
     [original.name]: function (this: unknown, ...values: unknown[]): unknown {
       const target: unknown = new.target;
-      pendingThis = target === undefined && this instanceof original ? this : undefined;
+      const isEs5SuperCall = target === undefined && this instanceof original;
+      pendingThis = isEs5SuperCall ? this : undefined;
       try {
         const isSubclass = target !== undefined && target !== copy;
         return Reflect.construct(original, values, (isSubclass ? target : original) as Class);
@@ -53,12 +54,15 @@ function copyOfFunction(original: Callback): object {
   return Object.assign(copy, original);
 }
 
+/** A capitalised name, or "constants", marks one of Node's own classes or constants, which all nodes share. */
+const SHARED_NAME = /^[A-Z]|^constants$/;
+
+/** Maps each original to the running node's copy. */
 const copies = perNode(() => new Map<unknown, unknown>());
 
 /**
  * The running node's copy of a simulated function or object.
- * @param name the value's name. A capitalised name, or "constants", marks one of Node's own classes or constants, which
- * is not copied. `inheritable` classes are always copied.
+ * @param name the value's name. If it matches `SHARED_NAME`, the value is copied only if it is an `inheritable` class.
  */
 export function ownCopy(name: string, value: unknown): unknown {
   if (!(value instanceof Object)) return value;
@@ -67,7 +71,7 @@ export function ownCopy(name: string, value: unknown): unknown {
   let copy: object | undefined;
   if (typeof value === "function" && IS_INHERITABLE in value)
     copy = copyOfClass(value as unknown as Class);
-  else if (/^[A-Z]|^constants$/.test(name)) return value;
+  else if (SHARED_NAME.test(name)) return value;
   else if (typeof value === "function") copy = copyOfFunction(value as Callback);
   else if (value.constructor === Object) copy = withOwnCopies(value);
   if (copy === undefined) return value;
@@ -85,9 +89,9 @@ export function withOwnCopies(shared: object, others: object = {}): object {
   const copy = new Proxy(Object.assign(members, others, shared), {
     get: (_, name: string) => {
       const value = members[name];
-      return value === (shared as Members)[name] && typeof name === "string"
-        ? ownCopy(name, value)
-        : value;
+      const isStillShared = value === (shared as Members)[name];
+      // Despite its declared type, `name` may be a symbol.
+      return isStillShared && typeof name === "string" ? ownCopy(name, value) : value;
     },
   });
   copies().set(copy, copy);

@@ -8,7 +8,7 @@ import type { Scheduled } from "./schedule.js";
 /** Node treats longer delays as 1 ms. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
-const state = perNode(() => ({
+const numbering = perNode(() => ({
   /** Timers that were converted to a number, which `clearTimeout` also accepts. */
   numbered: new Map<number, Timeout>(),
   lastNumber: 0,
@@ -74,13 +74,18 @@ export class Timeout extends Referenced implements Scheduled {
     this.#isRunning = true;
     guarded(this.#callback!, this.#callbackArguments, this);
     this.#isRunning = false;
+    const wasRescheduled = this.index >= 0;
     if (this.#repeats) this.refresh();
-    else if (this.#number !== undefined && this.index < 0) state().numbered.delete(this.#number);
+    else if (this.#number !== undefined && !wasRescheduled)
+      numbering().numbered.delete(this.#number);
   }
 
   /** Packages read these fields of Node's timers. */
   get _destroyed(): boolean {
-    return this.index < 0 && !(this.#isRunning && this.#callback !== undefined);
+    const isScheduled = this.index >= 0;
+    if (isScheduled) return false;
+    const isCleared = this.#callback === undefined;
+    return isCleared || !this.#isRunning;
   }
 
   get _idleTimeout(): number {
@@ -94,7 +99,7 @@ export class Timeout extends Referenced implements Scheduled {
   close(): this {
     this.#loop.timers.remove(this);
     this.#callback = undefined;
-    if (this.#number !== undefined) state().numbered.delete(this.#number);
+    if (this.#number !== undefined) numbering().numbered.delete(this.#number);
     return this;
   }
 
@@ -103,8 +108,8 @@ export class Timeout extends Referenced implements Scheduled {
   }
 
   [Symbol.toPrimitive](): number {
-    this.#number ??= ++state().lastNumber;
-    if (!this._destroyed) state().numbered.set(this.#number, this);
+    this.#number ??= ++numbering().lastNumber;
+    if (!this._destroyed) numbering().numbered.set(this.#number, this);
     return this.#number;
   }
 }
@@ -126,7 +131,7 @@ class Immediate extends Referenced {
 function clearTimer(timer: unknown): void {
   if (timer instanceof Timeout) timer.close();
   else if (typeof timer === "number" || typeof timer === "string")
-    state().numbered.get(Number(timer))?.close();
+    numbering().numbered.get(Number(timer))?.close();
 }
 
 interface Options {
@@ -168,15 +173,22 @@ const waitImmediate = <T>(value?: T, options?: Options): Promise<T | undefined> 
 
 /** The promise form of `setInterval`. As in Node, periods that pass while the consumer is busy are yielded later. */
 async function* every<T>(delay?: number, value?: T, { signal }: Options = {}) {
-  let periods = 0;
+  let unyieldedPeriods = 0;
   let wake = (): void => undefined;
-  const timer = new Timeout(() => (periods++, wake()), delay, [], true);
-  const abort = (): void => (timer.close(), wake());
+  const endPeriod = (): void => {
+    unyieldedPeriods++;
+    wake();
+  };
+  const timer = new Timeout(endPeriod, delay, [], true);
+  const abort = (): void => {
+    timer.close();
+    wake();
+  };
   signal?.addEventListener("abort", abort, { once: true });
   try {
     while (signal?.aborted !== true) {
-      if (periods === 0) await new Promise<void>((resolve) => (wake = resolve));
-      for (; periods > 0; periods--) yield value;
+      if (unyieldedPeriods === 0) await new Promise<void>((resolve) => (wake = resolve));
+      for (; unyieldedPeriods > 0; unyieldedPeriods--) yield value;
     }
     throw abortError(signal);
   } finally {

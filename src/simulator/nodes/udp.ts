@@ -55,23 +55,25 @@ function hasJoined(group: number, onLoopback: boolean): boolean {
 }
 
 /** Picks the newest socket that is bound to the destination address, or else the newest wildcard socket. */
-function unicastReceiver({ toPort, peer, end }: Packet): Binding | undefined {
-  const destination = end === DATAGRAM_FLAG.loopback ? LOOPBACK : addressOf(running().id);
-  let found: Binding | undefined;
+function unicastReceiver({ toPort, peer, end: flag }: Packet): Binding | undefined {
+  const destination = flag === DATAGRAM_FLAG.loopback ? LOOPBACK : addressOf(running().id);
+  let fallback: Binding | undefined;
   for (const binding of bindings().get(toPort) ?? []) {
     const { address } = binding;
     if (address === destination) return binding;
-    if (address === ANY || (isReachable(address, peer) && !isGroup(address))) found ??= binding;
+    const canReceive = address === ANY || (isReachable(address, peer) && !isGroup(address));
+    if (canReceive) fallback ??= binding;
   }
-  return found;
+  return fallback;
 }
 
-function groupReceivers({ toPort, number: group, end }: Packet): Binding[] {
-  if (!hasJoined(group, end === DATAGRAM_FLAG.loopback)) return [];
+function groupReceivers({ toPort, number: group, end: flag }: Packet): Binding[] {
+  if (!hasJoined(group, flag === DATAGRAM_FLAG.loopback)) return [];
   const all = bindings().get(toPort) ?? [];
   return all.filter(({ address }) => address === ANY || addressWord(address) === group);
 }
 
+/** A datagram's `number` is its group address, or 0 if it has a single receiver. */
 const isUnicast = (packet: Packet): boolean => packet.number === 0;
 
 /** Whether a socket of the running node would get this datagram. */

@@ -38,7 +38,7 @@ export interface Packet {
   readonly body: Buffer;
 }
 
-/** The limits and counters that the engine provides for a node's TCP connections. */
+/** The limits and counters that the engine provides for a node's TCP connections. `end` is an endpoint's id. */
 export interface StreamRules {
   /** The maximum number of bytes that may be in flight to a peer or waiting to be read there. */
   windowBytes(peer: number): number;
@@ -75,6 +75,7 @@ export interface World {
   diskOf(node: number): Disk;
   /** The delay that a slow disk adds to each asynchronous file operation. */
   diskDelayMs(node: number): number;
+  /** The setting's value in this trial, or the default `otherwise` if it has none. */
   setting(name: string, otherwise: number): number;
   reportInformed(): void;
   reportMember(node: number, isUp: boolean): void;

@@ -25,6 +25,7 @@ const TIMER_TICKS_MAX = 2 ** 30;
 const LOG_LINES_MAX = 1000;
 const LOG_BYTES_MAX = 4096;
 const US_PER_MS = 1000;
+const MS_PER_S = 1000;
 
 /** The trial state that the host functions use. */
 export interface Parts {
@@ -79,13 +80,14 @@ export class Calls {
     return this.#lastArrivalByStream.size > 0;
   }
 
+  /** `at` is an address in the node's memory. WASM passes integers as signed, and `>>> 0` makes them unsigned. */
   readonly imports: WebAssembly.Imports = {
     [HOST_MODULE]: {
       send: (to: number, at: number, length: number, mode: number) => {
         this.#send(to >>> 0, at >>> 0, length >>> 0, mode);
       },
-      set_timer: (id: number, after: number) => {
-        this.setTimer(id >>> 0, this.#engine.ticksOf(after));
+      set_timer: (id: number, delay: number) => {
+        this.setTimer(id >>> 0, this.#engine.ticksOf(delay));
       },
       now: () => this.skews.nowOf(this.#engine.self),
       random: () => this.random(),
@@ -155,9 +157,9 @@ export class Calls {
     // Tag the payload with the receiver's generation, so that a restart before it arrives can be detected.
     payloads.mark(place, length, this.#parts.lives[to]!);
     // These bytes must not arrive before the stream's earlier ones, which take this many more ticks.
-    const after = Math.max(0, (this.#lastArrivalByStream.get(stream) ?? 0) - tick);
+    const minTicks = Math.max(0, (this.#lastArrivalByStream.get(stream) ?? 0) - tick);
     // Payload offsets are aligned, so the low bit can carry the STREAM flag.
-    const ticks = kernels.sendOnStream(context, self, to, place + STREAM, length, after);
+    const ticks = kernels.sendOnStream(context, self, to, place + STREAM, length, minTicks);
     this.#lastArrivalByStream.set(stream, tick + ticks);
     this.held.noteSent(to, place, length, stream, tick + ticks);
   }
@@ -176,10 +178,13 @@ export class Calls {
   }
 
   setting(name: string, otherwise: number): number {
-    const { declared, settings } = this.#engine.program;
+    const { declared, settings: discoveredDefaults } = this.#engine.program;
+    const isTypeScript = declared !== undefined;
     // A TypeScript node's defaults are discovered once, in a small trial, so they must not vary.
-    const knownDefault = Object.hasOwn(settings, name) ? settings[name] : this.settings[name];
-    if (declared !== undefined && knownDefault !== undefined && knownDefault !== otherwise) {
+    const knownDefault = Object.hasOwn(discoveredDefaults, name)
+      ? discoveredDefaults[name]
+      : this.settings[name];
+    if (isTypeScript && knownDefault !== undefined && knownDefault !== otherwise) {
       throw new NodeFault(
         `setting "${name}" must have one constant default, got ${knownDefault} and ${otherwise}`,
       );
@@ -189,45 +194,61 @@ export class Calls {
   }
 
   /**
-   * Handles a report of the running node. `program.declared` is set only for TypeScript nodes, whose API differs.
+   * Handles a report of the running node.
    * @param about a node for `up` and `down`, or the number of a property
    */
   report(event: number, about: number): void {
-    const { kernels, context, self, from, plan, program } = this.#engine;
-    if (event === REPORT.informed) {
-      if (!program.spreads && program.declared !== undefined)
-        throw new NodeFault("report.informed() requires rumorAt in the default export");
-      if (!program.spreads) throw new NodeFault("report(INFORMED) requires an inform() export");
-      if (this.#informed[self] === 0) kernels.noteInformed(context, self, from);
-      this.#informed[self] = 1;
-    } else if (event === REPORT.up || event === REPORT.down) {
-      if (program.declared?.reportsMembers === false)
-        throw new NodeFault(
-          "report.up() and report.down() require reportsMembers: true in the default export",
-        );
-      if (about >= plan.nodes)
-        throw new NodeFault(
-          `report() was called for node ${about}, but there are only ${plan.nodes} nodes`,
-        );
-      this.reportedMember = true;
-      this.#parts.beliefs?.note(about, event === REPORT.down);
-    } else if (event === REPORT.broken) {
-      this.endLine();
-      const last = this.log.at(-1);
-      throw new BrokenLaw(
-        `node ${self} reports that invariant ${about} was violated after ${this.#engine.now / US_PER_MS} ms ` +
-          `(seed ${this.#engine.seed})${last === undefined ? "" : `; last log: ${last}`}`,
-        { law: lawName(about), node: self, at: this.#engine.now / US_PER_MS },
+    if (event === REPORT.informed) return this.#reportInformed();
+    if (event === REPORT.up || event === REPORT.down)
+      return this.#reportMember(about, event === REPORT.down);
+    if (event === REPORT.broken) return this.#reportViolation(about);
+    const isPropertyEvent = this.laws.take(this.#engine.self, event, about);
+    if (!isPropertyEvent) throw new NodeFault(`report() received unknown event ${event}`);
+  }
+
+  #reportInformed(): void {
+    const { kernels, context, self, from, program } = this.#engine;
+    const spreadsRumor = program.spreads;
+    const isTypeScript = program.declared !== undefined;
+    if (!spreadsRumor && isTypeScript)
+      throw new NodeFault("report.informed() requires rumorAt in the default export");
+    if (!spreadsRumor) throw new NodeFault("report(INFORMED) requires an inform() export");
+    if (this.#informed[self] === 0) kernels.noteInformed(context, self, from);
+    this.#informed[self] = 1;
+  }
+
+  #reportMember(about: number, isDown: boolean): void {
+    const { plan, program } = this.#engine;
+    // `declared` holds the default export's declarations, so this check applies only to TypeScript nodes.
+    if (program.declared?.reportsMembers === false)
+      throw new NodeFault(
+        "report.up() and report.down() require reportsMembers: true in the default export",
       );
-    } else if (!this.laws.take(self, event, about))
-      throw new NodeFault(`report() received unknown event ${event}`);
+    if (about >= plan.nodes)
+      throw new NodeFault(
+        `report() was called for node ${about}, but there are only ${plan.nodes} nodes`,
+      );
+    this.reportedMember = true;
+    this.#parts.beliefs?.note(about, isDown);
+  }
+
+  /** Throws, because the running node found the invariant with the number `about` violated. */
+  #reportViolation(about: number): void {
+    const { self } = this.#engine;
+    this.endLine();
+    const last = this.log.at(-1);
+    throw new BrokenLaw(
+      `node ${self} reports that invariant ${about} was violated after ${this.#engine.now / US_PER_MS} ms ` +
+        `(seed ${this.#engine.seed})${last === undefined ? "" : `; last log: ${last}`}`,
+      { law: lawName(about), node: self, at: this.#engine.now / US_PER_MS },
+    );
   }
 
   /** Adds a line to the log. */
   readonly note = (text: string): void => {
     if (this.log.length === LOG_LINES_MAX) this.log.shift();
     const { now, self } = this.#engine;
-    this.log.push(`${(now / US_PER_MS / US_PER_MS).toFixed(3)} s node ${self}: ${text}`);
+    this.log.push(`${(now / US_PER_MS / MS_PER_S).toFixed(3)} s node ${self}: ${text}`);
     this.onLog?.(now / US_PER_MS, self, text);
   };
 

@@ -53,9 +53,11 @@ export class EngineBridge {
       skewMs: (node) => calls.skews.aheadMs(node),
       random: () => calls.random(),
       send: (packet) => this.#send(packet),
-      // A timer never fires early.
-      setAlarm: (id, atMs) =>
-        calls.setTimer(id, Math.max(1, Math.ceil((atMs - nowMs()) / clock.tickMs - ROUNDING))),
+      setAlarm: (id, atMs) => {
+        // Round up, so that a timer never fires early.
+        const ticks = Math.ceil((atMs - nowMs()) / clock.tickMs - ROUNDING);
+        calls.setTimer(id, Math.max(1, ticks));
+      },
       // A connection takes two ids, one for each end.
       newConnection: () => 2 * this.#connections++,
       streams: this.#host.streams,
@@ -103,17 +105,24 @@ export class EngineBridge {
   }
 
   #send(packet: Packet): void {
-    const { kind, peer, end, number, body } = packet;
+    const { kind, peer, end: endpointId, number, body } = packet;
     const { payloads, calls, engine } = this.#parts;
     if (this.#deferred !== undefined) return;
     this.#host.streams.notePacket(packet);
     const place = storePacket(payloads, packet);
     // A new socket must not inherit the retransmission backoff of an old one.
+    // In an `open` packet (SYN), `number` counts the earlier attempts.
     const isFirstAttempt = kind === PACKET.open && number === 0;
     if (isFirstAttempt || kind === PACKET.accept)
       engine.kernels.reconnect(engine.context, engine.self, peer);
     try {
-      calls.post(peer, place, body.length, kind === PACKET.datagram ? DATAGRAM : STREAM, end);
+      calls.post(
+        peer,
+        place,
+        body.length,
+        kind === PACKET.datagram ? DATAGRAM : STREAM,
+        endpointId,
+      );
     } catch (error) {
       this.#deferred = { error };
     }

@@ -28,13 +28,13 @@ export class NodeFaults {
       bit: 1 << index,
     }));
     this.#outages = Map.groupBy(marked, ({ effect }) => effect);
-    scripts.streams.splitsReads = (node) => this.#activeOn("split", node).length > 0;
+    scripts.streams.splitsReads = (node) => this.#activeFaults("split", node).length > 0;
     scripts.diskDelayMs = (node) => this.#diskDelayMs(node);
   }
 
   /** Whether the node's process is down while its machine is still up. */
   isKilled(node: number): boolean {
-    const crashes = this.#activeOn("crash", node);
+    const crashes = this.#activeFaults("crash", node);
     return crashes.length > 0 && crashes.every(({ isKill }) => isKill);
   }
 
@@ -50,27 +50,29 @@ export class NodeFaults {
   reset(): void {
     const engine = this.#engine;
     for (const outage of this.#outages.get("reset") ?? []) {
+      // A fault may repeat, so ask for its first beginning after the previous tick.
       const beginsNow = nextBeginning(outage, engine.tick - 1) === engine.tick;
       if (!beginsNow) continue;
       // A connection breaks if one end is a target of the fault and the other is in `others` (by default, any node).
       const { first, end } = outage.others ?? { first: 0, end: engine.plan.nodes };
-      const reaches = (node: number, peer: number): boolean =>
+      const isTargetAndOther = (node: number, peer: number): boolean =>
         this.#targets(outage, node) && peer !== node && first <= peer && peer < end;
       for (let node = engine.at(CONTEXT.FIRST); node < engine.at(CONTEXT.END); node++) {
-        const isPeer = (peer: number): boolean => reaches(node, peer) || reaches(peer, node);
+        const isPeer = (peer: number): boolean =>
+          isTargetAndOther(node, peer) || isTargetAndOther(peer, node);
         if (this.#scripts.reset(node, isPeer) > 0) this.output.resetConnection = true;
       }
     }
   }
 
-  /** The total delay of all `slowdisk` faults that are active on a node. */
+  /** The total delay of all `slowdisk` faults that are active on a node. Each one's `amount` is in ms. */
   #diskDelayMs(node: number): number {
-    const ms = this.#activeOn("slowdisk", node).reduce((sum, { amount }) => sum + amount!, 0);
+    const ms = this.#activeFaults("slowdisk", node).reduce((sum, { amount }) => sum + amount!, 0);
     if (ms > 0) this.output.waitedForDisk = true;
     return ms;
   }
 
-  #activeOn(effect: PlannedOutage["effect"], node: number): MarkedOutage[] {
+  #activeFaults(effect: PlannedOutage["effect"], node: number): MarkedOutage[] {
     const outages = this.#outages.get(effect) ?? [];
     return outages.filter(
       (each) => this.#targets(each, node) && ticksLeft(each, this.#engine.tick) > 0,

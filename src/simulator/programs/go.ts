@@ -19,9 +19,17 @@ const UPTIME_US = US_PER_S;
 const EPOCH_S = 1_700_000_000;
 /** Go NaN-boxes JavaScript values: the high word is this pattern plus a type tag, and the low word is the value's id. */
 const NAN_HEAD = 0x7ff80000;
-const TYPES: Readonly<Record<string, number>> = { object: 1, string: 2, symbol: 3, function: 4 };
+const TYPE_TAGS: Readonly<Record<string, number>> = {
+  object: 1,
+  string: 2,
+  symbol: 3,
+  function: 4,
+};
 const WORD = 2 ** 32;
 const DECODER = new TextDecoder();
+const PANIC_START = /^(panic|fatal error): /;
+/** A line of a Go stack trace that names a function outside the runtime, such as "main.(*Node).run(0x1)". */
+const PROGRAM_FRAME = /^((?!panic\(|runtime\.|created by)[\w./*()]+\.[\w*().]+)\(.*\)$/;
 
 interface GoExports {
   readonly mem: WebAssembly.Memory;
@@ -177,15 +185,17 @@ class GoRuntime {
         // Write the NUL-terminated argv and env strings, followed by a null-terminated pointer array for each.
         let at = ARGUMENTS_AT;
         const { args = [], env = [] } = this.#system ?? {};
-        const put = (text: string): number => {
+        const writeString = (text: string): number => {
           const place = at;
           const bytes = new TextEncoder().encode(text);
           new Uint8Array(go.mem.buffer).set(bytes, place);
           at += (bytes.length + 8) & ~7; // With its NUL, rounded up to 8 bytes.
           return place;
         };
-        const places = [...["go", ...args].map(put), 0, ...env.map(put)];
-        for (const [index, place] of places.entries()) this.#writeInt64(at + 8 * index, place);
+        const argvPointers = ["go", ...args].map(writeString);
+        const nullPointer = 0;
+        const pointers = [...argvPointers, nullPointer, ...env.map(writeString)];
+        for (const [index, place] of pointers.entries()) this.#writeInt64(at + 8 * index, place);
         go.run(1 + args.length, at);
       },
       buffer: (length) => call("buffer", length) as number,
@@ -273,6 +283,7 @@ class GoRuntime {
     },
     "syscall/js.valueNew": (sp) => {
       const maker = this.#load(sp + 8);
+      // For any other class, pass a non-function, so that Go gets "not implemented".
       const make =
         maker instanceof Constructor ? (size: unknown) => maker.make(Number(size ?? 0)) : 0;
       this.#apply(make, "class", { args: sp + 16, result: 40 });
@@ -387,7 +398,7 @@ class GoRuntime {
     return DECODER.decode(this.#slice(at));
   }
 
-  /** Reads a JavaScript value from Go's memory: a plain number, or a NaN-boxed id. */
+  /** Reads a JavaScript value from Go's memory: 0 for undefined, a plain number, or a NaN-boxed id. */
   #load(at: number): unknown {
     const value = this.#view.getFloat64(at, true);
     if (value === 0) return undefined;
@@ -410,11 +421,8 @@ class GoRuntime {
     }
     this.#referenceCounts[id]!++;
     this.#view.setUint32(at, id, true);
-    this.#view.setUint32(
-      at + 4,
-      NAN_HEAD | (value === null ? 0 : (TYPES[typeof value] ?? 0)),
-      true,
-    );
+    const typeTag = value === null ? 0 : (TYPE_TAGS[typeof value] ?? 0);
+    this.#view.setUint32(at + 4, NAN_HEAD | typeTag, true);
   }
 
   /** What a program prints becomes lines of its log. */
@@ -422,10 +430,11 @@ class GoRuntime {
     const lines = (this.#partialLine + new TextDecoder().decode(bytes)).split("\n");
     this.#partialLine = lines.pop()!;
     for (const line of lines) {
-      if (/^(panic|fatal error): /.test(line)) this.#panic ||= line;
-      // Find the innermost frame in the program's own code.
-      else if (this.#panic !== "" && !this.#panic.includes(" in ")) {
-        const place = /^((?!panic\(|runtime\.|created by)[\w./*()]+\.[\w*().]+)\(.*\)$/.exec(line);
+      const panicLacksFunction = this.#panic !== "" && !this.#panic.includes(" in ");
+      if (PANIC_START.test(line)) this.#panic ||= line;
+      else if (panicLacksFunction) {
+        // The trace starts with the innermost frame, so the first match is the function that panicked.
+        const place = PROGRAM_FRAME.exec(line);
         if (place !== null) this.#panic += ` in ${place[1]}`;
       }
       this.#note(line);

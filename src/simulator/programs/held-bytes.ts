@@ -29,6 +29,7 @@ export class HeldBytes {
     this.#engine = engine;
     this.#lives = lives;
     const { outages, partitions } = engine.plan.environment;
+    // The ticks at which faults begin or end. Only a repeating outage has `ends`, the tick at which it stops repeating.
     const edges = [
       ...outages.flatMap(({ from, until, ends = 0 }) => [from, until, ends]),
       ...partitions.flatMap(({ from, until }) => [from, until]),
@@ -42,8 +43,9 @@ export class HeldBytes {
     if (tick < this.#faultsEndTick) return this.#until;
     for (const [place, { from, to, lives }] of this.#inFlight) {
       // A node that is still paused now will never resume.
-      const isPaused = kernels.isPaused(context, from) + kernels.isPaused(context, to) > 0;
-      const canArrive = lives === this.#livesOf(from, to) && !isPaused;
+      const isEitherPaused =
+        kernels.isPaused(context, from) === 1 || kernels.isPaused(context, to) === 1;
+      const canArrive = lives === this.#livesOf(from, to) && !isEitherPaused;
       if (canArrive) return Math.max(this.#until, tick);
       this.#inFlight.delete(place);
     }
@@ -63,7 +65,8 @@ export class HeldBytes {
     const { kernels, context, self, tick } = this.#engine;
     const buffered = this.#buffered.get(stream) ?? 0;
     // After the last fault, track only the bytes that were already buffered before it ended.
-    if (buffered > 0 && length > 0) this.#buffered.set(stream, buffered - length);
+    const comesFromBuffer = buffered > 0 && length > 0;
+    if (comesFromBuffer) this.#buffered.set(stream, buffered - length);
     else if (tick >= this.#faultsEndTick) return;
     this.#until = Math.max(this.#until, due, kernels.stalledUntil(context, self, to));
     if (kernels.isUp(context, to) === 0) return;

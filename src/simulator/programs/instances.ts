@@ -14,6 +14,7 @@ export const INSTANCES_MAX = 15_000;
 /** The measured overhead per instance, excluding its linear memory. */
 const INSTANCE_BYTES = 8192;
 const PAGE_BYTES = 4096;
+const NO_NODE = -1;
 
 /** Bytes that an instance needs. Pages of its memory that were never written do not count. */
 export function touchedBytes(memory: ArrayBufferLike): number {
@@ -30,7 +31,10 @@ export function touchedBytes(memory: ArrayBufferLike): number {
 export function memoryOfNodes(program: Program | undefined, nodes: number): number {
   if (program === undefined) return 0;
   const { state, instanceBytes = 0 } = program;
-  return nodes * (state === undefined ? instanceBytes : state[1] - state[0]);
+  if (state === undefined) return nodes * instanceBytes;
+  // The nodes share an instance, so each needs only a copy of the state's address range.
+  const [low, high] = state;
+  return nodes * (high - low);
 }
 
 export interface Instances {
@@ -112,14 +116,15 @@ export class SeparateInstances implements Instances {
 
   memoryOf(node: number): Bytes {
     const memory = this.#memories[node]!;
-    if (memory.bytes.length > 0) return memory;
+    const hasGrown = memory.bytes.length === 0;
+    if (!hasGrown) return memory;
     return (this.#memories[node] = bytesOf(this.#nodes[node]!.memory.buffer));
   }
 
   get instanceBytes(): number {
-    const used = this.#nodes.findIndex((exports) => exports !== undefined);
-    if (used < 0) return 0;
-    return touchedBytes(this.memoryOf(used).words.buffer);
+    const runningNode = this.#nodes.findIndex((exports) => exports !== undefined);
+    if (runningNode < 0) return 0;
+    return touchedBytes(this.memoryOf(runningNode).words.buffer);
   }
 }
 
@@ -135,8 +140,8 @@ export class SharedInstance implements Instances {
   readonly #initialState: Uint8Array;
   #exports: NodeExports;
   #memory: Bytes;
-  /** The node whose state is in the instance, or -1. */
-  #current = -1;
+  /** The node whose state is in the instance, or `NO_NODE`. */
+  #current = NO_NODE;
 
   constructor(make: Make, nodes: number, state: readonly [number, number]) {
     const [low, high] = state;
@@ -162,12 +167,13 @@ export class SharedInstance implements Instances {
     if (node !== this.#current) return;
     this.#exports = initialize(this.#make(0));
     this.#memory = bytesOf(this.#exports.memory.buffer);
-    this.#current = -1;
+    this.#current = NO_NODE;
   }
 
   exportsOf(node: number): NodeExports {
     if (node === this.#current) return this.#exports;
     this.#saveCurrent();
+    // Load this node's saved state into the instance. `copy` takes the destination first.
     copy(
       this.memoryOf(),
       this.#stateAt,
@@ -180,14 +186,15 @@ export class SharedInstance implements Instances {
   }
 
   memoryOf(): Bytes {
-    if (this.#memory.bytes.length === 0) this.#memory = bytesOf(this.#exports.memory.buffer);
+    const hasGrown = this.#memory.bytes.length === 0;
+    if (hasGrown) this.#memory = bytesOf(this.#exports.memory.buffer);
     return this.#memory;
   }
 
   readonly instanceBytes = 0;
 
   #saveCurrent(): void {
-    if (this.#current < 0) return;
+    if (this.#current === NO_NODE) return;
     copy(
       this.#savedStates,
       this.#current * this.#stateBytes,

@@ -12,7 +12,7 @@ export const HOST_MODULE = `hearsay_${INTERFACE_VERSION}`;
 /** The import module of Go's runtime: "go" up to Go 1.20, and "gojs" since. */
 export const GO_MODULES: readonly string[] = ["go", "gojs"];
 
-/** Events of `report`. */
+/** Events of `report`. `informed` is about the rumor, `up` and `down` about another node, the rest about a property. */
 export const REPORT = {
   informed: 1,
   up: 2,
@@ -40,6 +40,7 @@ export interface NodeExports {
   /** Returns the address at which to write an incoming message, or 0 if the node has no room for `length` bytes. */
   buffer(length: number): number;
   start(self: number, nodes: number): void;
+  /** Delivers `length` bytes at the address `at`. `how` is `DATAGRAM` or `STREAM`. */
   message(from: number, at: number, length: number, how: number): void;
   timer(id: number): void;
   /** The rumor begins at this node. */

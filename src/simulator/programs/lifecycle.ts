@@ -50,8 +50,8 @@ export class NodeLifecycle {
   readonly #beliefs: Beliefs | undefined;
   readonly #states: Uint8Array;
   /** For each shard, bitmasks of the outages and pauses that were active at the last check. */
-  readonly #outages: Uint32Array;
-  readonly #pauses: Uint32Array;
+  readonly #lastOutageMasks: Uint32Array;
+  readonly #lastPauseMasks: Uint32Array;
 
   constructor(
     { engine, calls, lives }: RunnerParts,
@@ -66,8 +66,8 @@ export class NodeLifecycle {
     this.#faults = faults;
     this.#beliefs = beliefs;
     this.#states = new Uint8Array(engine.plan.nodes);
-    this.#outages = new Uint32Array(engine.plan.shards);
-    this.#pauses = new Uint32Array(engine.plan.shards);
+    this.#lastOutageMasks = new Uint32Array(engine.plan.shards);
+    this.#lastPauseMasks = new Uint32Array(engine.plan.shards);
   }
 
   isRunning(node: number): boolean {
@@ -76,7 +76,8 @@ export class NodeLifecycle {
 
   /** True for a node that is waiting, running or restarting. */
   isAlive(node: number): boolean {
-    return this.#states[node]! < STATE.down;
+    const state = this.#states[node];
+    return state === STATE.waiting || state === STATE.running || state === STATE.restarting;
   }
 
   isPaused(node: number): boolean {
@@ -104,8 +105,8 @@ export class NodeLifecycle {
     const engine = this.#engine;
     const shard = engine.at(CONTEXT.SHARD);
     const outages = engine.at(CONTEXT.OUTAGES_NOW);
-    if (outages === this.#outages[shard]) return;
-    this.#outages[shard] = outages;
+    if (outages === this.#lastOutageMasks[shard]) return;
+    this.#lastOutageMasks[shard] = outages;
     for (let node = engine.at(CONTEXT.FIRST); node < engine.at(CONTEXT.END); node++)
       this.#followSchedule(node);
   }
@@ -116,7 +117,8 @@ export class NodeLifecycle {
     this.#followSchedule(node);
     // A node's churn word is (tick of the next change << 1) | up-or-down bit. It is not updated during an outage of the
     // node, so that tick may be in the past. In that case, check again in the next tick.
-    const nextChange = words[this.#engine.at(CONTEXT.LIVES_AT) / 4 + node]! >>> 1;
+    const churnWordsAt = this.#engine.at(CONTEXT.LIVES_AT) / Uint32Array.BYTES_PER_ELEMENT;
+    const nextChange = words[churnWordsAt + node]! >>> 1;
     const ticks = nextChange > tick ? nextChange - tick : 1;
     // A CHANGE alarm has no timer id and no generation, so both are 0.
     if (ticks < TICKS_MAX) kernels.setAlarm(context, node, CHANGE, 0, ticks, 0);
@@ -130,12 +132,13 @@ export class NodeLifecycle {
     const engine = this.#engine;
     const shard = engine.at(CONTEXT.SHARD);
     const pauses = engine.at(CONTEXT.PAUSES_NOW);
-    const endedPauses = this.#pauses[shard]! & ~pauses;
-    this.#pauses[shard] = pauses;
+    const endedPauses = this.#lastPauseMasks[shard]! & ~pauses;
+    this.#lastPauseMasks[shard] = pauses;
     if (endedPauses === 0) return;
-    const hits = engine.fieldAt("outageHits")!;
+    // This field holds, for each node, a bitmask of the faults that target it.
+    const faultMasksAt = engine.fieldAt("outageHits")!;
     for (let node = engine.at(CONTEXT.FIRST); node < engine.at(CONTEXT.END); node++) {
-      const wasPaused = (engine.words[hits + node]! & endedPauses) !== 0;
+      const wasPaused = (engine.words[faultMasksAt + node]! & endedPauses) !== 0;
       if (!wasPaused || engine.kernels.isUp(engine.context, node) === 0) continue;
       this.startIfWaiting(node);
       if (this.isRunning(node) && !this.isPaused(node)) this.#runner.hold?.(node);
@@ -158,7 +161,8 @@ export class NodeLifecycle {
     const id = words[at + MESSAGE_PAYLOAD]!;
     const ticksLeft = words[at + ALARM_LEFT]!;
     const life = words[at + ALARM_LIFE]!;
-    if (life !== this.#lives[node] && life !== UPGRADE) return;
+    const isFromEarlierGeneration = life !== this.#lives[node] && life !== UPGRADE;
+    if (isFromEarlierGeneration) return;
     // A delay that is too long for one alarm takes several in a row.
     if (ticksLeft > 0) kernels.setAlarm(context, node, ALARM, id, ticksLeft, life);
     else if (life === UPGRADE) this.#upgrade(node);
@@ -178,8 +182,9 @@ export class NodeLifecycle {
       }
       this.#closeCall(node);
     } else if (mode === STREAM) {
-      if (state === STATE.dead || state === STATE.restarting)
-        this.#runner.refuse?.(node, from, place);
+      // Without a process, a datagram is lost. A stream packet is refused, unless the process has yet to start.
+      const hasExited = state === STATE.dead || state === STATE.restarting;
+      if (hasExited) this.#runner.refuse?.(node, from, place);
       else this.#runner.early?.(node, from, place, length);
     }
   }
@@ -284,9 +289,9 @@ export class NodeLifecycle {
     }
     this.crashes.push({ node, ms: engine.tick * engine.plan.clock.tickMs, ...death });
     this.#end(node, STATE.dead, "process");
-    const hits = engine.fieldAt("outageHits");
+    const faultMasksAt = engine.fieldAt("outageHits");
     // The last outage marks the nodes that crash by themselves; see planEnvironment.
-    if (this.#beliefs !== undefined && hits !== undefined)
-      engine.words[hits + node]! |= 1 << (engine.plan.environment.outages.length - 1);
+    if (this.#beliefs !== undefined && faultMasksAt !== undefined)
+      engine.words[faultMasksAt + node]! |= 1 << (engine.plan.environment.outages.length - 1);
   }
 }

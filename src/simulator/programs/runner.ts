@@ -118,19 +118,22 @@ export class ModuleRunner implements Runner {
   constructor(parts: RunnerParts, tape: Tape | undefined) {
     const { engine, calls } = parts;
     const { program, seed, plan } = engine;
-    const make = (node: number): { readonly exports: object } => {
+    const makeInstance = (node: number): { readonly exports: object } => {
       const module = moduleOf(program, seed, node, engine.now / US_PER_MS);
       const { imports, note, print } = calls;
-      const open = (nodeImports: WebAssembly.Imports): { readonly exports: object } =>
+      const instantiateWith = (nodeImports: WebAssembly.Imports): { readonly exports: object } =>
         instantiate(
           module,
           { imports: nodeImports, note, print, steadyNow: () => engine.now },
           { seed, node },
         );
-      return tape === undefined ? open(imports) : tape.make(node, imports, open);
+      // A tape records the calls into one node, so it wraps that node's imports and exports.
+      return tape === undefined
+        ? instantiateWith(imports)
+        : tape.make(node, imports, instantiateWith);
     };
     this.#parts = parts;
-    this.#instances = instancesOf(program, make, plan.nodes);
+    this.#instances = instancesOf(program, makeInstance, plan.nodes);
     calls.instances = this.#instances;
   }
 
@@ -185,12 +188,13 @@ export class ModuleRunner implements Runner {
   }
 }
 
+/** All nodes share one instance if the module declares the address range of its state. Otherwise each has its own. */
 function instancesOf(
   { state }: Program,
-  make: (node: number) => { readonly exports: object },
+  makeInstance: (node: number) => { readonly exports: object },
   nodes: number,
 ): Instances {
   return state === undefined
-    ? new SeparateInstances(make, nodes)
-    : new SharedInstance(make, nodes, state);
+    ? new SeparateInstances(makeInstance, nodes)
+    : new SharedInstance(makeInstance, nodes, state);
 }

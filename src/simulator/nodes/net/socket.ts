@@ -149,7 +149,9 @@ export class Socket extends inheritable(Duplex) {
     const host = options.host || "localhost";
     lookUp(host, options.lookup, { all: true }, (found) => {
       const isFound = typeof found === "string";
-      if (isIP(host) === 0)
+      const isHostName = isIP(host) === 0;
+      // `found` is an address or an error. The event's arguments are (error, address, family, host).
+      if (isHostName)
         this.emit("lookup", ...(isFound ? [null, found, 4] : [found, undefined, undefined]), host);
       if (!this.connecting) return;
       if (!isFound) this.destroy(found);
@@ -215,8 +217,8 @@ export class Socket extends inheritable(Duplex) {
 
   /** As in Node, a write fails with EPIPE once the peer's FIN has ended a socket that may not be half open. */
   override write(chunk: unknown, ...values: unknown[]): boolean {
-    if (this.allowHalfOpen || !this.readableEnded || !this.writableEnded)
-      return super.write(chunk, ...(values as [BufferEncoding]));
+    const isEndedByPeer = !this.allowHalfOpen && this.readableEnded && this.writableEnded;
+    if (!isEndedByPeer) return super.write(chunk, ...(values as [BufferEncoding]));
     const error = coded("EPIPE", "This socket has been ended by the other party");
     const done = takeCallback(values);
     if (done !== undefined) process.nextTick(done, error);
@@ -313,14 +315,17 @@ export class Socket extends inheritable(Duplex) {
     this.timeout = ms;
     this.#idleTimeout?.close();
     this.#idleTimeout = ms > 0 ? new Timeout(() => this.emit("timeout"), ms, [], false) : undefined;
-    if (listener !== undefined) this[ms > 0 ? "once" : "off"]("timeout", listener);
+    if (listener === undefined) return this;
+    if (ms > 0) this.once("timeout", listener);
+    else this.off("timeout", listener);
     return this;
   }
 
   setKeepAlive(isOn = false, delayMs = 0): this {
     // The kernel takes whole seconds. A delay that rounds down to 0 keeps the previous or the default delay.
     const wholeMs = MS_PER_S * Math.floor(delayMs / MS_PER_S);
-    this.#keepAliveMs = isOn ? wholeMs || this.#keepAliveMs || KEEP_ALIVE_MS : undefined;
+    const fallbackMs = this.#keepAliveMs || KEEP_ALIVE_MS;
+    this.#keepAliveMs = isOn ? wholeMs || fallbackMs : undefined;
     this.#connection?.keepAlive(this.#keepAliveMs);
     return this;
   }
@@ -356,6 +361,7 @@ export class Socket extends inheritable(Duplex) {
     return this.#connection && "IPv4";
   }
 
+  /** The peer's address and port. As in Node, they outlive the connection only if they were read while it was open. */
   get #peerName() {
     this.#knowsRemote ||= !this.pending;
     return this.#knowsRemote ? this.#remote : undefined;
@@ -374,6 +380,7 @@ export class Socket extends inheritable(Duplex) {
   }
 
   get bytesWritten(): number {
+    // A blocked write is in both `#sentBytes` and `writableLength`, and must count only once.
     return this.#sentBytes + this.writableLength - (this.#blocked?.bytes ?? 0);
   }
 

@@ -31,6 +31,7 @@ const REAL_EXPORTS =
 /** The progress of the current request on one connection to the server, for its timeouts. */
 class RequestProgress implements Progress {
   sinceMs = uptimeMs();
+  /** undefined until the request's headers have arrived. */
   request: Http.IncomingMessage | undefined;
 
   begin(): void {
@@ -59,6 +60,7 @@ function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
         noDelay: true,
         ALPNProtocols: ["http/1.1"],
         ...options,
+        // As in Node, plain HTTP allows half-open sockets and HTTPS does not.
         allowHalfOpen: event === "connection",
       });
       Object.assign(this, serverFields(options));
@@ -84,8 +86,9 @@ function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
     #expireRequests(): void {
       for (const [socket, { sinceMs, request }] of this.#progressBySocket) {
         if (!isServed(socket) || request?.complete === true) continue;
-        const isOver = (ms: number): boolean => ms > 0 && uptimeMs() - sinceMs > ms;
-        if (isOver(this.requestTimeout) || (request === undefined && isOver(this.headersTimeout)))
+        const hasExceeded = (ms: number): boolean => ms > 0 && uptimeMs() - sinceMs > ms;
+        const awaitsHeaders = request === undefined;
+        if (hasExceeded(this.requestTimeout) || (awaitsHeaders && hasExceeded(this.headersTimeout)))
           socket.emit("error", coded("ERR_HTTP_REQUEST_TIMEOUT", "Request timeout"));
       }
     }
@@ -148,19 +151,19 @@ export function httpModule(name: Name, ownModule: () => unknown): object {
   const real = realOf(name);
   // Node's client reads the real module's `globalAgent`, so swap in this node's agent during the call.
   const withOwnAgent = <T>(request: () => T): T => {
-    const shared = real.globalAgent;
+    const realAgent = real.globalAgent;
     real.globalAgent = (ownModule() as typeof Http).globalAgent;
     try {
       return request();
     } finally {
-      real.globalAgent = shared;
+      real.globalAgent = realAgent;
     }
   };
   const request = (...values: unknown[]) =>
     withOwnAgent(() => real.request(...(values as [string])));
-  const shared = REAL_EXPORTS.split(" ").filter((key) => key in real);
+  const realKeys = REAL_EXPORTS.split(" ").filter((key) => key in real);
   return {
-    ...Object.fromEntries(shared.map((key) => [key, Reflect.get(real, key) as unknown])),
+    ...Object.fromEntries(realKeys.map((key) => [key, Reflect.get(real, key) as unknown])),
     Server: SERVERS[name],
     createServer: (...values: unknown[]) => new SERVERS[name](...values),
     globalAgent: new real.Agent({ keepAlive: true, scheduling: "lifo", timeout: 5000 }),

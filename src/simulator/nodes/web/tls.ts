@@ -55,6 +55,7 @@ class TLSSocket extends Socket {
   }
 
   constructor(options: Options = {}) {
+    // Only a stream has `pipe`: the caller wrote `new TLSSocket(socket)`.
     if (options.socket || "pipe" in options) throw upgradeRefusal();
     super(options);
     const { servername = false } = options;
@@ -73,13 +74,14 @@ class TLSSocket extends Socket {
 
   /** The server takes the first of its own protocols that the client offers. */
   #finishHandshake([servername, ...offered]: readonly string[]): void {
-    const shared = this.#protocols.filter((name) => offered.includes(name)).slice(0, 1);
-    if (shared.length === 0 && offered.length > 0 && this.#protocols.length > 0)
+    const agreed = this.#protocols.filter((name) => offered.includes(name)).slice(0, 1);
+    const bothUseAlpn = offered.length > 0 && this.#protocols.length > 0;
+    if (bothUseAlpn && agreed.length === 0)
       return void this.destroy(coded("ERR_SSL_NO_APPLICATION_PROTOCOL", "no application protocol"));
-    this.alpnProtocol = shared[0] ?? false;
+    this.alpnProtocol = agreed[0] ?? false;
     if (this.#isServer) {
       this.servername = servername || false;
-      this.#greet(["", ...shared]);
+      this.#greet(["", ...agreed]);
     }
     this.secureConnecting = false;
     this.emit("secure");
@@ -91,18 +93,21 @@ class TLSSocket extends Socket {
     if (!this.secureConnecting) return super.push(bytes);
     const text = (this.#greeting += bytes?.toString("latin1") ?? "");
     const end = text.indexOf(GREETING.end);
+    // The text so far may be shorter than the opening delimiter.
+    const couldBeGreeting = GREETING.start.startsWith(text.slice(0, GREETING.start.length));
     if (bytes === null) {
       const message = "socket disconnected before secure TLS connection was established";
       this.destroy(coded("ECONNRESET", `Client network ${message}`));
-    } else if (!GREETING.start.startsWith(text.slice(0, GREETING.start.length)))
+    } else if (!couldBeGreeting)
       this.destroy(coded("ERR_SSL_WRONG_VERSION_NUMBER", "the peer does not speak TLS"));
     else if (end >= 0) {
       this.#greeting = "";
       this.#finishHandshake(
         text.slice(GREETING.start.length, end).split(" ").map(decodeURIComponent),
       );
-      const rest = text.length - end - GREETING.end.length;
-      if (rest > 0 && !this.destroyed) return super.push(bytes.subarray(-rest));
+      const bytesAfterGreeting = text.length - end - GREETING.end.length;
+      if (bytesAfterGreeting > 0 && !this.destroyed)
+        return super.push(bytes.subarray(-bytesAfterGreeting));
     }
     return true;
   }
@@ -150,8 +155,8 @@ class Server extends NetServer {
 /** Accepts (options) or (port, host, options), followed by an optional listener. */
 function connect(...values: unknown[]): Socket {
   const listener = takeCallback(values);
-  const more = values.slice(1).find((value) => typeof value === "object");
-  const options = { ...optionsOf(values), ...more };
+  const extraOptions = values.slice(1).find((value) => typeof value === "object");
+  const options = { ...optionsOf(values), ...extraOptions };
   const socket = new TLSSocket(options);
   if (options.timeout) socket.setTimeout(options.timeout);
   if (listener !== undefined) socket.once("secureConnect", listener);

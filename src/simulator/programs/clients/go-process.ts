@@ -14,6 +14,10 @@ import { HOST_MODULE } from "../interface.js";
 export type Stdin = (line: Buffer) => void;
 
 const US_PER_MS = 1000;
+/** The standard file descriptors. Higher ones are regular files. */
+const STDIN = 0;
+const STDOUT = 1;
+const STDERR = 2;
 /** The fs functions that Go's syscall/fs_js.go calls, besides `read` and `write`. */
 const FILE_CALLS =
   "open close fstat stat lstat mkdir readdir unlink rmdir rename truncate ftruncate fsync chmod fchmod";
@@ -40,14 +44,15 @@ export function startGo(bundle: NodeBundle, path: string, isQuiet: boolean): Std
   const { argv, pid } = ownProcess() as NodeJS.Process;
   const micros = (ms: number): number => Math.round(ms * US_PER_MS);
   let lastUs = 0;
-  let readings = 0;
+  /** How often the clock has been read again at `lastUs`. It is capped, so that it adds less than a millisecond. */
+  let repeatedReadings = 0;
   const clock = {
     /** Computing takes no simulated time, but programs derive ids from the clock, so each reading adds a microsecond. */
     now() {
       const us = micros(readTime() + loop.world.skewMs(loop.id));
-      readings = us === lastUs ? Math.min(readings + 1, US_PER_MS - 1) : 0;
+      repeatedReadings = us === lastUs ? Math.min(repeatedReadings + 1, US_PER_MS - 1) : 0;
       lastUs = us;
-      return us + readings;
+      return us + repeatedReadings;
     },
     set_timer: (_: number, us: number) =>
       timers.setTimeout(() => exports.timer(0), Math.ceil(us / US_PER_MS)),
@@ -148,13 +153,16 @@ class Files {
   }
 
   /**
-   * Writes to a descriptor: 1 is stdout, 2 is stderr, and higher ones are regular files.
+   * Writes to stdout, stderr or a regular file.
    * @returns false after an error
    */
   put(fd: number, bytes: Buffer): boolean {
-    if (fd > 2) return callFsSync("write", [fd, bytes])[0] === null;
-    if (fd === 2) this.lastLogged = bytes.toString();
-    if (fd === 1 || !this.#isQuiet) ownStdio().write(fd as 1 | 2, bytes);
+    if (fd > STDERR) {
+      const [error] = callFsSync("write", [fd, bytes]);
+      return error === null;
+    }
+    if (fd === STDERR) this.lastLogged = bytes.toString();
+    if (fd === STDOUT || !this.#isQuiet) ownStdio().write(fd as 1 | 2, bytes);
     return true;
   }
 
@@ -162,8 +170,10 @@ class Files {
   calls(): Record<string, unknown> {
     const call =
       (name: string) =>
-      (...values: unknown[]) =>
-        void (values.pop() as Callback)(...callFsSync(name, values));
+      (...values: unknown[]): void => {
+        const done = values.pop() as Callback;
+        done(...callFsSync(name, values));
+      };
     return {
       ...Object.fromEntries(FILE_CALLS.split(" ").map((name) => [name, call(name)])),
       constants: {
@@ -172,12 +182,12 @@ class Files {
       },
       read: (...values: Transfer) => {
         const [fd, bytes, , , , done] = values;
-        if (fd === 0) this.whenReadable(() => done(null, this.take(bytes)));
+        if (fd === STDIN) this.whenReadable(() => done(null, this.take(bytes)));
         else call("read")(...values);
       },
       write: (...values: Transfer) => {
         const [fd, bytes, , length, , done] = values;
-        if (fd > 2) return call("write")(...values);
+        if (fd > STDERR) return call("write")(...values);
         this.put(fd, Buffer.from(bytes));
         done(null, length);
       },

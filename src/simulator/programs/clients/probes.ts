@@ -82,6 +82,7 @@ export class Probes {
     while (everywhereMs.length < values.length) this.#follow(everywhereMs.length);
     for (const node of this.#restarted) this.#probe(node, nowMs);
     for (const [value, index] of this.#spreading) {
+      // `add` is the client's operation that added the value to the set.
       const { outcome, start } = values[value]!.add;
       if (outcome === "failed") this.#spreading.delete(value);
       else if (isLast || isDue(this.#nodes[index]!, value, start, nowMs))
@@ -99,7 +100,8 @@ export class Probes {
   #advance(value: number, from: number, nowMs: number): void {
     for (let index = from; index < this.#nodes.length; index++) {
       const node = this.#nodes[index]!;
-      if (node.has[value] !== 1 && (node.probedMs < nowMs || node.hasRun)) this.#probe(node, nowMs);
+      const mayHaveChanged = node.probedMs < nowMs || node.hasRun;
+      if (node.has[value] !== 1 && mayHaveChanged) this.#probe(node, nowMs);
       if (node.has[value] === 1) continue;
       this.#spreading.set(value, index);
       return;
@@ -117,19 +119,23 @@ export class Probes {
     const has = new Uint8Array(this.#log.values.length);
     for (const value of values) if (typeof value === "number") has[value] = 1;
     // A value that the node has lost must be tracked again.
-    for (let value = 0; value < node.has.length; value++)
-      if (node.has[value]! > has[value]!) this.#follow(value);
+    for (let value = 0; value < node.has.length; value++) {
+      const isLost = node.has[value] === 1 && has[value] === 0;
+      if (isLost) this.#follow(value);
+    }
     node.has = has;
     this.#restarted.delete(node);
     this.#cost += COST.perProbe + has.length;
   }
 }
 
+/** Whether to check the node again for a value whose operation began at `startMs`. */
 function isDue(node: ProbedNode, value: number, startMs: number, nowMs: number): boolean {
-  const ageMs = node.probedMs - startMs;
-  if (node.has[value] === 1 || ageMs < 0) return true;
+  const ageAtLastProbeMs = node.probedMs - startMs;
+  const isProbeOlderThanValue = ageAtLastProbeMs < 0;
+  if (node.has[value] === 1 || isProbeOlderThanValue) return true;
   const intervalMs = node.hasRun
-    ? POLL_INTERVAL.active * ageMs
-    : Math.max(POLL_INTERVAL.idleMsMin, POLL_INTERVAL.idle * ageMs);
+    ? POLL_INTERVAL.active * ageAtLastProbeMs
+    : Math.max(POLL_INTERVAL.idleMsMin, POLL_INTERVAL.idle * ageAtLastProbeMs);
   return nowMs >= node.probedMs + intervalMs;
 }

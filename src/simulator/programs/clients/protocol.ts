@@ -41,6 +41,7 @@ const probeReads = onOff("repeat each trial with probe reads, to measure spreadi
 
 export type Load = Parameters<keyof typeof LOAD>;
 
+/** `isSet` marks a workload whose clients add values to a set and read it back, such as `broadcast`. */
 export function loadParameters({
   hasTopology,
   isSet,
@@ -70,6 +71,7 @@ export function loadOf({ settings }: Program, parameters: Parameters): Parameter
  */
 export const CELLS = ["covered", "unjudged", "successes"];
 
+/** `times` maps the name of each time that the workload measures to its description. */
 export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {
   const timeMeasures = Object.entries(times).flatMap(([name, meaning]) => {
     // One measure per statistic, such as `stableMsP50`. In `says`, "#" stands for the value.
@@ -133,6 +135,7 @@ export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {
       operations: measure("number", "total client requests", undefined, { label: "operations" }),
     },
     cells: sums(CELLS),
+    // `derive` gets the counters in the order of `CELLS`. `open` is 1 while the trial awaits its verdict.
     derive: ([, unjudged = 0]) => ({ unjudged }),
     open: (values) => values["unjudged"] ?? 0,
     endsWhenAnswered: true,
@@ -150,8 +153,9 @@ export function workloadAnswer({ times }: DeclaredWorkload): string[] {
 /** An upper bound on the trial's length. The trial ends as soon as its history has been checked. */
 export function workloadSeconds(load: Parameters): number {
   const { warmup, timeLimit, clientTimeout, recovery } = load as Load;
-  const waits = (1 + FINAL_TRIES) * clientTimeout;
-  return warmup + timeLimit + waits + recovery + SETUP_MS / 1000 + BACKOFF_SECONDS;
+  // The last request of the load and each try of the final requests may time out.
+  const timeoutSeconds = (1 + FINAL_TRIES) * clientTimeout;
+  return warmup + timeLimit + timeoutSeconds + recovery + SETUP_MS / 1000 + BACKOFF_SECONDS;
 }
 
 export function refusesLoad({ isSet }: DeclaredWorkload): NonNullable<Protocol["refuses"]> {

@@ -46,11 +46,13 @@ export class Router {
     const peer = this.#nodes.get(message.dest);
     const isForClient = peer === undefined && !this.#services.has(message.dest);
     if (isForClient) return this.#sink.reply(loop.id, message, line);
+    const isForService = peer === undefined;
     loop.send({
       kind: PACKET.datagram,
       peer: peer ?? loop.id,
       fromPort: PORT.node,
-      toPort: peer === undefined ? PORT.service : PORT.node,
+      toPort: isForService ? PORT.service : PORT.node,
+      // An ordinary unicast datagram has no flag (`end`) and no group address (`number`).
       end: 0,
       number: 0,
       body: Buffer.from(`${line}\n`),

@@ -61,7 +61,8 @@ export function handlerServer(node: number, handlers: Handlers, sink: ReplySink)
       sink.reply(node, { src: dest, dest: src, body: { ...copy(fields), in_reply_to: id } });
     const succeed = (fields: unknown): void => {
       // Only a plain object supplies reply fields. Any other result, such as the Set that `add` returns, is ignored.
-      const replyFields = isMapping(fields) && !(Symbol.iterator in fields) ? fields : {};
+      const isPlainObject = isMapping(fields) && !(Symbol.iterator in fields);
+      const replyFields = isPlainObject ? fields : {};
       reply({ ...replyFields, type: `${type}_ok` });
     };
     // Only an error with one of Maelstrom's codes is a reply. Any other is a bug, and ends the node.
@@ -76,7 +77,8 @@ export function handlerServer(node: number, handlers: Handlers, sink: ReplySink)
     } catch (error) {
       return fail(error);
     }
-    if (typeof (result as Promise<unknown> | undefined)?.then !== "function") succeed(result);
-    else void Promise.resolve(result).then(succeed, fail);
+    const isPromise = typeof (result as Promise<unknown> | undefined)?.then === "function";
+    if (isPromise) void Promise.resolve(result).then(succeed, fail);
+    else succeed(result);
   };
 }

@@ -27,11 +27,15 @@ const RUMOR_MEASURES: Measures = {
   cells: [...COVERAGE_MEASURES.cells, ...sums([UNINFORMED])],
   // The cells are "covered", then UNINFORMED.
   derive: ([, uninformed = 0]) => ({ [UNINFORMED]: uninformed }),
+  // The trial has its answer, and ends, once no live node is uninformed.
   open: (values) => values[UNINFORMED] ?? 0,
   endsWhenAnswered: true,
 };
 
-/** @param periodMs the unit of a trial's length */
+/**
+ * The protocol fields that follow from the node's definition. `spreads` is true if the nodes spread a rumor.
+ * @param periodMs the unit of a trial's length
+ */
 export function declaredProtocol(
   { spreads, rumorAtMs = 0 }: Program,
   declared: DeclaredNode,
@@ -44,6 +48,7 @@ export function declaredProtocol(
   const measures = withGauges(baseMeasures(spreads, declared), gauges);
   return {
     ...(!isPlainRumor && { measures: ofWholeCluster(withConditions(measures, conditions)) }),
+    // `leadMs` is the time before the rumor starts. `endless` keeps a trial from ending at full coverage.
     ...(spreads ? { leadMs: () => rumorAtMs } : { endless: true }),
     answer: answersOf(spreads, declared),
     length: () => Math.ceil((rumorAtMs + withinMs) / periodMs),
@@ -81,11 +86,11 @@ function answersOf(
     return { calm: [...workloadAnswer(workload), ...propertyAnswers], spreads: false };
   if (!spreads && !reportsMembers)
     return { calm: [...propertyAnswers, "bytesPerNodeSecond"], spreads: false };
-  const usual: Answers = spreads ? RUMOR_ANSWERS : DETECTOR_ANSWERS;
+  const standardAnswers: Answers = spreads ? RUMOR_ANSWERS : DETECTOR_ANSWERS;
   // Insert the properties after the first measure, because that one decides which models a run can be compared with.
-  const entries = Object.entries(usual).map(([fault, list]) => {
+  const entries = Object.entries(standardAnswers).map(([fault, list]) => {
     const [first, ...others] = list as readonly string[];
     return [fault, [first!, ...propertyAnswers, ...others]] as const;
   });
-  return { ...usual, ...Object.fromEntries(entries), spreads };
+  return { ...standardAnswers, ...Object.fromEntries(entries), spreads };
 }

@@ -105,7 +105,9 @@ function ownerOf(
     const place = placeIn(bundle, lineNumber + 1, columnNumber + 1);
     if (place !== undefined)
       return { name: functionName || "(anonymous)", place: place.replace(/:\d+$/, "") };
-    if (outer.place === "") return { name: "(loading of modules)", place: "" };
+    // The frame has no source position, so it is code that the bundler generated.
+    const hasCallerInNodeCode = outer.place !== "";
+    if (!hasCallerInNodeCode) return { name: "(loading of modules)", place: "" };
   }
   return functionName === "(garbage collector)" ? { name: functionName, place: "" } : outer;
 }
@@ -114,13 +116,13 @@ function hotFunctions({ nodes }: Profiler.Profile, bundle: NodeBundle): HotFunct
   const byId = new Map(nodes.map((node) => [node.id, node]));
   const hits = new Map<string, { name: string; place: string; count: number }>();
   // Walk the call tree from its root. The loop also visits the entries that it appends.
-  const queue = [{ node: nodes[0]!, owner: { name: "(simulator)", place: "" } }];
-  for (const { node, owner: outer } of queue) {
+  const queue = [{ node: nodes[0]!, outer: { name: "(simulator)", place: "" } }];
+  for (const { node, outer } of queue) {
     if (node.callFrame.functionName === "(idle)") continue;
     const owner = ownerOf(node.callFrame, outer, bundle);
     const key = `${owner.name} ${owner.place}`;
     hits.set(key, { ...owner, count: (hits.get(key)?.count ?? 0) + (node.hitCount ?? 0) });
-    for (const id of node.children ?? []) queue.push({ node: byId.get(id)!, owner });
+    for (const id of node.children ?? []) queue.push({ node: byId.get(id)!, outer: owner });
   }
   const all = [...hits.values()].filter(({ count }) => count > 0);
   const total = sum(all, ({ count }) => count);
