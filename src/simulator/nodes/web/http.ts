@@ -60,8 +60,7 @@ function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
         noDelay: true,
         ALPNProtocols: ["http/1.1"],
         ...options,
-        // As in Node, plain HTTP allows half-open sockets and HTTPS does not.
-        allowHalfOpen: event === "connection",
+        allowHalfOpen: event === "connection", // As in Node: for plain HTTP, but not for HTTPS.
       });
       Object.assign(this, serverFields(options));
       if (listener !== undefined) this.on("request", listener);

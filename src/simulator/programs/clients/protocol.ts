@@ -71,7 +71,10 @@ export function loadOf({ settings }: Program, parameters: Parameters): Parameter
  */
 export const CELLS = ["covered", "unjudged", "successes"];
 
-/** `times` maps the name of each time that the workload measures to its description. */
+/**
+ * `times` maps the name of each time that the workload measures to its description.
+ * In the result, `derive` gets the counters in the order of `CELLS`, and `open` is 1 until the trial has its verdict.
+ */
 export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {
   const timeMeasures = Object.entries(times).flatMap(([name, meaning]) => {
     // One measure per statistic, such as `stableMsP50`. In `says`, "#" stands for the value.
@@ -135,7 +138,6 @@ export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {
       operations: measure("number", "total client requests", undefined, { label: "operations" }),
     },
     cells: sums(CELLS),
-    // `derive` gets the counters in the order of `CELLS`. `open` is 1 while the trial awaits its verdict.
     derive: ([, unjudged = 0]) => ({ unjudged }),
     open: (values) => values["unjudged"] ?? 0,
     endsWhenAnswered: true,
