@@ -31,8 +31,8 @@ export function addLetters(draft: Draft, transport: Transport): void {
   }
   for (const letter of layout.letters) {
     checkLetter(draft, letter);
-    const isTaken = Object.hasOwn({ ...shapes, ...aliases }, capitalised(letter.name));
-    const typeName = `${capitalised(letter.name)}${isTaken ? "Message" : ""}`;
+    const isTypeNameTaken = Object.hasOwn({ ...shapes, ...aliases }, capitalised(letter.name));
+    const typeName = `${capitalised(letter.name)}${isTypeNameTaken ? "Message" : ""}`;
     // `like` names the message whose members this one reuses. The two then share one type.
     const sameShapeAs = draft.letters.find(({ name, isOverLink }) => {
       return name === letter.like && isOverLink === letter.isOverLink;
@@ -52,8 +52,9 @@ export function addLetters(draft: Draft, transport: Transport): void {
     // The engine itself sets the broken-connection timer, without the node's start time.
     const isStamped = stamp !== undefined && letter.name !== transport.onBreak;
     const startedAt = isStamped ? slotMember(draft, stamp, "m").get : undefined;
-    draft.letters.push({ ...letter, shape: sameShapeAs?.shape ?? typeName, startedAt });
-    addSending(draft, letter, sameShapeAs?.shape ?? typeName, transport);
+    const shape = sameShapeAs?.shape ?? typeName;
+    draft.letters.push({ ...letter, shape, startedAt });
+    addSending(draft, letter, shape, transport);
   }
 }
 
@@ -62,7 +63,8 @@ export function addLetters(draft: Draft, transport: Transport): void {
  * Models with custom loops are exempt, as they may store a link there.
  */
 function refuseLink({ model, shapes }: Draft, shape: string, { name }: Letter): void {
-  if (model.measuredAs === undefined) return;
+  const hasCustomLoops = model.measuredAs === undefined;
+  if (hasCustomLoops) return;
   const refusal = `does not exist: ${name} is not sent over a link`;
   shapes[shape]!.members["link"] ??= { type: "Link", get: "", refusal };
 }
@@ -108,12 +110,13 @@ function addSending(draft: Draft, letter: Letter, shape: string, transport: Tran
   // A view overlays another member, so it adds nothing to the wire size.
   const sizes = slots
     .filter(({ isView }) => !isView)
-    .map(({ name, type }) =>
-      // Only the used entries of a bounded list count towards the wire size.
-      type.sort === "list" && type.start > 0
+    .map(({ name, type }) => {
+      // A bounded list's entries start after its length word. Only the used ones count towards the wire size.
+      const isBoundedList = type.sort === "list" && type.start > 0;
+      return isBoundedList
         ? `4 + $mul32($getU32(${name}_, 0), ${extentCode(draft, type.entry.bytes)})`
-        : extentCode(draft, type.bytes),
-    );
+        : extentCode(draft, type.bytes);
+    });
   const bytes = draft.sizesMembers ? `(${sizes.join(" + ") || "0"})` : "0";
   const writes = (given: readonly string[]) => writesOf(draft, letter.type, [...given, STARTED_AT]);
   const refusals = optionRefusals(letter, transport);
@@ -148,6 +151,7 @@ function writesOf(draft: Draft, type: RecordType, given: readonly string[]) {
   /** The address and the word index of a slot, as arguments of `$setU32`. */
   const placeOf = ({ base, bit }: Slot): string =>
     `m${base === 0 ? "" : ` + ${extentCode(draft, base)}`}, ${bit >>> 5}`;
+  // For each word that holds packed numbers: code for its value, keyed by the word's address and index.
   const words = new Map<string, string>();
   for (const [place, inWord] of Map.groupBy(slots.filter(isPacked), placeOf)) {
     const parts = inWord.map((slot) =>
@@ -158,7 +162,7 @@ function writesOf(draft: Draft, type: RecordType, given: readonly string[]) {
   // The first word after the header is the payload, which the call that posts the message writes.
   const payload = words.get(`m, ${HEADER_WORDS}`) ?? "0";
   words.delete(`m, ${HEADER_WORDS}`);
-  const others = slots
+  const unpackedWrites = slots
     .filter((slot) => !isPacked(slot))
     .map((slot) => {
       const { get, set } = slotMember(draft, slot, "m");
@@ -167,6 +171,9 @@ function writesOf(draft: Draft, type: RecordType, given: readonly string[]) {
         slot.type.sort === "set" ? ["bitsCopy", slot.type.words] : ["copyShort", slot.type.bytes];
       return `if (m != 0) $${copy}(${get}, ${slot.name}_, ${extentCode(draft, size)});`;
     });
-  const rest = [...[...words].map(([place, word]) => `$setU32(${place}, ${word});`), ...others];
+  const rest = [
+    ...[...words].map(([place, word]) => `$setU32(${place}, ${word});`),
+    ...unpackedWrites,
+  ];
   return { payload, rest: rest.join(" ") };
 }

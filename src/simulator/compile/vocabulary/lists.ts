@@ -49,7 +49,7 @@ function toolsOf(
         ? `$copyShort(${address(index)}, ${value}, ${entryBytes});`
         : `${fillTemplate(entry.set!, index).replace("%v", () => value)};`,
     forEachIndex: `for (let i: u32 = 0; i < ${length}; i++)`,
-    /** In checked steps, makes a method report the index ranges of the records that it moves. */
+    /** In checked steps, makes a method report the records that it moves, as index ranges [from, end). */
     reportMoves: (name: string, ...ranges: (readonly [string, string])[]): void => {
       if (!isComposite(entry)) return;
       const callee = functionName(name);
@@ -142,8 +142,8 @@ function orderMethods(
   const swapValues = `const x = ${get("a")}; ${put("a", get("b"))} ${put("b", "x")}`;
   define("swap", "void", isComposite(entry) ? swapBytes : swapValues, "a u32", "b u32");
   reportMoves("swap", ["a", "a + 1"], ["b", "b + 1"]);
-  const insertionSort = (isBefore: string): string =>
-    `for (let i: u32 = 1; i < ${length}; i++) for (let j = i; j > 0 && ${isBefore}; j--) ${functionName("swap")}(c$, list, j, j - 1);`;
+  const insertionSort = (isOutOfOrder: string): string =>
+    `for (let i: u32 = 1; i < ${length}; i++) for (let j = i; j > 0 && ${isOutOfOrder}; j--) ${functionName("swap")}(c$, list, j, j - 1);`;
   const later = get("j");
   const earlier = get("(j - 1)");
   const loop = {
@@ -152,14 +152,15 @@ function orderMethods(
     body: `${insertionSort(`0.0 > %f(${later}, ${earlier})`)} return list;`,
   };
   // NaN comes last, as in a typed array.
-  const lastNaN =
+  const orOnlyEarlierIsNaN =
     entry.type === "f64" ? ` || (${earlier} != ${earlier} && ${later} == ${later})` : "";
+  // Entries without a natural order can be sorted only with a comparator, through `loop`.
   const hasOrder = !isComposite(entry) && entry.type !== "bool";
   const sortAscending = hasOrder
     ? define(
         "sort",
         list.text,
-        `${insertionSort(`(${earlier} > ${later}${lastNaN})`)} return list;`,
+        `${insertionSort(`(${earlier} > ${later}${orOnlyEarlierIsNaN})`)} return list;`,
       )
     : { type: list.text, get: "", takes: [] };
   const reverseLoop = `for (let i: u32 = 0; i < ${length} >>> 1; i++) ${functionName("swap")}(c$, list, i, ${length} - 1 - i);`;
@@ -176,6 +177,7 @@ function addMethods(
   const { entry, length, capacity } = list;
   const value = `value ${entry.type}`;
   const lengthen = `const n = ${length}; if (n >= ${capacity}) return 0; $setU32(list, 0, n + 1);`;
+  // Code that appends a zeroed entry and gives its address, or 0 if the list is full.
   const grows = define("grow", "u32", `${lengthen} return ${address("n")};`).get;
   // The value is copied before entries move, because it may be one of them.
   // PLACE is the name of the index parameter.

@@ -63,12 +63,13 @@ function shapeOf(draft: Draft, type: RecordType | ListType | SetType): Shape {
   // A bounded list starts with a length word, so its entries begin at a nonzero offset.
   const isBounded = type.start > 0;
   const capacity = extentCode(draft, type.length);
+  // Code for the current length, which is also where iteration ends.
   const end = isBounded ? "$getU32(%0, 0)" : capacity;
   // Fixed-length lists of u32 or f32 get `keepLarger`, an element-wise maximum.
   const maximumFunction = isBounded
     ? undefined
     : { u32: "raiseU32", f32: "raiseF32" }[type.entry.text];
-  const merging = maximumFunction && {
+  const keepLargerMethod = maximumFunction && {
     keepLarger: method("bool", `($${maximumFunction}(%0, %1, ${end}) == 1)`, `other ${type.text}`),
   };
   const methods = listMethods(draft, {
@@ -83,7 +84,7 @@ function shapeOf(draft: Draft, type: RecordType | ListType | SetType): Shape {
     members: {
       ...clearAndCopy,
       length: { type: "u32", get: end },
-      ...merging,
+      ...keepLargerMethod,
       ...methods,
       [INDEX]: { ...entry, bound: end },
     },
@@ -142,8 +143,11 @@ function setShape(draft: Draft, { text, of, length, words }: SetType): Shape {
       ...["copy", "addAll", "deleteAll", "keepOnly"].map((name) => binaryMethod(name, "void")),
     ]),
   };
-  const [from, next] = ["0", "%1 + 1"].map((at) => `$bitsNext(%0, ${at}, ${wordCount})`);
-  return { members, each: { type, from: from!, next: next!, end: NONE, isOpen: true } };
+  // Iteration jumps from element to element, until the search returns NONE.
+  const firstElementFrom = (at: string): string => `$bitsNext(%0, ${at}, ${wordCount})`;
+  const from = firstElementFrom("0");
+  const next = firstElementFrom("%1 + 1");
+  return { members, each: { type, from, next, end: NONE, isOpen: true } };
 }
 
 /** The suffix of the accessor for this type, such as "U16" in `getU16`. */
@@ -176,7 +180,9 @@ export function slotMember(draft: Draft, slot: Slot, record: string, wordBits = 
   if (type.sort !== "number") {
     return { type: nameOf(draft, type), get: bit === 0 ? address : `(${address} + ${bit / 8})` };
   }
-  if (type.bits === (type.bytes as number) * 8 && bit % type.bits === 0) {
+  const usesWholeBytes = type.bits === (type.bytes as number) * 8;
+  const isAligned = bit % type.bits === 0;
+  if (usesWholeBytes && isAligned) {
     return entryOf(draft, type, address, String(bit / type.bits));
   }
   const place = `${address}, ${bit >>> 5}`;

@@ -8,12 +8,14 @@
 import type { Model } from "../../../protocols/model.js";
 import type { Layout } from "../../../protocols/model-layout.js";
 
+/** A parameter of a method. */
 export interface Argument {
   readonly name: string;
   readonly type: string;
   /** Code for an argument that is left out. */
   readonly otherwise?: string;
 }
+/** A property or method of a type, or a global. */
 export interface Member {
   /** Ends in `?` if nullable. */
   readonly type: string;
@@ -75,6 +77,7 @@ interface Walk {
   /** Default: `%1`. */
   readonly item?: string;
 }
+/** A type that steps can use. */
 export interface Shape {
   /** The type whose members this one inherits. */
   readonly base?: string;
@@ -89,7 +92,7 @@ export interface Shape {
 export interface Vocabulary {
   readonly model: Model;
   readonly shapes: Record<string, Shape>;
-  /** The `never` invariants, for each of which the steps must have a function. */
+  /** The names of the invariants in the declaration's `never`. The steps must have a function for each. */
   readonly laws: readonly string[];
   /** Whether the declaration has `always`, which reads the state of all nodes. */
   readonly hasInvariants: boolean;

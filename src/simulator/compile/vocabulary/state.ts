@@ -25,15 +25,19 @@ export function addState(draft: Draft): void {
     for (const column of columns) addAll(members, columnMembers(draft, column));
     // Steps access the model's `tallies` through the global `count`.
     const shape = shapes[owner === "tallies" ? "count" : owner]!;
+    // A scope, such as `world`, is only a namespace, so it has no `forget()`.
+    const builtIns = shape.isScope ? {} : forgetMethod(draft, owner, columns);
     // Declared names shadow built-in ones, so that adding a built-in never breaks an existing model.
-    Object.assign(shape.members, shape.isScope ? {} : forgetMethod(draft, owner, columns), members);
+    Object.assign(shape.members, builtIns, members);
   }
   if (layout.link !== undefined) {
     addAll(shapes["Link"]!.members, rowMembers(draft, layout.link, "state", "$linkState(c$, %0)"));
   }
-  if (draft.model.measuredAs !== undefined) addRestart(draft);
+  const hasCustomLoops = draft.model.measuredAs === undefined;
+  if (!hasCustomLoops) addRestart(draft);
   // Unless scratch is stored in a field, which is handled above, the context points to it.
-  if (layout.columns.some(({ owner }) => owner === "scratch")) return;
+  const isScratchInField = layout.columns.some(({ owner }) => owner === "scratch");
+  if (isScratchInField) return;
   addAll(
     shapes["scratch"]!.members,
     membersOf(draft, layout.scratch, contextWord("MODEL_SCRATCH_AT")),
@@ -43,8 +47,10 @@ export function addState(draft: Draft): void {
 /** At a restart the engine clears the members of `node`. `restart$` clears those of the node's links and groups. */
 function addRestart(draft: Draft): void {
   const { groups, columns, link } = draft.layout;
-  const lost = columns.filter(({ owner, flags }) => owner in groups && !flags.includes("durable"));
-  const clears = lost.map((column) => {
+  const volatileGroupColumns = columns.filter(
+    ({ owner, flags }) => owner in groups && !flags.includes("durable"),
+  );
+  const clears = volatileGroupColumns.map((column) => {
     const { type } = column;
     const fieldAddress = `$field(c$, ${draft.numbered.field.indexOf(column.field)})`;
     const bytes = extentCode(draft, type.bytes);
@@ -54,8 +60,8 @@ function addRestart(draft: Draft): void {
     return `if (node < ${extentCode(draft, groups[column.owner]!.count)}) ${clear};`;
   });
   if (link !== undefined && link.slots.length > 0) {
-    const each = "for (let link = $firstLink(c$, node); link < $endLink(c$, node); link++)";
-    clears.push(`${each} $clear($linkState(c$, link), ${extentCode(draft, link.bytes)});`);
+    const forEachLink = "for (let link = $firstLink(c$, node); link < $endLink(c$, node); link++)";
+    clears.push(`${forEachLink} $clear($linkState(c$, link), ${extentCode(draft, link.bytes)});`);
   }
   if (clears.length === 0) return;
   draft.functions["restart$"] =
@@ -91,6 +97,7 @@ function indexOfOwner(owner: string): string {
 /** Accesses one owner's entry in a field. */
 function entryOfOwner(draft: Draft, { field, owner, type }: Column): Member {
   const fieldAddress = `$field(c$, ${draft.numbered.field.indexOf(field)})`;
+  // The world has a single entry, so a record, list or set is at the field's own address.
   if (owner === "world" && type.sort !== "number")
     return { ...entryOf(draft, type, fieldAddress, "0"), get: fieldAddress };
   const index = indexOfOwner(owner);

@@ -12,7 +12,8 @@ function typeScriptName(type: string): string {
   const identifier = isNamed
     ? name
     : `$${name.replaceAll("?", "OrNull").replaceAll("<=", "UpTo").replace(/\W/g, "_")}`;
-  return name === type ? identifier : `${identifier} | null`;
+  const isNullable = name !== type;
+  return isNullable ? `${identifier} | null` : identifier;
 }
 
 /** Parameter names for a callback, by its return type. */
@@ -21,22 +22,28 @@ const CALLBACKS: Readonly<Record<string, readonly string[]>> = {
   f64: ["a", "b"],
 };
 
+/** The signature of a method that takes a callback, such as `find` or `sort`. `loop` describes the callback. */
+function callbackSignature(type: string, get: string, loop: NonNullable<Member["loop"]>): string {
+  const parameters = loop.takes
+    .map((each, i) => `${CALLBACKS[loop.result]![i]}: ${typeScriptName(each)}`)
+    .join(", ");
+  const result = loop.result === "bool" ? "unknown" : loop.result;
+  // `get` is the template for a call without a callback, which `sort` may have.
+  const needsCallback = get === "";
+  return `(callback${needsCallback ? "" : "?"}: (${parameters}) => ${result}): ${typeScriptName(type)}`;
+}
+
 /** The text after a member's name: `: Type` for a property, or `(parameters): Type` for a method. See Member. */
 function signature({ type, get, takes, sends, loop, grows, picks }: Member): string {
+  // `node.pick` is generic in the type of the list's entries.
   if (picks === true)
     return "<T>(number: u32, list: { readonly length: u32; readonly [index: number]: T }): T | null";
-  if (loop !== undefined) {
-    const list = loop.takes
-      .map((each, i) => `${CALLBACKS[loop.result]![i]}: ${typeScriptName(each)}`)
-      .join(", ");
-    const result = loop.result === "bool" ? "unknown" : loop.result;
-    // The callback is optional if the method also has a template that works without one, as `sort` may.
-    return `(callback${get === "" ? "" : "?"}: (${list}) => ${result}): ${typeScriptName(type)}`;
-  }
-  // `push` onto a list of records also accepts an object literal.
+  if (loop !== undefined) return callbackSignature(type, get, loop);
+  // Only `push` onto a list of records has `grows`. It also accepts an object literal.
   if (grows !== undefined)
     return `(value: ${typeScriptName(takes![0]!.type)} | Members$<${typeScriptName(takes![0]!.type)}>): u32`;
-  if (takes === undefined) return `: ${typeScriptName(type)}`;
+  const isProperty = takes === undefined;
+  if (isProperty) return `: ${typeScriptName(type)}`;
   const list = takes.map(
     (each) => `${each.name}${each.otherwise ? "?" : ""}: ${typeScriptName(each.type)}`,
   );
@@ -47,7 +54,8 @@ function signature({ type, get, takes, sends, loop, grows, picks }: Member): str
     const isOptional = sends.members.every((member) => member.isOptional);
     list.push(`members${isOptional ? "?" : ""}: { ${members.join("; ")} }`);
   }
-  if (sends?.letter.isTimer === false) list.push("options?: SendOptions");
+  const sendsMessage = sends?.letter.isTimer === false;
+  if (sendsMessage) list.push("options?: SendOptions");
   return `(${list.join(", ")}): ${typeScriptName(type)}`;
 }
 
@@ -55,8 +63,10 @@ function signature({ type, get, takes, sends, loop, grows, picks }: Member): str
 export function typesText({ shapes, aliases, globals }: Vocabulary, steps: string): string {
   const types = Object.entries(shapes).map(([type, { base, isScope, members, each }]) => {
     const lines = Object.entries(members).map(([name, member]) => {
-      if (member.refusal !== undefined) return "";
-      return `  ${member.set || member.takes ? "" : "readonly "}${name}${signature(member)};\n`;
+      const isUnavailable = member.refusal !== undefined;
+      if (isUnavailable) return "";
+      const isReadOnlyProperty = !member.set && !member.takes;
+      return `  ${isReadOnlyProperty ? "readonly " : ""}${name}${signature(member)};\n`;
     });
     // Values are branded numbers, so that tsc keeps their types apart.
     const head = isScope
@@ -69,10 +79,10 @@ export function typesText({ shapes, aliases, globals }: Vocabulary, steps: strin
           `  forEach(callback: (entry: ${typeScriptName(each.type)}, index: u32) => unknown): void;\n`;
     return `export type ${typeScriptName(type)} = ${head}${lines.join("")}${iterationMethods}};\n`;
   });
-  const names = Object.entries(aliases).map(
+  const aliasDeclarations = Object.entries(aliases).map(
     ([name, type]) => `export type ${name} = ${typeScriptName(type)};\n`,
   );
-  const values = Object.entries(globals).map(([name, member]) => {
+  const globalDeclarations = Object.entries(globals).map(([name, member]) => {
     return `export declare ${member.takes ? "function" : "const"} ${name}${signature(member)};\n`;
   });
   const options =
@@ -83,7 +93,7 @@ export function typesText({ shapes, aliases, globals }: Vocabulary, steps: strin
     options,
     "type Members$<T> = { [K in keyof T as T[K] extends Function ? never : K]?: T[K] };\n",
     ...types,
-    ...names,
-    ...values,
+    ...aliasDeclarations,
+    ...globalDeclarations,
   ].join("");
 }

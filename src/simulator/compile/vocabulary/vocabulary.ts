@@ -48,16 +48,19 @@ function draftOf(declaration: Declaration): Draft {
       `it needs ${layout.table.length} sizes and offsets, but the limit is ${SIZES_MAX}`,
     );
   }
+  // The names of the fields, parameters and cells, in the order in which the engine numbers them.
   const { Field = [], Parameter = [], Cell = [] } = declaredNames(declaration);
   const hasLinks = (layout.link ?? declaration.linkWords) !== undefined;
+  const hasCustomLoops = model.measuredAs === undefined;
   const draft: Draft = {
     model,
     layout,
-    // Members add to a message's wire size, except in models without `measuredAs`, which declare real message sizes,
+    // Members add to a message's wire size, except in models with custom loops, which declare real message sizes,
     // and with `bitRounds`, which uses the sizes of push and pull.
-    sizesMembers: model.measuredAs !== undefined && declaration.bitRounds === undefined,
+    sizesMembers: !hasCustomLoops && declaration.bitRounds === undefined,
     shapes: builtInShapes(hasLinks),
     globals: builtInGlobals(),
+    // With `notesLaws`, the steps report violations themselves, so they need no function per `never` invariant.
     laws: declaration.notesLaws === true ? [] : Object.keys(declaration.never ?? {}),
     hasInvariants: declaration.always !== undefined,
     aliases: {},
@@ -72,7 +75,8 @@ function draftOf(declaration: Declaration): Draft {
     },
   };
   // The model's enumerations, sizes and types. `nameOf` adds a record, list or set to the shapes on first use.
-  for (const [type, names] of Object.entries(layout.enums)) addNames(draft, type, names);
+  for (const [type, names] of Object.entries(layout.enums))
+    addEnumerationOfNames(draft, type, names);
   for (const [name, size] of Object.entries(layout.sizes)) {
     draft.shapes["sizes"]!.members[name] = { type: "u32", get: extentCode(draft, size) };
   }
@@ -82,7 +86,8 @@ function draftOf(declaration: Declaration): Draft {
   for (const [name, type] of Object.entries(layout.types)) {
     if (nameOf(draft, type) !== name) draft.aliases[name] = nameOf(draft, type);
   }
-  if (model.measuredAs !== undefined) {
+  if (!hasCustomLoops) {
+    // The first field of every rumor protocol is `informed`.
     const isRumor = Field[0] === "informed";
     refuseMissing(draft.shapes["Node"]!, isRumor, hasLinks);
   }
@@ -98,7 +103,7 @@ function draftOf(declaration: Declaration): Draft {
 }
 
 /** Adds an enumeration, converting each name to an identifier: "push-pull" becomes `pushPull`. */
-function addNames(draft: Draft, type: string, names: readonly string[]): void {
+function addEnumerationOfNames(draft: Draft, type: string, names: readonly string[]): void {
   const identifier = (name: string): string =>
     name
       .replace(/[- ]+(.)/g, (_, letter: string) => letter.toUpperCase())
@@ -120,9 +125,9 @@ function addSettings(draft: Draft, parameters: Protocol["parameters"]): void {
     else if (choices === undefined) members[name] = { type: "u32", get };
     else if (choices.join() === "off,on") members[name] = { type: "bool", get: `(${get} != 0)` };
     else {
-      const isTaken = Object.hasOwn({ ...shapes, ...aliases }, capitalised(name));
-      members[name] = { type: `${capitalised(name)}${isTaken ? "Choice" : ""}`, get };
-      addNames(draft, members[name].type, choices);
+      const isTypeNameTaken = Object.hasOwn({ ...shapes, ...aliases }, capitalised(name));
+      members[name] = { type: `${capitalised(name)}${isTypeNameTaken ? "Choice" : ""}`, get };
+      addEnumerationOfNames(draft, members[name].type, choices);
     }
   }
 }

@@ -70,16 +70,18 @@ export class BitLives {
     tickOffsetOfMoment.forEach((offset, moment) => {
       const tick = round * roundTicks + offset;
       const surroundings = this.#surroundings[moment]!;
-      const before = (moment + UP_MOMENTS - 1) % UP_MOMENTS;
-      // A moment at the same tick as the one before it reuses that moment's bits.
-      const isRepeated =
-        moment === CALLS_LEAVE ? round > 0 : moment === ANSWERS_ARRIVE && roundTicks === 1;
+      const previousMoment = (moment + UP_MOMENTS - 1) % UP_MOMENTS;
+      // Calls leave as the last round's answers arrive. In a round of one tick, calls and answers arrive together.
+      const sharesTickWithPrevious =
+        (moment === CALLS_LEAVE && round > 0) || (moment === ANSWERS_ARRIVE && roundTicks === 1);
+      // `write` stores the faults of this tick in the context, and returns the outages that erase state now.
       this.#forgetting[moment] = surroundings.write(tick);
       this.#run.words[this.contexts[moment]! / 4 + CONTEXT.TICK] = tick;
       if (tick < this.#expiresAt[moment]!) return;
       // Under churn the bits expire at once, because nodes may come and go in every round.
       this.#expiresAt[moment] = environment.churn === 0 ? surroundings.until : 0;
-      if (isRepeated) return this.#field("upBits", moment).set(this.#field("upBits", before));
+      if (sharesTickWithPrevious)
+        return this.#field("upBits", moment).set(this.#field("upBits", previousMoment));
       this.#markBatches(moment, tick);
       this.#writeAllUpBits(moment);
     });
@@ -145,7 +147,9 @@ export class BitLives {
     const { plan, seed } = this.#run.task;
     plan.environment.outages.forEach(({ nodes, turns, from, every }, index) => {
       if (turns === undefined || nodes.kind !== "range") return;
-      if (((this.#outagesOf(moment) >>> index) & 1) === 0) return;
+      const isActive = ((this.#activeOutagesAt(moment) >>> index) & 1) !== 0;
+      if (!isActive) return;
+      // The restart begins at tick `from`, and advances by `turns.step` batches each `every` ticks.
       const batch = turns.first + turns.step * Math.floor((tick - from) / every);
       if (this.#batches.get(index) === batch) return;
       this.#batches.set(index, batch);
@@ -154,7 +158,7 @@ export class BitLives {
     });
   }
 
-  #outagesOf(moment: number): number {
+  #activeOutagesAt(moment: number): number {
     return this.#run.words[this.contexts[moment]! / 4 + CONTEXT.OUTAGES_NOW]!;
   }
 
@@ -174,8 +178,9 @@ export class BitLives {
     const [from, to] = ownRange(words, worker, workers);
     up.fill(0xffffffff, from, to);
     // Clear the bits beyond the last node. JavaScript takes the shift count modulo 32.
-    if (from < to && to === words) up[to - 1] = 0xffffffff >>> -nodes;
-    this.#clearHits(up, this.#outagesOf(moment), from, to);
+    const ownsLastWord = from < to && to === words;
+    if (ownsLastWord) up[to - 1] = 0xffffffff >>> -nodes;
+    this.#clearHits(up, this.#activeOutagesAt(moment), from, to);
     if (environment.churn !== 0)
       this.#run.backend.kernels.applyChurn(this.contexts[moment]!, from, to);
   }

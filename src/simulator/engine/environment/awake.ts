@@ -20,7 +20,7 @@ export class AwakeMarks {
   readonly #run: TrialRun;
   readonly #context: number;
   /** Per shard, the tick at which all awake bits must be recomputed; Infinity if the trial keeps no such bits. */
-  readonly #until: Float64Array;
+  readonly #expiresAt: Float64Array;
   /** Ranges of ids that contain all nodes whose outages begin or end at the tick #changedAt. */
   #changed: readonly Ids[] = [];
   #changedAt = -1;
@@ -29,7 +29,7 @@ export class AwakeMarks {
     const { shards, fields } = run.task.plan;
     this.#run = run;
     this.#context = context;
-    this.#until = new Float64Array(shards).fill(fields.awakeBits === undefined ? Infinity : 0);
+    this.#expiresAt = new Float64Array(shards).fill(fields.awakeBits === undefined ? Infinity : 0);
   }
 
   /**
@@ -37,9 +37,10 @@ export class AwakeMarks {
    * @param mayChange false if no outage begins or ends now
    */
   update(shard: number, tick: number, mayChange: boolean): void {
-    const until = this.#until[shard]!;
+    const until = this.#expiresAt[shard]!;
+    const keepsAwakeBits = until !== Infinity;
     if (tick >= until) this.#markShard(shard, tick);
-    else if (mayChange && until !== Infinity) this.#markChanged(tick, until);
+    else if (mayChange && keepsAwakeBits) this.#markChanged(tick, until);
   }
 
   /**
@@ -57,7 +58,7 @@ export class AwakeMarks {
     const nextPeriod = tick + clock.periodTicks - (tick % clock.periodTicks);
     const until = environment.churn === 0 ? NEVER : Math.min(NEVER, nextPeriod);
     this.#run.backend.kernels.markLives(this.#context, until);
-    this.#until[shard] = until;
+    this.#expiresAt[shard] = until;
   }
 
   #markChanged(tick: number, until: number): void {
@@ -94,6 +95,7 @@ function changedIds(outages: readonly PlannedOutage[], tick: number, nodeCount: 
   for (const outage of outages) {
     const { nodes, turns, from, every } = outage;
     if (!has(outage, "stopsNodes")) continue;
+    // Seen from the previous tick, the outage either begins next or has one tick left.
     const beginsOrEnds =
       nextBeginning(outage, tick - 1) === tick || ticksLeft(outage, tick - 1) === 1;
     if (!beginsOrEnds) continue;

@@ -5,6 +5,9 @@
  * With one shard, nodes are marked in the tick in which the outage begins. With more, thread 0 marks them before the
  * stretch (the ticks between two synchronisations) that contains that tick, so a role is read early by less than the
  * shortest latency. If connections hold messages, each crashed node's downtime is recorded at the same time.
+ *
+ * An outage first lasts from tick `from` to `until`, and repeats each `every` ticks. Its nodes are due to be chosen
+ * `notice` ticks before it begins. It has `turns` only if it runs batches of a rolling restart.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import type { Protocol } from "../../../protocols/protocol.js";
@@ -60,7 +63,8 @@ export class ChangingHits {
   pass(until: number, context: number): void {
     this.#outages.forEach((outage, index) => {
       const begins = this.#begins[index]!;
-      if (begins - outage.notice >= until) return;
+      const dueAt = begins - outage.notice;
+      if (dueAt >= until) return;
       this.#mark(outage, index, begins, context);
       if (this.#isRecorded(outage)) this.#recordDowntime(outage, index, begins);
       this.#begins[index] = nextBeginning(outage, begins);
@@ -92,6 +96,7 @@ export class ChangingHits {
     for (let node = first; node < end; node++) {
       if ((hits[node]! & (1 << index)) === 0) continue;
       const earlierReturn = spans[2 * node + 1]!;
+      // If the node is still down from an earlier outage, its span is only extended.
       if (earlierReturn < tick) spans[2 * node] = tick;
       spans[2 * node + 1] = Math.max(earlierReturn, returnsAt);
     }
@@ -119,6 +124,7 @@ export class ChangingHits {
     }
     const batch = turns.first + (turns.step * (tick - from)) / every;
     if (nodes.kind === "role" && batch === 0) {
+      // The first batch chooses the nodes of the whole restart.
       const holders = this.#chooseAndFlag(nodes, turns.whole!, tick, context);
       this.#rolling.set(
         index,
@@ -127,16 +133,19 @@ export class ChangingHits {
     }
     const hits = this.#hits;
     // Toggling clears the marks of this outage's previous batch, if any, and sets those of the new batch.
-    const toggledBatches = batch < turns.step ? [batch] : [batch - turns.step, batch];
-    for (const each of toggledBatches) {
+    const previousBatch = batch - turns.step;
+    const toggledBatches = previousBatch < 0 ? [batch] : [previousBatch, batch];
+    for (const toggledBatch of toggledBatches) {
       if (nodes.kind === "range") {
-        const { first, end } = batchOf(nodes, turns.batches, each);
+        const { first, end } = batchOf(nodes, turns.batches, toggledBatch);
         for (let node = first; node < end; node++) hits[node]! ^= 1 << index;
         continue;
       }
-      const holders = this.#rolling.get(index - turns.first)!;
+      const outageOfFirstBatch = index - turns.first;
+      const holders = this.#rolling.get(outageOfFirstBatch)!;
       const size = Math.max(turns.size!, Math.ceil(holders.length / turns.batches));
-      for (const node of holders.slice(each * size, (each + 1) * size)) hits[node]! ^= 1 << index;
+      for (const node of holders.slice(toggledBatch * size, (toggledBatch + 1) * size))
+        hits[node]! ^= 1 << index;
     }
   }
 
@@ -159,13 +168,14 @@ export class ChangingHits {
     const ongoingCrashes =
       outagesAt(task.plan.environment, "crash", tick - 1) &
       outagesAt(task.plan.environment, "crash", tick);
+    // The lowest bit of `lifeAt` is 1 while churn leaves the node up.
     const isUp = (node: number): boolean =>
       (hits[node]! & ongoingCrashes) === 0 &&
       (backend.kernels.lifeAt(context, node, tick) & 1) === 1;
     const tracked = this.#tracked();
     const chosen = this.#choose(role, index, tick, isUp, tracked);
-    if (chosen.length > 0 && chosen.length < (role.count ?? 0))
-      words[(context >>> 2) + CONTEXT.SCARCE_ROLES]! |= bit;
+    const hasTooFew = chosen.length > 0 && chosen.length < (role.count ?? 0);
+    if (hasTooFew) words[(context >>> 2) + CONTEXT.SCARCE_ROLES]! |= bit;
     if (chosen.length === 0) words[(context >>> 2) + CONTEXT.VACANT_ROLES]! |= bit;
     else if (tracked.size > 0 && !chosen.some((node) => tracked.has(node)))
       words[(context >>> 2) + CONTEXT.UNTRACKED_ROLES]! |= bit;
@@ -194,7 +204,7 @@ export class ChangingHits {
     const hits = this.#hits;
     const holders = this.#holders(role, tick).filter(isUp);
     // `Math.ceil(share)` makes any positive share hit at least one node.
-    const wanted =
+    const wantedCount =
       share === undefined
         ? (count ?? Infinity)
         : Math.max(Math.ceil(share), Math.round(share * holders.length));
@@ -207,7 +217,7 @@ export class ChangingHits {
     return holders
       .map((node) => ({ node, rank: threefry(seed, OUTAGE_STREAM | index, 1, node) >>> 0 }))
       .sort((a, b) => priorityOf(a.node) - priorityOf(b.node) || a.rank - b.rank)
-      .slice(0, wanted)
+      .slice(0, wantedCount)
       .map(({ node }) => node);
   }
 

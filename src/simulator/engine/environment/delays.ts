@@ -26,6 +26,8 @@ export interface DelayTables {
 
 /** Entries of a quantile table: 2^10, picked by the top bits of a word. */
 const QUANTILES = 1024;
+/** Inflation factors are fixed-point numbers, in which this value stands for 1. */
+const INFLATION_SCALE = 256;
 const EMPTY = new Uint16Array(0);
 
 /** @throws InputError when a delay does not fit into 16 bits of ticks. */
@@ -44,7 +46,7 @@ export function delayTables(
       shortest: 1,
     };
   }
-  const ticks = (ms: number): number => {
+  const toTicks = (ms: number): number => {
     const rounded = Math.max(1, Math.round(ms / clock.tickMs));
     if (rounded <= DELAY_TICKS_MAX) return rounded;
     throw new InputError(
@@ -53,24 +55,30 @@ export function delayTables(
     );
   };
   if (latency.kind === "constant") {
-    const constant = ticks(latency.ms);
+    const constant = toTicks(latency.ms);
     const bounds = { longest: constant, shortest: constant };
     return { kind: LATENCY_KINDS.constant, constant, table: EMPTY, inflation: EMPTY, ...bounds };
   }
   if (latency.kind === "distance") {
-    const table = inTicks(latency.delayMsByDot, ticks);
-    const inflation = Uint16Array.from(latency.inflation, (factor) => Math.round(factor * 256));
-    const longest = Math.ceil((largest(table) * largest(inflation)) / 256);
-    const shortest = Math.max(1, Math.floor((smallest(table) * smallest(inflation)) / 256));
+    const table = inTicks(latency.delayMsByDot, toTicks);
+    const inflation = Uint16Array.from(latency.inflation, (factor) =>
+      Math.round(factor * INFLATION_SCALE),
+    );
+    const longest = Math.ceil((largest(table) * largest(inflation)) / INFLATION_SCALE);
+    const shortest = Math.max(
+      1,
+      Math.floor((smallest(table) * smallest(inflation)) / INFLATION_SCALE),
+    );
     return { kind: LATENCY_KINDS.distance, constant: 1, table, inflation, longest, shortest };
   }
-  const table = tableOf(network, latency, ticks);
+  const table = tableOf(network, latency, toTicks);
   const kind = LATENCY_KINDS[latency.kind];
   const bounds = { longest: largest(table), shortest: smallest(table) };
   const tables = { kind, constant: 1, table, inflation: EMPTY, ...bounds };
   if (latency.kind === "edge") return tables;
-  const tails = latency.kind === "zones" ? (latency.tailsMs ?? []) : [latency.tailMs];
-  const tail = tailOf(table, tails, clock.tickMs);
+  const tailMsPerDistribution =
+    latency.kind === "zones" ? (latency.tailsMs ?? []) : [latency.tailMs];
+  const tail = tailOf(table, tailMsPerDistribution, clock.tickMs);
   return { ...tables, tail, tailTicks: largest(tail) - bounds.longest };
 }
 
@@ -90,27 +98,29 @@ function tailOf(
     const level = Math.floor(index / tables.length);
     const distribution = Math.floor((index % tables.length) / QUANTILES);
     const ms = tailsMs[distribution]?.[level * QUANTILES + (index % QUANTILES)];
+    const lastQuantile = (distribution + 1) * QUANTILES - 1;
     tail[index] =
       ms === undefined
-        ? tables[(distribution + 1) * QUANTILES - 1]!
+        ? tables[lastQuantile]!
         : Math.min(DELAY_TICKS_MAX, Math.max(1, Math.round(ms / tickMs)));
   }
   return tail;
 }
 
+/** The delays in ticks: one per edge, or QUANTILES per distribution (within zones first, then across them). */
 function tableOf(
   network: Network,
   latency: Extract<Latency, { kind: "quantiles" | "edge" | "zones" }>,
-  ticks: (ms: number) => number,
+  toTicks: (ms: number) => number,
 ): Uint16Array {
-  if (latency.kind === "edge") return inTicks(edgeLatencies(network), ticks);
+  if (latency.kind === "edge") return inTicks(edgeLatencies(network), toTicks);
   const sources =
     latency.kind === "quantiles" ? [latency.quantilesMs] : [latency.withinMs, latency.acrossMs];
   const table = new Uint16Array(sources.length * QUANTILES);
   for (let index = 0; index < table.length; index++) {
     const source = sources[Math.floor(index / QUANTILES)]!;
     const middleOfQuantile = ((index % QUANTILES) + 0.5) / QUANTILES;
-    table[index] = ticks(source[Math.floor(middleOfQuantile * source.length)] ?? 0);
+    table[index] = toTicks(source[Math.floor(middleOfQuantile * source.length)] ?? 0);
   }
   return table;
 }
@@ -119,9 +129,12 @@ function tableOf(
  * Converts delays from ms to ticks. There may be millions, and a plain loop is 28 times as fast as Uint16Array.from
  * (measured).
  */
-function inTicks(values: Float32Array | Float64Array, ticks: (ms: number) => number): Uint16Array {
+function inTicks(
+  values: Float32Array | Float64Array,
+  toTicks: (ms: number) => number,
+): Uint16Array {
   const table = new Uint16Array(values.length);
-  for (let index = 0; index < values.length; index++) table[index] = ticks(values[index]!);
+  for (let index = 0; index < values.length; index++) table[index] = toTicks(values[index]!);
   return table;
 }
 

@@ -17,7 +17,7 @@ const MATHIS = 1.22;
 
 /** The chance of at least one of several independent events. */
 const chanceOfAny = (first: number, others: readonly number[]): number =>
-  others.reduce((sum, ratio) => Math.min(RATIO_MAX, sum + ratio - sum * ratio), first);
+  others.reduce((chance, ratio) => Math.min(RATIO_MAX, chance + ratio - chance * ratio), first);
 
 /** The loss or duplication ratio if all faults are active at once. Used to size the memory. */
 export function highestRatio(
@@ -40,6 +40,7 @@ export function lossWindowOf(lossRatio: number, windowBytes: number): number {
 
 /** The threshold for the loss of a segment or of its acknowledgement. */
 export function unackedBelow(lossBelow: number): number {
+  // At a loss ratio of p, the chance that either is lost is 1 - (1 - p)^2 = p * (2 - p).
   return Math.min(Math.round(lossBelow * (2 - lossBelow / U32_RANGE)), U32_RANGE - 1);
 }
 
@@ -64,14 +65,11 @@ export function writeRatios(
 ): void {
   const withEffect = (wanted: PlannedOutage["effect"]) =>
     active.filter(([{ effect }]) => effect === wanted);
-  const combinedThreshold = (baseline: number, spans: typeof active): number =>
-    Math.round(
-      U32_RANGE *
-        chanceOfAny(
-          baseline / U32_RANGE,
-          spans.map(([{ amount }]) => amount! / U32_RANGE),
-        ),
-    );
+  const combinedThreshold = (baseline: number, faults: typeof active): number => {
+    // The `amount` of a loss or duplication fault is its own threshold.
+    const ratios = faults.map(([{ amount }]) => amount! / U32_RANGE);
+    return Math.round(U32_RANGE * chanceOfAny(baseline / U32_RANGE, ratios));
+  };
   const lossy = withEffect("lossy");
   const loss = combinedThreshold(lossBelow, lossy);
   words[CONTEXT.DUPLICATE_BELOW] = combinedThreshold(

@@ -27,9 +27,9 @@ const ATTEMPTS_MAX = 100_000;
  * @throws InputError if no node is up at the start
  */
 export function pickOrigin(network: Network, seed: number): Origin {
-  const found =
-    sampleOrigin(network, seed, () => true) ??
-    sampleOrigin(network, seed, (outage) => has(outage, "stopsNodes"));
+  const avoidAll: IsAvoided = () => true;
+  const avoidStopping: IsAvoided = (outage) => has(outage, "stopsNodes");
+  const found = sampleOrigin(network, seed, avoidAll) ?? sampleOrigin(network, seed, avoidStopping);
   if (found !== undefined) return found;
   throw new InputError(
     "environment must leave at least one node up at the start, to originate the rumor",
@@ -45,6 +45,7 @@ function sampleOrigin(network: Network, seed: number, isAvoided: IsAvoided): Ori
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     const origin = mulHigh(threefry(seed, ORIGIN_STREAM, 0, attempt), topology.nodes);
     if (isDown(origin)) continue;
+    // With `views`, the neighbours change during the trial, so all nodes count as reachable.
     if (topology.kind === "complete" || topology.views !== undefined) {
       return { origin, reachable: topology.nodes };
     }
@@ -70,10 +71,13 @@ function downAtStart(
   const { nodes } = topology;
   const down = new Set<number>();
   environment?.outages.forEach((outage, index) => {
-    const { from, nodes: all, batches } = outage;
-    if (amount(from) > 0 || !isAvoided(outage)) return;
-    const hitFirst = batches !== undefined && all.kind === "range" ? batchOf(all, batches, 0) : all;
-    eachHit({ nodes, zones: zoneSizes(nodes, zones) }, hitFirst, index, seed, (node) =>
+    const { from, nodes: targets, batches } = outage;
+    const beginsLater = amount(from) > 0;
+    if (beginsLater || !isAvoided(outage)) return;
+    // A rolling restart, which has `batches`, hits only its first batch at the start.
+    const hitAtStart =
+      batches !== undefined && targets.kind === "range" ? batchOf(targets, batches, 0) : targets;
+    eachHit({ nodes, zones: zoneSizes(nodes, zones) }, hitAtStart, index, seed, (node) =>
       down.add(node),
     );
   });
@@ -82,8 +86,8 @@ function downAtStart(
     if (down.has(node)) return true;
     if (churn?.kind !== "trace") return false;
     // A host's first change in the trace brings it up, so it starts up only if that change is at time 0.
-    const first = churn.offsets[node];
-    return first === undefined || churn.timesMs[first] !== 0;
+    const firstChange = churn.offsets[node];
+    return firstChange === undefined || churn.timesMs[firstChange] !== 0;
   };
 }
 

@@ -29,7 +29,7 @@ export class ReturningNodes {
   readonly #words: Uint32Array;
   #counted = NONE_RETURNING;
   /** Nodes that are down neither learn nor forget, so the counts hold until the outages change at this tick. */
-  #until = 0;
+  #expiresAt = 0;
 
   /** @returns undefined for a trial without such outages, and for a model that has no coverage to reach */
   static of(plan: TrialPlan, words: Uint32Array): ReturningNodes | undefined {
@@ -50,8 +50,8 @@ export class ReturningNodes {
     const { clock, roundTicks, environment } = this.#plan;
     // The tick in which the nodes that are up are counted.
     const tick = clock.kind === "event" ? time - 1 : time * roundTicks;
-    if (tick < this.#until) return this.#counted;
-    this.#until = nextChange(environment, tick);
+    if (tick < this.#expiresAt) return this.#counted;
+    this.#expiresAt = nextChange(environment, tick);
     const isDown = (outage: PlannedOutage): boolean =>
       has(outage, "endsProcess") && ticksLeft(outage, tick) > 0;
     const temporary = maskOf(environment.outages, (outage) => isDown(outage) && hasEnd(outage));
@@ -63,7 +63,8 @@ export class ReturningNodes {
   /** Counts the nodes that a temporary outage hits and no permanent one. Each mask has bit i set for outage i. */
   #scan(temporary: number, permanent: number): Returning {
     const { nodes, fields, protocolFields } = this.#plan;
-    const informedAt = protocolFields[0] === "informed" ? fields["informed"]!.at / 4 : undefined;
+    const isSingleRumor = protocolFields[0] === "informed";
+    const informedAt = isSingleRumor ? fields["informed"]!.at / 4 : undefined;
     const counted = { nodes: 0, informed: 0 };
     for (let word = 0; 32 * word < nodes; word++) {
       const returning = this.#hitBy(temporary, word) & ~this.#hitBy(permanent, word);

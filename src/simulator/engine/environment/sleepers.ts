@@ -66,9 +66,12 @@ export class Sleepers {
   mayHoldMessages(tick: number): boolean {
     const { environment, clock } = this.#run.task.plan;
     const resendTicks = clock.kind === "event" ? RESEND_MS / clock.tickMs : 0;
-    return environment.partitions.some(
-      ({ from, until }) => until < NEVER && tick >= from && tick <= 2 * until - from + resendTicks,
-    );
+    return environment.partitions.some(({ from, until }) => {
+      // After the partition ends, a connection retries within the partition's length plus a margin.
+      const length = until - from;
+      const lastRetry = until + length + resendTicks;
+      return until < NEVER && tick >= from && tick <= lastRetry;
+    });
   }
 
   /** Whether a permanent pause has begun. Messages to its nodes are never delivered. */
@@ -100,9 +103,14 @@ export class Sleepers {
       const life = lives[node]!;
       // The churn of a node is not computed while an outage keeps it down.
       const outage = stopping.find(({ index }) => this.#isHit(node, index));
-      if (outage === undefined && isUp(life) && nextChangeOf(life) > turnEnd)
+      const staysUpForTurn = outage === undefined && isUp(life) && nextChangeOf(life) > turnEnd;
+      if (staysUpForTurn) {
         this.#turnsDoneAt = turnEnd;
-      else if ((outage?.until ?? nextChangeOf(life)) < NEVER) awaitingTurn.push(node);
+        continue;
+      }
+      // A node that is gone for good is dropped from the list.
+      const mayHaveLaterTurn = (outage?.until ?? nextChangeOf(life)) < NEVER;
+      if (mayHaveLaterTurn) awaitingTurn.push(node);
     }
     this.#awaitingTurn = awaitingTurn;
   }
@@ -122,7 +130,9 @@ export class Sleepers {
     if (awakeTicks <= 0) return 0;
     if (awakeTicks >= this.#turnTicks) return every + this.#turnTicks;
     // Turns and outages repeat together after the least common multiple of their periods.
-    if (timer === "periodic") return (every * periodTicks) / greatestDivisor(every, periodTicks);
+    if (timer === "periodic")
+      return (every * periodTicks) / greatestCommonDivisor(every, periodTicks);
+    // Randomly timed turns: wait until the node's awake spells add up to RANDOM_TURNS times `turnTicks`.
     return (RANDOM_TURNS * this.#turnTicks * every) / awakeTicks;
   }
 
@@ -136,9 +146,11 @@ export class Sleepers {
 
   /** Whether nodes without the rumor have work to do, such as pulling. */
   get #actsWithoutNews(): boolean {
-    return !this.#run.task.plan.dies && (!this.#run.isRumor || this.#haveRequests);
+    const rumorDiesOut = this.#run.task.plan.dies;
+    return !rumorDiesOut && (!this.#run.isRumor || this.#haveRequests);
   }
 
+  /** The nodes that may send in their next turn: the informed ones, or all if nodes act without the rumor too. */
   #nodesWithWork(): number[] {
     const { words, task, isRumor } = this.#run;
     const informedAt = isRumor && !this.#actsWithoutNews ? this.#run.at("informed") : undefined;
@@ -174,6 +186,6 @@ function hasBit(words: Uint32Array, at: number, bit: number): boolean {
   return ((words[at / 4 + (bit >>> 5)]! >>> bit) & 1) === 1;
 }
 
-function greatestDivisor(a: number, b: number): number {
-  return b === 0 ? a : greatestDivisor(b, a % b);
+function greatestCommonDivisor(a: number, b: number): number {
+  return b === 0 ? a : greatestCommonDivisor(b, a % b);
 }

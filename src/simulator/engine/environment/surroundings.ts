@@ -51,18 +51,15 @@ export class Surroundings {
     const environment = this.#environment;
     const words = this.#words;
     for (const effect of EFFECT_NAMES) {
+      // The context word, if any, that holds the mask of the active outages with this effect.
       const { activeWord } = APPLIED[effect];
       if (activeWord !== null) words[activeWord] = outagesAt(environment, effect, tick);
     }
     if (this.#linkOutages.length > 0) {
-      const ends = this.#linkOutages.map(
-        (outage) => [outage, tick + ticksLeft(outage, tick)] as const,
-      );
-      writeRatios(
-        this.#plan,
-        words,
-        ends.filter(([, until]) => until > tick),
-      );
+      const activeWithEndTick = this.#linkOutages
+        .map((outage) => [outage, tick + ticksLeft(outage, tick)] as const)
+        .filter(([, until]) => until > tick);
+      writeRatios(this.#plan, words, activeWithEndTick);
     }
     words[CONTEXT.LEAVING_NOW] = noticedAt(environment, tick);
     words[CONTEXT.PAUSED_UNTIL] = pausedUntil(environment, tick);
@@ -80,7 +77,8 @@ export class Surroundings {
    */
   #writeCuts(cuts: readonly PlannedPartition[]): void {
     const words = this.#words;
-    const range = cuts.find(({ outage, others }) => (outage ?? others) === undefined);
+    // A partition by role has an `outage` that marks its nodes. One with `others` cuts off only from those nodes.
+    const range = cuts.find(({ outage, others }) => outage === undefined && others === undefined);
     words[CONTEXT.BLOCK_FIRST] = range?.first ?? 0;
     words[CONTEXT.BLOCK_END] = range?.end ?? 0;
     words[CONTEXT.BLOCK_PASSES] = range === undefined ? 0 : passesOf(range);

@@ -26,9 +26,9 @@ import { highestRatio, unackedBelow } from "./lossy.js";
 import type { PlannedOutage, PlannedPartition } from "./planned-faults.js";
 
 /** Linux's minimum retransmission timeout (TCP_RTO_MIN, include/net/tcp.h). Round trips are assumed to be shorter. */
-const FIRST_MS = 200;
+const FIRST_RESEND_MS = 200;
 /** The default connection timeout. Linux waits 15 minutes, but most applications give up after 5 to 60 s. */
-const BREAK = { ms: 30_000, rounds: 30 };
+const DEFAULT_BREAK_AFTER = { ms: 30_000, rounds: 30 };
 /** Leaves room to add several timeouts to a tick within 31 bits. */
 const BREAK_TICKS_MAX = 2 ** 28;
 /** The message pool is initially sized for holds of this many ticks, and grows if necessary. */
@@ -46,10 +46,11 @@ export interface Resends {
 /** Estimates the delay that retransmissions add, to size the message pool. */
 export function planResends({ protocol, parameters, network, clock }: TrialSettings): Resends {
   const lossRatio = highestRatio(network, "lossy");
-  if (connectedKinds(protocol, parameters) === false || clock.kind === "round" || lossRatio === 0) {
+  const usesConnections = connectedKinds(protocol, parameters) !== false;
+  if (!usesConnections || clock.kind === "round" || lossRatio === 0) {
     return { first: 0, longest: 0, mean: 0 };
   }
-  const first = Math.max(1, Math.round(FIRST_MS / clock.tickMs));
+  const first = Math.max(1, Math.round(FIRST_RESEND_MS / clock.tickMs));
   const waits = Array.from({ length: RESENDS_MAX }, (_, resend) => first * 2 ** resend);
   return {
     first,
@@ -82,7 +83,8 @@ interface CutPlan {
 /** @returns undefined when no connection can hold a message or report a break */
 export function planBreaks(settings: TrialSettings): BreakPlan | undefined {
   const { protocol, parameters, network, clock } = settings;
-  if (connectedKinds(protocol, parameters) === false) return undefined;
+  const usesConnections = connectedKinds(protocol, parameters) !== false;
+  if (!usesConnections) return undefined;
   const {
     partitions = [],
     outages = [],
@@ -94,7 +96,8 @@ export function planBreaks(settings: TrialSettings): BreakPlan | undefined {
   const kind = breakKind(protocol);
   const hasCuts = partitions.some(cutsConnections);
   const hasResends = planResends(settings).first > 0;
-  if (!hasCuts && !hasResends && kind === 0 && !stopsTransfers(settings)) return undefined;
+  const reportsBreaks = kind !== 0;
+  if (!hasCuts && !hasResends && !reportsBreaks && !stopsTransfers(settings)) return undefined;
   const hasCrashes = outages.some((each) => has(each, "endsProcess"));
   const isMortal = hasCrashes || churn !== undefined;
   // A message that is held up by one fault may be lost to another.
@@ -110,9 +113,12 @@ export function planBreaks(settings: TrialSettings): BreakPlan | undefined {
 export function stopsTransfers({ protocol, parameters, network, clock }: TrialSettings): boolean {
   const { outages = [], churn, bandwidth, connections } = network.environment ?? {};
   const { state = "warm", windowBytes = 0 } = connections ?? {};
+  // A "warm" connection is already open, so it needs no handshake.
+  const messagesMayWait = bandwidth !== undefined || state !== "warm" || windowBytes > 0;
+  const nodesMayCrash = churn !== undefined || outages.some((each) => has(each, "endsProcess"));
   return (
-    (bandwidth !== undefined || state !== "warm" || windowBytes > 0) &&
-    (churn !== undefined || outages.some((each) => has(each, "endsProcess"))) &&
+    messagesMayWait &&
+    nodesMayCrash &&
     clock.kind === "event" &&
     connectedKinds(protocol, parameters) !== false
   );
@@ -130,10 +136,10 @@ export function cutsConnections({ isOfDatagrams }: Pick<Partition, "isOfDatagram
 
 /** Ticks without an acknowledgement after which a connection breaks. */
 export function breakTicks({ protocol, parameters, network, clock }: TrialSettings): number {
-  const { breakAfterMs = BREAK.ms } = protocol;
+  const { breakAfterMs = DEFAULT_BREAK_AFTER.ms } = protocol;
   const declared = typeof breakAfterMs === "function" ? breakAfterMs(parameters) : breakAfterMs;
   const ms = checkNumber(`${protocol.id}: breakAfterMs`, declared, { min: 0, max: 1e12 });
-  const defaultTimeout = clock.kind === "round" ? { rounds: BREAK.rounds } : { ms };
+  const defaultTimeout = clock.kind === "round" ? { rounds: DEFAULT_BREAK_AFTER.rounds } : { ms };
   const ticks = Math.round(inTicks(network.environment?.breakAfter ?? defaultTimeout, clock));
   return Math.min(Math.max(1, ticks), BREAK_TICKS_MAX);
 }
@@ -147,7 +153,8 @@ function breakKind({ id, onBreak, model, program }: Protocol): number {
   if (onBreak === undefined) return 0;
   const letters = model === undefined ? [] : lettersOf(model);
   const timer = letters.find(({ name, isTimer }) => isTimer && name === onBreak);
-  if (timer !== undefined && Object.values(timer.members).join() === "Node") return timer.kind;
+  const memberTypes = Object.values(timer?.members ?? {}).join();
+  if (timer !== undefined && memberTypes === "Node") return timer.kind;
   throw new InputError(
     `${id}: onBreak must name a timer whose only member is a Node, such as ` +
       `timers: { broken: { peer: "Node" } }, got ${shown(onBreak)}`,
@@ -166,7 +173,9 @@ export function plannedHolds(settings: TrialSettings): { share: number; ticks: n
     const inside = cut.holders === undefined ? (cut.end - cut.first) / nodes : 0.5;
     // With exponential backoff, the successful retry may come after twice the partition's length.
     const ticks = Math.min(Math.ceil(2 * length), breaks.ticks, PLANNED_HOLD_MAX[clock.kind]);
-    return [{ share: 2 * inside * (1 - inside), ticks }];
+    // A message crosses if exactly one of its two nodes is inside.
+    const crossingShare = 2 * inside * (1 - inside);
+    return [{ share: crossingShare, ticks }];
   });
 }
 
@@ -190,14 +199,9 @@ export function cutTable({ breaks, partitions }: CutPlan): number[] {
 /** Encodes a partition as the CUT_WORDS words that the runtime reads. */
 export function cutWords(cut: PlannedPartition): number[] {
   const { first, end, outage, others } = cut;
-  return [
-    first,
-    end,
-    outage === undefined ? 0 : 2 ** outage,
-    passesOf(cut),
-    others?.first ?? 0,
-    others?.end ?? 0,
-  ];
+  // A partition by role has an `outage` that marks its nodes.
+  const outageMask = outage === undefined ? 0 : 2 ** outage;
+  return [first, end, outageMask, passesOf(cut), others?.first ?? 0, others?.end ?? 0];
 }
 
 export function breakFields(plan: CutPlan, nodes: number): FieldSpec[] {

@@ -44,6 +44,7 @@ export function trackedNodes(hits: Hits, trackedCount: number): number[] {
       const members: number[] = [];
       for (let node = 0; node < nodes; node++) if (has(node)) members.push(node);
       if (getsFullQuota || members.length <= quota) return pickEvenly(members, quota);
+      // A large group gets one tracked node, preferably one of the evenly spaced ones.
       return [spread.find(has) ?? members[0]!];
     }),
   );
@@ -54,18 +55,19 @@ export function trackedNodes(hits: Hits, trackedCount: number): number[] {
 
 /** The nodes of each outage, and the smaller side of each partition. */
 function groupsOf({ byNode, outages, partitions }: Hits): Group[] {
-  const sides = partitions.map(({ first, end }) => {
-    const isInside = 2 * (end - first) <= byNode.length;
+  const smallerSides = partitions.map(({ first, end }) => {
+    const isInside = (node: number): boolean => node >= first && node < end;
+    const isInsideSmaller = 2 * (end - first) <= byNode.length;
     return {
-      has: (node: number) => (node >= first && node < end) === isInside,
+      has: (node: number) => (isInsideSmaller ? isInside(node) : !isInside(node)),
       getsFullQuota: false,
     };
   });
-  const hit = outages.map(({ tracked = false }, index) => ({
+  const outageGroups = outages.map(({ tracked = false }, index) => ({
     has: (node: number) => (byNode[node]! & (1 << index)) !== 0,
     getsFullQuota: tracked,
   }));
-  return [...hit, ...sides];
+  return [...outageGroups, ...smallerSides];
 }
 
 /**

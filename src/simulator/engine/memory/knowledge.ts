@@ -39,6 +39,7 @@ export class Knowledge {
     memory: WebAssembly.Memory,
   ) {
     this.#model = model;
+    // A view can be derived only from a model that declares how it is measured.
     this.#knows = knows ?? (model?.measuredAs === undefined ? undefined : modelKnows(model));
     this.#plan = plan;
     this.#parameters = parameters;
@@ -52,6 +53,7 @@ export class Knowledge {
    * bytes is much cheaper than building every view.
    */
   hasChanged(): boolean {
+    // Until a view has read a field, there is nothing to compare.
     if (this.#watchedFields.size === 0) return true;
     let isChanged = false;
     for (const { live, snapshot } of this.#watchedFields.values()) {
@@ -76,7 +78,7 @@ export class Knowledge {
   /** The node's current view. */
   of(node: number): NodeView {
     const knows = this.#knows;
-    if (knows === undefined) return this.#defaultView(node);
+    if (knows === undefined) return this.#viewFromFields(node);
     return knows({
       node,
       nodes: this.#plan.nodes,
@@ -97,7 +99,7 @@ export class Knowledge {
   }
 
   /** The view of a protocol without `knows`: every field with exactly one value per node. */
-  #defaultView(node: number): NodeView {
+  #viewFromFields(node: number): NodeView {
     const { fields, nodes, protocolFields } = this.#plan;
     const view: Record<string, number | boolean> = {};
     for (const name of protocolFields) {

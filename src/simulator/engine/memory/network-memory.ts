@@ -10,6 +10,9 @@ import type { TrialPlan } from "../plan/plan.js";
  * - "links" has a record per half-link: the peer, the index of the peer's half (its mirror), then protocol state.
  * - "firstLinks", if planned, keeps a copy of the initial peer and mirror.
  * - "ends" has two indexes per node: its first half-link, and its first incoming one, which follows those it dialled.
+ *
+ * For each entry of the graph's `targets`, `places` gives the index of its half-link, and `mirrors` the entry of the
+ * opposite direction. `dialled` gives the number of links that each node dialled.
  */
 function writeLinks(
   { fields, linkWords }: TrialPlan,
@@ -35,7 +38,7 @@ function writeLinks(
 }
 
 /** Reorders a per-edge table to match the half-links. */
-function inOrder(table: Uint16Array, { places }: HalfLinks): Uint16Array {
+function inHalfLinkOrder(table: Uint16Array, { places }: HalfLinks): Uint16Array {
   const ordered = new Uint16Array(table.length);
   for (let entry = 0; entry < places.length; entry++) ordered[places[entry]!] = table[entry]!;
   return ordered;
@@ -54,11 +57,12 @@ export function writeNetwork(plan: TrialPlan, network: Network, memory: WebAssem
   };
   const tables = delayTables(network, plan.clock);
   let delays = tables.table;
-  if (network.topology.kind === "graph" && plan.linkWords > 0) {
+  const hasLinks = plan.linkWords > 0;
+  if (network.topology.kind === "graph" && hasLinks) {
     const { csr } = network.topology;
     const links = halfLinks(csr);
     writeLinks(plan, csr, links, memory);
-    if (network.latency.kind === "edge") delays = inOrder(delays, links);
+    if (network.latency.kind === "edge") delays = inHalfLinkOrder(delays, links);
   } else if (network.topology.kind === "graph") {
     const { csr, views } = network.topology;
     // Changing views are copied from here when each trial begins; see overlay.ts.

@@ -7,7 +7,7 @@ import { InputError } from "../../../shared/errors.js";
 import type { PlacedField } from "../../../shared/memory/layout.js";
 import type { TrialPlan } from "../plan/plan.js";
 
-const VIEWS = {
+const TYPED_ARRAYS = {
   u8: Uint8Array,
   u16: Uint16Array,
   i16: Int16Array,
@@ -40,10 +40,11 @@ export function readersOf(
     }
     if (path.length > 0) throw new Error("names a field, which has no members");
     const { type, count } = fields[name]!;
-    const length = count / nodes;
-    const all = values(name);
-    if (type !== "bits") return (all as Uint32Array).subarray(node * length, (node + 1) * length);
-    return Array.from({ length }, (_, index) => bitAt(all, node * length + index));
+    const length = count / nodes; // The number of values per node.
+    const valuesOfAllNodes = values(name);
+    if (type !== "bits")
+      return (valuesOfAllNodes as Uint32Array).subarray(node * length, (node + 1) * length);
+    return Array.from({ length }, (_, index) => bitAt(valuesOfAllNodes, node * length + index));
   };
   const read = (reader: "row" | "member", name: string, path: MemberPath): ArrayLike<number> => {
     try {
@@ -52,7 +53,8 @@ export function readersOf(
         throw new Error("refers to several numbers; use row()");
       return numbers;
     } catch (error) {
-      const call = `${reader}(${JSON.stringify([name, ...path]).slice(1, -1)})`;
+      const argumentsText = JSON.stringify([name, ...path]).slice(1, -1); // Without the array's brackets.
+      const call = `${reader}(${argumentsText})`;
       throw new InputError(`${protocolId}: ${call} ${(error as Error).message}`);
     }
   };
@@ -69,7 +71,7 @@ export function valuesOf(
   buffer: ArrayBufferLike,
 ): ArrayLike<number> {
   if (type === "bits") return new Uint32Array(buffer, at, Math.ceil(count / 32));
-  return new VIEWS[type](buffer as ArrayBuffer, at, count);
+  return new TYPED_ARRAYS[type](buffer as ArrayBuffer, at, count);
 }
 
 /** Returns a function that gives the values of one of the protocol's fields. */
