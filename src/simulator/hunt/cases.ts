@@ -91,7 +91,7 @@ const CHAIN_STREAMS = 2 ** 30;
 const restarts = (kind: FaultKind): boolean =>
   kind === "crash" || kind === "wipe" || kind === "kill";
 /** Whether a fault acts inside a node, so that it must target every node to affect every link. */
-const isOfEachNode = (kind: FaultKind): boolean => kind === "split" || kind === "slowdisk";
+const actsInsideNode = (kind: FaultKind): boolean => kind === "split" || kind === "slowdisk";
 
 /** The previous case of the chain, and the state changes in its trial. */
 export interface Earlier {
@@ -112,15 +112,15 @@ export function randomCase(space: Space, seed: number, index: number, earlier?: 
   };
   if (index === 0 || kinds.length === 0) return fresh;
   const style = styleOf(index);
-  const isNew = style === "storm" || earlier === undefined || earlier.changes.length === 0;
-  const schedule = new Schedule(space, stream, isNew ? fresh : earlier.case);
+  const startsFresh = style === "storm" || earlier === undefined || earlier.changes.length === 0;
+  const schedule = new Schedule(space, stream, startsFresh ? fresh : earlier.case);
   if (style === "storm") schedule.addStorm();
-  else if (isNew && style === "pursuit") schedule.beginPursuit();
-  else if (isNew) schedule.addSome(1 + stream.below(stream.pick([3, 6, 10])));
+  else if (startsFresh && style === "pursuit") schedule.beginPursuit();
+  else if (startsFresh) schedule.addSome(1 + stream.below(stream.pick([3, 6, 10])));
   else {
     const chainStream = seededStream(seed, CHAIN_STREAMS + Math.floor(index / CHAIN_LENGTH));
-    if (style === "mixed" || !schedule.pursue(earlier.changes, chainStream))
-      schedule.addNear(earlier.changes);
+    const hasPursued = style === "pursuit" && schedule.pursue(earlier.changes, chainStream);
+    if (!hasPursued) schedule.addNear(earlier.changes);
   }
   return schedule.case;
 }
@@ -129,7 +129,8 @@ export function randomCase(space: Space, seed: number, index: number, earlier?: 
 function repeatedFault({ kinds }: Space, stream: SeededStream) {
   const outages = OUTAGES.flatMap((outage) => kinds.filter((kind) => kind === outage));
   const kind = stream.pick(outages.length > 0 ? outages : kinds);
-  return { kind, isShort: stream.below(6) < (restarts(kind) ? 4 : 1) };
+  const shortOutOfSix = restarts(kind) ? 4 : 1;
+  return { kind, isShort: stream.below(6) < shortOutOfSix };
 }
 
 /** Groups state changes by the part of the state that changed, in a random order that favours rarely changing parts. */
@@ -181,25 +182,26 @@ class Schedule {
   addNear(changes: readonly Change[]): void {
     const { opening, within } = this.#space;
     const { faults } = this.case;
-    const latest = opening + Math.max(0, ...faults.map(({ from, until }) => until ?? from));
-    const early = changes.filter(({ at }) => at <= latest);
+    const latestChangeTime =
+      opening + Math.max(0, ...faults.map(({ from, until }) => until ?? from));
+    const early = changes.filter(({ at }) => at <= latestChangeTime);
     const candidates = early.length > 0 ? early : changes.slice(0, 1);
     // Pick a part of the state first, so that a rare change such as a new leader is not drowned out by frequent ones.
     const { at, node } = this.#stream.pick(
       this.#stream.pick([...Map.groupBy(candidates, ({ part }) => part).values()]),
     );
     const near = this.#logUniform(1, NEAR * within);
-    const from = Math.max(
-      1,
-      Math.ceil(at) + this.#stream.pick([1, 1, near, -near, this.#pickLength()]),
-    );
+    const offset = this.#stream.pick([1, 1, near, -near, this.#pickLength()]);
+    const from = Math.max(1, Math.ceil(at) + offset);
     // Sometimes end the active faults here, so that, for example, a node returns in the middle of an election.
     const heals = this.#stream.below(3) === 0;
+    const endsActiveFaults = heals && from > at;
     const earlierFaults = faults
       .filter((fault) => fault.from <= at)
-      .map((fault) =>
-        heals && at < from && from < (fault.until ?? 0) ? { ...fault, until: from } : fault,
-      );
+      .map((fault) => {
+        const isStillActive = (fault.until ?? 0) > from;
+        return endsActiveFaults && isStillActive ? { ...fault, until: from } : fault;
+      });
     this.case = { ...this.case, faults: earlierFaults };
     const isAimed = this.#stream.below(4) > 0;
     // A short fault ends while the change is still under way.
@@ -221,11 +223,11 @@ class Schedule {
       if (kinds.includes(kind) && this.#stream.below(2) === 0) this.#addPoorNetwork(kind, end);
     const { kind, isShort } = repeatedFault(this.#space, this.#stream);
     const gap = this.#logUniform(opening / 20, opening / 2);
-    const isSingle = this.#stream.below(2) === 0;
+    const hitsSingleNodes = this.#stream.below(2) === 0;
     for (let from = 1 + this.#stream.below(gap); from <= end;) {
       const next = from + 1 + this.#logUniform(gap / 2, 2 * gap);
       const length = isShort ? this.#logUniform(gap / 100, gap / 3) : next - 1 - from;
-      const targets = isSingle
+      const targets = hitsSingleNodes
         ? { first: this.#stream.below(this.case.nodes), count: 1 }
         : undefined;
       this.#addIfAllowed(kind, targets ?? this.#pickNodes(kind), from, length);
@@ -256,10 +258,12 @@ class Schedule {
       last === undefined || (before.faults.length === 1 && this.#stream.pick([true, false]));
     const since = isFromStart ? 0 : last.from;
     // Ignore changes that the last fault caused directly in the nodes that it hit.
-    const isCausedByLast = ({ at, node }: Change): boolean =>
-      last?.kind === kind &&
-      at <= endOf(last) &&
-      (isShort || (last.first <= node && node < last.first + last.count));
+    const isCausedByLast = ({ at, node }: Change): boolean => {
+      if (last?.kind !== kind) return false;
+      const wasHit = last.first <= node && node < last.first + last.count;
+      // During a short fault, the changes of all nodes are ignored.
+      return at <= endOf(last) && (wasHit || isShort);
+    };
     const change = byRarity(changes, chainStream)
       .flat()
       .find((each) => each.at > since && !isCausedByLast(each));
@@ -270,6 +274,7 @@ class Schedule {
         ? this.#logUniform(1, NEAR * within)
         : this.#logUniform(within / 3000, within / 30);
     const from = Math.ceil(change.at) + delay;
+    // Drop later faults, and end those of the same kind just before the new one.
     const faults = before.faults
       .filter((fault) => fault.from < from - 1)
       .map((fault) =>
@@ -291,7 +296,7 @@ class Schedule {
         ? this.#stream.pick(POOR_PERCENTS[kind])
         : this.#logUniform(within / 600, within / 40);
     // All nodes but one are enough to cover every link.
-    const count = Math.max(1, this.case.nodes - (isOfEachNode(kind) ? 0 : 1));
+    const count = Math.max(1, this.case.nodes - (actsInsideNode(kind) ? 0 : 1));
     this.#addIfAllowed(kind, { first: 0, count }, 1, length, kind === "split" ? {} : { amount });
   }
 
@@ -346,10 +351,9 @@ class Schedule {
   ): Pick<Fault, "first" | "count"> {
     const { nodes } = this.case;
     // A partial partition needs a second group, and a node that reaches both.
-    const maxCount =
-      restarts(kind) || isOfEachNode(kind)
-        ? nodes
-        : Math.max(1, nodes - (kind === "partial" ? 2 : 1));
+    const sparedNodes = kind === "partial" ? 2 : 1;
+    const mayHitAll = restarts(kind) || actsInsideNode(kind);
+    const maxCount = mayHitAll ? nodes : Math.max(1, nodes - sparedNodes);
     const count = this.#stream.below(5) < 3 ? 1 : 1 + this.#stream.below(maxCount);
     return { first: Math.max(0, Math.min(node - this.#stream.below(count), nodes - count)), count };
   }
@@ -361,16 +365,14 @@ class Schedule {
   ): Pick<Fault, "others"> {
     const { others } = rowOf({ kind });
     const outside = this.case.nodes - count;
-    if (
-      others === undefined ||
-      outside < 2 ||
-      (others === "possible" && this.#stream.below(2) === 0)
-    )
-      return {};
+    const canHaveSecondGroup = others !== undefined && outside >= 2;
+    if (!canHaveSecondGroup) return {};
+    const isOptional = others === "possible";
+    if (isOptional && this.#stream.below(2) === 0) return {};
     // An index among the nodes outside the first group.
-    const place = this.#stream.below(outside);
-    const isBefore = place < first;
-    const start = isBefore ? place : place + count;
+    const outsideIndex = this.#stream.below(outside);
+    const isBefore = outsideIndex < first;
+    const start = isBefore ? outsideIndex : outsideIndex + count;
     const end = isBefore ? first : this.case.nodes;
     const maxCount = Math.min(end - start, outside - 1);
     return {

@@ -141,7 +141,8 @@ function findingOf(error: TrialFailure, reached: number): Finding {
   if (error instanceof Hangs)
     return { kind: "hangs", law: "a loop does not end", message, at: reached };
   if (!(error instanceof BrokenLaw)) return { kind: "error", law: message, message };
-  return { kind: error.broken.stack === undefined ? "always" : "throws", ...error.broken, message };
+  const isException = error.broken.stack !== undefined;
+  return { kind: isException ? "throws" : "always", ...error.broken, message };
 }
 
 const plainFinding = (kind: FindingKind, message: string): Finding => ({
@@ -179,6 +180,7 @@ class CaseTrials {
     const baseScenario = await scenarioOf(this.#settings);
     const { laws, until, length, isBrief, isHurried } = this.#depth;
     if (laws === "given") return (await this.#runAndCheck(baseScenario)).findings;
+    // `staying` lists the `eventuallyAlways` properties.
     const { within, from, staying } = lawsOf(baseScenario);
     const faultsEnd = Math.max(from, lastFault(baseScenario));
     this.#faultsEnd = faultsEnd;
@@ -191,16 +193,22 @@ class CaseTrials {
       const { trial: brief, findings: found } = await this.#runAndCheck(
         await this.#scenarioUntil(baseScenario, faultsEnd + BRIEF * within),
       );
-      // An `eventuallyAlways` property that the faults disturbed may become false again, so it needs the full trial.
-      const allHold = brief.laws!.eventually.every(({ law, spans }) => {
-        const [since = Infinity, lostAt] = spans.at(-1) ?? [];
-        const holdsAtEnd = lostAt === null;
-        const mayRelapse = staying.includes(law) && spans.length > 1 && since > this.#firstFault;
-        return holdsAtEnd && !mayRelapse;
-      });
+      const allHold = this.#isLivenessBeyondDoubt(brief, staying);
       if (found.length > 0 || allHold) return found;
     }
     return this.#checkLiveness(baseScenario, within, staying);
+  }
+
+  /** Whether all liveness properties hold at the end of a brief trial, and none is likely to become false again. */
+  #isLivenessBeyondDoubt(brief: FinishedTrial, staying: readonly string[]): boolean {
+    // A span is a period in which the property held. It ends in null if the property still holds.
+    return brief.laws!.eventually.every(({ law, spans }) => {
+      const [since = Infinity, lostAt] = spans.at(-1) ?? [];
+      const holdsAtEnd = lostAt === null;
+      const wasDisturbedByFaults = spans.length > 1 && since > this.#firstFault;
+      const mayRelapse = staying.includes(law) && wasDisturbedByFaults;
+      return holdsAtEnd && !mayRelapse;
+    });
   }
 
   /**
@@ -221,7 +229,8 @@ class CaseTrials {
       findings.length === 0 && extraTime <= HELD_PATIENCE * watchTime;
       extraTime *= 2
     ) {
-      if (this.seen.settled! + watchTime <= end + within / 2) break;
+      const wasLongEnough = this.seen.settled! + watchTime <= end + within / 2;
+      if (wasLongEnough) break;
       end = this.seen.settled! + extraTime;
       ({ trial, findings } = await this.#runAndCheck(await this.#scenarioUntil(baseScenario, end)));
     }
@@ -244,11 +253,13 @@ class CaseTrials {
   /** Runs one trial, stores what it showed in `seen`, and checks everything but liveness. */
   async #runAndCheck(scenario: Scenario): Promise<{ trial: FinishedTrial; findings: Finding[] }> {
     const { compares, watchesStates, laws } = this.#depth;
-    const watches = laws === "given" ? undefined : watchesStates === true ? "states" : "laws";
+    const watchLevel = watchesStates === true ? "states" : "laws";
+    const watches = laws === "given" ? undefined : watchLevel;
     // TypeScript runs first, because it reports an out-of-range index, on which WebAssembly could fail in any way.
     // A program is the same code on both backends, so it only runs twice.
     const backend = scenario.protocol.program === undefined ? "ts" : "wasm";
-    const other = compares === true ? await this.#run(scenario, backend, { watches }) : undefined;
+    const comparisonTrial =
+      compares === true ? await this.#run(scenario, backend, { watches }) : undefined;
     const trial = await this.#run(scenario, "wasm", { watches });
     const {
       changes = [],
@@ -279,7 +290,8 @@ class CaseTrials {
         },
       }),
     };
-    const difference = other && (await this.#difference(scenario, trial, other));
+    const difference =
+      comparisonTrial && (await this.#difference(scenario, trial, comparisonTrial));
     if (difference !== undefined) return { trial, findings: [plainFinding("differs", difference)] };
     // A watched trial throws as soon as a node dies. An unwatched one only records the crash.
     const [crash] = trial.output?.crashes ?? [];
@@ -292,10 +304,10 @@ class CaseTrials {
   async #difference(
     scenario: Scenario,
     { digest }: FinishedTrial,
-    other: FinishedTrial,
+    comparisonTrial: FinishedTrial,
   ): Promise<string | undefined> {
     const { program, bitRounds } = scenario.protocol;
-    if (other.digest !== digest)
+    if (comparisonTrial.digest !== digest)
       return program === undefined
         ? "WebAssembly and TypeScript differ"
         : "the same seed gives different messages";
@@ -311,17 +323,18 @@ class CaseTrials {
   /** Finds the liveness properties that are false at their deadline and stay false for all of `within`. */
   async #lateFindings(
     baseScenario: Scenario,
-    first: FinishedTrial,
+    initialTrial: FinishedTrial,
     settled: number,
     within: number,
   ): Promise<Finding[]> {
-    const { end } = first.laws!;
+    const { end } = initialTrial.laws!;
+    // A "gap" is a period in which a property is false.
     const gapIn = ({ laws }: FinishedTrial, law: string, time: number) =>
       gapAt(laws!.eventually.find((each) => each.law === law)?.spans ?? [], time, settled);
     // Trials end on a round boundary, which may be after the deadline.
     const due = Math.min(end, settled + within);
     const falseAtDeadline = this.seen.eventually.flatMap((law) => {
-      const gap = gapIn(first, law, due);
+      const gap = gapIn(initialTrial, law, due);
       if (gap === undefined) return [];
       // The end of a fault shows only at the end of the next step.
       const isFalseSinceFault = gap.from <= settled + STEP_ROUNDS * roundLength(baseScenario.clock);
@@ -332,18 +345,21 @@ class CaseTrials {
     const lastDeadline = Math.max(...falseAtDeadline.map(({ at }) => at));
     const watches = "laws";
     // A finding reports the node states at the end of its trial, so that trial must end at the deadline.
-    const trial =
-      lastDeadline <= end && end < lastDeadline + roundLength(baseScenario.clock)
-        ? first
-        : await this.#run(await this.#scenarioUntil(baseScenario, lastDeadline), "wasm", {
-            watches,
-          });
+    const endsAtDeadline =
+      lastDeadline <= end && end < lastDeadline + roundLength(baseScenario.clock);
+    const trial = endsAtDeadline
+      ? initialTrial
+      : await this.#run(await this.#scenarioUntil(baseScenario, lastDeadline), "wasm", {
+          watches,
+        });
     const late = falseAtDeadline.filter(
       ({ law, at }) => (gapIn(trial, law, due)?.until ?? Infinity) > at,
     );
     const isWaiting = late.length > 0 && this.#depth.laws === "waiting";
-    const longest =
-      (isWaiting && (await this.#runLonger(baseScenario, lastDeadline - within, within))) || trial;
+    const longer = isWaiting
+      ? await this.#runLonger(baseScenario, lastDeadline - within, within)
+      : undefined;
+    const longest = longer ?? trial;
     return late.map(({ law, at }): Finding => {
       const until = isWaiting ? (gapIn(longest, law, due)?.until ?? null) : null;
       const waitedUntil = until ?? longest.laws!.end;
@@ -407,11 +423,11 @@ class CaseTrials {
         watch(round, coverage, isChecking);
       });
     const programLimitMs = protocol.program && ROUND_CALLS * 1000 * callSeconds();
-    const endlessMs =
-      this.#depth.isHurried === true && this.#depth.until !== undefined
-        ? Math.min(HURRIED_MS, programLimitMs ?? Infinity)
-        : programLimitMs;
-    return runWithWatchdog({ runTrial }, backend, scenario.seed, endlessMs);
+    const usesHurriedLimit = this.#depth.isHurried === true && this.#depth.until !== undefined;
+    const roundLimitMs = usesHurriedLimit
+      ? Math.min(HURRIED_MS, programLimitMs ?? Infinity)
+      : programLimitMs;
+    return runWithWatchdog({ runTrial }, backend, scenario.seed, roundLimitMs);
   }
 }
 

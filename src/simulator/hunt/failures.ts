@@ -144,7 +144,8 @@ export class Failures {
   async #slowOrStuck(testCase: Case, finding: Finding): Promise<Finding> {
     const { law } = finding;
     const longTrials = this.#longTrials.get(law) ?? 0;
-    if (this.#all.has(keyOf(finding))) return finding;
+    const isVerdictKnown = this.#all.has(keyOf(finding));
+    if (isVerdictKnown) return finding;
     if (longTrials === LONG_TRIALS_MAX) return { ...finding, kind: "slow" };
     this.#longTrials.set(law, longTrials + 1);
     const outcome = await this.#examine(testCase, { laws: "waiting" });
@@ -155,16 +156,18 @@ export class Failures {
   async #shrinkAgain(key: string, broken: Broken, outcome: Outcome): Promise<void> {
     const known = this.#all.get(key)!;
     const restarts = this.#restarts.get(key) ?? 0;
-    const isBetter = ({ nodes, faults }: Case): boolean =>
+    const isSmallerThanKnown = ({ nodes, faults }: Case): boolean =>
       faults.length === known.case.faults.length
         ? nodes < known.case.nodes
         : faults.length < known.case.faults.length;
-    const mayBeBetter = isBetter(broken.case) || broken.case.nodes < known.case.nodes;
-    if (!mayBeBetter || restarts === RESTARTS_MAX || known.found.isKept) return;
+    // Shrinking may remove faults, so a case with fewer nodes is promising even if it has more faults.
+    const mayShrinkSmaller =
+      isSmallerThanKnown(broken.case) || broken.case.nodes < known.case.nodes;
+    if (!mayShrinkSmaller || restarts === RESTARTS_MAX || known.found.isKept) return;
     this.#restarts.set(key, restarts + 1);
-    const other = await this.#shrinkAndConfirm(broken, outcome);
-    if (!other.repeats || !other.isSmallest || !isBetter(other.case)) return;
-    const failure = { ...other, found: known.found, count: known.count };
+    const reshrunk = await this.#shrinkAndConfirm(broken, outcome);
+    if (!reshrunk.repeats || !reshrunk.isSmallest || !isSmallerThanKnown(reshrunk.case)) return;
+    const failure = { ...reshrunk, found: known.found, count: known.count };
     this.#all.set(key, failure);
     this.#setup.onEvent?.({ kind: "shrunk", failure, replaces: known.case });
   }
@@ -175,8 +178,10 @@ export class Failures {
     const key = keyOf(finding);
     const compares = finding.kind === "differs" || finding.kind === "error";
     const isHurried = finding.kind === "hangs";
+    const isLivenessFailure = isLate(finding) || finding.kind === "unstable";
+    // Other failures happen at a known time (`at`), if any, so their trials can end soon after it.
     const cheap: Depth =
-      isLate(finding) || finding.kind === "unstable" || finding.at === undefined
+      isLivenessFailure || finding.at === undefined
         ? { laws: "all", compares, isBrief: isLate(finding) }
         : { laws: "all", until: finding.at + BRIEF * this.#setup.space.within, isHurried };
     const { signal } = this.#setup;
@@ -193,17 +198,19 @@ export class Failures {
       // A slow property looks stuck in a cheap trial.
       if (simplest.finding.kind === finding.kind) lastOfSameKind = simplest;
       const rerun = await this.#examine(simplest.case, FULL);
-      if (rerun === undefined || rerun.limit !== undefined)
+      const isInconclusive = rerun === undefined || rerun.limit !== undefined;
+      if (isInconclusive)
         return { ...this.#describe(lastOfSameKind, outcome), isSmallest: false, repeats: true };
-      const same = rerun.findings.find((each) => keyOf(each) === key);
-      if (same === undefined) continue;
+      const sameFinding = rerun.findings.find((each) => keyOf(each) === key);
+      if (sameFinding === undefined) continue;
       const { isSmallest } = simplest;
       return {
-        ...this.#describe({ case: simplest.case, finding: same }, rerun),
+        ...this.#describe({ case: simplest.case, finding: sameFinding }, rerun),
         isSmallest,
         repeats: true,
       };
     }
+    // No candidate failed again. Unless time ran out, report the original case as one that does not repeat.
     const fallback = signal.aborted ? lastOfSameKind : original;
     return { ...this.#describe(fallback, outcome), isSmallest: false, repeats: signal.aborted };
   }
@@ -211,16 +218,15 @@ export class Failures {
   async #shrink(original: Broken, depth: Depth): ReturnType<typeof shrink> {
     const { space, examiner, signal } = this.#setup;
     const { finding } = original;
-    const key = keyOf(
-      isLate(finding) && depth.laws === "all" ? { ...finding, kind: "stuck" } : finding,
-    );
+    const looksStuckAtThisDepth = isLate(finding) && depth.laws === "all";
+    const key = keyOf(looksStuckAtThisDepth ? { ...finding, kind: "stuck" } : finding);
     const test = async (testCase: Case): Promise<Finding | undefined> =>
       (await this.#examine(testCase, depth))?.findings.find((each) => keyOf(each) === key);
     const failsWithoutFaults = async (nodes: number): Promise<boolean> =>
       (await test({ ...original.case, nodes, faults: [] })) !== undefined;
     // Do not shrink to a cluster that is too small to work at all, because that is a different failure.
     const smallestSize = Math.min(...space.sizes);
-    const isTooFew =
+    const areTwoNodesTooFew =
       smallestSize > 2 &&
       space.allowsSize(2) &&
       (await failsWithoutFaults(2)) &&
@@ -228,7 +234,7 @@ export class Failures {
     return shrink(original, {
       stages: stagesFor(findProtocol(this.#setup.protocol)!),
       isAllowed: (testCase) =>
-        isAllowed(space, testCase) && !(isTooFew && testCase.nodes < smallestSize),
+        isAllowed(space, testCase) && !(areTwoNodesTooFew && testCase.nodes < smallestSize),
       test,
       width: examiner.width,
       triesMax: finding.kind === "hangs" ? HANG_TRIES_MAX : TRIES_MAX,

@@ -68,9 +68,10 @@ export function caseOf(
   for (const flag of FAULT_NAMES) {
     const parsed = (given[flag] ?? []).map((text) => faultOf(flag, text, nodes, unit));
     const areAllHuntFaults = parsed.every((each) => each !== undefined);
+    if (!areAllHuntFaults) continue;
     // The order of the flags affects the trial, so faults that sorting would reorder stay in the settings too.
-    if (!areAllHuntFaults || inOrder(parsed).some((each, index) => each !== parsed[index]))
-      continue;
+    const isSorted = inOrder(parsed).every((each, index) => each === parsed[index]);
+    if (!isSorted) continue;
     faults.push(...parsed);
     delete settings[flag];
   }
@@ -80,15 +81,22 @@ export function caseOf(
 /** Parses the value of a fault flag. Returns undefined for a fault that a hunt could not have generated. */
 function faultOf(flag: FaultFlag, text: string, nodes: number, unit: TimeUnit): Fault | undefined {
   // Roles, hosts and zones begin with a letter.
-  const spec = /(^|\/)\D/.test(text) ? undefined : parseFault(flag, text, { nodes });
-  if (spec === undefined || (spec.share ?? spec.transport) !== undefined) return undefined;
+  const hasNamedTarget = /(^|\/)\D/.test(text);
+  const spec = hasNamedTarget ? undefined : parseFault(flag, text, { nodes });
+  if (spec === undefined) return undefined;
+  // A case cannot express a fault that hits a share of the nodes, or only one transport.
+  if (spec.share !== undefined || spec.transport !== undefined) return undefined;
   const { first = 0, count = 1, from, until, ratio, direction, otherFirst, otherCount = 1 } = spec;
   // NaN marks a time that a case cannot express. It rejects the fault at the end of this function.
-  const timeOf = (time: DurationText): number =>
-    typeof time === "string" ? (quantityIn("ms", time) ?? NaN) : unit === "rounds" ? time : NaN;
-  const size = spec.delay ?? spec.offset;
-  const isStop = flag === "crash" && until === undefined;
-  const kind = isStop ? "stop" : direction === undefined ? faultKind(flag) : "cut";
+  const timeOf = (time: DurationText): number => {
+    if (typeof time === "string") return quantityIn("ms", time) ?? NaN;
+    return unit === "rounds" ? time : NaN;
+  };
+  const delayOrOffset = spec.delay ?? spec.offset;
+  const isPermanentCrash = flag === "crash" && until === undefined;
+  const isOneWay = direction !== undefined;
+  const kindUnlessPermanent = isOneWay ? "cut" : faultKind(flag);
+  const kind: Fault["kind"] = isPermanentCrash ? "stop" : kindUnlessPermanent;
   // Hunts never generate one-way partial partitions.
   if (kind === "cut" && otherFirst !== undefined) return undefined;
   const fault: Fault = {
@@ -98,7 +106,7 @@ function faultOf(flag: FaultFlag, text: string, nodes: number, unit: TimeUnit): 
     from: timeOf(from),
     ...(hasEnd({ kind }) && { until: timeOf(until ?? NaN) }),
     ...(ratio !== undefined && { amount: Number((100 * ratio).toPrecision(12)) }),
-    ...(size !== undefined && { amount: timeOf(size) }),
+    ...(delayOrOffset !== undefined && { amount: timeOf(delayOrOffset) }),
     ...(direction !== undefined && { direction: direction as "in" | "out" }),
     ...(otherFirst !== undefined && { others: { first: Number(otherFirst), count: otherCount } }),
   };

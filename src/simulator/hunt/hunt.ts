@@ -86,6 +86,7 @@ class Hunt {
   readonly #localExaminer: Examiner;
   readonly #tally: Tally;
   readonly #failures: Failures;
+  /** Looks into liveness properties that became false again in cases that passed. */
   readonly #relapses: Relapses;
   readonly #kept: KeptOutcome[] = [];
   #hasWarned = false;
@@ -126,12 +127,17 @@ class Hunt {
     const { seed, cases, signal } = this.#options;
     const reason = await this.#runAll(examiner);
     const failures = this.#failures.all;
-    const doubts =
-      failures.length > 0 ? [] : [...this.#tally.doubts(cases !== 0), ...this.#relapses.doubts];
+    const hasFailed = failures.length > 0;
+    const hasRandomCases = cases !== 0;
+    // A doubt is a reason why a hunt without failures still cannot pass.
+    const doubts = hasFailed
+      ? []
+      : [...this.#tally.doubts(hasRandomCases), ...this.#relapses.doubts];
+    const verdictWithoutFailures = doubts.length > 0 ? "undecided" : "passed";
     return {
       subject: this.#subject,
       seed,
-      verdict: failures.length > 0 ? "failed" : doubts.length > 0 ? "undecided" : "passed",
+      verdict: hasFailed ? "failed" : verdictWithoutFailures,
       failures,
       doubts,
       kept: this.#kept,
@@ -169,14 +175,14 @@ class Hunt {
   }
 
   async #runKept(): Promise<void> {
-    const { first = [], firstProtocols = [], signal } = this.#options;
-    const protocolAt = (index: number): string => firstProtocols[index] ?? this.#protocol;
+    const { first: keptCases = [], firstProtocols: keptProtocols = [], signal } = this.#options;
+    const protocolAt = (index: number): string => keptProtocols[index] ?? this.#protocol;
     const kept = this.#kept;
     for await (const each of search({
-      cases: first.length,
+      cases: keptCases.length,
       chainLength: 1,
       ahead: 2 * this.#localExaminer.width,
-      caseAt: (index) => first[index]!,
+      caseAt: (index) => keptCases[index]!,
       examine: (testCase, index) =>
         this.#localExaminer.examine(
           { protocol: protocolAt(index), case: testCase, depth: FULL },
@@ -244,7 +250,7 @@ class Hunt {
     const { seed, cases, budgetMs, failFast, faults, onEvent } = this.#options;
     const protocol = this.#protocol;
     const failures = this.#failures;
-    const isBounded = (cases ?? budgetMs) !== undefined;
+    const hasExplicitLimit = cases !== undefined || budgetMs !== undefined;
     // Case 0 has no faults. What its nodes leave unused decides the weights of the fault kinds in later cases.
     const firstOutcome = Promise.withResolvers<Outcome>();
     const spaceAt = async (index: number): Promise<Space> =>
@@ -252,7 +258,7 @@ class Hunt {
         ? withWeightedKinds(this.#space, (await firstOutcome.promise).untested)
         : this.#space;
     let done = 0;
-    let casesAtLastNew = 0;
+    let casesAtLastNewFailure = 0;
     for await (const each of search({
       cases: cases ?? Infinity,
       chainLength: CHAIN_LENGTH,
@@ -272,15 +278,17 @@ class Hunt {
       onEvent?.({ kind: "case", cases: ++done });
       if (failures.all.length === 0) await this.#relapses.add(each.case, each.outcome);
       for (const finding of each.outcome.findings) {
-        const known = failures.all.length;
+        const failuresBefore = failures.all.length;
         await failures.add(each, finding);
-        if (failures.all.length > known) casesAtLastNew = done;
+        if (failures.all.length > failuresBefore) casesAtLastNewFailure = done;
         // Each further case that hangs would take many seconds.
         if (failFast === true || finding.kind === "hangs" || failures.all.length >= FAILURES_MAX)
           return "failure";
       }
-      const isEnough = done - casesAtLastNew >= Math.max(MORE_CASES_MIN, casesAtLastNew);
-      if (!isBounded && casesAtLastNew > 0 && isEnough) return "failure";
+      const hasSearchedEnough =
+        done - casesAtLastNewFailure >= Math.max(MORE_CASES_MIN, casesAtLastNewFailure);
+      const hasFoundFailure = casesAtLastNewFailure > 0;
+      if (!hasExplicitLimit && hasFoundFailure && hasSearchedEnough) return "failure";
     }
     return done === cases ? "cases" : "budget";
   }

@@ -13,12 +13,12 @@ const OTHER_SEEDS = 4;
 
 /**
  * Runs `hunt` with the kept cases first. If the subject rejects one of them, the hunt is inconclusive.
- * @param keeps whether to add new failures to the file
+ * @param savesNewFailures whether to add new failures to the file
  * @throws InputError before the hunt starts, if the file is unusable
  */
 export async function withKeptFirst(
   subject: string,
-  keeps: boolean,
+  savesNewFailures: boolean,
   hunt: (
     options: Pick<HuntOptions, "first" | "firstProtocols" | "otherSeeds" | "onEvent">,
   ) => Promise<HuntResult>,
@@ -42,7 +42,7 @@ export async function withKeptFirst(
     otherSeeds: OTHER_SEEDS,
     onEvent(event) {
       onEvent?.(event);
-      if (keeps && event.kind === "shrunk") keeper.add(event.failure, event.replaces);
+      if (savesNewFailures && event.kind === "shrunk") keeper.add(event.failure, event.replaces);
     },
   });
   // Retry any failed writes: a full disk may have room by now.
@@ -89,9 +89,9 @@ class Keeper {
         // Only replace a case that this hunt added.
         const outdated = replaces !== undefined && this.#added.has(replaces) ? replaces : undefined;
         const workload = workloadToKeep(failure, this.#file);
-        const replaced = outdated && { ...outdated, ...workload };
-        if (keepFailures(this.#file, [{ ...failure, ...workload }], replaced) > 0)
-          this.#added.add(failure.case);
+        const outdatedAsSaved = outdated && { ...outdated, ...workload };
+        const addedCount = keepFailures(this.#file, [{ ...failure, ...workload }], outdatedAsSaved);
+        if (addedCount > 0) this.#added.add(failure.case);
         if (outdated !== undefined) this.#added.delete(outdated);
         this.#unwritten.delete(failure);
       }

@@ -29,14 +29,14 @@ export function randomSettings(protocol: Protocol, stream: SeededStream): PlainS
   // Most cases have one shard. Every fourth case has several, so that workers share the nodes.
   const nodesMax = stream.pick([NODES_MAX, NODES_MAX, NODES_MAX, SHARED_NODES_MAX]);
   const isProgram = protocol.program !== undefined;
-  const isSmall =
-    isProgram ||
-    ((protocol.never ?? protocol.always) !== undefined && stream.pick([true, true, false]));
+  const hasInvariants = (protocol.never ?? protocol.always) !== undefined;
+  const isSmall = isProgram || (hasInvariants && stream.pick([true, true, false]));
   const nodes = isSmall
     ? SMALL_NODES.min + stream.below(SMALL_NODES.max - SMALL_NODES.min + 1)
     : USUAL_NODES_MIN + stream.below(stream.pick([20, 200, nodesMax - USUAL_NODES_MIN]));
   const prefersEventClock = stream.pick([false, false, true]) || !protocol.clocks.includes("round");
   const usesEventClock = prefersEventClock && protocol.clocks.includes("event");
+  // When the faults begin, and whether a node's state survives an outage.
   const from = 1 + stream.below(6);
   const state = isProgram ? "lost" : stream.pick(["kept", "lost"] as const);
   const spans = [0, 3, 6, 9].map((later) => {
@@ -51,7 +51,7 @@ export function randomSettings(protocol: Protocol, stream: SeededStream): PlainS
     { partitions: spans, outages: spans.map((span) => ({ ...span, state })) },
   ]);
   // Only the author of a program knows the valid settings.
-  const parameters = Object.entries(isProgram ? {} : protocol.parameters)
+  const changedParameters = Object.entries(isProgram ? {} : protocol.parameters)
     .map(([name, spec]) => [name, randomValue(spec, stream)] as const)
     .filter(([name, value]) => value !== protocol.parameters[name]!.default);
   const lossRatio = stream.pick([0, 0, 0.1, 0.5]);
@@ -60,7 +60,7 @@ export function randomSettings(protocol: Protocol, stream: SeededStream): PlainS
     nodes,
     seed: stream.nextU32() >>> 1,
     trials: 1,
-    parameters: Object.fromEntries(parameters),
+    parameters: Object.fromEntries(changedParameters),
     network: {
       ...stream.pick([
         {},

@@ -61,24 +61,25 @@ export async function checkProtocol(
   const faulty = await checkCases(protocol, options);
   const pool = new WorkerPool(1);
   try {
-    const runAll: RunAll = async (scenario) => {
-      const { observe, seed: first, trials } = scenario;
+    const runAllTrials: RunAll = async (scenario) => {
+      const { observe, seed: firstSeed, trials } = scenario;
       const executor = new TrialExecutor(scenario, pool, { observe });
       const results: FinishedTrial[] = [];
       for (let trial = 0; trial < trials; trial++)
-        results.push(await runWithWatchdog(executor, "wasm", first + trial));
+        results.push(await runWithWatchdog(executor, "wasm", firstSeed + trial));
       return results;
     };
-    const runFirst = async (scenario: Scenario): Promise<FinishedTrial> =>
-      (await runAll({ ...scenario, trials: 1, observe: false }))[0]!;
-    const broken = await brokenSurrounding(protocol, seed, runFirst, (scenario, neededMs) =>
+    const runFirstTrial = async (scenario: Scenario): Promise<FinishedTrial> =>
+      (await runAllTrials({ ...scenario, trials: 1, observe: false }))[0]!;
+    // Test that the protocol respects its surroundings, such as partitions and bandwidth limits.
+    const broken = await brokenSurrounding(protocol, seed, runFirstTrial, (scenario, neededMs) =>
       watchDeliveries(scenario, neededMs).catch((error: unknown) => {
         throw tagFailedTrial(error, scenario, scenario.seed);
       }),
     );
     if (broken !== undefined) throw new FailedCase(broken.difference, seed, broken.settings);
-    const faster = await fasterBuiltIn(protocol, runFirst);
-    const warnings = await metamorphicWarnings(protocol, seed, runAll);
+    const faster = await fasterBuiltIn(protocol, runFirstTrial);
+    const warnings = await metamorphicWarnings(protocol, seed, runAllTrials);
     return { cases, faulty, ...(faster && { faster }), ...(warnings.length > 0 && { warnings }) };
   } catch (error) {
     // Report a failed trial or run as a FailedCase, with the settings that reproduce it.
@@ -87,11 +88,13 @@ export async function checkProtocol(
       const { scenario, at } = trial;
       const settings = { ...scenario.settings, seed: trial.seed } as Settings;
       const replay = trialArguments(scenario, trial.seed, at);
+      // Only an invariant violation has a time.
       const isError = at === undefined;
       throw new FailedCase((error as Error).message, seed, settings, isError, replay);
     }
     if (!(error instanceof FailedRun)) throw error;
-    throw new FailedCase(error.message, seed, error.settings, !(error.cause instanceof BrokenLaw));
+    const isError = !(error.cause instanceof BrokenLaw);
+    throw new FailedCase(error.message, seed, error.settings, isError);
   } finally {
     await pool.close();
   }

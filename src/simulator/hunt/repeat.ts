@@ -26,12 +26,12 @@ export function needsComparison({ kind }: Pick<Finding, "kind">, protocol: strin
  */
 export function replayArguments(subject: string, all: PlainSettings, compares = false): string[] {
   const { nodes, seed, preset, parameters = {}, network = {}, clock = {}, environment, stop } = all;
-  const [ofNetwork, networkLeft] = networkFlags(network);
-  const [ofClock, clockLeft] = tableFlags(CLOCK, clock);
+  const [networkArguments, networkWithoutFlag] = networkFlags(network);
+  const [clockArguments, clockWithoutFlag] = tableFlags(CLOCK, clock);
   const withoutFlag = Object.entries({
     environment,
-    network: networkLeft,
-    clock: clockLeft,
+    network: networkWithoutFlag,
+    clock: clockWithoutFlag,
   }).filter(([, value]) => !isEmpty(value));
   const choice = findProtocol(String(all.protocol))?.program?.choice;
   return [
@@ -42,8 +42,8 @@ export function replayArguments(subject: string, all: PlainSettings, compares = 
     ...faultFlags(all),
     ...(preset === undefined ? [] : ["--preset", preset]),
     ...Object.entries(parameters).flatMap(([name, value]) => ["--set", `${name}=${value}`]),
-    ...ofNetwork,
-    ...ofClock,
+    ...networkArguments,
+    ...clockArguments,
     ...(withoutFlag.length === 0
       ? []
       : ["--with", JSON.stringify(Object.fromEntries(withoutFlag))]),
@@ -68,11 +68,11 @@ export function trialArguments(
   if (settings === undefined || isOtherGraph) return undefined;
   const { within, from } = lawsOf(scenario);
   // A workload ends its trial by itself.
-  const due = protocol.program?.declared?.workload
+  const livenessDeadline = protocol.program?.declared?.workload
     ? Infinity
     : Math.max(from, lastFault(scenario)) + within;
-  // A replay runs until `due` by default, so only a later failure, or one at an unknown time, needs its own length.
-  const isInTime = at !== undefined && at <= due;
+  // A replay runs until that deadline, so only a later failure, or one at an unknown time, needs its own length.
+  const isWithinDefaultLength = at !== undefined && at <= livenessDeadline;
   const maxRounds =
     at === undefined ? scenario.stop.maxRounds : Math.ceil(at / roundLength(clock)) + 1;
   // The preset's values are already merged into the settings.
@@ -82,7 +82,7 @@ export function trialArguments(
     nodes,
     seed,
     preset: undefined,
-    stop: isInTime ? undefined : { maxRounds },
+    stop: isWithinDefaultLength ? undefined : { maxRounds },
   };
   const compares = at === undefined && needsComparison({ kind: "error" }, protocol.id);
   return [
@@ -130,8 +130,10 @@ function networkFlags({ latency, topology, ...details }: NetworkValues): [string
   if (latency !== undefined) {
     // The settings of this latency kind follow it in order, as in uniform:5:50, up to the first that is unset.
     const fields = readersOf(NETWORK, "latency", latency);
-    const missing = fields.findIndex((name) => values[name] === undefined);
-    const parts = fields.slice(0, missing < 0 ? fields.length : missing).map(removeAsText);
+    const firstUnsetIndex = fields.findIndex((name) => values[name] === undefined);
+    const parts = fields
+      .slice(0, firstUnsetIndex < 0 ? fields.length : firstUnsetIndex)
+      .map(removeAsText);
     compoundFlags.push("--latency", [latency, ...parts].join(":"));
   }
   const [flags, withoutFlag] = tableFlags(NETWORK, values);

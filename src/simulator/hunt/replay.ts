@@ -39,12 +39,15 @@ export async function replay(
   testCase: Case,
   { compares, records, ...options }: ReplayOptions,
 ): Promise<Replay> {
-  const pool = new ReplayPool(compares ? 2 : 1, records && testCase.nodes <= RECORDED_NODES_MAX);
+  const threads = compares ? 2 : 1;
+  const pool = new ReplayPool(threads, records && testCase.nodes <= RECORDED_NODES_MAX);
   const station = { pool };
   const examiner: Examiner = {
     width: 1,
     examine: ({ depth, ...others }) => {
-      const laws = "stop" in testCase.settings ? "given" : depth.laws;
+      const hasOwnLength = "stop" in testCase.settings;
+      // "given" keeps that length, and checks only invariants.
+      const laws = hasOwnLength ? "given" : depth.laws;
       return examine({ ...others, depth: { ...depth, laws, compares } }, station);
     },
     close: () => pool.close(),
@@ -76,7 +79,8 @@ class ReplayPool extends WorkerPool {
 
   protected override async send(job: SentJob): Promise<TrialOutcome> {
     // Only the first WASM trial is recorded and debugged. The TypeScript run just checks array bounds.
-    if (this.seen !== undefined || job.backend === "ts") {
+    const isMainTrial = this.seen === undefined && job.backend !== "ts";
+    if (!isMainTrial) {
       const { setup } = job;
       if (setup?.program === undefined) return super.send(job);
       return super.send({

@@ -46,9 +46,10 @@ const loadOf = ({ parameters }: Case["settings"]): Partial<Load> => parameters ?
 function* lessLoad(current: Case, defaults: Load): Generator<Case> {
   const load = { ...defaults, ...loadOf(current.settings) };
   for (const name of ["timeLimit", "rate"] as const) {
-    for (const value of [1, 2, 5, 10, Math.ceil(load[name] / 2)].filter(
+    const lowerValues = [1, 2, 5, 10, Math.ceil(load[name] / 2)].filter(
       (each) => each < load[name],
-    ))
+    );
+    for (const value of lowerValues)
       yield {
         ...current,
         settings: { ...current.settings, parameters: { ...load, [name]: value } },
@@ -60,8 +61,8 @@ function* lessLoad(current: Case, defaults: Load): Generator<Case> {
 export function isSimpler(one: Case, other: Case): boolean {
   const costs = costsOf(one);
   const others = costsOf(other);
-  const at = costs.findIndex((cost, index) => cost !== others[index]);
-  return at >= 0 && costs[at]! < others[at]!;
+  const firstDifference = costs.findIndex((cost, index) => cost !== others[index]);
+  return firstDifference >= 0 && costs[firstDifference]! < others[firstDifference]!;
 }
 
 /** The measures of a case's complexity, the most important first. They are compared in this order. */
@@ -135,16 +136,13 @@ function* fewerFaults(current: Case, { at = Infinity }: Finding): Generator<Case
 function* fewerNodes(current: Case): Generator<Case> {
   const { nodes } = current;
   // Try each size up to 8, and then halve the distance to the current size.
-  for (
-    let remaining = 2;
-    remaining < nodes;
-    remaining = remaining < 8 ? remaining + 1 : Math.ceil((remaining + nodes) / 2)
-  ) {
+  const nextSize = (size: number): number => (size < 8 ? size + 1 : Math.ceil((size + nodes) / 2));
+  for (let remaining = 2; remaining < nodes; remaining = nextSize(remaining)) {
     const removed = nodes - remaining;
     // When removing one node from a small cluster, try each node. Otherwise remove from either end.
-    const firsts =
+    const firstRemovedIds =
       removed === 1 && nodes <= 8 ? [...Array(nodes).keys()].toReversed() : [remaining, 0];
-    for (const first of firsts) {
+    for (const first of firstRemovedIds) {
       const newIdOf = (node: number): number => node - Math.min(removed, Math.max(0, node - first));
       const renumbered = (ids: Pick<Fault, "first" | "count">) => {
         const start = newIdOf(ids.first);
@@ -169,10 +167,11 @@ function* fewerNodes(current: Case): Generator<Case> {
 function narrowerFaults(current: Case): Generator<Case> {
   return eachChanged(current, function* (fault) {
     const { kind, first, count, direction: _, others, ...rest } = fault;
+    // The milder fault has neither a direction nor a second group (`others`).
     if (kind in MILDER || others !== undefined)
       yield { kind: MILDER[kind] ?? kind, first, count, ...rest };
-    for (const part of partsOf(fault)) yield { ...fault, ...part };
-    for (const part of others === undefined ? [] : partsOf(others))
+    for (const part of subrangesOf(fault)) yield { ...fault, ...part };
+    for (const part of others === undefined ? [] : subrangesOf(others))
       yield { ...fault, others: part };
     // The other side of a partition is the same partition.
     if (kind === "partition" && first === 0)
@@ -183,7 +182,7 @@ function narrowerFaults(current: Case): Generator<Case> {
 }
 
 /** Smaller ranges of nodes, taken from either end of a group. */
-const partsOf = ({ first, count }: Pick<Fault, "first" | "count">) =>
+const subrangesOf = ({ first, count }: Pick<Fault, "first" | "count">) =>
   [...new Set([1, count >> 1, count - 1])].flatMap((fewer) => [
     { first, count: fewer },
     { first: first + count - fewer, count: fewer },
@@ -212,7 +211,9 @@ function* earlierFaults(current: Case): Generator<Case> {
     for (const start of starts.map((each) => grain * Math.floor(each / grain))) {
       yield withFaults(
         current,
-        faults.map((fault, at) => (at < index ? fault : shiftFault(fault, start - from))),
+        faults.map((fault, position) =>
+          position < index ? fault : shiftFault(fault, start - from),
+        ),
       );
     }
   }

@@ -39,6 +39,9 @@ export interface Space {
 const SMALL_SIZES = [3, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
 /** Models are cheap to run, and some only work if the cluster is larger than a node's neighbour set. */
 const MODEL_SIZES = [9, 12, 16, 24, 40];
+/** The larger sizes for a program that declares no size, and the cap on a size that a program declares. */
+const PROGRAM_SIZES = [9, 12];
+const DECLARED_SIZE_MAX = 16;
 /** Variable latency reorders messages. */
 const LATENCY = { latency: "uniform", latencyMsMin: 5, latencyMsMax: 50 } as const;
 /** Programs take a few seconds to join, whatever their deadline is. */
@@ -89,16 +92,7 @@ async function scenariosBySize(
     scenarioOf({ ...settings, protocol: id, ...(nodes !== undefined && { nodes }) }, label);
   if (userChoice?.length === 0) throw new InputError("nodes must list at least one cluster size");
   if (userChoice === undefined && settings.network?.topology === "file") return [await build()];
-  const declaredNodes = program?.declared?.nodes;
-  // Programs get smaller clusters than models: up to the size that they declare (at most 16), or else up to 12.
-  const defaultSizes =
-    declaredNodes !== undefined
-      ? [
-          ...SMALL_SIZES.filter((size) => size <= declaredNodes),
-          Math.min(declaredNodes, MODEL_SIZES[2]!),
-        ]
-      : [...SMALL_SIZES, ...(program === undefined ? MODEL_SIZES : MODEL_SIZES.slice(0, 2))];
-  const sizes = userChoice ?? defaultSizes;
+  const sizes = userChoice ?? defaultSizes(program);
   const built = new Map<number, Scenario>();
   let refusal: unknown;
   for (const nodes of new Set(sizes)) {
@@ -111,6 +105,15 @@ async function scenariosBySize(
   }
   if (built.size === 0) throw refusal;
   return sizes.flatMap((nodes) => built.get(nodes) ?? []);
+}
+
+/** The cluster sizes to try if the user chose none. Programs get smaller clusters than models. */
+function defaultSizes(program: Protocol["program"]): number[] {
+  if (program === undefined) return [...SMALL_SIZES, ...MODEL_SIZES];
+  const declaredNodes = program.declared?.nodes;
+  if (declaredNodes === undefined) return [...SMALL_SIZES, ...PROGRAM_SIZES];
+  const smaller = SMALL_SIZES.filter((size) => size <= declaredNodes);
+  return [...smaller, Math.min(declaredNodes, DECLARED_SIZE_MAX)];
 }
 
 /** The fault kinds to inject. `stop` is opt-in, because a property that counts all nodes cannot hold after it. */
@@ -136,7 +139,8 @@ function kindsOf(
 /** Whether a case lies in the search space. Both generation and shrinking use this check. */
 export function isAllowed({ kinds, cutsMax, allowsSize }: Space, { nodes, faults }: Case): boolean {
   const stopped = sum(faults, ({ kind, count }) => (kind === "stop" ? count : 0));
-  if (!allowsSize(nodes) || faults.length > FAULTS_MAX || 2 * stopped >= nodes) return false;
+  const stopsHalfOrMore = 2 * stopped >= nodes;
+  if (!allowsSize(nodes) || faults.length > FAULTS_MAX || stopsHalfOrMore) return false;
   const cuts = faults.filter(isPartition);
   return faults.every((fault, index) => {
     const { kind, first, count, from, until = Infinity, amount = 1 } = fault;
@@ -149,6 +153,7 @@ export function isAllowed({ kinds, cutsMax, allowsSize }: Space, { nodes, faults
       until > from &&
       amount !== 0 &&
       hasFittingOthers(fault, nodes) &&
+      // The amount of a fault that hits all links is a percentage.
       (!hitsAllLinks(fault) || amount < 100);
     if (!isValid) return false;
     if (!isPartition(fault)) return !faults.slice(0, index).some((other) => collide(fault, other));
@@ -172,11 +177,8 @@ function hasFittingOthers(fault: Fault, nodes: number): boolean {
 
 /** Whether two similar faults overlap on a node. They would act as one longer fault, and the report would mislead. */
 function collide(one: Fault, other: Fault): boolean {
-  return (
-    (one.kind === other.kind || (stopsNodes(one) && stopsNodes(other))) &&
-    one.first < other.first + other.count &&
-    other.first < one.first + one.count &&
-    one.from <= endOf(other) &&
-    other.from <= endOf(one)
-  );
+  const areSimilar = one.kind === other.kind || (stopsNodes(one) && stopsNodes(other));
+  const shareNodes = one.first < other.first + other.count && other.first < one.first + one.count;
+  const overlapInTime = one.from <= endOf(other) && other.from <= endOf(one);
+  return areSimilar && shareNodes && overlapInTime;
 }

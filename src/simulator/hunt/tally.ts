@@ -80,11 +80,14 @@ export class Tally {
     for (const { kind } of faults.filter(({ from }) => from <= outcome.simulated)) {
       this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1);
       const note = outcome.idle?.find((each) => each.kind === kind)?.note ?? null;
-      if (this.#noEffectReasons.get(kind) !== null) this.#noEffectReasons.set(kind, note);
+      const hasHadEffect = this.#noEffectReasons.get(kind) === null;
+      if (!hasHadEffect) this.#noEffectReasons.set(kind, note);
     }
     for (const law of outcome.eventually) this.#eventually.add(law);
-    for (const { law, at } of outcome.sometimes)
-      this.#sometimes.set(law, (this.#sometimes.get(law) ?? 0) + Number(at !== null));
+    for (const { law, at } of outcome.sometimes) {
+      const cameTrue = at !== null;
+      this.#sometimes.set(law, (this.#sometimes.get(law) ?? 0) + (cameTrue ? 1 : 0));
+    }
   }
 
   get tried(): Tried {
@@ -142,9 +145,9 @@ export class Tally {
       return [{ kind: "no case" }, ...doubts];
     // In a search, at least one case must have had successes of every request type. A saved case may have been shrunk
     // to very few requests, so any success is enough there.
-    const lacksSuccesses = isSearch
-      ? !this.#workloadDoubts.includes(undefined)
-      : this.#successes === 0;
+    const hasCaseWithVerdict = this.#workloadDoubts.includes(undefined);
+    const lacksSuccesses = isSearch ? !hasCaseWithVerdict : this.#successes === 0;
+    // A case that only lacked successes (`isIdle`) is excused if the hunt as a whole had them.
     const withoutVerdict = this.#workloadDoubts.filter(
       (each) => each !== undefined && (lacksSuccesses || !each.isIdle),
     );
@@ -156,10 +159,12 @@ export class Tally {
       });
     if (!isSearch) return doubts;
     if (always.length + eventually.length + sometimes.length === 0) doubts.push({ kind: "no law" });
-    if (this.#noEffectReasons.size === 0) doubts.push({ kind: "no fault" });
-    else if (![...this.#noEffectReasons.values()].includes(null))
-      doubts.push({ kind: "no effect" });
-    if (this.#messages + this.#workloadDoubts.length === 0) doubts.push({ kind: "no message" });
+    const hasInjectedFault = this.#noEffectReasons.size > 0;
+    const hasAnyFaultHadEffect = [...this.#noEffectReasons.values()].includes(null);
+    if (!hasInjectedFault) doubts.push({ kind: "no fault" });
+    else if (!hasAnyFaultHadEffect) doubts.push({ kind: "no effect" });
+    const hasRunWorkload = this.#workloadDoubts.length > 0;
+    if (this.#messages === 0 && !hasRunWorkload) doubts.push({ kind: "no message" });
     for (const { law, cases: count } of sometimes)
       if (count === 0) doubts.push({ kind: "never happened", law });
     return doubts;

@@ -36,20 +36,22 @@ function faultsOf({ network }: Pick<AnsweredRun, "network">): Faults {
     ...EFFECTS[effect],
     isPermanent: until === null,
   }));
+  const leavesNodesRunning = effects.some(({ stopsNodes }) => !stopsNodes);
+  const endsWithoutRestart = effects.some(
+    ({ endsProcess, isPermanent }) => !endsProcess && !isPermanent,
+  );
   return {
     // Other nodes cannot distinguish a pause without an end from a crash.
     crash: effects.some(({ stopsNodes, isPermanent }) => stopsNodes && isPermanent),
     restart: effects.some(({ endsProcess, isPermanent }) => endsProcess && !isPermanent),
     churn: churn !== undefined,
-    pause:
-      partitions.length > 0 ||
-      effects.some(({ stopsNodes }) => !stopsNodes) ||
-      effects.some(({ endsProcess, isPermanent }) => !endsProcess && !isPermanent),
+    pause: partitions.length > 0 || leavesNodesRunning || endsWithoutRestart,
   };
 }
 
 /** The headline measures for these faults. With several kinds of fault, the most severe one decides. */
 function answerFor(answers: Answers, faults: Faults): readonly string[] {
+  // `calm` is the answer without faults. A missing answer falls back to that of a milder fault.
   const { calm, crash = calm, pause = calm, restart = pause, churn = pause } = answers;
   if (faults.churn) return churn;
   if (faults.crash) return crash;
@@ -137,13 +139,12 @@ export function hiddenMeasures(run: AnsweredRun): string[] {
     spreads && protocol.program === undefined && protocol.measures?.reached === undefined;
   const canDieOut =
     typeof protocol.dies === "function" ? protocol.dies(run.parameters) : protocol.dies;
-  const unrelated = [
-    ...(canDieOut === true || whyAbsent("diedOut", run) !== undefined ? [] : ["diedOut"]),
-    ...(spreads ? [] : spreadMeasures().map(({ name }) => name)),
-    ...(hasRumor
-      ? []
-      : RUMOR_ONLY_MEASURES.filter((name) => ownMeasures.every((each) => each.name !== name))),
-  ];
+  const isOwnMeasure = (name: string): boolean => ownMeasures.some((each) => each.name === name);
+  const unrelated: string[] = [];
+  const hasNeedlessDiedOut = canDieOut !== true && whyAbsent("diedOut", run) === undefined;
+  if (hasNeedlessDiedOut) unrelated.push("diedOut");
+  if (!spreads) unrelated.push(...spreadMeasures().map(({ name }) => name));
+  if (!hasRumor) unrelated.push(...RUMOR_ONLY_MEASURES.filter((name) => !isOwnMeasure(name)));
   const faults = faultsOf(run);
   const impossible = ownMeasures
     .filter((measure) => !isPossible(measure, faults))
@@ -163,10 +164,10 @@ export function workloadOf({
   readonly parameters: Readonly<Record<string, number>>;
 }): Record<string, number> {
   const names = protocol.workload ?? ("payloadBytes" in parameters ? ["payloadBytes"] : []);
-  const size = names.find((name) => protocol.parameters[name]?.unit === "bytes");
+  const sizeParameter = names.find((name) => protocol.parameters[name]?.unit === "bytes");
   return Object.fromEntries([
     ...names.map((name) => [name, parameters[name]!] as const),
-    ...(size === undefined ? [] : [["bytes", parameters[size]!] as const]),
+    ...(sizeParameter === undefined ? [] : [["bytes", parameters[sizeParameter]!] as const]),
   ]);
 }
 

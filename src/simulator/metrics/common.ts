@@ -61,6 +61,7 @@ const amongViews: Absence = ({ network }) =>
   network.topology?.views === undefined
     ? "requires a network whose nodes exchange views (--network cyclon)"
     : undefined;
+/** A rumor model is one that is not a program and declares no measures of its own. */
 const ofRumors: Absence = ({ protocol }) =>
   protocol.measures === undefined && protocol.program === undefined
     ? undefined
@@ -68,8 +69,10 @@ const ofRumors: Absence = ({ protocol }) =>
 /** Coverage needs a model that spreads something. One that only monitors nodes counts all as covered from the start. */
 const ofSpread: Absence = ({ protocol }) => {
   if (protocol.measures?.spreadsNothing === true) return `is not a measure of ${protocol.id}`;
-  const cell = protocol.measures?.cells[protocol.measures.covered ?? 0]?.name;
-  if (cell !== "observers") return undefined;
+  // `covered` is the index of the cell (accumulator) that counts the covered nodes.
+  const coverageCell = protocol.measures?.cells[protocol.measures.covered ?? 0]?.name;
+  const onlyMonitorsNodes = coverageCell === "observers";
+  if (!onlyMonitorsNodes) return undefined;
   return protocol.measures?.named?.["agreement"] === undefined
     ? `does not apply: ${protocol.id} monitors nodes and spreads no news`
     : `is not a measure of ${protocol.id}; use agreement, the time until a change reaches all nodes`;
@@ -90,6 +93,7 @@ function timeToMeasure(percent: number): string {
  * @param reached what covered nodes do: "know", "have all entries"
  */
 export function spreadMeasures(reached = "know"): Measure[] {
+  // Rumor models keep the default verb, and get shorter texts.
   const isRumor = reached === "know";
   const times = COVERAGE_PERCENTS.toReversed().map((percent): Measure => {
     const share = percent === 100 ? "all" : `${percent} %`;

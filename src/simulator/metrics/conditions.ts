@@ -33,10 +33,13 @@ function spansOf({ network, clock }: MeasuredRun): Span[] {
   const spans = [...faults].flatMap<Span>(
     ({ from = { ms: 0 }, until: given, every = null, batches = 1 }) => {
       const firstEnd = (given ?? null) as Time | null;
-      if (firstEnd === null) return amount(from) === 0 ? [] : { from, until: null, every };
+      if (firstEnd === null) {
+        const lastsWholeTrial = amount(from) === 0;
+        return lastsWholeTrial ? [] : { from, until: null, every };
+      }
       // The batches of a rolling restart follow each other, and each lasts as long as the first.
-      const end = amount(firstEnd) + (batches - 1) * (amount(firstEnd) - amount(from));
-      return { from, until: inUnitOf(firstEnd, end), every };
+      const endTime = amount(firstEnd) + (batches - 1) * (amount(firstEnd) - amount(from));
+      return { from, until: inUnitOf(firstEnd, endTime), every };
     },
   );
   // Faults with the same times are one event.
@@ -96,9 +99,13 @@ export function conditionMetrics(run: MeasuredRun, { time, measures }: Series): 
     const names = conditionNames(name);
     // For each step: 1 if the condition holds, 0 if not.
     const holds = measures[names.holds] ?? [];
-    metrics[measure] = time[holds.indexOf(1)] ?? null;
-    metrics[names.lasting] = holds.at(-1) === 1 ? time[holds.lastIndexOf(0) + 1]! : null;
-    metrics[names.lost] = holds.filter((value, step) => value < (holds[step - 1] ?? 0)).length;
+    const firstHeldStep = holds.indexOf(1);
+    const holdsAtEnd = holds.at(-1) === 1;
+    const lastFalseStep = holds.lastIndexOf(0);
+    const becomesFalse = (value: number, step: number): boolean => value < (holds[step - 1] ?? 0);
+    metrics[measure] = time[firstHeldStep] ?? null;
+    metrics[names.lasting] = holdsAtEnd ? time[lastFalseStep + 1]! : null;
+    metrics[names.lost] = holds.filter(becomesFalse).length;
     const times = recoveries(run, time, holds);
     if (times.length === 0) continue;
     metrics[names.afterFault] = longest(times);
@@ -120,25 +127,29 @@ function longest(times: readonly (number | null)[]): number | null {
  */
 function recoveries(run: MeasuredRun, time: readonly number[], holds: readonly number[]) {
   const { kind } = run.clock;
-  const at = (given: Time): number => onAxis(given, run.clock);
-  const end = time.at(-1)!;
+  const toSeriesTime = (given: Time): number => onAxis(given, run.clock);
+  const endTime = time.at(-1)!;
   // A round is measured in the first tick of the next one. A step of an event clock is measured in its own last tick.
   const firstStepAfter = (moment: number): number =>
     countBefore(time, (each) => (kind === "round" ? each < moment : each <= moment));
   // For each fault, its repetitions within the trial. `moment` is the time from which recovery is counted.
   const faults = spansOf(run).map(({ from, until, every }) => {
     // The time between repetitions is at least one step of the series.
-    const period = every === null ? Infinity : Math.max(at(every), time[1] ?? 1);
-    const count = 1 + Math.max(0, Math.floor((end - at(until ?? from)) / period));
+    const period = every === null ? Infinity : Math.max(toSeriesTime(every), time[1] ?? 1);
+    const count = 1 + Math.max(0, Math.floor((endTime - toSeriesTime(until ?? from)) / period));
     return Array.from({ length: count }, (_, repetition) => {
       const shift = repetition === 0 ? 0 : repetition * period;
-      return { start: at(from) + shift, moment: at(until ?? from) + shift, period };
+      return {
+        start: toSeriesTime(from) + shift,
+        moment: toSeriesTime(until ?? from) + shift,
+        period,
+      };
     });
   });
   // The starts of all faults, including each one's next repetition, which may lie beyond the end of the trial.
   const starts = faults.flat().flatMap(({ start, period }) => [start, start + period]);
   starts.sort((a, b) => a - b);
-  const since = heldSince(holds);
+  const heldSinceStep = heldSince(holds);
   return faults.map((repetitions) => {
     const times = repetitions.flatMap(({ moment }, repetition) => {
       const firstStep = firstStepAfter(moment);
@@ -146,8 +157,11 @@ function recoveries(run: MeasuredRun, time: readonly number[], holds: readonly n
       const lastStepBeforeNextFault = Math.max(firstStep, firstStepAfter(nextFaultStart) - 1);
       const heldStep = holds.indexOf(1, lastStepBeforeNextFault);
       // Ignore a final repetition if the trial ends before it can recover.
-      if (heldStep < 0) return repetition > 0 && nextFaultStart > end ? [] : null;
-      return Number(Math.max(0, time[since[heldStep]!]! - moment).toPrecision(12));
+      const isFinalRepetition = repetition > 0 && nextFaultStart > endTime;
+      if (heldStep < 0) return isFinalRepetition ? [] : null;
+      const recoveredAt = time[heldSinceStep[heldStep]!]!;
+      // Rounding to 12 digits removes floating-point noise.
+      return Number(Math.max(0, recoveredAt - moment).toPrecision(12));
     });
     return longest(times);
   });
@@ -155,9 +169,9 @@ function recoveries(run: MeasuredRun, time: readonly number[], holds: readonly n
 
 /** For each step at which a condition holds, the step since which it has held. */
 function heldSince(holds: readonly number[]): number[] {
-  let since = 0;
+  let heldSinceStep = 0;
   return holds.map((value, step) => {
-    if (value !== 1) since = step + 1;
-    return since;
+    if (value !== 1) heldSinceStep = step + 1;
+    return heldSinceStep;
   });
 }

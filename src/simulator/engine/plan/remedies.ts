@@ -93,17 +93,16 @@ function shrunkTopology(topology: Topology, nodes: number): Topology {
 
 function* otherRemedies(settings: TrialSettings, fits: Fits): Generator<string> {
   const { network, protocol, parameters } = settings;
-  const surroundings: Readonly<Record<string, Partial<TrialSettings>>> = {
+  const changesByRemedy: Readonly<Record<string, Partial<TrialSettings>>> = {
     "--no-observe": { observe: false },
     "--workers 1": { workers: 1 },
     "shorter pauses": { network: withoutPauses(network) },
     "a shorter latency": { network: { ...network, latency: withoutDelay(network.latency) } },
     ...(mayRunRounds(settings) ? { "--latency round": inRounds(settings) } : {}),
   };
-  for (const [name, changed] of Object.entries(surroundings)) if (fits(changed)) yield name;
+  for (const [name, changed] of Object.entries(changesByRemedy)) if (fits(changed)) yield name;
   for (const [name, spec] of Object.entries(protocol.parameters)) {
-    const given = parameters[name]!;
-    const value = nearestFitting(spec, given, (tried) => {
+    const value = nearestFitting(spec, parameters[name]!, (tried) => {
       const changed = { ...parameters, [name]: tried };
       // Another period needs another clock, whose memory is not known here.
       const hasSamePeriod = protocol.periodMs?.(changed) === protocol.periodMs?.(parameters);
@@ -146,7 +145,9 @@ function nearestFitting(
   fits: (value: number) => boolean,
 ): number | undefined {
   // Try the ends of the range first: most parameters do not affect memory.
-  const fittingLimit = (distinctPeers === true ? [min] : [min, max]).find(fits);
+  // A parameter that counts distinct peers is only ever lowered.
+  const limits = distinctPeers === true ? [min] : [min, max];
+  const fittingLimit = limits.find(fits);
   if (fittingLimit === undefined || choices !== undefined || value === 0) return undefined;
   const factor = fittingLimit < value ? 0.5 : 2;
   for (let step = 1; step <= STEPS_MAX; step++) {

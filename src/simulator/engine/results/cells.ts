@@ -37,6 +37,7 @@ export class Cells implements Question {
   /** The number of values in all histograms at the last check. */
   #histogramValues = 0;
   readonly endsWhenAnswered: boolean;
+  /** hasReturns: some node is stopped and later restarts. */
   readonly #faults: { readonly hasReturns: boolean };
   readonly #run: TrialRun;
   readonly #measures: Measures;
@@ -112,7 +113,8 @@ export class Cells implements Question {
   }
 
   /**
-   * Combines the cells of all shards and keeps them for the next round.
+   * Finishes a measurement: combines the cells of all shards, adds them to the trial's digest, and
+   * appends the values that the protocol derives from them to their series.
    * @param isStart true for the state before the first tick
    * @returns nodes that count as covered
    */
@@ -129,19 +131,22 @@ export class Cells implements Question {
       this.#initial = [...cells];
       run.doubles.set(cells, this.#initialCellsAt);
     }
-    if (this.#haveMoreValues() || hasChanged || isStart) {
-      // At the start, the current and initial cells are the same array.
-      const values = this.#measures.derive(
-        isStart ? this.#initial : cells,
-        this.#initial,
-        this.#settings,
-      );
-      this.#addToSeries(values);
-      this.values = values;
-      // NaN, as when no node is up, counts as answered.
-      this.unanswered = this.#measures.open?.(values, this.#faults) || 0;
-    } else for (const column of this.#columns) column.repeat();
-    return cells[this.#measures.covered ?? 0] ?? 0;
+    const hasNewHistogramValues = this.#digestNewHistogramValues();
+    // At the start, the current and initial cells are the same array.
+    if (isStart) this.#deriveValues(this.#initial);
+    else if (hasChanged || hasNewHistogramValues) this.#deriveValues(cells);
+    else for (const column of this.#columns) column.repeat();
+    const coveredCellIndex = this.#measures.covered ?? 0;
+    return cells[coveredCellIndex] ?? 0;
+  }
+
+  /** Has the protocol derive its values from the cells, records them, and updates `unanswered`. */
+  #deriveValues(cells: readonly number[]): void {
+    const values = this.#measures.derive(cells, this.#initial, this.#settings);
+    this.#addToSeries(values);
+    this.values = values;
+    // NaN, as when no node is up, counts as answered.
+    this.unanswered = this.#measures.open?.(values, this.#faults) || 0;
   }
 
   /**
@@ -163,8 +168,8 @@ export class Cells implements Question {
     }
   }
 
-  /** true when a histogram has new values. These are then added to the digest. */
-  #haveMoreValues(): boolean {
+  /** Adds the histograms to the digest if they have new values, and returns whether they had. */
+  #digestNewHistogramValues(): boolean {
     let count = 0;
     for (const histogram of this.#histograms) count += histogram.count;
     if (count === this.#histogramValues) return false;
@@ -194,7 +199,11 @@ export class Cells implements Question {
     const rows = this.#shardCells[parity]!;
     const cells = rows.length === 1 ? rows[0]! : this.#combineShards(rows);
     const table = this.#lastInMemory;
-    for (const { index, column } of this.#kept) column.add((table[index] = cells[index]!));
+    for (const { index, column } of this.#kept) {
+      const value = cells[index]!;
+      table[index] = value;
+      column.add(value);
+    }
     let hasChanged = false;
     for (let position = 0; position < indexes.length; position++) {
       const index = indexes[position]!;

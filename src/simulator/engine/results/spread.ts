@@ -23,6 +23,7 @@ export class OutageTicks {
   #next: number;
 
   constructor(environment: EnvironmentPlan) {
+    // nextChange must find only the ticks at which processes stop or restart, so drop all other kinds of change.
     const outages = environment.outages
       .filter((outage) => has(outage, "endsProcess") && outage.from < NEVER)
       .map((outage) => ({ ...outage, notice: 0 }));
@@ -63,12 +64,17 @@ export class Spread {
     const { isRumor, informings } = this.#run;
     const { informed, live } = this.#run.reach;
     this.lastInformedTick = Math.max(this.lastInformedTick, reported);
-    if (gainedInStep === 0 && step > 0 && informed === before.informed && live === before.live)
-      return;
-    const hasOutage = this.#outages.last !== undefined && (isRumor || informings > 0);
-    if (gainedInStep > 0 || hasOutage) return this.#noteTicks(step, before, gainedInStep);
+    const isUnchanged = gainedInStep === 0 && informed === before.informed && live === before.live;
+    // The first step always gets a point.
+    if (isUnchanged && step > 0) return;
+    // `informings` is the number of times that a node was informed so far.
+    const countsInformedPerTick = isRumor || informings > 0;
+    const hasOutageChange = this.#outages.last !== undefined;
+    if (gainedInStep > 0 || (hasOutageChange && countsInformedPerTick))
+      return this.#noteTicks(step, before, gainedInStep);
     const isReported = reported >= 0 && informed > before.informed;
-    this.#add(isReported ? reported : (step + 1) * this.#stepTicks, informed, live);
+    const stepEndTick = (step + 1) * this.#stepTicks;
+    this.#add(isReported ? reported : stepEndTick, informed, live);
   }
 
   /**

@@ -45,7 +45,7 @@ export class Totals {
   /** The last tick of the step at which a model reported an arrival; -1 without one. */
   #reportedTick = -1;
   /** The cumulative messages and bytes of each message kind, in pairs. */
-  readonly #kinds: number[];
+  readonly #kindTotals: number[];
   readonly #kindColumns: readonly Column[];
   /** A step's counters, summed over all workers. */
   readonly #stepCounters: Float64Array;
@@ -56,11 +56,11 @@ export class Totals {
     this.#stepTicks = stepTicks;
     this.outages = new OutageTicks(run.task.plan.environment);
     this.spread = new Spread(run, stepTicks, this.outages);
-    this.#kinds = new Array<number>(2 * run.task.plan.kinds.length).fill(0);
+    this.#kindTotals = new Array<number>(2 * run.task.plan.kinds.length).fill(0);
     this.#kindColumns = kindMeasures(run.task.plan.kinds).map((name) => run.writer.measure(name));
-    this.#stepCounters = new Float64Array(FIRST_KIND_COUNTER + this.#kinds.length);
+    this.#stepCounters = new Float64Array(FIRST_KIND_COUNTER + this.#kindTotals.length);
     this.#countsAt = run.at("counts") / 8;
-    this.#noteKinds();
+    this.#recordKindTotals();
   }
 
   /**
@@ -80,8 +80,11 @@ export class Totals {
     const isEventClock = plan.clock.kind === "event";
     const time = isEventClock ? (step + 1) * this.#stepTicks : step + 1;
     const before = run.reach;
-    if (plan.environment.mortal) run.live = total(LIVE);
-    const informedNodes = plan.environment.mortal && run.isRumor ? total(LIVE_INFORMED) : covered;
+    const canNodesGoDown = plan.environment.mortal;
+    if (canNodesGoDown) run.live = total(LIVE);
+    // If nodes can go down, a rumor's informed nodes are recounted in each step instead of accumulated.
+    const isRecounted = canNodesGoDown && run.isRumor;
+    const informedNodes = isRecounted ? total(LIVE_INFORMED) : (covered ?? run.informed + gained);
     const counts: StepCounts = {
       sent,
       requests,
@@ -92,7 +95,7 @@ export class Totals {
       crossDcBytes: total(CROSS_DC),
       crossRackBytes: total(CROSS_RACK),
     };
-    run.note(time, informedNodes ?? run.informed + gained, gained, counts);
+    run.note(time, informedNodes, gained, counts);
     if (isEventClock) {
       this.outages.pass(time);
       this.spread.note(step, before, gained, this.#reportedTick);
@@ -101,12 +104,12 @@ export class Totals {
     this.duplicates += total(DUPLICATED);
     // On the "contacts" fast path the wheel does not count messages in flight, so they follow from sends and arrivals.
     const arrived = gained + redundant + total(REQUESTS_ARRIVED);
-    this.#copies += sent - lost - gained - redundant;
     this.#inFlight += plan.path === "contacts" ? sent + requests - arrived : total(UNDER_WAY);
+    this.#copies += sent - lost - gained - redundant;
     run.writer.counts.inFlight.add(this.#inFlight);
-    for (let index = 0; index < this.#kinds.length; index++)
-      this.#kinds[index]! += total(FIRST_KIND_COUNTER + index);
-    this.#noteKinds();
+    for (let index = 0; index < this.#kindTotals.length; index++)
+      this.#kindTotals[index]! += total(FIRST_KIND_COUNTER + index);
+    this.#recordKindTotals();
     const inFlight = this.#inFlight;
     const copies = this.#copies;
     return {
@@ -121,11 +124,11 @@ export class Totals {
   }
 
   /** Records the cumulative messages and bytes per node, for each message kind. */
-  #noteKinds(): void {
+  #recordKindTotals(): void {
     const { plan } = this.#run.task;
     if (plan.kinds.length === 0) return;
-    this.#run.addToDigest(this.#kinds);
-    this.#kindColumns.forEach((column, index) => column.add(this.#kinds[index]! / plan.nodes));
+    this.#run.addToDigest(this.#kindTotals);
+    this.#kindColumns.forEach((column, index) => column.add(this.#kindTotals[index]! / plan.nodes));
   }
 
   /** Sums the workers' counter tables in one slot of their rings. Also sets #reportedTick. */
@@ -136,7 +139,9 @@ export class Totals {
     for (let worker = 0; worker < task.plan.workers; worker++) {
       const tableAt = this.#countsAt + (worker * COUNT_RING + slot) * COUNTERS;
       for (let i = 0; i < stepCounters.length; i++) {
-        stepCounters[i] = (worker === 0 ? 0 : stepCounters[i]!) + doubles[tableAt + i]!;
+        // Worker 0 overwrites the sums of the previous step.
+        const sumSoFar = worker === 0 ? 0 : stepCounters[i]!;
+        stepCounters[i] = sumSoFar + doubles[tableAt + i]!;
       }
       // LAST_TICK holds tick + 1, so that 0 means no report.
       this.#reportedTick = Math.max(this.#reportedTick, doubles[tableAt + LAST_TICK]! - 1);
