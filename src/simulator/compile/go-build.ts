@@ -45,16 +45,17 @@ export async function buildGo(path: string): Promise<Buffer<ArrayBuffer>> {
         `${path} is a Go program, but go is not on the PATH; install Go, or name a module built with ${GO_BUILD_LINE}`,
       );
     }
-    const lines = stderr.split("\n").filter((line) => !/^(go: downloading|#|\s*$)/.test(line));
+    const progressOrBlank = /^(go: downloading|#|\s*$)/;
+    const lines = stderr.split("\n").filter((line) => !progressOrBlank.test(line));
     throw inLines(InputError, [`${path}: go build failed`, ...lines.slice(0, ERROR_LINES_MAX)]);
   } finally {
     await rm(folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 
-const WRITE = "func Write(fd int, b []byte) (int, error) {";
-const EVENT = "func handleEvent() bool {";
-const READ = "func Read(fd int, b []byte) (int, error) {";
+const WRITE_SIGNATURE = "func Write(fd int, b []byte) (int, error) {";
+const EVENT_SIGNATURE = "func handleEvent() bool {";
+const READ_SIGNATURE = "func Read(fd int, b []byte) (int, error) {";
 
 /**
  * Patches to Go's standard library, by file, which halve the run time of a Maelstrom program. Reads and writes call
@@ -65,26 +66,26 @@ const PATCHES: Readonly<Record<string, readonly (readonly [old: string, changed:
   "runtime/stack.go": [["stackMin = 2048", "stackMin = 8192"]],
   "syscall/js/func.go": [
     [
-      EVENT,
-      `var HearsayWake func() bool\n${EVENT}\nif HearsayWake != nil && HearsayWake() { return true }`,
+      EVENT_SIGNATURE,
+      `var HearsayWake func() bool\n${EVENT_SIGNATURE}\nif HearsayWake != nil && HearsayWake() { return true }`,
     ],
   ],
   "syscall/fs_js.go": [
     ["import (", 'import (\n"unsafe"'],
     [
-      WRITE,
+      WRITE_SIGNATURE,
       `//go:wasmimport hearsay_process write
 //go:noescape
 func hearsayWrite(fd int32, at unsafe.Pointer, n int32) int32
 
-${WRITE}
+${WRITE_SIGNATURE}
 if f, err := fdToFile(fd); err == nil && !f.seeked && len(b) > 0 && hearsayWrite(int32(fd), unsafe.Pointer(&b[0]), int32(len(b))) == 1 {
 	f.pos += int64(len(b))
 	return len(b), nil
 }`,
     ],
     [
-      READ,
+      READ_SIGNATURE,
       `//go:wasmimport hearsay_process read
 //go:noescape
 func hearsayRead(at unsafe.Pointer, n int32) int32
@@ -94,7 +95,7 @@ func hearsayWoken() int32
 
 var hearsayInput chan struct{}
 
-${READ}
+${READ_SIGNATURE}
 if fd == 0 && len(b) > 0 {
 	if hearsayInput == nil {
 		hearsayInput = make(chan struct{}, 1)

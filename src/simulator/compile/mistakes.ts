@@ -38,7 +38,8 @@ export function allErrors(first: Error, declared: unknown, check: Check, folder:
       typeof each === "function" ? String(each) : each,
     );
     const others = refused.filter((other) => other !== part);
-    return mentions(text ?? "", others) ? [] : (errorOf(check, withPart(valid, part)) ?? []);
+    const isFollowOnError = mentions(text ?? "", others);
+    return isFollowOnError ? [] : (errorOf(check, withPart(valid, part)) ?? []);
   });
   const lines = [
     ...new Set([first.message, ...declarationErrors, ...stepErrors(folder, check(valid), refused)]),
@@ -78,18 +79,20 @@ function largestValidDeclaration(
     valid = larger;
     return true;
   };
+  // Adds the part as an empty mapping and returns its entries. If that is not possible, the part stays whole.
+  const trySplit = (part: Part): Part[] =>
+    canSplit(part) && tryAdd({ ...part, value: EMPTY }) ? partsOf(part) : [part];
   let refused = partsOf({ path: [], value: { summary: "", ...declared } });
   for (;;) {
     // A part may depend on a later one, so each pass retries all refused parts.
     const stillRefused = refused.filter((part) => !tryAdd(part));
     // Once no whole part can be added, the parts are split into their entries.
     const isStuck = stillRefused.length === refused.length;
-    const smaller = stillRefused.flatMap((part) =>
-      isStuck && canSplit(part) && tryAdd({ ...part, value: EMPTY }) ? partsOf(part) : [part],
-    );
-    if (smaller.length === refused.length && smaller.every((part, at) => part === refused[at]))
-      return { valid, refused };
-    refused = smaller;
+    const remaining = isStuck ? stillRefused.flatMap(trySplit) : stillRefused;
+    const isUnchanged =
+      remaining.length === refused.length && remaining.every((part, at) => part === refused[at]);
+    if (isUnchanged) return { valid, refused };
+    refused = remaining;
   }
 }
 

@@ -37,21 +37,22 @@ const SETTINGS: readonly Omit<ProtocolSettings, "parameters">[] = [
 export function enumerations(declared: Declared, source: string): string {
   const texts = Object.entries(declared)
     .filter(([, names]) => names.length > 0)
-    .map(([title, names]) => `export const enum ${title} {\n${lines(names)}}\n`);
+    .map(([title, names]) => `export const enum ${title} {\n${wrappedList(names)}}\n`);
   return [`/** Written by the build from ${source}; do not edit. */\n`, ...texts].join("");
 }
 
 /** Formats names as a comma-separated list, wrapped at COLUMNS. */
-function lines(names: readonly string[]): string {
+function wrappedList(names: readonly string[]): string {
   let text = " ";
   let column = 1;
   for (const name of names) {
-    if (column + name.length + 2 > COLUMNS) {
+    const width = name.length + 2; // with its leading space and its comma
+    if (column + width > COLUMNS) {
       text += "\n ";
       column = 1;
     }
     text += ` ${name},`;
-    column += name.length + 2;
+    column += width;
   }
   return `${text}\n`;
 }
@@ -89,7 +90,7 @@ export function fieldsOf(
   return smallTrialFields;
 }
 
-/** The names of the runtime's getter and setter for each element type. */
+/** The names of the runtime's getter and setter for each element type. Fields of type i16 get no accessors. */
 const ACCESS: Readonly<Record<Exclude<ElementType, "i16">, readonly [string, string]>> = {
   u8: ["getU8", "setU8"],
   u16: ["getU16", "setU16"],

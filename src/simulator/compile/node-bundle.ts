@@ -125,8 +125,8 @@ function setup(
   bundler.onResolve(
     { filter: /^(\.|\/|\w:)/ },
     async ({ path, kind, importer, resolveDir, pluginData }) => {
-      const isOfNode = importer === file || importer === "<stdin>";
-      if (kind !== "dynamic-import" || !isOfNode || pluginData === INNER) return undefined;
+      const isFromNodeFile = importer === file || importer === "<stdin>";
+      if (kind !== "dynamic-import" || !isFromNodeFile || pluginData === INNER) return undefined;
       entries.add((await bundler.resolve(path, { kind, resolveDir, pluginData: INNER })).path);
       return undefined;
     },
@@ -177,32 +177,38 @@ interface NativePackage {
 /** Redirects an import to the host, or to a substitute for a native package. undefined leaves it to esbuild. */
 async function resolveImport(
   bundler: Esbuild.PluginBuild,
-  { path, kind, importer, resolveDir }: Esbuild.OnResolveArgs,
+  request: Esbuild.OnResolveArgs,
 ): Promise<Esbuild.OnResolveResult | undefined> {
+  const { path, kind, importer, resolveDir } = request;
   if (isBuiltin(path)) return { path, namespace: NAMESPACE.host };
   // Reject a URL here, because esbuild would leave it in the bundle as an external import.
   if (kind === "import-statement" && /^https?:/.test(path))
     return { errors: [{ text: "Node cannot import a URL; Deno programs are not supported" }] };
-  const isBare = !path.startsWith(".");
+  const isPackageName = !path.startsWith(".");
   // Most imports are relative and static. Leave them to esbuild, to avoid resolving them twice.
-  if (!isBare && kind === "import-statement" && !path.endsWith(".node")) return undefined;
+  if (!isPackageName && kind === "import-statement" && !path.endsWith(".node")) return undefined;
   const found = await bundler.resolve(path, { kind, importer, resolveDir, pluginData: INNER });
   if (found.errors.length > 0) {
     // Code may catch a failed require() or import(), so only the user's own static imports fail the build.
-    const isNeeded = kind === "import-statement" && packageFolder(importer) === undefined;
-    return isNeeded ? undefined : { path, namespace: NAMESPACE.host };
+    const failsBuild = kind === "import-statement" && packageFolder(importer) === undefined;
+    return failsBuild ? undefined : { path, namespace: NAMESPACE.host };
   }
   if (found.path.endsWith(".node"))
     return { path: basename(found.path), namespace: NAMESPACE.host };
   const importingPackage = packageFolder(importer);
   const importedPackage = packageFolder(found.path);
-  if (
-    importedPackage === undefined ||
-    importedPackage === importingPackage ||
-    !isNative(importedPackage)
-  )
-    return undefined;
-  // The import enters a native package. Prefer the importer's browser replacement, or else wrap the package.
+  const entersPackage = importedPackage !== undefined && importedPackage !== importingPackage;
+  if (!entersPackage || !isNative(importedPackage)) return undefined;
+  return resolveNativePackage(bundler, request, importingPackage, importedPackage);
+}
+
+/** Redirects an import of a native package to the importer's browser replacement, or else to a wrapper (nativeText). */
+async function resolveNativePackage(
+  bundler: Esbuild.PluginBuild,
+  { path, kind, importer, resolveDir }: Esbuild.OnResolveArgs,
+  importingPackage: string | undefined,
+  importedPackage: string,
+): Promise<Esbuild.OnResolveResult | undefined> {
   const { name = path } = manifestOf(importedPackage);
   // An importer with a fallback must see the optional package fail, so that it uses the fallback.
   if (importingPackage !== undefined && isOptional(importingPackage, name)) return undefined;
@@ -304,6 +310,7 @@ function bundleFailure(error: unknown, file: string, folder: string): unknown {
 function installHint(text: string, folder: string): string | undefined {
   const name = /^Could not resolve "((?:@[\w.-]+\/)?\w[\w.-]*)[/"]/.exec(text)?.[1];
   if (name === undefined) return undefined;
+  // Search upwards for the package. Reaching the root folder means that it is not installed.
   for (let at = folder; !existsSync(join(at, "node_modules", name)); at = dirname(at)) {
     if (at === dirname(at)) return `; install it: npm install ${name}`;
   }

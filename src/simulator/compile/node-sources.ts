@@ -64,8 +64,13 @@ export function preparedSource(
   { folder, isProject, files }: Layout,
   isMain: boolean,
 ): string | undefined {
-  if (!MAY_CHANGE.test(source) && !(isMain && source.includes("require.main"))) return undefined;
-  const mainTestResult = (test: string): string => replacePadded(String(!test.includes("!")))(test);
+  const mayTestIsMain = isMain && source.includes("require.main");
+  if (!MAY_CHANGE.test(source) && !mayTestIsMain) return undefined;
+  // In the main module, `require.main === module` becomes `true`, and its negation `false`.
+  const mainTestResult = (test: string): string => {
+    const isNegated = test.includes("!");
+    return replacePadded(String(!isNegated))(test);
+  };
   const text = (isMain ? source.replace(IS_MAIN, mainTestResult) : source)
     .replace(OWN_REQUIRE, replacePadded("{}"))
     .replace(REQUIRE_AT_ONCE, replacePadded("require"))
@@ -81,9 +86,10 @@ export function preparedSource(
     const bytes = readFileSync(join(dirname(file), name), "base64");
     files.set(posix.join(posix.dirname(virtualPath), name), bytes);
   }
+  const needsVirtualPath = isMain || isProject || names.length > 0;
+  if (!needsVirtualPath) return text === source ? undefined : text;
   // Create an empty file, so that the module's folder exists and `realpath` succeeds.
   if (isMain || isProject) files.set(virtualPath, "");
-  else if (names.length === 0) return text === source ? undefined : text;
   return text.replace(PROLOGUE, (start) => start + placeText(virtualPath, isMain));
 }
 

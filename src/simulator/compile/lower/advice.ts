@@ -2,35 +2,37 @@
  * Suggested alternatives for constructs that steps do not support. advice.test.ts follows each
  * suggestion and compiles the result.
  */
-const CONSTANT = "use an enum from the model instead of a string";
-const FLAT = "declare the function outside of other functions, and call it by its name";
-const STATE = "declare a list, a set or a record in the model; use `scratch` for temporary values";
-const TYPES = "declare it under `types` in the model";
-const LOOP = "use a loop with for … of";
+const USE_ENUM = "use an enum from the model instead of a string";
+const USE_TOP_LEVEL_FUNCTION =
+  "declare the function outside of other functions, and call it by its name";
+const USE_MODEL_STATE =
+  "declare a list, a set or a record in the model; use `scratch` for temporary values";
+const USE_MODEL_TYPES = "declare it under `types` in the model";
+const USE_LOOP = "use a loop with for … of";
 
 export const ONLY_CONSTANTS =
   "a variable outside functions must be a const: state is declared in the model";
 
-/** By the kind of syntax node. */
+/** Advice for an unsupported construct, by the kind of syntax node. */
 export const FOR_FORMS: Readonly<Record<string, string>> = {
-  Text: CONSTANT,
-  TemplateLiteral: CONSTANT,
-  Function: FLAT,
-  FunctionDeclaration: FLAT,
-  ArrayLiteral: STATE,
-  ObjectLiteral: STATE,
-  NewExpression: STATE,
-  ClassDeclaration: STATE,
+  Text: USE_ENUM,
+  TemplateLiteral: USE_ENUM,
+  Function: USE_TOP_LEVEL_FUNCTION,
+  FunctionDeclaration: USE_TOP_LEVEL_FUNCTION,
+  ArrayLiteral: USE_MODEL_STATE,
+  ObjectLiteral: USE_MODEL_STATE,
+  NewExpression: USE_MODEL_STATE,
+  ClassDeclaration: USE_MODEL_STATE,
   ObjectExpression: "name each member, as in { term: m.term }",
   Pattern: "declare each variable in its own statement",
   LoopPattern: "use an index loop, as in for (let i = 0; i < list.length; i++)",
-  ForInStatement: LOOP,
-  SpreadElement: LOOP,
+  ForInStatement: USE_LOOP,
+  SpreadElement: USE_LOOP,
   LabeledStatement: "move the loops into a function, and leave it with return",
   ThrowStatement: "declare an invariant under `never`, or record the case in a count",
   EnumDeclaration: "declare it under `enums` in the model",
-  TSTypeAliasDeclaration: TYPES,
-  TSInterfaceDeclaration: TYPES,
+  TSTypeAliasDeclaration: USE_MODEL_TYPES,
+  TSInterfaceDeclaration: USE_MODEL_TYPES,
   OptionalParameter: "give it a default value",
   RestElement: "name each parameter, or pass a list declared in the model",
   BigInt: "omit the BigInt suffix `n`; an f64 is exact up to 2^53",
@@ -50,7 +52,7 @@ export const FORM_NAMES: Readonly<Record<string, string>> = {
   TypeExport: "exports of types",
 };
 
-/** By the name of a JavaScript global. */
+/** Advice for an unsupported JavaScript global, by its name. */
 export const FOR_NAMES: Readonly<Record<string, string>> = {
   undefined: "write null",
   console: "use a count or a gauge, or look at the nodes with --microscope",
@@ -59,10 +61,10 @@ export const FOR_NAMES: Readonly<Record<string, string>> = {
   setTimeout: "declare a timer, and set it with node.later",
 };
 
-/** By the name of a member that a list or a set lacks. */
+/** Advice for a member that a list or a set lacks, by its name. */
 export const FOR_MEMBERS: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
-    ["forEach", "map", "filter", "reduce", "slice"].map((name) => [name, LOOP]),
+    ["forEach", "map", "filter", "reduce", "slice"].map((name) => [name, USE_LOOP]),
   ),
   splice: 'a list like "u32[<=8]" has removeAt(i) and insert(i, x)',
   size: "a set has count(), and a list has length",

@@ -6,6 +6,7 @@
  * `range`. `whole` (whole.ts) drops `exact` when the range proves that 32 bits are enough.
  * `acts` marks a value whose code may have side effects. In a file that `wraps`, integer arithmetic
  * wraps at 32 bits instead. ANY is the unbounded range, and SMALL the range that fits both i32 and u32.
+ * The code of an operand comes from `floatOf` (as an f64), `wordOf` (as a u32) or `bitsOf` (as a given integer type).
  */
 import { withoutNull } from "../vocabulary/shapes.js";
 import { checkedNumber } from "./checks.js";
@@ -125,7 +126,8 @@ function remainder(frame: Frame, a: Value, b: Value): Value {
   const isNeverNaN = divisorMin >= 1 && dividendMax + divisorMax < Infinity;
   const max = isNeverNaN ? Math.min(dividendMax, divisorMax - 1) : Infinity;
   const range: Range = dividendMin < 0 ? ANY : [0, max];
-  if (![a, b].every(isUnsigned)) return whole(frame, { ...fromFloat(exact, type, range), acts });
+  const areUnsigned = isUnsigned(a) && isUnsigned(b);
+  if (!areUnsigned) return whole(frame, { ...fromFloat(exact, type, range), acts });
 
   // WebAssembly traps on a zero divisor, which `remainder$` guards against.
   const code = isNeverNaN ? unguarded : `remainder$(${a.code}, ${b.code})`;
@@ -270,6 +272,7 @@ export function numberOf(frame: Frame, node: Ast, value: Value): Value {
   if (value.type === "bool")
     return { code: `((!!${value.code} ? 1 : 0) as u32)`, type: "u32", range: [0, 1], acts };
   checkType(frame, node, value.type, "f64");
+  // The result is a new value, so drop `local`, which links a value to the variable that it was read from.
   const { local: _local, ...rest } = checkedNumber(frame, node, value);
   return { ...rest, type: numberType([value]), range: rangeOf(value) };
 }

@@ -62,7 +62,8 @@ export function assignment(frame: Frame, node: Ast): Value {
  */
 function assign(frame: Frame, node: Ast, before: string[], isValueUsed: boolean) {
   const isUpdate = node.kind !== "Assignment"; // `++` or `--`
-  if (/^(&&|\|\||\?\?)=/.test(node.sign))
+  const isLogicalAssignment = /^(&&|\|\||\?\?)=/.test(node.sign); // `sign` is the operator
+  if (isLogicalAssignment)
     frame.file.fail(
       node,
       `${node.sign} must be a statement of its own, with no call on its left side; use \`if\` instead`,
@@ -71,13 +72,15 @@ function assign(frame: Frame, node: Ast, before: string[], isValueUsed: boolean)
   const lowerRight = (): Value => (isUpdate ? literal(1) : valueOf(frame, node.right));
   const lowerTarget = (): AssignmentTarget =>
     targetOf(frame, isUpdate ? node.operand : node.left, before, isWriteDelayed);
+  // `lowerEach` lowers both sides even if the first has an error, so that the errors of both are reported.
   const [right, target] = lowerEach(frame, [lowerRight, lowerTarget], (lower) => lower()) as [
     Value,
     AssignmentTarget,
   ];
-  const yieldsOld = isValueUsed && node.kind === "UpdateAfter";
+  const yieldsOld = isValueUsed && node.kind === "UpdateAfter"; // `x++` or `x--`
   const old = yieldsOld ? hold(frame, node, target.old, before) : target.old;
-  let value = node.sign === "=" ? right : compute(frame, node, node.sign.slice(0, -1), old, right);
+  const binaryOperator = node.sign.slice(0, -1); // `+` for both `+=` and `++`
+  let value = node.sign === "=" ? right : compute(frame, node, binaryOperator, old, right);
   // Incrementing a typed value, such as a Node, keeps its type.
   if (isUpdate && shapeOf(frame, old.type)) value = { code: value.code, type: old.type };
   const isIncrement = node.sign === "++" && old.exact === undefined;
@@ -119,6 +122,7 @@ function targetOf(
   const name = target.kind === "Identifier" ? target.text : file.source(target);
   if (local?.isOuter === true)
     file.fail(target, `a callback cannot change ${name}; use a loop with for … of`);
+  // Only a variable (`local`) can be assigned, and only if it is not a constant (`isFixed`).
   if (local?.isFixed !== false)
     return file.fail(target, `${name} cannot be changed${local ? "; declare it with let" : ""}`);
   // `guess` is the variable's inferred type, if it has one. An assignment may widen it.
@@ -144,19 +148,19 @@ function memberTarget(
   const member = memberOf(frame, target, owner);
   const { type, get, set } = member;
   if (set === undefined) {
-    const hint =
-      member.takes === undefined && shapeOf(frame, type)?.members["copy"] ? "; use copy(from)" : "";
+    const isProperty = member.takes === undefined; // only a method `takes` arguments
+    const hint = isProperty && shapeOf(frame, type)?.members["copy"] ? "; use copy(from)" : "";
     return file.fail(target, `${file.source(target)} cannot be changed${hint}`);
   }
-  const indexes = (target.kind === "ElementAccess" ? [target.elementExpression] : []).map(
-    (node) => {
-      const index = valueOf(frame, node);
-      return { code: indexCode(frame, node, index), type: "u32", acts: index.acts === true };
-    },
-  );
+  const indexNodes = target.kind === "ElementAccess" ? [target.elementExpression] : [];
+  const indexes = indexNodes.map((node) => {
+    const index = valueOf(frame, node);
+    return { code: indexCode(frame, node, index), type: "u32", acts: index.acts === true };
+  });
   // A template may evaluate the owner and index twice or out of order, so they may need temporaries.
-  const needsTemporaries = isDelayed || [owner, ...indexes].some(({ acts }) => acts);
-  const [self, ...heldIndexes] = [owner, ...indexes].map((each) =>
+  const hasSideEffects = [owner, ...indexes].some(({ acts }) => acts);
+  const needsTemporaries = isDelayed || hasSideEffects;
+  const [heldOwner, ...heldIndexes] = [owner, ...indexes].map((each) =>
     needsTemporaries ? hold(frame, target, each, before) : each,
   );
   const fillTemplate = (template: string): string =>
@@ -164,7 +168,7 @@ function memberTarget(
       frame,
       target,
       template,
-      self!,
+      heldOwner!,
       heldIndexes.map(({ code }) => code),
       member,
     );

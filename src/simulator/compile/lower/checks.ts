@@ -48,7 +48,10 @@ export const CHECKS: Readonly<Record<string, string>> = {
 /** Source quoted in a message is truncated to this length. */
 const SOURCE_MAX = 60;
 
-/** A string literal with the file, line and source of a node. */
+/**
+ * A string literal with the file, line and source of a syntax node, for the message of a failed check.
+ * @param what text to put before the quoted source
+ */
 export function placeCode({ file }: Frame, node: Ast, what = ""): string {
   const source = file.source(node).replace(/\s+/g, " ");
   const shown = source.length > SOURCE_MAX ? `${source.slice(0, SOURCE_MAX)}…` : source;
@@ -85,6 +88,9 @@ export function checkedIndex(
 
 /** Warns of a null that is used as a number. */
 export function checkedNumber(frame: Frame, node: Ast, value: Value): Value {
-  if (!frame.checksIndexes || !value.type.endsWith("?")) return value;
+  if (!frame.checksIndexes) return value;
+  const isNullable = value.type.endsWith("?");
+  if (!isNullable) return value;
+  // NONE is the code of the number that represents null.
   return { ...value, code: withWarning(frame, node, "number", value.code, NONE) };
 }

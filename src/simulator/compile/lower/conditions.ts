@@ -103,24 +103,25 @@ export function choose(frame: Frame, node: Ast, test: Value, a: Value, b: Value)
   const acts = anyActs(test, a, b);
   // After `<`, asc would read `(name ?` as the start of a function's type.
   const boolPrefix = /^[\w$]+$/.test(test.code) ? "!!" : "";
-  const either = (code: (value: Value) => string): string =>
+  const ternaryCode = (code: (value: Value) => string): string =>
     `(${boolPrefix}${test.code} ? ${code(a)} : ${code(b)})`;
   if (type !== "u32" && type !== "i32")
-    return { code: either((each) => convert(frame, node, each, type)), type, acts };
-  const isClamped =
-    type === "u32" &&
-    [a, b].some((each) => each.isClamped) &&
-    [a, b].every((each) => each.isClamped === true || each.exact === undefined);
-  const code = either((each) => (isClamped ? each.code : bitsOf(each, type)));
-  const ends = [...rangeOf(a), ...rangeOf(b)];
-  const range: Range = [Math.min(...ends), Math.max(...ends)];
+    return { code: ternaryCode((each) => convert(frame, node, each, type)), type, acts };
+  // A branch that may overflow has its full value in `exact`, and its `code` either clamps that value or wraps it.
+  // The result is clamped if one branch clamps and neither wraps.
+  const eitherClamps = [a, b].some((each) => each.isClamped);
+  const neitherWraps = [a, b].every((each) => each.isClamped === true || each.exact === undefined);
+  const isClamped = type === "u32" && eitherClamps && neitherWraps;
+  const code = ternaryCode((each) => (isClamped ? each.code : bitsOf(each, type)));
+  const rangeBounds = [...rangeOf(a), ...rangeOf(b)];
+  const range: Range = [Math.min(...rangeBounds), Math.max(...rangeBounds)];
   return whole(frame, {
     code,
     type,
     acts,
     range,
     isClamped,
-    exact: either((each) => floatOf(frame, each)),
+    exact: ternaryCode((each) => floatOf(frame, each)),
   });
 }
 
@@ -142,13 +143,13 @@ export function logical(frame: Frame, node: Ast): Value {
     return choose(frame, node, isPresent(frame, a), b, NULL);
   }
   const before: string[] = [];
-  const first = hold(frame, node, a, before);
-  const test = truthOf(frame, left, first);
-  const present = { ...first, type: withoutNull(first.type) };
-  return after(
-    before,
-    sign === "&&" ? choose(frame, node, test, b, first) : choose(frame, node, test, present, b),
-  );
+  const heldA = hold(frame, node, a, before);
+  const test = truthOf(frame, left, heldA);
+  // `a && b` is `a ? b : a`.
+  if (sign === "&&") return after(before, choose(frame, node, test, b, heldA));
+  // `a || b` is `a ? a : b`, where a truthy `a` cannot be null.
+  const nonNull = { ...heldA, type: withoutNull(heldA.type) };
+  return after(before, choose(frame, node, test, nonNull, b));
 }
 
 /** Lowers `a ?? b`, where `a` may be an optional chain. */
@@ -163,10 +164,10 @@ function orElse(frame: Frame, node: Ast): Value {
   if (!value.type.endsWith("?")) return guard ? choose(frame, node, guard, value, fallback) : value;
   const before: string[] = [];
   const held = hold(frame, node, value, before);
-  const isThere = guardOf(sequence(before, isPresent(frame, held).code));
-  const test = guard ? shortCircuit(guard, "&&", isThere) : isThere;
-  const present = { ...held, type: withoutNull(held.type) };
-  return choose(frame, node, test, present, fallback);
+  const nullTest = guardOf(sequence(before, isPresent(frame, held).code));
+  const test = guard ? shortCircuit(guard, "&&", nullTest) : nullTest;
+  const nonNull = { ...held, type: withoutNull(held.type) };
+  return choose(frame, node, test, nonNull, fallback);
 }
 
 /** Rejects `a?.b` without a fallback, because steps cannot represent undefined. */

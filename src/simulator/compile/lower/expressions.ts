@@ -45,12 +45,11 @@ export function expression(frame: Frame, node: Ast): Value {
     case "Identifier":
     case "PropertyAccess":
       return nameOrMember(frame, node);
-    case "Call":
-      return nameOrMember(
-        isMutatingCall(node) ? { ...frame, changed: node.expression } : frame,
-        node.expression,
-        node,
-      );
+    case "Call": {
+      const callee = node.expression;
+      const callFrame = isMutatingCall(node) ? { ...frame, changed: callee } : frame;
+      return nameOrMember(callFrame, callee, node);
+    }
     case "ElementAccess":
       return element(frame, node);
     case "True":
@@ -83,7 +82,7 @@ export function expression(frame: Frame, node: Ast): Value {
     }
     case "Ternary": {
       const [test, a, b] = lowerEach(frame, [node.condition, node.ifThen, node.ifElse], (each, i) =>
-        (i === 0 ? condition : expression)(frame, each),
+        i === 0 ? condition(frame, each) : expression(frame, each),
       );
       return choose(frame, node, test!, a!, b!);
     }
@@ -104,24 +103,28 @@ function ownerOf(frame: Frame, node: Ast): Value {
   return checkedOwner(frame, node, node.isNullable ? addNullGuard(frame, node, owner) : owner);
 }
 
+/** Lowers a read of `list[index]`. */
 function element(frame: Frame, node: Ast): Value {
   const indexNode = node.elementExpression;
   const [self, index] = lowerEach(frame, [node, indexNode], (each) =>
-    (each === indexNode ? expression : ownerOf)(frame, each),
+    each === indexNode ? expression(frame, indexNode) : ownerOf(frame, node),
   );
   const member = memberOf(frame, node, self!);
   const value = apply(frame, node, member, [
     self!,
     { code: indexCode(frame, indexNode, index!), type: "u32", acts: anyActs(index!) },
   ]);
-  return { ...value, isEntry: shapeOf(frame, self!.type)?.each?.isLive === true };
+  // `isEntry` marks a read that may be past the end of the list, and so undefined in JavaScript.
+  const hasVariableLength = shapeOf(frame, self!.type)?.each?.isLive === true;
+  return { ...value, isEntry: hasVariableLength };
 }
 
 /** `x as T`, and `x!`. A whole number keeps its low 32 bits. */
 function cast(frame: Frame, node: Ast): Value {
   const value = expression(frame, node.expression);
+  const isNullable = value.type.endsWith("?");
   // `x!` has no `toType`.
-  if (node.toType === null && !value.type.endsWith("?")) return value;
+  if (node.toType === null && !isNullable) return value;
   const type = node.toType === null ? withoutNull(value.type) : frame.file.typeOf(node.toType);
   const acts = anyActs(value);
   const isInteger =
@@ -130,15 +133,17 @@ function cast(frame: Frame, node: Ast): Value {
     !shapeOf(frame, value.type)?.isScope;
   if (portableType(type) !== "u32" || !isInteger)
     return { code: convert(frame, node.expression, value, type), type, acts };
+  const assertsNonNull = isNullable && !type.endsWith("?");
   // Writing to a null message is allowed, so it needs no warning.
-  if (value.type.endsWith("?") && !type.endsWith("?") && !fits(frame, type, "Message")) {
+  if (assertsNonNull && !fits(frame, type, "Message")) {
     const code = withWarning(frame, node, "number", value.code, nullOf(frame, value.type));
     return { code, type, acts, wasNullable: true };
   }
   const code = value.type === "i32" ? wordOf(value) : value.code;
-  const isNewNode = type === "Node" && value.type !== "Node" && frame.result !== undefined;
+  const isInFunction = frame.result !== undefined;
+  const needsNodeIdCheck = type === "Node" && value.type !== "Node" && isInFunction;
   return {
-    code: isNewNode ? withWarning(frame, node, "node", code, contextWord("NODES")) : code,
+    code: needsNodeIdCheck ? withWarning(frame, node, "node", code, contextWord("NODES")) : code,
     type,
     acts,
   };
@@ -149,7 +154,10 @@ function nameOrMember(frame: Frame, node: Ast, call?: Ast): Value {
   const { file, words, scopes } = frame;
   const isMember = node.kind === "PropertyAccess";
   const head = isMember ? node.expression : node;
-  const name = head.kind === "Identifier" ? head.text : isMember ? "" : file.refuse(node);
+  const isNamed = head.kind === "Identifier";
+  if (!isNamed && !isMember) file.refuse(node);
+  // The `a` of `a` or `a.b`; "" if the owner is any other expression, as in `f().b`.
+  const name = isNamed ? head.text : "";
   const local = scopes.findLast((scope) => scope.has(name))?.get(name);
   const found = local === undefined && name !== "" ? file.find(name) : undefined;
   if (isMember) {
@@ -201,7 +209,9 @@ function useMember(
   call: Ast | undefined,
 ): Value {
   const { takes } = member;
-  if ((takes === undefined) !== (call === undefined)) {
+  const isMethod = takes !== undefined;
+  const isCalled = call !== undefined;
+  if (isMethod !== isCalled) {
     frame.file.fail(
       node,
       `${frame.file.source(node)} ${call ? "is not a function" : "must be called"}`,
@@ -211,20 +221,23 @@ function useMember(
     const value = apply(frame, node, member, [self]);
     const isLength =
       node.property?.text === "length" && shapeOf(frame, self.type)?.each !== undefined;
-    const isId = member.get === "%0" && member.type === "u32" && node.property?.text === "id";
+    const yieldsOwner = member.get === "%0"; // `get` is a code template, and `%0` is the owner
+    const isId = yieldsOwner && member.type === "u32" && node.property?.text === "id";
     if (!isLength && !isId) return value;
     // Lengths and ids have a known range. The list of all nodes is never empty.
-    return { ...value, range: [self.type === "nodes" ? 1 : 0, SMALL[1]] };
+    const min = self.type === "nodes" ? 1 : 0;
+    const [, maxI32] = SMALL;
+    return { ...value, range: [min, maxI32] };
   }
+  // Some methods have their own lowering: those that send or set a timer (`sends`), `node.pick` (`picks`), those that
+  // take a callback (`loop`), and `push` (`grows`).
   if (member.sends !== undefined) return send(frame, call, member, self);
   if (member.picks === true) return pick(frame, call, member, self);
-  if (member.loop !== undefined && (call.args.length > 0 || member.get === ""))
+  const requiresCallback = member.get === ""; // no template for a call without one
+  if (member.loop !== undefined && (call.args.length > 0 || requiresCallback))
     return withCallback(frame, call, member, self);
-  if (
-    member.grows !== undefined &&
-    call.args.length === 1 &&
-    call.args[0]!.kind === "ObjectLiteral"
-  )
+  const passesObjectLiteral = call.args.length === 1 && call.args[0]!.kind === "ObjectLiteral";
+  if (member.grows !== undefined && passesObjectLiteral)
     return pushLiteral(frame, call, member, self);
   return { ...apply(frame, call, member, [self, ...argumentsOf(frame, call, takes!)]), acts: true };
 }
@@ -243,10 +256,12 @@ function constant(frame: Frame, node: Ast, { file, node: found }: Declaration): 
   if (found.kind === "FunctionDeclaration") frame.file.fail(node, `${node.text} must be called`);
   if (found.kind !== "VariableDeclaration") file.refuse(found);
   if (found.initializer === null) return file.fail(found, ONLY_CONSTANTS);
-  if (frame.result === undefined && file === frame.file && found.range.end > node.range.start)
+  const isAtTopLevel = frame.result === undefined;
+  if (isAtTopLevel && file === frame.file && found.range.end > node.range.start)
     file.fail(node, `${node.text} is used before it has a value; declare it first`);
   const declared = found.type === null ? undefined : file.typeOf(found.type);
-  const inlines = frame.inlines === true && file.words !== undefined;
+  const isPortable = file.words === undefined;
+  const inlines = frame.inlines === true && !isPortable;
   if (declared !== undefined && !inlines) return { code: node.text, type: declared };
   // Inline nested constants, because the exact value may be used in files that do not import them.
   const top = { ...topOf(frame, file), inlines: true };
@@ -254,7 +269,8 @@ function constant(frame: Frame, node: Ast, { file, node: found }: Declaration): 
   if (declared !== undefined) return { code: convert(top, found, value, declared), type: declared };
   const { type, exact, range, isClamped = false } = value;
   // AssemblyScript infers i32 for an untyped integer constant in portable code.
-  if (file.words === undefined) return { code: `(${node.text} as ${type})`, type };
+  if (isPortable) return { code: `(${node.text} as ${type})`, type };
+  // Where integer arithmetic wraps at 32 bits, exact values and ranges are not tracked.
   if (frame.file.wraps) return { code: node.text, type };
   return inlines
     ? value
@@ -263,43 +279,52 @@ function constant(frame: Frame, node: Ast, { file, node: found }: Declaration): 
 
 /** Requires the first argument to be the context `c`. Any other value would make the function read unrelated memory. */
 function checkContext({ file, scopes }: Frame, call: Ast): void {
-  const isVariable = scopes.findLast((scope) => scope.has("c"))?.get("c")?.guess !== undefined;
-  if (call.args[0]?.text === "c" && !isVariable) return;
+  // The context parameter declares its type, so a `c` with an inferred type (`guess`) is some other variable.
+  const isOtherVariable = scopes.findLast((scope) => scope.has("c"))?.get("c")?.guess !== undefined;
+  if (call.args[0]?.text === "c" && !isOtherVariable) return;
   file.fail(
     call,
     `the first parameter c of ${call.expression.text} is reserved for the context; rename it`,
   );
 }
 
-function functionCall(frame: Frame, call: Ast, found: Declaration): Value {
-  const { file, node } = found;
-  const name = call.expression.text;
-  if (node.kind !== "FunctionDeclaration") frame.file.fail(call, `${name} is not a function`);
-  const takes = node.parameters.map((each) => {
+/** The name and type of each parameter of a function, and in `otherwise` the code of its default value. */
+function declaredParameters(frame: Frame, { file, node }: Declaration) {
+  return node.parameters.map((each) => {
     const type = file.parameterType(each);
-    const given = each.initializer;
-    if (given === null) return { name: each.name.text, type };
-    const isLiteral = /^(\w+Literal|True|False|Null)$/.test(
-      (given.sign === "-" ? (given.operand ?? given) : given).kind,
-    );
+    const defaultValue = each.initializer;
+    if (defaultValue === null) return { name: each.name.text, type };
+    const withoutMinus =
+      defaultValue.sign === "-" ? (defaultValue.operand ?? defaultValue) : defaultValue;
+    const isLiteral = /^(\w+Literal|True|False|Null)$/.test(withoutMinus.kind);
     if (!isLiteral)
-      file.fail(given, "the default of a parameter must be a number, true, false or null");
+      file.fail(defaultValue, "the default of a parameter must be a number, true, false or null");
     const top = topOf(frame, file);
     return {
       name: each.name.text,
       type,
-      otherwise: convert(top, given, expression(top, given), type),
+      otherwise: convert(top, defaultValue, expression(top, defaultValue), type),
     };
   });
-  if (file.words !== undefined && !hidesContext(found)) checkContext(frame, call);
+}
+
+function functionCall(frame: Frame, call: Ast, found: Declaration): Value {
+  const { file, node } = found;
+  const name = call.expression.text;
+  if (node.kind !== "FunctionDeclaration") frame.file.fail(call, `${name} is not a function`);
+  const takes = declaredParameters(frame, found);
+  const isPortable = file.words === undefined;
+  // A lowered function receives the context either as its own first parameter `c`, or as `c$`, which is added here.
+  const addsContext = hidesContext(found);
+  if (!isPortable && !addsContext) checkContext(frame, call);
   const codes = argumentsOf(frame, call, takes).map(({ code }) => code);
-  const code = `${name}(${[...(hidesContext(found) ? ["c$"] : []), ...codes].join(", ")})`;
+  const code = `${name}(${[...(addsContext ? ["c$"] : []), ...codes].join(", ")})`;
   const result = resultOf(frame, found);
   const { type } = result;
   if (shapeOf(frame, type) === undefined && !PLAIN.includes(withoutNull(type))) {
     frame.file.fail(call, `${name} returns ${shownType(type)}, which this model does not declare`);
   }
   // In TypeScript, portable code may return a u32 as a negative number.
-  const isSigned = file.words === undefined && type === "u32";
-  return { ...read(frame, isSigned ? `(${code} >>> 0)` : code, result), acts: true };
+  const mayBeSigned = isPortable && type === "u32";
+  return { ...read(frame, mayBeSigned ? `(${code} >>> 0)` : code, result), acts: true };
 }

@@ -135,7 +135,9 @@ export function fits(frame: Frame, given: string, wanted: string): boolean {
   if (from === to) return true;
   if (from === "u32") return to === "f64" || to === "i32";
   if (from === "i32") return to === "f64";
-  return from !== "f64" && from !== "bool" && fits(frame, shape?.base ?? "u32", to);
+  if (from === "f64" || from === "bool") return false;
+  // Any other type, such as Node or an enum, fits wherever its base type does. The root base type is u32.
+  return fits(frame, shape?.base ?? "u32", to);
 }
 
 /** Code for null in this type: 0 for an address, otherwise 0xffffffff. */
@@ -166,11 +168,11 @@ export function checkedOwner(frame: Frame, access: Ast, given: Value): Value {
   if (!frame.checksIndexes) return given;
   const { local, type } = given;
   const node = access.expression;
-  let owner = access.isNullable
-    ? given
-    : checkedValue(frame, node, given, isChanged(frame, access));
+  const isOptionalAccess = access.isNullable; // `a?.b` needs no null check
+  let owner = isOptionalAccess ? given : checkedValue(frame, node, given, isChanged(frame, access));
   const withCode = (code: string): Value => ({ code, type: owner.type, acts: anyActs(owner) });
-  // Warn if the entry that this variable refers to may have moved in its list.
+  // Warn if this variable refers to a list entry that may have moved since the variable was set, which its companion
+  // variable `NAME$$since` records. A callback has no companion for a variable that it captures (`isOuter`).
   if (local?.isReference === true && local.isOuter !== true)
     owner = withCode(withWarning(frame, node, "unmoved", owner.code, `${given.code}$$since`));
   if (isChanged(frame, access) && fits(frame, type, "Node"))
@@ -192,16 +194,20 @@ export function checkType(frame: Frame, node: Ast, type: string, wanted: string)
 /** Rejects a null test that relies on `undefined`, such as for an out-of-range list entry. Steps have no such value. */
 export function checkNullTest({ file }: Frame, node: Ast, { type, isEntry, local }: Value): void {
   if (type.endsWith("?")) return;
-  const never = `${file.source(node)} is never null`;
+  const neverNull = `${file.source(node)} is never null`;
   if ((isEntry ?? local?.isEntry) === true)
-    file.fail(node, `${never}, even if the index is out of range; test the length of the list`);
-  if (local?.guess?.mayLack === true) file.fail(node, `${never}; initialise it to null`);
+    file.fail(node, `${neverNull}, even if the index is out of range; test the length of the list`);
+  if (local?.guess?.mayLack === true) file.fail(node, `${neverNull}; initialise it to null`);
 }
 
 /** In checked steps: warns of a negative number that is stored without its sign. */
-function unsigned(frame: Frame, node: Ast, value: Value): string {
+function unsignedCode(frame: Frame, node: Ast, value: Value): string {
   const { code, exact, acts } = value;
-  if (exact === undefined || rangeOf(value)[0] >= 0 || frame.result === undefined) return code;
+  // `exact` is the code of the full value as an f64, and is set only if the value may not fit its type.
+  if (exact === undefined) return code;
+  const [min] = rangeOf(value);
+  const isAtTopLevel = frame.result === undefined;
+  if (min >= 0 || isAtTopLevel) return code;
   // Checked and unchecked steps must infer the same variable types.
   demand(frame, exact);
   if (!frame.checksIndexes) return code;
@@ -209,26 +215,28 @@ function unsigned(frame: Frame, node: Ast, value: Value): string {
   // Code with side effects must run only once, so its result is derived from the checked value where that is possible.
   if (acts !== true) return `(${checked}, ${code})`;
   if (value.isClamped === true) return `$floor_f64(${checked})`;
-  return isWithin(rangeOf(value), [-(2 ** 53), 2 ** 53]) ? `word$(${checked})` : code;
+  const isExactInF64 = isWithin(rangeOf(value), [-(2 ** 53), 2 ** 53]);
+  return isExactInF64 ? `word$(${checked})` : code;
 }
 
 /** Code that converts a value to the type `wanted`. */
 export function convert(frame: Frame, node: Ast, value: Value, wanted: string): string {
   const { code, type } = value;
-  const number = type === "f64" && wanted !== "f64" ? constantOf(value) : undefined;
+  const floatConstant = type === "f64" && wanted !== "f64" ? constantOf(value) : undefined;
   // A float constant with an integer value, such as 1e3, is accepted as an integer.
-  if (Number.isInteger(number) && isWithin(value.range!, limitsOf("u32")))
-    return convert(frame, node, literal(number!), wanted);
+  if (Number.isInteger(floatConstant) && isWithin(value.range!, limitsOf("u32")))
+    return convert(frame, node, literal(floatConstant!), wanted);
+  // An i32 is accepted as a u32 if its minimum is not negative.
   if (type === "i32" && withoutNull(wanted) === "u32" && rangeOf(value)[0] >= 0)
     return bitsOf(value, "u32");
   checkType(frame, node, type, wanted);
   if (type === "null") return nullOf(frame, wanted);
-  if (shapeOf(frame, wanted) && !wanted.endsWith("?"))
-    return checkedValue(frame, node, { code, type }).code;
-  const plain = wanted.endsWith("?") ? value : checkedNumber(frame, node, value);
+  const acceptsNull = wanted.endsWith("?");
+  if (shapeOf(frame, wanted) && !acceptsNull) return checkedValue(frame, node, { code, type }).code;
+  const plain = acceptsNull ? value : checkedNumber(frame, node, value);
   if (wanted === "f64") return floatOf(frame, plain);
   if (wanted === "i32") return bitsOf(plain, wanted);
-  return withoutNull(wanted) === "u32" ? unsigned(frame, node, plain) : code;
+  return withoutNull(wanted) === "u32" ? unsignedCode(frame, node, plain) : code;
 }
 
 /** Code for an index. A negative index wraps to a u32 that is out of range for every list. */
@@ -242,18 +250,25 @@ export function codeAs(frame: Frame, node: Ast, wanted: string): string {
   return convert(frame, node, valueOf(frame, node), wanted);
 }
 
+/** Whichever of the two types the other is assignable to; undefined if there is none. */
+function widerType(frame: Frame, a: string, b: string): string | undefined {
+  if (fits(frame, a, b)) return b;
+  return fits(frame, b, a) ? a : undefined;
+}
+
 /** The narrowest type to which both `a` and `b` are assignable. */
 export function commonType(frame: Frame, node: Ast, a: string, b: string): string {
   const other = a === "null" ? b : a;
-  if ((a === "null" || b === "null") && !["f64", "bool", "i32", "null"].includes(other)) {
+  const otherCanHoldNull = !["f64", "bool", "i32", "null"].includes(other);
+  if ((a === "null" || b === "null") && otherCanHoldNull) {
     return `${withoutNull(other)}?`;
   }
-  const type = fits(frame, a, b) ? b : fits(frame, b, a) ? a : undefined;
+  const type = widerType(frame, a, b);
   const isNullable = [a, b].some((each) => each.endsWith("?") || each === "null");
-  const isNeverNull = [a, b].some((each) => each === "f64" || each === "i32");
-  if (type === undefined || (isNullable && isNeverNull)) {
+  const eitherCannotBeNull = [a, b].some((each) => each === "f64" || each === "i32");
+  if (type === undefined || (isNullable && eitherCannotBeNull)) {
     const advice =
-      isNullable && isNeverNull ? "; use a sentinel value, such as -1 or Infinity" : "";
+      isNullable && eitherCannotBeNull ? "; use a sentinel value, such as -1 or Infinity" : "";
     frame.file.fail(node, `${shownType(a)} and ${shownType(b)} are incompatible${advice}`);
   }
   return isNullable ? `${withoutNull(type)}?` : type;

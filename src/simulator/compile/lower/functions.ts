@@ -37,9 +37,10 @@ const UNKNOWN: Result = { type: "" };
 /** Whether the lowering adds the context parameter `c$` to this function, because its source does not declare one. */
 export function hidesContext({ file, node }: Declaration): boolean {
   const [first] = node.parameters;
+  // In a file that `wraps`, integer arithmetic wraps at 2^32, as in portable code.
   const isCallableFromPortable = file.wraps || file.source(node).startsWith("export");
   const declaresContext = first?.name.text === "c" && first.type?.text === "u32";
-  const isLowered = file.words !== undefined;
+  const isLowered = file.words !== undefined; // only a file that is lowered has a vocabulary (`words`)
   return isLowered && !(isCallableFromPortable && declaresContext);
 }
 
@@ -49,7 +50,8 @@ export function resultOf(frame: Frame, { file, node }: Declaration): Result {
   if (!contains(node.body, (each) => each.kind === "Return" && each.value !== null))
     return { type: "void" };
   const guess = guessOf(frame, node);
-  if (guess.state === "open")
+  const isBeingInferred = guess.state === "open";
+  if (isBeingInferred)
     file.fail(node, `${node.name.text} is recursive, so it needs a return type, such as ): u32 {`);
   if (guess.state === undefined) inferResult(topOf(frame, file), node, guess);
   if (guess.type === undefined) throw guess.error!;
@@ -58,6 +60,7 @@ export function resultOf(frame: Frame, { file, node }: Declaration): Result {
 
 /** Lowers a function only to infer its return type, and discards the generated code. */
 function inferResult(frame: Frame, node: Ast, guess: Guess): void {
+  // `state` is "open" during the inference. `isRead` means that callers need the exact value, not only its low 32 bits.
   Object.assign(guess, { state: "open", isRead: true });
   const draft: Frame = { ...frame, functions: new Map(), errors: [] };
   attempt(draft, () =>
@@ -90,7 +93,9 @@ function lowerOnce(
 ): string {
   const { file } = frame;
   // `c$` replaces a context parameter that the source declares.
-  const parameters = node.parameters.slice(hidesContext({ file, node }) ? 0 : 1).map((each) => {
+  const declaresContext = !hidesContext({ file, node });
+  const ordinaryParameters = declaresContext ? node.parameters.slice(1) : node.parameters;
+  const parameters = ordinaryParameters.map((each) => {
     const name = each.name.text;
     const type = resultOrError(frame, () => file.parameterType(each));
     return [
@@ -99,7 +104,8 @@ function lowerOnce(
     ] as const;
   });
   const inner = { ...frame, result: result.type, returned: returnLowering(result) };
-  const body = bodyText(inner, node, new Map(parameters), prologue?.(parameters[0]?.[0] ?? ""));
+  const firstParameterName = parameters[0]?.[0] ?? "";
+  const body = bodyText(inner, node, new Map(parameters), prologue?.(firstParameterName));
   return `function ${node.name.text}(c$: u32${parameterList(parameters)}): ${storedType(result)} ${body}`;
 }
 
@@ -122,11 +128,28 @@ function bodyText(frame: Frame, node: Ast, parameters: Map<string, Local>, prolo
   const hasResult = frame.result !== "void" && frame.result !== UNKNOWN.type;
   if (hasResult && mayEnd(node.body)) {
     const text = `the function may end without a result; return ${shownType(frame.result!)} at its end`;
-    attempt(frame, () => frame.file.fail({ range: { start: node.range.end - 1, end: 0 } }, text));
+    const closingBrace = { range: { start: node.range.end - 1, end: 0 } };
+    attempt(frame, () => frame.file.fail(closingBrace, text));
   }
   // asc cannot always prove that every path returns, so it may need an unreachable `return`.
   const needsFinalReturn = hasResult && node.body.statements.at(-1)?.kind !== "Return";
   return `{${heldVariables(held)}${body}${needsFinalReturn ? ` return ${zeroOf(frame.result!)}; ` : ""}}`;
+}
+
+/** The variables in scope that a callback's source names, as read-only copies. Its own parameters shadow them. */
+function capturedVariables(
+  frame: Frame,
+  node: Ast,
+  ownParameters: readonly (readonly [string, Local])[],
+) {
+  const usedNames = new Set(frame.file.source(node).match(/[\p{ID_Continue}$]+/gu));
+  const inScope = new Map(frame.scopes.flatMap((scope) => [...scope]));
+  return [...inScope]
+    .filter(([name]) => usedNames.has(name) && !ownParameters.some(([other]) => other === name))
+    .map(
+      ([name, local]) =>
+        [name, { ...local, isFixed: true, isOuter: true, rows: new Map() }] as const,
+    );
 }
 
 /**
@@ -144,19 +167,15 @@ export function callback(frame: Frame, argument: Ast, takes: readonly string[], 
   const ownParameters = takes.map((type, index) => {
     const each = node.parameters[index];
     const declared = each?.type ? file.typeOf(each.type) : type;
+    // The argument is passed without conversion, so it cannot be widened to i32 or f64.
     const mustBeSame = declared === "i32" || declared === "f64";
-    if (mustBeSame ? declared !== type : !fits(frame, type, declared))
+    const isCompatible = mustBeSame ? declared === type : fits(frame, type, declared);
+    if (!isCompatible)
       file.fail(each!, `${each!.name.text} is ${shownType(type)}; leave its type out`);
     const name = each?.name.text ?? `unused$${index}`;
     return [name, newLocal(type, !isAssigned(node.body, name))] as const;
   });
-  const usedNames = new Set(file.source(node).match(/[\p{ID_Continue}$]+/gu));
-  const captured = [...new Map(frame.scopes.flatMap((scope) => [...scope]))]
-    .filter(([name]) => usedNames.has(name) && !ownParameters.some(([other]) => other === name))
-    .map(
-      ([name, local]) =>
-        [name, { ...local, isFixed: true, isOuter: true, rows: new Map() }] as const,
-    );
+  const captured = capturedVariables(frame, node, ownParameters);
   const returned = (inner: Frame, value: Ast): string => {
     if (result === "bool") return condition(inner, value).code;
     const order = valueOf(inner, value);
@@ -170,6 +189,7 @@ export function callback(frame: Frame, argument: Ast, takes: readonly string[], 
     new Map([...captured, ...ownParameters]),
   );
   const name = `callback$${node.range.start}$`;
+  // Record which variables the body needs exactly, rather than as their low 32 bits.
   demand(frame, body);
   frame.functions.set(
     name,

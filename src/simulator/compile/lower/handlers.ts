@@ -2,6 +2,9 @@
  * Generates the calls from the engine to the handlers in steps. For example, a ping is dispatched
  * to `onPing`. Also checks the signatures of handlers and hooks, and generates the code that starts a node.
  * vocabulary/shapes.ts explains the placeholders, such as `%0`, in the code templates.
+ *
+ * `frame.words` is the model's vocabulary. Its `letters` are the messages and timers, and its `laws` the names of the
+ * invariants. `c$` is the context, which the lowering adds to each function as its first parameter.
  */
 import { dirname } from "node:path";
 import { meantName } from "../../../shared/check.js";
@@ -38,17 +41,18 @@ type Call = Value & { readonly node: Ast };
 
 function checkedCall(frame: Frame, name: string, results: string, takes: readonly string[]): Call {
   const { file } = frame;
-  const wanted = `${name}(${takes.join(", ")}): ${shownType(results.split(" ")[0]!)}`;
-  const found = file.find(name) ?? file.fail(null, `must have a function ${wanted}`);
-  const failSignature = (): never => found.file.fail(found.node.name, `must be ${wanted}`);
+  const signature = `${name}(${takes.join(", ")}): ${shownType(results.split(" ")[0]!)}`;
+  const found = file.find(name) ?? file.fail(null, `must have a function ${signature}`);
+  const failSignature = (): never => found.file.fail(found.node.name, `must be ${signature}`);
+  // The function must be one whose context parameter the lowering adds (`hidesContext`).
   if (found.node.kind !== "FunctionDeclaration" || !hidesContext(found)) failSignature();
-  const passed = found.node.parameters.map((each, index) => {
-    const [variable = "", given = ""] = takes[index]?.split(": ") ?? failSignature();
+  const argumentCodes = found.node.parameters.map((each, index) => {
+    const [variable = "", passedType = ""] = takes[index]?.split(": ") ?? failSignature();
     const type = found.file.parameterType(each);
     // A handler may narrow its node parameter to a group type.
-    return (given === "Node" ? fits(frame, type, given) : fits(frame, given, type))
-      ? `, ${variable}`
-      : failSignature();
+    const isCompatible =
+      passedType === "Node" ? fits(frame, type, passedType) : fits(frame, passedType, type);
+    return isCompatible ? `, ${variable}` : failSignature();
   });
   const returned = resultOf(frame, found);
   const { type } = returned;
@@ -63,7 +67,7 @@ function checkedCall(frame: Frame, name: string, results: string, takes: readonl
       localName,
       `import { ${found.node.name.text} as ${localName} } from "./${from}";`,
     );
-  const value = read(frame, `${localName}(c$${passed.join("")})`, returned);
+  const value = read(frame, `${localName}(c$${argumentCodes.join("")})`, returned);
   return {
     code:
       result === "void"
@@ -81,19 +85,21 @@ function checkedCall(frame: Frame, name: string, results: string, takes: readonl
 export function checkHandlers(frame: Frame): void {
   const { file, words } = frame;
   const { measuredAs, plainRumor } = words.model;
-  if (measuredAs === undefined && plainRumor !== true) return;
-  const known = [
+  const isMeasuredOrPlainRumor = measuredAs !== undefined || plainRumor === true;
+  if (!isMeasuredOrPlainRumor) return;
+  const handlerNames = [
     "turn",
     ...(plainRumor === true ? [] : ["start"]),
     "message",
     ...words.letters.map(({ name }) => name),
   ].map((name) => `on${capitalised(name)}`);
-  for (const node of file.statements.filter(
+  const exportedFunctions = file.statements.filter(
     (each) => each.kind === "FunctionDeclaration" && file.source(each).startsWith("export"),
-  )) {
+  );
+  for (const node of exportedFunctions) {
     const name = node.name.text;
-    if (/^on[A-Z]/.test(name) && !known.includes(name)) {
-      const text = `${name} does not match any message or timer in the model${meantName(name, known)}`;
+    if (/^on[A-Z]/.test(name) && !handlerNames.includes(name)) {
+      const text = `${name} does not match any message or timer in the model${meantName(name, handlerNames)}`;
       attempt(frame, () => file.fail(node.name, text));
     }
   }

@@ -1,7 +1,8 @@
 /**
  * Lowers the list calls that no template can express: those with a callback or an object literal,
  * and the random pick. In each function, `self` is the value before the dot, and `before` collects the assignments
- * to temporaries that must run first (see order.ts).
+ * to temporaries that must run first (see order.ts). `hold` saves a value in such a temporary, and `fill` fills
+ * in a member's code template with its owner and arguments. Only a member that is a method has `takes`, its parameters.
  */
 import { INDEX, withoutNull, type Member } from "../vocabulary/shapes.js";
 import { choose } from "./conditions.js";
@@ -17,6 +18,8 @@ import type { Ast } from "./syntax.js";
 export function withCallback(frame: Frame, call: Ast, { type, loop }: Member, self: Value): Value {
   if (call.args.length !== 1)
     frame.file.fail(call, `${frame.file.source(call.expression)} takes one function`);
+  // The variables that the callback captures go from the call site (`given`) to the loop function (`parameters`), and
+  // from there to the callback (`passed`).
   const { name, parameters, passed, given } = callback(
     frame,
     call.args[0]!,
@@ -49,18 +52,13 @@ export function pushLiteral(frame: Frame, call: Ast, { takes, grows }: Member, s
   });
   // Appends a zeroed entry. Its address is 0 if the list is full, and `push` then returns 0 instead of the length.
   const entry = hold(frame, call, { code: fill(frame, call, grows!, list, []), type }, before);
-  // A member without a setter is a record, list or set, and is copied into the new entry.
-  const writes = memberValues.map(([{ get, set, type: inner }, code]) =>
-    set === undefined
-      ? fill(
-          frame,
-          call,
-          shapeOf(frame, inner)!.members["copy"]!.get,
-          { code: fill(frame, call, get, entry, []), type: inner },
-          [code],
-        )
-      : fill(frame, call, set, entry, []).replace("%v", () => code),
-  );
+  const writes = memberValues.map(([{ get, set, type: memberType }, code]) => {
+    if (set !== undefined) return fill(frame, call, set, entry, []).replace("%v", () => code);
+    // A member without a setter is a record, list or set, and is copied into the new entry.
+    const copyTemplate = shapeOf(frame, memberType)!.members["copy"]!.get;
+    const destination = { code: fill(frame, call, get, entry, []), type: memberType };
+    return fill(frame, call, copyTemplate, destination, [code]);
+  });
   const length = fill(frame, call, shapeOf(frame, self.type)!.members["length"]!.get, list, []);
   return after(before, {
     code: `((${entry.code} == 0) ? (0 as u32) : ${sequence(writes, length)})`,
@@ -98,15 +96,8 @@ export function pick(frame: Frame, call: Ast, member: Member, self: Value): Valu
   const count = fill(frame, call, length.get, list!, []);
   // The draw has its own list of assignments, so that it runs only if the list is not empty.
   const drawAssignments: string[] = [];
-  const index = hold(
-    frame,
-    call,
-    {
-      code: fill(frame, call, getterOf(frame, call, member), node!, [drawNumber!.code, count]),
-      type: "u32",
-    },
-    drawAssignments,
-  );
+  const draw = fill(frame, call, getterOf(frame, call, member), node!, [drawNumber!.code, count]);
+  const index = hold(frame, call, { code: draw, type: "u32" }, drawAssignments);
   const chosen = after(drawAssignments, {
     code: fill(frame, call, entry.get, list!, [index.code]),
     type: entry.type,

@@ -48,16 +48,21 @@ function rounding(name: string): Rule {
     // Rounding `a / b` down is an integer division if both operands are unsigned.
     const [a, b] = value!.quotient ?? [];
     if (a && b && [a, b].every(isUnsigned) && (name === "floor" || name === "trunc")) {
-      const needsZeroCheck = !(frame.file.wraps || rangeOf(b)[0] >= 1);
+      const [, dividendMax] = rangeOf(a);
+      const [divisorMin] = rangeOf(b);
+      const isDivisorPositive = divisorMin >= 1;
+      const needsZeroCheck = !frame.file.wraps && !isDivisorPositive;
       const code = quotientCode(frame, call, a, b, needsZeroCheck);
-      const most = needsZeroCheck ? Infinity : Math.floor(rangeOf(a)[1] / rangeOf(b)[0]);
+      const most = needsZeroCheck ? Infinity : Math.floor(dividendMax / divisorMin);
       return whole(frame, { code, type: "u32", exact, range: [0, most], acts });
     }
     if (frame.file.wraps && name !== "ceil")
       return { code: `$floor_f64(${x}${name === "round" ? " + 0.5" : ""})`, type: "u32", acts };
-    const isNonNegative = (value!.quotient ?? [value!]).every((each) => rangeOf(each)[0] >= 0);
+    const operands = value!.quotient ?? [value!];
+    const isNonNegative = operands.map(rangeOf).every(([min]) => min >= 0);
+    const isClamped = true; // outside the u32 range, `code` is clamped instead of wrapping
     return whole(frame, {
-      ...fromFloat(exact, "u32", isNonNegative ? [0, Infinity] : ANY, true),
+      ...fromFloat(exact, "u32", isNonNegative ? [0, Infinity] : ANY, isClamped),
       acts,
     });
   };
@@ -138,6 +143,7 @@ const FUNCTIONS: Readonly<Record<string, readonly [number, Rule]>> = {
   "Math.log2": [1, floatFunction("logarithm$(%1, 2.0)")],
   "Math.log10": [1, floatFunction("logarithm$(%1, 10.0)")],
   "Math.exp": [1, floatFunction("$exp_f64(%1)")],
+  // The second argument of `sine$` is a phase shift in quarter turns.
   "Math.sin": [1, floatFunction("sine$(%1, 0.0)")],
   "Math.cos": [1, floatFunction("sine$(%1, 1.0)")],
   "Math.hypot": [
@@ -194,9 +200,10 @@ export function math(frame: Frame, node: Ast, name: string, call: Ast | undefine
     );
   if (!Object.hasOwn(FUNCTIONS, name)) {
     const [owner, member] = name.split(".") as [string, string];
-    const known = Object.keys({ ...FUNCTIONS, ...CONSTANTS }).flatMap((each) =>
-      each.split(`${owner}.`).slice(1),
-    );
+    const prefix = `${owner}.`;
+    const known = Object.keys({ ...FUNCTIONS, ...CONSTANTS })
+      .filter((each) => each.startsWith(prefix))
+      .map((each) => each.slice(prefix.length));
     // Suggest no spelling for a real JavaScript function that is merely unsupported.
     const meant = Object.hasOwn(owner === "Math" ? Math : Number, member)
       ? ""

@@ -97,15 +97,16 @@ function startParts(frame: Frame, model: Model): readonly [functions: string, ca
   const userStart = frame.file.find("start");
   const hasStart =
     userStart !== undefined && userStart.file.source(userStart.node).startsWith("export");
-  if (!readsState || (hasStart && userStart.file === frame.file)) return ["", ""];
-  const begin = frame.file.find("onStart") === undefined ? "" : startStatement(frame, "node");
+  const exportsOwnStart = hasStart && userStart.file === frame.file;
+  if (!readsState || exportsOwnStart) return ["", ""];
+  const startCode = frame.file.find("onStart") === undefined ? "" : startStatement(frame, "node");
   const informOrigin =
     measuredAs === "rumor"
       ? "if ($getU32(c$, $ORIGIN) >= $getU32(c$, $FIRST) && $getU32(c$, $ORIGIN) < $getU32(c$, $END)) $informOrigin(c$);"
       : "";
-  if (begin === "" && informOrigin === "") return ["", ""];
+  if (startCode === "" && informOrigin === "") return ["", ""];
   const functions = `function beginAll$(c$: u32): void {
-  ${begin && `const end$$ = $getU32(c$, $END); ${EACH_UP}${begin}`}
+  ${startCode && `const end$$ = $getU32(c$, $END); ${EACH_UP}${startCode}`}
 }
 function start$(c$: u32): void { ${informOrigin} beginAll$(c$); }
 export { start$ as start };
@@ -120,6 +121,7 @@ function gaugeParts(frame: Frame, { gauges = {} }: Model): string[] {
     const { node, ...value } = engineCall(frame, name, "f64 bool", ["node: Node"]);
     const code =
       value.type === "bool" ? `(${value.code} ? 1.0 : 0.0)` : convert(frame, node, value, "f64");
+    // `of` is the statistic over all nodes that the gauge reports.
     const of = typeof gaugeSpec === "string" ? undefined : gaugeSpec.of;
     if (isGathered(of)) return setSample(frame, name, code);
     if (of !== "min" && of !== "max") return addToCell(cells.indexOf(name), code);
@@ -135,6 +137,7 @@ function gaugeParts(frame: Frame, { gauges = {} }: Model): string[] {
 /** The source of `measure`, or "" if the model needs no generated one, as when only informed nodes are counted. */
 export function measureText(top: Frame): string {
   const frame = { ...top, result: "void" };
+  // `numbered.cell` lists the names of the model's cells, in the order of their numbers.
   const { model, numbered } = frame.words;
   const onStart = frame.file.find("onStart");
   if (frame.words.hasInvariants && numbered.cell.length === 0)
@@ -149,9 +152,9 @@ export function measureText(top: Frame): string {
     "a model with measuredAs cannot define measure(): use counts and gauges",
   );
   const [before, each, after] = measuredAsParts(frame, model.measuredAs);
-  const [functions, begin] = startParts(frame, model);
+  const [functions, startCode] = startParts(frame, model);
   return `${functions}export function measure(c$: u32): void {
-  ${begin}addTallies$(c$); ${before}
+  ${startCode}addTallies$(c$); ${before}
   const end$$ = $getU32(c$, $END); ${clearedSamples(frame, model)}
   ${EACH_UP} {
     ${[each, ...gaugeParts(frame, model), ...conditionParts(frame, model)].join("\n    ")}

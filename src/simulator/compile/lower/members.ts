@@ -23,18 +23,23 @@ export function memberOf(frame: Frame, node: Ast, self: Value): Member {
   }
   const owner = shownType(self.type).replace("typeof ", "");
   if (name === INDEX) return frame.file.fail(node, `${owner} is not a list`);
-  const advice = shapeOf(frame, self.type)?.each === undefined ? "" : adviceFor(FOR_MEMBERS, name);
+  const advice = missingMemberAdvice(frame, self.type, name, known);
+  return frame.file.fail(node, `${owner} has no ${name}${advice}`);
+}
+
+/** The suffix for the error that `type` has no member `name`. `known` lists the members that it has. */
+function missingMemberAdvice(frame: Frame, type: string, name: string, known: string[]): string {
   const isSet = known.includes("isEmpty") && known.includes("add");
-  const hint =
-    isSet && name !== "size" && /^(push|remove|includes|length)$/.test(name)
-      ? "; a set has add, delete, has and count()"
-      : advice;
-  return frame.file.fail(node, `${owner} has no ${name}${hint || meantName(name, known)}`);
+  const isListMember = /^(push|remove|includes|length)$/.test(name);
+  if (isSet && isListMember) return "; a set has add, delete, has and count()";
+  const isIterable = shapeOf(frame, type)?.each !== undefined;
+  const collectionAdvice = isIterable ? adviceFor(FOR_MEMBERS, name) : "";
+  return collectionAdvice || meantName(name, known);
 }
 
 /**
- * Substitutes the owner (`self`) for `%0`, the arguments for `%1`, `%2`, …, and the address of the owner's row of state
- * for `%@`. If the member has a `bound`, checked steps test the first argument against it.
+ * Substitutes the owner (`self`) for `%0`, the arguments for `%1`, `%2`, …, and the address of the owner's row of
+ * state for `%@`. If the member has a `bound`, checked steps test the first argument against it.
  */
 export function fill(
   frame: Frame,
@@ -67,6 +72,7 @@ export function fill(
 /** The template that reads a member. */
 export function getterOf(frame: Frame, node: Ast, { get, checkedSelf }: Member): string {
   if (!frame.checksIndexes || checkedSelf === undefined) return get;
+  // In checked steps, `checkedSelf` replaces the owner (`%0`). Its `%p` is the location in the source.
   return get.replace("%0", () => checkedSelf.replace("%p", () => placeCode(frame, node)));
 }
 
@@ -102,6 +108,7 @@ export function argumentsOf(
     const node = nodes[index];
     if (node === undefined) return { code: defaultCode ?? failUsage(), type };
     const value = valueOf(frame, node);
+    // PLACE is the name of a parameter that is an index into a list.
     const isIndex = name === PLACE && type === "u32";
     const code = isIndex ? indexCode(frame, node, value) : convert(frame, node, value, type);
     return { code, type, acts: value.acts === true };

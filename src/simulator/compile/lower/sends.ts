@@ -60,11 +60,14 @@ function postCode(
 ): string {
   if (route === "later") return `$later(c$, from, ${letter.kind}, $toTicks(c$, ms), ${payload})`;
   if (route === "inTicks") return `$later(c$, from, ${letter.kind}, ticks, ${payload})`;
+  // Code that chooses `on` or `off` by a bool option. The list is empty if the send does not specify that option.
   const flag = (name: string, on: string, off: string): string[] =>
     options.includes(name) ? [`(${name} ? ${on} : ${off})`] : [];
+  const [copyFlag = letter.isCopy ? "$COPY" : "$CONTROL"] = flag("isCopy", "$COPY", "$CONTROL");
+  // The engine takes the kind of message and its flags in one word.
   const kind = [
     letter.kind,
-    flag("isCopy", "$COPY", "$CONTROL")[0] ?? (letter.isCopy ? "$COPY" : "$CONTROL"),
+    copyFlag,
     ...flag("overTcp", options.includes("inOrder") ? "$OVER_TCP" : connection, "0"),
     ...flag("inOrder", "$IN_ORDER", "0"),
     ...flag("isLossless", "$SPARED", "0"),
@@ -110,11 +113,12 @@ export function send(
         })
       : code,
   );
-  const rest = call.args.slice(takes.length);
-  const givenMembers = members.length === 0 ? [] : entriesOf(frame, call, rest.shift(), members);
+  const objectArguments = call.args.slice(takes.length);
+  const givenMembers =
+    members.length === 0 ? [] : entriesOf(frame, call, objectArguments.shift(), members);
   const known = OPTIONS.filter(({ name }) => name !== "after" || route === "send");
-  const options = letter.isTimer ? [] : entriesOf(frame, call, rest.shift(), known);
-  if (rest.length > 0)
+  const options = letter.isTimer ? [] : entriesOf(frame, call, objectArguments.shift(), known);
+  if (objectArguments.length > 0)
     frame.file.fail(call, `${frame.file.source(call.expression)} has too many arguments`);
   for (const { name } of options) {
     if (name in refusals) frame.file.fail(call, `the option ${name} ${refusals[name]}`);
@@ -130,6 +134,7 @@ export function send(
   const parameterList = parameters
     .map((each) => `, ${each.name}: ${portableType(each.type)}`)
     .join("");
+  // `payload` is passed to the call that posts the message, and `rest` then writes the remaining members.
   const written = writes(givenMembers.map((each) => each.name));
   const post = postCode(
     sends!,

@@ -38,13 +38,13 @@ function rowDeclarations(name: string, { rows }: Local): string {
 /**
  * Lowers a block or a single statement, in a new scope.
  * @param given variables that are bound on entry, such as parameters or a loop variable
- * @param first code to insert at the start of the block
+ * @param prologue code to insert at the start of the block
  */
 export function block(
   frame: Frame,
   node: Ast,
   given = new Map<string, Local>(),
-  first = "",
+  prologue = "",
 ): string {
   const statements = ["Block", "SwitchCase"].includes(node.kind) ? node.statements : [node];
   const scope = new Map<string, Local>();
@@ -69,7 +69,7 @@ export function block(
     return codes[index] + (scope.has(name) ? rowDeclarations(name, scope.get(name)!) : "");
   });
   const head = [...given].map(([name, local]) => rowDeclarations(name, local)).join("");
-  return `{${first}${head}${lines.join("")}${moveTo(frame, node.range.end)}}`;
+  return `{${prologue}${head}${lines.join("")}${moveTo(frame, node.range.end)}}`;
 }
 
 export function variables(frame: Frame, node: Ast): string {
@@ -125,7 +125,9 @@ function expressionStatement(frame: Frame, node: Ast): string {
     const { guard, value } = chain(frame, node);
     return `if (${guard.code}) { ${value.code}; }`;
   }
-  if (!/^(&&|\|\||\?\?)=/.test(node.sign) || mayAct(node.left)) return `${effect(frame, node)};`;
+  const isLogicalAssignment = /^(&&|\|\||\?\?)=/.test(node.sign);
+  // The `if` evaluates the left side twice, so that side must have no side effects (`mayAct`).
+  if (!isLogicalAssignment || mayAct(node.left)) return `${effect(frame, node)};`;
   const ifTrue = makeNode(node, "Expression", { expression: { ...node, sign: "=" } });
   return statement(
     frame,
@@ -166,13 +168,14 @@ export function mayEnd(node: Ast): boolean {
     case "For":
       return !isAlwaysTrue || breaks(node.body);
     case "Do":
-      return (
-        breaks(node.body) ||
-        (!isAlwaysTrue && (mayEnd(node.body) || contains(node, ({ kind }) => kind === "Continue")))
-      );
+      if (breaks(node.body)) return true;
+      if (isAlwaysTrue) return false;
+      // The loop can end if control reaches its condition.
+      return mayEnd(node.body) || contains(node, ({ kind }) => kind === "Continue");
     case "Switch": {
-      const hasAll = exhaustiveSwitches.has(node) || node.cases.some(({ label }) => label === null);
-      return !hasAll || mayEnd(node.cases.at(-1)!) || node.cases.some(breaks);
+      const coversAllValues =
+        exhaustiveSwitches.has(node) || node.cases.some(({ label }) => label === null);
+      return !coversAllValues || mayEnd(node.cases.at(-1)!) || node.cases.some(breaks);
     }
     default:
       return !["Return", "Break", "Continue", "ThrowStatement", "LabeledStatement"].includes(
@@ -199,7 +202,8 @@ function isCounting(frame: Frame, { ifTrue, ifFalse }: Ast): boolean {
   if (operand.kind !== "Identifier" || local?.type !== "u32" || local.isFixed) return false;
   // Lower the increment once, so that type inference knows the variable is a counter.
   effect(frame, ifTrue.expression);
-  return valueOf(frame, operand).exact === undefined;
+  const mayOverflow = valueOf(frame, operand).exact !== undefined;
+  return !mayOverflow;
 }
 
 /** Adds the condition as 0 or 1, which avoids a branch that is often mispredicted. */
@@ -240,15 +244,18 @@ function forOfLoop(frame: Frame, node: Ast): string {
   const at = `${name}$$at`;
   const end = `${name}$$end`;
   // The iterable is evaluated once, into a variable. A global such as `nodes` has no code and needs none.
-  const self = iterable.code === "" ? iterable : { code: `${name}$$of`, type: iterable.type };
+  const isGlobal = iterable.code === "";
+  const self = isGlobal ? iterable : { code: `${name}$$of`, type: iterable.type };
   const fillTemplate = (template: string): string => fill(frame, node, template, self, [at, end]);
-  const owner = self === iterable ? "" : `${self.code}: u32 = ${iterable.code}, `;
+  const owner = isGlobal ? "" : `${self.code}: u32 = ${iterable.code}, `;
   const initialiser = `${owner}${end}: u32 = ${fillTemplate(walk.end)}, ${at}: u32 = ${fillTemplate(walk.from)}`;
   const item = ` ${isFixed ? "const" : "let"} ${name}: ${portableType(walk.type)} = ${fillTemplate(walk.item ?? "%1")};`;
   const body = block(frame, node.body, new Map([[name, newLocal(walk.type, isFixed)]]), item);
+  const { isLive: endMayChange, isOpen: stopsOnEquality } = walk;
   // As in JavaScript, forEach does not visit entries that are appended during the loop.
-  const limit = node.sign === "forEach" && walk.isLive && !walk.isOpen ? `${end} > ${at} && ` : "";
-  const test = `${at} ${walk.isOpen ? "!=" : "<"} ${walk.isLive ? fillTemplate(walk.end) : end}`;
+  const skipsAppended = node.sign === "forEach" && endMayChange && !stopsOnEquality;
+  const limit = skipsAppended ? `${end} > ${at} && ` : "";
+  const test = `${at} ${stopsOnEquality ? "!=" : "<"} ${endMayChange ? fillTemplate(walk.end) : end}`;
   const step = `${at} = ${fillTemplate(walk.next ?? "%1 + 1")}`;
   return `for (let ${initialiser}; ${limit}${test}; ${step}) ${body}`;
 }

@@ -5,6 +5,9 @@
  *
  * An integer that may overflow 32 bits is "wide": it is stored as an f64. If its low 32 bits must stay exact too, a
  * second variable, `NAME$$word`, holds them.
+ *
+ * `guess.wraps` says that a value assigned to one variable may overflow. `file.wraps` says that all integer arithmetic
+ * of the file wraps at 2^32, so that no variable needs widening.
  */
 import { portableType, withoutNull } from "../vocabulary/shapes.js";
 import {
@@ -65,7 +68,9 @@ const isInteger = (type = ""): boolean => type === "u32" || type === "i32";
 
 /** Whether an integer variable must be stored as an f64, because it may overflow 32 bits. */
 function isWide({ type, clamps, wraps, isRead }: Guess): boolean {
-  return isInteger(type) && (clamps === true || (wraps === true && isRead === true));
+  // A value that wraps still has the right low bits, so it matters only if some code reads the exact value (`isRead`).
+  const needsExactValue = wraps === true && isRead === true;
+  return isInteger(type) && (clamps === true || needsExactValue);
 }
 
 /** Whether a second variable tracks the low 32 bits. Hashes need them, and an f64 loses them in a large product. */
@@ -106,6 +111,7 @@ export function storedType({ type, guess }: Pick<Local, "type" | "guess">): stri
   return guess !== undefined && isWide(guess) ? "f64" : portableType(type);
 }
 
+/** The type that covers both the guess and `given`. `mayLack` marks a variable without an initialiser. */
 function widenType(frame: Frame, node: Ast, { type, mayLack }: Guess, given: string): string {
   const both = type === undefined || type === given ? given : commonType(frame, node, type, given);
   return mayLack === true && shapeOf(frame, both) ? `${withoutNull(both)}?` : both;
@@ -133,14 +139,17 @@ export function widenAndStore(
   if (counts) learn(frame, guess, { counts });
   else if (value.isClamped === true) learn(frame, guess, { clamps: true });
   else if (value.exact !== undefined) learn(frame, guess, { wraps: true });
-  else
-    learn(frame, guess, {
-      most: Math.max(guess.most, Math.ceil((most + 1) / INCREMENTS_MAX) * INCREMENTS_MAX - 1),
-    });
-  if (upperBoundOf(guess) > limitsOf(type)[1]) learn(frame, guess, { wraps: true });
+  else learn(frame, guess, { most: Math.max(guess.most, roundedUpBound(most)) });
+  const [, typeMax] = limitsOf(type);
+  if (upperBoundOf(guess) > typeMax) learn(frame, guess, { wraps: true });
   return isWide(guess) ? floatOf(frame, value) : bitsOf(value, type);
 }
 
+/** Rounds an inclusive upper bound up to just below a multiple of INCREMENTS_MAX. */
+const roundedUpBound = (most: number): number =>
+  Math.ceil((most + 1) / INCREMENTS_MAX) * INCREMENTS_MAX - 1;
+
+/** The bound on the assigned values, plus room for increments if the variable `counts` with `++`. */
 const upperBoundOf = ({ most, counts }: Guess): number =>
   most + (counts === true ? INCREMENTS_MAX : 0);
 
@@ -156,7 +165,8 @@ export function read(
   if (!wraps && !clamps)
     return { code, type, range: local.range ?? [limitsOf(type)[0], upperBoundOf(guess)] };
   const range: Range = local.range ?? [isNegative === true ? -Infinity : 0, Infinity];
-  if (isWide(guess)) return fromFloat(code, type, range, !wraps && type === "u32");
+  const isClamped = !wraps && type === "u32";
+  if (isWide(guess)) return fromFloat(code, type, range, isClamped);
   // `exact` is a placeholder. If it reaches the output, `demand` widens the variable for the next pass.
   return { code, type, range, exact: `\u00a7${guess.id}\u00a7` };
 }
@@ -221,10 +231,11 @@ function inferredDeclaration(
   const code = value && widenAndStore(frame, node.initializer!, guess, value);
   frame.guesses.version = version;
   const type = guess.type ?? "null";
-  const known =
+  const constantFacts =
     isFixed && value !== null ? { range: rangeOf(value), isEntry: value.isEntry === true } : {};
-  const local = { ...newLocal(type, isFixed), guess, ...known };
+  const local = { ...newLocal(type, isFixed), guess, ...constantFacts };
   frame.scopes.at(-1)!.set(name, local);
+  // `isTried`: a later assignment should have given the type, and reports its own error.
   if (type === "null" && guess.isTried !== true)
     frame.file.fail(node, `${name} needs a type, such as Node | null`);
   const word = tracksLowBits(guess)

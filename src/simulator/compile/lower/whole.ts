@@ -24,7 +24,9 @@ export const isWithin = ([least, most]: Range, [from, to]: Range): boolean =>
   least >= from && most <= to;
 
 export function rangeOf({ range, type }: Value): Range {
-  return range ?? (type === "f64" ? ANY : type === "Node" ? SMALL : limitsOf(type));
+  if (range !== undefined) return range;
+  if (type === "f64") return ANY;
+  return type === "Node" ? SMALL : limitsOf(type);
 }
 
 /** The value of a constant expression; otherwise undefined. */

@@ -1,4 +1,8 @@
-/** The built-in types and globals available to every model's steps. shapes.ts explains the template syntax. */
+/**
+ * The built-in types and globals available to every model's steps, as code templates (see shapes.ts). `c$` is the
+ * context, and `$name` a function of the engine. In a member, `%0` is the owner, and `%1`, `%2`, … are the arguments,
+ * each declared as "name type" with an optional default. In a loop (`each`), `%1` is the counter and `%2` its end.
+ */
 import { INDEX, NONE, contextWord, method, range, scope } from "./shapes.js";
 import type { Member, Shape } from "./shapes.js";
 
