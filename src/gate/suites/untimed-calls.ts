@@ -57,9 +57,12 @@ export function afterUntimedCall(name: string, ms: number): void {
 /** Warnings about slow tasks seen so far, which delay the start of every later task's process. */
 export function costlyTaskNotes(): string[] {
   const total = sum(untimed, ({ ms }) => ms);
-  return (total < COSTLY.ms ? [] : untimed)
+  if (total < COSTLY.ms) return [];
+  return untimed
     .toSorted((a, b) => b.ms - a.ms)
-    .filter(({ ms }, at) => at === 0 || (at < COSTLY.namesMax && ms >= COSTLY.shareMin * total))
+    .filter(
+      ({ ms }, rank) => rank === 0 || (rank < COSTLY.namesMax && ms >= COSTLY.shareMin * total),
+    )
     .map(
       ({ name }) =>
         `the slow task "${name}" runs again before each round of every later task, which uses up time and budget. Move it to the end of the file, or to a file of its own.`,
@@ -76,9 +79,9 @@ export function forgetUntimedCalls(): string[] {
   const { watchdog, since } = interpreting;
   interpreting = undefined;
   void watchdog.terminate();
-  const isLate = performance.now() - since > INTERPRETED_MS_MAX;
+  const hasWatchdogFired = performance.now() - since > INTERPRETED_MS_MAX;
   setFlagsFromString("--stress-flush-code");
   globalThis.gc?.();
   setFlagsFromString(`--no-stress-flush-code ${COMPILERS.on}`);
-  return isLate ? [ALREADY_OPTIMISED_NOTE] : [];
+  return hasWatchdogFired ? [ALREADY_OPTIMISED_NOTE] : [];
 }

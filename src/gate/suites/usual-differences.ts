@@ -63,11 +63,13 @@ const DIAGNOSES: readonly Diagnosis[] = [
   ),
   floatDiagnosis(
     "One side computes with f32, and the other with f64: use the same type (in JavaScript, Math.fround), or round the result in digest()",
-    // Small integers are exact in f32 too, so closeness proves nothing for them.
-    (a, b) =>
-      Math.fround(a) === b ||
-      Math.fround(b) === a ||
-      ([a, b].some((value) => isF32(value) && !Number.isInteger(value)) && isNear(a, b, 1e-4)),
+    (a, b) => {
+      const isOneRoundedToF32 = Math.fround(a) === b || Math.fround(b) === a;
+      if (isOneRoundedToF32) return true;
+      // Small integers are exact in f32 too, so closeness proves nothing for them.
+      const hasF32Fraction = [a, b].some((value) => isF32(value) && !Number.isInteger(value));
+      return hasF32Fraction && isNear(a, b, 1e-4);
+    },
   ),
   floatDiagnosis(
     "Only the last digits differ, as with a different operation order or Math.sin implementation: round the result in digest()",

@@ -22,12 +22,11 @@ const SPEED_GAP_CONFIRMED = 2;
 export function callsOfSides(found: SideCalls, usual = found): SideCalls {
   const { base, head } = usual;
   const most = Math.max(found.base, found.head);
-  return Math.max(base, head) >= SPEED_GAP * Math.min(base, head)
-    ? found
-    : { base: most, head: most };
+  const differsWidely = Math.max(base, head) >= SPEED_GAP * Math.min(base, head);
+  return differsWidely ? found : { base: most, head: most };
 }
 
-/** The calls in a block of default length, given the nanoseconds per call. */
+/** The calls in a block of default length, rounded up to a power of two, given the nanoseconds per call. */
 export function callsOfTime(ns: number): number {
   return 2 ** Math.max(0, Math.ceil(Math.log2(BLOCK_NS_MIN / ns)));
 }
@@ -39,7 +38,8 @@ export function callsOfTime(ns: number): number {
  */
 export function callsAfterRound(calls: SideCalls, logRatio: number): SideCalls {
   const most = Math.max(calls.base, calls.head);
-  return Math.abs(logRatio) >= Math.log(SPEED_GAP_CONFIRMED) ? calls : { base: most, head: most };
+  const isGapConfirmed = Math.abs(logRatio) >= Math.log(SPEED_GAP_CONFIRMED);
+  return isGapConfirmed ? calls : { base: most, head: most };
 }
 
 export function callsOfRow({

@@ -123,14 +123,15 @@ async function warmCalls(block: TimeBlock, holdMs: number, plan: PairedPlan): Pr
   for (;;) {
     const start = now();
     const cpuStart = processCpuMs();
-    const ns = median((await warmUp(() => timed(calls), USUAL_WARM_UP, now)).ns.slice(-3));
+    const { ns: warmUpNs } = await warmUp(() => timed(calls), USUAL_WARM_UP, now);
+    const ns = median(warmUpNs.slice(-3));
     const end = now();
     const isCompiling = processCpuMs() - cpuStart > (1 + COMPILING_SHARE) * (end - start);
+    const isLongEnoughForClock = ns * calls >= blockNs / 2;
     // Resize the block for the new speed. If it has become too short to trust the clock, search for the size again.
-    calls =
-      ns * calls >= blockNs / 2
-        ? Math.ceil(blockNs / ns)
-        : await callsOfBlock(timed, hasHooks, { blockNs, settledNs: 0 }, now);
+    calls = isLongEnoughForClock
+      ? Math.ceil(blockNs / ns)
+      : await callsOfBlock(timed, hasHooks, { blockNs, settledNs: 0 }, now);
     if (!isCompiling || end - warmUpStartMs >= COMPILING_MS_MAX) return calls;
   }
 }

@@ -59,7 +59,7 @@ export async function withRareCalls(
     if (found.places.length >= LONG_CALLS_WANTED) break;
   }
   const { places, meanNs, medianNs } = found;
-  // The distances between long calls, in calls. With fewer than two, their period is unknown.
+  // The distances between long calls, in calls. With fewer than two distances, the period is unknown.
   const gaps = places.slice(1).map((at, index) => (at - places[index]!) * partCalls);
   if (gaps.length < 2) {
     return { calls, rare: { everyCalls: null, meanNs, medianNs, isIncluded: false } };
@@ -67,10 +67,11 @@ export async function withRareCalls(
   const period = evenGap(gaps, partCalls);
   const everyCalls = period ?? mean(gaps);
   const longCallsMin = period === null ? UNEVEN_LONG_CALLS : 1;
-  // Each block already contains many long calls.
-  if (everyCalls * UNEVEN_LONG_CALLS <= calls) return { calls };
+  const hasManyPerBlockAlready = everyCalls * UNEVEN_LONG_CALLS <= calls;
+  if (hasManyPerBlockAlready) return { calls };
+  const elapsedNsPerCall = ((now() - start) * 1e6) / (ns.length * partCalls);
   // A task's own hooks and clocks make a call last longer than its measured time.
-  const callNs = Math.max(meanNs, ((now() - start) * 1e6) / (ns.length * partCalls));
+  const callNs = Math.max(meanNs, elapsedNsPerCall);
   const longCallsPerBlock = Math.max(
     longCallsMin,
     Math.round(BLOCK_NS_WANTED / (everyCalls * callNs)),

@@ -97,6 +97,7 @@ export interface RoundResult {
   /** Null if nothing was timed, because a side is missing or the results differ. */
   readonly round: MeasuredRound | null;
   readonly figures?: FigureValues;
+  /** Facts about each side's task. Present only for a user's suite. */
   readonly tasks?: TimingRow["tasks"];
 }
 
@@ -187,7 +188,9 @@ async function runRound(
   const log: Block[] = [];
   // A forced collection deoptimises code that refers to short-lived objects. That would unfairly slow the JavaScript of a
   // user's task. hearsay's own kernels have no such objects.
-  const collects = tasks === undefined;
+  const isUsersTask = tasks !== undefined;
+  const collects = !isUsersTask;
+  // The quads may take at least as long as the round's preparation did.
   const msMax = Math.max(QUADS_MS_MAX, machine.now() - start);
   const quads = await runQuads(sides, calls, { ...plan, msMax, collects }, random, log);
   const baseGc = await base.ask({ ask: "collections" });
@@ -261,16 +264,16 @@ function calibrateBoth(sides: Children, { length }: Effort): Promise<[Reply, Rep
 
 /**
  * Chooses each side's calls per block from the calibrations.
- * @param isSame both sides have the same task
+ * @param isSameVariant both sides have the same task
  */
-function chooseCalls([base, head]: readonly [Reply, Reply], isSame: boolean): SideCalls {
+function chooseCalls([base, head]: readonly [Reply, Reply], isSameVariant: boolean): SideCalls {
   const calibrated = { base: base.calls!, head: head.calls! };
   // Calibration may catch a rare long call on only one side, so compare the sides by their typical calls.
   const typicalCalls = ({ calls, rare }: Reply): number =>
     rare ? callsOfTime(rare.medianNs) : calls!;
   const wanted = callsOfSides(
     calibrated,
-    isSame ? { base: typicalCalls(base), head: typicalCalls(head) } : calibrated,
+    isSameVariant ? { base: typicalCalls(base), head: typicalCalls(head) } : calibrated,
   );
   // Round to a multiple of the calibrated size, so that every block contains equally many long calls.
   const roundToCalibrated = (calls: number, calibration: Reply): number =>

@@ -94,10 +94,12 @@ export async function addRound(
 /** Re-evaluates after each round whether the calls of a user's task keep getting slower. */
 function withSlowing({ flaws: earlier = [], ...row }: TimingRow): TimingRow {
   const others = earlier.filter(({ kind }) => kind !== "slowing");
-  const flaws = [...others, ...(row.tasks === undefined ? [] : slowingFlaws(row.rounds))];
+  const isUsersTask = row.tasks !== undefined;
+  const flaws = [...others, ...(isUsersTask ? slowingFlaws(row.rounds) : [])];
   return flaws.length === 0 ? row : { ...row, flaws };
 }
 
+/** The results of the probes of V8's compiler tiers, for the sides that have been probed. */
 function tiersOf({ evidence }: TimingRow): readonly VariantTiers[] {
   return Object.values(evidence?.tiers ?? {}).filter((side) => side !== null);
 }
@@ -109,7 +111,8 @@ export function withRound(
 ): TimingRow {
   if (round === null) return { ...row, ...found };
   const rounds = [...row.rounds, round];
-  if (row.rounds.length > 0) {
+  const isLaterRound = row.rounds.length > 0;
+  if (isLaterRound) {
     return found.status === "measured"
       ? { ...row, rounds }
       : { ...row, rounds, status: found.status, note: found.note };

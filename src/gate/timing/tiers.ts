@@ -105,8 +105,9 @@ interface Reading {
   /** Whether the variant's function, and its loop, are at the top tier. Null if unknown. */
   readonly run: boolean | null;
   readonly loop: boolean | null;
-  /** The number of WASM exports at the top tier, and of all that are compiled. */
+  /** The number of WASM exports at the top tier (TurboFan). */
   readonly top: number;
+  /** The number of WASM exports that are compiled at any tier. */
   readonly all: number;
 }
 
@@ -156,12 +157,12 @@ export async function probeTiers(
   // The intrinsics need the original function, not a bound copy. It is only inspected, never called.
   const variantFunction: unknown = variant.run;
   const countOf = (test: Test | null): number => exports.filter((f) => test?.(f)).length;
-  let call = 0;
+  let callsInBlock = 0;
   let frame = 0;
   const runAndReadFrame = (): unknown => {
     const result = variant.run();
     // After on-stack replacement, only the loop's active frame shows which tier is running.
-    if (++call === calls) frame = status(loop);
+    if (++callsInBlock === calls) frame = status(loop);
     return result;
   };
   const read = (): Reading => {
@@ -180,12 +181,12 @@ export async function probeTiers(
   let last = read();
   let deopts = 0;
   let blocks = 0;
-  let changeBlock = 0;
+  let lastChangeBlock = 0;
   let logBytes = watch.logBytes();
   const start = watch.now();
   let changeMs = start;
   for (;;) {
-    call = 0;
+    callsInBlock = 0;
     await block(runAndReadFrame);
     blocks++;
     const next = read();
@@ -194,18 +195,19 @@ export async function probeTiers(
     const nextBytes = watch.logBytes();
     const isSame = JSON.stringify(next) === JSON.stringify(last) && nextBytes === logBytes;
     if (!isSame) {
-      changeBlock = blocks;
+      lastChangeBlock = blocks;
       changeMs = now;
     }
     last = next;
     logBytes = nextBytes;
-    if (isQuiet(blocks - changeBlock, calls, now - changeMs) || now - start >= PROBE_MS_MAX) break;
+    if (isQuiet(blocks - lastChangeBlock, calls, now - changeMs) || now - start >= PROBE_MS_MAX)
+      break;
   }
   return {
     run: last.run ?? "unknown",
     loop: last.loop ?? "unknown",
     exports: exports.length === 0 || isTop === null ? null : { top: last.top, all: last.all },
     deopts,
-    blocks: changeBlock,
+    blocks: lastChangeBlock,
   };
 }

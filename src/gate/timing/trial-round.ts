@@ -58,7 +58,8 @@ async function timeQuads(
   const quadsMin = roundsPerTurn === undefined ? WHOLE_QUADS_MIN : 1;
   const quads: Quad[] = [];
   const start = now();
-  while (quads.length < quadsMax && (quads.length < quadsMin || now() - start < QUADS_MS)) {
+  const hasTimeLeft = (): boolean => now() - start < QUADS_MS;
+  while (quads.length < quadsMax && (quads.length < quadsMin || hasTimeLeft())) {
     const order = random() < 0.5 ? "ABBA" : "BAAB";
     const sides: SideName[] = order === "ABBA" ? ["base", "head"] : ["head", "base"];
     const replies = [

@@ -72,15 +72,15 @@ async function firstHalf(variant: ReadyVariant, extent: UsageRequest["extent"]):
   const loop = variant.newLoop();
   const start = moment();
   const before = usedBytes();
-  const hasRoom = (calls: number): boolean =>
-    "calls" in extent
-      ? calls < Math.min(extent.calls, CALLS_MAX)
-      : calls < CALLS_MAX &&
-        2 * nsSince(start) < extent.ms * 1e6 &&
-        usedBytes() - before < GROWTH_MAX_BYTES;
+  const canDouble = (calls: number): boolean => {
+    if (calls >= CALLS_MAX) return false;
+    if ("calls" in extent) return calls < extent.calls;
+    const hasTimeToDouble = 2 * nsSince(start) < extent.ms * 1e6;
+    return hasTimeToDouble && usedBytes() - before < GROWTH_MAX_BYTES;
+  };
   await loop(variant.run, 1);
   let calls = 1;
-  for (; hasRoom(calls); calls *= 2) await loop(variant.run, calls);
+  for (; canDouble(calls); calls *= 2) await loop(variant.run, calls);
   return calls;
 }
 

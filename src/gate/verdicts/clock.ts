@@ -60,7 +60,8 @@ export function checkedByClock(row: TimingRow, counted: Verdict, level: number):
   if (finding === "agrees") return { verdict: counted, isOpen: mayDouble };
   const estimate = rounds.length > 1 ? trimmedEstimate(rounds) : medianChange;
   const why = finding === "open" ? "too few rounds" : "the counts do not explain the time";
-  const note = `${describeChanges(counted, typeof estimate === "number" ? estimate : estimate.mean)}: ${why}`;
+  const timeChange = typeof estimate === "number" ? estimate : estimate.mean;
+  const note = `${describeChanges(counted, timeChange)}: ${why}`;
   const verdict = clockVerdict(counted, "inconclusive", note, estimate);
   return { verdict, isOpen: finding === "open" || mayDouble };
 }
@@ -72,7 +73,9 @@ export function passesShortTiming(row: TimingRow): boolean {
   const margin = Math.log1p(row.verdict.floor);
   const rounds = row.rounds.map(roundLogRatio);
   // The tolerance is for noise, not for a change that every round shows.
-  if (Math.min(...rounds) > margin || Math.max(...rounds) < -margin) return false;
+  const isAlwaysSlower = Math.min(...rounds) > margin;
+  const isAlwaysFaster = Math.max(...rounds) < -margin;
+  if (isAlwaysSlower || isAlwaysFaster) return false;
   const equal: Verdict = { ...row.verdict, state: "equivalent" };
   // Without a limit on the rounds, an unclear timing stays open instead of passing in the end.
   return compareWithClock(row, consistentTimeRange(equal)!, equal, Infinity) === "agrees";
@@ -109,9 +112,9 @@ function compareWithClock(
   const halfWidthAt = (level: number): number => studentTQuantile(level, count - 1) * standardError;
   // The timing also agrees if it proves a change in the counted direction, even a smaller one than expected.
   const sign = state === "regressed" ? 1 : state === "improved" ? -1 : 0;
-  if (isInside(mean, halfWidthAt(0.95)) || sign * mean - halfWidthAt(0.95) > Math.log1p(floor)) {
-    return "agrees";
-  }
+  const halfWidth95 = halfWidthAt(0.95);
+  const provesCountedDirection = sign * mean - halfWidth95 > Math.log1p(floor);
+  if (isInside(mean, halfWidth95) || provesCountedDirection) return "agrees";
   const distanceOutside = Math.max(low - mean, mean - high);
   if (distanceOutside > halfWidthAt(EARLY_LEVEL)) return "disagrees";
   if (rounds.length < roundsMax) return "open";

@@ -93,9 +93,9 @@ function lookLines(
   const { rounds, confirmRounds } = ratiosOf(row);
   const { floor } = row.verdict;
   const decidingLooks = judgingLooks(rule);
-  const judgedRounds =
-    judgement.estimate === null ? null : rounds.slice(0, rule.looks[judgement.look - 1]);
-  if (judgedRounds === null) return [`${rounds.length} rounds, ${decidingLooks[0]} needed`];
+  if (judgement.estimate === null) return [`${rounds.length} rounds, ${decidingLooks[0]} needed`];
+  // Looks are numbered from 1, and `rule.looks` holds the number of rounds at each.
+  const judgedRounds = rounds.slice(0, rule.looks[judgement.look - 1]);
   const estimate = trimmedEstimate(judgedRounds);
   const { mean, standardError: error, count } = estimate;
   const isDecidingLook = decidingLooks.includes(judgedRounds.length);
@@ -172,14 +172,14 @@ function evidenceLines(row: TimingRow): string[] {
   const evidence = row.rounds.flatMap((round) => round.evidence ?? []);
   const lines: string[] = [];
   if (evidence.length > 0) {
-    const major = (side: "base" | "head"): number =>
+    const majorCollectionBlocks = (side: "base" | "head"): number =>
       sum(evidence, ({ collections }) => collections[side].majorBlocks.length);
     const ms = sum(evidence, ({ collections: { base, head } }) => base.ms + head.ms);
     lines.push(
       `order: ${sum(evidence, ({ order }) => order.blocks)} blocks, ` +
         `${sum(evidence, ({ order }) => order.overlaps)} overlapped the previous block`,
       `garbage collection in blocks: ${ms.toFixed(1)} ms; blocks with a major collection: ` +
-        `${major("base")} of the base, ${major("head")} of the head`,
+        `${majorCollectionBlocks("base")} of the base, ${majorCollectionBlocks("head")} of the head`,
     );
   }
   const { allocated, tiers } = row.evidence ?? {};

@@ -60,12 +60,14 @@ export function simulate(
         floor: FLOOR,
       };
     });
-    const red = judge(evidence, ruleOf(rows, seed)).map(({ state }) => state === "regressed");
-    const naive = evidence.map(({ rounds }) => isRedNaively(rounds));
+    const isRedByRow = judge(evidence, ruleOf(rows, seed)).map(
+      ({ state }) => state === "regressed",
+    );
+    const isNaivelyRedByRow = evidence.map(({ rounds }) => isRedNaively(rounds));
     const firstUnchanged = change > 0 ? 1 : 0;
-    if (red.slice(firstUnchanged).some(Boolean)) counts.falseRed++;
-    if (naive.slice(firstUnchanged).some(Boolean)) counts.falseRedNaive++;
-    if (red[0]) counts.found++;
+    if (isRedByRow.slice(firstUnchanged).some(Boolean)) counts.falseRed++;
+    if (isNaivelyRedByRow.slice(firstUnchanged).some(Boolean)) counts.falseRedNaive++;
+    if (isRedByRow[0]) counts.found++;
   }
   const share = (count: number): number => count / runs;
   return {

@@ -75,6 +75,7 @@ export function compileBuilds(file: string, builds: readonly Build[]): (Compiled
   inspection.sourceFolder = dirname(file);
   return jobs.map(({ folder, failure }) => {
     if (!existsSync(folder)) return new Error(failure);
+    // `inspection` is on in a process that counts steps, which needs the names of functions.
     const module = join(folder, inspection.isOn ? "module.named.wasm" : "module.wasm");
     const types = readFileSync(join(folder, "module.d.ts"), "utf8");
     return { module, bindings: join(folder, "module.mjs"), types };
@@ -92,16 +93,16 @@ interface Job {
 
 /** The file and its transitive imports. A package is represented by its package.json, which contains its version. */
 function sourcesOf(file: string, found: Set<string>): Set<string> {
+  const importPattern = /(?:from|import)\s*["']([^"']+)["']/g;
+  const packageNamePattern = /^(@[^/]+\/)?[^/]+/;
   if (found.has(file)) return found;
   found.add(file);
-  for (const [, path = ""] of readFileSync(file, "utf8").matchAll(
-    /(?:from|import)\s*["']([^"']+)["']/g,
-  )) {
+  for (const [, path = ""] of readFileSync(file, "utf8").matchAll(importPattern)) {
     const stem = resolve(dirname(file), path.replace(/\.[jt]s$/, ""));
     const sourceFile = [`${stem}.ts`, join(stem, "index.ts")].find((each) => existsSync(each));
     const packageFolder = path.startsWith(".")
       ? null
-      : folderOf(/^(@[^/]+\/)?[^/]+/.exec(path)![0], file);
+      : folderOf(packageNamePattern.exec(path)![0], file);
     if (sourceFile !== undefined) sourcesOf(sourceFile, found);
     else if (packageFolder !== null) found.add(join(packageFolder, "package.json"));
   }

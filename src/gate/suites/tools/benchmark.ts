@@ -96,8 +96,12 @@ class Runs {
     return [...this.#unrunSuites].map((suite) => this.#batchOf(suite, Array.from(suite)));
   }
 
+  #hasSetup(benchmark: Benchmark): boolean {
+    return benchmark.setup !== this.#defaultSetup;
+  }
+
   #batchOf(suite: Suite | null, benchmarks: readonly Benchmark[]): Batch {
-    const tasks = benchmarks.map((one) => taskOf(one, one.setup !== this.#defaultSetup));
+    const tasks = benchmarks.map((one) => taskOf(one, this.#hasSetup(one)));
     return { path: suite?.name ? [String(suite.name)] : [], tasks };
   }
 
@@ -111,11 +115,12 @@ class Runs {
     };
     const end = (): unknown =>
       suite?.emit({ type: "complete", target: benchmarks.at(-1) ?? suite });
-    const once = (one: Benchmark): unknown => callOnce(one, one.setup !== this.#defaultSetup);
+    const once = (one: Benchmark): unknown => callOnce(one, this.#hasSetup(one));
     const isAsync = benchmarks.some((one) => one.defer || (options.async ?? one.async));
     if (!isAsync) {
+      const isBeingTimed = begin() !== undefined;
       // The file cannot wait here, and its next lines may change what the tasks use.
-      if (begin() !== undefined) throw new Stop("its tasks are timed");
+      if (isBeingTimed) throw new Stop("its tasks are timed");
       for (const one of benchmarks) {
         once(one);
         suite?.emit({ type: "cycle", target: one });
@@ -204,8 +209,7 @@ function prepare(benchmark: Benchmark, hasSetup: boolean): Prepared {
   const [setupBody, taskBody, teardownBody] = [setup, fn, teardown].map(bodyOf);
   const declaresLocals = hasSetup && /\b(var|let|const|function)\b/.test(setupBody ?? "");
   if (declaresLocals && taskBody !== undefined) {
-    const parameter =
-      (typeof fn === "string" ? undefined : /^[^(]*\((\w+)/.exec(textOf(fn))?.[1]) ?? "deferred";
+    const parameter = firstParameterOf(fn) ?? "deferred";
     const joined = `${setupBody}\n;return [function (${parameter}) {${taskBody}\n}, function () {${teardownBody ?? ""}\n}];`;
     try {
       const [inner, after] = functionOf(joined).call(benchmark) as [Exclude<Code, string>, Code];
@@ -249,8 +253,13 @@ function functionOf(code: Code | undefined = ""): Exclude<Code, string> {
   return typeof code === "string" ? (new Function("deferred", code) as () => unknown) : code;
 }
 
+/** The source text. `unnoted` keeps this read from being recorded as the user's code inspecting a function. */
 function textOf(code: Code): string {
   return inspection.unnoted(() => String(code));
+}
+
+function firstParameterOf(code: Code): string | undefined {
+  return typeof code === "string" ? undefined : /^[^(]*\((\w+)/.exec(textOf(code))?.[1];
 }
 
 /** @returns undefined for an arrow function without braces */

@@ -41,7 +41,7 @@ const GROUPS = ["group", "summary", "boxplot", "barplot", "lineplot"];
 export function collectMitata(collector: Collector): () => Batch[] {
   const declared: Declared[] = [];
   let path: readonly string[] = [];
-  let unnamed = 0;
+  let unnamedGroupCount = 0;
   const group = (...args: unknown[]): unknown => {
     const outer = path;
     // Versions before 1 also take an object with the name.
@@ -49,7 +49,7 @@ export function collectMitata(collector: Collector): () => Batch[] {
       .map((part) => (typeof part === "object" ? (part as { name?: unknown }).name : part))
       .find((part) => typeof part === "string");
     if (name !== undefined) path = [...outer, name];
-    else if (outer.length === 0) path = [`group ${++unnamed}`];
+    else if (outer.length === 0) path = [`group ${++unnamedGroupCount}`];
     const leave = (): void => void (path = outer);
     const result = (args.at(-1) as Work)();
     return result instanceof Promise ? result.then(leave) : leave();
@@ -147,7 +147,8 @@ function taskOf(name: string, work: Work, args: Arguments, collector: Collector)
     };
     return { ...task, start };
   }
-  return work.length === 0 ? task : { ...task, ownLoop: adaptStateLoop(work, get) };
+  const takesState = work.length > 0;
+  return takesState ? { ...task, ownLoop: adaptStateLoop(work, get) } : task;
 }
 
 function yieldedTask(yielded: Work | Yielded): Pick<SuiteTask, "run" | "options"> {
@@ -159,12 +160,13 @@ function yieldedTask(yielded: Work | Yielded): Pick<SuiteTask, "run" | "options"
     if (!parameters.some((value) => value instanceof Promise)) return undefined;
     return Promise.all(parameters).then((values) => Object.assign(parameters, values));
   };
-  const call = work.length === 0 ? work : () => work(...parameters);
+  const hasParameters = work.length > 0;
+  const call = hasParameters ? () => work(...parameters) : work;
   // A manual benchmark returns its own nanoseconds.
   const manual = async (): Promise<object> => ({ overriddenDuration: Number(await call()) / 1e6 });
   return {
     run: yielded.bench === undefined ? manual : call,
-    options: work.length === 0 ? {} : { beforeEach },
+    options: hasParameters ? { beforeEach } : {},
   };
 }
 
@@ -186,7 +188,9 @@ function adaptStateLoop(
     };
     const steps = (): object => ({ next });
     await work({ get, next, [Symbol.iterator]: steps, [Symbol.asyncIterator]: steps });
-    if (callsLeft >= 0) throw new Error("its function has a parameter, but does not loop over it");
+    // The `next` that ends the loop takes `callsLeft` below zero.
+    const hasLoopEnded = callsLeft < 0;
+    if (!hasLoopEnded) throw new Error("its function has a parameter, but does not loop over it");
     return end - start;
   };
 }

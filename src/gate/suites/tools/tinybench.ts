@@ -93,9 +93,9 @@ export function reportingBench(
     }
 
     override runSync(): readonly RunTask[] {
+      const isBeingTimed = collector.visit(this.#takeUnreported()) !== undefined;
       // The file cannot wait here, and its next lines may change what the tasks use.
-      if (collector.visit(this.#takeUnreported()) !== undefined)
-        throw new Stop("its tasks are timed");
+      if (isBeingTimed) throw new Stop("its tasks are timed");
       beforeUntimedCalls();
       return this.#recordDurations(super.runSync());
     }
@@ -107,7 +107,7 @@ export function reportingBench(
 
     #takeUnreported(): Batch {
       const { name } = this.#options;
-      // Skip tasks that were removed or replaced.
+      // Skip tasks that were removed or replaced: `self` is the Task that tinybench created in `add`.
       const tasks = this.#added.splice(0).filter((task) => this.getTask(task.name) === task.self);
       return { path: name === undefined ? [] : [name], tasks };
     }

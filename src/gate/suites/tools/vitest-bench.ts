@@ -76,7 +76,8 @@ export function benchFixture(
       ),
   });
   const compare = async (...all: readonly (Registration | SetupOptions)[]): Promise<object> => {
-    const tasks = all.flatMap((one) => ("task" in one ? (one.task ?? []) : []));
+    const registrations = all.filter((one): one is Registration => "task" in one);
+    const tasks = registrations.flatMap(({ task }) => task ?? []);
     const options = all.find((one): one is SetupOptions => !("task" in one));
     const results = await runAll(tasks, options);
     // Stored results are only used by expectations, which always succeed here.

@@ -62,10 +62,10 @@ export async function setUpEnvironment(
   const name = /@(?:vitest|jest)-environment\s+([\w-]+)/.exec(text)?.[1] ?? settings.environment;
   if (name === "node") return;
   const inlineOptions = /@(?:vitest|jest)-environment-options\s+(\{.*\})/.exec(text)?.[1];
-  const key = name === "happy-dom" ? "happyDOM" : name;
+  const optionsKey = name === "happy-dom" ? "happyDOM" : name;
   try {
     const options =
-      inlineOptions === undefined ? {} : { [key]: JSON.parse(inlineOptions) as unknown };
+      inlineOptions === undefined ? {} : { [optionsKey]: JSON.parse(inlineOptions) as unknown };
     const environment = await findEnvironment(name, file, importFile);
     await environment.setup(globalThis, { ...settings.environmentOptions, ...options });
   } catch (error) {
@@ -79,6 +79,7 @@ async function findEnvironment(
   file: string,
   importFile: (file: string) => Promise<unknown>,
 ): Promise<Environment> {
+  // `needsVitest` throws. In its message, "it" refers to the environment.
   const folder = folderOf("vitest", file) ?? needsVitest("it");
   const module = existsSync(join(folder, "dist", "runtime.js")) ? "runtime.js" : "environments.js";
   const { builtinEnvironments } = await importFrom<{

@@ -8,6 +8,7 @@ interface Task extends VitestTask {
   readonly body: Body | undefined;
   readonly context: object;
   readonly hooks: Record<(typeof HOOKS)[number], Body[]>;
+  /** The children of a group. Absent for a test. */
   readonly tasks?: Task[];
   result?: { errors: Error[] };
 }
@@ -64,7 +65,8 @@ export function withoutVitest(): VitestRuntime {
   const collect = async (task: Task): Promise<boolean> => {
     const markedOnly: Task[] = [];
     currentGroup = task;
-    if (task.tasks !== undefined) await task.body?.();
+    const isGroup = task.tasks !== undefined;
+    if (isGroup) await task.body?.();
     for (const inner of task.tasks ?? []) if (await collect(inner)) markedOnly.push(inner);
     if (markedOnly.length > 0) {
       for (const inner of task.tasks!) inner.mode = markedOnly.includes(inner) ? "run" : "skip";

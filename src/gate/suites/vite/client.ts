@@ -40,10 +40,15 @@ export async function connectVite(
   const links = new Map(settings.links);
   const modules = new Map(settings.modules);
   let ask: ((request: ViteRequest) => unknown) | undefined;
+  /** Starts the worker thread on the first request. */
+  const askVite = (link: Link): unknown => {
+    ask ??= blockingAsk(socket);
+    return ask({ suite, link });
+  };
   /** Resolves an import to its URL, from the cache or by asking Vite, and keeps the transformed module for `load`. */
   const follow = (link: Link): string => {
     const key = JSON.stringify(link);
-    const linked = (links.get(key) ?? (ask ??= blockingAsk(socket))({ suite, link })) as Linked;
+    const linked = (links.get(key) ?? askVite(link)) as Linked;
     links.set(key, linked);
     if (linked.module !== undefined) modules.set(linked.url, linked.module);
     return linked.isCommonJs === true && hasInterop ? INTEROP + linked.url : linked.url;
@@ -51,15 +56,15 @@ export async function connectVite(
   registerHooks({
     resolve(specifier, context, next) {
       if (isRequired(context)) return next(specifier, context);
+      // COMMON_NAMES is the URL prefix of a generated module that exports `require`, `__filename` and `__dirname`.
       if (specifier.startsWith(COMMON_NAMES) || modules.has(specifier)) {
         return { url: specifier, shortCircuit: true };
       }
       const importer = modules.get(context.parentURL ?? "");
       if (importer === undefined || isBuiltin(specifier)) return next(specifier, context);
       const url = follow([specifier, importer.id]);
-      return modules.has(url) || url.startsWith(INTEROP)
-        ? { url, shortCircuit: true }
-        : next(url, context);
+      const isLoadedByHook = modules.has(url) || url.startsWith(INTEROP);
+      return isLoadedByHook ? { url, shortCircuit: true } : next(url, context);
     },
     load(url, context, next) {
       if (url.startsWith(COMMON_NAMES)) return generated(commonJsGlobalsSource(url));

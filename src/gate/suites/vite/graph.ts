@@ -139,13 +139,13 @@ export class ModuleGraph {
       config === parent.config
         ? this.#server.config
         : (await this.#vite.loadConfigFromFile(env, config))?.config;
-    const [first, ...others] = await projectsOf(file, entries, parent, load);
-    if (first !== undefined && !this.#projects.has(first.index)) {
-      this.#projects.set(first.index, ModuleGraph.start(parent, first.project));
+    const [firstMatch, ...others] = await projectsOf(file, entries, parent, load);
+    if (firstMatch !== undefined && !this.#projects.has(firstMatch.index)) {
+      this.#projects.set(firstMatch.index, ModuleGraph.start(parent, firstMatch.project));
     }
-    const graph = first === undefined ? this : await this.#projects.get(first.index)!;
+    const graph = firstMatch === undefined ? this : await this.#projects.get(firstMatch.index)!;
     const ignored = [...graph.settings.ignored];
-    if (first === undefined) ignored.push("projects");
+    if (firstMatch === undefined) ignored.push("projects");
     if (others.length > 0) ignored.push("projects (except the first that runs this file)");
     return { graph, settings: { ...graph.settings, ignored } };
   }
@@ -190,15 +190,16 @@ export class ModuleGraph {
 
   /** @returns the export names, or null if unknown because Node loads the module or one of its `export *` sources */
   async #namesOf(link: Link, seen: Set<string>): Promise<ReadonlySet<string> | null> {
+    const [specifier] = link;
     // Vitest may not be installed.
-    if (link[0] === "vitest") return null;
+    if (specifier === "vitest") return null;
     const found = await this.#fetch(link);
     if ("externalize" in found || isCommonJs(found.code, this.#bodyOf(found))) return null;
     if (seen.has(found.id)) return new Set();
     seen.add(found.id);
     const { names, stars } = exportsOf(this.#bodyOf(found));
-    for (const star of stars) {
-      const more = await this.#namesOf([star, found.id], seen);
+    for (const starSpecifier of stars) {
+      const more = await this.#namesOf([starSpecifier, found.id], seen);
       if (more === null) return null;
       names.push(...more);
     }

@@ -15,16 +15,16 @@ process.env["VITEST"] = "true";
 process.env["NODE_ENV"] ??= "test";
 
 /** The module graphs, by the folder of their configuration. */
-const graphs = new Map<string, Promise<ModuleGraph>>();
-/** By suite: the imports that its processes asked for. */
+const graphsByRoot = new Map<string, Promise<ModuleGraph>>();
+/** By suite: the imports that its processes asked for, keyed by the JSON of their link ([specifier, importer]). */
 const followed = new Map<string, Map<string, Linked>>();
 
 const graphsBySuite = new Map<string, ReturnType<typeof graphOf>>();
 
 async function graphOf(suite: string): ReturnType<ModuleGraph["forFile"]> {
   const project = viteProjectOf(process.cwd(), suite)!;
-  if (!graphs.has(project.root)) graphs.set(project.root, ModuleGraph.start(project));
-  return (await graphs.get(project.root)!).forFile(resolve(suite), project);
+  if (!graphsByRoot.has(project.root)) graphsByRoot.set(project.root, ModuleGraph.start(project));
+  return (await graphsByRoot.get(project.root)!).forFile(resolve(suite), project);
 }
 
 async function answer({ suite, link }: ViteRequest): Promise<Linked | LoadedSettings> {
@@ -54,7 +54,8 @@ async function replyTo(line: string): Promise<ViteReply> {
   } catch (error) {
     // The first line of a syntax error only counts the errors. The next two have the cause and the place.
     const lines = stripVTControlCharacters((error as Error).message).split(/\n+/);
-    const causes = lines[0]!.endsWith(":") ? lines.slice(1, 3) : lines.slice(0, 1);
+    const startsWithHeading = lines[0]!.endsWith(":");
+    const causes = startsWithHeading ? lines.slice(1, 3) : lines.slice(0, 1);
     return { error: causes.map((text) => text.replace(/[╭─]+/, "").trim()).join(" ") };
   }
 }

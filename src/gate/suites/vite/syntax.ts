@@ -76,14 +76,18 @@ export async function withoutMissingImports(
 ): Promise<string> {
   let text = source;
   for (const { type, source: from, specifiers = [] } of body) {
-    const named = specifiers.filter((one) => /^(Import|Export)Specifier$/.test(one.type));
-    const names = from && named.length > 0 ? await namesOf(nameOf(from)) : null;
-    for (const { start, end, local, imported, exported } of named) {
-      if (names === null || names.has(nameOf(imported ?? local!))) continue;
+    const namedSpecifiers = specifiers.filter((one) => /^(Import|Export)Specifier$/.test(one.type));
+    const names = from && namedSpecifiers.length > 0 ? await namesOf(nameOf(from)) : null;
+    for (const { start, end, local, imported, exported } of namedSpecifiers) {
+      // ESTree calls the name in the source module `imported` in an import, and `local` in a re-export.
+      const isMissing = names !== null && !names.has(nameOf(imported ?? local!));
+      if (!isMissing) continue;
       // Blank the specifier together with its trailing comma.
-      const after = end + (/^\s*,/.exec(text.slice(end))?.[0].length ?? 0);
+      const endWithComma = end + (/^\s*,/.exec(text.slice(end))?.[0].length ?? 0);
       text =
-        text.slice(0, start) + text.slice(start, after).replace(/\S/g, " ") + text.slice(after);
+        text.slice(0, start) +
+        text.slice(start, endWithComma).replace(/\S/g, " ") +
+        text.slice(endWithComma);
       text +=
         type === "ImportDeclaration"
           ? `\nvar ${local!.name};`

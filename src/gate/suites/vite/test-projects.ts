@@ -41,7 +41,8 @@ export async function projectsOf(
   const projects = await listProjects(entries, parent);
   const found = [];
   for (const [index, project] of projects.entries()) {
-    if (below(project.root, file) === null) continue;
+    const isInProject = below(project.root, file) !== null;
+    if (!isInProject) continue;
     const { configFile } = project;
     const fileOptions = configFile === false ? undefined : await load(configFile);
     if (runsInNode(file, project.root, mergedSettings(fileOptions, project)))
@@ -68,9 +69,10 @@ export async function benchFilesOf(
   if (configIn(parent.root, WORKSPACE_FILES) !== undefined) ignored.add("vitest.workspace");
   for (const project of projects) {
     const { configFile } = project;
-    const fileOptions =
-      configFile === parent.config ? rootOptions : configFile && (await load(configFile));
-    const settings = mergedSettings(fileOptions || undefined, project);
+    let fileOptions: Options | undefined;
+    if (configFile === parent.config) fileOptions = rootOptions;
+    else if (configFile !== false) fileOptions = await load(configFile);
+    const settings = mergedSettings(fileOptions, project);
     const { include, includeSource = [] } = settings.benchmark ?? {};
     if (includeSource.length > 0) ignored.add("benchmark.includeSource");
     const candidates = scripts.filter((file) => include !== undefined || BENCH_FILE.test(file));
@@ -79,17 +81,22 @@ export async function benchFilesOf(
   return { files, ignored: [...ignored] };
 }
 
+/** A pattern that begins with "!" excludes what the rest of it matches. */
+function isNegated(pattern: string): boolean {
+  return pattern[0] === "!";
+}
+
 async function listProjects(
   entries: readonly unknown[],
   parent: ViteProject,
 ): Promise<TestProject[]> {
   const exclude = entries.flatMap((one) =>
-    typeof one === "string" && one[0] === "!" ? one.slice(1) : [],
+    typeof one === "string" && isNegated(one) ? one.slice(1) : [],
   );
   const projects: TestProject[] = [];
   for (const entry of entries) {
     if (typeof entry !== "string") projects.push(await inlineProject(entry, parent));
-    else if (entry[0] !== "!") projects.push(...projectsAt(entry, exclude, parent.root));
+    else if (!isNegated(entry)) projects.push(...projectsAt(entry, exclude, parent.root));
   }
   return projects;
 }
@@ -119,7 +126,7 @@ function runsInNode(
   const { include, exclude = [] } = benchmark;
   const isIncluded = include?.some(matches) ?? below(folder, file) !== null;
   const negated = (include ?? []).flatMap((pattern) =>
-    pattern[0] === "!" ? pattern.slice(1) : [],
+    isNegated(pattern) ? pattern.slice(1) : [],
   );
   const isExcluded = [...exclude, ...negated].some(
     (pattern) => matches(pattern) || matches(`${pattern}/**`),
