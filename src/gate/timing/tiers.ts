@@ -181,7 +181,7 @@ export async function probeTiers(
   let last = read();
   let deopts = 0;
   let blocks = 0;
-  let lastChangeBlock = 0;
+  let changeBlock = 0;
   let logBytes = watch.logBytes();
   const start = watch.now();
   let changeMs = start;
@@ -195,19 +195,18 @@ export async function probeTiers(
     const nextBytes = watch.logBytes();
     const isSame = JSON.stringify(next) === JSON.stringify(last) && nextBytes === logBytes;
     if (!isSame) {
-      lastChangeBlock = blocks;
+      changeBlock = blocks;
       changeMs = now;
     }
     last = next;
     logBytes = nextBytes;
-    if (isQuiet(blocks - lastChangeBlock, calls, now - changeMs) || now - start >= PROBE_MS_MAX)
-      break;
+    if (isQuiet(blocks - changeBlock, calls, now - changeMs) || now - start >= PROBE_MS_MAX) break;
   }
   return {
     run: last.run ?? "unknown",
     loop: last.loop ?? "unknown",
     exports: exports.length === 0 || isTop === null ? null : { top: last.top, all: last.all },
     deopts,
-    blocks: lastChangeBlock,
+    blocks: changeBlock,
   };
 }
