@@ -28,14 +28,14 @@ export class ScriptInspector {
   constructor(parts: RunnerParts, world: World, processes: readonly (NodeProcess | undefined)[]) {
     this.#parts = parts;
     this.#processes = processes;
+    const isInProperty = (): boolean => running() === this.#propertyProcess?.loop;
     this.#idleWorld = {
       ...idleWorld(world),
       // Properties run as node 0, but must not see that node's clock skew.
-      skewMs: (node) => (running() === this.#propertyProcess?.loop ? 0 : world.skewMs(node)),
+      skewMs: (node) => (isInProperty() ? 0 : world.skewMs(node)),
       setting: (name, otherwise) => world.setting(name, otherwise),
       noteRefusal: (message) => world.noteRefusal(message),
-      print: (text) =>
-        world.print(running() === this.#propertyProcess?.loop ? `in a property: ${text}` : text),
+      print: (text) => world.print(isInProperty() ? `in a property: ${text}` : text),
     };
   }
 
@@ -87,19 +87,21 @@ export class ScriptInspector {
   }
 
   /** Runs code of the definition, such as a property. It sees the simulated time, and has no effect on the trial. */
-  evaluate<T>(read: () => T, what?: () => string): T {
-    return this.#observe(this.#loadPropertyProcess(), read, undefined, what);
+  evaluate<T>(read: () => T, propertyName?: () => string): T {
+    return this.#observe(this.#loadPropertyProcess(), read, undefined, propertyName);
   }
 
   /** The bundle whose code is running, either as a node or to evaluate a property. */
   runningBundle(): NodeBundle {
     const nodeProcess = this.#processes[running().id];
-    return (nodeProcess?.loop === running() ? nodeProcess : this.#propertyProcess!).bundle;
+    if (nodeProcess?.loop === running()) return nodeProcess.bundle;
+    return this.#propertyProcess!.bundle;
   }
 
   #loadPropertyProcess(): NodeProcess {
     const { engine } = this.#parts;
     if (this.#propertyProcess !== undefined) return this.#propertyProcess;
+    // "Law" is the engine's word for a property. Properties run as node 0.
     engine.openCall(0, CALL.law);
     this.#propertyProcess = loadAlone(
       engine.program.module as NodeBundle,
@@ -113,14 +115,14 @@ export class ScriptInspector {
   /**
    * Runs `read` on a process's event loop, with the idle world.
    * @param node the node whose view is read; undefined for a property
-   * @param law names the property in an error
+   * @param propertyName names the property in an error
    * @throws TrialFailure when `read` throws
    */
   #observe<T>(
     { loop, bundle }: NodeProcess,
     read: () => T,
     node: number | undefined,
-    law?: () => string,
+    propertyName?: () => string,
   ): T {
     const { engine, calls } = this.#parts;
     calls.open(loop.id, loop.id);
@@ -128,7 +130,8 @@ export class ScriptInspector {
     try {
       return loop.observe(this.#idleWorld, read);
     } catch (error) {
-      const what = node === undefined ? (law?.() ?? "a property") : `the view of node ${node}`;
+      const what =
+        node === undefined ? (propertyName?.() ?? "a property") : `the view of node ${node}`;
       const when = `after ${engine.now / US_PER_MS} ms (seed ${engine.seed})`;
       throw new TrialFailure(`${what} throws ${when}: ${describeThrown(bundle, error).cause}`);
     } finally {

@@ -1,4 +1,8 @@
-/** The `Runner` for TypeScript nodes: starts and ends their processes, and delivers their packets and timers. */
+/**
+ * The `Runner` for TypeScript nodes: starts and ends their processes, and delivers their packets and timers.
+ * An alarm is an engine timer that a node's event loop has set. A turn is one run of that loop.
+ * In the methods, `place` and `length` locate a packet in the payload store.
+ */
 import { performance } from "node:perf_hooks";
 import process from "node:process";
 import type { NodeBundle } from "../../protocols/program.js";
@@ -22,7 +26,7 @@ import { Streams, type StreamOutput } from "./streams.js";
 
 const US_PER_MS = 1000;
 /** Real time between two checks of the memory. */
-const CHECK_MS = 10;
+const MEMORY_CHECK_MS = 10;
 /** Estimates a node's memory from its code size, to decide how many trials can run at once (see bench/nodes). */
 const NODE_BYTES = { least: 16_384, perChar: 2 } as const;
 /** A reserved timer id that only wakes the node's event loop. Regular alarm ids start at 1. */
@@ -69,12 +73,12 @@ export class ScriptHost implements Runner {
   readonly #processes: (NodeProcess | undefined)[];
   readonly #disks: (Disk | undefined)[] = [];
   /** Stream packets that arrived before their node started, by node. */
-  readonly #early = new Map<number, Packet[]>();
+  readonly #earlyPackets = new Map<number, Packet[]>();
   /** The nodes whose process has ended, and whose machine answers with resets. */
   readonly #withoutProcess = new Set<number>();
   readonly #restartCauses = new Set<string>();
   readonly #memory = new HeldMemory();
-  #checkedMs = 0;
+  #memoryCheckedMs = 0;
   #listener: StateListener | undefined;
   #work: ScriptWork | undefined;
 
@@ -149,9 +153,9 @@ export class ScriptHost implements Runner {
     this.inspector.noteStart(node);
     this.#withoutProcess.delete(node);
     nodeProcess.start();
-    for (const packet of this.#early.get(node) ?? []) nodeProcess.buffer(packet);
-    if (this.#early.has(node)) nodeProcess.wake();
-    this.#early.delete(node);
+    for (const packet of this.#earlyPackets.get(node) ?? []) nodeProcess.buffer(packet);
+    if (this.#earlyPackets.has(node)) nodeProcess.wake();
+    this.#earlyPackets.delete(node);
     this.#finishTurn(nodeProcess);
   }
 
@@ -193,6 +197,7 @@ export class ScriptHost implements Runner {
     return count;
   }
 
+  /** Answers a packet for a closed port with a reset, if its kind calls for one. */
   refuse(node: number, from: number, place: number): void {
     const reset = resetFor(loadPacket(this.#parts.payloads, place, 0, from));
     this.#parts.calls.open(node, from);
@@ -202,34 +207,37 @@ export class ScriptHost implements Runner {
 
   /** Keeps a packet until the node starts, because TCP would retransmit it. */
   early(node: number, from: number, place: number, length: number): void {
-    const packets = this.#early.get(node) ?? [];
+    const packets = this.#earlyPackets.get(node) ?? [];
     packets.push(loadPacket(this.#parts.payloads, place, length, from));
-    this.#early.set(node, packets);
+    this.#earlyPackets.set(node, packets);
   }
 
+  /**
+   * Gives an undeliverable packet back to its sender, with what happened to the peer.
+   * @param isEarly true if the packet bounced because the peer is down; false if the connection has timed out
+   */
   returned(node: number, place: number, length: number, isEarly: boolean): void {
     const { payloads, lives, engine } = this.#parts;
     const nodeProcess = this.#processes[node]!;
     const packet = loadPacket(payloads, place, 0);
     const { peer } = packet;
-    // The packet's mark is the peer's `lives` at the time of sending. A peer that has just come back up has no process
-    // until later in this tick.
-    const hasNewProcess =
-      this.#processes[peer] === undefined || payloads.markOf(place, length) !== lives[peer];
+    // A peer that has just come back up has no process until later in this tick.
+    const hasNoProcess = this.#processes[peer] === undefined;
+    // `lives` changes when a node restarts, and a packet's mark is the peer's `lives` at the time of sending.
+    const hasNewProcess = hasNoProcess || payloads.markOf(place, length) !== lives[peer];
     const hasRestarted = hasNewProcess && engine.kernels.isUp(engine.context, peer) === 1;
-    // A packet bounces early if the peer is down. Otherwise the connection has timed out.
-    const silence = isEarly ? "down" : "silent";
-    const fateWithoutRestart = this.#withoutProcess.has(peer) ? "killed" : silence;
-    const fate = hasRestarted ? "restarted" : fateWithoutRestart;
-    nodeProcess.takeBack(packet, fate);
+
+    if (hasRestarted) nodeProcess.takeBack(packet, "restarted");
+    else if (this.#withoutProcess.has(peer)) nodeProcess.takeBack(packet, "killed");
+    else nodeProcess.takeBack(packet, isEarly ? "down" : "silent");
     if (!this.held.has(node)) nodeProcess.wake();
     this.#finishTurn(nodeProcess);
   }
 
   timer(node: number, id: number): void {
     const nodeProcess = this.#processes[node]!;
-    const alarms = this.held.get(node);
-    if (alarms !== undefined) alarms.push(id);
+    const heldAlarms = this.held.get(node);
+    if (heldAlarms !== undefined) heldAlarms.push(id);
     else if (id === WAKE) nodeProcess.wake();
     else nodeProcess.loop.fireTimers(id);
     this.#finishTurn(nodeProcess);
@@ -296,22 +304,27 @@ export class ScriptHost implements Runner {
   }
 
   /**
-   * Checks for failures after a turn.
+   * Ends a turn: lets an idle process exit, drops the cached views, and checks the memory and for failures.
    * @throws the error that ended the node or the trial
    */
   #finishTurn(nodeProcess: NodeProcess): void {
-    const { loop, bundle } = nodeProcess;
+    const { loop } = nodeProcess;
     nodeProcess.exitIfIdle();
     const realNowMs = realMs();
     this.inspector.invalidateViews();
-    if (realNowMs - this.#checkedMs > CHECK_MS) this.#checkMemory(realNowMs);
+    if (realNowMs - this.#memoryCheckedMs > MEMORY_CHECK_MS) this.#checkMemory(realNowMs);
     this.#bridge.throwDeferred();
     if (loop.failure === undefined) return;
-    const death = describeThrown(bundle, loop.failure.error);
+    this.#throwDeath(nodeProcess, loop.failure.error);
+  }
+
+  /** Prints the error that ended a process, and throws it as a death, with the restart delay if there is one. */
+  #throwDeath(nodeProcess: NodeProcess, error: unknown): never {
+    const death = describeThrown(nodeProcess.bundle, error);
     const { calls } = this.#parts;
     calls.endLine();
     calls.print([death.cause, ...death.stack].join("\n    at "));
-    const restartMs = loop.failure.error instanceof NodeFault ? undefined : nodeProcess.restartMs();
+    const restartMs = error instanceof NodeFault ? undefined : nodeProcess.restartMs();
     if (restartMs === undefined) throw new ScriptDeath(death);
     if (this.#restartCauses.size < NOTES_MAX) this.#restartCauses.add(death.cause);
     calls.print(`\nthe supervisor restarts the node in ${restartMs} ms`);
@@ -320,7 +333,7 @@ export class ScriptHost implements Runner {
 
   #checkMemory(atMs: number): void {
     const { now, seed, plan } = this.#parts.engine;
-    this.#checkedMs = atMs;
+    this.#memoryCheckedMs = atMs;
     const excess = this.#memory.excess(plan.nodes);
     if (excess === undefined) return;
     throw new LimitReached(`after ${now / US_PER_MS} ms (seed ${seed}), ${excess}`);

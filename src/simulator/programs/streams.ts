@@ -8,7 +8,7 @@ import type { EngineState } from "./engine-state.js";
 /** The first window of a connection (RFC 6928), and the largest send buffer of Linux (net.ipv4.tcp_wmem). */
 const WINDOW_BYTES = { min: 14_600, max: 4 * 2 ** 20 } as const;
 /** IPv4 and TCP with timestamps, as Linux sends them. The engine itself counts the 28 bytes of IPv4 and UDP. */
-const HEADER_BYTES = { tcp: 52, counted: 28 } as const;
+const HEADER_BYTES = { tcp: 52, countedByEngine: 28 } as const;
 /** The payload of a segment at an MTU of 1,500 bytes. */
 const SEGMENT_BYTES = 1448;
 /** A receiver acknowledges every second full segment (RFC 5681, 4.2). */
@@ -54,16 +54,16 @@ export class Streams implements StreamRules {
   }
 
   /** The size of the next read. Under a `split` fault, half of the reads are cut, near an edge or at a random byte. */
-  readBytes(waiting: number): number {
+  readBytes(waitingBytes: number): number {
     const { seed, self } = this.#engine;
-    if (waiting < 2 || !this.splitsReads(self)) return waiting;
+    if (waitingBytes < 2 || !this.splitsReads(self)) return waitingBytes;
     const randomBelow = (limit: number): number =>
       threefry(seed, SPLIT_STREAM, self, this.#draws++) % limit;
-    if (randomBelow(2) === 0) return waiting;
+    if (randomBelow(2) === 0) return waitingBytes;
     this.#splitReads++;
-    const nearEdge = 1 + randomBelow(Math.min(EDGE_BYTES, waiting - 1));
-    const anywhere = 1 + randomBelow(waiting - 1);
-    return [nearEdge, waiting - nearEdge, anywhere][randomBelow(3)]!;
+    const nearEdge = 1 + randomBelow(Math.min(EDGE_BYTES, waitingBytes - 1));
+    const anywhere = 1 + randomBelow(waitingBytes - 1);
+    return [nearEdge, waitingBytes - nearEdge, anywhere][randomBelow(3)]!;
   }
 
   noteWrite(peer: number, addsSegment: boolean): void {
@@ -73,19 +73,20 @@ export class Streams implements StreamRules {
     if (addsSegment) kernels.countHeaders(context, self, peer, HEADER_BYTES.tcp);
   }
 
-  noteBuffered(end: number, bytes: number): void {
-    this.#held.noteBuffered(end, bytes);
+  noteBuffered(endpoint: number, bytes: number): void {
+    this.#held.noteBuffered(endpoint, bytes);
   }
 
-  noteBreak(end: number): void {
+  noteBreak(endpoint: number): void {
     // The two endpoint ids of a connection differ only in their lowest bit, so this counts it once.
-    this.#broken.add(end >>> 1);
+    this.#broken.add(endpoint >>> 1);
   }
 
   /** Counts an outgoing packet and its TCP overhead, excluding retransmissions. */
   notePacket({ kind, peer, end, body }: Packet): void {
     // A broadcast is one write, however many nodes get it. In a datagram, `end` holds a flag instead of an endpoint id.
-    if (kind === PACKET.datagram && end === DATAGRAM_FLAG.copy) return;
+    const isBroadcastCopy = kind === PACKET.datagram && end === DATAGRAM_FLAG.copy;
+    if (isBroadcastCopy) return;
     const { kernels, context, self } = this.#engine;
     if (this.#isCounting) {
       this.#sent.payloadBytes += body.length;
@@ -94,9 +95,10 @@ export class Streams implements StreamRules {
     if (kind === PACKET.datagram) return;
     this.#hasConnections = true;
     const segments = Math.max(1, Math.ceil(body.length / SEGMENT_BYTES));
-    const isAcknowledged = body.length > 0 || kind === PACKET.end;
+    const isFin = kind === PACKET.end;
+    const isAcknowledged = body.length > 0 || isFin;
     const acks = isAcknowledged ? Math.ceil(segments / SEGMENTS_PER_ACK) : 0;
-    const bytes = (segments + acks) * HEADER_BYTES.tcp - HEADER_BYTES.counted;
+    const bytes = (segments + acks) * HEADER_BYTES.tcp - HEADER_BYTES.countedByEngine;
     kernels.countHeaders(context, self, peer, bytes);
   }
 
@@ -108,6 +110,7 @@ export class Streams implements StreamRules {
   /** Whether traffic counts yet. As with the other traffic measures, the time before a rumor starts is excluded. */
   get #isCounting(): boolean {
     const { program, now } = this.#engine;
-    return !program.spreads || now >= US_PER_MS * (program.rumorAtMs ?? 0);
+    const hasRumor = program.spreads;
+    return !hasRumor || now >= US_PER_MS * (program.rumorAtMs ?? 0);
   }
 }

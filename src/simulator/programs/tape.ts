@@ -10,7 +10,7 @@ import { CALL } from "./deadline.js";
 import { HOST_MODULE, type NodeExports } from "./interface.js";
 
 /** Makes an instance with these imports. */
-type Open = (imports: WebAssembly.Imports) => { readonly exports: object };
+type Instantiate = (imports: WebAssembly.Imports) => { readonly exports: object };
 
 /** One recorded call into the node. */
 interface TapedCall {
@@ -33,7 +33,7 @@ export class Tape {
   /** The number of packets that the node sent during these calls. */
   sent = 0;
   /** The packets sent in the current call. They are added to `sent` when it returns. */
-  #sending = 0;
+  #sentInCall = 0;
 
   constructor(node: number) {
     this.node = node;
@@ -44,15 +44,20 @@ export class Tape {
   }
 
   /** Creates a node's instance, and records its calls if it is the node being taped. */
-  make(node: number, imports: WebAssembly.Imports, open: Open): { readonly exports: object } {
-    if (node !== this.node) return open(imports);
+  make(
+    node: number,
+    imports: WebAssembly.Imports,
+    instantiate: Instantiate,
+  ): { readonly exports: object } {
+    if (node !== this.node) return instantiate(imports);
     const host = imports[HOST_MODULE] as Record<"now" | "send", (...args: unknown[]) => unknown>;
-    this.#sending = 0;
+    this.#sentInCall = 0;
     const send = (...args: unknown[]): void => {
-      this.#sending++;
+      this.#sentInCall++;
       host.send(...args);
     };
-    const exports = open({ ...imports, [HOST_MODULE]: { ...host, send } }).exports as NodeExports;
+    const exports = instantiate({ ...imports, [HOST_MODULE]: { ...host, send } })
+      .exports as NodeExports;
     // Runs after each call, so a call that crashes the node is not replayed.
     const record = (
       kind: number,
@@ -61,8 +66,8 @@ export class Tape {
       bytes = NO_BYTES,
     ): void => {
       this.calls.push({ kind, us: host.now() as number, values, length, bytes });
-      this.sent += this.#sending;
-      this.#sending = 0;
+      this.sent += this.#sentInCall;
+      this.#sentInCall = 0;
     };
     return {
       exports: {
@@ -104,20 +109,20 @@ export class Replay {
   startMs = 0;
   sent = 0;
   readonly #tape: Tape;
-  readonly #make: () => NodeExports;
+  readonly #newInstance: () => NodeExports;
   readonly #clock: () => number;
-  #us = 0;
+  #nowUs = 0;
   #randomCount = 0;
 
   constructor(module: WebAssembly.Module, tape: Tape, { seed, settings, clock }: ReplayOptions) {
     const { node } = tape;
     this.#tape = tape;
     this.#clock = clock;
-    this.#make = () =>
+    this.#newInstance = () =>
       nodeAlone(module, {
         seed,
         node,
-        now: () => this.#us,
+        now: () => this.#nowUs,
         random: () => threefry(seed, OWN_STREAM, node, this.#randomCount++),
         setting: (name, otherwise) => settings[name] ?? otherwise,
         send: () => {
@@ -133,24 +138,25 @@ export class Replay {
     let node!: NodeExports;
     let memory = NO_BYTES;
     for (const { kind, us, values, length, bytes } of this.#tape.calls) {
-      const [first, second] = values;
-      this.#us = us;
+      this.#nowUs = us;
       if (kind === CALL.message) {
+        const [from, how] = values;
         const at = node.buffer(length) >>> 0;
-        // The view is empty after a start, and after the memory has grown.
+        // `memory` needs renewing after a start, and after the node's memory has grown, which empties the old view.
         if (memory.bytes.length === 0) memory = bytesOf(node.memory.buffer);
         copy(memory, at, bytes, 0, length);
-        node.message(first, at, length, second);
-      } else if (kind === CALL.timer) node.timer(first);
+        node.message(from, at, length, how);
+      } else if (kind === CALL.timer) node.timer(values[0]);
       else if (kind === CALL.inform) node.inform!();
       else {
         // CALL.start: each start gets a new instance.
-        const begin = this.#clock();
-        node = this.#make();
+        const [self, nodes] = values;
+        const beginMs = this.#clock();
+        node = this.#newInstance();
         node._initialize?.();
-        node.start(first, second);
+        node.start(self, nodes);
         memory = NO_BYTES;
-        this.startMs += this.#clock() - begin;
+        this.startMs += this.#clock() - beginMs;
       }
     }
   }

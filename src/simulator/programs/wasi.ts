@@ -28,12 +28,16 @@ const STDERR = 2;
 /** A non-seekable character device looks like a terminal, so the C library line-buffers stdout. */
 const CHARACTER_DEVICE = 2;
 const FDSTAT_BYTES = 24;
+const FILE_TYPE_OFFSET = 0;
 const IOVEC_BYTES = 8;
 const NS_PER_US = 1000;
 
 type Call = (...values: number[]) => number;
 
-/** The imports of one instance. An address beyond the memory throws a RangeError, which ends the node. */
+/**
+ * The imports of one instance. An address beyond the memory throws a RangeError, which ends the node.
+ * `at` and `...At` are addresses. WebAssembly passes integers as signed, so `>>> 0` reads them as unsigned.
+ */
 export function wasiCalls({
   memory,
   print,
@@ -65,6 +69,7 @@ export function wasiCalls({
       const words = view();
       let written = 0;
       for (let index = 0; index < count >>> 0; index++) {
+        // Each iovec in the list is an address followed by a length.
         const at = (listAt >>> 0) + index * IOVEC_BYTES;
         const piece = bytes(words.getUint32(at, true), words.getUint32(at + 4, true));
         print(decoder.decode(piece, { stream: true }));
@@ -76,7 +81,8 @@ export function wasiCalls({
     fd_read: (fd, _list, _count, readAt) => (fd === STDIN ? writeZeros(readAt, 4) : BAD_DESCRIPTOR),
     fd_fdstat_get: (fd, at) => {
       if (fd >>> 0 > STDERR) return BAD_DESCRIPTOR;
-      bytes(at, FDSTAT_BYTES).fill(0)[0] = CHARACTER_DEVICE;
+      const fdstat = bytes(at, FDSTAT_BYTES).fill(0);
+      fdstat[FILE_TYPE_OFFSET] = CHARACTER_DEVICE;
       return SUCCESS;
     },
     fd_seek: () => CANNOT_SEEK,
@@ -92,6 +98,7 @@ export function wasiCalls({
     clock_res_get: (_clock, at) => writeTime(at, NS_PER_US),
     random_get: (at, length) => {
       const target = bytes(at, length);
+      // Each 32-bit random word supplies four bytes, lowest first.
       for (let index = 0, word = 0; index < target.length; index++) {
         word = index % 4 === 0 ? random() : word >>> 8;
         target[index] = word;

@@ -23,7 +23,7 @@ export class QueuedCases implements Examiner {
   readonly #sender: Sender;
   readonly #title: string;
   /** The queue and files to use, cached by node count. No other relevant setting varies within a hunt. */
-  readonly #places = new Map<number, Promise<ReturnType<typeof placeOf>>>();
+  readonly #queueAndFilesByNodes = new Map<number, Promise<ReturnType<typeof placeOf>>>();
   readonly #pending = new Map<string, Pending>();
   /** Jobs whose results have been read. They are deleted, because no later hunt can reuse them. */
   readonly #done: Queued[] = [];
@@ -40,11 +40,7 @@ export class QueuedCases implements Examiner {
   async examine({ protocol, ...hunt }: Examination): Promise<Outcome> {
     const { nodes } = hunt.case;
     const settings: PlainSettings = { ...hunt.case.settings, protocol, nodes };
-    const place =
-      this.#places.get(nodes) ??
-      scenarioOf(settings).then((scenario) => placeOf(scenario, settings, this.#sender));
-    this.#places.set(nodes, place);
-    const { queue, parcels } = await place;
+    const { queue, parcels } = await this.#queueAndFiles(nodes, settings);
     const id = randomUUID();
     const job = {
       id,
@@ -66,10 +62,21 @@ export class QueuedCases implements Examiner {
     await this.#sender.withdraw([...this.#done, ...this.#pendingJobs]);
   }
 
+  #queueAndFiles(nodes: number, settings: PlainSettings): Promise<ReturnType<typeof placeOf>> {
+    const cached = this.#queueAndFilesByNodes.get(nodes);
+    if (cached !== undefined) return cached;
+    const created = scenarioOf(settings).then((scenario) =>
+      placeOf(scenario, settings, this.#sender),
+    );
+    this.#queueAndFilesByNodes.set(nodes, created);
+    return created;
+  }
+
   get #pendingJobs(): Queued[] {
     return [...this.#pending.values()].map(({ job }) => job);
   }
 
+  /** Until `close`: sends new jobs, deletes the done ones, resolves those that have finished, and checks for a stall. */
   async #poll(): Promise<void> {
     for (let pollsWithoutResult = 0; !this.#isClosed;) {
       await this.#sender.put(this.#unsent.splice(0));
@@ -87,9 +94,9 @@ export class QueuedCases implements Examiner {
         this.#pending.delete(each.id);
         this.#done.push(job);
       }
-      pollsWithoutResult =
-        finished.length > 0 || this.#pending.size === 0 ? 0 : pollsWithoutResult + 1;
-      if (pollsWithoutResult > 0 && pollsWithoutResult % SILENT_POLLS === 0)
+      const isStillWaiting = finished.length === 0 && this.#pending.size > 0;
+      pollsWithoutResult = isStillWaiting ? pollsWithoutResult + 1 : 0;
+      if (isStillWaiting && pollsWithoutResult % SILENT_POLLS === 0)
         await this.#sender.checkStalled(this.#pendingJobs);
       await delay(POLL_MS);
     }

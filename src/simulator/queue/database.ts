@@ -108,6 +108,7 @@ export class QueueDatabase implements QueueAccess {
         if (this.#isMissing) {
           this.#recreating ??= this.#recreate().finally(() => (this.#recreating = undefined));
         }
+        // Retry at once if the queue has just been recreated. Otherwise give the database time.
         const isRecreated = (await this.#recreating) ?? false;
         if (!isRecreated) await delay(RETRY_MS, undefined, { signal });
       }
@@ -181,7 +182,9 @@ async function startBoss(config: ClientConfig, { name, engine }: QueueUser): Pro
 function kindOf(error: unknown): "away" | "empty" | "other" {
   const { code = "", message = "" } = error as { code?: string; message?: string };
   // Classes of SQLSTATE: 08 connection, 57P server shuts down or starts, 53 too many connections.
-  if (/^(08|57P|53)/.test(code) || /^E[A-Z]+$/.test(code)) return "away";
+  if (/^(08|57P|53)/.test(code)) return "away";
+  // A system error, such as ECONNREFUSED.
+  if (/^E[A-Z]+$/.test(code)) return "away";
   if (/terminated|timeout|closed|not opened|ended/i.test(message)) return "away";
   // No such table, schema, function or database.
   if (["42P01", "3F000", "42883", "3D000"].includes(code)) return "empty";

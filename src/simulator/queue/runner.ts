@@ -1,4 +1,7 @@
-/** A runner takes trials from the queue, runs them on the cores of this machine, and returns the results. */
+/**
+ * A runner takes trials from the queue, runs them on the cores of this machine, and returns the results. A claim is a
+ * job that this runner has taken. A parcel is a job's input file or folder, stored in the queue.
+ */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
@@ -47,20 +50,24 @@ export async function serveQueue(database: QueueDatabase, options: RunnerOptions
   // An error in one slot stops all others.
   const stop = new AbortController();
   const stopSignal = AbortSignal.any([signal, stop.signal]);
-  const slot = async (): Promise<void> => {
+  const serveSlot = async (): Promise<void> => {
     const executor = new JobExecutor(database);
     try {
       while (!stopSignal.aborted) {
         const claim = await claims.take();
-        if (claim !== undefined) {
-          const outcome = await executor.runTrial(claim, stopSignal);
-          if (outcome === undefined) await claims.giveBack(claim);
-          else {
-            await claims.end(claim, outcome);
-            onEnd(claim.data.title, outcome);
-          }
-        } else if (untilEmpty) return;
-        else await delay(IDLE_MS, undefined, { signal: stopSignal }).catch(() => undefined);
+        const isQueueEmpty = claim === undefined;
+        if (isQueueEmpty) {
+          if (untilEmpty) return;
+          await delay(IDLE_MS, undefined, { signal: stopSignal }).catch(() => undefined);
+          continue;
+        }
+        const outcome = await executor.runTrial(claim, stopSignal);
+        const wasAborted = outcome === undefined;
+        if (wasAborted) await claims.giveBack(claim);
+        else {
+          await claims.end(claim, outcome);
+          onEnd(claim.data.title, outcome);
+        }
       }
     } catch (error) {
       stop.abort();
@@ -70,7 +77,7 @@ export async function serveQueue(database: QueueDatabase, options: RunnerOptions
     }
   };
   try {
-    await Promise.all(Array.from({ length: slots }, slot));
+    await Promise.all(Array.from({ length: slots }, serveSlot));
   } finally {
     claims.close();
   }
@@ -127,7 +134,8 @@ class JobExecutor {
       depth,
     };
     const outcome = await unlessAborted(this.#lanes.examine(examination), signal);
-    return outcome && { seed: huntCase.seed, examined: JSON.stringify(outcome) };
+    if (outcome === undefined) return undefined; // Aborted.
+    return { seed: huntCase.seed, examined: JSON.stringify(outcome) };
   }
 
   async #runTrial(job: TrialJob, signal: AbortSignal): Promise<TrialRecord> {
@@ -143,21 +151,14 @@ class JobExecutor {
   /** Downloads a job's files and protocol, and returns its settings with local paths. */
   async #localSettings({ settings, parcels }: TrialJob): Promise<PlainSettings> {
     const { network, churn, protocol } = parcels;
-    const local: PlainSettings = {
-      ...settings,
-      ...(await this.#programOf(parcels)),
-      ...(network === undefined
-        ? {}
-        : { network: { ...settings.network, file: await this.#fileOf(network) } }),
-      ...(churn === undefined
-        ? {}
-        : {
-            environment: {
-              ...settings.environment,
-              churn: { ...settings.environment?.churn, file: await this.#fileOf(churn) },
-            },
-          }),
-    };
+    let local: PlainSettings = { ...settings, ...(await this.#programOf(parcels)) };
+    if (network !== undefined) {
+      local = { ...local, network: { ...settings.network, file: await this.#fileOf(network) } };
+    }
+    if (churn !== undefined) {
+      const localChurn = { ...settings.environment?.churn, file: await this.#fileOf(churn) };
+      local = { ...local, environment: { ...settings.environment, churn: localChurn } };
+    }
     const custom =
       protocol === undefined ? undefined : await readBuilt(await this.#folderOf(protocol));
     // Register the protocol again, because another sweep may use the same name for a different one.
@@ -171,6 +172,7 @@ class JobExecutor {
     const key = JSON.stringify([program, mixed]);
     let protocol = this.#programs.get(key);
     if (protocol === undefined) {
+      // The values of --mix: a file, followed by the text that selects its nodes and the time.
       const mix: string[] = [];
       for (const { id, when } of mixed) mix.push(`${await this.#fileOf(id)}${when}`);
       protocol = (await loadProgram(await this.#fileOf(program), mix)).id;

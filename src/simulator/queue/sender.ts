@@ -54,14 +54,14 @@ export class Sender {
   parcel(kind: Exclude<keyof Parcels, "program" | "mixed">, path: string | undefined): Parcels {
     if (path === undefined) return {};
     const pack = (): Parcel => (kind === "protocol" ? packFolder(path) : packFiles([path]));
-    return { [kind]: this.#pack(path, pack) };
+    return { [kind]: this.#packOnce(path, pack) };
   }
 
   /** Like `parcel`, for a program and any programs mixed with it. A TypeScript node is sent as its bundle. */
   program(program: Program | undefined): Parcels {
     if (program === undefined) return {};
     const idOf = ({ file, module }: Program | MixedProgram): string =>
-      this.#pack(file, () =>
+      this.#packOnce(file, () =>
         isBundle(module)
           ? packFiles([`${file}${PACKED_NODE_ENDING}`], () => JSON.stringify(module))
           : packFiles([file]),
@@ -70,7 +70,8 @@ export class Sender {
     return { program: idOf(program), ...(mixed.length > 0 && { mixed }) };
   }
 
-  #pack(path: string, pack: () => Parcel): string {
+  /** Calls `pack` unless the path has been packed before, and returns the parcel's id. */
+  #packOnce(path: string, pack: () => Parcel): string {
     const parcel = this.#parcels.get(path) ?? pack();
     this.#parcels.set(path, parcel);
     return parcel.id;
@@ -88,27 +89,27 @@ export class Sender {
 
   /** Enqueues trials. Completed trials keep their results; cancelled and failed ones are rerun. */
   async put(jobs: readonly Queued[]): Promise<void> {
-    for (const [queue, part] of byQueue(jobs)) {
-      for (let from = 0; from < part.length; from += INSERT_MAX) {
-        const batch = part.slice(from, from + INSERT_MAX);
-        const finished = await this.finished(batch.map(({ id }) => id));
-        const toRerun = finished.filter(
-          ({ state, output }) => state !== "completed" || output?.failure !== undefined,
-        );
-        await this.#database.use(async (boss) => {
-          await this.#putParcels(boss);
-          if (toRerun.length > 0)
-            await boss.deleteJob(
-              queue,
-              toRerun.map(({ id }) => id),
-            );
-          await boss.insert(
-            queue,
-            batch.map(({ id, data }) => ({ id, data })),
-          );
-        });
+    for (const [queue, queueJobs] of byQueue(jobs)) {
+      for (let from = 0; from < queueJobs.length; from += INSERT_MAX) {
+        await this.#putBatch(queue, queueJobs.slice(from, from + INSERT_MAX));
       }
     }
+  }
+
+  async #putBatch(queue: string, batch: readonly Queued[]): Promise<void> {
+    const finished = await this.finished(batch.map(({ id }) => id));
+    const unsuccessfulIds = finished
+      .filter(({ state, output }) => state !== "completed" || output?.failure !== undefined)
+      .map(({ id }) => id);
+    await this.#database.use(async (boss) => {
+      await this.#putParcels(boss);
+      // An insert skips the ids that the queue already has, so a job must be deleted to run again.
+      if (unsuccessfulIds.length > 0) await boss.deleteJob(queue, unsuccessfulIds);
+      await boss.insert(
+        queue,
+        batch.map(({ id, data }) => ({ id, data })),
+      );
+    });
   }
 
   async finished(ids: readonly string[]): Promise<readonly Finished[]> {
@@ -124,12 +125,12 @@ export class Sender {
 
   /** Deletes jobs from the queue, and ignores any failure to do so. */
   async withdraw(jobs: readonly Queued[]): Promise<void> {
-    for (const [queue, part] of byQueue(jobs)) {
+    for (const [queue, queueJobs] of byQueue(jobs)) {
       await this.#database
         .use((boss) =>
           boss.deleteJob(
             queue,
-            part.map(({ id }) => id),
+            queueJobs.map(({ id }) => id),
           ),
         )
         .catch(() => undefined);
@@ -145,10 +146,10 @@ export class Sender {
     await this.put(jobs);
     // A queue's name is "ENGINE/MIB"; see `queueName`.
     const sizes = [...byQueue(jobs).keys()].map((name) => Number(name.split("/")[1]));
-    const needed = Math.max(...sizes);
+    const neededMib = Math.max(...sizes);
     const runners = await connectedRunners(this.#database);
     const sameVersion = runners.filter(({ engine }) => engine === this.engine);
-    const largest = Math.max(0, ...sameVersion.map(({ memoryMib }) => memoryMib));
+    const largestMib = Math.max(0, ...sameVersion.map(({ memoryMib }) => memoryMib));
     if (sameVersion.length === 0) {
       const otherVersions = new Set(runners.map(({ engine }) => engine));
       const otherVersionsText =
@@ -156,9 +157,9 @@ export class Sender {
           ? ""
           : `; runners of other versions are connected: ${[...otherVersions].join(", ")}`;
       this.#note(`waiting for a runner of this version (${this.engine})${otherVersionsText}`);
-    } else if (largest < needed) {
+    } else if (largestMib < neededMib) {
       this.#note(
-        `waiting for a runner with ${formatCount(needed)} MiB: the largest has ${formatCount(largest)} MiB`,
+        `waiting for a runner with ${formatCount(neededMib)} MiB: the largest has ${formatCount(largestMib)} MiB`,
       );
     }
   }

@@ -29,13 +29,13 @@ const STATE_SQL = `CASE
   WHEN state = 'failed' OR output ? 'failure' THEN 'failed'
   ELSE 'done' END`;
 /** SQL that selects trial jobs. Only trial queues have a slash in their name; see `queueName`. */
-const TRIALS_SQL = `${SCHEMA}.job WHERE name LIKE '%/%'`;
+const JOB_WHERE_TRIAL_SQL = `${SCHEMA}.job WHERE name LIKE '%/%'`;
 
 export async function versionStates(database: QueueAccess): Promise<readonly VersionState[]> {
   const rows = await read<{ version: string; state: QueueState; count: number }>(
     database,
     `SELECT split_part(name, '/', 1) AS version, ${STATE_SQL} AS state, count(*)::int AS count
-     FROM ${TRIALS_SQL} GROUP BY 1, 2 ORDER BY 1`,
+     FROM ${JOB_WHERE_TRIAL_SQL} GROUP BY 1, 2 ORDER BY 1`,
   );
   return [...Map.groupBy(rows, ({ version }) => version)].map(([version, found]) => {
     const countOf = (state: QueueState): number =>
@@ -50,7 +50,7 @@ export async function failedTrials(database: QueueAccess): Promise<readonly Fail
   return read<FailedTrial>(
     database,
     `SELECT DISTINCT data->>'title' AS title, coalesce(output->>'failure', 'its runners were lost') AS reason
-     FROM ${TRIALS_SQL} AND ${STATE_SQL} = 'failed' LIMIT ${REASONS_MAX}`,
+     FROM ${JOB_WHERE_TRIAL_SQL} AND ${STATE_SQL} = 'failed' LIMIT ${REASONS_MAX}`,
   );
 }
 
@@ -101,7 +101,7 @@ async function forEachQueue(
 ): Promise<number> {
   const rows = await read<StoredJob & { readonly name: string }>(
     database,
-    `SELECT id, name, data FROM ${TRIALS_SQL} AND ${STATE_SQL} IN (${states.map((state) => `'${state}'`).join()})`,
+    `SELECT id, name, data FROM ${JOB_WHERE_TRIAL_SQL} AND ${STATE_SQL} IN (${states.map((state) => `'${state}'`).join()})`,
   );
   for (const [name, found] of Map.groupBy(rows, (row) => row.name)) {
     await work(

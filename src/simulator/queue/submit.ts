@@ -37,25 +37,26 @@ export interface Submission {
 export function submitTo(database: QueueDatabase, submission: Submission): RunTrials {
   const engine = engineName(submission.wasmHash);
   const sender = new Sender(database, engine, submission.note);
-  const jobMakers = jobsOf(submission, sender);
+  const jobMakers = jobMakersOf(submission, sender);
   return async (_workers, { next, keep, ahead = AHEAD_MAX, signal }) => {
     // `next` yields the next trial that the sweep wants, and `keep` takes its result. At most `ahead` are pending.
     type Wanted = NonNullable<ReturnType<typeof next>>;
     const pending = new Map<string, { readonly wanted: Wanted; readonly job: Queued }>();
-    let last: Wanted | undefined;
+    let previousWanted: Wanted | undefined;
+    /** Queues further trials until `ahead` are pending, or the sweep wants no more for now. */
     const fill = async (): Promise<void> => {
       const fresh: Queued[] = [];
       while (pending.size < ahead) {
-        const wanted = next(last);
+        const wanted = next(previousWanted);
         if (wanted === undefined) break;
-        last = wanted;
+        previousWanted = wanted;
         const job = jobMakers.get(wanted.scenario)!(wanted.trial);
         pending.set(job.id, { wanted, job });
         fresh.push(job);
       }
       await sender.put(fresh);
     };
-    let silentPolls = 0;
+    let pollsWithoutResult = 0;
     try {
       await fill();
       while (pending.size > 0) {
@@ -71,10 +72,10 @@ export function submitTo(database: QueueDatabase, submission: Submission): RunTr
           }
         }
         if (finished.length > 0) {
-          silentPolls = 0;
+          pollsWithoutResult = 0;
           await fill();
-        } else if (++silentPolls === SILENT_POLLS) {
-          silentPolls = 0;
+        } else if (++pollsWithoutResult === SILENT_POLLS) {
+          pollsWithoutResult = 0;
           await sender.checkStalled([...pending.values()].map(({ job }) => job));
         } else await delay(POLL_MS);
       }
@@ -86,7 +87,7 @@ export function submitTo(database: QueueDatabase, submission: Submission): RunTr
 }
 
 /** A function for each scenario that makes the job of a trial. */
-function jobsOf(
+function jobMakersOf(
   { tasks, titleOf }: Submission,
   sender: Sender,
 ): Map<SweepTask["scenario"], (trial: number) => Queued> {
@@ -110,7 +111,7 @@ export function placeOf(
   settings: SweepTask["settings"],
   sender: Sender,
 ): { readonly queue: string; readonly parcels: Parcels } {
-  const { program, built } = scenario.protocol;
+  const { program, built: compiledFolder } = scenario.protocol;
   const plan = planTrial({ ...scenario, workers: 1, observe: false });
   const memoryBytes = plan.memoryBytes + memoryOfNodes(program, scenario.nodes);
   const size = sizeOf(memoryBytes);
@@ -123,7 +124,7 @@ export function placeOf(
   const parcels: Parcels = {
     ...sender.parcel("network", settings.network?.file),
     ...sender.parcel("churn", settings.environment?.churn?.file),
-    ...sender.parcel("protocol", built),
+    ...sender.parcel("protocol", compiledFolder),
     ...sender.program(program),
   };
   return { queue, parcels };

@@ -15,28 +15,30 @@ const CUT_SHARE_MAX = 1e-7;
 
 /** Returns one sentence per caveat. A run shows them with its headline, and a sweep prints them before it starts. */
 export function caveatsOf(scenario: Scenario): string[] {
-  return [...cutTail(scenario), ...changingCoverage(scenario)];
+  return [...latencyCapNotes(scenario), ...changingCoverageNotes(scenario)];
 }
 
 /** Notes for the two caps on latency: one for connections, and the engine's longest delay for any message. */
-function cutTail(scenario: Scenario): string[] {
+function latencyCapNotes(scenario: Scenario): string[] {
   const { network, clock, hasShippedTimes } = scenario;
   const { latency } = network;
   if (latency.kind !== "quantiles" && latency.kind !== "zones") return [];
+  // The tables of the latency distribution's tail. Zones have two (within and across); plain quantiles have one.
   const tails = latency.kind === "zones" ? latency.tailsMs : latency.tailMs && [latency.tailMs];
   if (tails === undefined || clock.kind === "round") return [];
   const notes: string[] = [];
-  if (hasDriftingLatency(scenario) && hasShippedTimes !== true) {
+  const usesPresetTimes = hasShippedTimes === true;
+  if (hasDriftingLatency(scenario) && !usesPresetTimes) {
     const longest = (latency.kind === "zones" ? latency.acrossMs : latency.quantilesMs).at(-1)!;
     notes.push(
       `connection latencies omit the extreme tail: they are capped at ${msText(longest)}, their 99.95th percentile`,
     );
   }
   const delayMaxMs = DELAY_TICKS_MAX * clock.tickMs;
-  const share = Math.max(...tails.map((tailMs) => shareAbove(tailMs, delayMaxMs)));
-  if (share > CUT_SHARE_MAX) {
+  const cutShare = Math.max(...tails.map((tailMs) => shareAbove(tailMs, delayMaxMs)));
+  if (cutShare > CUT_SHARE_MAX) {
     notes.push(
-      `1 in ${formatCount(Number((1 / share).toPrecision(2)))} latencies is cut off at ${msText(delayMaxMs)}, ` +
+      `1 in ${formatCount(Number((1 / cutShare).toPrecision(2)))} latencies is cut off at ${msText(delayMaxMs)}, ` +
         `because delays are limited to ${formatCount(DELAY_TICKS_MAX)} ticks; a longer clock.tickMs keeps more of the tail`,
     );
   }
@@ -49,22 +51,23 @@ const msText = (ms: number): string => `${trimmed(Number(ms.toPrecision(3)))} ms
 function hasDriftingLatency({ protocol, parameters }: Scenario): boolean {
   const { inOrder, linkWords, model } = protocol;
   if (inOrder !== undefined || connectedKinds(protocol, parameters) === false) return false;
-  if (model === undefined) return linkWords === undefined;
+  const usesLinks = linkWords !== undefined;
+  if (model === undefined) return !usesLinks;
+  // A model's "letters" are its kinds of messages and timers.
   return lettersOf(model).some(({ isTimer, isOverLink }) => !isTimer && !isOverLink);
 }
 
 /** Churn and repeating faults never end, so coverage depends on when the trial stops. */
-function changingCoverage(scenario: Scenario): string[] {
+function changingCoverageNotes(scenario: Scenario): string[] {
   const { churn, outages = [] } = scenario.network.environment ?? {};
+  // `down` is the time until a node returns, and `every` is the period of an outage. Null means never.
   const churnedNodesReturn = churn !== undefined && (churn.kind === "trace" || churn.down !== null);
   const losesStateRepeatedly = outages.some(({ stateLost, every }) => stateLost && every !== null);
-  if (scenario.protocol.endless === true || !(churnedNodesReturn || losesStateRepeatedly))
-    return [];
-  if (
-    whyAbsent("coverage", scenario) !== undefined ||
-    hiddenMeasures(scenario).includes("coverage")
-  )
-    return [];
+  const keepsChanging = churnedNodesReturn || losesStateRepeatedly;
+  if (scenario.protocol.endless === true || !keepsChanging) return [];
+  const showsCoverage =
+    whyAbsent("coverage", scenario) === undefined && !hiddenMeasures(scenario).includes("coverage");
+  if (!showsCoverage) return [];
   const cause = churnedNodesReturn
     ? "under churn, coverage counts only the nodes that are up when a trial ends"
     : "nodes would lose their state again if the trial continued";

@@ -26,18 +26,16 @@ export function eventsOf({ nodes, network, clock }: Scenario): Event[] {
     spanOf(partitionName(partition, nodes), partition, toAxis),
   );
   const outageSpans = outages.flatMap((outage) => {
-    const first = spanOf(
-      outageName(outage, nodes),
-      { ...outage, until: lastSpan(outage).until },
-      toAxis,
-    );
-    const { every } = outage;
-    if (every === null || first.until === null) return [first];
+    // An outage in batches lasts until its last batch ends.
+    const wholeOutage = { from: outage.from, until: lastSpan(outage).until };
+    const first = spanOf(outageName(outage, nodes), wholeOutage, toAxis);
+    const { every: period } = outage;
+    if (period === null || first.until === null) return [first];
     // The outage repeats. Only its first span gets a label.
     return Array.from({ length: REPEATS_MAX }, (_, index) => ({
       name: index === 0 ? first.name : "",
-      from: first.from + index * toAxis(every),
-      until: first.until! + index * toAxis(every),
+      from: first.from + index * toAxis(period),
+      until: first.until! + index * toAxis(period),
     }));
   });
   return [
@@ -56,12 +54,13 @@ function spanOf(
 
 function mergeSpans(events: readonly Event[]): Event {
   const ends = events.map(({ until }) => until ?? Infinity);
-  const last = Math.max(...ends);
+  const lastEnd = Math.max(...ends);
   const from = Math.min(...events.map((event) => event.from));
-  return { name: "outages", from, until: last === Infinity ? null : last };
+  return { name: "outages", from, until: lastEnd === Infinity ? null : lastEnd };
 }
 
 function partitionName(partition: Partition, nodes: number): string {
+  // `holders` is set if the partition selects its nodes by role instead of by id.
   const { holders } = partition;
   return `${holders ? roleName(holders) : idsName(partition, nodes)} ${cutText(partition)}`;
 }

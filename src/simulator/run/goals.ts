@@ -38,16 +38,19 @@ function isUnfinished(scenario: Scenario, trial: TrialRecord, goal: Goal): boole
   if (trial.stopped !== "round-limit") return false;
   const { protocol, stop } = scenario;
   const events = eventsOf(scenario);
-  const end = trial.series.time.at(-1) ?? 0;
+  const trialEnd = trial.series.time.at(-1) ?? 0;
   // Unnamed events are the endless repetitions of an outage, and are ignored.
-  if (events.some(({ name, from }) => name !== "" && from >= end)) return true;
+  const hasFaultAhead = events.some(({ name, from }) => name !== "" && from >= trialEnd);
+  if (hasFaultAhead) return true;
   const measure = measuresOf(scenario).find(({ name }) => name === goal.measure);
-  const grows = isUpper(goal) && (measure?.total === true || GROWING.includes(goal.measure));
-  if (protocol.endless !== true) return grows;
+  const mayGrowPastLimit =
+    isUpper(goal) && (measure?.total === true || GROWING.includes(goal.measure));
+  if (protocol.endless !== true) return mayGrowPastLimit;
   // An endless model always hits the limit. It is cut short only if it is still reacting to a fault.
-  // A measure with `none` counts bad events, and one of those may still follow.
-  const isEarly = events.length > 0 && stop.maxRounds < (stop.neededRounds ?? 0);
-  return isEarly && (grows || measure?.none !== undefined);
+
+  const isStillReacting = events.length > 0 && stop.maxRounds < (stop.neededRounds ?? 0);
+  const countsBadEvents = measure?.none !== undefined;
+  return isStillReacting && (mayGrowPastLimit || countsBadEvents);
 }
 
 /**
@@ -58,16 +61,19 @@ function isUnfinished(scenario: Scenario, trial: TrialRecord, goal: Goal): boole
 function lowerBoundOf(scenario: Scenario, trial: TrialRecord, goal: Goal): number | undefined {
   if (trial.stopped !== "round-limit" || measured(trial, goal.measure) !== null) return undefined;
   const { protocol, parameters, clock } = scenario;
-  const end = trial.series.time.at(-1) ?? 0;
+  const trialEnd = trial.series.time.at(-1) ?? 0;
+  // The starts and ends of the faults, without the unnamed repetitions of an outage.
   const eventTimes = eventsOf(scenario).flatMap(({ name, from, until }) =>
     name === "" ? [] : [from, until ?? from],
   );
-  // Coverage times are measured from when spreading starts. Other times may start as late as the last event.
-  const start = goal.measure.startsWith("timeTo")
+  // Coverage times are measured from when spreading starts, which is `leadMs` into the trial. Other times may start as
+  // late as the last event.
+  const isCoverageTime = goal.measure.startsWith("timeTo");
+  const start = isCoverageTime
     ? (protocol.leadMs?.(parameters, clock.tickMs * clock.periodTicks) ?? 0)
     : Math.max(0, ...eventTimes);
   const isTime = goal.unit === (clock.kind === "event" ? "ms" : "rounds");
-  const least = isTime ? Math.max(0, end - start) : 0;
+  const least = isTime ? Math.max(0, trialEnd - start) : 0;
   const isInconclusive = trial.rounds < fullRounds(scenario) || (isTime && least < goal.limit);
   return isInconclusive ? least : undefined;
 }

@@ -43,12 +43,11 @@ function idleFaults({ protocol, network, parameters, nodes }: TrialSettings): st
   if (partitions.some(({ first, end }) => end - first === nodes)) {
     notes.push("a partition of all nodes has no effect: no node is on the other side");
   }
-  const usesOnlyConnections =
-    connectedKinds(protocol, parameters) === true && protocol.program === undefined;
-  if (
-    network.environment?.breakAfter !== undefined &&
-    connectedKinds(protocol, parameters) === false
-  ) {
+  // True if all messages go over connections, and false if none does.
+  const overConnections = connectedKinds(protocol, parameters);
+  const isModel = protocol.program === undefined;
+  const usesOnlyConnections = isModel && overConnections === true;
+  if (network.environment?.breakAfter !== undefined && overConnections === false) {
     notes.push("environment.breakAfter has no effect: the model has no connections");
   }
   if (duplicateRatio > 0 && !duplicatesAll && usesOnlyConnections) {
@@ -66,9 +65,10 @@ export function idleSpans(
 ): { kind: FaultKind; note: string }[] {
   const { outages = [], duplicatesAll = false } = network.environment ?? {};
   // True if all of the protocol's messages go over connections.
-  const isConnected = connectedKinds(protocol, parameters) === true;
+  const isAllOverConnections = connectedKinds(protocol, parameters) === true;
   const idle: ReturnType<typeof idleSpans> = [];
   const add = (kind: FaultKind, note: string): number => idle.push({ kind, note });
+  // Each entry: the fault, what the nodes' host recorded if it had an effect, and the note if it had none.
   const hostFaults = [
     [
       "skew",
@@ -90,7 +90,8 @@ export function idleSpans(
   for (const [kind, hasActed, note] of hostFaults)
     if (output && !hasActed && outages.some(({ effect }) => effect === kind)) add(kind, note);
   if (highestRatio(network, "duplicate") > 0) {
-    if (protocol.program === undefined && isConnected && !duplicatesAll) {
+    const isModel = protocol.program === undefined;
+    if (isModel && isAllOverConnections && !duplicatesAll) {
       add(
         "duplicates",
         'the duplication burst has no effect: connections deliver each message once unless environment.duplicated is "all"',
@@ -102,7 +103,7 @@ export function idleSpans(
       );
     }
   }
-  const resendsAtOnce = clock.kind === "round" && isConnected && sum(series.lost) === 0;
+  const resendsAtOnce = clock.kind === "round" && isAllOverConnections && sum(series.lost) === 0;
   if (highestRatio(network, "lossy") > 0 && resendsAtOnce) {
     add(
       "loss",
@@ -117,19 +118,24 @@ export function untestedIn(
   { protocol }: TrialSettings,
   { output }: FinishedTrial,
 ): Untested[] | undefined {
-  if (protocol.program?.declared === undefined || output === undefined) return undefined;
+  const isTypeScriptNode = protocol.program?.declared !== undefined;
+  if (!isTypeScriptNode || output === undefined) return undefined;
   const { brokenConnections, filesWritten, diskWrites } = output;
-  return [
-    ...(brokenConnections === undefined ? ["connection" as const] : []),
-    ...(brokenConnections ? [] : ["broken connection" as const]),
-    ...(filesWritten ? [] : ["file" as const]),
-    ...(diskWrites ? ["disk" as const] : []),
-  ];
+  const untested: Untested[] = [];
+  // The count of broken connections is absent if no connection was opened.
+  if (brokenConnections === undefined) untested.push("connection");
+  if (!brokenConnections) untested.push("broken connection");
+  if (!filesWritten) untested.push("file");
+  // Writes to `disk` are instant, so a node that uses it meets no write races, and no lost or torn writes.
+  if (diskWrites) untested.push("disk");
+  return untested;
 }
 
 function idleWipe({ network }: TrialSettings, { output }: FinishedTrial): string[] {
   const { outages = [] } = network.environment ?? {};
-  return outages.some(({ diskLost }) => diskLost === true) && output && output.lostDisk !== true
+  const hasWipe = outages.some(({ diskLost }) => diskLost === true);
+  const erasedNothing = output !== undefined && output.lostDisk !== true;
+  return hasWipe && erasedNothing
     ? ["the wipe acts as a plain restart: the node had nothing on its disk"]
     : [];
 }
@@ -159,6 +165,7 @@ function unfinishedRestarts({ network, clock }: TrialSettings, { rounds }: Trial
   const { outages = [] } = network.environment ?? {};
   const hasBegun = ({ from }: Span): boolean => inTicks(from, clock) < rounds * clock.periodTicks;
   const isUnfinished = outages.some(({ partOf, ...outage }) => {
+    // A rolling restart is split into one outage per batch, whose `partOf` is the whole restart.
     const whole = partOf ?? outage;
     return whole.nodes.kind === "range" && hasBegun(whole) && !hasBegun(lastSpan(whole));
   });
@@ -190,7 +197,8 @@ function idleLinks(settings: TrialSettings, { departures, series }: TrialResult)
   if (bandwidth === undefined || departures === undefined) return notes;
   const { rumor, control } = protocol.wireBytes(parameters);
   const modelBytes = rumor * sum(series.sent) + control * sum(series.requests) + sum(series.bytes);
-  if (departures.bytes < CARRIED_MIN * (1 - highestRatio(network, "lossy")) * modelBytes) {
+  const shareNotLost = 1 - highestRatio(network, "lossy");
+  if (departures.bytes < CARRIED_MIN * shareNotLost * modelBytes) {
     const percent = Math.round((100 * departures.bytes) / modelBytes);
     notes.push(
       `bandwidth limits apply to only ${percent} % of the bytes: the model counts the others without sending them`,

@@ -34,20 +34,20 @@ const COST_MS = {
 const OVERLAY_ROUNDS = 30;
 
 /**
- * @param first the scenario's initial trials, from one backend
- * @returns the total number of trials to run, including `first`
+ * @param firstTrials the scenario's initial trials, from one backend
+ * @returns the total number of trials to run, including `firstTrials`
  */
-export function trialsInAll(scenario: Scenario, first: readonly TrialRecord[]): number {
+export function trialsInAll(scenario: Scenario, firstTrials: readonly TrialRecord[]): number {
   // `spareMs` is the time budget for the additional trials.
   const { spareMs = 0, trials } = scenario;
-  if (spareMs === 0 || first.length < trials) return trials;
+  if (spareMs === 0 || firstTrials.length < trials) return trials;
   // Plan for one worker, so that the estimate does not depend on the worker count.
   const plan = planTrial({ ...scenario, workers: 1, observe: false });
-  const msPerTrial = sum(first, (trial) => costMs(scenario, plan, trial)) / trials;
-  const mayDie =
-    first[0]!.metrics["diedOut"] !== undefined &&
-    first.some(({ stopped }) => plan.dies || stopped === "quiescent");
-  const wanted = wantedCounts(scenario, mayDie);
+  const msPerTrial = sum(firstTrials, (trial) => costMs(scenario, plan, trial)) / trials;
+  const measuresDyingOut = firstTrials[0]!.metrics["diedOut"] !== undefined;
+  const canRumorDieOut = plan.dies || firstTrials.some(({ stopped }) => stopped === "quiescent");
+  const rumorMayDieOut = measuresDyingOut && canRumorDieOut;
+  const wanted = wantedCounts(scenario, rumorMayDieOut);
   return (
     wanted.find((count) => count > trials && (count - trials) * msPerTrial <= spareMs) ?? trials
   );
@@ -58,14 +58,16 @@ export function trialsAtMost(scenario: Scenario): number {
   const { spareMs = 0, trials, protocol } = scenario;
   if (spareMs === 0) return trials;
   // Only a plain rumor, which has no measures of its own, can die out.
-  const mayDie = protocol.measures === undefined;
-  return Math.max(trials, ...wantedCounts(scenario, mayDie));
+  const rumorMayDieOut = protocol.measures === undefined;
+  return Math.max(trials, ...wantedCounts(scenario, rumorMayDieOut));
 }
 
 /** Candidate trial counts, largest first. They ignore the verdict, because stopping at a good one would bias it. */
-function wantedCounts({ goals = [] }: Scenario, mayDie: boolean): number[] {
+function wantedCounts({ goals = [] }: Scenario, rumorMayDieOut: boolean): number[] {
   const forGoals = goals.map((goal) => fewestTrials(goal));
-  return [...forGoals, ...(mayDie ? [TRIALS_IF_DYING] : []), ...TRIALS].sort((a, b) => b - a);
+  return [...forGoals, ...(rumorMayDieOut ? [TRIALS_IF_DYING] : []), ...TRIALS].sort(
+    (a, b) => b - a,
+  );
 }
 
 function costMs(
@@ -75,7 +77,8 @@ function costMs(
 ): number {
   const { metrics, rounds } = trial;
   const rumorMessageMs = plan.path === "bits" ? COST_MS.messageOfBits : COST_MS.messageOfRumor;
-  const messageMs = protocol.measures === undefined ? rumorMessageMs : COST_MS.message;
+  const isPlainRumor = protocol.measures === undefined;
+  const messageMs = isPlainRumor ? rumorMessageMs : COST_MS.message;
   const tickMs = plan.shards === 1 ? COST_MS.tickAlone : COST_MS.tickOfShard * plan.shards;
   const buildsGraphPerSeed = network.graphs !== undefined;
   const edges = network.topology.kind === "graph" ? network.topology.csr.targets.length : 0;

@@ -26,6 +26,7 @@ export async function withSpreadTimes(
   repeat: Repeat,
 ): Promise<FinishedTrial> {
   const clients = trial.output?.clients;
+  // `set` exists only for a set workload, in which clients add values to a replicated set and read it.
   if (clients?.set === undefined) return trial;
   const withClients = (changes: Partial<ClientsOutput>): FinishedTrial => ({
     ...trial,
@@ -37,6 +38,7 @@ export async function withSpreadTimes(
     // `measures` stays empty: the spread times are already listed in `lowerBounds`, where they can still fail a goal.
     return withClients({ unsure: { measures: [], why } });
   }
+  // The copy's spread times come from probes, so they are no longer lower bounds.
   const { metrics, curves } = probed.output!.clients!;
   return withClients({
     metrics: { ...metrics, withoutProbes: 0 },
@@ -69,9 +71,9 @@ async function probedCopy(
       throw new LimitReached(
         `${error.message}; this was during probe reads, which --set probeReads=off skips`,
       );
-    return {
-      reason: [TOO_COSTLY, NOT_LOCAL].includes(error.message) ? error.message : SIDE_EFFECTS,
-    };
+    // The original trial passed, so any failure that the probes do not explain themselves is a side effect of theirs.
+    const isKnownReason = [TOO_COSTLY, NOT_LOCAL].includes(error.message);
+    return { reason: isKnownReason ? error.message : SIDE_EFFECTS };
   }
 }
 

@@ -23,14 +23,15 @@ export async function runScenario(
 ): Promise<RunRecord> {
   if (isComplete(scenario)) {
     // A complete scenario may omit parameters too.
-    const defaults = resolveParameters(scenario.protocol, {}, (field) => field);
+    const plainLabel = (field: string): string => field;
+    const defaults = resolveParameters(scenario.protocol, {}, plainLabel);
     return runResolved(
       { ...scenario, parameters: { ...defaults, ...withoutUndefined(scenario.parameters) } },
       hooks,
     );
   }
   if (!isRecorded(scenario)) return runProtocol(scenario.protocol, scenario, hooks);
-  // A record names a user's protocol by its id, which is known once its folder was loaded.
+  // The scenario comes from a record, which names a user's protocol by its id. That id is known once its folder is loaded.
   const { id } =
     findProtocol(scenario.protocol) ?? (await openProtocol(scenario.protocol, loadSteps));
   const build = (settings: object): Promise<Scenario> => checkedScenario(id, settings);
@@ -51,10 +52,11 @@ function withoutUndefined<T extends object>(entries: T | undefined): T {
  */
 async function runResolved(scenario: Scenario, hooks: RunHooks): Promise<RunRecord> {
   await addModuleFor(scenario);
-  const causes: string[] = [];
-  const { onFailure = (cause: string) => void causes.push(cause) } = hooks;
+  const unhandledCauses: string[] = [];
+  const collectCause = (cause: string): void => void unhandledCauses.push(cause);
+  const { onFailure = collectCause } = hooks;
   const record = await runChecked(scenario, { ...hooks, onFailure });
-  if (causes.length > 0) throw new TrialFailure(`${scenario.name}: ${causes[0]}`);
+  if (unhandledCauses.length > 0) throw new TrialFailure(`${scenario.name}: ${unhandledCauses[0]}`);
   return record;
 }
 

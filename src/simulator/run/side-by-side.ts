@@ -36,7 +36,7 @@ export interface SideBySide<W extends WantedTrial> {
 /** Runs all requested trials, on the cores of this machine or on runners (../queue). `workers` threads share each. */
 export type RunTrials = <W extends WantedTrial>(
   workers: number,
-  wanted: SideBySide<W>,
+  source: SideBySide<W>,
 ) => Promise<void>;
 
 /** Larger trials run one after another, so that only one of them needs its memory. */
@@ -105,9 +105,9 @@ export class TrialPool {
  * Returns when all slots have finished.
  * @throws TrialFailure when a worker dies or the backends disagree; the signal's reason when it aborts
  */
-export const runSideBySide: RunTrials = async (workers, wanted) => {
-  const pool = new TrialPool(workers, slotsFor(workers, wanted.nodesMax));
-  await pool.drain(wanted).finally(() => pool.close());
+export const runSideBySide: RunTrials = async (workers, source) => {
+  const pool = new TrialPool(workers, slotsFor(workers, source.nodesMax));
+  await pool.drain(source).finally(() => pool.close());
 };
 
 /** Runs the trial on both backends if both are requested. Their digests must be equal. */
@@ -123,9 +123,8 @@ export async function runOneTrial(
     const result = await executor.runTrial(backend, seed, () => undefined, signal);
     records.push(trialRecord(scenario, result));
   }
-  // With a single backend, its record is compared with itself.
-  const [first, second = first] = records;
-  if (first!.digest !== second!.digest) {
+  const [first, second] = records;
+  if (second !== undefined && first!.digest !== second.digest) {
     throw new TrialFailure(
       `the backends disagree: digests differ in ${scenario.name}, seed ${seed}`,
     );

@@ -53,28 +53,28 @@ function resolutionOf({ scenario }: Run, name: string): number {
 
 /**
  * Describes the first main measure that differs, either in its mean or in the number of trials that have a value.
- * @param errors extra tolerance, in standard errors
+ * @param standardErrors extra tolerance, in standard errors
  */
-function differingMean(baseRun: Run, changedRun: Run, errors: number): string | undefined {
+function differingMean(baseRun: Run, changedRun: Run, standardErrors: number): string | undefined {
   for (const name of mainNames(baseRun)) {
     const baseValues = valuesOf(baseRun, name);
     const changedValues = valuesOf(changedRun, name);
     // The standard error of a difference of two counts of n trials is at most sqrt(n / 2).
-    if (
-      Math.abs(baseValues.length - changedValues.length) >
-      errors * Math.sqrt(baseRun.trials.length / 2)
-    )
+    const countNoise = standardErrors * Math.sqrt(baseRun.trials.length / 2);
+    if (Math.abs(baseValues.length - changedValues.length) > countNoise)
       return `${changedValues.length} of ${changedRun.trials.length} trials have a ${name}, not ${baseValues.length}`;
     if (baseValues.length === 0 || changedValues.length === 0) continue;
     const baseEstimate = meanOf(baseValues);
     const changedEstimate = meanOf(changedValues);
-    const noise = errors === 0 ? 0 : errors * Math.hypot(baseEstimate.error, changedEstimate.error);
+    // A single value has an infinite error, and 0 × Infinity would be NaN.
+    const noise =
+      standardErrors === 0
+        ? 0
+        : standardErrors * Math.hypot(baseEstimate.error, changedEstimate.error);
     const tolerance =
       SHARE_MAX * Math.max(Math.abs(baseEstimate.mean), Math.abs(changedEstimate.mean));
-    if (
-      Math.abs(baseEstimate.mean - changedEstimate.mean) >
-      tolerance + resolutionOf(baseRun, name) + noise
-    )
+    const allowedGap = tolerance + resolutionOf(baseRun, name) + noise;
+    if (Math.abs(baseEstimate.mean - changedEstimate.mean) > allowedGap)
       return `the mean ${name} is ${Number(changedEstimate.mean.toPrecision(3))}, not ${Number(baseEstimate.mean.toPrecision(3))}`;
   }
   return undefined;
@@ -92,11 +92,13 @@ export async function sameMeans(
       const base = await subject.run({ ...settings, trials });
       const changed = base && (await subject.runLike(base, change));
       if (base === undefined || changed === undefined) break;
+      // Only the largest trial count can break the relation, and it allows for noise.
       const isLast = trials === TRIALS.at(-1);
       const difference = differingMean(base, changed, isLast ? STANDARD_ERRORS : 0);
       if (difference !== undefined && isLast) return brokenBy(changed, difference);
       finding = HELD;
-      if (difference === undefined) break;
+      const meansAgree = difference === undefined;
+      if (meansAgree) break; // Otherwise, try again with more trials.
     }
   }
   return finding;
@@ -125,6 +127,7 @@ export const fewTracked: Relation = {
   claim: "tracking few nodes agrees with tracking all",
   appliesTo: ({ parameters }) => "subjects" in parameters,
   test(subject) {
+    // The `subjects` parameter is the number of nodes that a failure detector tracks.
     const subjects = subject.protocol.parameters["subjects"]!;
     const bases = [{ network: { lossRatio: 0.1 } }, { environment: EARLY_CRASH }];
     return sameMeans(subject, bases, {

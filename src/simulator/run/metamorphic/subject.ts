@@ -26,6 +26,7 @@ export interface Run {
   readonly settings: Settings;
   readonly scenario: Scenario;
   readonly trials: readonly Trial[];
+  /** The first of `trials`. */
   readonly first: Trial;
 }
 
@@ -87,7 +88,7 @@ export class Subject {
     this.#runAll = runAll;
     // Unrelated to this class: a failure detector's `subjects` parameter is the number of nodes that it tracks.
     const { subjects } = protocol.parameters;
-    const plain: Settings = {
+    const defaults: Settings = {
       protocol: protocol.id,
       nodes: NODES,
       seed,
@@ -97,7 +98,7 @@ export class Subject {
       network: clock === "event" ? { latency: "constant", latencyMs: LATENCY_MS } : {},
       clock: { kind: clock },
     };
-    this.#baseSettings = merged(plain, more);
+    this.#baseSettings = merged(defaults, more);
   }
 
   /**
@@ -106,9 +107,9 @@ export class Subject {
    */
   run(added: Settings = {}): Promise<Run | undefined> {
     return unlessRefused(async () => {
-      const asked = merged(this.#baseSettings, added);
-      const maxRounds = asked.stop?.maxRounds ?? enoughRounds(await scenarioOf(asked));
-      const settings = merged(asked, { stop: { maxRounds } });
+      const requested = merged(this.#baseSettings, added);
+      const maxRounds = requested.stop?.maxRounds ?? enoughRounds(await scenarioOf(requested));
+      const settings = merged(requested, { stop: { maxRounds } });
       const scenario = await scenarioOf(settings);
       const results = await this.#runAll(scenario).catch((error: unknown) => {
         throw error instanceof TrialFailure ? new FailedRun(error, settings) : error;
@@ -122,6 +123,7 @@ export class Subject {
 
   /** Reruns `base` with a change, pinning its length and workload, which faults would otherwise increase. */
   runLike({ settings, scenario }: Run, change: Settings): Promise<Run | undefined> {
+    // The name of the parameter that sets the size of the workload, if the protocol has one.
     const workParameter = this.protocol.timing?.work?.count;
     const parameters =
       workParameter === undefined ? {} : { [workParameter]: scenario.parameters[workParameter]! };

@@ -51,6 +51,7 @@ const LONG_QUEUE = { queueMs: 60_000 };
 /** Network conditions that are severe enough to affect any protocol that sends messages. */
 const SURROUNDINGS: Readonly<Record<string, Pick<Settings, "network" | "environment">>> = {
   loss: { network: { lossRatio: LOSS } },
+  // One outage for each effect that has example settings, under the fault's name.
   ...Object.fromEntries(
     EFFECT_NAMES.filter((effect) => EFFECTS[effect].example !== undefined).map((effect) => {
       const { example } = EFFECTS[effect];
@@ -164,9 +165,13 @@ async function idleSurrounding(trials: Trials): Promise<BrokenSurrounding | unde
   for (const [name, added] of Object.entries(SURROUNDINGS)) {
     for (let seedOffset = 0; seedOffset < SEEDS; seedOffset++) {
       const trial = await trials.with(added, seedOffset);
-      if (trial === undefined || idleSettings(trial.scenario, trial.result).length > 0) break;
-      if (trial.result.digest !== (await trials.plainDigest(seedOffset))) break;
-      if (seedOffset === SEEDS - 1)
+      if (trial === undefined) break; // The protocol refuses this condition.
+      const hasNote = idleSettings(trial.scenario, trial.result).length > 0;
+      if (hasNote) break;
+      const hasEffect = trial.result.digest !== (await trials.plainDigest(seedOffset));
+      if (hasEffect) break;
+      const hasTriedAllSeeds = seedOffset === SEEDS - 1;
+      if (hasTriedAllSeeds)
         return {
           difference: `the result with ${name} is the same as without, and no note explains why`,
           settings: trial.settings,
@@ -185,19 +190,18 @@ async function wrongLoss(
   const lossy = { environment: calm.settings.environment, network: { lossRatio: LOSS } };
   const trial = await trials.scenarioWith(lossy);
   if (trial === undefined) return undefined;
+  // `departures` counts the messages that left their sender, as datagrams or over connections.
   const { datagrams, connected } = calm.result.departures!;
   // Prefer the counters, which also catch silent drops. Watch messages instead if the counters do not add up.
-  const { sent, left } =
-    datagrams + connected === messagesOf(calm.result)
-      ? countedDatagrams((await trials.with(lossy))?.result)
-      : watchedDatagrams(await watch(trial.scenario, noMinimumDelay));
-  const lostShare = 1 - left / sent;
+  const countersAddUp = datagrams + connected === messagesOf(calm.result);
+  const { sent, survived } = countersAddUp
+    ? countedDatagrams((await trials.with(lossy))?.result)
+    : watchedDatagrams(await watch(trial.scenario, noMinimumDelay));
+  if (sent === 0) return undefined;
+  const lostShare = 1 - survived / sent;
   // A message with a copy and a request counts twice, which may double the variance.
-  if (
-    sent === 0 ||
-    Math.abs(lostShare - LOSS) <= ERRORS_MAX * Math.sqrt((2 * LOSS * (1 - LOSS)) / sent)
-  )
-    return undefined;
+  const standardError = Math.sqrt((2 * LOSS * (1 - LOSS)) / sent);
+  if (Math.abs(lostShare - LOSS) <= ERRORS_MAX * standardError) return undefined;
   return {
     difference: `${Math.round(100 * lostShare)} % of the datagrams are lost, not ${100 * LOSS} %`,
     settings: trial.settings,
@@ -205,16 +209,16 @@ async function wrongLoss(
 }
 
 /** The number of datagrams sent, and the number that survived loss. */
-type Datagrams = Readonly<Record<"sent" | "left", number>>;
+type Datagrams = Readonly<Record<"sent" | "survived", number>>;
 
 function countedDatagrams(result: TrialResult | undefined): Datagrams {
-  if (result === undefined) return { sent: 0, left: 0 };
+  if (result === undefined) return { sent: 0, survived: 0 };
   const { datagrams, connected } = result.departures!;
-  return { sent: messagesOf(result) - connected, left: datagrams };
+  return { sent: messagesOf(result) - connected, survived: datagrams };
 }
 
 function watchedDatagrams({ datagrams, lost }: Deliveries): Datagrams {
-  return { sent: datagrams + lost, left: datagrams };
+  return { sent: datagrams + lost, survived: datagrams };
 }
 
 /** Checks that duplicates are delivered. A protocol may ignore them, so comparing results would not show this. */
@@ -240,7 +244,8 @@ async function fastMessage(
 ): Promise<BrokenSurrounding | undefined> {
   const { rumor } = scenario.protocol.wireBytes(scenario.parameters);
   const { datagrams, connected, bytes } = result.departures!;
-  const typicalBytes = Math.max(1, rumor, bytes / (datagrams + connected) || 0);
+  const meanBytes = bytes / (datagrams + connected) || 0; // 0 if no message departed.
+  const typicalBytes = Math.max(1, rumor, meanBytes);
   const kbps = (8 * typicalBytes) / NARROW_MS;
   for (const link of ["uplinkKbps", "downlinkKbps"]) {
     const narrowed = await trials.scenarioWith({ environment: { ...LONG_QUEUE, [link]: kbps } });

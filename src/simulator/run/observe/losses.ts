@@ -27,7 +27,10 @@ export function packLosses(
   roundTicks: number,
 ): Losses {
   // A timestamp is the round plus 2 on a round clock, and the tick plus 1 on an event clock.
-  const stampOf = (tick: number): number => Math.floor(tick / roundTicks) + (time.isEvent ? 1 : 2);
+  const stampOfTickZero = time.isEvent ? 1 : 2;
+  const stampOf = (tick: number): number => Math.floor(tick / roundTicks) + stampOfTickZero;
+  // A step is a unit of time in the trial's picture.
+  const stepAt = (tick: number): number => time.stepOf(stampOf(tick));
   // A partial partition blocks only the links to some `others`, so it cuts no node off.
   const fullPartitions = partitions.filter(({ others }) => others === undefined);
   // A partition by role has no id range of its own. Its nodes are those with the bit of its `outage` in `hits`.
@@ -39,15 +42,15 @@ export function packLosses(
   const cuts = ranges.map(({ first, end, from, until }) => ({
     first,
     end,
-    from: time.stepOf(stampOf(from)),
-    until: Math.min(time.steps + 1, time.stepOf(stampOf(until))),
+    from: stepAt(from),
+    until: Math.min(time.steps + 1, stepAt(until)),
   }));
   const lostMax = lostAt.reduce((max, count) => Math.max(max, count), 0);
   return {
     ...(changes === undefined ? {} : packChanges(changes, time)),
     cuts: cuts.filter(({ from, until }) => from < until),
     lost: pack(Uint8Array.from(lostAt, (count) => Math.min(count, LOST_MAX))),
-    lostMax: lostMax,
+    lostMax,
   };
 }
 
@@ -73,21 +76,22 @@ function packChanges(
 ): { changes: string; cutNodes: number } {
   const nodes = changes.length / CHANGES_MAX;
   const bytes = new Uint8Array(changes.length + nodes);
-  let end = 0;
+  let length = 0;
   let cutNodes = 0;
   for (let node = 0; node < nodes; node++) {
-    const first = end;
+    const listStart = length;
     for (let index = 0; index < CHANGES_MAX; index++) {
       const stamp = changes[node * CHANGES_MAX + index]!;
       if (stamp === 0) break;
       const step = stepOf(stamp);
-      if (end > first && bytes[end - 1] === step) end--;
-      else bytes[end++] = step;
+      const cancelsPrevious = length > listStart && bytes[length - 1] === step;
+      if (cancelsPrevious) length--;
+      else bytes[length++] = step;
       if (index === CHANGES_MAX - 1) cutNodes++;
     }
-    bytes[end++] = 0;
+    bytes[length++] = 0;
   }
-  return { changes: pack(bytes.subarray(0, end)), cutNodes };
+  return { changes: pack(bytes.subarray(0, length)), cutNodes };
 }
 
 function pack(bytes: Uint8Array): string {

@@ -17,33 +17,41 @@ type Traced = Pick<TrialExecutor, "plan" | "field">;
 
 export function observe(scenario: Observable, executor: Traced, result: TrialResult): Observed {
   // For each node, the time at which it was informed, or 0 if it never was.
-  const since = executor.field("since") as Uint32Array;
+  const informedAt = executor.field("since") as Uint32Array;
   const hops = executor.field("hops") as Uint16Array;
   const observed: Observed = {
     seed: result.seed,
     digest: result.digest,
-    hopHistogram: hopHistogram(since, hops),
+    hopHistogram: hopHistogram(informedAt, hops),
     load: loadDistribution(
       loadOfNodes(
         executor.field("load") as Uint32Array,
-        isEvent(scenario) ? Infinity : result.rounds,
+        hasEventClock(scenario) ? Infinity : result.rounds,
       ),
     ),
-    ...linksOf(scenario, since),
+    ...linksOf(scenario, informedAt),
   };
   if (scenario.nodes > PICTURE_NODES_MAX) return observed;
   const losses = keptLosses(executor);
-  const { series } = result;
+
   // The picture continues after the last node was informed, because nodes may still go down and come back.
-  // `end` is a stamp (see raster.ts). The first stamp is 1, which does not extend the picture.
-  const end = losses === undefined ? 1 : (series.time.at(-1) ?? 0) + Number(!isEvent(scenario));
-  const { shape, pixels, time } = rasterize(scenario, since, end);
+  const endStamp = losses === undefined ? FIRST_STAMP : lastStamp(scenario, result);
+  const { shape, pixels, time } = rasterize(scenario, informedAt, endStamp);
   const data = deflateRawSync(pixels, { level: 9 }).toString("base64");
   const picture = { ...shape, data, ...packPlaces(scenario.network.cityPlaces) };
   if (losses === undefined) return { ...observed, picture };
   const { environment, roundTicks } = executor.plan;
-  const ticks = isEvent(scenario) ? 1 : roundTicks;
+  const ticks = hasEventClock(scenario) ? 1 : roundTicks;
   return { ...observed, picture, losses: packLosses(losses, environment, time, ticks) };
+}
+
+/** A stamp is a time, counted from 1 so that 0 can mean "never". The first stamp does not extend a picture. */
+const FIRST_STAMP = 1;
+
+/** The stamp of the trial's end. On a round clock, stamps are one ahead of the times in the series. */
+function lastStamp(scenario: Observable, { series }: TrialResult): number {
+  const endTime = series.time.at(-1) ?? 0;
+  return hasEventClock(scenario) ? endTime : endTime + 1;
 }
 
 /** A drawing of a larger graph would be unreadable. */
@@ -55,7 +63,7 @@ const DEGREES_MAX = 1000;
 /** The degree distribution and, for a small network, the list of links. */
 function linksOf(
   scenario: Observable,
-  since: Uint32Array,
+  informedAt: Uint32Array,
 ): Pick<Observed, "degreeHistogram" | "graph"> {
   const { topology } = scenario.network;
   if (topology.kind === "complete") return {};
@@ -71,15 +79,18 @@ function linksOf(
   const links: number[] = [];
   for (let node = 0; node < topology.nodes; node++) {
     for (const peer of targets.subarray(offsets[node], offsets[node + 1])) {
-      const goesBack = targets.subarray(offsets[peer], offsets[peer + 1]).includes(node);
+      const isTwoWay = targets.subarray(offsets[peer], offsets[peer + 1]).includes(node);
       // List a two-way link only once.
-      if (!goesBack || node < peer) links.push(node, peer);
+      if (!isTwoWay || node < peer) links.push(node, peer);
     }
   }
-  return { ...degreeHistogram, graph: { links, informed: [...rasterize(scenario, since).pixels] } };
+  return {
+    ...degreeHistogram,
+    graph: { links, informed: [...rasterize(scenario, informedAt).pixels] },
+  };
 }
 
-function isEvent({ clock }: Observable): boolean {
+function hasEventClock({ clock }: Observable): boolean {
   return clock.kind === "event";
 }
 
@@ -95,10 +106,10 @@ function keptLosses(executor: Traced): KeptLosses | undefined {
   };
 }
 
-function hopHistogram(since: Uint32Array, hops: Uint16Array): number[] {
+function hopHistogram(informedAt: Uint32Array, hops: Uint16Array): number[] {
   const histogram: number[] = [];
-  for (let node = 0; node < since.length; node++) {
-    if (since[node] === 0) continue;
+  for (let node = 0; node < informedAt.length; node++) {
+    if (informedAt[node] === 0) continue;
     const hopCount = hops[node]!;
     while (histogram.length <= hopCount) histogram.push(0);
     histogram[hopCount]!++;

@@ -56,14 +56,14 @@ export class Race {
   /** The finished trials. Like the next two arrays, it is indexed by setting. */
   readonly #trials: RaceTrial[][];
   /** The number of trials that `next` has handed out, finished or not. */
-  readonly #begun: number[];
+  readonly #trialsBegun: number[];
   #standings: Standing[];
   #nextUntried = 0;
 
   constructor(options: RaceOptions) {
     this.#options = options;
     this.#trials = Array.from({ length: options.settings }, () => []);
-    this.#begun = new Array<number>(options.settings).fill(0);
+    this.#trialsBegun = new Array<number>(options.settings).fill(0);
     this.#standings = this.#trials.map((_, setting) => this.#judge(setting));
   }
 
@@ -71,7 +71,7 @@ export class Race {
   next(): { readonly setting: number; readonly trial: number } | undefined {
     const setting =
       this.#nextUntried < this.#options.settings ? this.#nextUntried++ : this.#nextSetting();
-    return setting === undefined ? undefined : { setting, trial: this.#begun[setting]!++ };
+    return setting === undefined ? undefined : { setting, trial: this.#trialsBegun[setting]!++ };
   }
 
   keep(setting: number, trial: RaceTrial): void {
@@ -123,18 +123,20 @@ export class Race {
   #nextSetting(): number | undefined {
     const { trialsMin, trialsMax } = this.#options;
     const choice = this.choice();
-    const mayRunAgain = ({ setting, goals }: Standing): boolean =>
-      this.#begun[setting]! < (goals.some(isBeyondTrials) ? trialsMin : trialsMax);
+    const mayRunAgain = ({ setting, goals }: Standing): boolean => {
+      const hasUndecidableGoal = goals.some(isBeyondTrials);
+      return this.#trialsBegun[setting]! < (hasUndecidableGoal ? trialsMin : trialsMax);
+    };
     const [rival] = this.rivals()
       .filter(mayRunAgain)
       .sort(
         (a, b) =>
           this.#signedCost(a) - this.#signedCost(b) ||
-          this.#begun[a.setting]! - this.#begun[b.setting]!,
+          this.#trialsBegun[a.setting]! - this.#trialsBegun[b.setting]!,
       );
     if (rival !== undefined) return rival.setting;
     if (choice === undefined) return undefined;
-    if (this.#begun[choice.setting]! < trialsMin) return choice.setting;
+    if (this.#trialsBegun[choice.setting]! < trialsMin) return choice.setting;
     // Otherwise try another passing setting whose cost is statistically tied with the choice.
     return this.standings()
       .filter(
@@ -143,7 +145,7 @@ export class Race {
           each !== choice &&
           this.#lowestPlausibleCost(each) < this.#signedCost(choice),
       )
-      .find(({ setting }) => this.#begun[setting]! < trialsMin)?.setting;
+      .find(({ setting }) => this.#trialsBegun[setting]! < trialsMin)?.setting;
   }
 
   /** The cost, signed so that lower is always better. */
@@ -182,6 +184,7 @@ export class Race {
     const goals = judgeGoals(this.#options.goals, trials, LOOK_LEVEL).map((result) =>
       this.#withMinimumTrials(result),
     );
+    // A setting without a cost cannot be chosen, so it counts as missing its goals.
     const stateAfterTrials = (): Standing["state"] => (hasAllCosts ? worstState(goals) : "missed");
     return {
       setting,
@@ -196,9 +199,13 @@ export class Race {
   #withMinimumTrials(result: GoalResult): GoalResult {
     if (result.trials >= this.#options.trialsMin || result.value === null) return result;
     // An early miss is final if a node died, or if the goal is on the mean or on the worst trial.
+    const { of: statistic } = result;
     const worst = result.comparison.startsWith("<") ? "max" : "min";
-    const isFinal = result.nodeDied === true || result.of === "mean" || result.of === worst;
-    if ((result.state === "missed" && isFinal) || isBeyondTrials(result)) return result;
+    const isMissFinal = result.nodeDied === true || statistic === "mean" || statistic === worst;
+    if (result.state === "missed" && isMissFinal) return result;
+    // More trials cannot decide this goal.
+    if (isBeyondTrials(result)) return result;
+    // It is already undecided, and has no estimate of the trials needed that could be raised.
     if (result.state === "undecided" && result.trialsNeeded === undefined) return result;
     const trialsNeeded = Math.max(this.#options.trialsMin, result.trialsNeeded ?? 0);
     return { ...result, state: "undecided", trialsNeeded };

@@ -21,10 +21,10 @@ export interface SweepTask {
   readonly scenario: Scenario;
 }
 
-/** @param keep receives each run when its last trial has finished, in any order */
+/** @param onRunDone receives each run when its last trial has finished, in any order */
 export async function runSweepTasks(
   tasks: readonly SweepTask[],
-  keep: (run: SweptRun) => void,
+  onRunDone: (run: SweptRun) => void,
   signal?: AbortSignal,
   runTrials: RunTrials = runSideBySide,
 ): Promise<void> {
@@ -60,10 +60,11 @@ export async function runSweepTasks(
       owner.trials[trial] = record;
       const { scenario } = owner.task;
       // After its initial trials, a combination gets the same extra trials as in a single run, and so the same verdict.
-      if (++owner.finished === scenario.trials) owner.planned = trialsInAll(scenario, owner.trials);
+      owner.finished++;
+      if (owner.finished === scenario.trials) owner.planned = trialsInAll(scenario, owner.trials);
       if (owner.finished < owner.planned) return;
-      keep(sweptRun(owner.task, owner.trials, trialCount, trialCountMax));
-      owner.trials.length = 0;
+      onRunDone(sweptRun(owner.task, owner.trials, trialCount, trialCountMax));
+      owner.trials.length = 0; // Frees the records.
     },
     signal,
   });

@@ -38,18 +38,26 @@ interface Wanted extends WantedTrial {
 }
 
 export async function runSearch(options: TuneOptions): Promise<Tuned> {
-  const { tasks, least, trialsMin, trialsMax, signal, runTrials = runSideBySide } = options;
+  const {
+    tasks,
+    least: costMeasure,
+    trialsMin,
+    trialsMax,
+    signal,
+    runTrials = runSideBySide,
+  } = options;
   const scenarios = tasks.map(({ scenario }) => scenario);
   const { goals = [], workers } = scenarios[0]!;
-  const direction = least.better === "higher" ? -1 : 1;
+  const direction = costMeasure.better === "higher" ? -1 : 1;
   const race = new Race({ settings: tasks.length, goals, direction, trialsMin, trialsMax });
   const trials: TrialRecord[][] = tasks.map(() => []);
   const raceSize = { settings: tasks.length, trialsMax };
+  // `RaceAhead` hands out trials before earlier results are known, and calls back with those that the race asks for.
   const speculativeRace = new RaceAhead<TrialRecord>(race, raceSize, ({ setting }, result) => {
     const scenario = scenarios[setting]!;
-    const record = withRate(result, least, scenario.clock.kind);
+    const record = withRate(result, costMeasure, scenario.clock.kind);
     trials[setting]!.push(record);
-    race.keep(setting, raceTrial(scenario, least.name, record));
+    race.keep(setting, raceTrial(scenario, costMeasure.name, record));
     options.onTrial(race);
   });
   const raceFinished = new AbortController();
@@ -78,14 +86,14 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
   const runs = tasks.flatMap((task, setting) => {
     const finished = trials[setting]!;
     if (finished.length === 0) return [];
-    const goals = verdictsBySetting.get(setting)!.map(goalRecord);
+    const verdicts = verdictsBySetting.get(setting)!.map(goalRecord);
     const run = sweptRun(task, finished, trialCount);
-    return [[task.key, run.goals === undefined ? run : { ...run, goals }] as const];
+    return [[task.key, run.goals === undefined ? run : { ...run, goals: verdicts }] as const];
   });
   return { race, runs: new Map(runs) };
 }
 
-/** @param least the name of the measure that is the trial's cost */
-export function raceTrial(scenario: Scenario, least: string, trial: TrialRecord): RaceTrial {
-  return { cost: measured(trial, least), ...evidenceOf(scenario, trial) };
+/** @param costName the name of the measure that is the trial's cost */
+export function raceTrial(scenario: Scenario, costName: string, trial: TrialRecord): RaceTrial {
+  return { cost: measured(trial, costName), ...evidenceOf(scenario, trial) };
 }
