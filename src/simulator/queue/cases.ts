@@ -76,7 +76,7 @@ export class QueuedCases implements Examiner {
     return [...this.#pending.values()].map(({ job }) => job);
   }
 
-  /** Until `close`: sends new jobs, deletes the done ones, resolves those that have finished, and checks for a stall. */
+  /** Until `close`: sends new jobs, deletes done ones, resolves those that have finished, and checks for a stall. */
   async #poll(): Promise<void> {
     for (let pollsWithoutResult = 0; !this.#isClosed;) {
       await this.#sender.put(this.#unsent.splice(0));

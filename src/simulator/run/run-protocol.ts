@@ -31,7 +31,8 @@ export async function runScenario(
     );
   }
   if (!isRecorded(scenario)) return runProtocol(scenario.protocol, scenario, hooks);
-  // The scenario comes from a record, which names a user's protocol by its id. That id is known once its folder is loaded.
+  // The scenario comes from a record, which names a user's protocol by its id.
+  // That id is known once its folder is loaded.
   const { id } =
     findProtocol(scenario.protocol) ?? (await openProtocol(scenario.protocol, loadSteps));
   const build = (settings: object): Promise<Scenario> => checkedScenario(id, settings);
