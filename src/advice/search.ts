@@ -97,11 +97,10 @@ export class Search {
   async best(): Promise<Advised | "unconfirmed" | undefined> {
     for (const margin of [MARGIN, 0]) {
       this.#margin = margin;
-      for (
-        let found = await this.#smallestChange();
-        found !== undefined;
-        found = await this.#smallestChange()
-      ) {
+      // A candidate that fails confirmation goes into `#failed`, so the next search finds another one.
+      for (;;) {
+        const found = await this.#smallestChange();
+        if (found === undefined) break;
         // The user's own values are no change to recommend: they already missed a goal, or left it undecided.
         if (found === this.#base) break;
         const study = this.#studies.fresh(found.values);
@@ -133,13 +132,13 @@ export class Search {
 
   async #smallestChange(): Promise<Study | undefined> {
     const { values } = this.#base;
-    const single = await Promise.all(this.#dials.map((dial) => this.#nearest(values, dial)));
-    const found = single.filter((study) => study !== undefined);
+    const oneKeyChanges = await Promise.all(this.#dials.map((dial) => this.#nearest(values, dial)));
+    const found = oneKeyChanges.filter((study) => study !== undefined);
     if (found.some((study) => this.#changedKeyCount(study) === 1)) return this.#cheapest(found);
     const [first, ...others] = this.#dials as [Dial, ...Dial[]];
     const pairs = others.flatMap((second) => this.#searchPairs(first, second));
-    const double = (await Promise.all(pairs)).filter((study) => study !== undefined);
-    return this.#cheapest([...found, ...double]);
+    const twoKeyChanges = (await Promise.all(pairs)).filter((study) => study !== undefined);
+    return this.#cheapest([...found, ...twoKeyChanges]);
   }
 
   /** Searches two keys: steps the first in each direction until some value of the second meets the goals. */
@@ -180,6 +179,7 @@ export class Search {
       [...this.#fullKeys].map(([name, fullName]) => [name, from[fullName]!]),
     );
     const changed = { ...byShortName, [key]: value };
+    // `along` adds dependent changes: another key that must follow, or this key as the system rounds it.
     const all = Object.entries({ ...changed, ...along?.(changed) });
     const values = Object.fromEntries(all.map(([name, each]) => [this.#fullKeys.get(name)!, each]));
     return refusal(this.#question.configuration, values) === undefined ? values : undefined;
@@ -218,10 +218,8 @@ export class Search {
 
   async #needsChange(values: Values, direction: Direction): Promise<boolean> {
     const study = this.#studyOf(values);
-    return (
-      this.#failed.get(study)?.includes(direction) === true ||
-      this.#misses(study, direction, this.#margin)
-    );
+    const failedConfirmation = this.#failed.get(study)?.includes(direction) === true;
+    return failedConfirmation || this.#misses(study, direction, this.#margin);
   }
 
   /** Whether any goal that pushes in this direction is missed or uncertain. */
@@ -242,6 +240,7 @@ export class Search {
   /** Whether the pause and the stalls are survived, when they are longer by the margin. */
   async #survives(study: Study, margin: number): Promise<boolean> {
     const pauseMs = Math.round((this.#question.pauseMs ?? 0) * (1 + margin));
+    // `safeMs` is the longest pause that the timeouts guarantee to be safe. A longer one must be simulated.
     if (pauseMs > study.safeMs) {
       // If alarms begin soon after `safeMs`, the pass with a margin accepts only pauses that the timeouts guarantee.
       if (margin > 0 && profileOf(this.#question.configuration).pauses.isProofTight) return false;
@@ -288,6 +287,7 @@ function isTight(
   { unit, comparison, of, value, ci95, limit }: GoalRecord,
   margin: number,
 ): boolean {
+  // A mean is judged by the upper end of its confidence interval.
   const ms = (of === "mean" ? ci95[1] : value) ?? 0;
   return unit === "ms" && comparison.startsWith("<") && ms * (1 + margin) > limit;
 }
@@ -298,5 +298,6 @@ function opposite(direction: Direction): Direction {
 
 /** A time limit needs faster settings. A limit on bytes or alarms needs slower ones. */
 function directionOf({ unit, comparison }: GoalRecord): Direction {
-  return (unit === "ms") === comparison.startsWith("<") ? "faster" : "slower";
+  const ofUpperLimit = unit === "ms" ? "faster" : "slower";
+  return comparison.startsWith("<") ? ofUpperLimit : opposite(ofUpperLimit);
 }

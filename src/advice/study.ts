@@ -69,6 +69,7 @@ interface Crashes {
 export class Study {
   readonly cluster: Cluster;
   readonly values: Values;
+  /** Trial counts: `crashes`, `losses`, and per pause length `start` and `rise` (parts of the curve) and `goal`. */
   readonly effort: Effort;
   /** The longest pause that the timers prove to be safe. */
   readonly safeMs: number;
@@ -95,7 +96,7 @@ export class Study {
       nodes: question.configuration.size?.nodes ?? cluster.nodes,
       trialMs: costOf(profile.reactionMs(cluster)),
       lossMs: costOf(LOSS_COST * profile.reactionMs(cluster)),
-      isDecidedByCrash: profile.pauses.blurMs !== undefined,
+      isDecidedByCrash: crashesPredictPauses(profile),
       searchesPauses: (question.pauseMs ?? question.stalls) !== undefined,
     };
     this.effort = effortOf(cost, purpose, question.trials);
@@ -214,8 +215,10 @@ export class Study {
   #pauseGoal({ asked }: PauseCurve, value: number | null): GoalRecord[] {
     const limit = this.#question.pauseMs;
     if (limit === undefined) return [];
-    const { alarms = 0, trials = 0, high = 0 } = asked ?? {};
-    const state = alarms > 0 ? "missed" : high <= RISK_MAX ? "met" : "undecided";
+    // `asked` is the tested point for this pause, or null if the timeouts guarantee that it is safe.
+    const { alarms = 0, trials = 0, high: riskUpperBound = 0 } = asked ?? {};
+    const stateWithoutAlarms = riskUpperBound <= RISK_MAX ? "met" : "undecided";
+    const state = alarms > 0 ? "missed" : stateWithoutAlarms;
     const goal = {
       measure: "longestPause",
       of: "min",
@@ -267,19 +270,20 @@ export class Study {
    * crash trial often gives the answer without another simulation.
    */
   async #hasAlarm(ms: number, trial: number): Promise<boolean> {
-    const { verdict, alarms, pauses } = this.#profile;
-    const isDecidedByCrash = pauses.blurMs !== undefined;
+    const { verdict: detectionMeasure, alarms, pauses } = this.#profile;
+    const isDecidedByCrash = crashesPredictPauses(this.#profile);
     if (isDecidedByCrash || trial < this.effort.crashes) {
       const crash = await this.#trials.one((await this.#crashes()).setup, trial);
       // By how much the pause outlasts the detection time. NaN, for an undetected crash, fails both tests below.
-      const overrunMs = ms - (measured(crash, verdict) ?? NaN);
+      const overrunMs = ms - (measured(crash, detectionMeasure) ?? NaN);
       const blurMs = await this.#blurMs();
       if (overrunMs >= blurMs) return true;
       if (isDecidedByCrash && overrunMs < -blurMs) return false;
     }
     const paused = await this.#trials.one(await this.#pauseSetup(ms), trial);
     const [alarmCount] = alarms;
-    return [alarmCount, ...(pauses.signs ?? [])].some((name) => measured(paused, name) !== 0);
+    const alarmMeasures = [alarmCount, ...(pauses.signs ?? [])];
+    return alarmMeasures.some((name) => measured(paused, name) !== 0);
   }
 
   /** The uncertainty of a detection time: by default, a tenth of a protocol period. */
@@ -296,6 +300,7 @@ export class Study {
     const until = this.#warmUpMs + ms;
     return {
       pause: `${this.#victim}@${timeText(this.#warmUpMs)}..${timeText(until)}`,
+      // An alarm can still occur for `echo` periods after the pause.
       maxRounds: Math.ceil(until / (await this.#periodMs())) + this.#profile.pauses.echo,
     };
   }
@@ -303,10 +308,9 @@ export class Study {
   /** The detection times in the crash trials that the risk curve uses. */
   async #detectionTimes(): Promise<number[]> {
     const { setup, trials } = await this.#crashes();
-    const isDecidedByCrash = this.#profile.pauses.blurMs !== undefined;
-    return (isDecidedByCrash ? await this.#trials.first(setup, this.effort.start) : trials).flatMap(
-      (trial) => measured(trial, this.#profile.verdict) ?? [],
-    );
+    const isDecidedByCrash = crashesPredictPauses(this.#profile);
+    const used = isDecidedByCrash ? await this.#trials.first(setup, this.effort.start) : trials;
+    return used.flatMap((trial) => measured(trial, this.#profile.verdict) ?? []);
   }
 
   /** @param loss the packet loss ratio, in a trial with no other fault */
@@ -364,6 +368,7 @@ export class Study {
    */
   async #realHostLoss(layout: Layout, lost?: string): Promise<Loss[]> {
     const losses = lossesOf(layout);
+    // `spare` has the number of surviving nodes of each affected shard.
     const { nodes, spare } = losses.find(({ host }) => host === lost) ?? losses[0]!;
     if (this.effort.losses === 0 || spare.length > OUTAGES_MAX) return [];
     const size = 1 + Math.max(...spare, this.cluster.parameters.replicas!);
@@ -413,7 +418,9 @@ export class Study {
   /** Whether some failover never happened. If so, the cluster did not recover, however fast the others were. */
   async #hasFailed(setup: Setup, trial: number): Promise<boolean> {
     const record = await this.#trials.one(setup, trial);
-    return causesOf(await this.#trials.scenario(setup), [record])[0]?.lateMs === null;
+    const [cause] = causesOf(await this.#trials.scenario(setup), [record]);
+    // `lateMs` is the time of a late failover, or null if there was no failover.
+    return cause?.lateMs === null;
   }
 
   async #simulateLoss(setup: Setup): Promise<Omit<Loss, "unit" | "of" | "nodes">> {
@@ -458,6 +465,11 @@ export class Study {
       return endedTooEarly ? run(fullLength) : short;
     });
   }
+}
+
+/** Whether a pause causes an alarm only if it outlasts the crash detection time. Only such profiles set `blurMs`. */
+function crashesPredictPauses({ pauses }: Profile): boolean {
+  return pauses.blurMs !== undefined;
 }
 
 function summaryOf(values: readonly (number | null)[]): Loss["ms"] {

@@ -44,20 +44,22 @@ export class Template {
   readonly #branchStarts: (readonly [offset: number, branch: Branch | undefined])[] = [];
 
   constructor(file: SourceFile) {
-    const plain = file.text.replace(COMMENT, (found) => found.replace(/./g, " "));
-    this.#findBranches(file, plain);
-    const isManifest = /^apiVersion:/m.test(plain);
+    // Every replacement below keeps the length, so that offsets still refer to the file.
+    const uncommented = file.text.replace(COMMENT, (found) => found.replace(/./g, " "));
+    this.#findBranches(file, uncommented);
+    const isManifest = /^apiVersion:/m.test(uncommented);
     let enclosingKeyLine = "";
     let tagLineEnd = 0;
-    const masked = plain
+    const masked = uncommented
       .replace(TAG_LINE, (line, at: number) => {
         const tags = line.match(TAGS) ?? [];
         // The previous non-blank line holds the key under which these tags render their output.
         enclosingKeyLine =
-          plain.slice(tagLineEnd, at).trimEnd().split("\n").at(-1) || enclosingKeyLine;
+          uncommented.slice(tagLineEnd, at).trimEnd().split("\n").at(-1) || enclosingKeyLine;
         tagLineEnd = at + line.length;
         if (!tags.every(isStatement)) {
-          if (!isManifest || !UNREAD_FIELD.test(enclosingKeyLine))
+          const isIgnoredByServers = isManifest && UNREAD_FIELD.test(enclosingKeyLine);
+          if (!isIgnoredByServers)
             this.unknown.push(Text.of(file).slice(at + line.search(/\S/), tagLineEnd));
           // A second tag-only line may render a different field.
           enclosingKeyLine = "";
@@ -70,7 +72,8 @@ export class Template {
 
   branchAt(offset: number): Branch | undefined {
     if (this.#branchStarts.length === 0) return undefined;
-    return this.#branchStarts[countBefore(this.#branchStarts, ([from]) => from <= offset) - 1]?.[1];
+    const lastStarted = countBefore(this.#branchStarts, ([from]) => from <= offset) - 1;
+    return this.#branchStarts[lastStarted]?.[1];
   }
 
   #findBranches(file: SourceFile, text: string): void {

@@ -26,7 +26,8 @@ export class SourceFile {
   spanOf(line: number): readonly [start: number, end: number] {
     const starts = this.#lineStarts();
     const { length } = this.text;
-    return [starts[line - 1] ?? length, (starts[line] ?? length + 1) - 1];
+    const nextLineStart = starts[line];
+    return [starts[line - 1] ?? length, nextLineStart === undefined ? length : nextLineStart - 1];
   }
 
   #lineStarts(): number[] {
@@ -139,14 +140,13 @@ export class Text {
   get unescaped(): Text {
     if (!this.text.includes("\\")) return this;
     const characters = [...this.text.matchAll(/\\?[^]/g)];
-    const text = characters.map(([character]) =>
-      character === "\\n" ? "\n" : character === "\\t" ? "\t" : character.at(-1),
-    );
-    return this.pick(
-      text.join(""),
-      characters.map(({ 0: character, index }) => index + character.length - 1),
-      0,
-    );
+    const decoded = characters.map(([character]) => {
+      if (character === "\\n") return "\n";
+      return character === "\\t" ? "\t" : character.at(-1);
+    });
+    // An escape maps back to the character after its backslash.
+    const indexes = characters.map(({ 0: character, index }) => index + character.length - 1);
+    return this.pick(decoded.join(""), indexes, 0);
   }
 
   /** The text of a capture group. The pattern must have the "d" flag. */

@@ -55,8 +55,8 @@ export class Variables {
   readonly #pending: Entry[];
   #lookups = 0;
 
-  constructor(given: ReadonlyMap<string, string>, entries: readonly Entry[] = []) {
-    this.#envOptions = given;
+  constructor(envOptions: ReadonlyMap<string, string>, entries: readonly Entry[] = []) {
+    this.#envOptions = envOptions;
     this.#pending = [...entries];
   }
 
@@ -72,16 +72,16 @@ export class Variables {
 
   #index(entry: Entry): void {
     const { origin, holds, member, path, name, syntax } = entry;
-    if (origin === "env" || origin === "local") {
+    const isVariable = origin === "env" || origin === "local";
+    // A short key with a scalar value, which a template may refer to.
+    const isFileValue =
+      origin === "file" && holds !== "block" && syntax !== "directive" && path.length <= 3;
+    if (isVariable) {
+      // `member` is the id of the entry's container, or 0 outside containers.
       this.#define(`${member} ${path.name}`, entry);
       if (member > 0) this.#define(`* ${path.name}`, entry);
       else if (path.at(-2) === "data") this.#define(`file ${name}`, entry);
-    } else if (
-      origin === "file" &&
-      holds !== "block" &&
-      syntax !== "directive" &&
-      path.length <= 3
-    ) {
+    } else if (isFileValue) {
       this.#define(`file ${name}`, entry);
     }
   }
@@ -137,23 +137,25 @@ export class Variables {
     const { plain } = value;
     // Kubernetes' valueFrom: the whole value is the name of a ConfigMap entry.
     if (holds === "reference") {
-      const given = this.#envOptionFor(plain);
+      const envValue = this.#envOptionFor(plain);
       const definition = this.#lastDefinition(`file data.${plain}`, use, expanding);
-      if (given !== undefined) return { text: given, at: value, by: "--env", via: [] };
+      if (envValue !== undefined) return { text: envValue, at: value, by: "--env", via: [] };
       return definition ? this.#expand(definition, expanding) : undefined;
     }
+    const mayHavePlaceholder = /[${<]/.test(plain);
+    if (!mayHavePlaceholder) return { text: plain, at: value, via: [] };
+    // `result` is the filled-in form of `plain` up to the offset `end`.
     let result: Filled = { text: "", at: value, via: [] };
-    if (!/[${<]/.test(plain)) return { text: plain, at: value, via: [] };
     let end = 0;
     for (const { 0: placeholder, index } of plain.matchAll(ANY_PLACEHOLDER)) {
       if (++this.#lookups > LOOKUPS_MAX) return undefined;
       const [name, byDefault] = partsOf(placeholder);
-      const given = this.#envOptionFor(name);
+      const envValue = this.#envOptionFor(name);
       const definition = this.#findDefinition(name, placeholder.startsWith("$"), use, expanding);
       // --env wins over a definition. The placeholder's default applies only if there is no definition at all.
       let part: Filled | undefined;
-      if (given !== undefined)
-        part = { text: given, at: value, by: "--env", via: definition ? [definition] : [] };
+      if (envValue !== undefined)
+        part = { text: envValue, at: value, by: "--env", via: definition ? [definition] : [] };
       else if (definition) part = this.#expand(definition, expanding);
       else if (definition === undefined && byDefault !== undefined) {
         const from = index + placeholder.lastIndexOf(byDefault);
@@ -206,10 +208,9 @@ export class Variables {
     // There is no precedence between two ConfigMaps or two containers.
     const hasNoPrecedence =
       key.startsWith("*") || (definition.member === 0 && list[0]!.unit !== definition.unit);
-    const isUnsure = hasNoPrecedence && this.#conflicting.has(list);
-    return isUnsure || (definition.branch !== undefined && definition.branch !== branch)
-      ? false
-      : definition;
+    const isAmbiguous = hasNoPrecedence && this.#conflicting.has(list);
+    const isInOtherBranch = definition.branch !== undefined && definition.branch !== branch;
+    return isAmbiguous || isInOtherBranch ? false : definition;
   }
 }
 
@@ -239,8 +240,10 @@ export const FORMS: Readonly<
   },
   switch: {
     what: "true or false, or yes or no",
-    parse: (text) =>
-      /^(?:1|t|true|yes)$/i.test(text) ? 1 : /^(?:0|f|false|no)$/i.test(text) ? 0 : undefined,
+    parse: (text) => {
+      if (/^(?:1|t|true|yes)$/i.test(text)) return 1;
+      return /^(?:0|f|false|no)$/i.test(text) ? 0 : undefined;
+    },
   },
 };
 

@@ -13,6 +13,9 @@ import { wordsIn } from "./shell.js";
 import { DEPTH_MAX, Path, Text, type RawEntry, type Sink } from "./text.js";
 import { documentsOf, type Node } from "./yaml-tree.js";
 
+// Findings go to a `Sink`: `add` reports an entry, `refer` something outside the text that can set keys, and `excuse`
+// a text whose keys have no effect. `within` opens a nested scope, and `fresh` allocates an id for it.
+
 const COMMANDS = ["entrypoint", "command", "args"];
 /** Limits alias expansion. Without aliases, a file has at most one node per two characters. */
 const NODES_MAX = 500_000;
@@ -55,6 +58,19 @@ function fieldOf(pairs: Pairs, name: string): Node | undefined {
     if (key instanceof Text && key.text === name) return pairs[at + 1];
   }
   return undefined;
+}
+
+/** Reports what a key's scalar value stands for: an image, a ConfigMap or Secret, a mount, or an embedded text. */
+function followScalar(name: string, path: Path, value: Text, sink: Sink): void {
+  if (name === "image") readImage(value, sink);
+  else if (name === "name" && /^(?:configMap|secret)Ref$/.test(path.at(-2) ?? "")) {
+    sink.refer({ kind: "object", name: value });
+  } else if (name === "mountPath" && IMAGE_PATH.test(value.text)) {
+    sink.refer({ kind: "mounted", name: value });
+  } else if (name === "name" && /\s/.test(value.text)) {
+    // A name of several words is prose, such as the title of an Ansible task.
+    sink.excuse(value);
+  } else if (!name.startsWith("etcd-arg")) sink.embedded(value);
 }
 
 class YamlReader {
@@ -101,6 +117,7 @@ class YamlReader {
     // The key of the pair that contains the index `at`.
     const keyAt = (pairs: Pairs, at: number): string | undefined =>
       (pairs[at - (at % 2)] as Partial<Text>).text;
+    // Of several merged mappings the first wins, so they are reversed.
     const merged = items
       .filter((_, at) => at % 2 === 1 && keyAt(items, at) === "<<")
       .flatMap((value) => itemsOf(value).filter(isMap).reverse())
@@ -113,11 +130,11 @@ class YamlReader {
     const ownPairs = items.filter((_, at) => keyAt(items, at) !== "<<");
     // A mapping's own list or block replaces a merged one as a whole.
     const names = new Set(ownPairs.map((_, at) => keyAt(ownPairs, at)));
-    const stays = (at: number): boolean => {
+    const survivesOwnKeys = (at: number): boolean => {
       const value = merged[at % 2 === 0 ? at + 1 : at];
       return value instanceof Text || !names.has(keyAt(merged, at));
     };
-    return [...merged.filter((_, at) => stays(at)), ...ownPairs];
+    return [...merged.filter((_, at) => survivesOwnKeys(at)), ...ownPairs];
   }
 
   #readMap(map: Collection<Text>, path: Path, outer: Sink): void {
@@ -126,8 +143,9 @@ class YamlReader {
     const isService = path.length === 2 && path.at(0) === "services";
     const hasCommand = COMMANDS.some(has);
     let sink = outer;
-    if (isService || (path.length > 0 && (hasCommand || has("image")))) {
-      // This mapping is a container. Compose merges services with the same name across files, so they share an id.
+    const isContainer = isService || (path.length > 0 && (hasCommand || has("image")));
+    if (isContainer) {
+      // Compose merges services with the same name across files, so they share an id.
       const member = outer.fresh(isService ? `service ${path.name}` : undefined);
       sink = outer.within({ member, isHelper: path.name === "initContainers" });
     }
@@ -177,18 +195,12 @@ class YamlReader {
       }
     } else if (node instanceof Text) {
       sink.add({ path, origin, syntax, key, value: node });
-      if (name === "image") readImage(node, sink);
-      else if (name === "name" && /^(?:configMap|secret)Ref$/.test(path.at(-2) ?? "")) {
-        sink.refer({ kind: "object", name: node });
-      } else if (name === "mountPath" && IMAGE_PATH.test(node.text)) {
-        sink.refer({ kind: "mounted", name: node });
-      } else if (name === "name" && /\s/.test(node.text)) sink.excuse(node);
-      else if (!name.startsWith("etcd-arg")) sink.embedded(node);
+      followScalar(name, path, node, sink);
     } else {
       sink.add({ path, origin, syntax, key, value: key.slice(0, 0), holds: "block" });
-      if (!node.isMap && /^(?:environment|env|extra\w*|\w+Flags)$/.test(name)) {
-        readCommand(wordsOf(node), sink);
-      }
+      const listsVariablesOrFlags =
+        !node.isMap && /^(?:environment|env|extra\w*|\w+Flags)$/.test(name);
+      if (listsVariablesOrFlags) readCommand(wordsOf(node), sink);
       this.read(node, path, sink);
     }
   }
@@ -224,8 +236,8 @@ class YamlReader {
     const pairs = this.#pairs(map);
     const extended = fieldOf(pairs, "extends");
     const name = extended instanceof Text ? extended : this.#scalarOf(extended, "service");
-    const base =
-      name && !this.#scalarOf(extended, "file") ? this.#services.get(name.text) : undefined;
+    const extendsInSameFile = name !== undefined && !this.#scalarOf(extended, "file");
+    const base = extendsInSameFile ? this.#services.get(name.text) : undefined;
     if (isMap(base)) this.read(base, path, sink);
     this.#readFiles(pairs, sink);
     let previousWord = "";

@@ -37,13 +37,15 @@ export function readColumn(given: readonly Line[]): Counted {
   const [first, second] = lines;
   if (first === undefined) return { bins: [], nodes: 1 };
   const separator = (["\t", ";", ","] as const).find((each) => first.text.includes(each));
-  let cells = split(first, separator);
+  let firstCells = split(first, separator);
   // A first line such as "> 5s" is invalid data, not a header.
-  const hasHeader = cells.every((cell) => !/^\W*\d|\d ?[a-zµμ]{0,3}s\b/i.test(cell));
+  const hasHeader = firstCells.every((cell) => !/^\W*\d|\d ?[a-zµμ]{0,3}s\b/i.test(cell));
   // The name of a single column may have several words.
   if (hasHeader && separator === undefined && second && split(second, separator).length === 1)
-    cells = [first.text];
-  const layout = hasHeader ? layoutFromHeader(cells, first) : layoutWithoutHeader(cells, first);
+    firstCells = [first.text];
+  const layout = hasHeader
+    ? layoutFromHeader(firstCells, first)
+    : layoutWithoutHeader(firstCells, first);
   const rows = lines
     .slice(hasHeader ? 1 : 0)
     .map((line) => ({ line, cells: split(line, separator) }));
@@ -64,7 +66,8 @@ export function readColumn(given: readonly Line[]): Counted {
         `${line.place}: the ${mark === "," ? "comma" : "point"} in this number could be a thousands or a decimal separator; remove it, or use a different number of decimals`,
       );
     }
-    const ms = parseDuration(cell.replace(/^(\d+),(?=\d)/, "$1."), layout, line);
+    const withDecimalPoint = cell.replace(/^(\d+),(?=\d)/, "$1.");
+    const ms = parseDuration(withDecimalPoint, layout, line);
     const count = layout.count < 0 ? 1 : numberOf(row[layout.count]!);
     if (count === undefined || TWO_WAYS.test(row[layout.count] ?? ""))
       throw new InputError(
@@ -98,7 +101,12 @@ function checkRows(rows: readonly Row[], { width, count }: Layout): void {
       throw new InputError(`${line.place}: this is a summary row; remove it`);
   }
   const countAt = (row: number): number => Number(rows[row]!.cells[count]);
-  if (count >= 0 && rows.length > 2 && rows.every((_, row) => countAt(row) === countAt(0) + row)) {
+  const hasCountColumn = count >= 0;
+  if (
+    hasCountColumn &&
+    rows.length > 2 &&
+    rows.every((_, row) => countAt(row) === countAt(0) + row)
+  ) {
     throw new InputError(
       `${rows[0]!.line.place}: the counts increase by one per line; if they are row numbers, name the column id`,
     );
@@ -116,9 +124,10 @@ function checkUnknown(
   { unknown, count }: Layout,
   { place }: Line,
 ): void {
-  const steps = new Set(durations.slice(1).map((ms, row) => Math.sign(ms - durations[row]!)));
-  const isStrictlySorted = steps.size === 1 && !steps.has(0);
-  if (count >= 0 || rows.length < 3 || !isStrictlySorted) return;
+  const directions = new Set(durations.slice(1).map((ms, row) => Math.sign(ms - durations[row]!)));
+  const isStrictlySorted = directions.size === 1 && !directions.has(0);
+  const hasCountColumn = count >= 0;
+  if (hasCountColumn || rows.length < 3 || !isStrictlySorted) return;
   const column = unknown.find((at) => rows.every(({ cells }) => /^[\d.,]+$/.test(cells[at]!)));
   if (column === undefined) return;
   throw new InputError(
@@ -128,10 +137,10 @@ function checkUnknown(
 
 /** The characters that are certainly decimal separators. In semicolon-separated files, a point often marks thousands. */
 function decimalMarks(cells: readonly string[], separator: string | undefined): string[] {
-  const shown = [".", ","].filter((mark) =>
+  const unambiguousMarks = [".", ","].filter((mark) =>
     cells.some((cell) => /^\d*([.,])\d/.exec(cell)?.[1] === mark && !TWO_WAYS.test(cell)),
   );
-  return shown.length > 0 || separator === ";" ? shown : ["."];
+  return unambiguousMarks.length > 0 || separator === ";" ? unambiguousMarks : ["."];
 }
 
 /** Splits a line at the separator or, if there is none, at spaces. A unit stays attached to the preceding word. */
@@ -152,14 +161,17 @@ function layoutFromHeader(names: readonly string[], { place }: Line): Layout {
     !TIMESTAMP_NAME.test(name) && !COUNT_NAME.test(name);
   const named = columnsWhere((name) => mayBeDuration(name) && DURATION_NAME.test(name));
   const withUnit = columnsWhere((name) => mayBeDuration(name) && unitOfName(name) !== undefined);
-  const found = names.length === 1 ? [0] : named.length > 0 ? named : withUnit;
+  const candidates = named.length > 0 ? named : withUnit;
+  // A table's only column holds the durations, whatever its name.
+  const found = names.length === 1 ? [0] : candidates;
   if (found.length !== 1) {
     throw new InputError(
       `${place}: exactly one column must hold the stall durations; name it duration_ms or duration_s`,
     );
   }
   const duration = found[0]!;
-  if (AGGREGATE_NAME.test(names[duration]!.replace(/(?<=[a-z])(?=[A-Z])/g, " "))) {
+  const camelCaseAsWords = names[duration]!.replace(/(?<=[a-z])(?=[A-Z])/g, " ");
+  if (AGGREGATE_NAME.test(camelCaseAsWords)) {
     throw new InputError(
       `${place}: this column name suggests an aggregate, such as a mean; if each line is one stall, name the column duration_ms or duration_s`,
     );

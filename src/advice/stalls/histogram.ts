@@ -48,12 +48,12 @@ export function readHistogram(fileLabel: string, lines: readonly Line[]): Counte
   }
   const buckets = bucketLines.map(bucketOf);
   const total = (bins: readonly Bin[]): number => sum(bins, ({ count }) => count);
-  // If a series was scraped more than once, use the latest copy, which has the highest count.
-  const series = [...Map.groupBy(buckets, (each) => each.series).values()].map((copies) =>
-    [...Map.groupBy(copies, ({ scrape }) => scrape).values()]
-      .map((copy) => binsOf(copy, msPerUnit))
-      .reduce((latest, bins) => (total(bins) > total(latest) ? bins : latest)),
-  );
+  // A series may have been scraped more than once. Its latest scrape has the highest count.
+  const binsOfLatestScrape = (ofOneSeries: readonly Bucket[]): Bin[] =>
+    [...Map.groupBy(ofOneSeries, ({ scrape }) => scrape).values()]
+      .map((ofOneScrape) => binsOf(ofOneScrape, msPerUnit))
+      .reduce((latest, bins) => (total(bins) > total(latest) ? bins : latest));
+  const series = [...Map.groupBy(buckets, (each) => each.series).values()].map(binsOfLatestScrape);
   const nodes = new Set(buckets.map(({ node }) => node)).size;
   return { bins: series.flat(), nodes: ONE_SERIES_PER_NODE.test(name) ? series.length : nodes };
 }
@@ -103,6 +103,7 @@ function bucketOf({ text, place }: Line): Bucket {
 
 /** Converts cumulative buckets to bins. */
 function binsOf(series: readonly Bucket[], msPerUnit: number): Bin[] {
+  // Ascending by edge. Subtraction would give NaN for two infinite edges.
   const sorted = series.toSorted((a, b) => Number(a.edge > b.edge) - Number(a.edge < b.edge));
   if (sorted.at(-1)!.edge !== Infinity) {
     throw new InputError(

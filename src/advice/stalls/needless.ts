@@ -27,16 +27,17 @@ export interface Exposure {
 
 /** The factor that converts a count in the file to a count per week for the whole cluster. */
 export function weekly({ stalls, nodes }: Omit<Exposure, "stretch">): number {
+  // The file covers `stalls.nodes` nodes during `stalls.overMs`.
   return ((WEEK_MS / stalls.overMs) * nodes) / stalls.nodes;
 }
 
 /** Sums each stall's probability of an alarm (`share`) and its bounds, and scales the sums to one week. */
 export function needlessOf(curve: PauseCurve, exposure: Exposure): Needless {
   const { stalls, stretch } = exposure;
-  const fromMs = harmlessMs(curve);
+  const longestHarmlessMs = harmlessMs(curve);
   const riskAt = riskAlong(curve);
   const risks = stalls.bins
-    .filter(({ toMs }) => toMs * stretch > fromMs)
+    .filter(({ toMs }) => toMs * stretch > longestHarmlessMs)
     .map(({ count, ...bin }) => {
       const from = bin.fromMs * stretch;
       const to = bin.toMs * stretch;
@@ -50,7 +51,12 @@ export function needlessOf(curve: PauseCurve, exposure: Exposure): Needless {
     });
   const total = (part: "share" | "low" | "high"): number =>
     weekly(exposure) * sum(risks, (risk) => risk.count * risk[part]);
-  return { perWeek: total("share"), low: total("low"), high: total("high"), harmlessMs: fromMs };
+  return {
+    perWeek: total("share"),
+    low: total("low"),
+    high: total("high"),
+    harmlessMs: longestHarmlessMs,
+  };
 }
 
 export function isNeedlessGoal(text: string): boolean {

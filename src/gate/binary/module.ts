@@ -93,7 +93,8 @@ export class WasmModule {
   names(named?: WasmModule): string[] {
     return this.functions.map(({ name, body }, place) => {
       const other = named?.functions[place];
-      return (other && Buffer.compare(other.body, body) === 0 ? other.name : "") || name;
+      const hasSameBody = other !== undefined && Buffer.compare(other.body, body) === 0;
+      return hasSameBody && other.name !== "" ? other.name : name;
     });
   }
 
@@ -122,10 +123,9 @@ export class WasmModule {
       const index = cursor.number();
       if (kind === KINDS.function && !names.has(index)) names.set(index, name);
     });
-    for (
-      const nameSection = this.custom("name");
-      nameSection !== undefined && nameSection.at < nameSection.end;
-    ) {
+    const nameSection = this.custom("name");
+    if (nameSection === undefined) return names;
+    while (nameSection.at < nameSection.end) {
       const kind = nameSection.byte();
       const part = nameSection.part("a list of names");
       if (kind === FUNCTION_NAMES) part.each(() => names.set(part.number(), part.text()));
@@ -170,9 +170,13 @@ function skipImport(cursor: Cursor): number {
     throw new MalformedModule(`import kinds must be 0 to 4, got ${kind} before byte ${cursor.at}`);
   }
   if (kind === KINDS.table || kind === KINDS.global) cursor.type();
-  // A table or memory ends with its limits: flags, the minimum, and a maximum if the flags declare one. A tag ends with
-  // an attribute and a type index, a function with a type index, and a global with its mutability.
-  if (kind === KINDS.table || kind === KINDS.memory) cursor.numbers(1 + (cursor.byte() & 1));
-  else cursor.numbers(kind === KINDS.tag ? 2 : 1);
+  if (kind === KINDS.table || kind === KINDS.memory) {
+    // The limits: flags, the minimum, and a maximum if the flags declare one.
+    const hasMaximum = (cursor.byte() & 1) !== 0;
+    cursor.numbers(hasMaximum ? 2 : 1);
+  } else {
+    // A tag ends with an attribute and a type index, a function with a type index, and a global with its mutability.
+    cursor.numbers(kind === KINDS.tag ? 2 : 1);
+  }
   return kind;
 }

@@ -57,9 +57,11 @@ export async function openWork(
       .filter(([, { length }]) => length >= ACCUMULATED_SHARE * calls)
       .map(([type]) => type);
     // Accumulated resources count only if they call back. The requests of pbkdf2Sync and a debounce's timers do not.
-    const hasCalledBack = (type: string): boolean =>
-      calledBackLate.filter((each) => each === type).length >=
-      (type in CALLBACKS ? ACCUMULATED_SHARE * calls : 1);
+    const hasCalledBack = (type: string): boolean => {
+      const isRequest = !(type in CALLBACKS);
+      const callbacksNeeded = isRequest ? 1 : ACCUMULATED_SHARE * calls;
+      return calledBackLate.filter((each) => each === type).length >= callbacksNeeded;
+    };
     await waitFor(() => accumulated.every((type) => type === "PROMISE" || hasCalledBack(type)));
     const found = accumulated.filter(hasCalledBack);
     const request = found.find((type) => !(type in CALLBACKS));
@@ -74,10 +76,12 @@ export async function openWork(
 /** Polls until `isDone` or a timeout. The timeout is longer while the process uses over a quarter of a core. */
 async function waitFor(isDone: () => boolean): Promise<void> {
   const start = performance.now();
-  for (let isBusy = false; !isDone();) {
+  let isBusy = false;
+  while (!isDone()) {
     if (performance.now() - start > (isBusy ? WAIT_MS.busy : WAIT_MS.idle)) return;
     const before = process.cpuUsage();
     await sleep(WAIT_MS.step);
-    isBusy = process.cpuUsage(before).user / 1e3 > WAIT_MS.step / 4;
+    const cpuMs = process.cpuUsage(before).user / 1e3;
+    isBusy = cpuMs > WAIT_MS.step / 4;
   }
 }

@@ -16,13 +16,15 @@ export type Leaves = readonly (readonly [path: string, text: string])[];
 const LEAVES_MAX = 200;
 const TEXT_CHARS_MAX = 30;
 
-/** @param neutral removes the checkout's path from a string, since it differs between base and head */
-function leavesOf(result: unknown, neutral: (text: string) => string): Leaves {
+/** @param withoutCheckoutPath removes the checkout's path from a string, since it differs between base and head */
+function leavesOf(result: unknown, withoutCheckoutPath: (text: string) => string): Leaves {
   const queue: (readonly [string, unknown])[] = [["result", result]];
   const leaves: [string, string][] = [];
   // Breadth first: the loop also visits the entries that it appends.
   for (const [path, value] of queue) {
-    const [text, parts = []] = describe(typeof value === "string" ? neutral(value) : value);
+    const [text, parts = []] = describe(
+      typeof value === "string" ? withoutCheckoutPath(value) : value,
+    );
     leaves.push([path, text]);
     for (const [step, part] of parts) {
       if (queue.length === LEAVES_MAX) break;
@@ -100,7 +102,7 @@ export function changedResult(base: readonly Leaves[], head: readonly Leaves[]):
   for (const [call, leaves] of base.entries()) {
     const headTexts = new Map(head[call]);
     const [path, baseText] =
-      leaves.find(([at, text]) => (headTexts.get(at) ?? text) !== text) ?? [];
+      leaves.find(([at, text]) => headTexts.has(at) && headTexts.get(at) !== text) ?? [];
     if (path !== undefined)
       return `in call ${call + 1}, ${path} changed from ${baseText} to ${headTexts.get(path)}`;
   }

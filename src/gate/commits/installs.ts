@@ -92,7 +92,9 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
       Object.keys(dependenciesOf(manifestIn(join(root, one)))),
     );
     const locks = LOCKFILES.filter(([file]) => existsSync(join(root, folder, file)));
-    if ((!isUsed && !isInstalled) || dependencies.length + locks.length === 0) continue;
+    if (!isUsed && !isInstalled) continue;
+    const hasNothingToInstall = dependencies.length === 0 && locks.length === 0;
+    if (hasNothingToInstall) continue;
     const project = { repository, folder, members, locks };
     // Look for a file that rules out a copy of the user's packages.
     let cause: string | undefined;
@@ -111,10 +113,11 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
       if (reinstall) installs.push({ folder, line: reinstall, scripts: [], cause: null, isUsed });
       continue;
     }
+    const [manager] = line.split(" ");
     const scripts = members.flatMap((member) =>
       installScripts(manifestIn(join(root, member))).map(([name, text]) => ({
         folder: member,
-        line: `${line.split(" ")[0]} run ${name}`,
+        line: `${manager} run ${name}`,
         patches: text.includes("patch"),
       })),
     );
@@ -161,18 +164,18 @@ async function changedInput(
     const file = posix.join(member, "package.json");
     const inputsAt = async (side: string): Promise<string> =>
       inputsOf(parseManifest(await textAt(repository, side, file)), hasLock);
-    const inputs = changed.includes(file)
+    const isManifestChanged = changed.includes(file);
+    const inputs = isManifestChanged
       ? await inputsAt(commit)
       : inputsOf(manifestIn(join(repository, member)), hasLock);
-    if (changed.includes(file) && inputs !== (await inputsAt("HEAD"))) return file;
+    if (isManifestChanged && inputs !== (await inputsAt("HEAD"))) return file;
     const namedPaths = await pathsNamedIn(inputs, repository, member);
     const found = changed.find((path) => {
       const parent = posix.dirname(path);
       if (parent === folder && SETTINGS.test(posix.basename(path))) return true;
       const isInPatchFolder = contains(member, path) && /patch(es)?$/.test(parent);
-      return (
-        namedPaths.has(path) || (PATCH.test(path) && (isInPatchFolder || namedPaths.has(parent)))
-      );
+      const isAppliedPatch = PATCH.test(path) && (isInPatchFolder || namedPaths.has(parent));
+      return namedPaths.has(path) || isAppliedPatch;
     });
     if (found !== undefined) return found;
   }
@@ -220,7 +223,8 @@ function installScripts({ scripts = {} }: Manifest): [name: string, text: string
 /** The install command: that of the declared package manager's lockfile, else of the first lockfile, else a default. */
 async function installLine(folder: string, locks: typeof LOCKFILES): Promise<string> {
   const [manager = ""] = (manifestIn(folder).packageManager ?? "").split("@");
-  const [file, line] = locks.find((lock) => lock[1].startsWith(`${manager} `)) ?? locks[0] ?? [];
+  const lockOfManager = locks.find(([, command]) => command.startsWith(`${manager} `));
+  const [file, line] = lockOfManager ?? locks[0] ?? [];
   if (line === undefined) {
     const isPnpm = manager === "pnpm" || existsSync(join(folder, "pnpm-workspace.yaml"));
     return WITHOUT_LOCKFILE[isPnpm ? "pnpm" : "npm"]!;

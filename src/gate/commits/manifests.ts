@@ -66,6 +66,7 @@ export function projectOf(top: string, folder: string): string {
   for (let above = folder; above !== ".";) {
     above = posix.dirname(above);
     const { workspaces = [] } = manifestIn(join(top, above));
+    // `workspaces` is a list of patterns, or an object that contains the list.
     const patterns = "length" in workspaces ? workspaces : (workspaces.packages ?? []);
     const isMember = patterns.some((pattern) =>
       posix.matchesGlob(folder, posix.join(above, pattern).replace(/\/$/, "")),

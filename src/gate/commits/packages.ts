@@ -109,6 +109,7 @@ async function copyInstallations(
     const copy = join(destination, owner, PACKAGES);
     const targetOf = (linked: string): string => {
       const moved = mapped(linked, [[original, copy], ...checkouts]);
+      // `below` gives the path relative to the folder, or null if it lies outside.
       const inside = below(destination, moved);
       const isSource = inside !== null && !inside.split(sep).includes(PACKAGES);
       return isSource ? join(root, inside) : moved;
@@ -132,11 +133,13 @@ export function redirectLinks({ repository, root }: Folders, folder = root): voi
   for (const entry of fs.readdirSync(folder, { withFileTypes: true })) {
     const path = join(folder, entry.name);
     if (entry.isDirectory()) redirectLinks({ repository, root }, path);
-    if (!entry.isSymbolicLink() || below(realpathSync(root), linkedPath(path)) !== null) continue;
-    const place = below(repository, linkedPath(path));
-    if (place === null) continue;
+    if (!entry.isSymbolicLink()) continue;
+    const pointsIntoCommit = below(realpathSync(root), linkedPath(path)) !== null;
+    if (pointsIntoCommit) continue;
+    const relativePath = below(repository, linkedPath(path));
+    if (relativePath === null) continue;
     fs.unlinkSync(path);
-    linkTo(join(root, place), path);
+    linkTo(join(root, relativePath), path);
   }
 }
 
@@ -193,15 +196,16 @@ function copyFile(source: string, copy: string, { isBuilt }: CopyOptions): void 
 function linkFileDependencies(root: string, folder: string): void {
   for (const [name, range] of Object.entries(dependenciesOf(manifestIn(join(root, folder))))) {
     // Matches "file:PATH", and a bare relative path such as "../lib".
-    const place = /^(?:file:|(?=\.\.?(?:\/|$)))(.*)/.exec(range)?.[1];
-    if (place === undefined) continue;
-    const source = resolve(root, folder, place);
+    const relativePath = /^(?:file:|(?=\.\.?(?:\/|$)))(.*)/.exec(range)?.[1];
+    if (relativePath === undefined) continue;
+    const source = resolve(root, folder, relativePath);
     if (below(root, source) === null || !isFolder(source)) continue;
     for (const holder of new Set([folder, projectOf(root, folder)])) {
       const link = join(root, holder, PACKAGES, name);
+      if (!existsSync(link)) continue;
       // A parent folder may be a link to files outside the repository, which must not be removed.
-      if (!existsSync(link) || below(realpathSync(root), realpathSync(dirname(link))) === null)
-        continue;
+      const isOutside = below(realpathSync(root), realpathSync(dirname(link))) === null;
+      if (isOutside) continue;
       fs.rmSync(link, { recursive: true });
       linkTo(source, link);
     }

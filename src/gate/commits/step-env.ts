@@ -51,12 +51,14 @@ function embeddedPathPattern(folder: string): RegExp {
 
 /** @returns the text itself if it is not a path into the checkout */
 function pathInCommit(text: string, { repository, root }: Folders): string {
-  // Leave "//host", the rest of a URL that was split at its colon. Also leave paths into the commit's temporary folder,
-  // which may itself lie in the checkout.
-  if (!isAbsolute(text) || /^\/\/[^/]/.test(text) || below(dirname(root), text) !== null)
-    return text;
-  const place = below(repository, text) ?? below(repository, withoutLinks(text));
-  return place === null ? text : join(root, place, text.endsWith(sep) ? sep : "");
+  // "//host" remains of a URL that was split at its colon.
+  const isRestOfUrl = /^\/\/[^/]/.test(text);
+  if (!isAbsolute(text) || isRestOfUrl) return text;
+  // The commit's temporary folder may itself lie in the checkout.
+  const isInTemporaryFolder = below(dirname(root), text) !== null;
+  if (isInTemporaryFolder) return text;
+  const relativePath = below(repository, text) ?? below(repository, withoutLinks(text));
+  return relativePath === null ? text : join(root, relativePath, text.endsWith(sep) ? sep : "");
 }
 
 function withoutLinks(path: string): string {
@@ -93,5 +95,7 @@ function pnpmStore(repository: string): { store_dir?: string } {
   const file = join(repository, PACKAGES, ".modules.yaml");
   const text = existsSync(file) ? fs.readFileSync(file, "utf8") : "";
   const store = /^\s*"?storeDir"?: "?(.+?)[\\/]+v\d+"?,?$/m.exec(text)?.[1];
-  return store === undefined || below(repository, store) !== null ? {} : { store_dir: store };
+  if (store === undefined) return {};
+  const isInCheckout = below(repository, store) !== null;
+  return isInCheckout ? {} : { store_dir: store };
 }

@@ -70,7 +70,8 @@ async function copySide(root: string, suites: readonly string[], mirror: string)
   }
   for (const top of tops) {
     linkSurroundings(top, mirrored);
-    if (topOf(top) === top) await copyRepository(top, mirrored(top));
+    const isRepositoryRoot = topOf(top) === top;
+    if (isRepositoryRoot) await copyRepository(top, mirrored(top));
   }
   const trees = tops.map((top) => ({ original: top, copy: mirrored(top) }));
   openCopies.set(mirrored(root), trees);

@@ -85,13 +85,15 @@ function writeChecker(trees: readonly CopiedTree[]): (call: string, target: unkn
     const given = target instanceof URL ? fileURLToPath(target) : resolve(String(target));
     const isDevice = /^\/dev\/(?!shm\/)/.test(given);
     if (isDevice || (call === "mkdir" && fs.existsSync(given))) return;
-    const path = ON_LINKS.includes(call) ? inRealFolder(given) : realPath(given);
-    if (!ON_LINKS.includes(call) && isSharedPackageFile(path)) throw blockedWrite(path);
+    const followsLinks = !ON_LINKS.includes(call);
+    const path = followsLinks ? realPath(given) : inRealFolder(given);
+    if (followsLinks && isSharedPackageFile(path)) throw blockedWrite(path);
     if (writable.some((folder) => isIn(folder, path))) return;
     const tree = trees.find(({ original }) => isIn(original, path));
-    // The folder for temporary files may be a subfolder of the project.
-    if (tree !== undefined && !(below(tree.original, temporary) && isIn(temporary, path))) {
-      throw blockedWrite(path);
+    if (tree !== undefined) {
+      // The path is in the original project. That is allowed only in a subfolder for temporary files.
+      const isInTemporarySubfolder = below(tree.original, temporary) && isIn(temporary, path);
+      if (!isInTemporarySubfolder) throw blockedWrite(path);
     }
     if (call !== "mkdir" && writes.outside.size < RECORDED_MAX) writes.outside.add(path);
   };

@@ -55,7 +55,7 @@ export class FunctionText {
       const count = counts[index]!;
       if (count === IN_INNER_FUNCTION || WEIGHTLESS.has(text)) continue;
       steps += count;
-      skipped += Number(count === 0);
+      if (count === 0) skipped++;
       code += `${text} `;
     }
     return { steps, skipped, code: shortDigest(code) };
@@ -94,6 +94,7 @@ function tokensOf(source: string, { startOffset, endOffset }: Span): Token[] {
 function normalizeToken(label: string, word: string, previous: Token | undefined): string {
   if (label === "string") return `"${word.slice(1, -1)}`;
   if (label === "template") return `"${word}`;
+  // The tokenizer treats `let` as a name. This makes all three declarations equal.
   if (word === "const" || word === "var") return "";
   const isProperty = previous?.text === "." || previous?.text === "?.";
   if (isProperty) return `.${word}`;

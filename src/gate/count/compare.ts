@@ -1,6 +1,6 @@
 /**
  * Compares a benchmark's step counts between base and head, function by function. A step is one executed JavaScript
- * token or WebAssembly instruction.
+ * token or WebAssembly instruction. A function's `code` is a digest of its instructions, not their text.
  */
 import type { FunctionWork, RowWork } from "../../records/timing/work.js";
 import type { Sides } from "../processes/messages.js";
@@ -52,12 +52,10 @@ export function workOf(
   const outside = changedOutside(base, head);
   const uncounted = head.uncounted ?? base.uncounted;
   // Edits in another process or in a native add-on cannot be seen.
-  const isUnedited =
-    uncounted === null &&
-    !changedFiles.some((file) => file.endsWith(".node")) &&
-    outside.length === 0 &&
-    matched.every((match) => match.base?.code === match.head?.code) &&
-    functions.every((one) => one.base === one.head);
+  const mayHideEdits = uncounted !== null || changedFiles.some((file) => file.endsWith(".node"));
+  const hasSameCode = matched.every((match) => match.base?.code === match.head?.code);
+  const hasSameSteps = functions.every((one) => one.base === one.head);
+  const isUnedited = !mayHideEdits && outside.length === 0 && hasSameCode && hasSameSteps;
   return {
     size: head.size,
     calls: head.calls,

@@ -63,8 +63,8 @@ export class FileLog {
         for (const form of [name, `${name}Sync`]) interceptCalls(owner, form, note);
       }
     };
-    for (const [what, names] of Object.entries(READERS)) {
-      for (const name of names) interceptFs(name, (path) => this.note(path, what as ReadKind));
+    for (const [readKind, names] of Object.entries(READERS)) {
+      for (const name of names) interceptFs(name, (path) => this.note(path, readKind as ReadKind));
     }
     interceptCalls(process, "loadEnvFile", (path = ".env") => this.note(path));
     this.#watchFunctionTexts();
@@ -100,17 +100,17 @@ export class FileLog {
    * Records a read of a file, with its digest.
    * @param path what a program gave to node:fs; descriptors were recorded when they were opened
    */
-  note(path: unknown, what: ReadKind = "content"): void {
+  note(path: unknown, readKind: ReadKind = "content"): void {
     if (this.#isPaused) return;
     const isText = typeof path === "string" || Buffer.isBuffer(path);
     const isUrl = path instanceof URL && path.protocol === "file:";
     if (!isText && !isUrl) return;
     const file = isUrl ? fileURLToPath(path) : resolve(String(path));
-    if (this.#recordedReads.has(`${what} ${file}`)) return;
-    this.#recordedReads.add(`${what} ${file}`);
+    if (this.#recordedReads.has(`${readKind} ${file}`)) return;
+    this.#recordedReads.add(`${readKind} ${file}`);
     const name = this.#folder.nameOf(file);
     if (name === null) return;
-    const digest = this.unnoted(() => digestOf(file, what));
+    const digest = this.unnoted(() => digestOf(file, readKind));
     if (digest === null) return this.hide(`reads ${name}, which cannot be compared`);
     this.add(name, digest);
     this.#pathByDigest.set(digest, file);
@@ -165,10 +165,10 @@ export class FileLog {
       VARIABLES,
       shortDigest(this.#folder.neutral(Object.entries(process.env).sort().join("\0"))),
     );
+    // A function's text that the program has read counts as data of its script, comments included.
     for (const [text, isRecorded] of this.#functionTexts) {
-      const script = isRecorded
-        ? undefined
-        : this.#scripts.find(({ source }) => source.includes(text));
+      if (isRecorded) continue;
+      const script = this.#scripts.find(({ source }) => source.includes(text));
       if (script !== undefined) this.add(script.name, shortDigest(this.#folder.neutral(text)));
       this.#functionTexts.set(text, true);
     }
@@ -198,11 +198,11 @@ export class FileLog {
 }
 
 /** @returns null if the file cannot be read, or can be read only once */
-function digestOf(file: string, what: ReadKind): string | null {
+function digestOf(file: string, readKind: ReadKind): string | null {
   try {
     const stats = fs.statSync(file);
-    if (what === "size" && stats.isFile()) return `${PRESENT}, ${stats.size} bytes`;
-    if (what !== "content") return PRESENT;
+    if (readKind === "size" && stats.isFile()) return `${PRESENT}, ${stats.size} bytes`;
+    if (readKind !== "content") return PRESENT;
     if (stats.isDirectory()) return shortDigest(namesIn(file).join("\n"));
     return stats.isFile() ? shortDigest(fs.readFileSync(file)) : null;
   } catch (error) {
