@@ -97,21 +97,22 @@ export function functionKey({ file, line, offset, name, code }: FunctionCount): 
   return `${file}:${line}:${offset}:${name}:${code}`;
 }
 
-/** Adds the counts of several threads or periods. */
+/** Adds the counts of several threads or periods. Of a function's `skipped` sizes, the smallest is kept. */
 export function sumCounts(parts: readonly Counts[]): Counts {
   const functions = new Map<string, FunctionCount>();
-  for (const one of parts.flatMap((part) => part.functions)) {
-    const { steps, skipped } = functions.get(functionKey(one)) ?? { steps: 0, skipped: Infinity };
-    functions.set(functionKey(one), {
-      ...one,
-      steps: steps + one.steps,
-      skipped: Math.min(skipped, one.skipped),
+  for (const count of parts.flatMap((part) => part.functions)) {
+    const { steps, skipped } = functions.get(functionKey(count)) ?? { steps: 0, skipped: Infinity };
+    functions.set(functionKey(count), {
+      ...count,
+      steps: steps + count.steps,
+      skipped: Math.min(skipped, count.skipped),
     });
   }
-  const files = new Map(parts.flatMap((part) => part.files).map((file) => [file.join(), file]));
+  const fileDigests = parts.flatMap((part) => part.files);
+  const distinctFileDigests = new Map(fileDigests.map((pair) => [pair.join(), pair]));
   return {
     functions: [...functions.values()],
-    files: [...files.values()],
+    files: [...distinctFileDigests.values()],
     unseen: parts.find(({ unseen }) => unseen !== null)?.unseen ?? null,
     uncounted: parts.find(({ uncounted }) => uncounted !== null)?.uncounted ?? null,
   };

@@ -31,7 +31,10 @@ export function isHarness(url: string): boolean {
 export function post<Result>(session: Session, method: string, params: object = {}): Result {
   let outcome: { error: Error | null; result: unknown } | undefined;
   session.post(method, params, (error, result) => (outcome = { error, result }));
-  if (outcome?.error !== null) throw outcome?.error ?? new Error(`${method} got no answer`);
+  if (outcome?.error !== null) {
+    // Either the callback reported an error, or it was never called.
+    throw outcome?.error ?? new Error(`${method} got no answer`);
+  }
   return outcome.result as Result;
 }
 
@@ -76,14 +79,15 @@ export class Script {
     // A bundler may have changed the name. The source map has the original at the name's position.
     const keyword = /^(async\s+)?function[\s*]*/.exec(this.source.slice(offset, offset + 40));
     const nameOffset = offset + (keyword?.[0].length ?? 0);
-    const isDeclared = name !== "" && this.source.startsWith(name, nameOffset);
-    const at = isDeclared ? nameOffset : offset;
+    const isNameInSource = name !== "" && this.source.startsWith(name, nameOffset);
+    const at = isNameInSource ? nameOffset : offset;
     const starts = this.#starts();
     const line = starts.findLastIndex((start) => start <= at);
     if (this.#map === undefined) this.#map = sourceFinder(this.#folder, this.#mapUrl, this.url);
     const found = this.#map?.(line, at - starts[line]!) ?? null;
     if (found === null) return { name, file: this.file, line: line + 1 };
-    return { ...found, name: (isDeclared && found.name) || name };
+    const hasOriginalName = isNameInSource && found.name !== "";
+    return { ...found, name: hasOriginalName ? found.name : name };
   }
 
   /** Line and column count from 0. */
@@ -104,20 +108,21 @@ export type SourceFinder = (line: number, column: number) => SourceLocation | nu
 export function sourceFinder(folder: SideFolder, mapUrl: string, url: string): SourceFinder | null {
   if (mapUrl === "") return null;
   try {
-    const inline = /^data:[^,]*;base64,/.exec(mapUrl)?.[0];
+    const dataUrlPrefix = /^data:[^,]*;base64,/.exec(mapUrl)?.[0];
     const codeUrl = pathToFileURL(fileOf(url) ?? join(folder.top, "code"));
-    const base = inline === undefined ? new URL(mapUrl, codeUrl) : codeUrl;
+    // An inline map is a data URL, and its paths are relative to the code. Otherwise they are relative to the map file.
+    const pathBase = dataUrlPrefix === undefined ? new URL(mapUrl, codeUrl) : codeUrl;
     const text =
-      inline === undefined
-        ? readFileSync(base)
-        : Buffer.from(mapUrl.slice(inline.length), "base64");
+      dataUrlPrefix === undefined
+        ? readFileSync(pathBase)
+        : Buffer.from(mapUrl.slice(dataUrlPrefix.length), "base64");
     const payload = JSON.parse(text.toString()) as SourceMapPayload;
     const map = new SourceMap(payload);
     const root = payload.sourceRoot ? payload.sourceRoot.replace(/\/?$/, "/") : "";
     return (line, column) => {
       const entry = map.findEntry(line, column) as Partial<SourceMapping & { name: string }>;
       if (entry.originalSource === undefined || entry.generatedLine !== line) return null;
-      const source = new URL(root + entry.originalSource, base).href;
+      const source = new URL(root + entry.originalSource, pathBase).href;
       const file = fileOf(source);
       return {
         name: entry.name ?? "",
@@ -141,11 +146,11 @@ export class Scripts {
   #isPaused: boolean;
 
   /**
-   * @param hasEarlier whether to include scripts that were compiled before
+   * @param includesEarlier whether to include scripts that were compiled before
    * @param skips selects scripts to ignore, by their URL
    */
-  constructor(session: Session, folder: SideFolder, hasEarlier = false, skips = isHarness) {
-    this.#isPaused = !hasEarlier;
+  constructor(session: Session, folder: SideFolder, includesEarlier = false, skips = isHarness) {
+    this.#isPaused = !includesEarlier;
     this.#session = session;
     this.#folder = folder;
     session.on("Debugger.scriptParsed", ({ params }) => {

@@ -59,7 +59,7 @@ export async function countRow(
   try {
     const loop = thread.scripts.unnoted(() => variant.newLoop());
     const call = (count: number): unknown => loop(variant.run, count);
-    const loading = await take("own");
+    const loading = await takeCounts("own");
     const timersBefore = timerCount();
     thread.reseed();
     const first = await countCalls(() => call(1));
@@ -75,6 +75,7 @@ export async function countRow(
     const { empty } = variant;
     const hooks = empty === null ? null : await countHooksAlone(() => loop(empty, calls));
     const counts = hooks === null ? sumCounts(parts) : subtractCounts(sumCounts(parts), hooks);
+    // `last` is null if there was only one call.
     const { late, after } = last ?? first;
     const phases = { early: [loading, first.all, ...middle], late, after: [...after, deferred] };
     const outside = outsideOf(phases, calls);
@@ -85,27 +86,28 @@ export async function countRow(
 }
 
 /** The counts of all threads since the last call. "own" limits this thread's to named functions outside packages. */
-async function take(wanted?: "own"): Promise<Counts> {
-  const others = await counters!.workers.take();
-  return sumCounts([counters!.thread.take(wanted), others]);
+async function takeCounts(wanted?: "own"): Promise<Counts> {
+  const workerCounts = await counters!.workers.take();
+  return sumCounts([counters!.thread.take(wanted), workerCounts]);
 }
 
-interface Observed {
+interface CallCounts {
   readonly all: Counts;
-  /** The part of `all` that ran until the calls returned. For the last calls, this is `Phases.late`. */
+  /** The part of `all` that ran until the calls returned. Named after `Phases.late`, which the last calls supply. */
   readonly late: Counts;
   /** The rest: the work of promises that synchronous calls left pending. */
   readonly after: readonly Counts[];
 }
 
-async function countCalls(call: () => unknown): Promise<Observed> {
+async function countCalls(call: () => unknown): Promise<CallCounts> {
   const { thread, workers } = counters!;
   const returned = call();
+  // Synchronous calls are counted at once, to separate their work from that of the promises they leave pending.
   const beforeAwait = isPromise(returned) ? null : thread.take();
   await returned;
-  const others = await workers.take();
+  const workerCounts = await workers.take();
   const rest = thread.take();
-  const late = sumCounts([beforeAwait ?? rest, others]);
+  const late = sumCounts([beforeAwait ?? rest, workerCounts]);
   return beforeAwait === null
     ? { all: late, late, after: [] }
     : { all: sumCounts([late, rest]), late, after: [rest] };
@@ -145,8 +147,9 @@ function startCounters(root: string): NonNullable<typeof counters> {
  * The number of calls that take about `steps`: a power of two, so that cycled inputs count equally.
  */
 function callsFor(steps: number, stepsOfCall: number): number {
-  const fitting = steps / Math.max(stepsOfCall, CALL_STEPS_MIN);
-  const calls = Math.max(1, fitting, Math.min(CALLS_WANTED, STRETCH * fitting));
+  const callsInBudget = steps / Math.max(stepsOfCall, CALL_STEPS_MIN);
+  const stretched = Math.min(CALLS_WANTED, STRETCH * callsInBudget);
+  const calls = Math.max(1, callsInBudget, stretched);
   return 2 ** Math.floor(Math.log2(calls));
 }
 
@@ -158,21 +161,21 @@ async function countFurtherCalls(
   call: (count: number) => unknown,
   extent: CountRequest["extent"],
   stepsOfCall: number,
-): Promise<{ calls: number; middle: readonly Counts[]; last: Observed | null }> {
+): Promise<{ calls: number; middle: readonly Counts[]; last: CallCounts | null }> {
   const goal = "calls" in extent ? extent.calls : callsFor(extent.steps, stepsOfCall);
   if (goal <= 1) return { calls: 1, middle: [], last: null };
   const msMax = extent.ms ?? Infinity;
   const start = performance.now();
-  const used = process.cpuUsage();
+  const cpuAtStart = process.cpuUsage();
   let calls = 1;
   for (; 2 * calls < goal; calls *= 2) {
-    const { user, system } = process.cpuUsage(used);
+    const { user, system } = process.cpuUsage(cpuAtStart);
     const ms = Math.max((user + system) / 1e3, (performance.now() - start) / WAITING_FACTOR);
     // This batch and the last half would each double the time so far.
     if (4 * ms > msMax) break;
     await call(calls);
   }
-  const middle = calls === 1 ? [] : [await take()];
+  const middle = calls === 1 ? [] : [await takeCounts()];
   return { calls: 2 * calls, middle, last: await countCalls(() => call(calls)) };
 }
 
@@ -187,7 +190,7 @@ async function countHooksAlone(run: () => unknown): Promise<Counts | null> {
   } catch {
     return null;
   }
-  return take();
+  return takeCounts();
 }
 
 function subtractCounts(all: Counts, part: Counts): Counts {

@@ -12,9 +12,10 @@ interface ScriptFunctions {
   /** Every function of the script that V8 has reported so far. */
   readonly spans: Map<string, Span>;
   /** The tokens and location of each function that has run, by its span. */
-  readonly read: Map<string, { readonly text: FunctionText; readonly place: SourceLocation }>;
+  readonly parsed: Map<string, { readonly text: FunctionText; readonly place: SourceLocation }>;
 }
 
+/** Which functions to count. "own" means only named JavaScript functions outside node_modules. */
 type Wanted = "all" | "own";
 
 export class ThreadCounter {
@@ -60,12 +61,15 @@ export class ThreadCounter {
       "Profiler.takePreciseCoverage",
     );
     for (const script of this.scripts.takeFresh()) this.files.noteScript(script);
-    const blocks = result.flatMap(({ scriptId, functions }) => {
+    const javaScript = result.flatMap(({ scriptId, functions }) => {
       const script = this.scripts.get(scriptId);
       return script === null ? [] : this.#countsIn(script, functions, wanted);
     });
     const wasm = this.#wasm.take();
-    return { functions: wanted === "all" ? [...blocks, ...wasm] : blocks, ...this.files.take() };
+    return {
+      functions: wanted === "all" ? [...javaScript, ...wasm] : javaScript,
+      ...this.files.take(),
+    };
   }
 
   #countsIn(
@@ -75,7 +79,7 @@ export class ThreadCounter {
   ): FunctionCount[] {
     const known: ScriptFunctions = this.#functionsByScript.get(script) ?? {
       spans: new Map(),
-      read: new Map(),
+      parsed: new Map(),
     };
     this.#functionsByScript.set(script, known);
     // V8's first range of a function spans the whole function. The others are its blocks.
@@ -86,11 +90,12 @@ export class ThreadCounter {
       const isWanted = wanted === "all" || (isOwn && functionName !== "");
       if (!isWanted || ranges.every(({ count }) => count === 0)) return [];
       const whole = ranges[0]!;
-      const { text, place } = known.read.get(keyOf(whole)) ?? {
+      const { text, place } = known.parsed.get(keyOf(whole)) ?? {
         text: new FunctionText(script.source, whole),
         place: this.files.unnoted(() => script.placeAt(whole.startOffset, functionName)),
       };
-      known.read.set(keyOf(whole), { text, place });
+      known.parsed.set(keyOf(whole), { text, place });
+      // Nested functions are counted on their own, so their tokens are left out of this function's steps.
       const inner = spans.filter((span) => isInside(span, whole));
       return [{ ...place, offset: whole.startOffset, ...text.weigh(ranges, inner) }];
     });
@@ -101,6 +106,7 @@ function keyOf({ startOffset, endOffset }: Span): string {
   return `${startOffset} ${endOffset}`;
 }
 
+/** False for equal spans. */
 function isInside(inner: Span, outer: Span): boolean {
   const before = inner.startOffset - outer.startOffset;
   const after = outer.endOffset - inner.endOffset;

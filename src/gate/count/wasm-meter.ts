@@ -26,8 +26,10 @@ export function addStepCounters(
   module: WasmModule,
   makeCustomSection: (hashes: readonly number[]) => readonly [name: string, text: string],
 ): Uint8Array {
-  // A section is a vector: the number of its entries, then the entries. The counters follow all existing globals.
-  const firstCounterIndex = module.imported[KINDS.global]! + module.vector("global").number();
+  const importedGlobals = module.imported[KINDS.global]!;
+  // A section is a vector: the number of its entries, then the entries. So the first number read is the entry count.
+  const declaredGlobals = module.vector("global").number();
+  const firstCounterIndex = importedGlobals + declaredGlobals;
   const parsed = module.functions.map(({ body }) => runsOf(body));
   const bodies = module.functions.map(({ body }, functionIndex) =>
     withLength(withCounter(body, parsed[functionIndex]!.runs, firstCounterIndex + functionIndex)),
@@ -62,20 +64,20 @@ export function addStepCounters(
   return concatBytes(PREAMBLE, ...sections.sort((a, b) => rank(a) - rank(b)));
 }
 
-/** Inserts `global += steps` before each run. */
+/** Inserts `global += steps` before each straight run of instructions. `at` is the run's byte offset in `body`. */
 function withCounter(body: Uint8Array, runs: readonly Run[], global: number): Uint8Array {
   const index = leb128(global);
   const out: number[] = [];
-  let from = 0;
-  const copy = (to: number): void => {
-    while (from < to) out.push(body[from++]!);
+  let copiedBytes = 0;
+  const copyUpTo = (to: number): void => {
+    while (copiedBytes < to) out.push(body[copiedBytes++]!);
   };
   for (const { at, steps } of runs) {
-    copy(at);
+    copyUpTo(at);
     out.push(OP.globalGet, ...index, OP.i64Const, ...leb128(steps, SIGNED_LIMIT));
     out.push(OP.i64Add, OP.globalSet, ...index);
   }
-  copy(body.length);
+  copyUpTo(body.length);
   return Uint8Array.from(out);
 }
 

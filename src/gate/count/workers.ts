@@ -36,21 +36,22 @@ function openChannel(): threads.BroadcastChannel {
  */
 function countInWorkers(entry: string, beforeEnd: () => Promise<void>): void {
   const channel = openChannel();
-  const report = (threadId: number, isLast: boolean): void =>
+  const announce = (threadId: number, { isLast }: { isLast: boolean }): void =>
     channel.postMessage({ threadId, counts: null, isLast } satisfies Report);
   threads.Worker = class Worker extends threads.Worker {
     constructor(file: string | URL, options: WorkerOptions = {}) {
-      const isCounted = !isHarness(getCallSites(2)[1]?.scriptName ?? "");
+      const callerScript = getCallSites(2)[1]?.scriptName ?? "";
+      const isCounted = !isHarness(callerScript);
       // A worker with `eval` ignores --import.
       const execArgv = [...(options.execArgv ?? []), "--require", entry];
       super(file, isCounted ? { ...options, execArgv } : options);
-      if (isCounted) report(this.threadId, false);
+      if (isCounted) announce(this.threadId, { isLast: false });
     }
 
     override async terminate(): Promise<number> {
       const { threadId } = this;
       await beforeEnd();
-      if (threads.isMainThread) report(threadId, true);
+      if (threads.isMainThread) announce(threadId, { isLast: true });
       return super.terminate();
     }
   };
@@ -108,7 +109,7 @@ export class WorkerCounts {
   /** The counts of all workers since the last call, and all their files. */
   async take(): Promise<Counts> {
     await this.#collect();
-    // A worker that does not answer may run at any time.
+    // A worker that does not answer may run at any time, so every count is marked as missing some work.
     if (this.#hasLostWorker)
       this.#counter.files.miss("has a worker thread that reported no counts");
     const counts = sumCounts(this.#counts);
@@ -124,11 +125,11 @@ export class WorkerCounts {
       for (let polls = 0; polls < POLLS_MAX && this.#running.size > 0; polls++) {
         const countsBeforePoll = this.#counts.length;
         await this.#pollAll();
-        if (
-          polls > 0 &&
-          this.#counts.slice(countsBeforePoll).every((counts) => stepsOf(counts) === 0)
-        )
-          return;
+        // Idle means no steps between two polls, so the first poll never ends the loop.
+        if (polls === 0) continue;
+        const answers = this.#counts.slice(countsBeforePoll);
+        const areAllIdle = answers.every((counts) => stepsOf(counts) === 0);
+        if (areAllIdle) return;
       }
     }));
   }
@@ -143,7 +144,8 @@ export class WorkerCounts {
       const isLate = performance.now() - start > ANSWER_MS_MAX;
       this.#receive();
       for (const id of waiting) {
-        if (!isLate && !this.#exited.has(id)) continue;
+        const mayStillAnswer = !isLate && !this.#exited.has(id);
+        if (mayStillAnswer) continue;
         this.#hasLostWorker = true;
         waiting.delete(id);
         this.#running.delete(id);

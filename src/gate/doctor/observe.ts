@@ -21,21 +21,20 @@ export async function observe(
   await new Promise((settle) => setTimeout(settle, WATCH_MS));
   const spent = jiffiesOf(read)?.map((count, index) => count - (before?.[index] ?? 0));
   const totalJiffies = spent?.reduce((sum, count) => sum + count, 0) ?? 0;
+  const hasCpuSample = spent !== undefined && totalJiffies > 0;
+  // `cores` are those that this process may use. The jiffies cover all cores of the machine.
   const cores = system.count();
   const machineCores = read("/proc/cpuinfo")?.match(/^processor\s*:/gm)?.length ?? cores;
+  const idleMachineCores = hasCpuSample
+    ? (machineCores * (spent[JIFFIES.idle]! + spent[JIFFIES.iowait]!)) / totalJiffies
+    : null;
   return {
     machine: readMachine(root, read),
     cores,
-    freeCores:
-      spent === undefined || totalJiffies <= 0
-        ? null
-        : Math.min(
-            cores,
-            (machineCores * (spent[JIFFIES.idle]! + spent[JIFFIES.iowait]!)) / totalJiffies,
-          ),
+    freeCores: idleMachineCores === null ? null : Math.min(cores, idleMachineCores),
     quotaCores: quotaOf(read),
     throttledMs: readDisturbance(read).throttledMs,
-    steal: spent === undefined || totalJiffies <= 0 ? null : spent[JIFFIES.steal]! / totalJiffies,
+    steal: hasCpuSample ? spent[JIFFIES.steal]! / totalJiffies : null,
     clock: clockOf(now),
     flags: [...process.execArgv, ...(process.env["NODE_OPTIONS"] ?? "").split(/\s+/)].filter(
       (flag) => flag !== "",
@@ -65,7 +64,9 @@ function clockOf(now: () => number): Observed["clock"] {
   const spanMs = readings.at(-1)! - readings[0]!;
   const stepMs = positiveSteps.length === 0 ? spanMs : Math.min(...positiveSteps);
   // The median ignores interruptions, but is 0 for a coarse clock. Then the mean is used.
-  const costMs = Math.min(median(steps) || Infinity, spanMs / CLOCK_READINGS);
+  const medianMs = median(steps);
+  const meanMs = spanMs / CLOCK_READINGS;
+  const costMs = medianMs ? Math.min(medianMs, meanMs) : meanMs;
   return { stepNs: stepMs * 1e6, costNs: costMs * 1e6 };
 }
 

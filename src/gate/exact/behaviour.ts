@@ -66,7 +66,10 @@ const UNITS = {
   bytes: "bytes",
   digest: "32 bits",
 } as const;
-/** Metrics of programs: the first for those that spread a rumor, the others for failure detectors. */
+/**
+ * Metrics of programs. `latencyMsTo99` is for those that spread a rumor. The others are for failure detectors:
+ * `firstKnows` and `allKnow` are the times until the first node, and all nodes, know of a crash.
+ */
 const PROGRAM_UNITS = {
   latencyMsTo99: "ms",
   firstKnows: "ms",
@@ -142,12 +145,14 @@ export async function behaviourRows(
   head: string,
   part: string,
   owner: Owner = "ours",
-  ask: Ask = runCommand,
+  runCli: Ask = runCommand,
 ): Promise<readonly TimingRow[]> {
   const isSelected = (name: string): boolean => `${BEHAVIOUR_PREFIX}${name}`.includes(part);
   const runOneSeed = (root: string): Promise<Side> =>
-    runBehaviours({ root, owner, ask }, 1, async (main) =>
-      (owner === "ours" ? await listProtocols(main, ask) : ownProtocols(root)).filter(isSelected),
+    runBehaviours({ root, owner, runCli }, 1, async (main) =>
+      (owner === "ours" ? await listProtocols(main, runCli) : ownProtocols(root)).filter(
+        isSelected,
+      ),
     );
   const [baseSide, headSide] = await Promise.all([runOneSeed(base), runOneSeed(head)]);
   const names = new Set([...baseSide.found.keys(), ...headSide.found.keys()]);
@@ -156,7 +161,7 @@ export async function behaviourRows(
     return before && after && hasChanged(before, after);
   });
   const runAllSeeds = (root: string): Promise<Side> =>
-    runBehaviours({ root, owner, ask }, SEEDS, () =>
+    runBehaviours({ root, owner, runCli }, SEEDS, () =>
       Promise.resolve(changed.slice(0, AVERAGED_MAX)),
     );
   const [baseSeeds, headSeeds] = await Promise.all([runAllSeeds(base), runAllSeeds(head)]);
@@ -164,8 +169,9 @@ export async function behaviourRows(
   // The placeholder name gives its failure a row.
   if (headSide.failure !== null && names.size === 0) names.add("none");
   return [...names].flatMap((name) => {
-    const seeds = [baseSeeds, headSeeds].map(({ found }) => found.get(name) ?? []);
-    return rowsOf(name, baseSide, headSide, seeds[0]!, seeds[1]!);
+    const baseTrials = baseSeeds.found.get(name) ?? [];
+    const headTrials = headSeeds.found.get(name) ?? [];
+    return rowsOf(name, baseSide, headSide, baseTrials, headTrials);
   });
 }
 
@@ -174,7 +180,7 @@ export async function behaviourRows(
  * @param choose returns the protocols to run, given the path of the command line's entry
  */
 async function runBehaviours(
-  { root, owner, ask }: { readonly root: string; readonly owner: Owner; readonly ask: Ask },
+  { root, owner, runCli }: { readonly root: string; readonly owner: Owner; readonly runCli: Ask },
   trials: number,
   choose: (main: string) => Promise<readonly string[]>,
 ): Promise<Side> {
@@ -192,7 +198,7 @@ async function runBehaviours(
     );
     await writeFile(suite, JSON.stringify({ title: "Behaviour", scenarios }));
     const flags = ["--json", "--quiet", "--no-report", "--out", folder];
-    const output = await ask(main, ["run", suite, ...flags]);
+    const output = await runCli(main, ["run", suite, ...flags]);
     const records = JSON.parse(output) as RunOutput | readonly RunOutput[];
     const all = Array.isArray(records) ? (records as readonly RunOutput[]) : [records as RunOutput];
     const found = names.flatMap((name, index) => {
@@ -210,9 +216,9 @@ async function runBehaviours(
   }
 }
 
-async function listProtocols(main: string, ask: Ask): Promise<readonly string[]> {
+async function listProtocols(main: string, runCli: Ask): Promise<readonly string[]> {
   const { protocols = [] } = JSON.parse(
-    await ask(main, ["list", "protocols", "--json"]),
+    await runCli(main, ["list", "protocols", "--json"]),
   ) as ListOutput;
   return protocols.map(({ name }) => name);
 }
@@ -263,7 +269,8 @@ function programValues(metrics: Behaviour["values"]): Behaviour["values"] {
   const isFailureDetector = alarms !== undefined;
   if (!isFailureDetector) return { latencyMsTo99 };
   // A rate is not a whole number, so only four digits are compared.
-  return { firstKnows, allKnow, falseAlarmsPerNodeHour: alarms && Number(alarms.toPrecision(4)) };
+  const roundedAlarms = alarms ? Number(alarms.toPrecision(4)) : alarms;
+  return { firstKnows, allKnow, falseAlarmsPerNodeHour: roundedAlarms };
 }
 
 function hasChanged(before: Behaviour, after: Behaviour): boolean {
@@ -291,21 +298,19 @@ function rowsOf(
     const status = statusOf(comparableBase, head, headSide.failure);
     const baseValue = comparableBase?.values[metric] ?? null;
     const headValue = head?.values[metric] ?? null;
+    const valuesNote = status === "measured" ? unreachedNote(baseValue, headValue) : null;
+    const baseDigest = hasSameDigestKind ? base?.digest : undefined;
     const rowWithoutVerdict = {
       id: `${BEHAVIOUR_PREFIX}${name}`,
       metric,
       size: NODES,
       status,
       unit: isDigest ? digestUnit(head ?? comparableBase) : ALL_UNITS[metric]!,
-      note:
-        status === "failed"
-          ? headSide.failure
-          : status === "measured"
-            ? unreachedNote(baseValue, headValue)
-            : null,
+      note: status === "failed" ? headSide.failure : valuesNote,
       scope: "end-to-end" as const,
       kind: "exact" as const,
-      digests: { base: (hasSameDigestKind && base?.digest) || null, head: head?.digest ?? null },
+      digests: { base: baseDigest || null, head: head?.digest ?? null },
+      // These three fields apply only to timed rows.
       blockCalls: 0,
       overhead: null,
       halving: null,
@@ -351,9 +356,9 @@ function measuredRoundsOf(
   headSeeds: readonly Behaviour[],
   metric: string,
 ): MeasuredRound[] {
-  const pairs = baseSeeds.flatMap(({ values }, place) => {
+  const pairs = baseSeeds.flatMap(({ values }, trial) => {
     const base = values[metric] ?? 0;
-    const head = headSeeds[place]?.values[metric] ?? 0;
+    const head = headSeeds[trial]?.values[metric] ?? 0;
     return base > 0 && head > 0 ? [{ base, head }] : [];
   });
   return pairs.length < SEEDS

@@ -11,6 +11,8 @@ export type Pair = readonly [base: number | null, head: number | null];
 
 /** The one-sided significance level. It is low because a cluster has about six measures, each tested up to twice. */
 const LEVEL = 0.005;
+/** The one-sided level of a two-sided 95 % interval. */
+const CI95_LEVEL = 0.025;
 
 export interface Compared {
   readonly exact: TimingRow["exact"];
@@ -39,7 +41,8 @@ export function compareSeeds(pairs: readonly Pair[], floor: number): Compared {
     return { exact, verdict: { ...verdictDefaults, delta: 0, state: "same" } };
   // A paired t interval for the mean change.
   const change = head - base;
-  const variance = sum(complete, ([a, b]) => (b - a - change) ** 2) / (complete.length - 1);
+  const squaredDeviations = sum(complete, ([before, after]) => (after - before - change) ** 2);
+  const variance = squaredDeviations / (complete.length - 1);
   const intervalAt = (level: number): [number, number] => {
     const margin =
       studentTQuantile(1 - level, complete.length - 1) * Math.sqrt(variance / complete.length);
@@ -47,9 +50,10 @@ export function compareSeeds(pairs: readonly Pair[], floor: number): Compared {
   };
   const state = stateOfChange(intervalAt(LEVEL), floor * base);
   // A verdict reports the change and its 95 % interval as ln(head / base), which needs positive values.
-  const [delta = null, low = null, high = null] = [change, ...intervalAt(0.025)].map((each) =>
-    base > 0 && each > -base ? Math.log1p(each / base) : null,
-  );
+  const logRatioOf = (difference: number): number | null =>
+    base > 0 && difference > -base ? Math.log1p(difference / base) : null;
+  const delta = logRatioOf(change);
+  const [low = null, high = null] = intervalAt(CI95_LEVEL).map(logRatioOf);
   // The means exclude seeds that never reach the event, so a head with more such seeds cannot pass.
   const cannotPass = headMisses > baseMisses && state !== "regressed";
   const ci95: [number, number] | null = low === null || high === null ? null : [low, high];

@@ -72,9 +72,9 @@ export function splitSuites(
   suites: readonly string[],
   workload?: string,
 ): { readonly clusters: readonly string[]; readonly benches: readonly string[] } {
-  const holds = workload === undefined ? holdsNode : existsSync;
+  const isClusterPath = workload === undefined ? holdsNode : existsSync;
   const isCluster = (file: string): boolean =>
-    !isAbsolute(file) && [base, head].some((root) => holds(join(root, file)));
+    !isAbsolute(file) && [base, head].some((root) => isClusterPath(join(root, file)));
   const named = suites.filter(isCluster).map((file) => posix.normalize(file.replaceAll("\\", "/")));
   return { clusters: [...new Set(named)], benches: suites.filter((file) => !isCluster(file)) };
 }
@@ -108,8 +108,9 @@ export async function clusterRows(roots: Roots, plan: ClusterPlan): Promise<read
   const run: Run = (side, flags) => runFile(roots[side], plan, [...flags, "--out", out]);
   // The result in case the run is aborted. Each finished look replaces it.
   let rows = [outOfBudgetRow(plan)];
+  const hasBase = sideWithoutFile !== "base";
   try {
-    return await compareSides(run, plan, sideWithoutFile === undefined, (soFar) => (rows = soFar));
+    return await compareSides(run, plan, hasBase, (soFar) => (rows = soFar));
   } catch (error) {
     if (plan.signal.aborted) return rows;
     return [emptyClusterRow(plan, "failed", (error as Error).message)];
@@ -133,23 +134,17 @@ async function compareSides(
   const faults = runsWorkload(measures) ? [] : [...LOSS, "--crash", crash];
   const runs: Record<keyof Roots, RunRecord[]> = { base: [], head: [] };
   let rows: TimingRow[] = [];
-  for (const [look, seeds] of LOOKS.entries()) {
+  for (const [look, totalSeeds] of LOOKS.entries()) {
     const seedsDone = LOOKS[look - 1] ?? 0;
     const trials = [
       "--seed",
       String((plan.seed + seedsDone) >>> 0),
       "--trials",
-      String(seeds - seedsDone),
+      String(totalSeeds - seedsDone),
     ];
     const flags = [...LATENCY, ...faults, "--count", ...trials];
     const head = await run("head", flags);
-    const seedsWithDeaths = valuesOf([head], "diedNodes").filter((count) => count !== 0).length;
-    if (seedsWithDeaths > 0)
-      throw new Error(
-        `nodes crash from errors in their own code with ${seedsWithDeaths} seeds: ${repeatCommand(plan, flags)}`,
-      );
-    const undecided = head.arms[0]!.trials.find(({ verdict }) => verdict?.undecided)?.verdict;
-    if (undecided) throw new Error(`${undecided.undecided}: ${repeatCommand(plan, flags)}`);
+    assertComparable(head, plan, flags);
     if (!hasBase) return [emptyClusterRow(plan, "missing-base", "only the head has it")];
     // The base runs at the size and length of the head, whatever its own file asks for.
     const { nodes, stop } = head.scenario;
@@ -167,6 +162,18 @@ async function compareSides(
     if (hasVerdict("regressed") || !hasVerdict("inconclusive")) break;
   }
   return rows;
+}
+
+/** @throws Error if a node's own code failed in a trial, or a workload's check reached no verdict */
+function assertComparable(head: RunRecord, plan: ClusterPlan, flags: readonly string[]): void {
+  const seedsWithDeaths = valuesOf([head], "diedNodes").filter((count) => count !== 0).length;
+  if (seedsWithDeaths > 0)
+    throw new Error(
+      `nodes crash from errors in their own code with ${seedsWithDeaths} seeds: ${repeatCommand(plan, flags)}`,
+    );
+  // `undecided` holds the reason why there is no verdict.
+  const reason = head.arms[0]!.trials.map(({ verdict }) => verdict?.undecided).find(Boolean);
+  if (reason) throw new Error(`${reason}: ${repeatCommand(plan, flags)}`);
 }
 
 /** The command that repeats a run, without the counting. */
@@ -221,7 +228,7 @@ function runsWorkload(measures: object): boolean {
   return "messagesPerOperation" in measures;
 }
 
-/** The names of the costs and times of a run. */
+/** The names of the costs and times of a run. The times come from `answer`, the scenario's headline measures. */
 function measuresIn({ scenario: { answer = [] }, measures = {} }: RunRecord): string[] {
   const isTime = (name: string): boolean =>
     name.startsWith("timeTo") || measures[name]?.unit === "time";
@@ -231,7 +238,8 @@ function measuresIn({ scenario: { answer = [] }, measures = {} }: RunRecord): st
 }
 
 function rowsOf({ base, head }: Record<keyof Roots, RunRecord[]>, plan: ClusterPlan): TimingRow[] {
-  // Without probe reads, spreadMs is only a lower bound. Compare stableMs instead, which means the same on both sides.
+  // The metric `withoutProbes` is 1 for a trial that could not make probe reads, which time the spread of a write.
+  // Without them, spreadMs is only a lower bound. Compare stableMs instead, which means the same on both sides.
   const lacksProbes = valuesOf([...base, ...head], "withoutProbes").includes(1);
   const namesIn = (record: RunRecord): string[] =>
     measuresIn(record).map((name) => (lacksProbes ? name.replace(/^spreadMs/, "stableMs") : name));

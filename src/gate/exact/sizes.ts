@@ -103,7 +103,9 @@ async function readSizes(
     .filter(isFile);
   const [first, ...others] = found;
   if (first === undefined) return null;
-  const module = others.length === 0 && first.endsWith(".wasm") ? moduleOf(pattern, first) : null;
+  const isSingleWasmFile = others.length === 0 && first.endsWith(".wasm");
+  const module = isSingleWasmFile ? moduleOf(pattern, first) : null;
+  // A `ModuleSize` holds the file's three sizes too.
   if (module !== null) return { ...module, module };
   const contents = [...withImports(found)].map((file) => readFileSync(file));
   const sizes = contents.map((bytes) => {
@@ -166,13 +168,15 @@ function changedPartRows(id: string, before: ModuleSize, after: ModuleSize): rea
       after: headSections.get(name) ?? 0,
     }))
     .filter((section) => section.before !== section.after);
+  const changedFunctions = moversOf(before, after).slice(0, FUNCTIONS_MAX);
+  const noLimit = null;
   return [
-    ...changedSections.map((one) =>
-      sizeRow(id, `section ${one.name}`, one.before, one.after, null),
+    ...changedSections.map((part) =>
+      sizeRow(id, `section ${part.name}`, part.before, part.after, noLimit),
     ),
-    ...moversOf(before, after)
-      .slice(0, FUNCTIONS_MAX)
-      .map((one) => sizeRow(id, `function ${one.name}`, one.before, one.after, null)),
+    ...changedFunctions.map((part) =>
+      sizeRow(id, `function ${part.name}`, part.before, part.after, noLimit),
+    ),
   ];
 }
 
@@ -184,7 +188,8 @@ function sizeRow(
   limit: number | null,
 ): TimingRow {
   const isOnBoth = base !== null && head !== null;
-  const status = head === null ? "missing-head" : base === null ? "missing-base" : "measured";
+  const missingStatus = head === null ? "missing-head" : "missing-base";
+  const status = isOnBoth ? "measured" : missingStatus;
   return {
     ...emptyRow({ id, scope: "end-to-end", floor: FLOOR }),
     metric,

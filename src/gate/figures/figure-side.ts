@@ -78,17 +78,17 @@ export class FigureSide {
 
   async #growth(): Promise<readonly SizedTime[] | null> {
     if (this.#sizeTimers === undefined) {
-      const sized: SizeTimer[] = [];
+      const timers: SizeTimer[] = [];
       for (const size of growthSizes(this.#variant)) {
-        sized.push(
+        timers.push(
           createSizeTimer(size, await this.#variant.at(size), this.#variant.newLoop(), this.#clock),
         );
       }
-      this.#sizeTimers = sized;
+      this.#sizeTimers = timers;
     }
     if (this.#sizeTimers.length === 0) return null;
-    return this.#sizeTimers.map(({ size, digest, block }) => {
-      return { size, digest, ns: median(Array.from({ length: BLOCKS }, block)) };
+    return this.#sizeTimers.map(({ size, digest, timeBlock }) => {
+      return { size, digest, ns: median(Array.from({ length: BLOCKS }, timeBlock)) };
     });
   }
 }
@@ -102,9 +102,12 @@ export function growthSizes({
   headlineSize,
 }: Pick<HeldVariant, "sizes" | "headlineSize">): number[] {
   const first = sizes[0]!;
-  const last = sizes.find((size) => size >= headlineSize && size >= 2 ** (SIZES - 1) * first);
+  const intervals = SIZES - 1;
+  // Each size must be at least twice the one before.
+  const lastMin = 2 ** intervals * first;
+  const last = sizes.find((size) => size >= headlineSize && size >= lastMin);
   if (last === undefined) return [];
-  const factor = 2 ** Math.floor(Math.log2(last / first) / (SIZES - 1));
+  const factor = 2 ** Math.floor(Math.log2(last / first) / intervals);
   return Array.from({ length: SIZES }, (_, index) => first * factor ** index);
 }
 
@@ -112,7 +115,7 @@ interface SizeTimer {
   readonly size: number;
   readonly digest: string | null;
   /** Times one block, and returns the nanoseconds per call. */
-  readonly block: () => number;
+  readonly timeBlock: () => number;
 }
 
 /** Finds the number of calls that fill a block at this size, and warms the variant up. */
@@ -130,5 +133,5 @@ function createSizeTimer(
   let calls = 1;
   while (msOf(calls) < BLOCK_MS) calls *= 2;
   for (let ms = 0; ms < WARM_UP_MS;) ms += msOf(calls);
-  return { size, digest, block: () => (msOf(calls) * 1e6) / calls };
+  return { size, digest, timeBlock: () => (msOf(calls) * 1e6) / calls };
 }

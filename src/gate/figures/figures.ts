@@ -46,6 +46,8 @@ const STREAM_MESSAGES = { min: 1000, max: 1_000_000 };
 const ABOVE_MIN = 20;
 /** A fitted exponent counts as changed when it grew by 0.05 (a factor of 2^0.05 for each doubling of the size). */
 const EXPONENT_MAX = 0.05;
+/** V8 cannot measure less than this number of bytes in a block (a timed batch of calls). */
+const HEAP_SEEN_BYTES = 2 ** 15;
 
 const TOO_FEW_MESSAGES = "too few messages in a round to estimate it";
 
@@ -61,10 +63,10 @@ export const FIGURES: Readonly<Record<FigureName, FigureKind>> = {
     values: (replies, { calls }) => {
       const meanUsage = (name: "cpuNs" | "heapBytes"): number =>
         mean(replies, ({ usage }) => usage![name]);
-      return [
-        meanUsage("cpuNs") || null,
-        Math.max(meanUsage("heapBytes"), HEAP_SEEN_BYTES / calls),
-      ];
+      // A CPU time of 0 means that none was recorded.
+      const cpuNs = meanUsage("cpuNs") || null;
+      const smallestMeasurableBytes = HEAP_SEEN_BYTES / calls;
+      return [cpuNs, Math.max(meanUsage("heapBytes"), smallestMeasurableBytes)];
     },
   },
   tails: {
@@ -76,6 +78,7 @@ export const FIGURES: Readonly<Record<FigureName, FigureKind>> = {
     })),
     request: ({ callNs }) => ({ figure: "tails", stream: streamOf(callNs) }),
     values: (replies) => {
+      // Latencies accumulate in the child process, so the last reply covers all requests.
       const { messages, p50, p90, p99 } = replies.at(-1)!.latencies!;
       const ifEnoughMessages = (value: number, shareAbove: number): number | null =>
         messages * shareAbove >= ABOVE_MIN && value > 0 ? value : null;
@@ -98,9 +101,6 @@ export const FIGURES: Readonly<Record<FigureName, FigureKind>> = {
     },
   },
 };
-
-/** V8 cannot measure less than this number of bytes in a block. */
-const HEAP_SEEN_BYTES = 2 ** 15;
 
 export function streamOf(callNs: number): Stream {
   const gapNs = callNs / LOAD;
@@ -150,9 +150,9 @@ export async function measureFigures(
       base: kind.values(replies.base, context),
       head: kind.values(replies.head, context),
     };
-    for (const [place, { metric }] of kind.metrics.entries()) {
-      const base = found.base[place]!;
-      const head = found.head[place]!;
+    for (const [index, { metric }] of kind.metrics.entries()) {
+      const base = found.base[index]!;
+      const head = found.head[index]!;
       if (base !== null && head !== null) values[metric] = { base, head };
     }
   }
@@ -163,8 +163,8 @@ export async function measureFigures(
 function checkDigests(replies: Readonly<Record<"base" | "head", readonly FigureReply[]>>): void {
   const timesOf = ({ growth }: FigureReply): readonly SizedTime[] => growth ?? [];
   const heads = timesOf(replies.head[0]!);
-  for (const [place, { size, digest }] of timesOf(replies.base[0]!).entries()) {
-    const other = heads[place];
+  for (const [index, { size, digest }] of timesOf(replies.base[0]!).entries()) {
+    const other = heads[index];
     if (other?.size === size && other.digest !== digest) {
       throw new Error(`results differ at size ${size}: ${digest} and ${other.digest}`);
     }
@@ -177,19 +177,19 @@ export function figureCount(names: readonly FigureName[]): number {
 }
 
 /**
- * Splits a name such as "random/raw-words/ts cpu" into the benchmark id and the figure to measure. Null for a plain
- * timing.
+ * Splits a name such as "random/raw-words/ts cpu" into the benchmark id and the figure to measure (`also`). Null for
+ * a plain timing.
  */
 export function figureOfRow(
   name: string,
 ): { readonly id: string; readonly also: FigureName } | null {
   const lastSpace = name.lastIndexOf(" ");
-  const found = (Object.keys(FIGURES) as FigureName[]).find((also) =>
-    FIGURES[also].metrics.some(({ metric }) => metric === name.slice(lastSpace + 1)),
+  if (lastSpace < 1) return null;
+  const lastWord = name.slice(lastSpace + 1);
+  const figure = (Object.keys(FIGURES) as FigureName[]).find((figureName) =>
+    FIGURES[figureName].metrics.some(({ metric }) => metric === lastWord),
   );
-  return found === undefined || lastSpace < 1
-    ? null
-    : { id: name.slice(0, lastSpace), also: found };
+  return figure === undefined ? null : { id: name.slice(0, lastSpace), also: figure };
 }
 
 /** Rows of the figures of a target (a compared benchmark), before its first round. `row` is the target's timing row. */
@@ -201,8 +201,8 @@ export function figureRows(
   return names.flatMap((name) =>
     FIGURES[name].metrics.map(({ metric, unit, floor: floorMin }) => {
       const floor = floorOf(metric, floorMin ?? row.verdict.floor);
-      const bare = { ...row, metric, unit, verdict: { ...row.verdict, floor } };
-      return { ...bare, verdict: plainVerdict(bare) };
+      const unjudged = { ...row, metric, unit, verdict: { ...row.verdict, floor } };
+      return { ...unjudged, verdict: plainVerdict(unjudged) };
     }),
   );
 }
@@ -233,11 +233,11 @@ export function valueRound(
   { seed, confirms }: Pick<MeasuredRound, "seed" | "confirms">,
   { base, head }: FigureValues[string],
 ): MeasuredRound {
-  const none = { state: "flat" as const, ns: [] };
+  const noWarmUp = { state: "flat" as const, ns: [] };
   return {
     seed,
     confirms,
-    warmUp: { base: none, head: none },
+    warmUp: { base: noWarmUp, head: noWarmUp },
     costMs: 0,
     quads: [{ order: "ABBA", ns: [base, head, head, base] }],
   };

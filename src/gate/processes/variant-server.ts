@@ -49,6 +49,7 @@ export class VariantServer {
         return timer.calibrate(request.length);
       case "warm-up": {
         const warmUp = await timer.warmUp(request.calls, request);
+        // Garbage collections are logged from here until the "collections" request.
         this.#gcLog.begin();
         return { warmUp };
       }
@@ -63,8 +64,8 @@ export class VariantServer {
         // Empty blocks get their own loop, so that the variant's loop sees no other function.
         const emptyLoop = generatedLoop();
         const block = (run: () => unknown) => timer.block(calls, run);
-        const empty = () => timer.block(1, () => 0, emptyLoop);
-        const tiers = await probeTiers(variant, timer.loop, calls, block, empty);
+        const timeEmptyBlock = () => timer.block(1, () => 0, emptyLoop);
+        const tiers = await probeTiers(variant, timer.loop, calls, block, timeEmptyBlock);
         return tiers === null ? {} : { tiers };
       }
       case "block": {
@@ -79,9 +80,10 @@ export class VariantServer {
 
   async #prepare(source: VariantSource, loader: SuiteLoader, compares = false): Promise<Reply> {
     await this.close();
-    const open = await this.#open(source, loader, compares);
-    if (open === null) return { missing: true };
-    const { variant, size, sizes, headlineSize, task } = open;
+    const opened = await this.#open(source, loader, compares);
+    if (opened === null) return { missing: true };
+    // `task` is set only for a variant from a user's suite.
+    const { variant, size, sizes, headlineSize, task } = opened;
     const figures = new FigureSide(
       {
         run: variant.run.bind(variant),
@@ -89,13 +91,13 @@ export class VariantServer {
         sizes,
         headlineSize,
         at: async (otherSize) => {
-          const sized = await open.at(otherSize);
+          const sized = await opened.at(otherSize);
           return { run: sized.run.bind(sized), digest: sized.digest?.() ?? null };
         },
       },
       this.#clock,
     );
-    this.#active = { ...open, figures, timer: new BlockTimer(variant, this.#clock) };
+    this.#active = { ...opened, figures, timer: new BlockTimer(variant, this.#clock) };
     // Stop tracking the suite's file writes until `close`, while the variant is timed.
     writes.isPaused = true;
     const written = [...writes.outside];
@@ -109,10 +111,10 @@ export class VariantServer {
   }
 
   async close(): Promise<Reply> {
-    const open = this.#active;
+    const active = this.#active;
     this.#active = undefined;
     writes.isPaused = false;
-    await open?.close();
+    await active?.close();
     return {};
   }
 }

@@ -56,7 +56,8 @@ export async function openVariant(
   loadDeclared = loadBenches,
 ): Promise<OpenVariant | null> {
   const { root, suite } = source;
-  if (root !== null && typeof suite === "string" && !isProgram(suite)) {
+  const isSuiteTask = root !== null && typeof suite === "string" && !isProgram(suite);
+  if (isSuiteTask) {
     return openTask({ ...source, root, suite }, loader, compares);
   }
   const bench = (await loadDeclared(source)).find(({ id }) => id === source.bench);
@@ -65,8 +66,8 @@ export async function openVariant(
   const size = source.smallest ? sizes[0]! : headlineSize;
   const variant = await loadVariant(bench, source.variant, size);
   if (variant === undefined) return null;
-  const at = async (other: number): Promise<DeclaredVariant> =>
-    (await loadVariant(bench, source.variant, other))!;
+  const at = async (otherSize: number): Promise<DeclaredVariant> =>
+    (await loadVariant(bench, source.variant, otherSize))!;
   return {
     variant,
     size,
@@ -104,6 +105,7 @@ async function openTask(
   };
   return {
     variant,
+    // A task has no size parameter, so it gets the single size 1.
     size: 1,
     sizes: [1],
     headlineSize: 1,
@@ -131,7 +133,7 @@ async function loadBenches({
   suite,
   bench,
 }: VariantSource): Promise<readonly DeclaredBench[]> {
-  if (root === null) return canaries;
+  if (root === null) return canaries; // A canary belongs to no checkout.
   if (suite === null) return []; // This side lacks the file.
   if (suite !== undefined) {
     // The file is a node program, because `openVariant` has handled suites.

@@ -37,13 +37,13 @@ export async function profileVariants(
   variants: readonly { readonly name: string; readonly source: VariantSource }[],
   { folder, signal, onVariant }: ProfilePlan,
 ): Promise<readonly (Profiled | string)[]> {
-  const found: (Profiled | string)[] = [];
+  const results: (Profiled | string)[] = [];
   const usedNames = new Set<string>();
   for (const { name, source } of variants) {
-    onVariant(name, found.length);
+    onVariant(name, results.length);
     const outcome = await profileSource(source, signal);
     if (outcome.status !== "done") {
-      found.push(outcome.status === "failed" ? outcome.reason : "it is not declared");
+      results.push(outcome.status === "failed" ? outcome.reason : "it is not declared");
       continue;
     }
     const safeName = name
@@ -52,14 +52,14 @@ export async function profileVariants(
       .slice(-NAME_CHARS_MAX);
     // Compare in lower case, because some file systems are case-insensitive.
     const unique = usedNames.has(safeName.toLowerCase())
-      ? `${safeName}-${found.length + 1}`
+      ? `${safeName}-${results.length + 1}`
       : safeName;
     usedNames.add(unique.toLowerCase());
     const file = join(folder, `${unique}.cpuprofile`);
     replaceWhole(file, JSON.stringify(outcome.value.profile));
-    found.push({ file, functions: outcome.value.functions });
+    results.push({ file, functions: outcome.value.functions });
   }
-  return found;
+  return results;
 }
 
 /**
@@ -75,14 +75,21 @@ async function profileSource(
     const request = { ask: "profile", source: flagged, repository: process.cwd() } as const;
     return inOneProcess<VariantProfile>([request], signal)[0]!;
   };
-  const first = await profileWith([]);
-  if (first.status !== "done" || harnessShare(first.value) <= HARNESS_SHARE_MAX) return first;
-  const second = await profileWith(NO_INLINING);
-  if (second.status !== "done" || harnessShare(second.value) >= harnessShare(first.value))
-    return first;
-  const scale = callNs(first.value) / callNs(second.value);
-  const functions = second.value.functions.map((each) => ({ ...each, ns: each.ns * scale }));
-  return { status: "done", value: { ...second.value, functions } };
+  const withInlining = await profileWith([]);
+  if (withInlining.status !== "done" || harnessShare(withInlining.value) <= HARNESS_SHARE_MAX)
+    return withInlining;
+  const withoutInlining = await profileWith(NO_INLINING);
+  if (
+    withoutInlining.status !== "done" ||
+    harnessShare(withoutInlining.value) >= harnessShare(withInlining.value)
+  )
+    return withInlining;
+  const scale = callNs(withInlining.value) / callNs(withoutInlining.value);
+  const functions = withoutInlining.value.functions.map((each) => ({
+    ...each,
+    ns: each.ns * scale,
+  }));
+  return { status: "done", value: { ...withoutInlining.value, functions } };
 }
 
 function callNs({ functions }: VariantProfile): number {
@@ -96,8 +103,8 @@ function harnessShare(profile: VariantProfile): number {
 /** Puts the functions of two profiles side by side. Lines move between commits, so file and name identify a function. */
 export function sideBySide(base: Profiled, head: Profiled): RowProfile {
   const entries = [
-    ...head.functions.map(({ ns, ...place }) => ({ ...place, base: 0, head: ns })),
-    ...base.functions.map(({ ns, ...place }) => ({ ...place, base: ns, head: 0 })),
+    ...head.functions.map(({ ns, ...location }) => ({ ...location, base: 0, head: ns })),
+    ...base.functions.map(({ ns, ...location }) => ({ ...location, base: ns, head: 0 })),
   ];
   type Entry = (typeof entries)[number];
   const sumEntries = (same: readonly Entry[]): Entry =>
@@ -106,12 +113,12 @@ export function sideBySide(base: Profiled, head: Profiled): RowProfile {
     .map(sumEntries)
     .sort((a, b) => Math.max(b.base, b.head) - Math.max(a.base, a.head));
   const others = all.slice(FUNCTIONS_MAX);
-  const rest = { name: "(others)", file: "", line: null };
+  const othersLocation = { name: "(others)", file: "", line: null };
   return {
     files: { base: base.file, head: head.file },
     functions: [
       ...all.slice(0, FUNCTIONS_MAX),
-      ...(others.length === 0 ? [] : [{ ...sumEntries(others), ...rest }]),
+      ...(others.length === 0 ? [] : [{ ...sumEntries(others), ...othersLocation }]),
     ],
   };
 }

@@ -58,14 +58,18 @@ export async function profileVariant(
     let end = start;
     // `ranShare` is the share of an interval that was not spent waiting for a CPU. The outer loop makes up for waits.
     // Keep moment() out of the inner loop: it makes a system call, which would show in the profile.
-    for (let leftMs = ms; leftMs > 0; leftMs = ms - (end.ms - start.ms) * ranShare(start, end)) {
-      for (let now = end.ms, until = now + leftMs; now < until;) {
+    let leftMs = ms;
+    while (leftMs > 0) {
+      let now = end.ms;
+      const until = now + leftMs;
+      while (now < until) {
         await loop(variant.run, block.calls);
         calls += block.calls;
         if (performance.now() - now < BLOCK_MS) block.calls *= 2;
         now = performance.now();
       }
       end = moment();
+      leftMs = ms - (end.ms - start.ms) * ranShare(start, end);
     }
     return (1e6 * (end.ms - start.ms) * ranShare(start, end)) / calls;
   };
@@ -77,12 +81,9 @@ export async function profileVariant(
   const callNs = await runFor(SAMPLED_MS);
   const { profile } = post<Profiler.StopReturnType>(session, "Profiler.stop");
   // The debugger would slow WebAssembly, so it starts only now.
-  const scripts = new Scripts(
-    session,
-    new SideFolder(root),
-    true,
-    (url) => !isOwn && isHarness(url),
-  );
+  const includesEarlierScripts = true;
+  const isSkipped = (url: string): boolean => !isOwn && isHarness(url);
+  const scripts = new Scripts(session, new SideFolder(root), includesEarlierScripts, isSkipped);
   const wasmLocationOf = wasmFinder(session, root);
   const locations = profile.nodes.map(({ callFrame }) =>
     callFrame.url.startsWith("wasm:")
@@ -107,6 +108,7 @@ function scriptLocationOf(frame: Runtime.CallFrame, scripts: Scripts): SourceLoc
   const { functionName: name, url, scriptId, lineNumber, columnNumber } = frame;
   if (url.startsWith("node:")) return { name, file: url, line: null };
   const script = scripts.get(scriptId);
+  // Generated code has no URL, so it is recognised by name. Otherwise `scripts` has skipped the harness's files.
   const isHarnessFrame = url === "" ? GENERATED_LOOP_NAMES.test(name) : script === null;
   if (isHarnessFrame) return HARNESS;
   if (script === null) return { name, file: "", line: null };
@@ -154,6 +156,7 @@ function withSourceLocation(
   location: SourceLocation,
   top: string,
 ): Profiler.ProfileNode {
+  // A name in parentheses, such as "(generated code)", is not a real file.
   if (location.line === null || location.file.startsWith("(")) {
     return {
       ...node,

@@ -34,6 +34,7 @@ export async function withCountedWork(
 ): Promise<TimingRow[]> {
   const { root, signal, nodeFlags } = plan;
   const callNsByTask = new Map<string, number>();
+  // Side "A" is the base, and "B" the head. A block's value is its time per call.
   for (const row of rows.filter(({ rounds }) => rounds.length > 0)) {
     callNsByTask.set(keyOfTask(row.tasks!.base), median(blocksOfSide(row, "A").flat()));
     callNsByTask.set(keyOfTask(row.tasks!.head), median(blocksOfSide(row, "B").flat()));
@@ -60,6 +61,7 @@ export async function withCountedWork(
         signal,
       ),
     );
+    // Counts calls of built-in functions. The reply is `false` for a task of which only a part is timed.
     const builtIns = await Promise.all(
       inOneProcess<number | false>(
         fileTasks.map(({ source, calls }) => ({ ask: "built-ins", source, calls })),
@@ -84,6 +86,15 @@ export async function withCountedWork(
       }
     }
   }
+  return withFindings(rows, workByTask, flawByTask);
+}
+
+/** Adds the counted work and the flaws of both tasks to each row. The maps are keyed by `keyOfTask`. */
+function withFindings(
+  rows: readonly TimingRow[],
+  workByTask: ReadonlyMap<string, TaskFacts["counted"]>,
+  flawByTask: ReadonlyMap<string, CallFlaw | false | null>,
+): TimingRow[] {
   const withWork = (task: TaskFacts): TaskFacts =>
     workByTask.has(keyOfTask(task)) ? { ...task, counted: workByTask.get(keyOfTask(task)) } : task;
   return rows.map((row) => {

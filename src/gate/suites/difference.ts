@@ -5,7 +5,7 @@ import { digestOf, firstDifference, preview, shapeOf, weightOf, type Shape } fro
 
 /** One result, in a form that passes between processes. */
 export interface ShownResult {
-  /** The serialized result, or null if it was too large to keep. */
+  /** The result as a serialized `Shape` (a comparable copy of its data), or null if it was too large to keep. */
   readonly shape: string | null;
   /** Describes the call and its input. Null if only the call's number is known. */
   readonly input: string | null;
@@ -80,11 +80,11 @@ export async function findDifference(
   base: SideResults,
   head: SideResults,
 ): Promise<ResultDifference | null> {
-  const pairs = base.digests
+  const digestPairs = base.digests
     .slice(0, head.digests.length)
     .map((digest, at) => [digest, head.digests[at]!]);
   // If the results repeat, look at one cycle only, so that each input counts once.
-  const onePeriod = pairs.slice(0, periodOf(pairs.map((pair) => pair.join())));
+  const onePeriod = digestPairs.slice(0, periodOf(digestPairs.map((pair) => pair.join())));
   const firstDifferingCall = onePeriod.findIndex(([a, b]) => a !== b);
   if (firstDifferingCall < 0) return null;
   const digests = {
@@ -97,17 +97,18 @@ export async function findDifference(
     shape === null ? null : (deserialize(Buffer.from(shape, "base64")) as Shape),
   );
   const lacksShape = baseShape === null || headShape === null;
-  const found = lacksShape ? null : firstDifference(baseShape, headShape);
+  const mismatch = lacksShape ? null : firstDifference(baseShape, headShape);
   const [baseText, headText] =
-    found?.values ?? [digests.base, digests.head].map((text) => `digest ${text}`);
+    mismatch?.values ?? [digests.base, digests.head].map((text) => `digest ${text}`);
   // Build the note: how many calls differ, where the first does, both values, and a likely cause.
   const input = shown[0]!.input ?? shown[1]!.input;
   const differingCount = onePeriod.filter(([a, b]) => a !== b).length;
-  const unit = onePeriod.length < pairs.length || input !== null ? "inputs" : "calls";
-  const extent =
-    onePeriod.length === 1 ? "" : ` for ${differingCount} of ${onePeriod.length} ${unit}`;
-  const call = input ?? (onePeriod.length === 1 ? null : `call ${firstDifferingCall + 1}`);
-  const place = placeText(call, found?.path);
+  const resultsRepeat = onePeriod.length < digestPairs.length;
+  const hasSingleResult = onePeriod.length === 1;
+  const unit = resultsRepeat || input !== null ? "inputs" : "calls";
+  const extent = hasSingleResult ? "" : ` for ${differingCount} of ${onePeriod.length} ${unit}`;
+  const call = input ?? (hasSingleResult ? null : `call ${firstDifferingCall + 1}`);
+  const place = placeText(call, mismatch?.path);
   const values = `${base.name} gives ${baseText}, ${head.name} gives ${headText}`;
   const diagnosis = lacksShape ? null : usualDifference(baseShape!, headShape!);
   return {

@@ -57,8 +57,9 @@ export async function selectBenchFiles(
     const path = resolve(root, file);
     if (includedByVitest.has(path) || isWasmInputs(file)) return true;
     if (!BENCH_FILE.test(file)) return false;
-    const isConfigured = configuredRoots.some((folder) => below(folder, path) !== null);
-    if (!isConfigured || !existsSync(path) || !isForVitest(path)) return true;
+    const isInConfiguredRoot = configuredRoots.some((folder) => below(folder, path) !== null);
+    const isExcludedByVitest = isInConfiguredRoot && existsSync(path) && isForVitest(path);
+    if (!isExcludedByVitest) return true;
     warn(`left out: ${shown(file)}, which your Vitest configuration does not run in Node`);
     return false;
   });
@@ -69,7 +70,8 @@ function vitestConfigs(root: string, scripts: readonly string[]): string[] {
   const nested = scripts
     .filter((file) => CONFIG.test(file) && existsSync(file))
     .filter((file) => readFileSync(file, "utf8").includes("benchmark"));
+  const hasVitestInstalled = (config: string): boolean => folderOf("vitest", config) !== null;
   return [...new Set([resolve(root), ...nested.map((file) => dirname(file))])]
     .flatMap((folder) => configIn(folder) ?? [])
-    .filter((config) => folderOf("vitest", config) !== null);
+    .filter(hasVitestInstalled);
 }

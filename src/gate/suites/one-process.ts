@@ -41,6 +41,7 @@ async function warmTimer(variant: TaskVariant, clock: Clock): Promise<Timer> {
   return { variant, timed, blocks, block: async () => (await timer.block(calls)).ns };
 }
 
+/** `quads` is the most passes to time: each pass gives one quad (four blocks, ABBA or BAAB) per pair of tasks. */
 type Plan = OneProcessPlan & { readonly clock: Clock };
 
 /**
@@ -72,11 +73,13 @@ export async function timeInOneProcess(
     }
   };
   const preparationOf = (task: SuiteTask) => async (): Promise<void> => {
-    variants.set(task, await prepareTask(task, true, clock.now));
+    const comparesResults = true;
+    variants.set(task, await prepareTask(task, comparesResults, clock.now));
     timers.set(task, await warmTimer(variants.get(task)!, clock));
   };
   const order = shuffled(tasks, random);
   if (tasks.some(needsOwnTurn)) {
+    // The tasks cannot alternate. Each gets two turns, and all turns share the time limit equally.
     const msMax = plan.msMax / (2 * tasks.length);
     const takeTurn = async (task: SuiteTask, place: number): Promise<void> => {
       const timer = timers.get(task)!;
@@ -94,6 +97,7 @@ export async function timeInOneProcess(
       });
     }
   } else {
+    // Prepare all tasks first, then alternate their blocks.
     for (const task of order) await attempt(task, preparationOf(task));
     const ready = tasks.flatMap((task) => timers.get(task) ?? []);
     if (ready.length > 0) await timePasses(ready, plan, random);
@@ -127,13 +131,11 @@ async function timePasses(
   const start = clock.now();
   const first = timers[0]!;
   // Judges each task's ratio to the first task. A single task is judged by its own times.
+  const isPrecise = (values: number[]): boolean => medianError(values) < ERROR_MAX;
   const isPreciseEnough = (): boolean =>
-    timers.every((timer) => {
-      if (timer === first && timers.length > 1) return true;
-      const values =
-        timer === first ? meanLogTimes(first) : quadsOf(first, timer).map(quadLogRatio);
-      return medianError(values) < ERROR_MAX;
-    });
+    timers.length === 1
+      ? isPrecise(meanLogTimes(first))
+      : timers.slice(1).every((timer) => isPrecise(quadsOf(first, timer).map(quadLogRatio)));
   for (let pass = 0; pass < quads; pass++) {
     const isOutOfTime = clock.now() - start > msMax;
     if (pass >= QUADS_MIN && (isOutOfTime || isPreciseEnough())) break;
@@ -147,6 +149,7 @@ async function timePasses(
   for (const { variant } of timers) await variant.dispose();
 }
 
+/** For each pass, the mean of the logarithms of its two times. */
 function meanLogTimes({ blocks }: Pick<TimedTask, "blocks">): number[] {
   return blocks.map(([forward, reverse]) => Math.log(forward.ns * reverse.ns) / 2);
 }

@@ -106,16 +106,19 @@ export function providerOn(
     async run(group) {
       const { registrations } = group;
       const wantsIsolation = registrations.length > 1 && rounds > 0;
-      const rows =
-        (wantsIsolation ? await timeInWorkingCopies(group, rounds, seed, host) : null) ?? [];
+      const isolatedRows = wantsIsolation
+        ? await timeInWorkingCopies(group, rounds, seed, host)
+        : null;
+      const rows = isolatedRows ?? [];
       if (rows.length === 0) {
+        // Fresh processes were not wanted, or did not work.
         const { alone, pairs } = await timeInVitestProcess(group, seed, host.clock);
         if (alone !== null) return [alone];
         rows.push(...pairs);
       }
       saveRows(rows);
-      const wrong = rows.find(({ status }) => status === "incorrect");
-      if (wrong !== undefined) throw new Error(`${wrong.id}: ${wrong.note}`);
+      const incorrectRow = rows.find(({ status }) => status === "incorrect");
+      if (incorrectRow !== undefined) throw new Error(`${incorrectRow.id}: ${incorrectRow.note}`);
       return resultsOf(
         registrations.map(({ name }) => name),
         rows,
@@ -158,23 +161,24 @@ async function timeInFreshProcesses(
   }));
   const signal = host.deadline(ROUNDS_MS_MAX);
   for (let round = 0; round < rounds; round++) {
-    for (const each of pairs) {
+    for (const entry of pairs) {
+      // After the deadline, keep the finished rounds. Without a complete first round there is no result.
       if (signal.aborted && round > 0) break;
       if (signal.aborted) return warnNotIsolated(suite, TOO_LONG);
       const roundOptions = { seed, quads: QUADS, signal, machine: host.machine };
       try {
-        each.row = (
-          await addRound(each.row, roundOptions, (plan) => measureRound(each.pair, plan))
+        entry.row = (
+          await addRound(entry.row, roundOptions, (plan) => measureRound(entry.pair, plan))
         ).row;
       } catch (error) {
         // Rounds that finished earlier count.
         if (signal.aborted && round > 0) break;
         return warnNotIsolated(suite, signal.aborted ? TOO_LONG : (error as Error).message);
       }
-      if (each.row.status.startsWith("missing"))
+      if (entry.row.status.startsWith("missing"))
         return warnNotIsolated(suite, "the task was not found");
       // More rounds would not make its results equal.
-      if (each.row.status === "incorrect") return [each.row];
+      if (entry.row.status === "incorrect") return [entry.row];
     }
   }
   return pairs.map(({ row }) => row);
@@ -204,10 +208,10 @@ async function timeInVitestProcess(
     return withSetup({ name, run: fn, options: fnOpts }, options);
   });
   const plan = { seed, quads: QUADS, msMax: PASSES_MS_MAX * tasks.length };
-  const [first, ...others] = (await timeInOneProcess(tasks, plan, clock)).map((each) => {
+  const [first, ...others] = (await timeInOneProcess(tasks, plan, clock)).map((entry) => {
     // vitest reports it like any error of a test.
-    if (each instanceof Error) throw each;
-    return each;
+    if (entry instanceof Error) throw entry;
+    return entry;
   });
   if (others.length === 0) {
     const ms = first!.blocks.flatMap((pass) => pass.map(({ ns }) => ns / 1e6));
@@ -249,7 +253,7 @@ function resultsOf(names: readonly string[], rows: readonly TimingRow[]): Paired
   return [{ ...resultOf(first!, firstMs, firstMedianMs), paired: null }, ...otherResults];
 }
 
-/** The milliseconds per call in each block of one side. */
+/** The milliseconds per call in each block of one side: "A" is the first task, and "B" the other. */
 function msOf(row: TimingRow, side: "A" | "B"): number[] {
   return blocksOfSide(row, side).flatMap((blocks) => blocks.map((ns) => ns / 1e6));
 }

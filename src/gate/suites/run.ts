@@ -35,9 +35,9 @@ export async function timeBenches(
   given: BenchesPlan,
 ): Promise<TimingRow[]> {
   const { rounds, signal } = given;
-  const stepsOf = ({ batches }: ListedBench): number =>
+  const stepCountOf = ({ batches }: ListedBench): number =>
     rounds * pairsOfTasks(batches.flat()).length;
-  const planned = sum(benches, (bench) => stepsOf(bench));
+  const planned = sum(benches, (bench) => stepCountOf(bench));
   let done = 0;
   const step = (name: string): void => given.onStep(name, done++, Math.max(planned, done));
   const rows: TimingRow[] = [];
@@ -84,7 +84,8 @@ async function timeInRounds(
   for (let round = 0; round < plan.rounds; round++) {
     for (const [at, pair] of pairs.entries()) {
       const row = rows[at];
-      if (plan.signal.aborted || row?.status === "failed" || row?.status === "incorrect") continue;
+      const needsNoMoreRounds = row?.status === "failed" || row?.status === "incorrect";
+      if (plan.signal.aborted || needsNoMoreRounds) continue;
       const next = await nextRound(bench, pair, row, plan);
       if (next !== undefined) rows[at] = next;
     }
@@ -93,10 +94,9 @@ async function timeInRounds(
     // Every pair failed, so either the first task fails or all others do. Time the first alone to find out.
     const firstAlone = await timeInRounds(bench, plan, [names[0]!]);
     const firstWorks = firstAlone.every(({ status }) => status !== "failed");
-    return [
-      ...firstAlone,
-      ...(firstWorks ? rows : await timeInRounds(bench, plan, names.slice(1))),
-    ];
+    if (firstWorks) return [...firstAlone, ...rows];
+    const withoutFirst = await timeInRounds(bench, plan, names.slice(1));
+    return [...firstAlone, ...withoutFirst];
   }
   return rows;
 }
@@ -120,6 +120,7 @@ async function nextRound(
     const before = row ?? emptyTaskRow(id);
     const roundOptions = { seed: plan.seed, quads: QUADS, machine: plan.machine };
     const added = await addRound(before, roundOptions, (round) => measureRound(pair, round));
+    // `found` is this round's result. It has no tasks if a side did not declare the task that was listed earlier.
     if (added.found.tasks === undefined) throw new Error(TASKS_VARY);
     const withFileNotes = (task: TaskFacts): TaskFacts => {
       return { ...task, notes: [...new Set([...bench.notes, ...task.notes])] };

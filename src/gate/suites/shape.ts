@@ -107,7 +107,7 @@ function hashShape(hash: Hash, shape: Shape): void {
   else for (const item of items) hashShape(hash, item);
 }
 
-/** The approximate size of a shape in bytes. */
+/** The approximate size of a shape in bytes: 8 per number, plus 16 per string or item and 64 per container. */
 export function weightOf(shape: Shape): number {
   if (typeof shape !== "object") return typeof shape === "string" ? 16 + shape.length : 8;
   const { items } = shape;
@@ -116,6 +116,8 @@ export function weightOf(shape: Shape): number {
 }
 
 const PREVIEW_CHARS = 40;
+/** Containers nested this deep show only their number of items. */
+const PREVIEW_DEPTH = 3;
 /** How many equal characters are shown before a difference. */
 const CONTEXT_CHARS = 8;
 
@@ -124,9 +126,11 @@ export function preview(shape: Shape, depth = 0): string {
   if (typeof shape !== "object") return truncate(String(shape));
   const { kind, keys, items } = shape;
   const parts: string[] = [];
-  while (depth < 3 && parts.length < items.length && parts.join(", ").length < PREVIEW_CHARS / 2) {
-    const key = truncate(keys[parts.length] ?? "");
-    const item = preview(items[parts.length]!, depth + 1);
+  for (let index = 0; index < items.length; index++) {
+    const hasRoom = depth < PREVIEW_DEPTH && parts.join(", ").length < PREVIEW_CHARS / 2;
+    if (!hasRoom) break;
+    const key = truncate(keys[index] ?? "");
+    const item = preview(items[index]!, depth + 1);
     parts.push({ list: item, Set: key, Map: `${key} => ${item}`, object: `${key}: ${item}` }[kind]);
   }
   if (parts.length < items.length) parts.push(`… ${items.length} items`);
@@ -154,9 +158,10 @@ export function firstDifference(a: Shape | undefined, b: Shape | undefined): Dif
     return { path: "", values: [shown(a), shown(b)] };
   }
   for (let at = 0; at < Math.max(a.items.length, b.items.length); at++) {
-    // Keys are sorted, so if they differ, the other side lacks the smaller one. Lists use the index.
-    // `sort` puts undefined last.
-    const [key = String(at)] = [a.keys[at], b.keys[at]].sort();
+    // Keys are sorted, so if they differ, the other side lacks the smaller one. `sort` puts undefined last.
+    const [smallerKey] = [a.keys[at], b.keys[at]].sort();
+    // A list has no keys, and uses the index.
+    const key = smallerKey ?? String(at);
     const itemOf = (container: Container): Shape | undefined =>
       container.kind === "list" || container.keys[at] === key ? container.items[at] : undefined;
     const found = firstDifference(itemOf(a), itemOf(b));
@@ -168,6 +173,7 @@ export function firstDifference(a: Shape | undefined, b: Shape | undefined): Dif
       Set: `.has(${truncate(key)})`,
     };
     if (a.kind !== "Set") return { ...found, path: accessors[a.kind] + found.path };
+    // For sets, the values say whether each side has the key.
     return {
       path: accessors.Set,
       values: [String(a.keys[at] === key), String(b.keys[at] === key)],
@@ -180,7 +186,8 @@ export function firstDifference(a: Shape | undefined, b: Shape | undefined): Dif
 function textDifference(a: string, b: string): Difference {
   let at = 0;
   while (a[at] === b[at]) at++;
-  const rest = (text: string): string =>
-    truncate(at < PREVIEW_CHARS - CONTEXT_CHARS ? text : `…${text.slice(at - CONTEXT_CHARS)}`);
-  return { path: "", values: [rest(a), rest(b)] };
+  const differsNearStart = at < PREVIEW_CHARS - CONTEXT_CHARS;
+  const excerpt = (text: string): string =>
+    truncate(differsNearStart ? text : `…${text.slice(at - CONTEXT_CHARS)}`);
+  return { path: "", values: [excerpt(a), excerpt(b)] };
 }
