@@ -72,5 +72,6 @@ export function postReply(c: u32, m: u32, kind: u32, payload: u32, bytes: u32): 
 export function postToPeers(c: u32, from: u32, kind: u32, payload: u32, bytes: u32): u32 {
   const index = getU32(c, OUTBOX_COUNT);
   if (index >= getU32(c, PEER_STAGING)) return postToSlots(c, from, kind, payload, bytes);
+  // Each node has one peer here, which is chosen later for the whole batch. EVENT_PEER stands in for it until then.
   return addPost(c, index, from, EVENT_PEER, kind | ANY_PEER, payload, bytes);
 }

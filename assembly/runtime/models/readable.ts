@@ -23,6 +23,7 @@ const CALLS: u32 = 0x88000000;
 export function nextRandom(c: u32): f64 {
   const call = getU32(c, RANDOM_CALLS);
   setU32(c, RANDOM_CALLS, call + 1);
+  // Dividing a random u32 by 2^32 gives a fraction, and adding 0.5 first keeps it above 0.
   return (toF64(threefry(getU32(c, SEED), CALLS | getU32(c, SHARD), getU32(c, TICK), call)) + 0.5) / 4294967296.0;
 }
 
@@ -40,8 +41,8 @@ export function chosenAmong(c: u32, count: u32, index: u32): u32 {
 }
 
 /**
- * Start of the index range of a node's neighbours; endNeighbourPlace returns its end. On the complete graph, all
- * other nodes are neighbours.
+ * Start of the index range of a node's neighbours; endNeighbourPlace returns its end. On the complete graph (GRAPH
+ * is 0), all other nodes are neighbours.
  */
 export function firstNeighbourPlace(c: u32, node: u32): u32 {
   return getU32(c, GRAPH) == 0 ? 0 : getU32(getU32(c, OFFSETS_AT), node);
@@ -51,17 +52,18 @@ export function endNeighbourPlace(c: u32, node: u32): u32 {
 }
 export function neighbourInPlace(c: u32, node: u32, place: u32): u32 {
   if (getU32(c, GRAPH) != 0) return getU32(getU32(c, TARGETS_AT), place);
+  // On the complete graph, the neighbours are all ids except the node's own.
   return place < node ? place : place + 1;
 }
 
 /** The rounds or periods that have passed since a node was informed: 0 in its first one, and without the rumor. */
 export function informedFor(c: u32, node: u32): u32 {
-  const isEvent = getU32(c, EVENT_CLOCK) == 1;
+  const isEventClock = getU32(c, EVENT_CLOCK) == 1;
   // The time at which the node was informed, on the same scale as `time`; 0 if it has no rumor.
-  const stamp = since(c, node);
-  const time = isEvent ? getU32(c, TICK) : getU32(c, ROUND) + 1;
-  if (stamp == 0 || stamp >= time) return 0;
-  return isEvent ? div32(time - stamp, getU32(c, PERIOD)) : time - stamp;
+  const informedAt = since(c, node);
+  const time = isEventClock ? getU32(c, TICK) : getU32(c, ROUND) + 1;
+  if (informedAt == 0 || informedAt >= time) return 0;
+  return isEventClock ? div32(time - informedAt, getU32(c, PERIOD)) : time - informedAt;
 }
 
 /**
@@ -118,6 +120,7 @@ export function floor_f64(x: f64): u32 {
 }
 export function log_f64(x: f64): f64 {
   if (x > 0.0 && x < Infinity) return naturalLog(x);
+  // The special cases of Math.log. In the last one, x is Infinity or NaN, and is its own logarithm.
   return x == 0.0 ? -Infinity : x < 0.0 ? NaN : x;
 }
 export function exp_f64(x: f64): f64 {

@@ -42,6 +42,7 @@ function blockedBy(first: u32, end: u32, passes: u32, node: u32, calls: u32, isA
   const senders = isAnswer ? peers : callers;
   const outward: u32 = (passes & PASSES_OUT) == 0 ? senders : 0;
   const inward: u32 = (passes & PASSES_IN) == 0 ? ~senders : 0;
+  // A call crosses the border if exactly one of its endpoints is inside.
   return (callers ^ peers) & (outward | inward);
 }
 
@@ -49,6 +50,7 @@ function blockedBy(first: u32, end: u32, passes: u32, node: u32, calls: u32, isA
 export function countCrossings(c: u32, resultAt: u32, node: u32, calls: u32, requests: u32, copies: u32, answers: u32): void {
   let outsideDc: u32 = 0;
   let outsideRack: u32 = 0;
+  // Visit the 32 callers rack by rack, because those of one rack share the borders of their rack and data centre.
   for (let first = node; first - node < 32 && first < getU32(c, NODES); first = rackEnd(c, first)) {
     const rackCallers = callersBelow(node, rackEnd(c, first)) & ~callersBelow(node, first);
     const inDc = peersWithin(calls, dcFirst(c, first), dcEnd(c, first));

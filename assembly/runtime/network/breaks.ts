@@ -30,6 +30,7 @@ export function leaveInRound(c: u32, from: u32, to: u32, latency: u32): u32 {
   const ticks = longestCut(c, from, to, getU32(c, TICK));
   if (ticks == 0) return latency;
   const breaks = ticks >= getU32(c, BREAK_TICKS);
+  // LEAVING_HELD is a flag. LEAVING_BREAK is the number of ticks until the sender learns of the break.
   setU32(c, breaks ? LEAVING_BREAK : LEAVING_HELD, 1);
   return breaks ? DROPPED : latency;
 }
@@ -51,6 +52,7 @@ export function abandon(c: u32, from: u32, to: u32, latency: u32): u32 {
 
 /** Drops a message because the sender's queue is full. A program sees this like a lost datagram. */
 export function refuse(c: u32): u32 {
+  // Unless the nodes are programs, the sender learns of the loss after one tick.
   if (getU32(c, BREAK_KIND) != getU32(c, RETURN_KIND)) setU32(c, LEAVING_BREAK, 1);
   return DROPPED;
 }
@@ -87,14 +89,16 @@ export function hasSurvived(c: u32, m: u32): bool {
  * not reported.
  */
 export function ticksUntilBreak(c: u32, m: u32): u32 {
-  const kind = getU32(c, BREAK_KIND);
-  if (kind == 0 || (getU32(getU32(c, KIND_FLAGS_AT), messageKind(m)) & OVER_TCP) == 0) return 0;
-  if (kind == getU32(c, RETURN_KIND) && (getU32(m, PACKET_HANDLE) & ON_STREAM) == 0) return 0;
+  const breakKind = getU32(c, BREAK_KIND);
+  if (breakKind == 0 || (getU32(getU32(c, KIND_FLAGS_AT), messageKind(m)) & OVER_TCP) == 0) return 0;
+  // For nodes that are programs, only the packets of a stream have a connection to break.
+  if (breakKind == getU32(c, RETURN_KIND) && (getU32(m, PACKET_HANDLE) & ON_STREAM) == 0) return 0;
   if (getU32(c, EVENT_CLOCK) == 0) return 1;
+  // If only the process is down, its machine answers with a reset, which takes the latency of the way back.
   if (isKilled(c, messageTo(m))) return markAsReset(c, m, latencyOf(c, messageTo(m), messageFrom(m), IN_ORDER, NO_EDGE));
   // A node that is back answers with a reset. One that stays down is silent.
-  const limit = getU32(c, BREAK_TICKS);
-  const untilTimeout = limit > messageDelay(m) ? limit - messageDelay(m) : 0;
+  const timeoutTicks = getU32(c, BREAK_TICKS);
+  const untilTimeout = timeoutTicks > messageDelay(m) ? timeoutTicks - messageDelay(m) : 0;
   const untilRestart = ticksDown(c, messageTo(m));
   const untilReset = (untilRestart < untilTimeout ? untilRestart : untilTimeout) + getU32(c, STRETCH_TICKS);
   // The earlier of the two wins. But no message between shards may take less than STRETCH_TICKS.

@@ -45,7 +45,8 @@ export function handleLinkEvent(c: u32, m: u32, kind: u32): bool {
   }
   if (kind == NO_SUCH_LINK) closeEnd(c, node, peer);
   else if (peer != node) {
-    // An unanswered request. Its link may have another peer by now, so look up the link to the original peer.
+    // Timers come from the node itself, so this is an unanswered request. Its link may have another peer by now, so
+    // look up the link to the original peer.
     setMessagePayload(m, endWith(c, node, peer, messagePayload(m)));
   }
   return kind != NO_SUCH_LINK;
@@ -76,11 +77,12 @@ export function leaveUnanswered(c: u32, m: u32): void {
 export function returnAfter(c: u32, m: u32, ticks: u32): void {
   const back = writeAfterPosted(c, messageFrom(m), messageTo(m), messageKind(m) | delayBits(ticks), ticks, mirrorOf(c, messagePayload(m)));
   if (back == 0) return;
+  // Copy everything after the header.
   for (let word = HEADER_WORDS; word < getU32(c, MESSAGE_BYTES) >>> 2; word++) setU32(back, word, getU32(m, word));
 }
 
 /** Flushes the outbox to preserve the send order, then writes a message into the wheel. */
-function writeAfterPosted(c: u32, to: u32, from: u32, word: u32, ticks: u32, payload: u32): u32 {
+function writeAfterPosted(c: u32, to: u32, from: u32, info: u32, ticks: u32, payload: u32): u32 {
   if (getU32(c, OUTBOX_COUNT) != 0) sendPostedFirst(c);
-  return writeMessage(c, to, from, word, ticks, payload);
+  return writeMessage(c, to, from, info, ticks, payload);
 }

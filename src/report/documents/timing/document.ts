@@ -54,8 +54,9 @@ export function pairedContent(
   const timed = timedRows(all);
   const counted = all.filter(({ row }) => row.kind === "count");
   const { question, answer, findings, notes } = wordsOf(records, all, options.title);
+  const isCountOnly = timed.length === 0 && counted.length > 0;
   const isPartial = headers.some(({ status }) => status === "partial");
-  const [first, ...others] = forestCharts(timed.length > 0 ? timed : counted);
+  const [mainChart, ...otherCharts] = forestCharts(timed.length > 0 ? timed : counted);
   // Pack the raw timings lazily: this is slow, and only the HTML page needs them.
   let packed: PackedRaw | undefined;
   const raw = (): PackedRaw => (packed ??= packRaw(records));
@@ -69,13 +70,13 @@ export function pairedContent(
     state: stateOfRun(all, isPartial),
     status: statusOf(all, isPartial),
     origins: headers,
-    chart: first,
+    chart: mainChart,
     get sections() {
       return [
         ...section("differences", "What differs", table(differencesTable(records))),
         ...workSection(all),
         ...profileSection(profilesOf(all)),
-        ...section("changes", ["Changes", "More benchmarks"], charts("wide", others)),
+        ...section("changes", ["Changes", "More benchmarks"], charts("wide", otherCharts)),
         ...section("verdicts", "All benchmarks", [
           ...table(verdictTable(timed)),
           ...table(countTable(counted)),
@@ -86,11 +87,7 @@ export function pairedContent(
         ...listingSections(all),
         ...section("canaries", "Noise check", table(canaryTable(records))),
         ...environmentSection(records, counted.length > 0),
-        ...section(
-          "data",
-          "Data and method",
-          dataBlocks(raw(), records, timed.length === 0 && counted.length > 0),
-        ),
+        ...section("data", "Data and method", dataBlocks(raw(), records, isCountOnly)),
       ];
     },
     terminal: () => terminalBlocks(records, all, accepted),
@@ -118,10 +115,10 @@ function environmentSection(records: readonly TimingRecord[], isCount: boolean):
 }
 
 function stateOfRun(all: readonly Measured[], isPartial: boolean): ReportContent["state"] {
-  const has = (state: "wrong" | "regressed"): boolean =>
+  const hasUnaccepted = (state: "wrong" | "regressed"): boolean =>
     all.some(({ row, isAccepted }) => stateOf(row) === state && !isAccepted);
-  if (has("wrong")) return "wrong";
-  if (has("regressed")) return "missed";
+  if (hasUnaccepted("wrong")) return "wrong";
+  if (hasUnaccepted("regressed")) return "missed";
   if (isPartial) return "partial";
   return isUndecided(judgedRows(all)) || suspectsOf(all).length > 0 ? "undecided" : "fine";
 }
@@ -169,9 +166,8 @@ function listingSections(all: readonly Measured[]): readonly Section[] {
     if (name === "Clusters") return clusterSection(allRows, summary);
     if (name === "Memory and loading") return usageSection(allRows, summary);
     const rows = all.filter(({ row }) => row.kind === (name === "Sizes" ? "size" : "exact"));
-    const [same, changed] = [true, false].map((isSame) =>
-      rows.filter(({ row }) => (row.verdict.state === "same") === isSame),
-    ) as [Measured[], Measured[]];
+    const same = rows.filter(({ row }) => row.verdict.state === "same");
+    const changed = rows.filter(({ row }) => row.verdict.state !== "same");
     return section(name.toLowerCase(), name, [
       text(`${summary}. This is exact, and independent of speed.`, "lead"),
       ...table(exactTable(`${name}: what changed`, changed)),

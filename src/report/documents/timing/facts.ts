@@ -32,8 +32,8 @@ export function factsOf(all: readonly Measured[]): readonly Fact[] {
   const rows = judgedRows(all).filter(({ row }) => row.status === "measured");
   if (rows.length === 0 || all.some(({ row }) => stateOf(row) === "wrong")) return [];
   const inState = (state: VerdictState) => rows.filter(({ row }) => row.verdict.state === state);
-  const grown = grownUsage(all.map(({ row }) => row))[0];
-  const usageFacts = all.filter(({ row }) => row === grown).map(usageFact);
+  const mostGrownUsage = grownUsage(all.map(({ row }) => row))[0];
+  const usageFacts = all.filter(({ row }) => row === mostGrownUsage).map(usageFact);
   const changes = [
     ...byWeight(inState("regressed")).map(changeFact),
     ...suspectsOf(all).map(({ name, row, change, ci95, isTime }): Fact => ({
@@ -46,17 +46,20 @@ export function factsOf(all: readonly Measured[]): readonly Fact[] {
     ...byWeight(inState("improved")).map(changeFact),
   ];
   // If every benchmark is among the changes, there is nothing left to count.
-  if (changes.length - usageFacts.length === rows.length) return changes.slice(0, FACTS_MAX);
+  const changedBenchmarks = changes.length - usageFacts.length;
+  if (changedBenchmarks === rows.length) return changes.slice(0, FACTS_MAX);
   const notSlower = inState("equivalent").length + inState("improved").length;
+  const hasRegression = inState("regressed").length > 0;
   // Next to a regression, "0 of 140" would read as if every row were slower.
-  if (notSlower === 0 && inState("regressed").length > 0) return changes.slice(0, FACTS_MAX);
+  if (notSlower === 0 && hasRegression) return changes.slice(0, FACTS_MAX);
+  // A regression has its own tile, which carries the verdict.
+  const verdictIfNotAll = hasRegression ? undefined : "undecided";
   const count: Fact = {
     name: "Benchmarks that are not slower",
     unit: "count",
     value: notSlower,
     total: rows.length,
-    verdict:
-      notSlower === rows.length ? "met" : inState("regressed").length > 0 ? undefined : "undecided",
+    verdict: notSlower === rows.length ? "met" : verdictIfNotAll,
   };
   return [...changes.slice(0, FACTS_MAX - 1), count];
 }
@@ -64,11 +67,11 @@ export function factsOf(all: readonly Measured[]): readonly Fact[] {
 function changeFact({ name, row, isAccepted }: Measured): Fact {
   const notes = [sidesText(row), isAccepted && "accepted", causeWords({ row })];
   const { delta, ci95 } = estimateOf(row);
+  const isFasterButFlawed = resultFlaw(row) && row.verdict.state === "improved";
   return {
     name: `${isOfSteps(row) ? "Steps" : figureName(row)} of ${name}`,
     ...changeReading(delta!, ci95),
-    verdict:
-      resultFlaw(row) && row.verdict.state === "improved" ? "changed" : VERDICTS[row.verdict.state],
+    verdict: isFasterButFlawed ? "changed" : VERDICTS[row.verdict.state],
     note: notes.filter(Boolean).join("; ") || undefined,
   };
 }
@@ -90,7 +93,7 @@ function figureName(row: TimingRow): string {
   return row.kind === "count" || formatOf(row) === "nanoseconds" ? "Time" : "Change";
 }
 
-/** Omits the interval if it spans more than tenfold in each direction. */
+/** Converts log ratios to relative changes. Omits the interval if it spans more than tenfold in each direction. */
 function changeReading(
   delta: number,
   ci95: readonly [number, number] | null,

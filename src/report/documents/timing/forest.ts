@@ -27,6 +27,8 @@ const NEXT_ROWS = 40;
  */
 const AXIS_QUANTILE = 0.95;
 const AXIS_LIMIT_MAX = 9;
+/** The axis spans at least ±1 %. */
+const AXIS_LIMIT_MIN = 0.01;
 
 /** Omits rows that have no estimated change or gave wrong results. Each chart lists the largest slowdown first. */
 export function forestCharts(all: readonly Measured[]): readonly ChartWithTable[] {
@@ -55,7 +57,7 @@ function forestChart(
   rows: readonly Measured[],
   axisLimit: number,
 ): ChartWithTable {
-  const beyond = rows.filter(
+  const offScaleCount = rows.filter(
     ({ row }) => Math.abs(changeOf(row.verdict.delta!)) > axisLimit,
   ).length;
   return {
@@ -65,7 +67,9 @@ function forestChart(
       summary: [
         countsOf(rows).join(", "),
         "Changes within the band are ignored",
-        ...(beyond === 0 ? [] : [`${plural(beyond, "mark")} at the edge, outside the scale`]),
+        ...(offScaleCount === 0
+          ? []
+          : [`${plural(offScaleCount, "mark")} at the edge, outside the scale`]),
       ].join(". "),
       kind: "forest",
       x: {
@@ -117,19 +121,18 @@ function forestRow(measured: Measured): ForestRow {
 
 /** The symmetric axis limit. It covers most interval bounds and every benchmark's threshold (floor). */
 function axisLimitFor(rows: readonly Measured[]): number {
+  // A step count has no interval, so its change stands in for the ends.
   const endsOf = ({ row: { kind, verdict } }: Measured): readonly number[] =>
     verdict.ci95 ?? (kind === "count" && verdict.delta !== 0 ? [verdict.delta!] : []);
   const ends = rows.flatMap(endsOf).map(changeOf).map(Math.abs);
-  const far =
+  const quantileEnd =
     ends.length === 0
       ? 0
       : quantile(
           ends.toSorted((a, b) => a - b),
           AXIS_QUANTILE,
         );
-  return Math.max(
-    0.01,
-    2 * Math.max(0, ...rows.map(({ row }) => row.verdict.floor)),
-    Math.min(AXIS_LIMIT_MAX, far * 1.1),
-  );
+  const limitForFloors = 2 * Math.max(0, ...rows.map(({ row }) => row.verdict.floor));
+  const limitForIntervals = Math.min(AXIS_LIMIT_MAX, quantileEnd * 1.1);
+  return Math.max(AXIS_LIMIT_MIN, limitForFloors, limitForIntervals);
 }

@@ -10,7 +10,7 @@ import { changeOf, changeText, intervalText, STATE_WORDS, stateOf, type Listing 
 import { usageListing } from "./usage.js";
 
 /** The number of functions that are named beside their file. */
-const FUNCTIONS = 3;
+const FUNCTIONS_PER_FILE = 3;
 
 /**
  * Whether the row is the size of one section or function of a WASM module. Reports show these rows, but exports for
@@ -32,7 +32,7 @@ function behaviourOf(all: readonly TimingRow[]): Listing[] {
   );
   const changed = byState.get("behaviour-changed") ?? [];
   const missing = byState.get("missing") ?? [];
-  const rest = missing.length === 0 ? "" : `, ${missing.length} on one side only`;
+  const missingClause = missing.length === 0 ? "" : `, ${missing.length} on one side only`;
   const changes = [...Map.groupBy(changed, ({ id }) => id)].map(([id, metrics]) => {
     // A changed digest shows only that something differs.
     const values = metrics.filter(({ metric }) => metric !== "digest").map(metricText);
@@ -41,7 +41,7 @@ function behaviourOf(all: readonly TimingRow[]): Listing[] {
   return [
     {
       name: "Behaviour",
-      summary: `${plural(byState.get("same")?.length ?? 0, "protocol metric")} unchanged, ${changed.length} changed${rest}`,
+      summary: `${plural(byState.get("same")?.length ?? 0, "protocol metric")} unchanged, ${changed.length} changed${missingClause}`,
       changes: [...changes, ...new Set(missing.flatMap(({ note }) => note ?? []))],
     },
   ];
@@ -70,6 +70,7 @@ function sizesOf(all: readonly TimingRow[]): Listing[] {
 
 /** "▲ dist/x.wasm: 192,648 → 231,100 bytes, +20 %, over the limit of 5 %; gzip +18 %; function run: 10 → 90 bytes". */
 function fileText(file: TimingRow, all: readonly TimingRow[]): string {
+  // The words for a state begin with its symbol, such as "▲".
   const sign = STATE_WORDS[stateOf(file)].slice(0, 1);
   if (file.status !== "measured") {
     const side = file.status === "missing-head" ? "base" : "head";
@@ -82,7 +83,7 @@ function fileText(file: TimingRow, all: readonly TimingRow[]): string {
     `${sign} ${fileName(file)}: ${valuesText(file.exact)} bytes, ${changeText(file.verdict.delta)}${noteText(file)}`,
     ...compressed.map(({ metric, verdict }) => `${metric} ${changeText(verdict.delta)}`),
     ...functions
-      .slice(0, FUNCTIONS)
+      .slice(0, FUNCTIONS_PER_FILE)
       .map(({ metric, exact }) => `${metric}: ${valuesText(exact)} bytes`),
   ].join("; ");
 }
@@ -102,12 +103,12 @@ function noteText({ verdict: { note } }: TimingRow): string {
 
 /** Describes the file that grew most among those with this verdict: "the file dist/hearsay.wasm grew by 20 %". */
 export function growthWords(rows: readonly TimingRow[], state: "regressed" | "advisory"): string[] {
-  const [first, ...others] = wholeFiles(rows)
+  const [mostGrown, ...others] = wholeFiles(rows)
     .filter(({ verdict }) => verdict.state === state)
     .toSorted((a, b) => (b.verdict.delta ?? 0) - (a.verdict.delta ?? 0));
-  if (first === undefined) return [];
-  const which = others.length === 0 ? "" : `${others.length + 1} files grew, and `;
-  const { delta } = first.verdict;
+  if (mostGrown === undefined) return [];
+  const countClause = others.length === 0 ? "" : `${others.length + 1} files grew, and `;
+  const { delta } = mostGrown.verdict;
   const change = formatValue(delta === null ? null : changeOf(delta), "percent");
-  return [`${which}the file ${fileName(first)} grew by ${change}${noteText(first)}`];
+  return [`${countClause}the file ${fileName(mostGrown)} grew by ${change}${noteText(mostGrown)}`];
 }

@@ -35,7 +35,7 @@ export interface PackedRaw {
 
 export function packRaw(records: readonly TimingRecord[], limit: number = RAW_MAX): PackedRaw {
   const exact = packRows(records, limit, true);
-  // A row gets its warm-ups only after its quads.
+  // A row gets its warm-ups only after its quads, so if all warm-ups fit, everything did.
   const didAllFit = exact.warmUps === exact.packed.rows.length;
   return didAllFit ? exact : packRows(records, limit, false);
 }
@@ -57,7 +57,8 @@ function packRows(records: readonly TimingRecord[], limit: number, isExact: bool
     if (!quads.has(index)) quads.set(index, takeSpace(pack(slimRow(row, calls(row)))));
   };
   const addWarmUps = ({ row }: LocatedRow, index: number): void => {
-    if (quads.get(index) === null || warmUps.has(index)) return;
+    const wereQuadsDropped = quads.get(index) === null;
+    if (wereQuadsDropped || warmUps.has(index)) return;
     warmUps.set(index, takeSpace(pack(warmUpsOf(row, calls(row)))));
   };
   // The most important rows get all their data.

@@ -59,13 +59,13 @@ export function profilesOf(all: readonly Measured[]): readonly ShownProfile[] {
 
 function profileTable({ name, sides, functions }: ShownProfile, count = Infinity): Table {
   type ProfiledFunction = ShownProfile["functions"][number];
-  const cells = sides.flatMap((side, at): Cell<ProfiledFunction>[] => {
-    const all = sum(functions, ({ ns }) => ns[at]!);
+  const cells = sides.flatMap((side, sideIndex): Cell<ProfiledFunction>[] => {
+    const totalNs = sum(functions, ({ ns }) => ns[sideIndex]!);
     return [
-      [side, ({ ns }) => formatValue(ns[at], "nanoseconds")],
+      [side, ({ ns }) => formatValue(ns[sideIndex], "nanoseconds")],
       [
         sides.length === 1 ? "Share" : `${side} share`,
-        ({ ns }) => `${Math.round((100 * ns[at]!) / (all || 1))} %`,
+        ({ ns }) => `${Math.round((100 * ns[sideIndex]!) / (totalNs || 1))} %`,
       ],
     ];
   });
@@ -75,18 +75,22 @@ function profileTable({ name, sides, functions }: ShownProfile, count = Infinity
   ]);
 }
 
-function profileChart(profile: ShownProfile, index: number): ChartWithTable {
-  const { name, sides, functions } = profile;
+/** Names the function whose time grew most or, if none grew, the slowest one. */
+function profileSummary({ functions }: ShownProfile): string {
   // Head minus base, or 0 if there is only one side.
   const growth = ({ ns }: ShownProfile["functions"][number]): number => ns.at(-1)! - ns[0]!;
   const grown = functions.toSorted((a, b) => growth(b) - growth(a))[0];
+  if (grown !== undefined && growth(grown) > 0)
+    return `the time of ${placeText(grown)} grew most, by ${formatValue(growth(grown), "nanoseconds")}`;
+  const [slowest] = functions;
+  if (slowest === undefined) return "no function was sampled";
+  return `most time goes to ${placeText(slowest)}`;
+}
+
+function profileChart(profile: ShownProfile, index: number): ChartWithTable {
+  const { name, sides, functions } = profile;
   const shown = functions.slice(0, CHART_FUNCTIONS);
-  const summary =
-    grown !== undefined && growth(grown) > 0
-      ? `the time of ${placeText(grown)} grew most, by ${formatValue(growth(grown), "nanoseconds")}`
-      : shown[0] === undefined
-        ? "no function was sampled"
-        : `most time goes to ${placeText(shown[0])}`;
+  const summary = profileSummary(profile);
   return {
     model: {
       id: `profile-${index + 1}`,
@@ -95,10 +99,11 @@ function profileChart(profile: ShownProfile, index: number): ChartWithTable {
       kind: "dots",
       x: zeroAxis("self time per call", "nanoseconds"),
       rows: shown.map((one) => one.name || placeText(one)),
-      series: sides.map((label, at) => ({
+      series: sides.map((label, sideIndex) => ({
         label,
-        style: at,
-        values: shown.map(({ ns }) => [ns[at]!, ns[at]!, ns[at]!] as const),
+        style: sideIndex,
+        // A dot is a value with the two ends of its interval. Profiles have no interval, so all three are equal.
+        values: shown.map(({ ns }) => [ns[sideIndex]!, ns[sideIndex]!, ns[sideIndex]!] as const),
       })),
     },
     table: profileTable(profile),

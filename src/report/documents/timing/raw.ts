@@ -49,6 +49,7 @@ export function encodeTimes(ns: readonly number[], calls: number): EncodedTimes 
   return { least, times: whole.map((time) => time - least) };
 }
 
+/** The inverse of `encodeTimes`: nanoseconds per call. A block that was rounded to 0 ns counts as 1 ns. */
 export function decodeTimes({ least, times }: EncodedTimes, calls: number): number[] {
   return calls === 0 ? [...times] : times.map((time) => Math.max(time + least, 1) / calls);
 }
@@ -83,10 +84,15 @@ export function wholeRow(
 ): TimingRow {
   const ns = decodeTimes(times, calls);
   let next = 0;
+  const takeQuadTimes = () => {
+    const start = next;
+    next += 4;
+    return ns.slice(start, next) as [number, number, number, number];
+  };
   const rounds = row.rounds.map((round, index) => {
     const quads = [...(orders[index] ?? "")].map((letter) => ({
       order: letter === "A" ? ("ABBA" as const) : ("BAAB" as const),
-      ns: ns.slice(next, (next += 4)) as [number, number, number, number],
+      ns: takeQuadTimes(),
     }));
     const roundTimes = warmUps?.[index];
     const side = (name: "base" | "head") => ({

@@ -71,17 +71,22 @@ export function remarkBlocks(judged: readonly Measured[], accepted: readonly Acc
 
 /** Lists each reason once, with the benchmark's name or the number of benchmarks affected. */
 function reasonLines(rows: readonly Measured[]): string[] {
+  const verdictNote = (row: TimingRow): string | null => {
+    // The remarks on step counts and the warnings about flawed benchmarks explain these verdicts better.
+    const isExplainedElsewhere = isDecidedByStepCounts(row) || voidingFlaw(row) !== undefined;
+    return isExplainedElsewhere ? null : row.verdict.note;
+  };
   // The row's own note says what went wrong, so it takes priority over the verdict's note.
-  const reasonOf = ({ row }: Measured): string | null =>
-    // Skip verdict notes that the step-count remarks or warnings explain better.
-    row.note ?? (isByCounts(row) || voidingFlaw(row) !== undefined ? null : row.verdict.note);
+  const reasonOf = ({ row }: Measured): string | null => row.note ?? verdictNote(row);
   const byReason = Map.groupBy(rows, reasonOf);
-  return [...byReason].flatMap(([reason, { length, 0: first }]) =>
-    reason === null ? [] : [`${length === 1 ? first!.name : `${length} benchmarks`}: ${reason}`],
-  );
+  return [...byReason].flatMap(([reason, affected]) => {
+    if (reason === null) return [];
+    const subject = affected.length === 1 ? affected[0]!.name : `${affected.length} benchmarks`;
+    return [`${subject}: ${reason}`];
+  });
 }
 
-function isByCounts({ verdict }: TimingRow): boolean {
+function isDecidedByStepCounts({ verdict }: TimingRow): boolean {
   return verdict.reason === "counts" && verdict.state !== "inconclusive";
 }
 

@@ -24,7 +24,7 @@ export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWith
   const slower = quads.filter((change) => change > 0).length / quads.length;
   const [low, high] = boundsWithMargin(quads);
   // A distant floor is left out, so that the shape stays visible.
-  const floors = floorsOf(verdict).filter((at) => at > low && at < high);
+  const floors = floorsOf(verdict).filter((floor) => floor > low && floor < high);
   return {
     model: {
       id: "row-distribution",
@@ -36,7 +36,7 @@ export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWith
       series: [
         { label: "quads", style: 0, points: cumulativeSteps(quads, low, high) },
         { label: "round medians", style: 1, points: cumulativeSteps(medians, low, high) },
-        ...floors.map((at) => ({ label: "floor", style: FLOOR_STYLE, points: verticalLine(at) })),
+        ...floors.map((x) => ({ label: "floor", style: FLOOR_STYLE, points: verticalLine(x) })),
       ],
     },
     table: tableOf(
@@ -47,9 +47,9 @@ export function distributionChart({ rounds, verdict, id }: TimingRow): ChartWith
       ],
       [
         ["Sample", ({ name }) => name],
-        ...SHOWN_QUANTILES.map((at): Cell<{ readonly values: readonly number[] }> => [
-          formatValue(at, "percent"),
-          ({ values }) => formatValue(quantile(values, at), "change"),
+        ...SHOWN_QUANTILES.map((share): Cell<{ readonly values: readonly number[] }> => [
+          formatValue(share, "percent"),
+          ({ values }) => formatValue(quantile(values, share), "change"),
         ]),
       ],
     ),
@@ -82,12 +82,14 @@ export function differencesChart(row: TimingRow): ChartWithTable {
     const y = Math.min(high, Math.max(low, change));
     return { x, y, words: [name, formatValue(change, "change")] };
   };
-  const points = (confirms: boolean): ScatterPoint[] =>
+  // The quads of either the confirmation rounds, which recheck a verdict, or the ordinary rounds.
+  const quadPoints = ({ confirms }: { confirms: boolean }): ScatterPoint[] =>
     rounds.flatMap((round, index) =>
-      round.quads.flatMap((quad, place) => {
+      round.quads.flatMap((quad, quadIndex) => {
         if (round.confirms !== confirms) return [];
-        const shift = ((place + 0.5) / round.quads.length - 0.5) * SPREAD;
-        const name = `round ${index + 1}, quad ${place + 1} (${quad.order})`;
+        // Spread a round's quads evenly around its number on the x axis.
+        const shift = ((quadIndex + 0.5) / round.quads.length - 0.5) * SPREAD;
+        const name = `round ${index + 1}, quad ${quadIndex + 1} (${quad.order})`;
         return [pointOf(index + 1 + shift, quadLogRatio(quad), name)];
       }),
     );
@@ -95,7 +97,7 @@ export function differencesChart(row: TimingRow): ChartWithTable {
     pointOf(index + 1, roundLogRatio(round), `round ${index + 1}: median`),
   );
   const slower = rounds.filter((round) => roundLogRatio(round) > 0).length;
-  const confirming = points(true);
+  const confirming = quadPoints({ confirms: true });
   const ends = [0.5, rounds.length + 0.5] as const;
   return {
     model: {
@@ -107,7 +109,7 @@ export function differencesChart(row: TimingRow): ChartWithTable {
       x: { label: "round", format: "count", scale: "linear", min: ends[0], max: ends[1] },
       y: changeAxis(low, high),
       series: [
-        { label: "quads", style: 0, points: points(false) },
+        { label: "quads", style: 0, points: quadPoints({ confirms: false }) },
         ...(confirming.length === 0
           ? []
           : [{ label: "confirmation quads", style: 2, points: confirming }]),
@@ -152,15 +154,18 @@ function ascending(values: number[]): number[] {
 }
 
 /** Axis bounds that cover the middle 96 % of the values, with a margin. */
-function boundsWithMargin(logs: readonly number[]): [number, number] {
-  const ends = [quantile(logs, 0.02), quantile(logs, 0.98)].map(changeOf) as [number, number];
+function boundsWithMargin(sortedLogRatios: readonly number[]): [number, number] {
+  const ends = [quantile(sortedLogRatios, 0.02), quantile(sortedLogRatios, 0.98)].map(changeOf) as [
+    number,
+    number,
+  ];
   const margin = (ends[1] - ends[0]) / 2;
   return roundEnds(ends[0] - margin, ends[1] + margin);
 }
 
 /** Axis bounds that cover the middle 96 % of the values and the floor. Outliers are clamped to the edge. */
-function boundsWithFloor(logs: readonly number[], floor: number): [number, number] {
-  const low = Math.min(changeOf(quantile(logs, 0.02)), -floor);
-  const high = Math.max(changeOf(quantile(logs, 0.98)), floor);
+function boundsWithFloor(sortedLogRatios: readonly number[], floor: number): [number, number] {
+  const low = Math.min(changeOf(quantile(sortedLogRatios, 0.02)), -floor);
+  const high = Math.max(changeOf(quantile(sortedLogRatios, 0.98)), floor);
   return roundEnds(low, high);
 }

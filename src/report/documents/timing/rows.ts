@@ -53,10 +53,11 @@ export function measuredRows(
   const all = records.flatMap((record) =>
     record.rows.filter(({ scope }) => scope !== "canary").map((row) => ({ row, record })),
   );
-  // Group usage rows separately: they are not always present, and must not affect the name of their task's row.
-  const byId = Map.groupBy(all, ({ row }) => `${row.kind === "usage"} ${row.id}`);
+  // Group usage rows (memory, load time) separately: they are optional, and must not change the name of their task's row.
+  const groupKey = (row: TimingRow): string => `${row.kind === "usage"} ${row.id}`;
+  const byId = Map.groupBy(all, ({ row }) => groupKey(row));
   const named = all.map(({ row, record }): Measured => {
-    const sameId = byId.get(`${row.kind === "usage"} ${row.id}`)!;
+    const sameId = byId.get(groupKey(row))!;
     const parts = [
       row.id,
       ...(sameId.length > 1 || row.kind === "usage" ? [row.metric] : []),
@@ -97,10 +98,14 @@ export function isNotable({ row }: Measured): boolean {
     kind === "count" || verdict.reason === "counts"
       ? verdict.state !== "equivalent"
       : rounds.length > 0;
-  return work?.isEqual !== true || hasNotableVerdict || bench !== undefined || flaws !== undefined;
+  const hasEqualCounts = work?.isEqual === true;
+  return !hasEqualCounts || hasNotableVerdict || bench !== undefined || flaws !== undefined;
 }
 
-/** Whether the verdict's change refers to step counts rather than time. */
+/**
+ * Whether the verdict's change refers to step counts rather than time. A counted benchmark may also be timed briefly
+ * as a cross-check, and the reason "clock" means that this timing determined its verdict.
+ */
 export function isOfSteps({ kind, verdict }: TimingRow): boolean {
   return kind === "count" && verdict.reason !== "clock";
 }
@@ -115,8 +120,11 @@ export function clockChange(row: TimingRow): number | null {
 /** Change and interval of a row. Before its first verdict they come from the rounds so far. */
 export function estimateOf(row: TimingRow): Pick<Verdict, "delta" | "ci95"> {
   const { verdict, kind, status, rounds } = row;
-  const isOpen = kind === "wall" && status === "measured" && verdict.state === "inconclusive";
-  if (verdict.delta !== null || !isOpen || voidingFlaw(row) !== undefined) return verdict;
+  const isTimedAndUndecided =
+    kind === "wall" && status === "measured" && verdict.state === "inconclusive";
+  const lacksEstimate = isTimedAndUndecided && verdict.delta === null;
+  // A voiding flaw is a defect of the benchmark that makes its times meaningless.
+  if (!lacksEstimate || voidingFlaw(row) !== undefined) return verdict;
   const ratios = rounds.filter(({ quads }) => quads.length > 0).map(roundLogRatio);
   if (ratios.length < 2) return { delta: ratios[0] ?? null, ci95: null };
   const estimate = trimmedEstimate(ratios);
@@ -134,10 +142,12 @@ export function isUndecided(timed: readonly Measured[]): boolean {
  */
 export function byWeight(rows: readonly Measured[]): readonly Measured[] {
   const weight = ({ row }: Measured): number => {
-    const moved = Math.abs(rank(row));
+    const changeInFloors = Math.abs(rank(row));
     const isChange = ["regressed", "improved"].includes(row.verdict.state);
     // The cap keeps every confirmed change ahead of every other row.
-    return (isChange ? 1e9 : 0) + (Number.isFinite(moved) ? Math.min(moved, 1e8) : 0);
+    return (
+      (isChange ? 1e9 : 0) + (Number.isFinite(changeInFloors) ? Math.min(changeInFloors, 1e8) : 0)
+    );
   };
   return [...rows].sort((a, b) => weight(b) - weight(a));
 }
@@ -190,8 +200,10 @@ export function changeText(logRatio: number | null): string {
 /** Omits extreme bounds: two rounds on a busy machine can give an interval spanning twenty orders of magnitude. */
 export function intervalText(ci95: readonly [number, number] | null): string {
   if (ci95 === null) return "–";
-  if (Math.max(-ci95[0], ci95[1]) > Math.log(10) && ci95[1] - ci95[0] > Math.log(10))
-    return "wider than 10×";
+  const [low, high] = ci95;
+  const hasBoundBeyondTenfold = Math.max(-low, high) > Math.log(10);
+  const spansOverTenfold = high - low > Math.log(10);
+  if (hasBoundBeyondTenfold && spansOverTenfold) return "wider than 10×";
   return ci95.map(changeText).join(" to ");
 }
 

@@ -29,16 +29,10 @@ export function suspectsOf(all: readonly Measured[]): readonly Suspect[] {
       const { state, floor } = row.verdict;
       if (row.status !== "measured" || (state !== "inconclusive" && state !== "advisory"))
         return [];
+      // A voiding flaw is a defect of the benchmark that makes its times meaningless.
       if (voidingFlaw(row) !== undefined) return [];
-      // A step-counted row may also have been timed briefly. That time then takes priority over its steps.
-      const timedChange = row.kind === "count" ? clockChange(row) : null;
-      const { delta, ci95 } =
-        timedChange === null ? estimateOf(row) : { ...row.verdict, delta: timedChange };
-      // The log ratio to exceed: the floor, plus a tolerance for the noise of such a brief timing.
-      const threshold =
-        Math.log1p(floor) + (timedChange !== null && isOfSteps(row) ? CLOCK_TOLERANCE : 0);
-      // A row without any round has only its counts.
-      const change = delta ?? (row.work?.isRepeatable === true ? workDelta(row.work) : null);
+      const { change, ci95, tolerance } = bestEstimate(row);
+      const threshold = Math.log1p(floor) + tolerance;
       const isTime = row.rounds.length > 0;
       return change !== null && change > threshold && hasEvidence(row)
         ? [{ ...measured, change, ci95, isTime }]
@@ -47,12 +41,36 @@ export function suspectsOf(all: readonly Measured[]): readonly Suspect[] {
     .sort((a, b) => b.change - a.change);
 }
 
+interface ChangeEstimate {
+  /** ln(head / base), or null if nothing was compared. */
+  readonly change: number | null;
+  readonly ci95: Verdict["ci95"];
+  /** The log ratio by which `change` must exceed the floor, to allow for the noise of a brief timing. */
+  readonly tolerance: number;
+}
+
+/** Takes the first available of: the brief timing of a step-counted row, the row's own estimate, its step counts. */
+function bestEstimate(row: TimingRow): ChangeEstimate {
+  const briefTiming = row.kind === "count" ? clockChange(row) : null;
+  if (briefTiming !== null) {
+    const tolerance = isOfSteps(row) ? CLOCK_TOLERANCE : 0;
+    return { change: briefTiming, ci95: row.verdict.ci95, tolerance };
+  }
+  const { delta, ci95 } = estimateOf(row);
+  return { change: delta ?? stepChange(row.work), ci95, tolerance: 0 };
+}
+
+/** The log ratio of the step counts, or null if they are missing or not repeatable. */
+function stepChange(work: TimingRow["work"]): number | null {
+  return work?.isRepeatable === true ? workDelta(work) : null;
+}
+
 /** Slowdown factors that noise rarely produces: `once` for a single round, `always` for all of several rounds. */
 const LARGE = { once: 2, always: 1.3 };
 
 /** Noise often puts an estimate above the floor, so require more steps, a large change, or an interval above zero. */
 function hasEvidence({ work, rounds, verdict }: TimingRow): boolean {
-  const steps = work?.isRepeatable === true ? (workDelta(work) ?? 0) : 0;
+  const steps = stepChange(work) ?? 0;
   if (steps > Math.log1p(verdict.floor)) return true;
   const ratios = rounds.filter(({ quads }) => quads.length > 0).map(roundLogRatio);
   if (ratios.length < 2) return ratios.some((ratio) => ratio > Math.log(LARGE.once));

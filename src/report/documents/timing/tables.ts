@@ -85,6 +85,8 @@ function verdictText({ row, isAccepted }: Measured): MarkedText {
 
 /** Leaves 16 of the terminal's 80 columns for the benchmark name. */
 const FIGURES_WIDTH_MAX = 64;
+/** The spaces between two columns in the terminal. */
+const COLUMN_GAP = 2;
 
 export function verdictTable(rows: readonly Measured[]): Table {
   const table: Table = tableOf(
@@ -93,15 +95,12 @@ export function verdictTable(rows: readonly Measured[]): Table {
     CELLS.filter(([title]) => title !== "Work" || isCounted(rows)),
   );
   const titles = ["Base", "Head", "Change", "95 % interval", "Verdict"];
-  // The terminal width of these columns: each one's longest text, plus a gap of 2.
-  const width = sum(
-    cellsOf(...titles),
-    ([title, cell]) =>
-      rows.reduce(
-        (most, row, at) => Math.max(most, asMarkedText(cell(row, at)).text.length),
-        title.length,
-      ) + 2,
-  );
+  const longestText = ([title, cell]: Cell<Measured>): number =>
+    rows.reduce(
+      (longest, row, index) => Math.max(longest, asMarkedText(cell(row, index)).text.length),
+      title.length,
+    );
+  const width = sum(cellsOf(...titles), (column) => longestText(column) + COLUMN_GAP);
   // Drop the interval column rather than split the table. The key figures below give the intervals of the changes.
   const terminalTitles = titles.filter(
     (title) => width <= FIGURES_WIDTH_MAX || title !== "95 % interval",
@@ -121,6 +120,7 @@ export function isCounted(rows: readonly Measured[]): boolean {
 export function countTable(rows: readonly Measured[]): Table {
   const isTimed = rows.some(({ row }) => row.rounds.length > 0);
   const caption = `Counted steps per call, largest increase first${isTimed ? ", with the change in time from a short timed run" : ""}`;
+  // A fourth entry is the column's title in the terminal, which shows only those columns.
   return tableOf(caption, rows, [
     ["Benchmark", ({ name }) => name, "text", "Benchmark"],
     ["Base steps", ({ row }) => formatValue(row.work?.base, "count")],
@@ -166,6 +166,7 @@ function exactState({ row }: Measured): CellText {
   return { text, verdict: COLOURED[state] };
 }
 
+/** A canary is `stable` unless its change exceeds its floor and the noise. It has held if the change is also small. */
 export function canaryTable(records: readonly TimingRecord[]): Table {
   const canaries = records.flatMap(({ header }) =>
     header.canaries.map((canary) => ({ ...canary, record: header.id })),

@@ -40,23 +40,28 @@ export function timeLineChart(row: TimingRow): ChartWithTable {
   row.rounds.forEach((round, index) => {
     const name = `round ${index + 1}${round.confirms ? " (confirmation)" : ""}`;
     const warmUp = SIDES.flatMap((side) => warmUpBlocks(row, round, side));
-    const all = [...warmUp, ...timedBlocks(round)].map(({ ns, words, ...block }, place) => ({
-      ...block,
-      x: nextX + place,
-      y: ns,
-      words: [
-        `${name}, ${words}`,
-        `${block.side}: ${formatValue(ns, formatOf(row))}`,
-        ...(block.event === undefined ? [] : [EVENTS[block.event].words]),
-      ],
-    }));
-    blocks.push(...all);
+    const roundBlocks = [...warmUp, ...timedBlocks(round)].map(
+      ({ ns, words, ...block }, place) => ({
+        ...block,
+        x: nextX + place,
+        y: ns,
+        words: [
+          `${name}, ${words}`,
+          `${block.side}: ${formatValue(ns, formatOf(row))}`,
+          ...(block.event === undefined ? [] : [EVENTS[block.event].words]),
+        ],
+      }),
+    );
+    blocks.push(...roundBlocks);
     if (warmUp.length > 0) shades.push({ from: nextX - 0.5, to: nextX + warmUp.length - 0.5 });
-    nextX += all.length + GAP;
+    nextX += roundBlocks.length + GAP;
   });
   const [min, max] = scaleOf(row);
-  const beyond = blocks.filter(({ y }) => y > max || y < min).length;
-  const edge = beyond === 0 ? "" : `; ${plural(beyond, "block")} out of range, drawn at the edge`;
+  const outOfRangeCount = blocks.filter(({ y }) => y > max || y < min).length;
+  const outOfRangeClause =
+    outOfRangeCount === 0
+      ? ""
+      : `; ${plural(outOfRangeCount, "block")} out of range, drawn at the edge`;
   const pointsOf = (isShown: (block: PlacedBlock) => boolean): ScatterPoint[] =>
     blocks
       .filter(isShown)
@@ -66,7 +71,7 @@ export function timeLineChart(row: TimingRow): ChartWithTable {
     model: {
       id: "row-blocks",
       title: "Every block in time order",
-      summary: `${plural(row.rounds.length, "round")} of two fresh processes; warm-up is shaded${edge}`,
+      summary: `${plural(row.rounds.length, "round")} of two fresh processes; warm-up is shaded${outOfRangeClause}`,
       kind: "scatter",
       isFine: true,
       x: { label: "block", format: "count", scale: "linear", min: 0, max: nextX },
@@ -101,13 +106,14 @@ function warmUpBlocks(
   side: PlacedBlock["side"],
 ): MeasuredBlock[] {
   const shown = sampleEvenly(warmUp[side]);
+  // The number of blocks after which a probe process saw no more JIT compilation.
   const settledAt = evidence?.tiers[side]?.blocks ?? Infinity;
-  const settled = shown.find(({ block }) => block >= settledAt);
+  const firstSettled = shown.find(({ block }) => block >= settledAt);
   return shown.map((each) => ({
     side,
     ns: each.ns,
     words: `warm-up block ${each.block + 1}`,
-    ...(each === settled ? { event: "settled" as const } : {}),
+    ...(each === firstSettled ? { event: "settled" as const } : {}),
   }));
 }
 
@@ -117,8 +123,8 @@ function timedBlocks({ quads, evidence }: MeasuredRound): MeasuredBlock[] {
   return quads.flatMap(({ order, ns }, quad) =>
     ns.map((time, place) => {
       const side = order[place] === "A" ? "base" : "head";
-      const isCollected =
-        evidence?.collections[side].majorBlocks.includes(nextBlockIndex[side]++) === true;
+      const blockIndex = nextBlockIndex[side]++;
+      const isCollected = evidence?.collections[side].majorBlocks.includes(blockIndex) === true;
       return {
         side,
         ns: time,

@@ -31,9 +31,10 @@ export function grownUsage(all: readonly TimingRow[]): TimingRow[] {
 /** "memory held 0.2 MiB → 78 MiB". */
 export function usageText(row: TimingRow): string {
   const { exact } = row;
-  const values = exact === null ? [] : [exact.base, exact.head];
-  const texts = values.map((value) => formatValue(value, formatOf(row)));
-  return `${USAGE_METRICS[row.metric as UsageName].title}${exact === null ? "" : ` ${texts.join(" → ")}`}`;
+  const { title } = USAGE_METRICS[row.metric as UsageName];
+  if (exact === null) return title;
+  const texts = [exact.base, exact.head].map((value) => formatValue(value, formatOf(row)));
+  return `${title} ${texts.join(" → ")}`;
 }
 
 export function usageListing(all: readonly TimingRow[]): Listing[] {
@@ -47,12 +48,16 @@ export function usageListing(all: readonly TimingRow[]): Listing[] {
       [rows.filter(({ verdict }) => verdict.state === "inconclusive").length, "stayed undecided"],
       [count - rows.length, "did not change"],
     ] as const
-  ).flatMap(([some, words]) => (some === 0 ? [] : [`${plural(some, "figure")} ${words}`]));
+  ).flatMap(([figureCount, words]) =>
+    figureCount === 0 ? [] : [`${plural(figureCount, "figure")} ${words}`],
+  );
+  // An advisory rise without a note of its own would have failed the run with `--also usage`.
   const shouldSuggestFlag = rows.some(
     ({ verdict }) => verdict.state === "advisory" && verdict.note === null,
   );
   const changes = rows.map((row) => {
     const { state, note } = row.verdict;
+    // The words for a state begin with its symbol. Every rise gets the "▲" of a regression.
     const sign = STATE_WORDS[state === "advisory" ? "regressed" : state].slice(0, 1);
     return `${sign} ${row.id} ${row.metric}: ${usageText(row)}${note === null ? "" : `; ${note}`}`;
   });

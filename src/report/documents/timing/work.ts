@@ -43,6 +43,7 @@ export function placeText({
   line,
 }: Pick<FunctionWork, "name" | "file" | "line">): string {
   const where = line === null ? file : `${file}:${line}`;
+  // Some locations begin with parentheses of their own, which are removed so that they are not doubled.
   return `${name || "(anonymous)"}${where === "" ? "" : ` (${where.replace(/^\((.*)\)/, "$1")})`}`;
 }
 
@@ -64,9 +65,8 @@ export function workText({ row }: Measured): string {
 function directionOf(measured: OfRow): number {
   const { verdict, work } = measured.row;
   if (work === undefined || voidingFlaw(measured.row) !== undefined) return 0;
-  if (verdict.state === "regressed" || verdict.state === "improved") {
-    return verdict.state === "regressed" ? 1 : -1;
-  }
+  if (verdict.state === "regressed") return 1;
+  if (verdict.state === "improved") return -1;
   const change = work.isRepeatable ? changeOfWork(measured) : 0;
   return Math.abs(change) > Math.log1p(verdict.floor) ? Math.sign(change) : 0;
 }
@@ -82,16 +82,17 @@ function causesOf({ row: { work } }: OfRow, direction: number): readonly Functio
 /** The function that explains a change; undefined where counts do not show it. */
 function causeOf(measured: OfRow): FunctionWork | undefined {
   const direction = directionOf(measured);
-  const [first] = causesOf(measured, direction);
+  const [mainCause] = causesOf(measured, direction);
   // Counts explain a change only if they moved in its direction by more than half the floor.
   const didCountsMove =
     direction * changeOfWork(measured) > Math.log1p(measured.row.verdict.floor) / 2;
-  if (first === undefined || !didCountsMove) return undefined;
+  if (mainCause === undefined || !didCountsMove) return undefined;
   // Work done only during the first calls cannot explain the time of a warm call.
-  const isEarly = measured.row.work!.outside?.some(
-    (one) => one.when === "first" && placeText(one) === placeText(first),
+  const ranOnlyInFirstCalls = measured.row.work!.outside?.some(
+    (one) => one.when === "first" && placeText(one) === placeText(mainCause),
   );
-  return isEarly === true && !isOfSteps(measured.row) ? undefined : first;
+  const isJudgedByTime = !isOfSteps(measured.row);
+  return ranOnlyInFirstCalls === true && isJudgedByTime ? undefined : mainCause;
 }
 
 /** "more work in mix (hash.js:12)". */
@@ -170,6 +171,7 @@ export function workRemarks(all: readonly Measured[]): readonly string[] {
   });
 }
 
+/** Remarks on how the benchmark's own definition differs between base and head. */
 function benchRemarks({ row: { bench } }: Measured): string[] {
   const { shared, differs, renamedFrom } = bench ?? {};
   return [
@@ -198,7 +200,8 @@ function outsideRemarks({ row: { work } }: Measured): string[] {
 function countRemarks(measured: Measured): string[] {
   const { work, kind, verdict, rounds } = measured.row;
   if (work === undefined || isSameWork(work) || voidingFlaw(measured.row) !== undefined) return [];
-  if (kind === "wall" && work.isUnedited === true && directionOf(measured) === 0) {
+  const ranNoEditedFunction = work.isUnedited === true;
+  if (kind === "wall" && ranNoEditedFunction && directionOf(measured) === 0) {
     if (rounds.length === 0) return [];
     if (verdict.reason === "counts")
       return [
@@ -208,9 +211,9 @@ function countRemarks(measured: Measured): string[] {
   if (!work.isRepeatable) return [NOT_REPEATABLE];
   if (work.uncounted !== null) return [`some work is not counted: it ${work.uncounted}`];
   const isPassed = kind === "count" && verdict.state === "equivalent";
-  const idle = work.functions.filter(({ hasIdleCode }) => hasIdleCode).map(placeText);
-  if (isPassed && idle.length > 0) {
-    return [`new code in ${namesText(idle)} did not run in the counted calls`];
+  const withUnrunCode = work.functions.filter(({ hasIdleCode }) => hasIdleCode).map(placeText);
+  if (isPassed && withUnrunCode.length > 0) {
+    return [`new code in ${namesText(withUnrunCode)} did not run in the counted calls`];
   }
   const isTimed = rounds.length > 0;
   const edited = work.functions.filter(({ isEdited }) => isEdited).map(placeText);
@@ -223,6 +226,7 @@ function countRemarks(measured: Measured): string[] {
   return [`equal counts, but ${reasonToTime(work)}${ending}`];
 }
 
+/** Why equal counts are not enough. `unseen` completes "it …" with something that counts cannot see. */
 function reasonToTime(work: RowWork): string {
   if (work.changedFileCount > 0) return `${filesText(work)} changed`;
   return work.unseen === null ? "the counts vary" : `it ${work.unseen}`;
