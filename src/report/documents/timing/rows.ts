@@ -53,7 +53,7 @@ export function measuredRows(
   const all = records.flatMap((record) =>
     record.rows.filter(({ scope }) => scope !== "canary").map((row) => ({ row, record })),
   );
-  // Group usage rows (memory, load time) separately: they are optional, and must not change the name of their task's row.
+  // Group usage rows (memory, load time) separately: they are optional, and must not rename their task's row.
   const groupKey = (row: TimingRow): string => `${row.kind === "usage"} ${row.id}`;
   const byId = Map.groupBy(all, ({ row }) => groupKey(row));
   const named = all.map(({ row, record }): Measured => {
