@@ -45,7 +45,7 @@ export interface AdviseOptions {
 /** The seed offset between the search and each confirmation. It exceeds any study's trial count, so seeds never overlap. */
 const SEED_STRIDE = 100_000;
 /** Confirmation seeds wrap around at this value, which leaves room for their trials below 2^32. */
-const SEEDS = 2 ** 32 - SEED_STRIDE;
+const SEED_MODULUS = 2 ** 32 - SEED_STRIDE;
 const STEPS = ["crashes, pauses and loss", "larger clusters", "search for a change", "trade-off"];
 /** Indexes into STEPS. */
 const GROWTH_STEP = 1;
@@ -86,7 +86,7 @@ class Studies {
 
   /** A full-size study on unused seeds, to confirm a candidate that the search found. */
   fresh(values: Values): Study {
-    const seed = (this.#question.seed + SEED_STRIDE * ++this.#confirmations) % SEEDS;
+    const seed = (this.#question.seed + SEED_STRIDE * ++this.#confirmations) % SEED_MODULUS;
     return this.of(values, "answer", this.#nodes, seed);
   }
 }
@@ -102,7 +102,8 @@ export async function advise(givenQuestion: Question, options: AdviseOptions): P
   const question = checkQuestion(givenQuestion, nodes);
   const maySearch =
     options.searches && (question.goals.length > 0 || question.pauseMs !== undefined);
-  const lastStep = stalls !== undefined ? TRADE_OFF_STEP : maySearch ? SEARCH_STEP : GROWTH_STEP;
+  const lastStepWithoutStalls = maySearch ? SEARCH_STEP : GROWTH_STEP;
+  const lastStep = stalls === undefined ? lastStepWithoutStalls : TRADE_OFF_STEP;
   let step = 0;
   let trialsDone = 0;
   const pool = new TrialPool();
@@ -138,7 +139,7 @@ export async function advise(givenQuestion: Question, options: AdviseOptions): P
       fresh: (values) => studies.fresh(values),
     });
     const needsSearch = maySearch && findings.outcome !== "met";
-    let latest = findings;
+    let latest = findings; // Replaced once the search has finished.
     try {
       const [result, advised] = needsSearch
         ? await searchForChange(findings, question, search)
@@ -240,6 +241,10 @@ function checkQuestion(question: Question, nodes: number): Question {
   return hasNoGoal ? { ...question, goals: [USUAL_GOAL] } : question;
 }
 
+/**
+ * Summarizes the --stalls histogram. `exposed` is the number of nodes whose stall can cause an alarm. A bin without
+ * an upper end holds stalls of unknown length ("unbounded").
+ */
 function stallsOf(stalls: Stalls, { exposed }: Study): NonNullable<Findings["stalls"]> {
   const { form, overMs, nodes, bins } = stalls;
   return {
@@ -316,13 +321,15 @@ export function readOf(configuration: Configuration, nodes: number): Findings["r
     parameters: namedParameters(configuration, valuesOf(configuration), nodes),
     keys: [
       ...settings.map((each) => {
+        // The last source is the one in effect. `by` says what filled in its placeholder, if it has one.
         const { at, by } = each.sources.at(-1) ?? {};
+        const envFlag = by === "--env" ? by : undefined;
         return row(
           each.key,
           settingText(each, each.value),
           each.spec.sets,
           at,
-          each.isStated ? "--set" : by === "--env" ? by : undefined,
+          each.isStated ? "--set" : envFlag,
         );
       }),
       ...facts.map(({ key, shown: value, sets, at, flag }) => row(key, value, sets, at, flag)),
@@ -358,6 +365,7 @@ function notesOf(
       "etcd keeps its random timeouts until the next election, but the estimate picks new ones for each stall. A real cluster may therefore have fewer elections than even the lower bound.",
     ...profileOf(configuration).notes(cluster, system.name),
   ].filter((text) => text !== false);
+  // Nodes that CLUSTER NODES lists as down matter only if that output is used as the layout.
   const down = listedNodes(configuration).filter(({ isDown }) => isDown && machines?.layout);
   const others = down.length > 1 ? `, along with ${down.length - 1} more` : "";
   const downText = `This node is failed or disconnected, so it counts as down${others}.`;

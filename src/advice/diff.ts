@@ -115,20 +115,19 @@ function replacement({ key, spec, value }: Setting, source: Source, text: string
   const head = at.lineHead;
   const tail = at.lineTail;
   const writtenKey = entry.key.text;
-  const isGiven = by === "--env" || at.file.path === GIVEN;
+  const isFromCommandLine = by === "--env" || at.file.path === GIVEN;
   // Show a variable's name only if it is derived from the key's name.
-  const rest = (head + tail).replaceAll(writtenKey, "").replace(variableForm(name), "");
-  if (
-    !isGiven &&
-    at.plain === source.text &&
-    ONLY_SYNTAX.test(by === "default" ? rest.replace("$", "") : rest)
-  ) {
+  const restOfLine = (head + tail).replaceAll(writtenKey, "").replace(variableForm(name), "");
+  // If the value is a placeholder's default, as in ${NAME:-5000}, the "$" is syntax too.
+  const isLineSafe = ONLY_SYNTAX.test(by === "default" ? restOfLine.replace("$", "") : restOfLine);
+  const isWrittenLiterally = at.plain === source.text;
+  if (!isFromCommandLine && isWrittenLiterally && isLineSafe) {
     return hunk("lines", (shown) => head + shown + tail, at.plain);
   }
-  // `by` is set if the value was filled in for a placeholder.
-  if (isGiven || by !== undefined) {
+  const fillsPlaceholder = by !== undefined;
+  if (isFromCommandLine || fillsPlaceholder) {
     const old = valueText(spec.form ?? "whole", value, source.text);
-    return hunk(isGiven ? "variable" : "value", (shown) => `${name} ${shown}`, old);
+    return hunk(isFromCommandLine ? "variable" : "value", (shown) => `${name} ${shown}`, old);
   }
   // The line is not safe to show, so cut out the key and value, with their separator and quotes if they are adjacent.
   const between = at.file.text.slice(entry.key.end, at.start);
@@ -160,20 +159,13 @@ function additions(
   const systemEntries = servers.marks.filter((entry) => servers.conditionOf(entry) === undefined);
   const inBlock = systemEntries.filter(({ path }) => block !== undefined && path.at(-2) === block);
   const isFirstOnLine = (entry: Entry): boolean => LINE_HEAD.test(entry.key.lineHead);
-  // An anchor must be in an editable file, and not in a Consul block other than that of the new keys.
-  const candidates = (inBlock.length > 0 ? inBlock : systemEntries).filter(
-    ({ origin, syntax, path, key }) =>
-      syntax !== "paste" &&
-      // Skip the variables of Ansible roles, whose names differ from the keys.
-      !/^(?:etcd|redis|valkey|consul|cassandra)_/.test(path.name) &&
-      key.file.path !== GIVEN &&
-      (block === undefined || inBlock.length > 0 || path.at(-2) !== "performance") &&
-      (origin !== "env" || configuration.system.variablePrefix !== undefined) &&
-      (inBlock.length > 0 || !/^gossip_[lw]an$/.test(path.at(-2) ?? "")),
-  );
+  const candidates = (
+    inBlock.length > 0 ? inBlock : systemEntries.filter((entry) => !isInOtherBlock(entry, block))
+  ).filter((entry) => canBeAnchor(entry, configuration));
   const inFiles = candidates.filter(({ origin }) => origin === "file");
   const preferred = inFiles.length > 0 ? inFiles : candidates;
   // Prefer lines that can be shown: by default, git apply needs a line of context after each hunk.
+  // Fitness 2: the anchor's line can be shown. 1: the anchor at least starts its line. 0: neither.
   const fitness = (entry: Entry): number => {
     if (!isFirstOnLine(entry)) return 0;
     const { lineHead, text, lineTail } = entry.key;
@@ -207,6 +199,21 @@ function additions(
     const kind = isFirstOnLine(anchor) && !hasEmptyBlock ? "lines" : "value";
     return { kind, ...placeOf(anchor.key), removed: [], added };
   });
+}
+
+/** Whether an entry that is not in `newKeysBlock` is in another Consul block, where the new keys do not belong. */
+function isInOtherBlock({ path }: Entry, newKeysBlock: string | undefined): boolean {
+  const parent = path.at(-2) ?? "";
+  return /^gossip_[lw]an$/.test(parent) || (newKeysBlock !== undefined && parent === "performance");
+}
+
+/** Whether the entry is in an editable file, and new keys can be written in the same way next to it. */
+function canBeAnchor({ origin, syntax, path, key }: Entry, { system }: Configuration): boolean {
+  const isEditable = syntax !== "paste" && key.file.path !== GIVEN;
+  // The variables of Ansible roles have names that differ from the keys.
+  const isAnsibleVariable = /^(?:etcd|redis|valkey|consul|cassandra)_/.test(path.name);
+  const lacksVariableForm = origin === "env" && system.variablePrefix === undefined;
+  return isEditable && !isAnsibleVariable && !lacksVariableForm;
 }
 
 /** Writes the items in a file syntax, wrapped in `block` if there is one. */
@@ -259,7 +266,7 @@ function linesBefore(
   const lineStart = anchor.key.start - anchor.key.lineHead.length;
   const before = anchor.key.file.text.slice(Math.max(0, lineStart - 200), lineStart);
   const isInBracketList = quote !== "" && /[,[]\s*$/.test(before);
-  const isItem = head.includes("-") || isInBracketList;
+  const isListItem = head.includes("-") || isInBracketList;
   const isContinued = /\\[ \t]*\n$/.test(before) && head + quote !== "";
   const tail = isContinued ? " \\" : isInBracketList ? "," : "";
   // Consul has no flags for keys in a block, so they are passed as inline HCL.
@@ -269,7 +276,7 @@ function linesBefore(
     if (origin === "env") return [`${name}=${text}`];
     return family === "redis" ? [`--${name}`, text] : [`--${name}=${text}`];
   });
-  if (!isItem && origin === "flag") return [head + words.join(" ") + tail];
+  if (!isListItem && origin === "flag") return [head + words.join(" ") + tail];
   return words.map((word) => {
     const wordQuote = quote || (/^\d+$/.test(word) ? '"' : "");
     return head + wordQuote + word + wordQuote + tail;

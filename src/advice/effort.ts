@@ -45,6 +45,11 @@ const PURPOSE_SHARES: Readonly<Record<Purpose, number>> = { answer: 1, search: 0
 const CRASH_SHARE = 0.3;
 const ROW_CRASH_SHARE = 0.08;
 const LOSS_SHARE = 0.15;
+/** Shares of the budget for the trials at one pause length. The fields of `Effort` describe each kind. */
+const START_SHARE = 0.2;
+const START_SHARE_IF_DECIDED_BY_CRASH = 0.6;
+const RISE_SHARE = 0.05;
+const GOAL_SHARE = 0.6;
 /** Zone loss is not simulated if one trial would take more than this share of the large budget. */
 const ONE_LOSS_SHARE_MAX = 0.4;
 
@@ -65,13 +70,13 @@ export function effortOf(cost: Cost, purpose: Purpose, givenTrials: number | und
   const pauseTrials = (share: number, ms = studyMs): number =>
     clampCount((share * PURPOSE_SHARES[purpose] * ms) / trialMs, crashes, PAUSES_MAX);
   // Finding the start of the risk curve takes two or three pause lengths; its rising part takes six.
-  const start = pauseTrials(isDecidedByCrash ? 0.6 : 0.2);
+  const start = pauseTrials(isDecidedByCrash ? START_SHARE_IF_DECIDED_BY_CRASH : START_SHARE);
   const isLossTooSlow = lossMs > LARGE_BUDGET_MS * Math.max(1, scale) * ONE_LOSS_SHARE_MAX;
   return {
     crashes,
-    rise: isDecidedByCrash ? start : Math.min(start, pauseTrials(0.05)),
+    rise: isDecidedByCrash ? start : Math.min(start, pauseTrials(RISE_SHARE)),
     start,
-    goal: pauseTrials(0.6, budgetMs),
+    goal: pauseTrials(GOAL_SHARE, budgetMs),
     losses: isLossTooSlow ? 0 : clampCount((LOSS_SHARE * budgetMs) / lossMs, 1, crashes),
   };
 }

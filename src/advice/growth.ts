@@ -37,8 +37,8 @@ export async function growthOf(
       .slice(studies.length)
       .map((nodes) => figuresOf(largest, nodes, profile.grows(largest.cluster, nodes))),
   ]);
-  // Each limit is listed only at the first size that exceeds it.
-  const seen = new Set<string>();
+  // A row's `crosses` lists the goals and limits that its size violates. Each is listed only at the first such size.
+  const alreadyListed = new Set<string>();
   return rows.map(({ missed, ...row }, index) => {
     const missesPause = pauseMs !== undefined && (row.longestPauseMs ?? Infinity) < pauseMs;
     const goals = [
@@ -46,13 +46,13 @@ export async function growthOf(
       ...(missesPause ? [`a node does not survive a pause of ${formatDuration(pauseMs)}`] : []),
     ];
     // Goals that are already missed at the current size are not caused by growth.
-    if (index === 0) for (const text of goals) seen.add(text);
+    if (index === 0) for (const text of goals) alreadyListed.add(text);
     const crosses = [
       ...goals,
       ...profile.limits({ ...base.cluster, nodes: row.nodes }, configuration.system.name),
       row.bytesPerNodeSecond > BYTES_MAX && "each node sends more than 10 Mbit/s of gossip",
-    ].filter((text): text is string => text !== false && !seen.has(text));
-    for (const text of crosses) seen.add(text);
+    ].filter((text): text is string => text !== false && !alreadyListed.has(text));
+    for (const text of crosses) alreadyListed.add(text);
     return { ...row, crosses };
   });
 }
@@ -67,7 +67,7 @@ async function figuresOf(
   extrapolation = NOT_EXTRAPOLATED,
 ): Promise<Figures> {
   const pending = [study.times(), study.longestPause(), study.bytes(), study.goals()] as const;
-  const [times, pauseMs, bytes, goals] = await Promise.all(pending);
+  const [times, longestPauseMs, bytes, goals] = await Promise.all(pending);
   const missed = goals.filter((goal) => {
     if (extrapolation === NOT_EXTRAPOLATED || goal.value === null) return goal.state === "missed";
     const isTime = times.some(({ measure }) => measure === goal.measure);
@@ -80,7 +80,7 @@ async function figuresOf(
     nodes,
     by: extrapolation === NOT_EXTRAPOLATED ? "trials" : "formula",
     ms: mean === null || count < study.effort.crashes ? null : mean + extrapolation.ms,
-    longestPauseMs: pauseMs === null ? null : pauseMs + extrapolation.pauseMs,
+    longestPauseMs: longestPauseMs === null ? null : longestPauseMs + extrapolation.pauseMs,
     pauseTrials: study.effort.start,
     bytesPerNodeSecond: bytes * extrapolation.bytes,
     missed: missed.map(({ text }) => text),

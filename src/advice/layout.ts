@@ -78,7 +78,8 @@ export function lossesOf(layout: Layout) {
     const mastersUp = layout.length - leaderless.length;
     const shardsLost = spare.filter((replicas) => replicas === 0).length;
     const risk: HostRisk = { ...nodes[0]!.at, mastersUp, shardsLost };
-    const isFatal = shardsLost > 0 || 2 * mastersUp <= layout.length;
+    const hasMajority = 2 * mastersUp > layout.length;
+    const isFatal = shardsLost > 0 || !hasMajority;
     return { host, nodes: nodes.length, spare, risk, isFatal };
   });
   return losses.sort(
@@ -93,8 +94,11 @@ export function balanceMasters(layout: Layout): Layout {
   const mastersPerHostMax = Math.floor((shards.length - 1) / 2);
   const mastersOn = (host: string): number =>
     shards.filter(([shardMaster]) => shardMaster!.host === host).length;
-  /** Moves one master off a host, along an augmenting path as in bipartite matching. */
-  const relieve = (host: string, seen: Set<string>): boolean => {
+  /**
+   * Moves one master off a host, and returns whether that was possible. If the new host is full, one of its masters
+   * is moved first, and so on (an augmenting path, as in bipartite matching).
+   */
+  const relieve = (host: string, visitedHosts: Set<string>): boolean => {
     // A move promotes `node` in shard `index`, whose master is on this host. Try the least loaded hosts first.
     const moves = layout
       .flatMap((shard, index) =>
@@ -102,8 +106,11 @@ export function balanceMasters(layout: Layout): Layout {
       )
       .sort((a, b) => mastersOn(a.node.host) - mastersOn(b.node.host));
     for (const { node, index } of moves) {
-      if (seen.has(node.host)) continue;
-      if (mastersOn(node.host) >= mastersPerHostMax && !relieve(node.host, seen.add(node.host)))
+      if (visitedHosts.has(node.host)) continue;
+      if (
+        mastersOn(node.host) >= mastersPerHostMax &&
+        !relieve(node.host, visitedHosts.add(node.host))
+      )
         continue;
       shards[index] = [node, ...layout[index]!.filter((each) => each !== node)];
       return true;
@@ -112,7 +119,11 @@ export function balanceMasters(layout: Layout): Layout {
   };
   // CLUSTER FAILOVER needs the old master to be up, so plan nothing if any master is down.
   if (layout.some(([master]) => master!.isDown)) return layout;
-  for (const { host } of lossesOf(layout))
-    while (mastersOn(host) > mastersPerHostMax && relieve(host, new Set([host])));
+  for (const { host } of lossesOf(layout)) {
+    while (mastersOn(host) > mastersPerHostMax) {
+      const hasMoved = relieve(host, new Set([host]));
+      if (!hasMoved) break;
+    }
+  }
   return shards;
 }

@@ -22,8 +22,10 @@ export function isHarmless(line: string, { settings }: Configuration): boolean {
   const [, name = "", value] = SETTING.exec(line) ?? [];
   if (value === undefined || /pass|auth|secret|token|key/i.test(name))
     return PUNCTUATION.test(line);
-  const plain = name.toLowerCase().replaceAll("-", "_");
-  const isShown = settings.some(({ key }) => plain.endsWith(shortName(key).replaceAll("-", "_")));
+  const snakeCaseName = name.toLowerCase().replaceAll("-", "_");
+  const isShown = settings.some(({ key }) =>
+    snakeCaseName.endsWith(shortName(key).replaceAll("-", "_")),
+  );
   const isBoolean = /^[a-z]/.test(value);
   return isShown || isBoolean;
 }
@@ -45,16 +47,18 @@ export function asStored(hunks: readonly Hunk[], configuration: Configuration): 
     const bom = storedLine.startsWith(BOM) ? BOM : "";
     const withoutEnding = (line: string): string => line.replace(/\r?\n$/, "");
     const line = withoutEnding(storedLine).slice(bom.length);
-    const byHand = { ...hunk, kind: "value" } as const;
-    if (line !== file.text.slice(...file.spanOf(hunk.line!))) return byHand;
+    const manualEdit = { ...hunk, kind: "value" } as const;
+    if (line !== file.text.slice(...file.spanOf(hunk.line!))) return manualEdit;
     let { removed, added } = hunk;
     if (bom !== "") {
       // The byte-order mark must stay at the start of the file, so the hunk has to rewrite the first line.
-      if (removed.length === 0 && !isHarmless(line, configuration)) return byHand;
-      added = removed.length === 0 ? [...added, line] : added;
+      const isInsertion = removed.length === 0;
+      if (isInsertion && !isHarmless(line, configuration)) return manualEdit;
+      if (isInsertion) added = [...added, line];
       removed = [bom + line];
       added = added.with(0, bom + added[0]!);
     }
+    // A last line without an ending takes the style of the file's first line.
     const crlf = (storedLine.endsWith("\n") ? storedLine : stored.get(file)![0]!).endsWith("\r\n");
     // git apply needs the line after the hunk as context. An insertion goes before its line, so that line follows it.
     const contextLine = removed.length === 0 ? storedLine : next;

@@ -34,6 +34,7 @@ export function pointOf(ms: number, alarms: number, trials: number): PausePoint 
     ms,
     alarms,
     trials,
+    // The lower bound for an alarm is the complement of the upper bound for no alarm.
     low: Number((1 - upperBound(trials - alarms)).toPrecision(4)),
     high: upperBound(alarms),
   };
@@ -105,8 +106,10 @@ export async function withRise(
     const count = Math.max(trials.counts.rise, known.find((each) => each.ms === ms)?.trials ?? 0);
     const point = pointOf(ms, await trials.alarmsAt(ms, count), count);
     // Drop alarm-free points beyond the first alarms: with so few trials they prove nothing.
-    if (point.alarms > 0 || ms <= from) points.push(point);
-    if (alwaysAlarms(point) || (ms >= Math.max(from, untilMs) && points.at(-1) === point)) break;
+    const isKept = point.alarms > 0 || ms <= from;
+    if (isKept) points.push(point);
+    const isFarEnough = ms >= Math.max(from, untilMs);
+    if (alwaysAlarms(point) || (isKept && isFarEnough)) break;
   }
   return points;
 }

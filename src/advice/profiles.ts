@@ -144,6 +144,7 @@ function memberlistBytes({ nodes, parameters }: Cluster): number {
   );
 }
 
+// In the profiles below, `parameters` are those of the protocol model, with times in ms. `Profile` explains each field.
 const consul: Profile = {
   ...DETECTOR,
   nodes: [2, 50_000],
@@ -161,6 +162,7 @@ const consul: Profile = {
   simulatedMax: 400,
   grows(from, nodes) {
     const { suspicionMult, probeInterval, gossipInterval } = from.parameters;
+    // Both the suspicion timeout and the time for gossip to spread grow with the logarithm of the size.
     const decades = Math.log10(nodes / from.nodes);
     const pauseMs = suspicionMult! * probeInterval! * decades;
     const bytes = memberlistBytes({ ...from, nodes }) / memberlistBytes(from);
@@ -276,7 +278,7 @@ const entryIntervalOf = ({ parameters }: Cluster): number =>
   Math.max(1000, parameters.electionTimeoutMin!);
 
 /** A fault-free trial appends one log entry per minute. It lasts an hour, or less in a large cluster. */
-const calmWork = ({ nodes }: Cluster): Values => ({
+const faultFreeWorkload = ({ nodes }: Cluster): Values => ({
   entryInterval: 60_000,
   entries: 1 + Math.max(2, Math.min(60, Math.floor(420 / nodes))),
 });
@@ -305,7 +307,9 @@ const etcd: Profile = {
   warmUpMs: (cluster) => 2.75 * entryIntervalOf(cluster),
   workload: (cluster, isCalm) => ({
     voters: cluster.nodes,
-    ...(isCalm ? calmWork(cluster) : { entryInterval: entryIntervalOf(cluster), entries: 5 }),
+    ...(isCalm
+      ? faultFreeWorkload(cluster)
+      : { entryInterval: entryIntervalOf(cluster), entries: 5 }),
   }),
   // The last heartbeat may be one interval old, and a follower's first tick may follow it at once.
   pauses: {
@@ -323,7 +327,7 @@ const etcd: Profile = {
     {
       key: "election-timeout",
       values: roundTimes(100, 50_000),
-      // etcd rounds the timeout down to whole heartbeats.
+      // etcd requires a timeout of at least five heartbeats, and rounds it down to whole heartbeats.
       along: ({ "election-timeout": timeout, "heartbeat-interval": heartbeat }): Values =>
         timeout! < 5 * heartbeat!
           ? { "heartbeat-interval": Math.round(timeout! / 10) }

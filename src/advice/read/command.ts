@@ -68,13 +68,13 @@ export function readCommand(
   if (SEARCHER.test(program)) return;
   const isContainer =
     /^(?:docker|podman|nerdctl)$/.test(program) && words[programIndex + 1]?.text === "run";
-  const sink =
-    programIndex < 0 || DECLARATION.test(program)
-      ? outer
-      : outer.within({
-          unit: outer.fresh(),
-          member: isContainer ? outer.fresh() : outer.scope.member,
-        });
+  const onlySetsVariables = programIndex < 0 || DECLARATION.test(program);
+  const sink = onlySetsVariables
+    ? outer
+    : outer.within({
+        unit: outer.fresh(),
+        member: isContainer ? outer.fresh() : outer.scope.member,
+      });
   // In a list of bare arguments, the first word is a flag or a placeholder instead of a program.
   const hasProgram =
     programIndex >= 0 &&
@@ -88,8 +88,11 @@ export function readCommand(
   }
   const isTrib = words.some((word) => programOf(word).startsWith("redis-trib"));
   const command = { sink, hasProgram, isContainer, isTrib };
-  for (let index = 0, previous = ""; index < words.length; previous = words[index++]!.text) {
+  // A word is a flag, an inline script, an assignment, nested text, a placeholder for flags, or a plain word.
+  for (let index = 0; index < words.length; index++) {
     const word = words[index]!;
+    const previous = words[index - 1]?.text ?? "";
+    const isArgument = index > Math.max(serverIndex, programIndex);
     const flag = FLAG.exec(word.text);
     const variable = flag === null ? VARIABLE.exec(word.text)?.[1] : undefined;
     if (flag !== null) readFlag(word, flag, words[index + 1], command);
@@ -102,16 +105,13 @@ export function readCommand(
       // A word with spaces may be a script or a file's content. `readFlag` has already parsed the value of -hcl.
       const text = program === "printf" || previous === "-e" ? word.unescaped : word;
       if (previous !== "-hcl") sink.embedded(text, index === programIndex ? "shell" : undefined);
-    } else if (
-      index > Math.max(serverIndex, programIndex) &&
-      !TEST.test(program) &&
-      mayBeFlags(word, previous)
-    ) {
+    } else if (isArgument && !TEST.test(program) && mayBeFlags(word, previous)) {
       sink.refer({ kind: "words", name: word });
     } else readWord(word, index === serverIndex, sink);
   }
   if (isTrib || words.some(({ text }) => text === "--cluster")) readCreateAddresses(words, sink);
-  const file = /-server$/.test(words[serverIndex]?.text ?? "") ? words[serverIndex + 1] : undefined;
+  const startsRedis = /-server$/.test(words[serverIndex]?.text ?? "");
+  const file = startsRedis ? words[serverIndex + 1] : undefined;
   if (file !== undefined && !/^-./.test(file.text)) readFileArgument(file, sink);
 }
 
@@ -148,7 +148,9 @@ export function readEtcdArgs(items: readonly Text[], list: Text | undefined, sin
 /** Reads the first argument of a Redis server: its configuration file, or "-" for stdin. */
 function readFileArgument(file: Text, sink: Sink): void {
   sink.add(programEntry(FILE, file));
-  if (!/^(?:\d?[<>]|\$[@*]|-$)/.test(file.text) && !FLAGS_VARIABLE.test(file.plain)) {
+  // A redirection, the script's own arguments ($@ or $*) and "-" are not file names.
+  const isShellSyntax = /^(?:\d?[<>]|\$[@*]|-$)/.test(file.text);
+  if (!isShellSyntax && !FLAGS_VARIABLE.test(file.plain)) {
     sink.refer({ kind: "config", name: file });
   }
 }
@@ -174,8 +176,8 @@ function startsServer(words: readonly Text[], index: number, isProgramWord: bool
   if (/^(?:--version|--help|-v|-h|gateway|grpc-proxy)$/.test(next)) return false;
   if (isProgramWord) return true;
   // Elsewhere the word is often the name of a user, a folder or a container.
-  const isValue = /^--\w[^=]*$/.test(words[index - 1]?.text ?? "");
-  return !isValue && FIRST_ARGUMENT.test(next);
+  const isValueOfFlag = /^--\w[^=]*$/.test(words[index - 1]?.text ?? "");
+  return !isValueOfFlag && FIRST_ARGUMENT.test(next);
 }
 
 /** Whether a placeholder may expand to flags. After a flag, a server or a redirection it is probably one value. */
@@ -187,6 +189,7 @@ function mayBeFlags(word: Text, previous: string): boolean {
 /** Records a plain word if it names a program of a supported system, or a shell script. */
 function readWord(word: Text, isServer: boolean, sink: Sink): void {
   const name = programOf(word);
+  // `holds: "command"` marks the entry that stands for the start of a server.
   const holds = isServer ? "command" : undefined;
   if (KNOWN_PROGRAM.test(name)) sink.add({ ...programEntry(name, word), holds });
   if (name.endsWith(".sh")) sink.refer({ kind: "script", name: word, isOptional: true });
@@ -232,6 +235,7 @@ function readFlag(
   const key = word.slice(0, word.text.indexOf(written!) + written!.length);
   const takesNextWord = key.text === word.text && next?.text.startsWith("-") === false;
   const value = takesNextWord ? next : word.slice(whole.length);
+  // `holds: "next"` marks an entry whose value is the following word.
   const holds = takesNextWord ? "next" : undefined;
   // Skip single-letter flags, which are common in scripts and are never keys.
   if (name.length > 1)

@@ -41,6 +41,7 @@ function commentsOf(text: string): Uint8Array {
     if (token === "\n" || token === quote) quote = "";
     else if (opensQuote) quote = token;
     if (token === "\n" || token === "\\n" || opensQuote) lineStart = TOKEN.lastIndex;
+    // Quotes, line ends and escapes never start a comment.
     if (/^["'\n\\]/.test(token)) continue;
     if (firstNonBlank < lineStart) {
       blanks.lastIndex = lineStart;
@@ -62,10 +63,9 @@ function commentsOf(text: string): Uint8Array {
     } else if (text[at - 1] !== "$") {
       // A block comment. After "$", the token is shell syntax instead, as in ${#list}.
       end = indexOf(CLOSINGS[token] ?? "*/", at + 2);
-      // In a script, /* is a glob.
-      const isGlob =
-        token === "/*" &&
-        (quote !== "" || !isAfterBlank || (!isFirstOnLine && end > indexOf("\n", at)));
+      const spansLinesAfterCode = !isFirstOnLine && end > indexOf("\n", at);
+      // In a script, /* is a glob. Assume so in a string, within a word, or if it follows code and stays open.
+      const isGlob = token === "/*" && (quote !== "" || !isAfterBlank || spansLinesAfterCode);
       const isUnclosed = end === text.length;
       if (isGlob || isUnclosed) end = at;
     }

@@ -61,6 +61,8 @@ const ETCD_VERSION = /etcd[._-]?(?:image[._])?(?:ver|version|tag)$|^spec\.versio
 const EMBEDDED_DEFAULTS = { heartbeatInterval: 500, electionTimeoutMin: 5000 };
 /** The first minor version of etcd 3 with pre-votes by default. */
 const PRE_VOTE_MINOR = 5;
+/** The first minor version of etcd 3 that refuses to start if a key is set by both a flag and a variable. */
+const REFUSES_BOTH_MINOR = 4;
 /** Consul added pre-vote and this key in 1.20 (hashicorp/consul, pull request 21758). */
 const CONSUL_PRE_VOTE = "raft_prevote_disabled";
 const CONSUL_PRE_VOTE_MINOR = 20;
@@ -116,7 +118,7 @@ export function configurationOf(reading: Reading, given: ReadOptions): Configura
     ledger,
     variables,
     stated: parseSetFlags(options.set ?? [], [...keys, ...premises.map(({ key }) => key)]),
-    refusesBoth: family === "etcd" && etcdMinor > 3,
+    refusesBoth: family === "etcd" && etcdMinor >= REFUSES_BOTH_MINOR,
   };
   const defaults: Values = {
     ...defaultsOf(model),
@@ -143,11 +145,11 @@ export function configurationOf(reading: Reading, given: ReadOptions): Configura
     ...(family === "consul" ? excuseFreeText(allEntries) : []),
   ];
   ledger.check(files, [...reading.excuses, ...excuses], watched);
-  const hasDefault = settings.some(({ sources }) => sources.some(({ by }) => by === "default"));
-  checkGaps(reading, context, hasDefault || (system.variablePrefix !== undefined && !embedded));
+  const readsVariables = system.variablePrefix !== undefined && !embedded;
+  checkGaps(reading, context, settings.some(usesPlaceholderDefault) || readsVariables);
   if (family === "redis") checkClustered(context);
   checkReached(settings, context, reading.gaps);
-  const unset = settings.flatMap((each) => (each.sources[0] || each.isStated ? [] : [each.key]));
+  const unset = settings.filter(isUnset).map(({ key }) => key);
   if (!embedded) checkDefaults(unset, reading, context, unset.length < settings.length);
   const assumptions = releaseNotes(unset, versions, embedded);
   if (oldConsul && !context.stated.has(CONSUL_PRE_VOTE))
@@ -157,6 +159,16 @@ export function configurationOf(reading: Reading, given: ReadOptions): Configura
   const configuration = { ...size, ...model, ...found, notes, files, isEmbedded: !!embedded };
   checkAccepted(configuration);
   return configuration;
+}
+
+/** Whether neither a file nor --set gives the key a value. */
+function isUnset({ sources, isStated }: Setting): boolean {
+  return sources.length === 0 && !isStated;
+}
+
+/** Whether a value comes from a placeholder's default, as in ${NAME:-5000}, so that a variable could override it. */
+function usesPlaceholderDefault({ sources }: Setting): boolean {
+  return sources.some(({ by }) => by === "default");
 }
 
 /** Finds the keys that are set but not simulated. They have little effect on the results. */
@@ -264,13 +276,15 @@ function checkPremise(premise: Premise, context: Context): void {
   const { value, sources, isStated } = resolve(premise, context);
   if (isStated) context.ledger.note(statedText(key));
   if (holds(value)) return;
-  const usual =
+  const defaultText =
     context.family === "redis" && form === "switch"
       ? ["no", "yes"][byDefault]
       : valueText(form, byDefault);
   const problem = `${effect} because of ${key}, so hearsay cannot give advice`;
   throw (
-    sources.at(-1)?.at.failure(`${problem}; for advice without it, add --set ${key}=${usual}`) ??
+    sources
+      .at(-1)
+      ?.at.failure(`${problem}; for advice without it, add --set ${key}=${defaultText}`) ??
     new InputError(`--set: ${problem}`)
   );
 }
@@ -286,10 +300,11 @@ function excuseOtherPrograms(
   return allEntries.flatMap((entry) => {
     const { path, holds, key, value } = entry;
     const name = path.name;
-    const isOther =
+    const isOfOtherProgram =
       servers.isForeign(entry) && !keys.has(name) && !name.toLowerCase().includes(family);
-    if (holds === "block" || !(isOther || entry.name.includes(otherPool))) return [];
-    const reason = isOther ? "this container runs another program" : undefined;
+    if (holds === "block" || !(isOfOtherProgram || entry.name.includes(otherPool))) return [];
+    const reason = isOfOtherProgram ? "this container runs another program" : undefined;
+    // A value with spaces may be a script or a file's content, so it is still searched.
     return (/\s/.test(value.text) ? [key] : [key, value]).map((at) => ({ at, reason }));
   });
 }
@@ -298,14 +313,14 @@ function excuseOtherPrograms(
 function excuseFreeText(allEntries: readonly Entry[]): Excuse[] {
   const isInSettingsBlock = ({ path }: Entry): boolean =>
     /^(?:gossip_[lw]an|performance)$/.test(path.at(0)!);
-  const placeOf = ({ key, unit, syntax }: Entry): string => `${key.file.number} ${unit} ${syntax}`;
-  const consulPlaces = new Set(
+  const textIdOf = ({ key, unit, syntax }: Entry): string => `${key.file.number} ${unit} ${syntax}`;
+  const consulTextIds = new Set(
     allEntries
       .filter((each) => /hcl|json/.test(each.syntax) && isInSettingsBlock(each))
-      .map(placeOf),
+      .map(textIdOf),
   );
   const texts = allEntries.filter(
-    (each) => consulPlaces.has(placeOf(each)) && !isInSettingsBlock(each),
+    (each) => consulTextIds.has(textIdOf(each)) && !isInSettingsBlock(each),
   );
   return texts.map(({ value }) => ({ at: value, reason: UNINTERPRETED }));
 }

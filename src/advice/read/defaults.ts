@@ -14,11 +14,14 @@ const COMMON_KEYS = {
 };
 
 /** Whether a key appears directly in a server's file or command, rather than in a Helm chart or Ansible role. */
-const isDirect = ({ origin, syntax, path }: Entry): boolean =>
-  origin === "flag" ||
-  (origin === "env"
-    ? syntax === "word" && path.name.startsWith("ETCD_")
-    : path.length === 1 && !/^(?:etcd|redis|valkey|consul|cassandra)_/.test(path.name));
+function isDirect({ origin, syntax, path }: Entry): boolean {
+  if (origin === "flag") return true;
+  // The syntax "word" is a shell assignment, NAME=VALUE.
+  if (origin === "env") return syntax === "word" && path.name.startsWith("ETCD_");
+  const isTopLevel = path.length === 1;
+  const isAnsibleVariable = /^(?:etcd|redis|valkey|consul|cassandra)_/.test(path.name);
+  return isTopLevel && !isAnsibleVariable;
+}
 
 /**
  * @param unset the keys that nothing sets, and that would therefore get their defaults
@@ -41,12 +44,12 @@ export function checkDefaults(
   if (unreadMention && uniqueEntries.some(isDirect))
     ledger.note("This file mentions a key, but was not read.", unreadMention);
   // A bare command line hides the environment, whereas a manifest shows it.
+  const isEtcdVariable = ({ origin, name }: Entry): boolean =>
+    origin === "env" && name.startsWith("ETCD_");
+  const isInManifest = ({ path }: Entry): boolean => path.length > 1;
   const isOnlyCommand =
     uniqueEntries.some(({ origin }) => origin === "flag") &&
-    entries.every(
-      ({ origin, name, path }) =>
-        !(origin === "env" && name.startsWith("ETCD_")) && path.length <= 1,
-    );
+    !entries.some((entry) => isEtcdVariable(entry) || isInManifest(entry));
   if (family === "etcd" && isOnlyCommand)
     ledger.note(
       "A command does not show ETCD_* variables, which override the defaults. If you set any, pass the env file too.",
@@ -57,17 +60,17 @@ export function checkDefaults(
     throw unreadMention.failure(
       "a key is mentioned here, but this file was not read; pass it as an argument, or specify the key with --set KEY=VALUE",
     );
-  const isPasted = uniqueEntries.length < servers.marks.length;
+  const hasPastedOutput = uniqueEntries.length < servers.marks.length;
   // A bare program name is not evidence: a running Redis can be queried, and an etcd without flags uses unseen
   // variables.
   const isBare = ({ key }: Entry): boolean =>
-    isPasted || (family === "etcd" && `${key.lineHead}${key.lineTail}`.trim() === "");
+    hasPastedOutput || (family === "etcd" && `${key.lineHead}${key.lineTail}`.trim() === "");
   const couldSetKeys = (entry: Entry): boolean =>
     (isProgram(family, entry) && !(entry.origin === "program" && isBare(entry))) ||
     COMMON_KEYS[family].test(entry.name);
   // Stock configuration files list the keys in comments.
   const hasComment =
-    !isPasted && reading.files.some(({ text }) => text.search(unsetKeyPattern) >= 0);
+    !hasPastedOutput && reading.files.some(({ text }) => text.search(unsetKeyPattern) >= 0);
   if (!hasOtherKey && uniqueEntries.length === 0 && !entries.some(couldSetKeys) && !hasComment) {
     throw Text.of(reading.files[0]!).failure(
       `the input does not show where ${unset[0]} would be set; specify it with ${setText(unset[0]!)}, or ${ASK[family]}`,

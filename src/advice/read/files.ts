@@ -167,12 +167,13 @@ export class Reading {
     const { part, isOfImage } = start;
     const earlier = this.#starts.get(scope.member);
     const next: ContainerStart = { ...earlier, [part]: start, scope, template };
-    const clears = part === "entrypoint" && !isOfImage && next.command?.isOfImage === true;
-    for (const replaced of [earlier?.[part], clears ? next.command : undefined]) {
+    const clearsImageCommand =
+      part === "entrypoint" && !isOfImage && next.command?.isOfImage === true;
+    for (const replaced of [earlier?.[part], clearsImageCommand ? next.command : undefined]) {
       const reason = `a later ${part} replaces it`;
       for (const at of replaced?.words ?? []) this.excuses.push({ at, reason });
     }
-    this.#starts.set(scope.member, clears ? { ...next, command: undefined } : next);
+    this.#starts.set(scope.member, clearsImageCommand ? { ...next, command: undefined } : next);
   }
 
   /**
@@ -227,6 +228,7 @@ export class Reading {
     }
     for (const name of template.unknown) items.push({ reference: { kind: "lines", name }, scope });
     if (asLocal === true) {
+      // Keep only the entries (the items with an `origin`), and make their variables local.
       items = items.flatMap((item) =>
         "origin" in item ? [{ ...item, ...(item.origin === "env" && LOCAL) }] : [],
       );
@@ -238,6 +240,7 @@ export class Reading {
   #applySystemdReset({ text }: SourceFile): void {
     for (const [name, origin] of Object.entries({ ExecStart: "flag", Environment: "env" })) {
       if (!new RegExp(`^${name}=[ \\t]*$`, "m").test(text)) continue;
+      // ExecStart= removes the command and its flags. Environment= spares "late" variables, which override it.
       const isRemoved = (entry: Entry): boolean =>
         origin === "flag"
           ? entry.hasProgram === true || entry.holds === "command"
@@ -253,6 +256,7 @@ export class Reading {
     this.#open.push(template.source.file);
     // Mounts at paths that an image reads by default count as references too.
     const implied: (readonly [Reference, Scope])[] = [];
+    // An item with an `origin` is an entry: a key with its value.
     for (const item of items) if ("origin" in item) this.#variables.add(item);
     for (const item of items) {
       if ("reference" in item && item.reference.kind === "interpolation") {
@@ -316,9 +320,9 @@ export class Reading {
       if (isOptional !== true) this.gaps.push({ ...scope, kind, name, path });
       return;
     }
+    const isRelativeInclude = kind === "include" && path !== undefined && !isAbsolute(path);
     if (found.standsIn && isOptional !== true) this.notes.push({ text: STAND_IN_NOTE, at: name });
-    else if (kind === "include" && !isAbsolute(path ?? "/"))
-      this.notes.push({ text: RELATIVE_PATH_NOTE, at: name });
+    else if (isRelativeInclude) this.notes.push({ text: RELATIVE_PATH_NOTE, at: name });
     const fileNamePattern = /cassandra|mounted-etc/.test(path ?? "") ? CONFIG_FILE : CONSUL_FILE;
     for (const each of found.paths) {
       const paths = isFolder(each) ? filesIn(each, fileNamePattern) : [each];
@@ -339,12 +343,8 @@ export class Reading {
     }
     // A container's file may be both mounted and named by its command.
     const readKey = `${scope.member} ${file.number}`;
-    if (
-      (kind === "config" || kind === "mounted") &&
-      scope.member > 0 &&
-      this.#followed.has(readKey)
-    )
-      return;
+    const isContainerFile = (kind === "config" || kind === "mounted") && scope.member > 0;
+    if (isContainerFile && this.#followed.has(readKey)) return;
     this.#followed.add(readKey);
     this.#dropStandaloneEntries(file);
     this.#read(file, scope, kind === "variables" ? { reader: readShell } : {});

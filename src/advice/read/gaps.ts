@@ -107,6 +107,7 @@ class GapJudge {
       gaps.flatMap(({ kind, name }) => (/config|mounted|variables/.test(kind) ? [name.file] : [])),
     );
     for (const file of files) if (!referring.has(file)) this.#provided.add(basename(file.path));
+    // `unreferenced` holds the ids of the manifests that no server refers to.
     const reachesServer = ({ document }: Entry): boolean => !context.unreferenced.has(document);
     for (const { name, path, value } of entries.filter(reachesServer)) {
       if (name === "metadata.name") this.#provided.add(`object ${value.plain}`);
@@ -116,6 +117,7 @@ class GapJudge {
     const unclaimed = { file: new Set<string>(), env: new Set<string>() };
     const isUnclaimed = (entry: Entry): boolean =>
       reachesServer(entry) && context.servers.commandOf(entry) === undefined;
+    // `servers.marks` are the entries whose keys are unique to this system.
     for (const { origin, key, unit, syntax, name } of context.servers.marks.filter(isUnclaimed)) {
       // Only redis-cli output that shows a key can substitute for a missing file.
       if (syntax === "paste" && !(name in context.system.keys)) continue;
@@ -129,8 +131,8 @@ class GapJudge {
     // A missing file may be in the input under another name, or as a ConfigMap entry.
     for (const gap of judged.filter(({ kind }) => /config|mounted|variables|script/.test(kind))) {
       const origin = isFileGap(gap) ? "file" : "env";
-      if (this.#isMissing(gap) && this.#foundElsewhere[origin].size < unclaimed[origin].size)
-        this.#foundElsewhere[origin].add(pathOf(gap));
+      const hasSpareText = this.#foundElsewhere[origin].size < unclaimed[origin].size;
+      if (this.#isMissing(gap) && hasSpareText) this.#foundElsewhere[origin].add(pathOf(gap));
     }
   }
 
@@ -174,10 +176,12 @@ class GapJudge {
       this.#systemdUnits.has(name.file) &&
       !servers.isNamedIn(name.file) &&
       servers.marks.length > 0;
-    const isOwn = isFileGap(gap)
+    const belongsToServer = isFileGap(gap)
       ? servers.owns(gap)
       : !servers.isForeign(gap) && !isOtherSystemdUnit;
-    if ((kind !== "include" && !isOwn) || (kind === "script" && LIBRARY.test(path))) return false;
+    const isReadByServer = kind === "include" || belongsToServer;
+    const isLibrary = kind === "script" && LIBRARY.test(path);
+    if (!isReadByServer || isLibrary) return false;
     return !this.#provided.has(kind === "object" ? `object ${path}` : basename(path));
   }
 }

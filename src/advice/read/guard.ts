@@ -120,19 +120,19 @@ export class Ledger {
       const index = at.text.search(key.pattern);
       const name = at.slice(index, index + 1);
       // Notes show no column, so use different wording if the same line mentions the key again.
-      const isShared = `${name.lineHead} ${name.lineTail}`.search(key.pattern) >= 0;
-      const what = isShared ? `Another mention of ${key.name}` : key.name;
+      const isMentionedTwice = `${name.lineHead} ${name.lineTail}`.search(key.pattern) >= 0;
+      const what = isMentionedTwice ? `Another mention of ${key.name}` : key.name;
       this.note(`${what} has no effect here: ${reason}.`, name);
     }
     for (const file of files) {
       const encoded = this.#encodedIn(file);
-      const places = keys.flatMap((key) => {
+      const mentions = keys.flatMap((key) => {
         const index =
           this.#firstUnaccounted(file, key) ??
           encoded.find(({ text }) => text.search(key.pattern) >= 0)?.index;
         return index === undefined ? [] : [{ key, index }];
       });
-      const [first] = places.sort((a, b) => a.index - b.index);
+      const [first] = mentions.sort((a, b) => a.index - b.index);
       if (first === undefined) continue;
       const at = Text.of(file).slice(first.index);
       throw at.failure(
@@ -164,6 +164,8 @@ export class Ledger {
 
   /** Whether the mention at `index` only reads or exports a variable that is accounted for. */
   #readsVariable(text: string, index: number): boolean {
+    // The mention may start inside the variable's name: `head` is the part of the name before it, `tail` the rest.
+    // There is no head without a leading "$" or "export", and no tail in an assignment.
     const head = /(?:\$[{(]?|export )(\w*)$/.exec(text.slice(Math.max(0, index - 80), index))?.[1];
     const tail = /^\w+(?!\w|:?=)/.exec(text.slice(index, index + 80))?.[0];
     return head !== undefined && this.#accountedVariables.has(`${head}${tail}`);
@@ -185,11 +187,11 @@ export function loadMentioned(reading: Reading): void {
       if (tried.size >= NAMES_MAX) return;
       if (tried.has(join(folder, path)) || read.has(basename(path))) continue;
       tried.add(join(folder, path));
-      const places = [".", "templates", "files", "../templates", "../files"];
+      const subfolders = [".", "templates", "files", "../templates", "../files"];
       const found = [
         join(folder, path),
-        ...places.map((each) => join(folder, each, basename(path))),
-      ].find((place) => isFile(place) && statSync(place).size <= CONFIG_BYTES_MAX);
+        ...subfolders.map((each) => join(folder, each, basename(path))),
+      ].find((candidate) => isFile(candidate) && statSync(candidate).size <= CONFIG_BYTES_MAX);
       const name = Text.of(file).slice(index, index + path.length);
       if (found !== undefined) reading.loadReferred(found, { ...TOP, kind: "script", name });
     }

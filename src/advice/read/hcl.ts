@@ -37,7 +37,7 @@ class HclReader {
     let command: Text[] = [];
     let args: Text[] = [];
     const topBlock = path.at(0);
-    while (opened === undefined ? this.#peek() !== undefined : !this.#closes("}", opened)) {
+    while (opened === undefined ? this.#peek() !== undefined : !this.#skipClosing("}", opened)) {
       const key = this.#scalar("a key");
       if (key.text.startsWith(MASK) && !/[={]/.test(this.#peek() ?? "")) {
         // A masked template tag stands in place of a whole entry, so it may render keys.
@@ -91,7 +91,7 @@ class HclReader {
     const items: Text[] = [];
     if (next === "{") this.body(path, opened, sink);
     else {
-      while (!this.#closes("]", opened)) {
+      while (!this.#skipClosing("]", opened)) {
         for (const item of this.#value(path, key, sink)) items.push(item);
         this.#skip(",");
       }
@@ -117,6 +117,7 @@ class HclReader {
     const scalar = this.#scalar("a value");
     const { text } = this.#source;
     if (this.#token(OPERATOR) === undefined) return scalar;
+    // The expression ends at the first line end, comma or closing bracket outside its own brackets.
     for (let depth = 0; this.#offset < text.length; this.#offset++) {
       const character = text[this.#offset]!;
       if ("([{".includes(character)) depth++;
@@ -126,7 +127,8 @@ class HclReader {
     return this.#source.slice(from, this.#offset);
   }
 
-  #closes(bracket: string, opened: number): boolean {
+  /** Consumes the closing bracket if it is next, and returns whether it was. */
+  #skipClosing(bracket: string, opened: number): boolean {
     if (this.#peek() === undefined)
       throw this.#source.failure("this bracket is not closed", opened);
     return this.#skip(bracket);
@@ -138,12 +140,15 @@ class HclReader {
     if (found !== undefined)
       return isQuoted ? found.slice(1, found.text.length - 1).unescaped : found;
     const isComment = this.#source.text.startsWith("/*", this.#offset);
-    const open = isQuoted ? "quote" : isComment ? "comment" : undefined;
+    const unclosed = isQuoted ? "quote" : isComment ? "comment" : undefined;
     const problem =
-      open === undefined ? `invalid HCL: expected ${expected}` : `this ${open} is not closed`;
+      unclosed === undefined
+        ? `invalid HCL: expected ${expected}`
+        : `this ${unclosed} is not closed`;
     throw this.#source.failure(problem, this.#offset);
   }
 
+  /** Skips blanks and comments, and returns the next character without consuming it. */
   #peek(): string | undefined {
     this.#token(BLANK);
     return this.#source.text[this.#offset];
@@ -155,6 +160,7 @@ class HclReader {
     return isThere;
   }
 
+  /** Consumes and returns the text that a sticky pattern matches at the current offset. */
   #token(pattern: RegExp): Text | undefined {
     const from = (pattern.lastIndex = this.#offset);
     if (!pattern.test(this.#source.text)) return undefined;

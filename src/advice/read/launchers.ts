@@ -20,7 +20,9 @@ function statementsOf(source: Text, form: RegExp): (readonly [name: string, valu
     const trimmed = line.trim();
     if (statementStart < 0 && trimmed !== "\\") statementStart = nextLineStart;
     nextLineStart += line.length + 1;
-    if (statementStart < 0 || (trimmed.endsWith("\\") && nextLineStart <= text.length)) continue;
+    const isLastLine = nextLineStart > text.length;
+    const isContinued = trimmed.endsWith("\\") && !isLastLine;
+    if (statementStart < 0 || isContinued) continue;
     const match = form.exec(text.slice(statementStart, nextLineStart - 1));
     if (match !== null)
       statements.push([
@@ -53,7 +55,7 @@ export function readUnit(source: Text, sink: Sink): void {
     const unit = /([^/\\@]+)(?:@[^/\\]*)?\.service/.exec(source.file.path)?.[1];
     const path = name.plain.replace(/%[pN]/g, (sign) => unit ?? sign);
     // If the unit is installed on this machine, a missing optional file is missing for systemd too.
-    const isOptional = isInstalled(source.file.path) && name.text !== value.text;
+    const isOptional = isInstalled(source.file.path) && value.text.startsWith("-");
     sink.within({ isLate: true }).refer({ kind: "variables", name, path, isOptional });
   }
   for (const value of valuesOf("ExecStart")) {

@@ -80,7 +80,9 @@ export function locate(
   // In a copied configuration, /etc/redis/conf.d/x may be at conf.d/x or just x, so try each suffix of the path.
   const parts = path.split("/").filter((part) => !/^\.{0,2}$/.test(part));
   const suffixes = parts.map((_, index) => join(folder, ...parts.slice(index)));
-  for (const place of isPattern ? suffixes.slice(0, -1) : suffixes) {
+  // A pattern must keep a folder: its last part alone, such as *.conf, would match unrelated files.
+  const substitutes = isPattern ? suffixes.slice(0, -1) : suffixes;
+  for (const place of substitutes) {
     const found = matchesAt(place)?.filter((each) => resolve(each) !== resolve(from));
     if (found !== undefined && found.length > 0) return { paths: found, standsIn: true };
   }

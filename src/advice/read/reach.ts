@@ -24,6 +24,7 @@ export function checkReached(
 function checkObjects(settings: readonly Setting[], { unreferenced }: Context): void {
   for (const { key, sources } of settings) {
     const at = sources
+      // `via` lists the variable definitions through which an entry got its value.
       .flatMap(({ entry, via }) => [entry, ...via])
       .find(({ document }) => unreferenced.has(document))?.key;
     if (at === undefined) continue;
@@ -36,7 +37,9 @@ function checkObjects(settings: readonly Setting[], { unreferenced }: Context): 
 
 /** Redis reads only one file and its includes. If no command names it, assume the file with `cluster-enabled`. */
 function checkOneFile(settings: readonly Setting[], { servers }: Context): void {
-  if (servers.all.some(({ at }) => at.syntax !== "directive")) return;
+  // A server's `at` is the entry that revealed it. The syntax "directive" is a line of redis.conf.
+  const areKnownOnlyByFiles = servers.all.every(({ at }) => at.syntax === "directive");
+  if (!areKnownOnlyByFiles) return;
   // `unit` identifies a file together with its includes, and `document` is 0 unless it is embedded in a manifest.
   const mainFileEntries = servers.marks.filter(
     ({ syntax, name }) => syntax === "directive" && name === "cluster-enabled",
@@ -59,10 +62,11 @@ function checkOneFile(settings: readonly Setting[], { servers }: Context): void 
 function checkGivenFile(settings: readonly Setting[], context: Context): void {
   const { family, servers, entries, unused } = context;
   if (family !== "redis" && family !== "etcd") return;
-  const isCommand = ({ unit, at }: Server): boolean => unit !== undefined && at.holds === "command";
+  const isStartedByCommand = ({ unit, at }: Server): boolean =>
+    unit !== undefined && at.holds === "command";
   const namesFile = ({ path: { name } }: Entry): boolean =>
     name === FILE || /^(?:include|(?:ETCD_)?config.file)$/i.test(name);
-  if (servers.all.length === 0 || !servers.all.every(isCommand)) return;
+  if (servers.all.length === 0 || !servers.all.every(isStartedByCommand)) return;
   if (entries.some(namesFile) || unused.entries.some(namesFile)) return;
   for (const { key, sources } of settings) {
     const entry = sources

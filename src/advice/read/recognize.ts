@@ -90,15 +90,20 @@ export function isMark(family: Family, { origin, name }: Entry): boolean {
   return origin !== "file" || !/(?<!etcd.)(?:heartbeat_interval|election_timeout)$/.test(name);
 }
 
+/** Whether the entry names the system's program or image, or is a common directive of redis.conf. */
 export function isProgram(family: Family, { origin, syntax, name }: Entry): boolean {
   return (origin === "program" || syntax === "directive") && MARKS[family].programs.test(name);
 }
 
 /** Finds evidence that etcd is embedded in k3s or RKE2. Returns undefined if an external etcd is used instead. */
 export function embeddedIn(entries: readonly Entry[]): Entry | undefined {
-  const isExternalEtcd = ({ origin, name, holds, syntax }: Entry): boolean =>
-    name === "datastore-endpoint" ||
-    (origin === "program" && name === "etcd" && (holds === "command" || syntax === "yaml"));
+  const isExternalEtcd = ({ origin, name, holds, syntax }: Entry): boolean => {
+    if (name === "datastore-endpoint") return true;
+    if (origin !== "program" || name !== "etcd") return false;
+    const isStartedHere = holds === "command";
+    const isImage = syntax === "yaml";
+    return isStartedHere || isImage;
+  };
   return entries.some(isExternalEtcd) ? undefined : entries.find(({ name }) => K3S.test(name));
 }
 

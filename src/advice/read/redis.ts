@@ -71,8 +71,8 @@ export function readPaste(whole: Text, sink: Sink): void {
   }
   for (const match of text.matchAll(NODE_LINE)) {
     const flags = match[2]!.split(",");
-    const written = source.group(match, 2);
-    sink.excuse(written);
+    const flagsText = source.group(match, 2);
+    sink.excuse(flagsText);
     // The nofailover flag reveals the setting. A flag entry with an empty value means "true".
     if (flags.includes("slave") && flags.includes("nofailover")) {
       const entry = {
@@ -80,12 +80,13 @@ export function readPaste(whole: Text, sink: Sink): void {
         origin: "flag",
         syntax: "paste",
       } as const;
-      sink.add({ ...entry, key: written, value: written.slice(0, 0) });
+      sink.add({ ...entry, key: flagsText, value: flagsText.slice(0, 0) });
     }
     // A master without slots has no vote, like a replica. A slot in brackets is only being moved.
     const hasVote = flags.includes("master") && /connected +\d/.test(match[0]);
     const isLeftover = /handshake|noaddr|master,fail(?:,|$)/.test(match[2]!);
-    add(hasVote ? MASTER : isLeftover ? LEFTOVER : REPLICA, match, sink.scope.unit);
+    const kindWithoutVote = isLeftover ? LEFTOVER : REPLICA;
+    add(hasVote ? MASTER : kindWithoutVote, match, sink.scope.unit);
   }
 }
 
@@ -112,12 +113,12 @@ export function readDirectives(source: Text, sink: Sink): void {
     const value = words.length === 2 ? words[1]! : line.slice(line.text.search(/(?<=\s)\S|$/));
     const path = (): string =>
       posix.isAbsolute(value.plain) ? value.plain : posix.join(folder, value.plain);
+    const isPlaceholder = name.startsWith(MASK) || name.startsWith("$");
     if (name === "dir") folder = path();
     if (name === "include") {
-      const isAfterDir = folder !== "." && !/^[$\ue000]/.test(value.text);
-      sink.refer({ kind: "include", name: value, ...(isAfterDir && { path: path() }) });
-    } else if (name.startsWith(MASK) || name.startsWith("$"))
-      sink.refer({ kind: "lines", name: key });
+      const isRelativeToDir = folder !== "." && !/^[$\ue000]/.test(value.text);
+      sink.refer({ kind: "include", name: value, ...(isRelativeToDir && { path: path() }) });
+    } else if (isPlaceholder) sink.refer({ kind: "lines", name: key });
     else sink.add({ path: Path.of(name), origin: "file", syntax: "directive", key, value });
   }
 }

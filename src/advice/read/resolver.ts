@@ -67,8 +67,11 @@ const RANKS = { program: 0, local: 0, file: 2, env: 4, flag: 6 };
  * through --include ranks with the flags.
  */
 export function rankOf({ origin, syntax, isLate, member }: Entry): number {
-  if (isLate === true && syntax === "directive") return RANKS.flag;
-  return RANKS[origin] + (isLate === true || (origin === "env" && member > 0) ? 1 : 0);
+  // A "late" entry is applied after the others of its origin: it comes from -hcl, --include or an EnvironmentFile.
+  const isRedisInclude = isLate === true && syntax === "directive";
+  if (isRedisInclude) return RANKS.flag;
+  const isContainerVariable = origin === "env" && member > 0;
+  return isLate === true || isContainerVariable ? RANKS[origin] + 1 : RANKS[origin];
 }
 
 /** Why an entry of a lower rank has no effect. */
@@ -111,20 +114,20 @@ export function entriesOf(
   const variable = variableOf(key, system);
   // All spellings of a key end in the same letter, so compare that first. It is much faster than a pattern.
   const lowerCaseBit = 32;
-  const letter = key.charCodeAt(key.length - 1);
+  const lastLetter = key.charCodeAt(key.length - 1);
   const found = entries.filter((entry) => {
     const { origin, name, path, holds } = entry;
     if (
       names === undefined &&
-      (path.name.charCodeAt(path.name.length - 1) | lowerCaseBit) !== letter
+      (path.name.charCodeAt(path.name.length - 1) | lowerCaseBit) !== lastLetter
     )
       return false;
     if (origin === "program" || origin === "local" || holds === "block") return false;
     if (names !== undefined) return names.test(name);
     if (origin === "env") return path.name === variable;
-    return keyPattern.test(name)
-      ? !servers.doubts(entry)
-      : origin === "file" && rolePattern.test(name);
+    // `doubts` is true if the entry may be meant for another program.
+    if (keyPattern.test(name)) return !servers.doubts(entry);
+    return origin === "file" && rolePattern.test(name);
   });
   // If the key itself is set, drop the Ansible and Helm variables: they then count only through placeholders.
   const direct = found.filter(({ origin, name }) => origin !== "file" || keyPattern.test(name));
@@ -166,8 +169,10 @@ export function resolve(wanted: Wanted, context: Context): Resolved {
       `${key} is ${last.value} here and ${other.value} at ${other.at.place}, and neither overrides the other; ${remedy}`,
     );
   }
-  const isSure = sources.some(({ entry }) => !servers.conditionOf(entry) || wanted.isSure?.(entry));
-  if (!isSure && last.value !== byDefault) {
+  const hasCertainSource = sources.some(
+    ({ entry }) => !servers.conditionOf(entry) || wanted.isSure?.(entry),
+  );
+  if (!hasCertainSource && last.value !== byDefault) {
     throw last.at.failure(
       `${key} is set under a condition, which hearsay does not evaluate; ${remedy}, or skip the line with ${ignoreText(last.entry.key)}`,
     );
@@ -302,10 +307,11 @@ function account(entry: Entry, filled: Filled | undefined, { ledger, variables }
 
 function sourceOf(wanted: Wanted, entry: Entry, context: Context): Source {
   const { key, form, flag = setText(key) } = wanted;
-  // A boolean flag in Go takes its value only after "=".
-  const isBare = entry.holds === "next" ? context.family !== "redis" : entry.value.text === "";
+  // A boolean flag without a value means true. Only Redis takes the next word (`holds: "next"`) as such a flag's value;
+  // in Go, the value must follow "=".
+  const hasNoValue = entry.holds === "next" ? context.family !== "redis" : entry.value.text === "";
   const found =
-    form === "switch" && entry.origin === "flag" && isBare
+    form === "switch" && entry.origin === "flag" && hasNoValue
       ? { text: "true", at: entry.key, via: [] }
       : context.variables.fill(entry);
   if (found === undefined) {
@@ -326,11 +332,9 @@ function sourceOf(wanted: Wanted, entry: Entry, context: Context): Source {
     );
   }
   account(entry, found, context);
-  if (
-    entry.origin === "file" &&
-    wanted.names === undefined &&
-    !keyPathPattern(key).test(entry.name)
-  ) {
+  const isAnsibleOrHelmVariable =
+    entry.origin === "file" && wanted.names === undefined && !keyPathPattern(key).test(entry.name);
+  if (isAnsibleOrHelmVariable) {
     const text = `${key} is taken from a variable named after it. The template that uses it may differ.`;
     context.ledger.note(text, entry.key);
   }

@@ -101,6 +101,14 @@ export function splitUnused(
       unused: { entries: env, reason: "k3s and RKE2 configure etcd through a file" },
     };
   }
+  return splitByEtcdConfigFile(entries, servers);
+}
+
+/** An etcd that is given a configuration file ignores its flags and variables. */
+function splitByEtcdConfigFile(
+  entries: readonly Entry[],
+  servers: Servers,
+): Pick<Context, "entries" | "unused"> {
   const files = entriesNamed(entries, "config-file", "ETCD_CONFIG_FILE").filter(
     (entry) =>
       entry.value.text !== "" &&
@@ -114,12 +122,12 @@ export function splitUnused(
     if (origin === "flag") units.add(unit);
   }
   const appliesToAll = files.some(({ origin, member }) => origin === "env" && member === 0);
-  const isUnused = ({ origin, member, unit }: Entry): boolean =>
-    files.length > 0 &&
-    (origin === "env" || origin === "flag") &&
-    (appliesToAll ||
-      units.has(unit) ||
-      (containers.has(member) && (member > 0 || origin === "env")));
+  const isUnused = ({ origin, member, unit }: Entry): boolean => {
+    if (origin !== "env" && origin !== "flag") return false;
+    if (appliesToAll || units.has(unit)) return true;
+    // Outside containers, variables are shared, but a flag belongs only to its own command.
+    return containers.has(member) && (member > 0 || origin === "env");
+  };
   const reason = "with --config-file, etcd ignores flags and variables";
   return {
     entries: entries.filter((entry) => !isUnused(entry)),
@@ -283,9 +291,9 @@ function createdReplicas(context: ClusterContext): { value: number; at: Text } |
     throw at!.failure(`the model supports at most ${REPLICAS_MAX} replicas`);
   // A negative value means that no count is given. If replicas are added later, their number is then unknown.
   const addsReplicas = context.entries.some(({ name }) => /^cluster-(?:slave|replica)$/.test(name));
-  return at === undefined || (value < 0 && addsReplicas)
-    ? undefined
-    : { value: Math.max(0, value), at };
+  const isCountUnknown = value < 0 && addsReplicas;
+  if (at === undefined || isCountUnknown) return undefined;
+  return { value: Math.max(0, value), at };
 }
 
 /** The numbers of nodes and masters, from CLUSTER INFO or else from CLUSTER NODES. */
@@ -334,8 +342,8 @@ function redisCluster(context: ClusterContext, given: Sized | undefined): Size {
       `hearsay assumes that each master has ${count}; use --replicas to override this.`,
     );
   }
-  const exact = shape.nodes / shape.masters - 1;
-  const value = Math.min(REPLICAS_MAX, Math.max(0, Math.floor(exact)));
+  const meanReplicas = shape.nodes / shape.masters - 1;
+  const value = Math.min(REPLICAS_MAX, Math.max(0, Math.floor(meanReplicas)));
   const unequal = `Masters have unequal numbers of replicas. The model assumes ${value} per master.`;
-  return withReplicas(value, { at: shape.at }, ...(value === exact ? [] : [unequal]));
+  return withReplicas(value, { at: shape.at }, ...(value === meanReplicas ? [] : [unequal]));
 }

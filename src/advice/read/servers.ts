@@ -13,10 +13,12 @@ const IMAGE_ARGUMENT = /^(?:-|agent\b|\S+\.conf\b)/;
 const CLIENT = /^(?:(?:redis|valkey)-(?:cli|trib.rb|sentinel)|etcd[cu]tl)$/;
 
 /** Whether the entry makes a Consul agent a server. bootstrap_expect does, because Consul refuses it on a client. */
-const makesServer = ({ name, value, holds, origin }: Entry): boolean =>
-  name === "server"
-    ? holds !== "block" && (origin === "flag" ? value.text !== "false" : value.text === "true")
-    : /^bootstrap[-_]expect$/.test(name) && value.text !== "0";
+function makesServer({ name, value, holds, origin }: Entry): boolean {
+  if (name !== "server") return /^bootstrap[-_]expect$/.test(name) && value.text !== "0";
+  if (holds === "block") return false;
+  // The flag -server needs no value.
+  return origin === "flag" ? value.text !== "false" : value.text === "true";
+}
 
 /** A command that starts a server, or a container whose image does. */
 export interface Server {
@@ -153,7 +155,8 @@ export class Servers {
     const hasServers = this.all.some(({ member }) => member > 0);
     if (hasServers && this.#family === "redis") return;
     for (const { member, isHelper, syntax } of programs) {
-      if (member === 0 || isHelper === true || syntax !== "yaml") continue;
+      const isImage = syntax === "yaml";
+      if (member === 0 || isHelper === true || !isImage) continue;
       if (!hasServers || !this.#hidden.has(member)) this.#imageOnly.add(member);
     }
   }
@@ -174,23 +177,24 @@ export class Servers {
             ),
           ]
         : entries.filter(makesServer);
-    const inside = new Set(nodeEvidence.map((entry) => this.#ownerOf(entry)));
+    const nodeOwners = new Set(nodeEvidence.map((entry) => this.#ownerOf(entry)));
     const owners = this.all.map(({ at }) => this.#ownerOf(at));
     // Roles are known only if some container or command is clearly a node, and no Consul server key is global.
-    if (!owners.some((owner) => owner > 0 && inside.has(owner))) return;
-    if (inside.has(0) && this.#family !== "redis") return;
+    if (!owners.some((owner) => owner > 0 && nodeOwners.has(owner))) return;
+    if (nodeOwners.has(0) && this.#family !== "redis") return;
     for (const [index, owner] of owners.entries()) {
       // A command of a script may get its keys through a variable.
-      const isSure = this.all[index]!.member > 0 || this.#family !== "redis";
-      if (owner > 0 && isSure && !inside.has(owner)) this.#outside.add(owner);
+      const showsAllKeys = this.all[index]!.member > 0 || this.#family !== "redis";
+      if (owner > 0 && showsAllKeys && !nodeOwners.has(owner)) this.#outside.add(owner);
     }
     // A container's custom command may start the server through a script in a ConfigMap.
     const hasScript =
       this.#family === "redis" &&
       this.all.some(({ member, at }) => member === 0 && at.document > 0);
-    for (const member of this.#imageOnly)
-      if (!inside.has(member) && !(hasScript && this.#hidden.has(member)))
-        this.#outside.add(member);
+    for (const member of this.#imageOnly) {
+      const mayRunScript = hasScript && this.#hidden.has(member);
+      if (!nodeOwners.has(member) && !mayRunScript) this.#outside.add(member);
+    }
     this.knowsRoles = true;
     this.all = this.all.filter(({ at }) => !this.isOutside(at));
   }
@@ -250,9 +254,11 @@ export class Servers {
   /** Whether an entry with the name of a key may be meant for another program. */
   doubts(entry: Entry): boolean {
     const { origin, path, hasProgram, name, unit } = entry;
+    // As a Java property, Cassandra's key works only as -Dcassandra.settings.KEY, and only if properties are allowed.
     if (this.#family === "cassandra" && origin === "flag" && name.endsWith("phi_convict_threshold"))
       return !(this.#allowsProperties && name.startsWith("dcassandra.settings."));
     if (this.#family !== "etcd" || !GENERIC.test(name)) return false;
+    // A generic etcd key is doubtful in another program's container or command, or in a block not named after etcd.
     if (this.isForeign(entry)) return true;
     if (origin === "flag")
       return hasProgram === true && !this.#systemUnits.has(unit) && !this.runsIn(entry.member);
@@ -266,6 +272,7 @@ export class Servers {
     const command = this.commandOf(entry) ?? this.#clientCommands.get(entry.unit);
     if (command !== undefined) return command.branch === branch ? undefined : branch;
     const { first = 0, last = 0, count = 0 } = this.#spans.get(branch.file) ?? {};
-    return count > 1 && first >= branch.start && last < branch.end ? undefined : branch;
+    const containsWholeConfiguration = count > 1 && first >= branch.start && last < branch.end;
+    return containsWholeConfiguration ? undefined : branch;
   }
 }

@@ -29,22 +29,26 @@ export function readShell(source: Text, sink: Sink): void {
   const openBranches: Branch[] = [];
   const branchAt = (at: Text): Branch => ({ file: at.file, start: at.start, end: source.end });
   let previousProgram: string | undefined;
-  for (const { words: allWords, after, documents, isCut } of commandsOf(source)) {
-    const first = allWords.findIndex(({ text }) => !KEYWORD.test(text));
-    const keywords = first < 0 ? allWords : allWords.slice(0, first);
+  for (const command of commandsOf(source)) {
+    const { words: allWords, after: precedingSeparator, documents, isCut } = command;
+    const firstNonKeyword = allWords.findIndex(({ text }) => !KEYWORD.test(text));
+    const keywords = firstNonKeyword < 0 ? allWords : allWords.slice(0, firstNonKeyword);
     // Track the enclosing if and case branches. ";;" starts the next branch of a case.
-    if (after === ";;" && openBranches.length > 0)
+    if (precedingSeparator === ";;" && openBranches.length > 0)
       openBranches[openBranches.length - 1] = branchAt(allWords[0] ?? source);
     for (const word of keywords) {
       const ended = /^(?:elif|else|fi|esac)$/.test(word.text) ? openBranches.pop() : undefined;
       if (ended !== undefined) ended.end = word.start;
       if (/^(?:if|elif|else|case)$/.test(word.text)) openBranches.push(branchAt(word));
     }
-    const words = first === 0 ? allWords : allWords.slice(keywords.length);
-    if (words.length === 0 || (isCut && words[0]!.text.startsWith("-"))) continue;
+    const words = firstNonKeyword === 0 ? allWords : allWords.slice(keywords.length);
+    if (words.length === 0) continue;
+    // Flags that a comment cut off from their command never reach the program.
+    if (isCut && words[0]!.text.startsWith("-")) continue;
     // A command after "||", or after a test and "&&", is a conditional branch of its own.
     const isConditional =
-      after === "||" || (after === "&&" && /^(?:\[+|test)$/.test(previousProgram ?? ""));
+      precedingSeparator === "||" ||
+      (precedingSeparator === "&&" && /^(?:\[+|test)$/.test(previousProgram ?? ""));
     const branch = isConditional
       ? { ...branchAt(words[0]!), end: words.at(-1)!.end }
       : openBranches.at(-1);
@@ -102,19 +106,19 @@ function* commandsOf(source: Text): Generator<Command> {
     // No word starts here, so a separator ends the command.
     const isCut = at > blankStart && /\\\n[ \t]*#/.test(text.slice(blankStart, at));
     const separatorEnd = endOf(SEPARATOR, text, at);
-    const after = text.slice(at, separatorEnd);
+    const separator = text.slice(at, separatorEnd);
     at = separatorEnd;
-    for (const [opening, { documents }] of after === "\n" ? pendingHeredocs : []) {
+    for (const [opening, { documents }] of separator === "\n" ? pendingHeredocs : []) {
       const [document, documentEnd] = hereDocumentAt(source, at, opening);
       documents.push(document);
       at = documentEnd;
     }
-    if (after === "\n" || pendingHeredocs.length === 0) {
+    if (separator === "\n" || pendingHeredocs.length === 0) {
       for (const each of lineCommands) yield each;
       lineCommands = [];
       pendingHeredocs = [];
     }
-    lineCommands.push((command = { words: [], after, documents: [], isCut }));
+    lineCommands.push((command = { words: [], after: separator, documents: [], isCut }));
   }
 }
 

@@ -85,6 +85,11 @@ export class Collector implements Sink {
     this.#shared.items.push(entry);
   }
 
+  /**
+   * Parses a string as a nested script or file.
+   * @param syntax if omitted, the string is parsed only if it mentions a key; its syntax is then detected, and it gets
+   * its own scope id (`unit`), like a file
+   */
   embedded(text: Text, syntax?: "shell" | "hcl"): void {
     const isConfiguration =
       syntax !== undefined || (/[\s={]/.test(text.text) && MENTION.test(text.text));
@@ -95,7 +100,8 @@ export class Collector implements Sink {
     // The string may be in any language. If parsing fails, drop its items; guard.ts still finds any keys in it.
     const { items } = this.#shared;
     const itemsBefore = items.length;
-    if (attempt(text, () => reader(text, inner)) !== undefined) items.length = itemsBefore;
+    const failure = attempt(text, () => reader(text, inner));
+    if (failure !== undefined) items.length = itemsBefore;
   }
 
   refer(reference: Reference): void {

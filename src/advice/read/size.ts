@@ -110,8 +110,8 @@ function containersOf(context: SizeContext): Containers | undefined {
   for (const entry of all) {
     const { member, origin } = entry;
     if (!servers.isNode(member)) continue;
-    if (!containers.has(member) || (origin === "program" && entry.syntax === "yaml"))
-      containers.set(member, entry);
+    const isImage = origin === "program" && entry.syntax === "yaml";
+    if (!containers.has(member) || isImage) containers.set(member, entry);
   }
   if (containers.size === 0 || hasSeveralClusters(context)) return undefined;
   // The entry with the replica count of each Compose service, or undefined for a single container.
@@ -121,7 +121,9 @@ function containersOf(context: SizeContext): Containers | undefined {
     if (CHANGES_COUNT.test(name)) return undefined;
     if (!containers.has(member) || path.at(0) !== "services") continue;
     const isGlobal = name.endsWith(".deploy.mode") && entry.value.text === "global";
-    if (isGlobal || (path.length === 3 && path.name === "profiles")) return undefined;
+    // A global service runs once per machine, and a service with profiles may not run at all.
+    const hasProfiles = path.length === 3 && path.name === "profiles";
+    if (isGlobal || hasProfiles) return undefined;
     services.set(member, SERVICE_COUNT.test(name) ? entry : services.get(member));
   }
   // A "part" is one service or workload. Each must run only one node.
@@ -164,10 +166,11 @@ function startsSeveralServers(
     .filter(({ unit, at }) => unit !== undefined && containers.has(at.member))
     .filter(({ at }) => at.branch === undefined && at.isHelper !== true && partOf(at) > 0);
   // Deduplicate by position, because a script is parsed once per reference.
-  const places = new Set(
+  const distinctStarts = new Set(
     started.map(({ at }) => `${partOf(at)} ${at.key.file.number} ${at.key.start}`),
   );
-  return new Set(started.map(({ at }) => partOf(at))).size < places.size;
+  const partsWithServer = new Set(started.map(({ at }) => partOf(at)));
+  return distinctStarts.size > partsWithServer.size;
 }
 
 function hasSeveralClusters({ all, variables }: SizeContext): boolean {
