@@ -136,11 +136,12 @@ export function kernelTable(run: Run): Table {
       ...(isCompared ? ["Speed-up", "95 % interval"] : []),
     ),
     rows: [...PARTS, WHOLE].map((part) => {
+      const [name, msOf] = part;
       const ratio = backendRatio(run, part);
       const compared = ratio === undefined ? ["–", "–"] : [speedupText(ratio), intervalText(ratio)];
       return [
-        part === WHOLE ? "All rounds" : capitalised(part[0]),
-        ...variants.map(({ trials }) => formatDuration(geometricMean(trials.map(part[1])))),
+        part === WHOLE ? "All rounds" : capitalised(name),
+        ...variants.map(({ trials }) => formatDuration(geometricMean(trials.map(msOf)))),
         ...(isCompared ? compared : []),
       ];
     }),
@@ -161,9 +162,9 @@ export function oneWorkerRun(run: Run, runs: readonly Run[]): Run | undefined {
 }
 
 /** The runs of a page that are not about the kernels. */
-export function otherRuns(lead: Run, runs: readonly Run[]): Run[] {
-  const singleWorkerRun = oneWorkerRun(lead, runs);
-  return runs.filter((run) => run !== lead && run !== singleWorkerRun);
+export function otherRuns(kernelSpeedRun: Run, runs: readonly Run[]): Run[] {
+  const singleWorkerRun = oneWorkerRun(kernelSpeedRun, runs);
+  return runs.filter((run) => run !== kernelSpeedRun && run !== singleWorkerRun);
 }
 
 /** "2 worker threads are 1.8 times as fast as one (1.6 to 2.0), with equal digests." */
@@ -180,16 +181,20 @@ export function threadsChart(
   singleWorkerRun: Run | undefined,
 ): ChartWithTable | undefined {
   if (singleWorkerRun === undefined) return undefined;
-  const sides = [singleWorkerRun, run].map((each) => trialsOf(each, "wasm"));
+  const trialsByRow = [singleWorkerRun, run].map((each) => trialsOf(each, "wasm"));
   const rows = [singleWorkerRun, run].map(({ variant }) =>
     plural(variant!.workers, "worker thread"),
   );
-  const total = (trials: readonly TrialRecord[]): number => geometricMean(trials.map(WHOLE[1]));
+  const total = (trials: readonly TrialRecord[]): number =>
+    geometricMean(trials.map(({ elapsedMs }) => elapsedMs));
   const inKernels = (trials: readonly TrialRecord[]): number =>
     geometricMean(trials.map(({ kernelMs }) => sum(Object.values(kernelMs!))));
   const parts = [
-    { label: "kernels", values: sides.map(inKernels) },
-    { label: OUTSIDE_KERNELS, values: sides.map((trials) => total(trials) - inKernels(trials)) },
+    { label: "kernels", values: trialsByRow.map(inKernels) },
+    {
+      label: OUTSIDE_KERNELS,
+      values: trialsByRow.map((trials) => total(trials) - inKernels(trials)),
+    },
   ];
   const texts = {
     id: "threads-time",

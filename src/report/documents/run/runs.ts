@@ -35,8 +35,9 @@ export function prepareRuns(given: readonly RunRecord[]): Run[] {
   return records.map((record, index) => {
     const variant = record.arms.find(({ trials }) => trials.length > 0);
     const trials = variant?.trials ?? [];
-    const cut = cutShort(record);
-    const limit = cut && limitOf(record.scenario, cut.end);
+    // The limit that cut trials short, if any did.
+    const truncation = cutShort(record);
+    const limit = truncation && limitOf(record.scenario, truncation.end);
     return {
       record,
       index,
@@ -59,8 +60,10 @@ export function prepareRuns(given: readonly RunRecord[]): Run[] {
 function outageOf(trials: readonly TrialRecord[]): Run["outage"] {
   const down = trials.map(({ series }) => series.measures?.["subjectsDown"]);
   if (down.some((counts) => counts === undefined)) return undefined;
-  if (down.some((counts) => counts!.at(-1) !== 0)) return "lasting";
-  return down.some((counts) => counts!.some((count) => (count ?? 0) > 0)) ? "returned" : "none";
+  const isDownAtEnd = down.some((counts) => counts!.at(-1) !== 0);
+  if (isDownAtEnd) return "lasting";
+  const wasEverDown = down.some((counts) => counts!.some((count) => (count ?? 0) > 0));
+  return wasEverDown ? "returned" : "none";
 }
 
 /**
@@ -100,10 +103,13 @@ export function comparableCosts<T extends { readonly run: Run }>(
   const fullyCovered = rows.filter(
     ({ run }) => spreadsNothing(run) || (meanOf(run, "coverage") ?? 1) >= COVERAGE_MIN,
   );
-  return fullyCovered.length === 0 || fullyCovered.length === rows.length
+  const isAllOrNone = fullyCovered.length === 0 || fullyCovered.length === rows.length;
+  return isAllOrNone
     ? { ranked: rows, lead: "" }
     : { ranked: fullyCovered, lead: "Of the runs that informed 99 % of the nodes: " };
 }
+
+// Each of the next three tests recognises a kind of model by a measure that is typical of it.
 
 /** true for a model that detects which nodes are down. */
 export function detects(run: Run): boolean {
@@ -127,12 +133,9 @@ export function isOfNodes({ record: { measures = {} } }: Run): boolean {
 export function spreadsNothing({ trials, record }: Run): boolean {
   if (record.scenario.omitted?.includes("timeTo50") === true) return true;
   // A rumor starts at one node, whereas these models report full coverage from the start or from the first step.
-  return (
-    trials.length > 0 &&
-    trials.every(({ series: { coverage } }) =>
-      coverage[0] === 0 ? coverage[1] === 1 : coverage[0] === 1,
-    )
-  );
+  const isCoveredAtOnce = ({ series: { coverage } }: TrialRecord): boolean =>
+    coverage[0] === 1 || (coverage[0] === 0 && coverage[1] === 1);
+  return trials.length > 0 && trials.every(isCoveredAtOnce);
 }
 
 /** The display title of a run. Its name is for files and flags. */

@@ -46,21 +46,25 @@ function addressOf(record: RunRecord): Address | undefined {
   const { scenario, arms: variants, digestKind } = record;
   const { protocol, steps, nodes, seed, network, clock, parameters } = scenario;
   // Only a user's protocol has `steps`. An address names it as a path.
-  const name = steps === undefined ? protocol : `./${protocol}`;
+  const isUserProtocol = steps !== undefined;
+  const name = isUserProtocol ? `./${protocol}` : protocol;
   const firstTrial = variants.flatMap(({ trials }) => trials).find((trial) => trial.seed === seed);
+  // A "course" digest hashes every step. Older records hash only the final state, so theirs cannot be compared.
   const digest = digestKind === "course" ? firstTrial?.digest : undefined;
   const [verb, ...args] = argumentsOf(record.command);
   const typedCommand = commandOf(args);
   // A bare name refers to a built-in scenario. Exclude demo, whose sizes depend on the machine.
   const isBuiltInScenario =
     /^[\w-]+(\.\d+)?$/.test(typedCommand.name) && typedCommand.name !== "demo";
-  const canReuseCommand =
-    steps === undefined ? isBuiltInScenario : basename(typedCommand.name) === protocol;
-  const hasFile =
+  const canReuseCommand = isUserProtocol
+    ? basename(typedCommand.name) === protocol
+    : isBuiltInScenario;
+  const needsFile =
     network["topology"] === "file" || typedCommand.flags.some(([flag]) => flag === "mix");
-  if (verb === "run" && canReuseCommand && !hasFile) {
+  // Prefer the flags that the user typed. Failing that, derive flags from the scenario below.
+  if (verb === "run" && canReuseCommand && !needsFile) {
     const flags = typedCommand.flags.filter(([flag]) => flag !== "backend");
-    if (steps !== undefined) return { name, flags, digest };
+    if (isUserProtocol) return { name, flags, digest };
     // If the built-in scenario has several runs, the PART flag selects this one.
     const part: Flag[] = typedCommand.name === scenario.name ? [] : [[PART, scenario.name]];
     return { name: typedCommand.name, flags: [...flags, ...part], digest };

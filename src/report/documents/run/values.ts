@@ -72,7 +72,9 @@ export function answerNames(run: Measured): string[] {
     // Unless it is listed first, a wall-time measure only enables the speed table.
     if (at > 0 && MACHINE_TIMES.includes(name)) return false;
     const value = valueOf(run, name);
-    return value !== undefined && (value.mean !== null || !omitted.includes(name));
+    if (value === undefined) return false;
+    const isInapplicable = value.mean === null && omitted.includes(name);
+    return !isInapplicable;
   });
 }
 
@@ -82,6 +84,7 @@ function oldAnswer(run: Measured): readonly string[] {
   const isDetector = valueOf(run, "falseAlarmsPerNodeHour") !== undefined;
   const names = isDetector ? ["allKnow", "falseAlarmsPerNodeHour"] : Object.keys(measures);
   const definitions = names.map((name) => textOf(run.record, name));
+  // The measures for a run without a crash, and for a run with one.
   const { calm, crash = calm } = undeclaredAnswers(definitions, scenario.endless === true);
   const hasCrash = isDetector ? run.outage !== "none" : "outages" in scenario.network;
   return hasCrash ? crash : calm;
@@ -126,6 +129,7 @@ export function valueOf(run: Measured, name: string): Summary | undefined {
     (key) => key !== undefined && Object.hasOwn(summary, key),
   );
   if (stored !== undefined) return summary[stored];
+  // `from` names the stored figure from which the measure can be derived.
   const measure = measureIn(run.record, name);
   if (measure?.from === undefined || !Object.hasOwn(summary, measure.from)) return undefined;
   const values = measureValues(run.record, measure);
@@ -139,6 +143,7 @@ export function meanOf(run: Measured, name: string): number | null {
 /** Whether a missing value is expected. For example, Raft elects no new leader while the old one has a majority. */
 function mayBeMissing(run: Measured, name: string): boolean {
   const { otherwise, unless = "residue" } = textOf(run.record, name);
+  // `otherwise` is the phrase for an expected absence. It does not apply if the measure `unless` reached 1 in a trial.
   return otherwise !== undefined && (valueOf(run, unless)?.max ?? 0) < 1;
 }
 
@@ -161,13 +166,15 @@ const ABSENCES = {
 
 /** Why a measure has no value in this run. */
 export function absenceOf(run: Measured, name: string): keyof typeof ABSENCES {
+  // `needs` is the fault that the measure depends on, and `never` is its phrase for an event that did not happen.
   const { needs, unit, never } = textOf(run.record, name);
   if (run.record.status === "partial") return "interrupted";
   if (mayBeMissing(run, name)) return "needless";
   if (needs !== undefined && run.outage === "none") return "calm";
   if (needs === "crash" && run.outage === "returned") return "returned";
   if (run.record.scenario.omitted?.includes(name) === true) return "omitted";
-  if (unit !== "ms" && unit !== "rounds" && never === undefined) return "unmeasured";
+  const awaitsEvent = unit === "ms" || unit === "rounds" || never !== undefined;
+  if (!awaitsEvent) return "unmeasured";
   return run.limit === undefined ? "never" : "limit";
 }
 
@@ -185,10 +192,13 @@ export function missingText(run: Measured, name: string): string {
 /** Whether a trial lacks a value that it should have reached. */
 export function lacks(run: Measured, name: string): boolean {
   const value = valueOf(run, name);
-  if (value === undefined || (value.mean !== null && value.count >= run.trials.length))
-    return false;
+  if (value === undefined) return false;
+  const isInNoTrial = value.mean === null;
+  const isInEveryTrial = !isInNoTrial && value.count >= run.trials.length;
+  if (isInEveryTrial) return false;
   const why = absenceOf(run, name);
-  return value.mean === null ? why === "never" || why === "limit" : why !== "needless";
+  if (isInNoTrial) return why === "never" || why === "limit";
+  return why !== "needless";
 }
 
 /** "13.5 rounds", "7.9 s", "319 B/s", or why there is no value. */
@@ -225,8 +235,10 @@ const AT_ONCE = {
 
 /** "from the start", for a time of a condition that is 0 in all trials; else "". */
 export function atOnceText(run: Measured, name: string): string {
-  const { part = "lost" } = textOf(run.record, name).condition ?? {};
-  return part !== "lost" && valueOf(run, name)?.max === 0 ? AT_ONCE[part] : "";
+  const part = textOf(run.record, name).condition?.part;
+  // Only a condition's times have such words, and its part "lost" is not a time.
+  if (part === undefined || part === "lost") return "";
+  return valueOf(run, name)?.max === 0 ? AT_ONCE[part] : "";
 }
 
 /** "in 3 of 5 trials" where the others have no value; else "". */
@@ -250,7 +262,8 @@ export function cellText(run: Measured, name: string): string {
   if (isLeast(run, name)) return `${valueText(run, name)}${trialsNote}`;
   const [low, high] = value.ci95;
   const [from, to] = possibleInterval(value, measure.unit === "share");
-  if (from === low && to === high && isCentred(value.mean, value.ci95))
+  const isUnclipped = from === low && to === high;
+  if (isUnclipped && isCentred(value.mean, value.ci95))
     return `${text}${halfWidth === "" ? "" : ` ± ${halfWidth}`}${trialsNote}`;
   // The interval was clipped to possible values or is asymmetric, so show its two ends instead of ±.
   const format = formatOf(measure);
@@ -286,6 +299,7 @@ function templateOf(run: Measured, measure: Measure, isFirst: boolean): readonly
   const mean = meanOf(run, name);
   const text = valueText(run, name);
   const fallback = `${labelOf(measure)}: #`;
+  // `says` is the measure's usual template, and `leads` is its template for the start of a sentence.
   const words = (isFirst ? measure.leads : undefined) ?? measure.says ?? fallback;
   const { measures = {} } = run.record;
   // "100 % do not know" and "0 % do not know" are hard to read, so such a residue is phrased as its opposite, coverage.
@@ -334,7 +348,7 @@ export function isFault(run: Measured, name: string): boolean {
 
 /** Whether a measure of faults has its best possible value: 0, or 1 where higher is better. */
 export function isFlawless(run: Measured, name: string): boolean {
-  return (
-    isFault(run, name) && meanOf(run, name) === Number(textOf(run.record, name).better === "higher")
-  );
+  if (!isFault(run, name)) return false;
+  const bestValue = textOf(run.record, name).better === "higher" ? 1 : 0;
+  return meanOf(run, name) === bestValue;
 }

@@ -85,6 +85,7 @@ function effectAnswer(
   all: readonly Combination[],
   names: readonly string[],
 ): SweepAnswer {
+  // `along` is the setting whose effect is reported. A setting is a choice (`isChoice`) or a condition, such as size.
   const along = mainSetting(ranged);
   const contests = contestsOf(ranged, all).filter(({ group }) => group.length > 1);
   const rankings = firstAndLast(contests).map((contest) => rankingOf(contest, names));
@@ -96,20 +97,23 @@ function effectAnswer(
   const isRankingFirst = along?.isChoice !== true && contests.length > 0;
   const hasSeveralChoices = ranged.filter(({ isChoice }) => isChoice).length > 1;
   // The candidate answers by priority: the first is the headline, and the others may become notes.
-  const [first = listAnswer(all, (each) => availableNames(each, names)), ...others] = isRankingFirst
+  const candidates = isRankingFirst
     ? [...rankings, ...mainEffects]
     : [
         ...mainEffects,
         ...(hasSeveralChoices ? rankings.slice(0, 1) : []),
         ...otherEffects.flatMap((each) => each.slice(0, 1)),
       ];
+  const [first = listAnswer(all, (each) => availableNames(each, names)), ...others] = candidates;
   // If every combination was too short, there is no need to name them.
   if (all.every((each) => meanOf(each, names[0]!) === null && isTooShort(each, names[0]!))) {
     return { sentence: lackText(all[0]!, names[0]!), facts: first.facts, notes: [] };
   }
   // Skip an answer that only reports combinations without a value (`lacking`) that the headline already reports.
+  const isInHeadline = ({ run }: Combination): boolean =>
+    first.lacking?.some((each) => each.run === run) ?? false;
   const isNew = ({ lacking }: SweepAnswer): boolean =>
-    !lacking?.every(({ run }) => first.lacking?.some((each) => each.run === run));
+    lacking === undefined || !lacking.every(isInHeadline);
   const more = others
     .filter(isNew)
     .slice(0, NOTES_MAX)
@@ -164,8 +168,9 @@ function lineAnswers(
     const setting = along.field === "nodes" ? "the size" : along.name;
     return changeAnswer({ runs, cause, setting, nameOf, conditions }, sharedNames(line));
   };
+  const linesCoverAll = lines.flat().length === all.length;
   const merged =
-    lines.length > 1 && lines.flat().length === all.length
+    lines.length > 1 && linesCoverAll
       ? sharedAnswer(lines.map(answerOfLine), listInWords(wordsOf(others, lines[0]![0]!)))
       : undefined;
   return merged

@@ -39,6 +39,7 @@ export function rangedOf({ settings, scenario }: SweepRecord): Ranged[] {
     const { field, values } = setting;
     if (values.length < 2) return [];
     const [, parameter] = /^parameters\.(.*)$/.exec(field) ?? [];
+    // Every protocol parameter is a choice, except those that describe the workload.
     const isChoice =
       parameter === undefined
         ? field === "protocol" || field === "scenario"
@@ -67,6 +68,8 @@ export function combinationsOf(sweep: SweepRecord): Combination[] {
     const wantedNames = [...(record.scenario.answer ?? []), ...goals.map(({ measure }) => measure)];
     const end = endOf(scenario, run);
     const settings = new Map(sweep.settings.map(({ field }, at) => [field, run.values[at]!]));
+    const hitRoundLimit = run.atRoundLimit > 0;
+    const isAfterEnd = (time: number): boolean => (hitRoundLimit ? time >= end : time > end);
     const each: Combination = {
       label: wordsOf(ranged, { settings }).join(", ") || sweep.title,
       settings,
@@ -78,9 +81,7 @@ export function combinationsOf(sweep: SweepRecord): Combination[] {
       goals,
       curves: run.curves,
       // True if a named fault is scheduled for after the end of the trials.
-      isLate: (scenario.events ?? []).some(
-        ({ name, from }) => name !== "" && (run.atRoundLimit > 0 ? from >= end : from > end),
-      ),
+      isLate: (scenario.events ?? []).some(({ name, from }) => name !== "" && isAfterEnd(from)),
       state: worstState(goals),
     };
     const empty = wantedNames
@@ -104,10 +105,10 @@ function oldScenario(
   const names = Object.keys(summary);
   const isEvent =
     names.includes("bytesPerNodeSecond") || names.some((name) => name.startsWith("latencyMsTo"));
-  const protocol = settings.findIndex(({ field }) => field === "protocol");
+  const protocolIndex = settings.findIndex(({ field }) => field === "protocol");
   return {
     nodes,
-    protocol: protocol < 0 ? scenario.protocol : String(values[protocol]),
+    protocol: protocolIndex < 0 ? scenario.protocol : String(values[protocolIndex]),
     parameters: { ...scenario.parameters, ...sweptValuesUnder("parameters.") },
     network: { ...scenario.network, ...sweptValuesUnder("network.") },
     clock: { ...scenario.clock, kind: isEvent ? "event" : "round" },
@@ -116,9 +117,9 @@ function oldScenario(
 
 /** The end of the longest trial, in rounds or ms. */
 function endOf({ clock }: RunRecord["scenario"], { summary }: SweptRun): number {
-  return (
-    (summary["rounds"]?.max ?? 0) * (clock.kind === "event" ? clock.tickMs * clock.periodTicks : 1)
-  );
+  const rounds = summary["rounds"]?.max ?? 0;
+  const roundLength = clock.kind === "event" ? clock.tickMs * clock.periodTicks : 1;
+  return rounds * roundLength;
 }
 
 /** "fanout 2 with 5 % loss and 600 nodes". */
@@ -172,6 +173,7 @@ export function nameOfSome(
   const along = mainSetting(ranged);
   const others = ranged.filter((setting) => setting !== along);
   const chosen = new Set(some.map(({ run }) => run));
+  // A line is a series of combinations that differ only in the main setting. Each name is a list of its parts.
   const names = groupedBy(others, all).flatMap((line) => {
     const rest = wordsOf(others, line[0]!);
     if (along === undefined) return chosen.has(line[0]!.run) ? [rest] : [];

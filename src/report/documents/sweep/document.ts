@@ -52,10 +52,7 @@ export function sweepContent(
     withNodeIncidents(answerOf(record, all, names), all, ({ run }) => [run]),
   );
   const { sentence, facts, notes, judged = [], chosen = [] } = answer;
-  const goals = judged.flatMap(({ run, goals: combinationGoals }) => {
-    const combinationLabel = all.find((each) => each.run === run)!.label;
-    return combinationGoals.map((goal) => ({ ...goal, at: combinationLabel }));
-  });
+  const goals = labelledGoals(judged, all);
   const isPartial = record.status === "partial";
   // The page shows only the chosen combination's goals, but a missed goal in any combination causes exit code 1.
   const missed =
@@ -65,10 +62,12 @@ export function sweepContent(
   const timingCharts = speedCharts(timed);
   const moreCharts = names.flatMap((name) => parameterCharts(record, all, name, chosen));
   // Take the headline's chart out of its list: time per trial for an answer about speed, else the first measure.
-  const chart = (facts[0]?.measure === "elapsedMs" && timingCharts.pop()) || moreCharts.shift();
+  const isAboutSpeed = facts[0]?.measure === "elapsedMs";
+  const trialTimeChart = isAboutSpeed ? timingCharts.pop() : undefined;
+  const chart = trialTimeChart ?? moreCharts.shift();
   const rerunBlocks = repeatBlocks(record);
   const results = resultsTable(record, all, names);
-  const status = `${plural(all.length, "combination")}${missed > 0 ? `, ${formatCount(missed)} with a missed goal` : ""}${isPartial ? ". Interrupted: run the same command to resume" : ""}.`;
+  const status = statusOf(all.length, missed, isPartial);
   const front = frontChart(contestsOf(rangedOf(record), all)[0], names, chosen);
   const sections = [
     ...section(
@@ -112,10 +111,25 @@ export function sweepContent(
   };
 }
 
+function statusOf(combinations: number, missed: number, isPartial: boolean): string {
+  const missedText = missed > 0 ? `, ${formatCount(missed)} with a missed goal` : "";
+  const partialText = isPartial ? ". Interrupted: run the same command to resume" : "";
+  return `${plural(combinations, "combination")}${missedText}${partialText}.`;
+}
+
+/** The command that reruns the setting that `hearsay tune` chose, if there is one. */
 function repeatBlocks({ tune }: SweepRecord): Block[] {
   const repeat = tune?.repeat ?? null;
   if (repeat === null) return [];
   return [text("To run the chosen setting:", "lead"), text(repeat, "command")];
+}
+
+/** The goals of the combinations that the answer judges, each with its combination's full label. */
+function labelledGoals(judged: readonly Combination[], all: readonly Combination[]) {
+  return judged.flatMap(({ run, goals }) => {
+    const { label } = all.find((each) => each.run === run)!;
+    return goals.map((goal) => ({ ...goal, at: label }));
+  });
 }
 
 /** Charts the Pareto front of one group of comparable combinations. */

@@ -44,7 +44,8 @@ export function parameterCharts(
     const made = parameterChart(ranged, along, group, name);
     if (made === undefined) return [];
     // An ID contains the unit, so only a later group with the same unit needs a suffix to be unique.
-    const id = units.indexOf(units[at]!) === at ? made.model.id : `${made.model.id}-${at}`;
+    const isFirstOfUnit = units.indexOf(units[at]!) === at;
+    const id = isFirstOfUnit ? made.model.id : `${made.model.id}-${at}`;
     const chart = { ...made, model: { ...made.model, id } };
     const model = withGoals(chart.model, goalLines(group[0]!, name));
     const drawn = new Set(panelsOf(model));
@@ -69,9 +70,9 @@ function parameterChart(
   all: readonly Combination[],
   name: string,
 ): (ChartWithTable & { readonly model: LinesModel }) | undefined {
-  const shown = shownFor(name);
-  const measure = textOf(all[0]!.record, shown);
-  const lines = linesOf(ranged, all, along, shown);
+  const plottedName = shownFor(name);
+  const measure = textOf(all[0]!.record, plottedName);
+  const lines = linesOf(ranged, all, along, plottedName);
   const panels = [...new Set(lines.map(({ panel }) => panel))];
   const drawn = lines.filter(({ panel }) => panels.indexOf(panel) < PANELS_MAX);
   const values = drawn.flatMap(({ points }) => points.map(([, y]) => y));
@@ -92,34 +93,35 @@ function parameterChart(
   // Panels can be compared only on equal axes.
   const hasPanels = panels.length > 1;
   const linearBounds = { min: 0, ...(hasPanels ? { max: Math.max(...positive) * HEADROOM } : {}) };
+  const logYBounds = isLogY && hasPanels ? logBounds(positive) : {};
   const settingValues = along.values.map(Number).sort((a, b) => a - b);
-  const isLogX =
-    (settingValues[0]! > 0 && settingValues.at(-1)! / settingValues[0]! > LINEAR_FACTOR_MAX) ||
-    isDoubling(settingValues);
-  const { name: axis, unit } = along;
+  const xBounds = { min: settingValues[0]!, max: settingValues.at(-1)! };
+  const isWideRange = xBounds.min > 0 && xBounds.max / xBounds.min > LINEAR_FACTOR_MAX;
+  const isLogX = isWideRange || isDoubling(settingValues);
+  const { name: settingName, unit } = along;
   const numberFormat = settingValues.every(Number.isInteger) ? "count" : "number";
   return {
     model: {
       id: `by-setting-${name}-${measure.unit.replace(/\W/g, "")}`,
       kind: "lines",
-      title: `${headOf(measure)}, by ${axis}`,
+      title: `${headOf(measure)}, by ${settingName}`,
       summary: notes.join(" ").trim(),
       x: {
-        label: unit === "" || unit === axis ? axis : `${axis}, ${unit}`,
+        label: unit === "" || unit === settingName ? settingName : `${settingName}, ${unit}`,
         format: along.field === "network.lossRatio" ? "percent" : numberFormat,
         scale: isLogX ? "log" : "linear",
-        ...(hasPanels || isLogX ? { min: settingValues[0]!, max: settingValues.at(-1)! } : {}),
+        ...(hasPanels || isLogX ? xBounds : {}),
       },
       y: {
         ...axisOf(measure),
         scale: isLogY ? "log" : "linear",
-        ...(isLogY ? (hasPanels ? logBounds(positive) : {}) : linearBounds),
+        ...(isLogY ? logYBounds : linearBounds),
       },
       series,
     },
     table: {
-      caption: `${headOf(measure)}, by ${axis}`,
-      columns: figureColumns(axis, "Line", headOf(measure)),
+      caption: `${headOf(measure)}, by ${settingName}`,
+      columns: figureColumns(settingName, "Line", headOf(measure)),
       rows: lines.flatMap(({ label, panel, points }) => {
         const line = [label, panel].filter(Boolean).join(", ") || "–";
         return points.map(([x, y]) => [String(x), line, unitText(measure, y)]);
@@ -148,6 +150,7 @@ function lookOf(
   const { values, field, isNumeric } = colour;
   const order = isNumeric ? values.toSorted((a, b) => Number(a) - Number(b)) : values;
   const style = Math.max(0, order.indexOf(settings.get(field)!));
+  // `level` spreads the values evenly over the steps of the colour scale.
   if (isNumeric) return { style, level: Math.round((style / (order.length - 1)) * (LEVELS - 1)) };
   return style < LINES_MAX ? { style } : { style, isFaint: true };
 }
@@ -181,12 +184,16 @@ function linesOf(
  * residue.
  */
 function goalLines({ goals, record }: Combination, name: string): GoalLine[] {
-  const shown = shownFor(name);
+  const plottedName = shownFor(name);
   return goals
     .filter(({ measure }) => measure === name)
     .map(({ of, limit }) => {
-      const at = shown === name ? limit : 1 - limit;
+      const at = plottedName === name ? limit : 1 - limit;
       const statistic = of === "mean" ? "" : ` (${of})`;
-      return { axis: "y", at, label: `goal${statistic}: ${unitText(textOf(record, shown), at)}` };
+      return {
+        axis: "y",
+        at,
+        label: `goal${statistic}: ${unitText(textOf(record, plottedName), at)}`,
+      };
     });
 }

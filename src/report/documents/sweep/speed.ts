@@ -45,6 +45,7 @@ export function speedTable({ settings }: SweepRecord, timed: readonly Timed[]): 
 }
 
 function withInterval(speedup: NonNullable<Timed["speedup"]>): string {
+  // A speed-up's `rounds` counts pairs of trials, not gossip rounds.
   const interval = speedup.rounds > 1 ? intervalText(speedup) : "one pair";
   return `${speedupText(speedup)} (${interval})`;
 }
@@ -52,7 +53,8 @@ function withInterval(speedup: NonNullable<Timed["speedup"]>): string {
 function timeText({ elapsedMs }: Timed, backend: Backend): string {
   const time = elapsedMs[backend];
   if (time === undefined || time.mean === null) return "–";
-  return formatMean(time.mean, (time.ci95[1] ?? time.mean) - time.mean, "duration");
+  const halfWidth = (time.ci95[1] ?? time.mean) - time.mean;
+  return formatMean(time.mean, halfWidth, "duration");
 }
 
 /** The speed-ups, if both backends ran, and the times. */
@@ -96,8 +98,11 @@ export function speedupNotes(timed: readonly Timed[]): string[] {
   const sure = compared.filter(isSure).toSorted((a, b) => a.ratio - b.ratio);
   if (sure.length === 0) return ["the trials cannot tell whether WASM or TypeScript is faster"];
   const range = [...new Set([sure[0]!, sure.at(-1)!].map(speedupText))].join(" to ");
-  const open = compared.length - sure.length;
-  const rest = open === 0 ? "" : `; undecided in ${open} of ${compared.length} combinations`;
+  const undecidedCount = compared.length - sure.length;
+  const rest =
+    undecidedCount === 0
+      ? ""
+      : `; undecided in ${undecidedCount} of ${compared.length} combinations`;
   return [`WASM is ${range} as fast as TypeScript${rest}`];
 }
 
@@ -127,14 +132,13 @@ export function workersAnswer(timed: readonly Timed[]): Answer<Combination> | un
   const after = readingOf(most);
   const name = `Time per trial on ${BACKEND_LOOKS[backend].label}`;
   // These times are unpaired, and background load hurts high worker counts most, so a verdict needs idle cores.
+  // `waitedShare` is recorded only if the machine was busy.
   const hadFreeCores = [fewest, most].every((each) => each.waitedShare === undefined);
-  const isBelow = (low: typeof before, high: typeof before): boolean =>
+  const isSurelyBelow = (low: typeof before, high: typeof before): boolean =>
     hadFreeCores && (low.ci95[1] ?? Infinity) < (high.ci95[0] ?? 0);
-  const verdict = isBelow(after, before)
-    ? "better"
-    : isBelow(before, after)
-      ? "worse"
-      : "undecided";
+  let verdict: "better" | "worse" | "undecided" = "undecided";
+  if (isSurelyBelow(after, before)) verdict = "better";
+  else if (isSurelyBelow(before, after)) verdict = "worse";
   const fact: Fact = { name, measure: "elapsedMs", unit: "ms", ...after, before, verdict };
   const times = [before, after].map(({ value, of }) => `${formatDuration(value)} (${of})`);
   return {

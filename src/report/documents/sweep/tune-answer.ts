@@ -38,11 +38,11 @@ export function tuneAnswer(
     return { ...noneAnswer({ all, names, noun: "setting" }, isSure), notes: undecidedNotes };
   }
   const [bestWord, betterWord] = superlative(best, least);
-  const soFar = rivals > 0 ? " so far" : "";
-  const qualifier =
-    best.goals.length > 0
-      ? ` ${rivals > 0 ? "known to meet" : "that meets"} ${goalWord(all)}`
-      : soFar;
+  const isSettled = rivals === 0;
+  const soFar = isSettled ? "" : " so far";
+  const meets = isSettled ? "that meets" : "known to meet";
+  const qualifier = best.goals.length > 0 ? ` ${meets} ${goalWord(all)}` : soFar;
+  // A lower score is better.
   const betterButMissed = all.filter(
     (each) => scoreOf(each, least) < scoreOf(best, least) && each.state === "missed",
   ).length;
@@ -53,7 +53,7 @@ export function tuneAnswer(
     notes: [
       ...faultNote(best, all, names),
       ...undecidedNotes,
-      ...(rivals > 0 || betterButMissed === 0 ? [] : [missedNote]),
+      ...(isSettled && betterButMissed > 0 ? [missedNote] : []),
     ],
     judged: [best],
     chosen: [best],

@@ -45,6 +45,7 @@ export function wordsOf(
     row.kind === "count" || row.work !== undefined;
   const isOfClusters = judged.length === 0 && all.some(({ row }) => row.kind === "cluster");
   const isTimeOnly = !isOfClusters && !judged.some(isStepCounted);
+  // Noise matters to a timed row unless step counts decided it or it shows a clear change.
   const hasNoiseSensitiveRow = timedRows(all).some(
     (one) =>
       isTimed(one) &&
@@ -54,6 +55,10 @@ export function wordsOf(
   );
   const needsCanaries = canaries.length > 0 || isTimeOnly || hasNoiseSensitiveRow;
   const counted = judged.filter(({ row }) => row.kind === "count");
+  const countNote = counted.some(isTimed) ? CLOCK_CHECK : `Nothing was timed. ${COUNT_LIMITS}`;
+  const timeContradictsCounts = counted.some(
+    ({ row }) => row.verdict.reason === "clock" && stateOf(row) === "inconclusive",
+  );
   return {
     question: title ?? questionOf(headers),
     answer: answer!,
@@ -61,12 +66,8 @@ export function wordsOf(
     notes: [
       ...decidingWords(timedRows(all)),
       ...(needsCanaries ? [canaryWords(canaries)] : []),
-      ...(counted.length === 0
-        ? []
-        : [counted.some(isTimed) ? CLOCK_CHECK : `Nothing was timed. ${COUNT_LIMITS}`]),
-      ...(counted.some(
-        ({ row }) => row.verdict.reason === "clock" && stateOf(row) === "inconclusive",
-      )
+      ...(counted.length === 0 ? [] : [countNote]),
+      ...(timeContradictsCounts
         ? ["Where time and counts disagree, run without --count to get a verdict."]
         : []),
     ],
@@ -111,18 +112,19 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
   const inState = (state: RowState) => judged.filter(({ row }) => stateOf(row) === state);
   const slower = inState("regressed");
   const faster = inState("improved").toReversed();
-  const clusters = [clusterWords(rows) ?? []].flat();
+  const clusterFindings = [clusterWords(rows) ?? []].flat();
   const hasFailedCluster = failedClusters(rows).length > 0;
   const wrong = codeRows.filter(({ row }) => stateOf(row) === "wrong");
   const [worstUsageRise] = grownUsage(rows);
   const unstableCanary = records
     .flatMap(({ header }) => header.canaries)
     .find(({ stable }) => !stable);
-  const isUnsteady =
-    unstableCanary !== undefined && judged.length > 0 && slower.length + faster.length === 0;
+  const foundNoChange = judged.length > 0 && slower.length + faster.length === 0;
+  const isUnsteady = unstableCanary !== undefined && foundNoChange;
   const areAllAccepted = slower.every((each) => each.isAccepted);
+  // Each entry is a sentence, a list of sentences, or falsy if there is nothing to report.
   const serious = [
-    hasFailedCluster && clusters,
+    hasFailedCluster && clusterFindings,
     wrong.length > 0 &&
       `base and head give different results in ${wrong[0]!.name}${wrong.length > 1 ? ` and ${plural(wrong.length - 1, "more benchmark")}` : ""}`,
     !areAllAccepted && changeWords(slower, "slower"),
@@ -147,7 +149,7 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
     ...(hasNoRegression ? [noRegressionWords(judged)] : []),
     ...growthWords(rows, "advisory"),
     ...changeWords(faster, "faster"),
-    ...(hasFailedCluster ? [] : clusters),
+    ...(hasFailedCluster ? [] : clusterFindings),
   ];
 }
 
@@ -170,22 +172,28 @@ function noRegressionWords(rows: readonly Measured[]): string {
   if (rows.every(({ row }) => row.verdict.reason === "same-work"))
     return `${rows.length === 1 ? "the benchmark does" : `all ${rows.length} benchmarks do`} the same work (counts are identical)`;
   const isCount = rows.every(({ row }) => isOfSteps(row));
-  const open = rows.filter(({ row }) => !["equivalent", "improved"].includes(stateOf(row))).length;
-  if (open > 0) return `${open} of ${plural(rows.length, "benchmark")} stayed undecided`;
+  const undecidedCount = rows.filter(
+    ({ row }) => !["equivalent", "improved"].includes(stateOf(row)),
+  ).length;
+  if (undecidedCount > 0)
+    return `${undecidedCount} of ${plural(rows.length, "benchmark")} stayed undecided`;
   return `no benchmark ${isCount ? "does more work than its floor allows" : "became slower"} (${rows.length} compared)`;
 }
 
 /** @param rows the largest change first */
 function changeWords(rows: readonly Measured[], word: "slower" | "faster"): string[] {
-  return rows.slice(0, 1).map(({ name, row }) => {
-    const sides = sidesText(row);
-    const amount = `${changeText(row.verdict.delta)} ${isOfSteps(row) ? "steps" : "time"}${sides === null ? "" : ` (${sides})`}`;
-    const [one, many] = isOfSteps(row) ? ["does", "do"] : ["is", "are"];
-    const how = isOfSteps(row) ? `${word === "slower" ? "more" : "less"} work` : word;
-    return rows.length === 1
+  const [largest] = rows;
+  if (largest === undefined) return [];
+  const { name, row } = largest;
+  const sides = sidesText(row);
+  const amount = `${changeText(row.verdict.delta)} ${isOfSteps(row) ? "steps" : "time"}${sides === null ? "" : ` (${sides})`}`;
+  const [one, many] = isOfSteps(row) ? ["does", "do"] : ["is", "are"];
+  const how = isOfSteps(row) ? `${word === "slower" ? "more" : "less"} work` : word;
+  const sentence =
+    rows.length === 1
       ? `benchmark ${name} ${one} ${how}: ${amount}`
       : `${rows.length} benchmarks ${many} ${how}; the ${word === "slower" ? "worst" : "best"} is ${name}: ${amount}`;
-  });
+  return [sentence];
 }
 
 function behaviourWords(rows: readonly TimingRow[]): string[] {
@@ -221,12 +229,10 @@ export function countsOf(rows: readonly Measured[], least = 1): readonly string[
 export function statusOf(all: readonly Measured[], isPartial: boolean): string[] {
   const rows = judgedRows(all);
   const counts = countsOf(rows);
+  const hasOnlyClusters = rows.length === 0 && all.some(({ row }) => row.kind === "cluster");
+  const countsText = counts.length === 0 ? "" : `: ${counts.join(", ")}`;
   return [
-    ...(rows.length === 0 && all.some(({ row }) => row.kind === "cluster")
-      ? []
-      : [
-          `${plural(rows.length, "benchmark")}${counts.length === 0 ? "" : `: ${counts.join(", ")}`}.`,
-        ]),
+    ...(hasOnlyClusters ? [] : [`${plural(rows.length, "benchmark")}${countsText}.`]),
     ...listingsOf(all.map(({ row }) => row)).map(({ name, summary }) => `${name}: ${summary}.`),
     ...(isPartial ? ["Interrupted: the results are valid, but rounds are missing."] : []),
   ];

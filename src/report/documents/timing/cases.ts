@@ -50,9 +50,10 @@ function outcomeOf(
   const reason = verdict.note ?? note ?? "";
   const values = `${exact?.base} → ${exact?.head} ${unit}`;
   if (status !== "measured") {
-    const isError = status === "incorrect" || status === "failed";
-    const isFailure = status === "missing-head" && requireAll === true;
-    return [isError ? "error" : isFailure ? "failure" : "skipped", `${status}: ${reason}`];
+    const statusMessage = `${status}: ${reason}`;
+    if (status === "incorrect" || status === "failed") return ["error", statusMessage];
+    if (status === "missing-head" && requireAll === true) return ["failure", statusMessage];
+    return ["skipped", statusMessage];
   }
   switch (verdict.state) {
     case "improved":
@@ -108,6 +109,7 @@ function runCase(
 ): JunitCase {
   const hasFailedCase = cases.some(({ outcome }) => outcome === "failure" || outcome === "error");
   const ending = endingOf(record, options);
-  const [outcome, message] = (hasFailedCase ? undefined : RUN_OUTCOMES[ending]) ?? ["passed", ""];
+  const unreportedFailure = hasFailedCase ? undefined : RUN_OUTCOMES[ending];
+  const [outcome, message] = unreportedFailure ?? ["passed", ""];
   return { suite: "run", name: record.header.purpose, seconds: 0, outcome, message };
 }

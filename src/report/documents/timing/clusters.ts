@@ -80,10 +80,11 @@ export function clusterListing(all: readonly TimingRow[]): Listing[] {
 }
 
 export function clusterSection(all: readonly TimingRow[], summary: string): Section[] {
-  const verdictOf = (row: TimingRow): string =>
-    [row.status === "measured" ? STATE_WORDS[stateOf(row)] : row.status, row.verdict.note ?? []]
-      .flat()
-      .join(": ");
+  const verdictOf = (row: TimingRow): string => {
+    const state = row.status === "measured" ? STATE_WORDS[stateOf(row)] : row.status;
+    const { note } = row.verdict;
+    return note === null ? state : `${state}: ${note}`;
+  };
   const measures = tableOf("Means over the seeds, worst change first", worstFirst(all), [
     ["Benchmark", ({ id }) => id],
     ["Measure", ({ metric }) => metric, "text"],

@@ -28,6 +28,7 @@ export const COMMENT_CHARS_MAX = 60_000;
 const ROWS_MAX = 20;
 const ENTRIES_MAX = 10;
 const COMMANDS_MAX = 3;
+const MACHINES_MAX = 3;
 /**
  * Limits on the characters of a cell, a sentence and a command, before escaping. Escaping makes
  * them up to 5 times as long.
@@ -66,6 +67,7 @@ export function renderTimingComment(
     COMMENT_MARKER,
     `### ${endingText(records, rows, options)} · ${line(question)}`,
     [`**${line(answer)}**`, ...findings.map(line)].join("  \n"),
+    // With a minimum count of 0, every verdict is listed.
     countsOf(rows, 0).join(" · "),
     ...(moved.length === 0 ? [] : [renderMarkdownTable(verdictTable(moved))]),
   ];
@@ -79,14 +81,15 @@ export function renderTimingComment(
       changes.length === 0 ? `${name}: ${summary}.` : list(`${name}: ${summary}`, changes),
     ),
     ...(accepted.length === 0 ? [] : [list("Accept file", accepted.map(acceptedText))]),
-    [...limitList([...machines], "machines", 3), ...notes].map(line).join("  \n"),
+    [...limitList([...machines], "machines", MACHINES_MAX), ...notes].map(line).join("  \n"),
     ...commandBlocks(headers.map(({ command }) => printable(command))),
   ];
   // The characters left for the collapsed table of all rows. Each part is followed by two newlines.
   const room =
     COMMENT_CHARS_MAX -
     [...aboveFullTable, ...belowFullTable].reduce((sum, part) => sum + part.length + 2, 0);
-  return `${[...aboveFullTable, ...(moved.length < rows.length ? foldedTable(rows, room) : []), ...belowFullTable].join("\n\n")}\n`;
+  const fullTable = moved.length < rows.length ? foldedTable(rows, room) : [];
+  return `${[...aboveFullTable, ...fullTable, ...belowFullTable].join("\n\n")}\n`;
 }
 
 function endingText(
@@ -117,22 +120,22 @@ function mostMoved(rows: readonly Measured[]): readonly Measured[] {
 }
 
 function verdictTable(rows: readonly Measured[]): Table {
-  const work = isCounted(rows) ? ["Work"] : [];
-  const timed = tableOf(
+  const workColumn = isCounted(rows) ? ["Work"] : [];
+  const timeTable = tableOf(
     "Benchmarks, sorted by change relative to their floor. Detectable: the smallest change this run could detect with 80 % power",
     rows,
     cellsOf(
       "Benchmark",
       "Base",
       "Head",
-      ...work,
+      ...workColumn,
       "Change",
       "95 % interval",
       "Detectable",
       "Verdict",
     ),
   );
-  const table = rows.some(({ row }) => row.kind === "count") ? countTable(rows) : timed;
+  const table = rows.some(({ row }) => row.kind === "count") ? countTable(rows) : timeTable;
   const short = table.rows.map((cells) =>
     cells.map((cell) => truncate(wholeText(cell), CELL_CHARS_MAX)),
   );

@@ -78,16 +78,20 @@ function roundsFor(row: TimingRow): number {
   const { delta, standardError, floor, rounds, obstacle } = row.verdict;
   const ratios = ratiosOf(row);
   if (row.work?.isUnedited === true && ratios.length < SHORT_ROUNDS) return SHORT_ROUNDS;
-  const early = ratios.length < 2 ? null : trimmedEstimate(ratios);
-  const mean = delta ?? early?.mean;
-  const error = standardError ?? early?.standardError;
+  // A row without a verdict's estimate uses one from its rounds so far.
+  const earlyEstimate = ratios.length < 2 ? null : trimmedEstimate(ratios);
+  const mean = delta ?? earlyEstimate?.mean;
+  const error = standardError ?? earlyEstimate?.standardError;
   if (mean === undefined || error === undefined) return ROUNDS_MIN;
-  const distance = Math.max(1e-4, Math.abs(Math.abs(mean) - Math.log1p(floor)));
-  const needed = rounds * ((2.5 * error) / distance) ** 2;
+  // The floor is the smallest change that counts. The distance is in log units, and is kept above 0 for the division.
+  const distanceFromFloor = Math.max(1e-4, Math.abs(Math.abs(mean) - Math.log1p(floor)));
+  const needed = rounds * ((2.5 * error) / distanceFromFloor) ** 2;
   // A few rounds are not enough to call a row hopeless.
   if (rounds < ROUNDS_MIN) return needed > ROUNDS_MIN ? ROUNDS_IF_UNCERTAIN : ROUNDS_MIN;
-  // An unconfirmed slowdown lacks only its confirmation. Otherwise round up to an even count, and add at least two.
-  return obstacle === "unconfirmed" ? rounds : Math.max(rounds + 2, 2 * Math.ceil(needed / 2));
+  // An unconfirmed slowdown lacks only its confirmation.
+  if (obstacle === "unconfirmed") return rounds;
+  const neededEven = 2 * Math.ceil(needed / 2);
+  return Math.max(rounds + 2, neededEven);
 }
 
 /** Estimates --rounds and --budget for a rerun, including the time to rebuild and to repeat the other benchmarks. */
@@ -102,8 +106,8 @@ function flagsFor({ header, rows }: TimingRecord, undecided: readonly TimingRow[
       row.scope !== "canary" &&
       (row.rounds.length > 0 || needsMoreRounds(row)),
   );
-  const meanRoundMs = (of: readonly TimingRow[]): number | undefined => {
-    const rounds = of.flatMap((row) => row.rounds);
+  const meanRoundMs = (measuredRows: readonly TimingRow[]): number | undefined => {
+    const rounds = measuredRows.flatMap((row) => row.rounds);
     const ms = rounds.reduce((sum, { costMs }) => sum + costMs, 0);
     return rounds.length === 0 ? undefined : ms / rounds.length;
   };
@@ -111,13 +115,13 @@ function flagsFor({ header, rows }: TimingRecord, undecided: readonly TimingRow[
   // The time that the rerun will spend on one row.
   const rowMs = (row: TimingRow): number => {
     const wanted = undecided.includes(row) ? roundsFor(row) : ratiosOf(row).length;
-    if (!setsRoundsFlag && wanted <= SHORT_ROUNDS) return wanted * (meanRoundMs([row]) ?? usualMs);
-    const rounds = setsRoundsFlag
-      ? roundsNeeded
-      : (header.looks.find((look) => look >= wanted) ?? wanted);
+    const roundMs = meanRoundMs([row]) ?? usualMs;
+    if (!setsRoundsFlag && wanted <= SHORT_ROUNDS) return wanted * roundMs;
+    const roundsAtNextCheck = header.looks.find((look) => look >= wanted) ?? wanted;
+    const rounds = setsRoundsFlag ? roundsNeeded : roundsAtNextCheck;
     const isSlower = ratiosOf(row).reduce((sum, ratio) => sum + ratio - row.verdict.floor, 0) > 0;
     // Allow for one extra round, and for the rounds that confirm a slowdown.
-    return (1 + rounds + (isSlower ? ROUNDS_MIN : 0)) * (meanRoundMs([row]) ?? usualMs);
+    return (1 + rounds + (isSlower ? ROUNDS_MIN : 0)) * roundMs;
   };
   const ms = timed.reduce((sum, row) => sum + rowMs(row), CANARY_ROUNDS * usualMs);
   const minutes = Math.max(1, Math.ceil((MARGIN * ((header.setupMs ?? 0) + ms)) / 60_000));

@@ -58,6 +58,7 @@ export function costChart(runs: readonly Measured[], plane: Plane): ChartWithTab
 export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTable | undefined {
   const { id, names, condition = "", chosen = [] } = plane;
   const [xName, yName] = names as [string, string];
+  // A plotted run reports the x measure, though perhaps without a value, and has a value for y.
   const runs = all.filter(
     (run) =>
       isSameMeasure(run, all[0]!, xName) && valueOf(run, xName) && meanOf(run, yName) !== null,
@@ -135,7 +136,8 @@ function yAxis(runs: readonly Measured[], measure: Measure): Axis {
   const { label, format } = axisOf(measure);
   const positive = values.filter((value) => value > 0);
   const mixesZerosAndRates = positive.length > 0 && positive.length < values.length;
-  if (measure.none === undefined || !mixesZerosAndRates) return fittingAxis(label, format, values);
+  const hasWordingForZero = measure.none !== undefined;
+  if (!hasWordingForZero || !mixesZerosAndRates) return fittingAxis(label, format, values);
   const axis = logAxis(label, format, positive);
   const gutter = { at: axis.min / BELOW_SCALE.at, label: "none" };
   return { ...axis, min: axis.min / BELOW_SCALE.min, gutter };
@@ -150,18 +152,22 @@ function ringsOf(runs: readonly Measured[], fault: string | undefined): number[]
     return Math.log1p(Math.abs(best - (meanOf(run, fault) ?? best)));
   });
   const most = Math.max(...amounts);
-  return amounts.map((amount) => amount && RING_MIN + (1 - RING_MIN) * (amount / most));
+  return amounts.map((amount) => (amount ? RING_MIN + (1 - RING_MIN) * (amount / most) : amount));
 }
 
 /** The Pareto front, ordered from the best value of `xName`. Excludes runs in which any trial lacks that measure. */
 function frontOf(runs: readonly Measured[], xName: string, yName: string): Measured[] {
+  // A lower score is better. `|| 0` makes two infinite scores a tie instead of NaN.
   const by = (name: string) => (a: Measured, b: Measured) =>
     scoreOf(a, name) - scoreOf(b, name) || 0;
+  const compareX = by(xName);
+  const compareY = by(yName);
   const front: Measured[] = [];
-  for (const run of runs.toSorted(by(yName)).sort(by(xName))) {
+  // From the best x to the worst, so a run joins the front only by improving on y, or by a tie on both.
+  for (const run of runs.toSorted(compareY).sort(compareX)) {
     const last = front.at(-1);
-    const isTied = last !== undefined && by(yName)(run, last) === 0 && by(xName)(run, last) === 0;
-    const isOnFront = last === undefined || by(yName)(run, last) < 0 || isTied;
+    const isTied = last !== undefined && compareY(run, last) === 0 && compareX(run, last) === 0;
+    const isOnFront = last === undefined || compareY(run, last) < 0 || isTied;
     if (isOnFront && scoreOf(run, xName) < Infinity && meanOf(run, xName) !== null) front.push(run);
   }
   return front;

@@ -129,10 +129,12 @@ function reliabilitySummary(reliabilities: readonly Reliability[]): string {
 }
 
 function reliabilityTable(reliabilities: readonly Reliability[]): Table {
-  const rows = reliabilities.flatMap((of) => of.points.map((point) => ({ ...point, of })));
+  const rows = reliabilities.flatMap((series) =>
+    series.points.map((point) => ({ ...point, series })),
+  );
   return tableOf("Rumor messages and nodes missed, by parameter value: means over trials", rows, [
-    ["Runs", ({ of }) => of.label],
-    ["Parameter", ({ of, value }) => `${of.parameter} ${value}`],
+    ["Runs", ({ series }) => series.label],
+    ["Parameter", ({ series, value }) => `${series.parameter} ${value}`],
     ["Rumor messages per node", ({ copies }) => trimmed(copies)],
     ["Informed", ({ residue }) => formatValue(1 - residue, "percent")],
     ["Never informed", ({ residue }) => formatValue(residue, "percent")],

@@ -68,12 +68,14 @@ function fitGrowth(
   const line = leastSquares(xs, ys);
   if (line === null || new Set(xs).size < SWEEP_VALUES_MIN) return undefined;
   // Published formulas give the rounds until all nodes are informed. Fit the same kind of line to their values.
-  const rule = display.percent === 100 ? knownRounds(sweep.runs[0]!.record.scenario) : undefined;
-  const published = rule && xs.map((x) => rule.rounds(2 ** x));
+  const formula = display.percent === 100 ? knownRounds(sweep.runs[0]!.record.scenario) : undefined;
+  const publishedRounds = formula && xs.map((x) => formula.rounds(2 ** x));
   // This fit cannot fail, because the same x values were just fitted above.
-  const known = published && { known: { ...rule, line: leastSquares(xs, published)! } };
+  const knownField = publishedRounds && {
+    known: { ...formula, line: leastSquares(xs, publishedRounds)! },
+  };
   const points = means.map((each) => ({ ...each, ...intervalOf(each, line) }));
-  return { label: sweep.label, ...display, points, line, ...known };
+  return { label: sweep.label, ...display, points, line, ...knownField };
 }
 
 function intervalOf(

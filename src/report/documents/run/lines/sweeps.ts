@@ -21,12 +21,14 @@ export function sweepsOf(runs: readonly Run[], valuesMin = SWEEP_VALUES_MIN): Sw
   const all = runs.filter(({ trials }) => trials.length > 0);
   const fields = new Set(all.flatMap(({ settings }) => [...settings.keys()]));
   const settings = [...fields].filter((field) => field !== "seed").map((field) => ({ field }));
-  const sweeps = settings.flatMap((along) => {
-    const withSetting = all.filter((run) => typeof run.settings.get(along.field) === "number");
-    const others = settings.filter((setting) => setting !== along);
-    return groupedBy(others, withSetting)
-      .filter((line) => groupedBy([along], line).length >= valuesMin)
-      .map((line) => ({ ...along, runs: inOrder(along, line) }));
+  const sweeps = settings.flatMap((varied) => {
+    const withSetting = all.filter((run) => typeof run.settings.get(varied.field) === "number");
+    const others = settings.filter((setting) => setting !== varied);
+    const groupsWithEqualOthers = groupedBy(others, withSetting);
+    const distinctValues = (group: readonly Run[]): number => groupedBy([varied], group).length;
+    return groupsWithEqualOthers
+      .filter((group) => distinctValues(group) >= valuesMin)
+      .map((group) => ({ ...varied, runs: inOrder(varied, group) }));
   });
   return addLabels(sweeps);
 }

@@ -70,10 +70,15 @@ function countDownNodes(
       if (step > steps) {
         throw new InputError(`${field} must contain steps from 0 to ${steps}, got ${step}`);
       }
-      if (step === 0) node++;
-      else gained[step]! += changeIndex % 2 === 0 ? 1 : -1;
-      if (changeIndex === 0 && step !== 0) everDown++;
-      changeIndex = step === 0 ? 0 : changeIndex + 1;
+      if (step === 0) {
+        node++;
+        changeIndex = 0;
+        continue;
+      }
+      const goesDown = changeIndex % 2 === 0;
+      gained[step]! += goesDown ? 1 : -1;
+      if (changeIndex === 0) everDown++;
+      changeIndex++;
     }
     if (node !== nodes || changeIndex !== 0) {
       throw new InputError(`${field} must contain the changes of ${nodes} nodes, got ${node}`);

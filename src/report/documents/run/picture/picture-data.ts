@@ -107,10 +107,10 @@ function countSteps(run: Run, { data, nodes, steps, width, height }: Picture): n
   }
   const counts = new Array<number>(256).fill(0);
   for (const value of values) counts[value]!++;
-  const last = counts.findLastIndex((count) => count > 0);
-  if (last > steps) {
+  const highestStep = counts.findLastIndex((count) => count > 0);
+  if (highestStep > steps) {
     throw new InputError(
-      `${field}.data must contain values from 0 to ${steps} (steps), got ${last}`,
+      `${field}.data must contain values from 0 to ${steps} (steps), got ${highestStep}`,
     );
   }
   return counts.slice(0, steps + 1);

@@ -96,14 +96,15 @@ function pictureSummary({ run, picture, stepCounts }: RunPicture): string {
     informed += stepCounts[step]!;
     if (informed * 2 >= nodes) halfStep = step;
   }
-  const last = stepCounts.findLastIndex((count, step) => step > 0 && count > 0);
-  const by =
+  const lastStep = stepCounts.findLastIndex((count, step) => step > 0 && count > 0);
+  const halfText =
     halfStep === 0
       ? "fewer than half were informed"
       : `half were informed by ${stepText(halfStep, stepUnit)}`;
-  const end = last < 1 ? "" : `, the last by ${stepText(last, stepUnit)}`;
-  const rest = missed === 0 ? "none was missed" : `${formatCount(missed)} were never informed`;
-  return `${run.label}, ${formatCount(nodes)} nodes: ${by}${end}; ${rest}.`;
+  const lastText = lastStep < 1 ? "" : `, the last by ${stepText(lastStep, stepUnit)}`;
+  const missedText =
+    missed === 0 ? "none was missed" : `${formatCount(missed)} were never informed`;
+  return `${run.label}, ${formatCount(nodes)} nodes: ${halfText}${lastText}; ${missedText}.`;
 }
 
 /** "12,000 nodes were down at some time; …": what the second picture shows, in figures. */
@@ -112,16 +113,16 @@ function lossWords({ picture: { nodes }, lossCounts, stepCounts }: RunPicture): 
     const missed = formatCount(stepCounts[0]!);
     return `<p class="summary">No node could be down or cut off in this run; ${missed} were never informed.</p>`;
   }
-  const { everDown, down, cut, cutNodes, losing, lostMax } = lossCounts;
+  const { everDown, down, cut, cutNodes: truncatedLists, losing, lostMax } = lossCounts;
   const most = (counts: readonly number[]): string =>
     formatCount(counts.reduce((max, count) => Math.max(max, count), 0));
   const parts = [
     `${formatCount(everDown)} of ${formatCount(nodes)} nodes were down at some time, at most ${most(down)} at once`,
     `At most ${most(cut)} were cut off`,
     `${formatCount(losing)} nodes lost messages (at most ${formatCount(lostMax)} each) to an outage, a partition or a full link. Random packet loss is not shown`,
-    ...(cutNodes === 0
+    ...(truncatedLists === 0
       ? []
-      : [`For ${formatCount(cutNodes)} nodes, only the first 8 changes are kept`]),
+      : [`For ${formatCount(truncatedLists)} nodes, only the first 8 changes are kept`]),
   ];
   return `<p class="summary">${parts.join(". ")}.</p>`;
 }
@@ -140,8 +141,8 @@ function pictureTable({
   for (let step = 1; step <= steps; step++) {
     informed += stepCounts[step]!;
     newlyInformed += stepCounts[step]!;
-    // Rows are the first step, every `stride`-th step after it, and the last step.
-    if (step > 1 && step < steps && (step - 1) % stride !== 0) continue;
+    const hasRow = step === 1 || step === steps || (step - 1) % stride === 0;
+    if (!hasRow) continue;
     rows.push([
       stepText(step, stepUnit),
       formatCount(newlyInformed),

@@ -53,16 +53,22 @@ function notesOf(run: Measured, condition: Condition, isAlone: boolean): string[
   const words = `“${condition.meaning}”`;
   const { falseAtEnd, isLost, lasting } = historyOf(run, condition);
   const { min, max } = valueOf(run, condition.name) ?? {};
-  const isInHeadline = isAlone && max === 0 && answerNames(run)[0] === condition.name;
-  const some =
-    falseAtEnd < run.trials.length ? `${falseAtEnd} of ${plural(run.trials.length, "trial")}` : "";
+  // `min` and `max` are the earliest and the latest time, over the trials, at which the condition first holds.
+  const sometimesHoldsAtStart = min === 0;
+  const alwaysHoldsAtStart = max === 0;
+  const isInHeadline = isAlone && alwaysHoldsAtStart && answerNames(run)[0] === condition.name;
+  const allTrials = falseAtEnd === 1 ? "the trial" : "any trial";
+  const failingTrials =
+    falseAtEnd < run.trials.length
+      ? `${falseAtEnd} of ${plural(run.trials.length, "trial")}`
+      : allTrials;
   const end =
     falseAtEnd === 0
       ? `it holds from ${valueText(run, lasting)} to the end of the trial`
-      : `it does not hold at the end of ${some || (falseAtEnd === 1 ? "the trial" : "any trial")}`;
+      : `it does not hold at the end of ${failingTrials}`;
   return [
-    ...(min === 0 && !isInHeadline
-      ? [`${words} holds from the start${max === 0 ? "" : " in some trials"}`]
+    ...(sometimesHoldsAtStart && !isInHeadline
+      ? [`${words} holds from the start${alwaysHoldsAtStart ? "" : " in some trials"}`]
       : []),
     ...(isLost ? [`${words} held, then stopped holding; ${end}`] : []),
   ];
@@ -77,19 +83,19 @@ export function questionNotes(runs: readonly Measured[]): string[] {
 }
 
 function conditionNotes(runs: readonly Measured[]): string[] {
-  const all = runs.flatMap((run) => {
+  const notesByRun = runs.flatMap((run) => {
     const notes = Object.keys(run.record.measures ?? {}).flatMap((name) => {
       const { condition } = textOf(run.record, name);
-      return condition?.part === "first" && condition.name === name
-        ? notesOf(run, condition, runs.length === 1)
-        : [];
+      // Visit each condition once: at the measure that bears its name.
+      if (condition?.part !== "first" || condition.name !== name) return [];
+      return notesOf(run, condition, runs.length === 1);
     });
     return notes.length === 0 ? [] : { label: run.label, notes };
   });
-  if (runs.length === 1) return all.flatMap(({ notes }) => notes);
-  const more = all.length - RUNS_MAX;
+  if (runs.length === 1) return notesByRun.flatMap(({ notes }) => notes);
+  const more = notesByRun.length - RUNS_MAX;
   return [
-    ...all
+    ...notesByRun
       .slice(0, RUNS_MAX)
       .flatMap(({ label, notes }) => notes.map((note) => `${label}: ${note}`)),
     ...(more > 0

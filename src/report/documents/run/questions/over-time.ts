@@ -61,8 +61,9 @@ function standsIn(run: Measured, name: string, runs: readonly Measured[]): boole
     Object.keys(record.measures ?? {}).some((other) => {
       const measure = textOf(record, other);
       const isShare = other.startsWith("timeTo") && measure.condition?.share !== undefined;
-      const isAsked = isShare && isBorrowed(measure) && measure.condition?.name === name;
-      return isAsked && valueOf(run, other) !== undefined;
+      // A borrowed measure is a condition that is reported under a built-in name, through `sameAs`.
+      const isAliasOfCondition = isShare && isBorrowed(measure) && measure.condition?.name === name;
+      return isAliasOfCondition && valueOf(run, other) !== undefined;
     }),
   );
 }
@@ -74,18 +75,22 @@ export function coursesOf<T extends Measured>(
   pointsMax = POINTS_MAX,
 ): Course<T>[] {
   const recorded = runs.map((run): Course<T> | undefined => {
-    const applies = name !== COVERAGE || run.record.scenario.omitted?.includes(name) !== true;
-    const curve = applies ? curveIn(run, name, pointsMax) : undefined;
+    const isCoverage = name === COVERAGE;
+    const omitsCoverage = isCoverage && run.record.scenario.omitted?.includes(name) === true;
+    const curve = omitsCoverage ? undefined : curveIn(run, name, pointsMax);
     const measure = textOf(run.record, name);
-    if (curve === undefined || (name === COVERAGE && valueOf(run, name) === undefined))
-      return undefined;
+    if (curve === undefined) return undefined;
+    const isUnreportedCoverage = isCoverage && valueOf(run, name) === undefined;
+    if (isUnreportedCoverage) return undefined;
     const isOfTrials = measure.condition !== undefined && measure.condition.share === undefined;
     return { run, curve, measure: plottedMeasure(measure), isOfTrials };
   });
   // A run without the series may use its coverage curve instead, described like the first recorded course.
   const first = recorded.find((course) => course !== undefined);
   return runs.flatMap((run, index) => {
-    if (recorded[index] !== undefined || first === undefined) return recorded[index] ?? [];
+    const ownCourse = recorded[index];
+    if (ownCourse !== undefined) return ownCourse;
+    if (first === undefined) return [];
     const curve = standsIn(run, name, runs) ? curveIn(run, COVERAGE, pointsMax) : undefined;
     return curve === undefined ? [] : { ...first, run, curve };
   });
@@ -107,8 +112,8 @@ export function alikeCourses<T extends Measured>(
 }
 
 export function lineOf({ run, curve, isOfTrials }: Course<Measured>): Curve {
-  if (isOfTrials) return curveLine(curve, curve.mean, false);
-  return curveLine(curve, curve.median, run.trials.length > 1);
+  const hasBand = !isOfTrials && run.trials.length > 1;
+  return curveLine(curve, isOfTrials ? curve.mean : curve.median, hasBand);
 }
 
 export function isExponential(courses: readonly Course<Measured>[]): boolean {
@@ -117,7 +122,8 @@ export function isExponential(courses: readonly Course<Measured>[]): boolean {
   const positive = values.filter((value) => value > 0);
   // A share uses a log axis only if it decays, as an error does.
   const falls = courses.every(({ curve: { mean } }) => mean.at(-1)! < mean[0]!);
-  if (total === true || (unit === "share" && !falls) || values.some((y) => y < 0)) return false;
+  const isCumulative = total === true;
+  if (isCumulative || (unit === "share" && !falls) || values.some((y) => y < 0)) return false;
   const most = positive.reduce((a, b) => Math.max(a, b), 0);
   return positive.some((value) => most / value > EXPONENTIAL_FACTOR);
 }
@@ -173,11 +179,13 @@ function chartOf(
   const series = lines.map(({ run, points, band }): LineSeries => {
     const line = { label: run.label, style: styleOf(run) };
     if (bounds === undefined) return { ...line, points, ...(band && { band }) };
-    const shown = band?.filter(([, , high]) => high > 0);
+    const positiveBand = band?.filter(([, , high]) => high > 0);
     return {
       ...line,
       points: points.filter(([, y]) => y > 0),
-      ...(shown && { band: shown.map(([x, low, high]) => [x, Math.max(low, bounds.min), high]) }),
+      ...(positiveBand && {
+        band: positiveBand.map(([x, low, high]) => [x, Math.max(low, bounds.min), high]),
+      }),
     };
   });
   const hasZero = isLog && lines.some(({ points }) => points.some(([, y]) => y === 0));
@@ -205,19 +213,21 @@ export function courseCharts(runs: readonly Measured[]): Map<string, CourseChart
   const styleOf = (run: Measured): number => runs.indexOf(run);
   const entries = curveNames(runs).map((name) => {
     const groups = alikeCourses(coursesOf(runs, name), name);
-    const made = groups.map((group, index) =>
+    const groupCharts = groups.map((group, index) =>
       chartOf(group.slice(0, LINES_MAX), `over-time-${name}-${index + 1}`, styleOf),
     );
-    return [name, made] as const;
+    return [name, groupCharts] as const;
   });
   return new Map(entries);
 }
 
 /** The time series that best illustrates the headline measure. A condition on gauges is shown by the first gauge. */
-export function leadingCurve(run: Measured, first: string): string | undefined {
-  const { condition, hasCurve } = textOf(run.record, first);
-  if (condition === undefined) return hasCurve === true ? first : undefined;
+export function leadingCurve(run: Measured, headline: string): string | undefined {
+  const { condition, hasCurve } = textOf(run.record, headline);
+  if (condition === undefined) return hasCurve === true ? headline : undefined;
   if (condition.share !== undefined) return condition.name;
-  const gauges = curveNames([run]).filter((name) => textOf(run.record, name).signed === true);
+  // A gauge is declared `signed` (it may be negative), unlike a count or a condition.
+  const isGauge = (name: string): boolean => textOf(run.record, name).signed === true;
+  const gauges = curveNames([run]).filter(isGauge);
   return gauges[0] ?? condition.name;
 }

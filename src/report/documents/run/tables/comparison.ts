@@ -77,8 +77,10 @@ function changeOf(
   if (!isPositive(base) || !isPositive(other)) return { ...shared, verdict: "open" };
   const ratio = ratioOfMeans(other, base);
   const [low, high] = ratio.ci95;
-  const verdict = low !== null && low > 1 ? "higher" : high !== null && high < 1 ? "lower" : "open";
-  return { ...shared, ratio, verdict };
+  // The ratio is significant if its whole interval lies on one side of 1.
+  if (low !== null && low > 1) return { ...shared, ratio, verdict: "higher" };
+  if (high !== null && high < 1) return { ...shared, ratio, verdict: "lower" };
+  return { ...shared, ratio, verdict: "open" };
 }
 
 function isPositive(summary: Summary): summary is Summary & { mean: number } {

@@ -50,7 +50,7 @@ export function rankingTable(
   const measures = measureColumns(runs, names);
 
   const trialCounts = new Set(runs.map(({ trials }) => trials.length));
-  const [commonTrialCount] = trialCounts.size === 1 ? trialCounts : [];
+  const commonTrialCount = trialCounts.size === 1 ? runs[0]!.trials.length : undefined;
   const hasGoals = runs.some(({ goals }) => goals.length > 0);
   return tableOf(meansCaption(commonTrialCount), rankRuns(runs), [
     ["Run", ({ label }) => label],
@@ -94,8 +94,10 @@ export function isOrdered(runs: readonly Run[]): boolean {
 function rankRuns(runs: readonly Run[]): readonly Run[] {
   if (pairsOf(runs).length > 0) return runs;
   const [best] = answerOf(runs).chosen ?? [];
+  // Lower comes first: the chosen run, then the others by the state of their goals.
   const standing = (run: Run): number =>
     run === best ? -1 : ["met", "undecided", "missed"].indexOf(stateOf(run));
+  // A group of alternatives holds the runs that share the same conditions.
   return alternativesOf(runs).flatMap((group) => {
     const [main = ""] = comparedNames(group, answerNames(group[0]!));
     return group.toSorted(

@@ -53,7 +53,8 @@ function spreadText(run: Run, summary: Summary | undefined, format: Format): str
   const text = meanText(summary, format, run.trials.length);
   if (text === "never") return missingText(run, "timeTo100");
   if (summary === undefined || summary.mean === null || run.limit === undefined) return text;
-  return summary.count < run.trials.length
+  const someTrialsFellShort = summary.count < run.trials.length;
+  return someTrialsFellShort
     ? `at least ${meanText({ ...summary, ci95: [null, null] }, format, run.trials.length)}`
     : text;
 }
@@ -109,29 +110,28 @@ function allMessages(run: Run, divisor: number): number | null {
 
 /** @param shown measures to omit because another table shows them */
 export function costTable(runs: readonly Run[], shown: readonly string[] = []): Table {
-  const basicCosts = runs.some(
+  const lacksRumorCounts = runs.some(
     (run) => isProgram(run) || run.record.scenario.omitted?.includes("messages"),
-  )
-    ? MESSAGE_COSTS
-    : RUMOR_COSTS;
+  );
+  const basicCosts = lacksRumorCounts ? MESSAGE_COSTS : RUMOR_COSTS;
   const hasSockets = runs.some((run) => meanOf(run, "writesPerNode") !== null);
   const costs = [...basicCosts, ...(hasSockets ? SOCKET_COSTS : [])].filter(
     ([, , name = ""]) => !shown.includes(name),
   );
-  const hasTop = runs.some(({ record }) => record.observed?.load.topShare !== undefined);
+  const hasBusiestShare = runs.some(({ record }) => record.observed?.load.topShare !== undefined);
   const hasZones = runs.some((run) => meanOf(run, "crossDcBytes") !== null);
   const load = (name: "p50" | "p99" | "max"): Cost => [
     `Load ${name}`,
     ({ record }) => formatValue(record.observed?.load[name], "count"),
   ];
-  const top: Cost = [
+  const busiestShare: Cost = [
     "Load of busiest 1 %",
     ({ record }) => formatValue(record.observed?.load.topShare, "percent"),
   ];
   const cells = [
     ...costs,
     ...(["p50", "p99", "max"] as const).map(load),
-    ...(hasTop ? [top] : []),
+    ...(hasBusiestShare ? [busiestShare] : []),
     ...(hasZones ? ZONE_COSTS : []),
   ];
   return tableOf("Cost per node: means over trials and, where a trial was traced, its load", runs, [
@@ -153,6 +153,7 @@ export function backendTable(runs: readonly Run[]): Table {
   };
   const speedupCell = (text: (ratio: Ratio) => string) => (run: Run) =>
     speedupOf(run) ? text(speedupOf(run)!) : "–";
+  // A column's fourth entry is its title in the terminal, which omits the columns without one.
   return tableOf("Time per trial on each backend: mean over trials, with its 95 % interval", runs, [
     ["Run", ({ label }) => label, "text", "Run"],
     ["Speed-up", speedupCell(speedupText), "figure", "Speed-up"],
@@ -195,17 +196,16 @@ const isCommon = (name: string): boolean =>
 /** The model's own measures that the first table does not have. */
 export function detailNames(run: Run): string[] {
   const { measures = {} } = run.record;
-  const first = firstNames([run]);
-  const candidates = shownNames(run).filter(
-    (name) =>
-      (STANDARD_DETAILS.includes(name) ||
-        (Object.hasOwn(measures, name) && (!isCommon(name) || isUserDeclared(run, name)))) &&
-      !first.includes(name),
-  );
+  const inFirstTable = firstNames([run]);
+  const isModelsOwn = (name: string): boolean =>
+    Object.hasOwn(measures, name) && (!isCommon(name) || isUserDeclared(run, name));
+  const candidates = shownNames(run)
+    .filter((name) => STANDARD_DETAILS.includes(name) || isModelsOwn(name))
+    .filter((name) => !inFirstTable.includes(name));
+  const hasNonZeroValue = (name: string): boolean =>
+    valueOf(run, name)!.mean !== null && valueOf(run, name)!.max !== 0;
   const isShown = (name: string): boolean =>
-    isUserDeclared(run, name)
-      ? !isRepetition(run, name)
-      : valueOf(run, name)!.mean !== null && valueOf(run, name)!.max !== 0;
+    isUserDeclared(run, name) ? !isRepetition(run, name) : hasNonZeroValue(name);
   return candidates.filter(isShown);
 }
 
