@@ -86,11 +86,12 @@ export function withBindings(work: Work, hook: Hook): Glue {
   const detectChanges =
     (args: readonly unknown[]): Work =>
     (...passed) => {
+      // Reads an argument from the module's memory. With `into`, it also overwrites that JavaScript value.
       const read = (at: number, into?: unknown): unknown => readers()[at]!(passed[at], into);
-      const given = referenceIndexes.filter((at) => at < args.length);
-      const before = given.map((at) => read(at));
+      const givenReferences = referenceIndexes.filter((at) => at < args.length);
+      const before = givenReferences.map((at) => read(at));
       const result = raw(...passed);
-      for (const [index, at] of given.entries()) {
+      for (const [index, at] of givenReferences.entries()) {
         if (isDeepStrictEqual(before[index], read(at))) continue;
         if (!changedIndexes.includes(at)) changedIndexes.push(at);
         // Copy the change back into the caller's argument.
@@ -99,11 +100,11 @@ export function withBindings(work: Work, hook: Hook): Glue {
       return result;
     };
   const makeCopyBackCall = (): Work => {
-    const all = readers();
+    const argumentReaders = readers();
     let currentArgs: readonly unknown[] = [];
     const instead: Work = (...passed) => {
       const result = raw(...passed);
-      for (const at of changedIndexes) all[at]!(passed[at], currentArgs[at]);
+      for (const at of changedIndexes) argumentReaders[at]!(passed[at], currentArgs[at]);
       return result;
     };
     return (...args) => callIntercepted(instead, (currentArgs = args));
@@ -112,6 +113,8 @@ export function withBindings(work: Work, hook: Hook): Glue {
     checked: (...args) => callIntercepted(detectChanges(args), args),
     timed: () => (changedIndexes.length === 0 ? work : makeCopyBackCall()),
     addsCopyBack: () => changedIndexes.length > 0,
+    // Resident arguments stay in the module's memory between calls. `place` copies them in, releases the `old`
+    // addresses, and returns the new ones.
     resident: ({ length }) => ({
       call: withArgumentCount(hook, length),
       place(args, old = []) {

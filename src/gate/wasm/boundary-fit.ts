@@ -11,6 +11,8 @@ type Point = Boundary["points"][number];
 
 /** A lower bound on a median's relative error. Otherwise a point with a tiny variance by chance would get all the weight. */
 const ERROR_SHARE_MIN = 0.005;
+/** Keeps the weight finite when a median is 0. */
+const ERROR_NS_MIN = 1e-6;
 /** The exponent is fitted from this size on, over at least GROWTH_SIZES_MIN sizes. */
 const GROWTH_BYTES_MIN = 1024;
 const GROWTH_SIZES_MIN = 5;
@@ -40,7 +42,10 @@ function lineOf(points: readonly Point[], name: "wasm" | "ts"): BoundaryLine | n
   const line = weightedLeastSquares(
     points.map(({ bytes }) => bytes),
     times.map(({ median }) => median),
-    times.map(({ ns, median }) => Math.max(medianError(ns), median * ERROR_SHARE_MIN, 1e-6) ** -2),
+    times.map(({ ns, median }) => {
+      const standardError = Math.max(medianError(ns), median * ERROR_SHARE_MIN, ERROR_NS_MIN);
+      return standardError ** -2;
+    }),
   );
   return (
     line && {
@@ -60,7 +65,7 @@ export function crossing(
 ): NonNullable<Boundary["breakEven"]> {
   const bytes = (wasm.c0 - ts.c0) / (ts.c1 - wasm.c1);
   // Parallel lines, or lines that cross below zero bytes: one is faster throughout.
-  if (!(bytes > 0) || !Number.isFinite(bytes)) {
+  if (!Number.isFinite(bytes) || bytes <= 0) {
     // Any size will do for the comparison. This uses 1 byte.
     const isFaster = wasm.c0 + wasm.c1 < ts.c0 + ts.c1;
     return { wasmFaster: isFaster ? "always" : "never", bytes: null };

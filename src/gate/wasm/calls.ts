@@ -59,7 +59,7 @@ export function argumentsOf({ input }: WasmInputs, size: number, inputNumber: nu
   throw new Error(`input(${size}, ${seed}) must return a list of arguments, such as [bytes]`);
 }
 
-/** One side at one size. */
+/** One side of the comparison (the WASM or the TypeScript version), at one input size. */
 export interface Subject {
   readonly inputs: WasmInputs;
   readonly backend: TimedBackend;
@@ -115,8 +115,9 @@ export async function resultOf(subject: Subject, inputNumber: number): Promise<u
   if (digest !== undefined) return digest(result, args);
   // WebAssembly has no booleans. A function without a result, or with a count, puts its output into its arguments.
   const value = typeof result === "boolean" ? Number(result) : (result ?? null);
-  const hasOutput = changes && (value === null || typeof value === "number");
-  return hasOutput ? { returned: value, changedArguments: changed } : value;
+  const returnsNothingOrCount = value === null || typeof value === "number";
+  const outputIsInArguments = changes && returnsNothingOrCount;
+  return outputIsInArguments ? { returned: value, changedArguments: changed } : value;
 }
 
 /**
@@ -136,9 +137,9 @@ export async function prepareCalls(subject: Subject): Promise<PreparedCalls> {
     const mayProbe = inspection.isOn
       ? inputNumber <= CYCLE.least
       : performance.now() - begin < PROBE_MS_MAX;
-    const called = mayProbe || inputNumber === 1 ? await callWith(subject, inputNumber) : null;
-    changes ||= called?.changes ?? false;
-    cycle.push(called?.before ?? argumentsOf(inputs, size, inputNumber));
+    const probe = mayProbe || inputNumber === 1 ? await callWith(subject, inputNumber) : null;
+    changes ||= probe?.changes ?? false;
+    cycle.push(probe?.before ?? argumentsOf(inputs, size, inputNumber));
     for (const arg of cycle.at(-1)!) bytes += bytesOf(arg);
   }
   return { ...callsOf(subject, cycle), changes };
@@ -163,13 +164,17 @@ export function cycleThroughInputs(
   const { after } = subject.side;
   const { length } = calls[0]!;
   const hasFixedArity = calls.every((args) => args.length === length);
-  const list = hasFixedArity ? Array.from({ length }, (_, at) => `args[${at}]`).join() : "...args";
-  const next = `cycle[(at = at === ${calls.length - 1} ? 0 : at + 1)]`;
+  const argumentsCode = hasFixedArity
+    ? Array.from({ length }, (_, at) => `args[${at}]`).join()
+    : "...args";
+  const nextInputCode = `cycle[(at = at === ${calls.length - 1} ? 0 : at + 1)]`;
+  // In the generated code, `at` is the index of the current input. For a function that writes to its arguments,
+  // `beforeEach` advances to the next input and restores it. Otherwise `run` advances by itself.
   // The call has no try block, because V8 makes slower code for a function that it inlines into one.
   const text =
-    `"use strict"; let at = -1, copied; return { last: () => at, beforeEach() { copied = restore(${next}); }, ` +
-    `run: function run${generatedRunCount++}() { const args = ${changes ? "copied" : next}; ` +
-    `const result = work(${list}); ${after ? "after(); " : ""}return result; } };`;
+    `"use strict"; let at = -1, copied; return { last: () => at, beforeEach() { copied = restore(${nextInputCode}); }, ` +
+    `run: function run${generatedRunCount++}() { const args = ${changes ? "copied" : nextInputCode}; ` +
+    `const result = work(${argumentsCode}); ${after ? "after(); " : ""}return result; } };`;
   // oxlint-disable-next-line typescript/no-implied-eval -- V8 keeps feedback for each source text
   const make = new Function("work", "after", "cycle", "restore", text) as (
     ...parts: unknown[]

@@ -37,7 +37,7 @@ type Export = (...args: unknown[]) => unknown;
 
 export function wrapExport(
   call: Export,
-  allocates: boolean,
+  isAllocatorExport: boolean,
   watched: Pick<Watched, "calls">,
 ): Export {
   const wrapped: Export = (...args) => {
@@ -51,7 +51,7 @@ export function wrapExport(
     } finally {
       const ms = performance.now() - start;
       crossings.depth--;
-      if (!allocates) {
+      if (!isAllocatorExport) {
         crossings.insideMs += ms;
         crossings.timedCalls++;
       }

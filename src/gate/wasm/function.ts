@@ -39,6 +39,9 @@ export interface MeasuredFunction {
 
 type Plan = FunctionPlan & WhyPlan;
 
+/** Loading the declaration counts as one step of the progress display. */
+const LOAD_STEPS = 1;
+
 /**
  * Runs these stages in order, each only if the plan needs it: load the declaration, compare results, survey the time
  * breakdown and memory with instrumented exports, time each size, time the "plain" line-by-line port, measure start-up,
@@ -58,15 +61,12 @@ export async function measureFunction(
   const isTimed = parts.includes("boundary");
   const isSurveyed = asksWhy || parts.some((part) => SURVEYED.includes(part));
   const startSamples = parts.includes("phases") ? samples : 0;
-  const timingSteps = isTimed ? (sizes.length + Number(hasPlain)) * rounds : 0;
-  const steps =
-    1 +
-    sizes.length +
-    timingSteps +
-    Number(isSurveyed) +
-    startSamples +
-    (asksWhy ? whySteps(functionPlan) : 0);
-  let done = 1;
+  const timedPairs = sizes.length + (hasPlain ? 1 : 0);
+  const timingSteps = isTimed ? timedPairs * rounds : 0;
+  const surveySteps = isSurveyed ? 1 : 0;
+  const causeSteps = asksWhy ? whySteps(functionPlan) : 0;
+  const steps = LOAD_STEPS + sizes.length + surveySteps + timingSteps + startSamples + causeSteps;
+  let done = LOAD_STEPS;
   const onStep = (step: string): void => functionPlan.onStep(step, done++, Math.max(steps, done));
   const plan = { ...functionPlan, onStep };
   const unlessStopped = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
@@ -101,6 +101,7 @@ export async function measureFunction(
       isPinned: isPinned(rows),
       sizes: comparedInputCounts.map((inputs, at) => {
         const bytes = rows[at]?.evidence?.allocated;
+        // In a timing row, `base` is the WASM side and `head` the TypeScript side.
         const allocated = bytes ? { wasm: bytes.base, ts: bytes.head } : null;
         const shares = breakdown?.shares[at] ?? null;
         return { size: sizes[at]!, inputs, shares, allocated, ...amounts[at] };
@@ -123,11 +124,12 @@ const NO_CALL =
 const COPIED_BACK =
   "the function changes an argument, and AssemblyScript's bindings do not copy it back. hearsay copies it back and includes that in the time, because your program must do the same.";
 
+/** @param breakdown what the process with instrumented exports saw of the calls into WebAssembly */
 function growthText(breakdown: SurveyReply["crossed"]): string | null {
   const bytes = breakdown?.memory?.growthBytes;
   if (!bytes) return null;
-  const each = formatBytes(Math.ceil(Number(bytes.toPrecision(1))));
-  return `the module's memory grows by up to ${each} with each call at the largest size, so a long run will fail. Free what a call allocates, for example by exporting afterCall.`;
+  const growthPerCall = formatBytes(Math.ceil(Number(bytes.toPrecision(1))));
+  return `the module's memory grows by up to ${growthPerCall} with each call at the largest size, so a long run will fail. Free what a call allocates, for example by exporting afterCall.`;
 }
 
 function notesOf(breakdown: SurveyReply["crossed"]): string[] {

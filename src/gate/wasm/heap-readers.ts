@@ -44,6 +44,7 @@ export function readersOf(
   };
   const valueAt: ValueAt = (type, address, into) => {
     const [getter] = NUMBERS[type] ?? [];
+    // A value that is not a number is stored as the address of an object.
     if (getter === undefined) return `${readerNameOf(type)}(word(${address}), ${into})`;
     return `view.get${getter}(${address}, true)${type === "bool" ? " !== 0" : ""}`;
   };
@@ -89,8 +90,10 @@ function bodyOf(type: HeapType, valueAt: ValueAt): string {
     case "array":
     case "static": {
       const size = sizeOf(type.item);
-      const [data, length] =
-        type.kind === "array" ? [DATA_AT, LENGTH] : ["at", `${OBJECT_BYTES} / ${size}`];
+      // A StaticArray holds its items itself, whereas an Array points to them.
+      const isStatic = type.kind === "static";
+      const data = isStatic ? "at" : DATA_AT;
+      const length = isStatic ? `${OBJECT_BYTES} / ${size}` : LENGTH;
       return `const data = ${data}, length = ${length};
         if (Array.isArray(into)) into.length = length; else if (into?.length !== length) into = [];
         for (let i = 0; i < length; i++) into[i] = ${valueAt(type.item, `data + i * ${size}`, "into[i]")};

@@ -23,45 +23,51 @@ export async function readInputs(
   file: string,
   importFile: WasmInputs["importFile"],
 ): Promise<WasmInputs> {
-  const given = (await importFile(file)) as Partial<WasmInputs>;
+  const exported = (await importFile(file)) as Partial<WasmInputs>;
   const demand = (isRight: boolean, what: string): void => {
     if (!isRight) throw new Error(`it must export ${what}`);
   };
   for (const backend of ["ts", "wasm"] as const) {
     demand(
-      ["string", "function"].includes(typeof given[backend]),
+      ["string", "function"].includes(typeof exported[backend]),
       `${backend}: the path of a file, or a function`,
     );
   }
-  const { name, sizes } = given;
+  const { name, sizes } = exported;
   const names = typeof name === "object" ? [name?.ts, name?.wasm] : [name];
   demand(
     names.every((one) => typeof one === "string" && one !== ""),
     "name: the name of the function",
   );
   demand(
-    typeof given.input === "function",
+    typeof exported.input === "function",
     "input(size, seed), which returns the arguments of a call",
   );
-  const isList = Array.isArray(sizes) && sizes.length > 0 && sizes.length <= SIZES_MAX;
+  const isListOfValidLength = Array.isArray(sizes) && sizes.length > 0 && sizes.length <= SIZES_MAX;
   demand(
-    isList && sizes.every((size) => Number.isSafeInteger(size) && size >= 0),
+    isListOfValidLength && sizes.every((size) => Number.isSafeInteger(size) && size >= 0),
     `sizes: 1 to ${SIZES_MAX} whole numbers`,
   );
   const optional = (key: keyof WasmInputs, type: string, what: string): void =>
-    demand([type, "undefined"].includes(typeof given[key]), `${key} as ${what}, or omit it`);
+    demand([type, "undefined"].includes(typeof exported[key]), `${key} as ${what}, or omit it`);
   optional("afterCall", "string", "the name of a function");
   optional("resident", "boolean", "true or false");
   optional("items", "function", "a function of the size");
   optional("bytes", "function", "a function of the size");
-  const { ascFlags = [] } = given;
+  const { ascFlags = [] } = exported;
   demand(
     Array.isArray(ascFlags) && ascFlags.every((flag) => typeof flag === "string"),
     "ascFlags as a list of strings, or omit it",
   );
-  checkSettings(given);
+  checkSettings(exported);
   const sorted = [...new Set(sizes)].sort((a, b) => a - b);
-  return { unit: "items", ...(given as Omit<WasmInputs, "unit">), file, importFile, sizes: sorted };
+  return {
+    unit: "items",
+    ...(exported as Omit<WasmInputs, "unit">),
+    file,
+    importFile,
+    sizes: sorted,
+  };
 }
 
 /**
@@ -84,10 +90,11 @@ export function taskOf(inputs: WasmInputs, backend: TimedBackend, size: number):
   const load = async (): Promise<Subject> => {
     return { inputs, backend, size, side: await findSide(inputs, backend).load() };
   };
-  const compare: SuiteTask["compare"] = async (results, isMany) => {
+  const compare: SuiteTask["compare"] = async (results, comparesMany) => {
     const subject = await load();
+    // Calls are counted from 0, and inputs from 1.
     results.describeCall = (call) => Promise.resolve(callText(subject, call + 1));
-    for (const inputNumber of comparedInputs(isMany))
+    for (const inputNumber of comparedInputs(comparesMany))
       results.add(await resultOf(subject, inputNumber));
   };
   const start: SuiteTask["start"] = async () => {

@@ -31,6 +31,7 @@ export interface SideFiles {
   readonly read: (file: string | URL) => Uint8Array<ArrayBuffer>;
 }
 
+/** A side's function, with the glue that passes arguments to it. */
 export interface Loaded extends Glue {
   /** The export that `afterCall` names. */
   readonly after: Work | undefined;
@@ -97,6 +98,8 @@ async function open(
   return { exports, glue: withoutGlue(pick(exports)) };
 }
 
+const LISTED_NAMES_MAX = 8;
+
 function functionOf(exports: Exports, name: string, file: string): Work {
   const found = exports[name];
   if (typeof found === "function") return found as Work;
@@ -105,9 +108,9 @@ function functionOf(exports: Exports, name: string, file: string): Work {
   for (const key in exports) {
     if (typeof exports[key] === "function" && !key.startsWith("__")) names.push(key);
   }
-  const others = names.length === 0 ? "no function" : names.slice(0, 8).join(", ");
+  const listed = names.length === 0 ? "no function" : names.slice(0, LISTED_NAMES_MAX).join(", ");
   throw new Error(
-    `${file} has no function ${name}; it exports ${others}${names.length > 8 ? ", …" : ""}`,
+    `${file} has no function ${name}; it exports ${listed}${names.length > LISTED_NAMES_MAX ? ", …" : ""}`,
   );
 }
 
@@ -123,31 +126,31 @@ async function initialiseGlue(
 ): Promise<Exports> {
   const defaultExport = module["default"] as Exports | Work | undefined;
   // wasm-pack --target web
-  if (
+  const isWasmPackForWeb =
     typeof module["initSync"] === "function" ||
-    (typeof defaultExport === "function" && isWasmPackInit(defaultExport))
-  ) {
-    await withFileFetch(defaultExport as Work, files);
-  }
+    (typeof defaultExport === "function" && isWasmPackInit(defaultExport));
+  if (isWasmPackForWeb) await withFileFetch(defaultExport as Work, files);
   if (name in module) return module;
   if (typeof defaultExport === "function" && !(name in defaultExport) && backend === "wasm") {
     // Emscripten with MODULARIZE, and packages that export a factory.
     return { ...module, ...((await withFileFetch(defaultExport, files)) as object) };
   }
-  const members = Object(defaultExport) as Record<string, unknown>;
+  const defaultMembers = Object(defaultExport) as Record<string, unknown>;
   // Emscripten without MODULARIZE adds its functions when the module has loaded.
-  if (
+  // It then sets `calledRun`.
+  const mayStillBeLoading =
     backend === "wasm" &&
-    !(name in members) &&
-    members["calledRun"] !== true &&
-    defaultExport !== undefined
-  ) {
+    !(name in defaultMembers) &&
+    defaultMembers["calledRun"] !== true &&
+    defaultExport !== undefined;
+  if (mayStillBeLoading) {
     await new Promise((ready) => {
-      members["onRuntimeInitialized"] = ready;
+      defaultMembers["onRuntimeInitialized"] = ready;
       setTimeout(ready, RUNTIME_MS_MAX).unref?.();
     });
   }
-  return name in members || `_${name}` in members ? members : { ...members, ...module };
+  const isInDefaultExport = name in defaultMembers || `_${name}` in defaultMembers;
+  return isInDefaultExport ? defaultMembers : { ...defaultMembers, ...module };
 }
 
 /** The longest wait for Emscripten's `onRuntimeInitialized`. */
@@ -160,18 +163,18 @@ function isWasmPackInit(defaultExport: Work): boolean {
 
 /** Runs `start` with a `fetch` that also reads files, unlike Node's. Glue for browsers fetches its module by URL. */
 async function withFileFetch(start: Work, files: SideFiles): Promise<unknown> {
-  const real = fetch;
+  const realFetch = fetch;
   globalThis.fetch = (address, options) => {
     const url = address instanceof Request ? address.url : String(address);
     const isPath = /^([a-z]:)?[\\/]/i.test(url);
-    if (!url.startsWith("file:") && !isPath) return real(address, options);
+    if (!url.startsWith("file:") && !isPath) return realFetch(address, options);
     const headers = { "content-type": "application/wasm" };
     return Promise.resolve(new Response(files.read(isPath ? url : new URL(url)), { headers }));
   };
   try {
     return await start();
   } finally {
-    globalThis.fetch = real;
+    globalThis.fetch = realFetch;
   }
 }
 

@@ -44,11 +44,23 @@ export function withPointers(work: Work, name: string, memoryOf: () => LinearMem
   };
 }
 
-/** Whether lengths are passed too. This is also assumed for Emscripten wrappers, which may declare no parameters. */
+/**
+ * Whether each address is followed by a length. Only a function with exactly one parameter per argument takes none.
+ * An Emscripten wrapper may declare no parameters at all, and so gets lengths too.
+ */
 function hasLengths(work: Work, args: readonly unknown[]): boolean {
   return work.length !== args.length;
 }
 
+function allocateAligned(memory: LinearMemory, bytes: number): number {
+  const unaligned = memory.allocate(bytes + ALIGNMENT);
+  return Math.ceil(unaligned / ALIGNMENT) * ALIGNMENT;
+}
+
+/**
+ * @param old an earlier result for the same arguments, whose memory is reused
+ * @returns the numbers to pass to the function
+ */
 function copyIntoMemory(
   args: readonly unknown[],
   withLengths: boolean,
@@ -67,8 +79,7 @@ function copyIntoMemory(
       : (arg as Uint8Array);
     // `old` has the same layout as `passed`, so it holds this argument's previous address.
     const oldAddress = old[passed.length] as number | undefined;
-    const address =
-      oldAddress ?? Math.ceil(memory.allocate(byteLength + ALIGNMENT) / ALIGNMENT) * ALIGNMENT;
+    const address = oldAddress ?? allocateAligned(memory, byteLength);
     new Uint8Array(memory.buffer()).set(new Uint8Array(buffer, byteOffset, byteLength), address);
     passed.push(address);
     // A string's length excludes its final zero.
@@ -92,7 +103,8 @@ function generateGlue(
   }
   const withLengths = hasLengths(work, args);
   const expected = args.length + (withLengths ? copiedIndexes.length : 0);
-  if (work.length !== 0 && work.length !== expected) {
+  const declaresParameters = work.length !== 0;
+  if (declaresParameters && work.length !== expected) {
     throw new Error(
       `${name} takes ${work.length} numbers, but these arguments expand to ${args.length + copiedIndexes.length}: an array or string is passed as an address and a length`,
     );

@@ -32,8 +32,9 @@ export async function survey(request: SurveyRequest, loader: SuiteLoader): Promi
   if (request.of === "shares") return { crossed: await measureCrossings(inputs) };
   if (request.of === "variants") return { variants: await buildChanges(inputs) };
   if (request.of === "sources") return { sources: sourcesOf(inputs) };
-  if (request.of !== "declaration") return { start: await startOf(inputs, request.of) };
-  return { declaration: await checkedDeclaration(inputs) };
+  if (request.of === "declaration") return { declaration: await checkedDeclaration(inputs) };
+  const backend = request.of;
+  return { start: await startOf(inputs, backend) };
 }
 
 /** Loads both sides and makes one input, so that a mistake in the file throws before anything is measured. */
@@ -45,6 +46,7 @@ async function checkedDeclaration(
   const glue = await side.load();
   const { sizes, unit, items, bytes, resident } = inputs;
   const [args] = argumentsTwice(inputs, sizes.at(-1)!, 1);
+  // This throws if the glue cannot keep arguments in the module's memory.
   if (resident === true) residentOf(glue, args);
   return {
     name: nameOf(inputs, "ts"),
@@ -106,6 +108,7 @@ async function makeSampler(task: SuiteTask): Promise<() => Promise<Sample>> {
   return async () => {
     Object.assign(crossings, { calls: 0, timedCalls: 0, insideMs: 0 });
     const { ns, waited } = await timer.block(calls);
+    // `waited` is the share of the block spent waiting for a CPU. `ns` normally excludes it already.
     const insideNs = (crossings.insideMs * 1e6 * (1 - waited)) / calls;
     return {
       ns,
@@ -137,19 +140,20 @@ async function measureCrossings(inputs: WasmInputs): Promise<NonNullable<SurveyR
   const largestSizeTask = await prepareTask(taskOf(inputs, "wasm", inputs.sizes.at(-1)!));
   const loop = largestSizeTask.loop();
   const growthBytes = await growthOf((calls) => loop(largestSizeTask.run, calls), memoryBytes);
-  const used = new Set<(typeof crossings.instances)[number]>();
+  const calledInstances = new Set<(typeof crossings.instances)[number]>();
   for (const size of inputs.sizes) {
     const sampleCall = await makeSampler(taskOf(inputs, "wasm", size));
     // Forget earlier calls, because Node itself uses WebAssembly while it loads files.
     for (const instance of crossings.instances) instance.calls = 0;
-    const found: (Shares | null)[] = [];
+    const blockShares: (Shares | null)[] = [];
     for (let block = 0; block < BLOCKS; block++) {
-      found.push(sharesOf(await sampleCall(), await sampleBare(), await sampleWatched()));
+      blockShares.push(sharesOf(await sampleCall(), await sampleBare(), await sampleWatched()));
     }
-    for (const instance of crossings.instances) if (instance.calls > 0) used.add(instance);
-    shares.push(found.includes(null) ? null : medianShares(found as Shares[]));
+    for (const instance of crossings.instances)
+      if (instance.calls > 0) calledInstances.add(instance);
+    shares.push(blockShares.includes(null) ? null : medianShares(blockShares as Shares[]));
   }
-  const [largestInstance] = [...used].sort(
+  const [largestInstance] = [...calledInstances].sort(
     (a, b) => (b.bytes?.length ?? 0) - (a.bytes?.length ?? 0),
   );
   return {
@@ -178,8 +182,10 @@ const RealInstance = WebAssembly.Instance;
 export function sharesOf(call: Sample, bare: Pick<Sample, "ns">, watched: Sample): Shares | null {
   if (call.calls === 0) return null;
   const calling = call.calls * bare.ns;
-  const computing = Math.max(0, call.insideNs - call.timedCalls * watched.insideNs);
-  const copying = Math.max(0, call.ns - call.calls * watched.ns - computing);
+  const overheadInsideNs = call.timedCalls * watched.insideNs;
+  const computing = Math.max(0, call.insideNs - overheadInsideNs);
+  const instrumentedCallingNs = call.calls * watched.ns;
+  const copying = Math.max(0, call.ns - instrumentedCallingNs - computing);
   return normalizeShares({ computing, copying, calling });
 }
 

@@ -14,7 +14,7 @@ import { isBrowser } from "./find.js";
 const quoted = JSON.stringify;
 const TYPESCRIPT = /\.[cm]?tsx?$/;
 /** Marks a plugin's own call of `resolve`, which it must not answer itself. */
-const INNER = "inner";
+const OWN_RESOLVE_CALL = "inner";
 
 /** @throws InputError with the command that installs it */
 export function loadBundler(): Promise<typeof Esbuild> {
@@ -90,7 +90,7 @@ function resolveAsUsual(
   bundler: Esbuild.PluginBuild,
   { path, kind, resolveDir, importer }: Esbuild.OnResolveArgs,
 ): Promise<Esbuild.ResolveResult> {
-  return bundler.resolve(path, { kind, resolveDir, importer, pluginData: INNER });
+  return bundler.resolve(path, { kind, resolveDir, importer, pluginData: OWN_RESOLVE_CALL });
 }
 
 function loaderOf(path: string): Esbuild.Loader {
@@ -102,9 +102,11 @@ const onlyTypeScript: Esbuild.Plugin = {
   name: "only-typescript",
   setup(bundler) {
     bundler.onResolve({ filter: /./ }, async (request) => {
-      if (request.pluginData === INNER) return undefined;
+      if (request.pluginData === OWN_RESOLVE_CALL) return undefined;
       const { path, external, errors } = await resolveAsUsual(bundler, request);
-      if (external || errors.length > 0 || !/\.([cm]?js|wasm)$/.test(path)) return undefined;
+      const isResolvedFile = !external && errors.length === 0;
+      const isImportedInPlace = isResolvedFile && /\.([cm]?js|wasm)$/.test(path);
+      if (!isImportedInPlace) return undefined;
       return { path: pathToFileURL(path).href, external: true };
     });
     bundler.onLoad({ filter: TYPESCRIPT }, async ({ path }) => {
@@ -130,7 +132,7 @@ const withoutNode: Esbuild.Plugin = {
   name: "without-node",
   setup(bundler) {
     bundler.onResolve({ filter: /^[a-z]/ }, async (request) => {
-      if (request.pluginData === INNER || !isBuiltin(request.path)) return undefined;
+      if (request.pluginData === OWN_RESOLVE_CALL || !isBuiltin(request.path)) return undefined;
       // Keep a substitute that the project provides, such as an installed polyfill.
       const isReplaced = (await resolveAsUsual(bundler, request)).errors.length === 0;
       return isReplaced

@@ -88,21 +88,21 @@ function isFile(path: string): boolean {
 export function findEngines(list: string, note: (line: string) => void): Engine[] {
   const named = list
     .split(",")
-    .flatMap((item) => (item.trim() === "all" ? installed(note) : engineOf(item.trim())));
+    .flatMap((item) => (item.trim() === "all" ? installedEngines(note) : engineOf(item.trim())));
   // Remove duplicates, such as a program that was given both by name and by path.
   const engines = [
     ...new Map(named.map((one) => [one.engine + realpathSync(one.program), one])).values(),
   ];
   // Number the engines that would otherwise share a label.
   return engines.map((engine) => {
-    const same = engines.filter(({ label }) => label === engine.label);
-    return same.length === 1
+    const withSameLabel = engines.filter(({ label }) => label === engine.label);
+    return withSameLabel.length === 1
       ? engine
-      : { ...engine, label: `${engine.label} #${same.indexOf(engine) + 1}` };
+      : { ...engine, label: `${engine.label} #${withSameLabel.indexOf(engine) + 1}` };
   });
 }
 
-function installed(note: (line: string) => void): Engine[] {
+function installedEngines(note: (line: string) => void): Engine[] {
   return ENGINE_KINDS.flatMap((kind) => {
     try {
       return engineOf(kind);
@@ -113,6 +113,7 @@ function installed(note: (line: string) => void): Engine[] {
   });
 }
 
+/** @param name a kind of engine, such as "bun", or the path of a program */
 function engineOf(name: string): Engine {
   const kind = ENGINE_KINDS.find((each) => each === name);
   const program = kind === undefined ? resolve(name) : programOf(kind);
@@ -125,6 +126,7 @@ function engineOf(name: string): Engine {
     );
   }
   const banner = bannerOf(program);
+  // The banner decides the kind, since a path does not tell it.
   const engine = ENGINE_KINDS.find((each) => KINDS[each].banner.test(banner));
   if (engine === undefined) {
     throw new InputError(
@@ -132,8 +134,8 @@ function engineOf(name: string): Engine {
     );
   }
   const version = /\d+(\.\d+)+/.exec(banner)?.[0] ?? "";
-  const short = version.split(".", isBrowser(engine) ? 1 : 2).join(".");
-  return { engine, version, label: `${KINDS[engine].title} ${short}`.trim(), program };
+  const shortVersion = version.split(".", isBrowser(engine) ? 1 : 2).join(".");
+  return { engine, version, label: `${KINDS[engine].title} ${shortVersion}`.trim(), program };
 }
 
 /** The program's output for --version, or its file name if it cannot be asked. */

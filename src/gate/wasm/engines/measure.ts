@@ -18,6 +18,7 @@ export interface EnginesPlan {
   onStep(name: string): void;
 }
 
+/** One engine's outcome in each round so far, and the bundle that its rounds share. */
 interface Runs {
   readonly engine: Engine;
   readonly outcomes: Outcome[];
@@ -34,13 +35,14 @@ export async function measureInEngines(
   const { rounds, seed, signal } = plan;
   const runsByEngine = plan.engines.map((engine): Runs => ({ engine, outcomes: [] }));
   for (let round = 1; round <= rounds; round++) {
+    // Only the first round compares the results of WASM and TypeScript for all inputs.
     const job = { seed: childSeed(seed, `engines ${round}`), comparesAll: round === 1 };
     for (const runs of runsByEngine) {
       if (signal.aborted) break;
       const { engine, outcomes } = runs;
       plan.onStep(`${name} in ${engine.label}, round ${round} of ${rounds}`);
-      // An engine that has failed once gets no further rounds.
-      if (outcomes.some(({ status }) => status !== "timed")) continue;
+      const hasFailedBefore = outcomes.some(({ status }) => status !== "timed");
+      if (hasFailedBefore) continue;
       runs.bundle ??= bundleFunction(sources, engine.engine);
       const outcome = await runs.bundle.then(
         (bundle) => runInEngine(engine, bundle, job, { signal, cwd: sources.cwd }),
@@ -57,15 +59,15 @@ export async function measureInEngines(
 
 function rowOf(runs: Runs, sizes: readonly number[], seed: number): EngineRow {
   const { engine, version, label } = runs.engine;
-  const empty = { engine, version, label, inputs: 0, points: [] };
+  const rowWithoutResults = { engine, version, label, inputs: 0, points: [] };
   const failure = runs.outcomes.find((outcome) => outcome.status !== "timed");
   if (failure !== undefined) {
     const missingNodeApi =
       isBrowser(engine) && failure.status === "failed" && neededOfNode(failure.reason);
     if (missingNodeApi)
-      return { ...empty, status: "skipped", reason: `it needs ${missingNodeApi}` };
+      return { ...rowWithoutResults, status: "skipped", reason: `it needs ${missingNodeApi}` };
     const reason = withOriginalPaths(failure.reason).split("\n")[0]!.slice(0, REASON_CHARS_MAX);
-    return { ...empty, status: failure.status, reason };
+    return { ...rowWithoutResults, status: failure.status, reason };
   }
   const timed = runs.outcomes.filter((outcome) => outcome.status === "timed");
   const points = sizes.flatMap((size) => {
@@ -80,5 +82,5 @@ function rowOf(runs: Runs, sizes: readonly number[], seed: number): EngineRow {
       tsOverWasm: meanRatio(valuesOf("tsOverWasm").map(Math.log)),
     };
   });
-  return { ...empty, status: "timed", inputs: timed[0]!.inputs, points };
+  return { ...rowWithoutResults, status: "timed", inputs: timed[0]!.inputs, points };
 }

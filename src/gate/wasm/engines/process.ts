@@ -42,27 +42,27 @@ export async function runInEngine(
   };
   const interrupt = (): void => fail("interrupted");
   const folder = mkdtempSync(join(tmpdir(), "hearsay-engine-"));
-  const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
+  const removeFolder = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 10 });
   let server: BundleServer | undefined;
   signal.addEventListener("abort", interrupt);
   if (signal.aborted) interrupt();
   // A second Ctrl-C exits at once, without running the `finally` block.
-  process.on("exit", remove);
+  process.on("exit", removeFolder);
   try {
     if (isBrowser(engine)) server = await serveBundle(bundle, job, onMessage);
     const launch = server
       ? browserLaunch(engine, server.url, folder)
       : scriptLaunch(bundle, job, folder);
     const stop = startEngine(program, { ...launch, cwd }, onMessage);
-    await outcome;
+    const settled = await outcome;
     await stop();
-    return await outcome;
+    return settled;
   } finally {
     clearTimeout(watchdog);
     signal.removeEventListener("abort", interrupt);
-    process.off("exit", remove);
+    process.off("exit", removeFolder);
     server?.close();
-    remove();
+    removeFolder();
   }
 }
 
@@ -107,6 +107,7 @@ export function startEngine(
     (data: Buffer) => (stderr = (stderr + String(data)).slice(-STDERR_CHARS_MAX)),
   );
   child.on("error", ({ message }) => onMessage({ status: "failed", reason: message }));
+  // Processes that the engine has started may outlive it and keep its pipes open.
   child.on("exit", kill);
   // Every end is reported as a failure. The caller ignores it if the result has already arrived.
   child.on("close", (code, signal) => {

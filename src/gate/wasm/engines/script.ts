@@ -51,19 +51,18 @@ export async function runJob(bundled: Bundled, job: Job, host: EngineHost): Prom
 
 async function measure(bundled: Bundled, job: Job, host: EngineHost): Promise<Outcome> {
   const { now } = host;
-  const beat = heartbeat(host);
+  const sendHeartbeat = heartbeat(host);
   const pairs = await loadPairs(bundled, host);
-  // The number of inputs that were compared, at the size with the fewest.
-  let inputs = Infinity;
+  let fewestCompared = Infinity;
   for (const pair of pairs) {
     let compared = 0;
     for (const inputNumber of comparedInputs(job.comparesAll)) {
       const reason = await differenceAt(pair, inputNumber);
       if (reason !== null) return { status: "differs", reason };
       compared = inputNumber;
-      await beat();
+      await sendHeartbeat();
     }
-    inputs = Math.min(inputs, compared);
+    fewestCompared = Math.min(fewestCompared, compared);
   }
   const blockMs = Math.max(BLOCK.msMin, BLOCK.ticksMin * tickMs(now));
   // Engines install optimised code and finish collections between tasks.
@@ -72,7 +71,10 @@ async function measure(bundled: Bundled, job: Job, host: EngineHost): Promise<Ou
   const times: SizeTimes[] = [];
   // Earlier sizes affect how code is optimised. A random order makes the confidence interval cover that.
   for (const pair of shuffled(pairs, uniform(job.seed))) {
-    const timers = [await timerOf(pair.wasm, now, beat), await timerOf(pair.ts, now, beat)];
+    const timers = [
+      await timerOf(pair.wasm, now, sendHeartbeat),
+      await timerOf(pair.ts, now, sendHeartbeat),
+    ];
     // The TypeScript side (index 1) is still cold at the first size, and needs a longer warm-up.
     const coldSides = times.length === 0 ? [1] : [];
     const [wasm, ts] = await timePaired(timers, { ...plan, coldSides });
@@ -80,7 +82,7 @@ async function measure(bundled: Bundled, job: Job, host: EngineHost): Promise<Ou
     const tsOverWasm = median(ts.ns.map((ns, round) => ns / wasm.ns[round]!));
     times.push({ size: pair.ts.size, wasmNs: median(wasm.ns), tsNs: median(ts.ns), tsOverWasm });
   }
-  return { status: "timed", inputs, times };
+  return { status: "timed", inputs: fewestCompared, times };
 }
 
 async function loadPairs(bundled: Bundled, host: EngineHost): Promise<Pair[]> {
@@ -116,16 +118,20 @@ async function differenceAt({ ts, wasm }: Pair, inputNumber: number): Promise<st
   return `results differ in ${callText(ts, inputNumber)}${place}: ts gives ${found.values[0]}, wasm gives ${found.values[1]}`;
 }
 
-/** A browser's clock is too coarse to time single calls, so modified arguments are restored in bulk after each cycle. */
+/**
+ * Makes a function that times a block of calls, and returns nanoseconds per call. A browser's clock is too coarse to
+ * time single calls, so modified arguments are restored in bulk after each cycle through the inputs.
+ */
 async function timerOf(
   subject: Subject,
   now: () => number,
-  beat: () => Promise<void>,
+  sendHeartbeat: () => Promise<void>,
 ): Promise<TimeBlock> {
   const prepared = await prepareCalls(subject);
   const { changes, calls: originals, restore } = prepared;
   // `restore` always returns the same copy for an original, so calling it again refreshes `copies` in place.
   const copies = changes ? originals.map(restore) : originals;
+  // `changes: false` turns off restoring before each call, because the timer below restores in bulk.
   const cycling = cycleThroughInputs(subject, { ...prepared, calls: copies, changes: false });
   const task = await prepareTask({ name: subject.backend, ...cycling });
   const loop = task.loop();
@@ -139,8 +145,9 @@ async function timerOf(
         freshInputs = originals.length;
       }
       const batch = Math.min(left, freshInputs);
-      // Short batches use the plain clock, because in Node `now` makes a system call.
-      const clock = batch < calls ? plainClock : now;
+      const isPartOfBlock = batch < calls;
+      // Such short batches use the plain clock, because in Node `now` makes a system call.
+      const clock = isPartOfBlock ? plainClock : now;
       const start = clock();
       const sum = loop(task.run, batch);
       // The loop of an async function returns a promise.
@@ -149,7 +156,7 @@ async function timerOf(
       left -= batch;
       freshInputs -= batch;
     }
-    await beat();
+    await sendHeartbeat();
     return Math.max(1, ms * 1e6) / calls;
   };
 }

@@ -47,7 +47,10 @@ function flagValue({ ascFlags }: Pick<Settings, "ascFlags">, name: string): stri
 /** @returns the flags without these and their values */
 function flagsWithout({ ascFlags }: Settings, ...names: readonly string[]): string[] {
   const flags = splitFlags(ascFlags);
-  return flags.filter((flag, at) => !names.includes(flag) && !names.includes(flags[at - 1] ?? ""));
+  return flags.filter((flag, at) => {
+    const isValueOfRemovedFlag = names.includes(flags[at - 1] ?? "");
+    return !names.includes(flag) && !isValueOfRemovedFlag;
+  });
 }
 
 function withRuntime(settings: Settings, runtime: keyof typeof AFTER_CALL): Settings {
@@ -69,12 +72,12 @@ function withRuntime(settings: Settings, runtime: keyof typeof AFTER_CALL): Sett
 function runtimeChange(id: keyof typeof AFTER_CALL, price: string | null): Change {
   const apply: Change["apply"] = (settings) => {
     const { afterCall, resident } = settings;
-    const isSame =
+    const isAlreadyInUse =
       (flagValue(settings, "--runtime") ?? "incremental") === id && afterCall === AFTER_CALL[id];
     // Never replace a user-defined `afterCall` function.
     const isBuiltInAfterCall = Object.values<string | undefined>(AFTER_CALL).includes(afterCall);
     const wouldFreeResidentData = id === "stub" && resident;
-    return isSame || !isBuiltInAfterCall || wouldFreeResidentData
+    return isAlreadyInUse || !isBuiltInAfterCall || wouldFreeResidentData
       ? null
       : withRuntime(settings, id);
   };
@@ -138,8 +141,8 @@ export const RESIDENT: Change = {
     "Your program must keep the arguments and result in the module's memory, and pass their addresses. The time excludes copying.",
   apply(settings) {
     if (settings.resident) return null;
-    const kept = resetsHeap(settings) ? withRuntime(settings, "incremental") : settings;
-    return { ...kept, resident: true };
+    const withoutHeapReset = resetsHeap(settings) ? withRuntime(settings, "incremental") : settings;
+    return { ...withoutHeapReset, resident: true };
   },
 };
 
@@ -177,6 +180,7 @@ export function settingsOf(inputs: WasmInputs): Settings {
   return { ascFlags, afterCall, resident, source, hasReset };
 }
 
+/** Applies the changes in order to the user's own settings (`written`), and skips those that do not apply. */
 export function withChanges(written: Settings, changes: readonly Change[]): Settings {
   return changes.reduce((settings, change) => change.apply(settings) ?? settings, written);
 }
@@ -207,9 +211,10 @@ export function exportLines(written: Settings, changed: Settings): string[] {
       ? `[${value.map(textOf).join(", ")}]`
       : (JSON.stringify(value) ?? "undefined");
   return (["ascFlags", "afterCall", "resident"] as const).flatMap((key) => {
-    const [before, after] = [written, changed].map((each) =>
-      textOf({ ...each, ascFlags: splitFlags(each.ascFlags) }[key]),
-    );
+    const valueIn = (settings: Settings): unknown =>
+      key === "ascFlags" ? splitFlags(settings.ascFlags) : settings[key];
+    const before = textOf(valueIn(written));
+    const after = textOf(valueIn(changed));
     return before === after ? [] : [`export const ${key} = ${after};`];
   });
 }

@@ -34,16 +34,16 @@ const FIRST_ROUNDS = 2;
 /** With fewer rounds an interval is too wide to confirm most gains. */
 const ROUNDS_MIN = 4;
 /** For the progress bar: the usual numbers of changes that are screened, confirmed and compared with TypeScript. */
-const USUAL = { changes: 6, steps: 3, recommended: 2 };
+const USUAL = { screened: 6, confirmed: 3, recommended: 2 };
 
 export interface WhyPlan extends RowsPlan {
   readonly profile: typeof profileTask;
 }
 
 export function whySteps({ rounds }: Pick<RowsPlan, "rounds">): number {
-  const { changes, steps, recommended } = USUAL;
+  const { screened, confirmed, recommended } = USUAL;
   // The 3 fixed progress steps: compiling the variants, and profiling each side.
-  return 3 + changes * FIRST_ROUNDS + (steps + recommended) * Math.max(ROUNDS_MIN, rounds);
+  return 3 + screened * FIRST_ROUNDS + (confirmed + recommended) * Math.max(ROUNDS_MIN, rounds);
 }
 
 /** @returns null if profiling failed */
@@ -60,6 +60,7 @@ interface Subject {
   readonly file: SuiteFile;
   /** Results are compared at all sizes. The last one is timed. */
   readonly sizes: readonly number[];
+  /** The user's own settings, before any change. */
   readonly written: Settings;
   readonly plan: WhyPlan;
 }
@@ -89,10 +90,10 @@ export async function findWhy(
   for (const candidate of built) {
     const change = changeOf(candidate);
     const { title, price } = change;
-    const first =
+    const screening =
       candidate.status === "timed" ? await screenChange(subject, change) : { firstGain: null };
     if (plan.signal.aborted) break;
-    tried.push({ ...candidate, title, price, ...first });
+    tried.push({ ...candidate, title, price, ...screening });
   }
   const steps = await combineChanges(subject, tried);
   for (const step of recommendedSteps(steps)) {
@@ -115,8 +116,10 @@ function timeTasks(
 ): Promise<Ratio | null> {
   const pair = pairOfSize(file, sizes.at(-1)!, base, head);
   // WebAssembly reaches its top tier sooner than JavaScript.
-  const warmUpMs = (plan.cold?.warmUpMs ?? WARM_UP_MS_MIN) / (head === "ts" ? 1 : 2);
-  const holdMs = head === "ts" ? (plan.cold?.holdMs ?? 0) : 0;
+  const areBothWasm = head !== "ts";
+  const fullWarmUpMs = plan.cold?.warmUpMs ?? WARM_UP_MS_MIN;
+  const warmUpMs = areBothWasm ? fullWarmUpMs / 2 : fullWarmUpMs;
+  const holdMs = areBothWasm ? 0 : (plan.cold?.holdMs ?? 0);
   const cold = { ...plan.cold, warmUpMs, holdMs, inspects: false };
   return measureRatio(`${base}, ${name}`, pair, { ...plan, rounds, cold });
 }
@@ -150,10 +153,10 @@ async function screenChange(
 
 /** Adds the promising changes one by one, best first. Keeping data in the module is the most invasive, so it comes last. */
 async function combineChanges(subject: Subject, tried: readonly TriedChange[]): Promise<WhyStep[]> {
-  const working = tried.filter(({ firstGain }) => firstGain !== null);
+  const screenedChanges = tried.filter(({ firstGain }) => firstGain !== null);
   const rankOf = ({ id, firstGain }: TriedChange): number =>
     firstGain! / (id === RESETTING.id ? RESET_LEAD : 1);
-  const promising = working
+  const promising = screenedChanges
     .filter(({ firstGain }) => firstGain! >= GAIN_MIN)
     .sort((a, b) => rankOf(b) - rankOf(a))
     .map(changeOf);
@@ -161,14 +164,16 @@ async function combineChanges(subject: Subject, tried: readonly TriedChange[]): 
   let kept: readonly Change[] = [];
   const tryAdding = async (change: Change): Promise<void> => {
     const isGroupFree = kept.every(({ group }) => group !== change.group);
-    if (!isGroupFree || !working.some(({ id }) => id === change.id)) return;
+    const wasScreened = screenedChanges.some(({ id }) => id === change.id);
+    if (!isGroupFree || !wasScreened) return;
     // A reset would free resident data. The next best runtime takes its place.
     const nextBestRuntime = promising.find(
       (candidate) => candidate.group === RESETTING.group && candidate !== RESETTING,
     );
-    const others = kept.flatMap((candidate) =>
-      change === RESIDENT && candidate === RESETTING ? (nextBestRuntime ?? []) : candidate,
-    );
+    const others = kept.flatMap((keptChange) => {
+      const mustBeReplaced = change === RESIDENT && keptChange === RESETTING;
+      return mustBeReplaced ? (nextBestRuntime ?? []) : keptChange;
+    });
     const changes = [...others, change];
     const step = await confirmChanges(subject, changes, kept);
     if (subject.plan.signal.aborted) return;
@@ -177,13 +182,15 @@ async function combineChanges(subject: Subject, tried: readonly TriedChange[]): 
   };
   for (const change of promising) if (change !== RESIDENT) await tryAdding(change);
   // When one cost is gone, a cost that was hidden by it may matter.
-  if (kept.length > 0 && steps.every(({ id }) => id !== UNCHECKED.id)) await tryAdding(UNCHECKED);
+  const wasUncheckedTried = steps.some(({ id }) => id === UNCHECKED.id);
+  if (kept.length > 0 && !wasUncheckedTried) await tryAdding(UNCHECKED);
   if (promising.includes(RESIDENT) || kept.length > 0) await tryAdding(RESIDENT);
   // Without the cost of copying, bounds checks may matter after all.
   if (kept.includes(RESIDENT)) await tryAdding(UNCHECKED);
   return steps;
 }
 
+/** Times `changes` against `before`. They are kept if the gain reaches GAIN_MIN and its interval lies above 1. */
 async function confirmChanges(
   subject: Subject,
   changes: readonly Change[],

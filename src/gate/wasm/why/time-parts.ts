@@ -43,7 +43,9 @@ function partOf(
   if (name === "(garbage collector)") return "memory";
   if (name === "(program)") return "other";
   if (TIMED.test(name)) return side === "ts" ? "computing" : "copying";
-  if (side === "ts" || (outer === null && !isWasm)) return outer;
+  const isHarnessCode = outer === null && !isWasm;
+  if (side === "ts" || isHarnessCode) return outer;
+  // The remaining rules divide the time of the WASM side.
   if (MEMORY.test(name) || isAllocator(name) || outer === "memory") return "memory";
   if (/^(js|wasm)-to-/.test(name)) return "calling";
   if (isWasm) return "computing";
@@ -56,29 +58,31 @@ function partOf(
  * When V8 cannot read a module's frames, it charges the sample to the call wrapper. So the wrapper's share is capped
  * by its measured time, and the excess goes to the module.
  */
-function withCallingLimited(samples: readonly Sample[], calling: number): Sample[] {
+function withCallingLimited(samples: readonly Sample[], callingShare: number): Sample[] {
   const isCalling = ({ part }: Sample): boolean => part === "calling";
   const hitsOf = (some: readonly Sample[]): number => sum(some, ({ hits }) => hits);
-  const seen = hitsOf(samples.filter(isCalling));
-  const hitsMax = CALLING_MARGIN * calling * hitsOf(samples);
-  if (seen <= hitsMax) return [...samples];
+  const callingHits = hitsOf(samples.filter(isCalling));
+  const hitsMax = CALLING_MARGIN * callingShare * hitsOf(samples);
+  if (callingHits <= hitsMax) return [...samples];
   return [
-    ...samples.map((one) => (isCalling(one) ? { ...one, hits: (one.hits * hitsMax) / seen } : one)),
-    { name: UNNAMED, place: "", part: "computing", hits: seen - hitsMax },
+    ...samples.map((one) =>
+      isCalling(one) ? { ...one, hits: (one.hits * hitsMax) / callingHits } : one,
+    ),
+    { name: UNNAMED, place: "", part: "computing", hits: callingHits - hitsMax },
   ];
 }
 
 /**
- * @param calling the measured share of time spent entering the module
+ * @param callingShare the measured share of time spent entering the module
  * @returns null if the profile has no samples of the function
  */
 export function timeParts(
   { profile: { nodes }, frames }: Pick<VariantProfile, "profile" | "frames">,
   side: TimedBackend,
-  calling = 1,
+  callingShare = 1,
 ): SideProfile | null {
   const indexes = new Map(nodes.map(({ id }, at) => [id, at]));
-  const seen: Sample[] = [];
+  const rawSamples: Sample[] = [];
   // Walk the call tree breadth-first from its root, node 0. The loop appends to the list as it goes.
   const waiting: [at: number, outer: TimePart | null][] = [[0, null]];
   for (const [at, outer] of waiting) {
@@ -90,10 +94,11 @@ export function timeParts(
     const part = partOf({ name, isWasm }, outer, side);
     const place = line === null || file.startsWith("(") ? "" : `${file}:${line}`;
     const shown = TIMED.test(name) ? "(the call)" : name || "(anonymous)";
-    if (part !== null && hitCount > 0) seen.push({ name: shown, place, part, hits: hitCount });
+    if (part !== null && hitCount > 0)
+      rawSamples.push({ name: shown, place, part, hits: hitCount });
     for (const child of children) waiting.push([indexes.get(child)!, part]);
   }
-  const samples = withCallingLimited(seen, calling);
+  const samples = withCallingLimited(rawSamples, callingShare);
   const shareOf = (some: readonly Sample[]): number =>
     sum(some, ({ hits }) => hits) / sum(samples, ({ hits }) => hits);
   if (samples.every(({ part }) => part === "other")) return null;
@@ -102,9 +107,10 @@ export function timeParts(
     shareOf(samples.filter((one) => one.part === part)),
   ]);
   const functions = [...Map.groupBy(samples, ({ name, place }) => `${name} ${place}`).values()]
-    .map((same) => {
-      const { name, place, part } = same.toSorted((a, b) => b.hits - a.hits)[0]!;
-      return { name, place, part, share: shareOf(same) };
+    .map((samplesOfFunction) => {
+      // A function that is called from several places gets the kind of work in which it has the most samples.
+      const { name, place, part } = samplesOfFunction.toSorted((a, b) => b.hits - a.hits)[0]!;
+      return { name, place, part, share: shareOf(samplesOfFunction) };
     })
     .sort((a, b) => b.share - a.share);
   return {

@@ -41,8 +41,9 @@ export function answerChart(
   const usual = defaultChart(runs, best);
   const [goal] = runs.flatMap(({ goals }) => goals);
   // If the user set a goal, the chart must show the goal's measure on an axis.
-  const showsGoal = goal === undefined || (usual && goalLines(usual.model, runs).length > 0);
-  const chart = showsGoal === true ? usual : (rowsChart(runs, goal?.measure) ?? usual);
+  const hidesGoal =
+    goal !== undefined && (usual === undefined || goalLines(usual.model, runs).length === 0);
+  const chart = hidesGoal ? (rowsChart(runs, goal.measure) ?? usual) : usual;
   return chart && withAnswerMarks(chart, runs, best);
 }
 
@@ -72,6 +73,7 @@ function defaultChart(runs: readonly Run[], best: Run | undefined): ChartWithTab
 }
 
 function hasBaselines(runs: readonly Run[]): boolean {
+  // `against` declares the baseline that a scenario is compared with.
   return runs.some(({ record }) => record.scenario.against !== undefined);
 }
 
@@ -92,30 +94,30 @@ function sweptChart(runs: readonly Run[]): ChartWithTable | undefined {
  */
 function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
   const pairs = pairsOf(runs);
-  const name = answerNames(pairs[0]?.[1] ?? runs[0]!)[0]!;
+  const leadingRun = pairs[0]?.[1] ?? runs[0]!;
+  const name = answerNames(leadingRun)[0]!;
   // A pair that is judged by another measure appears only in the text and the table.
   const comparable = pairs.filter(
     (pair) =>
       answerNames(pair[1])[0] === name &&
-      pair.every((run) => isSameMeasure(run, pairs[0]![1], name)) &&
+      pair.every((run) => isSameMeasure(run, leadingRun, name)) &&
       pair.some((run) => meanOf(run, name) !== null),
   );
   if (comparable.length === 0) return undefined;
   const shown = comparable.slice(0, CHART_ROWS_MAX);
-  // The distinct protocols among the baselines, and among the runs. One on each side makes them the legend's labels.
-  const protocols = [0, 1].map((side) => [
-    ...new Set(shown.map((pair) => pair[side]!.record.scenario.protocol)),
-  ]);
-  const comparesTwoProtocols =
-    protocols.every(({ length }) => length === 1) && protocols[0]![0] !== protocols[1]![0];
-  const [baselineLabel, runLabel] = comparesTwoProtocols
-    ? protocols.map(([id]) => id!)
-    : ["compared with", "this run"];
   const [base, first] = shown[0]!;
   if (shown.length === 1) return curvesOfPair(shown[0]!) ?? rowsChart(shown[0]!);
+  const baselines = shown.map(([baseline]) => baseline);
   const changed = shown.map(([, run]) => run);
+  const protocolOf = (run: Run): string => run.record.scenario.protocol;
+  const comparesTwoProtocols =
+    protocolOf(base) !== protocolOf(first) &&
+    baselines.every((run) => protocolOf(run) === protocolOf(base)) &&
+    changed.every((run) => protocolOf(run) === protocolOf(first));
+  const baselineLabel = comparesTwoProtocols ? protocolOf(base) : "compared with";
+  const runLabel = comparesTwoProtocols ? protocolOf(first) : "this run";
   const baseMean = meanOf(base, name);
-  if (baseMean !== null && shown.every((pair) => pair[0] === base)) {
+  if (baseMean !== null && baselines.every((baseline) => baseline === base)) {
     const reference = { at: baseMean, label: base.label };
     return dotsChart(name, `The line is ${base.label}.`, [{ runs: changed }], reference);
   }
@@ -124,17 +126,17 @@ function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
     name,
     `Further ${betterSide} is better. The table below explains missing marks.`,
     [
-      { label: runLabel!, runs: changed },
-      { label: baselineLabel!, runs: shown.map(([base]) => base) },
+      { label: runLabel, runs: changed },
+      { label: baselineLabel, runs: baselines },
     ],
   );
 }
 
 /** For two runs with a rumor, curves show more than single values do. */
 function curvesOfPair(pair: readonly Run[]): ChartWithTable | undefined {
-  const [clock, ...others] = new Set(pair.map(({ record }) => record.scenario.clock.kind));
-  const isSpread = others.length === 0 && !pair.some(spreadsNothing);
-  return isSpread ? coverageChart(pair, clock!) : undefined;
+  const [clock, ...otherClocks] = new Set(pair.map(({ record }) => record.scenario.clock.kind));
+  const bothSpreadOnOneClock = otherClocks.length === 0 && !pair.some(spreadsNothing);
+  return bothSpreadOnOneClock ? coverageChart(pair, clock!) : undefined;
 }
 
 /** One row per run, with its mean and interval. A single run is plotted trial by trial instead. */
@@ -195,16 +197,16 @@ function curvesChart(runs: readonly Run[]): ChartWithTable | undefined {
   const sameClock = runsByClock.toSorted((a, b) => b.length - a.length)[0]!;
   const clock = sameClock[0]!.record.scenario.clock.kind;
   if (sameClock.length > CURVES_MAX) return undefined;
-  const isSpread = sameClock.every((run) => {
+  const areJudgedBySpreadTime = sameClock.every((run) => {
     const [name = ""] = answerNames(run);
     return name.startsWith("timeTo") && textOf(run.record, name).condition === undefined;
   });
-  if (isSpread) return coverageChart(sameClock, clock);
+  if (areJudgedBySpreadTime) return coverageChart(sameClock, clock);
   if (!sameClock.some((run) => answerNames(run)[0] === "allKnow")) return undefined;
   const series = sameClock.flatMap((run) => {
     const curve = seriesCurve(run.trials, "awareShare");
-    const isSeen = curve.points.some(([, share]) => share > 0);
-    return isSeen ? [{ label: run.label, style: run.index, ...curve }] : [];
+    const anyNodeKnows = curve.points.some(([, share]) => share > 0);
+    return anyNodeKnows ? [{ label: run.label, style: run.index, ...curve }] : [];
   });
   if (series.length === 0) return undefined;
   return timeChart(sameClock, clock, untilSettled(series, sameClock), {
@@ -217,7 +219,8 @@ function curvesChart(runs: readonly Run[]): ChartWithTable | undefined {
 
 /** A scatter plot of result against cost. It includes only runs with the same workload, which are comparable. */
 function tradeOffChart(all: readonly Run[], best: Run | undefined): ChartWithTable | undefined {
-  const [[first] = []] = alternativesOf(all);
+  const [largestGroup = []] = alternativesOf(all);
+  const [first] = largestGroup;
   const runs = all.filter(
     (run) => isSameWork(run, first!) && isSameMeasure(run, first!, answerNames(first!)[0]!),
   );

@@ -46,9 +46,11 @@ export function areApart(a: Measured, b: Measured, name: string): boolean {
   const other = meanOf(b, name);
   if (one === null || other === null) return one !== other;
   const both = [knownSummary(a, name), knownSummary(b, name)] as const;
-  return both.every(isConstantInteger) && textOf(a.record, name).unit !== "share"
-    ? Math.abs(one - other) > integerChanceMargin(both[0].count, both[1].count)
-    : meansDiffer(...both);
+  // A share of 0 or 1 is an integer too, but it does not vary in steps of 1.
+  const areConstantCounts =
+    both.every(isConstantInteger) && textOf(a.record, name).unit !== "share";
+  if (!areConstantCounts) return meansDiffer(...both);
+  return Math.abs(one - other) > integerChanceMargin(both[0].count, both[1].count);
 }
 
 /** Whether every trial gave the same integer. The interval then has zero width, although another trial might differ by 1. */
@@ -72,9 +74,10 @@ function meansDiffer(a: Known, b: Known): boolean {
   if (a.mean === b.mean) return false;
   if (a.mean > 0 && b.mean > 0) return isSure(ratioOfMeans(b, a));
   // Without two positive means there is no ratio. They differ only if one is 0 and the other's interval excludes 0.
-  const [zero, other] = a.mean === 0 ? [a, b] : [b, a];
+  if (a.mean !== 0 && b.mean !== 0) return false;
+  const other = a.mean === 0 ? b : a;
   const [low, high] = other.ci95;
-  return zero.mean === 0 && low !== null && high !== null && (low > 0 || high < 0);
+  return low !== null && high !== null && (low > 0 || high < 0);
 }
 
 const NAMES_MAX = 3;

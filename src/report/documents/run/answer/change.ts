@@ -62,21 +62,26 @@ export function changeAnswer<T extends Measured>(
     };
   }
   const isResidueHidden = isByResidue || [first, last].some((run) => hidesResidue(run, names));
-  const turn = isByResidue ? undefined : turningPoint(runs, main);
+  const turningRun = isByResidue ? undefined : turningPoint(runs, main);
   // Another measure is the headline only if the first one is known to change little.
   const isMainDecided =
     verdictOf(first, last, main) !== "undecided" ||
     largestPlausibleChange(first, last, main) <= NEGLIGIBLE_CHANGE;
   // Choose the headline's measure. Unreached nodes and worse faults come first, so that a speed-up cannot hide them.
-  const name =
-    proven.find((each) => each === "residue" && isResidueHidden) ??
-    proven.find((each) => isFault(last, each) && verdictOf(first, last, each) === "worse") ??
-    (turn === undefined && isMainDecided ? proven[0] : undefined) ??
-    main;
+  const hiddenResidue = proven.find((each) => each === "residue" && isResidueHidden);
+  const isWorseFault = (each: string): boolean =>
+    isFault(last, each) && verdictOf(first, last, each) === "worse";
+  const firstProven = turningRun === undefined && isMainDecided ? proven[0] : undefined;
+  const name = hiddenResidue ?? proven.find(isWorseFault) ?? firstProven ?? main;
   // If the fault never began, the effect was measured without it, so it is only a note.
   const isLate = runs.every((run) => run.isLate === true);
   const exception = isLate ? "" : exceptionOf(runs.toReversed(), [name, ...names]);
-  const [text, ...notes] = effectOf(change, name, exception, name === main ? turn : undefined);
+  const [text, ...notes] = effectOf(
+    change,
+    name,
+    exception,
+    name === main ? turningRun : undefined,
+  );
   const condition = listInWords(conditions);
   const where = condition && `with ${condition}, `;
   if (isLate) return { sentence: where + LATE, facts, notes: [`without that fault, ${text}`] };
@@ -123,13 +128,13 @@ const NEGLIGIBLE_CHANGE = 0.15;
 /**
  * The headline for one measure, followed by its notes.
  * @param exception a caveat appended to the claim
- * @param turn the run at which the measure changes direction, if any
+ * @param turningRun the run at which the measure changes direction, if any
  */
 function effectOf<T extends Measured>(
   change: Change<T>,
   name: string,
   exception: string,
-  turn: T | undefined,
+  turningRun: T | undefined,
 ): string[] {
   const { runs, cause, setting = cause, nameOf } = change;
   const first = runs[0]!;
@@ -141,18 +146,21 @@ function effectOf<T extends Measured>(
   const lead = isSingleTrial ? "in one trial, " : "";
   const claim = (verb: string, rest = ""): string =>
     `${lead}${cause} ${verb} ${label}${rest}${exception}`;
-  if (turn !== undefined) {
-    const isLow = meanOf(turn, name)! < a.mean;
-    const note = `The ${isLow ? "lowest" : "highest"} mean is ${valueText(turn, name)}, with ${nameOf([turn])}`;
+  if (turningRun !== undefined) {
+    const isLow = meanOf(turningRun, name)! < a.mean;
+    const note = `The ${isLow ? "lowest" : "highest"} mean is ${valueText(turningRun, name)}, with ${nameOf([turningRun])}`;
     return [claim(isLow ? "first lowers, then raises" : "first raises, then lowers"), note];
   }
   if (a.mean !== b.mean && (isSingleTrial || isProven(first, last, name))) {
     const effect = ratioOf(change, name);
     if (effect !== undefined) return [lead + effectText([effect]) + exception];
     // Observing no events does not prove that the rate is 0.
-    const isUnseen = unseenRate(last, name) !== undefined;
+    const sawNoEvents = unseenRate(last, name) !== undefined;
     return [
-      claim(b.mean > a.mean ? "raises" : "lowers", isUnseen ? "" : ` to ${valueText(last, name)}`),
+      claim(
+        b.mean > a.mean ? "raises" : "lowers",
+        sawNoEvents ? "" : ` to ${valueText(last, name)}`,
+      ),
     ];
   }
   // No change is proven: say why, or how small the change must be.
@@ -186,6 +194,10 @@ function ratioOf<T extends Measured>({ runs, cause }: Change<T>, name: string): 
   return measure.unit !== "share" && a > 0 && b > 0 ? { cause, measure, ratio: b / a } : undefined;
 }
 
+/** Ratios beyond these limits are stated as factors, and those between them as percentages. */
+const MULTIPLIES_FROM = 1.5;
+const DIVIDES_UP_TO = 0.1;
+
 /**
  * "going from fanout 1 to 4 saves 56 to 63 % of the time until 99 % know". Large changes are given as factors.
  * @param effects must share a measure and a direction
@@ -199,9 +211,9 @@ export function effectText(effects: readonly Effect[]): string {
   };
   const label = `the ${labelOf(measure)}`;
   const percent = range((ratio) => 100 * Math.abs(ratio - 1));
-  if (ratios.every((ratio) => ratio >= 1.5))
+  if (ratios.every((ratio) => ratio >= MULTIPLIES_FROM))
     return `${cause} multiplies ${label} by ${range((ratio) => ratio)}`;
-  if (ratios.every((ratio) => ratio <= 0.1))
+  if (ratios.every((ratio) => ratio <= DIVIDES_UP_TO))
     return `${cause} divides ${label} by ${range((ratio) => 1 / ratio)}`;
   if (ratios[0]! > 1) return `${cause} adds ${percent} % to ${label}`;
   const isSaved =

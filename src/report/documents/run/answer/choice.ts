@@ -88,18 +88,14 @@ export function leastFaultyPool<T extends Measured>(
   const absentFaults = faults.filter(
     (fault) => pool.length > 0 && pool.every((run) => isFlawless(run, fault)),
   );
-  const rest = names.filter((name) => !absentFaults.includes(name));
-  if (pool.length === runs.length) return { pool, words: "", rest: rest.length > 0 ? rest : names };
+  const remaining = names.filter((name) => !absentFaults.includes(name));
+  const rest = remaining.length > 0 ? remaining : names;
+  if (pool.length === runs.length) return { pool, words: "", rest };
   const deciding = faults.find((fault) => runs.some((run) => !isFlawless(run, fault)))!;
-  const words = absentFaults.includes(deciding)
-    ? textOf(first.record, deciding).none!
-    : "with the fewest faults";
-  return {
-    pool,
-    words: ` ${words}`,
-    isClean: absentFaults.includes(deciding),
-    rest: rest.length > 0 ? rest : names,
-  };
+  const isClean = absentFaults.includes(deciding);
+  // `none` is a fault measure's wording for having no faults, such as "without a false alarm".
+  const words = isClean ? textOf(first.record, deciding).none! : "with the fewest faults";
+  return { pool, words: ` ${words}`, isClean, rest };
 }
 
 /** @param noun what one of the runs is called: "run", "setting" */
@@ -112,7 +108,9 @@ export function bestOf<T extends Measured>(
   // Rank by the first remaining measure in which the pool's runs differ, or else by the first remaining measure.
   const decides = (name: string): boolean =>
     new Set(pool.map((run) => scoreOf(run, name))).size > 1;
-  const main = rankedBy(pool, rest[0]!).length === 0 ? rest[0]! : (rest.find(decides) ?? rest[0]!);
+  const firstMeasure = rest[0]!;
+  const anyHasScore = rankedBy(pool, firstMeasure).length > 0;
+  const main = anyHasScore ? (rest.find(decides) ?? firstMeasure) : firstMeasure;
   const [best, ...others] = rankedBy(pool, main);
   if (best === undefined) return noBest(runs, names, noun);
   const mainFirst = [main, ...names.filter((name) => name !== main)];
@@ -128,12 +126,14 @@ export function bestOf<T extends Measured>(
   const onMeasure = bestWord === "best" ? ` on ${labelOf(textOf(best.record, main))}` : "";
   // "the fastest of 4 runs", or "the fastest of the 3 runs without a false alarm".
   const rankText = `the ${bestWord} of ${qualifier && "the "}${plural(pool.length, noun)}${qualifier || onMeasure}`;
-  const [bestLabel, other] = [best, runnerUp].map((run) => labelIn(run, noun));
+  const bestLabel = labelIn(best, noun);
+  const areAllTied = rivals.length === pool.length - 1;
+  const isDuel = runs.length === 2 && others.length === 1;
   let claim = `${bestLabel} is ${rivals.length > 0 ? "among " : ""}${rankText}`;
   if (pool.length === 1) claim = `${bestLabel} is the ${isClean ? "only " : ""}${noun}${qualifier}`;
-  else if (rivals.length === pool.length - 1) claim = `the trials cannot tell which is ${rankText}`;
-  else if (runs.length === 2 && others.length === 1)
-    claim = `${bestLabel} is ${betterWord} than ${other}${onMeasure}`;
+  else if (areAllTied) claim = `the trials cannot tell which is ${rankText}`;
+  else if (isDuel)
+    claim = `${bestLabel} is ${betterWord} than ${labelIn(runnerUp, noun)}${onMeasure}`;
   return {
     sentence: `${claim}${exceptionOf([best], mainFirst)}`,
     facts: comparedFacts(runnerUp, best, mainFirst),
@@ -159,12 +159,11 @@ function noBest<T extends Measured>(
 ): Answer<T> {
   const main = names[0]!;
   const runsWithValue = runs.filter((run) => meanOf(run, main) !== null);
-  const sentence =
-    runsWithValue.length === 0
-      ? `in ${allOf(runs.length, noun)}: ${lackText(runs[0]!, main)}`
-      : runs.every((run) => isTooShort(run, main))
-        ? `the trials are too short to tell which ${noun} is best`
-        : `no ${noun} is best in every respect`;
+  let sentence = `no ${noun} is best in every respect`;
+  if (runsWithValue.length === 0)
+    sentence = `in ${allOf(runs.length, noun)}: ${lackText(runs[0]!, main)}`;
+  else if (runs.every((run) => isTooShort(run, main)))
+    sentence = `the trials are too short to tell which ${noun} is best`;
   const featuredRun =
     rankedBy(runs, main)[0] ?? runsWithValue[0] ?? rankedBy(runs, "residue")[0] ?? runs[0]!;
   return { sentence, facts: factsOf(featuredRun, names, featuredRun.label), notes: [] };
@@ -194,7 +193,9 @@ export function superlative(run: Measured, name: string): readonly [most: string
   if (isCost(measure)) return ["cheapest", "cheaper"];
   const isTime =
     (measure.unit === "ms" || measure.unit === "rounds") && measure.better !== "higher";
-  return isTime && measure.none === undefined ? ["fastest", "faster"] : ["best", "better"];
+  // Only fault measures have `none`, the wording for having no faults.
+  const countsFaults = measure.none !== undefined;
+  return isTime && !countsFaults ? ["fastest", "faster"] : ["best", "better"];
 }
 
 function rivalNote(best: Measured, rivals: readonly Measured[], name: string): string[] {
@@ -215,7 +216,9 @@ function cheaperNote(
   names: readonly string[],
 ): string[] {
   const cost = costName(best, names);
-  const [other] = cost === names[0] ? [] : rankedBy(others, cost);
+  const isRankedByCost = cost === names[0];
+  if (isRankedByCost) return [];
+  const [other] = rankedBy(others, cost);
   if (other === undefined || scoreOf(other, cost) * 2 > scoreOf(best, cost)) return [];
   const values = `${phraseOf(other, cost)} instead of ${valueText(best, cost)}`;
   return areApart(other, best, cost) ? [`${other.label} is cheaper: ${values}`] : [];

@@ -47,7 +47,7 @@ export function isSameMeasure(a: Measured, b: Measured, name: string): boolean {
 export function isSameWork({ record: a }: Measured, { record: b }: Measured): boolean {
   const other = b.scenario.workload ?? {};
   return Object.entries(a.scenario.workload ?? {}).every(
-    ([name, value]) => (other[name] ?? value) === value,
+    ([name, value]) => other[name] === undefined || other[name] === value,
   );
 }
 
@@ -84,24 +84,28 @@ export function isOtherCondition([base, run]: readonly [Measured, Measured]): bo
 
 /** Whether these are fixed-duration runs of different lengths, in which case totals are not comparable. */
 function differInLength(runs: readonly Measured[]): boolean {
+  // An `endless` scenario never finishes by itself, so its trials run for a fixed duration.
   if (!runs.some(({ record }) => record.scenario.endless === true)) return false;
   const lengths = runs.map((run) => {
     const { kind, tickMs, periodTicks } = run.record.scenario.clock;
-    return Math.round((meanOf(run, "rounds") ?? 0) * (kind === "event" ? tickMs * periodTicks : 1));
+    // The length is in milliseconds on the event clock, and otherwise in rounds.
+    const roundLength = kind === "event" ? tickMs * periodTicks : 1;
+    return Math.round((meanOf(run, "rounds") ?? 0) * roundLength);
   });
   return new Set(lengths).size > 1;
 }
 
 /**
  * The measures by which these runs can be compared: if the runs differ in length, a rate replaces
- * each total.
+ * the total bytes, and other totals are left out.
  */
 export function comparedNames(runs: readonly Measured[], names: readonly string[]): string[] {
   if (!differInLength(runs)) return [...names];
   const compared = names.flatMap((name) => {
     const hasRate = runs.every((run) => valueOf(run, "bytesPerNodeSecond") !== undefined);
     if (name === "bytesPerNode" && hasRate) return ["bytesPerNodeSecond"];
-    return textOf(runs[0]!.record, name).total === true ? [] : [name];
+    const isTotal = textOf(runs[0]!.record, name).total === true;
+    return isTotal ? [] : [name];
   });
   return [...new Set(compared)];
 }

@@ -45,6 +45,7 @@ function cheapestOf<T extends Measured>(
   { condition, group }: Contest<T>,
   { names, cost, noun }: Judging<T>,
 ) {
+  // `|| 0` makes two infinite scores a tie, since their difference is NaN.
   const byScore = (name: string) => (a: T, b: T) => scoreOf(a, name) - scoreOf(b, name) || 0;
   // Cheapest first. Among equal costs the first measure decides, not the order of the records.
   const order = group.toSorted(byScore(names[0]!)).sort(byScore(cost));
@@ -54,14 +55,19 @@ function cheapestOf<T extends Measured>(
   const [best, ...others] = leastFaulty?.pool.length ? leastFaulty.pool : met;
   const cheaper = best === undefined ? order : order.slice(0, order.indexOf(best));
   // Undecided runs that would win on cost if they turned out to meet the goals.
-  const open = cheaper.filter((run) => stateOf(run) === "undecided");
+  const cheaperUndecided = cheaper.filter((run) => stateOf(run) === "undecided");
   // Build the claim: "X is the cheapest run that meets the goal", weakened by ties and undecided runs.
   const isTied = others.some((run) => !areApart(run, best!, cost));
   const isOnly = met.length === 1;
-  const isSure = (isOnly ? order : cheaper).every((run) => stateOf(run) !== "undecided");
+  // Any undecided run could refute "the only", but only a cheaper one could refute "the cheapest".
+  const challengers = isOnly ? order : cheaper;
+  const isSure = challengers.every((run) => stateOf(run) !== "undecided");
   const isCheapest = best === met[0];
-  const adjective = isOnly ? "only" : isCheapest ? superlative(order[0]!, cost)[0] : "best";
-  const verb = !isSure ? "known to meet" : isTied ? "that meet" : "that meets";
+  let adjective = "best";
+  if (isOnly) adjective = "only";
+  else if (isCheapest) adjective = superlative(order[0]!, cost)[0];
+  const sureVerb = isTied ? "that meet" : "that meets";
+  const verb = isSure ? sureVerb : "known to meet";
   const rank = isTied ? `among the ${adjective} ${noun}s` : `the ${adjective} ${noun}`;
   const claim =
     best &&
@@ -69,13 +75,15 @@ function cheapestOf<T extends Measured>(
   const notes = isCheapest
     ? []
     : [`${met[0]!.label} is ${superlative(met[0]!, cost)[1]}, but has more faults`];
-  return { condition, group, best, open, claim, notes };
+  return { condition, group, best, cheaperUndecided, claim, notes };
 }
 
 /** "About 299 trials", or "More trials" if there is no estimate for some goal. */
 function trialsToDecide(runs: readonly Measured[]): string {
-  const open = runs.flatMap(({ goals }) => goals.filter(({ state }) => state === "undecided"));
-  const most = Math.max(...open.map(({ trialsNeeded = Infinity }) => trialsNeeded));
+  const undecidedGoals = runs.flatMap(({ goals }) =>
+    goals.filter(({ state }) => state === "undecided"),
+  );
+  const most = Math.max(...undecidedGoals.map(({ trialsNeeded = Infinity }) => trialsNeeded));
   return Number.isFinite(most) ? `About ${plural(most, "trial")}` : "More trials";
 }
 
@@ -94,7 +102,7 @@ export function goalAnswer<T extends Measured>(
   // If no group has two runs, there is nothing to choose from, and the answer only counts the runs.
   const hasNoRivals = results.every(({ group }) => group.length === 1);
   const decidableByMoreTrials = (
-    hasNoRivals ? undecided : results.flatMap((each) => each.open)
+    hasNoRivals ? undecided : results.flatMap((each) => each.cheaperUndecided)
   ).filter(({ goals }) => !goals.some(isBeyondTrials));
   const notes = [
     ...(isPartlyMissed ? [`A goal is missed with ${nameOf(missed)}`] : []),
@@ -105,6 +113,7 @@ export function goalAnswer<T extends Measured>(
         ]),
   ];
   if (met.length === 0) return { ...noneAnswer(judging), notes };
+  // The report shows the goals of one run per group.
   const judged = results.map(({ best, group }) => best ?? closestOf(group, names));
   if (hasNoRivals) {
     const total = `of ${plural(all.length, noun)}`;
@@ -173,7 +182,9 @@ function closestOf<T extends Measured>(group: readonly T[], names: readonly stri
   const distance = ({ goals }: T): number =>
     sum(goals, (goal) => {
       const { value, limit } = goal;
-      const excess = value === null ? Infinity : (value - limit) * (isUpper(goal) ? 1 : -1);
+      // How far the value lies on the wrong side of the limit, relative to the limit.
+      const wrongDirection = isUpper(goal) ? 1 : -1;
+      const excess = value === null ? Infinity : (value - limit) * wrongDirection;
       return Math.max(0, excess) / (Math.abs(limit) || 1);
     });
   return group.reduce((closest, run) => {

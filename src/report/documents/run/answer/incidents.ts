@@ -22,9 +22,9 @@ export function vacancyText({ trials }: Run): string {
   const vacant = trials.filter(({ vacantRoles }) => vacantRoles !== undefined);
   if (vacant.length === 0) return "";
   const roles = [...new Set(vacant.flatMap(({ vacantRoles = [] }) => vacantRoles))].join(" or ");
-  const some =
+  const inSomeTrials =
     vacant.length === trials.length ? "" : ` in ${vacant.length} of ${trials.length} trials`;
-  return `no node had the role ${roles} at that time${some}, so the fault had no effect`;
+  return `no node had the role ${roles} at that time${inSomeTrials}, so the fault had no effect`;
 }
 
 function untrackedText({ trials }: Run): string {
@@ -82,11 +82,13 @@ export function incidentNotes(runs: readonly Run[]): string[] {
 /** The faults that happened in a run: "node 5 down", "30 % cut off for 20 s". */
 export function faultNames({ record }: Run): string[] {
   const { scenario } = record;
+  // Late events were scheduled for after the end of the trials, so they never happened.
   const late = lateEvents(record);
   const events = (scenario.events ?? [])
     .filter((event) => event.name !== "" && !late.includes(event))
-    .map(({ name, from, until }) =>
-      until === null || until === from ? name : `${name} for ${timeText(scenario, until - from)}`,
-    );
+    .map(({ name, from, until }) => {
+      const isPermanentOrInstant = until === null || until === from;
+      return isPermanentOrInstant ? name : `${name} for ${timeText(scenario, until - from)}`;
+    });
   return [...new Set(events), ...("churn" in scenario.network ? ["churn"] : [])];
 }

@@ -17,10 +17,9 @@ export function pairsOf(runs: readonly Run[]): Pair[] {
     const base = runs.find(({ record }) => record.scenario.name === against);
     return base === undefined || base === run ? [] : [[base, run]];
   });
-  const [first, second, ...more] = runs;
-  if (named.length > 0 || first === undefined || second === undefined || more.length > 0) {
-    return named;
-  }
+  if (named.length > 0 || runs.length !== 2) return named;
+  const first = runs[0]!;
+  const second = runs[1]!;
   const isOneClock = first.record.scenario.clock.kind === second.record.scenario.clock.kind;
   return isOneClock ? [[first, second]] : [];
 }
@@ -38,7 +37,8 @@ function namesOf(pair: Pair): string[] {
   const [baselineMain = ""] = answerNames(pair[0]);
   const names = answerNames(pair[1]);
   // If the second run's main measure is not shared, fall back to the baseline's.
-  const fallback = isShared(names[0] ?? "") || names.includes(baselineMain) ? [] : [baselineMain];
+  const needsFallback = !isShared(names[0] ?? "") && !names.includes(baselineMain);
+  const fallback = needsFallback ? [baselineMain] : [];
   return comparedNames(pair, [...fallback, ...names]).filter(isShared);
 }
 
@@ -54,10 +54,13 @@ function effectFactor(pair: Pair): number {
 function headlinePair(pairs: readonly Pair[]): Pair {
   // Prefer changes that users control (settings) over changed conditions such as faults.
   const settingChanges = pairs.filter((pair) => !isOtherCondition(pair));
-  const gain = (pair: Pair): number => Number(verdictOf(...pair, namesOf(pair)[0]!) === "better");
-  return (settingChanges.length > 0 ? settingChanges : pairs).reduce((best, pair) =>
-    (gain(pair) - gain(best) || effectFactor(pair) - effectFactor(best)) > 0 ? pair : best,
-  );
+  const candidates = settingChanges.length > 0 ? settingChanges : pairs;
+  const improves = (pair: Pair): boolean => verdictOf(...pair, namesOf(pair)[0]!) === "better";
+  const beats = (pair: Pair, other: Pair): boolean => {
+    if (improves(pair) !== improves(other)) return improves(pair);
+    return effectFactor(pair) > effectFactor(other);
+  };
+  return candidates.reduce((best, pair) => (beats(pair, best) ? pair : best));
 }
 
 export function pairsAnswer(runs: readonly Run[]): Answer<Run> | undefined {
@@ -66,7 +69,7 @@ export function pairsAnswer(runs: readonly Run[]): Answer<Run> | undefined {
   const alike = Map.groupBy(pairs, (pair) => `${pair[0].index} ${namesOf(pair)[0]}`);
   const [first, ...others] = [...alike.values()]
     .map(headlinePair)
-    // A change with an effect is more informative than one without.
+    // Changes with an effect come first, because they are more informative.
     .sort((a, b) => Number(effectFactor(b) > 0) - Number(effectFactor(a) > 0))
     .map((pair) => pairAnswer(pair, runs.length === 2));
   const notes = others.slice(0, NOTES_MAX).map(({ sentence }) => sentence);
@@ -128,12 +131,13 @@ function sidesOf(pair: Pair): string[] | undefined {
     (name) =>
       a["protocol"] === b["protocol"] || CONDITIONS.includes(name) || (name in a && name in b),
   );
-  const [name, ...more] = relevant;
+  const [name, ...otherChanges] = relevant;
   if (name === undefined)
     return pair[0].record.scenario.title === pair[1].record.scenario.title
       ? ["the first run", "the second"]
       : undefined;
-  if (more.length > 0 || pair[1].record.scenario.against !== undefined) return undefined;
+  const namesItsBaseline = pair[1].record.scenario.against !== undefined;
+  if (otherChanges.length > 0 || namesItsBaseline) return undefined;
   return pair.map((run) => sideText(run, name));
 }
 

@@ -48,7 +48,8 @@ export function isCutShort(run: Measured, name: string): boolean {
   if (run.record.scenario.endless !== true) return !name.startsWith("timeTo");
   // In a run of fixed duration, work that is still unfinished when a short trial ends looks like a fault.
   const isRate = textOf(run.record, name).unit === "per hour";
-  return isFault(run, name) && !isRate && run.limit.tryMaxRounds !== undefined;
+  const isLimitTooLow = run.limit.tryMaxRounds !== undefined;
+  return isFault(run, name) && !isRate && isLimitTooLow;
 }
 
 /** A measure's mean and interval as a tile shows them, or the reason why there is no value. */
@@ -65,6 +66,7 @@ function readingOf(run: Measured, name: string): Reading {
   }
   const unseen = unseenRate(run, name);
   const isShare = textOf(run.record, name).unit === "share";
+  // `isLeast` marks a mean that is only a lower bound, and so has no interval.
   return {
     value: value.mean,
     ...(isLeast(run, name)
@@ -79,11 +81,11 @@ export function factOf(run: Measured, name: string): Fact {
   const measure = textOf(run.record, name);
   const isNeedless = meanOf(run, name) === null && absenceOf(run, name) === "needless";
   const atOnce = atOnceText(run, name);
-  const note = isNeedless
-    ? measure.otherwise
-    : atOnce === ""
-      ? unfinishedText(run, name)
-      : `holds ${atOnce}`;
+  let note: Fact["note"];
+  // `otherwise` is the measure's own explanation for having no value.
+  if (isNeedless) note = measure.otherwise;
+  else if (atOnce !== "") note = `holds ${atOnce}`;
+  else note = unfinishedText(run, name);
   return {
     name: headOf(measure),
     measure: name,
@@ -102,7 +104,9 @@ export function verdictOf(base: Measured, run: Measured, name: string): Verdict 
     const [valueless, other] = runMean === null ? [run, base] : [base, run];
     if (baseMean === runMean || !lacks(valueless, name)) return undefined;
     // A missing value counts against a run only if it had at least as much time as the other.
-    const isFair = (valueless.limit?.at ?? Infinity) >= (other.limit?.at ?? (baseMean ?? runMean)!);
+    const timeAllowed = valueless.limit?.at ?? Infinity;
+    const otherTime = other.limit?.at ?? (baseMean ?? runMean)!;
+    const isFair = timeAllowed >= otherTime;
     const isSure = isFair && !lacks(other, name) && valueless.trials.length > 1;
     if (!isSure) return "undecided";
     return valueless === run ? "worse" : "better";
@@ -114,19 +118,21 @@ export function verdictOf(base: Measured, run: Measured, name: string): Verdict 
   // Averaging only the trials that produced a value would be too optimistic.
   if (lacks(base, name) || lacks(run, name)) return "undecided";
   // A lower bound can prove that a run is slower, but not that it is faster.
-  if (
+  const isFasterOneLowerBound =
     (baseMean <= runMean && isUnprobed(base, name)) ||
-    (runMean <= baseMean && isUnprobed(run, name))
-  )
-    return "undecided";
+    (runMean <= baseMean && isUnprobed(run, name));
+  if (isFasterOneLowerBound) return "undecided";
   // The cost of an unfinished trial does not tell which run is cheaper.
   if (!isFault(run, name) && [base, run].some((each) => isCutShort(each, name))) return undefined;
-  if (baseMean === runMean)
-    return valueOf(run, name)!.stddev || valueOf(base, name)!.stddev ? "undecided" : "same";
+  if (baseMean === runMean) {
+    const trialsVary = Boolean(valueOf(run, name)!.stddev || valueOf(base, name)!.stddev);
+    return trialsVary ? "undecided" : "same";
+  }
   // If one run saw no events, the other's interval must lie above that run's upper bound.
-  const lowerEnd = valueOf(baseBound === undefined ? base : run, name)!.ci95[0] ?? 0;
-  if (!areApart(base, run, name) || lowerEnd <= (baseBound ?? runBound ?? -Infinity))
-    return "undecided";
+  const unseenBound = baseBound ?? runBound ?? -Infinity;
+  const runWithEvents = baseBound === undefined ? base : run;
+  const lowerEnd = valueOf(runWithEvents, name)!.ci95[0] ?? 0;
+  if (!areApart(base, run, name) || lowerEnd <= unseenBound) return "undecided";
   // The shorter time may be shorter only because the slow work never finished.
   const isBiased = unfinishedText(runMean < baseMean ? run : base, name) !== undefined;
   if (better === undefined || isBiased) return "changed";
@@ -226,11 +232,10 @@ export function comparedFacts(base: Measured, run: Measured, names: readonly str
       meanOf(bounded, name)! > (meanOf(other, name) ?? Infinity) &&
       areApart(bounded, other, name);
     // Even a lower bound can prove that a run is slower.
-    const lowerBoundVerdict = isProvenLonger(base, run)
-      ? "better"
-      : isProvenLonger(run, base)
-        ? "worse"
-        : undefined;
-    return { ...fact, before, verdict: lowerBoundVerdict ?? verdictOf(base, run, name) };
+    let verdict: Verdict | undefined;
+    if (isProvenLonger(base, run)) verdict = "better";
+    else if (isProvenLonger(run, base)) verdict = "worse";
+    else verdict = verdictOf(base, run, name);
+    return { ...fact, before, verdict };
   });
 }

@@ -22,7 +22,12 @@ export const LATE = "the trials end before a fault begins";
 
 /** Whether a missing value might appear with a higher round limit. */
 export function isTooShort(run: Measured, name: string): boolean {
-  return lacks(run, name) && run.limit?.tryMaxRounds !== undefined;
+  return lacks(run, name) && isLimitTooLow(run);
+}
+
+/** `tryMaxRounds` is the higher round limit to suggest. It is undefined if the limit was high enough. */
+function isLimitTooLow(run: Measured): boolean {
+  return run.limit?.tryMaxRounds !== undefined;
 }
 
 /**
@@ -53,6 +58,7 @@ export function lackText(run: Measured, name: string): string {
 
 /** Whether something that the run needed did not happen, although the trials were long enough. */
 function isFailure(run: Measured, name: string): boolean {
+  // A measure with an `otherwise` text is about something that a trial may or may not need.
   const isNeeded = textOf(run.record, name).otherwise !== undefined;
   return isNeeded && lacks(run, name) && !isTooShort(run, name);
 }
@@ -63,13 +69,14 @@ export function statementOf(run: Measured, names: readonly string[]): string {
   if (main === undefined) return "the table shows the measures";
   if (isTooShort(run, main)) return lackText(run, main);
   // A condition that the user asked about always stays in the headline.
-  const isAnswered = textOf(run.record, main).condition !== undefined && !lacks(run, main);
-  if (isAnswered && stopsHoldingText(run, main) === "" && meanOf(run, main) !== null)
+  const isReachedCondition = textOf(run.record, main).condition !== undefined && !lacks(run, main);
+  if (isReachedCondition && stopsHoldingText(run, main) === "" && meanOf(run, main) !== null)
     return phraseOf(run, main, true) + exceptionOf([run], names);
   // If the main measure has no value, its reason ("No new leader is elected") says more than the residue would.
-  const why = meanOf(run, main) === null ? absenceOf(run, main) : undefined;
+  const absenceReason = meanOf(run, main) === null ? absenceOf(run, main) : undefined;
   const mainExplainsItself =
-    why === "interrupted" || (why !== undefined && lacks(run, main) && !main.startsWith("timeTo"));
+    absenceReason === "interrupted" ||
+    (absenceReason !== undefined && lacks(run, main) && !main.startsWith("timeTo"));
   // A failure in any measure outranks the main one: a failed failover matters more than the detection time.
   const failed = names.find((each) => meanOf(run, each) === null && isFailure(run, each));
   const mostPressing = (): string => (hidesResidue(run, names) ? "residue" : (failed ?? main));
@@ -94,9 +101,10 @@ export function valuePhrase(run: Measured, name: string): string {
  * the run as a whole; `isCutShort` judges one measure, and `isTooShort` one missing value.
  */
 export function isCut(run: Measured, names: readonly string[]): boolean {
+  // In an `endless` scenario every trial ends at the round limit, so reaching it is no problem in itself.
   if (run.record.scenario.endless !== true) return run.limit !== undefined;
   const isAffected = run.isLate === true || names.some((name) => isCutShort(run, name));
-  return isAffected && run.limit?.tryMaxRounds !== undefined;
+  return isAffected && isLimitTooLow(run);
 }
 
 /**

@@ -22,7 +22,7 @@ const hasWorkload = ({ trials }: Run): boolean => trials[0]?.verdict !== undefin
 export function verdictOf(all: readonly Run[], invalid: readonly Invalid[]) {
   const runs = all.filter(hasWorkload);
   if (runs.length === 0) return { sentence: "", notes: [], state: undefined };
-  const undecided = runs.flatMap(({ label, trials }) => {
+  const undecidedNotes = runs.flatMap(({ label, trials }) => {
     const undecidedTrials = trials.filter(({ verdict }) => verdict!.undecided !== undefined);
     const share =
       trials.length === 1 ? "" : ` in ${undecidedTrials.length} of ${trials.length} trials`;
@@ -33,19 +33,21 @@ export function verdictOf(all: readonly Run[], invalid: readonly Invalid[]) {
   const under = `under ${listInWords([...names].map((name) => (name === "own" ? "your workload" : name)))}`;
   const total = runs.length + invalid.length;
   // "Valid under W." for one implementation, "2 of 3 are invalid under W." for several.
-  const countSentence = (count: number, word: string): string =>
-    total === 1
-      ? `${word[0]!.toUpperCase()}${word.slice(1)} ${under}.`
-      : `${count < total ? `${count} of ${total}` : total === 2 ? "Both" : `All ${total}`} ${count === 1 ? "is" : "are"} ${word} ${under}.`;
+  const countSentence = (count: number, word: string): string => {
+    if (total === 1) return `${word[0]!.toUpperCase()}${word.slice(1)} ${under}.`;
+    const allOfThem = total === 2 ? "Both" : `All ${total}`;
+    const subject = count < total ? `${count} of ${total}` : allOfThem;
+    return `${subject} ${count === 1 ? "is" : "are"} ${word} ${under}.`;
+  };
   const notes = [
     ...invalid.map(({ name, message }) => `${quoted(name)}: ${message}.`),
-    ...undecided,
+    ...undecidedNotes,
   ];
   if (invalid.length > 0)
     return { sentence: countSentence(invalid.length, "invalid"), notes, state: "wrong" as const };
-  if (undecided.length > 0)
+  if (undecidedNotes.length > 0)
     return {
-      sentence: countSentence(undecided.length, "undecided"),
+      sentence: countSentence(undecidedNotes.length, "undecided"),
       notes,
       state: "partial" as const,
     };

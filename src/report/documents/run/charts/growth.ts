@@ -8,7 +8,10 @@ import { tableOf, type Table } from "../../../table.js";
 
 /** The number of points at which a formula's curve is plotted. */
 const CURVE_POINTS = 33;
+/** The factor by which the x axis extends beyond the smallest and the largest size. */
+const AXIS_MARGIN = 1.5;
 
+/** @param growths one fitted line each. A growth's `known` is the published formula for its protocol, if any. */
 export function growthChart(growths: readonly Growth[]): ChartWithTable | undefined {
   const first = growths[0];
   if (first === undefined) return undefined;
@@ -22,7 +25,7 @@ export function growthChart(growths: readonly Growth[]): ChartWithTable | undefi
       title: isRound ? "Rounds by number of nodes" : "Time by number of nodes",
       summary: growthSummary(growths),
       kind: "scatter",
-      x: spanAxis("nodes", "nodes", sizes, 1.5),
+      x: spanAxis("nodes", "nodes", sizes, AXIS_MARGIN),
       y: zeroAxis(
         `${unit} until ${percent} % of the nodes are informed`,
         isRound ? "number" : "milliseconds",
@@ -48,13 +51,13 @@ export function growthChart(growths: readonly Growth[]): ChartWithTable | undefi
 
 function growthSummary(growths: readonly Growth[]): string {
   const slopes = growths.map((growth) => `${growth.label} takes ${slopeText(growth)}`);
-  const known = growths.flatMap(({ label, known: rule }) =>
+  const theorySlopes = growths.flatMap(({ label, known: rule }) =>
     rule === undefined ? [] : [`${label} ${rule.slopeText} = ${formatSlope(rule.slope)}`],
   );
   const theory =
-    known.length === 0
+    theorySlopes.length === 0
       ? ""
-      : ` Theory (leading terms): ${known.join(", ")}. Dashed lines show the full formula.`;
+      : ` Theory (leading terms): ${theorySlopes.join(", ")}. Dashed lines show the full formula.`;
   return `${slopes.join("; ")}.${theory} Whiskers are 95 % intervals of the means, based on the spread of all trials around the line.`;
 }
 
@@ -102,18 +105,18 @@ function pointsTable(growths: readonly Growth[]): Table {
   const { clock, percent } = growths[0]!;
   const format = clock === "round" ? "number" : "duration";
   const caption = `${clock === "round" ? "Rounds" : "Time"} until ${percent} % of the nodes are informed, by number of nodes: mean over trials`;
-  const rows = growths.flatMap((of) => of.points.map((point) => ({ ...point, of })));
+  const rows = growths.flatMap((growth) => growth.points.map((point) => ({ ...point, growth })));
   return tableOf(caption, rows, [
-    ["Runs", ({ of }) => of.label],
+    ["Runs", ({ growth }) => growth.label],
     ["Nodes", ({ nodes }) => formatCount(nodes)],
     ["Mean", ({ mean }) => formatValue(mean, format)],
     ["95 % interval", ({ low, high }) => (high > low ? formatRange([low, high], format) : "–")],
     [
       "Fitted line",
-      ({ of: { line }, nodes }) =>
+      ({ growth: { line }, nodes }) =>
         formatValue(line.intercept + line.slope * Math.log2(nodes), format),
     ],
-    ["Published formula", ({ of, nodes }) => formatValue(of.known?.rounds(nodes), format)],
+    ["Published formula", ({ growth, nodes }) => formatValue(growth.known?.rounds(nodes), format)],
     ["Trials", ({ trials }) => formatCount(trials)],
   ]);
 }
