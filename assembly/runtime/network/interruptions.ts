@@ -18,34 +18,35 @@ import { stallOf } from "./stalls";
 
 /**
  * Computes when a message is complete, given the cuts that begin during its transfer. Only while ALL_CUTS is set.
- * @param first the tick at which the first byte arrives without a cut
- * @param last the same for the last byte
+ * @param firstByteTick the tick at which the first byte arrives without a cut
+ * @param lastByteTick the same for the last byte
  * @param bytes that the receiver's downlink must take
  * @returns the tick at which the last byte arrives; or NEVER_COMPLETE plus the tick at which the connection breaks
  */
-export function throughCuts(c: u32, from: u32, to: u32, first: u32, last: u32, bytes: f64): u32 {
+export function throughCuts(c: u32, from: u32, to: u32, firstByteTick: u32, lastByteTick: u32, bytes: f64): u32 {
   const earlierBreak = pendingBreak(c, from, to);
   if (earlierBreak != 0) return earlierBreak;
-  const received = getU32(c, DOWNLINK_AT) == 0 ? first : first + wholeTicks(downlinkTicks(c, to, bytes));
-  const complete = received > last ? received : last;
-  if (complete <= first || firstCutWithin(c, from, to, getU32(c, TICK) + 1, complete) == NO_TICK) return last;
-  const oneWay = latencyOf(c, from, to, IN_ORDER, NO_EDGE);
+  const received = getU32(c, DOWNLINK_AT) == 0 ? firstByteTick : firstByteTick + wholeTicks(downlinkTicks(c, to, bytes));
+  const complete = received > lastByteTick ? received : lastByteTick;
+  if (complete <= firstByteTick || firstCutWithin(c, from, to, getU32(c, TICK) + 1, complete) == NO_TICK) return lastByteTick;
+  const oneWayTicks = latencyOf(c, from, to, IN_ORDER, NO_EDGE);
   // Each pass sends from the tick `leaves` until the next cut, with `ticksLeft` ticks of the transfer still to go.
-  let leaves = first > getU32(c, TICK) + oneWay ? first - oneWay : getU32(c, TICK);
-  let ticksLeft = complete - first;
-  let due = last;
+  let leaves = firstByteTick > getU32(c, TICK) + oneWayTicks ? firstByteTick - oneWayTicks : getU32(c, TICK);
+  let ticksLeft = complete - firstByteTick;
+  let due = lastByteTick;
   while (true) {
-    const cut = firstCutWithin(c, from, to, leaves + 1, leaves + ticksLeft);
-    if (cut == NO_TICK) return due;
-    ticksLeft -= cut - leaves;
-    const resumes = acknowledgedAfterCut(c, from, to, cut, oneWay << 1, timeoutTicks(c, oneWay << 1));
-    // NEVER_COMPLETE is the top bit. With it, `leaves` holds the tick at which the connection breaks.
-    leaves = resumes == NO_TICK ? NEVER_COMPLETE + cut + getU32(c, BREAK_TICKS) : resumes;
+    const cutTick = firstCutWithin(c, from, to, leaves + 1, leaves + ticksLeft);
+    if (cutTick == NO_TICK) return due;
+    ticksLeft -= cutTick - leaves;
+    const resumes = acknowledgedAfterCut(c, from, to, cutTick, oneWayTicks << 1, timeoutTicks(c, oneWayTicks << 1));
+    // If the transfer never resumes, `leaves` becomes the result: the flag NEVER_COMPLETE (the top bit) plus the tick
+    // at which the connection breaks. The mask DUE_TICK removes the flag.
+    leaves = resumes == NO_TICK ? NEVER_COMPLETE + cutTick + getU32(c, BREAK_TICKS) : resumes;
     // Record the interruption, so that later messages of the connection wait for it.
     setU32(stallOf(c, openConnection(c, from, to)), INTERRUPTED_UNTIL, leaves);
     if ((leaves & DUE_TICK) > getU32(trafficOf(c, from), LATE_UNTIL)) setU32(trafficOf(c, from), LATE_UNTIL, leaves & DUE_TICK);
     if (resumes == NO_TICK) return leaves;
-    due = leaves + ticksLeft + oneWay;
+    due = leaves + ticksLeft + oneWayTicks;
   }
 }
 

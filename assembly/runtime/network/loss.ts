@@ -43,32 +43,35 @@ export function slotFates(c: u32, from: u32, slot: u32): u32 {
 }
 
 /**
- * 1 when the message in `slot` is lost. Each slot caches its random words in its own scratch block, from block `first`
- * on. Nodes go through all their slots in turn, so a shared block would be regenerated for every message.
- * @param sampled index of the context word that counts the cached slots
+ * 1 when the message in `slot` is lost, which it is when its random word is less than LOSS_BELOW.
+ * Each slot caches its random words in its own scratch block. Nodes go through all their slots in turn, so a shared
+ * block would be regenerated for every message.
+ * @param purpose selects the random stream: that of calls or that of answers
+ * @param cachedCountField index of the context word that counts the cached slots
+ * @param firstBlock the scratch block of slot 0. The blocks of calls begin at SLOTS, and those of answers at 2 * SLOTS.
  */
-function isSlotLost(c: u32, node: u32, slot: u32, purpose: u32, sampled: u32, first: u32): u32 {
-  const below = getU32(c, LOSS_BELOW);
-  if (below == 0) return 0;
+function isSlotLost(c: u32, node: u32, slot: u32, purpose: u32, cachedCountField: u32, firstBlock: u32): u32 {
+  const lossThreshold = getU32(c, LOSS_BELOW);
+  if (lossThreshold == 0) return 0;
   if (getU32(c, EVENT_CLOCK) == 1) {
-    return threefry(getU32(c, SEED), purpose | slot, drawTick(c), node) < below ? 1 : 0;
+    return threefry(getU32(c, SEED), purpose | slot, drawTick(c), node) < lossThreshold ? 1 : 0;
   }
   // A block has one word for each of 2^10 consecutive nodes, so it takes 2^12 bytes.
   openBlock(c, node >>> 10);
-  const words = getU32(c, SCRATCH_AT) + (first << 12);
-  for (let next = getU32(c, sampled); next <= slot; next++) {
+  const words = getU32(c, SCRATCH_AT) + (firstBlock << 12);
+  for (let next = getU32(c, cachedCountField); next <= slot; next++) {
     rawBlock(words + (next << 12), getU32(c, SEED), purpose | next, drawTick(c), node >>> 10);
-    setU32(c, sampled, next + 1);
+    setU32(c, cachedCountField, next + 1);
   }
-  return getU32(words + (slot << 12), node & (BLOCK_WORDS - 1)) < below ? 1 : 0;
+  return getU32(words + (slot << 12), node & (BLOCK_WORDS - 1)) < lossThreshold ? 1 : 0;
 }
 
 /** 1 when one message between two nodes is lost; keyed by the pair, the tick and the kind. */
 export function isMessageLost(c: u32, from: u32, to: u32, kind: u32): u32 {
-  const below = getU32(c, LOSS_BELOW);
-  if (below == 0) return 0;
+  const lossThreshold = getU32(c, LOSS_BELOW);
+  if (lossThreshold == 0) return 0;
   const key = mul32(drawTick(c), 0x9e3779b1) ^ (LOSS_OF_MESSAGE | kind);
-  const isLost: u32 = threefry(getU32(c, SEED), key, from, to) < below ? 1 : 0;
+  const isLost: u32 = threefry(getU32(c, SEED), key, from, to) < lossThreshold ? 1 : 0;
   if (isLost == 1) sawLost(c, from, to, kind & KIND_NUMBER);
   return isLost;
 }

@@ -65,6 +65,7 @@ function liesBetween(c: u32, cut: u32, one: u32, other: u32): bool {
 function isPartial(cut: u32): bool {
   return getU32(cut, OTHERS_END_ID) != 0;
 }
+/** A partition of a role sets its ROLE_BIT in its nodes' words at OUTAGE_HITS_AT. Others use an id range. */
 function isInsideCut(c: u32, cut: u32, node: u32): bool {
   if (getU32(cut, ROLE_BIT) != 0) return (getU32(getU32(c, OUTAGE_HITS_AT), node) & getU32(cut, ROLE_BIT)) != 0;
   return node >= getU32(cut, FIRST_ID) && node < getU32(cut, END_ID);
@@ -121,13 +122,13 @@ export function isBlockedAt(c: u32, from: u32, to: u32, tick: u32): bool {
 
 /** The first tick from `tick` on at which no partition cuts either direction between two nodes. */
 export function reachableFrom(c: u32, one: u32, other: u32, tick: u32): u32 {
-  let first = tick;
-  // The table is sorted by CUT_FROM.
+  let earliest = tick;
+  // The table is sorted by start tick (CUT_FROM), so one pass skips over all overlapping partitions.
   for (let index: u32 = 0; index < getU32(c, ALL_CUTS); index++) {
     const cut = plannedCut(c, index);
-    if (isActiveAt(cut, first) && separates(c, cut, one, other)) first = getU32(cut, CUT_UNTIL);
+    if (isActiveAt(cut, earliest) && separates(c, cut, one, other)) earliest = getU32(cut, CUT_UNTIL);
   }
-  return first;
+  return earliest;
 }
 
 /** Ticks of the longest partition that cuts either direction between two nodes at this tick; 0 when none does. */

@@ -46,13 +46,14 @@ export function fateOf(c: u32, from: u32, to: u32, tick: u32, oneWay: u32, word:
   return hasCuts && isBlockedAt(c, to, from, tick + oneWay) ? ACK_LOST : fate;
 }
 /**
- * Decides the random fate of a transmission. A resend may leave after a loss burst has ended, and then has lower
- * thresholds.
+ * Decides the random fate of a transmission. A word less than LOSS_BELOW loses the segment, and any other word less
+ * than UNACKED_BELOW loses its acknowledgement. A resend may leave after a loss burst has ended (at LOSS_UNTIL), and
+ * then has the lower LATER_* thresholds.
  */
 function randomFate(c: u32, tick: u32, word: u32): u32 {
-  const isLater = getU32(c, LOSS_UNTIL) != 0 && tick >= getU32(c, LOSS_UNTIL);
-  if (word < getU32(c, isLater ? LATER_LOSS_BELOW : LOSS_BELOW)) return SEGMENT_LOST;
-  return word < getU32(c, isLater ? LATER_UNACKED_BELOW : UNACKED_BELOW) ? ACK_LOST : ACKED;
+  const isAfterBurst = getU32(c, LOSS_UNTIL) != 0 && tick >= getU32(c, LOSS_UNTIL);
+  if (word < getU32(c, isAfterBurst ? LATER_LOSS_BELOW : LOSS_BELOW)) return SEGMENT_LOST;
+  return word < getU32(c, isAfterBurst ? LATER_UNACKED_BELOW : UNACKED_BELOW) ? ACK_LOST : ACKED;
 }
 
 /**
@@ -81,28 +82,28 @@ export function recover(c: u32, from: u32, to: u32, start: u32, firstFate: u32, 
     expiresAt = segmentSentAt + timeout;
     let lastSentAt = segmentSentAt;
     let inFlight: u32 = 1;
-    let isRevealed = false;
+    let isLossRevealed = false;
     // Later segments leave every `gap` ticks, until one is acknowledged, the window is full or the timeout expires.
-    for (; !isRevealed && inFlight < window && gap < expiresAt - lastSentAt; inFlight++) {
+    for (; !isLossRevealed && inFlight < window && gap < expiresAt - lastSentAt; inFlight++) {
       lastSentAt += gap;
       const laterFate = fateOf(c, from, to, lastSentAt, oneWay, postWord(c, from, attempt++));
       if (laterFate == ACK_LOST) timedSegmentAt = lastSentAt;
-      isRevealed = laterFate == ACKED;
+      isLossRevealed = laterFate == ACKED;
     }
     // A full window stops the sender, but no earlier than when the segment's acknowledgement is overdue.
-    if (!isRevealed && inFlight >= window) {
+    if (!isLossRevealed && inFlight >= window) {
       stopsSendingAt = earlierTick(stopsSendingAt, lastSentAt < segmentSentAt + roundTrip ? segmentSentAt + roundTrip : lastSentAt + 1);
     }
     // Only the first transmission is followed by a probe.
-    if (!isRevealed && segmentSentAt == start) {
+    if (!isLossRevealed && segmentSentAt == start) {
       // The probe for a single segment is that segment. It waits for a delayed acknowledgement too.
       lastSentAt = inFlight > 1 ? earlierTick(lastSentAt + probeWait, expiresAt) : expiresAt;
-      const probe = fateOf(c, from, to, lastSentAt, oneWay, postWord(c, from, attempt++));
-      if (inFlight == 1 && probe != SEGMENT_LOST) deliveredAt = earlierTick(deliveredAt, lastSentAt);
-      isRevealed = probe == ACKED;
+      const probeFate = fateOf(c, from, to, lastSentAt, oneWay, postWord(c, from, attempt++));
+      if (inFlight == 1 && probeFate != SEGMENT_LOST) deliveredAt = earlierTick(deliveredAt, lastSentAt);
+      isLossRevealed = probeFate == ACKED;
       expiresAt = lastSentAt + timeout;
     }
-    if (!isRevealed) break;
+    if (!isLossRevealed) break;
     // If only its acknowledgement was lost, the later acknowledgement covers the segment. Otherwise it is resent.
     if (deliveredAt != NO_TICK) {
       return writeRecovery(c, start, deliveredAt, lastSentAt + roundTrip, stopsSendingAt, timedSegmentAt);
@@ -119,9 +120,9 @@ export function recover(c: u32, from: u32, to: u32, start: u32, firstFate: u32, 
   // Nothing has revealed the loss. From now on only timeouts resend the segment.
   stopsSendingAt = earlierTick(stopsSendingAt, expiresAt);
   for (let wait = timeout; expiresAt - start < getU32(c, BREAK_TICKS); expiresAt += wait) {
-    const resent = fateOf(c, from, to, expiresAt, oneWay, postWord(c, from, attempt++));
-    if (resent != SEGMENT_LOST) deliveredAt = earlierTick(deliveredAt, expiresAt);
-    if (resent == ACKED) break;
+    const resendFate = fateOf(c, from, to, expiresAt, oneWay, postWord(c, from, attempt++));
+    if (resendFate != SEGMENT_LOST) deliveredAt = earlierTick(deliveredAt, expiresAt);
+    if (resendFate == ACKED) break;
     wait = doubleTimeout(c, wait);
   }
   return writeRecovery(c, start, deliveredAt, expiresAt + roundTrip, stopsSendingAt, timedSegmentAt);
@@ -133,7 +134,8 @@ function writeRecovery(c: u32, start: u32, deliveredAt: u32, acknowledged: u32, 
   const breaksAt = start + getU32(c, BREAK_TICKS);
   setU32(recovery, GETS_THROUGH, deliveredAt < breaksAt ? deliveredAt : NO_TICK);
   setU32(recovery, ACKNOWLEDGED, acknowledged < breaksAt ? acknowledged : NO_TICK);
-  // On a connection that breaks, the sender stops at the break, or at once if the segment never got through.
+  // If the acknowledgement comes before the break, `stopsSendingAt` holds. Otherwise the sender stops at the break at
+  // the latest, or already at `start` if the segment never got through.
   setU32(recovery, STOPS_SENDING,
     acknowledged < breaksAt ? stopsSendingAt : deliveredAt < breaksAt ? earlierTick(stopsSendingAt, breaksAt) : start);
   setU32(recovery, TIMED_SEGMENT, timedSegmentAt);
@@ -169,8 +171,8 @@ export function acknowledgedAfterCut(c: u32, from: u32, to: u32, start: u32, rou
 /** Estimates the window in segments. Under loss it stays near the amount in flight, as only a full window grows. */
 function windowSegments(c: u32, roundTrip: u32, gap: u32): u32 {
   if (getU32(c, LOSS_BELOW) == 0) return WINDOW_FIRST;
-  const used = WINDOW_LEAST + div32(roundTrip, gap == 0 ? 1 : gap);
-  const allowed = div32(getU32(c, LOSS_WINDOW), toU32(SEGMENT_BYTES));
-  const window = used < allowed ? used : allowed;
+  const neededByTraffic = WINDOW_LEAST + div32(roundTrip, gap == 0 ? 1 : gap);
+  const allowedByLoss = div32(getU32(c, LOSS_WINDOW), toU32(SEGMENT_BYTES));
+  const window = neededByTraffic < allowedByLoss ? neededByTraffic : allowedByLoss;
   return window < WINDOW_LEAST ? WINDOW_LEAST : window < WINDOW_FIRST ? window : WINDOW_FIRST;
 }

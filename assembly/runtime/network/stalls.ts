@@ -2,6 +2,13 @@
  * Models stalled TCP connections. A connection stalls while its window is full, or while its sender waits for timeouts
  * (resends.ts). New messages then wait at the sender, and leave together once an acknowledgement arrives. If none
  * arrives in time, the connection breaks and they are lost.
+ *
+ * A connection's stall record (layout/network.ts) holds these ticks:
+ * - STALL_FROM and RESUME: the start and end of the latest stall. RESUME is 0 until a segment has needed recovery.
+ * - BREAKS_AT: when that stall breaks the connection, or 0 if it does not.
+ * - FLUSH: when the waiting messages, WAITING_SIZE bytes in all, begin to leave.
+ * - INTERRUPTED_UNTIL: when a message that a partition ("cut") stopped halfway goes on (interruptions.ts). With the
+ *   flag NEVER_COMPLETE, it is when the connection breaks instead. The mask DUE_TICK removes the flag.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { div32, getU32, setU32, toF64, toU32 } from "../../memory";
@@ -79,10 +86,10 @@ function resetConnection(c: u32, connection: u32): void {
 export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size: f64, roundTrip: u32, word: u32): u32 {
   const now = getU32(c, TICK);
   const stall = stallOf(c, connection);
-  const isBusy = getU32(stall, RESUME) > now || (getU32(stall, RESUME) != 0 && getU32(connection, REACH) > now);
+  const isRecovering = getU32(stall, RESUME) > now || (getU32(stall, RESUME) != 0 && getU32(connection, REACH) > now);
   const lastUsed = getU32(connection, USED) < now ? getU32(connection, USED) : now;
   // A node that has restarted has new connections.
-  if ((isBusy || isInterrupted(c, stall)) && wasDown(c, from, lastUsed)) resetConnection(c, connection);
+  if ((isRecovering || isInterrupted(c, stall)) && wasDown(c, from, lastUsed)) resetConnection(c, connection);
   if (isInterrupted(c, stall) && reachableFrom(c, from, to, now) != now) stallBehindInterrupted(c, from, to, stall);
   let tick = now;
   // Messages are already waiting for the end of a stall: queue behind them.
@@ -118,6 +125,7 @@ function stallBehindInterrupted(c: u32, from: u32, to: u32, stall: u32): void {
   const now = getU32(c, TICK);
   const until = getU32(stall, INTERRUPTED_UNTIL) & DUE_TICK;
   const breaks = getU32(stall, INTERRUPTED_UNTIL) >= NEVER_COMPLETE;
+  // Keep a current stall that breaks the connection, or that lasts at least as long.
   if (willBreak(stall) && getU32(stall, RESUME) > now) return;
   if (!breaks && getU32(stall, RESUME) >= until) return;
   setU32(stall, STALL_FROM, now);
@@ -140,11 +148,11 @@ function willBreak(stall: u32): bool {
  * usual 200 ms margin, and decays with each later sample (RFC 6298, 2.3).
  */
 function firstTimeout(c: u32, stall: u32, tick: u32, roundTrip: u32, gap: u32): u32 {
-  const usual = timeoutTicks(c, roundTrip);
+  const usualTimeout = timeoutTicks(c, roundTrip);
   let excess = tick < getU32(stall, RESUME) ? 0 : getU32(stall, ROUND_TRIP_EXCESS);
   let measurementsSince = excess == 0 ? 0 : div32(tick - getU32(stall, RESUME), gap > roundTrip ? gap : roundTrip);
   for (; measurementsSince != 0 && excess >>> SMOOTHING_SHIFT != 0; measurementsSince--) excess -= excess >>> SMOOTHING_SHIFT;
-  return (excess >>> SMOOTHING_SHIFT) + (roundTrip + excess > usual ? roundTrip + excess : usual);
+  return (excess >>> SMOOTHING_SHIFT) + (roundTrip + excess > usualTimeout ? roundTrip + excess : usualTimeout);
 }
 
 /**
@@ -161,12 +169,13 @@ function noteStall(c: u32, from: u32, to: u32, stall: u32, start: u32, roundTrip
     setU32(stall, RESUME, EMPTY_STALL);
   }
   // A connection has one timer, that of its oldest segment.
-  const isPending = start < getU32(stall, RESUME) && getU32(stall, STALL_FROM) < getU32(stall, RESUME);
-  if (stallStart == NO_TICK || (isPending && getU32(stall, STALL_FROM) <= stallStart)) return false;
+  const hasPendingStall = start < getU32(stall, RESUME) && getU32(stall, STALL_FROM) < getU32(stall, RESUME);
+  if (stallStart == NO_TICK || (hasPendingStall && getU32(stall, STALL_FROM) <= stallStart)) return false;
   setU32(stall, STALL_FROM, stallStart);
   // After a break, a new connection is opened as soon as the nodes reach each other.
   const resume = acknowledgedAt == NO_TICK ? reachableFrom(c, from, to, breaksAt) : acknowledgedAt;
-  if (isPending && (willBreak(stall) || (acknowledgedAt != NO_TICK && getU32(stall, RESUME) >= acknowledgedAt))) return false;
+  // The pending stall keeps its end if it breaks the connection, or if it outlasts this recovery.
+  if (hasPendingStall && (willBreak(stall) || (acknowledgedAt != NO_TICK && getU32(stall, RESUME) >= acknowledgedAt))) return false;
   setU32(stall, RESUME, resume);
   setU32(stall, BREAKS_AT, breaksAt);
   setU32(stall, ROUND_TRIP_EXCESS,
@@ -181,10 +190,10 @@ function noteStall(c: u32, from: u32, to: u32, stall: u32, start: u32, roundTrip
  */
 function loseWaiting(c: u32, stall: u32, roundTrip: u32): u32 {
   const now = getU32(c, TICK);
-  const breaks = getU32(stall, BREAKS_AT);
+  const breaksAt = getU32(stall, BREAKS_AT);
   if (getU32(stall, STALL_FROM) > now) setU32(stall, STALL_FROM, now);
   setU32(stall, FLUSH, 0);
-  setU32(c, LEAVING_BREAK, breaks > now ? breaks - now : timeoutTicks(c, roundTrip));
+  setU32(c, LEAVING_BREAK, breaksAt > now ? breaksAt - now : timeoutTicks(c, roundTrip));
   return NO_TICK;
 }
 
@@ -207,12 +216,14 @@ function joinWaiting(c: u32, from: u32, stall: u32, size: f64, roundTrip: u32): 
   const maxWindow = toF64(getU32(c, LOSS_WINDOW));
   let bytesLeft = bytesAhead + size < WAITING_SIZE_MAX ? bytesAhead + size : WAITING_SIZE_MAX;
   setU32(stall, WAITING_SIZE, toU32(bytesLeft));
-  let rounds: f64 = 0;
+  // Slow start: the window doubles with each round trip, up to maxWindow.
+  let slowStartRounds: f64 = 0;
   for (let window = SEGMENTS_AFTER_TIMEOUT * SEGMENT_BYTES; bytesLeft > window && window < maxWindow; window = 2.0 * window) {
     bytesLeft = bytesLeft - window;
-    rounds = rounds + 1.0;
+    slowStartRounds = slowStartRounds + 1.0;
   }
-  const ticks = (rounds + toF64(toU32(bytesLeft / maxWindow))) * toF64(roundTrip);
+  // After that, each full window takes one more round trip.
+  const ticks = (slowStartRounds + toF64(toU32(bytesLeft / maxWindow))) * toF64(roundTrip);
   const uplinkWait: f64 = getU32(c, UPLINK_AT) == 0 ? 0.0 : uplinkTicks(c, from, bytesAhead);
   return getU32(stall, FLUSH) + wholeTicks(ticks > uplinkWait ? ticks : uplinkWait);
 }

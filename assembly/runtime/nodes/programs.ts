@@ -35,17 +35,18 @@ export function sendPacket(c: u32, from: u32, to: u32, handle: u32, bytes: u32):
 /**
  * Sends bytes on a stream. They arrive in order, and a loss or a partition delays them. They return to their sender if
  * the connection breaks.
- * @param after ticks until the bytes sent earlier on this stream arrive
- * @returns the value of `after` for the stream's next call
+ * @param earlierBytesTicks ticks until the bytes sent earlier on this stream arrive
+ * @returns the value of `earlierBytesTicks` for the stream's next call
  */
-export function sendOnStream(c: u32, from: u32, to: u32, handle: u32, bytes: u32, after: u32): u32 {
+export function sendOnStream(c: u32, from: u32, to: u32, handle: u32, bytes: u32, earlierBytesTicks: u32): u32 {
   const kind = PACKET | COPY | OVER_TCP;
   countPosted(c, from, kind, bytes);
   const latency = latencyOf(c, from, to, kind, NO_EDGE);
+  // `leave` applies the sender's network rules and returns the delay, or DROPPED. `enter` then creates the message.
   const ticks = leave(c, from, to, kind, bytes, NO_LINK, latency);
-  const inOrder = ticks < after ? after : ticks;
-  writePacket(enter(c, from, to, kind, 0, bytes, NO_LINK, latency, inOrder), handle, bytes);
-  return ticks == DROPPED ? after : inOrder;
+  const ticksInOrder = ticks < earlierBytesTicks ? earlierBytesTicks : ticks;
+  writePacket(enter(c, from, to, kind, 0, bytes, NO_LINK, latency, ticksInOrder), handle, bytes);
+  return ticks == DROPPED ? earlierBytesTicks : ticksInOrder;
 }
 
 /** The bytes in flight that keep the slower link of a stream busy. Called while links have rates. */

@@ -41,6 +41,7 @@ export function exponentialOf(word: u32): f64 {
   if (word < 256) return 0.0 - naturalLog((toF64(word) + 0.5) / 4294967296.0);
   const zeros = leadingZeros(word);
   // Doubling the word this often brings it within a factor of sqrt(2) of 2^32; powerOfTwo is 2^(32 - doublings).
+  // The sign bit of the difference adds one doubling if the normalised word is still below 2^32 / sqrt(2).
   const doublings = zeros + ((((word << zeros) >>> 1) - HALF_ROOT) >>> 31);
   const powerOfTwo = toF64(1 << (30 - doublings)) * 4.0;
   // The series of naturalLog, split into two halves that the processor computes in parallel.
@@ -56,6 +57,7 @@ export function exponentialOf(word: u32): f64 {
 export function exponential(x: f64): f64 {
   if (x < -700.0) return 0.0;
   // x = r - halvings ln 2 with |r| <= ln 2 / 2, where 18 terms of the series leave 1e-24.
+  // The constant is 1 / ln 2.
   const halvings = toF64(toU32(0.5 - x * 1.4426950408889634));
   // `rest` is r. Its last term is the part of ln 2 that a double cannot hold.
   const rest = x + halvings * LN_2 + halvings * 2.3190468138462996e-17;
@@ -67,13 +69,13 @@ export function exponential(x: f64): f64 {
 
 /** The standard normal CDF at x, with an error below 1e-7 (Abramowitz and Stegun 26.2.17). */
 export function normalBelow(x: f64): f64 {
-  const size: f64 = x < 0 ? 0.0 - x : x;
-  const t = 1.0 / (1.0 + 0.2316419 * size);
+  const magnitude: f64 = x < 0 ? 0.0 - x : x;
+  const t = 1.0 / (1.0 + 0.2316419 * magnitude);
   let tail = 1.330274429 * t - 1.821255978;
   tail = tail * t + 1.781477937;
   tail = tail * t - 0.356563782;
   tail = tail * t + 0.31938153;
   // The probability of a value above |x|. The constant is 1 / sqrt(2 pi).
-  const above = tail * t * 0.3989422804014327 * exponential(-0.5 * size * size);
+  const above = tail * t * 0.3989422804014327 * exponential(-0.5 * magnitude * magnitude);
   return x < 0 ? above : 1.0 - above;
 }

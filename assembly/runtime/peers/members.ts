@@ -25,50 +25,51 @@ export const ATTEMPTS: u32 = 24;
 export function drawnMember(c: u32, purpose: u32, node: u32, attempt: u32): u32 {
   const key = purpose | (attempt << 18);
   const peer = drawBelow(getU32(c, SEED), key, getU32(c, TICK), node, getU32(c, NODES) - 1);
+  // The draw is among NODES - 1 values, so skip the node's own id.
   return peer >= node ? peer + 1 : peer;
 }
 
 /**
  * true once in `periods` periods, at the node's own phase.
- * @param what gives each kind of event its own phase
+ * @param eventKind gives each kind of event its own phase
  */
-export function isDue(c: u32, node: u32, periods: u32, what: u32): bool {
+export function isDue(c: u32, node: u32, periods: u32, eventKind: u32): bool {
   if (periods <= 1) return periods == 1;
-  return mulHigh(phaseWord(c, what, node), periods) == duePhase(c, periods, what);
+  return mulHigh(phaseWord(c, eventKind, node), periods) == duePhase(c, periods, eventKind);
 }
 /**
  * Returns a bit for each node of a list: 1 when isDue is true.
  * @param count 1 .. 32
  */
-export function dueBits(c: u32, list: u32, count: u32, periods: u32, what: u32): u32 {
+export function dueBits(c: u32, list: u32, count: u32, periods: u32, eventKind: u32): u32 {
   if (periods <= 1) return periods == 0 ? 0 : 0xffffffff >>> (32 - count);
-  const phase = duePhase(c, periods, what);
-  const first = getU32(c, FIRST_KEY) ^ PHASES;
-  const second = getU32(c, SECOND_KEY);
+  const phase = duePhase(c, periods, eventKind);
+  const firstKey = getU32(c, FIRST_KEY) ^ PHASES;
+  const secondKey = getU32(c, SECOND_KEY);
   let bits: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {
-    const isDue: u32 = mulHigh(mixed(first, second, getU32(list, i), what) >>> 0, periods) == phase ? 1 : 0;
+    const isDue: u32 = mulHigh(mixed(firstKey, secondKey, getU32(list, i), eventKind) >>> 0, periods) == phase ? 1 : 0;
     bits = bits | (isDue << i);
   }
   return bits >>> 0;
 }
 /** The phase that is due now. All nodes that act in a tick need it, so it is cached. */
-function duePhase(c: u32, periods: u32, what: u32): u32 {
+function duePhase(c: u32, periods: u32, eventKind: u32): u32 {
   // Four caches are shared by the kinds of events.
-  const cache = TURNS + mul32(what & 3, TURN_WORDS);
+  const cache = TURNS + mul32(eventKind & 3, TURN_WORDS);
   // The tick plus 1, so that an empty cache does not match tick 0.
-  const now = getU32(c, TICK) + 1;
-  if (getU32(c, cache + TURN_TICK) != now || getU32(c, cache + TURN_PERIODS) != periods) {
-    const periodInCycle = div32(now - 1, getU32(c, PERIOD)) % periods;
-    setU32(c, cache + TURN_TICK, now);
+  const tickPlusOne = getU32(c, TICK) + 1;
+  if (getU32(c, cache + TURN_TICK) != tickPlusOne || getU32(c, cache + TURN_PERIODS) != periods) {
+    const periodInCycle = div32(tickPlusOne - 1, getU32(c, PERIOD)) % periods;
+    setU32(c, cache + TURN_TICK, tickPlusOne);
     setU32(c, cache + TURN_PERIODS, periods);
     setU32(c, cache + TURN_DUE, periodInCycle == 0 ? 0 : periods - periodInCycle);
   }
   return getU32(c, cache + TURN_DUE);
 }
-/** The random word that sets a node's phase for the event `what`. It is the same in every period. */
-export function phaseWord(c: u32, what: u32, node: u32): u32 {
-  return mixed(getU32(c, FIRST_KEY) ^ PHASES, getU32(c, SECOND_KEY), node, what) >>> 0;
+/** The random word that sets a node's phase for one kind of event. It is the same in every period. */
+export function phaseWord(c: u32, eventKind: u32, node: u32): u32 {
+  return mixed(getU32(c, FIRST_KEY) ^ PHASES, getU32(c, SECOND_KEY), node, eventKind) >>> 0;
 }
 
 /** true in one of `ratio` periods (rounded down), at a random phase of the node. */

@@ -40,10 +40,10 @@ export function linkState(c: u32, link: u32): u32 {
 
 /** Points a half-link to another peer, and clears the protocol's words. */
 export function setLink(c: u32, link: u32, peer: u32, mirror: u32): void {
-  const at = linkAt(c, link);
-  clearShort(at, getU32(c, LINK_WORDS) << 2);
-  setU32(at, LINK_PEER, peer);
-  setU32(at, LINK_MIRROR, mirror);
+  const record = linkAt(c, link);
+  clearShort(record, getU32(c, LINK_WORDS) << 2);
+  setU32(record, LINK_PEER, peer);
+  setU32(record, LINK_MIRROR, mirror);
 }
 /**
  * Closes a half-link: its mirror then points to itself. The protocol's words stay until the node dials another peer.
@@ -55,10 +55,10 @@ export function closeLink(c: u32, link: u32): void {
 export function clearLinks(c: u32): void {
   const end = firstLink(c, getU32(c, END));
   // The initial (peer, mirror) of each half-link. The address is 0 if no node is ever down, so that links never change.
-  const first = getU32(c, FIRST_LINKS_AT);
+  const initialLinks = getU32(c, FIRST_LINKS_AT);
   for (let link = firstLink(c, getU32(c, FIRST)); link < end; link++) {
-    if (first == 0) setLink(c, link, peerOf(c, link), mirrorOf(c, link));
-    else setLink(c, link, getU32(first, link << 1), getU32(first, (link << 1) + LINK_MIRROR));
+    if (initialLinks == 0) setLink(c, link, peerOf(c, link), mirrorOf(c, link));
+    else setLink(c, link, getU32(initialLinks, link << 1), getU32(initialLinks, (link << 1) + LINK_MIRROR));
   }
 }
 
@@ -70,11 +70,11 @@ export function clearLinks(c: u32): void {
  */
 export function queueBytes(c: u32, queue: u32, bytes: u32, perTick: u32): u32 {
   const now = getU32(c, TICK);
-  const busy = getU32(queue, QUEUE_BUSY);
-  const start = busy > now ? busy : now;
-  const taken = (busy >= now ? getU32(queue, QUEUE_TAKEN) : 0) + bytes;
-  const ticks = div32(taken, perTick);
+  const busyUntil = getU32(queue, QUEUE_BUSY);
+  const start = busyUntil > now ? busyUntil : now;
+  const bytesFromStart = (busyUntil >= now ? getU32(queue, QUEUE_TAKEN) : 0) + bytes;
+  const ticks = div32(bytesFromStart, perTick);
   setU32(queue, QUEUE_BUSY, start + ticks);
-  setU32(queue, QUEUE_TAKEN, taken - mul32(ticks, perTick));
+  setU32(queue, QUEUE_TAKEN, bytesFromStart - mul32(ticks, perTick));
   return start + ticks - now;
 }

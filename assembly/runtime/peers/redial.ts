@@ -30,24 +30,24 @@ function isClosed(c: u32, link: u32): bool {
 }
 /**
  * The end at `node` of its link with `peer`; NOWHERE_TO when there is none.
- * @param named the end that the message names; it is tried first
+ * @param likelyEnd the end that the message names; it is tried first
  */
-export function endWith(c: u32, node: u32, peer: u32, named: u32): u32 {
-  const link = lastEndWith(c, node, peer, named);
+export function endWith(c: u32, node: u32, peer: u32, likelyEnd: u32): u32 {
+  const link = lastEndWith(c, node, peer, likelyEnd);
   return link != NOWHERE_TO && isClosed(c, link) ? NOWHERE_TO : link;
 }
 /** Like endWith, but it also finds closed ends: a message sent before a link closed still arrives. */
-export function lastEndWith(c: u32, node: u32, peer: u32, named: u32): u32 {
+export function lastEndWith(c: u32, node: u32, peer: u32, likelyEnd: u32): u32 {
   const first = firstLink(c, node);
-  const end = endLink(c, node);
-  if (named >= first && named < end && peerOf(c, named) == peer && !isClosed(c, named)) return named;
-  let closed = NOWHERE_TO;
-  for (let link = first; link < end; link++) {
+  const linkLimit = endLink(c, node);
+  if (likelyEnd >= first && likelyEnd < linkLimit && peerOf(c, likelyEnd) == peer && !isClosed(c, likelyEnd)) return likelyEnd;
+  let lastClosedEnd = NOWHERE_TO;
+  for (let link = first; link < linkLimit; link++) {
     if (peerOf(c, link) != peer) continue;
     if (!isClosed(c, link)) return link;
-    closed = link;
+    lastClosedEnd = link;
   }
-  return closed;
+  return lastClosedEnd;
 }
 /** Closes the node's end of its link with `peer`, after the peer has reported that there is no such link. */
 export function closeEnd(c: u32, node: u32, peer: u32): void {
@@ -57,8 +57,8 @@ export function closeEnd(c: u32, node: u32, peer: u32): void {
 
 /** The next dialled link, from `link` on, that is closed or whose peer is down; NOWHERE_TO when there is none. */
 export function nextBroken(c: u32, node: u32, link: u32): u32 {
-  const end = firstCaller(c, node);
-  for (let next = link; next < end; next++) {
+  const linkLimit = firstCaller(c, node);
+  for (let next = link; next < linkLimit; next++) {
     if (isClosed(c, next) || isUpAnywhere(c, peerOf(c, next)) == 0) return next;
   }
   return NOWHERE_TO;
@@ -78,6 +78,7 @@ export function redial(c: u32, node: u32, link: u32): u32 {
     // A peer without half-links for callers accepts no connections.
     if (peer == node || firstCaller(c, peer) == endLink(c, peer)) continue;
     if (isUpAnywhere(c, peer) == 0 || endWith(c, node, peer, link) != NOWHERE_TO) continue;
+    // The peer has not chosen its half-link yet, so its first one for callers stands in as the mirror.
     setLink(c, link, peer, firstCaller(c, peer));
     return peer;
   }
@@ -91,13 +92,13 @@ export function redial(c: u32, node: u32, link: u32): u32 {
  */
 export function welcome(c: u32, node: u32, caller: u32, mirror: u32): bool {
   let link = endWith(c, node, caller, NOWHERE_TO);
-  const end = endLink(c, node);
+  const linkLimit = endLink(c, node);
   if (link == NOWHERE_TO) {
     // Take the first place for callers that is closed, or whose peer is down.
     link = firstCaller(c, node);
-    while (link < end && !isClosed(c, link) && isUpAnywhere(c, peerOf(c, link)) == 1) link++;
+    while (link < linkLimit && !isClosed(c, link) && isUpAnywhere(c, peerOf(c, link)) == 1) link++;
   }
-  if (link >= end) return false;
+  if (link >= linkLimit) return false;
   setLink(c, link, caller, mirror);
   return true;
 }

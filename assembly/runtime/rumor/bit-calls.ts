@@ -27,6 +27,9 @@ const LOSSY_PULL: u32 = 2;
  * Runs one round for the nodes [from, to). The first arguments are those of rumorRound.
  *
  * A round has three moments, each with its own context and its own bits of the nodes that are up.
+ * @param informedAt a bit per node: who has the rumor at the start of the round
+ * @param nextAt a bit per node, which is set for each node that gets the rumor
+ * @param lossBelow a message is lost if its random word is less than this
  * @param scratchAt u32[(fanout + 3) * 1024]
  * @param leaving the context when calls leave
  * @param arriving the context when calls arrive
@@ -41,7 +44,7 @@ export function callRound(
   const upWhenCalling = getU32(leaving, AWAKE_AT);
   const upWhenCalled = getU32(arriving, AWAKE_AT);
   const upWhenAnswered = getU32(ending, AWAKE_AT);
-  const isCut = hasCuts(leaving) || hasCuts(arriving);
+  const hasPartition = hasCuts(leaving) || hasCuts(arriving);
   const hasZones = getU32(leaving, DC_SIZE) != 0;
   const lossAt = scratchAt + (fanout << 12);
   const callersAt = lossAt + CALLERS;
@@ -63,21 +66,21 @@ export function callRound(
       // Each pass handles 32 callers. In the masks below, bit i stands for the caller `node + i`.
       for (let node = first; node < end; node += 32) {
         const offset = (node - first) << 2;
-        const calls = peersAt + offset;
+        const calledPeersAt = peersAt + offset;
         const informed = getU32(informedAt, node >>> 5);
         const calling = getU32(callersAt, (node - first) >>> 5);
         if (calling == 0) continue;
         // Outbound: `copies` are the calls that carry the rumor, and `dropped` the calls that the network loses.
         const copies: u32 = push != 0 ? calling & informed : 0;
         let dropped: u32 = lossBelow == 0 ? 0 : (pull == LOSSY_PULL ? calling : copies) & lossMask(lossAt + offset, lossBelow);
-        if (isCut) dropped |= blockedCalls(leaving, node, calls, false);
-        const answers: u32 = pull == NO_PULL ? 0 : calling & ~dropped & peersInBoth(informedAt, upWhenCalled, calls);
+        if (hasPartition) dropped |= blockedCalls(leaving, node, calledPeersAt, false);
+        const answers: u32 = pull == NO_PULL ? 0 : calling & ~dropped & peersInBoth(informedAt, upWhenCalled, calledPeersAt);
         // A peer that answers is up and informed, so a copy changes nothing there.
-        const lostAtPeers = informPeers(nextAt, upWhenCalled, calls, copies & ~dropped & ~answers);
+        const lostAtPeers = informPeers(nextAt, upWhenCalled, calledPeersAt, copies & ~dropped & ~answers);
         // Inbound: `returned` are the answers that the network delivers, and `heard` those whose caller is still up.
         let returned = lossBelow == 0 ? answers : answers & ~lossMask(lossAt + 4096 + offset, lossBelow);
-        if (isCut) returned &= ~blockedCalls(arriving, node, calls, true);
-        if (hasZones) countCrossings(leaving, resultAt, node, calls, calling & ~copies & ~dropped, copies & ~dropped, returned);
+        if (hasPartition) returned &= ~blockedCalls(arriving, node, calledPeersAt, true);
+        if (hasZones) countCrossings(leaving, resultAt, node, calledPeersAt, calling & ~copies & ~dropped, copies & ~dropped, returned);
         const heard = returned & getU32(upWhenAnswered, node >>> 5);
         setU32(nextAt, node >>> 5, getU32(nextAt, node >>> 5) | heard);
         addF64(resultAt, PUSHED, toF64(popcount(copies)));
@@ -117,20 +120,20 @@ function neighbourBlock(
 /** Whether the peer at the address `cell` was already chosen for an earlier slot. Slots are 4096 bytes apart. */
 function isRepeated(cell: u32, slot: u32): bool {
   let repeats: u32 = 0;
-  for (let back: u32 = 1; back <= slot; back++) repeats |= loadU32(cell - (back << 12)) == loadU32(cell) ? 1 : 0;
+  for (let slotsBack: u32 = 1; slotsBack <= slot; slotsBack++) repeats |= loadU32(cell - (slotsBack << 12)) == loadU32(cell) ? 1 : 0;
   return repeats != 0;
 }
 
 /**
  * Informs the peers of the callers.
- * @param calls address of the peers of 32 nodes
+ * @param calledPeersAt address of the peers of 32 nodes
  * @param callers a bit for each of these nodes that informs its peer
  * @returns how many of the peers are down
  */
-function informPeers(nextAt: u32, upAt: u32, calls: u32, callers: u32): u32 {
+function informPeers(nextAt: u32, upAt: u32, calledPeersAt: u32, callers: u32): u32 {
   let down: u32 = 0;
   for (let rest = callers; rest != 0; rest &= rest - 1) {
-    const peer = getU32(calls, lowestBit(rest));
+    const peer = getU32(calledPeersAt, lowestBit(rest));
     const up = (getU32(upAt, peer >>> 5) >>> (peer & 31)) & 1;
     setU32(nextAt, peer >>> 5, getU32(nextAt, peer >>> 5) | (up << (peer & 31)));
     down += up ^ 1;
@@ -145,19 +148,20 @@ export function applyChurn(c: u32, from: u32, to: u32): void {
   const tick = getU32(c, TICK);
   for (let word = from; word < to; word++) {
     let up: u32 = 0;
-    let due: u32 = 0;
+    let changeIsDue: u32 = 0;
+    // Visit the word's 32 nodes from the last to the first, so that each one's bit ends up at its own position.
     for (let node = (word << 5) + 32; node != word << 5;) {
       node--;
       // `life` is (tick of the next change << 1) | isUp; see lifeAt in nodes/lives.ts.
       const life = getU32(livesAt, node);
       up = (up << 1) | (life & 1);
       // The sign bit is set if that change is due by now. This avoids a branch.
-      due = (due << 1) | (((life >>> 1) - tick - 1) >>> 31);
+      changeIsDue = (changeIsDue << 1) | (((life >>> 1) - tick - 1) >>> 31);
     }
     // As on the message path, a node's churn is not advanced while an outage keeps it down.
     const notInOutage = getU32(upAt, word);
-    up &= ~due;
-    for (let rest = due & notInOutage; rest != 0; rest &= rest - 1) {
+    up &= ~changeIsDue;
+    for (let rest = changeIsDue & notInOutage; rest != 0; rest &= rest - 1) {
       up |= churnUp(c, (word << 5) + lowestBit(rest)) << lowestBit(rest);
     }
     setU32(upAt, word, up & notInOutage);

@@ -2,6 +2,10 @@
  * Stores contacts (compact calls and answers; see contacts.ts) in the timing wheel. A "draft" is one not yet sent.
  * All contacts due in one window of ticks ("stretch") go into the list for its first tick, so that few lists are
  * written at a time. The receiver then sorts them by tick, within its own cache.
+ *
+ * A contact is two words: CONTACT_TO, the receiver, and CONTACT_INFO, which is
+ * (sender << senderShift) | (tick within the stretch << 2) | the flags ASKS and CARRIES.
+ * A list is a 16-byte header and a chain of chunks.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { clear, div32, getU32, getU8, leadingZeros, loadU32, mul32, setU32, storeU32, toF64 } from "../../memory";
@@ -32,7 +36,7 @@ export function dueContacts(c: u32): u32 {
 }
 
 /** Address of a table with the offset of this and each following tick within its stretch. */
-function placesFromNow(c: u32): u32 {
+function stretchOffsetsFromNow(c: u32): u32 {
   return getU32(c, STRETCH_PLACES_AT) + (getU32(c, TICK) % getU32(c, STEP_TICKS));
 }
 /** Bit position of the sender in a contact's second word. */
@@ -62,8 +66,8 @@ function sortStretch(c: u32): void {
     addArrived(c, REDUNDANT, toF64(getU32(list, LIST_NOTE)));
     if (!keepsChunks) continue;
     clearList(list);
-    const kept = keptAt(c, getU32(c, WORKER), worker);
-    storeU32(kept, loadU32(kept) + chunks);
+    const keptCountAt = keptAt(c, getU32(c, WORKER), worker);
+    storeU32(keptCountAt, loadU32(keptCountAt) + chunks);
   }
 }
 
@@ -90,9 +94,9 @@ function keptAt(c: u32, worker: u32, from: u32): u32 {
 function sortRun(c: u32, start: u32, end: u32): void {
   const lists = getU32(c, SCRATCH_AT) + SORTED_LISTS;
   // These bits hold the tick within the stretch, times 4. Shifted by 2, they are the byte offset of its list.
-  const placeBits = (0xffffffff >>> (32 - senderShift(c))) & ~(ASKS | CARRIES);
-  for (let m = sortUntilFull(lists, placeBits, start, end); m < end; m = sortUntilFull(lists, placeBits, m + CONTACT_BYTES, end)) {
-    const sorted = append(c, lists + ((getU32(m, CONTACT_INFO) & placeBits) << 2), CONTACT_BYTES);
+  const tickBits = (0xffffffff >>> (32 - senderShift(c))) & ~(ASKS | CARRIES);
+  for (let m = sortUntilFull(lists, tickBits, start, end); m < end; m = sortUntilFull(lists, tickBits, m + CONTACT_BYTES, end)) {
+    const sorted = append(c, lists + ((getU32(m, CONTACT_INFO) & tickBits) << 2), CONTACT_BYTES);
     setU32(sorted, CONTACT_TO, getU32(m, CONTACT_TO));
     setU32(sorted, CONTACT_INFO, getU32(m, CONTACT_INFO));
   }
@@ -101,10 +105,10 @@ function sortRun(c: u32, start: u32, end: u32): void {
  * The fast path of sortRun.
  * @returns the first contact that needs a new chunk
  */
-function sortUntilFull(lists: u32, placeBits: u32, start: u32, end: u32): u32 {
+function sortUntilFull(lists: u32, tickBits: u32, start: u32, end: u32): u32 {
   for (let m = start; m < end; m += CONTACT_BYTES) {
     const word = getU32(m, CONTACT_INFO);
-    const list = lists + ((word & placeBits) << 2);
+    const list = lists + ((word & tickBits) << 2);
     const sorted = getU32(list, LIST_FREE);
     if (sorted == getU32(list, LIST_END)) return m;
     setU32(list, LIST_FREE, sorted + CONTACT_BYTES);
@@ -137,23 +141,23 @@ export function post(c: u32, count: u32): void {
 function addDelays(c: u32, drafts: u32, end: u32): void {
   // A constant delay is a table with one entry.
   const table = getU32(c, DELAY_TABLE_AT) == 0 ? c + (DELAY_TICKS << 2) : getU32(c, DELAY_TABLE_AT);
-  const places = placesFromNow(c);
+  const stretchOffsets = stretchOffsetsFromNow(c);
   const shift = senderShift(c);
   for (let draft = drafts; draft < end; draft += 4) {
     const delay = quantileDelay(c, table, 0, loadU32(draft + DRAFT_RANDOM));
-    const tickInStretch = getU8(places, delay);
+    const tickInStretch = getU8(stretchOffsets, delay);
     storeU32(draft + DRAFT_RANDOM, delay - tickInStretch);
     storeU32(draft + DRAFT_KIND, (loadU32(draft + DRAFT_FROM) << shift) | (tickInStretch << 2) | loadU32(draft + DRAFT_KIND));
   }
 }
 
 /**
- * The fast path of `place`.
+ * The fast path of `place`, which reserves room for a message in the wheel.
  * @returns the first draft that needs a new chunk or a later block
  */
 function appendNear(c: u32, first: u32, end: u32): u32 {
   const tick = getU32(c, TICK);
-  const near = getU32(c, NEAR_END);
+  const nearBlockEnd = getU32(c, NEAR_END);
   const lists = getU32(c, LISTS_AT);
   const mask = getU32(c, NEAR_MASK);
   const shards = getU32(c, SHARDS);
@@ -161,8 +165,8 @@ function appendNear(c: u32, first: u32, end: u32): u32 {
   for (let draft = first; draft < end; draft += 4) {
     const to = loadU32(draft + DRAFT_TO);
     const due = tick + loadU32(draft + DRAFT_RANDOM);
-    if (due >= near) return draft;
-    // As listOffset and shardOf do.
+    if (due >= nearBlockEnd) return draft;
+    // The list for the due tick and the receiver's shard, computed as in listOffset and shardOf.
     const list = lists + ((mul32(due & mask, shards) + (mul32(to >>> SHARD_BLOCK_SHIFT, scale) >>> SCALE_SHIFT)) << 4);
     const m = getU32(list, LIST_FREE);
     const word = loadU32(draft + DRAFT_KIND);

@@ -50,29 +50,30 @@ function answerChunk(c: u32, chunk: u32, end: u32): void {
   const shift = senderShift(c);
   const drafts = getU32(c, SCRATCH_AT);
   let draft = drafts;
-  let newsEnd = start;
+  let newlyInformedEnd = start;
   let copies: u32 = 0;
   for (let m = start; m < end; m += CONTACT_BYTES) {
     const node = getU32(m, CONTACT_TO);
-    const word = getU32(m, CONTACT_INFO);
+    // The sender is in the top bits. ASKS is bit 0, and CARRIES is bit 1.
+    const info = getU32(m, CONTACT_INFO);
     const knows = getBit(informed, node);
-    const carriesRumor = (word >>> 1) & 1;
+    const carriesRumor = (info >>> 1) & 1;
     // Each draft and each node is always written, but kept only if its cursor then advances.
-    storeU32(draft + DRAFT_TO, word >>> shift);
+    storeU32(draft + DRAFT_TO, info >>> shift);
     storeU32(draft + DRAFT_FROM, node);
     // A caller that sent the rumor has it already, so its answer is only counted.
-    storeU32(draft + DRAFT_KIND, ~word & CARRIES);
-    // ASKS is bit 0: an informed node answers a contact that asks.
-    draft += (knows & word) << 2;
-    storeU32(newsEnd, node);
-    newsEnd += (carriesRumor & ~knows) << 2;
+    storeU32(draft + DRAFT_KIND, ~info & CARRIES);
+    // An informed node answers a contact that asks.
+    draft += (knows & info) << 2;
+    storeU32(newlyInformedEnd, node);
+    newlyInformedEnd += (carriesRumor & ~knows) << 2;
     copies += carriesRumor;
   }
   const answers = (draft - drafts) >>> 2;
   addArrived(c, REQUESTS_ARRIVED, toF64(((end - start) >>> 3) - copies));
-  addArrived(c, REDUNDANT, toF64(copies - ((newsEnd - start) >>> 2)));
+  addArrived(c, REDUNDANT, toF64(copies - ((newlyInformedEnd - start) >>> 2)));
   addSent(c, SENT, toF64(answers));
-  setU32(chunk, CHUNK_NEWS_END, newsEnd);
+  setU32(chunk, CHUNK_NEWS_END, newlyInformedEnd);
   post(c, answers);
 }
 
@@ -100,17 +101,17 @@ export function callPeers(c: u32, pushes: u32, pulls: u32): void {
   // The kind of call that an uninformed or an informed node makes. The former calls only to pull.
   const uninformedKind: u32 = pulls == 1 ? ASKS : 0;
   const informedKind: u32 = pushes == 0 ? uninformedKind : uninformedKind | CARRIES;
-  const row = lateRow(c, 0);
-  const end = getU32(row, PHASE_END);
+  const phaseRange = lateRow(c, 0);
+  const end = getU32(phaseRange, PHASE_END);
   const nodes = getU32(c, PHASE_NODES_AT);
   let informedCount: u32 = 0;
-  for (let index = getU32(row, PHASE_FIRST); index < end; index += DRAFTS) {
+  for (let index = getU32(phaseRange, PHASE_FIRST); index < end; index += DRAFTS) {
     informedCount += callBlock(c, nodes + (index << 2), index + DRAFTS < end ? DRAFTS : end - index, uninformedKind, informedKind);
   }
-  const uninformed = end - getU32(row, PHASE_FIRST) - informedCount;
+  const uninformed = end - getU32(phaseRange, PHASE_FIRST) - informedCount;
   // Calls that only ask count as requests. Calls that carry the rumor count as sent copies.
-  const calls = (informedKind == ASKS ? informedCount : 0) + (uninformedKind == ASKS ? uninformed : 0);
-  addSent(c, REQUESTED, toF64(calls));
+  const requests = (informedKind == ASKS ? informedCount : 0) + (uninformedKind == ASKS ? uninformed : 0);
+  addSent(c, REQUESTED, toF64(requests));
   addSent(c, SENT, toF64((informedKind & CARRIES) != 0 ? informedCount : 0));
 }
 
@@ -124,9 +125,9 @@ function callBlock(c: u32, nodes: u32, count: u32, uninformedKind: u32, informed
   const calls = uninformedKind == 0 ? informedCount : count;
   const end = drafts + (calls << 2);
   mixWords(drafts + DRAFT_RANDOM, drafts + DRAFT_FROM, drafts + DRAFT_TO, calls, firstKey(c), secondKey(c));
-  const others = getU32(c, NODES) - 1;
-  for (let draft = takePeers(drafts, end, others); draft < end; draft = takePeers(draft + 4, end, others)) {
-    setPeer(draft, mixedBelow(firstKey(c), secondKey(c), loadU32(draft + DRAFT_FROM), EVENT_PEER, others));
+  const otherNodes = getU32(c, NODES) - 1;
+  for (let draft = takePeers(drafts, end, otherNodes); draft < end; draft = takePeers(draft + 4, end, otherNodes)) {
+    setPeer(draft, mixedBelow(firstKey(c), secondKey(c), loadU32(draft + DRAFT_FROM), EVENT_PEER, otherNodes));
   }
   post(c, calls);
   return informedCount;
@@ -156,11 +157,11 @@ function draftCalls(informed: u32, drafts: u32, nodes: u32, count: u32, uninform
  * Converts random words to peers, as mixedBelow does.
  * @returns the first draft whose word may give a biased peer, which the caller then samples with mixedBelow
  */
-function takePeers(first: u32, end: u32, others: u32): u32 {
+function takePeers(first: u32, end: u32, otherNodes: u32): u32 {
   for (let draft = first; draft < end; draft += 4) {
     const word = loadU32(draft + DRAFT_RANDOM);
-    if (mul32(word, others) < others) return draft;
-    setPeer(draft, mulHigh(word, others));
+    if (mul32(word, otherNodes) < otherNodes) return draft;
+    setPeer(draft, mulHigh(word, otherNodes));
   }
   return end;
 }

@@ -45,6 +45,7 @@ export function knewAt(c: u32, node: u32, round: u32): bool {
 export function isActive(c: u32, node: u32, activeRounds: u32): bool {
   if (!knewAt(c, node, getU32(c, ROUND))) return false;
   if (activeRounds == 0) return true;
+  // The left sides are the ticks since the node was informed, and the whole rounds that it has had for sending.
   if (getU32(c, EVENT_CLOCK) == 1) {
     return getU32(c, TICK) + 1 - since(c, node) <= activeRounds * getU32(c, PERIOD);
   }
@@ -69,18 +70,18 @@ export function receiveRumor(c: u32, node: u32, hopsOfSender: u32): u32 {
 }
 /** The slow path of receiveRumor: the copy is the node's first, or the trial records hops. */
 export function gainRumor(c: u32, node: u32, hopsOfSender: u32): u32 {
-  const path = hopsOfSender < HOPS_MAX ? hopsOfSender + 1 : HOPS_MAX;
-  const event = getU32(c, EVENT_CLOCK) == 1;
-  const stamp = event ? getU32(c, TICK) + 1 : getU32(c, ARRIVAL_ROUND) + 2;
+  const pathHops = hopsOfSender < HOPS_MAX ? hopsOfSender + 1 : HOPS_MAX;
+  const isEventClock = getU32(c, EVENT_CLOCK) == 1;
+  const sinceNow = isEventClock ? getU32(c, TICK) + 1 : getU32(c, ARRIVAL_ROUND) + 2;
   if (getBit(field(c, INFORMED_FIELD), node) == 1) {
     countArrived(c, REDUNDANT);
-    if (since(c, node) == stamp && path < hops(c, node)) setU16(field(c, HOPS_FIELD), node, path);
+    if (since(c, node) == sinceNow && pathHops < hops(c, node)) setU16(field(c, HOPS_FIELD), node, pathHops);
     return 0;
   }
   setBit(field(c, INFORMED_FIELD), node);
-  setU32(field(c, SINCE_FIELD), node, stamp);
-  if (event) noteFresh(c, node);
-  if (field(c, HOPS_FIELD) != 0) setU16(field(c, HOPS_FIELD), node, path);
+  setU32(field(c, SINCE_FIELD), node, sinceNow);
+  if (isEventClock) noteFresh(c, node);
+  if (field(c, HOPS_FIELD) != 0) setU16(field(c, HOPS_FIELD), node, pathHops);
   countArrived(c, INFORMED);
   return 1;
 }
@@ -101,6 +102,7 @@ export function knewAtStart(c: u32, node: u32): bool {
   if (getBit(field(c, INFORMED_FIELD), node) == 0) return false;
   if (getU32(c, EVENT_CLOCK) == 0) return since(c, node) <= getU32(c, ARRIVAL_ROUND) + 1;
   const tick = getU32(c, TICK);
+  // FRESH_TICK is the tick of the bitmap plus 1. An older bitmap means that no node was informed in this tick.
   if (getU32(c, FRESH_TICK) != tick + 1) return true;
   return getBit(getU32(c, OUTBOX_AT) + POST_FRESH, node & (FRESH_BITS - 1)) == 0 || since(c, node) <= tick;
 }
@@ -122,8 +124,8 @@ export function countLoadSent(c: u32, node: u32): void {
   if (load == 0) return;
   const row = load + mul32(node, LOAD_BYTES);
   const round = getU32(c, ROUND);
-  const before: u32 = getU32(row, LOAD_ROUND) == round ? getU32(row, LOAD_IN_ROUND) : 0;
+  const sentEarlierInRound: u32 = getU32(row, LOAD_ROUND) == round ? getU32(row, LOAD_IN_ROUND) : 0;
   setU32(row, LOAD_MESSAGES, getU32(row, LOAD_MESSAGES) + 1);
   setU32(row, LOAD_ROUND, round);
-  setU32(row, LOAD_IN_ROUND, before + 1);
+  setU32(row, LOAD_IN_ROUND, sentEarlierInRound + 1);
 }

@@ -63,18 +63,18 @@ export function endOfDeferred(c: u32): u32 {
 export function entryAfter(item: u32): u32 {
   return loadU32(item + POST_EDGE);
 }
-/** Address of the DEFERRED_BYTES that hold the part of an item's message after the header. */
+/** Address of the DEFERRED_BYTES that hold the part of an item's message after the header. Items are 4 bytes apart. */
 function wordsOfItem(c: u32, item: u32): u32 {
   return getU32(c, OUTBOX_AT) + POST_DEFERRED_WORDS + mul32(item - firstDeferred(c), DEFERRED_BYTES >>> 2);
 }
 
 /**
- * Updates the items from `from` on that must precede the outbox entry `entry`, which has moved to `kept`.
+ * Updates the items from `firstItem` on that must precede the outbox entry `entry`, which has moved to `newEntry`.
  * @returns the first item that was not updated
  */
-export function moveDeferred(c: u32, from: u32, entry: u32, kept: u32): u32 {
-  let item = from;
-  for (; item != endOfDeferred(c) && entryAfter(item) == entry; item += 4) storeU32(item + POST_EDGE, kept);
+export function moveDeferred(c: u32, firstItem: u32, entry: u32, newEntry: u32): u32 {
+  let item = firstItem;
+  for (; item != endOfDeferred(c) && entryAfter(item) == entry; item += 4) storeU32(item + POST_EDGE, newEntry);
   return item;
 }
 

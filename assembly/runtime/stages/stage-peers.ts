@@ -35,6 +35,8 @@ export function stagePeers(c: u32, first: u32, end: u32, allNeedPeers: bool): u3
   }
   if (isGraph) {
     readEdgeRows(first, end, getU32(c, OFFSETS_AT));
+    // takeAnyEdges is a fast pass for single-peer actions. chooseEdges does the rest, and returns false if it has
+    // left surplus entries, which must then be removed.
     const firstUnchosen = allNeedPeers && getU32(c, SLOTS) == 1 ? takeAnyEdges(first, end) : first;
     const newEnd = chooseEdges(c, firstUnchosen, end) ? end : dropSurplus(c, first, end);
     if (allNeedPeers) readTargets(first, newEnd, getU32(c, TARGETS_AT));
@@ -43,11 +45,11 @@ export function stagePeers(c: u32, first: u32, end: u32, allNeedPeers: bool): u3
   }
   // The complete graph, on an event clock. Each pass takes over where the faster one before it stops: takeAnyPeers,
   // takePeers, choosePeerSlowly. If the first pass chose a peer twice in one action, the second starts from the top.
-  const others = getU32(c, NODES) - 1;
-  let firstSlow = takeAnyPeers(first, end, others);
+  const otherNodes = getU32(c, NODES) - 1;
+  let firstSlow = takeAnyPeers(first, end, otherNodes);
   if (hasRepeats(first, firstSlow, getU32(c, SLOTS))) firstSlow = first;
-  for (let entry = takePeers(firstSlow, end, others); entry < end; entry = takePeers(entry + 4, end, others)) {
-    choosePeerSlowly(c, entry, others);
+  for (let entry = takePeers(firstSlow, end, otherNodes); entry < end; entry = takePeers(entry + 4, end, otherNodes)) {
+    choosePeerSlowly(c, entry, otherNodes);
   }
   return end;
 }
@@ -79,26 +81,26 @@ function addFates(c: u32, first: u32, end: u32): void {
  * Converts random words to peers.
  * @returns the first entry whose word may be biased, or gives the peer of an earlier slot
  */
-function takePeers(first: u32, end: u32, others: u32): u32 {
+function takePeers(first: u32, end: u32, otherNodes: u32): u32 {
   for (let entry = first; entry < end; entry += 4) {
     if ((loadU32(entry + POST_KIND) & ANY_PEER) == 0) continue;
     const word = loadU32(entry + POST_RANDOM);
-    if (mul32(word, others) < others) return entry;
-    const peer = otherThan(loadU32(entry + POST_FROM), mulHigh(word, others));
+    if (mul32(word, otherNodes) < otherNodes) return entry;
+    const peer = otherThan(loadU32(entry + POST_FROM), mulHigh(word, otherNodes));
     const slot = slotOf(entry);
-    for (let before = entry - (slot << 2); before < entry; before += 4) {
-      if (loadU32(before + POST_TO) == peer) return entry;
+    for (let earlierEntry = entry - (slot << 2); earlierEntry < entry; earlierEntry += 4) {
+      if (loadU32(earlierEntry + POST_TO) == peer) return entry;
     }
     storeU32(entry + POST_TO, peer);
   }
   return end;
 }
 
-function choosePeerSlowly(c: u32, entry: u32, others: u32): void {
+function choosePeerSlowly(c: u32, entry: u32, otherNodes: u32): void {
   const from = loadU32(entry + POST_FROM);
   const slot = slotOf(entry);
   for (let salt: u32 = 0; ; salt++) {
-    const peer = otherThan(from, mixedBelow(firstKey(c), secondKey(c), from, EVENT_PEER | (salt << 18) | slot, others));
+    const peer = otherThan(from, mixedBelow(firstKey(c), secondKey(c), from, EVENT_PEER | (salt << 18) | slot, otherNodes));
     storeU32(entry + POST_TO, peer);
     if (!isListed(entry - (slot << 2) + POST_TO, slot, peer)) return;
   }
@@ -122,6 +124,7 @@ function chooseEdges(c: u32, first: u32, end: u32): bool {
       storeU32(entry + POST_KIND, 0);
       hasNoSurplus = false;
     } else if (degree > slots && (mul32(word, degree) < degree || isListed(entry - (slot << 2) + POST_EDGE, slot, edge))) {
+      // The word may give a biased edge, or an earlier slot has chosen the same edge.
       edge = chooseEdgeSlowly(c, entry, slot, degree);
     }
     storeU32(entry + POST_EDGE, edge);
@@ -138,18 +141,18 @@ function chooseEdgeSlowly(c: u32, entry: u32, slot: u32, degree: u32): u32 {
  * @returns the new end
  */
 function dropSurplus(c: u32, first: u32, end: u32): u32 {
-  let kept = first;
-  let item = firstDeferred(c);
+  let destination = first;
+  let deferredItem = firstDeferred(c);
   for (let entry = first; entry < end; entry += 4) {
-    item = moveDeferred(c, item, entry, kept);
+    deferredItem = moveDeferred(c, deferredItem, entry, destination);
     if (loadU32(entry + POST_KIND) == 0) continue;
     // Move the columns from POST_TO to POST_EDGE. POST_FROM, the second, is also the distance between two columns.
-    for (let column = POST_TO; column <= POST_EDGE; column += POST_FROM) storeU32(kept + column, loadU32(entry + column));
-    copyOwnWords(c, wordsOfPost(c, (kept - first) >>> 2), wordsOfPost(c, (entry - first) >>> 2));
-    kept += 4;
+    for (let column = POST_TO; column <= POST_EDGE; column += POST_FROM) storeU32(destination + column, loadU32(entry + column));
+    copyOwnWords(c, wordsOfPost(c, (destination - first) >>> 2), wordsOfPost(c, (entry - first) >>> 2));
+    destination += 4;
   }
-  moveDeferred(c, item, end, kept);
-  return kept;
+  moveDeferred(c, deferredItem, end, destination);
+  return destination;
 }
 
 /** Sets the receiver of each ANY_PEER entry to the target of its edge. */

@@ -24,20 +24,26 @@ export interface BuiltIn {
 
 /** Maps the absolute path of each generated model.ts to its vocabulary: the names and types that steps may use. */
 export function modelFiles({ root, protocols, families }: BuiltIn): Map<string, Vocabulary> {
-  // Each entry is [generated file, where it is declared (for error messages), declaration].
-  const own = protocols.map(
-    (each) => [`${each.id}/model.ts`, `${each.id}/protocol.ts`, each] as const,
-  );
-  const shared = families.map((each) => {
-    const name = each.id.replace(/\B[A-Z]/g, "-$&").toLowerCase();
-    return [`shared/steps/${name}.model.ts`, `shared/families.ts: ${each.id}`, each] as const;
+  // `declaredIn` is for error messages.
+  const ofProtocols = protocols.map((declaration) => ({
+    modelFile: `${declaration.id}/model.ts`,
+    declaredIn: `${declaration.id}/protocol.ts`,
+    declaration,
+  }));
+  const ofFamilies = families.map((declaration) => {
+    const kebabCaseId = declaration.id.replace(/\B[A-Z]/g, "-$&").toLowerCase();
+    return {
+      modelFile: `shared/steps/${kebabCaseId}.model.ts`,
+      declaredIn: `shared/families.ts: ${declaration.id}`,
+      declaration,
+    };
   });
   return new Map(
-    [...own, ...shared]
-      .filter(([, , { model }]) => model !== undefined)
-      .map(([file, place, each]) => [
-        join(root, FOLDER, file),
-        vocabularyOf(each, `${FOLDER}/${place}`),
+    [...ofProtocols, ...ofFamilies]
+      .filter(({ declaration }) => declaration.model !== undefined)
+      .map(({ modelFile, declaredIn, declaration }) => [
+        join(root, FOLDER, modelFile),
+        vocabularyOf(declaration, `${FOLDER}/${declaredIn}`),
       ]),
   );
 }
@@ -77,7 +83,9 @@ export function builtInLowering(
   });
   return (file, checksIndexes = false) => {
     const path = join(root, FOLDER, file);
-    const steps = relativePath(dirname(path), join(root, "assembly/internal"));
-    return lower(path, { steps, isMain: /^[^/]+\/steps\.ts$/.test(file), checksIndexes });
+    const engineImportPath = relativePath(dirname(path), join(root, "assembly/internal"));
+    // A protocol's main file is the steps.ts at the top of its folder.
+    const isMain = /^[^/]+\/steps\.ts$/.test(file);
+    return lower(path, { steps: engineImportPath, isMain, checksIndexes });
   };
 }
