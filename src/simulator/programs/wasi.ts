@@ -34,6 +34,14 @@ const NS_PER_US = 1000;
 
 type Call = (...values: number[]) => number;
 
+/** Each 32-bit random word supplies four bytes, lowest first. */
+function fillRandomly(target: Uint8Array, random: () => number): void {
+  for (let index = 0, word = 0; index < target.length; index++) {
+    word = index % 4 === 0 ? random() : word >>> 8;
+    target[index] = word;
+  }
+}
+
 /**
  * The imports of one instance. An address beyond the memory throws a RangeError, which ends the node.
  * `at` and `...At` are addresses. WebAssembly passes integers as signed, so `>>> 0` reads them as unsigned.
@@ -97,12 +105,7 @@ export function wasiCalls({
       writeTime(at, (clock === CLOCK_REALTIME ? now() : steadyNow()) * NS_PER_US),
     clock_res_get: (_clock, at) => writeTime(at, NS_PER_US),
     random_get: (at, length) => {
-      const target = bytes(at, length);
-      // Each 32-bit random word supplies four bytes, lowest first.
-      for (let index = 0, word = 0; index < target.length; index++) {
-        word = index % 4 === 0 ? random() : word >>> 8;
-        target[index] = word;
-      }
+      fillRandomly(bytes(at, length), random);
       return SUCCESS;
     },
     sched_yield: () => SUCCESS,

@@ -21,20 +21,23 @@ function fail(code: keyof typeof constants.errno, syscall: string, path?: string
   throw Object.assign(error, { errno: -constants.errno[code], code, syscall, path });
 }
 
-export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }): void {
+type PatchableCore = { -readonly [Key in keyof Core]: Core[Key] };
+
+/** Runs `work` without following symbolic links, which memfs would otherwise do. */
+function onLinkItself(core: PatchableCore, work: () => void): void {
+  core.getResolvedLinkOrThrow = (path, call) => core.getLinkOrThrow(path, call);
+  try {
+    work();
+  } finally {
+    Reflect.deleteProperty(core, "getResolvedLinkOrThrow");
+  }
+}
+
+export function behaveAsLinux(core: PatchableCore): void {
   const { mkdirp, read, rename, rm, unlink } = core;
   const write = core.write.bind(core);
   const createNode = core.createNode.bind(core);
   const accessOf = (fd: number): number => core.getFileByFdOrThrow(fd, "fcntl").flags & ACCESS.mask;
-  /** Runs `work` without following symbolic links, which memfs would otherwise do. */
-  const onLinkItself = (work: () => void): void => {
-    core.getResolvedLinkOrThrow = (path, call) => core.getLinkOrThrow(path, call);
-    try {
-      work();
-    } finally {
-      Reflect.deleteProperty(core, "getResolvedLinkOrThrow");
-    }
-  };
   core.createNode = (mode) => {
     const inode = createNode(mode & ~UMASK);
     // Changing the mode or owner must not update mtime.
@@ -72,7 +75,7 @@ export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }
     accessOf(fd) === ACCESS.writeOnly ? fail("EBADF", "read") : read(fd, ...rest);
   core.write = (fd, ...rest) =>
     accessOf(fd) === ACCESS.readOnly ? fail("EBADF", "write") : write(fd, ...rest);
-  core.rm = (...values) => onLinkItself(() => rm(...values));
+  core.rm = (...values) => onLinkItself(core, () => rm(...values));
   core.unlink = (path) =>
     core.getLinkOrThrow(path, "unlink").node.isDirectory()
       ? fail("EISDIR", "unlink", path)
@@ -87,7 +90,7 @@ export function behaveAsLinux(core: { -readonly [Key in keyof Core]: Core[Key] }
       // A link's `length` is its number of children.
       if (target.length > 0) fail("ENOTEMPTY", "rename", from);
     }
-    onLinkItself(() => rename(from, to));
+    onLinkItself(core, () => rename(from, to));
     // The file that was replaced loses one hard link.
     if (target && target !== source) target.node.nlink--;
   };
