@@ -39,26 +39,34 @@ export function needsClock({ kind, status, work }: TimingRow): boolean {
  * @param level the significance level of the early tests for a large change (clear.ts)
  */
 export function checkedByClock(row: TimingRow, counted: Verdict, level: number): Checked {
-  const rounds = row.rounds.map(roundLogRatio);
+  const logRatios = row.rounds.map(roundLogRatio);
+  // The changes of time that would agree with the counts. It is null if the counts were inconclusive themselves.
   const range = consistentTimeRange(counted);
+  // Step 1: without any timing, the counts cannot decide the row.
   const untimedVerdict = (note: string): Verdict =>
     range === null ? counted : { ...counted, state: "inconclusive", note };
-  if (rounds.length === 0)
+  if (logRatios.length === 0)
     return { verdict: untimedVerdict(row.note ?? "not timed"), isOpen: true };
-  const isLast = rounds.length >= CLEAR_ROUNDS_MAX;
-  const medianChange = median(rounds);
+
+  // Step 2: look for a doubled time that the counts missed. While one is possible, the row gets more rounds.
+  const isLast = logRatios.length >= CLEAR_ROUNDS_MAX;
+  const medianChange = median(logRatios);
   // The counts explain the slowdown if they already report at least half of it.
   const isExplained = counted.state === "regressed" && counted.delta! >= medianChange / 2;
-  const clear = clearChange(rounds, { floor: counted.floor, level });
+  const clear = clearChange(logRatios, { floor: counted.floor, level });
   if (!isExplained && clear?.state === "regressed" && clear.estimate.mean >= DOUBLING) {
     const note = `${describeChanges(counted, clear.estimate.mean)}: a confirmed doubling`;
     return { verdict: clockVerdict(counted, "regressed", note, clear.estimate), isOpen: false };
   }
   const mayDouble = !isExplained && !isLast && medianChange >= NEAR_DOUBLING;
+
+  // Step 3: the verdict of the counts stands if it is inconclusive anyway, or if the timing agrees with it.
   if (range === null) return { verdict: counted, isOpen: mayDouble };
   const finding = compareWithClock(row, range, counted);
   if (finding === "agrees") return { verdict: counted, isOpen: mayDouble };
-  const estimate = rounds.length > 1 ? trimmedEstimate(rounds) : medianChange;
+
+  // Step 4: otherwise report the change of time as inconclusive. One round gives a plain number, with no error.
+  const estimate = logRatios.length > 1 ? trimmedEstimate(logRatios) : medianChange;
   const why = finding === "open" ? "too few rounds" : "the counts do not explain the time";
   const timeChange = typeof estimate === "number" ? estimate : estimate.mean;
   const note = `${describeChanges(counted, timeChange)}: ${why}`;
@@ -71,13 +79,14 @@ export function passesShortTiming(row: TimingRow): boolean {
   if (row.work?.isUnedited !== true || row.metric !== "wall" || row.rounds.length === 0)
     return false;
   const margin = Math.log1p(row.verdict.floor);
-  const rounds = row.rounds.map(roundLogRatio);
+  const logRatios = row.rounds.map(roundLogRatio);
   // The tolerance is for noise, not for a change that every round shows.
-  const isAlwaysSlower = Math.min(...rounds) > margin;
-  const isAlwaysFaster = Math.max(...rounds) < -margin;
+  const isAlwaysSlower = Math.min(...logRatios) > margin;
+  const isAlwaysFaster = Math.max(...logRatios) < -margin;
   if (isAlwaysSlower || isAlwaysFaster) return false;
+  // Equal counts amount to the verdict "equivalent", so test the timing against that verdict.
   const equal: Verdict = { ...row.verdict, state: "equivalent" };
-  // Without a limit on the rounds, an unclear timing stays open instead of passing in the end.
+  // With `roundsMax` set to Infinity, an unclear timing stays open instead of passing after the last round.
   return compareWithClock(row, consistentTimeRange(equal)!, equal, Infinity) === "agrees";
 }
 
@@ -97,18 +106,18 @@ function compareWithClock(
   { state, floor }: Verdict,
   roundsMax = CLEAR_ROUNDS_MAX,
 ): "agrees" | "disagrees" | "open" {
-  const rounds = row.rounds.map(roundLogRatio);
+  const logRatios = row.rounds.map(roundLogRatio);
   const isInside = (value: number, halfWidth = 0): boolean =>
     low <= value - halfWidth && value + halfWidth <= high;
-  if (rounds.length === 1) {
+  if (logRatios.length === 1) {
     // One steady round can confirm equivalence. A change requires a second pair of processes.
     const halfWidth = 3 * medianError(row.rounds[0]!.quads.map(quadLogRatio));
-    return state === "equivalent" && isInside(rounds[0]!, halfWidth) ? "agrees" : "open";
+    return state === "equivalent" && isInside(logRatios[0]!, halfWidth) ? "agrees" : "open";
   }
   // With several rounds, first try the rounds themselves, then the confidence interval of their trimmed mean.
-  if (rounds.every((value) => isInside(value))) return "agrees";
-  if (rounds.length < 3) return "open";
-  const { mean, standardError, count } = trimmedEstimate(rounds);
+  if (logRatios.every((value) => isInside(value))) return "agrees";
+  if (logRatios.length < 3) return "open";
+  const { mean, standardError, count } = trimmedEstimate(logRatios);
   const halfWidthAt = (level: number): number => studentTQuantile(level, count - 1) * standardError;
   // The timing also agrees if it proves a change in the counted direction, even a smaller one than expected.
   const sign = state === "regressed" ? 1 : state === "improved" ? -1 : 0;
@@ -117,7 +126,7 @@ function compareWithClock(
   if (isInside(mean, halfWidth95) || provesCountedDirection) return "agrees";
   const distanceOutside = Math.max(low - mean, mean - high);
   if (distanceOutside > halfWidthAt(EARLY_LEVEL)) return "disagrees";
-  if (rounds.length < roundsMax) return "open";
+  if (logRatios.length < roundsMax) return "open";
   return distanceOutside > standardError ? "disagrees" : "agrees";
 }
 

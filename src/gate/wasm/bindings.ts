@@ -63,7 +63,12 @@ export async function hookedBindings(
 }
 
 /**
- * Makes glue that calls through the bindings, and copies back the arguments that the call changes.
+ * Makes glue that calls through the bindings, and copies back the arguments that the call changes. `args` are the
+ * caller's JavaScript values, and `passed` is what the bindings turn them into: numbers and addresses. Each kind of
+ * call puts its own function between the bindings and the export, through `callIntercepted`:
+ * - a checked call finds the changed arguments, and copies them back (`detectChanges`);
+ * - a timed call copies back those same arguments without comparing, if there are any (`makeCopyBackCall`);
+ * - `place` only captures the addresses.
  * @param work the function that the bindings export
  */
 export function withBindings(work: Work, hook: Hook): Glue {
@@ -94,7 +99,7 @@ export function withBindings(work: Work, hook: Hook): Glue {
       for (const [index, at] of givenReferences.entries()) {
         if (isDeepStrictEqual(before[index], read(at))) continue;
         if (!changedIndexes.includes(at)) changedIndexes.push(at);
-        // Copy the change back into the caller's argument.
+        // Reading into the caller's argument overwrites it, which copies the change back.
         read(at, args[at]);
       }
       return result;

@@ -83,8 +83,8 @@ function callError(subject: Subject, inputNumber: number, error: unknown): Error
 
 /**
  * Calls the function with a new input.
- * @returns the `result`, the `args` after the call and an untouched copy (`before`). `changed` has the arguments that
- * the function wrote to, and null for the others. `changes` is true if there are any.
+ * @returns the `result`, the `args` after the call and an untouched copy (`before`). The list `changed` has the
+ * arguments that the function wrote to, and null for the others. The flag `changes` is true if it wrote to any.
  */
 async function callWith(subject: Subject, inputNumber: number) {
   const { inputs, size, side } = subject;
@@ -168,8 +168,11 @@ export function cycleThroughInputs(
     ? Array.from({ length }, (_, at) => `args[${at}]`).join()
     : "...args";
   const nextInputCode = `cycle[(at = at === ${calls.length - 1} ? 0 : at + 1)]`;
-  // In the generated code, `at` is the index of the current input. For a function that writes to its arguments,
-  // `beforeEach` advances to the next input and restores it. Otherwise `run` advances by itself.
+  // The generated code keeps the index of the current input in `at`, and returns three functions:
+  // - `last` returns that index, for error messages.
+  // - `beforeEach` advances to the next input, and puts a fresh copy of it in `copied`. It is used only if the function
+  //   writes to its arguments (`changes`).
+  // - `run` makes the call: with `copied` in that case, and otherwise with the next input, to which it advances.
   // The call has no try block, because V8 makes slower code for a function that it inlines into one.
   const text =
     `"use strict"; let at = -1, copied; return { last: () => at, beforeEach() { copied = restore(${nextInputCode}); }, ` +

@@ -61,6 +61,7 @@ export async function measureFunction(
   const isTimed = parts.includes("boundary");
   const isSurveyed = asksWhy || parts.some((part) => SURVEYED.includes(part));
   const startSamples = parts.includes("phases") ? samples : 0;
+  // Count the steps for the progress display.
   const timedPairs = sizes.length + (hasPlain ? 1 : 0);
   const timingSteps = isTimed ? timedPairs * rounds : 0;
   const surveySteps = isSurveyed ? 1 : 0;
@@ -69,6 +70,7 @@ export async function measureFunction(
   let done = LOAD_STEPS;
   const onStep = (step: string): void => functionPlan.onStep(step, done++, Math.max(steps, done));
   const plan = { ...functionPlan, onStep };
+  // Runs a stage and returns its result, or undefined if the signal aborts it. `untilStopped` returns no value itself.
   const unlessStopped = async <T>(work: () => Promise<T>): Promise<T | undefined> => {
     let found: T | undefined;
     if (!signal.aborted) await untilStopped(signal, async () => void (found = await work()));
@@ -79,6 +81,7 @@ export async function measureFunction(
     await unlessStopped(async () => comparedInputCounts.push(await compareSize(file, size, plan)));
   }
   if (isSurveyed) onStep("time breakdown, memory and module size");
+  // Asked for "shares", the child process replies in `crossed` with the time breakdown, the memory and the module.
   const breakdown = isSurveyed
     ? await unlessStopped(async () => (await ask(file, "shares", plan)).crossed)
     : undefined;

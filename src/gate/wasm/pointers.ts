@@ -122,9 +122,14 @@ function generateGlue(
 }
 
 /**
- * The source of the glue. Its `call` reserves one block, copies the arguments in, calls `work`, and copies back the
- * arrays that `work` writes to. For argument N, aN is its value, pN its address, nN its length, vN a view of the
- * memory, and wN whether it is written to. A view of length 0 was detached, because the memory has grown.
+ * The source of the glue. For argument N, aN is its value, pN its address, nN its length, vN a view of the memory, and
+ * wN whether `work` writes to it. The generated `call` takes these steps:
+ * 1. It reserves one block at `start` for all copied arguments, unless the last block is large enough.
+ * 2. It gives each of them an address in the block, copies it there, and calls `work`.
+ * 3. While `isWatched`, it compares each array with its copy, to set wN.
+ * 4. It copies back the arrays whose wN is set.
+ *
+ * Growing the memory detaches the views, which then have length 0. `view()` makes new ones.
  * @param kinds the class name of each typed array, and `typeof` of each other argument
  */
 function glueText(

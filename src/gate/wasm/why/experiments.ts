@@ -162,30 +162,31 @@ async function combineChanges(subject: Subject, tried: readonly TriedChange[]): 
     .map(changeOf);
   const steps: WhyStep[] = [];
   let kept: readonly Change[] = [];
+  // Times the kept changes plus this one against the kept changes alone, and keeps it if it gains enough.
   const tryAdding = async (change: Change): Promise<void> => {
     const isGroupFree = kept.every(({ group }) => group !== change.group);
     const wasScreened = screenedChanges.some(({ id }) => id === change.id);
     if (!isGroupFree || !wasScreened) return;
-    // A reset would free resident data. The next best runtime takes its place.
+    // A heap reset would free resident data. So adding RESIDENT replaces RESETTING with the next best runtime, if any.
     const nextBestRuntime = promising.find(
       (candidate) => candidate.group === RESETTING.group && candidate !== RESETTING,
     );
-    const others = kept.flatMap((keptChange) => {
+    const compatibleChanges = kept.flatMap((keptChange) => {
       const mustBeReplaced = change === RESIDENT && keptChange === RESETTING;
       return mustBeReplaced ? (nextBestRuntime ?? []) : keptChange;
     });
-    const changes = [...others, change];
+    const changes = [...compatibleChanges, change];
     const step = await confirmChanges(subject, changes, kept);
     if (subject.plan.signal.aborted) return;
     steps.push(step);
     if (step.isKept) kept = changes;
   };
   for (const change of promising) if (change !== RESIDENT) await tryAdding(change);
-  // When one cost is gone, a cost that was hidden by it may matter.
+  // A kept change removes a cost that may have hidden others. So try these two even if they gained little alone.
   const wasUncheckedTried = steps.some(({ id }) => id === UNCHECKED.id);
   if (kept.length > 0 && !wasUncheckedTried) await tryAdding(UNCHECKED);
   if (promising.includes(RESIDENT) || kept.length > 0) await tryAdding(RESIDENT);
-  // Without the cost of copying, bounds checks may matter after all.
+  // Without the cost of copying, bounds checks may matter after all. So retry UNCHECKED, unless it is already kept.
   if (kept.includes(RESIDENT)) await tryAdding(UNCHECKED);
   return steps;
 }
