@@ -132,23 +132,25 @@ export class Search {
 
   async #smallestChange(): Promise<Study | undefined> {
     const { values } = this.#base;
-    const oneKeyChanges = await Promise.all(this.#dials.map((dial) => this.#nearest(values, dial)));
-    const found = oneKeyChanges.filter((study) => study !== undefined);
+    // Try each dial alone. A result may change no key, if none is needed, or two, if a dependent key must follow.
+    const bestPerDial = await Promise.all(this.#dials.map((dial) => this.#nearest(values, dial)));
+    const found = bestPerDial.filter((study) => study !== undefined);
     if (found.some((study) => this.#changedKeyCount(study) === 1)) return this.#cheapest(found);
+    // No result changes exactly one key. So pair the first dial with each other one, and choose from all results.
     const [first, ...others] = this.#dials as [Dial, ...Dial[]];
     const pairs = others.flatMap((second) => this.#searchPairs(first, second));
     const twoKeyChanges = (await Promise.all(pairs)).filter((study) => study !== undefined);
     return this.#cheapest([...found, ...twoKeyChanges]);
   }
 
-  /** Searches two keys: steps the first in each direction until some value of the second meets the goals. */
+  /** Searches two dials, once per direction: steps `first` that way until some value of `second` meets the goals. */
   #searchPairs(first: Dial, second: Dial): Promise<Study | undefined>[] {
     const { values } = this.#base;
     return DIRECTIONS.map(async (direction) => {
       const need = await this.#neededChange(values);
       const fastest = second.values[0]!;
       const slowest = second.values.at(-1)!;
-      // Moving the first key in a direction that is not needed is tried only together with the profile's second key.
+      // Stepping `first` in a direction that no goal needs is tried with only one partner: the dial at index 1.
       const isNeeded = need === "both" || need === direction;
       if (!isNeeded && second !== this.#dials[1]) return undefined;
       for (const value of this.#valuesBeyond(values, first, direction)) {
@@ -156,9 +158,13 @@ export class Search {
         if (stepped === undefined) continue;
         const found = await this.#nearest(stepped, second);
         if (found !== undefined) return found;
-        // Stop once even the second key's extreme value cannot compensate for the first.
-        const end = this.#withValue(stepped, second, direction === "slower" ? fastest : slowest);
-        if (end === undefined || (await this.#needsChange(end, opposite(direction))))
+        // Turn `second` fully the other way. If even that cannot compensate for `first`, further steps are useless.
+        const extreme = this.#withValue(
+          stepped,
+          second,
+          direction === "slower" ? fastest : slowest,
+        );
+        if (extreme === undefined || (await this.#needsChange(extreme, opposite(direction))))
           return undefined;
       }
       return undefined;
@@ -185,7 +191,7 @@ export class Search {
     return refusal(this.#question.configuration, values) === undefined ? values : undefined;
   }
 
-  /** The study of the nearest value of one key that meets all goals. */
+  /** The study of the dial's nearest value that meets all goals. That is `from` itself if it needs no change. */
   async #nearest(from: Values, dial: Dial): Promise<Study | undefined> {
     const need = await this.#neededChange(from);
     if (need === "nothing") return this.#studyOf(from);
@@ -209,6 +215,7 @@ export class Search {
       : undefined;
   }
 
+  /** Which way these values must move. It combines the yes-or-no answers of `#needsChange` for both directions. */
   async #neededChange(values: Values): Promise<NeededChange> {
     const faster = await this.#needsChange(values, "faster");
     const slower = await this.#needsChange(values, "slower");
@@ -216,6 +223,7 @@ export class Search {
     return slower ? "slower" : "nothing";
   }
 
+  /** Whether the values must move in this direction: they miss a goal with the margin, or did so on fresh seeds. */
   async #needsChange(values: Values, direction: Direction): Promise<boolean> {
     const study = this.#studyOf(values);
     const failedConfirmation = this.#failed.get(study)?.includes(direction) === true;

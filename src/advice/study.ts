@@ -234,18 +234,20 @@ export class Study {
   #curveStart(): Promise<PausePoint[] | undefined> {
     return this.#once.of("start", async () => {
       const asked = await this.pauseOf(this.#question.pauseMs ?? 0);
+      // Search downwards from the shortest pause that is known to cause an alarm.
       const alarmMs = Math.min(
         ...(await this.#detectionTimes()),
         asked?.alarms ? asked.ms : Infinity,
       );
       if (alarmMs === Infinity) return undefined;
       const found = await firstAlarms(this.#pauseTrials(this.effort.start), alarmMs);
-      const firstMs = found.find(({ alarms }) => alarms > 0)?.ms ?? alarmMs;
+      const firstAlarmMs = found.find(({ alarms }) => alarms > 0)?.ms ?? alarmMs;
       const alarmFreeMs = clearMs({ safeMs: this.safeMs, points: found });
-      // Include the requested pause in the curve if it caused alarms or moves the curve's start.
-      const belongs =
-        asked !== null && (asked.alarms > 0 || (asked.ms > alarmFreeMs && asked.ms < firstMs));
-      if (!belongs) return found;
+      // Add the requested pause (`asked`) if it caused alarms, or is the longest alarm-free one before they begin.
+      const addsAsked =
+        asked !== null && (asked.alarms > 0 || (asked.ms > alarmFreeMs && asked.ms < firstAlarmMs));
+      if (!addsAsked) return found;
+      // `asked` replaces a point of its length. If it had no alarm, it also replaces the shorter alarm-free point.
       const others = found.filter(
         ({ ms, alarms }) => ms !== asked.ms && (alarms > 0 || asked.alarms > 0),
       );
@@ -272,11 +274,13 @@ export class Study {
   async #hasAlarm(ms: number, trial: number): Promise<boolean> {
     const { verdict: detectionMeasure, alarms, pauses } = this.#profile;
     const isDecidedByCrash = crashesPredictPauses(this.#profile);
+    // Consult the crash trial if the profile's crashes predict pauses, or if that trial runs anyway.
     if (isDecidedByCrash || trial < this.effort.crashes) {
       const crash = await this.#trials.one((await this.#crashes()).setup, trial);
       // By how much the pause outlasts the detection time. NaN, for an undetected crash, fails both tests below.
       const overrunMs = ms - (measured(crash, detectionMeasure) ?? NaN);
       const blurMs = await this.#blurMs();
+      // A clearly longer pause always causes an alarm. A clearly shorter one is safe only if crashes predict pauses.
       if (overrunMs >= blurMs) return true;
       if (isDecidedByCrash && overrunMs < -blurMs) return false;
     }
@@ -336,6 +340,7 @@ export class Study {
     const losses = lossesOf(layout);
     const stillFatal = lossesOf(rebalanced).filter(({ isFatal }) => isFatal);
     const fatal = losses.filter(({ isFatal }) => isFatal);
+    // Find a host whose loss is no longer fatal after rebalancing, and simulate that loss in the new layout.
     const fixedHost = fatal.find(({ host }) => stillFatal.every((each) => each.host !== host));
     const [loss] =
       fixedHost === undefined ? [] : await this.#realHostLoss(rebalanced, fixedHost.host);
@@ -343,8 +348,10 @@ export class Study {
     const replicas = rebalanced.flatMap(([master], index) =>
       master === layout[index]![0] ? [] : [master!.at],
     );
-    const recovers = loss?.ms.count !== 0;
-    const fix = fixedHost && recovers && { replicas, risksLeft: stillFatal.length, loss };
+    // Offer the fix unless the simulation refutes it. `ms.count` is the number of trials that recovered, and `loss`
+    // is undefined if none ran.
+    const isUnrefuted = loss?.ms.count !== 0;
+    const fix = fixedHost && isUnrefuted && { replicas, risksLeft: stillFatal.length, loss };
     const risks = fatal.map(({ risk }) => risk);
     return { hosts: { count: losses.length, masters: layout.length, risks, ...(fix && { fix }) } };
   }
@@ -353,7 +360,7 @@ export class Study {
     const { zones = 1, hosts = 1, layout } = this.#question.machines ?? {};
     if (this.effort.losses === 0) return [];
     const real = layout === undefined ? [] : await this.#realHostLoss(layout);
-    // The loss of a real host replaces that of an assumed one, if the numbers of hosts are equal.
+    // A unit whose count is 1 is skipped. So skip the assumed hosts if the real layout has as many hosts (`of`).
     const assumedHosts = hosts === real[0]?.of ? 1 : hosts;
     const units = [["zone", zones] as const, ["host", assumedHosts] as const];
     const assumed = units

@@ -52,7 +52,10 @@ export function valueAxis(
   };
 }
 
-/** Custom ticks, where the chart library's decimal steps would be hard to read. */
+/**
+ * Custom ticks, where Chart.js's decimal steps would be hard to read. `min` and `max` are the bounds that the model
+ * asks for, if any. `built` is the axis that Chart.js has built, with its actual bounds.
+ */
 function customTicks({ scale, format, gutter, min, max }: Axis): object {
   if (gutter !== undefined) {
     // A gutter in the lower half of a log axis stands for "none". Any other gutter stands for "never".
@@ -61,9 +64,9 @@ function customTicks({ scale, format, gutter, min, max }: Axis): object {
       scale === "log" && min !== undefined && max !== undefined && gutter.at ** 2 < min * max;
     // Drop the ticks whose labels would touch the gutter's.
     return {
-      afterBuildTicks: (axis: Scale) =>
-        void (axis.ticks = [
-          ...(scale === "log" ? logTicks(axis.min, axis.max) : axis.ticks).filter(({ value }) =>
+      afterBuildTicks: (built: Scale) =>
+        void (built.ticks = [
+          ...(scale === "log" ? logTicks(built.min, built.max) : built.ticks).filter(({ value }) =>
             isLow ? value > gutter.at * 2 : value < gutter.at * 0.94,
           ),
           { value: gutter.at, major: true },
@@ -72,13 +75,14 @@ function customTicks({ scale, format, gutter, min, max }: Axis): object {
   }
   if (scale === "log") {
     const ticksOf: typeof logTicks = format === "bytes" ? byteLogTicks : logTicks;
-    const end = format === "count" ? max : undefined;
+    const lastCount = format === "count" ? max : undefined;
     return {
-      afterBuildTicks: (axis: Scale) => void (axis.ticks = ticksOf(axis.min, axis.max, end)),
+      afterBuildTicks: (built: Scale) =>
+        void (built.ticks = ticksOf(built.min, built.max, lastCount)),
     };
   }
   if (format !== "bytes") return {};
-  return { afterBuildTicks: (axis: Scale) => void (axis.ticks = byteTicks(axis.max)) };
+  return { afterBuildTicks: (built: Scale) => void (built.ticks = byteTicks(built.max)) };
 }
 
 /** Ticks from zero in power-of-two steps, so that labels read "2 KiB" rather than "1.95 KiB". */
@@ -102,9 +106,9 @@ function byteLogTicks(min: number, max: number): { value: number }[] {
 
 /**
  * Ticks at powers of ten, with intermediate ticks if the axis spans three decades or fewer.
- * @param end the last value of a sweep, such as 4 or 16; it gets a tick where there is room
+ * @param lastCount the last value of a sweep, such as 4 or 16. It gets a tick if the axis ends there and has room
  */
-function logTicks(min: number, max: number, end?: number): { value: number }[] {
+function logTicks(min: number, max: number, lastCount?: number): { value: number }[] {
   const ticks: { value: number }[] = [];
   const decades = Math.log10(max / min);
   const mantissas = decades > 3 ? [1] : decades > 2.2 ? [1, 3] : [1, 2, 5];
@@ -116,7 +120,7 @@ function logTicks(min: number, max: number, end?: number): { value: number }[] {
   }
   const lastTick = ticks.at(-1)?.value ?? Infinity;
   const hasRoomAtEnd = Math.log10(max / lastTick) > decades / 7;
-  if (max === end && hasRoomAtEnd) ticks.push({ value: max });
+  if (max === lastCount && hasRoomAtEnd) ticks.push({ value: max });
   // Close sizes, such as 3,000 and 4,096, have no round number between them.
   return ticks.length > 0 ? ticks : [{ value: min }, { value: max }];
 }

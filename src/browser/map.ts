@@ -65,13 +65,14 @@ function fillCells(places: Places, nodes: number, nodesPerCell: number, size: Si
     const column = Math.round(((x + 1) / 2) * (width - 1));
     const row = Math.round(((1 - y) / 2) * (height - 1));
     const end = Math.min(nodes, node + places.nodes[place]!);
-    for (let at = 0; node < end; at += 2) {
-      // If the offsets run out, all remaining nodes share the place's own cell (offset 0, 0).
-      const hasOffset = at < offsets.length;
-      const atX = column + (offsets[at] ?? 0);
-      const atY = row + (offsets[at + 1] ?? 0);
-      if (atX < 0 || atY < 0 || atX >= width || atY >= height) continue;
-      const cell = atY * width + atX;
+    // Walk outwards through the offsets, skipping cells that are off the map or taken. If the offsets run out, all
+    // remaining nodes of the place share its own cell (offset 0, 0), even if that is taken.
+    for (let index = 0; node < end; index += 2) {
+      const hasOffset = index < offsets.length;
+      const cellX = column + (offsets[index] ?? 0);
+      const cellY = row + (offsets[index + 1] ?? 0);
+      if (cellX < 0 || cellY < 0 || cellX >= width || cellY >= height) continue;
+      const cell = cellY * width + cellX;
       if (taken[cell] === 1 && hasOffset) continue;
       taken[cell] = 1;
       const nextNode = hasOffset ? Math.min(end, node + nodesPerCell) : end;

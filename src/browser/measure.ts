@@ -67,7 +67,8 @@ async function unpack({ quads, warmUps }: PackedRow): Promise<TimingRow | null> 
   if (quads === null) return null;
   const slim = (await inflateJson(quads)) as SlimRow;
   const times = warmUps === null ? null : ((await inflateJson(warmUps)) as WarmUpTimes);
-  // Times are packed either exactly (0: no conversion), or as whole nanoseconds per block, to be divided by its calls.
+  // Rounded times are stored per block, so `wholeRow` divides them by the number of calls in a block. Exact times are
+  // already per call, and passing 0 leaves them unchanged.
   const callsPerBlock = packed.isExact ? 0 : slim.row.blockCalls;
   return wholeRow(slim, times, callsPerBlock);
 }

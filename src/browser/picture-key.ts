@@ -35,11 +35,12 @@ export function arrivalLegend(raster: Raster, waiting: Rgb = BACKGROUND): HTMLEl
   const { counts, picture } = raster;
   // `counts` has the newly informed nodes per step. Index 0 counts the nodes that were never informed.
   const informedTotal = counts.subarray(1).reduce((sum, count) => sum + count, 0);
-  // If one step reaches several shares, only the highest is kept.
   const textByStep = new Map<number, string>();
   let informedSoFar = 0;
   for (let step = 1, nextShare = 0; step <= picture.steps; step++) {
     informedSoFar += counts[step]!;
+    // `nextShare` indexes the first of LEGEND_SHARES that no earlier step has reached. Advance it past each share that
+    // this step reaches. If there are several, the text of the highest overwrites the others.
     for (
       ;
       nextShare < LEGEND_SHARES.length &&

@@ -38,7 +38,7 @@ export function readColumn(given: readonly Line[]): Counted {
   if (first === undefined) return { bins: [], nodes: 1 };
   const separator = (["\t", ";", ","] as const).find((each) => first.text.includes(each));
   let firstCells = split(first, separator);
-  // A first line such as "> 5s" is invalid data, not a header.
+  // The first line is a header unless a cell starts with a number or contains a duration. So "> 5s" is (invalid) data.
   const hasHeader = firstCells.every((cell) => !/^\W*\d|\d ?[a-zµμ]{0,3}s\b/i.test(cell));
   // The name of a single column may have several words.
   if (hasHeader && separator === undefined && second && split(second, separator).length === 1)

@@ -155,13 +155,14 @@ class Microscope {
   #next(by: 1 | -1, changesOnly = false): number | undefined {
     const { steps, kinds } = this.#trace;
     let next = this.#step + by;
+    // Stop at the first visible step. The node filter can hide log lines and messages, the kind filter only messages.
     for (; next in steps; next += by) {
       const step = steps[next]!;
       if ("log" in step) {
         const isOfOtherNode = this.#filterNode !== undefined && step.node !== this.#filterNode;
         if (changesOnly || isOfOtherNode) continue;
       }
-      // All remaining steps except messages are always visible.
+      // A log line that was not skipped is visible, and so is every other step that is not a message.
       if (!("message" in step)) break;
       const isFilteredOut =
         this.#filterNode !== undefined &&

@@ -100,9 +100,10 @@ export class Timeline {
     );
   }
 
-  /** Sets the initial zoom: close enough for arrows to slant visibly, but wide enough to include several messages. */
+  /** Sets the initial zoom around `time`. `zoom()` takes a factor, so each target is divided by the current zoom. */
   open(time: number): void {
     const { lines, steps, heading } = this.#trace;
+    // If the trial failed at `time`, fit its last messages into the viewport.
     const leadUpStart = lines.at(-IN_SIGHT_BEFORE_FAILURE)?.seen.at;
     const hasFailed = steps.some(
       (step) => step.at === time && ("broken" in step || "cause" in step),
@@ -112,10 +113,12 @@ export class Timeline {
       this.zoom(zoomToLeadUp / this.#zoom, time);
       return;
     }
+    // Otherwise zoom in until a typical arrow slants visibly.
     const delays = lines.map(({ seen, end }) => end - seen.at).sort((a, b) => a - b);
     const medianDelay = delays[delays.length >> 1] ?? 0;
     const zoomToSlant = medianDelay > 0 ? SLANT_PIXELS / (medianDelay * this.#scaleToFit) : 1;
-    // For each message, the time span that the viewport needs in order to show it.
+    // But the viewport must cover two time spans. The first shows the IN_SIGHT_MIN messages nearest to `time`:
+    // `spansToShow` has the span that each message needs in order to be visible, shortest first.
     const spansToShow = lines
       .map(({ seen }) =>
         seen.at < time
@@ -123,12 +126,12 @@ export class Timeline {
           : (seen.at - time) / (1 - SHARE_BEFORE_STEP),
       )
       .sort((a, b) => a - b);
-    // The viewport also reaches the first messages that follow.
+    // The second, `spanAhead`, shows the next few messages after `time` up to their arrival.
     const following = lines.filter(({ seen }) => seen.at > time).slice(0, IN_SIGHT_MIN / 2);
     const spanAhead = ((following.at(-1)?.end ?? time) - time) / (1 - SHARE_BEFORE_STEP);
     const spanWithMargin = 1.2 * Math.max(spanAhead, spansToShow[IN_SIGHT_MIN] ?? Infinity);
-    const zoomMax = (this.#trace.heading.until || 1) / spanWithMargin;
-    const targetZoom = Math.min(Math.max(this.#zoom, zoomToSlant), zoomMax);
+    const zoomToFitSpans = (this.#trace.heading.until || 1) / spanWithMargin;
+    const targetZoom = Math.min(Math.max(this.#zoom, zoomToSlant), zoomToFitSpans);
     this.zoom(targetZoom / this.#zoom, time);
   }
 

@@ -175,7 +175,8 @@ export class Painter {
       const lines = note.split("\n");
       const widthNeeded =
         radius + 14 + Math.max(...lines.map((line) => ctx.measureText(line).width));
-      // On a narrow screen only the inner side has room.
+      // A node in the right half has its caption on the right, if it fits there. A node in the left half has it on the
+      // right only if it does not fit on the left, as on a narrow screen.
       const isRight = x >= width / 2 - 1 ? x + widthNeeded < width : x - widthNeeded < 0;
       ctx.textAlign = isRight ? "left" : "right";
       for (const [row, line] of lines.entries()) {
@@ -255,6 +256,7 @@ export class Painter {
         if (before[dot] !== state)
           addShape(glows, CIRCLE, x, y, radius + Math.min(9, radius * 0.6));
       }
+      // Crashed nodes are white. If there are many, their crosses are dimmed and only their glow stays white.
       ctx.fillStyle = ctx.strokeStyle = state === STATE.down ? "#fff" : colourOf(state);
       if (state === STATE.down && !isFewDown) ctx.strokeStyle = cssColour(MANY_DOWN_COLOUR);
       ctx.globalAlpha = 0.22;

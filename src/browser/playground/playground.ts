@@ -150,6 +150,7 @@ export class Playground {
     this.#controls.clear();
     this.#runTitle.textContent = "";
     Object.assign(this.#current, { record: undefined, end: { kind: "failed", text } });
+    // `close` has emptied the address. Adopting it removes the crash chips and renders the error.
     this.#setAddress(this.#address);
   }
 
@@ -195,13 +196,15 @@ export class Playground {
     this.#set("crash", [...others, ...added]);
   }
 
+  /** Pins the current run if none is pinned, and unpins otherwise. */
   #togglePin(): void {
     const { name, flags, pinned } = this.#address;
     const current = this.#current;
-    const side = this.#pinned;
-    side.runner.stop();
+    const baseline = this.#pinned;
+    baseline.runner.stop();
+    // Pinning a finished run copies its result. Otherwise clear the baseline; if it is now pinned, `#start` runs it.
     const reusesResult = pinned === undefined && current.end?.kind === "done";
-    [side.key, side.record, side.end] = reusesResult
+    [baseline.key, baseline.record, baseline.end] = reusesResult
       ? [current.key, current.record, current.end]
       : ["", undefined, undefined];
     this.#address = {
@@ -271,6 +274,10 @@ export class Playground {
     this.#render();
   }
 
+  /**
+   * Handles a worker's reply. Records and ends are stored for both runs; the other replies count only for the current
+   * run. Progress, film and messages update just their own part of the view and return. The rest render all of it.
+   */
   #receive(side: Side, reply: Reply): void {
     if (reply.kind === "record") side.record = reply.record;
     else if (isEnd(reply)) side.end = reply;
@@ -282,6 +289,7 @@ export class Playground {
     else if (reply.kind === "messages") {
       return this.#network.addMessages(reply.messages, (time) => this.#timeline.timeText(time));
     } else if (reply.kind === "described") {
+      // Keep the description, and use it for the title and the controls.
       const { title, nodes } = (this.#description = reply.description);
       const count = formatCount(nodes);
       this.#runTitle.textContent = title.includes(`${count} nodes`)
@@ -322,6 +330,8 @@ export class Playground {
       this.#status.replaceChildren(...this.#statusOf(trialsDone));
     }
     this.#sentence.classList.toggle("pg-wrong", end?.kind === "failed");
+    // Show an error, a result, a "Run it" button or, while a run has no result yet, a hint if the picture is empty.
+    // `overlay` replaces what lies on top of the picture, so a call without arguments removes that.
     if (end?.kind === "failed") {
       this.#sentence.textContent = `hearsay: ${end.text}`;
       this.#clearResult();

@@ -96,11 +96,11 @@ export class Timeline {
 
   /** Draws the current run's curve (`own`) and, for comparison, that of the run which the reader has pinned. */
   draw({ title, isShare, own, pinned, faults }: Curves): void {
-    // For a curve of shares, the first point at which the pinned run has its final value.
-    const pinnedSettlesAt = (isShare ? pinned?.points : undefined)?.find(
+    // For a curve of shares, extend the axis to the first [time, value] point where the pinned run has its final value.
+    const settledPoint = (isShare ? pinned?.points : undefined)?.find(
       ([, y], _, all) => y === all.at(-1)![1],
     );
-    const end = Math.max(this.#film.until, pinnedSettlesAt?.[0] ?? 0) || 1;
+    const end = Math.max(this.#film.until, settledPoint?.[0] ?? 0) || 1;
     this.#end = end;
     const shown = [...own.points, ...(pinned?.points ?? [])].filter(([x]) => x <= end);
     const highestValue = Math.max(0, ...shown.map(([, y]) => y));
