@@ -31,7 +31,7 @@ const OUTPUT_BYTES_MAX = 2 ** 28;
 const CRASH = { withDetector: "1@20s", withoutDetector: "1@10s..15s" } as const;
 const LOSS = ["--loss", "0.01"];
 const LATENCY = ["--latency", "uniform:5:50"];
-/** The cost measures to compare. Time measures come from the scenario's `answer`, its list of headline measures. */
+/** The cost measures to compare. `measuresIn` adds the time measures. */
 const COSTS = [
   "messagesPerNode",
   "bytesPerNode",
@@ -106,8 +106,9 @@ export async function clusterRows(roots: Roots, plan: ClusterPlan): Promise<read
     return [emptyClusterRow(plan, "missing-head", "only the base has it")];
   const out = await mkdtemp(join(tmpdir(), `hearsay-cluster-${process.pid}-`));
   const run: Run = (side, flags) => runFile(roots[side], plan, [...flags, "--out", out]);
-  // The result in case the run is aborted. Each finished look replaces it.
+  // An abort makes `compareSides` throw, so its callback saves the rows of each finished look here, as the fallback.
   let rows = [outOfBudgetRow(plan)];
+  // If only the base lacks the file, the head still runs, so that its failures are reported.
   const hasBase = sideWithoutFile !== "base";
   try {
     return await compareSides(run, plan, hasBase, (soFar) => (rows = soFar));

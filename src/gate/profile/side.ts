@@ -50,6 +50,7 @@ export async function profileVariant(
   post(session, "Profiler.enable");
   post(session, "Profiler.setSamplingInterval", { interval: INTERVAL_US });
   const loop = variant.newLoop();
+  // A block is one run of the loop. Its calls double until it lasts BLOCK_MS, and carry over from the warm-up.
   const block = { calls: 1 };
   /** Calls the variant for `ms` of running time, and returns the nanoseconds per call. */
   const runFor = async (ms: number): Promise<number> => {
@@ -60,13 +61,13 @@ export async function profileVariant(
     // Keep moment() out of the inner loop: it makes a system call, which would show in the profile.
     let leftMs = ms;
     while (leftMs > 0) {
-      let now = end.ms;
-      const until = now + leftMs;
-      while (now < until) {
+      let blockStart = end.ms;
+      const until = blockStart + leftMs;
+      while (blockStart < until) {
         await loop(variant.run, block.calls);
         calls += block.calls;
-        if (performance.now() - now < BLOCK_MS) block.calls *= 2;
-        now = performance.now();
+        if (performance.now() - blockStart < BLOCK_MS) block.calls *= 2;
+        blockStart = performance.now();
       }
       end = moment();
       leftMs = ms - (end.ms - start.ms) * ranShare(start, end);
@@ -108,7 +109,8 @@ function scriptLocationOf(frame: Runtime.CallFrame, scripts: Scripts): SourceLoc
   const { functionName: name, url, scriptId, lineNumber, columnNumber } = frame;
   if (url.startsWith("node:")) return { name, file: url, line: null };
   const script = scripts.get(scriptId);
-  // Generated code has no URL, so it is recognised by name. Otherwise `scripts` has skipped the harness's files.
+  // The harness is hearsay's timing code. Its generated loops have no URL, so they are recognised by name. Its files
+  // are left out of `scripts`, so their `script` is null.
   const isHarnessFrame = url === "" ? GENERATED_LOOP_NAMES.test(name) : script === null;
   if (isHarnessFrame) return HARNESS;
   if (script === null) return { name, file: "", line: null };

@@ -50,24 +50,27 @@ export async function withCountedWork(
   );
   if (signal.aborted) return [...rows];
   plan.onStep("counting steps", 0, 1);
-  // Null if counting failed. A task of which only a part is timed gets no entry.
+  // A task's steps and calls of built-in functions, or null if counting failed.
   const workByTask = new Map<string, TaskFacts["counted"]>();
+  // A task's flaw (such as used-up input), false if it has none, or null if it was not checked.
   const flawByTask = new Map<string, CallFlaw | false | null>();
+  // Each file runs three times: to count steps, to count calls of built-ins, and to look for flaws. The runs must not
+  // overlap, because each might open the same port or write the same file.
   for (const fileTasks of Map.groupBy(tasks, ({ source }) => source.suite).values()) {
-    // Two runs of a file at the same time might both open a port or write a file.
+    // `inOneProcess` sends its requests one after another, so `Promise.all` only collects the outcomes.
     const counts = await Promise.all(
       inOneProcess<RowCounts>(
         fileTasks.map(({ source, calls }) => ({ ask: "count", source, extent: { calls } })),
         signal,
       ),
     );
-    // Counts calls of built-in functions. The reply is `false` for a task of which only a part is timed.
     const builtIns = await Promise.all(
       inOneProcess<number | false>(
         fileTasks.map(({ source, calls }) => ({ ask: "built-ins", source, calls })),
         signal,
       ),
     );
+    // `isUsersTask` depends only on the file, so `flaws` is either empty or in the order of `fileTasks`.
     const flaws = await callFlaws(
       fileTasks.map(({ source }) => source).filter(isUsersTask),
       signal,
@@ -77,6 +80,7 @@ export async function withCountedWork(
       const stepCounts = counts[at]!;
       const builtInCalls = builtIns[at]!;
       flawByTask.set(key, flaws[at] ?? null);
+      // The count of built-ins is `false` if only a part of the task is timed. Such a task gets no entry for its work.
       if (stepCounts.status !== "done" || builtInCalls.status !== "done") workByTask.set(key, null);
       else if (builtInCalls.value !== false) {
         workByTask.set(key, {

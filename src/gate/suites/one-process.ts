@@ -41,7 +41,10 @@ async function warmTimer(variant: TaskVariant, clock: Clock): Promise<Timer> {
   return { variant, timed, blocks, block: async () => (await timer.block(calls)).ns };
 }
 
-/** `quads` is the most passes to time: each pass gives one quad (four blocks, ABBA or BAAB) per pair of tasks. */
+/**
+ * A `OneProcessPlan` has a `seed`, a time limit `msMax`, and `quads`: the most passes to time. Each pass gives one quad
+ * (four blocks, ABBA or BAAB) per pair of tasks.
+ */
 type Plan = OneProcessPlan & { readonly clock: Clock };
 
 /**
@@ -90,6 +93,7 @@ export async function timeInOneProcess(
       await attempt(task, preparationOf(task));
       if (timers.has(task)) await attempt(task, () => takeTurn(task, place));
     }
+    // Second turns. `begin` repeats the task's setup. A task that has failed has no timer, so it skips both steps.
     for (const [place, task] of order.toReversed().entries()) {
       await attempt(task, async () => {
         await timers.get(task)?.variant.begin();
@@ -130,8 +134,8 @@ async function timePasses(
 ): Promise<void> {
   const start = clock.now();
   const first = timers[0]!;
-  // Judges each task's ratio to the first task. A single task is judged by its own times.
   const isPrecise = (values: number[]): boolean => medianError(values) < ERROR_MAX;
+  // Judges each task's ratio to the first task. A single task is judged by its own times.
   const isPreciseEnough = (): boolean =>
     timers.length === 1
       ? isPrecise(meanLogTimes(first))

@@ -11,22 +11,26 @@ export type SideCalls = Readonly<Record<"base" | "head", number>>;
  * very long.
  */
 const SPEED_GAP = 4;
-/** A round must confirm that the sides differ by this factor. Sizing can end before V8 has compiled one side. */
+/**
+ * The sides keep their own numbers of calls only if their times in the first round differ by this factor. Calibration
+ * may have seen a false gap, because it can end before V8 has compiled one side.
+ */
 const SPEED_GAP_CONFIRMED = 2;
 
 /**
  * Gives both sides the larger number of calls, unless their speeds differ by SPEED_GAP or more.
- * @param found the calibrated calls per block of each side
- * @param usual the calls per block at typical speed, used to judge how much the sides differ
+ * @param calibrated the calls per block that calibration found for each side
+ * @param typical the calls per block at typical speed, used only to judge how much the sides differ
  */
-export function callsOfSides(found: SideCalls, usual = found): SideCalls {
-  const { base, head } = usual;
-  const most = Math.max(found.base, found.head);
-  const differsWidely = Math.max(base, head) >= SPEED_GAP * Math.min(base, head);
-  return differsWidely ? found : { base: most, head: most };
+export function callsOfSides(calibrated: SideCalls, typical = calibrated): SideCalls {
+  const { base: typicalBase, head: typicalHead } = typical;
+  const most = Math.max(calibrated.base, calibrated.head);
+  const differsWidely =
+    Math.max(typicalBase, typicalHead) >= SPEED_GAP * Math.min(typicalBase, typicalHead);
+  return differsWidely ? calibrated : { base: most, head: most };
 }
 
-/** The calls in a block of default length, rounded up to a power of two, given the nanoseconds per call. */
+/** The calls in a block of the default 2 ms, rounded up to a power of two, given the nanoseconds per call. */
 export function callsOfTime(ns: number): number {
   return 2 ** Math.max(0, Math.ceil(Math.log2(BLOCK_NS_MIN / ns)));
 }

@@ -138,6 +138,7 @@ export async function withProcesses<T>(
   work: (processes: Processes) => Promise<T>,
 ): Promise<T> {
   const random = uniform(seed);
+  // When the current round began. The first round's cost includes starting the processes.
   let start = machine.now();
   const sides = startBoth(random, machine, nodeFlags);
   const stop = (): void => {
@@ -161,6 +162,7 @@ export async function withProcesses<T>(
   }
 }
 
+/** `plan.start` is the time at which the round began, in milliseconds. The round's cost is counted from there. */
 async function runRound(
   sides: Children,
   pair: Pair,
@@ -171,18 +173,19 @@ async function runRound(
   const isBuiltIn = pair.head.suite === undefined;
   const comparesBackends = isBuiltIn && pair.base.variant !== pair.head.variant;
   const { start, effort = comparesBackends ? BACKENDS_EFFORT : FULL_EFFORT } = plan;
-  const before = machine.readDisturbance();
+  const disturbanceAtStart = machine.readDisturbance();
   const isFirst = plan.calls === null;
   const { mismatch, tasks, digests, size } = await prepareBoth(sides, pair, isFirst);
   if (mismatch !== null) {
-    const nothing = { blockCalls: 0, ...inspectionOf(), round: null };
-    return { ...mismatch, digests, size, ...nothing, ...withFindings(tasks) };
+    // A side is missing, or the results differ. Without arguments, `inspectionOf` gives nulls: "not inspected".
+    const untimed = { blockCalls: 0, ...inspectionOf(), round: null };
+    return { ...mismatch, digests, size, ...untimed, ...withFindings(tasks) };
   }
   const calibrations = isFirst ? await calibrateBoth(sides, effort) : undefined;
   const calls = plan.calls ?? chooseCalls(calibrations!, pair.base.variant === pair.head.variant);
   const warmUp = await warmBoth(sides, calls, plan.probedBlocks, effort);
-  const inspected = isFirst && effort.inspects ? await inspectBoth(sides, calls) : [];
-  const inspection = inspectionOf(...inspected);
+  const sideInspections = isFirst && effort.inspects ? await inspectBoth(sides, calls) : [];
+  const pairInspection = inspectionOf(...sideInspections);
   // From here on times are compared, so only one side runs at a time.
   const isPinned = await machine.shareCore([base.pid, head.pid], random());
   const log: Block[] = [];
@@ -197,7 +200,9 @@ async function runRound(
   const headGc = await head.ask({ ask: "collections" });
   const figures = await figuresOf(sides, calls, plan, quads, random);
   const costMs = machine.now() - start;
-  const deadCodeNote = deadReason(inspection);
+  const deadCodeNote = deadReason(pairInspection);
+  // Only a first round has calibrations. Its times may show that both sides can use the same calls per block from now
+  // on. Blocks that were sized for rare long calls stay as they are, so that each contains equally many of them.
   const isFirstWithoutRareCalls = calibrations?.every(({ rare }) => rare === undefined) === true;
   return {
     status: deadCodeNote === null ? "measured" : "dead-code",
@@ -207,8 +212,8 @@ async function runRound(
     ...storedCalls(
       isFirstWithoutRareCalls ? callsAfterRound(calls, median(quads.map(quadLogRatio))) : calls,
     ),
-    ...inspection,
-    ...withFindings(tasks, calibrations, inspected),
+    ...pairInspection,
+    ...withFindings(tasks, calibrations, sideInspections),
     figures,
     round: {
       seed: plan.seed,
@@ -221,7 +226,7 @@ async function runRound(
         collections: { base: baseGc.collections!, head: headGc.collections! },
         isPinned,
         waited: mean(log, ({ waited }) => waited),
-        ...disturbedShares(before, machine.readDisturbance(), costMs),
+        ...disturbedShares(disturbanceAtStart, machine.readDisturbance(), costMs),
       },
     },
   };
@@ -248,11 +253,11 @@ const runTrialRound: typeof runRound = async (sides, pair, plan, random) => {
 function withFindings(
   tasks: RoundResult["tasks"],
   calibrations: readonly Reply[] = [],
-  inspected: readonly Inspected[] = [],
+  sideInspections: readonly Inspected[] = [],
 ): Pick<RoundResult, "tasks"> {
   if (tasks === undefined) return {};
   const annotated = (task: TaskFacts, at: number): TaskFacts => {
-    const isEmpty = deadReason(inspected[at] ?? inspectionOf()) !== null;
+    const isEmpty = deadReason(sideInspections[at] ?? inspectionOf()) !== null;
     return { ...task, isEmpty, rare: calibrations[at]?.rare ?? null };
   };
   return { tasks: { base: annotated(tasks.base, 0), head: annotated(tasks.head, 1) } };

@@ -156,6 +156,7 @@ function taskOf(benchmark: Benchmark, hasSetup: boolean): SuiteTask {
   const hasTeardown =
     teardown !== Reflect.get(Object.getPrototypeOf(benchmark) as object, "teardown");
   if (!hasSetup && !hasTeardown && !("start" in events)) return task;
+  // A setup that reads `this.count` prepares that many calls, so it must run again before each block.
   if (hasSetup && /\bthis\.count\b/.test(textOf(setup))) {
     return { ...task, ownLoop: (calls) => sampleMs(benchmark, calls) };
   }
@@ -172,7 +173,7 @@ function taskOf(benchmark: Benchmark, hasSetup: boolean): SuiteTask {
  * it does before each sample in benchmark.js.
  */
 async function sampleMs(benchmark: Benchmark, calls: number): Promise<number> {
-  // `prepare` may try one call.
+  // Ask `setup` for one extra call, because `prepare` may use one up to test the code that it generates.
   Object.assign(benchmark, { count: calls + 1 });
   const { run, teardown } = prepare(benchmark, true);
   const start = performance.now();
@@ -202,9 +203,9 @@ function runOf(benchmark: Benchmark, work: Exclude<Code, string>): () => unknown
  */
 function prepare(benchmark: Benchmark, hasSetup: boolean): Prepared {
   const { fn, setup, teardown } = benchmark;
-  const toPrepared = (work: Code, after: Code): Prepared => ({
-    run: runOf(benchmark, functionOf(work)),
-    teardown: () => functionOf(after).call(benchmark),
+  const toPrepared = (taskCode: Code, teardownCode: Code): Prepared => ({
+    run: runOf(benchmark, functionOf(taskCode)),
+    teardown: () => functionOf(teardownCode).call(benchmark),
   });
   const [setupBody, taskBody, teardownBody] = [setup, fn, teardown].map(bodyOf);
   const declaresLocals = hasSetup && /\b(var|let|const|function)\b/.test(setupBody ?? "");
@@ -212,10 +213,13 @@ function prepare(benchmark: Benchmark, hasSetup: boolean): Prepared {
     const parameter = firstParameterOf(fn) ?? "deferred";
     const joined = `${setupBody}\n;return [function (${parameter}) {${taskBody}\n}, function () {${teardownBody ?? ""}\n}];`;
     try {
-      const [inner, after] = functionOf(joined).call(benchmark) as [Exclude<Code, string>, Code];
+      const [joinedTask, joinedTeardown] = functionOf(joined).call(benchmark) as [
+        Exclude<Code, string>,
+        Code,
+      ];
       // A trial call, to find out whether the combined code works.
-      inner.call(benchmark, { benchmark, resolve: () => undefined });
-      return toPrepared(inner, after);
+      joinedTask.call(benchmark, { benchmark, resolve: () => undefined });
+      return toPrepared(joinedTask, joinedTeardown);
     } catch {
       // The functions need their closures. Any other error will recur when they are called directly.
     }

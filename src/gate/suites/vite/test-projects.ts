@@ -142,10 +142,12 @@ async function inlineProject(
     ? (entry as (env: object) => unknown)({ command: "serve", mode })
     : entry)) as Options;
   // Since Vitest 5 (recognised by the mode "test"), a project extends the root configuration by default.
-  const { extends: extended = mode === "test" } = options;
-  // `extends` is a path, true for the root configuration, or false for none.
+  const { extends: extendsOption = mode === "test" } = options;
+  // A path names the file to extend. True means the root configuration's file, if there is one. False means no file.
   const configFile =
-    typeof extended === "string" ? resolve(root, extended) : extended && (config ?? false);
+    typeof extendsOption === "string"
+      ? resolve(root, extendsOption)
+      : extendsOption && (config ?? false);
   return { ...options, root: resolve(root, options.root ?? options.test?.root ?? ""), configFile };
 }
 
