@@ -128,8 +128,8 @@ export function onSketch(node: Node, m: Sketch): void {
   const toAnnounce = scratch.items;
   toAnnounce.copy(link.set);
   if (isDecoded) toAnnounce.deleteAll(m.items);
-  // `m.items` becomes the ids that the peer is to announce: those that only it has. That holds even if decoding
-  // failed, because the peer does not announce ids from the inv that it has just received.
+  // So far `m.items` was the peer's set. It is now reduced to the ids that only the peer has, and sent back for the
+  // peer to announce. After a failed decoding the peer announces the same ids: its set without this node's inv.
   m.items.deleteAll(link.set);
   link.set.clear();
   sendInv(node, link, toAnnounce);
@@ -161,6 +161,7 @@ export function beforeMessages(): void {
 export function onMessage(node: Node, m: Message): void {
   // Ids that the peer announces need no reconciliation.
   if (m.kind == Kind.inv) m.link.set.deleteAll((m as Inv).items);
+  // `openItems` drops the items whose slots were freed while the message was in flight. These three timers have none.
   if (m.kind != Kind.dialledClock && m.kind != Kind.callersClock && m.kind != Kind.round) openItems(c, m);
   deliver(node, m);
 }

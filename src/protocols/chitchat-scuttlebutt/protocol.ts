@@ -197,7 +197,7 @@ const declared = counters.measures({
 
 const arrivals = arrivalMeasures({
   ...declared,
-  // A rate per hour would need the length of a step, which differs on a round clock.
+  // `null` turns off this shared measure. It assumes ten steps per period, but a round clock has only one.
   summary: (series) => ({ falseDownsPerPairHour: null, ...declared.summary(series) }),
 });
 /** Overrides `covered`, so that coverage is the share of nodes that have all writes, not a failure detector measure. */

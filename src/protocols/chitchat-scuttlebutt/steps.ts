@@ -124,7 +124,10 @@ function applyDelta(node: Node, m: Syn): void {
 
 // --- Engine hooks and measures
 
-/** For speed: an ACK without entries needs no state of its receiver, so the engine does not read it ahead. */
+/**
+ * For speed: an ACK without entries needs no versions of its receiver, so the engine need not prefetch them. Such an
+ * ACK is sent with `isCopy: false`, which adds the flag CONTROL to its kind.
+ */
 export function start(): void {
   setU32(c, KIND_WITHOUT_ROW, Kind.ack | CONTROL);
 }

@@ -69,7 +69,9 @@ export function writeCosts(table: Costs, method: u32, keys: f64, maxDifference: 
   if (method == FULL) firstMessageBytes = TAG;
   if (method == CHECKSUM) firstMessageBytes = TAG + summary;
   if (method == MERKLE) firstMessageBytes = FORM + HASH;
+  // The whole set is split once. Its last bound is the end of the key space, which takes only 1 byte.
   if (method == RANGE) firstMessageBytes = splitBytes(table) - table.boundBytes + 1.0;
+  // The 1 byte announces that a strata estimator follows.
   if (method == IBLT) firstMessageBytes = summary + 1.0 + strataBytes(keys);
   table.firstBytes = roundBytes(firstMessageBytes);
   // Equal sets cost one request and a one-byte reply, if the method compares checksums first.
@@ -85,6 +87,8 @@ function writeIblt(table: Costs, keys: f64, maxDifference: u32): void {
     // The table has 2 * difference + 20 cells, rounded up to four equal parts: one per hash function.
     const cellsPerHash = toF64((2 * difference + 20 + 3) >>> 2);
     const cells = cellsPerHash * HASH_FUNCTIONS;
+    // The answer begins with a tag, the callee's summary, the number of cells and the number of ids. The last one is
+    // signed, and zigzag encoding doubles it. `bytes` is the rest of the answer: the cells.
     const head = TAG + summaryBytes(keys) + varintBytes(cells) + varintBytes(2.0 * keys);
     const bytes = cells * cellBytes(keys, 1.0 / cellsPerHash);
     setCost(table, difference, request + HEADER + head + bytes, 1.0);
@@ -103,6 +107,7 @@ function strataBytes(keys: f64): f64 {
     const cellEmpty = exponential(0.0 - ids * share);
     const usedCellBytes = STRATUM_CELLS * (1.0 - cellEmpty) * (CELL + countBytes(ids, share));
     const emptyCellBytes = STRATUM_CELLS * (stratumUsed - (1.0 - cellEmpty));
+    // One byte says whether the stratum is used. If so, its number of ids (doubled by zigzag) and its cells follow.
     bytes = bytes + 1.0 + stratumUsed * varintBytes(2.0 * ids) + usedCellBytes + emptyCellBytes;
   }
   return bytes;
@@ -186,8 +191,11 @@ function writePinSketch(table: Costs, keys: f64, maxDifference: u32, capacity: u
   for (let difference: u32 = 1; difference <= maxDifference; difference++) {
     let totalCapacity = capacity;
     let trips: f64 = 1;
+    // The first trip. The caller sends its summary. The callee answers with a tag, its summary, one byte that says
+    // whether it has the id 0, and the sketch, whose syndromes each have the size of an id.
     let bytes = HEADER + summary + HEADER + TAG + summary + TAG + ID * toF64(totalCapacity);
     for (; totalCapacity < difference; totalCapacity = 2 * totalCapacity) {
+      // Each further trip. The caller asks for twice the capacity, and the callee sends the additional syndromes.
       bytes = bytes + HEADER + varintBytes(toF64(2 * totalCapacity)) + HEADER + ID * toF64(totalCapacity);
       trips = trips + 1.0;
     }

@@ -85,16 +85,18 @@ function treeCosts(pair: Pair, difference: u32): void {
   let parentBits: u32 = 0;
   pair.bytes = FORM;
   pair.trips = 0;
+  // Each trip descends `levelsPerTrip` levels, and compares the hashes of the last one, or of the leaves (at `depth`).
   for (let level = settings.levelsPerTrip - 1; differingParents > 0; level += settings.levelsPerTrip) {
-    const deepest = Math.min(level, depth);
-    const bits = deepest == 0 ? 0 : bitsOfLeaf - (depth - deepest) * settings.childBits;
+    const comparedLevel = Math.min(level, depth);
+    // The length of the key prefix that a tree node of this level covers.
+    const bits = comparedLevel == 0 ? 0 : bitsOfLeaf - (depth - comparedLevel) * settings.childBits;
     const hashes = differingParents * (1 << (bits - parentBits));
     // One round trip: the hashes, and an answer with one bit per hash.
     pair.bytes += 2 * HEADER + HASH * hashes + ((Math.floor(hashes) + 7) >>> 3);
     pair.trips++;
     differingParents = difference == 0 ? 0 : distinctPrefixes(bits);
     parentBits = bits;
-    if (deepest == depth) break;
+    if (comparedLevel == depth) break;
   }
   if (difference == 0) return;
   // B lists all ids in the differing leaves, including the initial keys there, which A has too.
@@ -120,7 +122,8 @@ function rangeCosts(pair: Pair, difference: u32): void {
     messages++;
     keysPerRange /= 1 << BUCKETS_BITS;
   }
-  // Each message above split the differing ranges. The last one or two list the ids in them.
+  // Each message above split the differing ranges. The last one or two list the ids in them. A list has a bound,
+  // 2 bytes for its mode and its length, and the ids.
   const listingBytes = HEADER + skippedRanges(bits) * skipBytes(table) + distinctPrefixes(bits) * (table.boundBytes + 2 + ID * keysPerRange);
   // A learns the difference only from B's lists, so B must reply if A lists first.
   if (messages % 2 == 0) {

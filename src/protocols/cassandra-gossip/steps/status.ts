@@ -29,7 +29,8 @@ export function checkStatus(node: Node, own: u32 | null, time: u32): View {
   const limit = settings.threshold * LN_10;
   const mayJudge = !wasPaused(node, time);
   const otherSubjects = own == null ? sizes.subjects : sizes.subjects - 1;
-  // A node that knows any endpoint besides itself has had an exchange, so it knows all endpoints.
+  // A node that knows any endpoint besides itself has had an exchange, so it knows all endpoints. The subtraction
+  // gives its own entry: 1 if it is tracked, or else 0. With no other tracked node to tell by, assume that it does.
   const knowsCluster = otherSubjects == 0 || findKnown(node).count() > sizes.subjects - otherSubjects;
   if (mayJudge && isAnyOverdue(node, time, limit)) {
     for (let s = 0; s < sizes.subjects; s++) if (isOverdue(node, s, time, limit)) believeDown(node, s);
@@ -82,15 +83,18 @@ function endQuarantine(node: Node, s: u32, time: u32): void {
 }
 
 /**
- * Whether the node has been paused within the last 5 s. `node.checked` is the time of its last check, and `node.stood`
- * the time at which it noticed a pause.
+ * Whether the node has noticed a pause of its own within the last 5 s. A pause is a gap of more than 5 s between two
+ * calls. Two timestamps track this: `node.checked` is the last call, and `node.stood` the call that ended a pause.
  */
 function wasPaused(node: Node, time: u32): bool {
-  // When no node is ever paused, each node checks in every period, and nothing needs to be stored.
+  // A gap needs nodes that go down (MORTAL), nodes that are paused (PAUSING_OUTAGES), or turns at random times
+  // (TIMER_KIND other than 0). Without these, each node checks in every period, and nothing needs to be stored.
   if (getU32(c, MORTAL) == 0 && getU32(c, PAUSING_OUTAGES) == 0 && getU32(c, TIMER_KIND) == 0) return false;
   const eighths = (Math.floor(time / UNITS_PER_EIGHTH) & EIGHTHS_MASK) + 1;
+  // A long gap since the last call: a pause has just ended.
   if (node.checked != 0 && ((eighths - node.checked) & EIGHTHS_MASK) > PAUSE_EIGHTHS) node.stood = eighths;
   node.checked = eighths;
+  // The pause is forgotten 5 s after its end.
   if (((eighths - node.stood) & EIGHTHS_MASK) >= PAUSE_EIGHTHS) node.stood = 0;
   return node.stood != 0;
 }

@@ -1,6 +1,7 @@
 /**
  * Contact exchange: once per period, a node and a partner send each other contacts that suit the receiver's routing
- * table. A "place" is an index into all nodes that a node knows: the members of its group first, then its contacts.
+ * table. A "place" is an index into all nodes that a node knows: first the `sizes.members` members of its group, then
+ * its contacts. `sizes.places` counts only the contacts.
  */
 import { CONTROL, bytesOf } from "../../../../assembly/internal";
 import { freshBelow, seededNode } from "../../shared/steps/keyed-random";
@@ -43,10 +44,10 @@ function countUpkeepBytes(): u32 {
 /** The first known node from a random place on. A random live node instead, periodically or if none is known. */
 function partnerOf(node: Node): Node | null {
   if (Math.floor(now / period) % SAMPLED_TURNS == 0) return randomLiveNode(node);
-  const places = sizes.members + sizes.places;
-  const first = freshBelow(node, PARTNER, places);
-  for (let i = 0; i < places; i++) {
-    const other = knownAt(node, (first + i) % places);
+  const allPlaces = sizes.members + sizes.places;
+  const first = freshBelow(node, PARTNER, allPlaces);
+  for (let i = 0; i < allPlaces; i++) {
+    const other = knownAt(node, (first + i) % allPlaces);
     if (other != null) return other;
   }
   return randomLiveNode(node);
@@ -72,19 +73,19 @@ function heardAt(node: Node, place: u32): u32 {
 
 /** Lists the node itself, then nodes near the receiver in up to half of the message, then random others. */
 function fillEntries(node: Node, to: Node, out: Swap): void {
-  const places = sizes.members + sizes.places;
+  const allPlaces = sizes.members + sizes.places;
   // The places near the receiver: the node's own group if the receiver is in it, or else the receiver's table row.
   const nearStart = sharesGroup(node, to) ? 0 : sizes.members + rowStart(node, to);
   const nearSize = sharesGroup(node, to) ? sizes.members : settings.contacts;
   // Hashing the receiver gives each receiver of this tick its own starting point.
-  const first = freshBelow(node ^ ((to + 1) * 0x9e3779b1), ENTRIES, places);
+  const first = freshBelow(node ^ ((to + 1) * 0x9e3779b1), ENTRIES, allPlaces);
   // `heard` is the last tick at which a node was known to be up, plus 1.
   addEntry(out, node, now + 1);
   for (let i = 0; i < nearSize && out.size <= settings.entries >>> 1; i++) {
     addKnownNode(node, to, out, nearStart + ((first + i) % nearSize));
   }
-  for (let i = nearSize; i < nearSize + places && out.size < settings.entries; i++) {
-    const place = (first + i) % places;
+  for (let i = nearSize; i < nearSize + allPlaces && out.size < settings.entries; i++) {
+    const place = (first + i) % allPlaces;
     if (place < nearStart || place >= nearStart + nearSize) addKnownNode(node, to, out, place);
   }
 }

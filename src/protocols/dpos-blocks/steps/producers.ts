@@ -2,7 +2,7 @@
  * Block production and its timing (producer_plugin.cpp). A producer's turn starts at the timestamp of the previous
  * turn's last block. Each block takes one slot to build, minus its share of the production offset, and extends the
  * producer's head as of the start of that build.
- * `world.made` is the number of the newest block. `producer.made` is the highest height that a producer has produced.
+ * Blocks are numbered in the order of their production, on all forks, and `world.made` is the newest number.
  */
 import { TICKS_PER_MS, getF64, noteBroken } from "../../../../assembly/internal";
 import { Finality, c, count, now, period, settings, sizes, world } from "../model";
@@ -40,9 +40,11 @@ function beginBlock(candidate: u32, slot: u32): void {
   const head = blockOf(node.head);
   if (producerOf(Math.floor(slot / settings.repetitions), head) != candidate) return;
   if (!node.isCurrent && !settings.staleProduction) return;
+  // `producer.made` is the greatest height that this producer has produced. If its head is lower, the new block would
+  // repeat a height that it has confirmed on another fork, which legacy finality forbids.
   if (settings.finality == Finality.legacy && producer.made > head.height) return;
   producer.buildsOn = node.head;
-  // A fork: the last block of the turn before was made, and this producer does not have it.
+  // Counts a fork if the newest block of all is the last one of the turn before, and this producer does not have it.
   const isHandover = slot > 0 && slot % settings.repetitions == 0 && world.made > 0;
   if (isHandover && blockOf(world.made).slot == slot - 1 && head.slot != slot - 1) count.handoverForks++;
 }
@@ -74,7 +76,8 @@ function writeBlock(number: u32, parent: u32, candidate: u32, slot: u32): void {
   block.height++;
   block.slot = slot;
   block.producer = candidate;
-  // A producer confirms no height twice, on whatever fork.
+  // A producer confirms no height twice, on whatever fork, so it starts above the greatest height it has produced.
+  // The check can fail only if this rule is changed, as a test does to show that the invariant notices.
   block.confirmsFrom = producer.made + 1;
   if (block.confirmsFrom <= producer.made) noteBroken(c, CONFIRMS_TWICE, node);
   producer.made = Math.max(producer.made, block.height);

@@ -17,7 +17,7 @@ const ANSWER_WAIT_MS = 5000;
 const NOTICE_EXTRA_BYTES = 40;
 
 export function onBlock(node: Node, m: BlockMessage): void {
-  if (isDuplicate(node, m.block)) {
+  if (countAndCheckIfDuplicate(node, m.block)) {
     if (settings.nacks) node.send.nack(m.link);
   } else if (hasParent(node, m.block)) {
     keepBlock(node, m.block);
@@ -25,15 +25,15 @@ export function onBlock(node: Node, m: BlockMessage): void {
   } else request(node, m.link);
 }
 export function onDirectBlock(node: Node, m: DirectBlock): void {
-  if (isDuplicate(node, m.block) || !hasParent(node, m.block)) return;
+  if (countAndCheckIfDuplicate(node, m.block) || !hasParent(node, m.block)) return;
   keepBlock(node, m.block);
   afterBlock(node, m.block, null);
 }
 /**
- * Counts an arriving block as new or as a duplicate.
+ * Counts an arriving block as new (`count.copies`) or as a duplicate.
  * @returns whether the node already had it
  */
-function isDuplicate(node: Node, block: u32): bool {
+function countAndCheckIfDuplicate(node: Node, block: u32): bool {
   if (!hasBlock(node, block)) {
     count.copies++;
     return false;
@@ -93,6 +93,7 @@ export function onNack(_node: Node, m: Nack): void {
   m.link.nacks = Math.min(m.link.nacks + 1, NACKS_MAX);
   m.link.hadLast = true;
 }
+/** A node that lacks only the announced block expects it from another peer. Without the parent, it is behind. */
 export function onNotice(node: Node, m: BlockMessage): void {
   if (!hasBlock(node, m.block) && !hasParent(node, m.block)) request(node, m.link);
 }

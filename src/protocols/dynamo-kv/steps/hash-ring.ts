@@ -38,6 +38,7 @@ export function writeRing(c: u32, ring: u32, rounds: u32, window: u32, purpose: 
     setU32(roundAddress, FACTOR, factor);
     setU32(roundAddress, INVERSE, inverseOf(factor, nodes));
     for (let attempt: u32 = 0; attempt < ATTEMPTS; attempt++) {
+      // The bit 0x100 separates the random stream of a round's shift from that of its factor.
       const key = purpose | 0x100 | t;
       setU32(roundAddress, SHIFT, areRoundsEqual ? 0 : drawBelow(getU32(c, SEED), key, attempt, 0, nodes));
       if (areRoundsEqual || t == 0 || isSeamless(c, ring, t, window)) break;
@@ -121,16 +122,17 @@ function gcd(a: u32, b: u32): u32 {
 function inverseOf(a: u32, n: u32): u32 {
   let x = n;
   let y = a;
-  let before: u32 = 0;
-  let factor: u32 = 1 % n;
+  // Modulo n, x = xCoefficient * a and y = yCoefficient * a. So yCoefficient is the inverse once y is 1.
+  let xCoefficient: u32 = 0;
+  let yCoefficient: u32 = 1 % n;
   while (y > 1) {
     const quotient = div32(x, y);
-    const next = before + n - mulMod(quotient % n, factor, n);
-    before = factor;
-    factor = next >= n ? next - n : next;
+    const next = xCoefficient + n - mulMod(quotient % n, yCoefficient, n);
+    xCoefficient = yCoefficient;
+    yCoefficient = next >= n ? next - n : next;
     const rest = x - mul32(quotient, y);
     x = y;
     y = rest;
   }
-  return factor;
+  return yCoefficient;
 }
