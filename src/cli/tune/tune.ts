@@ -91,7 +91,7 @@ export async function runTune(name: string, flags: TuneFlags, context: Context):
     ranges: sweep.ranges,
   });
   const choice = race.choice();
-  // For a goal on an hourly rate: the number of event-free trials that would prove it.
+  // For a goal that limits events per hour: how many trials must pass with no event seen, to prove that it is met.
   const unseen = race.unseenTrials();
   const undecided = race.rivals().map(({ setting }) => tasks[setting]!.key);
   const record: SweepRecord = {
@@ -178,7 +178,7 @@ function objectiveOf(name: string, tasks: readonly SweepTask[]): Measure {
 async function search(
   options: Pick<TuneOptions, "tasks" | "least" | "trialsMin" | "trialsMax">,
   { budget, queue }: Pick<TuneFlags, "budget" | "queue">,
-  { progress, signal: interrupt, ...names }: Pick<Submission, "wasmHash" | "titleOf"> & Watched,
+  { progress, signal: interrupt, ...forQueue }: Pick<Submission, "wasmHash" | "titleOf"> & Watched,
 ): Promise<Awaited<ReturnType<typeof runSearch>> & { readonly interrupted: boolean }> {
   const { tasks } = options;
   const signal = AbortSignal.any([interrupt, AbortSignal.timeout(budget)]);
@@ -187,7 +187,7 @@ async function search(
     const decided = tasks.length - raceSoFar.rivals().length;
     progress.step(stateText(raceSoFar), Math.min(decided, tasks.length - 1), tasks.length);
   };
-  const tuned = await withRunners(queue, { ...names, tasks, signal, note }, (runTrials) =>
+  const tuned = await withRunners(queue, { ...forQueue, tasks, signal, note }, (runTrials) =>
     runSearch({ ...options, signal, onTrial, ...(runTrials && { runTrials }) }),
   );
   return { ...tuned, interrupted: interrupt.aborted };

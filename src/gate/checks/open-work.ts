@@ -33,10 +33,12 @@ export async function openWork(
   // Async id -> type, for each resource that had not called back when the calls returned.
   const open = new Map<number, string>();
   const calledBackLate: string[] = [];
+  // The calls run, then the microtasks that they left, and then this function waits for late callbacks.
   let phase: "calls" | "microtasks" | "waiting" = "calls";
   const hook = createHook({
-    // A dropped promise may start its request after an await.
+    // Resources from the microtasks count too, because a dropped promise may start its request after an await.
     init: (id, type) => void (phase !== "waiting" && open.set(id, type)),
+    // Runs before each callback. One that comes during the calls is finished work, and any later one is late.
     before(id) {
       if (phase === "calls") open.delete(id);
       else if (open.has(id)) calledBackLate.push(open.get(id)!);
@@ -62,6 +64,7 @@ export async function openWork(
       const callbacksNeeded = isRequest ? 1 : ACCUMULATED_SHARE * calls;
       return calledBackLate.filter((each) => each === type).length >= callbacksNeeded;
     };
+    // Do not wait for promises: one that has no handler never calls back.
     await waitFor(() => accumulated.every((type) => type === "PROMISE" || hasCalledBack(type)));
     const found = accumulated.filter(hasCalledBack);
     const request = found.find((type) => !(type in CALLBACKS));

@@ -59,8 +59,8 @@ export interface Install {
 /** Yarn since version 2 has other flags. */
 const YARN_2 = "yarn install --immutable --mode=skip-build";
 /**
- * Maps the usual install command of pnpm and Yarn 2+ to the one for packages that the user has already installed.
- * Install scripts stay enabled there, because they may build add-ons.
+ * pnpm and Yarn 2+ install afresh even if nothing changed. This maps their usual command to the one for that case. It
+ * keeps install scripts enabled, because the user has installed the same packages, and the scripts may build add-ons.
  */
 const REINSTALL_COMMANDS: Readonly<Record<string, string>> = {
   [YARN_2]: "yarn install --immutable",
@@ -84,6 +84,7 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
   const changed = await Promise.all(plan.commits.map((commit) => changedPaths(repository, commit)));
   const installs: Install[] = [];
   for (const [folder, members] of projects) {
+    // Skip a project that neither the benchmarks nor the user's checkout need, or that has no packages.
     const isUsed = used.some((path) => contains(folder, path));
     const advice = isUsed ? plugAndPlayAdvice(join(repository, folder)) : null;
     if (advice !== null) throw new InputError(advice);
@@ -96,11 +97,12 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
     const hasNothingToInstall = dependencies.length === 0 && locks.length === 0;
     if (hasNothingToInstall) continue;
     const project = { repository, folder, members, locks };
-    // Look for a file that rules out a copy of the user's packages.
+    // Look for a `cause`: a file that rules out a copy of the user's packages.
     let cause: string | undefined;
     for (const [at, commit] of plan.commits.entries()) {
       cause ??= await changedLock(project, commit);
-      if (dependencies.length > 0) cause ??= await changedInput(project, commit, changed[at]!);
+      if (dependencies.length > 0)
+        cause ??= await changedInstallFile(project, commit, changed[at]!);
     }
     // An install in the top folder leaves out benchmarks with a package.json of their own.
     const isLeftOut = !isInstalled && folder !== "." && !buildInstalls;
@@ -108,11 +110,13 @@ export async function ownInstalls(plan: InstallPlan): Promise<Install[]> {
       cause ??= posix.join(folder, "package.json");
     }
     const line = await installLine(join(root, folder), locks);
+    // Without a cause, the user's packages will be copied. Only pnpm and Yarn 2+ still install, with `cause: null`.
     if (cause === undefined) {
       const reinstall = isUsed && isInstalled ? REINSTALL_COMMANDS[line] : undefined;
       if (reinstall) installs.push({ folder, line: reinstall, scripts: [], cause: null, isUsed });
       continue;
     }
+    // With a cause, install the packages, and then run the install scripts of each member.
     const [manager] = line.split(" ");
     const scripts = members.flatMap((member) =>
       installScripts(manifestIn(join(root, member))).map(([name, text]) => ({
@@ -154,22 +158,24 @@ async function changedLock(
  * the working tree, because CI jobs add their tokens to .npmrc.
  * @param changed the paths in which the commit differs from HEAD
  */
-async function changedInput(
+async function changedInstallFile(
   { repository, folder, members, locks }: Project,
   commit: string,
   changed: readonly string[],
 ): Promise<string | undefined> {
   const hasLock = locks.length > 0;
   for (const member of members) {
+    // First, compare the install fields of the member's package.json, as JSON text.
     const file = posix.join(member, "package.json");
-    const inputsAt = async (side: string): Promise<string> =>
-      inputsOf(parseManifest(await textAt(repository, side, file)), hasLock);
+    const installFieldsAt = async (side: string): Promise<string> =>
+      installFieldsOf(parseManifest(await textAt(repository, side, file)), hasLock);
     const isManifestChanged = changed.includes(file);
-    const inputs = isManifestChanged
-      ? await inputsAt(commit)
-      : inputsOf(manifestIn(join(repository, member)), hasLock);
-    if (isManifestChanged && inputs !== (await inputsAt("HEAD"))) return file;
-    const namedPaths = await pathsNamedIn(inputs, repository, member);
+    const installFields = isManifestChanged
+      ? await installFieldsAt(commit)
+      : installFieldsOf(manifestIn(join(repository, member)), hasLock);
+    if (isManifestChanged && installFields !== (await installFieldsAt("HEAD"))) return file;
+    // Then look for a changed settings file or patch, or a changed file that those fields mention.
+    const namedPaths = await pathsNamedIn(installFields, repository, member);
     const found = changed.find((path) => {
       const parent = posix.dirname(path);
       if (parent === folder && SETTINGS.test(posix.basename(path))) return true;
@@ -183,8 +189,9 @@ async function changedInput(
 }
 
 /**
- * Lists the paths that a command may refer to: each of its words, and each word in the scripts it names (`node
- * tools/fix.js`).
+ * Lists the paths that a package's install may refer to. Every word of `text` counts as a path, and so does every word
+ * in the script files that it names, as in `node tools/fix.js`.
+ * @param text the package's install fields as JSON, which include the commands of its install scripts
  */
 async function pathsNamedIn(
   text: string,
@@ -206,8 +213,8 @@ async function pathsNamedIn(
   return paths;
 }
 
-/** The parts of a package.json that decide the installed packages. A lockfile covers all but the scripts. */
-function inputsOf(manifest: Manifest, hasLock: boolean): string {
+/** The fields of a package.json that decide the installed packages, as JSON. A lockfile covers all but the scripts. */
+function installFieldsOf(manifest: Manifest, hasLock: boolean): string {
   const { overrides, resolutions, pnpm } = manifest;
   const wanted = [Object.entries(dependenciesOf(manifest)).sort(), overrides, resolutions, pnpm];
   return JSON.stringify([installScripts(manifest), hasLock ? [] : wanted]);

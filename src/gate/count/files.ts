@@ -34,6 +34,10 @@ export const AS_ON_DISK = "script ";
 export const PRESENT = "present";
 const VARIABLES = "(environment variables)";
 
+/**
+ * The files that this thread has read. The log also keeps two kinds of gap: `hide` reports that some reads may be
+ * unseen, and `miss` that some work is uncounted, such as that of another process.
+ */
 export class FileLog {
   readonly #folder: SideFolder;
   /** Keyed by "NAME DIGEST", because a file may have several digests. */

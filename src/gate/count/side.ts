@@ -59,23 +59,26 @@ export async function countRow(
   try {
     const loop = thread.scripts.unnoted(() => variant.newLoop());
     const call = (count: number): unknown => loop(variant.run, count);
+    // Count each phase on its own. `middle` and `last` are the further calls, split at half of all calls.
     const loading = await takeCounts("own");
     const timersBefore = timerCount();
     thread.reseed();
     const first = await countCalls(() => call(1));
     const { calls, middle, last } = await countFurtherCalls(call, extent, stepsOf(first.all));
     const deferred = await countDeferredWork(timersBefore);
-    // Deferred work depends on timers, so its steps are not repeatable. Keep only its files.
+    // Add up all calls. Deferred work depends on timers, so its steps are not repeatable. Keep only its files.
     const parts = [
       first.all,
       ...middle,
       ...(last ? [last.all] : []),
       { ...deferred, functions: [] },
     ];
+    // Subtract the steps of the hooks that run around each call.
     const { empty } = variant;
     const hooks = empty === null ? null : await countHooksAlone(() => loop(empty, calls));
     const counts = hooks === null ? sumCounts(parts) : subtractCounts(sumCounts(parts), hooks);
-    // `last` is null if there was only one call.
+    // Find the functions that a timing would miss, because they run only `early` or mostly `after` the calls return.
+    // The steady state (`late`) is the last half of the calls, or the first call if there was no other.
     const { late, after } = last ?? first;
     const phases = { early: [loading, first.all, ...middle], late, after: [...after, deferred] };
     const outside = outsideOf(phases, calls);
@@ -91,9 +94,10 @@ async function takeCounts(wanted?: "own"): Promise<Counts> {
   return sumCounts([counters!.thread.take(wanted), workerCounts]);
 }
 
+/** The work of one batch of calls, split at the moment when the calls returned. */
 interface CallCounts {
   readonly all: Counts;
-  /** The part of `all` that ran until the calls returned. Named after `Phases.late`, which the last calls supply. */
+  /** The work until that moment. It is called late because that of the last batch serves as the steady state. */
   readonly late: Counts;
   /** The rest: the work of promises that synchronous calls left pending. */
   readonly after: readonly Counts[];
@@ -102,7 +106,8 @@ interface CallCounts {
 async function countCalls(call: () => unknown): Promise<CallCounts> {
   const { thread, workers } = counters!;
   const returned = call();
-  // Synchronous calls are counted at once, to separate their work from that of the promises they leave pending.
+  // Synchronous calls are counted at once, so `rest` is only the work of the promises that they leave pending.
+  // For asynchronous calls `beforeAwait` is null, and `rest` is all their work in this thread.
   const beforeAwait = isPromise(returned) ? null : thread.take();
   await returned;
   const workerCounts = await workers.take();
@@ -154,7 +159,8 @@ function callsFor(steps: number, stepsOfCall: number): number {
 }
 
 /**
- * Keeps doubling the number of calls after the first. The last half is counted separately.
+ * Makes the calls after the first, in batches of 1, 2, 4 and so on, so each batch doubles the total. The final batch
+ * is thus half of all calls, and is counted separately as `last`. The batches before it are `middle`.
  * @returns the total number of calls, and the step counts of all but the first
  */
 async function countFurtherCalls(

@@ -102,7 +102,7 @@ interface RunOutput {
   }[];
 }
 
-/** Whose protocols are compared: those built into a hearsay checkout, or a user's own (see `ownProtocols`). */
+/** Whose protocols are compared. "ours" are built into a hearsay checkout. In this file, "own" means a user's. */
 type Owner = "ours" | "a user's";
 
 /**

@@ -32,8 +32,8 @@ export function repeatCommand(
 ): string | undefined {
   const chosenFlags = ranges.map(({ field }, index) => flagWith(field, values[index]!, settings));
   if (chosenFlags.some((flag) => flag === undefined)) return undefined;
-  // A swept fault that no flag lists (as in "3@5s,4@5s") comes from the scenario file. A fault flag cannot select one
-  // of its values, because faults from flags are added to those of the file.
+  // A flag sweeps a fault with a list such as "3@5s,4@5s". Without such a list, a swept fault comes from the scenario
+  // file. Then no command can repeat the choice, because a fault flag adds to the file's faults and replaces none.
   const hasFaultList = args.some((arg) => /@.*,.*@/.test(arg));
   if (!hasFaultList && ranges.some(({ field }) => field in FAULTS)) return undefined;
   // Remove the swept flags and DROPPED_FLAGS. Unless written as --flag=value, the value is the next argument.

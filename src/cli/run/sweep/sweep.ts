@@ -93,6 +93,7 @@ export async function runSweep(
     );
   }
   const exit = goalExit(goals, flags.strict === true) || (hasUnjudged ? EXIT.undecided : EXIT.fine);
+  // A failure to save the result comes first, then an interrupt or error during the sweep, then the verdicts.
   return { ...result, exit: result.exit ?? earlyExit ?? exit };
 }
 
@@ -152,8 +153,10 @@ async function runRemaining(
     );
     return undefined;
   } catch (error) {
+    // An `Interrupted` error, or any error after the user's interrupt, ends the sweep as interrupted.
     if (error instanceof Interrupted) progress.note(error.message);
     else if (!signal.aborted) {
+      // A real failure. If there are results, return it instead of throwing, so that they are still recorded.
       if (runs.size === 0) throw error;
       return error as Error;
     }
