@@ -139,7 +139,7 @@ export async function advise(givenQuestion: Question, options: AdviseOptions): P
       fresh: (values) => studies.fresh(values),
     });
     const needsSearch = maySearch && findings.outcome !== "met";
-    let latest = findings; // Replaced once the search has finished.
+    let latest = findings; // A finished search replaces this object; the catch block tests for that.
     try {
       const [result, advised] = needsSearch
         ? await searchForChange(findings, question, search)
@@ -304,6 +304,8 @@ function namedParameters(
 /** The record's `read` section: each setting with its value and origin, and the keys that are not modelled. */
 export function readOf(configuration: Configuration, nodes: number): Findings["read"] {
   const { system, protocol, preset, settings, facts, size, unmodelled } = configuration;
+  // `parameter` is the model parameter that the key sets. The value comes from hearsay's option `flag` if there is one,
+  // or else from the position `at` in a file, or else it is the default.
   const row = (key: string, value: string, parameter: string, at?: Text, flag?: string) => {
     return {
       key,

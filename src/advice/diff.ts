@@ -37,7 +37,7 @@ const FALLBACK_SYNTAXES = {
   cassandra: "yaml",
 } as const;
 
-/** A key without its block, and its new value. */
+/** A key without its block, its new value, and whether a file needs that value in quotes. */
 type Item = readonly [name: string, text: string, isString: boolean];
 
 export function diffOf(configuration: Configuration, values: Values): Hunk[] {
@@ -149,13 +149,15 @@ function additions(
   block: string | undefined,
   items: readonly Item[],
 ): Hunk[] {
+  // k3s and RKE2 generate the configuration of their etcd, and accept its keys only through etcd-arg.
   if (configuration.isEmbedded) {
     const added = items.map(([name, text]) => `${name}=${text}`);
     const target = "etcd-arg of each server";
     return [{ ...hunkWithoutLine("value", [], added), target }];
   }
   const servers = new Servers(configuration.family, configuration.entries);
-  // Never insert next to a conditional key, whose branch may not be taken.
+  // 1. Find the possible anchors among the system's own keys (`marks`). Skip conditional keys, whose branch may not be
+  // taken. Prefer keys in the same block, and keys in a file to flags and variables.
   const systemEntries = servers.marks.filter((entry) => servers.conditionOf(entry) === undefined);
   const inBlock = systemEntries.filter(({ path }) => block !== undefined && path.at(-2) === block);
   const isFirstOnLine = (entry: Entry): boolean => LINE_HEAD.test(entry.key.lineHead);
@@ -164,7 +166,7 @@ function additions(
   ).filter((entry) => canBeAnchor(entry, configuration));
   const inFiles = candidates.filter(({ origin }) => origin === "file");
   const preferred = inFiles.length > 0 ? inFiles : candidates;
-  // Prefer lines that can be shown: by default, git apply needs a line of context after each hunk.
+  // 2. Rank them. Lines that can be shown are best: by default, git apply needs a line of context after each hunk.
   // Fitness 2: the anchor's line can be shown. 1: the anchor at least starts its line. 0: neither.
   const fitness = (entry: Entry): number => {
     if (!isFirstOnLine(entry)) return 0;
@@ -172,11 +174,13 @@ function additions(
     return isHarmless(lineHead + text + lineTail, configuration) ? 2 : 1;
   };
   const ordered = preferred.toSorted((a, b) => fitness(a) - fitness(b));
-  // Insert the key once per container, script command or node file. The Map keeps the last entry of each: the fittest.
+  // 3. Pick one per server command or node file (`unit`), or else per container (`member`). The Map keeps the last
+  // entry of each, which is the fittest.
   const ownerOf = (entry: Entry): string =>
     servers.commandOf(entry) === undefined ? `member ${entry.member}` : `unit ${entry.unit}`;
   const anchors = [...new Map(ordered.map((entry) => [ownerOf(entry), entry])).values()];
   const newBlock = inBlock.length > 0 ? undefined : block;
+  // 4. Without an anchor, name a file to edit by hand. REDIS_NODES reveals a Bitnami image, which has its own path.
   if (
     anchors.length === 0 &&
     systemEntries.some(({ name }) => /(?:REDIS|VALKEY)_NODES$/.test(name))
@@ -192,11 +196,13 @@ function additions(
       { ...hunkWithoutLine("value", [], added), target: FALLBACK_FILES[configuration.family] },
     ];
   }
+  // 5. Write one hunk per anchor. It must be applied by hand if the anchor is in the middle of a line, or if a JSON
+  // file already has the block, but without keys: a patch would add the block a second time.
   return anchors.map((anchor) => {
-    const hasEmptyBlock =
+    const wouldRepeatBlock =
       systemEntries.some(({ path }) => path.name === newBlock) && anchor.syntax === "json";
     const added = linesBefore(anchor, configuration, newBlock, items);
-    const kind = isFirstOnLine(anchor) && !hasEmptyBlock ? "lines" : "value";
+    const kind = isFirstOnLine(anchor) && !wouldRepeatBlock ? "lines" : "value";
     return { kind, ...placeOf(anchor.key), removed: [], added };
   });
 }
@@ -222,8 +228,8 @@ function blockLines(
   block: string | undefined,
   items: readonly Item[],
 ): string[] {
-  const lines = items.map(([name, text, isString]) => {
-    const value = isString ? `"${text}"` : text;
+  const lines = items.map(([name, text, needsQuotes]) => {
+    const value = needsQuotes ? `"${text}"` : text;
     if (syntax === "json") return `"${name}": ${value}`;
     return `${name}${syntax === "hcl" ? " =" : syntax === "directive" ? "" : ":"} ${value}`;
   });
@@ -237,7 +243,10 @@ function blockLines(
   return syntax === "hcl" ? [`${block} {`, ...inner, "}"] : [`${block}:`, ...inner];
 }
 
-/** New entries in the syntax and with the indentation of `anchor`. */
+/**
+ * Writes the items in the syntax of `anchor`, and with the same text before them: its indentation and any "-", "export"
+ * or "ENV" (`head`), and its opening quote (`quote`). There are three cases.
+ */
 function linesBefore(
   anchor: Entry,
   { system, family }: Configuration,
@@ -249,7 +258,7 @@ function linesBefore(
   const stringItems = items.map(([name, text]): Item => {
     return [origin === "env" ? variableOf(name, system)! : name, text, true];
   });
-  // A Kubernetes list of name and value pairs.
+  // Case 1: a Kubernetes list of name and value pairs.
   if (syntax === "pair") {
     const indent = " ".repeat(Math.max(2, head.indexOf("name")));
     return stringItems.flatMap(([name, text]) => [
@@ -257,19 +266,21 @@ function linesBefore(
       `${indent}value: "${text}"`,
     ]);
   }
+  // Case 2: a key of a YAML, JSON, HCL or Redis file.
   if (syntax !== "word" && !head.startsWith("ENV")) {
     // Variables are strings, and so are the arguments of kubeadm.
     const isText = origin === "env" || anchor.path.names.includes("extraArgs");
     return blockLines(syntax, block, isText ? stringItems : items).map((line) => head + line);
   }
-  // The anchor is a word of a command. The preceding text shows whether new lines must end in "\" or ",".
+  // Case 3: a word of a command, or a Dockerfile's ENV. The preceding lines show whether new ones end in "\" or ",".
   const lineStart = anchor.key.start - anchor.key.lineHead.length;
   const before = anchor.key.file.text.slice(Math.max(0, lineStart - 200), lineStart);
   const isInBracketList = quote !== "" && /[,[]\s*$/.test(before);
   const isListItem = head.includes("-") || isInBracketList;
+  // An anchor in the middle of a line, or in its first column, has neither `head` nor `quote`, and gets no "\".
   const isContinued = /\\[ \t]*\n$/.test(before) && head + quote !== "";
   const tail = isContinued ? " \\" : isInBracketList ? "," : "";
-  // Consul has no flags for keys in a block, so they are passed as inline HCL.
+  // Only Consul's keys have a block. They have no flags, so the next two lines pass them as inline HCL.
   const hcl = `-hcl=${blockLines("hcl", block, items).join(" ").replace(/ +/g, " ")}`;
   if (block !== undefined) return [`${head}'${hcl}'${tail}`];
   const words = stringItems.flatMap(([name, text]) => {

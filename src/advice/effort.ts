@@ -37,7 +37,7 @@ const SMALL_NODES = 100;
 /** The CPU budgets for one set of values. On two cores, advice that includes a change takes twice as long. */
 const SMALL_BUDGET_MS = 12_000;
 const LARGE_BUDGET_MS = 50_000;
-/** Above this size, a search with pause trials uses half of the budget, leaving fewer trials for the risk curves. */
+/** Trials are cheap up to this size. Above it, a study gives half of its budget to a search that runs pause trials. */
 const CHEAP_NODES = 25;
 /** Scales the budget for pause trials. */
 const PURPOSE_SHARES: Readonly<Record<Purpose, number>> = { answer: 1, search: 0.15, row: 0.05 };
@@ -58,11 +58,11 @@ export function effortOf(cost: Cost, purpose: Purpose, givenTrials: number | und
   const { trialMs, lossMs, isDecidedByCrash } = cost;
   const scale = (givenTrials ?? CRASHES_MAX) / CRASHES_MAX;
   const budgetMs = (cost.nodes <= SMALL_NODES ? SMALL_BUDGET_MS : LARGE_BUDGET_MS) * scale;
-  const sharesWithSearch = cost.searchesPauses && cost.nodes > CHEAP_NODES;
-  const studyMs = sharesWithSearch ? budgetMs / 2 : budgetMs;
+  const isBudgetSplit = cost.searchesPauses && cost.nodes > CHEAP_NODES;
+  const studyMs = isBudgetSplit ? budgetMs / 2 : budgetMs;
   const clampCount = (count: number, min: number, max: number): number =>
     Math.max(min, Math.min(max, Math.floor(count)));
-  const crashesMax = sharesWithSearch && purpose !== "answer" ? CRASHES_MAX / 2 : CRASHES_MAX;
+  const crashesMax = isBudgetSplit && purpose !== "answer" ? CRASHES_MAX / 2 : CRASHES_MAX;
   const crashShare = purpose === "row" ? ROW_CRASH_SHARE : CRASH_SHARE;
   const crashes =
     givenTrials ?? clampCount((crashShare * studyMs) / trialMs, CRASHES_MIN, crashesMax);

@@ -8,7 +8,7 @@ import { Path, type RawEntry, type Sink, type Text } from "./text.js";
 /** The entry names for the first word of a container's command, and for a Redis server's file argument. */
 export const START = "first word";
 export const FILE = "file argument";
-/** The name of the entries for the addresses of `redis-cli --cluster create`. */
+/** The name of the entries for the node addresses of `redis-cli --cluster create`. Unrelated to `Scope.member`. */
 export const MEMBER = "created member";
 /** The name of the entry for each list of arguments that k3s or RKE2 passes to its own etcd. */
 const EMBEDDED = "embedded etcd";
@@ -63,6 +63,7 @@ export function readCommand(
   outer: Sink,
   staysLocal?: (name: string) => boolean,
 ): void {
+  // The program is the first word after any assignments and wrappers. The index is -1 if there is none.
   const programIndex = words.findIndex(({ text }) => !VARIABLE.test(text) && !WRAPPER.test(text));
   const program = programIndex < 0 ? "" : programOf(words[programIndex]!);
   if (SEARCHER.test(program)) return;
@@ -80,6 +81,7 @@ export function readCommand(
     programIndex >= 0 &&
     !/^[-$\ue000]/.test(words[programIndex]!.text) &&
     !/^[$\ue000]/.test(program);
+  // The word that starts a server, or -1. It need not be the program, as in `docker run IMAGE redis-server ...`.
   const serverIndex = words.findIndex((_, index) =>
     startsServer(words, index, index === programIndex),
   );
@@ -109,6 +111,7 @@ export function readCommand(
       sink.refer({ kind: "words", name: word });
     } else readWord(word, index === serverIndex, sink);
   }
+  // Redis also has positional arguments: the addresses of a new cluster, and a server's configuration file.
   if (isTrib || words.some(({ text }) => text === "--cluster")) readCreateAddresses(words, sink);
   const startsRedis = /-server$/.test(words[serverIndex]?.text ?? "");
   const file = startsRedis ? words[serverIndex + 1] : undefined;

@@ -24,7 +24,11 @@ export function* findOutsideComments(
   }
 }
 
-/** @returns 1 for each character of a comment */
+/**
+ * Jumps from token to token. Each one first updates the current string and line, and may then start a line comment or
+ * a block comment, which is marked and skipped.
+ * @returns 1 for each character of a comment
+ */
 function commentsOf(text: string): Uint8Array {
   const mask = new Uint8Array(text.length);
   const indexOf = finder(text);
@@ -33,6 +37,7 @@ function commentsOf(text: string): Uint8Array {
   /** The start of the line. Within a string, a line also starts after the quote and after an escaped line end. */
   let lineStart = 0;
   const blanks = /[ \t]*/y;
+  /** The offset of the line's first non-blank character. It is updated only when a token may start a comment. */
   let firstNonBlank = -1;
   TOKEN.lastIndex = 0;
   for (let match; (match = TOKEN.exec(text)) !== null;) {

@@ -85,9 +85,14 @@ function modelOf(family: Family, options: ReadOptions, files: readonly SourceFil
 }
 
 /**
- * Detects the system, and resolves its keys and cluster size. Then checks that the result is certain: no key may be
- * mentioned in text that no parser understood (guard.ts), or be hidden in a missing file (gaps.ts). The raw text is
- * searched for the `watched` keys. `premises` are keys that are not simulated, but could invalidate the results.
+ * Builds the configuration in five steps:
+ * 1. Detect the system (`family`, `model`), and gather what is needed to resolve its keys (`context`).
+ * 2. Resolve the simulated keys (`settings`) and the cluster size. Check the `premises`: keys that are not simulated,
+ *    but could invalidate the results.
+ * 3. Search the raw text for the `watched` keys, and reject a mention that no parser understood (`ledger.check`).
+ *    `excuses` are the passages in which a mention has no effect.
+ * 4. Check that no missing file hides a key, that a server reads each value, and that the defaults can be assumed.
+ * 5. Combine the notes with what was `found` in the input, and check that the system and the model accept the values.
  * @throws InputError "FILE:LINE:COLUMN: …"
  */
 export function configurationOf(reading: Reading, given: ReadOptions): Configuration {
@@ -371,6 +376,7 @@ export function refusal(
   const written = settings.map(({ key, spec }) => [spec.sets, values[key]!] as const);
   // With no keys, this checks only the system's rules that relate several values.
   const rule = refusalOf({ ...system, keys: {} }, Object.fromEntries(written));
+  // A broken rule names no key. Blame the last key in the input from which other parameters are derived, if any.
   const isSetAndImpliesOthers = ({ spec, sources }: Setting): boolean =>
     sources.length > 0 && !!spec.implies;
   if (rule !== undefined)

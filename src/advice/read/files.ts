@@ -76,7 +76,10 @@ export class Reading {
   readonly #open: SourceFile[] = [];
   readonly #byPath = new Map<string, SourceFile>();
   readonly #folders: string[] = [];
-  /** The references already followed: the path of an interpolation file, or else "CONTAINER_ID FILE_NUMBER". */
+  /**
+   * The references already followed, so that no file is read twice for one purpose. A Compose .env file is shared by
+   * all containers, and is stored by its path. Any other file is stored per container, as "CONTAINER_ID FILE_NUMBER".
+   */
   readonly #followed = new Set<string>();
   /** The entries of files that were read on their own, before another file referred to them. */
   readonly #standaloneEntries = new Map<SourceFile, readonly Entry[]>();
@@ -228,7 +231,7 @@ export class Reading {
     }
     for (const name of template.unknown) items.push({ reference: { kind: "lines", name }, scope });
     if (asLocal === true) {
-      // Keep only the entries (the items with an `origin`), and make their variables local.
+      // Keep only the entries, and make their variables local. Among the kinds of item, only an entry has an `origin`.
       items = items.flatMap((item) =>
         "origin" in item ? [{ ...item, ...(item.origin === "env" && LOCAL) }] : [],
       );
@@ -323,6 +326,8 @@ export class Reading {
     const isRelativeInclude = kind === "include" && path !== undefined && !isAbsolute(path);
     if (found.standsIn && isOptional !== true) this.notes.push({ text: STAND_IN_NOTE, at: name });
     else if (isRelativeInclude) this.notes.push({ text: RELATIVE_PATH_NOTE, at: name });
+    // In a folder of Cassandra or of Bitnami (mounted-etc), read every configuration file. Treat any other folder as
+    // Consul's, which reads only .hcl and .json files.
     const fileNamePattern = /cassandra|mounted-etc/.test(path ?? "") ? CONFIG_FILE : CONSUL_FILE;
     for (const each of found.paths) {
       const paths = isFolder(each) ? filesIn(each, fileNamePattern) : [each];

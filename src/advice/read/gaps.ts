@@ -70,7 +70,8 @@ export function checkGaps(reading: Reading, context: Context, needsVariables: bo
     ({ kind, name }) => kind === first.kind && name.file === first.name.file,
   );
   const lines = [...new Set(alike.map(({ name }) => name.line))].slice(0, LINES_MAX);
-  // With its column, --ignore skips only the reference, and the other keys of its line are read.
+  // For placeholders that stand for whole lines, suggest skipping those lines. For any other gap, suggest its column:
+  // --ignore then skips only the reference, and the other keys of its line are still read.
   const column = first.name.lineHead.length + 1;
   const ignore =
     first.kind === "lines" ? ignoreText(first.name, lines) : `${ignoreText(first.name)}:${column}`;
@@ -97,12 +98,17 @@ class GapJudge {
   /** The systemd unit files. */
   readonly #systemdUnits: ReadonlySet<SourceFile>;
 
-  /** @param judged the gaps that --ignore does not skip */
-  constructor({ parsed, gaps, entries }: Reading, context: Context, judged: readonly Gap[]) {
+  /**
+   * Works out which missing files the input makes up for: by a file of the same name (`#provided`), or by a spare
+   * configuration text under any name (`#foundElsewhere`).
+   * @param unskippedGaps the gaps that --ignore does not skip
+   */
+  constructor({ parsed, gaps, entries }: Reading, context: Context, unskippedGaps: readonly Gap[]) {
     this.#context = context;
     this.#mounts = knownMounts(gaps.some(isFileGap) ? entries : []);
     const files = [...parsed];
-    // A file with an unresolved reference cannot itself stand in for the missing file.
+    // 1. Collect the names that the input provides: files, Kubernetes objects, and the files within those objects.
+    // A file that refers to a missing file (`referring`) cannot itself stand in for it.
     const referring = new Set(
       gaps.flatMap(({ kind, name }) => (/config|mounted|variables/.test(kind) ? [name.file] : [])),
     );
@@ -113,7 +119,7 @@ class GapJudge {
       if (name === "metadata.name") this.#provided.add(`object ${value.plain}`);
       else if (/^(?:data|stringData)$/.test(path.at(-2) ?? "")) this.#provided.add(path.name);
     }
-    // Configuration texts that no server's command claims. Each may stand in for one missing file.
+    // 2. Collect the spare texts: those with keys ("file") or variables ("env") that no server's command claims.
     const unclaimed = { file: new Set<string>(), env: new Set<string>() };
     const isUnclaimed = (entry: Entry): boolean =>
       reachesServer(entry) && context.servers.commandOf(entry) === undefined;
@@ -126,10 +132,14 @@ class GapJudge {
       if (origin === "file") unclaimed.file.add(textId);
       if (origin === "env" && !referring.has(key.file)) unclaimed.env.add(textId);
     }
+    // 3. Note two facts for the systemd rules in `#isMissing` and `#mayHoldKeys`. Step 4 already needs the first.
     this.#systemdUnits = new Set(files.filter(({ text }) => /^ExecStart=/m.test(text)));
     this.#lacksVariables = gaps.some(({ kind }) => kind === "variables");
-    // A missing file may be in the input under another name, or as a ConfigMap entry.
-    for (const gap of judged.filter(({ kind }) => /config|mounted|variables|script/.test(kind))) {
+    // 4. A missing file may be in the input under another name, so let each spare text stand in for one missing file.
+    // They are matched only by count, until the spare texts are used up.
+    for (const gap of unskippedGaps.filter(({ kind }) =>
+      /config|mounted|variables|script/.test(kind),
+    )) {
       const origin = isFileGap(gap) ? "file" : "env";
       const hasSpareText = this.#foundElsewhere[origin].size < unclaimed[origin].size;
       if (this.#isMissing(gap) && hasSpareText) this.#foundElsewhere[origin].add(pathOf(gap));

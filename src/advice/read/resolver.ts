@@ -112,7 +112,8 @@ export function entriesOf(
   const keyPattern = keyPathPattern(key);
   const rolePattern = roleVariablePattern(key, family);
   const variable = variableOf(key, system);
-  // All spellings of a key end in the same letter, so compare that first. It is much faster than a pattern.
+  // All spellings of a key end in the same letter, so compare that first, which is much faster than a pattern. Setting
+  // `lowerCaseBit` in an ASCII letter's code makes it lower case.
   const lowerCaseBit = 32;
   const lastLetter = key.charCodeAt(key.length - 1);
   const found = entries.filter((entry) => {
@@ -207,7 +208,9 @@ function winnersOf(
   noteOverridden: (entry: Entry, winner: Entry) => void,
 ): { winners: Entry[]; serverWithDefault: Entry | undefined } {
   if (candidates.length === 0) return { winners: [], serverWithDefault: servers.all[0]?.at };
+  // 1. Later lines override earlier ones.
   const remaining = dropOverwritten(candidates, noteOverridden);
+  // 2. Group the entries by the id of their command or container, or under ALL_SERVERS (0), and split groups by rank.
   const groups = new Map<number, Group>();
   // A conditional entry overrides nothing, so it is kept alongside the winners.
   const conditional = [...remaining].filter((entry) => servers.conditionOf(entry) !== undefined);
@@ -219,6 +222,7 @@ function winnersOf(
     const isTop = rankOf(entry) === rankOf(group.top[0] ?? entry);
     (isTop ? group.top : group.lower).push(entry);
   }
+  // 3. For each server, compare the groups that reach it: its command's, its container's, and that of all servers.
   let serverWithDefault: Entry | undefined;
   for (const { member, unit, at } of servers.all) {
     const ids =
@@ -232,6 +236,7 @@ function winnersOf(
       else group.beatenBy = best!;
     }
   }
+  // Collect the winners, and report every other entry as overridden.
   const winners = new Set(conditional);
   for (const { top, lower, wins, beatenBy } of groups.values()) {
     for (const entry of lower) noteOverridden(entry, top[0]!);

@@ -278,6 +278,7 @@ function createdReplicas(context: ClusterContext): { value: number; at: Text } |
   // In Bitnami's charts one pod creates the cluster, and only that one needs the number.
   const creators = entriesNamed(context.entries, "REDIS_CLUSTER_CREATOR", "VALKEY_CLUSTER_CREATOR");
   const isSure = ({ branch }: Entry): boolean => creators.some((each) => each.branch === branch);
+  // `value` is -1 if the input gives no count.
   const { value, sources } = resolve(
     { ...wanted, form: "whole", byDefault: -1, isPartial: true, isSure },
     context,
@@ -289,7 +290,7 @@ function createdReplicas(context: ClusterContext): { value: number; at: Text } |
   const at = sources.at(-1)?.at ?? createFlag?.key;
   if (value > REPLICAS_MAX)
     throw at!.failure(`the model supports at most ${REPLICAS_MAX} replicas`);
-  // A negative value means that no count is given. If replicas are added later, their number is then unknown.
+  // Without a count, the cluster starts with no replicas. But if a later command adds some, their number is unknown.
   const addsReplicas = context.entries.some(({ name }) => /^cluster-(?:slave|replica)$/.test(name));
   const isCountUnknown = value < 0 && addsReplicas;
   if (at === undefined || isCountUnknown) return undefined;

@@ -29,9 +29,22 @@ export interface Server {
 }
 
 /**
- * Answers three kinds of question. About a container: `runsIn` (a server runs there), `isNode` (it belongs to the
- * cluster) and `isForeign` (it runs another program). About a scope: `owns` (it mentions the system), `starts` (its
- * words reach a server) and `isOutside` (its server is not in the cluster). About an entry: `doubts`, `conditionOf`.
+ * The servers in the input. A server is a process of the system, and a node is a server that belongs to the cluster.
+ *
+ * Questions about a container:
+ * - `runsIn`: does a server run in it?
+ * - `isNode`: is it a node?
+ * - `isHidden`: does a custom command, such as a script, hide whether it starts a server?
+ * - `isForeign`: does it run only other programs?
+ *
+ * Questions about an entry's command or container:
+ * - `owns`: does it have a program or a key of the system?
+ * - `starts`: do its arguments reach a server?
+ * - `isOutside`: does it run a server that is not a node?
+ *
+ * Questions about an entry itself:
+ * - `doubts`: may it be meant for another program?
+ * - `conditionOf`: which conditional branch does it depend on?
  */
 export class Servers {
   all: Server[] = [];
@@ -60,7 +73,7 @@ export class Servers {
   readonly #outside = new Set<number>();
   /** Containers whose image starts the server, and that have no key of the system. */
   readonly #imageOnly = new Set<number>();
-  /** Containers with a custom command that does not visibly start a server. */
+  /** Containers whose custom command, such as a script, hides whether they start a server. */
   readonly #hidden = new Set<number>();
 
   /** Whether Java properties override cassandra.yaml (maybeAddSystemProperties in YamlConfigurationLoader.java). */
@@ -73,6 +86,8 @@ export class Servers {
       ({ name, value }) =>
         name === "dcassandra.config.allow_system_properties" && value.text === "true",
     );
+    // Each step uses the results of the earlier ones.
+    // 1. Record where the system's keys and programs occur, and which commands or node files stand for a server.
     this.marks = entries.filter((entry) => isMark(family, entry));
     const programs = entries.filter((entry) => isProgram(family, entry));
     const systemEntries = [...programs, ...this.marks.filter(({ name }) => !GENERIC.test(name))];
@@ -86,10 +101,12 @@ export class Servers {
     this.#findSpans([...programs, ...this.marks]);
     for (const { origin, unit } of this.marks)
       if (origin === "flag") this.#unitsWithFlags.add(unit);
+    // 2. List a server for each of those commands and node files.
     for (const [unit, at] of this.#commands) {
       this.all.push({ member: at.member, unit, at });
       this.#running.add(at.member);
     }
+    // 3. Find the containers whose image starts the server. Clients use the same images, so exclude their containers.
     const clientPrograms = entries.filter(
       ({ origin, name }) => origin === "program" && CLIENT.test(name),
     );
@@ -98,6 +115,7 @@ export class Servers {
     this.#findImageServers(entries, systemEntries, clientContainers);
     this.#findHidden(entries);
     this.#findImageOnly(programs.filter(({ member }) => !clientContainers.has(member)));
+    // 4. Remove the servers that are not nodes.
     if (family === "redis" || isRaft) this.#findOutside(entries);
   }
 
@@ -162,11 +180,13 @@ export class Servers {
   }
 
   /**
-   * Finds servers outside the cluster: a Redis without cluster keys is a separate cache, and Consul clients are not in
-   * Raft.
+   * Removes the servers that are not nodes from `all`. It is called for two families: a Redis without cluster keys is a
+   * separate cache, and a Consul client agent is not in Raft. So `!== "redis"` below means Consul. An entry's "owner"
+   * is the id of its container or server command, or 0 if it has neither.
    */
   #findOutside(entries: readonly Entry[]): void {
-    // Keys outside any container could belong to any configuration file that a server is given.
+    // 1. Find the owners that are nodes. For Consul, a server key shows that. For Redis, a cluster key does. If
+    // some cluster keys are outside containers, any configuration file counts too, because it could contain them.
     const hasKeysOutsideContainers = this.marks.some(({ member }) => member === 0);
     const nodeEvidence =
       this.#family === "redis"
@@ -179,15 +199,16 @@ export class Servers {
         : entries.filter(makesServer);
     const nodeOwners = new Set(nodeEvidence.map((entry) => this.#ownerOf(entry)));
     const owners = this.all.map(({ at }) => this.#ownerOf(at));
-    // Roles are known only if some container or command is clearly a node, and no Consul server key is global.
+    // 2. Give up unless some server is clearly a node. Also give up if a Consul server key could apply to any agent.
     if (!owners.some((owner) => owner > 0 && nodeOwners.has(owner))) return;
     if (nodeOwners.has(0) && this.#family !== "redis") return;
+    // 3. The other servers are outside the cluster. `owners` has the same order as `all`.
     for (const [index, owner] of owners.entries()) {
-      // A command of a script may get its keys through a variable.
+      // The exception is a Redis command outside containers, which may get its keys through a script's variable.
       const showsAllKeys = this.all[index]!.member > 0 || this.#family !== "redis";
       if (owner > 0 && showsAllKeys && !nodeOwners.has(owner)) this.#outside.add(owner);
     }
-    // A container's custom command may start the server through a script in a ConfigMap.
+    // 4. So are the containers known only by their image, unless a custom command may run a Redis script of a manifest.
     const hasScript =
       this.#family === "redis" &&
       this.all.some(({ member, at }) => member === 0 && at.document > 0);

@@ -199,11 +199,15 @@ export class Variables {
     // In a script, a later assignment has no effect on an earlier command.
     const comesLater = (each: Entry): boolean =>
       each.value.file === value.file && each.value.start >= value.start && each.syntax === "word";
-    let count = countBefore(list, (each) => !comesLater(each));
+    // The usable definitions are the first `usableCount` of the list, and the last of them is in effect.
+    let usableCount = countBefore(list, (each) => !comesLater(each));
     // Skip definitions that would refer to themselves, as in A="$A x".
-    while (count > 0 && (list[count - 1]!.value === value || expanding.includes(list[count - 1]!)))
-      count--;
-    const definition = list[count - 1];
+    while (
+      usableCount > 0 &&
+      (list[usableCount - 1]!.value === value || expanding.includes(list[usableCount - 1]!))
+    )
+      usableCount--;
+    const definition = list[usableCount - 1];
     if (definition === undefined) return undefined;
     // There is no precedence between two ConfigMaps or two containers.
     const hasNoPrecedence =
