@@ -90,6 +90,7 @@ async function recordingOf(
     const recording = coversFailure
       ? replayRecording
       : await recordEnd(scenario, scenario.seed, stopAt);
+    // Both are undefined if the recording does not show the failure.
     const { heading, events } = withFailure(recording, failure) ?? {};
     if (heading === undefined || events === undefined)
       return "the failure did not recur while recording";
@@ -113,9 +114,12 @@ function withFailure(recording: Recording, failure: Failure): Recording | undefi
   // The invariant whose violation ended the recording, if any.
   const broken = last !== undefined && "broken" in last ? last.broken : undefined;
   if (kind === "always") return broken === law ? recording : undefined;
+  // Any other kind of failure did not recur if a violated invariant ended the recording.
   if (broken !== undefined) return undefined;
+  // A node that died of an error has an event with a `cause`.
   if (kind === "throws")
     return events.some((event) => "cause" in event && event.node === node) ? recording : undefined;
+  // Only the liveness failures need an event. The remaining kinds have nothing to check.
   if (kind !== "slow" && kind !== "stuck" && kind !== "unstable") return recording;
   const how = kind === "unstable" ? "no longer holds" : "misses its deadline";
   const failureEvent = { at, broken: `${JSON.stringify(law)} ${how}` };

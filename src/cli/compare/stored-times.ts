@@ -42,7 +42,8 @@ export function loadTimes(path: string): StoredTimes {
 
 /** The kind that a hearsay record declares; undefined for anything else. */
 function kindOf(text: string): unknown {
-  // A timing record (kind "measure") has one line of JSON per row. Other records are one JSON value.
+  // A timing record (kind "measure") is JSON Lines: it starts with `{"`, and its first line has the kind. Other records
+  // are one indented JSON value, with a line break after the `{`, and are parsed whole.
   const end = text.startsWith('{"') ? text.indexOf("\n") : -1;
   return mappingIn(end < 0 ? text : text.slice(0, end))?.["kind"];
 }
@@ -93,6 +94,7 @@ function timesOf(
     createdAt,
     benches,
     machine: environment.cpu,
+    // Times from separate files were not taken in alternating order, so comparing them is only advisory.
     quality: "low: order lost",
     class: environment.class,
   };

@@ -40,17 +40,18 @@ const SECONDS = { min: 0.1, max: 86_400 };
 export function separateTests(flags: MaelstromFlags): MaelstromFlags[] {
   if (flags.nemesis === undefined) return [flags];
   const length = checkNumber("--test-count", flags.testCount, RUN.trials.range);
-  const first = checkNumber("--seed", flags.seed, RUN.seed.range);
+  const firstSeed = checkNumber("--seed", flags.seed, RUN.seed.range);
   return Array.from({ length }, (_, test) => ({
     ...flags,
     testCount: "1",
-    seed: String((first + test) >>> 0),
+    seed: String((firstSeed + test) >>> 0),
   }));
 }
 
 /**
- * The number of nodes, the number in the first node's name, and notes for the user. Maelstrom counts from n0 with
- * --node-count. Otherwise it takes the given names, or n1 to n5.
+ * Maelstrom counts from n0 with --node-count. Otherwise it takes the names in --node (one each) and --nodes (a
+ * comma-separated list), or n1 to n5.
+ * @returns the number of nodes (`nodes`), the number in the first node's name (`first`), and notes for the user
  */
 function nodesOf({ nodeCount, node = [], nodes }: MaelstromFlags) {
   if (nodeCount !== undefined)
@@ -83,14 +84,15 @@ export function translate(flags: MaelstromFlags, programArgs: readonly string[])
   const isInterpreter = basename(bin) === "node" && programArgs.length > 0;
   const [file, ...args] = isInterpreter ? programArgs : [bin, ...programArgs];
   // --concurrency 3 means three clients in all, and 3n means three per node.
-  const [, clients, perNode] = /^(.*?)(n?)$/s.exec(concurrency ?? "")!;
-  // The parameters for --set. Here and in `pairs`, a falsy value leaves its flag out.
+  const [, clientsText, perNode] = /^(.*?)(n?)$/s.exec(concurrency ?? "")!;
+  // The parameters for --set. Here and in `pairs`, `condition && value` means "pass `value` only if `condition` holds":
+  // a flag whose value is false, undefined, 0 or "" is left out of `args`, and so keeps its default.
   const parameters = {
     // A simulation needs two nodes. If the user asks for one, only one serves clients and the other stays idle.
     servers: nodes === 1 && 1,
     concurrency:
       concurrency !== undefined &&
-      checkNumber("--concurrency", clients, COUNT) * (perNode ? nodes : 1),
+      checkNumber("--concurrency", clientsText, COUNT) * (perNode ? nodes : 1),
     // In seconds: ten times the latency, and at least one second.
     clientTimeout: workload === "lin-kv" && Math.max(1, latency / 100),
     firstNodeName: first,
@@ -156,8 +158,10 @@ function partitions(flags: MaelstromFlags, nodes: number, seconds: number): stri
     ms + 100 * Math.ceil((2 * meanMs * stream.unit() + 1) / 100);
   const endMs = LOAD_FROM_MS + 1000 * seconds;
   const texts: string[] = [];
+  // Each pass adds one partition, and advances `from` to the start of the next. A single node cannot be partitioned.
   for (let from = LOAD_FROM_MS; from < endMs && nodes > 1;) {
     const until = Math.min(endMs, nextChangeAfter(from));
+    // Cut off `count` consecutive nodes, starting at the index `first`.
     const count = Math.max(1, stream.pick([1, Math.floor((nodes - 1) / 3), Math.floor(nodes / 2)]));
     const first = stream.below(nodes - count + 1);
     texts.push(`${whoText({ first, count })}@${from / 1000}s..${until / 1000}s`);

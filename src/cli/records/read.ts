@@ -38,8 +38,8 @@ export async function readRecords(file: string): Promise<TaggedRecord[]> {
     const kind = (value as { kind?: unknown } | null)?.kind;
     const isKnown = typeof kind === "string" && Object.hasOwn(schemas, kind);
     // A record without a known kind is validated as a run.
-    const { parse, as } = schemas[isKnown ? (kind as keyof typeof schemas) : "run"];
-    const result = parse.safeParse(value);
+    const { parse: schema, as } = schemas[isKnown ? (kind as keyof typeof schemas) : "run"];
+    const result = schema.safeParse(value);
     if (result.success) {
       // Drop the `facts` that --json adds. They are derived from the record again, so they cannot be stale.
       const { facts: _, ...record } = result.data as { facts?: unknown };
@@ -53,7 +53,10 @@ export async function readRecords(file: string): Promise<TaggedRecord[]> {
   });
 }
 
-/** The schema of each kind of record, and the kind that commands treat it as. */
+/**
+ * For each kind that a record may declare: its zod schema (`parse`), and the kind that commands treat it as (`as`).
+ * A "fidelity" record is a validation whose expected values were measured on real systems.
+ */
 export async function schemasByKind() {
   const { recordSchema } = await import("../../records/run/record.js");
   const { sweepRecordSchema } = await import("../../records/sweep/record.js");

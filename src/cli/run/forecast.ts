@@ -95,19 +95,20 @@ interface Part {
 }
 
 /**
- * Times at least two trials, because the first one also starts the threads. An endless protocol always runs for
- * `maxRounds`, so its trials can be cut short and extrapolated.
+ * Times at least two parts of one scenario, because the first also starts the threads. Only the trials of an endless
+ * protocol can be cut short and extrapolated, since they always run for `maxRounds`. Otherwise a part is a whole trial.
  */
 async function timeGrowingParts(scenario: Scenario, signal: AbortSignal): Promise<Part[]> {
   const { stop, protocol, workers } = scenario;
   const parts: Part[] = [];
   let startedAt = performance.now();
+  // The next part to run, or undefined once the last one was a whole trial or took long enough.
   const next = (): { scenario: Scenario; trial: number } | undefined => {
     const last = parts.at(-1);
     const isEnough = last !== undefined && (last.rounds === stop.maxRounds || last.ms > PART_MS);
     if (isEnough && parts.length > 1) return undefined;
-    const wanted = protocol.endless === true ? GROWTH ** parts.length : Infinity;
-    const maxRounds = Math.min(stop.maxRounds, wanted);
+    const wantedRounds = protocol.endless === true ? GROWTH ** parts.length : Infinity;
+    const maxRounds = Math.min(stop.maxRounds, wantedRounds);
     const part =
       maxRounds < stop.maxRounds ? { ...scenario, stop: withLength(stop, maxRounds) } : scenario;
     return { scenario: part, trial: parts.length };
