@@ -86,15 +86,16 @@ export class Camera {
     const leadMs = protocol.leadMs?.(parameters, clock.tickMs * clock.periodTicks) ?? 0;
     // Without outages, skip the protocol's idle lead-in, except for its last quarter period.
     const hasNoOutages = (scenario.network.environment?.outages ?? []).length === 0;
-    const leadTicks =
+    const skippedTicks =
       clock.kind === "event" && hasNoOutages ? leadMs / clock.tickMs - clock.periodTicks / 4 : 0;
-    this.#nextFrameTick = leadTicks < this.#lastTick ? Math.max(0, leadTicks) : 0;
+    this.#nextFrameTick = skippedTicks < this.#lastTick ? Math.max(0, skippedTicks) : 0;
     this.#nextOutageChange = nextChange(trial.plan.environment, 0);
     this.#startMs = this.#nextFrameTick * clock.tickMs;
-    // Reserve half of the frames for periods of change.
-    const ticks =
+    // The first stride spreads the frame limit over `coveredTicks`. An endless protocol runs for a known time; covering
+    // twice that leaves half of the frames for periods of change. Others start with one period, and `capture` adapts.
+    const coveredTicks =
       protocol.endless === true ? 2 * shownRounds(stop) * clock.periodTicks : clock.periodTicks;
-    this.#stride = Math.ceil(ticks / (this.#framesMax - 1));
+    this.#stride = Math.ceil(coveredTicks / (this.#framesMax - 1));
   }
 
   /**
@@ -117,11 +118,12 @@ export class Camera {
     const { read, noted = [] } = (this.#focus ??= this.#chooseFocus());
     const paused = outagesAt(environment, "pause", tick);
     const hits = this.#outageHits();
-    const before = this.#frames.at(-1)?.values;
-    const isSame = !this.#knowledge.hasChanged() && before !== undefined;
+    // If no node's state has changed, share the previous frame's array instead of reading every node again.
+    const previousValues = this.#frames.at(-1)?.values;
+    const isUnchanged = !this.#knowledge.hasChanged() && previousValues !== undefined;
     this.#frames.push({
       tick,
-      values: isSame ? before : Array.from(ids, (id) => read(this.#knowledge.of(id))),
+      values: isUnchanged ? previousValues : Array.from(ids, (id) => read(this.#knowledge.of(id))),
       notes:
         noted.length === 0 ? [] : Array.from(ids, (id) => noteOf(this.#knowledge.of(id), noted)),
       alarms: this.#alarms(),
@@ -238,11 +240,18 @@ function noteOf(known: Known, names: readonly string[]): string {
     .join("\n");
 }
 
-/** Maximum rounds to show, allowing for trials that are extended while their result is still changing. */
+/**
+ * The most rounds to show. A trial may overrun its planned length while its result is still changing, up to
+ * `goesOn.mostRounds`. That overrun is shown too, except in an extended trial, of which only the start is shown.
+ */
 export function mostShownRounds(stop: Scenario["stop"]): number {
   return (stop.isExtended === true ? undefined : stop.goesOn?.mostRounds) ?? shownRounds(stop);
 }
 
+/**
+ * The rounds to show without an overrun: all `maxRounds`, unless the trial `isExtended`. Such a trial continues after
+ * `neededRounds` only to find rare false alarms, and that part is not shown.
+ */
 function shownRounds({ isExtended, neededRounds, maxRounds }: Scenario["stop"]): number {
   return isExtended === true ? (neededRounds ?? maxRounds) : maxRounds;
 }
@@ -269,6 +278,7 @@ type Coloured = Pick<Film, "legend" | "ramp"> & {
 /** Maps values to display states: one colour per word, or a colour ramp for numbers and lists of numbers. */
 function assignColours(frames: readonly (readonly Value[])[]): Coloured {
   const distinct = new Set<Value>();
+  // Unchanged frames share one array, which the Set visits only once.
   for (const values of new Set(frames)) for (const value of values) distinct.add(value);
   distinct.delete(undefined);
   const distinctValues = [...distinct];
@@ -276,6 +286,7 @@ function assignColours(frames: readonly (readonly Value[])[]): Coloured {
     frames.map((values) => Uint8Array.from(values, state));
   // Words, such as "leader" or "suspected": one colour each.
   if (distinctValues.some((value) => typeof value === "string" && /[a-z]/i.test(value))) {
+    // Words that are not in STATE_OF_WORD cycle through the spare states, STATE.other .. STATE.paused - 1.
     let spareCount = 0;
     const nextSpareState = (): number =>
       STATE.other + (spareCount++ % (STATE.paused - STATE.other));
@@ -296,10 +307,11 @@ function assignColours(frames: readonly (readonly Value[])[]): Coloured {
   // A flag that goes from 0 to one other value: colour each node by when it did.
   if (sortedMagnitudes.length === 2 && sortedMagnitudes[0] === 0) {
     const isPositive = (value: Value): boolean => (magnitudes.get(value) ?? 0) > 0;
-    const since = Uint32Array.from(frames[0]!, (_, dot) => {
+    // For each dot, the first frame in which its flag is set, counted from 1. `coloursByRank` takes 0 as never.
+    const firstSetFrames = Uint32Array.from(frames[0]!, (_, dot) => {
       return frames.findIndex((values) => isPositive(values[dot])) + 1;
     });
-    const colours = coloursByRank(since);
+    const colours = coloursByRank(firstSetFrames);
     const states = paint((value, dot) => (isPositive(value) ? colours[dot]! : STATE.waiting));
     const caption = "When the news reaches each node";
     return { states, caption, legend: [[STATE.waiting, "not yet"]], ramp: ["early", "late"] };

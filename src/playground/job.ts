@@ -63,6 +63,8 @@ export async function runJob({ command, wants, isAllowed }: Job, send: Send): Pr
   }
   // Warm up each backend, so that JIT compilation is not timed.
   if (isTimed) for (const backend of backends) await trials.run(backend, scenario.seed);
+  // Run the remaining trials. `spentMs` is their total time so far. With the times at which a record and a progress
+  // report were last sent, it limits how often the page is updated.
   for (
     let spentMs = 0, recordSentAt = 0, progressSentAt = 0;
     trialsDone < scenario.trials;

@@ -29,7 +29,7 @@ export class ScalableBloomFilter {
   readonly #firstSliceItems: number;
   readonly #rate: number;
   readonly #backend: BackendName;
-  /** The slices, oldest first; undefined after `dispose`. */
+  /** The slices, oldest first, while the filter is open. After `dispose` it is undefined, and `#slices` throws. */
   #open: BloomFilter[] | undefined = [];
   #keysInLastSlice = 0;
 

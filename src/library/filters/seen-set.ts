@@ -51,7 +51,7 @@ export class SeenSet {
         const { kernels } = this.#space;
         this.#size += kernels.seenAdd(at, places - 1, this.#pairsAt, count, resultsAt) >>> 0;
       },
-      true,
+      /* isAdding */ true,
     );
   }
 
@@ -64,7 +64,7 @@ export class SeenSet {
         const { at, places } = this.#table;
         this.#space.kernels.seenQuery(at, places - 1, this.#pairsAt, count, resultsAt);
       },
-      false,
+      /* isAdding */ false,
     );
   }
 
@@ -149,6 +149,7 @@ export class SeenSet {
       const node = nodes[index]!;
       const message = messages[index]!;
       if (node === 0 && message === 0) {
+        // As for any pair, adding reports whether it is new, and a lookup whether it is present. Only adding stores it.
         results[index] = Number(isAdding ? !this.#hasZero : this.#hasZero);
         if (isAdding && !this.#hasZero) this.#size++;
         this.#hasZero ||= isAdding;

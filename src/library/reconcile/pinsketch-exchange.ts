@@ -143,11 +143,13 @@ function resolveIds(
   bits: FieldBits,
   elements: BigUint64Array,
 ): Difference {
+  // A decoded element that `a` has gives one of its extra ids. Any other stands for an id that `a` is missing.
   const extra = [...elements].flatMap((element) => own.ids.get(element) ?? []);
   const unknown = elements.filter((element) => !own.ids.has(element));
-  // At 64 bits, the elements are the ids. Otherwise `a` sends the elements, little-endian, and `b` returns the ids.
+  // At 64 bits, the elements are the ids. Shorter elements take one more round trip.
   let missing = [...unknown];
   if (bits !== 64 && unknown.length > 0) {
+    // Side `a` sends the number of unknown elements, and then each one, little-endian.
     const request = new MessageWriter().varint(unknown.length);
     for (const element of unknown) {
       for (let shift = 0; shift < bits; shift += 8)
@@ -155,6 +157,7 @@ function resolveIds(
     }
     const answer = new MessageWriter();
     const receivedRequest = exchange.send("a", request);
+    // Side `b` reads each element, and answers with its full id.
     for (let left = receivedRequest.varint(); left > 0; left--) {
       let element = 0n;
       for (let shift = 0; shift < bits; shift += 8)
@@ -164,6 +167,7 @@ function resolveIds(
     }
     missing = [...exchange.send("b", answer).words64(unknown.length)];
   }
+  // A sketch cannot hold the id 0, so the sides compare their flags for it instead.
   if (theyHaveZero && !own.hasZero) missing.push(0n);
   if (own.hasZero && !theyHaveZero) extra.push(0n);
   return {
@@ -172,12 +176,17 @@ function resolveIds(
   };
 }
 
-/** In a field of 64 bits, the elements are the ids. Shorter elements are salted hashes of the ids, with 0 replaced by 1. */
+/**
+ * Turns a set's ids into the elements of a sketch, which must not be 0.
+ * - At 64 bits, each id is its own element. The id 0 is left out, and reported as `hasZero`.
+ * - At 12 or 32 bits, each id is shortened to a salted hash.
+ */
 function elementsOf({ space }: Sides, set: IdSet, bits: FieldBits, salt: number): Elements {
   const { kernels } = space;
   const words = wordsOf(set.ids);
   const ids = new Map<bigint, bigint>();
   const mask = bits === 12 ? 0xfff : 0xffffffff;
+  // At 64 bits, `list` is complete here and the loop fills only the map. Otherwise the loop fills both.
   const list = bits === 64 ? set.ids.filter((id) => id !== 0n) : new BigUint64Array(set.ids.length);
   for (const [i, id] of set.ids.entries()) {
     if (bits === 64) {
@@ -185,6 +194,7 @@ function elementsOf({ space }: Sides, set: IdSet, bits: FieldBits, salt: number)
       continue;
     }
     const hash = kernels.xxh64Of8(words[2 * i]!, words[2 * i + 1]!, salt, SHORT_SEED_HIGH);
+    // Keep the low `bits` bits as an unsigned number, and replace a result of 0 with 1.
     const element = BigInt((hash & mask) >>> 0 || 1);
     list[i] = element;
     ids.set(element, id);

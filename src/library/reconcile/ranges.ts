@@ -36,22 +36,22 @@ export class FingerprintedSet {
     const { u32, kernels } = this.#space;
     const words = this.#hashInputAt >>> 2;
     // Each of the range's two sums is a 64-bit difference of prefix sums, computed in 32-bit words.
-    for (let half = 0; half < 4; half += 2) {
-      const low = this.#sums[4 * from + half]!;
-      const endLow = this.#sums[4 * end + half]!;
-      u32[words + half] = endLow - low;
+    for (let lowWord = 0; lowWord < 4; lowWord += 2) {
+      const low = this.#sums[4 * from + lowWord]!;
+      const endLow = this.#sums[4 * end + lowWord]!;
+      u32[words + lowWord] = endLow - low;
       const borrow = endLow < low ? 1 : 0;
-      u32[words + half + 1] =
-        this.#sums[4 * end + half + 1]! - this.#sums[4 * from + half + 1]! - borrow;
+      u32[words + lowWord + 1] =
+        this.#sums[4 * end + lowWord + 1]! - this.#sums[4 * from + lowWord + 1]! - borrow;
     }
     // The range's size, as a u64.
     u32[words + 4] = end - from;
     u32[words + 5] = 0;
-    // The fingerprint is two XXH64 hashes of that input, with seeds 0 and 2.
+    // The fingerprint is two XXH64 hashes of that input. The index of each one's low word, 0 or 2, is also its seed.
     const result = new Uint32Array(4);
-    for (let half = 0; half < 4; half += 2) {
-      result[half] = kernels.xxh64(this.#hashInputAt, HASHED_BYTES, half, 0);
-      result[half + 1] = kernels.xxh64High();
+    for (let lowWord = 0; lowWord < 4; lowWord += 2) {
+      result[lowWord] = kernels.xxh64(this.#hashInputAt, HASHED_BYTES, lowWord, 0);
+      result[lowWord + 1] = kernels.xxh64High();
     }
     return new Uint8Array(result.buffer);
   }
@@ -77,10 +77,10 @@ function prefixSums({ kernels }: Workspace, ids: BigUint64Array): Uint32Array {
   const words = wordsOf(ids);
   const sums = new Uint32Array(4 * (ids.length + 1));
   for (let i = 0; i < ids.length; i++) {
-    for (const half of [0, 1] as const) {
+    for (const whichSum of [0, 1] as const) {
       // A 64-bit addition with carry. The same sum for the next index is four words on.
-      const at = 4 * i + 2 * half;
-      const low = kernels.xxh64Of8(words[2 * i]!, words[2 * i + 1]!, 0, SEEDS_HIGH[half]) >>> 0;
+      const at = 4 * i + 2 * whichSum;
+      const low = kernels.xxh64Of8(words[2 * i]!, words[2 * i + 1]!, 0, SEEDS_HIGH[whichSum]) >>> 0;
       const sum = sums[at]! + low;
       sums[at + 4] = sum;
       sums[at + 5] = sums[at + 1]! + (kernels.xxh64High() >>> 0) + (sum > 0xffffffff ? 1 : 0);

@@ -47,6 +47,7 @@ function findLocator(
 ): number {
   const { space } = field;
   const polynomialCells = capacity + 1;
+  // One allocation holds the power sums, three polynomials and four single elements, of which the last is spare.
   const powerSumsAt = space.allocate(
     owner,
     (2 * capacity + 3 * polynomialCells + 4) * ELEMENT_BYTES,
@@ -152,7 +153,7 @@ class RootFinder {
   #splitsInField(): boolean {
     const field = this.#field;
     const degree = this.#degree;
-    // The first power is x itself, and each further one is the square of the previous one.
+    // The first power is x itself. Each further one is the square of the previous one, which lies `degree` cells back.
     setToOne(field, cell(this.#powersAt, 1));
     for (let i = 1; i < field.bits; i++) {
       const powerAt = cell(this.#powersAt, i * degree);

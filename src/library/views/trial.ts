@@ -1,6 +1,6 @@
 /**
- * Runs an overlay from start-up through a crash. Graph measures are taken on the first backend only; the others run so
- * that digests (hashes of all views) and times can be compared. A "variant" or "arm" is the run on one backend.
+ * Runs an overlay from start-up through a crash, once on each backend. Each such run is a "variant". Only the first
+ * variant measures the graph; the others run so that digests (hashes of all views) and times can be compared.
  */
 import type { BackendName } from "../../shared/kernels/backend.js";
 import { PeerSamplingService, type HealingStep, type ViewMeasures } from "./service.js";
@@ -30,7 +30,7 @@ interface OverlayVariant {
 }
 
 export interface OverlayTrial {
-  /** One result per backend. */
+  /** The variants, in the order of the plan's backends. */
   readonly arms: readonly OverlayVariant[];
   /** The graph measurements at selected rounds before the crash. */
   readonly looks: readonly (readonly [round: number, measures: ViewMeasures])[];
@@ -63,7 +63,8 @@ export function pathSourcesOf(nodes: number): number {
 /** @throws InputError for settings that the service refuses */
 export function runOverlay(plan: OverlayPlan): OverlayTrial {
   const { settings, nodes, seed } = plan;
-  const looks: [number, ViewMeasures][] = [];
+  // The first variant fills in these four results. The others add only their digests and times.
+  const measurements: [number, ViewMeasures][] = [];
   const healing: HealingStep[] = [];
   let bytesPerNode = 0;
   let survivors = 0;
@@ -73,9 +74,10 @@ export function runOverlay(plan: OverlayPlan): OverlayTrial {
     report("start");
     const service = new PeerSamplingService({ ...settings, nodes, seed, backend });
     try {
-      const variant = runVariant(plan, service, report, isMeasured ? looks : undefined);
+      const variant = runVariant(plan, service, report, isMeasured ? measurements : undefined);
       if (isMeasured) {
         healing.push(...variant.healing);
+        // The nodes that are still live after the crash are the survivors.
         ({ bytesPerNode, liveNodes: survivors } = service);
       }
       return { backend, digests: variant.digests, elapsedMs: variant.elapsedMs };
@@ -83,27 +85,29 @@ export function runOverlay(plan: OverlayPlan): OverlayTrial {
       service.dispose();
     }
   });
-  return { arms: variants, looks, healing, survivors, bytesPerNode };
+  return { arms: variants, looks: measurements, healing, survivors, bytesPerNode };
 }
 
 /**
  * Runs the rounds, the crash and the healing rounds on one backend.
- * @param looks receives the graph measurements; if undefined, none are taken, and `healing` stays empty
+ * @param measurements the list to which the graph measurements before the crash are appended. Pass undefined for a
+ * variant that does not measure the graph; the returned `healing` is then empty too.
  */
 function runVariant(
   { nodes, rounds, crash, healRounds, now }: OverlayPlan,
   service: PeerSamplingService,
   report: (step: string) => void,
-  looks: [number, ViewMeasures][] | undefined,
+  measurements: [number, ViewMeasures][] | undefined,
 ): Omit<OverlayVariant, "backend"> & { readonly healing: readonly HealingStep[] } {
   const measuredRounds = new Set(
     roundsToMeasure(rounds, nodes > MANY_NODES ? LARGE_MEASUREMENTS_MAX : MEASUREMENTS_MAX),
   );
   const measureAfter = (round: number): void => {
-    if (looks === undefined || !measuredRounds.has(round)) return;
+    if (measurements === undefined || !measuredRounds.has(round)) return;
     report(`measures after round ${round}`);
-    looks.push([round, service.measures({ pathSources: pathSourcesOf(nodes) })]);
+    measurements.push([round, service.measures({ pathSources: pathSourcesOf(nodes) })]);
   };
+  // Before the crash: time the rounds, and measure the graph between them.
   let elapsedMs = 0;
   measureAfter(0);
   for (let round = 1; round <= rounds; round++) {
@@ -116,7 +120,8 @@ function runVariant(
   const digestBeforeCrash = service.digest();
   const reportHealing = (round: number): void => report(`crash, round ${round} of ${healRounds}`);
   let healing: readonly HealingStep[] = [];
-  if (crash > 0 && looks !== undefined) {
+  // Both branches crash the same nodes and run the same rounds. Only the first measures how the links heal.
+  if (crash > 0 && measurements !== undefined) {
     healing = service.healing(crash, healRounds, reportHealing);
   } else if (crash > 0) {
     service.kill(crash);

@@ -66,10 +66,14 @@ function watchPeers(node: Node, isStarting: bool): void {
   node.silentSince = null;
 }
 
-/** Notifies the receiver of each alert whose turn has come at this peer, unless the log already has it. */
+/**
+ * Advances each ready alert as far as it can go now. At this peer an alert is first `waiting` for the peer's turn, and
+ * then `decided`. If the log lacks it at that moment, it is also `sending` until the receiver accepts it.
+ */
 function notify(node: Node): void {
   const ready = firedBefore(ticksOf(settings.groupWait));
   for (let alert = 0; alert < ready; alert++) {
+    // Skip an alert that this peer has finished with.
     if (node.decided.has(alert) && !node.sending.has(alert)) continue;
     // notify.go, New: a peer waits until the cluster has settled, and only then for its turn.
     const readyAt = ticksOf(1.0 * alert * settings.alertInterval) + ticksOf(settings.groupWait);
@@ -84,6 +88,7 @@ function notify(node: Node): void {
     if (!node.decided.has(alert) && !node.log.has(alert)) node.sending.add(alert);
     node.decided.add(alert);
     if (!node.sending.has(alert) || acceptedAt(turnAt) > now) continue;
+    // The receiver has accepted the notification.
     node.sending.delete(alert);
     count.notifications[alert]++;
     learn(node, alert);
@@ -172,8 +177,9 @@ export function measure(): void {
 function dueAlerts(): u32 {
   for (const node of shard.nodes) {
     if (!node.isAwake) continue;
-    // A peer decides once in a period. Its position is at most its id.
+    // The longest wait for this peer's turn: its position is at most its id, and it checks only once per period.
     const wait = peerWaitTicks(node) + period;
+    // Nothing is due until the peer has started, settled and waited that long.
     return node.startedAt == null || settledAt(node) + wait > now ? 0 : firedBefore(ticksOf(settings.groupWait) + wait);
   }
   return firedBefore(ticksOf(settings.groupWait));

@@ -10,7 +10,14 @@ import { f64s, lastOf, meanOf, mostOf, ratio } from "../shared/measure.js";
  * at most the last round's updates. `lacking`: missing updates of all nodes. `born`: updates created so far.
  */
 const STATE = ["covered", "inSync", "lacking", "liveNodes", "elapsed", "born"] as const;
-/** Counters that accumulate from the start of the trial. */
+/**
+ * Counters that accumulate from the start of the trial.
+ * - `overwritten`: times that a node still lacked an update when a newer one took its slot.
+ * - `exchanges`: comparisons of two nodes. `trips` sums their round trips, and `differences` their differing updates.
+ * - `leafSent`: ids listed from differing Merkle leaves. `leafEqual`: those among them that the receiver already had.
+ * - `sentAll`: checksum comparisons that fell back to listing all ids.
+ * - `byExchange`, `byRumor`: updates that nodes learned in each of the two ways.
+ */
 const SUMS = [
   "overwritten",
   "exchanges",
@@ -51,16 +58,18 @@ const counters = new Counters({
 });
 
 /**
- * The share of the nodes that lack an update older than the slowest delivery. While a stream lasts, nearly all nodes lack
- * its newest updates, so these are subtracted from the missing ones.
+ * A lower bound on the share of the nodes that lack an overdue update at the end of the trial. An update is overdue if
+ * its age exceeds the slowest delivery time (`learnRounds100`). Newer ones are "recent", and may still be spreading.
  */
 function overdueShare({ updatesBorn = [], learnRounds100, ...series }: Series): number {
   const { elapsedRounds = [], inSyncShare, missingPerNode } = series;
-  const dueRound = lastOf(elapsedRounds) - mostOf(learnRounds100);
+  // Each series has one entry per measurement step. The updates born after the cutoff are the recent ones.
+  const cutoffRound = lastOf(elapsedRounds) - mostOf(learnRounds100);
   const born = lastOf(updatesBorn);
-  const dueStep = elapsedRounds.findLastIndex((round) => round <= dueRound);
-  const recentUpdates = born - updatesBorn[Math.max(0, dueStep)]!;
-  // A node lacks at most `born` updates, so dividing the overdue updates per node by `born` gives a lower bound.
+  const cutoffStep = elapsedRounds.findLastIndex((round) => round <= cutoffRound);
+  const recentUpdates = born - updatesBorn[Math.max(0, cutoffStep)]!;
+  // Without recent updates, every node that is out of sync lacks an overdue one. Otherwise, assume that all nodes lack
+  // all recent updates, and that the remaining gaps are concentrated in as few nodes as possible, `born` in each.
   return recentUpdates === 0
     ? 1 - lastOf(inSyncShare)
     : Math.max(0, lastOf(missingPerNode) - recentUpdates) / born;
