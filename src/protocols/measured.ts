@@ -92,6 +92,7 @@ export function measuredDefaults(model: Model, declared: Declared): Defaults {
   const { measuredAs = "rumor", counts = {}, gauges = {}, messages = {}, timers = {} } = model;
   const standard = standardDefaults(measuredAs, declared);
   const hasCountsOrGauges = Object.keys({ ...counts, ...gauges }).length > 0;
+  // Extend the standard defaults: first with the model's counts and gauges, if any, and then with its conditions.
   const defaults = applyConditions(
     hasCountsOrGauges
       ? {
@@ -160,6 +161,7 @@ function applyConditions(
 ): Partial<Protocol> {
   const conditions = conditionsOf(model);
   if (Object.keys(conditions).length === 0) return defaults;
+  // Add the measures of the conditions. An "own" model spreads no rumor, so its coverage has no meaning.
   const isOwn = model.measuredAs === "own";
   const parameters = Object.keys({ ...defaults.parameters, ...declared.parameters });
   const base = {
@@ -167,6 +169,7 @@ function applyConditions(
     ...(isOwn && { spreadsNothing: true }),
   };
   const measures = withConditions(base, conditions, parameters);
+  // Put them first in each list of headline measures. `spreads` is the only entry of an answer that is not a list.
   const { spreads: _, ...answerLists } = (defaults.answer ?? { calm: ["bytesPerNode"] }) as Answers;
   const conditionMeasures = conditionAnswers(conditions);
   const answer = {
@@ -176,7 +179,7 @@ function applyConditions(
     spreads: defaults.endless !== true,
   } as Answers;
   if (measures.endsWhenAnswered !== true) return { ...defaults, measures, answer };
-  // The conditions end the trial, so it has no fixed length.
+  // From here on, the conditions end the trial, so it has no fixed length.
   const { length: _length, ...withoutLength } = defaults;
   // A fault may break a condition only after a timeout. So the trial waits as long as an endless one would.
   const timing = { ...endlessDefaults(declared).timing, waits: true };

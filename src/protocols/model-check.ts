@@ -82,7 +82,8 @@ export function checkModel(model: Model): void {
 
 /** Rejects a misplaced `durable`. A restart keeps or clears a whole field, so only whole node fields can be durable. */
 function checkDurable({ node = {}, types = {}, link = {} }: Model): void {
-  // A plain type string is split into characters here, so it gives no names: a field that is no row always passes.
+  // The durable members of a record. A single type, such as "u32 durable", has no members and gives an empty list,
+  // because `Object.entries` yields its characters, and none of them contains " durable".
   const durableNames = (members: string | Members): string[] =>
     Object.entries(members).flatMap(([name, type]) =>
       String(type).includes(" durable") ? name : [],

@@ -73,7 +73,7 @@ function namesOf(models: readonly Model[], parameters: readonly string[] | undef
     mergeEntries(models, (each) => each.sizes),
     (of, name) => formula(name, of),
   );
-  const length = (name: string): Formula => {
+  const declaredLength = (name: string): Formula => {
     if (Object.hasOwn(sizes, name)) return sizes[name]!;
     if (name === "nodes" || name === "shards") return formula(name, (settings) => settings[name]);
     // Without a list of parameters, every other name is taken to be one.
@@ -81,11 +81,12 @@ function namesOf(models: readonly Model[], parameters: readonly string[] | undef
     const known = [...parameters, ...Object.keys(sizes), "nodes"];
     throw new Error(`${name} is neither a parameter nor a size${meantName(name, known)}`);
   };
-  // A group is the first nodes, so its size is capped at `nodes`. `name` is the parameter or size that counts it.
+  // A group declares its size as the name of a parameter or size. The result keeps that `name`, and adds the actual
+  // `count`, which is capped at `nodes` because a group consists of the first nodes.
   const groups = mapValues(
     mergeEntries(models, (each) => each.groups),
     ({ count: name }) => {
-      const declaredCount = length(name);
+      const declaredCount = declaredLength(name);
       return {
         name,
         count: formula(`first ${name}`, (s) => Math.min(declaredCount.value(s), s.nodes)),
@@ -105,8 +106,9 @@ function namesOf(models: readonly Model[], parameters: readonly string[] | undef
   // The types that are being resolved, to detect cycles.
   const resolving = new Set<string>();
   const names: Names = {
-    // A list with one entry per group member has the group's actual size.
-    length: (name) => Object.values(groups).find((g) => g.name === name)?.count ?? length(name),
+    // A name that counts a group gives the group's capped size, so that a list has one entry per actual member.
+    length: (name) =>
+      Object.values(groups).find((g) => g.name === name)?.count ?? declaredLength(name),
     type(name) {
       if (scalarTypes.includes(name)) return undefined;
       if (!Object.hasOwn(declared, name)) {
@@ -157,18 +159,20 @@ function columnsOf(model: Model, names: Names): Column[] {
 
 /**
  * The layout of a message or timer. The engine passes the first word after the header as a scalar, so a leading list,
- * set or record starts one word later.
+ * set or record is shifted: it starts one word later. Over a link, the members start one word later anyway.
+ * @param hasMeasuredAs whether the model has `measuredAs`, which adds STARTED_AT to its timers
  */
-function letterType(letter: Letter, names: Names, isMeasured: boolean): RecordType {
+function letterType(letter: Letter, names: Names, hasMeasuredAs: boolean): RecordType {
   const { like, isOverLink, isTimer } = letter;
   const members =
-    isTimer && isMeasured ? { ...letter.members, [STARTED_AT]: "u32" } : letter.members;
-  const type = recordOf(like, members, names, HEADER_WORDS + (isOverLink ? 1 : 0));
-  const startsWithNumber = (type.slots[0]?.type.sort ?? "number") === "number";
-  // A timer with members of its own and no STARTED_AT is never shifted. One that reuses a message's members (`like`)
-  // shares that message's type in the steps, so it must share its layout too.
-  const needsNoShift = startsWithNumber || (isTimer && !isMeasured && like === letter.name);
-  return needsNoShift ? type : recordOf(like, members, names, HEADER_WORDS + 1);
+    isTimer && hasMeasuredAs ? { ...letter.members, [STARTED_AT]: "u32" } : letter.members;
+  // Lay the members out once, to learn the type of the first.
+  const unshifted = recordOf(like, members, names, HEADER_WORDS + (isOverLink ? 1 : 0));
+  const startsWithNumber = (unshifted.slots[0]?.type.sort ?? "number") === "number";
+  // Without `measuredAs`, timers are exempt from the shift if they declare their own members (`like` is their name).
+  // A timer that reuses a message's members shares that message's type in the steps, so it needs the same layout.
+  const needsNoShift = startsWithNumber || (isTimer && !hasMeasuredAs && like === letter.name);
+  return needsNoShift ? unshifted : recordOf(like, members, names, HEADER_WORDS + 1);
 }
 
 /**
@@ -186,8 +190,8 @@ export function layoutOf(model: Model, parameters?: readonly string[]): Layout {
     const members = mergeEntries(models, (each) => each[name]);
     return recordOf(name, members, names);
   }) as [RecordType, RecordType];
-  // With `measuredAs`, scratch memory is a field. Other models must keep the field numbers of their family, so the engine
-  // places their scratch memory.
+  // With `measuredAs`, scratch memory is one more field. Other models get it from the engine (`scratchBytes`): steps
+  // find a field by its index, and models that share steps must agree on these indexes.
   if (model.measuredAs !== undefined && scratch.slots.length > 0) {
     const owners = names.length("shards");
     columns.push({

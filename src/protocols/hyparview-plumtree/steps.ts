@@ -58,9 +58,8 @@ function senderOf(broadcast: u32): Node | null {
   return null;
 }
 /**
- * Counts the nodes of the shard that have a broadcast, and clears the tallies of the broadcast after the next.
- * `live` and `got` are for this broadcast; `owed` and `delivered` are their sums over all broadcasts. The `…Of` tallies
- * are ring buffers for the LATEST most recent broadcasts.
+ * Measures a finished broadcast in this shard. `live` counts the nodes that are up, and `got` those of them that have
+ * the broadcast. `owed` and `delivered` are their sums over all broadcasts.
  */
 function countReach(broadcast: u32): void {
   count.live = 0;
@@ -71,13 +70,15 @@ function countReach(broadcast: u32): void {
   }
   count.owed += count.live;
   count.delivered += count.got;
+  // The `…Of` tallies are ring buffers for the LATEST most recent broadcasts. Read this broadcast's entries.
   count.copies = count.copiesOf[broadcast % LATEST];
   count.hops = count.hopsOf[broadcast % LATEST];
   count.mostHops = count.mostHopsOf[broadcast % LATEST];
-  const next = (broadcast + 2) % LATEST;
-  count.copiesOf[next] = 0;
-  count.hopsOf[next] = 0;
-  count.mostHopsOf[next] = 0;
+  // The next broadcast starts in this tick. Clear the entries of the one after it.
+  const afterNext = (broadcast + 2) % LATEST;
+  count.copiesOf[afterNext] = 0;
+  count.hopsOf[afterNext] = 0;
+  count.mostHopsOf[afterNext] = 0;
 }
 
 export function measure(): void {

@@ -71,11 +71,14 @@ const table = {
   // When each bucket last changed.
   changes: "u16[buckets]",
 };
-/** A shard's bookkeeping: the bucket layout, the next lookup slot and last serial, and when active outages began. */
-const rules = {
+/** What each shard keeps besides its lookups. The model stores it in the field `rules`. */
+const bookkeeping = {
+  // The index in `contacts` at which each of at most 32 buckets starts, followed by the end of the last bucket.
   bucketStarts: "u32[34]",
+  // Where the search for a free lookup slot begins, and the serial number of the latest lookup.
   nextSlot: "u32",
   lastSerial: "u32",
+  // One bit per active outage, and for each of the 32 bits the tick at which its outage began.
   outages: "u32",
   outageSince: "u32[32]",
   // Padding, so that shards do not share a cache line.
@@ -87,14 +90,16 @@ const tallies = {
   upkeepBytes: "f64",
 };
 /**
- * A "mark" (slot and serial number) identifies a lookup, because a response may arrive after the slot was reused. It is
- * 0 once the lookup ends.
+ * The members of a "mark", which identifies a lookup. They overlay one word: `mark` is the whole word, and the others
+ * are its bits. The serial number is needed because a response may arrive after the lookup's slot was reused. The mark
+ * is 0 once the lookup ends.
+ * @param word the index of that word in the record
  */
 const markAt = (word: number) => ({
   mark: `u32 @${word}`,
   slot: `u32:20 @${word}`,
   serial: `u32:11 @${word}.20`,
-  // Whether a user started the lookup. All other lookups are maintenance.
+  // "Is a user's": true for measured lookups and for stores of records. All other lookups are maintenance.
   isUsers: `bool:1 @${word}.31`,
 });
 
@@ -140,6 +145,7 @@ export const model: Model<ParameterName> = {
     Lookup: {
       asker: "Node",
       target: "u32",
+      // Word 2 follows `asker` and `target`.
       ...markAt(2),
       began: "u32",
       purpose: "Purpose:8",
@@ -156,18 +162,23 @@ export const model: Model<ParameterName> = {
     Lookups: "Lookup[lookupSlots]",
     Table: table,
   },
+  // `stored` has, for each record, the tick at which the node's copy expires.
   node: { tables: table, stored: "u32[records]" },
-  shard: { rules, lookups: "Lookups" },
+  shard: { rules: bookkeeping, lookups: "Lookups" },
+  // `order` lists all nodes sorted by id, and `starts` has the index in it at which each bin begins.
   firstShard: { order: "Node[nodes]", starts: "u32[binStarts]" },
   tallies: { tallies },
   scratch: {
+    // The contacts of one bucket (the widest has 128), and the random sort keys that choose them in a computed bucket.
     bucket: "Node[128]",
     preferences: "u32[128]",
+    // The K contacts nearest to a target (K is at most 32), and their distances from it.
     nearest: "Node[32]",
     distances: "u32[32]",
   },
   messages: {
     findNode: { mark: "u32", target: "u32", record: "u32?" },
+    // Words 0 to 2 of a message are its header, so the mark is the first member here too.
     nodes: { ...markAt(3), size: "u8", hasRecord: "bool:1", nearest: "Node[k]" },
     getPeers: "findNode",
     peers: "nodes",
@@ -175,12 +186,14 @@ export const model: Model<ParameterName> = {
     ping: {},
     pong: {},
   },
-  // In order: a lookup's next timeout, a ping's timeout, a node's join or return, and the retry of a lookup that
-  // found no free slot.
   timers: {
+    // A lookup's next timeout.
     lookupDue: { slot: "u32" },
+    // A ping's timeout. `newcomer` may replace the peer if that does not answer.
     pingOver: { peer: "Node", newcomer: "Node?" },
+    // The node joins or returns at `tick`.
     comes: { tick: "u32" },
+    // The retry of a measured lookup that found no free slot.
     again: { lookup: "u32" },
   },
   whileDown: ["lookupDue", "pingOver", "comes", "again"],

@@ -51,8 +51,9 @@ const model: Model<"subjects" | "longest" | "acceptedPause" | "checkInterval"> =
     acceptedPause: ({ parameters, ticksPerMs, periodTicks }) =>
       Math.round((parameters.acceptedPause * ticksPerMs * PERIOD_UNITS) / periodTicks),
     checkTicks,
-    // Array lengths: an entry per tracked node, or none if the settings need no squares, or no digests.
+    // The length of `squares`: one entry per tracked node, or none for the exponential law, which needs no variance.
     squared: ({ parameters }) => (parameters.law === EXPONENTIAL ? 0 : parameters.subjects),
+    // The length of a digest: one entry per tracked node, or none with direct heartbeats.
     digested: ({ parameters }) => (parameters.spreading === DIRECT ? 0 : parameters.subjects),
   },
   // Sums of the squared intervals in the windows.
@@ -146,6 +147,7 @@ export default defineProtocol({
   model,
   fields: detectorFields,
   traffic,
+  // Checks once per period happen in a node's turn, without a timer. Otherwise timers reach at most to the next turn.
   timerTicks: (settings) =>
     checkTicks(settings) === settings.periodTicks ? 0 : settings.periodTicks,
   measures: arrivalMeasures({
@@ -153,10 +155,11 @@ export default defineProtocol({
     cells: counters.cells,
     derive: (cells) => ({ arrivals: counters.read(cells)("arrivals") }),
     summary: ({ arrivals = [], pairsUp = [], falseAlarms = [] }) => {
-      const periods = sum(pairsUp.slice(1)) / STEPS_PER_PERIOD;
+      // `pairsUp` counts, in each sample, the pairs of a live observer and a live tracked node.
+      const pairPeriods = sum(pairsUp.slice(1)) / STEPS_PER_PERIOD;
       const count = lastOf(arrivals);
       return {
-        arrivalsPerPairPeriod: periods === 0 ? null : count / periods,
+        arrivalsPerPairPeriod: pairPeriods === 0 ? null : count / pairPeriods,
         falseDownsPerArrival: count === 0 ? null : lastOf(falseAlarms) / count,
       };
     },

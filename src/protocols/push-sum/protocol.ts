@@ -40,13 +40,15 @@ function counterReader(cells: readonly number[]): (counter: Counter) => number {
 }
 
 /**
- * The sum of (sum - weight * truth)^2 at the start, from counters that were taken around 0. Each weight is then 0 or 1,
- * so "errors" holds the sums of the nodes with a weight, and a node without one adds its whole square.
+ * The potential Σ(s - w * truth)^2 of the first sample, where s and w are a node's sum and weight. The steps do not
+ * know `truth` yet and use 0 instead, and each w is still 0 or 1. So the counter "potential" holds Σs^2, and "errors"
+ * holds Σ(w * s). Multiplied out, the result is potential - 2 * truth * errors + truth^2 * weights.
  */
 function firstPotential(counterValue: (counter: Counter) => number, truth: number): number {
   const sumsWithoutWeight = counterValue("sums") - counterValue("errors");
-  const ifAllHadWeight = counterValue("potential") - truth * truth * counterValue("weights");
-  return ifAllHadWeight + 2 * truth * sumsWithoutWeight;
+  // Substituting errors = sums - sumsWithoutWeight and sums = truth * weights gives these two terms.
+  const mainTerm = counterValue("potential") - truth * truth * counterValue("weights");
+  return mainTerm + 2 * truth * sumsWithoutWeight;
 }
 
 const named: Measures["named"] = {

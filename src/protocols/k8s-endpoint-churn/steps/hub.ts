@@ -12,6 +12,7 @@ import { deathOf, goneFor, perMs, returnOf, ticksOf } from "./truth";
 
 /** The maximum number of watchers that a hub scans to find one that is waiting for a list. */
 const SCAN_MAX = 4096;
+/** Headers of a message: TCP, HTTP/2 and the metadata of an object. */
 const HEADER_BYTES = 400;
 /** Bytes in a millisecond at 1 Mbit/s. */
 const BYTES_OF_MBPS = 125.0;
@@ -70,10 +71,12 @@ function detectDeadNodes(hub: Node): void {
   const isCheckDue = !hasLeases || now % ticksOf(settings.monitorInterval) == 0;
   for (let subject = 0; subject < settings.subjects; subject++) {
     const isDrained = shard.gone[subject].isDrained;
+    // A drained node is handled at once, any other only at a check. A tracked node that is a hub has no endpoints.
     if ((!isCheckDue && !isDrained) || trackedNode(c, settings.subjects, subject) < settings.hubs) continue;
     const isSilent = hasLeases
       ? now + 1 - world.hubs[hub].afterRenewal[subject] > ticksOf(settings.leaseDuration)
       : goneFor(subject) > shard.detectTicks;
+    // A node that was declared dead is back once it renews its lease or, in Consul, as soon as it has really returned.
     if (isDrained || isSilent) store(hub, deathOf(subject));
     else if (hub.heard.has(deathOf(subject)) && (hasLeases || shard.happened.has(returnOf(subject)))) store(hub, returnOf(subject));
   }

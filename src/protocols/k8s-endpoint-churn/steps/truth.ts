@@ -16,8 +16,9 @@ const TIMES = 0xf6000000;
 const OWNERS = 0xf6100000;
 const SERVICE = 0xf6200000;
 const EULER_GAMMA = 0.5772156649015329;
-/** memberlist's probe interval, and the periods until a dead node is first pinged. */
+/** memberlist's probe interval. */
 const PROBE_MS = 1000;
+/** The mean number of probe intervals until some node first pings a dead one: e / (e - 1), as in the SWIM paper. */
 const FIRST_PING = 1.58;
 /** Consul's agent/ae.go, serverUpIntv. */
 const SERVER_UP_MS = 3000;
@@ -53,7 +54,7 @@ function setIntervals(): void {
   shard.serverUpPeriods = periodsOf(SERVER_UP_MS * stagger);
   shard.syncPeriods = periodsOf(settings.proxySync);
   shard.exchangePeriods = periodsOf(settings.pushPullInterval) * pushPullFactor(nodes.length);
-  // memberlist finds a dead node after the first ping, the timeouts of a probe, and the shortest suspicion.
+  // In probe intervals, memberlist needs FIRST_PING to ping a dead node, 1 for that probe to fail, and `suspicion`.
   // -log(1 / n) / LN_10 is log10(n).
   const suspicion = settings.suspicionMult * Math.max(1, -Math.log(1 / nodes.length) / LN_10);
   shard.detectTicks = Math.floor((FIRST_PING + 1 + suspicion) * PROBE_MS * perMs());
@@ -84,6 +85,7 @@ function uniform(purpose: u32, change: u32): f64 {
 
 /** Endpoints of the service that a change concerns. Sizes follow Zipf's law with exponent 1. */
 export function serviceSize(change: u32): u32 {
+  // This is ln(services + 1). The error bound of the steps' logarithm covers only arguments up to 1.
   const logServices = -Math.log(1 / (settings.services + 1));
   // The rank is log-uniform, so a service is chosen in proportion to its size. The size is endpoints / (rank * H), where
   // the harmonic number H is about ln(services) + EULER_GAMMA.

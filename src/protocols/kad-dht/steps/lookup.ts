@@ -117,11 +117,14 @@ function isAwaited(entry: Entry): bool {
 
 /** Asks the next nodes, or ends the lookup. */
 function advanceLookup(lookup: Lookup): void {
+  // The lookup has converged once its `settled` nearest nodes have answered. Without `followUp` it then ends. With it,
+  // the lookup asks the rest of the K nearest once, and ends when all K have answered.
   if (lookup.isFollowingUp || haveAnswered(lookup, settings.settled == 0 ? settings.k : settings.settled)) {
     if (!settings.followUp || haveAnswered(lookup, settings.k)) end(lookup);
     else if (!lookup.isFollowingUp) followUp(lookup);
     return;
   }
+  // Not converged: keep `alpha` queries open. With `rounds`, first wait until none is open.
   if (settings.rounds && lookup.open > 0) return;
   const queriesBefore = lookup.queries;
   while (lookup.open < settings.alpha) {
@@ -172,6 +175,7 @@ function ask(lookup: Lookup, entry: Entry): void {
   lookup.queries++;
   if (!lookup.isUsers) countUpkeep(Kind.findNode);
   const node = lookup.asker;
+  // Entries at 1 hop come from the node's own table, except that a join also starts from a bootstrap node.
   const isContact = entry.hops == 1 && lookup.purpose != Purpose.join;
   if (isLibp2p() && isContact && bucketFor(node, entry.peer) < PROTECTED_BUCKETS) connect(c, node, entry.peer);
   const mark = lookup.mark;
