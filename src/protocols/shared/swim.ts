@@ -81,8 +81,8 @@ export function memberBytes({ parameters }: Pick<ProtocolSettings, "parameters">
 }
 
 /**
- * memberlist's net.go refuses an exchange with too many members or bytes.
- * @returns `stateLimit` if it is refused, otherwise 0; so with `stateLimit` 0 (no limit), nothing is refused
+ * The size in MiB at which exchanges of full state are cut off, or 0 if they are accepted. memberlist's net.go refuses
+ * an exchange with too many members or bytes. With `stateLimit` 0 (no limit), the model refuses none.
  */
 export function refusedMiB(settings: Pick<ProtocolSettings, "nodes" | "parameters">): number {
   const {
@@ -94,7 +94,7 @@ export function refusedMiB(settings: Pick<ProtocolSettings, "nodes" | "parameter
     : 0;
 }
 
-/** A warning when a group is too large for exchanges of full state. */
+/** The text of a warning if the cluster is so large that its exchanges of full state are refused, else undefined. */
 export function refusedState(
   settings: Pick<ProtocolSettings, "nodes" | "parameters">,
 ): string | undefined {

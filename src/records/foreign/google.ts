@@ -46,6 +46,7 @@ const COMPLEXITY = ["BigO", "RMS"];
 function markAggregates(benchmarks: readonly Entry[]): Entry[] {
   const names = new Set(benchmarks.map((each) => each.name));
   return benchmarks.map((each) => {
+    // Split "NAME_mean" into base and kind. Both stay "" without such a suffix, or in a newer file, which has run_name.
     const [, base = "", kind = ""] =
       (each.run_name === undefined && AGGREGATE.exec(each.name)) || [];
     // A suffix alone may be part of a benchmark's own name, so also require its runs, or its mean and stddev.

@@ -89,7 +89,7 @@ async function readIndex(name: string, file: string): Promise<readonly Findings[
     version = await index.version();
     const isCurrentIndex = version === INDEX_VERSION && (await isUsableAsIndex(database));
     const all = isCurrentIndex ? await index.all() : [];
-    // A writer may have changed the file meanwhile.
+    // Discard the rows if a writer has changed the file meanwhile. A newer version goes on to `checkVersion` below.
     if (version <= INDEX_VERSION) return changedAt() === before ? all : [];
   } catch (error) {
     // An unreadable index is treated as empty, because all its data can be read from the records.
@@ -97,7 +97,7 @@ async function readIndex(name: string, file: string): Promise<readonly Findings[
   } finally {
     await database?.close();
   }
-  // Outside the `try`, which would swallow its InputError.
+  // Throws for a newer version. It is outside the `try`, whose `catch` would swallow that InputError.
   checkVersion(name, version);
   return [];
 }

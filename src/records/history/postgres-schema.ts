@@ -36,7 +36,7 @@ export interface Layout {
 }
 
 interface Table {
-  /** Whether it has exactly the columns and the key that hearsay gives a table of this name. */
+  /** Whether it is hearsay's, in any schema: it has the columns and the key that hearsay gives a table of this name. */
   readonly isOwn: boolean;
   readonly mayRead: boolean;
   readonly mayMove: boolean;
@@ -51,7 +51,7 @@ interface Schema {
 }
 
 interface ExistingSchemas {
-  /** The schema reserved for the history, which may not exist yet. */
+  /** The schema reserved for the history, which may not exist yet. Unrelated to a table's `isOwn`. */
   readonly own: Schema;
   /** The store of an earlier version. */
   readonly old: Schema | undefined;
@@ -74,18 +74,21 @@ export async function findLayout(database: Database): Promise<Layout> {
 }
 
 async function readLayout(database: Database): Promise<Layout> {
-  const { own, old } = await findSchemas(database);
-  const stores = [own, old].filter((schema): schema is Schema => hasOwnTable(schema, "archive"));
-  const [first] = stores;
-  // Only the index of the first store is used. `first` is defined whenever it has a table.
+  const { own: reserved, old } = await findSchemas(database);
+  const stores = [reserved, old].filter((schema): schema is Schema =>
+    hasHearsayTable(schema, "archive"),
+  );
+  const [indexStore] = stores;
+  // The index comes from one store only: the one in the reserved schema, or else the old one. Without any store no
+  // table is readable, so `indexStore!` is not reached.
   const isReadable = (table: string): boolean =>
-    hasOwnTable(first, table) && first!.tables.get(table)!.mayRead;
+    hasHearsayTable(indexStore, table) && indexStore!.tables.get(table)!.mayRead;
   const isCurrent =
     Object.keys(INDEX_TABLES).every(isReadable) &&
-    (await new IndexTables(database, first!.prefix).version()) === INDEX_VERSION;
+    (await new IndexTables(database, indexStore!.prefix).version()) === INDEX_VERSION;
   return {
     archives: stores.map(({ prefix }) => prefix),
-    index: isCurrent ? first!.prefix : undefined,
+    index: isCurrent ? indexStore!.prefix : undefined,
   };
 }
 
@@ -99,7 +102,7 @@ export async function prepareLayout(database: Database): Promise<string> {
     // Two first writers would both create the tables.
     await database.all("SELECT pg_advisory_xact_lock(hashtext(?))", [SCHEMA]);
     const found = await findSchemas(database);
-    const schema = hasOwnTable(found.own, "archive")
+    const schema = hasHearsayTable(found.own, "archive")
       ? found.own
       : await chooseSchema(database, found);
     prefix = schema.prefix;
@@ -118,41 +121,42 @@ export async function prepareLayout(database: Database): Promise<string> {
 }
 
 /**
- * Prepares the first write. It creates the history's schema, and moves an old store there if the user may. An old store
- * that cannot be moved stays in use, unless one of its table names is taken by a table that is not hearsay's.
+ * Prepares the first write: creates the reserved schema, and moves an old store there if the user may.
  * @returns the schema of the store from now on
  */
 async function chooseSchema(
   database: Database,
-  { own, old, current }: ExistingSchemas,
+  { own: reserved, old, current }: ExistingSchemas,
 ): Promise<Schema> {
-  const rights = await rightsIn(database, own.name);
+  const rights = await rightsIn(database, reserved.name);
   const tables = [...(old?.tables.values() ?? [])];
-  const mayMove = rights.mayCreate && tables.every((table) => !table.isOwn || table.mayMove);
-  if (old !== undefined && !mayMove && tables.every(({ isOwn }) => isOwn)) return old;
-  await createSchema(database, own.name, current, rights);
-  if (old !== undefined && mayMove) await moveTables(database, old, own);
-  return own;
+  // Only hearsay's tables are moved, so the user needs no rights on the others.
+  const mayMoveStore = rights.mayCreate && tables.every((table) => !table.isOwn || table.mayMove);
+  // An old store that cannot be moved stays in use, unless somebody else's table has one of the names that it needs.
+  if (old !== undefined && !mayMoveStore && tables.every(({ isOwn }) => isOwn)) return old;
+  await createSchema(database, reserved.name, current, rights);
+  if (old !== undefined && mayMoveStore) await moveTables(database, old, reserved);
+  return reserved;
 }
 
 async function findSchemas(database: Database): Promise<ExistingSchemas> {
   const [row] = await database.all("SELECT coalesce(current_schema(), 'public') AS name");
   const current = String(row!["name"]);
-  const own = await inspectSchema(database, historySchemaName(current));
-  if (hasOwnTable(own, "versions") && own.tables.get("versions")!.mayRead) {
-    checkVersion(STORE_NAME, await new IndexTables(database, own.prefix).version());
+  const reserved = await inspectSchema(database, historySchemaName(current));
+  if (hasHearsayTable(reserved, "versions") && reserved.tables.get("versions")!.mayRead) {
+    checkVersion(STORE_NAME, await new IndexTables(database, reserved.prefix).version());
   }
-  const foreignTable = [...own.tables].find(([, { isOwn }]) => !isOwn);
+  const foreignTable = [...reserved.tables].find(([, { isOwn }]) => !isOwn);
   if (foreignTable !== undefined) {
     throw new InputError(
-      `--store: hearsay did not create ${own.name}.${foreignTable[0]}: use another database`,
+      `--store: hearsay did not create ${reserved.name}.${foreignTable[0]}: use another database`,
     );
   }
   const old =
-    own.name === current
+    reserved.name === current
       ? undefined
       : await findOldStore(database, await inspectSchema(database, current));
-  return { own, old, current };
+  return { own: reserved, old, current };
 }
 
 /** Each search path has its own history, as it had when the tables were in the current schema. */
@@ -165,8 +169,8 @@ function historySchemaName(current: string): string {
 
 /** @returns undefined unless an earlier version has made the archive in this schema */
 async function findOldStore(database: Database, schema: Schema): Promise<Schema | undefined> {
-  if (!hasOwnTable(schema, "archive")) return undefined;
-  const hasIndex = FIRST_TABLES.every((table) => hasOwnTable(schema, table));
+  if (!hasHearsayTable(schema, "archive")) return undefined;
+  const hasIndex = FIRST_TABLES.every((table) => hasHearsayTable(schema, table));
   if (!hasIndex && !schema.tables.get("archive")!.mayRead) return undefined;
   // Checks a few records, because one may be damaged.
   const rows = await database.all(`SELECT key, text FROM ${schema.prefix}archive LIMIT 3`);
@@ -250,10 +254,10 @@ async function createSchema(
 }
 
 /** Moves the tables to the new schema. Each keeps its rows, its privileges and the views on it. */
-async function moveTables(database: Database, old: Schema, own: Schema): Promise<void> {
+async function moveTables(database: Database, old: Schema, reserved: Schema): Promise<void> {
   for (const [table, { isOwn }] of old.tables) {
-    if (isOwn && !own.tables.has(table)) {
-      await database.run(`ALTER TABLE ${old.prefix}${table} SET SCHEMA ${quoted(own.name)}`);
+    if (isOwn && !reserved.tables.has(table)) {
+      await database.run(`ALTER TABLE ${old.prefix}${table} SET SCHEMA ${quoted(reserved.name)}`);
     }
   }
 }
@@ -289,7 +293,7 @@ async function listGrants(
   return rows.map((row) => ({ right: String(row["privilege_type"]), role: String(row["role"]) }));
 }
 
-function hasOwnTable(schema: Schema | undefined, table: string): boolean {
+function hasHearsayTable(schema: Schema | undefined, table: string): boolean {
   return schema?.tables.get(table)?.isOwn === true;
 }
 

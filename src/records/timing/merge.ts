@@ -23,7 +23,7 @@ export function mergeParts(parts: readonly Part[]): TimingRecord {
   const first = ordered[0]!.record.header;
   const plan = first.plan ?? [];
   const shards = ordered.map((part) => withOwnCanaries(part, ordered[0]!));
-  const rows = sortByPlan(plan, shards);
+  const rows = joinInPlanOrder(plan, shards);
   const { plan: _, ...rest } = first;
   const header: TimingHeader = {
     ...rest,
@@ -109,8 +109,8 @@ function checkedParts(parts: readonly Part[]): Part[] {
   return [...byIndex.entries()].toSorted(([a], [b]) => a - b).map(([, part]) => part);
 }
 
-/** A part, with its rows after `withOwnCanaries` has renamed them. */
-interface Shard {
+/** The rows of one shard after `withOwnCanaries` has renamed its canaries, and the part that they come from. */
+interface ShardRows {
   readonly part: Part;
   readonly rows: readonly TimingRow[];
 }
@@ -119,7 +119,7 @@ interface Shard {
  * Renames each canary that differs from the first part's to "ID@SHARD". That happens when shards ran separately. The
  * parts of a split record have equal canaries, which keep their ids.
  */
-function withOwnCanaries(part: Part, first: Part): Shard {
+function withOwnCanaries(part: Part, first: Part): ShardRows {
   const known = new Map(first.record.rows.map((row) => [rowKey(row), JSON.stringify(row)]));
   const { index } = part.record.header.shard;
   const rows = part.record.rows.map((row) => {
@@ -129,11 +129,15 @@ function withOwnCanaries(part: Part, first: Part): Shard {
   return { part, rows };
 }
 
-/** Sorts rows by the plan. Rows with the same id follow each other, unless the plan lists the id once for each. */
-function sortByPlan(plan: readonly string[], shards: readonly Shard[]): TimingRow[] {
+/**
+ * Joins the rows of all shards in the order of the plan. Canaries that the plan does not list come last.
+ * @throws InputError unless each planned row is there, and each row except a canary is planned and in only one shard
+ */
+function joinInPlanOrder(plan: readonly string[], shards: readonly ShardRows[]): TimingRow[] {
   if (plan.length === 0) return [...shards[0]!.rows];
+  // Group the rows by id, and note which shard has each id. An id has one row per metric.
   const rowsById = new Map<string, TimingRow[]>();
-  const owner = new Map<string, Shard>();
+  const owner = new Map<string, ShardRows>();
   const unplannedCanaries: TimingRow[] = [];
   const planned = new Set(plan);
   for (const shard of shards) {

@@ -104,8 +104,9 @@ export function bytesMark(): f64 {
   return postedBytes(c);
 }
 /**
- * Counts all bytes from here to afterMessages or afterTurns: it subtracts the engine's running total, and they add it
- * back. A model calls it first in its eachTick.
+ * Starts to count sent bytes in `allBytes`: the engine's running total is subtracted here, and added when the count is
+ * closed. A tick has two counts, each between two engine hooks: from beforeMessages to afterMessages, and from the
+ * model's eachTick, which must call this first, to afterTurns.
  */
 export function openByteCount(): void {
   count.allBytes -= postedBytes(c);
@@ -113,10 +114,11 @@ export function openByteCount(): void {
 export function beforeMessages(): void {
   openByteCount();
 }
-/** Closes the count that openByteCount began: the two calls add the bytes sent between them. */
+/** Closes the count that beforeMessages opened. */
 export function afterMessages(): void {
   count.allBytes += postedBytes(c);
 }
+/** Closes the count that eachTick opened, in the same way. */
 export function afterTurns(): void {
   afterMessages();
 }

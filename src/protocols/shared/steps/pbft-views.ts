@@ -16,15 +16,15 @@ import { NewView, Node, Validator, ViewChange, count, settings, validators } fro
  * times out only once a quorum has asked for it; until then, the validator repeats its request.
  */
 export function onViewTimeout(replica: Validator): void {
-  const hasTimedOut = replica.isChanging ? countRequestsFrom(replica, replica.view) >= quorum() : primaryOf(replica.view) != replica;
+  const hasTimedOut = replica.isChanging ? countAskingAtLeast(replica, replica.view) >= quorum() : primaryOf(replica.view) != replica;
   if (hasTimedOut) requestView(replica, replica.view + 1);
   else {
     restartTimeout(replica);
     if (replica.isChanging) spreadViewChange(replica, replica.view, replica);
   }
 }
-/** Validators that asked for this view or a later one. */
-function countRequestsFrom(replica: Validator, view: u32): u32 {
+/** The number of validators that, as far as `replica` knows, have asked for `view` or a later one. */
+function countAskingAtLeast(replica: Validator, view: u32): u32 {
   let askers = 0;
   for (const asked of replica.viewChanges) if (asked >= view) askers++;
   return askers;
@@ -51,8 +51,8 @@ export function onViewChange(replica: Validator, m: ViewChange): void {
 function countRequest(replica: Validator, voter: Validator, view: u32): void {
   const isNewRequester = replica.viewChanges[voter] < replica.view && view >= replica.view;
   replica.viewChanges[voter] = view;
-  const forThisOrLater = countRequestsFrom(replica, replica.view);
-  const forLater = countRequestsFrom(replica, replica.view + 1);
+  const forThisOrLater = countAskingAtLeast(replica, replica.view);
+  const forLater = countAskingAtLeast(replica, replica.view + 1);
   // The timeout of a pending view change starts when its quorum is complete.
   if (isNewRequester && replica.isChanging && forThisOrLater == quorum()) restartTimeout(replica);
   if (forLater > faultsTolerated()) requestView(replica, nextAskedView(replica));

@@ -129,6 +129,7 @@ function stateSize(): u32 {
   return wireSize(c, sizes.refusedMiB > 0 ? sizes.refusedMiB * MIB : 1.0 * nodes.length * sizes.memberBytes);
 }
 
+/** Packs the node's beliefs into the message: three members per word, each with its incarnation above 2 status bits. */
 function writeStates(node: Node, m: Exchange | null): void {
   if (m == null) return;
   m.states.clear();
@@ -146,9 +147,10 @@ function writeStates(node: Node, m: Exchange | null): void {
 function mergeStates(node: Node, states: States): bool {
   let isNew = false;
   for (let s = 0; s < settings.subjects; s++) {
-    // The status is in the low 2 bits, and the incarnation in the next 8.
+    // A word holds three members. After the shift, the status is in the low 2 bits and the incarnation in the next 8.
     const state = states[Math.floor(s / 3)] >>> ((s % 3) * STATE_BITS);
     const peerStatus = (state & 3) as Status;
+    // Left becomes dead, alive stays alive, and both suspect and dead become suspect.
     const status = peerStatus == Status.left ? Status.dead : peerStatus == Status.alive ? Status.alive : Status.suspect;
     // The last argument is the accuser. "Left" is stored as dead, with the member as its own accuser.
     if (applyUpdate(node, s, status, (state >>> 2) & 255, peerStatus == Status.left ? nodeOfTracked(s) : node)) isNew = true;

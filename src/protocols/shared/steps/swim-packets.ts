@@ -13,14 +13,14 @@ import { Gossip, Member, Message, Node, Packet, Status, c, count, scratch, sizes
 const FIT_STREAM = 0xeb000000;
 
 /**
- * Moves queued updates into `scratch.packet`. An update about a tracked node needs space for all the members that it
- * represents. If only part of that is free, it is included with the corresponding probability.
+ * Moves queued updates into `scratch.packet`. A tracked node represents many members, so an update about it uses up
+ * the space of one update for each of them. The updates after it get only the space that is left.
  * @param ownBytes the message's size without updates
- * @param number distinguishes the node's packets within a tick
+ * @param packetId distinguishes the node's packets within a tick, so that each has its own random numbers
  * @returns the message's size with updates
  */
-export function pack(node: Node, ownBytes: u32, number: u32): u32 {
-  if (node.busy) return ownBytes + packQueue(node, ownBytes, number);
+export function pack(node: Node, ownBytes: u32, packetId: u32): u32 {
+  if (node.busy) return ownBytes + packQueue(node, ownBytes, packetId);
   scratch.packet.count = 0;
   return ownBytes;
 }
@@ -28,7 +28,7 @@ export function pack(node: Node, ownBytes: u32, number: u32): u32 {
  * Like `pack`, without the check for an idle node.
  * @returns the size of the updates alone
  */
-export function packQueue(node: Node, ownBytes: u32, number: u32): u32 {
+export function packQueue(node: Node, ownBytes: u32, packetId: u32): u32 {
   scratch.packet.count = 0;
   if (node.queued.isEmpty()) return 0;
   const queued = sortQueue(node);
@@ -39,10 +39,12 @@ export function packQueue(node: Node, ownBytes: u32, number: u32): u32 {
     const member = node.members[s];
     const bytes = member.status == Status.alive ? sizes.aliveBytes : sizes.alarmBytes;
     const representedBytes = bytes * newsWeight(s);
-    // An outage creates news about all its nodes at once. Other news comes one by one.
+    // The free space that the update needs to get in for certain. An outage creates news about all its nodes at once,
+    // and these updates compete for the packet. Other news comes one by one, so the space of one update is enough.
     const needed: f64 = isHitByOutage(s) ? representedBytes : bytes;
-    // `coin` is uniform between 0 and 1, so a partial fit succeeds with the probability capacity / needed.
-    if (needed <= capacity || (capacity >= bytes && coin(c, FIT_STREAM | (number << 8) | s, node) * needed < capacity)) {
+    // With less space, but enough for one update, it gets in with the probability capacity / needed. `coin` is uniform
+    // between 0 and 1, and has a separate stream for each packet and tracked node.
+    if (needed <= capacity || (capacity >= bytes && coin(c, FIT_STREAM | (packetId << 8) | s, node) * needed < capacity)) {
       addPiece(s, member.status, member.incarnation, member.accuser);
       packed += Math.floor(Math.min(representedBytes, capacity));
       member.transmits--;

@@ -65,6 +65,10 @@ export function onPing(node: Node, m: Ping): void {
   const bytes = pack(node, sizes.ackBytes, ACK_PACKET);
   attach(node.send.ack(m.from, { asker: m.asker, sequence: m.sequence, isKept: m.isKept }, { bytes }));
 }
+/**
+ * Ends the node's own probe, or passes the ack on to the asker. A helper that kept a relay frees it, and drops the ack
+ * if the relay has already timed out. A helper that had no free relay always passes the ack on.
+ */
 export function onAck(node: Node, m: Ack): void {
   hearPacket(node, m.packet);
   const asker = m.asker;
@@ -198,8 +202,8 @@ function targetOf(node: Node, attempt: u32): Node {
   return (rank >= node ? rank + 1 : rank) as Node;
 }
 /**
- * Writes each node's first probe target to `scratch.targets`. In round-robin mode, a kernel maps probe counts to
- * members in place.
+ * Writes each node's first probe target to `scratch.targets`. In round-robin mode, the list first holds the nodes'
+ * probe counts (hence the cast), and the kernel `orderedPeersOf` replaces each with the member whose turn it is.
  */
 export function firstTargets(batch: TurnBatch): void {
   const length = batch.length;
