@@ -94,7 +94,8 @@ function intervalText({
     end === 0 && unit === "rounds" ? "0" : readingText(unit, { value: end, digits }),
   );
   if (from === to) return "";
-  // The mean is rounded more coarsely than the bounds. Widen them to include it, avoiding "0.67 (0.556 to 0.667)".
+  // The mean is rounded more coarsely than the bounds, so it may seem to lie outside them: "0.67 (0.556 to 0.667)".
+  // If it really is inside, the rounded mean replaces the bound that it would pass.
   const mean = readingText(unit, { value, digits, ci95: [low, high] });
   const isInside = isMeasureUnit(unit) && low <= value && value <= high;
   return `(${isInside && isAbove(from, mean) ? mean : from} to ${isInside && isAbove(mean, to) ? mean : to})`;
@@ -206,8 +207,10 @@ export function factTiles(given: readonly Fact[]): string {
   return `${shared && `<p class="facts-of">${escape(shared)}</p>`}<ul class="facts">${tiles.join("")}</ul>`;
 }
 
+/** One tile, from top to bottom: the name, a line of figures, a caveat (`limit`), the verdict, and details. */
 function tile(fact: Fact, owners: string): string {
   const { name, unit, value, verdict, note } = fact;
+  // An HTML element of the class `kind`, or nothing if it has no text.
   const part = (tag: string, kind: string, words: string | undefined): string =>
     words ? `<${tag} class="${kind}">${escape(words)}</${tag}>` : "";
   const { was, limit } = beforeAndLimitTexts(fact);

@@ -1,6 +1,7 @@
 /**
  * Renders a column-width SVG figure for a paper. Lines differ in marker and dash as well as colour, so they work
- * in greyscale. Dimensions are in points. Only basic shapes and text are used, for compatibility with converters.
+ * in greyscale. Only basic shapes and text are used, for compatibility with converters. Dimensions are in points, and
+ * y grows downwards. Small unnamed numbers are gaps and offsets that suit the 8-point font.
  */
 import { DASHES, MARKERS, MARKER_PATHS } from "../chart.js";
 import { escape } from "../escape.js";
@@ -68,8 +69,8 @@ const DOUBTS = {
 
 /** Markup, and the height at which the next part begins. */
 type Part = readonly [svg: string, bottom: number];
-/** Maps data to coordinates. `series` is the index of a series, also called `style` because it selects the look. */
-type ToPosition = (at: number, value: number, series: number) => readonly [x: number, y: number];
+/** Maps data to coordinates. Throughout this file, `style` is the index of a series, which also selects its look. */
+type ToPosition = (at: number, value: number, style: number) => readonly [x: number, y: number];
 
 export function renderFigure(figure: Figure): string {
   const { along, value, series, title = "" } = figure;
@@ -124,13 +125,14 @@ function segment(x0: number, y0: number, x1: number, y1: number, attributes: str
 /** Lines that fit into a width. A longer word is cut into pieces. */
 function wrapToWidth(content: string, width: number): string[] {
   const most = Math.floor(width / CHARACTER_WIDTH);
+  // A line is up to `most` characters that end at a word's end or, failing that, the next `most` characters of a word.
   return content.match(new RegExp(`\\S.{0,${most - 1}}(?=\\s|$)|\\S{${most}}`, "gu")) ?? [];
 }
 
 function paragraph(content: string, x: number, top: number, width: number, attributes = ""): Part {
   const lines = wrapToWidth(content, width);
-  const svg = lines.map((line, at) =>
-    text(escape(line), x, top + (at + 1) * LINE_HEIGHT, attributes),
+  const svg = lines.map((line, index) =>
+    text(escape(line), x, top + (index + 1) * LINE_HEIGHT, attributes),
   );
   return [svg.join("\n"), top + lines.length * LINE_HEIGHT];
 }
@@ -153,7 +155,7 @@ function lineLook(style: number): string {
   return `stroke="${COLOURS[style % COLOURS.length]}" stroke-width="0.9"${dash}`;
 }
 
-/** Entries are in as many equal columns as fit. */
+/** Fills as many equal columns as fit, row by row. An entry is a line sample with a marker, and then the label. */
 function legend(series: readonly FigureSeries[], top: number, hasRows: boolean): Part {
   if (series.length === 0) return ["", top];
   const widest =
@@ -162,10 +164,12 @@ function legend(series: readonly FigureSeries[], top: number, hasRows: boolean):
   let y = top;
   let bottom = top;
   const entries = series.map(({ label, isLoose = hasRows }, style) => {
+    // The series' index also gives the entry's column. The first column starts a new row.
     if (style % columns === 0) y = bottom;
     const x = 4 + (style % columns) * widest;
     const [words, end] = paragraph(label, x + SWATCH, y, WIDTH - SWATCH - 6);
     bottom = Math.max(end, y + LINE_HEIGHT);
+    // The sample is 20 long. 7.3 below the entry's top, it is level with the middle of the label's first line.
     const line = isLoose ? "" : segment(x, y + 7.3, x + 20, y + 7.3, lineLook(style));
     return `${line}${marker(style, [x + 10, y + 7.3])}${words}`;
   });
@@ -204,35 +208,45 @@ function bottomAxis(axis: FigureAxis, scale: Scale, left: number, y: number) {
   return { svg: svg.join("\n"), bottom, xOf };
 }
 
+/** A plot with `along` as its x axis and the values on its y axis. `scale` is that of the y axis. */
 function linePlot(figure: Figure, along: FigureAxis, scale: Scale, top: number): Part {
-  const { value, series } = figure;
-  const ticks = scale.ticks.map((tick) => tickText(value, scale, tick));
-  const label = wrapToWidth(value.label, PLOT_HEIGHT + 20);
-  const widest = Math.max(...ticks.map((tick) => tick.replace(/<.*?>/g, "").length));
-  const left = label.length * LINE_HEIGHT + widest * 4.6 + 8;
+  const { value: yAxis, series } = figure;
+  // The left margin holds the y axis's rotated label and its widest tick label, at 4.6 per character without markup.
+  const tickLabels = scale.ticks.map((tick) => tickText(yAxis, scale, tick));
+  const labelLines = wrapToWidth(yAxis.label, PLOT_HEIGHT + 20);
+  const widest = Math.max(...tickLabels.map((tick) => tick.replace(/<.*?>/g, "").length));
+  const left = labelLines.length * LINE_HEIGHT + widest * 4.6 + 8;
+  // The x axis lies at the height `base`.
   const base = top + PLOT_HEIGHT;
-  const yOf = (at: number): number => base - scale.share(at) * PLOT_HEIGHT;
+  const yOf = (value: number): number => base - scale.share(value) * PLOT_HEIGHT;
   const xValues = series.flatMap(({ points, band = [] }) =>
     [...points, ...band].map(({ at }) => at),
   );
-  const { svg, bottom, xOf } = bottomAxis(
-    along,
-    scaleOf(xValues, [], /* hasZero */ false, along.scale),
-    left,
-    base,
-  );
-  const place: ToPosition = (at, amount) => [xOf(at), yOf(amount)];
-  const tick = (at: number, length: number) => segment(left - length, yOf(at), left, yOf(at), AXIS);
+  const {
+    svg: xAxisSvg,
+    bottom,
+    xOf,
+  } = bottomAxis(along, scaleOf(xValues, [], /* hasZero */ false, along.scale), left, base);
+  const place: ToPosition = (at, value) => [xOf(at), yOf(value)];
+  const tick = (value: number, length: number) =>
+    segment(left - length, yOf(value), left, yOf(value), AXIS);
   const turned = `${MIDDLE} transform="rotate(-90)"`;
   const parts = [
-    ...scale.ticks.map((at) => segment(left, yOf(at), RIGHT, yOf(at), GRID) + tick(at, 3)),
-    ...scale.minor.map((at) => tick(at, 1.5)),
-    ...scale.ticks.map((at, index) =>
-      text(ticks[index]!, left - 5, yOf(at) + 2.8, ' text-anchor="end"'),
+    // The grid and the y axis. Lowering a tick label by 2.8 centres it on its tick.
+    ...scale.ticks.map(
+      (value) => segment(left, yOf(value), RIGHT, yOf(value), GRID) + tick(value, 3),
     ),
-    ...label.map((line, at) => text(escape(line), -(top + base) / 2, 8 + at * LINE_HEIGHT, turned)),
+    ...scale.minor.map((value) => tick(value, 1.5)),
+    ...scale.ticks.map((value, index) =>
+      text(tickLabels[index]!, left - 5, yOf(value) + 2.8, ' text-anchor="end"'),
+    ),
+    // The rotation also turns the label's coordinates: (x, y) is written as (-y, x).
+    ...labelLines.map((line, index) =>
+      text(escape(line), -(top + base) / 2, 8 + index * LINE_HEIGHT, turned),
+    ),
     segment(left, top, left, base, AXIS),
-    svg,
+    // The x axis, then the data on top.
+    xAxisSvg,
     ...(figure.marks ?? []).map((at) => vertical(xOf(at), top, base)),
     ...bandsOf(series, place),
     ...seriesShapes(series, place, /* hasRows */ false),
@@ -242,12 +256,13 @@ function linePlot(figure: Figure, along: FigureAxis, scale: Scale, top: number):
 
 /** The name of a row is above its points, so long names take no width from the axis. */
 function rowPlot(
-  { value, series }: Figure,
+  { value: xAxis, series }: Figure,
   rows: readonly string[],
   scale: Scale,
   top: number,
 ): Part {
   let y = top;
+  // A row has its name, then a lane of height 6 for each of its series, then a rule. `first` is the first lane's y.
   const rowLayouts = rows.map((row, index) => {
     const [label, end] = paragraph(row, 4, y, WIDTH - 8);
     const seriesInRow = series.filter(({ points }) => points.some(({ at }) => at === index));
@@ -256,16 +271,16 @@ function rowPlot(
     return { label: label + rule, first: end + 5, seriesInRow };
   });
   const base = y + 1;
-  const { svg, bottom, xOf } = bottomAxis(value, scale, 8, base);
-  const place: ToPosition = (at, amount, style) => {
-    const { first, seriesInRow } = rowLayouts[at]!;
-    return [xOf(amount), first + seriesInRow.indexOf(series[style]!) * 6];
+  const { svg: xAxisSvg, bottom, xOf } = bottomAxis(xAxis, scale, 8, base);
+  const place: ToPosition = (rowIndex, value, style) => {
+    const { first: firstLaneY, seriesInRow } = rowLayouts[rowIndex]!;
+    return [xOf(value), firstLaneY + seriesInRow.indexOf(series[style]!) * 6];
   };
-  const grid = scale.ticks.map((at) => segment(xOf(at), top + 2, xOf(at), base, GRID));
+  const grid = scale.ticks.map((tick) => segment(xOf(tick), top + 2, xOf(tick), base, GRID));
   const parts = [
     ...grid,
     ...rowLayouts.map(({ label }) => label),
-    svg,
+    xAxisSvg,
     ...seriesShapes(series, place, /* hasRows */ true),
   ];
   return [parts.join("\n"), bottom];

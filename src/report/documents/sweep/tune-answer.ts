@@ -37,6 +37,8 @@ export function tuneAnswer(
     const isSure = rivals === 0 && all.every(({ state }) => state === "missed");
     return { ...noneAnswer({ all, names, noun: "setting" }, isSure), notes: undecidedNotes };
   }
+  // The sentence reads "X is the fastest setting that meets the goal". While rivals remain, it says "known to meet"
+  // instead or, if there are no goals, "so far".
   const [bestWord, betterWord] = superlative(best, least);
   const isSettled = rivals === 0;
   const soFar = isSettled ? "" : " so far";

@@ -35,7 +35,8 @@ export function sizedTasks(tasks: readonly TimedTask[]): SizedTask[] {
     const [sizes = []] = columns.toSorted((a, b) => new Set(b).size - new Set(a).size);
     if (new Set(sizes).size < SIZES_MIN) return [];
     return family.map((task, index) => {
-      // Replace the size with "n" wherever the label has it, and keep the other numbers.
+      // Replace the size with "n", and keep the other numbers. `at` is the column of the next number in the label.
+      // Columns are compared by content, because a label may give the size more than once.
       let at = 0;
       const [title, ...name] = labelOf(task)
         .replace(NUMBER, (text) => (columns[at++]!.join() === sizes.join() ? "n" : text))

@@ -103,10 +103,11 @@ function tasksOfGroup(title: string, rows: readonly TimingRow[]): Task[] {
       time: isTimedRow ? headTime(row, firstTaskTime!) : null,
     });
   }
-  const flaws = rows.flatMap(({ tasks: sides, flaws = [] }) =>
+  // A row's flaw names a side, base or head. Attach it to the task on that side.
+  const namedFlaws = rows.flatMap(({ tasks: sides, flaws = [] }) =>
     flaws.map((flaw) => [sides![flaw.side].name, flaw] as const),
   );
-  const byName = new Map(flaws);
+  const byName = new Map(namedFlaws);
   return [...tasks.values()].map((task) => ({ ...task, flaw: byName.get(task.name) }));
 }
 

@@ -15,9 +15,13 @@ const MEAN_OVER_MEDIAN = 1.3;
 
 const nameOf = ({ group, name }: TaskFacts): string => [...group, name].join(" > ");
 
-/** @param hasSides whether base and head are different builds */
+/**
+ * Lists the warnings, one kind after another. A row times two sides, base and head, so a task can appear several times.
+ * `byTask` has a list of these entries for each task, and an entry's `blocks` are its block times by round. All entries
+ * of a task share its name. The last one, which in the gate is the head's, supplies the times.
+ * @param hasSides whether base and head are different builds
+ */
 export function taskWarnings(rows: readonly TimingRow[], hasSides = true): string[] {
-  // One entry per side of each timed row, so a task can have several. `blocks` holds its block times by round.
   const sides = rows.flatMap((row) =>
     row.tasks === undefined || row.kind !== "wall" || row.metric !== "wall"
       ? []
@@ -32,7 +36,7 @@ export function taskWarnings(rows: readonly TimingRow[], hasSides = true): strin
       byTask.filter((entries) => entries.some(has)).map(([task]) => nameOf(task!)),
       line,
     );
-  // The first task of a group appears in several rows, so keep one warning per name and cause (the text before ":").
+  // Pairs of [name, warning] for flawed benchmarks. The key keeps one per name and cause (the text before ":").
   const flaws = new Map(
     rows
       .flatMap((row) => flawWarnings(row, hasSides))
@@ -43,6 +47,7 @@ export function taskWarnings(rows: readonly TimingRow[], hasSides = true): strin
     notes.map((line) => (isOneFile ? line : `${file}: ${line}`)),
   );
   return [
+    // Flawed benchmarks. Those with the same warning share a line.
     ...[...Map.groupBy(flaws.values(), ([, line]) => line)].flatMap(([line, entries]) =>
       withNames(
         entries.map(([name]) => name),
@@ -57,6 +62,7 @@ export function taskWarnings(rows: readonly TimingRow[], hasSides = true): strin
       ({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone !== true,
       "about as fast as an empty call, so the time is meaningless. The optimiser may have removed the work.",
     ),
+    // Tasks that are too fast for their counted steps. Those as fast as an empty call were reported above.
     ...byTask.flatMap((entries) => {
       const task = entries.at(-1)!;
       const ns = task.blocks.length === 0 ? Infinity : median(task.blocks.flat());
@@ -75,6 +81,7 @@ export function taskWarnings(rows: readonly TimingRow[], hasSides = true): strin
         .map(nameOf),
       "no result is returned, and the time suggests that the optimiser removed work. Return the result, or in Vitest assign it to a variable outside the task.",
     ),
+    // Occasional slow calls: the latest that calibration found (`rare`), or else those that the blocks show.
     ...byTask.flatMap((entries) => {
       const rare = entries.findLast((task) => task.rare !== null)?.rare;
       const line = rare ? rareText(rare) : unevenText(entries.at(-1)!.blocks);

@@ -30,17 +30,20 @@ export function wordsOf(
   title?: string,
 ): Pick<PageContent, "question" | "answer" | "notes"> & { readonly findings: readonly string[] } {
   const headers = records.map(({ header }) => header);
+  // The first sentence is the answer. A warning that the base has moved on comes before any finding.
   const baseAheadWarnings = new Set(
     headers.flatMap(({ baseAhead }) => baseAhead ?? []).map(baseAheadWords),
   );
   const [answer, ...findings] = [...baseAheadWarnings, ...findingsOf(records, all)].map((each) =>
     asSentence(`${each}.`),
   );
+
+  // The rest chooses the notes. `judged` has the rows with a verdict on speed, from times or from step counts.
   const judged = judgedRows(all);
   const isTimed = ({ row }: Measured): boolean => row.rounds.length > 0;
+  // The note on noise reports the canaries, which compare identical code. A run that counts steps may skip them, so if
+  // none ran, the note appears only if the run relied on times alone, or if noise matters to some row.
   const canaries = headers.flatMap((header) => header.canaries);
-  // Decide whether to add a note on the noise checks (canaries). When steps are counted, they run only if a verdict
-  // depends on them, so their absence is not always worth a note.
   const isStepCounted = ({ row }: Measured): boolean =>
     row.kind === "count" || row.work !== undefined;
   const isOfClusters = judged.length === 0 && all.some(({ row }) => row.kind === "cluster");
@@ -53,7 +56,9 @@ export function wordsOf(
       one.row.verdict.state !== "regressed" &&
       one.row.verdict.state !== "improved",
   );
-  const needsCanaries = canaries.length > 0 || isTimeOnly || hasNoiseSensitiveRow;
+  const needsNoiseNote = canaries.length > 0 || isTimeOnly || hasNoiseSensitiveRow;
+
+  // The notes on `--count`: what counts can miss, and what to do if a brief timing ("clock") contradicted them.
   const counted = judged.filter(({ row }) => row.kind === "count");
   const countNote = counted.some(isTimed) ? CLOCK_CHECK : `Nothing was timed. ${COUNT_LIMITS}`;
   const timeContradictsCounts = counted.some(
@@ -65,7 +70,7 @@ export function wordsOf(
     findings,
     notes: [
       ...decidingWords(timedRows(all)),
-      ...(needsCanaries ? [canaryWords(canaries)] : []),
+      ...(needsNoiseNote ? [canaryWords(canaries)] : []),
       ...(counted.length === 0 ? [] : [countNote]),
       ...(timeContradictsCounts
         ? ["Where time and counts disagree, run without --count to get a verdict."]
@@ -112,6 +117,7 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
   const inState = (state: RowState) => judged.filter(({ row }) => stateOf(row) === state);
   const slower = inState("regressed");
   const faster = inState("improved").toReversed();
+  // A list of one sentence, or empty if no cluster was simulated.
   const clusterFindings = [clusterWords(rows) ?? []].flat();
   const hasFailedCluster = failedClusters(rows).length > 0;
   const wrong = codeRows.filter(({ row }) => stateOf(row) === "wrong");
@@ -127,12 +133,13 @@ function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]):
     hasFailedCluster && clusterFindings,
     wrong.length > 0 &&
       `base and head give different results in ${wrong[0]!.name}${wrong.length > 1 ? ` and ${plural(wrong.length - 1, "more benchmark")}` : ""}`,
+    // Slowdowns rank here, unless the accept file permits them all.
     !areAllAccepted && changeWords(slower, "slower"),
     growthWords(rows, "regressed"),
     suspectWords(all),
     flawWords(judged, "was not compared", voidingFlaw),
     flawWords(judged, "may be broken", resultFlaw),
-    // Accepted regressions rank below flaws.
+    // If it does, the same sentence ranks here, below the flaws.
     areAllAccepted && changeWords(slower, "slower"),
     worstUsageRise &&
       `benchmark ${worstUsageRise.id} needs more ${formatOf(worstUsageRise) === "bytes" ? "memory" : "time"}: ${usageText(worstUsageRise)}`,

@@ -176,17 +176,20 @@ function listingSections(all: readonly Measured[]): readonly Section[] {
   });
 }
 
-/** @param isCount whether the verdicts are based on step counts */
+/**
+ * The download buttons, and a description of the method: counting steps, or timing.
+ * @param isCount whether the verdicts are based on step counts
+ */
 function dataBlocks(
-  { packed, quads, warmUps }: PackedRaw,
+  { packed, quads: rowsWithQuads, warmUps: rowsWithWarmUps }: PackedRaw,
   records: readonly TimingRecord[],
   isCount: boolean,
 ): readonly Block[] {
   const count = packed.rows.length;
-  const extent =
-    warmUps === count
+  const includedText =
+    rowsWithWarmUps === count
       ? `The raw quads and warm-ups of all ${count} benchmarks are in this page`
-      : `The record has all ${count} benchmarks. This page includes raw quads for the ${quads} most important and warm-ups for ${warmUps}`;
+      : `The record has all ${count} benchmarks. This page includes raw quads for the ${rowsWithQuads} most important and warm-ups for ${rowsWithWarmUps}`;
   const precision = packed.isExact
     ? "exactly as in the record"
     : "with block times rounded to the nanosecond";
@@ -200,16 +203,21 @@ function dataBlocks(
     kind: "html",
     html: `<p class="downloads"><button type="button" id="download-record">Download records (JSON Lines)</button>${quadsButton}</p>`,
   };
-  const counting =
+  const countingText =
     "Both sides made the same calls, and every step of JavaScript and WebAssembly was counted. A benchmark regresses when its step count grows by more than its floor.";
-  const checking =
+  const crossCheckText =
     "Each benchmark that changed was also timed briefly. It stays undecided if the time contradicts the counts, and regresses if it takes twice as long.";
   if (isCount)
-    return [downloads, text(counting), text(COUNT_LIMITS), ...(isTimed ? [text(checking)] : [])];
+    return [
+      downloads,
+      text(countingText),
+      text(COUNT_LIMITS),
+      ...(isTimed ? [text(crossCheckText)] : []),
+    ];
   if (!isTimed) return [downloads, text("Nothing was timed.")];
   return [
     downloads,
-    text(`${extent}, ${precision}.`),
+    text(`${includedText}, ${precision}.`),
     text(
       "A round starts a fresh process for base and head, warms both up and times quads of four blocks, ABBA or BAAB. Each quad gives a log ratio of head time to base time, and the median over a round's quads is one sample. The reported change is the mean over rounds, with a Student's t confidence interval. A benchmark regresses when its slowdown exceeds its floor, at a false discovery rate of 5 % across all benchmarks, and new rounds confirm it. A large change that appears in every round needs fewer rounds. The head's time in the tables is the base's median times this ratio.",
     ),

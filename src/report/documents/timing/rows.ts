@@ -99,6 +99,7 @@ export function isNotable({ row }: Measured): boolean {
       ? verdict.state !== "equivalent"
       : rounds.length > 0;
   const hasEqualCounts = work?.isEqual === true;
+  // `bench` is set if the benchmark's own definition differs between the commits, and `flaws` if it has defects.
   return !hasEqualCounts || hasNotableVerdict || bench !== undefined || flaws !== undefined;
 }
 

@@ -196,20 +196,24 @@ function outsideRemarks({ row: { work } }: Measured): string[] {
   });
 }
 
-/** At most one remark on why the step counts alone do not settle this benchmark. */
+/** At most one remark on why the step counts alone do not settle this benchmark. The first case that applies wins. */
 function countRemarks(measured: Measured): string[] {
   const { work, kind, verdict, rounds } = measured.row;
   if (work === undefined || isSameWork(work) || voidingFlaw(measured.row) !== undefined) return [];
+  // Case 1: an unchanged row that ran no edited function. It gets no remark if it was not timed, and says so if a short
+  // timing confirmed its counts (the reason "counts"). If it needed a full timing, the cases below apply.
   const ranNoEditedFunction = work.isUnedited === true;
   if (kind === "wall" && ranNoEditedFunction && directionOf(measured) === 0) {
     if (rounds.length === 0) return [];
     if (verdict.reason === "counts")
       return [
-        `${reasonToTime(work)}, but no edited function ran, and a short timed run found no change`,
+        `${whyCountsFallShort(work)}, but no edited function ran, and a short timed run found no change`,
       ];
   }
+  // Case 2: the counts vary or are incomplete. `uncounted` completes "it …" with the work that they miss.
   if (!work.isRepeatable) return [NOT_REPEATABLE];
   if (work.uncounted !== null) return [`some work is not counted: it ${work.uncounted}`];
+  // Case 3: the row passed with `--count`, but it has new code that did not run, or edits that were not timed.
   const isPassed = kind === "count" && verdict.state === "equivalent";
   const withUnrunCode = work.functions.filter(({ hasIdleCode }) => hasIdleCode).map(placeText);
   if (isPassed && withUnrunCode.length > 0) {
@@ -220,14 +224,14 @@ function countRemarks(measured: Measured): string[] {
   if (isPassed && !isTimed && edited.length > 0) {
     return [`${namesText(edited)} was edited; only timing can show the full effect`];
   }
-  // The lines below a changed row name its files already.
+  // Case 4: the counts are equal, but may miss a change. A row that did change has its own finding (see findingOf).
   if (!work.isEqual || directionOf(measured) !== 0) return [];
   const ending = isTimed ? ", so the time was measured" : ", which counts cannot judge";
-  return [`equal counts, but ${reasonToTime(work)}${ending}`];
+  return [`equal counts, but ${whyCountsFallShort(work)}${ending}`];
 }
 
 /** Why equal counts are not enough. `unseen` completes "it …" with something that counts cannot see. */
-function reasonToTime(work: RowWork): string {
+function whyCountsFallShort(work: RowWork): string {
   if (work.changedFileCount > 0) return `${filesText(work)} changed`;
   return work.unseen === null ? "the counts vary" : `it ${work.unseen}`;
 }

@@ -78,28 +78,28 @@ function answerOf(
   const measured = withVerdict("pass", "open", "off", "fail");
   const passed = withVerdict("pass");
   const failed = withVerdict("fail");
-  const kinds = (["hard", "soft"] as const).flatMap((acceptance): Fact[] => {
+  const passFacts = (["hard", "soft"] as const).flatMap((acceptance): Fact[] => {
     const ofKind = measured.filter((each) => each.acceptance === acceptance);
     const value = passed.filter((each) => each.acceptance === acceptance).length;
     const name = `${capitalised(CASE_KINDS[acceptance])} cases that pass`;
     return ofKind.length === 0 ? [] : [{ name, unit: "count", value, total: ofKind.length }];
   });
-  // The number of failed cases is shown even if it is 0.
-  const rest = Object.entries({
+  // Counts of 0 are left out, except for the list `failed`, whose count is always shown.
+  const otherFacts = Object.entries({
     Failed: failed,
     Undecided: withVerdict("open"),
     Skipped: withVerdict("skipped"),
   })
-    .filter(([, some]) => some.length > 0 || some === failed)
+    .filter(([, list]) => list.length > 0 || list === failed)
     .map(([name, { length }]): Fact => ({ name, unit: "count", value: length }));
-  const all = plural(measured.length, "case");
+  const totalText = plural(measured.length, "case");
   const answer =
     measured.length === 0
       ? "No case was measured."
       : failed.length > 0
-        ? `${failed.length} of ${all} ${failed.length === 1 ? "fails" : "fail"}.`
-        : `${passed.length || "None"} of ${all} ${passed.length <= 1 ? "lies" : "lie"} within ${within}.`;
-  return { answer, facts: [...kinds, ...rest].slice(0, FACTS_MAX) };
+        ? `${failed.length} of ${totalText} ${failed.length === 1 ? "fails" : "fail"}.`
+        : `${passed.length || "None"} of ${totalText} ${passed.length <= 1 ? "lies" : "lie"} within ${within}.`;
+  return { answer, facts: [...passFacts, ...otherFacts].slice(0, FACTS_MAX) };
 }
 
 function isMissed({ verdict }: ValidatedCase): boolean {

@@ -43,7 +43,7 @@ const CURVES: readonly Curve[] = [
     format: "percent",
     scale: "log",
     points: inDegreeShares,
-    phrase: ["", ""],
+    phrase: ["", ""], // unused: summaryOf gives this curve's peak instead
   },
   {
     id: "views-sd",
@@ -88,7 +88,7 @@ const CURVES: readonly Curve[] = [
   },
 ];
 
-/** One chart per curve that has data. Crash recovery comes first, because it supports the headline. */
+/** One chart per curve that has data. Crash recovery, the last of CURVES, goes first: it supports the headline. */
 export function viewCharts(overlays: readonly LabelledOverlay[]): ChartWithTable[] {
   return [CURVES.at(-1)!, ...CURVES.slice(0, -1)].flatMap((curve) => {
     const series = overlays.flatMap((each) => lineOf(curve, each) ?? []);
@@ -135,6 +135,7 @@ function inDegreeShares({ inDegree }: ViewTrial): Point[] {
   return inDegree.map((count, degree): Point => [degree, count / nodes]);
 }
 
+/** Gives the lowest and highest final value. The in-degree is a distribution with no final value, so it gets peaks. */
 function summaryOf(
   { id, phrase: [before, after], format }: Curve,
   series: readonly LineSeries[],

@@ -20,21 +20,25 @@ interface Value {
   readonly samples: readonly number[];
 }
 
-/** Flattens the scope, boundary and engine timings into one entry per batch and backend. */
+/**
+ * Flattens three kinds of timing into one entry per batch and backend: by scope (compute, call or end to end), by
+ * batch size (`boundary`), and by engine. An entry's `name` is its backend. For an engine, `scope` holds its label.
+ */
 function batchesOf({ scopes, boundary, engines = [] }: WasmRecord) {
-  const points = boundary.flatMap(({ kernel, points: all }) =>
-    all.map((point) => ({ part: "boundary", kernel, scope: "", ...point })),
+  const bySize = boundary.flatMap(({ kernel, points }) =>
+    points.map((point) => ({ part: "boundary", kernel, scope: "", ...point })),
   );
   const inEngines = engines.flatMap(({ name: kernel, rows }) =>
-    rows.flatMap(({ label: scope, points: all }) =>
-      all.flatMap((point) =>
+    rows.flatMap(({ label: scope, points }) =>
+      points.flatMap((point) =>
         (["wasm", "ts"] as const).map((name) => {
           return { part: "engines", kernel, scope, bytes: point.size, name, ...point[name] };
         }),
       ),
     ),
   );
-  const inNode = [...scopes.map((row) => ({ part: "scopes", ...row })), ...points].flatMap(
+  // Timings by scope and by size are taken in Node. Their `arms` hold one timing per backend.
+  const inNode = [...scopes.map((row) => ({ part: "scopes", ...row })), ...bySize].flatMap(
     ({ arms, ...batch }) => arms.map((arm) => ({ ...batch, ...arm })),
   );
   return [...inNode, ...inEngines];
@@ -100,7 +104,7 @@ function valuesOf(record: WasmRecord): Value[] {
 
 function sizeValues(module: NonNullable<WasmRecord["size"]>["module"]): Value[] {
   const { rawBytes, gzipBytes, brotliBytes, sections, functions } = module;
-  const of = (what: string, measure: string, bytes: number): Value => ({
+  const sizeValue = (what: string, measure: string, bytes: number): Value => ({
     part: "size",
     kernel: "",
     arm: "wasm",
@@ -111,11 +115,11 @@ function sizeValues(module: NonNullable<WasmRecord["size"]>["module"]): Value[] 
     samples: [bytes],
   });
   return [
-    of("module", "raw", rawBytes),
-    of("module", "gzip", gzipBytes),
-    of("module", "brotli", brotliBytes),
-    ...sections.map(({ name, bytes }) => of("section", name, bytes)),
-    ...functions.map(({ name, bytes }) => of("function", name ?? "", bytes)),
+    sizeValue("module", "raw", rawBytes),
+    sizeValue("module", "gzip", gzipBytes),
+    sizeValue("module", "brotli", brotliBytes),
+    ...sections.map(({ name, bytes }) => sizeValue("section", name, bytes)),
+    ...functions.map(({ name, bytes }) => sizeValue("function", name ?? "", bytes)),
   ];
 }
 

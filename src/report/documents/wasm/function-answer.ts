@@ -44,10 +44,12 @@ export function breakEvenOf(points: readonly Point[]): number | null {
   return interpolateBreakEven(points[lastNonWin]!, points[lastNonWin + 1]!);
 }
 
-/** A tile that gives the size from which the eventual winner is faster. */
+/** A tile that gives the size from which `side`, the winner at the largest size, is always faster. */
 export function rangeFacts(points: readonly Point[], unit: string): Fact[] {
   const side = points.length < 2 ? null : fasterSide(points.at(-1)!);
   if (side === null) return [];
+  // `lastNonWin` is the index of the last size that `side` loses or that is undecided, or -1 if it wins them all.
+  // `lastDefeat` is the last point that it clearly loses.
   const lastNonWin = points.findLastIndex((point) => fasterSide(point) !== side);
   const lastDefeat = points.findLast((point) => ![side, null].includes(fasterSide(point)));
   const breakEvenSize = breakEvenOf(points);
@@ -72,8 +74,10 @@ const BOUND_MAX = 0.85;
 
 /** A tile for the sizes at which crossing the JavaScript-WASM boundary alone takes longer than the TypeScript call. */
 export function boundFacts(points: readonly Point[], { sizes, unit, why }: WasmFunction): Fact[] {
+  // The best build that --why recommends, among those that still copy their data.
   const bestBuild = why?.steps.findLast((step) => step.tsOverWasm !== null && !step.isResident);
   const hopeless = points.flatMap(({ bytes, tsOverWasm: { ratio, ci95 } }, at) => {
+    // The best possible speed-up, from the measured ratio and from the upper end of its interval.
     const [bound, optimisticBound] = [ratio, ci95[1]].map(
       (each) => boundOf(each, sizes[at]!) ?? Infinity,
     );

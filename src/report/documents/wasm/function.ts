@@ -1,4 +1,8 @@
-/** The WASM report for a user's function: headline, time by size, time breakdown, start-up, memory and module size. */
+/**
+ * The WASM report for a user's function: headline, time by size, time breakdown, start-up, memory and module size.
+ * Besides its own WASM version, a function may have a line-by-line port of the TypeScript, whose speed-up is `plain`.
+ * `why` holds the results of `--why`, which tries other builds of the module.
+ */
 import type { Boundary, Ratio, WasmFunction, WasmRecord } from "../../../records/wasm/record.js";
 import { formatBytes, formatCount } from "../../../shared/units.js";
 import { logAxis, shareAxis, spanAxis } from "../../chart-axes.js";
@@ -49,6 +53,8 @@ export function functionsContent(
   const { name, unit, notes, sizes, loader, why } = fn;
   // The timings of a user's function, one point per size, are stored as the record's first `boundary` entry.
   const points = record.boundary[0]?.points ?? [];
+
+  // The key figures (tiles) and the status lines. A status entry that is not a string does not apply, and is dropped.
   const inputs = Math.min(...sizes.map((size) => size.inputs));
   const compared =
     sizes.length === 0
@@ -65,11 +71,13 @@ export function functionsContent(
           `${rounds} ${rounds === 1 ? "round" : "rounds"} in fresh processes, loaded by ${loader}.`,
           ...conditionTexts([fn.nodeEnv], fn.isPinned),
         ]),
+    // The port's speed-up goes here if there was no room for its tile, whose name is PLAIN_FACT.
     fn.plain &&
       facts.every(({ name: fact }) => fact !== PLAIN_FACT) &&
       `The line-by-line port runs at ${ratioText(fn.plain.ratio)} the speed of TypeScript.`,
     fn.isResident && "The data stayed in the module, so copying was not timed.",
   ];
+  // One more status line suggests --why, if it has not run and WASM does not clearly win at the largest size.
   const last = points.at(-1);
   const hint = last && why === undefined && !wasmWins(last.tsOverWasm) && whyHint(fn);
   // Each build that --why recommends is one more point in the chart.
@@ -109,7 +117,7 @@ function whyHint({ path, folder }: WasmFunction): string {
   return `To find the cause: ${command.replaceAll(" ", "\u00a0")}`;
 }
 
-/** The name of the tile for `fn.plain`. If there is no room for the tile, the ratio moves to the status lines. */
+/** The name of the tile for `fn.plain`. */
 const PLAIN_FACT = "Speed-up of line-by-line port";
 
 function factsOf(fn: WasmFunction, points: Boundary["points"]): Fact[] {
@@ -129,7 +137,7 @@ function factsOf(fn: WasmFunction, points: Boundary["points"]): Fact[] {
   ];
 }
 
-/** @param number the record's number if a page has several, else 0 */
+/** @param number numbers the sections' ids and titles by record, from 1. It is 0 for a page's only record. */
 function sectionsOf(record: WasmRecord, number: number): Section[] {
   const fn = record.function!;
   const { size } = record;
@@ -173,6 +181,7 @@ const ARM = { wasm: 0, ts: 1 } as const;
 function sizesTable({ boundary, function: fn }: WasmRecord): Table {
   const { sizes, unit } = fn!;
   const all = sizes.map((size, at) => ({ ...size, point: boundary[0]?.points[at] }));
+  // The table stays empty unless some size has a timing (`point`) or a breakdown of the WASM time (`shares`).
   const rows = all.some(({ point, shares }) => point ?? shares) ? all : [];
   type Row = (typeof rows)[number];
   return tableOf(`Time per call by size in ${unit}, with a breakdown of the WASM time`, rows, [

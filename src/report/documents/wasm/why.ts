@@ -191,6 +191,7 @@ export function profileBlocks({ why, unit }: WasmFunction, suffix: string | null
   const sides = SIDES.flatMap(([side, label]) =>
     profiles[side] ? [{ label, ...profiles[side] }] : [],
   );
+  // The table by kind of work.
   const parts = TIME_PARTS.filter((part) => sides.some((side) => side.parts[part] >= SHARE_MIN));
   const caption = `Time breakdown for each side as written, at ${sizeText(size, unit)}`;
   const shares = tableOf(caption, parts, [
@@ -198,11 +199,12 @@ export function profileBlocks({ why, unit }: WasmFunction, suffix: string | null
     ["TypeScript", (part) => percent(profiles.ts?.parts[part]), "figure", "ts"],
     ["WASM", (part) => percent(profiles.wasm?.parts[part]), "figure", "wasm"],
   ]);
+  // The table by function.
   const hottest = sides.flatMap(({ label, functions }) =>
     functions
       .slice(0, isPage ? undefined : TERMINAL_FUNCTIONS)
       .filter(({ share }) => share >= 2 * SHARE_MIN)
-      .map((change) => ({ label, ...change })),
+      .map((profiled) => ({ label, ...profiled })),
   );
   const title = "The hottest functions. An inlined function may count as its caller";
   const functions = tableOf(title, hottest, [
@@ -212,6 +214,7 @@ export function profileBlocks({ why, unit }: WasmFunction, suffix: string | null
     ["Work", ({ part }) => PART_NAMES[part], "text"],
     ["Location", ({ place }) => (isPage ? place : place.split("/").at(-1)!), "text", ""],
   ]);
+  // The page shows the kinds of work as a chart, which carries their table.
   const model = {
     id: `time-parts${suffix}`,
     kind: "bars",
