@@ -41,9 +41,9 @@ function traffic(settings: ProtocolSettings<ParameterName>): TrafficBounds {
   const burst = Math.min(nodes, sizeOf(model, "burst", settings));
   const ticksPerCronRun = Math.max(1, periodTicks / CRON_RUNS_PER_SECOND);
   const messagesPerTick = (2 * nodes * burst) / ticksPerCronRun;
-  // Nodes without a column are pinged again whether or not they answered, in every half of the timeout.
-  // This is the longest delay, in half timeouts: a period is 1000 ms, hence the factor 2 * 1000.
+  // The longest delay, in half timeouts: 2 * its milliseconds / nodeTimeout, where a period is 1000 ms.
   const halfTimeoutsInFlight = (2000 * delayTicksMax) / periodTicks / parameters.nodeTimeout;
+  // A pair of nodes has one open ping. But a node without a column is pinged every half timeout, answered or not.
   const pairsBound = nodes ** 2 * (columnsOf(settings) === nodes ? 1 : 1 + halfTimeoutsInFlight);
   return {
     perTick: Math.ceil(messagesPerTick + Math.min(nodes ** 2, BURST_TOTAL / 2)) + 4096,
@@ -53,7 +53,8 @@ function traffic(settings: ProtocolSettings<ParameterName>): TrafficBounds {
 
 const PLAIN_COUNTERS = ["suspected", "wrongly", ...TALLIES] as const;
 /**
- * Counters that steps/measure.ts fills. A group is a master with its replicas, and its "first" is its initial master.
+ * Counters that steps/measure.ts fills. A group is a master with its replicas; the measures use Redis's word for it,
+ * "shard". Its "first" is its initial master.
  * A group is "followed" if it has a column, "served" if it has a live master, and "lost" if all its nodes are down.
  */
 const GROUP_COUNTERS = [
@@ -79,7 +80,10 @@ function waitingShards(withoutAMaster = 0, lost = 0): number {
   return Math.max(0, withoutAMaster - lost);
 }
 
-/** Options shared by the failover times. These do not apply if only replicas crash, since no master is lost. */
+/**
+ * Options shared by the failover times. If only replicas crash, these times have no value, and the report prints the
+ * text `otherwise`. It does so `unless` a shard is left without a master: then the missing value is a failure.
+ */
 const FAILOVER = {
   needs: "crash",
   otherwise: "no new master is needed",

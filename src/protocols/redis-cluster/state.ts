@@ -133,6 +133,7 @@ export const model: Model<ParameterName> = {
     validity: (cluster) => Math.floor(cluster.parameters.reportValidity * timeoutOf(cluster)),
     burst: ({ nodes }) => Math.max(BURST_MIN, Math.floor(BURST_TOTAL / nodes)),
     entries: entriesOf,
+    // Room for a gossip section. A reduced table stores only the entries that fall on its columns. One slot is spare.
     entryCapacity: (cluster) =>
       Math.ceil(columnsOf(cluster) * (entriesOf(cluster) / Math.max(1, cluster.nodes - 2))) + 1,
     reportForm,
@@ -153,8 +154,8 @@ export const model: Model<ParameterName> = {
     ReportTimes: "Times[columns]",
     ReportMarks: "Marks[columns]",
     ReportCounts: "Counts[columns]",
-    // A gossip entry about one node. `wellColumn` overlays `column` and `isFail`: it equals `column` unless the entry
-    // is FAIL, and needs no masking.
+    // A gossip entry about one node. `wellColumn` overlays `column` and `isFail`. If the node is well (not FAIL), it
+    // therefore equals `column`, and is faster to read because it needs no masking.
     Entry: { column: "u32:15", isFail: "bool:1", pong: "u16", wellColumn: "u16 @0" },
     // The body of a ping or pong: the sender's claim to its slots, and a gossip section.
     Beat: {
@@ -179,6 +180,7 @@ export const model: Model<ParameterName> = {
     unlinkedAt: "u32",
   },
   world: {
+    // For the "counts" form: the masters that report each column as failing, per engine shard, in the last two ticks.
     reporters: "u32[2][shards][columns] scratch",
     columnNodes: "Node[listedColumns] scratch",
     // The seat of each node, and the node in each seat. With a reduced table both are empty, and a seat equals the id.

@@ -24,19 +24,19 @@ const QUEUE_PLACE = 0xfc100001;
 export function onTurn(node: Node): void {
   const ownIndex = trackedIndex(c, settings.subjects, node);
   if (ownIndex < settings.subjects) heartbeat(node, ownIndex);
-  let toGossip = expireEntries(node, ownIndex);
+  let pendingCount = expireEntries(node, ownIndex);
   watchPartitions(node);
   const forgotten = memberToRejoin(node);
   if (forgotten != null) exchange(node, forgotten);
   const isExchangeDue = hasTurn(c, node, sizes.exchangeMs / settings.gossipInterval);
-  if (toGossip == 0 && !isExchangeDue) return;
+  if (pendingCount == 0 && !isExchangeDue) return;
   const peers = node.choosePeers();
   if (isExchangeDue && peers.length > 0 && !hasForgotten(node, peers[0])) exchange(node, peers[0]);
   // memberlist's queue.go, GetBroadcasts: the packet to each peer is one transmit.
-  for (let i = 0; i < peers.length && toGossip > 0; i++) {
+  for (let i = 0; i < peers.length && pendingCount > 0; i++) {
     if (hasForgotten(node, peers[i])) continue;
-    sendEntries(node, peers[i], i, toGossip);
-    toGossip = countTransmit(node);
+    sendEntries(node, peers[i], i, pendingCount);
+    pendingCount = countTransmit(node);
   }
 }
 
@@ -56,37 +56,41 @@ function rewrite(entry: Entry, beats: u32, hasLeft: bool): void {
 
 /**
  * Removes expired tombstones, and finds instances that have been silent for too long.
- * @returns entries with transmits left
+ * @returns the number of entries with transmits left
  */
 function expireEntries(node: Node, ownIndex: u32): u32 {
   const timeout = ticksOf(settings.heartbeatTimeout);
   const isTombstoneOver = now > ticksOf(settings.leaveAt + settings.tombstone);
-  // A shortcut: heartbeats from this number on cannot have timed out, whatever their phase. Heartbeat n is sent between
-  // n - 2 and n - 1 intervals after the start (beatTick).
+  // A shortcut: heartbeats from the number `oldestSafeBeat` on cannot have timed out, whatever their phase.
+  // Heartbeat n is sent no earlier than n - 2 intervals after the start. There are three cases:
+  // - After the first timeout, n - 2 must exceed the intervals until `now - timeout`: round these down, and add 1 + 2.
+  // - Shortly before that, only heartbeat 1 can be too old, as it lies up to one interval before the start: 2.
+  // - Earlier still, all heartbeats are safe: 1.
   const oldestSafeBeat = now > timeout ? Math.floor((now - timeout) / beatTicks()) + 3 : now + beatTicks() > timeout ? 2 : 1;
   const entries = node.entries;
   const subjects = settings.subjects;
-  let toGossip = 0;
+  let pendingCount = 0;
   for (let s = 0; s < subjects; s++) {
     const entry = entries[s];
     if (isTombstoneOver && entry.hasLeft) entry.clear();
-    if (entry.transmits > 0) toGossip++;
+    if (entry.transmits > 0) pendingCount++;
+    // Only a known instance other than the node's own can time out, and only if it is still in the ring and healthy.
     if (entry.beats >= oldestSafeBeat || entry.beats == 0 || s == ownIndex || entry.hasLeft || entry.isUnhealthy) continue;
     if (now - beatTick(s, entry.beats) <= timeout) continue;
     entry.isUnhealthy = true;
     convict(c, subjects, node, s);
   }
-  return toGossip;
+  return pendingCount;
 }
 
 /**
  * Sends the entries with transmits left, as many as fit into a packet.
  * @param packetIndex the index of the packet in this turn
  */
-function sendEntries(node: Node, peer: Node, packetIndex: u32, toGossip: u32): void {
+function sendEntries(node: Node, peer: Node, packetIndex: u32, pendingCount: u32): void {
   const meanWeight = weight();
   // Heartbeats are not simultaneous, so an entry competes with all entries that the other tracked instances represent.
-  const fitProbability = settings.packetBytes / sizes.entryBytes / (1.0 + (toGossip - 1) * meanWeight);
+  const fitProbability = settings.packetBytes / sizes.entryBytes / (1.0 + (pendingCount - 1) * meanWeight);
   const entries = node.entries;
   const subjects = settings.subjects;
   const beats = scratch.beats;
@@ -107,13 +111,13 @@ function sendEntries(node: Node, peer: Node, packetIndex: u32, toGossip: u32): v
 }
 /** Uses up one transmit of every entry, and returns the number of entries that have transmits left. */
 function countTransmit(node: Node): u32 {
-  let toGossip = 0;
+  let pendingCount = 0;
   for (const entry of node.entries) {
     if (entry.transmits == 0) continue;
     entry.transmits--;
-    if (entry.transmits > 0) toGossip++;
+    if (entry.transmits > 0) pendingCount++;
   }
-  return toGossip;
+  return pendingCount;
 }
 
 export function onEntries(node: Node, m: Entries): void {
@@ -168,6 +172,7 @@ function merge(node: Node, m: Entries, survivalProbability: f64): bool {
     if (survivalProbability < 1.0 && coin(c, QUEUE_PLACE | (s << 1), node) >= survivalProbability) continue;
     const entry = entries[s];
     const hasLeft = m.leaverHasLeft && s == leaver();
+    // Take only a newer heartbeat or a new tombstone, and never for the node's own entry.
     if (s == ownIndex || !(beats > entry.beats || (hasLeft && !entry.hasLeft))) continue;
     // A node that has removed a tombstone does not take it again.
     if (hasLeft && entry.beats == 0) continue;

@@ -4,8 +4,10 @@
  * - Removed nodes keep the rumor but no longer spread it.
  * - A `call` pushes the rumor or asks for it. The reply is a `rumor` if it carries the rumor, or else an `answer`.
  *   `feedback` replies to a `rumor`. Each reply has a verdict: whether the copy that it answers was needed.
- * - With feedback only useless contacts cost interest; a "blind" node counts all, and so needs no verdict.
- * - Under a connection limit a call can be refused, and the caller then "hunts" for another peer.
+ *   All four have the type `Call`. `hasRumor` marks a call that pushes, and is false in every reply, even a `rumor`.
+ * - With feedback only useless contacts cost interest; a "blind" node counts all, as soon as it sends the rumor.
+ * - Under a connection limit a call can be refused, and the caller then "hunts" for another peer. A refused call is no
+ *   contact, so there even a blind caller waits for the reply before it counts one.
  */
 import { SENT, countSent, knewAt } from "../../../assembly/internal";
 import {
@@ -47,12 +49,16 @@ export function onCall(node: Node, m: Call): void {
   const isInfective = isInfectiveIn(node, arrivalRound);
   const hops = isInfective ? node.hops : 0;
   const counter = isInfective ? node.counter : 0;
+  // Take a pushed rumor. It was needed if it is the node's first copy.
   let verdict = Verdict.none;
   if (m.hasRumor) {
     if (isLimited()) countSent(c, SENT);
     verdict = takeRumor(node, m, isInfective, isFirstCopy(node, m));
   }
+  // Reply with the rumor if the caller pulls. Otherwise, answer a push if the caller waits for the reply: all callers
+  // do, except blind ones without a connection limit.
   if (isInfective && settings.mode != Mode.push) {
+    // As in `call`, a blind node counts the contact at once.
     if (isBlind()) noteContact(node, m.from, false, null);
     m.reply.rumor({ hops, counter, hasRumor: false, verdict, isRefused: false, isInfective, attempt: 0 });
   } else if (m.hasRumor && (isLimited() || !isBlind())) {
@@ -60,6 +66,7 @@ export function onCall(node: Node, m: Call): void {
   }
 }
 
+/** Counts the contact that a verdict reports. Without a connection limit, a blind node has done so in `call`. */
 export function onAnswer(node: Node, m: Call): void {
   if (m.isRefused) hunt(node, m);
   else if (m.verdict != Verdict.none && (isLimited() || !isBlind())) onFeedback(node, m);
@@ -90,11 +97,15 @@ function hunt(node: Node, m: Call): void {
   if (peer != null) call(node, peer, isInfective, attempt);
 }
 
-/** Informs the node, and returns the verdict for the sender. */
+/**
+ * Informs the node, and returns the verdict for the sender.
+ * @param isInfective whether the node was spreading the rumor before this copy
+ * @param isNeeded whether this copy counts as the one that informs the node
+ */
 function takeRumor(node: Node, m: Call, isInfective: bool, isNeeded: bool): Verdict {
   node.inform(m.hops);
   if (isNeeded) return Verdict.needed;
-  // When counters are compared, a contact of two informed nodes may count for either of them.
+  // When counters are compared, a contact of two informed nodes may count as useless (false) for the receiver too.
   if (isInfective && comparesCounters()) noteContact(node, m.from, false, counterIn(m));
   return Verdict.known;
 }

@@ -68,8 +68,8 @@ export function withConditions(
     named: { ...Object.fromEntries(texts), ...base.named },
     cells: [...base.cells, ...sums([ASKED, ...perNodeNames])],
     ...(ending.length > 0 && { endsWhenAnswered: true }),
-    // How much is still unanswered. Each awaited condition that does not hold yet adds the share of the nodes for
-    // which it is still false.
+    // How much is still unanswered. The sum starts at the base's own amount, or at 0 if conditions with `ends` alone
+    // decide. Each awaited condition adds 0 if it holds, and otherwise the share of the nodes for which it is false.
     open: (values, run) =>
       awaited.reduce(
         (sum, name) =>
@@ -85,6 +85,7 @@ export function withConditions(
       const values = { ...baseValues };
       const up = cells[firstOwnCell]!;
       for (const [name, { when, share = 1 }] of entries) {
+        // The nodes for which a per-node condition is true. A condition with `when` has no cell, and ignores `count`.
         const count = cells[firstOwnCell + 1 + perNodeNames.indexOf(name)]!;
         // A condition never holds vacuously: at least one node must be up.
         const holds =

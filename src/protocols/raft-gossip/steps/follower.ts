@@ -13,6 +13,11 @@ import { follow, isPolled, restartTimeout, tickAfter } from "./voters";
 /** Random stream that chooses the voter to ask for missing entries. */
 const HELPER = 3;
 
+/**
+ * Handles the leader's entries after the index `m.previous` up to `m.last`; a heartbeat has none. `voter.heard` is the
+ * newest round of this term that the voter has received, and `voter.relayed` the newest that it has forwarded. Without
+ * gossip, every message comes straight from the leader, and counts as a new round.
+ */
 export function onAppend(voter: Voter, m: Append): void {
   const leader = world.terms[m.term].leader!;
   if (m.term < voter.term) {
@@ -27,6 +32,7 @@ export function onAppend(voter: Voter, m: Append): void {
     voter.leaseEnd = tickAfter(voter, ticksOf(settings.electionTimeoutMin));
     if (!isPolled()) restartTimeout(voter);
   }
+  // Store the entries if the log has the one before them.
   const isNewRound = !settings.relay || m.round > voter.relayed;
   const matchesLog = m.previous <= voter.last && agreeAt(voter.lastTerm, m.lastTerm, m.previous);
   const hasNewEntries = matchesLog && appendEntries(voter, m);
@@ -37,7 +43,8 @@ export function onAppend(voter: Voter, m: Append): void {
     if (isNewRound) voter.relayed = m.round;
     passOn(voter, m.lastTerm, m.previous, m.last, m.commit, m.round);
   }
-  // Acknowledge or refuse, but stay silent on duplicates. `shared` is the last index that both logs have, or may have.
+  // Acknowledge entries that match, and refuse the others. Gossip delivers a round several times, so stay silent on a
+  // copy that changes nothing. `shared` is the last index that both logs have, or may have.
   if (matchesLog && (isNewRound || hasNewEntries)) voter.send.appended(leader, { term: voter.term, shared: m.last, isTaken: true });
   if (!matchesLog && (isNewRound || m.round == REPAIR_ROUND)) refuse(voter, m, leader);
 }
@@ -65,6 +72,7 @@ function refuse(voter: Voter, m: Append, leader: Voter): void {
   const isGossip = settings.relay && m.round != REPAIR_ROUND;
   const isLogTooShort = voter.last < m.previous;
   // Wait only if the first missing entry is of the current term, and the voter has not yet waited for this gap.
+  // `lackedAfter` is where the log ended at the previous mismatch.
   const mayBeInFlight = isLogTooShort && termAt(m.lastTerm, voter.last + 1) == m.term && voter.lackedAfter != voter.last;
   voter.lackedAfter = voter.last;
   if (isGossip && mayBeInFlight) return;
@@ -72,6 +80,7 @@ function refuse(voter: Voter, m: Append, leader: Voter): void {
   const shared = isLogTooShort ? voter.last : world.terms[termAt(voter.lastTerm, m.previous)].first - 1;
   let helper = settings.relay ? (m.from as Voter) : leader;
   if (isGossip && helper == leader) {
+    // Draw among the other voters: ids from this voter's own on move up by one.
     const other = voter.drawBelow(HELPER, voters.length - 1);
     helper = voters[other >= voter ? other + 1 : other];
   }

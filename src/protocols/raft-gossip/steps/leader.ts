@@ -1,7 +1,10 @@
 /**
  * The Raft leader (section 3.5 of Ongaro's thesis) appends client requests to its log and replicates them in numbered
  * rounds. An entry is committed once a majority has stored it. If a voter rejects entries, the leader retries from an
- * earlier index. A leader keeps the number of its current round in `heard`. `settings.relay` turns gossip on.
+ * earlier index. `settings.relay` turns gossip on.
+ *
+ * For each voter, `progress.match` is the last index that it is known to store, and `progress.next` the next to send.
+ * `beatAt` is the tick of the leader's next heartbeat, and `quorumAt` that of its next check for a majority.
  */
 import { setAlarm } from "../../shared/steps/alarms";
 import { requestsBorn, ticksOf } from "../../shared/steps/decisions";
@@ -105,8 +108,9 @@ function countAndClearAnswers(leader: Voter): u32 {
 
 // --- Entries
 
-/** Sends each voter what it lacks, or with gossip sends the new entries to a few. */
+/** Starts a round: sends each voter what it lacks, or with gossip sends a few voters the entries after `sentLast`. */
 function sendRound(leader: Voter): void {
+  // `heard` and `relayed` are a voter's newest round received and forwarded. For the leader, both are its own round.
   leader.heard++;
   leader.relayed = leader.heard;
   setAlarm(leader, leader.beatAt);
@@ -146,17 +150,17 @@ export function onAppended(voter: Voter, m: Appended): void {
 function onAccepted(leader: Voter, other: Voter, shared: u32): void {
   const progress = leader.progress[other];
   const wasHeldBack = isHeldBack(progress);
-  const isNews = shared > progress.match;
+  const hasAdvanced = shared > progress.match;
   if (progress.isProbing && shared + 1 >= progress.next) {
     progress.isProbing = false;
     progress.next = shared + 1;
   }
-  if (isNews) {
+  if (hasAdvanced) {
     progress.match = shared;
     advanceCommit(leader);
   }
   // Send the entries that were held back, or were too many for one message.
-  const wasTruncated = isNews && settings.appendMax > 0 && progress.next == shared + 1;
+  const wasTruncated = hasAdvanced && settings.appendMax > 0 && progress.next == shared + 1;
   if ((wasTruncated || wasHeldBack) && !isHeldBack(progress) && progress.next <= leader.last) sendMissing(leader, other);
 }
 /** A voter rejected entries: its log can match the leader's at most up to the index `shared`. Resends from there. */

@@ -18,9 +18,9 @@ const ENTRY_BYTES = 104;
 const UPDATE_BYTES = 2096;
 /** Random nodes that are tried for each entry. */
 const TRIES = 3;
-/** Times of pongs travel in whole seconds. */
+/** Tenths per second. Redis gossips pong times in whole seconds, so receivers round down to a multiple of this. */
 const TENTHS_OF_SECOND = 10;
-/** Random stream for a section. */
+/** Random stream that chooses the entries of a gossip section. */
 const SECTION = 0xfd000000;
 
 export function ping(node: Node, peer: Node): void {
@@ -190,6 +190,7 @@ function writeEntries(beat: Beat, node: Node, peer: Node): u32 {
   const columns = sizes.columns;
   const mean = isReduced() ? ((sizes.entries as f64) * columns) / (nodes.length - 2) : sizes.entries;
   const key = mixed(firstKey(c) ^ SECTION, secondKey(c), node, peer);
+  // A hash divided by 2^32 is a random fraction below 1, so `wanted` equals `mean` on average.
   const wanted = Math.floor(mean + lowbias32(key) / 4294967296.0);
   const taken = scratch.taken;
   taken.copy(node.pfails);
@@ -199,13 +200,14 @@ function writeEntries(beat: Beat, node: Node, peer: Node): u32 {
   if (peerColumn != null) taken.add(peerColumn);
   const entries = beat.entries;
   const pongs = node.pongs;
-  const reject = rejectBelow(columns);
+  const rejectionThreshold = rejectBelow(columns);
   let length = 0;
   for (let attempt = 1; attempt <= TRIES * wanted && length < wanted; attempt++) {
+    // Each attempt hashes another key (0x9e3779b9 is 2^32 / the golden ratio), and scales the hash to a column.
     const word = lowbias32(key + attempt * 0x9e3779b9);
     const column = mulHigh(word, columns);
     // The second test is Lemire's rejection step, which keeps the choice uniform.
-    if (taken.has(column) || word * columns < reject) continue;
+    if (taken.has(column) || word * columns < rejectionThreshold) continue;
     taken.add(column);
     const entry = entries[length];
     entry.pong = pongs[column];

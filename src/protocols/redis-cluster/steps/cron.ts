@@ -51,11 +51,12 @@ function awaitPong(node: Node, column: u32, stamp: u32): void {
  */
 export function watchPongs(node: Node, run: u32, time: u32): void {
   let capacity = sizes.burst;
-  for (let word = 0; word < node.nextWatch.length; word++) {
-    if (time >= node.nextWatch[word]) capacity -= watchColumns(node, word, run, time, capacity);
+  for (let block = 0; block < node.nextWatch.length; block++) {
+    if (time >= node.nextWatch[block]) capacity -= watchColumns(node, block, run, time, capacity);
     else {
-      for (let open = node.awaited.words[word]; open != 0; open &= open - 1) {
-        watchOpenPing(node, 32 * word + lowestBit(open), run, time);
+      // One word of `awaited` covers one block, with a bit for each column whose ping is unanswered.
+      for (let openBits = node.awaited.words[block]; openBits != 0; openBits &= openBits - 1) {
+        watchOpenPing(node, 32 * block + lowestBit(openBits), run, time);
       }
     }
   }
@@ -63,21 +64,22 @@ export function watchPongs(node: Node, run: u32, time: u32): void {
 }
 
 /**
- * Checks the block of 32 columns with the index `word`, and sends the pings that are due.
+ * Checks one block of 32 columns, and sends the pings that are due.
  * @returns the number of pings sent, at most `capacity`
  */
-function watchColumns(node: Node, word: u32, run: u32, time: u32, capacity: u32): u32 {
+function watchColumns(node: Node, block: u32, run: u32, time: u32, capacity: u32): u32 {
   const ownColumn = columnOf(node);
   const stamp = stampOf(time);
   const half = sizes.halfTimeout;
   const pongs = node.pongs;
   const awaited = node.awaited;
-  const end = Math.min(32 * (word + 1), sizes.columns);
+  const end = Math.min(32 * (block + 1), sizes.columns);
   let oldestAge = 0;
   let pinged = 0;
-  for (let column = 32 * word; column < end; column++) {
+  for (let column = 32 * block; column < end; column++) {
     if (column == ownColumn) continue;
     const age = ageOf(stamp, pongs[column]);
+    // A column gets a new ping only if none is open, its pong is older than half the timeout, and the burst has room.
     if (awaited.has(column)) watchOpenPing(node, column, run, time);
     else if (age <= half || pinged >= capacity) oldestAge = Math.max(oldestAge, age);
     else {
@@ -88,7 +90,7 @@ function watchColumns(node: Node, word: u32, run: u32, time: u32, capacity: u32)
     }
   }
   // Check again once the oldest pong exceeds half the timeout. Pings that did not fit are thus due in the next run.
-  node.nextWatch[word] = time + 1 + half - Math.min(oldestAge, half);
+  node.nextWatch[block] = time + 1 + half - Math.min(oldestAge, half);
   return pinged;
 }
 

@@ -28,8 +28,8 @@ export function onFail(node: Node, m: Fail): void {
 
 /** The column of a replica's master, when `node` believes that this master is FAIL; otherwise null. */
 function failedMasterOf(node: Node, replica: Node, ownerColumn: u32): u32 | null {
-  const master = columnOf(mateOf(replica, node.owners[ownerColumn].member));
-  return master != null && node.fails.has(master) ? master : null;
+  const masterColumn = columnOf(mateOf(replica, node.owners[ownerColumn].member));
+  return masterColumn != null && node.fails.has(masterColumn) ? masterColumn : null;
 }
 
 /**
@@ -49,6 +49,7 @@ export function failOver(node: Node): void {
     node.electionAt = now + electionDelay(node, node.owners[ownerColumn].member);
     node.electionEpoch = 0;
     node.votes = 0;
+    // Only a fast election can have a delay of 0, and so begin in this same call.
     if (!settings.fastElection) return;
   }
   const begins = node.electionAt!;
@@ -73,8 +74,8 @@ export function failOver(node: Node): void {
  * The ticks that a replica waits before it asks for votes. Redis ranks replicas by replication offset; the model ranks
  * them by their position in the group, skipping the master's.
  */
-function electionDelay(node: Node, master: u32): u32 {
-  const rank = memberOf(node) > master ? memberOf(node) - 1 : memberOf(node);
+function electionDelay(node: Node, masterPosition: u32): u32 {
+  const rank = memberOf(node) > masterPosition ? memberOf(node) - 1 : memberOf(node);
   if (!settings.fastElection) {
     return ticksOf(DELAY_MS + rank * DELAY_RANK_MS) + pick(c, DELAY_STREAM, node, ticksOf(DELAY_MS) + 1);
   }
@@ -98,11 +99,11 @@ export function onAuthRequest(node: Node, m: AuthRequest): void {
   if (!isMaster(node, node) || m.epoch < node.currentEpoch || node.lastVoteEpoch == node.currentEpoch) return;
   const ownerColumn = slotsColumn(m.from);
   if (ownerColumn == null || isMaster(node, m.from) || node.owners[ownerColumn].epoch > m.configEpoch) return;
-  const master = failedMasterOf(node, m.from, ownerColumn);
+  const masterColumn = failedMasterOf(node, m.from, ownerColumn);
   const stamp = stampOf(tenths());
-  if (master == null || ageOf(stamp, node.voteTimes[master]) < 2 * sizes.timeout) return;
+  if (masterColumn == null || ageOf(stamp, node.voteTimes[masterColumn]) < 2 * sizes.timeout) return;
   node.lastVoteEpoch = node.currentEpoch;
-  node.voteTimes[master] = stamp;
+  node.voteTimes[masterColumn] = stamp;
   node.send.authAck(m.from, { epoch: node.currentEpoch });
 }
 

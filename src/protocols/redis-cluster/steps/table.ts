@@ -75,23 +75,27 @@ function spreadColumn(node: u32): u32 {
   const offset = node - subject * stride;
   if (offset == 0) return subject * perTracked;
   if (perTracked == 1) return sizes.columns;
-  // The first column of this stride whose node is at or after the offset. The next line tests that it is exactly there.
+  // The first column of this stride whose node is at or after the offset.
   const index = Math.floor((offset * perTracked + stride - 1) / stride);
+  // It is this node's column if it exists, and its node lies before the next offset.
   return index < perTracked && index * stride < (offset + 1) * perTracked ? subject * perTracked + index : sizes.columns;
 }
 
 /**
- * Chooses the nodes of a reduced table by merging the tracked nodes into an evenly spaced sample. Each tracked node
- * outside the sample displaces the next untracked one. All shards write the same result.
+ * Chooses the nodes of a reduced table by merging the tracked nodes into an evenly spaced sample. The number of columns
+ * is fixed, so for each tracked node outside the sample, one untracked node of the sample is dropped: the next by id,
+ * or an earlier one if too few follow. All shards write the same result.
  */
 export function listColumns(): void {
   if (!isReduced()) return;
   const subjects = settings.subjects;
-  // One sampled node must go for each tracked node outside the sample.
-  let toDisplace = 0;
-  for (let i = 0; i < subjects; i++) if (spreadColumn(trackedNode(c, subjects, i)) >= sizes.columns) toDisplace++;
-  let untrackedLeft = sizes.columns - (subjects - toDisplace);
-  let pendingDisplacements = 0;
+  // The drops that are still to be made: at first, one for each tracked node outside the sample.
+  let dropsLeft = 0;
+  for (let i = 0; i < subjects; i++) if (spreadColumn(trackedNode(c, subjects, i)) >= sizes.columns) dropsLeft++;
+  // The untracked nodes of the sample that the merge has not reached yet. Only these can be dropped.
+  let untrackedLeft = sizes.columns - (subjects - dropsLeft);
+  // The drops that are due now, because their tracked node already has its column.
+  let dropsDue = 0;
   let subject = 0;
   let sampleIndex = 0;
   let column = 0;
@@ -99,16 +103,18 @@ export function listColumns(): void {
   while (column < sizes.columns) {
     const nextTracked = subject < subjects ? trackedNode(c, subjects, subject) : nodes.length;
     const nextSampled = sampleIndex < sizes.columns ? spreadNode(sampleIndex) : nodes.length;
+    // Take the smaller id. A node that is both sampled and tracked advances both lists, and simply gets its column.
     if (nextSampled <= nextTracked) sampleIndex++;
     if (nextTracked <= nextSampled) subject++;
-    if (nextTracked < nextSampled) pendingDisplacements++;
+    // Tracked, but not sampled: the node gets an extra column, which makes a drop due.
+    if (nextTracked < nextSampled) dropsDue++;
     if (nextSampled < nextTracked) {
-      // Drop this sampled node if a tracked one has taken its column, or if all remaining ones must go anyway.
-      const isDisplaced = toDisplace > 0 && (pendingDisplacements > 0 || untrackedLeft == toDisplace);
+      // Sampled, but not tracked: drop the node if a drop is due, or if all remaining ones must go anyway.
+      const isDropped = dropsLeft > 0 && (dropsDue > 0 || untrackedLeft == dropsLeft);
       untrackedLeft--;
-      if (isDisplaced) {
-        toDisplace--;
-        if (pendingDisplacements > 0) pendingDisplacements--;
+      if (isDropped) {
+        dropsLeft--;
+        if (dropsDue > 0) dropsDue--;
         continue;
       }
     }

@@ -17,11 +17,12 @@ export function measureRing(): void {
   scratch.ageless.clear();
   for (let s = 0; s < settings.subjects; s++) if (!hasAge(s)) scratch.ageless.add(s);
   let live = 0;
-  let beats = 0.0;
+  // The sum of the heartbeat numbers in all entries that have an age. The sum of the ages follows from it below.
+  let shardBeatSum = 0.0;
   for (const node of shard.upNodes) {
-    let nodeBeats = countEntries(node);
-    for (const s of scratch.ageless) nodeBeats -= beatsOf(node.entries[s]);
-    beats += nodeBeats;
+    let nodeBeatSum = scanEntries(node);
+    for (const s of scratch.ageless) nodeBeatSum -= beatsOf(node.entries[s]);
+    shardBeatSum += nodeBeatSum;
     live++;
     // For tracked instance 0: the newest heartbeat that any node has, and the newest that all have.
     cells.firstBeats = Math.max(cells.firstBeats, node.entries[0].beats);
@@ -31,7 +32,7 @@ export function measureRing(): void {
   }
   if (leaverHasLeft()) cells.ghosts += live - scratch.unknowing[leaver()];
   // The age of heartbeat n is (time since heartbeat 0) - n * interval. Sum the two terms separately over all entries.
-  let ages = -beats * beatTicks();
+  let ages = -shardBeatSum * beatTicks();
   for (let s = 0; s < settings.subjects; s++) {
     if (scratch.ageless.has(s)) continue;
     const knowing = live - scratch.unknowing[s];
@@ -44,26 +45,30 @@ export function measureRing(): void {
 }
 
 /**
- * Counts the instances that a node considers unhealthy, and its entries without a heartbeat.
+ * Scans a node's entries. Counts the node as a believer for each instance that it considers unhealthy, and in
+ * `scratch.unknowing` for each that is unknown to it or has left.
  * @returns the sum of its heartbeat numbers, without those of instances that have left
  */
-function countEntries(node: Node): u32 {
+function scanEntries(node: Node): u32 {
   const entries = node.entries;
   const subjects = settings.subjects;
-  let beats = 0;
+  let beatSum = 0;
   let unusual = 0;
-  // Branch-free scan for the rare entry with flags or no heartbeat. `beats - 1` has high bits only if beats is 0.
+  // First pass, without branches: sum all entries, and make `unusual` non-zero if any is unhealthy, has left (both are
+  // in `flags`), or is unknown. `entry.beats - 1` has high bits only if `entry.beats` is 0, which means unknown.
   for (const entry of entries) {
-    beats += entry.beats;
+    beatSum += entry.beats;
     unusual |= entry.flags | ((entry.beats - 1) >>> 16);
   }
+  // Second pass, only for the rare node with an unusual entry.
   for (let s = 0; s < subjects && unusual != 0; s++) {
     if (entries[s].isUnhealthy) countBeliever(c, subjects, s);
     if (beatsOf(entries[s]) != 0) continue;
-    beats -= entries[s].beats;
+    // The instance is unknown or has left. A tombstone keeps its last heartbeat number, so take that out of the sum.
+    beatSum -= entries[s].beats;
     scratch.unknowing[s]++;
   }
-  return beats;
+  return beatSum;
 }
 
 function measureOldest(node: Node): void {

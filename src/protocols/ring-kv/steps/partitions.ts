@@ -23,6 +23,7 @@ const LN_10 = 2.302585092994046;
 /** Tracks how long each partition has lasted. A node tracks at most 8 that are active or have left forgotten members. */
 export function watchPartitions(node: Node): void {
   for (let range = 0; range < cutRanges(c); range++) addSplit(node, rangeFirst(c, range), rangeEnd(c, range));
+  // Go backwards, because `removeSplit` moves the last split into the freed place.
   for (let index = node.splitCount; index > 0; index--) {
     const split = node.splits[index - 1];
     split.turns = isStillActive(split) ? split.turns + 1 : 0;
@@ -58,6 +59,7 @@ function isStillActive(split: Split): bool {
 function forgetMs(rangeSize: u32): f64 {
   const side = Math.min(rangeSize, nodes.length - rangeSize);
   const suspicionMs = SUSPICION_MS * Math.max(Math.log(nodes.length) / LN_10, 1.0);
+  // With 2 or 3 members, the fit has a constant 15 s for the probes.
   if (nodes.length < 4) return 15000.0 + suspicionMs + GOSSIP_TO_DEAD_MS;
   const probesMs = (PROBE_MS * (nodes.length - side)) / side;
   // A lone node gets no confirmations, so its suspicions last six times as long. Several nodes probe some members twice.

@@ -43,13 +43,15 @@ function isTooOld(node: Node, event: u32): bool {
 /**
  * Handles a message's events newest first, as in a real packet. Order matters: a newer event advances the Lamport
  * clock, which can make an older one too old.
- * @param first the oldest event that had a slot when the message was sent
+ * @param first the sender's `shard.over`, which is the oldest event that had a slot when the message was sent
  * @returns whether one was new
  */
 export function takeCopies(node: Node, first: u32, events: Events, isExchange: bool): bool {
   let isNew = false;
-  // The slots are a ring. Walk its words backwards, starting and ending at the word of the oldest event: that word's
-  // bits below the oldest slot are the newest events (first step), and its other bits are the oldest (last step).
+  // The slots are a ring. Walk its words backwards, starting and ending at the word of the oldest event:
+  // - The first step takes that word's bits below the oldest slot (`newestMask`). They are the newest events.
+  // - The steps between take whole words.
+  // - The last step takes that word's other bits, which are the oldest events.
   const oldestSlot = slotOf(first);
   const newestMask = (1 << (oldestSlot & 31)) - 1;
   for (let step = 0; step <= sizes.cells; step++) {
