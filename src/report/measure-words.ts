@@ -40,8 +40,9 @@ function withSuffix({ unit }: Unit, text: string): string {
 }
 
 /**
- * A mean with its unit, and half of its interval in the same unit: "7.9 s" and "0.8". The mean has three digits at most.
- * Sentences and tables both use this text, so a figure reads the same in both.
+ * A mean with its unit, and the half-width of its interval in the same unit: "7.9 s" and "0.8". The mean is rounded to
+ * the precision of the interval, but to no fewer than two digits and no more than formatValue shows (usually three).
+ * A missing mean counts as 0. Sentences and tables both use this text, so a figure reads the same in both.
  */
 export function meanWords(
   measure: Unit,
@@ -50,35 +51,38 @@ export function meanWords(
   const half = low === null || high === null ? null : (high - low) / 2;
   const format = formatOf(measure);
   const threeDigits = formatValue(mean ?? 0, format);
-  // From one minute on, the half-width is a duration of its own, in whole seconds.
+  // From one minute on, the mean has two units ("2 min 5 s"), so the half-width gets its own, in whole seconds.
   if (format === "duration" && Math.abs(mean ?? 0) >= 60_000) {
     return [
       threeDigits,
       half === null || half < 500 ? "" : formatValue(Math.round(half / 1000) * 1000, format),
     ];
   }
+  // Step 1: round the mean to the precision of its interval.
   const [meanAtIntervalPrecision, halfText] = formatRounded(mean ?? 0, half, format);
+  // Counts what remains without the sign, leading zeros, unit and decimal point: 2 for "-0.079 s".
   const significantDigits = (text: string): number =>
     text.replace(/^[-0.]*|[^\d.].*$|\./g, "").length;
-  // Rounding 9.66 to 10 gives two digits, but only one is significant.
-  const isCarried = parseFloat(threeDigits) < 10 && parseFloat(meanAtIntervalPrecision) === 10;
-  // However wide the interval is, one digit is too coarse to compare two means.
-  // A half-width of a twelfth of the mean makes formatRounded keep a second digit.
+  // Step 2: keep that text if it has two digits or there is no interval. One digit is too coarse to compare two means,
+  // so otherwise round as if the half-width were a twelfth of the mean, which makes formatRounded keep a second digit.
+  // A mean such as 9.66 that was rounded up to 10 counts as one digit.
+  const isRoundedUpToTen =
+    parseFloat(threeDigits) < 10 && parseFloat(meanAtIntervalPrecision) === 10;
   const meanText =
-    (significantDigits(meanAtIntervalPrecision) > 1 && !isCarried) || half === null
+    (significantDigits(meanAtIntervalPrecision) > 1 && !isRoundedUpToTen) || half === null
       ? meanAtIntervalPrecision
       : formatRounded(mean ?? 0, Math.abs(mean ?? 0) / 12, format)[0];
   const decimals = (text: string): number => /\.(\d+)/.exec(text)?.[1]?.length ?? 0;
   const digits = significantDigits(meanText);
   if (digits <= 3 || decimals(meanText) === 0) {
-    // Prefer the shorter text, which has no trailing zeros.
+    // The usual case: no decimals need to be dropped. Prefer the shorter text, which has no trailing zeros.
     return [
       withSuffix(measure, threeDigits.length < meanText.length ? threeDigits : meanText),
       halfText,
     ];
   }
-  // The interval is so narrow that the mean got more than three digits. Show three, and round the half-width up to
-  // the last of them.
+  // Step 3: the interval is so narrow that the mean got more than three digits. Show `threeDigits` instead, and round
+  // the half-width up to its last digit. Near 100 %, that text has extra digits ("99.9998 %"), so count its decimals.
   const shownDecimals =
     format === "percent" ? decimals(threeDigits) : Math.max(0, decimals(meanText) - (digits - 3));
   const halfRoundedUp = (

@@ -55,8 +55,8 @@ export function figureColumns(first: string, ...others: readonly string[]): Colu
 }
 
 /**
- * A column definition: its title and a function that formats each row's cell. Figures are right-aligned; text and
- * the first column are left-aligned. `short` includes the column in terminal output.
+ * How to fill one column's cell in every row: the column's title, and a function that formats the cell. Figures are
+ * right-aligned; text and the first column are left-aligned. `short` includes the column in terminal output.
  */
 export type Cell<Row> = readonly [
   title: string,
@@ -71,17 +71,17 @@ export function tableOf<Row>(
   rows: readonly Row[],
   given: readonly (Cell<Row> | false)[],
 ): Table {
-  const cells = given.filter((cell) => cell !== false);
+  const definitions = given.filter((definition) => definition !== false);
   return {
     caption,
-    columns: cells.map(([title, , kind, short], index) => ({
+    columns: definitions.map(([title, , kind, short], index) => ({
       title,
       align: index === 0 || kind === "text" ? "left" : "right",
       ...(short === undefined
         ? {}
         : { short: typeof short === "string" ? { title: short } : short }),
     })),
-    rows: rows.map((row, index) => cells.map(([, text]) => text(row, index))),
+    rows: rows.map((row, index) => definitions.map(([, text]) => text(row, index))),
   };
 }
 
@@ -121,7 +121,7 @@ const COLUMNS_MAX = 7;
  * Removes from a wide table the columns that have the same value in all rows, and returns them as
  * text: "Trials: 3".
  */
-function withoutShared(table: Table): readonly [table: Table, shared: readonly string[]] {
+function splitOffShared(table: Table): readonly [table: Table, shared: readonly string[]] {
   const { caption, columns, rows } = table;
   if (columns.length <= COLUMNS_MAX || rows.length < 2) return [table, []];
   const first = rows[0]!.map(wholeText);
@@ -169,7 +169,7 @@ const LONG_NAME = 24;
 
 /** A table wider than the page scrolls within its own frame, which the keyboard can reach. */
 export function htmlTable(table: Table): string {
-  const [shown, shared] = withoutShared(withoutEmpty(table));
+  const [shown, shared] = splitOffShared(withoutEmpty(table));
   const { columns, rows } = shown;
   const caption = [shown.caption, ...(shared.length === 0 ? [] : [shared.join(", ")])].join(". ");
   const alignment = columns.map(({ align }) =>

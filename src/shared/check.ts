@@ -68,7 +68,7 @@ export function checkChoice<T extends string>(
   );
 }
 
-/** Joins names for a one-line message, truncating a very long list. */
+/** Joins names for a one-line message. Once the list exceeds NAMES_CHARS characters, the rest is only counted. */
 export function firstNames(names: readonly string[]): string {
   const shownNames: string[] = [];
   for (const name of names) {
@@ -107,17 +107,18 @@ function typoDistance(name: string, candidate: string): number {
   const typed = name.toLowerCase();
   const meant = candidate.toLowerCase();
   const { toWhole, toPrefix } = editDistances(typed, meant);
-  // Fractions rank candidates between whole numbers of typos. Typos are rare in the first letter, so that costs extra.
-  // The other ways to match: the start of any word costs 0.5, and a prefix with few typos costs those plus 0.25.
-  const typos = [toWhole + (typed[0] === meant[0] ? 0 : 0.25)];
+  // Each way to match has a cost in typos, and the cheapest counts. Fractions rank a match between whole numbers.
+  // The whole name costs its edit distance, plus 0.25 for a wrong first letter, where typos are rare.
+  const costs = [toWhole + (typed[0] === meant[0] ? 0 : 0.25)];
   if (typed.length >= PART_CHARS_MIN) {
     const words = candidate
       .split(/[^A-Za-z0-9]+|(?<=[a-z])(?=[A-Z])/)
       .map((word) => word.toLowerCase());
-    if (words.some((word) => word.startsWith(typed))) typos.push(0.5);
-    if (toPrefix <= typed.length / 4) typos.push(toPrefix + 0.25);
+    // The start of any word costs 0.5. A prefix with few typos costs those plus 0.25.
+    if (words.some((word) => word.startsWith(typed))) costs.push(0.5);
+    if (toPrefix <= typed.length / 4) costs.push(toPrefix + 0.25);
   }
-  return Math.min(...typos);
+  return Math.min(...costs);
 }
 
 /** A user's value for a one-line message: no control codes, no password, about 60 characters at most. */

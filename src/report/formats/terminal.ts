@@ -1,6 +1,7 @@
 /**
  * A report as text for a terminal or a log: goals, short tables, then headline, facts, notes and status. It computes no
- * figure, so it cannot differ from the page.
+ * figure, so it cannot differ from the page. No-break spaces (\u00a0) keep a number and its unit together while lines
+ * are wrapped, and are then printed as plain spaces.
  */
 import { styleText } from "node:util";
 import { tablesOf, type Block, type PageContent } from "../content.js";
@@ -57,22 +58,23 @@ export function factLines(given: readonly Fact[]): string[] {
   const values = facts.map((fact, at) =>
     [...factParts(fact), ...(owners[at] === shared ? [] : [`(${owners[at]})`])].map(printable),
   );
+  // A line is INDENT, name, GAP, value. `room` is the space that the name and the value share.
   const room = TERMINAL_COLUMNS - INDENT.length - GAP.length;
+  const longestValue = widest(values.map((parts) => parts.join(GAP)));
   // The name column is as wide as the longest name that may share a line with its value.
-  const longest = widest(values.map((parts) => parts.join(GAP)));
-  const width = widest(
-    names.filter(({ length }) => length <= Math.max(FACT_NAME_MAX, room - longest)),
+  const nameWidth = widest(
+    names.filter(({ length }) => length <= Math.max(FACT_NAME_MAX, room - longestValue)),
   );
-  const margin = " ".repeat(INDENT.length + width + GAP.length);
+  const margin = " ".repeat(INDENT.length + nameWidth + GAP.length);
   const lines = names.flatMap((name, at) => {
     const whole = values[at]!.join(GAP);
-    const parts = whole.length <= room - width ? [whole] : values[at]!;
+    const parts = whole.length <= room - nameWidth ? [whole] : values[at]!;
     const [first = "", ...rest] = parts.flatMap((part) =>
       wrapLines(unbroken(part), TERMINAL_COLUMNS, margin),
     );
     // Every value line begins with the blank margin. A name that fits overwrites the margin of the first line.
     const start = INDENT + name;
-    return name.length > width
+    return name.length > nameWidth
       ? [indented(name), first, ...rest]
       : [start + first.slice(start.length), ...rest];
   });
@@ -178,32 +180,36 @@ function terminalTable(table: Table, screen: Screen): string {
     indent !== "" && row.slice(1).every((cell) => cell === "–");
   const dataRows = rows.filter((row) => !isRemark(row));
   const wrapsTitles = table.columns.every(({ short }) => short === undefined);
-  const heads = wrapsTitles
+  // Column titles may take several lines. (`headings` are different: each stands above a group of rows.)
+  const titleLines = wrapsTitles
     ? wrapTitles(columns, dataRows, width)
     : [columns.map(({ title }) => title)];
-  const parts = splitColumns(columns, [...heads, ...dataRows], width).map((indexes) => {
-    const headLines = heads.filter((line) => indexes.some((index) => line[index] !== ""));
-    const cells = [...headLines, ...dataRows].map((row) => indexes.map((index) => row[index]!));
+  // Each part is one printed table, with the columns in `indexes`.
+  const parts = splitColumns(columns, [...titleLines, ...dataRows], width).map((indexes) => {
+    const partTitleLines = titleLines.filter((line) => indexes.some((index) => line[index] !== ""));
+    const cells = [...partTitleLines, ...dataRows].map((row) =>
+      indexes.map((index) => row[index]!),
+    );
     const aligned = alignedLines(
       indexes.map((index) => columns[index]!),
       cells,
       isTerminal ? width : Infinity,
     );
     // `aligned` has no lines for headings or remarks, so it needs its own cursor.
-    let alignedIndex = headLines.length;
+    let alignedIndex = partTitleLines.length;
     const body = rows.flatMap((row, at) => [
       ...(headings[at] === (headings[at - 1] ?? "") ? [] : [wrapped(headings[at]!)]),
       ...(isRemark(row)
         ? [indented(row[0]!)]
         : [indent + inColour(aligned[alignedIndex++]!, coloured[at], screen)]),
     ]);
-    const head =
+    const boldTitles =
       dataRows.length === 0
         ? []
         : aligned
-            .slice(0, headLines.length)
+            .slice(0, partTitleLines.length)
             .map((titles) => styleText("bold", indent + titles, { stream: screen }));
-    return [...head, ...body].join("\n");
+    return [...boldTitles, ...body].join("\n");
   });
   return parts.join("\n\n");
 }

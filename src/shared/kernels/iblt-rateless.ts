@@ -166,7 +166,7 @@ function isPure(cell: number, seed: number): boolean {
 
 /** High word of the generator's next state; both words 0 .. 2^32 - 1. */
 function productHigh(stateLow: number, stateHigh: number): number {
-  // Multiply by each 16-bit half of `low` separately, so that the products stay exact (below 2^49).
+  // Multiply by each 16-bit half of `stateLow` separately, so that the products stay exact (below 2^49).
   const carry = ((stateLow & 0xffff) * MULTIPLIER_LOW * TWO_TO_MINUS_16) >>> 0;
   const top = (((stateLow >>> 16) * MULTIPLIER_LOW + carry) * TWO_TO_MINUS_16) >>> 0;
   return (top + Math.imul(stateLow, MULTIPLIER_HIGH) + Math.imul(stateHigh, MULTIPLIER_LOW)) >>> 0;
