@@ -209,7 +209,8 @@ const whySchema = z.strictObject({
 });
 
 /**
- * The result of `hearsay wasm FOLDER`. Its times are the one entry of `boundary`, whose `bytes` are sizes in `unit`.
+ * The result of `hearsay wasm FOLDER`, for a user's function. Its times are stored in the record's `boundary`, as the
+ * only entry. There, the fields named `bytes` hold the size of the input, counted in this result's `unit`.
  */
 const functionSchema = z.strictObject({
   name: z.string(),
@@ -259,7 +260,10 @@ const functionSchema = z.strictObject({
       growthBytes: z.number().min(0).nullable().optional(),
     })
     .nullable(),
-  /** Time of TypeScript divided by that of the line-by-line port, at the largest size. */
+  /**
+   * The module may also export NAMEPlain, a line-by-line port of the TypeScript function. This is the time of
+   * TypeScript divided by that of the port, at the largest size.
+   */
   plain: ratioSchema.optional(),
   why: whySchema.optional(),
   /** Warnings, one line each. */
@@ -319,6 +323,7 @@ export const wasmRecordSchema = z.strictObject({
   scopes: z.array(scopeRowSchema),
   boundary: z.array(boundarySchema),
   memory: z.array(memoryRowSchema),
+  /** The size of the module, and that of the module which --against names for comparison. */
   size: z
     .strictObject({ module: moduleSizeSchema, against: moduleSizeSchema.nullable() })
     .nullable(),

@@ -17,7 +17,10 @@ const NO_NEWLINE = "\\ No newline at end of file";
 /** The instruction in the header of a manual edit, by the kind of hunk. */
 const REMARKS = { value: "keep the rest of the line", variable: "change this where it is defined" };
 
-/** Whole-line hunks come first. Manual edits follow without a file header, so `patch` and `git apply` skip them. */
+/**
+ * Hunks of kind "lines" change whole lines, and come first. The other kinds are manual edits: a "value" within a line,
+ * a "variable" from --env, or a "command" to run. They have no file header, so `patch` and `git apply` skip them.
+ */
 export function diffLines(hunks: readonly Hunk[], nameOf: NameOf): string[] {
   const nameAt = (file: number): string => nameOf(file) ?? `file ${file}`;
   const lineHunks = mergeAdjacent(hunks.filter(({ kind }) => kind === "lines"));
@@ -34,6 +37,7 @@ export function diffLines(hunks: readonly Hunk[], nameOf: NameOf): string[] {
   const manualEdits = hunks.flatMap(({ kind, file, line, removed, added, target }) => {
     if (kind === "lines") return [];
     if (kind === "command") return added;
+    // The "@@" line says where to edit. `trimEnd` removes the tab that ends a path with spaces in a file header.
     const headWithoutFile =
       kind === "variable" ? REMARKS.variable : `add to ${target ?? "the configuration"}`;
     const head =

@@ -113,7 +113,7 @@ function causeNotes({ answers, change, hosts }: AdviceRecord): string[] {
   return [
     ...causes.map((cause) => causeText(cause, trials)),
     ...losses.flatMap((loss) =>
-      // The warning about the host already states this cause.
+      // `isRead` marks the loss of a real host, read from CLUSTER NODES. Skip its causes if a host warning states them.
       (loss.isRead && hosts?.risks.length ? [] : loss.causes).map(
         (cause) =>
           `Loss of a ${loss.unit} with ${plural(loss.nodes, "node")}. ${causeText(cause, loss.trials)}`,
@@ -215,6 +215,7 @@ function sectionsOf(
 function terminalBlocks(record: AdviceRecord, names: Names, patch?: PatchPaths): Block[] {
   const { change } = record;
   const { nameOf } = names;
+  // `changeLead` returns only text blocks, and at least one. The terminal shows the first in the "lead" style.
   const [lead, ...others] = changeLead(record) as [Block & { kind: "text" }, ...Block[]];
   const diff = diffBlocks(change?.diff ?? [], nameOf, patch);
   return [

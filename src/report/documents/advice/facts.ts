@@ -15,9 +15,10 @@ export function factsOf(record: AdviceRecord): Fact[] {
   const advised = change?.answers ?? answers;
   const fact = factMaker(record);
   const { label, measure } = answers.times[0]!;
+  // The trials of the longest pause that raised no alarm. Undefined if that length was not simulated.
   const alarmFreeTrials = clearPoint(advised);
   const loss = advised.losses?.[0];
-  // Show the pause that the timers prove safe, unless it is at most half of the longest that passed the trials.
+  // The tile shows the pause that the timers prove safe, if it is more than half of the longest that passed the trials.
   const isProved = (answers.pause?.safeMs ?? 0) > (answers.longestPauseMs ?? 0) / 2;
   return [
     ...fact(
@@ -127,7 +128,8 @@ function verdictOf(
 }
 
 /**
- * Prepares goals for display. A pause goal shows the risk of an alarm rather than a duration.
+ * Prepares goals for display. A pause goal shows the risk of an alarm rather than a duration. A goal's `at` is a remark
+ * that names the judged settings, and for a pause the evidence.
  * @param side names the settings, such as "with the change"
  */
 export function goalsOf({ goals, pause }: Answers, side?: string): Goal[] {
@@ -136,11 +138,11 @@ export function goalsOf({ goals, pause }: Answers, side?: string): Goal[] {
       return { ...goal, ...(side && { at: side }) };
     // `asked` holds the trials with the goal's pause length. It is null if the timers prove that length safe.
     const { asked, safeMs } = pause;
-    const at = (proof: string): string => (side === undefined ? proof : `${side}; ${proof}`);
-    if (asked === null) return { ...goal, value: safeMs, at: at("proved by the timers") };
+    const withSide = (proof: string): string => (side === undefined ? proof : `${side}; ${proof}`);
+    if (asked === null) return { ...goal, value: safeMs, at: withSide("proved by the timers") };
     const { alarms, trials } = asked;
     const bound = alarms === 0 ? `, a risk ${riskText(asked)}` : "";
     const proof = `${plural(alarms, "alarm")} in ${trials} pauses${bound}`;
-    return { ...goal, unit: "share", value: alarms / trials, trialsMissed: 0, at: at(proof) };
+    return { ...goal, unit: "share", value: alarms / trials, trialsMissed: 0, at: withSide(proof) };
   });
 }

@@ -50,7 +50,12 @@ import { roundAnswer, roundsCharts, roundsTable, wholeRounds } from "./whole-rou
 /** With more rows, the terminal shows the throughput only of the kernels that a round uses. */
 const DETAILED_ROWS_MAX = 8;
 
-/** @param records benches of one or more runs; later ones replace rows of the same bench and size */
+/**
+ * Splits the rows into whole `rounds`, ordered by nodes and workers, and single `kernels`. The headline is about the
+ * last whole round if both backends ran it, else about the main speed-ups, else about all rows. The main speed-ups lead
+ * only if there are several, because a headline about a single one would hide the other requested benchmarks.
+ * @param records benches of one or more runs; later ones replace rows of the same bench and size
+ */
 export function benchContent(
   records: readonly BenchRecord[],
   { title }: { readonly title?: string } = {},
@@ -61,18 +66,17 @@ export function benchContent(
   const rounds = wholeRounds(rows);
   const kernels = rows.filter((row) => !rounds.includes(row));
   const mainSpeedups = mainRatios(kernels, rounds.at(-1));
-  const mainFirst = [...new Set([...mainRows(kernels), ...kernels])];
+  const orderedKernels = [...new Set([...mainRows(kernels), ...kernels])];
   const throughput = (shown: readonly BenchRow[]): Block[] => [
     ...throughputBlocks(shown),
     ...changeBlocks(records.at(-1)?.previous, shown),
   ];
-  const isShort = kernels.length <= DETAILED_ROWS_MAX;
+  const hasFewKernels = kernels.length <= DETAILED_ROWS_MAX;
   // Omit the detailed tables if only whole rounds and the main kernels were run.
   const detailedKernels =
     rounds.length > 0 && kernels.length === mainRows(kernels).length ? [] : kernels;
-  // With only one main kernel, a headline about it would hide the other requested benchmarks.
-  const hasMain = mainSpeedups.length > 1;
-  const allTimes = throughput([...mainFirst, ...rounds.toReversed()]);
+  const leadsWithMain = mainSpeedups.length > 1;
+  const allTimes = throughput([...orderedKernels, ...rounds.toReversed()]);
   const sections = [
     ...section("round", "The whole round", [
       ...charts("narrow", roundsCharts(rounds)),
@@ -81,9 +85,9 @@ export function benchContent(
     ...section(
       "throughput",
       "Time and throughput",
-      isShort || allTimes.length === 0 ? allTimes : [folded("All benchmarks", allTimes)],
+      hasFewKernels || allTimes.length === 0 ? allTimes : [folded("All benchmarks", allTimes)],
     ),
-    ...kernelSections(records, detailedKernels, hasMain),
+    ...kernelSections(records, detailedKernels, leadsWithMain),
     ...section("method", "Data and method", methodOf(records)),
   ];
   return {
@@ -92,7 +96,8 @@ export function benchContent(
     question:
       title ??
       `How fast are the kernels in WASM, compared with TypeScript${rounds.length > 0 ? "" : ", C and packages"}?`,
-    ...(hasMain ? kernelsAnswer(mainSpeedups, "") : answerOf(rows)),
+    ...(leadsWithMain ? kernelsAnswer(mainSpeedups, "") : answerOf(rows)),
+    // Overwrites the `answer` of the line above, if there is a whole round to report. The tiles (`facts`) stay.
     ...roundAnswer(rounds.at(-1)),
     notes: [...quickNotes(records), ...timingNotes(rows)],
     state: wrong.length > 0 ? "wrong" : isPartial ? "partial" : "fine",
@@ -103,7 +108,7 @@ export function benchContent(
             `${plural(rows.length, "benchmark")}${isPartial ? ", interrupted" : ""}.`,
             comparedWords(rows),
           ],
-    chart: hasMain
+    chart: leadsWithMain
       ? speedupsChart(
           mainSpeedups,
           "Each kernel runs alone, on data that is already in its backend's memory.",
@@ -111,7 +116,7 @@ export function benchContent(
       : kernelRatioChart(rows),
     terminal: () => [
       ...terminalBlocks(detailedKernels),
-      ...throughput([...(isShort ? mainFirst : mainRows(kernels)), ...rounds.slice(-1)]),
+      ...throughput([...(hasFewKernels ? orderedKernels : mainRows(kernels)), ...rounds.slice(-1)]),
       ...(rounds.length === 0 ? [] : [text("Time per round, by node and worker count:", "lead")]),
       ...table(roundsTable(rounds)),
     ],
@@ -182,7 +187,10 @@ function comparedWords(rows: readonly BenchRow[]): string {
   return `For ${compared.length} of them, the variants' results were compared before timing.`;
 }
 
-/** @param byFamily adds a ratio chart per kernel family, for reports whose top chart shows only the main kernels */
+/**
+ * The overview, the chart of set reconciliation, and a section per kernel family, such as "merkle".
+ * @param byFamily adds a ratio chart per family and folds the tables, for reports that lead with the main speed-ups
+ */
 function kernelSections(
   records: readonly BenchRecord[],
   rows: readonly BenchRow[],
@@ -221,12 +229,12 @@ function kernelSections(
 
 function methodOf([first]: readonly BenchRecord[]): Block[] {
   if (first === undefined) return [];
-  const { rounds, blockMs, rows } = first;
+  const { rounds: repetitions, blockMs, rows } = first;
   const sentences = [
     "The results of each benchmark's variants were compared before timing.",
     rows.some(({ busyShare }) => busyShare !== undefined) &&
       "Each variant was warmed up until its speed settled. tinybench collected the samples; on Linux its clock stops while the thread waits for a core.",
-    `In each of ${plural(rounds, "round")} the variants took turns in random order, for about ${formatValue(blockMs, "duration")} each. The time per operation is the median over rounds.`,
+    `In each of ${plural(repetitions, "round")} the variants took turns in random order, for about ${formatValue(blockMs, "duration")} each. The time per operation is the median over rounds.`,
     "Ratios are geometric means over rounds, with Student's t confidence intervals.",
     "The intervals do not include the differences between processes, which hearsay compare wasm ts measures.",
     wholeRounds(rows).length > 0 &&
@@ -287,6 +295,7 @@ function familiesOf(records: readonly BenchRecord[]): Family[] {
       row.arms.map((variant) => {
         const { id: bench, scope, size } = row;
         const labels = { record, bench, scope, size: String(size), arm: variant.name };
+        // Whether a variant is correct is known only if it ran, and its result was compared with another's.
         return { labels, variant, isKnown: isCompared(row) && variant.status !== "missing" };
       }),
     ),
@@ -310,8 +319,8 @@ function familiesOf(records: readonly BenchRecord[]): Family[] {
     {
       name: "hearsay_bench_correct",
       help: "1 if the variant's result was correct, otherwise 0.",
-      samples: variants.map(({ labels, variant, isKnown: wasChecked }) => {
-        return { labels, value: wasChecked ? Number(variant.status !== "wrong") : null };
+      samples: variants.map(({ labels, variant, isKnown }) => {
+        return { labels, value: isKnown ? Number(variant.status !== "wrong") : null };
       }),
     },
   ];

@@ -193,18 +193,21 @@ function answerOf(named: readonly NamedSeries[]): Pick<PageContent, "answer" | "
   const unconfirmed = unconfirmedSentences(named);
   if (unconfirmed.length > 0)
     notes.push("Measure more commits to confirm a change, or compare two with hearsay gate.");
+  // Without a step change, lead with an unconfirmed change, or say how many benchmarks showed none.
   if (first === undefined) {
     const [latest, ...others] = unconfirmed;
     if (latest !== undefined)
       return { answer: latest, facts: counts, notes: [...others, ...notes] };
-    const allRows = judgedCount === 1 ? named[0]!.name : `${judgedCount} benchmarks`;
-    const rows = tooShortCount > 0 ? `${judgedCount} of ${named.length} benchmarks` : allRows;
+    const allBenchmarksText = judgedCount === 1 ? named[0]!.name : `${judgedCount} benchmarks`;
+    const judgedText =
+      tooShortCount > 0 ? `${judgedCount} of ${named.length} benchmarks` : allBenchmarksText;
     const answer =
       judgedCount === 0
         ? "There are too few points to detect a change."
-        : `No change in time was found in ${rows}.`;
+        : `No change in time was found in ${judgedText}.`;
     return { answer, facts: counts, notes };
   }
+  // With step changes, the first ones get a tile each, and the last tile counts them all.
   const facts = changes.slice(0, FACTS_MAX - 1).map(({ name, change }): Fact => ({
     name,
     unit: "change",

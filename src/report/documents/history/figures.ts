@@ -31,7 +31,13 @@ interface SeriesDraft {
   readonly points: Map<string, FigurePoint>;
 }
 
-/** @param entries oldest first; each must have both a base and a head commit */
+/**
+ * Each entry gives a figure two points: one for its base, which is the pinned reference build, and one for its head.
+ *
+ * Step counts are rescaled, because a new Node version or an edited benchmark changes even the count of the base.
+ * If the base counted 100 steps earlier, and an entry now has base 200 and head 220, the points are 100 and 110.
+ * @param entries oldest first; each must have both a base and a head commit
+ */
 export function figureTrends(
   entries: readonly HistoryEntry[],
   figures: readonly HistoryFigure[],
@@ -49,13 +55,14 @@ export function figureTrends(
       const seriesKey = JSON.stringify([row, unit]);
       const draft: SeriesDraft = drafts.get(seriesKey) ?? { row, unit, points: new Map() };
       drafts.set(seriesKey, draft);
-      // The base is the pinned reference build. A new Node version or an edited benchmark changes its step count, so
-      // keep its earlier count and scale the head's to match. Other figures have no `earlierBase`, and are not scaled.
-      const earlierBase = unit === WORK_UNIT ? draft.points.get(entry.base!)?.value : undefined;
-      const scale = earlierBase === undefined || figure.base === 0 ? 1 : earlierBase / figure.base;
-      storePoint(draft.points, entry.base!, entry.createdAt, earlierBase ?? figure.base);
-      // Equal counts skip the multiplication, whose rounding error would look like a change.
-      const head = figure.head === figure.base ? (earlierBase ?? figure.head) : scale * figure.head;
+      // The step count that the series already has for the base. Without one, both values are stored as measured.
+      const earlierSteps = unit === WORK_UNIT ? draft.points.get(entry.base!)?.value : undefined;
+      const scale =
+        earlierSteps === undefined || figure.base === 0 ? 1 : earlierSteps / figure.base;
+      storePoint(draft.points, entry.base!, entry.createdAt, earlierSteps ?? figure.base);
+      // A head that equals its base gets the base's stored value. Scaling could add a rounding error, a false change.
+      const head =
+        figure.head === figure.base ? (earlierSteps ?? figure.head) : scale * figure.head;
       storePoint(draft.points, entry.head!, entry.createdAt, head);
     }
   }

@@ -162,9 +162,10 @@ function addPoint(
   const earlier = draftsByName.get(name) ?? [];
   let draft = earlier.findLast(({ offsets }) => offsets.has(base));
   if (draft === undefined) {
-    // This reference is not linked to an existing series. Start a new series if it is newer; otherwise drop the point.
+    // No series is linked to this reference. If one is linked to a newer reference, the point is outdated: drop it.
     const sameOrNewer = pinned.slice(pinned.lastIndexOf(base));
     if (earlier.some(({ offsets }) => sameOrNewer.some((commit) => offsets.has(commit)))) return;
+    // Otherwise start a new series at this reference.
     draft = {
       row: point.row,
       class: environmentClass,

@@ -9,6 +9,7 @@ import { changeText } from "../timing/rows.js";
 import { figureChart } from "./figure-chart.js";
 import type { FigureSeries } from "./figures.js";
 
+/** How a benchmark changed from one commit to the next. Both `size` and `time` are log ratios, so 0 is no change. */
 interface WorkChange {
   readonly name: string;
   readonly series: FigureSeries;
@@ -16,7 +17,7 @@ interface WorkChange {
   readonly index: number;
   /** ln(steps after the change / steps before it). */
   readonly size: number;
-  /** The log ratio of the two commits' short timings, or null if either is missing. */
+  /** ln(time after the change / time before it), from the two commits' short timings. Null if either is missing. */
   readonly time: number | null;
 }
 
@@ -47,10 +48,13 @@ function workChanges(
     series.points.flatMap((after, index): WorkChange[] => {
       const before = series.points[index - 1];
       if (before === undefined) return [];
-      const [from, to] = [before, after].map(({ commit }) => timingOf(series.row, commit));
-      const time = from && to ? to.change - from.change : null;
+      const [oldTiming, newTiming] = [before, after].map(({ commit }) =>
+        timingOf(series.row, commit),
+      );
+      // Both timings are log ratios to the reference, so their difference is the log ratio of the two commits.
+      const time = oldTiming && newTiming ? newTiming.change - oldTiming.change : null;
       const hasTimeChanged =
-        (from?.disagrees || to?.disagrees) && Math.abs(time ?? 0) > TIME_CHANGE_MIN;
+        (oldTiming?.disagrees || newTiming?.disagrees) && Math.abs(time ?? 0) > TIME_CHANGE_MIN;
       if (!series.changes.includes(index) && !hasTimeChanged) return [];
       // A count of 0 is taken as 1, so that the logarithm is finite.
       const size = Math.log((after.value || 1) / (before.value || 1));
@@ -61,14 +65,16 @@ function workChanges(
   return changes.sort((a, b) => growthOf(b) - growthOf(a));
 }
 
-/**
- * Whether time and step count disagree: one changed substantially and the other did not follow. Multiplying by the sign
- * of one change gives the other's progress in the same direction.
- */
-function isUnexplained({ size, time }: WorkChange): boolean {
-  if (time === null) return false;
-  if (Math.abs(time) > TIME_CHANGE_MIN) return Math.sign(time) * size < Math.abs(time) / 4;
-  return Math.abs(size) > 2 * TIME_CHANGE_MIN && Math.sign(size) * time < TIME_CHANGE_MIN / 2;
+/** Whether time and step count disagree: one changed substantially and the other did not follow. */
+function isUnexplained({ size: logSteps, time: logTime }: WorkChange): boolean {
+  if (logTime === null) return false;
+  // The time changed clearly, but the steps moved less than a quarter as far in that direction.
+  if (Math.abs(logTime) > TIME_CHANGE_MIN)
+    return Math.sign(logTime) * logSteps < Math.abs(logTime) / 4;
+  // Or the steps changed by more than twice the threshold, but the time followed by less than half the threshold.
+  return (
+    Math.abs(logSteps) > 2 * TIME_CHANGE_MIN && Math.sign(logSteps) * logTime < TIME_CHANGE_MIN / 2
+  );
 }
 
 /** The log ratio that ranks a change: that of the time if it disagrees with the steps, else that of the steps. */
@@ -111,6 +117,7 @@ export function workAnswer(
       notes: [],
     };
   }
+  // A tile's `of` is the commit that made its change.
   const since = `since ${facts[0]!.of}`;
   return { answer: changeSentence(first, since), facts: [...facts, count], notes: [] };
 }

@@ -125,10 +125,11 @@ export class Drawing {
     const { lines, slowest } = this.#trace;
     // Lines are sorted by send time. One sent up to `slowest` (the longest delay) earlier may still be under way.
     const first = firstFrom(lines, this.#from - slowest, ({ seen }) => seen.at);
+    // The slice ends at the first line sent strictly after the visible range.
     const isAfter = true;
-    const end = firstFrom(lines, this.#until, ({ seen }) => seen.at, isAfter);
-    return lines.slice(first, end).filter(({ seen, kind, end: last }) => {
-      if (kinds[kind] !== true || last < this.#from) return false;
+    const endIndex = firstFrom(lines, this.#until, ({ seen }) => seen.at, isAfter);
+    return lines.slice(first, endIndex).filter(({ seen, kind, end: endTime }) => {
+      if (kinds[kind] !== true || endTime < this.#from) return false;
       return node === undefined || seen.from === node || seen.to === node;
     });
   }
@@ -183,14 +184,14 @@ export class Drawing {
     const pen = this.#pen;
     pen.font = `12px ${this.#colours.font}`;
     pen.textAlign = "left";
-    for (let step = Math.ceil(this.#from / every); step * every <= this.#until; step++) {
-      const time = step * every;
+    for (let tick = Math.ceil(this.#from / every); tick * every <= this.#until; tick++) {
+      const time = tick * every;
       this.#begin(this.#colours.rule, 1);
       // The grid line extends 0.4 of a gap beyond the first and the last node.
       this.#line(this.#pointAt(time, -0.4), this.#pointAt(time, nodes - 0.6));
       pen.stroke();
       pen.fillStyle = this.#colours.muted;
-      const text = unit === "rounds" ? String(step * every) : shortTime(time, unit);
+      const text = unit === "rounds" ? String(tick * every) : shortTime(time, unit);
       const place = this.#along(time);
       if (isTall) pen.fillText(text, 4, place + 4);
       else if (place < width - 40) pen.fillText(text, place + 3, 14);
@@ -405,7 +406,7 @@ export class Drawing {
     this.#begin(this.#colours.paper, 1);
     if (isTall) this.#pen.fillRect(0, 0, width, 22);
     else this.#pen.fillRect(0, 22, 26, height);
-    // Number only every nth node where the numbers would overlap.
+    // Number only every nth node where the numbers would overlap. A single node has no gap; 99 stands for ample room.
     const every = Math.ceil((isTall ? 22 : 14) / (nodes === 1 ? 99 : this.#gap));
     for (let node = 0; node < nodes; node += every) {
       const place: Point = isTall ? [this.#across(node), 16] : [13, this.#across(node) + 5];

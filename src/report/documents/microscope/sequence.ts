@@ -46,6 +46,10 @@ interface Layout {
   readonly end: number;
 }
 
+/**
+ * Lays out the events, and gives each its arrow and label with the inner functions `arrowOf` and `labelOf`. Then adds
+ * the node numbers, a vertical line (lane) per node, and the stretches of the lanes that a fault affects.
+ */
 export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): string {
   const { nodes, unit } = trace.heading;
   const { placed, arrivals, end } = layoutOf(eventsOf(trace, marks));
@@ -83,6 +87,7 @@ export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): strin
 
   function labelOf(step: Step, y: number): string {
     const node = "message" in step ? step.from : "node" in step ? step.node : undefined;
+    // Labels point inwards: a node in the right half has its label on the left.
     const isLeft = (node ?? 0) > (nodes - 1) / 2;
     const [cssClass, name, rest = ""] = wordsOf(step);
     const whole = rest === "" ? name : `${name} ${withNodeNames(rest, nodes)}`;
@@ -122,8 +127,10 @@ export const SEQUENCE_MARKERS = `<svg class="markers" width="0" height="0" aria-
 </defs></svg>`;
 
 /**
- * The events to draw, up to the first death of a node. Invariants are checked at the end of a step, so messages
- * after the last state change played no part in a violation, and are left out if they are few.
+ * The events to draw, in order of time. They end at the first death of a node, which is an event with a `cause`.
+ *
+ * A cluster-wide invariant is checked only after the simulation has advanced, so messages may lie between a violation
+ * and the last change. They played no part in it, and are left out unless they would fill half of the diagram.
  */
 function eventsOf({ steps, heading }: Trace, marks: readonly FaultMark[]): Step[] {
   const all = [
@@ -134,6 +141,7 @@ function eventsOf({ steps, heading }: Trace, marks: readonly FaultMark[]): Step[
   if (death >= 0) return all.slice(0, death + 1);
   const last = all.at(-1);
   const lastChange = all.findLastIndex((step) => !("message" in step || "broken" in step));
+  // There is nothing to leave out unless the trace ends with a violation that follows some change.
   if (last === undefined || !("broken" in last) || lastChange < 0) return all;
   const isClusterWide = last.node === undefined;
   const halfOfVisibleRows = HEIGHT_MAX / ROW.labelled / 2;
@@ -148,14 +156,18 @@ function layoutOf(steps: readonly Step[]): Layout {
   let inFlight: SeenMessage[] = [];
   let y = 0;
   for (const step of steps) {
+    // The ID of the message whose arrival triggered this step, if there is one.
     const cause = "after" in step ? step.after : undefined;
-    // Of the messages that arrive at the same instant as the step, only its cause precedes it. Without a cause, all do.
+    // 1. Find the messages that arrive before the step. Of those that arrive at the same instant, only the cause does.
+    // For a step without a cause all of them do, because `cause ?? message` then matches every message.
     const hasArrived = ({ arrives, message }: SeenMessage): boolean =>
       arrives! < step.at || (arrives === step.at && (cause ?? message) === message);
     const arrived = inFlight.filter(hasArrived).sort((a, b) => a.arrives! - b.arrives!);
     if (arrived.length > 0) inFlight = inFlight.filter((each) => !hasArrived(each));
+    // 2. Move y down by a narrow row for each arrival, except for the cause, which is placed below.
     for (const { message } of arrived)
       if (message !== cause) arrivals.set(message, (y += ROW.bare));
+    // 3. Give the step a row, unless it continues a broadcast. The arrow of its cause ends in that row.
     const isLabelled = arrived.length > 0 || !isSameSend(placed.at(-1)?.step, step);
     if (isLabelled) y += ROW.labelled;
     if (cause !== undefined && !arrivals.has(cause)) arrivals.set(cause, y);

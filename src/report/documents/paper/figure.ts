@@ -41,6 +41,7 @@ const ROWS_MAX = 40;
  */
 export function figureOf(results: Results, choice: Choice): { figure: Figure; notes: string[] } {
   const { all } = results;
+  // Resolve the flags: the measure's `name`, the setting on the `x` axis, and those that separate the lines (`by`).
   const name = measureOf(results, choice.measure);
   const by = (choice.by ?? []).map((each) => findSetting(results, "--by", each));
   const x =
@@ -52,26 +53,27 @@ export function figureOf(results: Results, choice: Choice): { figure: Figure; no
   // A numeric x gives a line chart. Otherwise the figure has labelled rows, and only --by separates the series.
   const lineSettings = isNumeric ? distinguishing.slice(1) : by;
   const rowSettings = distinguishing.filter((each) => !lineSettings.includes(each));
-  const shown = all.filter((each) => typeof valueOf(each, name)?.mean === "number");
-  if (shown.length === 0)
+  const withValue = all.filter((each) => typeof valueOf(each, name)?.mean === "number");
+  if (withValue.length === 0)
     throw new InputError(`--measure ${name} has no value to show: ${missingText(all[0]!, name)}`);
-  checkUnits(shown, name);
-  const [meaningConflict] = choice.yTitle === undefined ? wordingNotes(shown, name) : [];
+  checkUnits(withValue, name);
+  const [meaningConflict] = choice.yTitle === undefined ? wordingNotes(withValue, name) : [];
   if (meaningConflict !== undefined)
     throw new InputError(`${meaningConflict}: use --y-title to plot them on one axis anyway`);
   // Choose the display unit of each axis. A `size` is the divisor from the stored unit to the display unit.
-  const along = settingShown(x, isNumeric ? shown.map((each) => numberAt(x, each)) : []);
-  const rows = [...new Set(shown.map((each) => labelOf(rowSettings, each)))];
-  const means = shown.map((each) => valueOf(each, name)!.mean!);
-  const { title, size } = measureShown(textOf(shown[0]!.record, name), means);
+  const xUnit = settingShown(x, isNumeric ? withValue.map((each) => numberAt(x, each)) : []);
+  const rows = [...new Set(withValue.map((each) => labelOf(rowSettings, each)))];
+  const means = withValue.map((each) => valueOf(each, name)!.mean!);
+  const { title, size } = measureShown(textOf(withValue[0]!.record, name), means);
   const placeOf = (each: Result): number =>
-    isNumeric ? numberAt(x, each) / along.size : rows.indexOf(labelOf(rowSettings, each));
-  const lines = groupedBy(lineSettings, shown);
+    isNumeric ? numberAt(x, each) / xUnit.size : rows.indexOf(labelOf(rowSettings, each));
+  const lines = groupedBy(lineSettings, withValue);
   checkCount(lines.length, LINES_MAX, "lines", lineSettings);
   if (!isNumeric) checkCount(rows.length, ROWS_MAX, "rows", rowSettings);
+  // A figure plots its `value` axis `along` a numeric axis or a list of rows.
   const figure: Figure = {
     title: choice.title,
-    along: isNumeric ? { label: along.title } : { rows },
+    along: isNumeric ? { label: xUnit.title } : { rows },
     value: { label: title },
     series: lines.map((line) => ({
       label: labelOf(lineSettings, line[0]!),
@@ -94,7 +96,7 @@ function measureOf(results: Results, asked: readonly string[] = []): string {
   return name;
 }
 
-/** The default x axis: the shared numeric setting with the most distinct values, or else the first setting that varies. */
+/** The default x axis: the shared numeric setting with the most distinct values, or else the first that varies. */
 function mainSetting(results: Results, by: readonly Setting[]): Setting {
   const valuesOf = ({ field }: Setting) => results.all.map(({ settings }) => settings.get(field));
   const count = (setting: Setting): number => new Set(valuesOf(setting)).size;
@@ -107,8 +109,8 @@ function mainSetting(results: Results, by: readonly Setting[]): Setting {
   return numeric ?? candidates[0] ?? identifiers.find((each) => !by.includes(each)) ?? by[0]!;
 }
 
-function checkUnits(shown: readonly Result[], name: string): void {
-  const byUnit = Map.groupBy(shown, ({ record }) => textOf(record, name).unit);
+function checkUnits(withValue: readonly Result[], name: string): void {
+  const byUnit = Map.groupBy(withValue, ({ record }) => textOf(record, name).unit);
   if (byUnit.size === 1) return;
   const found = [...byUnit].map(([unit, [first]]) => `${unit} (${first!.record.scenario.name})`);
   throw new InputError(

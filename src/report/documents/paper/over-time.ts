@@ -126,6 +126,7 @@ export function timeFigure(results: Results, choice: Choice): { figure: Figure; 
   const faults = courses.flatMap(({ run }) => faultsOf(run.record.scenario));
   const marks = faults.flatMap(({ from, to }) => [from, ...(to === null ? [] : [to])]);
   const end = Math.max(...ends);
+  // The names of the faults that begin before the curves end. Unnamed faults are left out.
   const faultNames = new Set(
     faults.flatMap(({ name: fault = "", from }) => (from < end && fault) || []),
   );
@@ -146,11 +147,13 @@ export function timeFigure(results: Results, choice: Choice): { figure: Figure; 
       })),
     })),
     marks: [...new Set(marks)].filter((at) => at <= end).map((at) => at / along.size),
+    // ENDS and GAPS are the texts of two notes: that trials end at different times, and that a curve has gaps.
     notes: [
       ...courseNotes(courses).filter((note) => note === ENDS || note === GAPS),
       faultNames.size === 0 ? "" : `Vertical lines: ${[...faultNames].join("; ")}.`,
     ],
   };
+  // BANDS is the note that calls the lines medians, so it is replaced when they are means.
   const notes = courseNotes(courses).map((note) =>
     note === BANDS && choice.mean ? MEANS_NOTE : note,
   );

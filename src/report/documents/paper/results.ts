@@ -101,16 +101,16 @@ export function findSetting({ settings }: Results, flag: string, name: string): 
   return found ?? settings[names.indexOf(checkChoice(flag, name, names))]!;
 }
 
-/** The given settings, and as few others as are needed to distinguish all results. So no two results are ever merged. */
+/** The given settings, and as few others as are needed to distinguish all results, so that no two are merged. */
 export function distinguishingSettings(
   { settings, all }: Results,
   given: readonly Setting[],
 ): Setting[] {
   const groupCount = (chosen: readonly Setting[]): number => groupedBy(chosen, all).length;
-  // Try the scenario name first, since it is the best label. The exception is a numeric axis on which every result
-  // has its own name: each point would then become a separate line.
   const nameCount = new Set(all.map(({ record }) => record.scenario.name)).size;
   const hasNumericAxis = given.some(({ field }) => typeof all[0]!.settings.get(field) === "number");
+  // The scenario name is the best label, so it has priority 1 and is tried first. All other settings have 0.
+  // So does the name if there is a numeric axis and every result has its own name: each point would become a line.
   const priority = ({ field }: Setting): number =>
     Number(field === "scenario" && !(hasNumericAxis && nameCount === all.length));
   const chosen = [...given];
