@@ -46,7 +46,7 @@ export function permuteRun(
   for (let k: u32 = 0; k < count; k += 4) {
     const row = (first + k) / rightRange;
     const right = i32x4.add(i32x4.splat(first + k - row * rightRange), i32x4(0, 1, 2, 3));
-    // Four consecutive indices may wrap into the next row of pairs.
+    // Four consecutive indices may wrap into the next row of pairs. A true lane is -1, so subtracting it adds 1.
     const left = i32x4.sub(i32x4.splat(row), i32x4.ge_u(right, allRights));
     v128.store(outAt + (k << 2), v128.or(i32x4.shl(left, 16), wrapAroundLanes(right, allRights)));
   }
@@ -55,6 +55,7 @@ export function permuteRun(
     const keys = i32x4.splat(key0 + round * (key1 | 1));
     const bounds = i32x4.splat((round & 1) == 0 ? leftRange : rightRange);
     for (let at = outAt; at < end; at += 16) {
+      // (high, low) becomes (low, high + hash of low). `moved` is the low half, shifted up into its new place.
       const moved = i32x4.shl(v128.load(at), 16);
       const sum = i32x4.add(i32x4.shr_u(v128.load(at), 16), hashBelowLanes(i32x4.add(i32x4.shr_u(moved, 16), keys), bounds));
       v128.store(at, v128.or(moved, wrapAroundLanes(sum, bounds)));
@@ -111,6 +112,7 @@ export function orderedPeersOf(placesAt: u32, nodesAt: u32, count: u32, bound: u
     const nodes = v128.load(nodesAt + (k << 2));
     const ranks = rankLanes(at, nodesAt + (k << 2), bound, leftRange, rightRange, seed);
     if (bound >= SMALL_SIZE && i32x4.all_true(i32x4.lt_u(ranks, i32x4.splat(bound)))) {
+      // Skip the node itself. A true lane is -1, so subtracting it adds 1.
       v128.store(at, i32x4.sub(ranks, i32x4.ge_u(ranks, nodes)));
       continue;
     }

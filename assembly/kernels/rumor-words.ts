@@ -58,6 +58,7 @@ export function pickNeighbours(
   for (let callersOffset: u32 = 0; callersOffset < 128; callersOffset += 4) {
     const callers = load<u32>(callersAt + callersOffset);
     let remainingCallers: u32 = 0;
+    // Four callers at a time: `lane` is the first one's bit in `callers`, and `at` its byte offset in the u32 arrays.
     for (let lane: u32 = 0; lane < 32; lane += 4) {
       const at = (callersOffset << 5) + (lane << 2);
       if (callers == 0) {
@@ -73,6 +74,7 @@ export function pickNeighbours(
       // A node with no more neighbours than the fanout calls each in turn.
       const isSampled = i32x4.gt_s(degrees, fanouts);
       const places = v128.bitselect(v128.shuffle<i32>(products01, products23, 1, 3, 5, 7), slots, isSampled);
+      // A calling node gets the address of targets[start + place], and any other node that of the zero word.
       v128.store(wordsAt + at, v128.bitselect(i32x4.add(targets, i32x4.shl(i32x4.add(starts, places), 2)), zeroAddresses, isCalling));
       remainingCallers |= <u32>i32x4.bitmask(isCalling) << lane;
       // The exact rejection threshold needs a division. It is below the degree, so test against that first.
@@ -94,7 +96,10 @@ export function pickNeighbours(
   }
 }
 
-/** Resamples those marked lanes whose low product word shows that the sample is biased. */
+/**
+ * Resamples those marked lanes whose low product word shows that the sample is biased.
+ * @param edgesAt the four words in which pickNeighbours has just stored the addresses of the chosen neighbours
+ */
 function replaceBiased(
   edgesAt: u32, startsAt: u32, endsAt: u32, targetsAt: u32, lowProducts: v128, marked: v128, seed: u32, purpose: u32, round: u32,
   node: u32,

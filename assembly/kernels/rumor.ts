@@ -48,8 +48,8 @@ export function rumorRound(
       const peersAt = scratchAt + (slot << 12);
       peerBlock(peersAt, nodes, seed, slot, tick, block);
       if (lossBelow != 0) sampleLosses(lossPushAt, lossReplyAt, push, pull, seed, slot, tick, block);
-      // 32 nodes at a time, one bit each. `callers` are those that push, and `dropped` those whose call is lost.
-      // `calls` is the address of their 32 peers.
+      // 32 nodes at a time. Two masks have a bit for each: `callers` if it pushes, and `dropped` if its call is lost.
+      // `calls` is no mask, but the address of their 32 peers.
       for (let node: u32 = 0; node < size; node += 32) {
         const inRange: u32 = size - node >= 32 ? 0xffffffff : (1 << (size - node)) - 1;
         const wordAt = blockAt + (node >>> 3);
@@ -68,7 +68,8 @@ export function rumorRound(
           else if (bucketsAt == 0) pushWord(nextAt, calls, callers & ~dropped);
           continue;
         }
-        // Each of the three branches returns which peers are informed. Nobody answers a call that was lost.
+        // A peer answers if it is informed and the call was not lost. Which peers are informed comes from the buckets
+        // if there are any, else from pullWord, or from pullMarked if there is a summary bitmap. These two also push.
         let answers = inRange & ~dropped & (bucketsAt != 0
           ? takeAnswers(bucketsAt, calls)
           : marksAt == 0

@@ -45,24 +45,28 @@ export const CLASS_RATES: u32 = 4;
 // The traffic of one node. A "burst" is the large messages that it sends in one tick, which share its uplink.
 // A "transfer" is a large message that has a share of its downlink. See network/transport.ts.
 // @offsets traffic f64[TRAFFIC_WORDS / 2]
-/** When its small messages will have left; when its open burst starts. */
+/** The time at which the node's small messages will have left. */
 export const SMALL_BUSY: u32 = 0;
+/** The time at which its open burst, the one that still collects messages, starts to leave. */
 export const BURST_START: u32 = 1;
-/** Running total of bytes served per open transfer, modulo SERVED_WRAP; and when the node's downlink will be idle. */
+/** All open transfers progress equally. This is the running total of the bytes that each gets, modulo SERVED_WRAP. */
 export const SERVED: u32 = 2;
+/** The time at which the node's downlink will be idle. */
 export const DRAINED: u32 = 3;
 // @offsets traffic u32[TRAFFIC_WORDS]
-/** Open transfers, and the tick of SERVED. */
+/** The number of open transfers, and the tick at which SERVED was last updated. */
 export const OPEN_TRANSFERS: u32 = 8;
 export const SERVED_TICK: u32 = 9;
-/** First and last message of its open burst, and the next node with one, plus 1. */
+/** The first and the last message of the node's open burst. */
 export const BURST_FIRST: u32 = 10;
 export const BURST_LAST: u32 = 11;
+/** The nodes with an open burst form a linked list. This is the next node's id plus 1; 0 ends the list. */
 export const BURST_NEXT: u32 = 12;
-/** Latest tick at which a delayed message of the node is due; the same for the messages in its downlink's queue. */
+/** The latest tick at which a delayed message from the node is due. */
 export const LATE_UNTIL: u32 = 13;
+/** The latest tick at which a message over a connection leaves the queue of the node's downlink. */
 export const HELD_UNTIL: u32 = 14;
-/** Messages to the node that have a number in the order of their connection. */
+/** How many undelivered messages to the node have a sequence number (see NEXT_NUMBER). */
 export const NUMBERED: u32 = 15;
 
 // @offsets connection u32[CONNECTION_WORDS]
@@ -73,9 +77,11 @@ export const USED: u32 = 1;
 export const REACH: u32 = 2;
 export const DUE: u32 = 3;
 // @offsets connection u32[CONNECTION_WORDS..NUMBERED_CONNECTION_WORDS]
-/** For the messages from the peer: the next number to give, the next to deliver, and the tick of its next check. */
+/** Transfers from the peer, and the messages behind them, get sequence numbers to stay in order. The next free one. */
 export const NEXT_NUMBER: u32 = 4;
+/** The sequence number of the message to deliver next. */
 export const TURN: u32 = 5;
+/** The tick at which that message is next checked for completion. Later messages wait at least until then. */
 export const NEXT_LOOK: u32 = 6;
 
 // A connection stalls while its sender waits for an acknowledgement; see network/stalls.ts.
@@ -90,9 +96,12 @@ export const WAITING_SIZE: u32 = 3;
 export const ROUND_TRIP_EXCESS: u32 = 4;
 /** Bytes of the window that losses in large messages have left; 0 before the first. See congestion.ts. */
 export const SHRUNK_WINDOW: u32 = 5;
-/** The tick at which a message interrupted by a cut resumes, or NEVER_COMPLETE and the tick of the break. See interruptions.ts. */
+/**
+ * The tick at which a message goes on that a partition stopped halfway (interruptions.ts). If the flag NEVER_COMPLETE
+ * is set, the connection breaks at that tick instead.
+ */
 export const INTERRUPTED_UNTIL: u32 = 6;
-/** The tick at which the connection breaks; 0 when its stall ends with an acknowledgement. */
+/** The tick (not an address) at which the connection breaks; 0 when its stall ends with an acknowledgement. */
 export const BREAKS_AT: u32 = 7;
 
 // How a lost segment is recovered; see resends.ts. Each word is a tick, or NO_TICK when that never happens.
@@ -106,9 +115,10 @@ export const STOPS_SENDING: u32 = 2;
 /** The send time of a later segment whose acknowledgement is lost. Its round trip is measured up to ACKNOWLEDGED. */
 export const TIMED_SEGMENT: u32 = 3;
 
-// The busy connections that a node's full table has closed.
+// When a node evicts a busy connection from its full table, it notes the tick at which the last message arrives, so
+// that later ones cannot overtake it. A "cell" holds that tick for the peers that hash to it (network/forgotten.ts).
 // @offsets forgotten u32[2]
-/** The latest tick of all cells, and the first cell. */
+/** The latest tick in any cell, and the index at which the cells begin. */
 export const FORGOTTEN_UNTIL: u32 = 0;
 export const FORGOTTEN_CELLS: u32 = 1;
 

@@ -9,7 +9,10 @@ const NULL = 0xffffffff;
 const DRAWS_MAX = 2 ** 16;
 /** Number of record moves that are tracked. A step exceeds this only when it sorts a long list. */
 const MOVES_MAX = 256;
-/** A "draw" is a random value fixed by node, tick and a draw number below this limit. Peer choices come after. */
+/**
+ * A "draw" is a random value fixed by node, tick and a draw number below this limit. A choice of peers is tracked as
+ * the draw number DRAW_NUMBERS + message kind, so each node has 2 * DRAW_NUMBERS keys in `draws`.
+ */
 const DRAW_NUMBERS = 256;
 
 let toleratesReads = false;

@@ -20,7 +20,7 @@ const TWO_TO_MINUS_32 = 2 ** -32;
 
 /**
  * Fills u32[STRIP_NODES] with samples from an alias table. A sample is rejected if it would be biased.
- * @param width 0: the samples are node ids, and the node itself is rejected too. Otherwise they are steps on a torus
+ * @param width of the torus on which the samples are steps. 0: they are node ids, and a node's own id is rejected
  * @param wordsAt u32[2 * STRIP_NODES], may begin at `at`
  * @returns true when any is NO_PEER
  */
@@ -42,6 +42,7 @@ export function sampleItems(
   const randomWords = wordsAt >>> 2;
   const ratio = columns * TWO_TO_MINUS_32;
   const rejectFlipped = rejectBelow(columns) ^ FLIP;
+  // self + i * step is the id of the strip's node i. On a torus it stays NO_PEER, which equals no sample.
   const self = width === 0 ? strip * STRIP_NODES : NO_PEER;
   const step = width === 0 ? 1 : 0;
   let anyRejected = 0;
@@ -51,7 +52,7 @@ export function sampleItems(
     // The high word of the product: subtracting the exact low word and rounding removes the error of the double.
     const column = (word * ratio - (low >>> 0) * TWO_TO_MINUS_32 + 0.5) >>> 0;
     const item = aliasItem(tableAt, column, words[randomWords + i + STRIP_NODES]!);
-    // All ones (NO_PEER) if the sample is rejected, otherwise 0.
+    // All ones (NO_PEER) if the sample is biased or is the node itself, otherwise 0. `+` of a boolean avoids a branch.
     const rejectMask = -(+((low ^ FLIP) < rejectFlipped) | +(item === self + i * step));
     words[first + i] = item | rejectMask;
     anyRejected |= rejectMask;

@@ -89,8 +89,8 @@ export interface SampleFigures {
   readonly mean: number;
   readonly stddev: number | null;
   /**
-   * Confidence interval of the mean, which may be asymmetric. ratioOfMeans converts the end that faces the other
-   * sample's mean to a standard deviation, and uses that if it exceeds `stddev`.
+   * Confidence interval of the mean. It may be asymmetric, and wider than `stddev` implies, for example to allow for a
+   * rare failure that no trial showed. ratioOfMeans then uses the larger uncertainty.
    */
   readonly ci95?: Readonly<Interval>;
 }
@@ -115,6 +115,8 @@ export function ratioOfMeans(
   ] as const) {
     const { count, mean, stddev, ci95 } = current;
     if (stddev === null || count < 2) return { ratio, ci95: [null, null] };
+    // Only the end of the interval that faces the other mean decides whether the two differ. Convert its distance
+    // from the mean to the standard deviation that would give such a t interval.
     const boundTowardsOther = ci95?.[other.mean < mean ? 0 : 1] ?? mean;
     const impliedStddev =
       (Math.abs(boundTowardsOther - mean) * Math.sqrt(count)) / studentTQuantile(0.975, count - 1);

@@ -19,7 +19,7 @@ const CELL_PATTERNS: Readonly<Record<Separator, RegExp>> = {
   "": new RegExp(`\\s*(?:"((?:[^"]|"")*)"|([^\\s;|,]*))(?:${ANY_SEPARATOR.source}|$)`, "y"),
 };
 
-/** A number such as 1,250, which can mean 1.25 or 1250. */
+/** Matches a number that can be read in two ways, such as 1,250 (1.25 or 1250). Group 1 is its comma or point. */
 export const TWO_WAYS = /^[-+]?[1-9]\d{0,2}([.,])\d{3}(?![\d.,e])/i;
 
 /** Matches a line printed as a Python tuple or list, such as (1, 2). */
@@ -27,7 +27,8 @@ const BRACKETS = /^(?:\((.*)\)|\[(.*)\])[,;]?$/;
 
 /**
  * Splits a line into trimmed, unquoted cells, keeping empty ones. Brackets around the line are removed.
- * @param isExact whether leading or trailing tabs, and a separator after a final quote, produce empty cells
+ * @param isExact whether every separator counts, so that cells keep their columns. Otherwise tabs at either end of the
+ *   line are ignored, and so is a final separator in a line with quotes.
  */
 export function cellsOf(line: string, separator: Separator, isExact = false): string[] {
   const trimmed = isExact && separator === "\t" ? line : line.trim();

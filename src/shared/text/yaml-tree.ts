@@ -107,7 +107,7 @@ const REPAIR_INDENT = 40;
  */
 export function eventsOf(source: string, failure: Failure): Event[] {
   let text = source;
-  /** The offset in `text` of each added blank. */
+  /** The offset of each added blank in `text`, the repaired copy. Subtract the earlier blanks to get it in `source`. */
   let addedBlanks: number[] = [];
   const toSourceOffset = (offset: number): number =>
     offset - countBefore(addedBlanks, (blank) => blank < offset);
@@ -128,12 +128,14 @@ export function eventsOf(source: string, failure: Failure): Event[] {
           : error.reason;
         throw failure(`this is not valid ${kind} (${cause})`, at);
       }
-      // An insertion is an offset in `source` that gets one blank. Later repairs keep the earlier insertions.
-      // Closing brackets are the usual cause, so the first repair indents all of them.
+      // Each repair rebuilds `text` from `source`. An "insertion" is an offset in `source` that gets one blank.
+      // Begin with the blanks added so far, converted back to such offsets. The first repair has none, and begins
+      // with all lines that start with a closing bracket, because these are the usual cause.
       const earlierInsertions =
         reparsedChars > 0
           ? addedBlanks.map((blank, blanksBefore) => blank - blanksBefore)
           : Array.from(source.matchAll(/^ *[\]}]/gm), ({ index }) => index);
+      // Then indent the line that failed.
       const lineStart = source.lastIndexOf("\n", at - 1) + 1;
       const newInsertions = Array<number>(REPAIR_INDENT).fill(lineStart);
       const insertions = [...earlierInsertions, ...newInsertions].sort((a, b) => a - b);
