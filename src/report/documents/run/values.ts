@@ -1,6 +1,7 @@
 /**
  * The measures of a run as a report shows them: the main ones, their values with intervals, and
- * their phrases.
+ * their phrases. Most functions take a measure's name: `textOf` looks up its definition (unit and
+ * wording), and `valueOf` its summary over the trials.
  */
 import type {
   GoalRecord,
@@ -143,7 +144,8 @@ export function meanOf(run: Measured, name: string): number | null {
 /** Whether a missing value is expected. For example, Raft elects no new leader while the old one has a majority. */
 function mayBeMissing(run: Measured, name: string): boolean {
   const { otherwise, unless = "residue" } = textOf(run.record, name);
-  // `otherwise` is the phrase for an expected absence. It does not apply if the measure `unless` reached 1 in a trial.
+  // `otherwise` is the phrase for an expected absence. `unless` names a second measure, which reveals a failure: if
+  // that reached 1 in any trial, the value was needed after all.
   return otherwise !== undefined && (valueOf(run, unless)?.max ?? 0) < 1;
 }
 
@@ -216,7 +218,7 @@ export function isUnprobed(run: Measured, name: string): boolean {
   return name.startsWith("spreadMs") && (meanOf(run, "withoutProbes") ?? 0) > 0;
 }
 
-/** Whether a mean is only a lower bound, typically because the round limit stopped trials early. */
+/** Whether a mean is only a lower bound, shown as "at least", typically because the round limit stopped trials. */
 export function isLeast(run: Measured, name: string): boolean {
   if (isUnprobed(run, name)) return meanOf(run, name) !== null;
   if (run.limit === undefined || meanOf(run, name) === null) return false;

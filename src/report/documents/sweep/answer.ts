@@ -79,24 +79,28 @@ export function answerOf(
 const availableNames = (each: Combination, names: readonly string[]): string[] =>
   names.filter((name) => valueOf(each, name) !== undefined);
 
-/** The headline describes the main effect. Notes cover the last condition and the other settings. */
+/**
+ * The answer for a sweep without goals. The candidates are rankings ("X is the fastest") and effects ("going from
+ * fanout 1 to 8 saves ..."). One becomes the headline, and the next ones become notes.
+ */
 function effectAnswer(
   ranged: readonly Ranged[],
   all: readonly Combination[],
   names: readonly string[],
 ): SweepAnswer {
-  // `along` is the setting whose effect is reported. A setting is a choice (`isChoice`) or a condition, such as size.
+  // Step 1: collect the candidates. `along` is the main numeric setting, or undefined if no setting is numeric.
   const along = mainSetting(ranged);
   const contests = contestsOf(ranged, all).filter(({ group }) => group.length > 1);
   const rankings = firstAndLast(contests).map((contest) => rankingOf(contest, names));
-  // One list of answers per numeric setting, the main setting first.
+  // One list of effects for `along` (empty without it), then one for each other numeric setting.
   const [mainEffects = [], ...otherEffects] = [
     along,
     ...ranged.filter((each) => each !== along && each.isNumeric),
   ].map((setting) => (setting === undefined ? [] : lineAnswers(setting, ranged, all, names)));
+  // Step 2: order them. A setting is a design choice (`isChoice`) or a condition, such as size. The headline should be
+  // about a choice, so a ranking leads unless `along` is a choice itself.
   const isRankingFirst = along?.isChoice !== true && contests.length > 0;
   const hasSeveralChoices = ranged.filter(({ isChoice }) => isChoice).length > 1;
-  // The candidate answers by priority: the first is the headline, and the others may become notes.
   const candidates = isRankingFirst
     ? [...rankings, ...mainEffects]
     : [
@@ -104,26 +108,33 @@ function effectAnswer(
         ...(hasSeveralChoices ? rankings.slice(0, 1) : []),
         ...otherEffects.flatMap((each) => each.slice(0, 1)),
       ];
-  const [first = listAnswer(all, (each) => availableNames(each, names)), ...others] = candidates;
-  // If every combination was too short, there is no need to name them.
+  const [headline = listAnswer(all, (each) => availableNames(each, names)), ...runnersUp] =
+    candidates;
+  // If every combination was too short to give a value, say only that, and keep the headline's tiles.
   if (all.every((each) => meanOf(each, names[0]!) === null && isTooShort(each, names[0]!))) {
-    return { sentence: lackText(all[0]!, names[0]!), facts: first.facts, notes: [] };
+    return { sentence: lackText(all[0]!, names[0]!), facts: headline.facts, notes: [] };
   }
-  // Skip an answer that only reports combinations without a value (`lacking`) that the headline already reports.
+  // Step 3: add the notes. A candidate's `lacking` lists the combinations that it reports as having no value. Skip
+  // the candidate if the headline reports them all.
   const isInHeadline = ({ run }: Combination): boolean =>
-    first.lacking?.some((each) => each.run === run) ?? false;
+    headline.lacking?.some((each) => each.run === run) ?? false;
   const isNew = ({ lacking }: SweepAnswer): boolean =>
     lacking === undefined || !lacking.every(isInHeadline);
-  const more = others
+  const runnerUpNotes = runnersUp
     .filter(isNew)
     .slice(0, NOTES_MAX)
     .map(({ sentence }) => sentence);
-  const total = isRankingFirst ? [] : totalNote(all, names);
+  const costNotes = isRankingFirst ? [] : totalNote(all, names);
   // Differing conditions, such as cluster size, are never ranked against each other, so they need no note.
   const conditions = ranged.filter(({ isChoice }) => !isChoice);
   const [sameConditions = []] = groupedBy(conditions, all);
-  const notes = [...first.notes, ...more, ...total, ...apartNote(sameConditions, "Combinations")];
-  return { ...first, notes, chosen: [] };
+  const notes = [
+    ...headline.notes,
+    ...runnerUpNotes,
+    ...costNotes,
+    ...apartNote(sameConditions, "Combinations"),
+  ];
+  return { ...headline, notes, chosen: [] };
 }
 
 const firstAndLast = <T>(items: readonly T[]): T[] =>

@@ -41,20 +41,21 @@ export function parameterCharts(
   const groups = [...Map.groupBy(withMeasure, (each) => measureKey(each, name)).values()];
   const units = groups.map(([first]) => textOf(first!.record, name).unit);
   return groups.flatMap((group, at) => {
-    const made = parameterChart(ranged, along, group, name);
-    if (made === undefined) return [];
+    const draft = parameterChart(ranged, along, group, name);
+    if (draft === undefined) return [];
     // An ID contains the unit, so only a later group with the same unit needs a suffix to be unique.
     const isFirstOfUnit = units.indexOf(units[at]!) === at;
-    const id = isFirstOfUnit ? made.model.id : `${made.model.id}-${at}`;
-    const chart = { ...made, model: { ...made.model, id } };
+    const id = isFirstOfUnit ? draft.model.id : `${draft.model.id}-${at}`;
+    const chart = { ...draft, model: { ...draft.model, id } };
+    // Add a line at the limit of each goal.
     const model = withGoals(chart.model, goalLines(group[0]!, name));
-    const drawn = new Set(panelsOf(model));
+    const drawnPanels = new Set(panelsOf(model));
     // Circle the chosen combinations, unless their panel is not drawn or a log axis cannot show their value.
-    const marked = group.filter(({ run }) => chosen.some((each) => each.run === run));
-    const points = linesOf(ranged, marked, along, shownFor(name))
-      .filter(({ panel }) => panel === undefined || drawn.has(panel))
+    const chosenInGroup = group.filter(({ run }) => chosen.some((each) => each.run === run));
+    const chosenPoints = linesOf(ranged, chosenInGroup, along, shownFor(name))
+      .filter(({ panel }) => panel === undefined || drawnPanels.has(panel))
       .flatMap((line) => line.points);
-    const answers = points.filter(([, y]) => y > 0 || model.y.scale === "linear");
+    const answers = chosenPoints.filter(([, y]) => y > 0 || model.y.scale === "linear");
     if (answers.length === 0) return [{ ...chart, model }];
     const summary = `A circle marks the answer. ${model.summary}`.trim();
     return [{ ...chart, model: { ...model, answers, summary } }];

@@ -38,12 +38,13 @@ export function answerChart(
   const customChart = customMeasureChart(runs, curves);
   if (customChart !== undefined && runs.every(({ goals }) => goals.length === 0))
     return customChart;
-  const usual = defaultChart(runs, best);
+  const standardChart = defaultChart(runs, best);
   const [goal] = runs.flatMap(({ goals }) => goals);
-  // If the user set a goal, the chart must show the goal's measure on an axis.
+  // The standard chart hides the goals if none of their measures is on an axis. Then plot the first goal's measure.
   const hidesGoal =
-    goal !== undefined && (usual === undefined || goalLines(usual.model, runs).length === 0);
-  const chart = hidesGoal ? (rowsChart(runs, goal.measure) ?? usual) : usual;
+    goal !== undefined &&
+    (standardChart === undefined || goalLines(standardChart.model, runs).length === 0);
+  const chart = hidesGoal ? (rowsChart(runs, goal.measure) ?? standardChart) : standardChart;
   return chart && withAnswerMarks(chart, runs, best);
 }
 
@@ -105,23 +106,23 @@ function pairsChart(runs: readonly Run[]): ChartWithTable | undefined {
   );
   if (comparable.length === 0) return undefined;
   const shown = comparable.slice(0, CHART_ROWS_MAX);
-  const [base, first] = shown[0]!;
+  const [base, firstChanged] = shown[0]!;
   if (shown.length === 1) return curvesOfPair(shown[0]!) ?? rowsChart(shown[0]!);
   const baselines = shown.map(([baseline]) => baseline);
   const changed = shown.map(([, run]) => run);
   const protocolOf = (run: Run): string => run.record.scenario.protocol;
   const comparesTwoProtocols =
-    protocolOf(base) !== protocolOf(first) &&
+    protocolOf(base) !== protocolOf(firstChanged) &&
     baselines.every((run) => protocolOf(run) === protocolOf(base)) &&
-    changed.every((run) => protocolOf(run) === protocolOf(first));
+    changed.every((run) => protocolOf(run) === protocolOf(firstChanged));
   const baselineLabel = comparesTwoProtocols ? protocolOf(base) : "compared with";
-  const runLabel = comparesTwoProtocols ? protocolOf(first) : "this run";
+  const runLabel = comparesTwoProtocols ? protocolOf(firstChanged) : "this run";
   const baseMean = meanOf(base, name);
   if (baseMean !== null && baselines.every((baseline) => baseline === base)) {
     const reference = { at: baseMean, label: base.label };
     return dotsChart(name, `The line is ${base.label}.`, [{ runs: changed }], reference);
   }
-  const betterSide = textOf(first.record, name).better === "higher" ? "right" : "left";
+  const betterSide = textOf(firstChanged.record, name).better === "higher" ? "right" : "left";
   return dotsChart(
     name,
     `Further ${betterSide} is better. The table below explains missing marks.`,

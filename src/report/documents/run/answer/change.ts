@@ -29,7 +29,7 @@ const isProven = (a: Measured, b: Measured, name: string): boolean =>
 
 /**
  * States how a measure changes from the first run to the last. If some runs have no value for the main measure, the
- * headline names those runs instead.
+ * headline names those runs instead. The "residue" is the share of nodes that were not reached.
  * @param names the measures, the main one first
  */
 export function changeAnswer<T extends Measured>(
@@ -42,12 +42,13 @@ export function changeAnswer<T extends Measured>(
   const main = names[0]!;
   const facts = comparedFacts(first, last, names);
   const proven = tileNames([last, first], names).filter((name) => isProven(first, last, name));
-  // `valueless` runs have no value in any trial, whereas `lacks` holds once a single trial misses an expected value.
+  // Step 1: if values of the main measure are missing, report that. `valueless` runs have no value in any trial,
+  // whereas `lacks` holds once a single trial misses an expected value.
   const valueless = runs.filter((run) => meanOf(run, main) === null);
   const unreachable = valueless.filter((run) => lacks(run, main) && !isTooShort(run, main));
-  // If no run reached the target, compare the shares of unreached nodes (the residue) instead.
-  const isByResidue = unreachable.length === runs.length && proven.includes("residue");
-  if (!isByResidue && runs.some((run) => valueless.includes(run) || lacks(run, main))) {
+  // Exception: if no run can reach a value but the residues differ, go on and compare the residues.
+  const comparesResidues = unreachable.length === runs.length && proven.includes("residue");
+  if (!comparesResidues && runs.some((run) => valueless.includes(run) || lacks(run, main))) {
     const namedRuns = runsToName(runs, main, { valueless, unreachable });
     // Describe the run with the shortest round limit, so that the headline holds for every run it names.
     const limitTime = ({ limit }: T): number => limit?.at ?? Number.MAX_VALUE;
@@ -61,22 +62,23 @@ export function changeAnswer<T extends Measured>(
       lacking: namedRuns,
     };
   }
-  const isResidueHidden = isByResidue || [first, last].some((run) => hidesResidue(run, names));
-  const turningRun = isByResidue ? undefined : turningPoint(runs, main);
-  // Another measure is the headline only if the first one is known to change little.
+  // Step 2: choose the headline's measure, `name`. So that a speed-up cannot hide harm, the priority is: a changed
+  // residue that the main measure would hide, a fault that got worse, the first proven change, the main measure.
+  const isResidueHidden = comparesResidues || [first, last].some((run) => hidesResidue(run, names));
+  const turningRun = comparesResidues ? undefined : turningPoint(runs, main);
   const isMainDecided =
     verdictOf(first, last, main) !== "undecided" ||
     largestPlausibleChange(first, last, main) <= NEGLIGIBLE_CHANGE;
-  // Choose the headline's measure. Unreached nodes and worse faults come first, so that a speed-up cannot hide them.
   const hiddenResidue = proven.find((each) => each === "residue" && isResidueHidden);
   const isWorseFault = (each: string): boolean =>
     isFault(last, each) && verdictOf(first, last, each) === "worse";
+  // A main measure that changes direction, or may have changed a lot, does not yield to the first proven change.
   const firstProven = turningRun === undefined && isMainDecided ? proven[0] : undefined;
   const name = hiddenResidue ?? proven.find(isWorseFault) ?? firstProven ?? main;
-  // If the fault never began, the effect was measured without it, so it is only a note.
+  // Step 3: word the change. If the trials ended before the fault began (`isLate`), the change is only a note.
   const isLate = runs.every((run) => run.isLate === true);
   const exception = isLate ? "" : exceptionOf(runs.toReversed(), [name, ...names]);
-  const [text, ...notes] = effectOf(
+  const [text, ...notes] = headlineAndNotes(
     change,
     name,
     exception,
@@ -85,12 +87,13 @@ export function changeAnswer<T extends Measured>(
   const condition = listInWords(conditions);
   const where = condition && `with ${condition}, `;
   if (isLate) return { sentence: where + LATE, facts, notes: [`without that fault, ${text}`] };
+  // A sweep merges the `effect`s of several answers and drops their text, so a claim with a caveat gets none.
   const isUnqualified = exception === "" && notes.length === 0 && isProven(first, last, name);
   return {
     sentence: where + text,
     facts,
     notes,
-    effect: isUnqualified ? ratioOf(change, name) : undefined,
+    effect: isUnqualified ? effectOf(change, name) : undefined,
   };
 }
 
@@ -130,7 +133,7 @@ const NEGLIGIBLE_CHANGE = 0.15;
  * @param exception a caveat appended to the claim
  * @param turningRun the run at which the measure changes direction, if any
  */
-function effectOf<T extends Measured>(
+function headlineAndNotes<T extends Measured>(
   change: Change<T>,
   name: string,
   exception: string,
@@ -152,7 +155,7 @@ function effectOf<T extends Measured>(
     return [claim(isLow ? "first lowers, then raises" : "first raises, then lowers"), note];
   }
   if (a.mean !== b.mean && (isSingleTrial || isProven(first, last, name))) {
-    const effect = ratioOf(change, name);
+    const effect = effectOf(change, name);
     if (effect !== undefined) return [lead + effectText([effect]) + exception];
     // Observing no events does not prove that the rate is 0.
     const sawNoEvents = unseenRate(last, name) !== undefined;
@@ -187,7 +190,10 @@ function largestPlausibleChange(base: Measured, run: Measured, name: string): nu
 }
 
 /** The ratio of the last run to the first. Undefined for shares, where a percentage change would be ambiguous. */
-function ratioOf<T extends Measured>({ runs, cause }: Change<T>, name: string): Effect | undefined {
+function effectOf<T extends Measured>(
+  { runs, cause }: Change<T>,
+  name: string,
+): Effect | undefined {
   const measure = textOf(runs.at(-1)!.record, name);
   const a = meanOf(runs[0]!, name)!;
   const b = meanOf(runs.at(-1)!, name)!;

@@ -98,7 +98,10 @@ export function leastFaultyPool<T extends Measured>(
   return { pool, words: ` ${words}`, isClean, rest };
 }
 
-/** @param noun what one of the runs is called: "run", "setting" */
+/**
+ * Ranks the least faulty runs by one measure, and words the result.
+ * @param noun what one of the runs is called: "run", "setting"
+ */
 export function bestOf<T extends Measured>(
   runs: readonly T[],
   names: readonly string[],
@@ -114,6 +117,7 @@ export function bestOf<T extends Measured>(
   const [best, ...others] = rankedBy(pool, main);
   if (best === undefined) return noBest(runs, names, noun);
   const mainFirst = [main, ...names.filter((name) => name !== main)];
+  // If all runs score the same, state their common result instead of a winner.
   if (pool.length === runs.length && !decides(main)) {
     const sentence = `in ${allOf(runs.length, noun)}: ${statementOf(best, names)}`;
     return { sentence, facts: factsOf(best, names), notes: [], chosen: [best] };
@@ -124,11 +128,13 @@ export function bestOf<T extends Measured>(
   const runnerUp = others[0] ?? rankedBy(losers, main)[0] ?? runs.find((run) => run !== best)!;
   const [bestWord, betterWord] = superlative(best, main);
   const onMeasure = bestWord === "best" ? ` on ${labelOf(textOf(best.record, main))}` : "";
-  // "the fastest of 4 runs", or "the fastest of the 3 runs without a false alarm".
+  // Without a qualifier: "the fastest of 4 runs", or "the best of 4 runs on <measure>".
+  // With one: "the fastest of the 3 runs without a false alarm".
   const rankText = `the ${bestWord} of ${qualifier && "the "}${plural(pool.length, noun)}${qualifier || onMeasure}`;
   const bestLabel = labelIn(best, noun);
   const areAllTied = rivals.length === pool.length - 1;
   const isDuel = runs.length === 2 && others.length === 1;
+  // The usual claim, followed by three special cases that replace it.
   let claim = `${bestLabel} is ${rivals.length > 0 ? "among " : ""}${rankText}`;
   if (pool.length === 1) claim = `${bestLabel} is the ${isClean ? "only " : ""}${noun}${qualifier}`;
   else if (areAllTied) claim = `the trials cannot tell which is ${rankText}`;

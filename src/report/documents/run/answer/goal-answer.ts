@@ -40,38 +40,45 @@ export function freeNames({ goals }: Measured, names: readonly string[]): string
   return names.filter((name) => goals.every(({ measure }) => measure !== name));
 }
 
-/** Picks the cheapest run that meets the goals, skipping runs that are worse on a fault measure without a goal. */
+/**
+ * Picks the cheapest run that meets the goals, skipping runs that are worse on a fault measure without a goal.
+ * Returns that run as `best`, and the headline about it as `claim`. Both are undefined if no run meets the goals.
+ */
 function cheapestOf<T extends Measured>(
   { condition, group }: Contest<T>,
   { names, cost, noun }: Judging<T>,
 ) {
   // `|| 0` makes two infinite scores a tie, since their difference is NaN.
   const byScore = (name: string) => (a: T, b: T) => scoreOf(a, name) - scoreOf(b, name) || 0;
-  // Cheapest first. Among equal costs the first measure decides, not the order of the records.
-  const order = group.toSorted(byScore(names[0]!)).sort(byScore(cost));
-  const met = order.filter((run) => stateOf(run) === "met");
+  // Step 1: choose the run. Among equal costs the first measure decides, not the order of the records.
+  const cheapestFirst = group.toSorted(byScore(names[0]!)).sort(byScore(cost));
+  const met = cheapestFirst.filter((run) => stateOf(run) === "met");
   const leastFaulty =
     met.length === 0 ? undefined : leastFaultyPool(met, freeNames(met[0]!, names));
+  // The pool is empty if every run is beaten on some fault measure. Cost alone then decides.
   const [best, ...others] = leastFaulty?.pool.length ? leastFaulty.pool : met;
-  const cheaper = best === undefined ? order : order.slice(0, order.indexOf(best));
+  const cheaper =
+    best === undefined ? cheapestFirst : cheapestFirst.slice(0, cheapestFirst.indexOf(best));
   // Undecided runs that would win on cost if they turned out to meet the goals.
   const cheaperUndecided = cheaper.filter((run) => stateOf(run) === "undecided");
-  // Build the claim: "X is the cheapest run that meets the goal", weakened by ties and undecided runs.
+  // Step 2: word the claim, "X is the cheapest run that meets the goal". A tie makes it "among the cheapest runs",
+  // and an undecided challenger makes it "known to meet". Without a best run, `others` is empty.
   const isTied = others.some((run) => !areApart(run, best!, cost));
   const isOnly = met.length === 1;
   // Any undecided run could refute "the only", but only a cheaper one could refute "the cheapest".
-  const challengers = isOnly ? order : cheaper;
+  const challengers = isOnly ? cheapestFirst : cheaper;
   const isSure = challengers.every((run) => stateOf(run) !== "undecided");
+  // False only if a cheaper run met the goals but was skipped for its faults. So it is true if no run met them.
   const isCheapest = best === met[0];
   let adjective = "best";
   if (isOnly) adjective = "only";
-  else if (isCheapest) adjective = superlative(order[0]!, cost)[0];
-  const sureVerb = isTied ? "that meet" : "that meets";
-  const verb = isSure ? sureVerb : "known to meet";
-  const rank = isTied ? `among the ${adjective} ${noun}s` : `the ${adjective} ${noun}`;
+  else if (isCheapest) adjective = superlative(cheapestFirst[0]!, cost)[0];
+  const thatMeets = isTied ? "that meet" : "that meets";
+  const meetsText = isSure ? thatMeets : "known to meet";
+  const rankText = isTied ? `among the ${adjective} ${noun}s` : `the ${adjective} ${noun}`;
   const claim =
     best &&
-    `${labelIn(best, noun)} is ${rank} ${verb} ${goalWord(group)}${exceptionOf([best], [cost, ...names])}`;
+    `${labelIn(best, noun)} is ${rankText} ${meetsText} ${goalWord(group)}${exceptionOf([best], [cost, ...names])}`;
   const notes = isCheapest
     ? []
     : [`${met[0]!.label} is ${superlative(met[0]!, cost)[1]}, but has more faults`];

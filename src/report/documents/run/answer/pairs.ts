@@ -76,24 +76,34 @@ export function pairsAnswer(runs: readonly Run[]): Answer<Run> | undefined {
   return first && { ...first, notes: [...first.notes, ...notes] };
 }
 
-/** @param isAlone whether these are the only two runs in the report */
+/**
+ * The answer for one pair. Its headline names the cause of the change in one of three ways:
+ * 1. by `valueLabels`, if there are any: "going from 0 % loss to 20 % loss"
+ * 2. by the second run's label alone, if that run declares its baseline with `against`
+ * 3. by both runs' labels: "going from push to pull"
+ * @param isAlone whether these are the only two runs in the report
+ */
 function pairAnswer(pair: Pair, isAlone: boolean): Answer<Run> {
-  // The cause reads "going from A to B", with setting values (`sides`) if possible and run labels otherwise.
-  // A run that names its own baseline is the cause by itself.
-  const sides = sidesOf(pair);
-  const runs = pair.map((run, at) => ({ ...run, label: sides?.[at] ?? run.label }));
-  const namesBaseline = sides === undefined && pair[1].record.scenario.against !== undefined;
-  const unnamed = sides === undefined && !namesBaseline ? unnamedConditions(pair) : [];
+  const valueLabels = valueLabelsOf(pair);
+  const runs = pair.map((run, at) => ({ ...run, label: valueLabels?.[at] ?? run.label }));
+  const declaresBaseline =
+    valueLabels === undefined && pair[1].record.scenario.against !== undefined;
+  // In case 3, the labels may hide that conditions differ too. A note lists those, and the size also joins the labels.
+  const hiddenConditions =
+    valueLabels === undefined && !declaresBaseline ? unnamedConditions(pair) : [];
   const sizeSuffix = (at: number): string =>
-    unnamed.includes("nodes") ? ` with ${sideText(pair[at]!, "nodes")}` : "";
-  const [from, to] = sides ?? pair.map(({ label }, at) => `${quoted(label)}${sizeSuffix(at)}`);
-  const cause = namesBaseline ? to! : `going from ${from} to ${to}`;
+    hiddenConditions.includes("nodes") ? ` with ${settingText(pair[at]!, "nodes")}` : "";
+  const [from, to] =
+    valueLabels ?? pair.map(({ label }, at) => `${quoted(label)}${sizeSuffix(at)}`);
+  const cause = declaresBaseline ? to! : `going from ${from} to ${to}`;
   const nameOf = (some: readonly Run[]): string => {
     if (some.length > 1) return isAlone ? "" : `${from} and ${to}`;
     return some[0] === runs[0] ? from! : to!;
   };
   const answer = changeAnswer({ runs, cause, nameOf }, namesOf(pair));
-  const changes = unnamed.map((name) => pair.map((run) => sideText(run, name)).join(" → "));
+  const changes = hiddenConditions.map((name) =>
+    pair.map((run) => settingText(run, name)).join(" → "),
+  );
   const note = `The runs have different conditions: ${[...new Set(changes)].join("; ")}`;
   return changes.length === 0 ? answer : { ...answer, notes: [note, ...answer.notes] };
 }
@@ -116,14 +126,14 @@ function unnamedConditions(pair: Pair): string[] {
     [protocol, title].includes(name),
   );
   if (!hasDefaultNames || scenarios[0]!.title === scenarios[1]!.title) return [];
-  return CONDITIONS.filter((name) => sideText(pair[0], name) !== sideText(pair[1], name));
+  return CONDITIONS.filter((name) => settingText(pair[0], name) !== settingText(pair[1], name));
 }
 
 /**
  * If two runs differ in just one setting, labels each by its value: "0 % loss" and "20 % loss". Runs with equal
  * settings and titles are labelled by position. Undefined where the runs' own labels are to be used.
  */
-function sidesOf(pair: Pair): string[] | undefined {
+function valueLabelsOf(pair: Pair): string[] | undefined {
   const [a, b] = pair.map(settingsOf) as [Settings, Settings];
   const changed = Object.keys({ ...a, ...b }).filter((name) => a[name] !== b[name]);
   // When the protocols differ, ignore the parameters that only one of them has.
@@ -136,13 +146,13 @@ function sidesOf(pair: Pair): string[] | undefined {
     return pair[0].record.scenario.title === pair[1].record.scenario.title
       ? ["the first run", "the second"]
       : undefined;
-  const namesItsBaseline = pair[1].record.scenario.against !== undefined;
-  if (otherChanges.length > 0 || namesItsBaseline) return undefined;
-  return pair.map((run) => sideText(run, name));
+  const declaresBaseline = pair[1].record.scenario.against !== undefined;
+  if (otherChanges.length > 0 || declaresBaseline) return undefined;
+  return pair.map((run) => settingText(run, name));
 }
 
 /** A run's value of one setting, in words: "20 % loss", "fanout 3". */
-function sideText(run: Run, name: string): string {
+function settingText(run: Run, name: string): string {
   const value = settingsOf(run)[name];
   // A preset has its name as its title.
   const { title, name: preset } = run.record.scenario;

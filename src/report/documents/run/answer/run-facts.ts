@@ -44,7 +44,9 @@ export function unseenRate(run: Measured, name: string): number | undefined {
 export function isCutShort(run: Measured, name: string): boolean {
   if (run.limit === undefined) return false;
   if (lacks(run, name)) return true;
+  // A fault measure without faults counts as final, and so does the time at which a condition first held.
   if (isFlawless(run, name) || textOf(run.record, name).condition?.part === "first") return false;
+  // In a run that should have ended by itself, the only other final values are the times to a coverage level.
   if (run.record.scenario.endless !== true) return !name.startsWith("timeTo");
   // In a run of fixed duration, work that is still unfinished when a short trial ends looks like a fault.
   const isRate = textOf(run.record, name).unit === "per hour";
@@ -128,7 +130,8 @@ export function verdictOf(base: Measured, run: Measured, name: string): Verdict 
     const trialsVary = Boolean(valueOf(run, name)!.stddev || valueOf(base, name)!.stddev);
     return trialsVary ? "undecided" : "same";
   }
-  // If one run saw no events, the other's interval must lie above that run's upper bound.
+  // If one run saw no events, the other's interval must lie above that run's upper bound. If both saw events, the
+  // bound is -Infinity, so only `areApart` decides.
   const unseenBound = baseBound ?? runBound ?? -Infinity;
   const runWithEvents = baseBound === undefined ? base : run;
   const lowerEnd = valueOf(runWithEvents, name)!.ci95[0] ?? 0;

@@ -1,4 +1,8 @@
-/** Chooses what the headline says about one run. Unreached nodes and trials cut short by the round limit take priority. */
+/**
+ * Chooses what the headline says about one run. Unreached nodes and trials cut short by the round limit take priority.
+ * Three tests ask whether that limit did harm: `isTooShort` for one missing value, `isCutShort` for one measure, and
+ * `isCut` for the whole run.
+ */
 import { formatDuration } from "../../../../shared/units.js";
 import { labelOf } from "../../../measure-words.js";
 import {
@@ -63,24 +67,31 @@ function isFailure(run: Measured, name: string): boolean {
   return isNeeded && lacks(run, name) && !isTooShort(run, name);
 }
 
-/** "99 % know after 13.5 rounds". */
+/**
+ * The headline for one run: "99 % know after 13.5 rounds". It states the main measure, unless another has worse news.
+ * @param names the measures, the main one first
+ */
 export function statementOf(run: Measured, names: readonly string[]): string {
   const [main] = names;
   if (main === undefined) return "the table shows the measures";
   if (isTooShort(run, main)) return lackText(run, main);
-  // A condition that the user asked about always stays in the headline.
+  // If the main measure is a user's condition that was reached and kept holding, state it and append any caveat.
   const isReachedCondition = textOf(run.record, main).condition !== undefined && !lacks(run, main);
   if (isReachedCondition && stopsHoldingText(run, main) === "" && meanOf(run, main) !== null)
     return phraseOf(run, main, true) + exceptionOf([run], names);
-  // If the main measure has no value, its reason ("No new leader is elected") says more than the residue would.
+  // Otherwise choose the measure to state, `name`. The priority is:
+  // 1. a main measure without a value, if its reason ("No new leader is elected") says more than the residue would
+  // 2. a residue that the main measure would hide
+  // 3. a measure that failed: a failed failover matters more than the detection time
+  // 4. the main measure
   const absenceReason = meanOf(run, main) === null ? absenceOf(run, main) : undefined;
   const mainExplainsItself =
     absenceReason === "interrupted" ||
     (absenceReason !== undefined && lacks(run, main) && !main.startsWith("timeTo"));
-  // A failure in any measure outranks the main one: a failed failover matters more than the detection time.
   const failed = names.find((each) => meanOf(run, each) === null && isFailure(run, each));
   const mostPressing = (): string => (hidesResidue(run, names) ? "residue" : (failed ?? main));
   const name = mainExplainsItself ? main : mostPressing();
+  // Word that measure: why trials lack it, or else its value with at most one caveat.
   if (meanOf(run, name) === null || someTrials(run, name) !== "") return lackText(run, name);
   const phrase = valuePhrase(run, name);
   if (stopsHoldingText(run, name) !== "") return phrase + stopsHoldingText(run, name);
@@ -96,10 +107,7 @@ export function valuePhrase(run: Measured, name: string): string {
     : phraseOf(run, name, true);
 }
 
-/**
- * Whether the round limit ended trials too early for one of these measures, or before a scheduled fault. This judges
- * the run as a whole; `isCutShort` judges one measure, and `isTooShort` one missing value.
- */
+/** Whether the round limit ended trials too early for one of these measures, or before a scheduled fault. */
 export function isCut(run: Measured, names: readonly string[]): boolean {
   // In an `endless` scenario every trial ends at the round limit, so reaching it is no problem in itself.
   if (run.record.scenario.endless !== true) return run.limit !== undefined;
@@ -117,9 +125,10 @@ export function exceptionOf(runs: readonly Measured[], names: readonly string[])
   if (runs[0]!.isLate === true) return `, but ${LATE}`;
   const [stopsHolding] = runs.flatMap((run) => stopsHoldingText(run, names[0] ?? "", false) || []);
   if (stopsHolding !== undefined) return stopsHolding;
-  const isHidden = names[0] !== "residue" && hidesResidue(runs[0]!, names);
-  const hidden = isHidden
+  // Last, what the claim leaves out: unreached nodes, or else unfinished work.
+  const isResidueHidden = names[0] !== "residue" && hidesResidue(runs[0]!, names);
+  const caveat = isResidueHidden
     ? phraseOf(runs[0]!, "residue")
     : unfinishedText(runs[0]!, names[0] ?? "");
-  return hidden === undefined ? "" : `, but ${hidden}`;
+  return caveat === undefined ? "" : `, but ${caveat}`;
 }

@@ -28,10 +28,10 @@ const NAMED_MAX = 24;
 /** Padding around the "no value" position, as a share of the axis. Roughly the width of that label. */
 const GUTTER = 0.08;
 /**
- * A log axis has no zero, so zeros are drawn at the axis minimum divided by `at`, and the axis is extended by the
- * factor `min`.
+ * A log axis has no zero, so zeros are drawn in a gutter below it. Dividing the axis minimum by these numbers gives
+ * the position of the gutter (`at`) and the new minimum (`min`).
  */
-const BELOW_SCALE = { at: 3, min: 5 };
+const GUTTER_DIVISORS = { at: 3, min: 5 };
 /** The smallest ring that can be told from a dot, as a share of the largest. */
 const RING_MIN = 0.2;
 /** A solid line in a different colour from the points (style 0). */
@@ -75,11 +75,11 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
     [meanOf(run, xName) ?? x.gutter?.at ?? 0, meanOf(run, yName) || (y.gutter?.at ?? 0)] as const;
   const fault = names.slice(2).find((name) => isFault(sample, name));
   const rings = ringsOf(runs, fault);
-  const isFine = runs.length > NAMED_MAX;
+  const hasSmallMarks = runs.length > NAMED_MAX;
   const points = runs.map((run, index): ScatterPoint => ({
     x: positionOf(run)[0],
     y: positionOf(run)[1],
-    ...(isFine ? {} : { name: run.label }),
+    ...(hasSmallMarks ? {} : { name: run.label }),
     ...(rings[index] ? { ring: rings[index] } : {}),
     words: [run.label, ...names.map((name) => phraseOf(run, name))],
   }));
@@ -106,7 +106,18 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
   const series = [{ label: "", style: 0, points }];
   const lines = front.length < 2 ? [] : [line];
   return {
-    model: { id, kind: "scatter", title, summary, x, y, series, lines, answers, isFine },
+    model: {
+      id,
+      kind: "scatter",
+      title,
+      summary,
+      x,
+      y,
+      series,
+      lines,
+      answers,
+      isFine: hasSmallMarks,
+    },
     table: tableOf(title, runs, [
       ["Run", ({ label }) => label],
       ...names.map((name): Cell<Measured> => [headOf(measure(name)), (run) => cellText(run, name)]),
@@ -139,8 +150,8 @@ function yAxis(runs: readonly Measured[], measure: Measure): Axis {
   const hasWordingForZero = measure.none !== undefined;
   if (!hasWordingForZero || !mixesZerosAndRates) return fittingAxis(label, format, values);
   const axis = logAxis(label, format, positive);
-  const gutter = { at: axis.min / BELOW_SCALE.at, label: "none" };
-  return { ...axis, min: axis.min / BELOW_SCALE.min, gutter };
+  const gutter = { at: axis.min / GUTTER_DIVISORS.at, label: "none" };
+  return { ...axis, min: axis.min / GUTTER_DIVISORS.min, gutter };
 }
 
 /** Each run's ring size, from 0 (free of this fault) to 1 (the worst run). */

@@ -16,10 +16,11 @@ export interface LossCounts {
   readonly cut: readonly number[];
   /** Nodes that were down at any time. */
   readonly everDown: number;
-  /** The number of nodes whose list of changes was truncated. Unlike `cut`, this has nothing to do with partitions. */
+  /** The number of nodes whose list of changes was cut short to fit its bytes. Unrelated to partitions and `cut`. */
   readonly cutNodes: number;
-  /** The number of nodes at which a message was lost, and the maximum at one node. */
+  /** The number of nodes that lost at least one message. */
   readonly losing: number;
+  /** The most messages that one node lost. */
   readonly lostMax: number;
 }
 

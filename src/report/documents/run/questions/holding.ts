@@ -57,11 +57,12 @@ function notesOf(run: Measured, condition: Condition, isAlone: boolean): string[
   const sometimesHoldsAtStart = min === 0;
   const alwaysHoldsAtStart = max === 0;
   const isInHeadline = isAlone && alwaysHoldsAtStart && answerNames(run)[0] === condition.name;
-  const allTrials = falseAtEnd === 1 ? "the trial" : "any trial";
+  // These words complete "it does not hold at the end of ...", where "any trial" means that all trials failed.
+  const wordsIfAllFail = falseAtEnd === 1 ? "the trial" : "any trial";
   const failingTrials =
     falseAtEnd < run.trials.length
       ? `${falseAtEnd} of ${plural(run.trials.length, "trial")}`
-      : allTrials;
+      : wordsIfAllFail;
   const end =
     falseAtEnd === 0
       ? `it holds from ${valueText(run, lasting)} to the end of the trial`

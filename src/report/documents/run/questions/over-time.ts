@@ -54,16 +54,21 @@ function plottedMeasure(measure: Measure): Measure {
   return { name, unit: "share", meaning: condition.meaning, label };
 }
 
-/** Whether this run's coverage curve can stand in for another run's condition, which `sameAs` declares equivalent. */
+/**
+ * Whether this run's coverage curve can stand in for the curve of the condition `name`. It can if one of `runs` also
+ * reports that condition under a built-in name such as "timeTo99" (through `sameAs`), and this run has that measure.
+ */
 function standsIn(run: Measured, name: string, runs: readonly Measured[]): boolean {
   if (run.record.scenario.omitted?.includes(COVERAGE) === true) return false;
   return runs.some(({ record }) =>
-    Object.keys(record.measures ?? {}).some((other) => {
-      const measure = textOf(record, other);
-      const isShare = other.startsWith("timeTo") && measure.condition?.share !== undefined;
+    Object.keys(record.measures ?? {}).some((measureName) => {
+      const measure = textOf(record, measureName);
+      const isTimeToShare =
+        measureName.startsWith("timeTo") && measure.condition?.share !== undefined;
       // A borrowed measure is a condition that is reported under a built-in name, through `sameAs`.
-      const isAliasOfCondition = isShare && isBorrowed(measure) && measure.condition?.name === name;
-      return isAliasOfCondition && valueOf(run, other) !== undefined;
+      const isAliasOfCondition =
+        isTimeToShare && isBorrowed(measure) && measure.condition?.name === name;
+      return isAliasOfCondition && valueOf(run, measureName) !== undefined;
     }),
   );
 }
@@ -103,10 +108,11 @@ export function alikeCourses<T extends Measured>(
 ): Course<T>[][] {
   const declaring = courses.find(({ run }) => valueOf(run, name) !== undefined) ?? courses[0];
   const keyOf = ({ run, measure }: Course<T>): string => {
-    // A stand-in curve (see coursesOf) shares the declaring run's measure, and so takes that run's key.
-    const described = measure === declaring!.measure ? declaring!.run : run;
+    // A stand-in coverage curve belongs with the course that it imitates, so it takes the key of that course's run.
+    // It is recognised by identity: coursesOf gives it the same `measure` object.
+    const keyRun = measure === declaring!.measure ? declaring!.run : run;
     // Drop the time unit, which the clock kind in the key already implies.
-    return `${run.record.scenario.clock.kind} ${measureKey(described, name).replace(/^(ms|rounds) /, "")}`;
+    return `${run.record.scenario.clock.kind} ${measureKey(keyRun, name).replace(/^(ms|rounds) /, "")}`;
   };
   return [...Map.groupBy(courses, keyOf).values()];
 }
@@ -163,6 +169,7 @@ export function withNotes({ model, table, notes }: CourseChart): ChartWithTable 
   return { model: { ...model, summary: [model.summary, ...notes].join(" ").trim() }, table };
 }
 
+/** One chart with a line per course. The courses must be able to share their axes. */
 function chartOf(
   courses: readonly Course<Measured>[],
   id: string,
@@ -175,19 +182,22 @@ function chartOf(
     ...points.map(([, y]) => y),
     ...band.flatMap(([, ...ends]) => ends),
   ]);
-  const bounds = isLog ? logBounds(values.filter((value) => value > 0)) : undefined;
+  // A log axis cannot show 0, so its lines lose those points, and its bands are clipped at the axis minimum.
+  const logRange = isLog ? logBounds(values.filter((value) => value > 0)) : undefined;
   const series = lines.map(({ run, points, band }): LineSeries => {
     const line = { label: run.label, style: styleOf(run) };
-    if (bounds === undefined) return { ...line, points, ...(band && { band }) };
+    // On a linear axis, nothing is removed.
+    if (logRange === undefined) return { ...line, points, ...(band && { band }) };
     const positiveBand = band?.filter(([, , high]) => high > 0);
     return {
       ...line,
       points: points.filter(([, y]) => y > 0),
       ...(positiveBand && {
-        band: positiveBand.map(([x, low, high]) => [x, Math.max(low, bounds.min), high]),
+        band: positiveBand.map(([x, low, high]) => [x, Math.max(low, logRange.min), high]),
       }),
     };
   });
+  // The summary explains a condition on nodes, and lines that end early.
   const hasZero = isLog && lines.some(({ points }) => points.some(([, y]) => y === 0));
   const clock = courses[0]!.run.record.scenario.clock.kind;
   const conditionText = textOf(courses[0]!.run.record, measure.name).condition?.meaning;
@@ -197,13 +207,17 @@ function chartOf(
   ];
   const { label, format } = axisOf(measure);
   const isFraction = measure.unit === "share" && values.every((value) => value <= 1);
-  const linear = { ...(values.every((y) => y >= 0) && { min: 0 }), ...(isFraction && { max: 1 }) };
+  // A linear axis starts at 0 and, for a share, ends at 1, unless values lie beyond.
+  const linearRange = {
+    ...(values.every((y) => y >= 0) && { min: 0 }),
+    ...(isFraction && { max: 1 }),
+  };
   const runs = courses.map(({ run }) => run);
   const chart = timeChart(runs, clock, series, {
     id,
     title: `${headOf(measure)}, by ${clock === "round" ? "round" : "simulated time"}`,
     summary: summary.filter((each) => each !== "").join(" "),
-    y: { label, format, scale: isLog ? "log" : "linear", ...(bounds ?? linear) },
+    y: { label, format, scale: isLog ? "log" : "linear", ...(logRange ?? linearRange) },
   });
   return { ...chart, notes: courseNotes(courses) };
 }
