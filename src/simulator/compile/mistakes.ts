@@ -79,9 +79,11 @@ function largestValidDeclaration(
     valid = larger;
     return true;
   };
-  // Adds the part as an empty mapping and returns its entries. If that is not possible, the part stays whole.
+  // Adds an empty mapping at the part's path (EMPTY; see `withPart`), and returns the part's entries. If that is not
+  // possible, the part stays whole.
   const trySplit = (part: Part): Part[] =>
     canSplit(part) && tryAdd({ ...part, value: EMPTY }) ? partsOf(part) : [part];
+  // A missing summary is tried as "", which is an error. Otherwise the placeholder in `valid` would hide its absence.
   let refused = partsOf({ path: [], value: { summary: "", ...declared } });
   for (;;) {
     // A part may depend on a later one, so each pass retries all refused parts.
@@ -135,11 +137,11 @@ function mentions(text: string, parts: readonly Part[]): boolean {
 
 function stepErrors(
   folder: string,
-  words: Vocabulary | undefined,
+  vocabulary: Vocabulary | undefined,
   refused: readonly Part[],
 ): string[] {
   try {
-    loweredFiles(folder, words);
+    loweredFiles(folder, vocabulary);
     return [];
   } catch (error) {
     return errorsIn(error)

@@ -7,7 +7,7 @@
  * second variable, `NAME$$word`, holds them.
  *
  * `guess.wraps` says that a value assigned to one variable may overflow. `file.wraps` says that all integer arithmetic
- * of the file wraps at 2^32, so that no variable needs widening.
+ * of the file wraps at 2^32, so that no variable needs widening. `counts` is a flag: "is incremented with `++`".
  */
 import { portableType, withoutNull } from "../vocabulary/shapes.js";
 import {
@@ -58,6 +58,7 @@ export function lowerUntilStable(frame: Frame, lower: () => string): string {
   for (;;) {
     const { version } = frame.guesses;
     const text = lower();
+    // Note the variables whose exact value `text` needs. Like any change to a guess, a new one increments the version.
     demand(frame, text);
     if (frame.guesses.version === version) return text;
     frame.errors.length = earlierErrorCount;
@@ -99,7 +100,10 @@ export function assignmentCode(
   return sequence([...before, code], `${name}$$word = ${word}`);
 }
 
-/** The value of a variable. */
+/**
+ * Reads a named variable. Unlike `read`, it takes the low 32 bits from `NAME$$word` if the variable has one. A callback
+ * cannot do that for a variable that it captures (`isOuter`), because it receives only `NAME`.
+ */
 export function readLocal(frame: Frame, name: string, local: Local): Value {
   const value = { ...read(frame, name, local), local };
   if (local.guess === undefined || !tracksLowBits(local.guess) || local.isOuter === true)
@@ -119,6 +123,7 @@ function widenType(frame: Frame, node: Ast, { type, mayLack }: Guess, given: str
 
 /**
  * Widens a variable's inferred type and range to include an assigned value.
+ * @param counts whether the assignment is an increment with `++`
  * @returns code for the value, converted to the variable's storage type
  */
 export function widenAndStore(
@@ -153,7 +158,10 @@ const roundedUpBound = (most: number): number =>
 const upperBoundOf = ({ most, counts }: Guess): number =>
   most + (counts === true ? INCREMENTS_MAX : 0);
 
-/** The value of a variable or a function call, with its inferred range if it has one. */
+/**
+ * Turns `code`, which reads a variable or calls a function, into a Value. An inferred integer also gets its range and,
+ * if it may overflow, code for its `exact` value.
+ */
 export function read(
   frame: Frame,
   code: string,
@@ -162,12 +170,15 @@ export function read(
   const { type, guess } = local;
   if (guess === undefined || !isInteger(type) || frame.file.wraps) return { code, type };
   const { wraps = false, clamps = false, isNegative } = guess;
+  // An integer that cannot overflow is already exact.
   if (!wraps && !clamps)
     return { code, type, range: local.range ?? [limitsOf(type)[0], upperBoundOf(guess)] };
   const range: Range = local.range ?? [isNegative === true ? -Infinity : 0, Infinity];
   const isClamped = !wraps && type === "u32";
+  // A wide integer is stored as an f64, so `code` is its exact value.
   if (isWide(guess)) return fromFloat(code, type, range, isClamped);
-  // `exact` is a placeholder. If it reaches the output, `demand` widens the variable for the next pass.
+  // Otherwise only the low bits are stored, and `exact` is the placeholder `§id§`. If that reaches the output, `demand`
+  // widens the variable for the next pass.
   return { code, type, range, exact: `\u00a7${guess.id}\u00a7` };
 }
 
@@ -177,10 +188,12 @@ export function read(
  */
 export function declare(frame: Frame, node: Ast, isFixed: boolean): string {
   const scope = frame.scopes.at(-1) ?? new Map<string, Local>();
-  const code = resultOrError(frame, () => declaration(frame, node, scope, isFixed));
-  if (!(code instanceof StepError)) return code + referenceCheck(frame, node.name.text, scope);
-  if (!scope.has(node.name.text)) scope.set(node.name.text, failedLocal(code));
-  throw code;
+  const codeOrError = resultOrError(frame, () => declaration(frame, node, scope, isFixed));
+  if (!(codeOrError instanceof StepError))
+    return codeOrError + referenceCheck(frame, node.name.text, scope);
+  // The declaration failed. Declare the name anyway, so that its uses are not reported as unknown.
+  if (!scope.has(node.name.text)) scope.set(node.name.text, failedLocal(codeOrError));
+  throw codeOrError;
 }
 
 /**
@@ -191,6 +204,7 @@ function referenceCheck(frame: Frame, name: string, scope: Map<string, Local>): 
   const local = scope.get(name)!;
   const isRecord =
     shapeOf(frame, local.type)?.isAddress === true && !fits(frame, local.type, "Message");
+  // Only constants inside a function get a timestamp. At the top level, `frame.result` (the return type) is undefined.
   if (!frame.checksIndexes || !local.isFixed || !isRecord || frame.result === undefined) return "";
   scope.set(name, { ...local, isReference: true });
   return `, ${name}$$since: f64 = check$movesSoFar()`;
@@ -203,6 +217,8 @@ function declaration(frame: Frame, node: Ast, scope: Map<string, Local>, isFixed
   const value = node.initializer && valueOf(frame, node.initializer);
   if (value !== null && shapeOf(frame, value.type)?.isScope === true)
     file.fail(node, `${file.source(node.initializer!)} cannot be stored; use it where you need it`);
+  // Inside a function, where `frame.result` is set, a missing type is inferred from all assignments. At the top level
+  // it is the type of the initialiser.
   if (node.type === null && frame.result !== undefined)
     return inferredDeclaration(frame, node, value, isFixed);
   const type = node.type === null ? value!.type : file.typeOf(node.type);

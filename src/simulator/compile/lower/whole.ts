@@ -66,7 +66,7 @@ export function bitsOf(value: Value, type: string): string {
   return value.type === "i32" ? value.code : `((${wordOf(value)} as i32) | 0)`;
 }
 
-/** Finishes an integer result. It keeps `exact` only if the value may overflow its type. */
+/** Builds the Value of an integer ("whole number") result. `exact` is kept only if the value may overflow its type. */
 export function whole(frame: Frame, value: Value & { exact: string; range: Range }): Value {
   const { code, type, range, acts = false } = value;
   if (frame.file.wraps) return { code, type, acts };
@@ -105,6 +105,7 @@ export const NUMBER_FUNCTIONS = {
   return exponent < 0.0 ? 1.0 / $power_f64(base, $toU32(size)) : $power_f64(base, $toU32(size));
 }`,
   // sin(x + quarters * pi / 2), by Taylor series. pi / 2 is split in two, and multiples of the high part are exact.
+  // The loop sums the series in Horner form, from its last term: r^18 for the cosine, and r^19 for the sine.
   sine$: `function sine$(x: f64, quarters: f64): f64 {
   const k = Math.round(x / 1.5707963267948966);
   const r = x - k * 1.5707963267341256 - k * 6.077100506506192e-11;

@@ -48,13 +48,14 @@ function nodeMembers(): Shape["members"] {
 
 /** @param hasLinks whether the trial stores the links of a node in place of its edges */
 function neighbours(hasLinks: boolean): Shape {
-  // `peerCall` is the start of a call, which is completed below with the position of a neighbour.
-  const [from, end, peerCall] = hasLinks
+  // A node's neighbours have the positions [from, end). `unclosedPeerCall` gives the neighbour at a position, once that
+  // last argument and ")" are appended.
+  const [from, end, unclosedPeerCall] = hasLinks
     ? ["$firstLink(c$, %0)", "$endLink(c$, %0)", "$peerOf(c$,"]
     : ["$firstNeighbourPlace(c$, %0)", "$endNeighbourPlace(c$, %0)", "$neighbourInPlace(c$, %0,"];
   const length = value("u32", `(${end} - ${from})`);
-  const entry = { ...value("Node", `${peerCall} ${from} + %1)`), bound: length.get };
-  const each = { type: "Node", from, end, item: `${peerCall} %1)` };
+  const entry = { ...value("Node", `${unclosedPeerCall} ${from} + %1)`), bound: length.get };
+  const each = { type: "Node", from, end, item: `${unclosedPeerCall} %1)` };
   return { ...scope({ length, [INDEX]: entry }), each };
 }
 
@@ -161,6 +162,7 @@ export function builtInShapes(hasLinks: boolean): Record<string, Shape> {
     seeded: seeded(),
     inbox: stream("Message", "$firstOfInbox(c$)", "$nextMessage(c$)", "0"),
     actors: stream("Node", "$firstActor(c$)", "$nextActor(c$, %1)", NONE),
+    // Scopes such as `settings` and `world` start empty. The protocol's declaration supplies their members.
     ...Object.fromEntries(DECLARED.map((name) => [name, scope()])),
   };
 }

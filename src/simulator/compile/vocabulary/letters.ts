@@ -118,8 +118,10 @@ function addSending(draft: Draft, letter: Letter, shape: string, transport: Tran
         : extentCode(draft, type.bytes);
     });
   const bytes = draft.sizesMembers ? `(${sizes.join(" + ") || "0"})` : "0";
+  // Besides the members that the caller gives, a timer's hidden member STARTED_AT is written, if it has one.
   const writes = (given: readonly string[]) => writesOf(draft, letter.type, [...given, STARTED_AT]);
   const refusals = optionRefusals(letter, transport);
+  // Code for the message flags that the send option `overTcp` adds.
   const connection = transport.inOrder === true ? "($OVER_TCP | $IN_ORDER)" : "$OVER_TCP";
   const add = (owner: string, route: Sending["route"], ...takes: Argument[]): void => {
     const member = {
@@ -151,7 +153,7 @@ function writesOf(draft: Draft, type: RecordType, given: readonly string[]) {
   /** The address and the word index of a slot, as arguments of `$setU32`. */
   const placeOf = ({ base, bit }: Slot): string =>
     `m${base === 0 ? "" : ` + ${extentCode(draft, base)}`}, ${bit >>> 5}`;
-  // For each word that holds packed numbers: code for its value, keyed by the word's address and index.
+  // For each word that holds packed numbers: code for its value, keyed by `placeOf`, such as "m, 5".
   const words = new Map<string, string>();
   for (const [place, inWord] of Map.groupBy(slots.filter(isPacked), placeOf)) {
     const parts = inWord.map((slot) =>
@@ -159,7 +161,8 @@ function writesOf(draft: Draft, type: RecordType, given: readonly string[]) {
     );
     words.set(place, `(${parts.join(" | ")}) >>> 0`);
   }
-  // The first word after the header is the payload, which the call that posts the message writes.
+  // The payload is word HEADER_WORDS of `m`, the first after the header. It is an argument of the call that posts the
+  // message, so it needs no store.
   const payload = words.get(`m, ${HEADER_WORDS}`) ?? "0";
   words.delete(`m, ${HEADER_WORDS}`);
   const unpackedWrites = slots

@@ -54,6 +54,7 @@ function toolsOf(
       if (!isComposite(entry)) return;
       const callee = functionName(name);
       const notes = ranges.map(([from, end]) => `check$moved(${address(from)}, ${address(end)});`);
+      // The checked version is the same function, with the reports inserted after the opening brace of its body.
       checkedFunctions[callee] = functions[callee]!.replace("{", () => `{ ${notes.join(" ")}`);
     },
     /**
@@ -93,12 +94,17 @@ function searchMethods(
   { entry, length }: ListCode,
 ): Shape["members"] {
   const nullCode = nullCodeOf(entry);
-  /** A method that returns `found` at the first entry that passes the callback (or fails it, with "!"). */
+  /**
+   * A method that passes each entry `x` and its index `i` to the callback `%f`. It returns `found` at the first match,
+   * and `notFound` if there is none.
+   * @param negation code to put before the call: "!" makes an entry match when the callback returns false
+   */
   const searchMethod = (type: string, found: string, notFound: string, negation = ""): Member => {
     const body = `${forEachIndex} { const x = ${get("i")}; if (${negation}%f(x, i)) return ${found}; } return ${notFound};`;
     return { type, get: "", takes: [], loop: { takes: [entry.type, "u32"], result: "bool", body } };
   };
   const value = `value ${entry.type}`;
+  // Declares the index `i` for `at`. A negative offset counts from the end.
   const indexFromOffset = `const i: u32 = ((offset < 0 ? offset + ((${length}) as i32) : offset) as u32) >>> 0;`;
   return {
     some: searchMethod("bool", "true", "false"),
@@ -121,6 +127,7 @@ function searchMethods(
         `${forEachIndex} if (${get("i")} == value) return (i as i32); return -1;`,
         value,
       ),
+      // Unlike `indexOf`, `includes` finds NaN, as in JavaScript. So for f64 it also tests whether both values are NaN.
       includes: define(
         "includes",
         "bool",
@@ -138,10 +145,12 @@ function orderMethods(
   list: ListCode,
 ): Shape["members"] {
   const { entry, entryBytes, length } = list;
+  // `swap` exchanges the entries at the indexes `a` and `b`: composite ones byte by byte, and numbers as values.
   const swapBytes = `for (let k: u32 = 0; k < ${entryBytes}; k++) { const x = $getU8(${address("a")}, k); $setU8(${address("a")}, k, $getU8(${address("b")}, k)); $setU8(${address("b")}, k, x); }`;
   const swapValues = `const x = ${get("a")}; ${put("a", get("b"))} ${put("b", "x")}`;
   define("swap", "void", isComposite(entry) ? swapBytes : swapValues, "a u32", "b u32");
   reportMoves("swap", ["a", "a + 1"], ["b", "b + 1"]);
+  // Swaps each entry towards the front while `isOutOfOrder`, a condition on the entries j - 1 and j, holds.
   const insertionSort = (isOutOfOrder: string): string =>
     `for (let i: u32 = 1; i < ${length}; i++) for (let j = i; j > 0 && ${isOutOfOrder}; j--) ${functionName("swap")}(c$, list, j, j - 1);`;
   const later = get("j");
@@ -163,6 +172,7 @@ function orderMethods(
         `${insertionSort(`(${earlier} > ${later}${orOnlyEarlierIsNaN})`)} return list;`,
       )
     : { type: list.text, get: "", takes: [] };
+  // Swaps each entry of the first half with its counterpart in the second.
   const reverseLoop = `for (let i: u32 = 0; i < ${length} >>> 1; i++) ${functionName("swap")}(c$, list, i, ${length} - 1 - i);`;
   return {
     sort: { ...sortAscending, loop },
@@ -176,11 +186,13 @@ function addMethods(
 ): Shape["members"] {
   const { entry, length, capacity } = list;
   const value = `value ${entry.type}`;
+  // Returns 0 if the list is full. Otherwise adds 1 to the length, and declares `n`, the index of the new entry.
   const lengthen = `const n = ${length}; if (n >= ${capacity}) return 0; $setU32(list, 0, n + 1);`;
   // Code that appends a zeroed entry and gives its address, or 0 if the list is full.
   const grows = define("grow", "u32", `${lengthen} return ${address("n")};`).get;
-  // The value is copied before entries move, because it may be one of them.
-  // PLACE is the name of the index parameter.
+  // The body of `insert`, whose index parameter is named PLACE. It appends the value with `push` (defined next), then
+  // swaps it towards the front until it is at that index. Shifting the entries first could overwrite the value, which
+  // may be one of them. `end` is the new length, or 0 if the list is full.
   const pushThenSwapDown = `const end = ${functionName("push")}(c$, list, value); for (let j = end; j > 1 && j - 1 > ${PLACE}; j--) ${functionName("swap")}(c$, list, j - 1, j - 2); return end;`;
   const push = define("push", "u32", `${lengthen} ${put("n", "value")} return n + 1;`, value);
   return {
@@ -204,11 +216,16 @@ function removeMethods(
     `if (n < ${length}) { $clearShort(${address("n")}, ${bytesFrom("n")}); $setU32(list, 0, n); }`,
     "n u32",
   );
+  // The body of `removeAt`, whose index parameter is named PLACE. It returns false for an index past the end. Otherwise
+  // it moves the later entries one place towards the front, and shortens the list by one.
   const closeGap = `if (${PLACE} >= ${length}) return false; $copy(${address(PLACE)}, ${address(`${PLACE} + 1`)}, ${bytesFrom(`${PLACE} - 1`)}); ${functionName("shorten")}(c$, list, ${length} - 1); return true;`;
   const removeAt = define("removeAt", "bool", closeGap, `${PLACE} u32`);
   reportMoves("shorten", [`$min_u32(n, ${length})`, length]);
   reportMoves("removeAt", [`$min_u32(${PLACE}, ${length})`, length]);
-  /** A method that removes one entry. It returns the entry, or null, unless that is composite or has no null. */
+  /**
+   * A method that removes the entry at `index` and returns it, or null if the list is empty. It returns nothing if the
+   * entry type cannot be null, or is composite: the removal overwrites the memory of such an entry.
+   */
   const takeMethod = (name: string, index: string): Member => {
     const removal = `${functionName("removeAt")}(c$, list, ${index});`;
     if (nullCode === undefined || isComposite(entry))
@@ -216,6 +233,7 @@ function removeMethods(
     const body = `if (${length} == 0) return ${nullCode}; const x = ${get(index)}; ${removal} return x;`;
     return define(name, `${withoutNull(entry.type)}?`, body);
   };
+  // The body of `remove`: removes the first entry that equals `value`, and returns whether there was one.
   const findAndRemove = `const i = ${functionName("indexOf")}(c$, list, value); return i >= 0 && ${functionName("removeAt")}(c$, list, i as u32);`;
   return {
     length: {

@@ -109,7 +109,8 @@ function entryOfOwner(draft: Draft, { field, owner, type }: Column): Member {
 
 function columnMembers(draft: Draft, column: Column): Members {
   const { field, type, isRow } = column;
-  // Rows are anonymous in steps. The prefix avoids a clash with a declared type.
+  // `entryOfOwner` adds a record type to the vocabulary under its `text`. A row's type has no name in steps, so it is
+  // given "row.FIELD", which cannot clash with a declared type.
   const entry = entryOfOwner(
     draft,
     isRow ? { ...column, type: { ...type, text: `row.${field}` } } : column,
@@ -129,6 +130,7 @@ function forgetMethod(draft: Draft, owner: string, columns: readonly Column[]): 
     const firstVolatile =
       type.sort === "record" && type.slots.find(({ flags }) => !flags.includes("durable"));
     if (!isRow || !firstVolatile) return [];
+    // The row's address. Its type is named "row.FIELD", as in `columnMembers`.
     const row = entryOfOwner(draft, { ...column, type: { ...type, text: `row.${field}` } }).get;
     const durableBytes = `(${extentCode(draft, firstVolatile.base)} + ${firstVolatile.bit >>> 3})`;
     const bytes = `${extentCode(draft, type.bytes)} - ${durableBytes}`;

@@ -80,6 +80,7 @@ export class BitLives {
       if (tick < this.#expiresAt[moment]!) return;
       // Under churn the bits expire at once, because nodes may come and go in every round.
       this.#expiresAt[moment] = environment.churn === 0 ? surroundings.until : 0;
+      // At the same tick the same nodes are up, so copy their bits and go on to the next moment.
       if (sharesTickWithPrevious)
         return this.#field("upBits", moment).set(this.#field("upBits", previousMoment));
       this.#markBatches(moment, tick);
@@ -121,8 +122,9 @@ export class BitLives {
       [CONTEXT.SEED, seed],
       [CONTEXT.ORIGIN, origin],
       [CONTEXT.AWAKE_AT, this.#field("upBits", moment).byteOffset],
-      // Churn clears a returning node's bit in this field. At the last moment, the calls still need the old `informed`
-      // bit, so churn clears `keptBits` instead, and #forget applies that mask later.
+      // FIELDS lists the state that the runtime erases when a node returns from churn: here one field, `informed`. The
+      // last moment is computed before the calls run, and they still need the old `informed` bits. So it lists
+      // `keptBits` instead, and #forget applies that mask to `informed` after the calls.
       [CONTEXT.FIELD_COUNT, 1],
       [CONTEXT.FIELDS, address(moment === ANSWERS_ARRIVE ? "keptBits" : "informed")],
     ] as const;

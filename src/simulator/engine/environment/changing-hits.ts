@@ -45,7 +45,10 @@ export class ChangingHits {
     this.due = this.#nextDue();
   }
 
-  /** Marks the nodes that have a role at the start, so that a failure detector tracks them. */
+  /**
+   * Predicts, before the trial, which nodes each role outage will hit, from the roles at tick 0. They are marked so
+   * that a failure detector tracks them.
+   */
   foresee(): void {
     if (this.#run.task.plan.environment.tracked === 0) return;
     this.#outages.forEach(({ nodes, turns }, index) => {
@@ -57,7 +60,7 @@ export class ChangingHits {
   }
 
   /**
-   * Chooses and marks the nodes of the outages that are due before tick `until`.
+   * Lets time pass up to tick `until`: chooses and marks the nodes of the outages that are due before it.
    * @param context the address of any worker's context
    */
   pass(until: number, context: number): void {
@@ -124,7 +127,8 @@ export class ChangingHits {
     }
     const batch = turns.first + (turns.step * (tick - from)) / every;
     if (nodes.kind === "role" && batch === 0) {
-      // The first batch chooses the nodes of the whole restart.
+      // The first batch chooses the nodes of all batches. It does so for `turns.whole`, the index of the placeholder
+      // outage that represents the whole restart.
       const holders = this.#chooseAndFlag(nodes, turns.whole!, tick, context);
       this.#rolling.set(
         index,
@@ -190,8 +194,8 @@ export class ChangingHits {
   }
 
   /**
-   * Each node has a random rank for the whole trial, and the lowest-ranked holders of the role are chosen. A detector
-   * sees only tracked nodes fail. So when a node has lost the role since it was marked, a tracked one takes its place.
+   * Chooses among the holders of the role that are up, by a random rank that each node keeps for the whole trial.
+   * A failure detector sees only tracked nodes fail, so in its trials `priorityOf` takes precedence over the rank.
    */
   #choose(
     { role, share, count }: Role,
