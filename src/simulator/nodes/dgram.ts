@@ -178,6 +178,7 @@ class Socket extends inheritable(EventEmitter) {
     const hasOffsetAndLength =
       values.length > 2 || (this.#remote !== undefined && typeof values[1] === "number");
     const whole = Array.isArray(data) ? Buffer.concat(data.map(bufferOf)) : bufferOf(data);
+    // Remove any offset and length from `values`, which leaves (port, host).
     const body = hasOffsetAndLength
       ? partOf(whole, Number(values.shift()), Number(values.shift()))
       : whole;
@@ -195,7 +196,8 @@ class Socket extends inheritable(EventEmitter) {
     const address = resolveHost(host);
     const peer = address === undefined ? undefined : nodeOf(address);
     if (address !== undefined && peer === undefined && !isGroup(address)) noteUnreachable(address);
-    // As in Node, the buffer is not read until after the address lookup, which takes a tick.
+    // As in Node, the buffer is not read until after the address lookup, which takes a tick. A connected socket needs
+    // no lookup, so it sends at once.
     const transmit = (): void => {
       if (this.#state !== "bound") return;
       const error = address === undefined ? notFound(host) : this.#post(body, peer, address, port);
@@ -362,7 +364,10 @@ const alreadyConnected = (): Error => coded("ERR_SOCKET_DGRAM_IS_CONNECTED", "Al
 function returnThis(this: Socket): Socket {
   return this;
 }
-/** A socket option that has no effect here. As in Node, setting it fails until the socket is bound. */
+/**
+ * Builds the setter of a socket option that has no effect here. As in Node, it fails until the socket is bound.
+ * @param name "TTL", whose range is checked, or "RecvBufferSize" or "SendBufferSize", which have their own error code
+ */
 const ignoredOption = (name: string) =>
   function (this: Socket, value: unknown): void {
     try {

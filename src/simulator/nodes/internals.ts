@@ -162,12 +162,13 @@ function zlibHandlePrototypes(): ZlibHandle[] {
  * @param later schedules the completion callback
  */
 export function replaceZlibWork(patches: PatchSet, later: (completion: () => void) => void): void {
-  const completions = new WeakMap<ZlibHandle, Method<ZlibHandle>>();
+  // Each stream passes a callback to `init`, which the thread pool would call after every write.
+  const writeCallbacks = new WeakMap<ZlibHandle, Method<ZlibHandle>>();
   for (const handle of zlibHandlePrototypes()) {
     const { init, writeSync } = handle;
     patches.replace(handle, {
       init(this: ZlibHandle, ...values: unknown[]) {
-        completions.set(
+        writeCallbacks.set(
           this,
           values.find((each) => typeof each === "function") as Method<ZlibHandle>,
         );
@@ -176,7 +177,7 @@ export function replaceZlibWork(patches: PatchSet, later: (completion: () => voi
       write(this: ZlibHandle, ...values: unknown[]) {
         const { onerror } = this;
         // `writeSync` reports a failure by calling `onerror`. Catch that call, and defer it in place of the callback.
-        let completion = (): unknown => completions.get(this)!.call(this);
+        let completion = (): unknown => writeCallbacks.get(this)!.call(this);
         this.onerror = (...error) => (completion = () => onerror.apply(this, error));
         writeSync.apply(this, values);
         this.onerror = onerror;
@@ -238,6 +239,7 @@ let isChecked = false;
 /**
  * Checks that the private APIs still work as expected in this version of Node. Call it before a trial.
  * @param patches is restored afterwards
+ * @param checks by default all of `CHECKS`, or none once they have passed in this thread
  * @throws InputError
  */
 export function checkInternals(patches: PatchSet, checks = isChecked ? {} : CHECKS): void {

@@ -200,6 +200,7 @@ function load(name: string): unknown {
   if (name === "console") return ownConsole();
   if (name === "path") return load("path/posix");
   const { patches } = running().world;
+  // Patch private keys once per trial: after the first load, the snapshot of `simulated` below includes `crypto`.
   if (name === "crypto" && !patches.has(crypto)) patches.replace(...privateKeys());
   if (name === "http" || name === "https") replaceHttp(patches, name);
   if (PURE.test(name)) {

@@ -42,7 +42,7 @@ export class PatchSet {
     const descriptors = descriptorsOf(object);
     this.#objects.set(object, descriptors);
     this.snapshot(Object.getPrototypeOf(object));
-    // A class's `prototype` is recorded at any depth, but its members never are.
+    // A class's `prototype` is always recorded, and always with depth 0, so properties of its methods are not.
     if (depth === 0) return this.snapshot(descriptors.get("prototype")?.value);
     descriptors.forEach(({ value }, key) =>
       this.snapshot(value, key === "prototype" ? 0 : depth - 1),

@@ -28,11 +28,13 @@ export function inheritable<Base extends Class>(base: Base): Base {
 
 /** A copy of an `inheritable` subclass that works with `new`, without `new`, and as `Class.call(this)`. */
 function copyOfClass(original: Class): object {
-  // The object literal gives the function the name of the class.
+  // This declares the function `copy`. Defining it inside an object literal gives it the name of the class.
   const { [original.name]: copy } = {
     [original.name]: function (this: unknown, ...values: unknown[]): unknown {
+      // `target` is the class after `new`: `copy` itself or a subclass of it. It is undefined in a plain call.
       const target: unknown = new.target;
       const isEs5SuperCall = target === undefined && this instanceof original;
+      // The base class from `inheritable` takes `pendingThis` when the constructor below calls `super()`.
       pendingThis = isEs5SuperCall ? this : undefined;
       try {
         const isSubclass = target !== undefined && target !== copy;
@@ -81,19 +83,23 @@ export function ownCopy(name: string, value: unknown): unknown {
 }
 
 /**
- * Merges `others` and `shared` into an object for the running node. Nodes use few members of a module, so each member
- * of `shared` is copied on first access.
+ * The running node's version of `shared`, such as a module's exports. Nodes use few members of a module, so the result
+ * is a proxy that copies each member on first access.
+ * @param fallbacks has the members that `shared` lacks, such as stubs of unsupported functions; they are not copied
  */
-export function withOwnCopies(shared: object, others: object = {}): object {
-  const members = Object.create(Object.getPrototypeOf(others) as object) as Members;
-  const copy = new Proxy(Object.assign(members, others, shared), {
+export function withOwnCopies(shared: object, fallbacks: object = {}): object {
+  // Keep the prototype of `fallbacks`, which may be a proxy that supplies a stub for any name.
+  const members = Object.create(Object.getPrototypeOf(fallbacks) as object) as Members;
+  const proxy = new Proxy(Object.assign(members, fallbacks, shared), {
     get: (_, name: string) => {
       const value = members[name];
+      // Fallbacks, and values that the node has assigned, are returned as they are.
       const isStillShared = value === (shared as Members)[name];
       // Despite its declared type, `name` may be a symbol.
       return isStillShared && typeof name === "string" ? ownCopy(name, value) : value;
     },
   });
-  copies().set(copy, copy);
-  return copy;
+  // Map the proxy to itself, so that `ownCopy` never copies it again.
+  copies().set(proxy, proxy);
+  return proxy;
 }

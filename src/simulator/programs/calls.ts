@@ -37,7 +37,7 @@ export interface Parts {
 }
 
 export class Calls {
-  /** The settings that the program asked for, with their defaults. */
+  /** The defaults that the program has passed to `setting` in this trial, by name. */
   readonly settings: Record<string, number> = {};
   readonly log: string[] = [];
   /** Receives every log line, whereas `log` keeps only the most recent ones. */
@@ -47,13 +47,14 @@ export class Calls {
   readonly skews: Skews;
   usesDatagrams = false;
   reportedMember = false;
+  /** Tracks the bytes that TCP has not delivered yet when the last fault ends. */
   readonly held: HeldBytes;
   readonly laws = new ReportedLaws();
   /** Assigned after construction, because the instances need `imports` first. */
   instances!: Instances;
   readonly #engine: EngineState;
   readonly #parts: Parts;
-  /** The value of each setting in this trial, by name. A setting without one uses the program's default. */
+  /** The values that the run gives to settings, by name. They override the program's defaults. */
   readonly #settingValues: ReadonlyMap<string, number>;
   /** Random words that each node has used. */
   readonly #randomCount: Uint32Array;
@@ -109,7 +110,7 @@ export class Calls {
   };
 
   /**
-   * Begins a call into a node.
+   * Makes `node` the running node, to which the host functions apply. Call this before each call into a node.
    * @param from the sender of the message that the call delivers
    */
   open(node: number, from: number): void {
@@ -177,6 +178,7 @@ export class Calls {
     return threefry(seed, OWN_STREAM, self, this.#randomCount[self]!++);
   }
 
+  /** Returns the run's value for a setting, or else the default `otherwise`. Also records that default. */
   setting(name: string, otherwise: number): number {
     const { declared, settings: discoveredDefaults } = this.#engine.program;
     const isTypeScript = declared !== undefined;

@@ -72,7 +72,10 @@ function keyObjectFor(key: CryptoKey, { name }: Algorithm, use: KeyUsage): real.
   throw new DOMException(`Unable to use this key to ${use}`, "InvalidAccessError");
 }
 
-/** The length of a new secret key in bits. For HMAC it defaults to the block size of the hash. */
+/**
+ * The length of a new secret key in bits. Without `length`, it is the block size of HMAC's hash: 1024 for SHA-384 and
+ * SHA-512, and otherwise 512.
+ */
 function secretBits({ name, length, hash }: Algorithm): number {
   return length ?? (name === "HMAC" && /384|512/.test(hashOf(hash)) ? 1024 : 512);
 }
@@ -185,24 +188,25 @@ function cipher(
   const { name, iv, counter, additionalData, tagLength = 128 } = algorithm;
   if (!/^AES-(GCM|CBC|CTR)$/.test(name)) throw unsupported(use, algorithm);
   const secret = keyObjectFor(key, algorithm, use);
-  const mode =
+  // Node's name for the cipher, such as "aes-256-cbc". The cast selects the overloads that have GCM's tag methods.
+  const cipherName =
     `aes-${8 * secret.symmetricKeySize!}-${name.slice(4).toLowerCase()}` as "aes-128-gcm";
   const tagBytes = name === "AES-GCM" ? tagLength / 8 : 0;
   const bytes = viewOf(data);
   try {
-    const values = [
-      mode,
+    const cipherArguments = [
+      cipherName,
       secret,
       viewOf(iv ?? counter!),
       tagBytes ? { authTagLength: tagBytes } : {},
     ] as const;
     if (use === "encrypt") {
-      const writer = real.createCipheriv(...values);
+      const writer = real.createCipheriv(...cipherArguments);
       if (additionalData !== undefined) writer.setAAD(viewOf(additionalData));
       const parts = [writer.update(bytes), writer.final()];
       return toArrayBuffer(Buffer.concat(tagBytes > 0 ? [...parts, writer.getAuthTag()] : parts));
     }
-    const reader = real.createDecipheriv(...values);
+    const reader = real.createDecipheriv(...cipherArguments);
     const end = bytes.length - tagBytes;
     if (tagBytes > 0) reader.setAuthTag(bytes.subarray(end));
     if (additionalData !== undefined) reader.setAAD(viewOf(additionalData));

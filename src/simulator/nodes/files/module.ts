@@ -94,12 +94,13 @@ const ownFs = perNode(() => {
   return { volume, plain, promises: memfs.promises as unknown as Functions };
 });
 
-/** Performs one system call immediately. */
+/** Performs one system call immediately: adapts the arguments, calls memfs, and records any file that is missing. */
 function call(name: string, ...values: unknown[]): unknown {
   checkNotExited();
   const file = (values[0] = fileOf(values[0]));
   if (file === STDIN && name.startsWith("read"))
     throw refusal(`${name} on stdin`, "listen to process.stdin");
+  // `fileOf` has turned a path such as /dev/stdout into its descriptor, which is already open.
   if (name === "open" && typeof file === "number") return file;
   if (name === "open") values[1] ??= "r";
   if (name === "open" && /^(as|sa)\+?$/.test(String(values[1]))) {
@@ -107,6 +108,7 @@ function call(name: string, ...values: unknown[]): unknown {
     const { O_APPEND, O_CREAT, O_RDWR, O_SYNC, O_WRONLY } = fileClasses().constants;
     values[1] = O_APPEND | O_CREAT | O_SYNC | (String(values[1]).endsWith("+") ? O_RDWR : O_WRONLY);
   }
+  // The standard descriptors are not in the volume, so there is nothing to close.
   if (name === "close" && (file === STDIN || file === STDOUT || file === STDERR)) return undefined;
   try {
     const result = ownFs().plain[name]!(...values);
@@ -157,7 +159,8 @@ function stepsOf(name: string): Steps {
   if (name === "appendFile") return writeFileSteps("a");
   return function* (...values) {
     const isSynchronousWrite = name.startsWith("write") && ownFs().volume.isSynchronous(values[0]);
-    // The suffix matches fsync, fdatasync and CP_ASYNC.
+    // The slow calls are writes with O_SYNC or O_DSYNC, and the three names that end in "sync": "fsync", "fdatasync"
+    // and "cpAsync", the asynchronous `cp`.
     yield isSynchronousWrite || name.endsWith("sync") ? FSYNC_MS : CALL_MS;
     const { signal } = name === "readFile" ? optionsOf(values[1]) : {};
     if (signal?.aborted === true) throw abortError(signal);
@@ -177,20 +180,26 @@ function syncFunction(name: string): Callback {
   };
 }
 
-/** Builds the callback form of an fs function, which runs each of its system calls after a simulated delay. */
+/**
+ * Builds the callback form of an fs function. `wait` and `advance` take turns: `wait` lets the duration of the next
+ * system call pass, and `advance` performs that call. After the last one, `advance` passes the result to the callback.
+ */
 function callbackFunction(name: string): Callback {
   const steps = stepsOf(name === "cp" ? CP_ASYNC : name);
   return (...values) => {
+    // Only `close` may be called without a callback.
     if (name === "close" && values[1] === undefined) values[1] = () => undefined;
     const done = values.pop() as Callback;
     checkFunction(done, "cb");
     if (name === "read") values = readArguments(values);
     const file = fileOf(values[0]);
+    // Reading stdin waits for input, and does not involve the disk.
     if (name === "read" && file === STDIN) return readStdin(values, done);
     if (name === "readFile" && file === STDIN) return readAllStdin(optionsOf(values[1]), done);
     const run = steps(...values);
     const wait = (leastMs: number): void => {
       const loop = running();
+      // Output does not go to the disk, so it takes no simulated time.
       if (file === STDOUT || file === STDERR) return loop.onInput(advance);
       // Calls that overlap end in any order, as in the thread pool.
       const ms = leastMs + Math.floor(randomUnit() * (2 * leastMs + 1));
@@ -209,6 +218,7 @@ function callbackFunction(name: string): Callback {
         const answer = (error: unknown): void => running().onInput(() => done(error));
         return step.value.then(() => answer(null), answer);
       }
+      // As in Node, `exists` calls back with only a boolean, and reads and writes with (error, byte count, buffer).
       if (name === "exists") return done(step.value);
       if (name in BYTE_COUNT_FIELDS) return done(null, step.value, values[1]);
       return step.value === undefined ? done(null) : done(null, step.value);
@@ -264,14 +274,14 @@ const WITH_CALLBACKS: Functions = Object.fromEntries(
 
 // As in Node, `promisify` has special forms for functions whose callback is not (error, result).
 for (const [name, field] of Object.entries(BYTE_COUNT_FIELDS)) {
-  const buffer = name.endsWith("v") ? "buffers" : "buffer";
-  const value = (...values: unknown[]) =>
+  const bufferField = name.endsWith("v") ? "buffers" : "buffer";
+  const promisified = (...values: unknown[]) =>
     new Promise((resolve, reject) =>
       WITH_CALLBACKS[name]!(...values, (error: Error | null, count: number, bytes: unknown) =>
-        error === null ? resolve({ [field]: count, [buffer]: bytes }) : reject(error),
+        error === null ? resolve({ [field]: count, [bufferField]: bytes }) : reject(error),
       ),
     );
-  Object.assign(WITH_CALLBACKS[name]!, { [promisify.custom]: value });
+  Object.assign(WITH_CALLBACKS[name]!, { [promisify.custom]: promisified });
 }
 Object.assign(WITH_CALLBACKS["exists"]!, {
   [promisify.custom]: (path: unknown) =>
@@ -283,10 +293,12 @@ function streamOf(name: "ReadStream" | "WriteStream") {
   function Stream(this: unknown, path?: unknown, given?: unknown): unknown {
     const self: unknown = this instanceof Stream ? this : Object.create(Stream.prototype as object);
     const { fd, ...options } = optionsOf(given);
+    // The `fd` option is a descriptor or a FileHandle. A handle must be closed through its own `close`.
     const handle =
       typeof fd === "object" && fd !== null ? (fd as real.promises.FileHandle) : undefined;
     const close = (_: number, done: Callback): void =>
       void handle!.close().then(() => done(), done);
+    // Node's streams make all their system calls through the `fs` option.
     const fs = handle === undefined ? WITH_CALLBACKS : { ...WITH_CALLBACKS, close };
     Reflect.apply(real[name], self, [path, { fs, ...options, fd: handle?.fd ?? fd }]);
     return self;

@@ -103,6 +103,7 @@ export class Volume implements Files {
     core["newFdNumber"] = () => {
       let fd = FIRST_FD;
       while (fd in core.fds) fd++;
+      // memfs adds each closed descriptor to this list. Nothing reads it now, so keep it from growing.
       core.releasedFds.length = 0;
       return fd;
     };
@@ -281,7 +282,10 @@ function withRecent<T extends { atMs: number }>(
   return changes.filter(({ atMs }) => atMs + durableAfterMs > change.atMs);
 }
 
-/** Simulates a torn write: keeps a random prefix of a file's changes, and part of the next one. */
+/**
+ * Simulates a power failure for one file. Its oldest changes survive, a random number of them, and the others are
+ * undone. The first write that is lost may be torn: the start of its bytes survives.
+ */
 function tear(changes: readonly DataChange[]): void {
   const lostNewestFirst = changes.slice(randomUpTo(changes.length)).reverse();
   for (const change of lostNewestFirst) {

@@ -30,7 +30,7 @@ const NOTHING = Buffer.alloc(0);
 
 export type Break = "ECONNREFUSED" | "ECONNRESET" | "ETIMEDOUT";
 
-/** Why the engine could not deliver a packet. "down" means that the peer is silent, but TCP is still retrying. */
+/** Why a packet bounced. A peer is "down" while TCP retries, then "silent". "killed" means only its process ended. */
 export type PeerFate = "silent" | "down" | "restarted" | "killed";
 
 /** The callbacks through which a connection notifies its socket. */
@@ -94,8 +94,9 @@ export class Connection {
   #keepAlive: Timeout | undefined;
 
   readonly #unsent = new ByteQueue();
-  /** The bytes that each pending window update will free, their total, and the bytes sent since the last request. */
+  /** For each window update that was requested but has not arrived, the number of sent bytes that it will free. */
   readonly #pendingUpdates: number[] = [];
+  /** The used part of the window: the sum of `#pendingUpdates`. */
   #pendingBytes = 0;
   #bytesSinceRequest = 0;
   /** The size of the write that waits for room, or 0. */
@@ -189,8 +190,8 @@ export class Connection {
   }
 
   /**
-   * Closes the connection on process exit. As on Linux, it is reset if it was never accepted. No process remains to
-   * handle window updates, so the whole send buffer is flushed immediately.
+   * Closes the connection on process exit, which counts as a break if it was in use. As on Linux, it is reset if it was
+   * never accepted. No process remains to handle window updates, so the whole send buffer is flushed immediately.
    */
   closeAtExit(): void {
     if (this.#isUnannounced && !this.#isDialler) return this.reset();
@@ -236,21 +237,19 @@ export class Connection {
     this.#pollLater();
   }
 
-  /** Handles a packet that the engine could not deliver. */
+  /**
+   * Handles a packet that the engine could not deliver. A SYN (`open`) is resent if the peer is down or has restarted.
+   * A peer that is down has lost the connection, so for any other packet an empty probe serves as the retransmission.
+   * Otherwise a restarted or killed peer resets, except for a window update: its kernel may still be flushing data.
+   */
   takeBack({ kind }: Packet, fate: PeerFate): void {
     if (fate === "silent") this.#break("ETIMEDOUT");
-    // The peer has lost this connection, so an empty probe has the same effect as a retransmission.
     else if (fate === "down") this.#send(kind === PACKET.open ? kind : PACKET.probe);
-    // TCP retransmits its SYN, so a restarted peer can still answer.
     else if (kind === PACKET.open && fate === "restarted") this.#send(kind);
-    // Ignore bounced window updates: the peer's kernel is still flushing its exited process's data.
     else if (kind !== PACKET.window) this.#takeReset();
   }
 
-  /**
-   * Applies the `reset` fault, unless the connection is still opening.
-   * @returns whether a connection in use was broken
-   */
+  /** Applies the `reset` fault, unless the connection is still opening. Returns whether it was in use. */
   sever(): boolean {
     if (this.#state === "opening") return false;
     const wasUsed = this.#state === "open" && !this.#isClosed;
@@ -302,6 +301,7 @@ export class Connection {
     if (this.#ownFin === "sent") this.#forget();
   }
 
+  /** Counts the connection as broken in the trial's statistics, if the node was still using it. */
   #noteBreak(): void {
     if (this.#state === "open" && !this.#isClosed)
       running().world.streams.noteBreak(this.#endpointId);
@@ -357,10 +357,7 @@ export class Connection {
     this.owner!.written();
   }
 
-  /**
-   * Performs one read. Buffered data is delivered before an end of stream or a reset.
-   * @returns the number of bytes read
-   */
+  /** Performs one read, and returns its size in bytes. Buffered data comes before an end of stream or a reset. */
   #read(): number {
     const owner = this.owner!;
     const { world, failure } = running();
@@ -378,7 +375,7 @@ export class Connection {
       return length;
     }
     const hasEnded = this.#peerFin === "arrived";
-    this.#peerFin = "read";
+    this.#peerFin = "read"; // Also after an error, because "read" stops all further reads.
     if (hasEnded) owner.read(null);
     else owner.broke(this.error!);
     return 0;
@@ -400,7 +397,10 @@ export class Connection {
     });
   }
 
-  /** Sends as much as the window allows. Only bytes with a pending update count against it, so it always reopens. */
+  /**
+   * Sends as much as the window allows. Bytes use up the window only once an update has been requested for them, so a
+   * full window always has an update pending that will reopen it.
+   */
   #flush(limitBytes?: number): void {
     this.#writesInTurn = 0;
     if (this.#state !== "open") return;

@@ -49,32 +49,29 @@ export function loadParameters({
   return { ...LOAD, ...(hasTopology && { topology }), ...(isSet && { probeReads }) };
 }
 
-/** Parameters that a node's own setting may shadow, because nodes written for 1.2.0 may already use these names. */
+/** Parameters that a node's own setting of the same name may hide. Nodes written for 1.2.0 may use these names. */
 export const HIDEABLE = {
   firstNodeName: LOAD.firstNodeName,
   strictReplies: LOAD.strictReplies,
   probeReads,
 };
 
-/** The parameters for the workload, with shadowed ones reset to their defaults. */
+/** The parameters for the workload, with hidden ones reset to their defaults. */
 export function loadOf({ settings }: Program, parameters: Parameters): Parameters {
-  const shadowed = Object.entries(HIDEABLE).filter(([name]) => Object.hasOwn(settings, name));
+  const hidden = Object.entries(HIDEABLE).filter(([name]) => Object.hasOwn(settings, name));
   return {
     ...parameters,
-    ...Object.fromEntries(shadowed.map(([name, spec]) => [name, spec.default])),
+    ...Object.fromEntries(hidden.map(([name, spec]) => [name, spec.default])),
   };
 }
 
 /**
- * The engine's counters for a workload. The clients write `unjudged`, which is 1 until the history has been checked,
- * and `successes`, which makes the trial's digest depend on the replies.
+ * The engine's counters for a workload. `covered` counts the live nodes. The clients write `unjudged`, which is 1 until
+ * the history has been checked, and `successes`, which makes the trial's digest depend on the replies.
  */
 export const CELLS = ["covered", "unjudged", "successes"];
 
-/**
- * `times` maps the name of each time that the workload measures to its description.
- * In the result, `derive` gets the counters in the order of `CELLS`, and `open` is 1 until the trial has its verdict.
- */
+/** The measures of a workload. `times` maps the name of each time that it measures to a description. */
 export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {
   const timeMeasures = Object.entries(times).flatMap(([name, meaning]) => {
     // One measure per statistic, such as `stableMsP50`. In `says`, "#" stands for the value.
@@ -138,8 +135,8 @@ export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {
       operations: measure("number", "total client requests", undefined, { label: "operations" }),
     },
     cells: sums(CELLS),
-    derive: ([, unjudged = 0]) => ({ unjudged }),
-    open: (values) => values["unjudged"] ?? 0,
+    derive: ([, unjudged = 0]) => ({ unjudged }), // The counters are in the order of `CELLS`.
+    open: (values) => values["unjudged"] ?? 0, // The trial goes on until this is 0.
     endsWhenAnswered: true,
     spreadsNothing: true,
     summary: () => ({}),
