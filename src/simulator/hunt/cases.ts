@@ -5,6 +5,7 @@
  *
  * A state change names a node, a time and a "part": the piece of the node's state that changed. Durations are chosen
  * relative to `within`, the liveness deadline, and to `opening`, the time by which the first fault begins.
+ * `stream.below(n)` is a random integer below n, so `below(4) === 0` is a chance of one in four.
  */
 import type { Case, Fault, Untested } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
@@ -37,6 +38,7 @@ const EVEN_EVERY = 4;
 /** Resets are favoured because only they lose a connection's bytes. Partitions, loss and slow links just delay them. */
 const RESET_WEIGHT = 3;
 
+/** Whether this case picks its fault kinds by `withWeightedKinds`: in all cycles but one in EVEN_EVERY. */
 export const isWeighted = (index: number): boolean =>
   Math.floor(index / (CHAIN_LENGTH * STYLES.length)) % EVEN_EVERY !== 0;
 
@@ -254,6 +256,7 @@ class Schedule {
     const { kind, isShort } = repeatedFault(this.#space, chainStream);
     const before = this.case;
     const last = before.faults.at(-1);
+    // Look for a change after the last fault began. If that is the only fault, search the whole trial half of the time.
     const isFromStart =
       last === undefined || (before.faults.length === 1 && this.#stream.pick([true, false]));
     const since = isFromStart ? 0 : last.from;

@@ -223,7 +223,9 @@ class CaseTrials {
     const watchTime = staying.length === 0 ? within : 2 * within;
     let end = this.#faultsEnd + watchTime;
     let { trial, findings } = await this.#runAndCheck(await this.#scenarioUntil(baseScenario, end));
-    // Data that TCP delivers after the last fault may use up half of `within`. If it takes longer, rerun for longer.
+    // The trial should last `watchTime` beyond the time at which the faults settled, but only a trial reveals that time:
+    // TCP may deliver delayed data long after the last fault. If it fell short by more than half of `within`, rerun it.
+    // A longer trial may settle later still, so each rerun doubles the extra time.
     for (
       let extraTime = watchTime;
       findings.length === 0 && extraTime <= HELD_PATIENCE * watchTime;
@@ -235,12 +237,14 @@ class CaseTrials {
       ({ trial, findings } = await this.#runAndCheck(await this.#scenarioUntil(baseScenario, end)));
     }
     if (findings.length > 0) return findings;
+    // First report properties that missed their deadline. That check may run a further trial, which overwrites
+    // `this.seen.stop`, so restore `seen` if it finds nothing.
     const { seen } = this;
     const settled = seen.settled!;
     const late = await this.#lateFindings(baseScenario, trial, settled, within);
     if (late.length > 0) return late;
-    // `#lateFindings` may have overwritten `seen.stop` for a further trial.
     this.seen = seen;
+    // Then report the `eventuallyAlways` properties that were false again at or after the deadline.
     const due = settled + within;
     return trial.laws!.eventually.flatMap(({ law, spans }): Finding[] => {
       const at = staying.includes(law) ? relapseOf(spans, due) : undefined;
@@ -255,8 +259,8 @@ class CaseTrials {
     const { compares, watchesStates, laws } = this.#depth;
     const watchLevel = watchesStates === true ? "states" : "laws";
     const watches = laws === "given" ? undefined : watchLevel;
-    // TypeScript runs first, because it reports an out-of-range index, on which WebAssembly could fail in any way.
-    // A program is the same code on both backends, so it only runs twice.
+    // `backend` runs the comparison trial. For a model it is TypeScript, and runs first because it reports an index out
+    // of range, on which WebAssembly could fail in any way. A program is the same on both backends, so it runs twice.
     const backend = scenario.protocol.program === undefined ? "ts" : "wasm";
     const comparisonTrial =
       compares === true ? await this.#run(scenario, backend, { watches }) : undefined;
@@ -320,7 +324,10 @@ class CaseTrials {
     return fast.digest === digest ? undefined : FALSE_BIT_ROUNDS;
   }
 
-  /** Finds the liveness properties that are false at their deadline and stay false for all of `within`. */
+  /**
+   * Finds the liveness properties that are false at the common deadline `due`, and stay false until their own deadline
+   * `at`. That is later than `due` if a property held after the faults had settled: `within` then counts from its loss.
+   */
   async #lateFindings(
     baseScenario: Scenario,
     initialTrial: FinishedTrial,
@@ -333,6 +340,7 @@ class CaseTrials {
       gapAt(laws!.eventually.find((each) => each.law === law)?.spans ?? [], time, settled);
     // Trials end on a round boundary, which may be after the deadline.
     const due = Math.min(end, settled + within);
+    // 1. Find the properties that are false at `due`, and the own deadline of each.
     const falseAtDeadline = this.seen.eventually.flatMap((law) => {
       const gap = gapIn(initialTrial, law, due);
       if (gap === undefined) return [];
@@ -341,10 +349,10 @@ class CaseTrials {
       return [{ law, at: (isFalseSinceFault ? settled : gap.from) + within }];
     });
     if (falseAtDeadline.length === 0) return [];
-    // If a property held after the last fault and then became false, its deadline counts from that moment.
+    // 2. Keep those that are still false at their own deadline. A finding reports the node states at the end of its
+    // trial, so `trial` must end at the last of these deadlines, and is a rerun if the initial one does not.
     const lastDeadline = Math.max(...falseAtDeadline.map(({ at }) => at));
     const watches = "laws";
-    // A finding reports the node states at the end of its trial, so that trial must end at the deadline.
     const endsAtDeadline =
       lastDeadline <= end && end < lastDeadline + roundLength(baseScenario.clock);
     const trial = endsAtDeadline
@@ -355,6 +363,7 @@ class CaseTrials {
     const late = falseAtDeadline.filter(
       ({ law, at }) => (gapIn(trial, law, due)?.until ?? Infinity) > at,
     );
+    // 3. To tell slow from stuck, wait several times as long, from the moment at which the last deadline began to count.
     const isWaiting = late.length > 0 && this.#depth.laws === "waiting";
     const longer = isWaiting
       ? await this.#runLonger(baseScenario, lastDeadline - within, within)
@@ -363,8 +372,8 @@ class CaseTrials {
     return late.map(({ law, at }): Finding => {
       const until = isWaiting ? (gapIn(longest, law, due)?.until ?? null) : null;
       const waitedUntil = until ?? longest.laws!.end;
-      const outcome = until === null ? `is still false at` : "only becomes true at";
-      const message = `eventually ${JSON.stringify(law)} ${outcome} ${waitedUntil} ${unitOf(baseScenario)}, but was due at ${at}`;
+      const phrase = until === null ? `is still false at` : "only becomes true at";
+      const message = `eventually ${JSON.stringify(law)} ${phrase} ${waitedUntil} ${unitOf(baseScenario)}, but was due at ${at}`;
       const kind = until === null ? "stuck" : "slow";
       const assertion = trial.laws!.assertions?.get(law);
       return {

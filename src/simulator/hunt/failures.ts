@@ -91,12 +91,15 @@ export class Failures {
   async add({ index, case: testCase, outcome }: Examined, original: Finding): Promise<void> {
     const { onEvent, elapsedMs } = this.#setup;
     const found = { case: testCase, number: index + 1, isKept: false, elapsedMs: elapsedMs() };
+    // The first time that a property is late, announce it at once and try a shortcut: assume that it is stuck, so that
+    // only the shrunk case needs a long trial.
     const isNewLate =
       isLate(original) && !this.all.some((each) => isLate(each) && each.law === original.law);
     if (isNewLate) onEvent?.({ kind: "found", finding: original, number: found.number });
     let shrunk = isNewLate
       ? await this.#shrinkIfStuck({ case: testCase, finding: original })
       : undefined;
+    // The general way, also taken if the shortcut failed: classify the finding, then count it if known, or shrink it.
     if (shrunk === undefined) {
       const finding = isLate(original) ? await this.#slowOrStuck(testCase, original) : original;
       const key = keyOf(finding);
@@ -144,6 +147,7 @@ export class Failures {
   async #slowOrStuck(testCase: Case, finding: Finding): Promise<Finding> {
     const { law } = finding;
     const longTrials = this.#longTrials.get(law) ?? 0;
+    // A short trial calls every late property stuck, so this looks for a failure in which it was confirmed as stuck.
     const isVerdictKnown = this.#all.has(keyOf(finding));
     if (isVerdictKnown) return finding;
     if (longTrials === LONG_TRIALS_MAX) return { ...finding, kind: "slow" };
@@ -179,23 +183,27 @@ export class Failures {
     const compares = finding.kind === "differs" || finding.kind === "error";
     const isHurried = finding.kind === "hangs";
     const isLivenessFailure = isLate(finding) || finding.kind === "unstable";
-    // Other failures happen at a known time (`at`), if any, so their trials can end soon after it.
+    // The depth of the cheap trials. For any other failure with a known time (`at`), they can end soon after it.
     const cheap: Depth =
       isLivenessFailure || finding.at === undefined
         ? { laws: "all", compares, isBrief: isLate(finding) }
         : { laws: "all", until: finding.at + BRIEF * this.#setup.space.within, isHurried };
     const { signal } = this.#setup;
     const unshrunk = { ...original, isSmallest: false };
+    // Cheap trials cannot tell slow from stuck, so a late property may need to be shrunk again with long ones.
     const depths: Depth[] = isLate(finding) ? [cheap, { laws: "waiting" }] : [cheap];
-    // The first of these cases that fails again in a full trial is reported.
-    const candidates = [
+    // Each attempt produces a case: the original shrunk at one of the depths or, as a last resort, unshrunk. The first
+    // case that fails in the same way in a full trial is reported, and the remaining attempts never run.
+    const attempts = [
       ...depths.map((depth) => () => this.#shrink(original, depth)),
       () => Promise.resolve(unshrunk),
     ];
+    // The case to report if time runs out, or one of hearsay's limits ends the full trial. It then counts as repeating,
+    // because `repeats: false` would blame the nodes for depending on something outside the simulation.
     let lastOfSameKind = unshrunk;
-    for (const candidate of candidates) {
-      const simplest = await candidate();
-      // A slow property looks stuck in a cheap trial.
+    for (const attempt of attempts) {
+      const simplest = await attempt();
+      // The kind can differ, because a slow property looks stuck in a cheap trial.
       if (simplest.finding.kind === finding.kind) lastOfSameKind = simplest;
       const rerun = await this.#examine(simplest.case, FULL);
       const isInconclusive = rerun === undefined || rerun.limit !== undefined;
@@ -210,7 +218,7 @@ export class Failures {
         repeats: true,
       };
     }
-    // No candidate failed again. Unless time ran out, report the original case as one that does not repeat.
+    // No case failed again. If time ran out, that proves nothing. Otherwise the original case does not repeat.
     const fallback = signal.aborted ? lastOfSameKind : original;
     return { ...this.#describe(fallback, outcome), isSmallest: false, repeats: signal.aborted };
   }

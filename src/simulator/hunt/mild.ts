@@ -58,6 +58,7 @@ export async function checkProtocol(
   options: CheckOptions,
 ): Promise<ChecksDone> {
   const { seed, cases } = options;
+  // First the random cases. The checks after them run their own trials on one thread, through the two functions below.
   const faulty = await checkCases(protocol, options);
   const pool = new WorkerPool(1);
   try {
@@ -78,11 +79,12 @@ export async function checkProtocol(
       }),
     );
     if (broken !== undefined) throw new FailedCase(broken.difference, seed, broken.settings);
+    // The last two checks only give advice: a fast path that the protocol could use, and the metamorphic warnings.
     const faster = await fasterBuiltIn(protocol, runFirstTrial);
     const warnings = await metamorphicWarnings(protocol, seed, runAllTrials);
     return { cases, faulty, ...(faster && { faster }), ...(warnings.length > 0 && { warnings }) };
   } catch (error) {
-    // Report a failed trial or run as a FailedCase, with the settings that reproduce it.
+    // Turn the error into a FailedCase. If it names the trial that failed, add the arguments that replay that trial.
     const trial = failedTrialOf(error);
     if (trial !== undefined) {
       const { scenario, at } = trial;
@@ -92,6 +94,7 @@ export async function checkProtocol(
       const isError = at === undefined;
       throw new FailedCase((error as Error).message, seed, settings, isError, replay);
     }
+    // A FailedRun has only the settings of a whole run, so it gets no replay.
     if (!(error instanceof FailedRun)) throw error;
     const isError = !(error.cause instanceof BrokenLaw);
     throw new FailedCase(error.message, seed, error.settings, isError);

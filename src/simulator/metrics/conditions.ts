@@ -132,7 +132,8 @@ function recoveries(run: MeasuredRun, time: readonly number[], holds: readonly n
   // A round is measured in the first tick of the next one. A step of an event clock is measured in its own last tick.
   const firstStepAfter = (moment: number): number =>
     countBefore(time, (each) => (kind === "round" ? each < moment : each <= moment));
-  // For each fault, its repetitions within the trial. `moment` is the time from which recovery is counted.
+  // Each fault becomes the list of its repetitions within the trial. A repetition's `moment` is the time from which
+  // recovery is counted: its end, or its start if it has no end.
   const faults = spansOf(run).map(({ from, until, every }) => {
     // The time between repetitions is at least one step of the series.
     const period = every === null ? Infinity : Math.max(toSeriesTime(every), time[1] ?? 1);
@@ -150,13 +151,14 @@ function recoveries(run: MeasuredRun, time: readonly number[], holds: readonly n
   const starts = faults.flat().flatMap(({ start, period }) => [start, start + period]);
   starts.sort((a, b) => a - b);
   const heldSinceStep = heldSince(holds);
+  // A fault's recovery time is the longest among its repetitions.
   return faults.map((repetitions) => {
     const times = repetitions.flatMap(({ moment }, repetition) => {
       const firstStep = firstStepAfter(moment);
       const nextFaultStart = starts[countBefore(starts, (start) => start <= moment)] ?? Infinity;
       const lastStepBeforeNextFault = Math.max(firstStep, firstStepAfter(nextFaultStart) - 1);
       const heldStep = holds.indexOf(1, lastStepBeforeNextFault);
-      // Ignore a final repetition if the trial ends before it can recover.
+      // Without a recovery the time is null. A final repetition is left out instead ([]), as the trial cut it short.
       const isFinalRepetition = repetition > 0 && nextFaultStart > endTime;
       if (heldStep < 0) return isFinalRepetition ? [] : null;
       const recoveredAt = time[heldSinceStep[heldStep]!]!;

@@ -184,11 +184,13 @@ export function judgeGoal(goal: Goal, sample: GoalSample, level = 0.95): GoalRes
   const isProvenHigh = result.state === (isUpper(goal) ? "missed" : "met");
   if (sample.isLowerBound === true && result.value !== null && !isProvenHigh)
     return { ...result, state: "undecided", lowerBound: true };
-  // Trials that the round limit cut short could have changed the verdict, had they run longer.
+  // Trials that the round limit cut short could have changed the verdict, had they run longer: one without a value
+  // might still have got a good one, and an unfinished one might still have missed the goal.
   const mayStillMeet =
     sample.values.includes(null) && result.state !== "met" && !isSurelyMissed(goal, sample, level);
   const mayStillMiss = sample.isUnfinished === true && result.state !== "missed";
   if (!mayStillMeet && !mayStillMiss) return statistical;
+  // The goal is undecided. Recount the misses: a trial that was cut short counts only if it cannot meet the goal.
   const valuesOrBounds = sample.values.map(
     (value, trial) => value ?? sample.atLeast?.[trial] ?? null,
   );

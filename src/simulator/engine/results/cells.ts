@@ -29,7 +29,7 @@ const listsOf = perPlan((_, { cells, kept = [], isUsed }: Measures, settings: Me
 });
 
 export class Cells implements Question {
-  /** What the protocol's `open` function last returned; 0 means that its question is answered. */
+  /** How much of the protocol's question is unanswered, such as nodes unaware of a crash; from `Measures.open`. */
   unanswered = 0;
   /** The values most recently derived from the combined cells in `last`. */
   values: Readonly<Record<string, number>> = {};
@@ -132,7 +132,7 @@ export class Cells implements Question {
       run.doubles.set(cells, this.#initialCellsAt);
     }
     const hasNewHistogramValues = this.#digestNewHistogramValues();
-    // At the start, the current and initial cells are the same array.
+    // At the start, pass the initial array itself: some protocols recognise the first sample by `cells === first`.
     if (isStart) this.#deriveValues(this.#initial);
     else if (hasChanged || hasNewHistogramValues) this.#deriveValues(cells);
     else for (const column of this.#columns) column.repeat();
@@ -192,8 +192,8 @@ export class Cells implements Question {
   }
 
   /**
-   * Combines the cells of all shards into #last and #lastInMemory.
-   * @returns whether any cell changed
+   * Combines the cells of all shards into #last and #lastInMemory, and appends the #kept cells to their series.
+   * @returns whether any cell in `indexes` changed, apart from the #kept ones
    */
   #combine(parity: number, indexes: Int32Array): boolean {
     const rows = this.#shardCells[parity]!;

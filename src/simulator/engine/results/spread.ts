@@ -67,11 +67,12 @@ export class Spread {
     const isUnchanged = gainedInStep === 0 && informed === before.informed && live === before.live;
     // The first step always gets a point.
     if (isUnchanged && step > 0) return;
-    // `informings` is the number of times that a node was informed so far.
+    // The counts per tick exist for a rumor, and for any model that has counted an informed node (`informings`).
     const countsInformedPerTick = isRumor || informings > 0;
     const hasOutageChange = this.#outages.last !== undefined;
     if (gainedInStep > 0 || (hasOutageChange && countsInformedPerTick))
       return this.#noteTicks(step, before, gainedInStep);
+    // Otherwise the step gets a single point: at the arrival that the model reported, or else at its end.
     const isReported = reported >= 0 && informed > before.informed;
     const stepEndTick = (step + 1) * this.#stepTicks;
     this.#add(isReported ? reported : stepEndTick, informed, live);
@@ -79,7 +80,8 @@ export class Spread {
 
   /**
    * Ticks before the step's first outage change are counted forwards from its start, and ticks after the last are
-   * counted backwards from its end. Churn is treated as happening at the start of the step.
+   * counted backwards from its end. Ticks in between get no point, because their counts are unknown. Churn is treated
+   * as happening at the start of the step.
    */
   #noteTicks(step: number, before: NodeCounts, gainedInStep: number): void {
     const { doubles, task } = this.#run;
