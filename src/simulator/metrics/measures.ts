@@ -169,6 +169,7 @@ export function onClock(measure: Measure, clock: "round" | "event"): Measure {
 
 /** A run's measures, with the model's own first, each in the unit of the run's clock. */
 export function measuresOf(run: MeasuredRun): Measure[] {
+  // `own` may include common measures in the model's wording. Each replaces the common one, at its place in the list.
   const own = recordedMeasures(run);
   const isCommon = ({ name }: Measure): boolean => COMMON.some((measure) => measure.name === name);
   const common = COMMON_MEASURES.filter(({ name }) => whyAbsent(name, run) === undefined).map(
@@ -196,6 +197,7 @@ export function whyAbsent(name: string, run: MeasuredRun): string | undefined {
     return "requires a fault that begins or ends during the trial (--crash 10%@5s, --partition)";
   const { outages = [], churn } = network.environment ?? {};
   const hasNoCrashes = outages.length === 0 && churn === undefined;
+  // `needs` is "crash" or "return", and a node must crash for either.
   const needsCrash = own.needs !== undefined;
   return needsCrash && hasNoCrashes ? "requires a node that crashes (--crash)" : undefined;
 }
@@ -320,6 +322,7 @@ export const SHARED_MEASURES: ReadonlyMap<string, Measure> = new Map(
 /** The part of a run's record from which measures are read. */
 export interface MeasuredRecord {
   readonly scenario: TrialSetting;
+  /** One arm for each backend that ran. */
   readonly arms: readonly { readonly trials: readonly MeasuredTrial[] }[];
 }
 
@@ -329,13 +332,13 @@ export interface MeasuredRecord {
  * trials is used. Times are in ms on an event clock and in rounds on a round clock.
  */
 export function measureValues(record: MeasuredRecord, measure: Measure): (number | null)[] {
-  const { trials } = record.arms.find((variant) => variant.trials.length > 0) ?? { trials: [] };
+  const { trials } = record.arms.find((arm) => arm.trials.length > 0) ?? { trials: [] };
   return trials.map((trial) => valueOf(measure, trial, record.scenario));
 }
 
 /** Simulated hours of each trial, in which an event could have happened. */
-export function simulatedHours({ arms: variants, scenario }: MeasuredRecord): number[] {
-  const { trials } = variants.find((variant) => variant.trials.length > 0) ?? { trials: [] };
+export function simulatedHours({ arms, scenario }: MeasuredRecord): number[] {
+  const { trials } = arms.find((arm) => arm.trials.length > 0) ?? { trials: [] };
   return trials.map(({ series }) =>
     scenario.clock.kind === "event" ? (series.time.at(-1) ?? 0) / MS_PER_HOUR : 0,
   );

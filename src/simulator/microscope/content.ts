@@ -17,7 +17,7 @@ export const UNNAMED = "message";
 const NAME_CHARS_MAX = 32;
 /** The name is looked for in this many bytes. */
 const SEARCHED_BYTES = 2 ** 16;
-/** The longest binary header, such as a length prefix, that may precede text. The text must be at least this long. */
+/** The longest binary header, such as a length prefix, that may precede text. */
 const HEAD_BYTES_MAX = 8;
 /** Any control character but a tab or a line break. */
 const CONTROL_CHARACTER = /[^\P{Cc}\t\r\n]/u;
@@ -45,8 +45,8 @@ export function contentOf({ body, port, signal, end }: SentPacket, frames?: Fram
   const hex = hexOf(binary.slice(0, CONTENT_BYTES_MAX.hex));
   if (start === undefined) return { kind: UNNAMED, ...facts, hex };
   const textBytes = payload.subarray(start);
-  const kind = nameOf(decodeText(textBytes, SEARCHED_BYTES, false)!);
-  const text = decodeText(textBytes, CONTENT_BYTES_MAX.text, false)!;
+  const kind = nameOf(decodeText(textBytes, SEARCHED_BYTES, /* fatal */ false)!);
+  const text = decodeText(textBytes, CONTENT_BYTES_MAX.text, /* fatal */ false)!;
   const json = textBytes.length <= CONTENT_BYTES_MAX.text ? parseJson(text) : undefined;
   // Show JSON only if it round-trips, because parsing rounds large numbers and drops duplicate keys.
   const isJson = json !== undefined && JSON.stringify(json) === text.trim();
@@ -64,10 +64,11 @@ const hexOf = (bytes: readonly number[]): string =>
 /** The offset at which text begins, after any binary header; undefined for bytes that are not text. */
 function textStart(body: Uint8Array): number | undefined {
   const textFrom = (start: number): string | undefined => {
-    const text = decodeText(body.subarray(start), CONTENT_BYTES_MAX.text, true);
+    const text = decodeText(body.subarray(start), CONTENT_BYTES_MAX.text, /* fatal */ true);
     return text === undefined || CONTROL_CHARACTER.test(text) ? undefined : text;
   };
-  // Try each possible length of a binary header, shortest first.
+  // Try each possible length of a binary header, shortest first. At least HEAD_BYTES_MAX bytes of text must follow a
+  // header, because a few binary bytes may be printable by chance.
   const headerBytesMax = Math.max(0, Math.min(HEAD_BYTES_MAX, body.length - HEAD_BYTES_MAX));
   const starts = Array.from({ length: headerBytesMax + 1 }, (_, start) => start);
   const earliestStart = starts.find((start) => textFrom(start) !== undefined);

@@ -52,7 +52,8 @@ export class NodeStates implements News {
 
   newsOf(node: number): Known | undefined {
     const engineNews = this.#engineNews.newsOf(node);
-    // undefined: unchanged, or the node is down or starting. null: the node has no state to show.
+    // Read the state only if it is marked as changed. `state` is undefined if there is nothing to read: the node is
+    // unmarked, down or starting. It is null if the node runs, but has no state to show.
     const state = this.#changed.delete(node)
       ? this.#scripts.inspector.readState(node, (own) => own ?? null)
       : undefined;

@@ -1,4 +1,7 @@
-/** Runs a trial on the TypeScript backend, in the calling thread, and records every message. */
+/**
+ * Runs a trial on the TypeScript backend, in the calling thread, and records every message. `recordTrial` and
+ * `recordEnd` start from settings. Both lead to `recordOn`, which workers also call for a trial that is prepared.
+ */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import { BrokenLaw, InputError } from "../../shared/errors.js";
 import { runInline } from "../engine/inline.js";
@@ -53,13 +56,16 @@ interface Focus {
 /** The recording has reached its `endAt`. */
 class RecordingOver extends Error {}
 
-/** @param onlyMessages omits node state and liveness, so that idle ticks can be skipped */
+/**
+ * Records a trial from its start, until it ends or the recording is full.
+ * @param onlyMessages omits node state and liveness, so that idle ticks can be skipped
+ */
 export function recordTrial(
   settings: Settings,
   seed: number,
   onlyMessages = false,
 ): Promise<RecordedTrial> {
-  return recordWith(settings, seed, { onlyMessages });
+  return recordWithRetries(settings, seed, { onlyMessages });
 }
 
 /**
@@ -70,16 +76,22 @@ export async function recordEnd(
   seed: number,
   endAt = Infinity,
 ): Promise<Recording> {
-  return (await recordWith(settings, seed, { endAt })).recording;
+  return (await recordWithRetries(settings, seed, { endAt })).recording;
 }
 
-function recordWith(settings: Settings, seed: number, focus: Focus): Promise<RecordedTrial> {
+/** Records on one worker. `withCapacity` repeats the trial with more room for messages if that runs out. */
+function recordWithRetries(settings: Settings, seed: number, focus: Focus): Promise<RecordedTrial> {
   return withCapacity((capacity) =>
-    record({ ...settings, workers: 1, observe: true, capacity }, seed, focus),
+    prepareAndRecord({ ...settings, workers: 1, observe: true, capacity }, seed, focus),
   );
 }
 
-async function record(settings: TrialSettings, seed: number, focus: Focus): Promise<RecordedTrial> {
+/** One attempt: prepares the trial's memory and graph, and records the trial. */
+async function prepareAndRecord(
+  settings: TrialSettings,
+  seed: number,
+  focus: Focus,
+): Promise<RecordedTrial> {
   checkRecordable(settings.nodes);
   const prepared = prepareGraph(prepareTrial(settings), seed);
   const { recording, ending } = await recordOn(
@@ -105,7 +117,13 @@ interface Recordable {
 
 type Ending<T> = { readonly result: T } | { readonly error: unknown };
 
-/** Calls `run` with an instrumented backend, and records the trial until it ends or throws. */
+/**
+ * Calls `run` with an instrumented backend, and records the trial until it ends or throws.
+ *
+ * `backend.host` runs programs and TypeScript nodes, and is undefined for other protocols. The recorder listens to it
+ * (as `host`) for logs, packet contents and states, except with `onlyMessages`. Node states come from `knowledge`,
+ * which reads the engine's memory. For TypeScript nodes, `states` wraps `knowledge` and adds their own state.
+ */
 export async function recordOn<T>(
   { protocol, plan, memory, seed }: Recordable,
   run: (backend: Backend, host: ProgramHost | undefined) => T,
@@ -121,7 +139,7 @@ export async function recordOn<T>(
     namedParameters(protocol, plan),
     memory,
   );
-  // The host runs programs and TypeScript nodes. It reports their logs, packet contents and states.
+  // Connect the recorder to the host and the engine, and run the trial.
   const host = onlyMessages ? undefined : backend.host;
   const states = host?.scripts && new NodeStates(host.scripts, knowledge, nodes);
   const dropsOldest = endAt !== undefined;
@@ -152,7 +170,7 @@ export async function recordOn<T>(
   const ending = await running.finally(() => bundle.listen(undefined));
   const error = "error" in ending ? ending.error : undefined;
   const broken = violationEvent(error);
-  // A violation is noticed only at the end of its step.
+  // Build the recording. It ends at the violation, if any, although the trial ran on to the end of that step.
   const until = broken?.at ?? clock.timeOf(recorder.lastTick);
   const recording: Recording = {
     heading: {
@@ -247,13 +265,14 @@ function withInspection(
 
 /** Converts ticks to times, and message kinds to names, for the recording. */
 function clockOf({ kinds, messages }: Protocol, { clock, roundTicks }: TrialPlan): Clock {
-  // Declared kinds are numbered from 1.
+  // The names by kind number, such as { 0: "", 1: "ping", 2: "ack" }. Declared kinds are numbered from 1.
   const names = kinds === undefined ? messages : { ...["", ...Object.keys(kinds)] };
   return {
     timeOf: (tick) => (clock.kind === "event" ? tick * clock.tickMs : tick / roundTicks),
     kindOf: (kind, { isCopy, isControl }) => {
       const genericName = isCopy || !isControl ? "copy" : "request";
-      // Without a name, only kinds above 2 show their number.
+      // An unnamed kind is called "copy" if it carries what is spread, and "request" if it does not. Kinds 0 to 2 share
+      // these two plain names. Any further kind gets its number, as in "request 3", to tell it from them.
       return names?.[kind] ?? (kind <= 2 ? genericName : `${genericName} ${kind}`);
     },
   };

@@ -2,6 +2,10 @@
  * Records the events that a trial's portable code reports (assembly/runtime/witness.ts): each
  * message, whether it arrived, how it changed the receiver's state, and the replies. The trial has
  * one shard and runs tick by tick. `c` is the address of the worker's context, and `m` the address of a message.
+ *
+ * An event names its cause in `after`: the number of the message that its node was handling. Stream (TCP) data is a
+ * special case, because a node reads it only after all of the tick's packets have arrived. So `posted` marks such a
+ * message, `taken` notes its arrival, and it counts as the cause of whatever its receiver does later in that tick.
  */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import {
@@ -48,7 +52,10 @@ const LAST_EVENTS = 20_000;
 /** Limits the distinct message names. Each has a button on the page, and names with an id would give thousands. */
 const NAMES_MAX = 40;
 
-/** The placeholder kind of a lost push, which `finish` fills in. */
+/**
+ * The placeholder kind of a lost push, which `finish` fills in. A push is a message that a node sends on its turn, to
+ * one of the peers that it chose.
+ */
 const UNKNOWN_KIND = "";
 
 export interface Clock {
@@ -62,7 +69,7 @@ export interface Clock {
 
 export class Recorder implements Witness {
   events: SeenEvent[] = [];
-  /** Set when the events before this time were dropped. */
+  /** The time at which the recording begins, if older events were dropped. */
   from: number | undefined;
   /** The tick of the last call of `look`. */
   lastTick = 0;
@@ -70,6 +77,7 @@ export class Recorder implements Witness {
   hasEnded: (node: number) => boolean = () => false;
   readonly #words: Uint32Array;
   readonly #bundle: WatchedBundle;
+  /** Reports the changes in each node's state. */
   readonly #knowledge: News;
   readonly #keepsEnd: boolean;
   readonly #clock: Clock;
@@ -79,16 +87,19 @@ export class Recorder implements Witness {
   readonly #messageNames = new Set<string>();
   /** The numbers of the messages that carry stream data and have not arrived yet. */
   readonly #streamMessages = new Set<number | undefined>();
-  /** For each node: the number of the last stream message that it got in this tick, taken as the cause of its acts. */
+  /** For each node: the number of the last stream message that reached it in this tick. */
   readonly #lastStreamMessage = new Map<number, number>();
   /** The content of the packet that the engine is about to report. */
   #content: Content | undefined;
   /** The last recorded list of partitioned nodes, joined with commas for comparison. */
   #cutOffNodes = "";
   #messageCount = 0;
-  /** The node that is acting, and the message that it handles. A timer has no message. */
+  /**
+   * The delivery that is being handled, as set by `taken`: the receiver, and the message's number unless it is a
+   * timer. Undefined while nodes act on their turn.
+   */
   #taken: { readonly node: number; readonly message?: number } | undefined;
-  /** The last message that arrived. */
+  /** The event of the last message that arrived, kept for `delivered` and for a duplicate that may follow. */
   #arrival:
     | { readonly seen: Mutable<SeenMessage> | undefined; readonly isDuplicate: boolean }
     | undefined;
@@ -110,6 +121,7 @@ export class Recorder implements Witness {
     this.#clock = clock;
   }
 
+  /** A message or a timer is on its way, and due in `ticks`. */
   sent(c: number, m: number, ticks: number): void {
     const info = this.#word(m, MESSAGE_INFO);
     // A timer has none of these flags.
@@ -123,15 +135,18 @@ export class Recorder implements Witness {
       this.#word(m, MESSAGE_TO),
     );
     seen.arrives = this.#clock.timeOf(tick + ticks);
+    // No delivery is being handled, so the node sends on its turn.
     if (this.#taken === undefined) this.#pushedKinds.add(kind);
     this.#addInFlight(tick + ticks, { seen, key: this.#keyOf(m) });
   }
 
+  /** The network loses a message as it is sent. */
   lost(c: number, from: number, to: number, kind: number): void {
     this.#recordMessage(this.#word(c, CONTEXT.TICK), this.#kindOf(kind), from, to).lost =
       "on its way";
   }
 
+  /** Like `lost`, for a push, whose kind the engine does not know. `slot` is an index into the node's chosen peers. */
   pushLost(c: number, node: number, slot: number): void {
     const to = this.#word(this.#word(c, CONTEXT.PEERS_AT), slot);
     this.#recordMessage(this.#word(c, CONTEXT.TICK), UNKNOWN_KIND, node, to).lost = "on its way";
@@ -167,6 +182,7 @@ export class Recorder implements Witness {
     const seen = isDuplicate ? this.#arrival?.seen : this.#takeInFlight(tick, m)?.seen;
     const message = seen?.message;
     this.#arrival = { seen, isDuplicate };
+    // `delete` returns true if the message carries stream data, which now counts as its receiver's cause.
     if (this.#streamMessages.delete(message))
       this.#lastStreamMessage.set(this.#word(m, MESSAGE_TO), message!);
     this.#taken = {
@@ -219,6 +235,7 @@ export class Recorder implements Witness {
     if (!isDuplicate && !isRead) seen.lost = "at a closed port";
   }
 
+  /** Records a line of a node's log. */
   printed(at: number, node: number, line: string): void {
     const log = line.length > VALUE_CHARS_MAX ? `${line.slice(0, VALUE_CHARS_MAX - 1)}…` : line;
     this.events.push({ at, node, log });
@@ -236,7 +253,10 @@ export class Recorder implements Witness {
     return this.from === undefined ? this.events : renumberMessages(this.events);
   }
 
-  /** Records the sends and state changes caused by the message that was just handled. */
+  /**
+   * Ends the delivery in `#taken`, and records the state change that it caused. The engine may hold the replies in its
+   * outbox, so that is flushed first (`sendPosted`), while `#taken` still names their cause.
+   */
   #settle(c: number, tick: number): void {
     this.#bundle.sendPosted(c);
     if (this.#taken !== undefined) this.#recordState(tick, this.#taken.node, this.#taken.message);
@@ -253,7 +273,7 @@ export class Recorder implements Witness {
 
   #recordMessage(tick: number, kind: string, from: number, to: number): Mutable<SeenMessage> {
     if (this.#messageCount === RECORDED_MESSAGES_MAX && !this.#keepsEnd) throw new RecordingFull();
-    // The number of the message that caused this one, if any.
+    // The cause is the message that the sender is handling, or else the last stream data that it got in this tick.
     const after =
       this.#taken?.node === from ? this.#taken.message : this.#lastStreamMessage.get(from);
     const seen: Mutable<SeenMessage> = {

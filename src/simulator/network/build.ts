@@ -72,12 +72,13 @@ export async function buildNetwork(
   seed: number,
   onRound?: OnRound,
 ): Promise<Network> {
-  return (await buildFirst(spec, nodes, seed, onRound)).network;
+  return (await buildForFirstSeed(spec, nodes, seed, onRound)).network;
 }
 
 /**
  * Like `buildNetwork`, but each trial gets its own random graph, unless the spec sets `graphSeed` or the network is
  * large.
+ * @param label names a field by the flag or file line that set it, at the start of an error message and later in it
  */
 export async function buildRunNetwork(
   spec: NetworkSpec,
@@ -87,7 +88,7 @@ export async function buildRunNetwork(
   onRound?: OnRound,
 ): Promise<Network> {
   const field = fieldIn("network", { label, later: label });
-  const { network, graphOfSeed } = await buildFirst(spec, nodes, seed, onRound, field);
+  const { network, graphOfSeed } = await buildForFirstSeed(spec, nodes, seed, onRound, field);
   const { description, topology } = network;
   const isShared = spec.graphSeed !== undefined || topology.nodes > OWN_GRAPH_NODES_MAX;
   if (isShared || !isRandom({ nodes: topology.nodes, network: description })) return network;
@@ -99,7 +100,7 @@ export async function buildRunNetwork(
 }
 
 /** Builds the network for `firstSeed`, and a function that builds its graph for any other seed. */
-async function buildFirst(
+async function buildForFirstSeed(
   spec: NetworkSpec,
   nodes: number,
   firstSeed: number,

@@ -103,7 +103,8 @@ function mergeRows({ offsets, targets, callers, middles }: Rows): number {
     for (let entry = first; entry < middle; entry++) listed[entry - first] = targets[entry]!;
     listed[middle - first] = NO_NODE;
     let lastPeer = -1;
-    // Picks the smaller id without a branch, because the CPU could not predict it.
+    // Merge the two sorted lists. Each step takes the smaller of the next listed peer, which this node dialled, and the
+    // next mirrored peer, which called it. Bit operations replace a branch that the CPU could not predict.
     for (let nextListed = 0, nextMirrored = middle, left = end - first; left > 0; left--) {
       const dialled = listed[nextListed]!;
       const caller = nextMirrored < end ? targets[nextMirrored]! | 0 : NO_NODE;
@@ -112,7 +113,7 @@ function mergeRows({ offsets, targets, callers, middles }: Rows): number {
       nextMirrored += isCaller;
       nextListed += isCaller ^ 1;
       if (peer === lastPeer) {
-        // A repeat is dropped, but if it is the other direction, it decides who dialled.
+        // Drop the repeat. If it is mirrored and this node is not the one to dial, mark the kept entry as a caller.
         if (isCaller === 1 && !dialsFirst(node, peer))
           callers[(kept - 1) >> 3]! |= 1 << ((kept - 1) & 7);
       } else if (peer !== node) {

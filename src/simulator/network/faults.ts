@@ -229,6 +229,7 @@ const STRENGTHS: Readonly<Record<keyof typeof EFFECT_SETTINGS, Strength>> = {
   },
 };
 
+/** Undefined for an effect without a strength. A fault's `amount` is the name of the setting that holds it. */
 function strengthOf(effect: Effect): Strength | undefined {
   const { amount: setting } = FAULTS[effect];
   return setting && STRENGTHS[setting];
@@ -246,7 +247,7 @@ function offsetOf({ offset }: OutageSpec, field: Field): number {
   );
 }
 
-/** What messages call several faults with this effect. */
+/** What messages call several faults with this effect. `words` holds the singular and the plural. */
 const pluralOf = (effect: Effect): string => FAULTS[effect].words[1];
 
 /** The empty node range of an effect on all links. Rejects any setting that selects nodes. */
@@ -297,6 +298,7 @@ function everyOf(
   if (spec.every === undefined) return null;
   const every = parseDuration(field("every"), spec.every, clock);
   const length = until === null ? Infinity : amount(until) - amount(from);
+  // A duration is either { ms } or { rounds }. Both must have the key "ms", or neither.
   const hasSameUnit = "ms" in every === "ms" in from;
   if (hasSameUnit && amount(every) > length) return every;
   throw new InputError(
@@ -462,6 +464,7 @@ export function outageText(outage: Outage, surroundings: Surroundings): string {
   const state = EFFECTS[outage.effect].endsProcess ? `, state ${stateWord}` : "";
   const notice = outage.notice === null ? "" : `, announced ${durationText(outage.notice)} before`;
   const size = outage.batchSize === undefined ? "" : ` of ${outage.batchSize}`;
+  // The time span follows these words: "in 3 batches of 2, the first from … until …".
   const rolling = batches === 1 ? "" : ` in ${batches} batches${size}, the first`;
   return `${who} ${effectText(outage)}${rolling} ${spanText(outage)}${again}${state}${notice}`;
 }

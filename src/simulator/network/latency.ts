@@ -10,7 +10,11 @@ export type Unbounded = Required<Quantiles>;
 
 /** The entries in a quantile table, enough to resolve the 99.9th percentile. */
 export const QUANTILES_LENGTH = 1024;
-/** Each tail table subdivides the last entry of the table before it. Two levels use 30 random bits and reach 6.1 sigma. */
+/**
+ * Each tail table subdivides the last entry of the table before it. Two levels use 30 random bits and reach 6.1 sigma.
+ * A tail entry is given by survival probabilities, the shares of longer delays: `from` at its start, and the smaller
+ * `to` at its end.
+ */
 export const TAIL_LEVELS = 2;
 /** Delays are stored as 16-bit tick counts. */
 export const DELAY_TICKS_MAX = 65_535;
@@ -30,6 +34,7 @@ export function logNormalLatency(options: { medianMs: number; sigma: number }): 
   const { medianMs, sigma } = options;
   return {
     ...fromQuantile((probability) => medianMs * Math.exp(sigma * normalQuantile(probability))),
+    // By symmetry, the normal quantile at survival probability s is -normalQuantile(s).
     tailMs: tailOf((from, to) => medianMs * Math.exp(-sigma * normalQuantile((from + to) / 2))),
   };
 }

@@ -14,7 +14,7 @@ const STRICT_COMPARISONS = new Set<unknown>([
   isDeepStrictEqual,
 ]);
 
-/** The `require` function for the copy of the bundle that evaluates properties. */
+/** The `require` function for the copy of the bundle that evaluates properties, which are also called conditions. */
 export function requireInConditions(name: string): unknown {
   const module = requireModule(name);
   return /^(node:)?(assert|assert\/strict|util)$/.test(name)
@@ -34,6 +34,7 @@ function acrossNodes(module: object): object {
       return (...args: unknown[]) => {
         // Take out the two values to compare. Any further arguments, such as a message, stay in `args`.
         const values = args.splice(0, 2);
+        // Values that are already equal need no copies with shared prototypes.
         const isEqual = isDeepStrictEqual(values[0], values[1]);
         return (member as Callback)(...(isEqual ? values : withSameClasses(values)), ...args);
       };

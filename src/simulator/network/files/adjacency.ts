@@ -101,8 +101,8 @@ class RaggedCheck implements FormatCheck {
   readonly #owners = new Set<string>();
   readonly #withoutOwnLine = new Set<string>();
   /**
-   * Links that only one of their ends has named. If any remain, the file may be an edge list. Undefined after a line
-   * that cannot be an edge.
+   * The links that only one of their two ends has listed so far, as "owner neighbour". If any remain at the end, the
+   * file may be an edge list. Once a line cannot be an edge, that is ruled out, and the set is dropped.
    */
   #oneWay: Set<string> | undefined = new Set();
 
@@ -122,6 +122,7 @@ class RaggedCheck implements FormatCheck {
     const cannotBeEdge = others.length === 0 || others.length >= EDGE_COLUMNS_MAX;
     if (cannotBeEdge) this.#oneWay = undefined;
     for (const other of others) {
+      // Undefined if the set was dropped.
       const wasListedInReverse = this.#oneWay?.delete(`${other} ${owner}`);
       if (wasListedInReverse === false) this.#oneWay!.add(`${owner} ${other}`);
     }
@@ -165,6 +166,7 @@ export class AdjacencyParser {
     this.#label = label;
     this.#kind = kind;
     this.#wantsLatency = wantsLatency;
+    // Pick the check of this kind. A "list" needs none, because its extension or colons identify it.
     this.#check = { list: undefined, ragged: new RaggedCheck(label), metis: new MetisCheck() }[
       kind
     ];

@@ -78,15 +78,19 @@ export class EdgeLineParser {
     return wasHeaderReadAsEdge ? withoutHeader(found) : found;
   }
 
-  /** Treats a first line such as "5 6" as node and edge counts if exactly 6 edges follow. */
+  /**
+   * Decides whether a first line such as "5 6" means 5 nodes and 6 edges, now that all edges are read.
+   * `isEdge` means that the line has as many cells as an edge, and so was stored as the first one.
+   */
   #withoutCounts(found: FoundEdges, { nodes, edges, line, isEdge }: Counts): FoundEdges {
     const size = found.sources.length;
-    // `isEdge`: the line of counts also has the form of an edge, so it was stored as the first one.
+    // A line that cannot be an edge must have the right count.
     if (!isEdge) {
       if (edges === size) return { ...found, nodes };
       const expected = `${this.#layout.columns} columns, or the number of edges (${size})`;
       throw new InputError(`${this.#label}:${line}: expected ${expected}, got "${nodes} ${edges}"`);
     }
+    // Any other line stays an edge, unless both of its counts fit the edges after it.
     const edgesAfterFirst = size - 1;
     if (edges !== edgesAfterFirst) return found;
     const hasNumericIds = found.names === undefined;
@@ -217,6 +221,7 @@ function isHeader({ sources, targets, names }: FoundEdges): boolean {
   }
   const [from = "", to = "", ...others] = names;
   // Words with digits look like node names, except a pair such as "host1 host2" whose stem no other name has.
+  // The pattern is a stem and "1", then the same stem (\1) and "2".
   const stem = /^(\D+)1 \1[2]$/.exec(`${from} ${to}`)?.[1];
   const looksLikeNodeNames = stem === undefined || others.some((name) => name.startsWith(stem));
   if (/\d/.test(from + to) && looksLikeNodeNames) return false;

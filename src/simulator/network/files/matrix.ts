@@ -96,37 +96,42 @@ function keyOf(name: string): string {
 }
 
 /**
- * Recognises a matrix by row labels, in the first or last column, that match the header.
+ * Recognises a matrix by row labels, in the first or last column, that match the column names in the header. Both are
+ * compared as keys (`keyOf`).
  * @param margin the number of empty columns on the left
  */
 function shapeByNames([header, ...rows]: readonly Row[], margin: number): Shape | undefined {
   if (header === undefined || rows.length < 2) return undefined;
   const headerCells = header.cells.slice(0, filledWidth(header.cells));
-  // R writes no cell above the names of the rows.
+  // R writes no header cell above the row labels. Insert an empty one, so that each name is above its column.
   const lacksCornerCell =
     headerCells.length > 2 &&
     rows[0]!.cells.length === headerCells.length + 1 &&
     rows.some(({ cells }) => cells[margin] === headerCells[margin]);
-  const titles = lacksCornerCell ? headerCells.toSpliced(margin, 0, "") : headerCells;
-  for (const nameColumn of new Set([margin, titles.length - 1])) {
-    const labels = rows.map(({ cells }) => keyOf(cells[nameColumn] ?? ""));
-    const labelSet = new Set(labels);
-    // A number in the corner cell, or many repeated row labels, indicates an edge list.
-    const hasNumberInCorner = quantityOf(titles[nameColumn] ?? "") !== undefined;
-    const areMostLabelsDistinct = labelSet.size * 2 > rows.length;
+  const columnNames = lacksCornerCell ? headerCells.toSpliced(margin, 0, "") : headerCells;
+  for (const nameColumn of new Set([margin, columnNames.length - 1])) {
+    // 1. Can this column hold the row labels? A number above it, or many repeated labels, indicates an edge list.
+    const rowKeys = rows.map(({ cells }) => keyOf(cells[nameColumn] ?? ""));
+    const rowKeySet = new Set(rowKeys);
+    const hasNumberInCorner = quantityOf(columnNames[nameColumn] ?? "") !== undefined;
+    const areMostLabelsDistinct = rowKeySet.size * 2 > rows.length;
     if (hasNumberInCorner || !areMostLabelsDistinct) continue;
-    // A column of remarks has no row of its own, and no numbers.
+
+    // 2. Do the labels match the names of the value columns? A column without a row of its own and without numbers
+    // holds remarks, and is left out.
     const isRemark = (column: number): boolean =>
-      !labelSet.has(keyOf(titles[column]!)) &&
+      !rowKeySet.has(keyOf(columnNames[column]!)) &&
       rows.every(({ cells }) => quantityOf(cells[column] ?? "") === undefined);
-    const columns = [...titles.keys()].filter(
+    const columns = [...columnNames.keys()].filter(
       (column) => column >= margin && column !== nameColumn && !isRemark(column),
     );
-    const keys = columns.map((column) => keyOf(titles[column]!));
-    const columnKeys = new Set(keys);
-    const matchedLabels = labels.filter((label) => columnKeys.has(label)).length;
+    const columnKeys = columns.map((column) => keyOf(columnNames[column]!));
+    const columnKeySet = new Set(columnKeys);
+    const matchedLabels = rowKeys.filter((label) => columnKeySet.has(label)).length;
     const doMostLabelsMatch = matchedLabels * 2 > rows.length;
     if (matchedLabels < 2 || !doMostLabelsMatch) continue;
+
+    // 3. Are the cells the values of a matrix?
     const values = rows.flatMap(({ cells }) => columns.map((column) => cells[column] ?? ""));
     const hasNumbers =
       nonNumericShare(values) <= NON_NUMERIC_SHARE_MAX &&
@@ -134,15 +139,19 @@ function shapeByNames([header, ...rows]: readonly Row[], margin: number): Shape 
     // Accept a square table of marks such as "x", so that the error can name the cell. Cells with
     // node names indicate an adjacency list instead.
     const isSquare =
-      keys.length > 2 &&
-      matchedLabels === keys.length &&
-      !values.some((cell) => columnKeys.has(keyOf(cell)));
+      columnKeys.length > 2 &&
+      matchedLabels === columnKeys.length &&
+      !values.some((cell) => columnKeySet.has(keyOf(cell)));
     if (!hasNumbers && !isSquare) continue;
-    // If rows are in column order, some labels may differ from the header, such as abbreviations.
-    const isInOrder = labels.every((label, row) => !columnKeys.has(label) || label === keys[row]);
+
+    // 4. If some labels match no column, such as abbreviations, but the others are in column order, a row's position
+    // identifies its node.
+    const isInOrder = rowKeys.every(
+      (label, row) => !columnKeySet.has(label) || label === columnKeys[row],
+    );
     const matchesRowsByPosition = isInOrder && matchedLabels < rows.length;
     return {
-      names: columns.map((column) => normalName(titles[column]!)),
+      names: columns.map((column) => normalName(columnNames[column]!)),
       header,
       columns,
       nameColumn: matchesRowsByPosition ? undefined : nameColumn,
@@ -158,47 +167,56 @@ function nonNumericShare(cells: readonly string[]): number {
 
 /**
  * A matrix that is recognised by its values, with or without names. It is square. If it is as narrow as an edge list,
- * it must also have an empty diagonal or be symmetric. Only the columns `from` to `to - 1` are examined.
+ * it must also have an empty diagonal or be symmetric. Only the columns `left` to `right - 1` are examined.
  */
 function shapeByValues(
   sample: Sample,
-  [from, to]: readonly [number, number],
+  [left, right]: readonly [number, number],
   isWhole: boolean,
 ): Shape | undefined {
   const [firstRow] = sample.rows;
   if (firstRow === undefined) return undefined;
-  // Ignore missing values when deciding whether the first row is a header, because "NA" may be a name.
-  const possibleNames = firstRow.cells.slice(from + 1, to).filter((cell) => !isMissing(cell));
+  // 1. Is the first row a header? Missing values do not count either way, because "NA" may be a name.
+  const possibleNames = firstRow.cells.slice(left + 1, right).filter((cell) => !isMissing(cell));
   const header = nonNumericShare(possibleNames) > 0.5 ? firstRow : undefined;
   if (header !== undefined && endsByWord(header.cells) !== undefined) return undefined;
   const rows = header === undefined ? sample.rows : sample.rows.slice(1);
+
+  // 2. Does the leftmost column hold labels: names, row numbers or blanks? If so, `right - left - 1` columns of values
+  // remain.
   const hasRowLabels =
-    rows.filter(({ cells }) => !isValue(cells[from] ?? "")).length * 2 > rows.length;
+    rows.filter(({ cells }) => !isValue(cells[left] ?? "")).length * 2 > rows.length;
   // pandas and R number the rows, and leave the cell above the numbers empty or omit it.
-  const hasRowNumbers = header !== undefined && filledCount(header.cells) === to - from - 1;
+  const hasRowNumbers = header !== undefined && filledCount(header.cells) === right - left - 1;
   const hasBlankRowLabels =
     header !== undefined &&
-    rows.every(({ cells }) => cells[from] === "") &&
-    rows.length === to - from - 1;
+    rows.every(({ cells }) => cells[left] === "") &&
+    rows.length === right - left - 1;
   const hasLabelColumn = hasRowLabels || hasRowNumbers || hasBlankRowLabels;
-  const firstColumn = hasLabelColumn ? from + 1 : from;
-  const size = to - firstColumn;
-  // If only the start of the file is known, its rows cannot be counted, so its width must rule out an edge list.
+  const firstColumn = hasLabelColumn ? left + 1 : left;
+  const size = right - firstColumn;
+
+  // 3. Is the table square? If only the start of the file is known, its rows cannot be counted, so its width must rule
+  // out an edge list.
   const mayBeSquare = isWhole ? rows.length === size : size > EDGE_COLUMNS_MAX;
   if (size < 3 || rows.length === 0 || !mayBeSquare) return undefined;
-  if (rows.some(({ cells }) => cells.length < to)) return undefined;
-  const grid = rows.map(({ cells }) => cells.slice(firstColumn, to));
+  if (rows.some(({ cells }) => cells.length < right)) return undefined;
+
+  // 4. Are the cells the values of a matrix?
+  const grid = rows.map(({ cells }) => cells.slice(firstColumn, right));
   // Three columns with a name among them are an edge list.
   const toleratedShare = size > 3 ? NON_NUMERIC_SHARE_MAX / 2 : 0;
   if (nonNumericShare(grid.flat()) > toleratedShare) return undefined;
-  const number = (row: number, column: number): number =>
+  const numberAt = (row: number, column: number): number =>
     quantityOf(grid[row]![column]!)?.number ?? 0;
-  const hasEmptyDiagonal = (): boolean => grid.every((_, row) => !(number(row, row) > 0));
+  const hasEmptyDiagonal = (): boolean => grid.every((_, row) => !(numberAt(row, row) > 0));
   const isSymmetric = (): boolean =>
     grid.every((cells, row) =>
-      cells.every((_, column) => number(row, column) === number(column, row)),
+      cells.every((_, column) => numberAt(row, column) === numberAt(column, row)),
     );
   if (size <= EDGE_COLUMNS_MAX && !hasEmptyDiagonal() && !isSymmetric()) return undefined;
+
+  // 5. Name the nodes by the header, by a comment above the table, or by their numbers.
   const names =
     header?.cells.slice(0, filledWidth(header.cells)).slice(-size) ??
     commentNames(sample.commentAbove(firstRow), size) ??

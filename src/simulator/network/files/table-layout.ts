@@ -62,16 +62,17 @@ export function tableLayout(label: string, head: string, wantsLatency: boolean):
   if (fixedLayout !== undefined) return fixedLayout;
   const sample = sampleOf(head, { rowsMax: SAMPLE_ROWS, isWhole: true });
   const { separator, decimals } = sample;
-  const above = rowsAboveHeader(sample.rows);
-  const rows = sample.rows.slice(above);
-  const notes = titleNotes([...sample.titles, ...sample.rows.slice(0, above)]);
-  // Skip a line of counts and a header, if present, to find the first edge.
-  let firstEdgeRow = 0;
+  const titleRowCount = rowsAboveHeader(sample.rows);
+  const rows = sample.rows.slice(titleRowCount);
+  const notes = titleNotes([...sample.titles, ...sample.rows.slice(0, titleRowCount)]);
+  // Up to two rows may precede the edges: a line of counts, and then a header.
+  let rowsBeforeEdges = 0;
   const counts = countsOf(rows);
-  if (counts?.isEdge === false) firstEdgeRow++;
-  const header = headerOf(rows.slice(firstEdgeRow)) ?? commentHeader(sample, rows[firstEdgeRow]);
-  firstEdgeRow += header?.rows ?? 0;
-  const edges = rows.slice(firstEdgeRow);
+  if (counts?.isEdge === false) rowsBeforeEdges++;
+  const header =
+    headerOf(rows.slice(rowsBeforeEdges)) ?? commentHeader(sample, rows[rowsBeforeEdges]);
+  rowsBeforeEdges += header?.rows ?? 0;
+  const edges = rows.slice(rowsBeforeEdges);
   const columns = edges[0]?.cells.length ?? 0;
   // R writes no header cell for the column of row names.
   const hasRowNames = header?.names.length === columns - 1;
@@ -108,6 +109,8 @@ function sectionLayout(
   head: string,
   wantsLatency: boolean,
 ): TableLayout | undefined {
+  // Below any comments, a DIMACS file begins with a line such as "p edge 5 6", and a Pajek file with "*Vertices" or
+  // "*Network".
   const isDimacs = /^(c\b.*\n)*p\s+[a-z]+\s+\d+\s+\d+/.test(head);
   if (!isDimacs && !/^(\s*%.*\n)*\s*\*(vertices|network)\b/i.test(head)) return undefined;
   if (wantsLatency) throw noLatency(label, ["columns without a name"]);
@@ -165,16 +168,19 @@ function headerOf([first, ...rest]: readonly Row[]): Header | undefined {
   if (first === undefined) return undefined;
   const names = first.cells;
   const others = rest.filter(({ cells }) => !repeats(names, cells));
+  // A row with a cell that starts like a number is data.
   if (names.some((name) => /^[-+]?\d/.test(name))) return undefined;
-  const holdsNumbers = others.every(
+  // A row of words above rows with numeric ids is a header.
+  const othersHaveIds = others.every(
     ({ cells }) => cells.filter((cell) => WHOLE_NUMBER.test(cell)).length > 1,
   );
-  if (holdsNumbers && others.length > 0) return { names, rows: 1 };
-  // A word that appears again in a later row is a node name.
+  if (othersHaveIds && others.length > 0) return { names, rows: 1 };
+  // Otherwise the nodes may have names too. If a word in the likely endpoint columns appears again, it names a node.
   const laterCells = new Set(others.flatMap(({ cells }) => cells));
   const [from, to] = endColumns(names) ?? [0, 1];
   if (laterCells.has(names[from]!) || laterCells.has(names[to] ?? "")) return undefined;
-  // On their own, "host1 host2" may be node names. With a third column they are a header.
+  // Finally, the words must be known names of endpoint columns. `endsByWord` accepts words such as "from to".
+  // `endColumns` also accepts pairs such as "host1 host2", which may be nodes unless there is a third column.
   const ends = names.length > 2 ? endColumns(names) : endsByWord(names);
   // Single letters, as in "a b c", may be node names too.
   const namesEndpoints = ends !== undefined && names[from]!.length > 1;
@@ -200,9 +206,11 @@ function endsOf(
 ): readonly [number, number] {
   const named = endColumns(names ?? []);
   const columns = edges[0]?.cells.length ?? 0;
-  // Single letters such as "a b c" may name nodes or columns, so they count only as a guess.
+  // Trust the header, unless it has three or more columns and names the first endpoint by a single letter, as "a b c"
+  // does. Those may be node names, so they count only as a guess, below.
   if (named !== undefined && (columns < 3 || names![named[0]]!.length > 1)) return named;
   if (columns < 3) return [0, 1];
+  // Guess: take the columns with single letters, or else the first two columns that may hold nodes.
   const isTime = (column: number): boolean =>
     edges.every(({ cells }) => TIME.test(cells[column] ?? ""));
   const isFraction = (column: number): boolean =>
@@ -221,7 +229,8 @@ function endsOf(
       `${label} does not have two node columns, ${header}; name them "from" and "to"`,
     );
   }
-  // "from to latency" has a note of its own; the attributes that networkx writes are not a column.
+  // Tell the user about the guess, unless the third column is accounted for: it holds the latencies, or the attributes
+  // that networkx writes in braces.
   const isThirdLatency = wantsLatency && columns === 3;
   const isThirdAttributes = edges[0]!.cells[2]!.startsWith("{");
   if (!isThirdLatency && !isThirdAttributes) {
