@@ -2,6 +2,9 @@
  * Handles messages that a connection delays or gives up on. A held message is lost if either node goes down in the
  * meantime. If BREAK_KIND is set, the sender gets a timer for each lost message, with the peer as its payload.
  * For nodes that are programs, BREAK_KIND equals RETURN_KIND: the lost packet itself returns to its sender.
+ *
+ * Two context words describe the departing message. LEAVING_HELD is 0 if it is not held, 1 if it is, and ABANDONED if
+ * it is held until its connection breaks. LEAVING_BREAK is the number of ticks until the sender learns of a break.
  * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, setU32 } from "../../memory";
@@ -30,7 +33,7 @@ export function leaveInRound(c: u32, from: u32, to: u32, latency: u32): u32 {
   const ticks = longestCut(c, from, to, getU32(c, TICK));
   if (ticks == 0) return latency;
   const breaks = ticks >= getU32(c, BREAK_TICKS);
-  // LEAVING_HELD is a flag. LEAVING_BREAK is the number of ticks until the sender learns of the break.
+  // Either the sender learns of the break in one tick, or the message is held.
   setU32(c, breaks ? LEAVING_BREAK : LEAVING_HELD, 1);
   return breaks ? DROPPED : latency;
 }
@@ -101,7 +104,8 @@ export function ticksUntilBreak(c: u32, m: u32): u32 {
   const untilTimeout = timeoutTicks > messageDelay(m) ? timeoutTicks - messageDelay(m) : 0;
   const untilRestart = ticksDown(c, messageTo(m));
   const untilReset = (untilRestart < untilTimeout ? untilRestart : untilTimeout) + getU32(c, STRETCH_TICKS);
-  // The earlier of the two wins. But no message between shards may take less than STRETCH_TICKS.
+  // The timeout wins if it comes first and takes at least STRETCH_TICKS, the shortest delay allowed between shards.
+  // Otherwise the sender gets a reset.
   return untilReset > untilTimeout && untilTimeout >= getU32(c, STRETCH_TICKS) ? untilTimeout : markAsReset(c, m, untilReset);
 }
 

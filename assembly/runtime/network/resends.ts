@@ -57,7 +57,10 @@ function randomFate(c: u32, tick: u32, word: u32): u32 {
 }
 
 /**
- * Computes how a segment is recovered. It changes no connection.
+ * Computes how a segment is recovered, without changing any connection. The first loop resends it whenever a later
+ * segment or the probe reveals its loss. Once neither does, the second loop resends it at each timeout.
+ * `deliveredAt` is the send tick of the first transmission that arrives, and `stopsSendingAt` the tick from which the
+ * sender sends nothing new. Both are NO_TICK until that happens.
  * @param start tick of the first transmission, whose fate was `firstFate`
  * @param gap ticks between the messages of the connection
  * @param timeout ticks of the first timeout
@@ -161,7 +164,7 @@ export function acknowledgedAfterCut(c: u32, from: u32, to: u32, start: u32, rou
   let timeout = firstTimeout;
   for (let tick = start + firstTimeout; tick + roundTrip - start < getU32(c, BREAK_TICKS);) {
     if (fateOf(c, from, to, tick, roundTrip >>> 1, NOT_LOST) == ACKED) return tick + roundTrip;
-    // The first resend is the probe, which does not double the timeout.
+    // Wait before doubling, so that the first two waits are equal: the first resend is the probe, not a timeout.
     tick += timeout;
     timeout = doubleTimeout(c, timeout);
   }

@@ -9,6 +9,7 @@
  * - FLUSH: when the waiting messages, WAITING_SIZE bytes in all, begin to leave.
  * - INTERRUPTED_UNTIL: when a message that a partition ("cut") stopped halfway goes on (interruptions.ts). With the
  *   flag NEVER_COMPLETE, it is when the connection breaks instead. The mask DUE_TICK removes the flag.
+ * The connection itself has USED, its last tick with data, and REACH, when its last delayed message reaches the peer.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { div32, getU32, setU32, toF64, toU32 } from "../../memory";
@@ -79,13 +80,15 @@ function resetConnection(c: u32, connection: u32): void {
 }
 
 /**
- * Hands a message to its connection. Call it before noteUse.
+ * Hands a message to its connection, and computes its final transmission: the one that gets through, after any stall
+ * and resends. Call it before noteUse, which overwrites the time of the previous message.
  * @param word random; it decides the first transmission of the last segment of the message
  * @returns the tick at which the message leaves for the last time; or NO_TICK when it is lost, and LEAVING_BREAK is set
  */
 export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size: f64, roundTrip: u32, word: u32): u32 {
   const now = getU32(c, TICK);
   const stall = stallOf(c, connection);
+  // A recovery is under way until the stall has ended and the messages that it delayed have reached the peer.
   const isRecovering = getU32(stall, RESUME) > now || (getU32(stall, RESUME) != 0 && getU32(connection, REACH) > now);
   const lastUsed = getU32(connection, USED) < now ? getU32(connection, USED) : now;
   // A node that has restarted has new connections.
@@ -96,7 +99,8 @@ export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size:
   if (now < getU32(stall, FLUSH)) {
     const bytesAhead = toF64(getU32(stall, WAITING_SIZE));
     tick = joinWaiting(c, from, stall, size, roundTrip);
-    // Small messages share a segment, and its fate.
+    // joinWaiting has added this message to WAITING_SIZE. If the queue still ends in the same segment, the message
+    // shares that segment's fate, and needs no loss decision of its own.
     if (toU32(bytesAhead / SEGMENT_BYTES) == toU32(toF64(getU32(stall, WAITING_SIZE)) / SEGMENT_BYTES)) return tick;
   }
   // The message would leave during a stall: it starts a new queue, or is lost if the connection will break.
@@ -112,8 +116,9 @@ export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size:
   const hasStalled = noteStall(c, from, to, stall, tick, roundTrip, recovery);
   const leaves = getU32(recovery, GETS_THROUGH);
   if (leaves == NO_TICK) return loseWaiting(c, stall, roundTrip);
+  // One case remains special: a cut drops a message of several segments, and stalls the connection.
   if (!hasStalled || size <= SEGMENT_BYTES || !isBlockedAt(c, from, to, tick)) return leaves;
-  // A cut drops all segments of the message. A timeout resends one, and the others follow when it is acknowledged.
+  // In that case a timeout resends one segment, and the others follow when it is acknowledged.
   return willBreak(stall) ? loseWaiting(c, stall, roundTrip) : startWaiting(c, from, stall, size - SEGMENT_BYTES, roundTrip);
 }
 
@@ -156,25 +161,28 @@ function firstTimeout(c: u32, stall: u32, tick: u32, roundTrip: u32, gap: u32): 
 }
 
 /**
- * Applies a recovery that began at `start` to its connection.
- * @returns true when the connection stalls because of it
+ * Merges a recovery that began at `start` into the connection's stall record: first the stall's start, then its end.
+ * @param recovery the result of `recover`: ticks, each of which is NO_TICK if its event never happens
+ * @returns true when this recovery sets the end of the stall
  */
 function noteStall(c: u32, from: u32, to: u32, stall: u32, start: u32, roundTrip: u32, recovery: u32): bool {
   const stallStart = getU32(recovery, STOPS_SENDING);
   const acknowledgedAt = getU32(recovery, ACKNOWLEDGED);
   const timedSegmentAt = getU32(recovery, TIMED_SEGMENT);
   const breaksAt: u32 = acknowledgedAt == NO_TICK ? start + getU32(c, BREAK_TICKS) : 0;
+  // Mark the connection for hasRecovered, even if this recovery causes no stall.
   if (getU32(stall, RESUME) == 0) {
     setU32(stall, STALL_FROM, EMPTY_STALL);
     setU32(stall, RESUME, EMPTY_STALL);
   }
-  // A connection has one timer, that of its oldest segment.
+  // Nothing more changes if the sender never stops, or if a pending stall stops it first: a connection has only one
+  // timer, that of its oldest segment.
   const hasPendingStall = start < getU32(stall, RESUME) && getU32(stall, STALL_FROM) < getU32(stall, RESUME);
   if (stallStart == NO_TICK || (hasPendingStall && getU32(stall, STALL_FROM) <= stallStart)) return false;
   setU32(stall, STALL_FROM, stallStart);
   // After a break, a new connection is opened as soon as the nodes reach each other.
   const resume = acknowledgedAt == NO_TICK ? reachableFrom(c, from, to, breaksAt) : acknowledgedAt;
-  // The pending stall keeps its end if it breaks the connection, or if it outlasts this recovery.
+  // A pending stall now starts earlier, but keeps its end if it breaks the connection or outlasts this recovery.
   if (hasPendingStall && (willBreak(stall) || (acknowledgedAt != NO_TICK && getU32(stall, RESUME) >= acknowledgedAt))) return false;
   setU32(stall, RESUME, resume);
   setU32(stall, BREAKS_AT, breaksAt);

@@ -24,13 +24,16 @@ const NO_PULL: u32 = 0;
 const LOSSY_PULL: u32 = 2;
 
 /**
- * Runs one round for the nodes [from, to). The first arguments are those of rumorRound.
+ * Runs one round for the nodes [from, to), in which each caller calls `fanout` distinct peers, one for each "slot".
  *
  * A round has three moments, each with its own context and its own bits of the nodes that are up.
  * @param informedAt a bit per node: who has the rumor at the start of the round
  * @param nextAt a bit per node, which is set for each node that gets the rumor
+ * @param push 1 if informed nodes send the rumor with their calls; otherwise 0
+ * @param pull NO_PULL, or else every node calls, and informed peers answer
  * @param lossBelow a message is lost if its random word is less than this
  * @param scratchAt u32[(fanout + 3) * 1024]
+ * @param resultAt the round's f64 counters, such as PUSHED and LOST, to which it adds
  * @param leaving the context when calls leave
  * @param arriving the context when calls arrive
  * @param ending the context when answers arrive
@@ -101,7 +104,8 @@ function neighbourBlock(
 ): void {
   const callersAt = freeAt + CALLERS;
   // The bounds of each node's neighbour list. A fixed graph has them in its offsets. For views that change
-  // (`targetsAt` is 0), listViews writes them into the scratch space.
+  // (`targetsAt` is 0), listViews writes them into the scratch space, as word indexes from address 0. So reading at
+  // `targetsAt` works in both cases.
   const startsAt = targetsAt == 0 ? freeAt : graphAt + mul32(first, 4);
   const endsAt = startsAt + (targetsAt == 0 ? 4096 : 4);
   if (targetsAt == 0) listViews(graphAt, first, end, startsAt, endsAt);

@@ -6,6 +6,9 @@
  * A contact is two words: CONTACT_TO, the receiver, and CONTACT_INFO, which is
  * (sender << senderShift) | (tick within the stretch << 2) | the flags ASKS and CARRIES.
  * A list is a 16-byte header and a chain of chunks.
+ *
+ * Drafts are stored in columns in the scratch, 4 bytes apart: `draft + DRAFT_X` is a draft's word in column X.
+ * addDelays reuses two columns. After it, DRAFT_RANDOM holds a delay, and DRAFT_KIND the finished CONTACT_INFO.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { clear, div32, getU32, getU8, leadingZeros, loadU32, mul32, setU32, storeU32, toF64 } from "../../memory";
@@ -50,9 +53,10 @@ export function endOfChunk(c: u32, list: u32, chunk: u32): u32 {
 /** Moves the contacts of a stretch from the lists of all workers into one list for each tick. */
 function sortStretch(c: u32): void {
   clear(getU32(c, SCRATCH_AT) + SORTED_LISTS, getU32(c, STRETCH_TICKS) << 4);
-  const row = getU32(c, WHEELS_AT) + listOffset(c, getU32(c, TICK), getU32(c, SHARD));
+  // Worker 0's list for this tick and shard. Those of the other workers follow, LISTS_BYTES apart.
+  const firstWorkerList = getU32(c, WHEELS_AT) + listOffset(c, getU32(c, TICK), getU32(c, SHARD));
   for (let worker: u32 = 0; worker < getU32(c, WORKERS); worker++) {
-    const list = row + mul32(worker, getU32(c, LISTS_BYTES));
+    const list = firstWorkerList + mul32(worker, getU32(c, LISTS_BYTES));
     const keepsChunks = mayKeep(c, worker);
     let chunks: u32 = 0;
     for (let chunk = getU32(list, LIST_FIRST); chunk != 0; chunks++) {
@@ -86,6 +90,7 @@ function mayKeep(c: u32, from: u32): bool {
  */
 function keptAt(c: u32, worker: u32, from: u32): u32 {
   const workers = getU32(c, WORKERS);
+  // The cursors form a table of workers × workers. CURSORS_AT is this worker's row, so go back to the first row.
   const table = getU32(c, CURSORS_AT) - mul32(mul32(getU32(c, WORKER), workers), CURSOR_BYTES);
   return table + mul32(mul32(worker, workers) + from, CURSOR_BYTES);
 }
@@ -125,13 +130,16 @@ function sortUntilFull(lists: u32, tickBits: u32, start: u32, end: u32): u32 {
 export function post(c: u32, count: u32): void {
   const drafts = getU32(c, SCRATCH_AT);
   const end = drafts + (count << 2);
+  // Give each draft a random word, which chooses its delay. A constant delay needs the word 0.
   if (getU32(c, DELAY_TABLE_AT) == 0) clear(drafts + DRAFT_RANDOM, count << 2);
   else mixWords(drafts + DRAFT_RANDOM, drafts + DRAFT_FROM, drafts + DRAFT_TO, count, firstKey(c), secondKey(c));
   addDelays(c, drafts, end);
+  // DRAFT_RANDOM is now the delay. appendNear stores most drafts, and the loop's body each one at which it stops.
   for (let draft = appendNear(c, drafts, end); draft < end; draft = appendNear(c, draft + 4, end)) {
     const m = place(c, loadU32(draft + DRAFT_TO), loadU32(draft + DRAFT_RANDOM));
     setU32(m, CONTACT_TO, loadU32(draft + DRAFT_TO));
-    // Lists of later blocks have no counter for redundant answers (see appendNear), so send such an answer.
+    // A draft with neither flag is a redundant answer, which appendNear only counts. Lists of later blocks have no
+    // such counter, so here it is sent with CARRIES, like every contact that does not ask.
     const word = loadU32(draft + DRAFT_KIND);
     setU32(m, CONTACT_INFO, (word & ASKS) == 0 ? word | CARRIES : word);
   }

@@ -3,7 +3,8 @@
  * src/simulator/engine/plan/plan.ts). Calls are answered from the state at the start of the tick, so their order within
  * a tick does not matter and any worker may run any shard.
  *
- * A "contact" is a call or an answer in 8 bytes. Its flags say whether it ASKS for the rumor or CARRIES it.
+ * A "contact" is a call or an answer in 8 bytes. Its flags say whether it ASKS for the rumor or CARRIES it. ASKS is 1
+ * and CARRIES is 2, so the loops combine them directly with a node's bit `knows`, which is 1 if it is informed.
  *
  * Whether a node is informed is unpredictable, so the loops never branch on it. They work on blocks in separate passes:
  * first list the outgoing messages ("drafts") by receiver, sender and kind, then assign all delays.
@@ -63,7 +64,7 @@ function answerChunk(c: u32, chunk: u32, end: u32): void {
     storeU32(draft + DRAFT_FROM, node);
     // A caller that sent the rumor has it already, so its answer is only counted.
     storeU32(draft + DRAFT_KIND, ~info & CARRIES);
-    // An informed node answers a contact that asks.
+    // An informed node answers a contact that asks: only then is `knows & info` 1, and the cursor moves 4 bytes.
     draft += (knows & info) << 2;
     storeU32(newlyInformedEnd, node);
     newlyInformedEnd += (carriesRumor & ~knows) << 2;
@@ -147,7 +148,7 @@ function draftCalls(informed: u32, drafts: u32, nodes: u32, count: u32, uninform
     // CARRIES is bit 1: only an informed node keeps it.
     storeU32(draft + DRAFT_KIND, informedKind & ((knows << 1) | ASKS));
     storeU32(draft + DRAFT_TO, purpose);
-    // Keep the draft if the node is informed, or if uninformed nodes pull.
+    // Keep the draft if the node is informed, or if uninformed nodes pull: `uninformedKind` is then ASKS, which is 1.
     draft += (uninformedKind | knows) << 2;
     informedCount += knows;
   }
