@@ -1,8 +1,11 @@
 /**
  * Defers messages that the engine itself creates during a batch: random timers, and messages that wait for a link.
- * They are neither counted nor lost, but must enter the wheel after the messages posted before them. They are
- * stored as *items* in a second set of outbox columns, which the same kernels can read. An item is identified by
- * its address in the first column. Its POST_EDGE holds the outbox entry that it must precede.
+ * They are neither counted nor lost, but must enter the wheel after the messages posted before them.
+ *
+ * An "entry" is an ordinary message in the outbox, which has one u32 column per property (POST_TO, POST_DELAY, …).
+ * An "item" is a deferred message. Items have a second set of the same columns, so the same kernels can read them.
+ * Both are identified by their address in the first column. An item needs no edge, so its POST_EDGE holds the entry
+ * that it must precede.
  * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, loadU32, mul32, setU32, storeU32 } from "../../memory";
@@ -63,7 +66,10 @@ export function endOfDeferred(c: u32): u32 {
 export function entryAfter(item: u32): u32 {
   return loadU32(item + POST_EDGE);
 }
-/** Address of the DEFERRED_BYTES that hold the part of an item's message after the header. Items are 4 bytes apart. */
+/**
+ * Address of the part of an item's message after the header: the item's index times DEFERRED_BYTES into the table.
+ * The item's offset is already 4 times its index, so the factor is divided by 4.
+ */
 function wordsOfItem(c: u32, item: u32): u32 {
   return getU32(c, OUTBOX_AT) + POST_DEFERRED_WORDS + mul32(item - firstDeferred(c), DEFERRED_BYTES >>> 2);
 }

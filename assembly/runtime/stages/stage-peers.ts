@@ -1,7 +1,10 @@
 /**
  * The first batch stage (see stages.ts): chooses the receivers of messages flagged ANY_PEER, with the same results
  * as choosePeers. A "slot" is the index of a peer within one action. The entries of an action are adjacent, so those
- * of its earlier slots begin at `entry - (slot << 2)`.
+ * of its earlier slots begin at `entry - (slot << 2)`. A "block" is 1024 consecutive nodes, whose random words are
+ * generated together on a round clock; `node >>> 10` is a node's block.
+ * A word gives a number below n as the high half of word * n (Lemire's method). If the low half is below n, the
+ * result may be biased, and a slow path decides.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, loadU32, mul32, mulHigh, storeU32 } from "../../memory";
@@ -26,13 +29,16 @@ import { copyOwnWords, wordsOfPost } from "./entries";
  */
 export function stagePeers(c: u32, first: u32, end: u32, allNeedPeers: bool): u32 {
   const isGraph = getU32(c, GRAPH) == 1;
+  // Step 1: give each entry a random word. On an event clock it is a hash of the sender and the slot.
   if (getU32(c, EVENT_CLOCK) == 1) {
     mixWords(first + POST_RANDOM, first + POST_FROM, first + POST_TO, (end - first) >>> 2, firstKey(c), secondKey(c));
   } else {
-    // On the complete graph, a round's random blocks already hold peer ids.
+    // On a round clock it comes from the sender's block. On the complete graph that word is already the peer's id, so
+    // step 2 is not needed.
     takeBlockWords(c, first, end, isGraph ? POST_RANDOM : POST_TO);
     if (!isGraph) return end;
   }
+  // Step 2 with neighbour lists, on either clock: turn each word into an edge, and the edge into its target.
   if (isGraph) {
     readEdgeRows(first, end, getU32(c, OFFSETS_AT));
     // takeAnyEdges is a fast pass for single-peer actions. chooseEdges does the rest, and returns false if it has
@@ -43,8 +49,9 @@ export function stagePeers(c: u32, first: u32, end: u32, allNeedPeers: bool): u3
     else readSomeTargets(getU32(c, TARGETS_AT), first, newEnd);
     return newEnd;
   }
-  // The complete graph, on an event clock. Each pass takes over where the faster one before it stops: takeAnyPeers,
-  // takePeers, choosePeerSlowly. If the first pass chose a peer twice in one action, the second starts from the top.
+  // Step 2 on the complete graph, on an event clock: turn each word into a peer. Each pass takes over where the faster
+  // one before it stops: takeAnyPeers, takePeers, choosePeerSlowly. If the first pass chose a peer twice in one action,
+  // the second starts from the top.
   const otherNodes = getU32(c, NODES) - 1;
   let firstSlow = takeAnyPeers(first, end, otherNodes);
   if (hasRepeats(first, firstSlow, getU32(c, SLOTS))) firstSlow = first;
@@ -85,7 +92,7 @@ function takePeers(first: u32, end: u32, otherNodes: u32): u32 {
   for (let entry = first; entry < end; entry += 4) {
     if ((loadU32(entry + POST_KIND) & ANY_PEER) == 0) continue;
     const word = loadU32(entry + POST_RANDOM);
-    if (mul32(word, otherNodes) < otherNodes) return entry;
+    if (mul32(word, otherNodes) < otherNodes) return entry; // the word may be biased
     const peer = otherThan(loadU32(entry + POST_FROM), mulHigh(word, otherNodes));
     const slot = slotOf(entry);
     for (let earlierEntry = entry - (slot << 2); earlierEntry < entry; earlierEntry += 4) {
@@ -96,6 +103,7 @@ function takePeers(first: u32, end: u32, otherNodes: u32): u32 {
   return end;
 }
 
+/** Samples without bias until the peer differs from those of earlier slots. `salt << 18` gives each retry a new key. */
 function choosePeerSlowly(c: u32, entry: u32, otherNodes: u32): void {
   const from = loadU32(entry + POST_FROM);
   const slot = slotOf(entry);

@@ -2,10 +2,13 @@
  * Lowers arithmetic, comparison and bitwise operators. Results match JavaScript, except that a
  * bitwise operation on unsigned operands stays unsigned.
  *
- * An integer result has `code` for its low 32 bits, `exact` for its full value as an f64, and a
- * `range`. `whole` (whole.ts) drops `exact` when the range proves that 32 bits are enough.
- * `acts` marks a value whose code may have side effects. In a file that `wraps`, integer arithmetic
- * wraps at 32 bits instead. ANY is the unbounded range, and SMALL the range that fits both i32 and u32.
+ * An integer result may exceed 32 bits, so its Value has:
+ * - `code`, which computes it in 32 bits;
+ * - `exact`, which computes its full value as an f64. `whole` drops this if the range fits the type;
+ * - `range`, its bounds. ANY is unbounded, and SMALL fits both i32 and u32;
+ * - `acts`, which is set if the code may have side effects.
+ * In a file that `wraps`, integer arithmetic wraps at 32 bits, so `whole` keeps neither `exact` nor `range`.
+ *
  * The code of an operand comes from `floatOf` (as an f64), `wordOf` (as a u32) or `bitsOf` (as a given integer type).
  */
 import { withoutNull } from "../vocabulary/shapes.js";
@@ -146,6 +149,7 @@ export function power(frame: Frame, base: Value, exponent: Value): Value {
   if (folded !== undefined) return literal(folded);
 
   const range: Range = mayBeNegative(base) ? ANY : [0, Infinity];
+  // With `true`, a power outside the range of u32 is clamped instead of wrapping.
   return whole(frame, { ...fromFloat(exact, "u32", range, true), acts });
 }
 

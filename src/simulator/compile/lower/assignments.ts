@@ -68,6 +68,7 @@ function assign(frame: Frame, node: Ast, before: string[], isValueUsed: boolean)
       node,
       `${node.sign} must be a statement of its own, with no call on its left side; use \`if\` instead`,
     );
+  // Lower both sides. The write is delayed if a save to a temporary, or a side effect of the right side, precedes it.
   const isWriteDelayed = isValueUsed || (!isUpdate && mayAct(node.right));
   const lowerRight = (): Value => (isUpdate ? literal(1) : valueOf(frame, node.right));
   const lowerTarget = (): AssignmentTarget =>
@@ -77,13 +78,15 @@ function assign(frame: Frame, node: Ast, before: string[], isValueUsed: boolean)
     Value,
     AssignmentTarget,
   ];
-  const yieldsOld = isValueUsed && node.kind === "UpdateAfter"; // `x++` or `x--`
+  // Compute the new value. `x++` and `x--` yield the old one, which must be saved before the write.
+  const yieldsOld = isValueUsed && node.kind === "UpdateAfter";
   const old = yieldsOld ? hold(frame, node, target.old, before) : target.old;
   const binaryOperator = node.sign.slice(0, -1); // `+` for both `+=` and `++`
   let value = node.sign === "=" ? right : compute(frame, node, binaryOperator, old, right);
   // Incrementing a typed value, such as a Node, keeps its type.
   if (isUpdate && shapeOf(frame, old.type)) value = { code: value.code, type: old.type };
   const isIncrement = node.sign === "++" && old.exact === undefined;
+  // A new value that is both written and yielded is saved, so that it is computed once.
   if (isValueUsed && !yieldsOld) value = hold(frame, node, value, before);
   return {
     code: target.write(node.sign === "=" ? node.right : node, value, isIncrement),
@@ -122,7 +125,7 @@ function targetOf(
   const name = target.kind === "Identifier" ? target.text : file.source(target);
   if (local?.isOuter === true)
     file.fail(target, `a callback cannot change ${name}; use a loop with for … of`);
-  // Only a variable (`local`) can be assigned, and only if it is not a constant (`isFixed`).
+  // Fail if the target is not a variable (`local` is undefined), or is a constant (`isFixed` is true).
   if (local?.isFixed !== false)
     return file.fail(target, `${name} cannot be changed${local ? "; declare it with let" : ""}`);
   // `guess` is the variable's inferred type, if it has one. An assignment may widen it.

@@ -165,9 +165,11 @@ export function startedAt({ file, words }: Frame) {
 
 /**
  * Generates the statement that starts a node on its first turn or message, including after a restart.
+ * @param nodeVariable the name of the variable that holds the node in the generated code
  * @returns "" if nodes need no initialisation
  */
-export function startStatement(frame: Frame, node: string): string {
+export function startStatement(frame: Frame, nodeVariable: string): string {
+  // The templates that read and write `startedAt`. Their node (`%0`) and new value (`%v`) are filled in below.
   const { get, set } = startedAt(frame) ?? {};
   if (get === undefined) return "";
   const onStart =
@@ -178,7 +180,7 @@ export function startStatement(frame: Frame, node: string): string {
   const body = `if ($isUp(c$, node) == 1 && ${get} == 0xffffffff) { ${set}; ${restart}${onStart ?? ""}; }`;
   const filled = body.replaceAll("%0", "node").replace("%v", () => "$getU32(c$, $TICK)");
   frame.functions.set("begin$", `function begin$(c$: u32, node: u32): void { ${filled} }`);
-  return ` begin$(c$, ${node});`;
+  return ` begin$(c$, ${nodeVariable});`;
 }
 
 /**

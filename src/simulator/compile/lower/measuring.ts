@@ -94,10 +94,11 @@ function startParts(frame: Frame, model: Model): readonly [functions: string, ca
     measuredAs === "election" ||
     measuredAs === "estimate" ||
     Object.keys({ ...gauges, ...until }).length > 0;
+  // If this very file exports a `start`, the engine calls that one, and a generated one would clash with it.
   const userStart = frame.file.find("start");
-  const hasStart =
+  const isStartExported =
     userStart !== undefined && userStart.file.source(userStart.node).startsWith("export");
-  const exportsOwnStart = hasStart && userStart.file === frame.file;
+  const exportsOwnStart = isStartExported && userStart.file === frame.file;
   if (!readsState || exportsOwnStart) return ["", ""];
   const startCode = frame.file.find("onStart") === undefined ? "" : startStatement(frame, "node");
   const informOrigin =
@@ -121,15 +122,15 @@ function gaugeParts(frame: Frame, { gauges = {} }: Model): string[] {
     const { node, ...value } = engineCall(frame, name, "f64 bool", ["node: Node"]);
     const code =
       value.type === "bool" ? `(${value.code} ? 1.0 : 0.0)` : convert(frame, node, value, "f64");
-    // `of` is the statistic over all nodes that the gauge reports.
-    const of = typeof gaugeSpec === "string" ? undefined : gaugeSpec.of;
-    if (isGathered(of)) return setSample(frame, name, code);
-    if (of !== "min" && of !== "max") return addToCell(cells.indexOf(name), code);
+    // A gauge's `of` names the statistic over all nodes that it reports.
+    const statistic = typeof gaugeSpec === "string" ? undefined : gaugeSpec.of;
+    if (isGathered(statistic)) return setSample(frame, name, code);
+    if (statistic !== "min" && statistic !== "max") return addToCell(cells.indexOf(name), code);
     const found = frame.file.find(name);
     const checked = found
       ? withWarning({ ...frame, file: found.file }, found.node.name, "extreme", code)
       : code;
-    return `$${of === "min" ? "lower" : "raise"}Cell(c$, ${cells.indexOf(name)}, ${checked});`;
+    return `$${statistic === "min" ? "lower" : "raise"}Cell(c$, ${cells.indexOf(name)}, ${checked});`;
   });
   return cells.includes("upNodes") ? [addToCell(cells.indexOf("upNodes")), ...parts] : parts;
 }

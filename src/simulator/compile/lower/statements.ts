@@ -194,7 +194,10 @@ function breaks(node: Ast): boolean {
   );
 }
 
-/** Whether the statement has the form `if (condition) count++;`, where `count` is a u32 variable. */
+/**
+ * Whether the statement has the form `if (condition) count++;`, where `count` is a u32 variable that cannot overflow.
+ * As a side effect, type inference learns of the increment.
+ */
 function isCounting(frame: Frame, { ifTrue, ifFalse }: Ast): boolean {
   if (ifFalse || ifTrue.kind !== "Expression" || ifTrue.expression.sign !== "++") return false;
   const { operand } = ifTrue.expression;
@@ -241,6 +244,8 @@ function forOfLoop(frame: Frame, node: Ast): string {
     return block(frame, node.body, new Map([[name, failedLocal(head)]]));
   const [iterable, walk] = head;
   const isFixed = node.text === "const" || !isAssigned(node.body, name);
+  // The generated loop is `for (let OWNER, END, AT; TEST; STEP) { ITEM; … }`. AT runs from `walk.from` to `walk.end`.
+  // In the templates, `%0` is the iterable, `%1` is AT and `%2` is END.
   const at = `${name}$$at`;
   const end = `${name}$$end`;
   // The iterable is evaluated once, into a variable. A global such as `nodes` has no code and needs none.
@@ -251,6 +256,7 @@ function forOfLoop(frame: Frame, node: Ast): string {
   const initialiser = `${owner}${end}: u32 = ${fillTemplate(walk.end)}, ${at}: u32 = ${fillTemplate(walk.from)}`;
   const item = ` ${isFixed ? "const" : "let"} ${name}: ${portableType(walk.type)} = ${fillTemplate(walk.item ?? "%1")};`;
   const body = block(frame, node.body, new Map([[name, newLocal(walk.type, isFixed)]]), item);
+  // The test computes the end anew in each pass if the body may change it.
   const { isLive: endMayChange, isOpen: stopsOnEquality } = walk;
   // As in JavaScript, forEach does not visit entries that are appended during the loop.
   const skipsAppended = node.sign === "forEach" && endMayChange && !stopsOnEquality;
