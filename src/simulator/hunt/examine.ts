@@ -223,7 +223,7 @@ class CaseTrials {
     const watchTime = staying.length === 0 ? within : 2 * within;
     let end = this.#faultsEnd + watchTime;
     let { trial, findings } = await this.#runAndCheck(await this.#scenarioUntil(baseScenario, end));
-    // The trial should last `watchTime` beyond the time at which the faults settled, but only a trial reveals that time:
+    // The trial should last `watchTime` after the faults have settled, but only a trial reveals when that is:
     // TCP may deliver delayed data long after the last fault. If it fell short by more than half of `within`, rerun it.
     // A longer trial may settle later still, so each rerun doubles the extra time.
     for (
@@ -363,7 +363,7 @@ class CaseTrials {
     const late = falseAtDeadline.filter(
       ({ law, at }) => (gapIn(trial, law, due)?.until ?? Infinity) > at,
     );
-    // 3. To tell slow from stuck, wait several times as long, from the moment at which the last deadline began to count.
+    // 3. To tell slow from stuck, wait several times as long, from when the last deadline began to count.
     const isWaiting = late.length > 0 && this.#depth.laws === "waiting";
     const longer = isWaiting
       ? await this.#runLonger(baseScenario, lastDeadline - within, within)
