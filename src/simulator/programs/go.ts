@@ -182,7 +182,8 @@ class GoRuntime {
     return {
       memory: go.mem,
       _initialize: () => {
-        // Write the NUL-terminated argv and env strings, followed by a null-terminated pointer array for each.
+        // Write the NUL-terminated argv and env strings, and then the pointers to them: argv, a null pointer, and env.
+        // The null pointer after env needs no write, because new memory is zeroed.
         let at = ARGUMENTS_AT;
         const { args = [], env = [] } = this.#system ?? {};
         const writeString = (text: string): number => {
@@ -283,7 +284,7 @@ class GoRuntime {
     },
     "syscall/js.valueNew": (sp) => {
       const maker = this.#load(sp + 8);
-      // For any other class, pass a non-function, so that Go gets "not implemented".
+      // Go may construct only a `Constructor`. Otherwise pass 0, for which `#apply` gives Go "not implemented".
       const make =
         maker instanceof Constructor ? (size: unknown) => maker.make(Number(size ?? 0)) : 0;
       this.#apply(make, "class", { args: sp + 16, result: 40 });

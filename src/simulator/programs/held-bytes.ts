@@ -22,7 +22,7 @@ export class HeldBytes {
   readonly #inFlight = new Map<number, HeldPacket>();
   /** The bytes of each stream that have not left its send buffer yet. */
   readonly #buffered = new Map<number, number>();
-  /** The latest arrival or end of backoff seen so far, as a tick. */
+  /** The latest arrival or end of backoff recorded so far, as a tick. The getter `until` adds the packets in flight. */
   #until = 0;
 
   constructor(engine: EngineState, lives: Uint32Array) {
@@ -37,10 +37,14 @@ export class HeldBytes {
     this.#faultsEndTick = Math.max(0, ...edges.filter((tick) => tick < NEVER));
   }
 
-  /** The tick by which the held bytes have arrived and backoff has ended. A lower bound while some are in flight. */
+  /**
+   * The tick by which the held bytes have arrived and backoff has ended. While some are in flight, it is a lower bound.
+   * Reading it also forgets packets that can no longer arrive.
+   */
   get until(): number {
     const { kernels, context, tick } = this.#engine;
     if (tick < this.#faultsEndTick) return this.#until;
+    // The faults are over. A single packet that can still arrive means that the wait lasts at least until now.
     for (const [place, { from, to, lives }] of this.#inFlight) {
       // A node that is still paused now will never resume.
       const isEitherPaused =
@@ -58,22 +62,22 @@ export class HeldBytes {
   }
 
   /**
-   * Records a packet that the running node has sent.
+   * Tracks a packet that the running node has sent, in two cases: the last fault has not ended yet, or the packet
+   * carries bytes that were buffered before it ended.
    * @param due the earliest tick at which it arrives
    */
   noteSent(to: number, place: number, length: number, stream: number, due: number): void {
     const { kernels, context, self, tick } = this.#engine;
     const buffered = this.#buffered.get(stream) ?? 0;
-    // After the last fault, track only the bytes that were already buffered before it ended.
     const comesFromBuffer = buffered > 0 && length > 0;
     if (comesFromBuffer) this.#buffered.set(stream, buffered - length);
-    else if (tick >= this.#faultsEndTick) return;
+    else if (tick >= this.#faultsEndTick) return; // Neither case applies.
     this.#until = Math.max(this.#until, due, kernels.stalledUntil(context, self, to));
     if (kernels.isUp(context, to) === 0) return;
     this.#inFlight.set(place, { from: self, to, lives: this.#livesOf(self, to) });
   }
 
-  /** Records that a packet has reached its receiver, or has bounced back to its sender. */
+  /** Stops tracking a packet that the host has taken from the network, because it arrived or bounced. */
   noteTaken(place: number): void {
     if (this.#inFlight.size === 0) return;
     const sent = this.#inFlight.get(place);

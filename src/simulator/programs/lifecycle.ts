@@ -115,8 +115,9 @@ export class NodeLifecycle {
   followChurn(node: number): void {
     const { kernels, context, words, tick } = this.#engine;
     this.#followSchedule(node);
-    // A node's churn word is (tick of the next change << 1) | up-or-down bit. It is not updated during an outage of the
-    // node, so that tick may be in the past. In that case, check again in the next tick.
+    // LIVES_AT is the address of the engine's churn table (not of `#lives`). A node's word there is
+    // (tick of the next change << 1) | up-or-down bit. It is not updated during an outage of the node, so that tick may
+    // be in the past. In that case, check again in the next tick.
     const churnWordsAt = this.#engine.at(CONTEXT.LIVES_AT) / Uint32Array.BYTES_PER_ELEMENT;
     const nextChange = words[churnWordsAt + node]! >>> 1;
     const ticks = nextChange > tick ? nextChange - tick : 1;
@@ -252,6 +253,7 @@ export class NodeLifecycle {
       return;
     }
     const ending = this.#faults?.isKilled(node) === true ? "process" : "machine";
+    // A dead node stays dead, but the runner must still learn if its machine loses power.
     if (state === STATE.dead) return this.#runner.end(node, ending);
     this.#end(node, STATE.down, ending);
     if (this.#faults?.losesDisk(node) && this.#runner.wipe?.(node)) this.hasLostDisk = true;

@@ -85,6 +85,7 @@ export class ScriptHost implements Runner {
   constructor(parts: RunnerParts) {
     const { nodes } = parts.engine.plan;
     this.#parts = parts;
+    // `calls.held` tracks the bytes that TCP holds during faults, whereas `this.held` lists nodes.
     this.streams = new Streams(parts.engine, parts.calls.held);
     this.#processes = new Array<NodeProcess | undefined>(nodes).fill(undefined);
     this.#bridge = new EngineBridge(parts, {
@@ -101,11 +102,11 @@ export class ScriptHost implements Runner {
   /** Runs the trial, with simulated globals. */
   run<T>(trial: () => T): Promise<T> {
     return inSimulation(this.#bridge.world.patches, () => {
-      const cpuMs = threadMs();
+      const startMs = threadMs();
       try {
         return trial();
       } finally {
-        this.#work = { cpuMs: threadMs() - cpuMs };
+        this.#work = { cpuMs: threadMs() - startMs };
         this.#processes.fill(undefined);
         this.inspector.invalidateViews();
       }

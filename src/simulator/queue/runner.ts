@@ -51,7 +51,7 @@ export async function serveQueue(database: QueueDatabase, options: RunnerOptions
   const stop = new AbortController();
   const stopSignal = AbortSignal.any([signal, stop.signal]);
   const serveSlot = async (): Promise<void> => {
-    const executor = new JobExecutor(database);
+    const jobs = new JobExecutor(database);
     try {
       while (!stopSignal.aborted) {
         const claim = await claims.take();
@@ -61,7 +61,7 @@ export async function serveQueue(database: QueueDatabase, options: RunnerOptions
           await delay(IDLE_MS, undefined, { signal: stopSignal }).catch(() => undefined);
           continue;
         }
-        const outcome = await executor.runTrial(claim, stopSignal);
+        const outcome = await jobs.runTrial(claim, stopSignal);
         const wasAborted = outcome === undefined;
         if (wasAborted) await claims.giveBack(claim);
         else {
@@ -73,7 +73,7 @@ export async function serveQueue(database: QueueDatabase, options: RunnerOptions
       stop.abort();
       if (!signal.aborted) throw error;
     } finally {
-      await executor.close();
+      await jobs.close();
     }
   };
   try {
@@ -83,7 +83,7 @@ export async function serveQueue(database: QueueDatabase, options: RunnerOptions
   }
 }
 
-/** Runs one trial after another. Trials with the same settings share network and memory. */
+/** Runs one slot's jobs in turn. Consecutive trials with the same settings share a network and a `TrialExecutor`. */
 class JobExecutor {
   readonly #database: QueueDatabase;
   #pool = new WorkerPool(1);
@@ -100,7 +100,10 @@ class JobExecutor {
     this.#database = database;
   }
 
-  /** @returns undefined when the signal aborted */
+  /**
+   * Runs a job of either kind: a hunt's case in `#examine`, or an ordinary trial in `#runTrial`.
+   * @returns undefined when the signal aborted
+   */
   async runTrial({ data }: Claim, signal: AbortSignal): Promise<TrialOutcome | undefined> {
     try {
       if (data.hunt !== undefined) return await this.#examine(data, data.hunt, signal);

@@ -33,7 +33,10 @@ function cannotTell({ unsure }: TrialRecord, { measure }: Goal): boolean {
 /** Measures that grow with the length of a trial, although they are not declared as totals. */
 const GROWING = ["rounds", "redundancy", "elapsedMs"];
 
-/** Whether the round limit ended a trial before it could break a goal: before a fault, or while the measure still grew. */
+/**
+ * Whether a longer trial might have missed the goal. That is so if the round limit ended the trial before a planned
+ * fault, or while the measure was still growing.
+ */
 function isUnfinished(scenario: Scenario, trial: TrialRecord, goal: Goal): boolean {
   if (trial.stopped !== "round-limit") return false;
   const { protocol, stop } = scenario;
@@ -46,19 +49,20 @@ function isUnfinished(scenario: Scenario, trial: TrialRecord, goal: Goal): boole
   const mayGrowPastLimit =
     isUpper(goal) && (measure?.total === true || GROWING.includes(goal.measure));
   if (protocol.endless !== true) return mayGrowPastLimit;
-  // An endless model always hits the limit. It is cut short only if it is still reacting to a fault.
 
+  // An endless model always hits the limit. It is cut short only if it is still reacting to a fault.
   const isStillReacting = events.length > 0 && stop.maxRounds < (stop.neededRounds ?? 0);
+  // Only a measure of bad events has a `none` text, which describes a run without any: "without a false alarm".
   const countsBadEvents = measure?.none !== undefined;
   return isStillReacting && (mayGrowPastLimit || countsBadEvents);
 }
 
 /**
- * A lower bound on a measure that has no value because the trial hit the round limit. Undefined if
- * the missing value is itself the result: the trial ran to its usual length, and waited for the
- * event longer than the goal allows.
+ * A lower bound on a measure that has no value because the trial hit the round limit. It exists only if the trial
+ * is inconclusive: it was shorter than usual, or it ended before the time that the goal allows had passed.
+ * Otherwise, the missing value is itself the result.
  */
-function lowerBoundOf(scenario: Scenario, trial: TrialRecord, goal: Goal): number | undefined {
+function atLeastOf(scenario: Scenario, trial: TrialRecord, goal: Goal): number | undefined {
   if (trial.stopped !== "round-limit" || measured(trial, goal.measure) !== null) return undefined;
   const { protocol, parameters, clock } = scenario;
   const trialEnd = trial.series.time.at(-1) ?? 0;
@@ -72,10 +76,11 @@ function lowerBoundOf(scenario: Scenario, trial: TrialRecord, goal: Goal): numbe
   const start = isCoverageTime
     ? (protocol.leadMs?.(parameters, clock.tickMs * clock.periodTicks) ?? 0)
     : Math.max(0, ...eventTimes);
+  // A time is at least as long as the trial has waited for it. The wait says nothing of other measures, so they get 0.
   const isTime = goal.unit === (clock.kind === "event" ? "ms" : "rounds");
-  const least = isTime ? Math.max(0, trialEnd - start) : 0;
-  const isInconclusive = trial.rounds < fullRounds(scenario) || (isTime && least < goal.limit);
-  return isInconclusive ? least : undefined;
+  const bound = isTime ? Math.max(0, trialEnd - start) : 0;
+  const isInconclusive = trial.rounds < fullRounds(scenario) || (isTime && bound < goal.limit);
+  return isInconclusive ? bound : undefined;
 }
 
 /**
@@ -94,10 +99,11 @@ export function evidenceOf(
     hasDeath: trial.death !== undefined,
     fate: fatesOf([trial])?.[0],
     unsure: goals.map((goal) => cannotTell(trial, goal)),
+    // `lowerBound` flags a value that exists but may be too low. `atLeast` is a bound for a value that is missing.
     lowerBound: goals.map(({ measure }) => trial.lowerBounds?.includes(measure) === true),
     ...(!isLongEnough && {
       unfinished: goals.map((goal) => isUnfinished(scenario, trial, goal)),
-      atLeast: goals.map((goal) => lowerBoundOf(scenario, trial, goal)),
+      atLeast: goals.map((goal) => atLeastOf(scenario, trial, goal)),
     }),
   };
 }

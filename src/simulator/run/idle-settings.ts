@@ -24,7 +24,7 @@ const MEASURED_BYTES_MAX = 14_600;
 /** Returns a one-sentence note for each setting that had no effect, or only a partial one. */
 export function idleSettings(settings: TrialSettings, result: FinishedTrial): string[] {
   return [
-    ...idleFaults(settings),
+    ...idleFromSettingsAlone(settings),
     ...idleSpans(settings, result).map(({ note }) => note),
     ...idleWipe(settings, result),
     ...[...new Set(result.scarceRoles)].map(
@@ -37,7 +37,7 @@ export function idleSettings(settings: TrialSettings, result: FinishedTrial): st
 }
 
 /** Notes for faults whose lack of effect follows from the settings alone. */
-function idleFaults({ protocol, network, parameters, nodes }: TrialSettings): string[] {
+function idleFromSettingsAlone({ protocol, network, parameters, nodes }: TrialSettings): string[] {
   const { partitions = [], duplicateRatio = 0, duplicatesAll = false } = network.environment ?? {};
   const notes: string[] = [];
   if (partitions.some(({ first, end }) => end - first === nodes)) {
@@ -58,7 +58,7 @@ function idleFaults({ protocol, network, parameters, nodes }: TrialSettings): st
   return notes;
 }
 
-/** The faults in a trial that had no effect on its nodes, each with a note. */
+/** Checks the faults that are planned for a span of time. Returns the kind of each that had no effect, and a note. */
 export function idleSpans(
   { protocol, network, parameters, clock }: TrialSettings,
   { output, series }: FinishedTrial,
@@ -178,6 +178,7 @@ function unfinishedRestarts({ network, clock }: TrialSettings, { rounds }: Trial
 function idleLinks(settings: TrialSettings, { departures, series }: TrialResult): string[] {
   const { protocol, network, parameters } = settings;
   const { connections, bandwidth, partitions = [] } = network.environment ?? {};
+  // The names of the settings that are in use and affect only connections. "warm" and a window of 0 count as unset.
   const connectionSettings = [
     ...(connections === undefined || connections.state === "warm" ? [] : ["connections"]),
     ...((connections?.windowBytes ?? 0) === 0 ? [] : ["windowBytes"]),

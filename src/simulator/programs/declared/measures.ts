@@ -33,7 +33,8 @@ const RUMOR_MEASURES: Measures = {
 };
 
 /**
- * The protocol fields that follow from the node's definition. `spreads` is true if the nodes spread a rumor.
+ * The protocol fields that follow from the node's definition. If the program `spreads` a rumor, that rumor starts
+ * `rumorAtMs` into the trial.
  * @param periodMs the unit of a trial's length
  */
 export function declaredProtocol(
@@ -48,7 +49,7 @@ export function declaredProtocol(
   const measures = withGauges(baseMeasures(spreads, declared), gauges);
   return {
     ...(!isPlainRumor && { measures: ofWholeCluster(withConditions(measures, conditions)) }),
-    // `leadMs` is the time before the rumor starts. `endless` keeps a trial from ending at full coverage.
+    // Measure a rumor from its start. Without a rumor, coverage is no reason to stop, so run to the round limit.
     ...(spreads ? { leadMs: () => rumorAtMs } : { endless: true }),
     answer: answersOf(spreads, declared),
     length: () => Math.ceil((rumorAtMs + withinMs) / periodMs),
@@ -86,6 +87,7 @@ function answersOf(
     return { calm: [...workloadAnswer(workload), ...propertyAnswers], spreads: false };
   if (!spreads && !reportsMembers)
     return { calm: [...propertyAnswers, "bytesPerNodeSecond"], spreads: false };
+  // Both of these have only lists of measures, one per kind of fault.
   const standardAnswers: Answers = spreads ? RUMOR_ANSWERS : DETECTOR_ANSWERS;
   // Insert the properties after the first measure, because that one decides which models a run can be compared with.
   const entries = Object.entries(standardAnswers).map(([fault, list]) => {

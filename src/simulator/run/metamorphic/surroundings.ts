@@ -95,7 +95,8 @@ export async function brokenSurrounding(
       stop: { maxRounds: ROUNDS },
     };
     const trials = new Trials(plain, run);
-    // An empty partition blocks nothing, but makes the engine count departing messages.
+    // `calm` is a trial of the plain settings with an empty partition. That blocks nothing, but makes the engine count
+    // departing messages.
     const calm = await trials.with({ environment: { partitions: [{ from: 0, share: 0 }] } });
     if (calm === undefined || messagesOf(calm.result) === 0) continue;
     const broken =
@@ -163,6 +164,7 @@ function messagesOf({ series }: TrialResult): number {
 /** Finds a condition that changes the result for none of the seeds, although no note says that it has no effect. */
 async function idleSurrounding(trials: Trials): Promise<BrokenSurrounding | undefined> {
   for (const [name, added] of Object.entries(SURROUNDINGS)) {
+    // One seed with a refusal, a note or an effect is enough: each `break` passes this condition.
     for (let seedOffset = 0; seedOffset < SEEDS; seedOffset++) {
       const trial = await trials.with(added, seedOffset);
       if (trial === undefined) break; // The protocol refuses this condition.
@@ -199,7 +201,7 @@ async function wrongLoss(
     : watchedDatagrams(await watch(trial.scenario, noMinimumDelay));
   if (sent === 0) return undefined;
   const lostShare = 1 - survived / sent;
-  // A message with a copy and a request counts twice, which may double the variance.
+  // A message with both the rumor and a request is counted twice but lost as one, which may double the variance.
   const standardError = Math.sqrt((2 * LOSS * (1 - LOSS)) / sent);
   if (Math.abs(lostShare - LOSS) <= ERRORS_MAX * standardError) return undefined;
   return {

@@ -1,4 +1,8 @@
-/** Outages, partitions and lost messages of each node in a traced trial, packed for the run's JSON record. */
+/**
+ * Outages, partitions and lost messages of each node in a traced trial, packed for the run's JSON record.
+ * Times come in three units. The plan has ticks. The trial's memory has stamps: the round (on an event clock, the tick)
+ * plus 1, so that 0 can mean "never". The record has steps, which are the time slices of the trial's picture.
+ */
 import { deflateRawSync } from "node:zlib";
 import { CHANGES_MAX, type EnvironmentPlan } from "../../engine/environment/environment.js";
 import type { Losses } from "../../../records/run/record.js";
@@ -11,25 +15,24 @@ const RANGES_MAX = 10_000;
 
 /** Fields from the traced trial's memory. `changes` exists only if nodes can go down. */
 export interface KeptLosses {
-  /** u32[CHANGES_MAX * nodes]: each node's alternating down and up timestamps, padded with 0. */
+  /** u32[CHANGES_MAX * nodes]: each node's alternating down and up stamps, padded with 0. */
   readonly changes?: Uint32Array;
   /** u32[nodes]: messages that the node could not send or receive. */
   readonly lostAt: Uint32Array;
-  /** u32[nodes]: a bit for each outage. A partition by role marks its nodes there. */
+  /** u32[nodes]: bit i is set if outage i targets the node. A partition that selects nodes by role has a bit too. */
   readonly hits?: Uint32Array;
 }
 
-/** @param roundTicks ticks of a round; 1 on an event clock */
+/** @param ticksPerStamp the ticks of a round on a round clock, and 1 on an event clock */
 export function packLosses(
   { changes, lostAt, hits }: KeptLosses,
   { partitions }: EnvironmentPlan,
   time: PictureTime,
-  roundTicks: number,
+  ticksPerStamp: number,
 ): Losses {
-  // A timestamp is the round plus 2 on a round clock, and the tick plus 1 on an event clock.
+  // Rounds count from 1, so on a round clock tick 0 is in round 1, whose stamp is 2.
   const stampOfTickZero = time.isEvent ? 1 : 2;
-  const stampOf = (tick: number): number => Math.floor(tick / roundTicks) + stampOfTickZero;
-  // A step is a unit of time in the trial's picture.
+  const stampOf = (tick: number): number => Math.floor(tick / ticksPerStamp) + stampOfTickZero;
   const stepAt = (tick: number): number => time.stepOf(stampOf(tick));
   // A partial partition blocks only the links to some `others`, so it cuts no node off.
   const fullPartitions = partitions.filter(({ others }) => others === undefined);
@@ -68,7 +71,7 @@ function rangesOf(hits: Uint32Array, outage: number): { first: number; end: numb
 
 /**
  * Encodes each node's up/down changes as a zero-terminated list of steps. Two changes in one step cancel out.
- * `cutNodes` counts the nodes whose list is full, and so may be truncated. It has nothing to do with partitions.
+ * @returns the packed lists, and as `cutNodes` the number of lists that are full, and so may be truncated
  */
 function packChanges(
   changes: Uint32Array,
@@ -77,7 +80,7 @@ function packChanges(
   const nodes = changes.length / CHANGES_MAX;
   const bytes = new Uint8Array(changes.length + nodes);
   let length = 0;
-  let cutNodes = 0;
+  let fullLists = 0;
   for (let node = 0; node < nodes; node++) {
     const listStart = length;
     for (let index = 0; index < CHANGES_MAX; index++) {
@@ -87,11 +90,11 @@ function packChanges(
       const cancelsPrevious = length > listStart && bytes[length - 1] === step;
       if (cancelsPrevious) length--;
       else bytes[length++] = step;
-      if (index === CHANGES_MAX - 1) cutNodes++;
+      if (index === CHANGES_MAX - 1) fullLists++;
     }
     bytes[length++] = 0;
   }
-  return { changes: pack(bytes.subarray(0, length)), cutNodes };
+  return { changes: pack(bytes.subarray(0, length)), cutNodes: fullLists };
 }
 
 function pack(bytes: Uint8Array): string {
