@@ -86,9 +86,11 @@ export function checkConditionNames(protocol: Protocol, file: string): void {
     // A measure has the name of its condition, unless `sameAs` gives it another.
     const hasSameAs = name !== condition!.name;
     if (!hasSameAs) {
+      // The condition's own name must be free. "live" is taken by the engine's series of live nodes.
       if (isCommon || name === "live")
         throw new InputError(`${field}: this name is taken by a built-in measure; choose another`);
     } else if (!builtinTimeNames.includes(name) || name === "elapsedMs") {
+      // `sameAs` must name a simulated time. "elapsedMs" is the real run time.
       throw new InputError(
         `${field}.sameAs must be a time that a built-in protocol measures, such as timeTo99, got ${shown(name)}${meantName(name, builtinTimeNames)}`,
       );

@@ -62,7 +62,10 @@ function rejectPeriodFlag(periodMs: number | undefined, label: Label, why: strin
   if (periodMs !== undefined && field.startsWith("--")) throw new InputError(`${field} ${why}`);
 }
 
-/** Notes for a model whose period is set by a parameter. Another period scales all times of such a model. */
+/**
+ * Notes on what the user's period does to a model that has its own period. By default it scales all of the model's
+ * times. A model with `timesInMs` keeps its times in ms, so only its period is replaced.
+ */
 function scalingNotes(
   protocol: Protocol,
   { settings: { clock = {} }, parameters }: UserInput,
@@ -70,23 +73,22 @@ function scalingNotes(
   label: Label,
 ): string[] {
   if (clock.periodMs === undefined || modelPeriodMs === undefined) return [];
-  const name = periodParameter(protocol, parameters);
-  if (name !== undefined) {
+  const parameter = periodParameter(protocol, parameters);
+  if (parameter !== undefined) {
     rejectPeriodFlag(
       clock.periodMs,
       label,
-      `is set by a parameter of ${protocol.id}: --set ${name}=${clock.periodMs}`,
+      `is set by a parameter of ${protocol.id}: --set ${parameter}=${clock.periodMs}`,
     );
   }
   if (clock.periodMs === modelPeriodMs) return [];
   const periodSetting = `${label("clock.periodMs")} ${clock.periodMs}`;
-  // A model with `timesInMs` is not scaled: only its period is replaced.
   if (protocol.timesInMs === true) {
-    return name === undefined
+    return parameter === undefined
       ? []
-      : [`${periodSetting} replaces ${name} ${modelPeriodMs} of ${protocol.id}`];
+      : [`${periodSetting} replaces ${parameter} ${modelPeriodMs} of ${protocol.id}`];
   }
-  const periodName = name ?? "period";
+  const periodName = parameter ?? "period";
   return [
     `${periodSetting} scales all times of ${protocol.id}: its ${periodName} of ${modelPeriodMs} ms becomes ${clock.periodMs} ms`,
   ];

@@ -40,7 +40,7 @@ export function fitToCluster(
   if (nodes === undefined || network.topology === "file") return settings;
   const smallerNetwork = fittedNetwork(network, nodes, isLoose);
   const { outages, partitions } = environment ?? {};
-  const moveIntoNetwork = <Event extends Partition>(event: Event): Event =>
+  const moveIntoNetwork = <Event extends AnyEvent>(event: Event): Event =>
     isBuiltin ? withinNetwork(event, nodes, smallerNetwork.dcs ?? 1) : event;
   const fitOutage = (outage: Outage): Outage => fittedBatches(moveIntoNetwork(outage), nodes);
   const events = {
@@ -98,6 +98,7 @@ function fittedNetwork(network: Network, nodes: number, isLoose: IsLoose): Netwo
     const { reachable: _, ...others } = network;
     return fittedNetwork({ ...others, topology: "k-out" }, nodes, isLoose);
   }
+  // The number of data centres after capping, which limits the racks in each.
   const { dcs: fittedDcs = 1 } = { ...network, ...atMost("dcs", nodes) };
   const { topology = "k-out" } = network;
   // These two need `degree` other nodes. The rest get room for twice that, as a ring has `degree` on either side.
@@ -127,10 +128,11 @@ function fittedParameters(
 }
 
 type Outage = NonNullable<NonNullable<PlainSettings["environment"]>["outages"]>[number];
-type Partition = Pick<Outage, "from" | "first" | "dc">;
+/** An outage or a partition, reduced to its start and the node or data centre that it names. */
+type AnyEvent = Pick<Outage, "from" | "first" | "dc">;
 
 /** Moves an event to the last node or data centre if it names one that does not exist. */
-function withinNetwork<Event extends Partition>(event: Event, nodes: number, dcs: number): Event {
+function withinNetwork<Event extends AnyEvent>(event: Event, nodes: number, dcs: number): Event {
   const { first, dc } = event;
   return {
     ...event,

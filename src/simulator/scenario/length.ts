@@ -59,12 +59,16 @@ function mostHit(target: Outage["nodes"]): number {
   return (target.kind === "role" ? target.count : undefined) ?? Infinity;
 }
 
-/** The facts about a run that a model's `timing` functions receive. */
+/**
+ * The facts about a run that a model's `timing` functions receive. They convert the model's times to rounds with
+ * `periodMs`, which is 1 on a round clock. If the user changes the period of an event clock, there are two cases:
+ * - By default all of the model's times scale with it, so the model's own parameters and period give the right rounds.
+ * - A model with `timesInMs` keeps its times. It gets the clock's period, also in the parameter that sets its period.
+ */
 function timedRun(planned: Planned, events: Events | undefined): TimedRun {
   const { protocol, nodes, clock } = planned;
   const isInMs = protocol.timesInMs === true;
   const parameters = isInMs ? ranParameters(planned) : planned.parameters;
-  // A custom period scales all of a model's times, so count in the model's own period, unless it has `timesInMs`.
   const modelPeriodMs = isInMs ? undefined : protocol.periodMs?.(parameters);
   const periodMs = clock.kind === "round" ? 1 : (modelPeriodMs ?? clock.tickMs * clock.periodTicks);
   const { hasReturns = false, hasManyDown = false } = events ?? {};
@@ -129,6 +133,8 @@ export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}):
   const hasDefaultLimit = given.maxRounds === undefined;
   const timeline = timelineOf(planned);
 
+  // The latest end. The default limit covers the rounds that events and work need. A failure detector without events
+  // may get more rounds, so that its rare false alarms show.
   const neededRounds = clampRounds(planned, timelineEnd(timeline));
   const falseAlarmRounds = timeline.events === undefined ? falseAlarmSearchRounds(planned) : 0;
   const defaultLimit = Math.max(
@@ -138,8 +144,10 @@ export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}):
   const maxRounds = given.maxRounds ?? clampRounds(planned, defaultLimit);
   checkLimits(planned, givenMin, maxRounds);
 
+  // `goesOn` is the allowed overrun. `isExtended` marks a trial that is longer than needed only to find false alarms.
   const goesOn = hasDefaultLimit ? allowedOverrun(planned, maxRounds, timeline) : undefined;
   const isExtended = hasDefaultLimit && falseAlarmRounds > neededRounds;
+  // The earliest end.
   const minRounds = Math.max(givenMin, earliestEnd(planned, timeline, { coverage, maxRounds }));
   return {
     coverage,
@@ -189,7 +197,7 @@ function earliestEnd(
     const hasPendingWork = events.lastStart < lastWork;
     return hasPendingWork ? justAfterEvents : clampRounds(planned, events.last + settling);
   }
-  // Such a model keeps the trial running by itself until its result is complete.
+  // A model with `endsWhenAnswered` keeps the trial running by itself until its result is complete.
   if (measures?.endsWhenAnswered === true) return justAfterEvents;
   const needsFullCoverage = coverage >= 1;
   return needsFullCoverage ? afterLastErasure(planned, maxRounds) : 0;
@@ -209,20 +217,20 @@ function afterLastErasure({ protocol, network, clock }: Planned, maxRounds: numb
 }
 
 /**
- * In rounds: the deadline for liveness properties after the last fault, and when the model's last
- * work starts.
+ * The times for liveness properties ("laws"), in rounds. `within` is their deadline after the last fault, and `from`
+ * is when the model's last work starts.
  */
 export function lawRounds(planned: Planned): { within: number; from: number } {
   const { protocol, parameters, clock } = planned;
-  const { within, timing, length, model } = protocol;
+  const { within: declared, timing, length, model } = protocol;
   // The deadline must not depend on the faults, or shrinking a case would change it.
   const run = { ...timedRun(planned, undefined), hasReturns: true, hasManyDown: true };
   const hasEndCondition = model?.until !== undefined;
   const modelLength = length?.(parameters) ?? (hasEndCondition ? STOP.maxRounds.default : 0);
   const defaultDeadline = Math.max(WITHIN_ROUNDS, modelLength, timing?.settles?.(run) ?? 0);
-  // A number is in rounds. Text is a time with a unit.
-  const deadline = typeof within === "function" ? within(run) : (within ?? defaultDeadline);
-  // A round has no length in ms. It counts as the period that the protocol has on an event clock.
+  const deadline = typeof declared === "function" ? declared(run) : (declared ?? defaultDeadline);
+  // The deadline is now a number of rounds, or text such as "30 s", which `roundMs` converts. On a round clock a round
+  // has no length in ms, so it counts as the period that the protocol has on an event clock.
   const roundMs =
     clock.kind === "event"
       ? roundLength(clock)

@@ -88,38 +88,46 @@ export function parseFault(
 ): (OutageSpec & PartitionSpec) | undefined {
   const [, target, from, until] = /^(.+)@\s*(\S.*?)(?:\.\.(\S.*))?$/.exec(text.trim()) ?? [];
   if (target === undefined || from === undefined) return undefined;
-  // `adds` is what the flag creates: a partition, or an outage effect (by default that of the flag's name). `amount` is
-  // the outage field that takes a value in TARGET. `others` allows or requires a second group, as in "A/B".
-  const { adds, amount, others } = FAULTS[name];
+  const {
+    adds, // What the flag creates: a partition, or an outage with this effect. By default the effect is `name`.
+    amount, // If TARGET includes a value, such as a delay: the outage field that takes it.
+    others, // Whether a second group of nodes is "possible" or "needed".
+  } = FAULTS[name];
+  // Split a TARGET of the form "A/B" if the flag takes a second group. Otherwise the first group is all of TARGET.
   const [, firstGroup = target, secondGroup] = (others && /^(.+)\/(.+)$/.exec(target)) ?? [];
   const otherGroup = secondGroup === undefined ? undefined : parseOthers(secondGroup, cluster);
   const expectsOtherGroup = secondGroup !== undefined || others === "needed";
   if (expectsOtherGroup && otherGroup === undefined) return undefined;
-  const span = {
+  const spanAndOthers = {
     from: timeOf(from),
     ...(until === undefined ? {} : { until: timeOf(until) }),
     ...otherGroup,
   };
+  // A partition: "30%", or with a direction, "7:out".
   if (adds === "partition") {
     const cut = parseCut(firstGroup, cluster);
     const lacksRequiredDirection = name === "cut" && cut?.direction === undefined;
-    return lacksRequiredDirection ? undefined : mergeIfParsed(cut, span);
+    return lacksRequiredDirection ? undefined : mergeIfParsed(cut, spanAndOthers);
   }
+  // All other faults are outages. They share these fields, and differ in the form of TARGET.
   const effect = (adds ?? name) as Effect;
   const outage = {
-    ...span,
+    ...spanAndOthers,
     tracked: true,
     ...(effect !== "crash" && { effect }),
     // A process that starts again has only what it wrote to disk.
     ...(EFFECTS[effect].endsProcess && until !== undefined && ({ state: "lost" } as const)),
     ...(name === "wipe" && ({ state: "wiped" } as const)),
   };
+  // A rolling restart, such as "all:10". It needs UNTIL, which sets how long each batch is down.
   if (name === "restart")
     return until === undefined
       ? undefined
       : mergeIfParsed(parseRolling(firstGroup, cluster), outage);
+  // Only nodes, such as "17" or "leader".
   if (amount === undefined) return mergeIfParsed(parseNodes(firstGroup, cluster), outage);
-  if (isOfLinks(effect)) return mergeIfParsed(parseRatio(firstGroup), { ...span, effect });
+  // Only a share of the packets, such as "30%", for an effect on all links.
+  if (isOfLinks(effect)) return mergeIfParsed(parseRatio(firstGroup), { ...spanAndOthers, effect });
   // The remaining form is NODES:TIME, such as "7:200ms" or "7:+5s".
   const [, selection = "", time = ""] = /^(.+):([+-]?\d[^:]*[a-z])$/.exec(firstGroup) ?? [];
   return mergeIfParsed(parseNodes(selection, cluster), { ...outage, [amount]: time });
@@ -134,7 +142,8 @@ function parseOthers(
   cluster: Cluster,
 ): Pick<PartitionSpec, "otherFirst" | "otherCount"> | undefined {
   const { nodes, zones = { dcs: 1, racks: 1 } } = cluster;
-  // The defaults of `share` and `dc` fail the tests below, so only the form that was given can match.
+  // The group is given by ids (`first`), a data centre or a share, which are tested in turn. A missing `dc` or `share`
+  // gets an out-of-range default, so that its test fails.
   const { first, count = 1, share = 0, dc = Infinity } = parseNodes(text, cluster) ?? {};
   if (first !== undefined) return { otherFirst: first, otherCount: count };
   if (dc < zones.dcs) {
@@ -210,9 +219,9 @@ function hostOf(host: number, { nodes, zones }: Cluster): NodeSelection {
 
 /** Parses NODES[:in|:out][:datagrams]. */
 function parseCut(text: string, cluster: Cluster): Omit<PartitionSpec, "from"> | undefined {
-  const [, name = "", direction, transport] =
+  const [, who = "", direction, transport] =
     /^(.+?)(?::(in|out))?(?::(datagrams|udp))?$/.exec(text) ?? [];
-  const selection = parseNodes(name, cluster);
+  const selection = parseNodes(who, cluster);
   if (selection === undefined) return undefined;
   return {
     ...selection,
@@ -223,12 +232,12 @@ function parseCut(text: string, cluster: Cluster): Omit<PartitionSpec, "from"> |
 
 /** Parses NODES[:BATCH_SIZE], where NODES may be "all". A share means the first ids. */
 function parseRolling(text: string, cluster: Cluster): Omit<OutageSpec, "from"> | undefined {
-  const [, name = "", size = "1"] = /^((?:dc|zone|host):\d+|.+?)(?::([1-9]\d*))?$/.exec(text) ?? [];
-  // A number is an id here, unless a node has it as its name.
-  const isId =
-    /^\d+(\.\.\d+)?$/.test(name) && !cluster.names?.some((each) => String(each) === name);
+  const [, who = "", size = "1"] = /^((?:dc|zone|host):\d+|.+?)(?::([1-9]\d*))?$/.exec(text) ?? [];
+  // A number is an id here, unless a node has it as its name. `parseNodes` reads an id only if it gets no `names`.
+  const isId = /^\d+(\.\.\d+)?$/.test(who) && !cluster.names?.some((each) => String(each) === who);
   const selection =
-    name === "all" ? { share: 1 } : parseNodes(name, isId ? { nodes: cluster.nodes } : cluster);
+    who === "all" ? { share: 1 } : parseNodes(who, isId ? { nodes: cluster.nodes } : cluster);
+  // Text such as "all:50%" has no valid batch size, and `parseNodes` has mistaken it for a role.
   if (selection === undefined || selection.role === "all") return undefined;
   const batchSize = Math.min(Number(size), cluster.nodes);
   if (selection.role !== undefined || selection.share === undefined)

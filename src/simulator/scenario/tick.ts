@@ -17,7 +17,7 @@ type Distances = Pick<Network, "latency" | "topology">;
 /** The share of latencies that may be shorter than a tick. They are rounded up to one tick. */
 const SHORT_SHARE_MAX = 0.1;
 
-/** As the limit up to which latencies are ignored, this value is below all of them. */
+/** `shareShorter` ignores latencies up to a given limit. This limit is negative, so even a latency of 0 counts. */
 const IGNORE_NONE = -1;
 
 /**
@@ -57,10 +57,11 @@ function linkError({ protocol, parameters, network, clock }: Linked, tickMs: num
   const { bandwidth } = network.environment ?? {};
   const medians = latenciesOf(network).map((values) => medianOf(values));
   if (clock.kind === "round" || bandwidth === undefined || medians.length === 0) return 0;
-  const bits = 8 * protocol.wireBytes(parameters).rumor;
-  // Only a plain rumor model has a fixed message size.
+  const declaredBits = 8 * protocol.wireBytes(parameters).rumor;
+  // The hop's time uses the declared message size, and the error uses the largest. They are equal only in a plain
+  // rumor model, whose messages have a fixed size.
   const isRumorModel = protocol.measures === undefined && protocol.program === undefined;
-  const largestBits = isRumorModel ? bits : Math.max(bits, 8 * UNKNOWN_BYTES);
+  const largestBits = isRumorModel ? declaredBits : Math.max(declaredBits, 8 * UNKNOWN_BYTES);
   let errorMs = 0;
   let hopMs = Math.max(tickMs, Math.min(...medians));
   for (const direction of ["uplinkKbps", "downlinkKbps"] as const) {
@@ -73,7 +74,7 @@ function linkError({ protocol, parameters, network, clock }: Linked, tickMs: num
     const burstMs = (BURST_MESSAGES * largestBits) / slowestKbps;
     errorMs += Math.min(tickMs / 2, burstMs);
     const hasUnlimitedLink = nodeKbps.includes(0);
-    hopMs += hasUnlimitedLink ? 0 : bits / largest(kbps);
+    hopMs += hasUnlimitedLink ? 0 : declaredBits / largest(kbps);
   }
   return errorMs / hopMs;
 }

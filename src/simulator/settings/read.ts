@@ -15,15 +15,15 @@ type Given<T> = { readonly [N in keyof T]?: unknown };
 export interface FieldNames {
   /** Names the field at the start of a message, by the flag or the file line that set it. */
   readonly label?: ((path: string) => string) | undefined;
-  /** Like `label`, for a field that is mentioned later in a message. */
+  /** Names a field in the middle of a message, such as B in "A has no effect: leave it out, or set B to …". */
   readonly later?: FieldNames["label"];
   /** The flag and text behind a whole group such as "environment.outages[2]". */
   readonly sources?: ReadonlyMap<string, string>;
 }
 
 /**
- * Returns the name of a field for a message, or the name of its group if `name` is omitted. Pass "later" for a field
- * that does not begin the message.
+ * Returns the name of a field for a message, or the name of its group if `name` is omitted. `place` is where the name
+ * stands in the message: at its start by default, or "later".
  */
 export type Field = (name?: string, place?: "later") => string;
 

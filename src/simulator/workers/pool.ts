@@ -59,11 +59,12 @@ function startThreads(count: number): Threads {
 export class WorkerPool {
   static readonly supportsPacing = true;
   readonly threads: number;
+  /** The piscina instance that owns the threads, and the total size of the memories that were sent to them. */
   readonly #pool: Threads;
   readonly #setups = new WeakMap<WebAssembly.Memory, SharedSetup & { readonly id: number }>();
   /**
-   * Counts the reasons not to reuse the threads: trials that are running, failed or ran a program,
-   * and the shutdown of the threads. They are passed on only if this is 0.
+   * The threads are passed on to another pool only if this is 0. Each trial adds 1 when it starts, and takes it back
+   * only if it succeeds without running a program. Shutting the threads down also adds 1.
    */
   #reasonsNotToReuse = 0;
   /** Whether the threads were handed to `idleThreads`, so that this pool may no longer use them. */

@@ -72,7 +72,8 @@ function search<T extends Access>(
     seen.set(key, earlier);
     const earliestEnding = open.reduce((a, b) => (b.access.end < a.access.end ? b : a)).access;
     if (stuck === undefined || earliestEnding.end > stuck.end) stuck = earliestEnding;
-    // An access can come next if no open access ended before it started, and the register's value suits it.
+    // An access can come next if no open access ended before it started, and the register's value suits it. An access
+    // without `needs` accepts the current value, hence the default `needs = value` here and below.
     const canComeNext = ({
       access: { start, needs = value, excludes },
     }: (typeof entries)[number]) =>
@@ -91,9 +92,10 @@ function search<T extends Access>(
     // Identical unknown accesses that have all started are interchangeable, so try only one of each.
     // A write of the current value changes nothing, so it counts as tried.
     const tried = new Set([value]);
-    // An unknown write can stand in for a compare-and-set, but not the other way round, so both are tried.
     for (const entry of unknown) {
       const { needs, sets } = entry.access;
+      // A write and a compare-and-set of the same new value get different signatures, so both are tried. They are not
+      // interchangeable, because only the write can take effect on any value.
       const signature = needs === undefined ? sets! : `${needs} ${sets}`;
       if ((used & entry.bit) !== 0n || !canComeNext(entry) || tried.has(signature)) continue;
       tried.add(signature);

@@ -84,8 +84,9 @@ export class Race {
   }
 
   /**
-   * The number of event-free trials needed to prove a goal on an hourly rate. At 99 % confidence, they must last long
-   * enough that the limit rate would give 4.6 events. Undefined if there is no such goal.
+   * For the strictest upper limit on an hourly rate: the number of trials in which its event must stay unseen to prove
+   * the goal. At 99 % confidence, they must last long enough that the limit rate would give 4.6 events. Undefined if
+   * there is no such goal, or no trial has finished.
    */
   unseenTrials(): { readonly goal: Goal; readonly trials: number } | undefined {
     const [goal] = this.#options.goals
@@ -184,7 +185,8 @@ export class Race {
     const goals = judgeGoals(this.#options.goals, trials, LOOK_LEVEL).map((result) =>
       this.#withMinimumTrials(result),
     );
-    // A setting without a cost cannot be chosen, so it counts as missing its goals.
+    // A setting is undecided until its first trial. After that, one without a cost cannot be chosen, so it counts as
+    // missing its goals.
     const stateAfterTrials = (): Standing["state"] => (hasAllCosts ? worstState(goals) : "missed");
     return {
       setting,
