@@ -277,8 +277,8 @@ function linesBefore(
   const before = anchor.key.file.text.slice(Math.max(0, lineStart - 200), lineStart);
   const isInBracketList = quote !== "" && /[,[]\s*$/.test(before);
   const isListItem = head.includes("-") || isInBracketList;
-  // An anchor in the middle of a line, or in its first column, has neither `head` nor `quote`, and gets no "\".
-  const isContinued = /\\[ \t]*\n$/.test(before) && head + quote !== "";
+  // Next to an anchor in the middle of a line, the user adds the words by hand, so they need no "\".
+  const isContinued = /\\[ \t]*\n$/.test(before) && LINE_HEAD.test(anchor.key.lineHead);
   const tail = isContinued ? " \\" : isInBracketList ? "," : "";
   // Only Consul's keys have a block. They have no flags, so the next two lines pass them as inline HCL.
   const hcl = `-hcl=${blockLines("hcl", block, items).join(" ").replace(/ +/g, " ")}`;
