@@ -1,13 +1,20 @@
-/** Reads a model's state from raw memory by member name, for a declaration's `roles` and `knows` functions. */
+/**
+ * Reads a model's state from raw memory by member name, for a declaration's `roles` and `knows` functions.
+ *
+ * A "member" is a named piece of state, such as `term` in `node.term`. Its "owner" is what it belongs to: each node,
+ * each node of a group, or the world, which exists once. The state is stored in "fields": arrays with one value per
+ * owner. A `Column` describes one field. That value is either a single member or, if the column has `isRow`, a record
+ * of several members, each described by a `Slot`.
+ */
 import { isBit } from "./model-entries.js";
 import { layoutOf, type Column } from "./model-layout.js";
 import type { Extent, NumberType, Slot, Type } from "./model-types.js";
 import type { Model } from "./model.js";
 import type { MemberPath, Protocol } from "./protocol.js";
 
-/** A member and its offset within its owner's part of a field. */
+/** Where a member is stored: in the field of `column`, `base` bytes plus `bit` bits into its owner's value. */
 type MemberLocation = Pick<Slot, "type" | "base" | "bit"> & { readonly column: Column };
-/** A value in the memory of a field. */
+/** A value that begins `bit` bits into the memory of a field. */
 interface ValueLocation {
   readonly type: Type;
   readonly bit: number;
@@ -18,7 +25,7 @@ type Size = (extent: Extent) => number;
 /** What `row` and `member` return for null, and `member` for state that a node does not have. */
 export const NULL = -1;
 
-/** For each model: `places` locates the members by name, and `keys` gives each formula's index in the size table. */
+/** Per model: `places` maps a member's name to its location, and `keys` a formula to its index in the size table. */
 const locationCache = new WeakMap<
   Model,
   { places: Map<string, MemberLocation>; keys: Map<string, number> }
@@ -80,8 +87,9 @@ function descend(
   return { type: type.entry, bit: bit + 8 * (type.start + step * size(type.entry.bytes)) };
 }
 
-/** The length of a list or set. A bounded list stores it in its first word. */
+/** The length of a list or set. A bounded list, whose length varies, stores it in a word before its entries. */
 function lengthOf({ type, bit }: ValueLocation, size: Size, data: DataView): number {
+  // `start` is the offset of the first entry. If it is 0, there is no length word, and the type gives the length.
   if (type.sort !== "list" || type.start === 0)
     return size("length" in type ? (type.length ?? 0) : 0);
   return data.byteLength === 0 ? 0 : data.getUint32(bit >>> 3, true);
@@ -138,15 +146,16 @@ export function readMembers(
   const size: Size = (extent) =>
     typeof extent === "number" ? extent : sizes[keys.get(extent.key)!]!;
   return (name, path) => {
-    const place = places.get(name);
-    if (place === undefined) return undefined;
-    const { field, owner, owners, type } = place.column;
-    // Any other owner is a group, which has only the first nodes.
+    const location = places.get(name);
+    if (location === undefined) return undefined;
+    const { field, owner, owners, type } = location.column;
+    // `owner` names the kind of owner, and `owners` is their count. A kind other than "Node" and "world" is a group,
+    // which consists of the nodes with ids below that count.
     if (owner !== "Node" && owner !== "world" && node >= size(owners)) return [];
     const ownerFirstBit = (owner === "world" ? 0 : node) * (isBit(type) ? 1 : 8 * size(type.bytes));
     let found: ValueLocation | undefined = {
-      type: isBit(type) ? wholeNumber(1) : place.type,
-      bit: ownerFirstBit + 8 * size(place.base) + place.bit,
+      type: isBit(type) ? wholeNumber(1) : location.type,
+      bit: ownerFirstBit + 8 * size(location.base) + location.bit,
     };
     const { buffer, byteOffset, byteLength } = values(field);
     const data = new DataView(buffer, byteOffset, byteLength);

@@ -13,12 +13,15 @@ export const TRAFFIC_WORDS: u32 = 16;
 export const CONNECTION_WORDS: u32 = 4;
 export const NUMBERED_CONNECTION_WORDS: u32 = 7;
 
-// A partition ("cut") other than the one at BLOCK_FIRST in the context.
+// A partition ("cut") separates the nodes inside it from the others. The worker's context (context.ts) stores one
+// active partition directly, as the id range [BLOCK_FIRST, BLOCK_END). Any further ones use this record.
 // @offsets cut u32[CUT_WORDS]
-/** Its range of ids, or the bit of the outage that marks the nodes of its role. */
+/** The nodes inside have the ids [FIRST_ID, END_ID), unless ROLE_BIT is set. */
 export const FIRST_ID: u32 = 0;
 export const END_ID: u32 = 1;
+/** If the nodes inside are chosen by role: the bit that marks them in their words at OUTAGE_HITS_AT. Otherwise 0. */
 export const ROLE_BIT: u32 = 2;
+/** The PASSES_ flags below, which say what the partition lets through. */
 export const CUT_PASSES: u32 = 3;
 /** A "partial" partition cuts its nodes off from this id range only. For any other partition both words are 0. */
 export const OTHERS_FIRST_ID: u32 = 4;
@@ -29,7 +32,7 @@ export const CUT_FROM: u32 = 6;
 export const CUT_UNTIL: u32 = 7;
 
 // @bits passes
-/** The messages that a partition does not drop. */
+/** A partition may let through messages from the nodes inside it, messages to them, and messages over connections. */
 export const PASSES_OUT: u32 = 1;
 export const PASSES_IN: u32 = 2;
 export const PASSES_CONNECTIONS: u32 = 4;
@@ -60,13 +63,13 @@ export const SERVED_TICK: u32 = 9;
 /** The first and the last message of the node's open burst. */
 export const BURST_FIRST: u32 = 10;
 export const BURST_LAST: u32 = 11;
-/** The nodes with an open burst form a linked list. This is the next node's id plus 1; 0 ends the list. */
+/** The nodes that have an open burst form a linked list. This link is the next node's id + 1, or 0 at the end. */
 export const BURST_NEXT: u32 = 12;
 /** The latest tick at which a delayed message from the node is due. */
 export const LATE_UNTIL: u32 = 13;
 /** The latest tick at which a message over a connection leaves the queue of the node's downlink. */
 export const HELD_UNTIL: u32 = 14;
-/** How many undelivered messages to the node have a sequence number (see NEXT_NUMBER). */
+/** A count: the undelivered messages to this node that have a sequence number (see NEXT_NUMBER). */
 export const NUMBERED: u32 = 15;
 
 // @offsets connection u32[CONNECTION_WORDS]
@@ -76,12 +79,14 @@ export const USED: u32 = 1;
 /** For its delayed messages: the latest tick at which one reaches the peer, and at which one is complete. */
 export const REACH: u32 = 2;
 export const DUE: u32 = 3;
+// On a shared downlink, a message could finish before an earlier transfer from the same peer. So the receiver gives
+// sequence numbers to transfers and to the messages behind them, and delivers them in that order.
 // @offsets connection u32[CONNECTION_WORDS..NUMBERED_CONNECTION_WORDS]
-/** Transfers from the peer, and the messages behind them, get sequence numbers to stay in order. The next free one. */
+/** The sequence number to assign next. */
 export const NEXT_NUMBER: u32 = 4;
-/** The sequence number of the message to deliver next. */
+/** The sequence number of the message whose turn it is to be delivered. It equals NEXT_NUMBER if none is waiting. */
 export const TURN: u32 = 5;
-/** The tick at which that message is next checked for completion. Later messages wait at least until then. */
+/** The tick at which the receiver next checks whether message number TURN is complete. Later messages wait for it. */
 export const NEXT_LOOK: u32 = 6;
 
 // A connection stalls while its sender waits for an acknowledgement; see network/stalls.ts.
@@ -97,8 +102,8 @@ export const ROUND_TRIP_EXCESS: u32 = 4;
 /** Bytes of the window that losses in large messages have left; 0 before the first. See congestion.ts. */
 export const SHRUNK_WINDOW: u32 = 5;
 /**
- * The tick at which a message goes on that a partition stopped halfway (interruptions.ts). If the flag NEVER_COMPLETE
- * is set, the connection breaks at that tick instead.
+ * For a message that a partition stopped halfway (interruptions.ts). The low 31 bits are a tick, and the top bit is the
+ * flag NEVER_COMPLETE. Without the flag, the message resumes at that tick. With it, the connection breaks at that tick.
  */
 export const INTERRUPTED_UNTIL: u32 = 6;
 /** The tick (not an address) at which the connection breaks; 0 when its stall ends with an acknowledgement. */

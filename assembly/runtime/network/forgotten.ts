@@ -1,7 +1,10 @@
 /**
- * Preserves message order when a node has more busy connections than its table holds. On evicting a connection, the
- * node records when its last message arrives, and later messages to that peer wait until then. In a large network peers
- * share cells, as in a count-min sketch. A full table can therefore delay a message, but never reorder it.
+ * Preserves message order when a node's full connection table evicts a connection that has messages under way. The node
+ * records the tick at which the last of them arrives, and later messages to that peer wait until then. A full table can
+ * therefore delay a message, but never reorder it. In names, "forgotten" and "closed" both mean evicted.
+ *
+ * Each node has a row of "cells" that hold these ticks, preceded by their maximum (FORGOTTEN_UNTIL). In a large network
+ * each peer hashes to two cells that it shares with other peers, as in a count-min sketch.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, mul32, mulHigh, setU32 } from "../../memory";
@@ -14,16 +17,17 @@ import { mixed } from "../numbers/short-random";
 export function noteForgotten(c: u32, node: u32, peer: u32, last: u32): void {
   setU32(c, BUSY_CLOSED, getU32(c, BUSY_CLOSED) + 1);
   const row = rowOf(c, node);
-  // HAS_TAILS is 0 or 1. With tails, add a tick: a message that waits at its receiver comes after that tick's arrivals.
+  // HAS_TAILS is 1 if messages end in a "tail", extra words that let the receiver hold them back; otherwise it is 0.
+  // A held message is delivered after the other arrivals of its tick, so later messages must wait one more tick.
   const until = last + getU32(c, HAS_TAILS);
   raise(row, FORGOTTEN_UNTIL, until);
   raise(row, cellOf(c, node, peer, 0), until);
   raise(row, cellOf(c, node, peer, 1), until);
 }
 
-/** @returns `tick`, or the later one before which no message to this peer may arrive @inline */
+/** Postpones the arrival `tick`, if needed, to stay behind the messages of an evicted connection to `peer`. @inline */
 export function behindForgotten(c: u32, node: u32, peer: u32, tick: u32): u32 {
-  // A node always runs on the same worker, so if this worker has evicted no busy connection, neither has the node.
+  // BUSY_CLOSED is 0 only if no node of this worker has recorded an eviction. A node never changes its worker.
   return getU32(c, BUSY_CLOSED) == 0 ? tick : behindCells(c, node, peer, tick);
 }
 /** Each of the peer's two cells is an upper bound, so the lower one is used. */

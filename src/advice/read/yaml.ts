@@ -14,7 +14,11 @@ import { DEPTH_MAX, Path, Text, type RawEntry, type Sink } from "./text.js";
 import { documentsOf, type Node } from "./yaml-tree.js";
 
 // Findings go to a `Sink`: `add` reports an entry, `refer` something outside the text that can set keys, and `excuse`
-// a text whose keys have no effect. `within` opens a nested scope, and `fresh` allocates an id for it.
+// a text whose keys have no effect. `within` opens a nested scope, and `fresh` allocates an id for it. A scope has:
+// - `document`: the id of the YAML document or Kubernetes object.
+// - `member`: the id of the container or Compose service.
+// - `unit`: the id of a group of entries in which a later one overrides an earlier one, such as a file or a command.
+// - `branch`: the span of the enclosing text, if that text applies only under a condition.
 
 const COMMANDS = ["entrypoint", "command", "args"];
 /** Limits alias expansion. Without aliases, a file has at most one node per two characters. */
@@ -34,6 +38,7 @@ export function readYaml(source: Text, sink: Sink): void {
   const reader = new YamlReader(source);
   for (const [index, document] of documentsOf(source, (name) => sink.excuse(name)).entries()) {
     if (document instanceof Text) continue;
+    // Documents do not override each other, so only the first one stays in the file's unit.
     const unit = index > 0 ? sink.fresh() : sink.scope.unit;
     reader.read(document, Path.TOP, sink.within({ document: sink.fresh(), unit }));
   }
@@ -60,7 +65,10 @@ function fieldOf(pairs: Pairs, name: string): Node | undefined {
   return undefined;
 }
 
-/** Reports what a key's scalar value stands for: an image, a ConfigMap or Secret, a mount, or an embedded text. */
+/**
+ * Reports what a key's scalar value stands for: an image, a ConfigMap or Secret, a mount, or else a text that may be a
+ * configuration of its own. The value of etcd-arg is left out, because `#readPair` has already read it as an etcd flag.
+ */
 function followScalar(name: string, path: Path, value: Text, sink: Sink): void {
   if (name === "image") readImage(value, sink);
   else if (name === "name" && /^(?:configMap|secret)Ref$/.test(path.at(-2) ?? "")) {
@@ -114,10 +122,11 @@ class YamlReader {
     if (!isMap(map)) return [];
     const { items } = map;
     if (fieldOf(items, "<<") === undefined) return items;
-    // The key of the pair that contains the index `at`.
+    // The key of the pair to which index `at` belongs: `at` itself if it is even, otherwise the index before it.
+    // A filter on `keyAt` therefore keeps or drops a key together with its value.
     const keyAt = (pairs: Pairs, at: number): string | undefined =>
       (pairs[at - (at % 2)] as Partial<Text>).text;
-    // Of several merged mappings the first wins, so they are reversed.
+    // The value of "<<" is a mapping or a list of mappings. In a list the first one wins, so the list is reversed.
     const merged = items
       .filter((_, at) => at % 2 === 1 && keyAt(items, at) === "<<")
       .flatMap((value) => itemsOf(value).filter(isMap).reverse())
@@ -128,9 +137,11 @@ class YamlReader {
         return pairs;
       });
     const ownPairs = items.filter((_, at) => keyAt(items, at) !== "<<");
-    // A mapping's own list or block replaces a merged one as a whole.
+    // Drop a merged list or mapping if an own key replaces it, or else its inner keys would still be read as in effect.
+    // A merged scalar can stay: the own entry comes later and overrides it, like any repeated key.
     const names = new Set(ownPairs.map((_, at) => keyAt(ownPairs, at)));
     const survivesOwnKeys = (at: number): boolean => {
+      // The value of the pair to which index `at` belongs.
       const value = merged[at % 2 === 0 ? at + 1 : at];
       return value instanceof Text || !names.has(keyAt(merged, at));
     };
@@ -175,6 +186,8 @@ class YamlReader {
   #readPair(path: Path, syntax: RawEntry["syntax"], key: Text, node: Node, sink: Sink): void {
     const name = key.text;
     const origin = VARIABLE.test(name) ? "env" : "file";
+    // k3s and RKE2 pass the items of etcd-arg to their embedded etcd as flags, so the items form a unit like a command.
+    // The plain key replaces earlier lists, and is passed on to mark that. With the suffix "+", it appends to them.
     if (name === "etcd-arg" || name === "etcd-arg+") {
       readEtcdArgs(
         wordsOf(node),

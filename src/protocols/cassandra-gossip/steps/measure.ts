@@ -1,4 +1,11 @@
-/** Measures failure verdicts, and how far node 0's version has spread. */
+/**
+ * Measures failure verdicts, and how far node 0's version has spread. Each shard calls `measure` once per step, a tenth
+ * of a gossip period, and adds its part to the step's counters (`cells`). The cells named "first…" describe node 0:
+ * - firstVersion: its own current version.
+ * - firstKnown: the oldest version of it that any other running node holds, so the version that all of them know.
+ * - firstBelievers: the number of nodes that believe it to be down.
+ * - firstDown: 1 while an outage keeps it down.
+ */
 import { believersOf, isDownNow } from "../../../../assembly/internal";
 import { VERSION_MASK, measureVerdicts } from "../../shared/steps/arrivals";
 import { addTallies, c, cells, lastCells, nodes, now, period, shard, sizes } from "../model";
@@ -11,16 +18,18 @@ export function measure(): void {
   measureVerdicts();
   addTallies();
   cells.firstBelievers += believersOf(c, sizes.subjects, 0);
-  // In a large cluster, skip all steps but the one at the boundary between two periods.
+  // `(now + 1) % period` is how far into a period the next tick lies. A large cluster measures the spread only if that
+  // is less than one step (period / STEPS_PER_PERIOD). Its other steps repeat the previous value, from `lastCells`.
   const isSkipped = nodes.length > EVERY_STEP_NODES_MAX && ((now + 1) % period) * STEPS_PER_PERIOD >= period;
   cells.firstKnown = Math.min(cells.firstKnown, isSkipped ? lastCells.firstKnown : oldestVersion());
+  // Only the first shard, which contains node 0, reports that node's own state.
   if (!shard.isFirst) return;
-  const first = nodes[0];
-  cells.firstDown += isDownNow(c, first);
-  if (first.isUp) cells.firstVersion = Math.max(cells.firstVersion, first.heard[0].version);
+  const nodeZero = nodes[0];
+  cells.firstDown += isDownNow(c, nodeZero);
+  if (nodeZero.isUp) cells.firstVersion = Math.max(cells.firstVersion, nodeZero.heard[0].version);
 }
 
-/** The oldest version of node 0 at the other nodes that are up; Infinity without such nodes. */
+/** The oldest version of node 0 (`heard[0]`) at this shard's other nodes that are up; Infinity without such nodes. */
 function oldestVersion(): f64 {
   let oldest = VERSION_MASK;
   for (const node of shard.upNodes) if (node != 0) oldest = Math.min(oldest, node.heard[0].version);

@@ -1,11 +1,13 @@
 /**
- * Which nodes store a key range, and how a replica merges writes. A range is named by its position ("place") on the
- * hash ring. The owners of the `sizes.width` places from there on are its "candidates". The first `sizes.homes`
- * candidates that are members of the cluster are its replicas ("homes"). The owners after the candidates are its
- * substitutes, which stand in for homes that do not answer.
+ * Which nodes store a key range, and how a replica merges writes.
  *
- * A node numbers its ranges by slots: one for each of its tokens and each position among the candidates.
- * Sets of candidates, and sets of joins and removals, are the bits of a number.
+ * The hash ring is a circle of positions ("places"). Each node owns `settings.tokens` of them, its "tokens". Each place
+ * also names one key range.
+ *
+ * The "candidates" of a range are the nodes that may store it: the owners of `sizes.width` consecutive places, starting
+ * at the range's own. They are numbered from 0. For example, candidate 2 of range 7 is the owner of place 9.
+ *
+ * The "homes" of a range are the nodes that do store it: its first `sizes.homes` candidates that are cluster members.
  */
 import { trackedIndex } from "../../../../assembly/internal";
 import { Clocks, Look, Node, c, countRedundant, settings, shard, sizes } from "../model";
@@ -15,22 +17,31 @@ import { liveVersions, mergeClocks } from "./vector-clock";
 /** Purpose of the ring's random numbers. */
 const RING_STREAM: u32 = 0xef000000;
 
+/**
+ * Builds a ring on which a range's candidates and "substitutes" are different nodes. The substitutes own the places
+ * after the candidates, and stand in for homes that do not answer.
+ */
 export function buildRing(): void {
   writeRing(c, shard.ring, settings.tokens, sizes.width + sizes.substitutes, RING_STREAM);
 }
 
+/** Sets of candidates, and sets of joins and removals, are stored as the bits of a number. */
 export function contains(set: u32, element: u32): bool {
   return ((set >>> element) & 1) == 1;
 }
 
-/** A node's own position among the candidates of one of its ranges. */
+// Each token makes its node a candidate of `sizes.width` ranges. The node numbers these ranges by "slot":
+// slot = token index * sizes.width + the node's candidate number in that range.
+
+/** A node's own candidate number in the range at one of its slots. */
 export function candidateOf(slot: u32): u32 {
   return slot % sizes.width;
 }
-/** The place of a node's range. Slot = token * width + candidate; the range is `candidate` places before the token. */
+/** The place of the range at a node's slot. For candidate number k, it lies k places before the node's token. */
 export function placeOf(node: Node, slot: u32): u32 {
   return placeBefore(shard.ring, ringPlace(c, shard.ring, node, Math.floor(slot / sizes.width)), candidateOf(slot));
 }
+/** Fills in `look`, a scratch record that identifies one range at one node by both its slot and its place. */
 export function selectRange(look: Look, node: Node, slot: u32): void {
   look.node = node;
   look.slot = slot;
@@ -40,20 +51,20 @@ export function selectRange(look: Look, node: Node, slot: u32): void {
 export function candidateNode(place: u32, candidate: u32): Node {
   return ringOwner(c, shard.ring, placeAfter(shard.ring, place, candidate)) as Node;
 }
-/** The slot of a range at one of its candidates. */
+/** The slot of a range at one of its candidates. `ringRound` gives a place's token index at the node that owns it. */
 export function candidateSlot(place: u32, candidate: u32): u32 {
   return ringRound(c, placeAfter(shard.ring, place, candidate)) * sizes.width + candidate;
 }
 
-/**
- * A node is a member until its removal, or from its join on.
- * @param changes the known ones; removals come first
- */
+// A "change" is the removal or the join of one node. A trial has `sizes.changes` of them, numbered from 0: first the
+// `settings.removals` removals, then the joins. The parameter `changes` is the set of those that one node knows of.
+
+/** Whether `node` is a member according to `changes`: until its removal is among them, or once its join is. */
 function isMember(node: Node, changes: u32): bool {
-  const change = trackedIndex(c, sizes.changes, node);
-  // No join or removal concerns this node.
-  if (change == sizes.changes) return true;
-  return change < settings.removals ? !contains(changes, change) : contains(changes, change);
+  // The number of the change that removes or adds this node, or `sizes.changes` if there is none.
+  const index = trackedIndex(c, sizes.changes, node);
+  if (index == sizes.changes) return true;
+  return index < settings.removals ? !contains(changes, index) : contains(changes, index);
 }
 /** True for a node whose join is not among the known changes. */
 export function hasNotJoined(node: Node, changes: u32): bool {

@@ -1,4 +1,8 @@
-/** The tiles and goals of an advice report. If a change is advised, they show the values before and after it. */
+/**
+ * The tiles (key figures, of type Fact) and goals of an advice report. A record has two sets of simulated results, or
+ * "sides": `answers` for the user's settings and, if a change is advised, `change.answers`. Tiles then show both.
+ * A "pause" is a simulated freeze of a healthy node, and an "alarm" is the system's reaction to a supposed failure.
+ */
 import type { AdviceRecord, Answers } from "../../../records/advice/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import { FACTS_MAX, type Fact, type Reading } from "../../facts.js";
@@ -10,17 +14,21 @@ import { lostText, meanOf } from "./words.js";
 /** The fields of a tile (a Fact) that are the same before and after the change. */
 type FactHead = Pick<Fact, "name" | "unit" | "measure" | "note">;
 
+/** Up to five tiles, in order of priority. Only the first FACTS_MAX are kept. */
 export function factsOf(record: AdviceRecord): Fact[] {
   const { answers, change, words } = record;
   const advised = change?.answers ?? answers;
   const fact = factMaker(record);
   const { label, measure } = answers.times[0]!;
-  // The trials of the longest pause that raised no alarm. Undefined if that length was not simulated.
+  // `clearPoint` finds the trials of the longest pause without an alarm; undefined if that length was not simulated.
   const alarmFreeTrials = clearPoint(advised);
   const loss = advised.losses?.[0];
-  // The tile shows the pause that the timers prove safe, if it is more than half of the longest that passed the trials.
-  const isProved = (answers.pause?.safeMs ?? 0) > (answers.longestPauseMs ?? 0) / 2;
+  // The timers prove that pauses up to `safeMs` raise no alarm, while `longestPauseMs` only passed the trials. Prefer
+  // the proved length as long as it is more than half of the other.
+  const showsSafePause = (answers.pause?.safeMs ?? 0) > (answers.longestPauseMs ?? 0) / 2;
   return [
+    // 1. The alarms per week that the user's measured pauses (--stalls) would cause; no tile without that flag.
+    // `words.needless` is the system's term for them, such as "false alarms" or "needless elections".
     ...fact(
       {
         name: `${capitalised(words.needless ?? "")} per week`,
@@ -34,11 +42,13 @@ export function factsOf(record: AdviceRecord): Fact[] {
           ci95: [twoDigits(needless.low), twoDigits(needless.high)],
         },
     ),
+    // 2. The time that the cluster takes to respond to a crash.
     ...fact({ name: `Crash: ${label}`, unit: "ms", measure }, "lower", (side) => {
       const time = side.times[0]!;
       return { value: meanOf(side, time), ci95: time.ms.ci95 };
     }),
-    ...(isProved
+    // 3. The longest pause that raises no alarm: proved, or else observed.
+    ...(showsSafePause
       ? fact(
           { name: "Safe pause", unit: "ms", note: "proved by the timers" },
           "higher",
@@ -54,6 +64,7 @@ export function factsOf(record: AdviceRecord): Fact[] {
           "higher",
           ({ longestPauseMs }) => ({ value: longestPauseMs, missing: "any" }),
         )),
+    // 4. The recovery time after a whole zone or host fails, if that was simulated.
     ...(loss === undefined
       ? []
       : fact(
@@ -65,6 +76,7 @@ export function factsOf(record: AdviceRecord): Fact[] {
           "lower",
           firstLoss,
         )),
+    // 5. The network traffic.
     ...fact(
       { name: "Sent per node", unit: "bytes/s", measure: "bytesPerNodeSecond" },
       "lower",

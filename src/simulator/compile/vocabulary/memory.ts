@@ -1,4 +1,14 @@
-/** Generates the code templates that read and write members of records, lists and sets; see shapes.ts. */
+/**
+ * Generates the code templates that read and write members of records, lists and sets. The "vocabulary" is the table of
+ * types ("shapes") that a protocol's steps can use; each member of a shape has templates for the code it compiles to.
+ *
+ * In a template:
+ * - `%0` is the record, list or set itself, which is an address.
+ * - `%1` is the first argument, the index, or a loop's counter.
+ * - `%v` is the assigned value.
+ * - `$name` is the export `name` of assembly/internal.ts.
+ * - `c$` is the address of the worker's context.
+ */
 import type { Layout } from "../../../protocols/model-layout.js";
 import type { Extent, ListType, NumberType } from "../../../protocols/model-types.js";
 import type { RecordType, SetType, Slot, Type } from "../../../protocols/model-types.js";
@@ -46,21 +56,24 @@ export function nameOf(draft: Draft, type: Type): string {
   return type.text;
 }
 
+/** The members that steps can use on a record, list or set. For a list or set, `each` describes its `for…of` loop. */
 function shapeOf(draft: Draft, type: RecordType | ListType | SetType): Shape {
   if (type.sort === "set") return setShape(draft, type);
   const bytes = extentCode(draft, type.bytes);
+  // Records and lists are cleared and copied as plain bytes.
   const clearAndCopy = {
     clear: method("void", `$clearShort(%0, ${bytes})`),
     copy: method("void", `$copyShort(%0, %1, ${bytes})`, `from ${type.text}`),
   };
   if (type.sort === "record")
     return { members: { ...clearAndCopy, ...membersOf(draft, type, "%0") } };
+  // The rest handles lists. Their entries begin `type.start` bytes after the list's address.
   const entriesAt = (address: string): string =>
     type.start === 0 ? address : `(${address} + ${type.start})`;
   const entry = entryOf(draft, type.entry, entriesAt("%0"), "%1");
   // A list of unknown length can only be indexed.
   if (type.length === undefined) return { members: { [INDEX]: entry } };
-  // A bounded list starts with a length word, so its entries begin at a nonzero offset.
+  // A bounded list can grow up to a capacity. Only such a list has a length word before its entries.
   const isBounded = type.start > 0;
   const capacity = extentCode(draft, type.length);
   // Code for the current length, which is also where iteration ends.
@@ -72,6 +85,8 @@ function shapeOf(draft: Draft, type: RecordType | ListType | SetType): Shape {
   const keepLargerMethod = maximumFunction && {
     keepLarger: method("bool", `($${maximumFunction}(%0, %1, ${end}) == 1)`, `other ${type.text}`),
   };
+  // Methods such as `indexOf` and `push` become functions or loops in which the variable `list` holds the address. So
+  // `start` and `length` use that name in place of `%0`.
   const methods = listMethods(draft, {
     text: type.text,
     entry,
@@ -88,6 +103,7 @@ function shapeOf(draft: Draft, type: RecordType | ListType | SetType): Shape {
       ...methods,
       [INDEX]: { ...entry, bound: end },
     },
+    // `isLive` makes the loop evaluate `end` in every pass, because its body may change a bounded list's length.
     each: { type: entry.type, from: "0", end, item: entry.get, isLive: isBounded },
   };
 }
@@ -143,7 +159,8 @@ function setShape(draft: Draft, { text, of, length, words }: SetType): Shape {
       ...["copy", "addAll", "deleteAll", "keepOnly"].map((name) => binaryMethod(name, "void")),
     ]),
   };
-  // Iteration jumps from element to element, until the search returns NONE.
+  // Iteration jumps from element to element, until the search returns NONE. `isOpen` makes the loop compare its counter
+  // with `end` by `!=` instead of `<`.
   const firstElementFrom = (at: string): string => `$bitsNext(%0, ${at}, ${wordCount})`;
   const from = firstElementFrom("0");
   const next = firstElementFrom("%1 + 1");
