@@ -207,7 +207,9 @@ function checkCondition(name: string, condition: Condition): void {
   if (when !== undefined && typeof when !== "function")
     fail(".when must be a function of the gauges, such as ({ colours }) => colours === 1");
   if (when !== undefined && share !== undefined)
-    fail(" cannot have both share and when: share applies to a step function, when to gauges");
+    fail(
+      ' cannot have both share and when: use "share" with a function of the steps, or "when" with gauges',
+    );
   if (ends !== undefined && typeof ends !== "boolean")
     fail(`.ends must be true or false, got ${shown(ends)}`);
   if (promised !== undefined && typeof promised !== "boolean")

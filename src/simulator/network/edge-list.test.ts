@@ -160,7 +160,7 @@ describe("a broken line", () => {
     ["0 1\n2\n", 'graph.txt:2: expected "from to", got "2"'],
     [
       "7 1\n1 2 3\n4 5 6\n",
-      'graph.txt:1: expected 3 columns, or the number of edges (2), got "7 1"',
+      'graph.txt:1: expected 3 columns, or a header with the number of nodes and of edges (2), got "7 1"',
     ],
     ["0 1\n0 2\n1 2 3\n", 'graph.txt:3: expected "from to", got "1 2 3"'],
     ["0 1\n1,,2\n", 'graph.txt:2: expected "from to", got "1,,2"'],

@@ -87,7 +87,7 @@ export class EdgeLineParser {
     // A line that cannot be an edge must have the right count.
     if (!isEdge) {
       if (edges === size) return { ...found, nodes };
-      const expected = `${this.#layout.columns} columns, or the number of edges (${size})`;
+      const expected = `${this.#layout.columns} columns, or a header with the number of nodes and of edges (${size})`;
       throw new InputError(`${this.#label}:${line}: expected ${expected}, got "${nodes} ${edges}"`);
     }
     // Any other line stays an edge, unless both of its counts fit the edges after it.
