@@ -7,7 +7,7 @@
  */
 import type { Hunk } from "../records/advice/record.js";
 import { asStored, isHarmless } from "./patch.js";
-import type { Configuration, Setting } from "./read/configuration.js";
+import { isUnset, type Configuration, type Setting } from "./read/configuration.js";
 import { GIVEN } from "./read/files.js";
 import { isMark } from "./read/recognize.js";
 import { shortName, variableOf, type Source } from "./read/resolver.js";
@@ -69,7 +69,7 @@ export function diffOf(configuration: Configuration, values: Values): Hunk[] {
       const name = shortName(each.key);
       return hunkWithoutLine("variable", [`${name} ${old}`], [`${name} ${updated}`]);
     });
-  const missing = changed.filter(({ sources, isStated }) => sources.length === 0 && !isStated);
+  const missing = changed.filter(isUnset);
   const items = missing.map((each): Item => [
     shortName(each.key),
     textOf(each),

@@ -94,7 +94,7 @@ export function jiffiesOf(read: Read): readonly number[] | null {
 }
 
 /** The position of steal time in the result of `jiffiesOf`. */
-const STEAL_INDEX = 7;
+export const STEAL_INDEX = 7;
 
 function stealShare(read: Read): number | null {
   const counts = jiffiesOf(read);

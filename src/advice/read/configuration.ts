@@ -167,7 +167,7 @@ export function configurationOf(reading: Reading, given: ReadOptions): Configura
 }
 
 /** Whether neither a file nor --set gives the key a value. */
-function isUnset({ sources, isStated }: Setting): boolean {
+export function isUnset({ sources, isStated }: Setting): boolean {
   return sources.length === 0 && !isStated;
 }
 

@@ -1,7 +1,7 @@
 /** Pins the base and head processes to one core, and reads CPU steal time and throttling during a round. */
 import { execFile, spawnSync } from "node:child_process";
 import { availableParallelism } from "node:os";
-import { jiffiesOf, readText, type Read } from "../../records/machine.js";
+import { jiffiesOf, readText, STEAL_INDEX, type Read } from "../../records/machine.js";
 
 /** The cores of a machine, and its system files. Tests replace them. */
 export interface Cores {
@@ -67,9 +67,6 @@ export function coresOf(list: string): number[] {
   });
 }
 
-/** The position of steal time in the result of `jiffiesOf`. */
-const STEAL_COLUMN = 7;
-
 /**
  * Cumulative counters of CPU steal and throttling. Jiffies are kernel ticks. A counter is null if the system does not
  * provide it.
@@ -83,7 +80,7 @@ export interface Disturbance {
 export function readDisturbance(read: Read = readText): Disturbance {
   const jiffies = jiffiesOf(read);
   return {
-    stealJiffies: jiffies?.[STEAL_COLUMN] ?? null,
+    stealJiffies: jiffies?.[STEAL_INDEX] ?? null,
     allJiffies: jiffies?.reduce((sum, value) => sum + value, 0) ?? 0,
     throttledMs: throttledMs(read),
   };

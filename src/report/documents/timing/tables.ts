@@ -3,6 +3,7 @@ import type { TimingRecord, Verdict } from "../../../records/timing/record.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { environmentFacts } from "../../environment-facts.js";
 import { formatValue } from "../../format.js";
+import { GAP } from "../../formats/text-table.js";
 import {
   asMarkedText,
   tableOf,
@@ -85,9 +86,6 @@ function verdictText({ row, isAccepted }: Measured): MarkedText {
 
 /** Leaves 16 of the terminal's 80 columns for the benchmark name. */
 const FIGURES_WIDTH_MAX = 64;
-/** The spaces between two columns in the terminal. */
-const COLUMN_GAP = 2;
-
 export function verdictTable(rows: readonly Measured[]): Table {
   const table: Table = tableOf(
     "Time per call and its change, sorted by slowdown relative to the floor. The p-values are one-sided",
@@ -100,7 +98,7 @@ export function verdictTable(rows: readonly Measured[]): Table {
       (longest, row, index) => Math.max(longest, asMarkedText(cell(row, index)).text.length),
       title.length,
     );
-  const width = sum(cellsOf(...titles), (column) => longestText(column) + COLUMN_GAP);
+  const width = sum(cellsOf(...titles), (column) => longestText(column) + GAP.length);
   // Drop the interval column rather than split the table. The key figures below give the intervals of the changes.
   const terminalTitles = titles.filter(
     (title) => width <= FIGURES_WIDTH_MAX || title !== "95 % interval",
