@@ -9,7 +9,7 @@ import type { Hunk } from "../records/advice/record.js";
 import { asStored, isHarmless } from "./patch.js";
 import { isUnset, type Configuration, type Setting } from "./read/configuration.js";
 import { GIVEN } from "./read/files.js";
-import { isMark } from "./read/recognize.js";
+import { isAnsibleVariable, isMark } from "./read/recognize.js";
 import { shortName, variableOf, type Source } from "./read/resolver.js";
 import type { Values } from "./read/rules.js";
 import { Servers } from "./read/servers.js";
@@ -216,10 +216,8 @@ function isInOtherBlock({ path }: Entry, newKeysBlock: string | undefined): bool
 /** Whether the entry is in an editable file, and new keys can be written in the same way next to it. */
 function canBeAnchor({ origin, syntax, path, key }: Entry, { system }: Configuration): boolean {
   const isEditable = syntax !== "paste" && key.file.path !== GIVEN;
-  // The variables of Ansible roles have names that differ from the keys.
-  const isAnsibleVariable = /^(?:etcd|redis|valkey|consul|cassandra)_/.test(path.name);
   const lacksVariableForm = origin === "env" && system.variablePrefix === undefined;
-  return isEditable && !isAnsibleVariable && !lacksVariableForm;
+  return isEditable && !isAnsibleVariable(path.name) && !lacksVariableForm;
 }
 
 /** Writes the items in a file syntax, wrapped in `block` if there is one. */

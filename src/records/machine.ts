@@ -93,13 +93,13 @@ export function jiffiesOf(read: Read): readonly number[] | null {
   return counts.length === 8 ? counts : null;
 }
 
-/** The position of steal time in the result of `jiffiesOf`. */
-export const STEAL_INDEX = 7;
+/** The position of each kind of CPU time in the result of `jiffiesOf`. */
+export const JIFFIES_INDEX = { idle: 3, iowait: 4, steal: 7 };
 
 function stealShare(read: Read): number | null {
   const counts = jiffiesOf(read);
   const all = counts?.reduce((sum, count) => sum + count, 0) ?? 0;
-  return counts === null || all === 0 ? null : counts[STEAL_INDEX]! / all;
+  return counts === null || all === 0 ? null : counts[JIFFIES_INDEX.steal]! / all;
 }
 
 function buildOf(

@@ -1,12 +1,9 @@
 /** Builds chart axes: chooses a linear or log scale, and rounds the bounds. */
-import type { Axis } from "./chart.js";
+import { AXIS_MARGIN, type Axis } from "./chart.js";
 import type { Format } from "./format.js";
 
 /** Values further apart than this factor need a log scale. */
 export const LINEAR_FACTOR_MAX = 20;
-
-/** The factor by which an axis extends beyond its values, so that no mark lies on the edge. */
-const MARGIN = 1.08;
 
 /** Whether there are at least three values, each about double the previous one or more. These suit a log scale. */
 export function isDoubling(values: readonly number[]): boolean {
@@ -18,8 +15,8 @@ export function isDoubling(values: readonly number[]): boolean {
 
 /** The nearest 1, 2 or 5 times a power of ten below and above, with a small margin. */
 export function logBounds(values: readonly number[]): { min: number; max: number } {
-  const low = Math.min(...values) / MARGIN;
-  const high = Math.max(...values) * MARGIN;
+  const low = Math.min(...values) / AXIS_MARGIN;
+  const high = Math.max(...values) * AXIS_MARGIN;
   return { min: roundLog(low, "down"), max: roundLog(high, "up") };
 }
 
@@ -76,7 +73,7 @@ export function fittingAxis(label: string, format: Format, values: readonly numb
   const most = Math.max(...values);
   return least > 0 && most / least > LINEAR_FACTOR_MAX
     ? logAxis(label, format, values)
-    : { ...zeroAxis(label, format), max: Math.max(1e-9, most) * MARGIN };
+    : { ...zeroAxis(label, format), max: Math.max(1e-9, most) * AXIS_MARGIN };
 }
 
 /** The axis label, with "log scale" appended where that applies. */

@@ -2,6 +2,9 @@
 import type { Format } from "./format.js";
 import type { Table } from "./table.js";
 
+/** The factor by which an axis extends beyond its values and goals, so that no mark lies on the edge. */
+export const AXIS_MARGIN = 1.08;
+
 export interface Axis {
   /** The label, with its unit: "copies per node". */
   readonly label: string;
@@ -174,9 +177,6 @@ export interface ChartWithTable {
 /** The marks of a row are this far below its middle, in rows. */
 export const ROW_SHIFT = 0.08;
 
-/** The factor by which an axis extends beyond a goal that was outside its bounds. */
-const GOAL_MARGIN = 1.08;
-
 /** Adds goal lines to a chart, and extends the axes to show them. A goal of 0 on a log axis is left out. */
 export function withGoals<T extends ChartModel>(model: T, given: readonly GoalLine[]): T {
   return given.reduce((marked, goal) => {
@@ -186,8 +186,8 @@ export function withGoals<T extends ChartModel>(model: T, given: readonly GoalLi
     if (axis.gutter !== undefined && goal.at >= axis.gutter.at) return marked;
     const grown = {
       ...axis,
-      ...(axis.min !== undefined && axis.min > goal.at ? { min: goal.at / GOAL_MARGIN } : {}),
-      ...(axis.max !== undefined && axis.max < goal.at ? { max: goal.at * GOAL_MARGIN } : {}),
+      ...(axis.min !== undefined && axis.min > goal.at ? { min: goal.at / AXIS_MARGIN } : {}),
+      ...(axis.max !== undefined && axis.max < goal.at ? { max: goal.at * AXIS_MARGIN } : {}),
     };
     return { ...marked, [goal.axis]: grown, goals: [...(marked.goals ?? []), goal] };
   }, model);

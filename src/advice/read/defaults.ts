@@ -1,7 +1,7 @@
 /** Checks that defaults can be assumed: the input must include the place where a key would be set. */
 import type { Reading } from "./files.js";
 import { spellings } from "./guard.js";
-import { ASK, isProgram } from "./recognize.js";
+import { ASK, isAnsibleVariable, isProgram } from "./recognize.js";
 import { setText, type Context } from "./resolver.js";
 import { Text, type Entry } from "./text.js";
 
@@ -19,8 +19,7 @@ function isDirect({ origin, syntax, path }: Entry): boolean {
   // The syntax "word" is a shell assignment, NAME=VALUE.
   if (origin === "env") return syntax === "word" && path.name.startsWith("ETCD_");
   const isTopLevel = path.length === 1;
-  const isAnsibleVariable = /^(?:etcd|redis|valkey|consul|cassandra)_/.test(path.name);
-  return isTopLevel && !isAnsibleVariable;
+  return isTopLevel && !isAnsibleVariable(path.name);
 }
 
 /**

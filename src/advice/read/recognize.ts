@@ -197,3 +197,8 @@ export function familyOf(files: readonly SourceFile[], entries: readonly Entry[]
   const [, secondAt] = systems[1]!;
   throw secondAt.failure(`found keys for ${names}; choose one with --system`);
 }
+
+/** Whether a key is a variable of an Ansible role. Such names differ from the server's own keys. */
+export function isAnsibleVariable(name: string): boolean {
+  return /^(?:etcd|redis|valkey|consul|cassandra)_/.test(name);
+}

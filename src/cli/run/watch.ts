@@ -1,4 +1,5 @@
 /** The flags of `run` that measure the code of TypeScript nodes: --profile and --count. */
+import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import { InputError } from "../../shared/errors.js";
 import type { Scenario } from "../../simulator/scenario/scenario.js";
 import type { RunFlags } from "./options.js";
@@ -27,7 +28,7 @@ export function withCodeMeasurement(
   const measurement = codeMeasurementOf(flags);
   if (measurement === undefined) return scenarios;
   // `declared` is set only for a program that is a TypeScript node.
-  if (scenarios.every(({ protocol }) => protocol.program?.declared === undefined))
+  if (scenarios.every(({ protocol }) => !isTypeScriptNode(protocol.program)))
     throw new InputError(
       `--${measurement} needs a TypeScript node (NAME.node.ts; docs/typescript-nodes.md)`,
     );

@@ -1,14 +1,12 @@
 /** Collects machine data for `hearsay doctor`: system files, CPU usage over half a second, and clock resolution. */
 import { join } from "node:path";
-import { jiffiesOf, readMachine, type Read } from "../../records/machine.js";
+import { JIFFIES_INDEX, jiffiesOf, readMachine, type Read } from "../../records/machine.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { canShareCore, CORES, readDisturbance, type Cores } from "../timing/cores.js";
 import type { Observed } from "./doctor.js";
 
 const WATCH_MS = 500;
 const CLOCK_READINGS = 1024;
-/** Positions in the result of `jiffiesOf`: the CPU time of the machine by kind, in kernel ticks (jiffies). */
-const JIFFIES = { idle: 3, iowait: 4, steal: 7 };
 
 /** @param root the package's folder. The call takes half a second. */
 export async function observe(
@@ -26,7 +24,7 @@ export async function observe(
   const cores = system.count();
   const machineCores = read("/proc/cpuinfo")?.match(/^processor\s*:/gm)?.length ?? cores;
   const idleMachineCores = hasCpuSample
-    ? (machineCores * (spent[JIFFIES.idle]! + spent[JIFFIES.iowait]!)) / totalJiffies
+    ? (machineCores * (spent[JIFFIES_INDEX.idle]! + spent[JIFFIES_INDEX.iowait]!)) / totalJiffies
     : null;
   return {
     machine: readMachine(root, read),
@@ -34,7 +32,7 @@ export async function observe(
     freeCores: idleMachineCores === null ? null : Math.min(cores, idleMachineCores),
     quotaCores: quotaOf(read),
     throttledMs: readDisturbance(read).throttledMs,
-    steal: hasCpuSample ? spent[JIFFIES.steal]! / totalJiffies : null,
+    steal: hasCpuSample ? spent[JIFFIES_INDEX.steal]! / totalJiffies : null,
     clock: clockOf(now),
     flags: [...process.execArgv, ...(process.env["NODE_OPTIONS"] ?? "").split(/\s+/)].filter(
       (flag) => flag !== "",

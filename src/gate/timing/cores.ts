@@ -1,7 +1,7 @@
 /** Pins the base and head processes to one core, and reads CPU steal time and throttling during a round. */
 import { execFile, spawnSync } from "node:child_process";
 import { availableParallelism } from "node:os";
-import { jiffiesOf, readText, STEAL_INDEX, type Read } from "../../records/machine.js";
+import { JIFFIES_INDEX, jiffiesOf, readText, type Read } from "../../records/machine.js";
 
 /** The cores of a machine, and its system files. Tests replace them. */
 export interface Cores {
@@ -80,7 +80,7 @@ export interface Disturbance {
 export function readDisturbance(read: Read = readText): Disturbance {
   const jiffies = jiffiesOf(read);
   return {
-    stealJiffies: jiffies?.[STEAL_INDEX] ?? null,
+    stealJiffies: jiffies?.[JIFFIES_INDEX.steal] ?? null,
     allJiffies: jiffies?.reduce((sum, value) => sum + value, 0) ?? 0,
     throttledMs: throttledMs(read),
   };

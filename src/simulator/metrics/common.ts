@@ -1,6 +1,7 @@
 /** Declares the measures that all models share, and the names under which records store them. */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { MeasureText, MeasureUnit } from "../../protocols/measure-text.js";
+import { isRumorModel } from "../../protocols/shared/kinds.js";
 import { COVERAGE_PERCENTS, timeToName } from "./coverage.js";
 import type { Effect } from "../settings/faults.js";
 
@@ -63,9 +64,7 @@ const amongViews: Absence = ({ network }) =>
     : undefined;
 /** A rumor model is one that is not a program and declares no measures of its own. */
 const ofRumors: Absence = ({ protocol }) =>
-  protocol.measures === undefined && protocol.program === undefined
-    ? undefined
-    : `does not apply: ${protocol.id} spreads no single rumor`;
+  isRumorModel(protocol) ? undefined : `does not apply: ${protocol.id} spreads no single rumor`;
 /** Coverage needs a model that spreads something. One that only monitors nodes counts all as covered from the start. */
 const ofSpread: Absence = ({ protocol }) => {
   if (protocol.measures?.spreadsNothing === true) return `is not a measure of ${protocol.id}`;

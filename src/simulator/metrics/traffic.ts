@@ -1,9 +1,8 @@
 /** The cost of spreading: messages, bytes, losses and redundancy of one trial. */
+import { MS_PER_S } from "../../shared/units.js";
 import type { Metrics, TrialCounts } from "./counts.js";
 import { sum } from "../../shared/statistics/sum.js";
 import type { WireBytes } from "../../protocols/protocol.js";
-
-const MS_PER_SECOND = 1000;
 
 /**
  * - messages, messagesPerNode: rumor copies sent, lost ones included
@@ -38,5 +37,5 @@ export function trafficMetrics(counts: TrialCounts, size: WireBytes, startSteps 
  * @param ms the simulated time over which they were sent
  */
 export function byteRate({ bytesPerNode }: Metrics, ms: number): Metrics {
-  return { bytesPerNodeSecond: ms > 0 ? (Number(bytesPerNode) * MS_PER_SECOND) / ms : null };
+  return { bytesPerNodeSecond: ms > 0 ? (Number(bytesPerNode) * MS_PER_S) / ms : null };
 }

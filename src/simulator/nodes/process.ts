@@ -5,6 +5,7 @@ import type * as Fs from "node:fs";
 import { constants } from "node:os";
 import real from "node:process";
 import { format, parseEnv } from "node:util";
+import { MS_PER_S } from "../../shared/units.js";
 import { addressOf, hostnameOf, LOOPBACK } from "./addresses.js";
 import { hrtime, uptimeMs } from "./clock.js";
 import { INSTEAD, refused } from "./errors.js";
@@ -12,7 +13,6 @@ import { perNode, running, type Callback } from "./loop.js";
 import { ownCopy } from "./stand-ins.js";
 import { ownStdio, print } from "./stdio.js";
 
-const MS_PER_S = 1000;
 const MACHINE_MEMORY_BYTES = 2 ** 32;
 /** The uid and gid of every node. */
 export const USER = 1000;

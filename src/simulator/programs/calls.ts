@@ -1,6 +1,8 @@
 /** The host functions that a program imports: sending, timers, the clock, random numbers, settings, reports and logging. */
+import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import { BrokenLaw } from "../../shared/errors.js";
 import { threefry } from "../../shared/kernels/random.js";
+import { MS_PER_S } from "../../shared/units.js";
 import type { Beliefs } from "./beliefs.js";
 import { NodeFault } from "./fault.js";
 import { HeldBytes } from "./held-bytes.js";
@@ -25,7 +27,6 @@ const TIMER_TICKS_MAX = 2 ** 30;
 const LOG_LINES_MAX = 1000;
 const LOG_BYTES_MAX = 4096;
 const US_PER_MS = 1000;
-const MS_PER_S = 1000;
 
 /** The trial state that the host functions use. */
 export interface Parts {
@@ -180,13 +181,13 @@ export class Calls {
 
   /** Returns the run's value for a setting, or else the default `otherwise`. Also records that default. */
   setting(name: string, otherwise: number): number {
-    const { declared, settings: discoveredDefaults } = this.#engine.program;
-    const isTypeScript = declared !== undefined;
+    const { program } = this.#engine;
+    const discoveredDefaults = program.settings;
     // A TypeScript node's defaults are discovered once, in a small trial, so they must not vary.
     const knownDefault = Object.hasOwn(discoveredDefaults, name)
       ? discoveredDefaults[name]
       : this.settings[name];
-    if (isTypeScript && knownDefault !== undefined && knownDefault !== otherwise) {
+    if (isTypeScriptNode(program) && knownDefault !== undefined && knownDefault !== otherwise) {
       throw new NodeFault(
         `setting "${name}" must have one constant default, got ${knownDefault} and ${otherwise}`,
       );
@@ -211,8 +212,7 @@ export class Calls {
   #reportInformed(): void {
     const { kernels, context, self, from, program } = this.#engine;
     const spreadsRumor = program.spreads;
-    const isTypeScript = program.declared !== undefined;
-    if (!spreadsRumor && isTypeScript)
+    if (!spreadsRumor && isTypeScriptNode(program))
       throw new NodeFault("report.informed() requires rumorAt in the default export");
     if (!spreadsRumor) throw new NodeFault("report(INFORMED) requires an inform() export");
     if (this.#informed[self] === 0) kernels.noteInformed(context, self, from);

@@ -3,6 +3,7 @@
  * stderr go to the log, clocks show simulated time, and random bytes come from the node's seed. There are no files,
  * arguments or environment variables. Layouts: github.com/WebAssembly/WASI, legacy/preview1/docs.md.
  */
+import { STDERR, STDIN, STDOUT } from "../nodes/descriptors.js";
 import { NodeFault } from "./fault.js";
 
 export const WASI_MODULE = "wasi_snapshot_preview1";
@@ -22,9 +23,6 @@ const SUCCESS = 0;
 const BAD_DESCRIPTOR = 8;
 const CANNOT_SEEK = 70;
 const CLOCK_REALTIME = 0;
-const STDIN = 0;
-const STDOUT = 1;
-const STDERR = 2;
 /** A non-seekable character device looks like a terminal, so the C library line-buffers stdout. */
 const CHARACTER_DEVICE = 2;
 const FDSTAT_BYTES = 24;

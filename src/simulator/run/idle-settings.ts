@@ -3,6 +3,7 @@
  * settings outside the range that was validated against real TCP, and features that TypeScript nodes did not exercise.
  */
 import { connectedKinds } from "../../protocols/protocol.js";
+import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import type { Untested } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
 import { sum } from "../../shared/statistics/sum.js";
@@ -118,8 +119,7 @@ export function untestedIn(
   { protocol }: TrialSettings,
   { output }: FinishedTrial,
 ): Untested[] | undefined {
-  const isTypeScriptNode = protocol.program?.declared !== undefined;
-  if (!isTypeScriptNode || output === undefined) return undefined;
+  if (!isTypeScriptNode(protocol.program) || output === undefined) return undefined;
   const { brokenConnections, filesWritten, diskWrites } = output;
   const untested: Untested[] = [];
   // The count of broken connections is absent if no connection was opened.

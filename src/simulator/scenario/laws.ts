@@ -2,6 +2,7 @@
  * Lists the properties ("laws") that a model, protocol, program or TypeScript node declares, in one common
  * form. ../watch checks them during a trial.
  */
+import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import { roundLength } from "../network/duration.js";
 import type { LawKind } from "../../protocols/laws.js";
 import { connectedKinds } from "../../protocols/protocol.js";
@@ -90,7 +91,7 @@ export function lackedBy(
 ): string | undefined {
   const { needs } = FAULTS[faultName(kind)];
   const has = {
-    "a TypeScript node": program?.declared !== undefined,
+    "a TypeScript node": isTypeScriptNode(program),
     "a program or a TypeScript node": program !== undefined,
     "an event clock": clock.kind === "event",
   };

@@ -1,4 +1,5 @@
 /** Checks and adjusts settings for scenarios whose nodes are programs. */
+import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import { InputError } from "../../shared/errors.js";
 import { FAULTS } from "../../shared/fault-kinds.js";
 import type { EnvironmentSpec } from "../network/environment.js";
@@ -34,7 +35,7 @@ export function checkFaultsFit(
 ): void {
   for (const [index, outage] of outages.entries()) {
     const field = fieldIn(`environment.outages[${index}]`, names);
-    if (outage.state === "wiped" && program?.declared === undefined) {
+    if (outage.state === "wiped" && !isTypeScriptNode(program)) {
       const reason =
         program === undefined ? "is a model, which keeps its durable state" : "has no disk";
       throw new InputError(
@@ -42,7 +43,7 @@ export function checkFaultsFit(
       );
     }
     const effect = effectOf(outage);
-    if (FAULTS[effect]?.needs === "a TypeScript node" && program?.declared === undefined) {
+    if (FAULTS[effect]?.needs === "a TypeScript node" && !isTypeScriptNode(program)) {
       const instead = effect === "kill" ? ": use --crash to stop a node" : "";
       throw new InputError(
         `${field("effect")} ${effect} needs TypeScript nodes, but ${id} has no sockets or files of its own${instead}`,

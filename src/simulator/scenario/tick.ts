@@ -2,6 +2,7 @@
  * Chooses the tick length for a network. Latencies and transmission times are rounded to whole
  * ticks.
  */
+import { isRumorModel } from "../../protocols/shared/kinds.js";
 import { InputError } from "../../shared/errors.js";
 import { DELAY_TICKS_MAX } from "../network/latency.js";
 import type { Network } from "../network/network.js";
@@ -60,8 +61,9 @@ function linkError({ protocol, parameters, network, clock }: Linked, tickMs: num
   const declaredBits = 8 * protocol.wireBytes(parameters).rumor;
   // The hop's time uses the declared message size, and the error uses the largest. They are equal only in a plain
   // rumor model, whose messages have a fixed size.
-  const isRumorModel = protocol.measures === undefined && protocol.program === undefined;
-  const largestBits = isRumorModel ? declaredBits : Math.max(declaredBits, 8 * UNKNOWN_BYTES);
+  const largestBits = isRumorModel(protocol)
+    ? declaredBits
+    : Math.max(declaredBits, 8 * UNKNOWN_BYTES);
   let errorMs = 0;
   let hopMs = Math.max(tickMs, Math.min(...medians));
   for (const direction of ["uplinkKbps", "downlinkKbps"] as const) {

@@ -11,7 +11,7 @@ import type {
 import { capitalised } from "../../../shared/capital.js";
 import { formatCount } from "../../../shared/units.js";
 import { shareAxis, zeroAxis } from "../../chart-axes.js";
-import { withGoals, type ChartWithTable, type ScatterModel } from "../../chart.js";
+import { AXIS_MARGIN, withGoals, type ChartWithTable, type ScatterModel } from "../../chart.js";
 import { formatValue, plural } from "../../format.js";
 import { tableOf, type Table } from "../../table.js";
 import { sidesOf, timeText, victimText } from "./words.js";
@@ -101,7 +101,7 @@ export function pauseChart(record: AdviceRecord): ChartWithTable | undefined {
       id: "pauses",
       title: `Risk that a pause of ${victimText(record)} causes ${record.words.alarm}`,
       summary: "Lines show the share of trials with an alarm. Bands show the confidence bounds.",
-      x: { ...zeroAxis("pause length", "duration"), max: 1.08 * Math.max(...lengths) },
+      x: { ...zeroAxis("pause length", "duration"), max: AXIS_MARGIN * Math.max(...lengths) },
       y: shareAxis("pauses with an alarm"),
       series,
       ...(goalPauseMs && { goals: [{ axis: "x", at: goalPauseMs, label: "your pause" }] }),
@@ -172,7 +172,7 @@ export function tradeOffChart(record: AdviceRecord): ChartWithTable | undefined 
     id: "trade-off",
     title: `${capitalised(words.needless!)} against the response time to a real crash`,
     summary: `Each mark is a value of ${key}. Lower and further left is better.`,
-    x: { ...zeroAxis(`time until ${label}`, "duration"), max: 1.08 * longest },
+    x: { ...zeroAxis(`time until ${label}`, "duration"), max: AXIS_MARGIN * longest },
     y: zeroAxis(`${words.needless} per week`, "number"),
     series,
     lines: [

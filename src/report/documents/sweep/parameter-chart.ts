@@ -1,6 +1,7 @@
 /** Charts a sweep's measures against its main parameter. */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import {
+  AXIS_MARGIN,
   LEVELS,
   panelsOf,
   withGoals,
@@ -21,8 +22,6 @@ import { mainSetting, rangedOf, type Combination, type Ranged } from "./combinat
 const LINES_MAX = 7;
 /** The most panels that a reader can compare. The table has the other combinations. */
 const PANELS_MAX = 12;
-/** A linear axis that panels share ends at this multiple of the largest value. */
-const HEADROOM = 1.08;
 
 /**
  * Plots a measure against the main setting, with a second setting as colour and any others as panels. Different
@@ -93,7 +92,10 @@ function parameterChart(
   ];
   // Panels can be compared only on equal axes.
   const hasPanels = panels.length > 1;
-  const linearBounds = { min: 0, ...(hasPanels ? { max: Math.max(...positive) * HEADROOM } : {}) };
+  const linearBounds = {
+    min: 0,
+    ...(hasPanels ? { max: Math.max(...positive) * AXIS_MARGIN } : {}),
+  };
   const logYBounds = isLogY && hasPanels ? logBounds(positive) : {};
   const settingValues = along.values.map(Number).sort((a, b) => a - b);
   const xBounds = { min: settingValues[0]!, max: settingValues.at(-1)! };

@@ -8,6 +8,7 @@ import { posix } from "node:path";
 import { createInterface } from "node:readline";
 import { promisify } from "node:util";
 import type { NodeBundle } from "../../../protocols/program.js";
+import { STDERR, STDIN, STDOUT } from "../descriptors.js";
 import type { Disk } from "../disk.js";
 import { abortError, checkFunction, coded, refusal, refused } from "../errors.js";
 import { checkNotExited, perNode, running, type Callback } from "../loop.js";
@@ -45,10 +46,6 @@ const BYTE_COUNT_FIELDS: Readonly<Record<string, string>> = {
   write: "bytesWritten",
   writev: "bytesWritten",
 };
-/** The standard file descriptors. */
-const STDIN = 0;
-const STDOUT = 1;
-const STDERR = 2;
 const DEVICES: Readonly<Record<string, number>> = {
   "/dev/stdin": STDIN,
   "/dev/stdout": STDOUT,

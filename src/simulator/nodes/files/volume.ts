@@ -6,6 +6,7 @@
 import { posix } from "node:path";
 import type * as Memfs from "memfs";
 import type { NodeBundle } from "../../../protocols/program.js";
+import { STDERR, STDOUT } from "../descriptors.js";
 import type { Files } from "../disk.js";
 import { running } from "../loop.js";
 import { USER } from "../process.js";
@@ -65,7 +66,7 @@ export function fileClasses() {
 /** The data files of each bundle. All volumes share these bytes until they write. */
 const decodedFiles = new WeakMap<NodeBundle, (readonly [string, Buffer])[]>();
 
-const isStdoutOrStderr = (fd: number): fd is 1 | 2 => fd === 1 || fd === 2;
+const isStdoutOrStderr = (fd: number): fd is 1 | 2 => fd === STDOUT || fd === STDERR;
 const nowMs = (): number => running().world.nowMs();
 const randomUpTo = (most: number): number => Math.floor(randomUnit() * (most + 1));
 

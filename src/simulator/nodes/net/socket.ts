@@ -2,6 +2,7 @@
 import { isIP, type BlockList } from "node:net";
 import process from "node:process";
 import { Duplex } from "node:stream";
+import { MS_PER_S } from "../../../shared/units.js";
 import {
   addressOf,
   blockedError,
@@ -23,7 +24,6 @@ import { Connection, freeStreamPort, type Break } from "./connection.js";
 
 /** Linux's default, net.ipv4.tcp_keepalive_time. It applies if a socket requests less than a second. */
 const KEEP_ALIVE_MS = 7_200_000;
-const MS_PER_S = 1000;
 
 export interface SocketOptions {
   readonly allowHalfOpen?: boolean | undefined;

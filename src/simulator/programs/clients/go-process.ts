@@ -2,6 +2,7 @@
 import { posix } from "node:path";
 import type { NodeBundle } from "../../../protocols/program.js";
 import { readTime } from "../../nodes/clock.js";
+import { STDERR, STDIN, STDOUT } from "../../nodes/descriptors.js";
 import { running, type Callback } from "../../nodes/loop.js";
 import { requireModule, ownProcess } from "../../nodes/modules.js";
 import { ownStdio } from "../../nodes/stdio.js";
@@ -14,10 +15,6 @@ import { HOST_MODULE } from "../interface.js";
 export type Stdin = (line: Buffer) => void;
 
 const US_PER_MS = 1000;
-/** The standard file descriptors. Higher ones are regular files. */
-const STDIN = 0;
-const STDOUT = 1;
-const STDERR = 2;
 /** The fs functions that Go's syscall/fs_js.go calls, besides `read` and `write`. */
 const FILE_CALLS =
   "open close fstat stat lstat mkdir readdir unlink rmdir rename truncate ftruncate fsync chmod fchmod";

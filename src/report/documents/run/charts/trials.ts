@@ -1,7 +1,7 @@
 /** Plots one measure trial by trial. Used for a single run, whose mean alone would be just one point. */
 import { measureIn } from "../../../../simulator/metrics/stored.js";
 import { measureValues } from "../../../../simulator/metrics/measures.js";
-import type { ChartWithTable } from "../../../chart.js";
+import { AXIS_MARGIN, type ChartWithTable } from "../../../chart.js";
 import { plural } from "../../../format.js";
 import { axisOf, headOf, unitText } from "../../../measure-words.js";
 import { figureColumns } from "../../../table.js";
@@ -9,8 +9,6 @@ import type { Run } from "../runs.js";
 
 /** A chart with more trials than this draws small marks. */
 const LARGE_MARKS_MAX = 60;
-/** The y axis extends by this factor beyond the extreme values. */
-const HEADROOM = 1.08;
 
 export function trialsChart({ record, trials }: Run, name: string): ChartWithTable | undefined {
   const measure = measureIn(record, name);
@@ -32,7 +30,7 @@ export function trialsChart({ record, trials }: Run, name: string): ChartWithTab
       title,
       summary: `The trials differ only in their seed.${missing === 0 ? "" : ` ${plural(missing, "trial")} without a value ${missing === 1 ? "has" : "have"} no mark.`}`,
       x: { label: "trial", format: "count", scale: "linear", min: 0.5, max: trials.length + 0.5 },
-      y: { ...axisOf(measure), scale: "linear", min: least * HEADROOM, max: most * HEADROOM },
+      y: { ...axisOf(measure), scale: "linear", min: least * AXIS_MARGIN, max: most * AXIS_MARGIN },
       series: [{ label: "", style: 0, points }],
       lines: [],
       ...(points.length > LARGE_MARKS_MAX ? { isFine: true } : {}),
