@@ -1,6 +1,9 @@
 /**
- * The steps of XXH64 on 64-bit words, shared by the kernels that hash. Some steps take the primes as arguments, so that a
- * loop can keep them in registers. The TypeScript backend's version is src/shared/kernels/xxh64-steps.ts.
+ * The steps of the hash function XXH64, shared by the kernels that hash. XXH64 reads its input in stripes of 32 bytes.
+ * Each of a stripe's four 64-bit words goes into its own accumulator, a "lane". Shorter input is mixed straight into
+ * the hash, which then starts at PRIME_5 plus the input's length.
+ * The parameters p1 to p4 are PRIME_1 to PRIME_4, passed in so that a loop can keep them in registers.
+ * The TypeScript backend's version is src/shared/kernels/xxh64-steps.ts.
  */
 
 export const PRIME_1: u64 = 0x9e3779b185ebca87;
@@ -46,11 +49,12 @@ export function hashUnrolled(at: u32, bytes: u32): u64 {
   return finished(lanesMerged(a, b, c, d) + bytes, PRIME_2, PRIME_3);
 }
 
+/** Mixes one word of a stripe into its lane. */
 export function round(lane: u64, word: u64): u64 {
   return rotl<u64>(lane + word * PRIME_2, 31) * PRIME_1;
 }
 
-/** @inline */
+/** Combines the four lanes into one hash. @inline */
 export function lanesMerged(a: u64, b: u64, c: u64, d: u64): u64 {
   const sum = rotl<u64>(a, 1) + rotl<u64>(b, 7) + rotl<u64>(c, 12) + rotl<u64>(d, 18);
   return merged(merged(merged(merged(sum, a), b), c), d);

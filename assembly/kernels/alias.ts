@@ -1,9 +1,15 @@
 /**
- * Alias tables (Walker 1977) for weighted sampling in constant time. Each of n columns holds 1/n of the total weight. A
- * random word below a column's threshold selects its own item; any other word selects its alias. The table is built in
- * one sweep over light and heavy items (Hübschle-Schneider, Sanders 2019, Parallel Weighted Random Sampling, section
- * 4.1). The f64 operations have a fixed order, so both backends produce the same bytes.
- * A light item weighs less than one column; all others are heavy.
+ * Alias tables (Walker 1977) for weighted sampling in constant time. A table has one column per item, and all columns
+ * hold the same weight. An item is "light" if it weighs less than a column, and "heavy" otherwise. An item that does
+ * not fill its own column shares it with a heavy item, the column's "alias". For the weights 1 and 3:
+ *
+ *     column 0: half item 0, half item 1 (threshold 2^31, alias 1)
+ *     column 1: all item 1
+ *
+ * To sample, choose a random column. A random word below its threshold selects its own item, and any other its alias.
+ *
+ * The table is built in one sweep (Hübschle-Schneider, Sanders 2019, Parallel Weighted Random Sampling, section 4.1).
+ * The f64 operations have a fixed order, so both backends produce the same bytes.
  * Twin: src/shared/kernels/alias.ts.
  */
 
@@ -34,21 +40,23 @@ export function aliasBuild(weightsAt: u32, tableAt: u32, count: u32, scratchAt: 
   // The part of the heavy item that is not in a column yet, as a number of columns.
   let heavyLeft = load<f64>(weightsAt + (heavy << 3)) * columnsPerWeight;
   while (lightAt < lightsEnd && heavyAt > lightsEnd) {
-    // When the heavy item has less than a column left, the next heavy item fills this column up. Otherwise the heavy
-    // item fills up the column of a light one. The code uses masks, because a processor cannot predict which case comes
-    // next: `a ^ ((a ^ b) & mask)` is b if the heavy item is spent, and a otherwise.
+    // Each iteration completes one column. A processor cannot predict which of the two cases comes next, so the code
+    // selects with a mask: `a ^ ((a ^ b) & spentMask)` means `isHeavySpent ? b : a`. With branches it would read:
+    //   if (isHeavySpent) { setColumn(heavy, heavyThreshold, nextHeavy); heavy = nextHeavy; }
+    //   else { setColumn(light, lightThreshold, heavy); move on to the next light item; }
     const isHeavySpent = u32(heavyLeft < 1);
-    const mask = 0 - isHeavySpent;
+    const spentMask = 0 - isHeavySpent;
     const light = load<u32>(lightAt);
     const nextHeavy = load<u32>(heavyAt - 4);
-    const incoming = light ^ ((light ^ nextHeavy) & mask);
-    const part = load<f64>(weightsAt + (incoming << 3)) * columnsPerWeight;
-    const column = light ^ ((light ^ heavy) & mask);
+    const incoming = light ^ ((light ^ nextHeavy) & spentMask);
+    const incomingColumns = load<f64>(weightsAt + (incoming << 3)) * columnsPerWeight;
+    const column = light ^ ((light ^ heavy) & spentMask);
     const heavyThreshold = thresholdOf(heavyLeft);
-    const lightThreshold = thresholdOf(part);
-    heavy ^= (heavy ^ nextHeavy) & mask;
-    setColumn(tableAt, column, lightThreshold ^ ((lightThreshold ^ heavyThreshold) & mask), heavy);
-    heavyLeft += part - 1;
+    const lightThreshold = thresholdOf(incomingColumns);
+    heavy ^= (heavy ^ nextHeavy) & spentMask;
+    setColumn(tableAt, column, lightThreshold ^ ((lightThreshold ^ heavyThreshold) & spentMask), heavy);
+    // The incoming item adds its weight, and the completed column takes away 1.
+    heavyLeft += incomingColumns - 1;
     heavyAt -= isHeavySpent << 2;
     lightAt += 4 - (isHeavySpent << 2);
   }
@@ -69,26 +77,26 @@ export function aliasBuild(weightsAt: u32, tableAt: u32, count: u32, scratchAt: 
   setColumn(tableAt, heavy, FULL_COLUMN, heavy);
 }
 
-/** A part of a column in units of 2^-32, modulo 2^32; parts are below 2^31. */
+/** Converts a part of a column to a threshold. A part of 1 or more wraps around, so callers discard that result. */
 function thresholdOf(part: f64): u32 {
   return <u32><i64>(part * COLUMN_UNITS);
 }
 
 /**
- * Lists items that need less than a column from the front of u32[count], and the others from its back, both in
- * ascending order. Each item is written at both ends and counted at one, which avoids a branch. The comparison uses the
- * same product as the threshold: a share of 1 would become 0.
- * @returns number of items that need less than a column
+ * Lists the light items from the front of u32[count], and the heavy ones from its back, both in ascending order. To
+ * avoid a branch, each item is written at both ends, but only one end advances. The test for "light" must use the same
+ * product as the threshold does. Otherwise rounding could give a light item a part of 1, whose threshold wraps to 0.
+ * @returns the number of light items
  */
 function partition(weightsAt: u32, columnsPerWeight: f64, count: u32, listAt: u32): u32 {
   let front = listAt;
   let back = listAt + (count << 2) - 4;
   for (let i: u32 = 0; i < count; i++) {
-    const step = u32(load<f64>(weightsAt + (i << 3)) * columnsPerWeight < 1) << 2;
+    const frontStep = u32(load<f64>(weightsAt + (i << 3)) * columnsPerWeight < 1) << 2;
     store<u32>(front, i);
     store<u32>(back, i);
-    front += step;
-    back -= 4 - step;
+    front += frontStep;
+    back -= 4 - frontStep;
   }
   return (front - listAt) >>> 2;
 }
@@ -96,8 +104,10 @@ function partition(weightsAt: u32, columnsPerWeight: f64, count: u32, listAt: u3
 /** Samples an item, given a random column and a random word. */
 export function aliasItem(tableAt: u32, column: u32, word: u32): u32 {
   const cell = load<u64>(tableAt + (column << 3));
-  // The processor cannot predict this comparison, so a mask is faster than a branch.
-  return column ^ ((column ^ <u32>(cell >>> 32)) & (0 - u32(word >= <u32>cell)));
+  const alias: u32 = <u32>(cell >>> 32);
+  const threshold: u32 = <u32>cell;
+  // This is `word >= threshold ? alias : column`. The processor cannot predict it, so a mask is faster than a branch.
+  return column ^ ((column ^ alias) & (0 - u32(word >= threshold)));
 }
 
 function setColumn(tableAt: u32, column: u32, threshold: u32, alias: u32): void {

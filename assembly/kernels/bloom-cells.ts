@@ -1,7 +1,10 @@
 /**
- * Filters with counters, for batches of 64-bit hashes. Counting filters have 4-bit counters, so that keys can be
- * removed. Stable filters have cells that fade, for endless streams. The exact set is for comparison. Twin:
- * src/shared/kernels/bloom-cells.ts.
+ * Three structures that remember which 64-bit hashes they have seen. Each function handles a batch of `count` hashes.
+ * - A counting Bloom filter has `size` cells, each a 4-bit counter, so that hashes can be removed again.
+ * - A stable Bloom filter has one-byte cells that fade to 0, so that an endless stream does not fill it up.
+ * - An exact set (seenAdd, seenQuery) is the baseline for comparison.
+ * A filter maps each hash to `probes` cells, and holds the hash if all of them are above 0.
+ * Twin: src/shared/kernels/bloom-cells.ts.
  */
 
 /** A saturated counter is never decremented, because its true value is unknown. */
@@ -17,18 +20,22 @@ function mixed(word: u32): u32 {
   return h ^ (h >>> 16);
 }
 
-/** The cell index for one probe of a hash, below `size`, by double hashing. */
-function placeBelow(low: u32, high: u32, probe: u32, size: u32): u32 {
+/**
+ * The cell for one probe of a hash, by double hashing with the hash's `low` and `high` words. Multiplying by `size` and
+ * keeping the top 32 bits scales the mixed word to [0, size).
+ */
+function probedCell(low: u32, high: u32, probe: u32, size: u32): u32 {
   return <u32>((<u64>mixed(low + probe * (high | 1)) * <u64>size) >>> 32);
 }
 
-function readCounter(base: u32, place: u32): u32 {
-  return (<u32>load<u8>(base + (place >>> 1)) >>> ((place & 1) << 2)) & 15;
+/** A byte holds two counters: an even cell in its low four bits, and the next cell in its high four bits. */
+function readCounter(base: u32, cell: u32): u32 {
+  return (<u32>load<u8>(base + (cell >>> 1)) >>> ((cell & 1) << 2)) & 15;
 }
 
-function setCounter(base: u32, place: u32, value: u32): void {
-  const at = base + (place >>> 1);
-  const shift = (place & 1) << 2;
+function setCounter(base: u32, cell: u32, value: u32): void {
+  const at = base + (cell >>> 1);
+  const shift = (cell & 1) << 2;
   store<u8>(at, <u8>((<u32>load<u8>(at) & ~(15 << shift)) | (value << shift)));
 }
 
@@ -42,9 +49,9 @@ export function countingInsert(
   for (let i: u32 = 0; i < count; i++) {
     const low = load<u32>(hashesAt + (i << 3)), high = load<u32>(hashesAt + (i << 3), 4);
     for (let probe: u32 = 0; probe < probes; probe++) {
-      const place = placeBelow(low, high, probe, size);
-      const value = readCounter(filterAt, place);
-      if (value < SATURATED) setCounter(filterAt, place, value + 1);
+      const cell = probedCell(low, high, probe, size);
+      const value = readCounter(filterAt, cell);
+      if (value < SATURATED) setCounter(filterAt, cell, value + 1);
     }
   }
 }
@@ -56,9 +63,9 @@ export function countingRemove(
   for (let i: u32 = 0; i < count; i++) {
     const low = load<u32>(hashesAt + (i << 3)), high = load<u32>(hashesAt + (i << 3), 4);
     for (let probe: u32 = 0; probe < probes; probe++) {
-      const place = placeBelow(low, high, probe, size);
-      const value = readCounter(filterAt, place);
-      if (value > 0 && value < SATURATED) setCounter(filterAt, place, value - 1);
+      const cell = probedCell(low, high, probe, size);
+      const value = readCounter(filterAt, cell);
+      if (value > 0 && value < SATURATED) setCounter(filterAt, cell, value - 1);
     }
   }
 }
@@ -72,7 +79,7 @@ export function countingQuery(
     const low = load<u32>(hashesAt + (i << 3)), high = load<u32>(hashesAt + (i << 3), 4);
     let hit: u32 = 1;
     for (let probe: u32 = 0; probe < probes && hit == 1; probe++) {
-      hit = u32(readCounter(filterAt, placeBelow(low, high, probe, size)) > 0);
+      hit = u32(readCounter(filterAt, probedCell(low, high, probe, size)) > 0);
     }
     store<u8>(resultAt + i, <u8>hit);
     hits += hit;
@@ -81,31 +88,33 @@ export function countingQuery(
 }
 
 /**
- * Runs one stable-filter step per hash (Deng, Rafiei 2006): looks it up, decrements `fade` consecutive cells at a
- * random offset, and sets the hash's cells to `most`. Writes 1 for each hash that was not in the filter, else 0.
+ * Adds each hash to a stable filter (Deng, Rafiei 2006) in three steps: it looks the hash up, fades some cells, and
+ * sets the hash's own cells. Writes 1 for each hash that was not in the filter, else 0.
  * @param filterAt u8[cells]
- * @param before number of hashes in earlier calls, which seeds the random offsets
+ * @param most the value that a hash's cells are set to
+ * @param fade how many consecutive cells are decremented per hash, from a random start
+ * @param before the number of hashes in earlier calls, so that each hash of the stream gets its own random start
  * @returns number of ones
  */
 export function stableAddUnseen(
   filterAt: u32, cells: u32, probes: u32, most: u32, fade: u32, seed: u32, before: u32,
   hashesAt: u32, count: u32, resultAt: u32,
 ): u32 {
-  const tailOnes = firstOnes(fade & 15);
+  const remainderOnes = onesInFirstBytes(fade & 15);
   let unseen: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {
     const low = load<u32>(hashesAt + (i << 3)), high = load<u32>(hashesAt + (i << 3), 4);
-    let fresh: u32 = 0;
+    let isUnseen: u32 = 0;
     for (let probe: u32 = 0; probe < probes; probe++) {
-      fresh |= u32(load<u8>(filterAt + placeBelow(low, high, probe, cells)) == 0);
+      isUnseen |= u32(load<u8>(filterAt + probedCell(low, high, probe, cells)) == 0);
     }
     const start = <u32>((<u64>mixed(seed + (before + i) * GOLDEN) * <u64>cells) >>> 32);
-    fadeCells(filterAt, cells, start, fade, tailOnes);
+    fadeCells(filterAt, cells, start, fade, remainderOnes);
     for (let probe: u32 = 0; probe < probes; probe++) {
-      store<u8>(filterAt + placeBelow(low, high, probe, cells), <u8>most);
+      store<u8>(filterAt + probedCell(low, high, probe, cells), <u8>most);
     }
-    store<u8>(resultAt + i, <u8>fresh);
-    unseen += fresh;
+    store<u8>(resultAt + i, <u8>isUnseen);
+    unseen += isUnseen;
   }
   return unseen;
 }
@@ -122,7 +131,7 @@ export function stableQuery(
     const low = load<u32>(hashesAt + (i << 3)), high = load<u32>(hashesAt + (i << 3), 4);
     let hit: u32 = 1;
     for (let probe: u32 = 0; probe < probes && hit == 1; probe++) {
-      hit = u32(load<u8>(filterAt + placeBelow(low, high, probe, cells)) > 0);
+      hit = u32(load<u8>(filterAt + probedCell(low, high, probe, cells)) > 0);
     }
     store<u8>(resultAt + i, <u8>hit);
     hits += hit;
@@ -131,22 +140,23 @@ export function stableQuery(
 }
 
 /** 1 in the first `count` bytes, 0 in the others. */
-function firstOnes(count: u32): v128 {
-  const places = i8x16(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15);
-  return v128.and(i8x16.lt_u(places, i8x16.splat(<i8>count)), i8x16.splat(1));
+function onesInFirstBytes(count: u32): v128 {
+  const byteIndexes = i8x16(0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15);
+  return v128.and(i8x16.lt_u(byteIndexes, i8x16.splat(<i8>count)), i8x16.splat(1));
 }
 
 /**
  * Decrements `fade` cells starting at `start`, saturating at 0 and wrapping around. Away from the filter's end, it
- * handles 16 cells at a time; `tailOnes` masks the last vector.
+ * handles 16 cells at a time.
+ * @param remainderOnes what to subtract from the last 16 cells: 1 in the first `fade` % 16 bytes, and 0 in the others
  */
-function fadeCells(filterAt: u32, cells: u32, start: u32, fade: u32, tailOnes: v128): void {
+function fadeCells(filterAt: u32, cells: u32, start: u32, fade: u32, remainderOnes: v128): void {
   if (start + fade + 15 < cells) {
     let at = filterAt + start;
     for (const end = at + (fade & ~15); at < end; at += 16) {
       v128.store(at, i8x16.sub_sat_u(v128.load(at), i8x16.splat(1)));
     }
-    v128.store(at, i8x16.sub_sat_u(v128.load(at), tailOnes));
+    v128.store(at, i8x16.sub_sat_u(v128.load(at), remainderOnes));
     return;
   }
   let cell = start;
@@ -178,10 +188,10 @@ export function seenAdd(tableAt: u32, mask: u32, itemsAt: u32, count: u32, resul
   for (let i: u32 = 0; i < count; i++) {
     const item = load<u64>(itemsAt + (i << 3));
     const at = findItem(tableAt, mask, item);
-    const fresh = u32(load<u64>(at) == 0);
+    const isUnseen = u32(load<u64>(at) == 0);
     store<u64>(at, item);
-    store<u8>(resultAt + i, <u8>fresh);
-    unseen += fresh;
+    store<u8>(resultAt + i, <u8>isUnseen);
+    unseen += isUnseen;
   }
   return unseen;
 }
@@ -200,13 +210,13 @@ export function seenQuery(tableAt: u32, mask: u32, itemsAt: u32, count: u32, res
   return hits;
 }
 
-/** Address of the item, or of the empty place where it belongs. */
+/** Address of the item, or of the empty slot where it belongs. */
 function findItem(tableAt: u32, mask: u32, item: u64): u32 {
-  let place = mixed(<u32>item + mixed(<u32>(item >>> 32))) & mask;
+  let slot = mixed(<u32>item + mixed(<u32>(item >>> 32))) & mask;
   while (true) {
-    const at = tableAt + (place << 3);
+    const at = tableAt + (slot << 3);
     const held = load<u64>(at);
     if (held == 0 || held == item) return at;
-    place = (place + 1) & mask;
+    slot = (slot + 1) & mask;
   }
 }

@@ -1,11 +1,148 @@
-/** Generates model.ts, the type declarations that tsc and editors use for steps. The lowering removes its import. */
-import { PLAIN, withoutNull, type Member, type Vocabulary } from "./shapes.js";
+/**
+ * Generates model.ts, the type declarations that tsc and editors use for a protocol's steps. They come from the
+ * vocabulary, which lists the types ("shapes") and globals that steps can use. Nothing in model.ts runs: the compiler
+ * of steps removes its import.
+ */
+import {
+  PLAIN,
+  withoutNull,
+  type Argument,
+  type Member,
+  type Shape,
+  type Vocabulary,
+} from "./shapes.js";
 
 /** First line of model.ts. A model.ts without this line was written by the user. */
 export const WRITTEN =
   "/** Written by hearsay from the model of the declaration; do not edit. */\n";
 
-/** The TypeScript name of a type. Anonymous types are given a name that starts with `$`. */
+const SEND_OPTIONS =
+  "export type SendOptions = { bytes?: u32; after?: u32; isCopy?: bool; overTcp?: bool; inOrder?: bool; isLossless?: bool };\n";
+
+/** Declares `Members$<T>`, an object literal with any of the properties of the record T, but none of its methods. */
+const RECORD_LITERAL =
+  "type Members$<T> = { [K in keyof T as T[K] extends Function ? never : K]?: T[K] };\n";
+
+/** Parameter names for a callback, by its return type: a predicate returns bool, and a comparator returns f64. */
+const CALLBACK_PARAMETERS: Readonly<Record<string, readonly string[]>> = {
+  bool: ["entry", "index"],
+  f64: ["a", "b"],
+};
+
+/**
+ * Returns the text of model.ts.
+ * @param steps the module that declares u32 and the other number types
+ */
+export function typesText({ shapes, aliases, globals }: Vocabulary, steps: string): string {
+  const types = Object.entries(shapes).map(([type, shape]) => typeDeclaration(type, shape));
+  const aliasDeclarations = Object.entries(aliases).map(
+    ([name, type]) => `export type ${name} = ${typeScriptName(type)};\n`,
+  );
+  const globalDeclarations = Object.entries(globals).map(([name, member]) => {
+    return `export declare ${isMethod(member) ? "function" : "const"} ${name}${signature(member)};\n`;
+  });
+  return [
+    WRITTEN,
+    `import type {} from "${steps}";\n`,
+    SEND_OPTIONS,
+    RECORD_LITERAL,
+    ...types,
+    ...aliasDeclarations,
+    ...globalDeclarations,
+  ].join("");
+}
+
+/**
+ * Declares one type. Every value in steps is a number at run time, so a brand lets tsc keep the types apart:
+ *
+ *     export type Node = number & {
+ *       readonly $Node: true;
+ *       readonly isInformed: bool;
+ *     };
+ *
+ * A scope, such as `settings`, is only a namespace for its members, so it becomes a plain object type.
+ */
+function typeDeclaration(type: string, { base, isScope, members, each: iteration }: Shape): string {
+  const name = typeScriptName(type);
+  const head = isScope ? "{\n" : `${base ?? "number"} & {\n  readonly $${name}: true;\n`;
+  const lines = Object.entries(members).map(([key, member]) => memberLine(key, member));
+  if (iteration !== undefined) {
+    const entryType = typeScriptName(iteration.type);
+    lines.push(
+      `  [Symbol.iterator](): Iterator<${entryType}>;\n`,
+      `  forEach(callback: (entry: ${entryType}, index: u32) => unknown): void;\n`,
+    );
+  }
+  return `export type ${name} = ${head}${lines.join("")}};\n`;
+}
+
+function memberLine(name: string, member: Member): string {
+  const isUnavailable = member.refusal !== undefined;
+  if (isUnavailable) return "";
+  const isReadOnlyProperty = !member.set && !isMethod(member);
+  return `  ${isReadOnlyProperty ? "readonly " : ""}${name}${signature(member)};\n`;
+}
+
+/** `takes` lists the parameters of a method. A property has no such list. */
+function isMethod(member: Member): boolean {
+  return member.takes !== undefined;
+}
+
+/** The text after a member's name: `: Type` for a property, or `(parameters): Type` for a method. */
+function signature(member: Member): string {
+  // `node.pick` is generic in the type of the list's entries.
+  const isNodePick = member.picks === true;
+  if (isNodePick)
+    return "<T>(number: u32, list: { readonly length: u32; readonly [index: number]: T }): T | null";
+  const callback = member.loop;
+  if (callback !== undefined) return signatureWithCallback(member, callback);
+  // `push` onto a list of records accepts a record or an object literal.
+  const isRecordPush = member.grows !== undefined;
+  if (isRecordPush) {
+    const record = typeScriptName(member.takes![0]!.type);
+    return `(value: ${record} | Members$<${record}>): u32`;
+  }
+  if (!isMethod(member)) return `: ${typeScriptName(member.type)}`;
+  return `(${methodParameters(member).join(", ")}): ${typeScriptName(member.type)}`;
+}
+
+/** The signature of a method such as `find`: `(callback: (entry: Node, index: u32) => unknown): Node | null`. */
+function signatureWithCallback(method: Member, callback: NonNullable<Member["loop"]>): string {
+  const parameters = callback.takes
+    .map((type, i) => `${CALLBACK_PARAMETERS[callback.result]![i]}: ${typeScriptName(type)}`)
+    .join(", ");
+  const result = callback.result === "bool" ? "unknown" : callback.result;
+  // `get` is the code that a call without a callback compiles to. `sort` may have such code.
+  const needsCallback = method.get === "";
+  return `(callback${needsCallback ? "" : "?"}: (${parameters}) => ${result}): ${typeScriptName(method.type)}`;
+}
+
+/**
+ * Declares a method's parameters. A method that sends a message or sets a timer also takes its contents as an object,
+ * and a message has options too: `members: { count: u32 }, options?: SendOptions`.
+ */
+function methodParameters({ takes, sends }: Member): string[] {
+  const hasDefault = (parameter: Argument): boolean => Boolean(parameter.otherwise);
+  const parameters = takes!.map((parameter) => typedName(parameter, hasDefault(parameter)));
+  if (sends === undefined) return parameters;
+  if (sends.members.length > 0) {
+    const members = sends.members.map((member) => typedName(member, member.isOptional));
+    const isOptional = sends.members.every((member) => member.isOptional);
+    parameters.push(`members${isOptional ? "?" : ""}: { ${members.join("; ")} }`);
+  }
+  const { letter: messageOrTimer } = sends;
+  if (!messageOrTimer.isTimer) parameters.push("options?: SendOptions");
+  return parameters;
+}
+
+function typedName({ name, type }: Argument, isOptional: boolean): string {
+  return `${name}${isOptional ? "?" : ""}: ${typeScriptName(type)}`;
+}
+
+/**
+ * The TypeScript name of a type: `Node?` becomes `Node | null`. Primitive types (PLAIN) and capitalised names are kept.
+ * Any other type gets an identifier that starts with `$`: `typeof Kind` becomes `$typeof_Kind`.
+ */
 function typeScriptName(type: string): string {
   const name = withoutNull(type);
   const isNamed = PLAIN.includes(name) || /^[A-Z]\w*$/.test(name);
@@ -14,86 +151,4 @@ function typeScriptName(type: string): string {
     : `$${name.replaceAll("?", "OrNull").replaceAll("<=", "UpTo").replace(/\W/g, "_")}`;
   const isNullable = name !== type;
   return isNullable ? `${identifier} | null` : identifier;
-}
-
-/** Parameter names for a callback, by its return type. */
-const CALLBACKS: Readonly<Record<string, readonly string[]>> = {
-  bool: ["entry", "index"],
-  f64: ["a", "b"],
-};
-
-/** The signature of a method that takes a callback, such as `find` or `sort`. `loop` describes the callback. */
-function callbackSignature(type: string, get: string, loop: NonNullable<Member["loop"]>): string {
-  const parameters = loop.takes
-    .map((each, i) => `${CALLBACKS[loop.result]![i]}: ${typeScriptName(each)}`)
-    .join(", ");
-  const result = loop.result === "bool" ? "unknown" : loop.result;
-  // `get` is the template for a call without a callback, which `sort` may have.
-  const needsCallback = get === "";
-  return `(callback${needsCallback ? "" : "?"}: (${parameters}) => ${result}): ${typeScriptName(type)}`;
-}
-
-/** The text after a member's name: `: Type` for a property, or `(parameters): Type` for a method. See Member. */
-function signature({ type, get, takes, sends, loop, grows, picks }: Member): string {
-  // `node.pick` is generic in the type of the list's entries.
-  if (picks === true)
-    return "<T>(number: u32, list: { readonly length: u32; readonly [index: number]: T }): T | null";
-  if (loop !== undefined) return callbackSignature(type, get, loop);
-  // Only `push` onto a list of records has `grows`. It also accepts an object literal.
-  if (grows !== undefined)
-    return `(value: ${typeScriptName(takes![0]!.type)} | Members$<${typeScriptName(takes![0]!.type)}>): u32`;
-  const isProperty = takes === undefined;
-  if (isProperty) return `: ${typeScriptName(type)}`;
-  const list = takes.map(
-    (each) => `${each.name}${each.otherwise ? "?" : ""}: ${typeScriptName(each.type)}`,
-  );
-  if (sends !== undefined && sends.members.length > 0) {
-    const members = sends.members.map(
-      (m) => `${m.name}${m.isOptional ? "?" : ""}: ${typeScriptName(m.type)}`,
-    );
-    const isOptional = sends.members.every((member) => member.isOptional);
-    list.push(`members${isOptional ? "?" : ""}: { ${members.join("; ")} }`);
-  }
-  const sendsMessage = sends?.letter.isTimer === false;
-  if (sendsMessage) list.push("options?: SendOptions");
-  return `(${list.join(", ")}): ${typeScriptName(type)}`;
-}
-
-/** @param steps the module that declares u32 and the other numbers */
-export function typesText({ shapes, aliases, globals }: Vocabulary, steps: string): string {
-  const types = Object.entries(shapes).map(([type, { base, isScope, members, each }]) => {
-    const lines = Object.entries(members).map(([name, member]) => {
-      const isUnavailable = member.refusal !== undefined;
-      if (isUnavailable) return "";
-      const isReadOnlyProperty = !member.set && !member.takes;
-      return `  ${isReadOnlyProperty ? "readonly " : ""}${name}${signature(member)};\n`;
-    });
-    // Values are branded numbers, so that tsc keeps their types apart.
-    const head = isScope
-      ? "{\n"
-      : `${base ?? "number"} & {\n  readonly $${typeScriptName(type)}: true;\n`;
-    const iterationMethods =
-      each === undefined
-        ? ""
-        : `  [Symbol.iterator](): Iterator<${typeScriptName(each.type)}>;\n` +
-          `  forEach(callback: (entry: ${typeScriptName(each.type)}, index: u32) => unknown): void;\n`;
-    return `export type ${typeScriptName(type)} = ${head}${lines.join("")}${iterationMethods}};\n`;
-  });
-  const aliasDeclarations = Object.entries(aliases).map(
-    ([name, type]) => `export type ${name} = ${typeScriptName(type)};\n`,
-  );
-  const globalDeclarations = Object.entries(globals).map(([name, member]) => {
-    return `export declare ${member.takes ? "function" : "const"} ${name}${signature(member)};\n`;
-  });
-  const options =
-    "export type SendOptions = { bytes?: u32; after?: u32; isCopy?: bool; overTcp?: bool; inOrder?: bool; isLossless?: bool };\n";
-  return [
-    WRITTEN,
-    `import type {} from "${steps}";\n`,
-    options,
-    "type Members$<T> = { [K in keyof T as T[K] extends Function ? never : K]?: T[K] };\n",
-    ...types,
-    ...aliasDeclarations,
-    ...globalDeclarations,
-  ].join("");
 }

@@ -1,4 +1,8 @@
-/** Builds the vocabulary of a protocol or family: the types and members that its steps can use. */
+/**
+ * Builds the vocabulary of a protocol or family: the types ("shapes") and globals that its steps can use. Each member
+ * of a shape has a `type`, and in `get` the code that reading it compiles to. A Draft is a vocabulary under
+ * construction.
+ */
 import { SIZES_MAX } from "../../../../assembly/runtime/layout/context.js";
 import { checkModel } from "../../../protocols/model-check.js";
 import { layoutOf } from "../../../protocols/model-layout.js";
@@ -33,13 +37,42 @@ export type Declaration = Pick<
  */
 export function vocabularyOf(declaration: Declaration, file: string): Vocabulary {
   try {
-    return draftOf(declaration);
+    return buildVocabulary(declaration);
   } catch (error) {
     throw new InputError(`${file}: model: ${(error as Error).message}`);
   }
 }
 
-function draftOf(declaration: Declaration): Draft {
+function buildVocabulary(declaration: Declaration): Vocabulary {
+  const draft = builtInDraft(declaration);
+  addModelDefinitions(draft);
+  if (!hasCustomLoops(draft.model)) {
+    // Using a member of Node that this model has no memory for becomes an error.
+    // The first field of every rumor protocol is `informed`.
+    const isRumor = draft.numbered.field[0] === "informed";
+    refuseMissing(draft.shapes["Node"]!, isRumor, hasLinks(declaration, draft.layout));
+  }
+  if (draft.model.measuredAs === "detector") addTracked(draft); // the nodes that a failure detector tracks
+  addState(draft);
+  addLetters(draft, declaration); // messages and timers
+  addCells(draft); // the numbers that steps record for the measures
+  addSettings(draft, declaration.parameters);
+  addBatchShapes(draft);
+  return draft;
+}
+
+/** A model that names no standard measures in `measuredAs` brings its own loops. */
+function hasCustomLoops(model: Draft["model"]): boolean {
+  return model.measuredAs === undefined;
+}
+
+/** Whether the protocol keeps state per link, either as a record in its model or as raw words. */
+function hasLinks(declaration: Declaration, layout: Draft["layout"]): boolean {
+  return (layout.link ?? declaration.linkWords) !== undefined;
+}
+
+/** Checks the model, lays out its memory, and returns a draft that has only the built-in shapes and globals. */
+function builtInDraft(declaration: Declaration): Draft {
   const { model = {} } = declaration;
   checkModel(model);
   const layout = layoutOf(model, Object.keys(declaration.parameters));
@@ -48,19 +81,18 @@ function draftOf(declaration: Declaration): Draft {
       `it needs ${layout.table.length} sizes and offsets, but the limit is ${SIZES_MAX}`,
     );
   }
-  // The names of the fields, parameters and cells, in the order in which the engine numbers them.
+  // Generated code refers to each of these names by its index in the list.
   const { Field = [], Parameter = [], Cell = [] } = declaredNames(declaration);
-  const hasLinks = (layout.link ?? declaration.linkWords) !== undefined;
-  const hasCustomLoops = model.measuredAs === undefined;
-  const draft: Draft = {
+  return {
     model,
     layout,
-    // Members add to a message's wire size, except in models with custom loops, which declare real message sizes,
-    // and with `bitRounds`, which uses the sizes of push and pull.
-    sizesMembers: !hasCustomLoops && declaration.bitRounds === undefined,
-    shapes: builtInShapes(hasLinks),
+    // Whether a message's members add to its size on the wire. They do not if the size is given elsewhere: a model with
+    // custom loops declares real message sizes, and a protocol with `bitRounds` uses the sizes of push and pull.
+    sizesMembers: !hasCustomLoops(model) && declaration.bitRounds === undefined,
+    shapes: builtInShapes(hasLinks(declaration, layout)),
     globals: builtInGlobals(),
-    // With `notesLaws`, the steps report violations themselves, so they need no function per `never` invariant.
+    // Laws are the invariants in `never`. The steps need a function for each, unless they report violations
+    // themselves (`notesLaws`).
     laws: declaration.notesLaws === true ? [] : Object.keys(declaration.never ?? {}),
     hasInvariants: declaration.always !== undefined,
     aliases: {},
@@ -74,7 +106,11 @@ function draftOf(declaration: Declaration): Draft {
       modelSize: layout.table.map(({ key }) => key),
     },
   };
-  // The model's enumerations, sizes and types. `nameOf` adds a record, list or set to the shapes on first use.
+}
+
+/** Adds the enumerations, sizes and named types that the model defines. */
+function addModelDefinitions(draft: Draft): void {
+  const { layout } = draft;
   for (const [type, names] of Object.entries(layout.enums))
     addEnumerationOfNames(draft, type, names);
   for (const [name, size] of Object.entries(layout.sizes)) {
@@ -84,22 +120,17 @@ function draftOf(declaration: Declaration): Draft {
     if (Object.hasOwn(draft.shapes, name)) throw new Error(`the name ${name} is taken`);
   }
   for (const [name, type] of Object.entries(layout.types)) {
-    if (nameOf(draft, type) !== name) draft.aliases[name] = nameOf(draft, type);
+    // `nameOf` also adds a record, list or set to the shapes, if it is not there yet.
+    const shapeName = nameOf(draft, type);
+    if (shapeName !== name) draft.aliases[name] = shapeName;
   }
-  if (!hasCustomLoops) {
-    // The first field of every rumor protocol is `informed`.
-    const isRumor = Field[0] === "informed";
-    refuseMissing(draft.shapes["Node"]!, isRumor, hasLinks);
-  }
-  if (model.measuredAs === "detector") addTracked(draft);
-  addState(draft);
-  addLetters(draft, declaration);
-  addCells(draft);
-  addSettings(draft, declaration.parameters);
+}
+
+/** Adds the types of the batches that hooks receive, such as TurnBatch, unless the model uses the name itself. */
+function addBatchShapes(draft: Draft): void {
   for (const [name, shape] of Object.entries(batchShapes())) {
     if (!Object.hasOwn(draft.aliases, name)) draft.shapes[name] ??= shape;
   }
-  return draft;
 }
 
 /** Adds an enumeration, converting each name to an identifier: "push-pull" becomes `pushPull`. */
@@ -115,7 +146,11 @@ function addEnumerationOfNames(draft: Draft, type: string, names: readonly strin
   );
 }
 
-/** Adds each parameter as a member of `settings`: an f64, a u32, a bool (off/on), or an enumeration of its choices. */
+/**
+ * Adds each parameter as a member of `settings`: an f64, a u32, a bool (off/on), or an enumeration of its choices.
+ * In the generated code, `c$` is the worker's context. `$parameter` reads a parameter from it as an f64, and `$setting`
+ * reads one as an integer.
+ */
 function addSettings(draft: Draft, parameters: Protocol["parameters"]): void {
   const { shapes, aliases } = draft;
   const { members } = shapes["settings"]!;
@@ -126,8 +161,9 @@ function addSettings(draft: Draft, parameters: Protocol["parameters"]): void {
     else if (choices.join() === "off,on") members[name] = { type: "bool", get: `(${get} != 0)` };
     else {
       const isTypeNameTaken = Object.hasOwn({ ...shapes, ...aliases }, capitalised(name));
-      members[name] = { type: `${capitalised(name)}${isTypeNameTaken ? "Choice" : ""}`, get };
-      addEnumerationOfNames(draft, members[name].type, choices);
+      const type = `${capitalised(name)}${isTypeNameTaken ? "Choice" : ""}`;
+      members[name] = { type, get };
+      addEnumerationOfNames(draft, type, choices);
     }
   }
 }
