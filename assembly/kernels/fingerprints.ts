@@ -1,26 +1,32 @@
 /**
- * Membership filters that store fingerprints, over batches of 64-bit hashes (u32 pairs, low word first): cuckoo
- * filters (Fan et al. 2014) and, for static sets, xor filters (Graf, Lemire 2020) and binary fuse filters (Graf,
- * Lemire 2022).
+ * Membership filters that store a short fingerprint of each key. They work on batches of 64-bit hashes of the keys
+ * (u32 pairs, low word first). Cuckoo filters come first, then xor and binary fuse filters for static sets.
  * Twin: src/shared/kernels/fingerprints.ts.
  */
 import { xxh64High, xxh64Of8 } from "./xxhash";
 
+// A cuckoo filter (Fan et al. 2014) is an array of buckets of four slots. A key's fingerprint is in one of two buckets.
+// When both are full, an insertion evicts another fingerprint, which moves to its own other bucket.
+
 /** Number of fingerprints that an insertion moves before it gives up, as in the authors' library. */
-const KICKS_MAX: u32 = 500;
+const EVICTIONS_MAX: u32 = 500;
+/** 2^32 divided by the golden ratio. Multiplying by it hashes a fingerprint. */
 const GOLDEN: u32 = 0x9e3779b9;
+const EMPTY: u32 = 0;
+/** What slotWith returns when none of the slots 0 to 3 matches. */
+const NO_SLOT: u32 = 4;
 
 /** Maps a word to 0 .. bound - 1. */
 function scaleBelow(word: u32, bound: u32): u32 {
   return <u32>((<u64>word * <u64>bound) >>> 32);
 }
 
-/** A fingerprint from 1 to 2^bits - 1. It is never 0, which marks an empty slot. */
+/** A fingerprint from 1 to 2^bits - 1. It is never EMPTY. */
 function cuckooFingerprint(low: u32, bits: u32): u32 {
   return 1 + scaleBelow(low, (<u32>1 << bits) - 1);
 }
 
-/** The other bucket of a fingerprint. Applied twice it returns the first bucket, for any number of buckets. */
+/** A fingerprint's two buckets add up to a hash of the fingerprint, modulo `buckets`, so each gives the other. */
 function otherBucket(bucket: u32, fingerprint: u32, buckets: u32): u32 {
   const sum = scaleBelow(fingerprint * GOLDEN, buckets);
   return sum >= bucket ? sum - bucket : sum + buckets - bucket;
@@ -35,12 +41,14 @@ function setSlot(filterAt: u32, slot: u32, bits: u32, value: u32): void {
   else store<u16>(filterAt + (slot << 1), <u16>value);
 }
 
-/** The first of the bucket's four slots that contains `value`; 4 when none does. */
+/** The first of the bucket's four slots that contains `value`; NO_SLOT when none does. */
 function slotWith(filterAt: u32, bucket: u32, bits: u32, value: u32): u32 {
-  // SWAR zero test: the lowest bit set in the result marks the first slot of x that is zero.
+  // The whole bucket is XORed with four copies of `value`, so a matching slot is zero in x. The standard test for a
+  // zero byte, (x - 0x0101..) & ~x & 0x8080.., has its lowest set bit in the first such slot. Dividing that bit's
+  // position by the width of a slot gives the slot's number.
   if (bits == 8) {
     const x = load<u32>(filterAt + (bucket << 2)) ^ (value * 0x01010101);
-    // Bit 39 stands for a fifth slot, so that the result is 4 when none matches.
+    // Bit 39 stands for a fifth slot, so that the result is NO_SLOT when none matches.
     return <u32>ctz<u64>(<u64>((x - 0x01010101) & ~x & 0x80808080) | 0x8000000000) >>> 3;
   }
   const x = load<u64>(filterAt + (bucket << 3)) ^ (<u64>value * 0x0001000100010001);
@@ -48,13 +56,13 @@ function slotWith(filterAt: u32, bucket: u32, bits: u32, value: u32): u32 {
 }
 
 /**
- * Replaces `value` in the bucket by `next`.
+ * Replaces `value` in the bucket by `replacement`.
  * @returns 1, or 0 when the bucket does not contain `value`
  */
-function replaceInBucket(filterAt: u32, bucket: u32, bits: u32, value: u32, next: u32): u32 {
+function replaceInBucket(filterAt: u32, bucket: u32, bits: u32, value: u32, replacement: u32): u32 {
   const slot = slotWith(filterAt, bucket, bits, value);
-  if (slot == 4) return 0;
-  setSlot(filterAt, (bucket << 2) + slot, bits, next);
+  if (slot == NO_SLOT) return 0;
+  setSlot(filterAt, (bucket << 2) + slot, bits, replacement);
   return 1;
 }
 
@@ -72,20 +80,24 @@ export function cuckooInsert(
     const low = load<u32>(hashesAt + (i << 3)), high = load<u32>(hashesAt + (i << 3), 4);
     const fingerprint = cuckooFingerprint(low, bits);
     const first = scaleBelow(high, buckets);
-    if (replaceInBucket(filterAt, first, bits, 0, fingerprint) == 1) continue;
+    if (replaceInBucket(filterAt, first, bits, EMPTY, fingerprint) == 1) continue;
     const second = otherBucket(first, fingerprint, buckets);
-    if (replaceInBucket(filterAt, second, bits, 0, fingerprint) == 1) continue;
+    if (replaceInBucket(filterAt, second, bits, EMPTY, fingerprint) == 1) continue;
     if (insertByEviction(filterAt, buckets, bits, fingerprint, second, low, pathAt) == 0) return i;
   }
   return count;
 }
 
-/** Moves fingerprints to their other buckets until one finds a free slot. Undoes all moves when none does. */
+/**
+ * Puts the fingerprint `carried` in a random slot of the full bucket `start`, and carries the evicted fingerprint to
+ * its other bucket, and so on until a bucket has a free slot. `pathAt` records the overwritten slots.
+ * @returns 1 on success; 0 if it gave up and undid all moves
+ */
 function insertByEviction(
   filterAt: u32, buckets: u32, bits: u32, carried: u32, start: u32, seed: u32, pathAt: u32,
 ): u32 {
   let bucket = start, state = seed;
-  for (let step: u32 = 0; step < KICKS_MAX; step++) {
+  for (let step: u32 = 0; step < EVICTIONS_MAX; step++) {
     state = state * 1664525 + 1013904223; // The LCG of Numerical Recipes; its top two bits pick the slot.
     const slot = (bucket << 2) + (state >>> 30);
     const moved = slotValue(filterAt, slot, bits);
@@ -93,9 +105,10 @@ function insertByEviction(
     store<u32>(pathAt + (step << 2), slot);
     carried = moved;
     bucket = otherBucket(bucket, carried, buckets);
-    if (replaceInBucket(filterAt, bucket, bits, 0, carried) == 1) return 1;
+    if (replaceInBucket(filterAt, bucket, bits, EMPTY, carried) == 1) return 1;
   }
-  for (let step = KICKS_MAX; step > 0; step--) {
+  // Undo the moves, last first.
+  for (let step = EVICTIONS_MAX; step > 0; step--) {
     const slot = load<u32>(pathAt + ((step - 1) << 2));
     const moved = slotValue(filterAt, slot, bits);
     setSlot(filterAt, slot, bits, carried);
@@ -115,10 +128,10 @@ export function cuckooRemove(
   for (let i: u32 = 0; i < count; i++) {
     const fingerprint = cuckooFingerprint(load<u32>(hashesAt + (i << 3)), bits);
     const first = scaleBelow(load<u32>(hashesAt + (i << 3), 4), buckets);
-    if (replaceInBucket(filterAt, first, bits, fingerprint, 0) == 1) found++;
+    if (replaceInBucket(filterAt, first, bits, fingerprint, EMPTY) == 1) found++;
     else {
       const second = otherBucket(first, fingerprint, buckets);
-      found += replaceInBucket(filterAt, second, bits, fingerprint, 0);
+      found += replaceInBucket(filterAt, second, bits, fingerprint, EMPTY);
     }
   }
   return found;
@@ -137,8 +150,8 @@ export function cuckooQuery(
     const first = scaleBelow(load<u32>(hashesAt + (i << 3), 4), buckets);
     const second = otherBucket(first, fingerprint, buckets);
     const hit = u32(
-      slotWith(filterAt, first, bits, fingerprint) < 4 ||
-      slotWith(filterAt, second, bits, fingerprint) < 4,
+      slotWith(filterAt, first, bits, fingerprint) < NO_SLOT ||
+      slotWith(filterAt, second, bits, fingerprint) < NO_SLOT,
     );
     store<u8>(resultAt + i, <u8>hit);
     hits += hit;
@@ -146,44 +159,48 @@ export function cuckooQuery(
   return hits;
 }
 
-/**
- * Returns the hash itself for seed 0, and otherwise rehashes it. If peeling fails, a new seed maps all keys to new
- * slots.
- */
+// Xor filters (Graf, Lemire 2020) and binary fuse filters (Graf, Lemire 2022) are arrays of one-byte slots. Each key
+// has three slots, whose XOR is its fingerprint. The two kinds differ only in where those slots are:
+// - An xor filter has three parts of `third` slots each. A key has one slot in each part.
+// - A fuse filter has many segments of `length` slots each. A key's first slot is below `starts`, and its other two
+//   are in the next two segments.
+// To build a filter, call xorPlaces or fusePlaces, then peelTriples. If that fails, repeat with another seed.
+
+/** Returns the hash at `at` for seed 0, and otherwise rehashes it, so that each seed gives the keys other slots. */
 function seededHash(at: u32, seed: u32): u64 {
   if (seed == 0) return load<u64>(at);
   const low = xxh64Of8(load<u32>(at), load<u32>(at, 4), seed, 0);
   return <u64>low | (<u64>xxh64High() << 32);
 }
 
-function fingerprintOf(hash: u64): u32 {
+function byteFingerprint(hash: u64): u32 {
   return <u32>(hash ^ (hash >>> 32)) & 0xff;
 }
 
 /**
  * A key's slot in part 0, 1 or 2 of an xor filter. The parts use the hash bits from 63, 42 and 21 downwards.
- * @param third the number of slots in each part
+ * @param partSlots the number of slots in each part
  */
-function xorPlace(hash: u64, third: u32, part: u32): u32 {
-  return part * third + scaleBelow(<u32>rotl<u64>(hash, 32 + 21 * part), third);
+function xorSlot(hash: u64, partSlots: u32, part: u32): u32 {
+  return part * partSlots + scaleBelow(<u32>rotl<u64>(hash, 32 + 21 * part), partSlots);
 }
 
 /** A key's first slot in a binary fuse filter. `starts` is the number of slots that can be a first slot. */
-function fuseStart(hash: u64, starts: u32): u32 {
+function fuseFirstSlot(hash: u64, starts: u32): u32 {
   return scaleBelow(<u32>(hash >>> 32), starts);
 }
 
-/** A key's second (`part` 1) or third (`part` 2) slot, in the segments of `length` slots that follow `start`'s. */
-function fusePlace(hash: u64, start: u32, length: u32, part: u32): u32 {
-  // As in the paper, the offsets in the second and third segments come from other bits of the hash.
+/** A key's slot in the segment that is `part` (1 or 2) segments after that of its first slot. */
+function fuseSlot(hash: u64, firstSlot: u32, segmentSlots: u32, part: u32): u32 {
+  // As in the paper, the position within the segment is that of the first slot, XORed with other bits of the hash.
   const offset = part == 1 ? <u32>(hash >>> 18) : <u32>hash;
-  return (start + part * length) ^ (offset & (length - 1));
+  return (firstSlot + part * segmentSlots) ^ (offset & (segmentSlots - 1));
 }
 
 /**
  * Computes each hash's three slots and fingerprint for peelTriples. Sorted hashes give sorted first slots.
- * @param placesAt u32[3 * count]
- * @param printsAt u8[count]
+ * @param placesAt u32[3 * count]; receives three slot numbers (12 bytes) per key
+ * @param printsAt u8[count]; receives the fingerprints
  */
 export function xorPlaces(
   hashesAt: u32, count: u32, seed: u32, third: u32, placesAt: u32, printsAt: u32,
@@ -191,10 +208,10 @@ export function xorPlaces(
   for (let i: u32 = 0; i < count; i++) {
     const hash = seededHash(hashesAt + (i << 3), seed);
     const at = placesAt + i * 12;
-    store<u32>(at, xorPlace(hash, third, 0));
-    store<u32>(at, xorPlace(hash, third, 1), 4);
-    store<u32>(at, xorPlace(hash, third, 2), 8);
-    store<u8>(printsAt + i, <u8>fingerprintOf(hash));
+    store<u32>(at, xorSlot(hash, third, 0));
+    store<u32>(at, xorSlot(hash, third, 1), 4);
+    store<u32>(at, xorSlot(hash, third, 2), 8);
+    store<u8>(printsAt + i, <u8>byteFingerprint(hash));
   }
 }
 
@@ -207,18 +224,19 @@ export function fusePlaces(
 ): void {
   for (let i: u32 = 0; i < count; i++) {
     const hash = seededHash(hashesAt + (i << 3), seed);
-    const start = fuseStart(hash, starts);
+    const firstSlot = fuseFirstSlot(hash, starts);
     const at = placesAt + i * 12;
-    store<u32>(at, start);
-    store<u32>(at, fusePlace(hash, start, length, 1), 4);
-    store<u32>(at, fusePlace(hash, start, length, 2), 8);
-    store<u8>(printsAt + i, <u8>fingerprintOf(hash));
+    store<u32>(at, firstSlot);
+    store<u32>(at, fuseSlot(hash, firstSlot, length, 1), 4);
+    store<u32>(at, fuseSlot(hash, firstSlot, length, 2), 8);
+    store<u8>(printsAt + i, <u8>byteFingerprint(hash));
   }
 }
 
 /**
- * Fills `filterAt` so that the XOR of each key's three slots is its fingerprint. It repeatedly peels off a key that is
- * alone in a slot, then assigns values in reverse order.
+ * Fills `filterAt` so that the XOR of each key's three slots is its fingerprint. Keys are numbered 0 .. count - 1.
+ * It "peels" the keys: it repeatedly removes a key that is the only one left in some slot. That slot becomes the key's
+ * own slot, whose value can be chosen to suit that key.
  * @param filterAt u8[slots], zeroed
  * @param scratchAt u32[3 * slots + count], zeroed
  * @returns 1 on success; 0 if peeling gets stuck, in which case another seed is needed
@@ -226,53 +244,62 @@ export function fusePlaces(
 export function peelTriples(
   filterAt: u32, slots: u32, placesAt: u32, printsAt: u32, count: u32, scratchAt: u32,
 ): u32 {
-  // The scratch holds two words per slot (see updateSlot), a queue of slots with one key, and the keys in peel order.
+  // The scratch memory holds three arrays:
+  //   scratchAt  { u32 keyCount, u32 xorOfKeys }[slots], a tally of the keys that are left in each slot
+  //   queueAt    u32[slots], slots that have come down to one key
+  //   orderAt    u32[count], the peeled keys in order
   const queueAt = scratchAt + (slots << 3), orderAt = queueAt + (slots << 2);
+
+  // Tally every key in its three slots.
   for (let key: u32 = 0; key < count; key++) {
     const at = placesAt + key * 12;
-    updateSlot(scratchAt, load<u32>(at), key, 1);
-    updateSlot(scratchAt, load<u32>(at, 4), key, 1);
-    updateSlot(scratchAt, load<u32>(at, 8), key, 1);
+    updateTally(scratchAt, load<u32>(at), key, 1);
+    updateTally(scratchAt, load<u32>(at, 4), key, 1);
+    updateTally(scratchAt, load<u32>(at, 8), key, 1);
   }
-  let waiting: u32 = 0, peeled: u32 = 0;
+
+  // Peel. In a slot with one key, xorOfKeys is that key.
+  let queued: u32 = 0, peeled: u32 = 0;
   for (let slot: u32 = 0; slot < slots; slot++) {
-    if (load<u32>(scratchAt + (slot << 3)) == 1) store<u32>(queueAt + (waiting++ << 2), slot);
+    if (load<u32>(scratchAt + (slot << 3)) == 1) store<u32>(queueAt + (queued++ << 2), slot);
   }
-  for (let next: u32 = 0; next < waiting; next++) {
+  for (let next: u32 = 0; next < queued; next++) {
     const slot = load<u32>(queueAt + (next << 2));
     if (load<u32>(scratchAt + (slot << 3)) != 1) continue;
     const key = load<u32>(scratchAt + (slot << 3), 4);
-    // The front of the queue has been read, so it can store the slots of removed keys.
+    // The front of the queue has already been read. It is reused for the own slot of each peeled key.
     store<u32>(queueAt + (peeled << 2), slot);
     store<u32>(orderAt + (peeled << 2), key);
     peeled++;
-    for (let place: u32 = 0; place < 12; place += 4) {
-      const other = load<u32>(placesAt + key * 12 + place);
-      if (updateSlot(scratchAt, other, key, -1) == 1) store<u32>(queueAt + (waiting++ << 2), other);
+    for (let offset: u32 = 0; offset < 12; offset += 4) {
+      const keySlot = load<u32>(placesAt + key * 12 + offset);
+      if (updateTally(scratchAt, keySlot, key, -1) == 1) store<u32>(queueAt + (queued++ << 2), keySlot);
     }
   }
   if (peeled != count) return 0;
+
+  // Fill the own slots, last peeled first, so that no write changes a slot of a key that is already done.
   for (; peeled > 0; peeled--) {
     const key = load<u32>(orderAt + ((peeled - 1) << 2));
     const at = placesAt + key * 12;
-    const print = <u32>load<u8>(printsAt + key) ^ xorOfSlots(
+    const value = <u32>load<u8>(printsAt + key) ^ xorOfSlots(
       filterAt, load<u32>(at), load<u32>(at, 4), load<u32>(at, 8),
     );
-    store<u8>(filterAt + load<u32>(queueAt + ((peeled - 1) << 2)), <u8>print);
+    store<u8>(filterAt + load<u32>(queueAt + ((peeled - 1) << 2)), <u8>value);
   }
   return 1;
 }
 
 /**
- * Adds or removes a key at a slot. The slot stores the number of its keys and their XOR.
+ * Adds a key to a slot's tally (`change` 1) or removes it (-1).
  * @returns number of keys at the slot
  */
-function updateSlot(linksAt: u32, slot: u32, key: u32, by: i32): u32 {
-  const at = linksAt + (slot << 3);
-  const keys = load<u32>(at) + by;
-  store<u32>(at, keys);
+function updateTally(talliesAt: u32, slot: u32, key: u32, change: i32): u32 {
+  const at = talliesAt + (slot << 3);
+  const keyCount = load<u32>(at) + change;
+  store<u32>(at, keyCount);
   store<u32>(at, load<u32>(at, 4) ^ key, 4);
-  return keys;
+  return keyCount;
 }
 
 function xorOfSlots(filterAt: u32, a: u32, b: u32, c: u32): u32 {
@@ -290,9 +317,9 @@ export function xorQuery(
   for (let i: u32 = 0; i < count; i++) {
     const hash = seededHash(hashesAt + (i << 3), seed);
     const stored = xorOfSlots(
-      filterAt, xorPlace(hash, third, 0), xorPlace(hash, third, 1), xorPlace(hash, third, 2),
+      filterAt, xorSlot(hash, third, 0), xorSlot(hash, third, 1), xorSlot(hash, third, 2),
     );
-    const hit = u32(stored == fingerprintOf(hash));
+    const hit = u32(stored == byteFingerprint(hash));
     store<u8>(resultAt + i, <u8>hit);
     hits += hit;
   }
@@ -306,11 +333,11 @@ export function fuseQuery(
   let hits: u32 = 0;
   for (let i: u32 = 0; i < count; i++) {
     const hash = seededHash(hashesAt + (i << 3), seed);
-    const start = fuseStart(hash, starts);
+    const firstSlot = fuseFirstSlot(hash, starts);
     const stored = xorOfSlots(
-      filterAt, start, fusePlace(hash, start, length, 1), fusePlace(hash, start, length, 2),
+      filterAt, firstSlot, fuseSlot(hash, firstSlot, length, 1), fuseSlot(hash, firstSlot, length, 2),
     );
-    const hit = u32(stored == fingerprintOf(hash));
+    const hit = u32(stored == byteFingerprint(hash));
     store<u8>(resultAt + i, <u8>hit);
     hits += hit;
   }

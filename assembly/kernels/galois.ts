@@ -1,12 +1,15 @@
 /**
- * GF(2^bits) arithmetic for PinSketch, with 12, 32 or 64 bits. An element is a u64 whose bit i is the coefficient of
- * x^i, and addition is XOR. A linear map (multiplication by a constant, or squaring) is a lookup table u64[16][16],
- * indexed by nibble position and value.
+ * Arithmetic in the finite field GF(2^bits), with 12, 32 or 64 bits, for PinSketch set reconciliation.
+ * An element is a polynomial in x, stored as a u64 whose bit i is the coefficient of x^i. Addition is XOR.
+ *
+ * Squaring and multiplication by a constant are linear maps: map(a ^ b) = map(a) ^ map(b). A map is therefore stored
+ * as a table u64[16][16], with one row per nibble of the input: table[row][n] = map(n << 4 * row). For example,
+ * map(0x5a) = table[0][0xa] ^ table[1][0x5].
  * Twin: src/shared/kernels/galois.ts.
  */
 
-/** Table size in bytes per input nibble: sixteen u64 entries. */
-const WINDOW_BYTES: u32 = 128;
+/** Size of one row of a table: sixteen u64 entries. */
+const ROW_BYTES: u32 = 128;
 
 /**
  * Builds the lookup table for multiplying by the element at `factorAt`.
@@ -14,10 +17,10 @@ const WINDOW_BYTES: u32 = 128;
  */
 export function gfTimesTable(tableAt: u32, factorAt: u32, bits: u32): void {
   const modulus = modulusOf(bits);
-  let image = load<u64>(factorAt);
+  let mappedBit = load<u64>(factorAt);
   for (let bit: u32 = 0; bit < bits; bit++) {
-    addImage(tableAt, bit, image);
-    image = timesX(image, bits, modulus);
+    addBitToTable(tableAt, bit, mappedBit);
+    mappedBit = timesX(mappedBit, bits, modulus);
   }
 }
 
@@ -27,10 +30,10 @@ export function gfTimesTable(tableAt: u32, factorAt: u32, bits: u32): void {
  */
 export function gfSquareTable(tableAt: u32, bits: u32): void {
   const modulus = modulusOf(bits);
-  let image: u64 = 1;
+  let mappedBit: u64 = 1;
   for (let bit: u32 = 0; bit < bits; bit++) {
-    addImage(tableAt, bit, image);
-    image = timesX(timesX(image, bits, modulus), bits, modulus);
+    addBitToTable(tableAt, bit, mappedBit);
+    mappedBit = timesX(timesX(mappedBit, bits, modulus), bits, modulus);
   }
 }
 
@@ -61,23 +64,26 @@ export function gfDot(outAt: u32, aAt: u32, bLastAt: u32, count: u32, bits: u32)
 }
 
 /**
- * Computes 1 / a = a^(2^bits - 2) by the Itoh-Tsujii method, which builds up a^(2^k - 1) until k = bits - 1.
+ * Computes 1 / a = a^(2^bits - 2) by the Itoh-Tsujii method, which builds up a^(2^(bits - 1) - 1) and squares it.
  * @param aAt an element other than 0
  * @param squareAt table of squaring
  */
 export function gfInvert(outAt: u32, aAt: u32, bits: u32, squareAt: u32): void {
   const modulus = modulusOf(bits);
   const a = load<u64>(aAt);
-  const last = bits - 1;
+  const finalK = bits - 1;
   let power = a;
   let k: u32 = 1;
-  // Reads the bits of `last` below its top bit. Each bit doubles k, and a set bit adds 1. power = a^(2^k - 1).
-  for (let shift = 30 - clz(last); i32(shift) >= 0; shift--) {
+  // The loop keeps power = a^(2^k - 1). It reads the bits of finalK downwards, from the one below the highest set bit
+  // (which is bit 31 - clz). Each bit doubles k, and a set bit then adds 1. For finalK = 0b1011, k is 1, 2, 5, 11.
+  for (let shift = 30 - clz(finalK); i32(shift) >= 0; shift--) {
+    // power * power^(2^k) = a^(2^2k - 1)
     let raised = power;
     for (let i: u32 = 0; i < k; i++) raised = applyMap(raised, squareAt);
     power = product(power, raised, bits, modulus);
     k <<= 1;
-    if (((last >>> shift) & 1) != 0) {
+    if (((finalK >>> shift) & 1) != 0) {
+      // power^2 * a = a^(2^(k + 1) - 1)
       power = product(applyMap(power, squareAt), a, bits, modulus);
       k++;
     }
@@ -99,13 +105,15 @@ export function gfDivide(
     k--;
     const leading = polyAt + (k << 3);
     if (load<u64>(leading) == 0) continue;
+    // Long division: subtract (XOR) leading * divisor from the coefficients below. `leading` stays, as the quotient's.
     gfTimesTable(tableAt, leading, bits);
     gfMapAdd(leading - (degree << 3), divisorAt, degree, tableAt);
   }
 }
 
 /**
- * Adds the odd powers x, x^3, x^5, ... of every element to a sketch.
+ * Adds elements to a sketch. A sketch is an array of "syndromes": syndrome j is the sum of e^(2j + 1) over all its
+ * elements e.
  * @param syndromesAt u64[capacity]
  * @param elementsAt u64[count], none 0
  * @param tableAt u64[256], overwritten
@@ -119,6 +127,7 @@ export function gfSyndromes(
   const end = syndromesAt + (capacity << 3);
   for (let i: u32 = 0; i < count; i++) {
     let power = load<u64>(elementsAt + (i << 3));
+    // Each odd power is the previous one times e^2, so build the table for that factor.
     store<u64>(powerAt, applyMap(power, squareAt));
     gfTimesTable(tableAt, powerAt, bits);
     for (let p = syndromesAt; p < end; p += 8) {
@@ -128,17 +137,18 @@ export function gfSyndromes(
   }
 }
 
-/** Irreducible polynomials of minisketch (src/fields). The highest term is left out for 64 bits. */
+/** The polynomial that products are reduced by, as in minisketch (src/fields). x^64 does not fit and is left out. */
 function modulusOf(bits: u32): u64 {
   if (bits == 64) return 0x1b; // x^64 + x^4 + x^3 + x + 1
   return bits == 32 ? 0x10000008d : 0x1009; // x^32 + x^7 + x^3 + x^2 + 1, x^12 + x^3 + 1
 }
 
-/** Multiplies by x, and subtracts the modulus if the top coefficient overflows. */
+/** Multiplies by x, and subtracts the modulus if the top coefficient overflows. 0 - bit is a mask: all ones or zero. */
 function timesX(a: u64, bits: u32, modulus: u64): u64 {
   return (a << 1) ^ (modulus & (0 - (a >>> (bits - 1))));
 }
 
+/** Multiplies two elements by shift and add: for each bit of b from the top, result = result * x + (bit ? a : 0). */
 function product(a: u64, b: u64, bits: u32, modulus: u64): u64 {
   let result: u64 = 0;
   for (let bit = bits - 1; i32(bit) >= 0; bit--) {
@@ -147,13 +157,16 @@ function product(a: u64, b: u64, bits: u32, modulus: u64): u64 {
   return result;
 }
 
-/** Adds the image of x^bit to the table. This completes the entries whose highest bit is this one. */
-function addImage(tableAt: u32, bit: u32, image: u64): void {
-  const window = tableAt + (bit >>> 2) * WINDOW_BYTES;
-  const half: u32 = 1 << (bit & 3);
-  if (half == 1) store<u64>(window, 0);
-  for (let i: u32 = 0; i < half; i++) {
-    store<u64>(window + ((half + i) << 3), load<u64>(window + (i << 3)) ^ image);
+/**
+ * Extends a table by one input bit, given mappedBit = map(1 << bit). Bits must be added in ascending order.
+ * For example, bit 2 of a nibble has the value 4. It fills entries 4 to 7 of its row: entries 0 to 3, XOR mappedBit.
+ */
+function addBitToTable(tableAt: u32, bit: u32, mappedBit: u64): void {
+  const rowAt = tableAt + (bit >>> 2) * ROW_BYTES;
+  const bitValue: u32 = 1 << (bit & 3);
+  if (bitValue == 1) store<u64>(rowAt, 0);
+  for (let i: u32 = 0; i < bitValue; i++) {
+    store<u64>(rowAt + ((bitValue + i) << 3), load<u64>(rowAt + (i << 3)) ^ mappedBit);
   }
 }
 
@@ -161,7 +174,7 @@ function addImage(tableAt: u32, bit: u32, image: u64): void {
 function applyMap(element: u64, tableAt: u32): u64 {
   const low = applyMapToHalf(<u32>element, tableAt);
   const high = <u32>(element >>> 32);
-  return high == 0 ? low : low ^ applyMapToHalf(high, tableAt + 8 * WINDOW_BYTES);
+  return high == 0 ? low : low ^ applyMapToHalf(high, tableAt + 8 * ROW_BYTES);
 }
 
 /**

@@ -1,8 +1,12 @@
 /**
- * Rateless IBLT (Yang, Gilad, Alizadeh, SIGCOMM 2024): an endless sequence of coded symbols, each a 16-byte cell
- * { i32 count, u32 checkSum, u64 idSum }. Symbol i contains an id with probability 1 / (1 + i/2). The paper's skip
- * sampler (section 4.2) chooses an id's next symbol, using a generator seeded with the id's hash. A "source" tracks
- * one id's progress through the sequence in 24 bytes: { u64 id, u64 state, u32 next, u32 check }.
+ * Rateless invertible Bloom lookup table (Yang, Gilad, Alizadeh, SIGCOMM 2024), for finding the difference of two sets.
+ *
+ * A set of ids is encoded as an endless sequence of "symbols". Each symbol sums up some of the ids in a 16-byte cell,
+ * { i32 count, u32 checksum, u64 idSum }: their number, the XOR of their checksums, and the XOR of the ids themselves.
+ * Symbol i contains an id with probability 1 / (1 + i/2), so symbol 0 contains them all.
+ *
+ * Each id has its own random generator, seeded with its hash, that picks the next symbol to contain it. A "source"
+ * records how far an id has got, in 24 bytes: { u64 id, u64 generator state, u32 next symbol's index, u32 checksum }.
  * Twin: src/shared/kernels/iblt-rateless.ts.
  */
 import { xxh64Of8, xxh64High } from "./xxhash";
@@ -13,9 +17,11 @@ const SOURCE_BYTES: u32 = 24;
 /** Byte offsets of the fields of a source that follow its id. */
 const SOURCE_STATE: u32 = 8;
 const SOURCE_NEXT: u32 = 16;
-const SOURCE_CHECK: u32 = 20;
-/** Index of a symbol that no sequence reaches. */
+const SOURCE_CHECKSUM: u32 = 20;
+/** The largest u32. A source whose next symbol is beyond it stores this index, which no sequence reaches. */
 const NEVER: f64 = 4294967295.0;
+/** What ratelessDecode returns when it has not recovered all ids. */
+const INCOMPLETE: u32 = 0;
 
 /** Writes the sources of u64[count] ids. Each begins with symbol 0. */
 export function ratelessPrepare(sourcesAt: u32, idsAt: u32, count: u32, seed: u32): void {
@@ -27,7 +33,8 @@ export function ratelessPrepare(sourcesAt: u32, idsAt: u32, count: u32, seed: u3
 }
 
 /**
- * Adds (sign 1) or removes (sign -1) sources in the symbols start .. end - 1 and moves them past `end`.
+ * Adds (sign 1) or removes (sign -1) the sources' ids in the symbols start .. end - 1. Afterwards, each source's next
+ * symbol is `end` or later.
  * @param cellsAt cells[end - start], symbol `start` first
  * @param sourcesAt sources whose next symbol is `start` or later
  */
@@ -36,19 +43,18 @@ export function ratelessEncode(
 ): void {
   const sourcesEnd = sourcesAt + count * SOURCE_BYTES;
   const endAsDouble = <f64>end;
-  // A cell is one vector: `counts` is added to its count, and `sums` is XORed into its checksum and id sum.
-  const counts = i32x4.replace_lane(i32x4.splat(0), 0, sign);
-  // The address that symbol 0 would have.
-  const base = cellsAt - (start << 4);
+  // A cell is one vector: `countLane` is added to its count, and `xorLanes` is XORed into its checksum and id sum.
+  const countLane = i32x4.replace_lane(i32x4.splat(0), 0, sign);
+  const symbolZeroAt = cellsAt - (start << 4);
   for (let source = sourcesAt; source < sourcesEnd; source += SOURCE_BYTES) {
     if (load<u32>(source, SOURCE_NEXT) >= end) continue;
     // The index stays a double. Conversions would double the time from one symbol to the next.
     let next = <f64>load<u32>(source, SOURCE_NEXT);
     let state = load<u64>(source, SOURCE_STATE);
-    const sums = i64x2(<u64>load<u32>(source, SOURCE_CHECK) << 32, load<u64>(source));
+    const xorLanes = i64x2(<u64>load<u32>(source, SOURCE_CHECKSUM) << 32, load<u64>(source));
     do {
-      const cell = base + (wholeToU32(next) << 4);
-      v128.store(cell, i32x4.add(v128.xor(v128.load(cell), sums), counts));
+      const cell = symbolZeroAt + (wholeToU32(next) << 4);
+      v128.store(cell, i32x4.add(v128.xor(v128.load(cell), xorLanes), countLane));
       state *= MULTIPLIER;
       next = nextSymbol(next, state);
     } while (next < endAsDouble);
@@ -58,14 +64,18 @@ export function ratelessEncode(
 }
 
 /**
- * Adds the symbols from .. end - 1 one by one and recovers ids, until symbol 0, which contains every id, is empty.
- * Recovered ids are removed from all symbols below `end`.
+ * Recovers the ids in which two sets differ, from one set's symbols minus the other's. An id that only the first set
+ * has counts 1 ("plus"), and an id that only the second has counts -1 ("minus").
+ *
+ * A symbol is "pure" when it holds exactly one id, which can then be read from it. Removing that id from all symbols
+ * below `end` may make others pure. The function brings the symbols `from` .. `end` - 1 into use one at a time, and
+ * stops as soon as symbol 0 is empty, because then no id is left.
  * @param cellsAt cells[end], symbol 0 first: differences of two sets' symbols
  * @param plusAt sources[end] of the ids with count 1; new ones are appended to those found earlier
  * @param minusAt sources[end] of the ids with count -1
  * @param foundAt u32[2]: numbers of plus and minus sources, read and written
  * @param stackAt u32[end], overwritten
- * @returns the number of symbols used when all ids were recovered, 0 when more are needed
+ * @returns the number of symbols used when all ids were recovered, INCOMPLETE when more are needed
  */
 export function ratelessDecode(
   cellsAt: u32, from: u32, end: u32, plusAt: u32, minusAt: u32, foundAt: u32, stackAt: u32,
@@ -74,29 +84,30 @@ export function ratelessDecode(
   const endAsDouble = <f64>end;
   for (let symbolsUsed = from + 1; symbolsUsed <= end; symbolsUsed++) {
     store<u32>(stackAt, symbolsUsed - 1);
-    // Peel: remove the id of a pure symbol from all its symbols, and push those that become pure.
+    // The stack holds the indexes of `depth` symbols that may be pure.
     for (let depth: u32 = 1; depth != 0; ) {
       const cell = cellsAt + (load<u32>(stackAt + (--depth << 2)) << 4);
       if (!isPure(cell, seed)) continue;
       const pureCell = v128.load(cell);
       const isPlus = load<i32>(cell) == 1;
       // Split the cell into its count, which is subtracted, and its checksum and id, which are XORed out.
-      const counts = v128.and(pureCell, i64x2(0xffffffff, 0));
-      const sums = v128.xor(pureCell, counts);
-      const counterAt = foundAt + (isPlus ? 0 : 4);
-      const found = load<u32>(counterAt);
-      if (found == end) return 0; // Valid input cannot contain more ids than symbols.
-      store<u32>(counterAt, found + 1);
+      const countLane = v128.and(pureCell, i64x2(0xffffffff, 0));
+      const xorLanes = v128.xor(pureCell, countLane);
+      const foundCountAt = foundAt + (isPlus ? 0 : 4);
+      const found = load<u32>(foundCountAt);
+      if (found == end) return INCOMPLETE; // Valid input cannot contain more ids than symbols.
+      store<u32>(foundCountAt, found + 1);
       const id = load<u64>(cell, 8);
       const hash = hashOf(id, seed);
+      // Replay the id's generator to remove it from each of its symbols. Push those in use that become pure.
       let state = hash;
       let next: f64 = 0;
       while (next < endAsDouble) {
         const index = wholeToU32(next);
         const other = cellsAt + (index << 4);
-        const updatedCell = i32x4.sub(v128.xor(v128.load(other), sums), counts);
+        const updatedCell = i32x4.sub(v128.xor(v128.load(other), xorLanes), countLane);
         v128.store(other, updatedCell);
-        // A symbol becomes pure (holds a single id) at most once, so only false matches can fill the stack.
+        // A symbol becomes pure at most once, so `depth < end` only fails after chance matches of checksums.
         const newCount = i32x4.extract_lane(updatedCell, 0);
         if (isPlusOrMinusOne(newCount) && index < symbolsUsed && depth < end && checksumMatches(other, seed)) {
           store<u32>(stackAt + (depth++ << 2), index);
@@ -104,21 +115,22 @@ export function ratelessDecode(
         state *= MULTIPLIER;
         next = nextSymbol(next, state);
       }
+      // Record the id as a source that continues at `end` or later, so that it can be removed from later symbols too.
       const source = (isPlus ? plusAt : minusAt) + found * SOURCE_BYTES;
       writeSource(source, id, hash, wholeToU32(min(next, NEVER)));
       store<u64>(source, state, SOURCE_STATE);
     }
     if (!v128.any_true(v128.load(cellsAt))) return symbolsUsed;
   }
-  return 0;
+  return INCOMPLETE;
 }
 
-/** A symbol is pure when it holds exactly one id. */
 function isPure(cell: u32, seed: u32): bool {
   return isPlusOrMinusOne(load<i32>(cell)) && checksumMatches(cell, seed);
 }
 
 function isPlusOrMinusOne(count: i32): bool {
+  // Adding 1 turns -1 and 1 into 0 and 2, the only values with no bit set other than bit 1.
   return ((count + 1) & ~2) == 0;
 }
 
@@ -132,19 +144,20 @@ function hashOf(id: u64, seed: u32): u64 {
   return <u64>low | (<u64>xxh64High() << 32);
 }
 
-/** Writes a source with a new generator. The check is the low word of the hash. */
+/** Writes a source with a new generator. The checksum is the low word of the hash. */
 function writeSource(source: u32, id: u64, hash: u64, next: u32): void {
   store<u64>(source, id);
   store<u64>(source, hash, SOURCE_STATE);
   store<u32>(source, next, SOURCE_NEXT);
-  store<u32>(source, <u32>hash, SOURCE_CHECK);
+  store<u32>(source, <u32>hash, SOURCE_CHECKSUM);
 }
 
 /**
- * The symbol after `index`: skips ceil((index + 1.5) * (2^32 / sqrt(state + 1) - 1)), at least one. The state becomes a
- * double from its two halves. That rounds once, like a conversion, but without a branch for the top bit.
+ * The index of an id's next symbol after `index`, by the paper's sampler (section 4.2). With the generator's state as
+ * a uniform number r = (state + 1) / 2^64, it advances by ceil((index + 1.5) * (1 / sqrt(r) - 1)), and at least by 1.
  */
 function nextSymbol(index: f64, state: u64): f64 {
+  // This equals <f64>state, but needs no branch for the top bit. 4294967296 is 2^32.
   const value = <f64>(<u32>(state >>> 32)) * 4294967296.0 + <f64>(<u32>state);
   const skip = ceil((index + 1.5) * (4294967296.0 / sqrt(value + 1.0) - 1.0));
   return index + (skip > 1.0 ? skip : 1.0);
