@@ -1,7 +1,11 @@
 /**
- * Bundles a TypeScript node with its packages into the body of one async function; see NodeBundle. Packages are
- * resolved as Node resolves them. Modules that cannot be bundled are requested from the host at load time: Node's
- * built-in modules, native add-ons, and packages that are not installed.
+ * Bundles a TypeScript node (a user's program that runs as a simulated node) with its packages into the body of one
+ * async function. Packages are resolved as Node resolves them.
+ *
+ * The simulator that calls this function is the "host". It passes two callbacks:
+ * - `__loaded(definition)` receives the node's definition, which is normally the default export of the node's file;
+ * - `__need(name)` requests a module that cannot be bundled: one of Node's built-in modules, a native add-on, or a
+ *   package that is not installed.
  */
 import { existsSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { isBuiltin } from "node:module";
@@ -18,11 +22,21 @@ import { esbuild } from "./compile.js";
 import { nearestFile, projectFiles } from "./node-files.js";
 import { PLACE_NAMES, placeText, preparedSource, type Layout } from "./node-sources.js";
 
-/** esbuild namespaces of generated modules: requests to the host, wrappers of native packages, and hearsay/node. */
-const NAMESPACE = { host: "host", native: "native", own: "hearsay" } as const;
+/** The esbuild namespaces of the modules whose source this file generates. */
+const NAMESPACE = {
+  /** A module that is requested from the host. */
+  host: "host",
+  /** The wrapper of a native package, which is a package that contains a native add-on. */
+  native: "native",
+  /** The module hearsay/node. */
+  own: "hearsay",
+} as const;
 /** Marks the plugin's own calls of `resolve`, so that its resolve hooks do not recurse. */
 const INNER = { isInner: true };
+/** The hex digits in a bundle's `key`, which is a hash of its code and files. */
 const KEY_LENGTH = 32;
+/** Matches a relative or absolute path, as opposed to a package name. */
+const FILE_PATH = /^(\.|\/|\w:)/;
 /** Matches a JavaScript or TypeScript extension, case-insensitively, or no extension. */
 const SCRIPT = /(\.[cmCM]?[jtJT][sS]|[/\\][^./\\]+)$/;
 const NO_METADATA =
@@ -46,6 +60,8 @@ export async function bundleNode(
     );
   });
   const entry = entryOf((each) => JSON.stringify(`./${relativePath(folder, existingFile(each))}`));
+  // The node reads files from a virtual disk. The disk gets the `project` files that the node's definition lists, and
+  // the data files that modules name, which the plugin adds to `layout.files` during the build.
   const project = await projectFiles(path);
   const layout: Layout = {
     folder: project?.root ?? folder,
@@ -67,6 +83,7 @@ export async function bundleNode(
     conditions: ["module-sync"],
     supported: { "dynamic-import": false, hashbang: false },
     keepNames: true,
+    // Redirect `__dirname`, `__filename` and `import.meta` to a virtual path, by default /node.js.
     define: PLACE_NAMES,
     banner: { js: placeText("/node.js") },
     sourcemap: "external",
@@ -79,10 +96,11 @@ export async function bundleNode(
   });
   const textOf = (ending: string): string =>
     outputFiles.find((each) => each.path.endsWith(ending))!.text;
-  const code = withFewerRenames(textOf(".js").replace(/^#!.*/, ""));
-  const found = new Map([...layout.files, ...(project?.contents ?? [])]);
+  const withoutShebang = textOf(".js").replace(/^#!.*/, "");
+  const code = withFewerRenames(withoutShebang);
+  const diskFiles = new Map([...layout.files, ...(project?.contents ?? [])]);
   // Modules load in no fixed order, so sort the files to keep the key stable.
-  const files = Object.fromEntries([...found].sort(([a], [b]) => (a < b ? -1 : 1)));
+  const files = Object.fromEntries([...diskFiles].sort(([a], [b]) => (a < b ? -1 : 1)));
   const key = sha256(code + JSON.stringify(files), KEY_LENGTH);
   return {
     key,
@@ -120,23 +138,32 @@ function setup(
   layout: Layout,
   refusals: Set<string>,
 ): void {
-  // Local files that the node's file loads with import() are treated as application entry points.
-  const entries = new Set<string>();
+  const mainModules = new Set<string>();
+  // A local file that the node's file loads with import() is an application, and must see itself as the main module.
+  // This hook only records such files, and leaves resolving them to the later hooks.
   bundler.onResolve(
-    { filter: /^(\.|\/|\w:)/ },
+    { filter: FILE_PATH },
     async ({ path, kind, importer, resolveDir, pluginData }) => {
       const isFromNodeFile = importer === file || importer === "<stdin>";
       if (kind !== "dynamic-import" || !isFromNodeFile || pluginData === INNER) return undefined;
-      entries.add((await bundler.resolve(path, { kind, resolveDir, pluginData: INNER })).path);
+      const resolved = await bundler.resolve(path, { kind, resolveDir, pluginData: INNER });
+      mainModules.add(resolved.path);
       return undefined;
     },
   );
+  // Load each script from disk, rewritten if it uses its own path or tests whether it is the main module.
   bundler.onLoad({ filter: SCRIPT, namespace: "file" }, ({ path }) => {
     const source = readFileSync(path, "utf8");
     const loader = /\.[cm]?ts$/i.test(path) ? "ts" : "js";
     if (loader === "ts" && needsDecoratorMetadata(path, source)) refusals.add(NO_METADATA);
-    return { contents: preparedSource(path, source, layout, entries.has(path)) ?? source, loader };
+    const rewritten = preparedSource(path, source, layout, mainModules.has(path));
+    return { contents: rewritten ?? source, loader };
   });
+  addGeneratedModules(bundler);
+}
+
+/** Registers the hooks that redirect imports into a NAMESPACE, and those that generate the source of its modules. */
+function addGeneratedModules(bundler: Esbuild.PluginBuild): void {
   bundler.onResolve({ filter: /^hearsay\/node$/ }, ({ path }) => ({
     path,
     namespace: NAMESPACE.own,
@@ -151,7 +178,7 @@ function setup(
     contents: `module.exports = __need(${JSON.stringify(path)});`,
   }));
   bundler.onLoad({ filter: /./, namespace: NAMESPACE.native }, ({ path, pluginData }) => ({
-    contents: nativeText(path, pluginData as NativePackage),
+    contents: nativeWrapperSource(path, pluginData as NativePackage),
     resolveDir: (pluginData as NativePackage).folder,
     pluginData: INNER,
   }));
@@ -159,7 +186,9 @@ function setup(
 
 /** Whether the file relies on emitDecoratorMetadata, which esbuild ignores because it has no type information. */
 function needsDecoratorMetadata(path: string, source: string): boolean {
-  const config = /^\s*@\w/m.test(source) ? nearestFile(dirname(path), "tsconfig.json") : undefined;
+  const hasDecorator = /^\s*@\w/m.test(source);
+  if (!hasDecorator) return false;
+  const config = nearestFile(dirname(path), "tsconfig.json");
   return (
     config !== undefined &&
     /^[^/\n]*"emitDecoratorMetadata"\s*:\s*true/m.test(readFileSync(config, "utf8"))
@@ -171,7 +200,7 @@ interface NativePackage {
   /** The folder from which it was imported. */
   readonly folder: string;
   /** The importer's browser replacement for this package, if it declares one that is not installed. */
-  readonly missing: string | undefined;
+  readonly missingReplacement: string | undefined;
 }
 
 /** Redirects an import to the host, or to a substitute for a native package. undefined leaves it to esbuild. */
@@ -202,7 +231,7 @@ async function resolveImport(
   return resolveNativePackage(bundler, request, importingPackage, importedPackage);
 }
 
-/** Redirects an import of a native package to the importer's browser replacement, or else to a wrapper (nativeText). */
+/** Redirects an import of a native package to the importer's browser replacement, or else to a generated wrapper. */
 async function resolveNativePackage(
   bundler: Esbuild.PluginBuild,
   { path, kind, importer, resolveDir }: Esbuild.OnResolveArgs,
@@ -223,7 +252,7 @@ async function resolveNativePackage(
     });
     if (resolved.errors.length === 0) return { path: resolved.path };
   }
-  const pluginData: NativePackage = { name, folder: resolveDir, missing: replacement };
+  const pluginData: NativePackage = { name, folder: resolveDir, missingReplacement: replacement };
   return { path, namespace: NAMESPACE.native, pluginData };
 }
 
@@ -268,15 +297,17 @@ function isOptional(folder: string, name: string): boolean {
 }
 
 /**
- * A package with a native add-on may have a JavaScript fallback, so try to load it. If that fails,
- * replace it with a proxy that throws only when called, because libraries import more than they
- * use.
+ * The source of the module that wraps a native package. The wrapper first tries to load the package, which may have a
+ * JavaScript fallback. If that fails, it exports the proxy `refusing`: a function that throws when called, and whose
+ * properties are that same function. So `pkg.a.b` succeeds and only `pkg.a.b()` throws, which matters because libraries
+ * import more than they use. `then` and `__esModule` stay undefined, so that the proxy is not mistaken for a promise
+ * or an ES module.
  */
-function nativeText(path: string, { name, missing }: NativePackage): string {
+function nativeWrapperSource(path: string, { name, missingReplacement }: NativePackage): string {
   const instead =
-    missing === undefined
+    missingReplacement === undefined
       ? "use its pure JavaScript mode, if any, or another package"
-      : `install ${missing} to use in its place`;
+      : `install ${missingReplacement} to use in its place`;
   const refusal = `${name} is a native add-on, which a node cannot call: ${instead}`;
   return `try {
   module.exports = require(${JSON.stringify(path)});

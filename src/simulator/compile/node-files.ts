@@ -1,6 +1,8 @@
 /**
  * Reads the project files that a TypeScript node lists in `files`, for its virtual disk. Modules may read them at load
- * time, before the node's definition exists, so the list is parsed from the node's source.
+ * time, before the node's definition exists, so the list is parsed from the node's source:
+ *
+ *     export default defineNode({ files: ["config.json", "data"], start() { … } });
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
@@ -21,6 +23,7 @@ const SKIPPED_FOLDERS = new Set(["node_modules", ".git"]);
 export interface ProjectFiles {
   /** The folder that nodes see as "/". */
   readonly root: string;
+  /** The files and folders as the node lists them, relative to `root`. */
   readonly listed: readonly string[];
   /** Base64 contents by virtual path. A path that ends in "/" is an empty folder. */
   readonly contents: ReadonlyMap<string, string>;
@@ -36,13 +39,13 @@ export async function projectFiles(path: string): Promise<ProjectFiles | undefin
   if (listed === undefined) return undefined;
   const root = dirname(nearestFile(dirname(path), "package.json") ?? path);
   const contents = new Map<string, string>();
-  const field = `${relativePath("", path)}: files`;
+  const errorPrefix = `${relativePath("", path)}: files`;
   let bytes = 0;
   const copy = (file: string): void => {
     const name = relativePath(root, file);
     if (name.split("/")[0] === ".." || isAbsolute(name))
-      throw new InputError(`${field}: ${name} is outside the project, ${root}`);
-    const label = `${field}: ${file}`;
+      throw new InputError(`${errorPrefix}: ${name} is outside the project, ${root}`);
+    const label = `${errorPrefix}: ${file}`;
     const stats = reading(label, () => statSync(file));
     if (stats.isDirectory()) {
       const entries = reading(label, () => readdirSync(file));
@@ -52,7 +55,7 @@ export async function projectFiles(path: string): Promise<ProjectFiles | undefin
       bytes += stats.size;
       if (bytes > LIMITS.bytes || contents.size >= LIMITS.files)
         throw new InputError(
-          `${field} is limited to ${LIMITS.files} files and ${formatBytes(LIMITS.bytes)}, and ${name} exceeds that`,
+          `${errorPrefix} is limited to ${LIMITS.files} files and ${formatBytes(LIMITS.bytes)}, and ${name} exceeds that`,
         );
       contents.set(
         `/${name}`,
@@ -84,13 +87,16 @@ async function readList(path: string): Promise<string[] | undefined> {
   }
 }
 
-/** The `files` of the node's definition, recognised as an object literal with `start` outside all functions. */
+/**
+ * Searches a syntax tree for the node's definition, and returns the strings in its `files`. The definition is the last
+ * object literal outside all functions that has both `start` and an array `files`.
+ */
 function findList(tree: unknown): string[] | undefined {
   if (typeof tree !== "object" || tree === null) return undefined;
-  const node = tree as Partial<EsNode>;
-  if (node.type?.includes("Function")) return undefined;
-  if (node.type === "ObjectExpression") {
-    const values = propertiesOf(node as ObjectExpression);
+  const syntax = tree as Partial<EsNode>;
+  if (syntax.type?.includes("Function")) return undefined;
+  if (syntax.type === "ObjectExpression") {
+    const values = propertiesOf(syntax as ObjectExpression);
     const list = values.get("files");
     if (!values.has("start") || list?.type !== "ArrayExpression") return undefined;
     return list.elements.flatMap((each) =>

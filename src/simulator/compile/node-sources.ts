@@ -19,7 +19,10 @@ export const PLACE_NAMES = {
 
 /** A quick test for source code that may need rewriting. */
 const MAY_CHANGE = /\b(?:__dirname|__filename|import\.meta|require\(String\.raw)\b/;
-/** Matches a data file name in a string, and any preceding path segments, as in join(here, "..", "a.json"). */
+/**
+ * Matches a string that names a data file. Group 2 is the name, and group 1 is the string arguments before it, which
+ * may be path segments. In `join(here, "..", "a.json")`, group 1 is `"..", ` and group 2 is `a.json`.
+ */
 const DATA_FILE =
   /((?:["'][\w@./-]+["']\s*,\s*){0,6})["'`}]([\w@./-]+\.(?:wasm|json|proto|types|txt|ya?ml|toml|html|sql|graphql))["'`]/g;
 /** Matches `const require = createRequire(…)`. It is removed, because the bundler ignores a redeclared `require`. */
@@ -35,7 +38,10 @@ const IS_MAIN = /\brequire\.main *[!=]==? *module\b|\bmodule *[!=]==? *require\.
 const PROLOGUE =
   /^\uFEFF?(?:#!.*\s)?(?:(?:\s|\/\/.*[\r\n]|\/\*(?:[^*]|\*(?!\/))*\*\/)*["']use strict["'];?)?/;
 
-/** A statement that gives a module its virtual path. */
+/**
+ * Source text that gives a module its virtual path: `;var __hearsayMeta = { url, filename, dirname };`.
+ * For the main module, it also sets `import.meta.main` and `process.argv[1]`, as `node FILE` does.
+ */
 export function placeText(filename: string, isMain = false): string {
   const url = pathToFileURL(filename, { windows: false }).href;
   const meta = { url, filename, dirname: posix.dirname(filename) };
@@ -49,7 +55,7 @@ export interface Layout {
   readonly folder: string;
   /** Whether `folder` is mounted at "/" with its structure intact, so that relative paths reach the listed files. */
   readonly isProject: boolean;
-  /** Collects the data files of the modules; see NodeBundle. */
+  /** Collects the files for the virtual disk: base64 contents by virtual path. */
   readonly files: Map<string, string>;
 }
 
@@ -66,36 +72,52 @@ export function preparedSource(
 ): string | undefined {
   const mayTestIsMain = isMain && source.includes("require.main");
   if (!MAY_CHANGE.test(source) && !mayTestIsMain) return undefined;
-  // In the main module, `require.main === module` becomes `true`, and its negation `false`.
-  const mainTestResult = (test: string): string => {
-    const isNegated = test.includes("!");
-    return replacePadded(String(!isNegated))(test);
-  };
-  const text = (isMain ? source.replace(IS_MAIN, mainTestResult) : source)
-    .replace(OWN_REQUIRE, replacePadded("{}"))
-    .replace(REQUIRE_AT_ONCE, replacePadded("require"))
-    .replace(RAW_REQUIRE, replacePadded(""));
-  // The virtual path does not depend on where the project is checked out.
-  const segments = relative(folder, file).split(/[/\\]/);
-  const virtualPath = posix.join(
-    isProject ? "/" : "/project",
-    ...segments.map((segment) => (segment === ".." ? "_" : segment)),
-  );
-  const names = namedFiles(text).filter((name) => isFile(join(dirname(file), name)));
-  for (const name of names) {
+  const text = withPlainRequires(isMain ? withMainTestsAnswered(source) : source);
+  const virtualPath = virtualPathOf(file, folder, isProject);
+  const dataFiles = namedFiles(text).filter((name) => isFile(join(dirname(file), name)));
+  for (const name of dataFiles) {
     const bytes = readFileSync(join(dirname(file), name), "base64");
     files.set(posix.join(posix.dirname(virtualPath), name), bytes);
   }
-  const needsVirtualPath = isMain || isProject || names.length > 0;
+  const needsVirtualPath = isMain || isProject || dataFiles.length > 0;
   if (!needsVirtualPath) return text === source ? undefined : text;
   // Create an empty file, so that the module's folder exists and `realpath` succeeds.
   if (isMain || isProject) files.set(virtualPath, "");
   return text.replace(PROLOGUE, (start) => start + placeText(virtualPath, isMain));
 }
 
-/** A replacer that pads `text` to the length of the match, so that lines and columns stay the same. */
-const replacePadded = (text: string) => (old: string) =>
-  text + old.slice(text.length).replace(/./g, " ");
+/** Replaces `require.main === module` with `true`, and its negation with `false`. */
+function withMainTestsAnswered(source: string): string {
+  return source.replace(IS_MAIN, (test) => {
+    const isNegated = test.includes("!");
+    return paddedLike(test, isNegated ? "false" : "true");
+  });
+}
+
+/** Rewrites the forms of `require` that the bundler cannot follow into plain calls. */
+function withPlainRequires(source: string): string {
+  return source
+    .replace(OWN_REQUIRE, (match) => paddedLike(match, "{}"))
+    .replace(REQUIRE_AT_ONCE, (match) => paddedLike(match, "require"))
+    .replace(RAW_REQUIRE, (match) => paddedLike(match, ""));
+}
+
+/** Pads `text` to the length of the text that it replaces, so that lines and columns stay the same. */
+function paddedLike(replaced: string, text: string): string {
+  return text + replaced.slice(text.length).replace(/./g, " ");
+}
+
+/**
+ * A module's path on the virtual disk, which does not depend on where the project is checked out. For a module
+ * outside `folder`, each ".." becomes "_": ../lib/a.js appears as /project/_/lib/a.js.
+ */
+function virtualPathOf(file: string, folder: string, isProject: boolean): string {
+  const segments = relative(folder, file).split(/[/\\]/);
+  return posix.join(
+    isProject ? "/" : "/project",
+    ...segments.map((segment) => (segment === ".." ? "_" : segment)),
+  );
+}
 
 /** The data files that the source may name: each name alone, and joined to the path segments before it. */
 function namedFiles(text: string): string[] {

@@ -9,25 +9,26 @@ const SIMPLIFY =
   "remove-unused-names remove-unused-brs precompute optimize-instructions simplify-locals vacuum merge-blocks " +
   "coalesce-locals vacuum";
 const INLINE = `inlining precompute-propagate optimize-added-constants-propagate ${SIMPLIFY} remove-unused-module-elements`;
+const NO_LIMIT = -1;
 /**
- * Each stage inlines functions of up to `size` expressions, and single-caller functions of up to `ofOneCaller` (-1
- * means no limit).
+ * Each stage inlines functions of up to `size` expressions, and those with one caller of up to `oneCallerSize`.
  *
  * Stage 1 mostly simplifies, because SIMPLIFY takes minutes once 200 unsimplified functions have been inlined.
  *
  * Stage 2 merges the identical loops of models that share steps, leaving each handler with one caller. It also expands
  * cold paths, so that they are too large for stage 3 to inline into hot loops.
  *
- * Stage 3 must inline `pickSlots`. A size of 120 does not, and makes some models up to 18 % slower.
+ * Stage 3 must inline `pickSlots`, a hot function in assembly/. A size of 120 is too small for that, and makes some
+ * models up to 18 % slower.
  */
 const STAGES = [
   {
     size: 10,
-    ofOneCaller: 20,
+    oneCallerSize: 20,
     passes: `remove-unused-module-elements simplify-globals inlining precompute-propagate ${SIMPLIFY}`,
   },
-  { size: 10, ofOneCaller: -1, passes: `duplicate-function-elimination ${INLINE}` },
-  { size: 160, ofOneCaller: -1, passes: INLINE },
+  { size: 10, oneCallerSize: NO_LIMIT, passes: `duplicate-function-elimination ${INLINE}` },
+  { size: 160, oneCallerSize: NO_LIMIT, passes: INLINE },
 ];
 
 /**
@@ -58,9 +59,9 @@ export function optimise(
   binaryen.setShrinkLevel(0);
   binaryen.setLowMemoryUnused(true);
   binaryen.setTrapsNeverHappen(true);
-  const [, small, fast] = STAGES.map(({ size, ofOneCaller, passes }) => {
+  const [, small, fast] = STAGES.map(({ size, oneCallerSize, passes }) => {
     binaryen.setAlwaysInlineMaxSize(size);
-    binaryen.setOneCallerInlineMaxSize(ofOneCaller);
+    binaryen.setOneCallerInlineMaxSize(oneCallerSize);
     module.runPasses(passes.split(" "));
     return module.emitBinary();
   });

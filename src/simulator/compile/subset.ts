@@ -8,7 +8,10 @@ interface Rule {
   readonly rule: string;
 }
 
-/** Applied to each line, without comments, strings and imports. */
+const COMMENT = /\/\*[\s\S]*?\*\/|\/\/.*/g;
+const IMPORT_OR_REEXPORT = /^(?:import|export)[^;]*?from\s*["'][^"']*["'];?/gm;
+
+/** A line breaks a rule if it matches the rule's pattern. Comments and imports are ignored. */
 const RULES: readonly Rule[] = [
   { pattern: /\bclass\b|\bnew\b/, rule: "no classes and no objects: keep state in fields" },
   {
@@ -39,9 +42,7 @@ const RULES: readonly Rule[] = [
 export function outsideSubset(
   source: string,
 ): { readonly line: number; readonly rule: string } | undefined {
-  const bare = source
-    .replace(/\/\*[\s\S]*?\*\/|\/\/.*/g, blank)
-    .replace(/^(?:import|export)[^;]*?from\s*["'][^"']*["'];?/gm, blank);
+  const bare = source.replace(COMMENT, blank).replace(IMPORT_OR_REEXPORT, blank);
   for (const [index, text] of bare.split("\n").entries()) {
     const found = RULES.find(({ pattern }) => pattern.test(text));
     if (found !== undefined) return { line: index + 1, rule: found.rule };

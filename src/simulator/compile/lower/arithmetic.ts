@@ -1,15 +1,18 @@
 /**
- * Lowers arithmetic, comparison and bitwise operators. Results match JavaScript, except that a
- * bitwise operation on unsigned operands stays unsigned.
+ * Translates ("lowers") the arithmetic, comparison and bitwise operators in a protocol's steps to code that is valid as
+ * both TypeScript and AssemblyScript. Results match JavaScript, except that a bitwise operation on unsigned operands
+ * stays unsigned.
  *
- * An integer result may exceed 32 bits, so its Value has:
- * - `code`, which computes it in 32 bits;
- * - `exact`, which computes its full value as an f64. `whole` drops this if the range fits the type;
- * - `range`, its bounds. ANY is unbounded, and SMALL fits both i32 and u32;
- * - `acts`, which is set if the code may have side effects.
- * In a file that `wraps`, integer arithmetic wraps at 32 bits, so `whole` keeps neither `exact` nor `range`.
+ * A lowered expression is a Value. An integer may overflow 32 bits, so its Value may carry two versions of the code.
+ * For `a - b` with u32 operands:
  *
- * The code of an operand comes from `floatOf` (as an f64), `wordOf` (as a u32) or `bitsOf` (as a given integer type).
+ *     type:  "u32"
+ *     code:  "((a - b) >>> 0)"           computes the low 32 bits
+ *     exact: "($toF64(a) - $toF64(b))"   computes JavaScript's result, as an f64
+ *     range: [-(2^32 - 1), 2^32 - 1]     the bounds of that result
+ *     acts:  false                       whether the code may have side effects
+ *
+ * In generated code, a name that starts or ends with `$` is a helper function.
  */
 import { withoutNull } from "../vocabulary/shapes.js";
 import { checkedNumber } from "./checks.js";
@@ -64,12 +67,12 @@ export function compute(
   return sumOrProduct(frame, operator, a, b);
 }
 
-/** Code for `a operator b` as an f64. */
+/** Code for `a operator b` as an f64. `floatOf` gives the code of an operand's exact value. */
 function floatCode(frame: Frame, operator: string, a: Value, b: Value): string {
   return `(${floatOf(frame, a)} ${operator} ${floatOf(frame, b)})`;
 }
 
-/** Code for `a operator b`, wrapped to an i32 or a u32. */
+/** Code for `a operator b`, wrapped to an i32 or a u32. `bitsOf` gives an operand's low 32 bits in that type. */
 function wrappedCode(type: string, operator: string, a: Value, b: Value): string {
   const wrap = type === "i32" ? "| 0" : ">>> 0";
   return `((${bitsOf(a, type)} ${operator} ${bitsOf(b, type)}) ${wrap})`;
@@ -85,6 +88,7 @@ function sumOrProduct(frame: Frame, operator: string, a: Value, b: Value): Value
   const code =
     operator === "*" ? productCode(frame, type, a, b) : wrappedCode(type, operator, a, b);
   const range = resultRange(operator, rangeOf(a), rangeOf(b));
+  // `whole` builds the Value of a whole number. It keeps `exact` only if the result may overflow its type.
   return whole(frame, { code, type, exact, acts, range });
 }
 
@@ -92,6 +96,7 @@ function sumOrProduct(frame: Frame, operator: string, a: Value, b: Value): Value
 function productCode(frame: Frame, type: string, a: Value, b: Value): string {
   const operands = `${bitsOf(a, type)}, ${bitsOf(b, type)}`;
   if (type === "i32") return `$mulSigned(${operands})`;
+  // Outside functions there is no result type. A constant there is faster if its initialiser has no call.
   const isTopLevelConstant = frame.result === undefined;
   return isTopLevelConstant ? wrappedCode(type, "*", a, b) : `$mul32(${operands})`;
 }
@@ -101,10 +106,11 @@ function resultRange(operator: string, [aMin, aMax]: Range, [bMin, bMax]: Range)
   if (operator === "+") return [aMin + bMin, aMax + bMax];
   if (operator === "-") return [aMin - bMax, aMax - bMin];
 
+  // The operator is `*`.
   const min = aMin * bMin;
   const areConstants = aMin === aMax && bMin === bMax;
   if (areConstants && min !== 0) return [min, min];
-  // A negative factor can give -0, which only an unbounded range includes.
+  // A negative factor can give -0. Only an unbounded range, such as ANY, counts as including -0 and NaN.
   if (aMin < 0 || bMin < 0) return ANY;
   const isUnbounded = Math.max(aMax, bMax) === Infinity;
   return [min, isUnbounded ? Infinity : aMax * bMax];
@@ -122,14 +128,17 @@ function remainder(frame: Frame, a: Value, b: Value): Value {
   if (type === "f64") return { code: exact, type, acts };
 
   const unguarded = wrappedCode(type, "%", a, b);
+  // In a file that `wraps`, all integer arithmetic is plain 32-bit arithmetic, with no exact values.
   if (frame.file.wraps) return { code: unguarded, type, acts };
 
   const [dividendMin, dividendMax] = rangeOf(a);
   const [divisorMin, divisorMax] = rangeOf(b);
-  const isNeverNaN = divisorMin >= 1 && dividendMax + divisorMax < Infinity;
+  const areBounded = dividendMax + divisorMax < Infinity;
+  const isNeverNaN = divisorMin >= 1 && areBounded;
   const max = isNeverNaN ? Math.min(dividendMax, divisorMax - 1) : Infinity;
   const range: Range = dividendMin < 0 ? ANY : [0, max];
   const areUnsigned = isUnsigned(a) && isUnsigned(b);
+  // Other operands are divided as f64 values, and `fromFloat` derives the 32-bit code from that.
   if (!areUnsigned) return whole(frame, { ...fromFloat(exact, type, range), acts });
 
   // WebAssembly traps on a zero divisor, which `remainder$` guards against.
@@ -149,11 +158,11 @@ export function power(frame: Frame, base: Value, exponent: Value): Value {
   if (folded !== undefined) return literal(folded);
 
   const range: Range = mayBeNegative(base) ? ANY : [0, Infinity];
-  // With `true`, a power outside the range of u32 is clamped instead of wrapping.
-  return whole(frame, { ...fromFloat(exact, "u32", range, true), acts });
+  const clampsOnOverflow = true;
+  return whole(frame, { ...fromFloat(exact, "u32", range, clampsOnOverflow), acts });
 }
 
-/** `base ** exponent`, if both are constants and the result is an integer in SMALL. */
+/** `base ** exponent`, if both are constants and the result is an integer in SMALL, the range 0 to 2^31 - 1. */
 function foldPower(base: number | undefined, exponent: number | undefined): number | undefined {
   if (base === undefined || exponent === undefined) return undefined;
   const result = base ** exponent;
@@ -203,21 +212,34 @@ function bitwise(frame: Frame, operator: string, a: Value, b: Value): Value {
   const type = hasI32 && operator !== ">>>" ? "i32" : "u32";
   const code = type === "i32" ? wrappedCode(type, operator, a, b) : bitwiseU32Code(operator, a, b);
 
-  // A mask without the sign bit bounds the result, whatever the other operand is.
-  const smallRanges = [rangeOf(a), rangeOf(b)].filter((range) => isWithin(range, SMALL));
-  if (operator === "&" && smallRanges.length > 0) {
-    const bound = Math.min(...smallRanges.map(([, max]) => max));
+  // A mask without the sign bit bounds the result, whatever the other operand is: `x & 255` is at most 255.
+  const masks = operator === "&" ? [a, b].filter(lacksSignBit) : [];
+  if (masks.length > 0) {
+    const bound = Math.min(...masks.map(rangeOf).map(([, max]) => max));
     return { code, type, acts, range: [0, Math.floor(bound)] };
   }
   if (type === "i32" || hasSignedResult(operator, a, b))
     return signedResult(frame, code, type, acts);
 
-  const constantShift = (constantOf(b) ?? 0) & 31;
-  const clearsSignBit = operator.startsWith(">>") && constantShift > 0;
-  const staysSmall = operator !== "<<" && smallRanges.length === 2;
-  return clearsSignBit || staysSmall ? { code, type, acts, range: SMALL } : { code, type, acts };
+  if (resultLacksSignBit(operator, a, b)) return { code, type, acts, range: SMALL };
+  return { code, type, acts };
 }
 
+/** Whether bit 31 of the value is known to be 0. */
+function lacksSignBit(value: Value): boolean {
+  return isWithin(rangeOf(value), SMALL);
+}
+
+/** Whether bit 31 of an unsigned bitwise result is known to be 0. */
+function resultLacksSignBit(operator: string, a: Value, b: Value): boolean {
+  if (operator === "<<") return false;
+  if (lacksSignBit(a) && lacksSignBit(b)) return true;
+  // A right shift by at least one bit clears it. Shift counts are taken modulo 32.
+  const count = constantOf(b);
+  return operator.startsWith(">>") && count !== undefined && (count & 31) > 0;
+}
+
+/** Code for a bitwise operation as a u32. `wordOf` gives a value's low 32 bits as a u32. */
 function bitwiseU32Code(operator: string, a: Value, b: Value): string {
   const extendsSign = operator === ">>" && mayBeNegative(a);
   if (extendsSign) return wordOf({ code: wrappedCode("i32", operator, a, b), type: "i32" });

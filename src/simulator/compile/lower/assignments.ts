@@ -1,4 +1,10 @@
-/** Translates ("lowers") assignments, `++` and `--` to portable code, both as statements and as values. */
+/**
+ * Translates ("lowers") assignments, `++` and `--` to portable code, both as statements and as values.
+ *
+ * A value that is needed twice, or after a side effect, is saved in a temporary variable. `hold` does that: it appends
+ * the assignment of the temporary to a list, `before`, and returns a Value that reads it. The list then precedes the
+ * main code in a comma expression. In simplified form, `y = x++` becomes `y = (held$1 = x, x = held$1 + 1, held$1)`.
+ */
 import { compute } from "./arithmetic.js";
 import {
   checkedOwner,
@@ -28,16 +34,17 @@ interface AssignmentTarget {
   readonly write: (node: Ast, value: Value, isIncrement?: boolean) => string;
 }
 
+/** Matches `(f(…) >>> 0)`, a call whose result is converted to a u32. Group 1 is the call alone. */
+const CALL_AS_U32 = /^\((\w+\(.*\)) >>> 0\)$/s;
+
 /** The code of an expression whose value is not needed. */
 export function effect(frame: Frame, node: Ast): string {
-  // A call whose result is dropped needs no `>>> 0`.
-  if (node.kind === "Call")
-    return valueOf(frame, node).code.replace(/^\((\w+\(.*\)) >>> 0\)$/s, "$1");
+  if (node.kind === "Call") return valueOf(frame, node).code.replace(CALL_AS_U32, "$1");
   if (node.kind === "Sequence")
     return lowerEach(frame, node.values, (each) => effect(frame, each)).join(", ");
   if (!isAssignment(node)) frame.file.fail(node, "this has no effect");
-  const before: string[] = [];
   if (node.left?.kind === "ArrayLiteral") return swap(frame, node);
+  const before: string[] = [];
   const { code } = assign(frame, node, before, false);
   return sequence(before, code);
 }
@@ -47,7 +54,7 @@ const isAssignment = ({ kind }: Ast): boolean => kind === "Assignment" || kind.s
 export const mayAct = (node: Ast): boolean =>
   contains(node, (each) => isAssignment(each) || each.kind === "Call");
 
-/** An assignment within an expression. */
+/** Lowers an assignment within an expression, to a comma expression that writes the target and yields the value. */
 export function assignment(frame: Frame, node: Ast): Value {
   const before: string[] = [];
   const { code, value } = assign(frame, node, before, true);
@@ -55,43 +62,69 @@ export function assignment(frame: Frame, node: Ast): Value {
 }
 
 /**
- * Returns the `code` that writes the target, and the `value` of the assignment expression. `hold` saves a value in a
- * temporary variable.
+ * Returns the `code` that writes the target, and the `value` of the assignment expression.
  * @param before collects the expressions that must run before the returned code
  * @param isValueUsed whether the assignment is part of a larger expression
  */
 function assign(frame: Frame, node: Ast, before: string[], isValueUsed: boolean) {
-  const isUpdate = node.kind !== "Assignment"; // `++` or `--`
-  const isLogicalAssignment = /^(&&|\|\||\?\?)=/.test(node.sign); // `sign` is the operator
+  const { sign: operator } = node;
+  const isLogicalAssignment = /^(&&|\|\||\?\?)=/.test(operator);
   if (isLogicalAssignment)
     frame.file.fail(
       node,
-      `${node.sign} must be a statement of its own, with no call on its left side; use \`if\` instead`,
+      `${operator} must be a statement of its own, with no call on its left side; use \`if\` instead`,
     );
-  // Lower both sides. The write is delayed if a save to a temporary, or a side effect of the right side, precedes it.
-  const isWriteDelayed = isValueUsed || (!isUpdate && mayAct(node.right));
-  const lowerRight = (): Value => (isUpdate ? literal(1) : valueOf(frame, node.right));
+  const { target, right } = lowerSides(frame, node, before, isValueUsed);
+
+  // `x++` and `x--` yield the old value, which must be saved before the write.
+  const yieldsOld = isValueUsed && node.kind === "UpdateAfter";
+  const old = yieldsOld ? hold(frame, node, target.old, before) : target.old;
+  const computed = newValue(frame, node, old, right);
+  // A new value that is both written and yielded is saved, so that it is computed once.
+  const yieldsNew = isValueUsed && !yieldsOld;
+  const written = yieldsNew ? hold(frame, node, computed, before) : computed;
+
+  // An old value has `exact` code only if it may have overflowed its type.
+  const isIncrement = operator === "++" && old.exact === undefined;
+  const nodeForErrors = operator === "=" ? node.right : node;
+  return {
+    code: target.write(nodeForErrors, written, isIncrement),
+    value: yieldsOld ? old : written,
+  };
+}
+
+/** Whether an assignment is `++` or `--`. */
+const isUpdate = ({ kind }: Ast): boolean => kind !== "Assignment";
+
+/** Lowers the two sides of an assignment. For `++` and `--`, the right side is 1. */
+function lowerSides(
+  frame: Frame,
+  node: Ast,
+  before: string[],
+  isValueUsed: boolean,
+): { target: AssignmentTarget; right: Value } {
+  // The write is delayed if a save to a temporary, or a side effect of the right side, precedes it.
+  const isWriteDelayed = isValueUsed || (!isUpdate(node) && mayAct(node.right));
+  const lowerRight = (): Value => (isUpdate(node) ? literal(1) : valueOf(frame, node.right));
   const lowerTarget = (): AssignmentTarget =>
-    targetOf(frame, isUpdate ? node.operand : node.left, before, isWriteDelayed);
+    targetOf(frame, isUpdate(node) ? node.operand : node.left, before, isWriteDelayed);
   // `lowerEach` lowers both sides even if the first has an error, so that the errors of both are reported.
   const [right, target] = lowerEach(frame, [lowerRight, lowerTarget], (lower) => lower()) as [
     Value,
     AssignmentTarget,
   ];
-  // Compute the new value. `x++` and `x--` yield the old one, which must be saved before the write.
-  const yieldsOld = isValueUsed && node.kind === "UpdateAfter";
-  const old = yieldsOld ? hold(frame, node, target.old, before) : target.old;
-  const binaryOperator = node.sign.slice(0, -1); // `+` for both `+=` and `++`
-  let value = node.sign === "=" ? right : compute(frame, node, binaryOperator, old, right);
-  // Incrementing a typed value, such as a Node, keeps its type.
-  if (isUpdate && shapeOf(frame, old.type)) value = { code: value.code, type: old.type };
-  const isIncrement = node.sign === "++" && old.exact === undefined;
-  // A new value that is both written and yielded is saved, so that it is computed once.
-  if (isValueUsed && !yieldsOld) value = hold(frame, node, value, before);
-  return {
-    code: target.write(node.sign === "=" ? node.right : node, value, isIncrement),
-    value: yieldsOld ? old : value,
-  };
+  return { target, right };
+}
+
+/** The value that an assignment stores. */
+function newValue(frame: Frame, node: Ast, old: Value, right: Value): Value {
+  const { sign: operator } = node;
+  if (operator === "=") return right;
+  const binaryOperator = operator.slice(0, -1); // `+` for both `+=` and `++`
+  const value = compute(frame, node, binaryOperator, old, right);
+  // Only the model's types, such as Node or an enum, have a shape. `++` and `--` keep such a type.
+  const keepsType = isUpdate(node) && shapeOf(frame, old.type) !== undefined;
+  return keepsType ? { code: value.code, type: old.type } : value;
 }
 
 /** `[a, b] = [b, a]`. */
@@ -115,19 +148,23 @@ function targetOf(
   before: string[],
   isDelayed: boolean,
 ): AssignmentTarget {
+  const isNonNullAssertion = given.kind === "Assertion" && given.toType === null;
+  const target = isNonNullAssertion ? given.expression : given;
+  if (!target.kind.endsWith("Access")) return variableTarget(frame, target);
+  // `changed` tells the runtime checks that this access is a write.
+  return memberTarget({ ...frame, changed: target }, target, before, isDelayed);
+}
+
+/** The target `x`. Fails unless it is a variable that the current function may change. */
+function variableTarget(frame: Frame, target: Ast): AssignmentTarget {
   const { file } = frame;
-  // An assertion without a type is `x!`.
-  const target = given.kind === "Assertion" && given.toType === null ? given.expression : given;
-  if (target.kind.endsWith("Access"))
-    return memberTarget({ ...frame, changed: target }, target, before, isDelayed);
   const old = valueOf(frame, target);
   const { local } = old;
   const name = target.kind === "Identifier" ? target.text : file.source(target);
   if (local?.isOuter === true)
     file.fail(target, `a callback cannot change ${name}; use a loop with for … of`);
-  // Fail if the target is not a variable (`local` is undefined), or is a constant (`isFixed` is true).
-  if (local?.isFixed !== false)
-    return file.fail(target, `${name} cannot be changed${local ? "; declare it with let" : ""}`);
+  if (local === undefined) return file.fail(target, `${name} cannot be changed`);
+  if (local.isFixed) return file.fail(target, `${name} cannot be changed; declare it with let`);
   // `guess` is the variable's inferred type, if it has one. An assignment may widen it.
   const { guess } = local;
   return {
@@ -139,7 +176,10 @@ function targetOf(
   };
 }
 
-/** The target `a.b` or `a[i]`. A member's `get` and `set` are code templates, in which `%v` is the new value. */
+/**
+ * The target `a.b` or `a[i]`, where `a` is the "owner". A member's `get` and `set` are code templates. `fill` inserts
+ * the owner and the index into them, and leaves `%v`, the placeholder for the new value.
+ */
 function memberTarget(
   frame: Frame,
   target: Ast,
@@ -152,7 +192,8 @@ function memberTarget(
   const { type, get, set } = member;
   if (set === undefined) {
     const isProperty = member.takes === undefined; // only a method `takes` arguments
-    const hint = isProperty && shapeOf(frame, type)?.members["copy"] ? "; use copy(from)" : "";
+    const hasCopyMethod = isProperty && shapeOf(frame, type)?.members["copy"] !== undefined;
+    const hint = hasCopyMethod ? "; use copy(from)" : "";
     return file.fail(target, `${file.source(target)} cannot be changed${hint}`);
   }
   const indexNodes = target.kind === "ElementAccess" ? [target.elementExpression] : [];

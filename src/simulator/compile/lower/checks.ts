@@ -1,29 +1,46 @@
 /**
- * Adds runtime checks to the checked variant of steps, which runs only in TypeScript. The checks
- * call src/shared/kernels/step-checks.ts and change no result. For unchecked steps, each function
- * here returns the code unchanged. Despite its name, `checksIndexes` switches all of the checks on.
+ * Generates the runtime checks that the step compiler can add to a protocol's steps. Checked steps run only in
+ * TypeScript. A check wraps an expression and returns its value, so it changes no result. For example, the index `i`
+ * becomes `check$index(i, length, "FILE:LINE: SOURCE", false)`. The checks are in src/shared/kernels/step-checks.ts.
  */
 import { NONE, contextWord } from "../vocabulary/shapes.js";
 import type { StepFile } from "./source.js";
 import type { Ast } from "./syntax.js";
 import type { Value } from "./values.js";
 
-/** The part of a frame that checks depend on. */
+/** The part of the step compiler's context that checks depend on. */
 interface Frame {
   readonly file: StepFile;
+  /** Whether to add checks, of indexes and of everything else. If false, code is returned unchanged. */
   readonly checksIndexes: boolean;
 }
 
 /** The name from which checked steps import their checks. */
 export const CHECKS_MODULE = "hearsay/checks";
 
-/** The functions of step-checks.ts that lowered code calls, each as `check$name`. */
+/** The functions of step-checks.ts that generated code calls, each as `check$name`, with what they detect. */
 const IMPORTED = [
-  ..."index present number unsigned node divisor extreme stranger".split(" "),
-  ..."drawn chose changed moved movesSoFar unmoved".split(" "),
+  "index", // an index out of bounds
+  "present", // a null where a value is required
+  "number", // a null used as a number
+  "unsigned", // a negative u32
+  "node", // a node id out of range
+  "divisor", // a division by 0
+  "extreme", // a minimum or maximum of NaN
+  "stranger", // a message to a node that is not a neighbour
+  "drawn", // a random draw that is repeated within a tick, or whose number is out of range
+  "chose", // a choice of peers that is repeated within a tick
+  "changed", // a write to another node's state
+  // Together, these three detect a reference to a list entry that has since moved.
+  "moved",
+  "movesSoFar",
+  "unmoved",
 ] as const;
 
-/** The import or definition of each check, by the name that lowered code calls. */
+/**
+ * The source text that imports or defines each check, by the name that generated code calls. In that text, `c$` is the
+ * address of the simulation's context, and a name that starts with `$` belongs to the engine.
+ */
 export const CHECKS: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     IMPORTED.map((name) => [
@@ -31,12 +48,15 @@ export const CHECKS: Readonly<Record<string, string>> = {
       `import { ${name} as check$${name} } from "${CHECKS_MODULE}";`,
     ]),
   ),
+  // Whether `node` lists `peer` as a neighbour. A "neighbour place" is a position in the node's list of neighbours.
   lists$: `function lists$(c$: u32, node: u32, peer: u32): bool {
   const end = $endNeighbourPlace(c$, node);
   for (let at = $firstNeighbourPlace(c$, node); at < end; at++) if ($neighbourInPlace(c$, node, at) == peer) return true;
   return false;
 }`,
-  // An edge in either direction counts. The shorter list is searched first, to avoid scanning a hub's list.
+  // Warns, with the source location `place`, if neither of two nodes lists the other as a neighbour. GRAPH is 0 if the
+  // run has no neighbour graph. `few` is the node with fewer neighbours, and `many` is the other one. The list of `few`
+  // is searched first, to avoid scanning a hub's list.
   checkNeighbour$: `function checkNeighbour$(c$: u32, from: u32, to: u32, place: string): void {
   if (${contextWord("GRAPH")} == 0 || from == to) return;
   const degree = (node: u32) => $endNeighbourPlace(c$, node) - $firstNeighbourPlace(c$, node);
@@ -55,8 +75,8 @@ const SOURCE_MAX = 60;
 export function placeCode({ file }: Frame, node: Ast, what = ""): string {
   const source = file.source(node).replace(/\s+/g, " ");
   const shown = source.length > SOURCE_MAX ? `${source.slice(0, SOURCE_MAX)}…` : source;
-  // Escape the characters that templates use as placeholders.
   const text = JSON.stringify(`${file.place(node)}: ${what}${shown}`);
+  // The compiler later substitutes placeholders marked with $, % and § in generated code, so escape those characters.
   return text.replaceAll("$", "\\x24").replaceAll("%", "\\x25").replaceAll("\u00a7", "\\xa7");
 }
 

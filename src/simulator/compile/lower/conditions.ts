@@ -1,6 +1,12 @@
 /**
- * Lowers conditions, and the operators that choose a value: `?:`, `&&`, `||`, `??` and `?.`. A type that ends in `?` is
- * nullable. `hold` saves a value in a temporary variable, and appends that assignment to `before`.
+ * Translates ("lowers") the conditions in a protocol's steps, and the operators that choose a value (`?:`, `&&`, `||`,
+ * `??` and `?.`), to code that is valid as both TypeScript and AssemblyScript.
+ *
+ * A lowered expression is a Value: its `code`, its `type`, and whether it may have side effects (`acts`). An integer
+ * that may overflow 32 bits also has `exact`, the code for its full value as an f64.
+ *
+ * Steps have no undefined, and store null as a reserved number. `checkNullTest` rejects a null test that works only
+ * with undefined, such as a test of an entry past the end of a list.
  */
 import { NONE, withoutNull } from "../vocabulary/shapes.js";
 import {
@@ -19,15 +25,18 @@ import type { Ast } from "./syntax.js";
 import { bitsOf, floatOf, rangeOf, whole } from "./whole.js";
 import type { Range } from "./values.js";
 
-const bool = (code: string, ...from: Value[]): Value => ({
+const isNullable = (type: string): boolean => type.endsWith("?");
+
+/** A bool that has side effects if any of its operands has. */
+const bool = (code: string, ...operands: Value[]): Value => ({
   code,
   type: "bool",
-  acts: anyActs(...from),
+  acts: anyActs(...operands),
 });
 
 /**
- * `a && b` or `a || b` of two bools. If `a` has side effects (`acts`), this emits `?:` instead. With `&&` or `||`,
- * asc drops an `a` that it can compute at compile time, including the assignments in it.
+ * `a && b` or `a || b` of two bools. If `a` has side effects, this emits `?:` instead. With `&&` or `||`, the
+ * AssemblyScript compiler (asc) drops an `a` that it can compute at compile time, including the assignments in it.
  */
 function shortCircuit(a: Value, sign: string, b: Value): Value {
   if (a.acts !== true) return bool(`(${a.code} ${sign} ${b.code})`, a, b);
@@ -38,19 +47,25 @@ function shortCircuit(a: Value, sign: string, b: Value): Value {
 /** A test that may assign to a temporary. */
 const guardOf = (code: string): Value => ({ code, type: "bool", acts: true });
 
-/** true for a node, link, record or similar. All of them are truthy, even node 0. */
+/**
+ * Whether the type is a node, link, record or similar. All their values except null are truthy, even node 0.
+ * Every type but the numbers and bool has a "shape", which describes its members.
+ */
 const isObjectLike = (frame: Frame, type: string): boolean =>
   shapeOf(frame, type) !== undefined && !isEnumeration(frame, type);
 
+/** Lowers `value != null`. */
 function isPresent(frame: Frame, value: Value): Value {
   return bool(`(${value.code} != ${nullOf(frame, value.type)})`, value);
 }
 
+/** Converts a value to a bool by JavaScript's rules of truthiness. */
 function truthOf(frame: Frame, node: Ast, value: Value): Value {
   const { code, type, exact } = value;
   if (type === "bool") return value;
   if (type === "null") return bool("false");
-  if (type === "void" || shapeOf(frame, type)?.isScope === true)
+  const isNamespace = shapeOf(frame, type)?.isScope === true;
+  if (type === "void" || isNamespace)
     frame.file.fail(node, `${frame.file.source(node)} cannot be used as a condition`);
   if (isObjectLike(frame, type)) {
     checkNullTest(frame, node, value);
@@ -59,8 +74,9 @@ function truthOf(frame: Frame, node: Ast, value: Value): Value {
   // This test is false for both 0 and NaN, as in JavaScript.
   if (type === "f64" || exact !== undefined)
     return bool(`(Math.abs(${exact ?? code}) > 0.0)`, value);
-  // Neither 0 nor null (0xffffffff): subtracting 1 turns those into the two largest u32 values.
-  if (type.endsWith("?")) return bool(`(((${code} - 1) >>> 0) < ((${NONE} - 1) >>> 0))`, value);
+  // A nullable integer is truthy unless it is 0 or null (NONE, 0xffffffff). Subtracting 1 turns those into the two
+  // largest u32 values, so one comparison excludes both.
+  if (isNullable(type)) return bool(`(((${code} - 1) >>> 0) < ((${NONE} - 1) >>> 0))`, value);
   return bool(`(${code} != 0)`, value);
 }
 
@@ -82,6 +98,7 @@ export function condition(frame: Frame, node: Ast): Value {
 /** Lowers `a?.b` to a null guard, and the value to use if the guard passes. */
 export function chain(frame: Frame, node: Ast): { guard: Value; value: Value } {
   const guards: string[] = [];
+  // While the expression is lowered, `addNullGuard` appends a test to `guards` for each `?.` after a nullable value.
   const value = valueOf({ ...frame, guards }, node.expression);
   const [first = guardOf("(true)"), ...others] = guards.map(guardOf);
   return { guard: others.reduce((all, next) => shortCircuit(all, "&&", next), first), value };
@@ -90,7 +107,9 @@ export function chain(frame: Frame, node: Ast): { guard: Value; value: Value } {
 /** Adds a null guard for the `a` in `a?.b`, and returns `a` with a non-null type. */
 export function addNullGuard(frame: Frame, node: Ast, owner: Value): Value {
   checkNullTest(frame, node.expression, owner);
-  if (!owner.type.endsWith("?")) return owner;
+  if (!isNullable(owner.type)) return owner;
+  // `a` must be evaluated once, so `hold` saves it in a temporary and appends that assignment to `before`.
+  // The guard is then the comma expression `(held$1 = a, held$1 != null)`.
   const before: string[] = [];
   const held = hold(frame, node, owner, before);
   frame.guards!.push(sequence(before, isPresent(frame, held).code));
@@ -100,29 +119,32 @@ export function addNullGuard(frame: Frame, node: Ast, owner: Value): Value {
 /** `test ? a : b`. */
 export function choose(frame: Frame, node: Ast, test: Value, a: Value, b: Value): Value {
   const type = commonType(frame, node, a.type, b.type);
-  const acts = anyActs(test, a, b);
-  // After `<`, asc would read `(name ?` as the start of a function's type.
-  const boolPrefix = /^[\w$]+$/.test(test.code) ? "!!" : "";
-  const ternaryCode = (code: (value: Value) => string): string =>
-    `(${boolPrefix}${test.code} ? ${code(a)} : ${code(b)})`;
-  if (type !== "u32" && type !== "i32")
-    return { code: ternaryCode((each) => convert(frame, node, each, type)), type, acts };
-  // A branch that may overflow has its full value in `exact`, and its `code` either clamps that value or wraps it.
-  // The result is clamped if one branch clamps and neither wraps.
+  if (type === "u32" || type === "i32") return chooseInteger(frame, type, test, a, b);
+  const code = ternaryCode(test, convert(frame, node, a, type), convert(frame, node, b, type));
+  return { code, type, acts: anyActs(test, a, b) };
+}
+
+/** `test ? a : b` for integers, which needs both a 32-bit and an exact version because a branch may overflow. */
+function chooseInteger(frame: Frame, type: string, test: Value, a: Value, b: Value): Value {
+  // On overflow, a branch's `code` either clamps its exact value to the u32 range, or wraps to the low 32 bits.
+  // The result clamps if one branch clamps and neither wraps. Otherwise `bitsOf` makes both branches wrap.
   const eitherClamps = [a, b].some((each) => each.isClamped);
   const neitherWraps = [a, b].every((each) => each.isClamped === true || each.exact === undefined);
   const isClamped = type === "u32" && eitherClamps && neitherWraps;
-  const code = ternaryCode((each) => (isClamped ? each.code : bitsOf(each, type)));
+  const code = isClamped
+    ? ternaryCode(test, a.code, b.code)
+    : ternaryCode(test, bitsOf(a, type), bitsOf(b, type));
+  const exact = ternaryCode(test, floatOf(frame, a), floatOf(frame, b));
   const rangeBounds = [...rangeOf(a), ...rangeOf(b)];
   const range: Range = [Math.min(...rangeBounds), Math.max(...rangeBounds)];
-  return whole(frame, {
-    code,
-    type,
-    acts,
-    range,
-    isClamped,
-    exact: ternaryCode((each) => floatOf(frame, each)),
-  });
+  // `whole` builds the Value of a whole number. It keeps `exact` only if the result may overflow its type.
+  return whole(frame, { code, type, acts: anyActs(test, a, b), range, isClamped, exact });
+}
+
+function ternaryCode(test: Value, ifTrue: string, ifFalse: string): string {
+  // In `x < (name ? a : b)`, asc would read `(name ?` as the start of a function type. `!!name` prevents that.
+  const isBareName = /^[\w$]+$/.test(test.code);
+  return `(${isBareName ? "!!" : ""}${test.code} ? ${ifTrue} : ${ifFalse})`;
 }
 
 /** `a && b`, `a || b` and `a ?? b` as values. */
@@ -139,6 +161,7 @@ export function logical(frame: Frame, node: Ast): Value {
   if (a.type === "bool" || b.type === "bool") failMixedTypes();
   if (isObjectLike(frame, a.type)) checkNullTest(frame, left, a);
   if (sign === "&&" && isObjectLike(frame, a.type)) {
+    // An object is falsy only if it is null, so this is `a != null ? b : null`. An f64 or an i32 cannot hold null.
     if (b.type === "f64" || b.type === "i32") failMixedTypes();
     return choose(frame, node, isPresent(frame, a), b, NULL);
   }
@@ -161,7 +184,7 @@ function orElse(frame: Frame, node: Ast): Value {
   const fallback = valueOf(frame, node.right);
   if (value.type === "null") return fallback;
   checkNullTest(frame, node.left, value);
-  if (!value.type.endsWith("?")) return guard ? choose(frame, node, guard, value, fallback) : value;
+  if (!isNullable(value.type)) return guard ? choose(frame, node, guard, value, fallback) : value;
   const before: string[] = [];
   const held = hold(frame, node, value, before);
   const nullTest = guardOf(sequence(before, isPresent(frame, held).code));
