@@ -3,11 +3,12 @@
  * assigned to it, including later ones, so a function is lowered repeatedly until the inferred
  * types stop changing. What is inferred about a variable is kept in its `Guess` (values.ts).
  *
- * An integer that may overflow 32 bits is "wide": it is stored as an f64. If its low 32 bits must stay exact too, a
- * second variable, `NAME$$word`, holds them.
+ * An integer variable is normally a u32 or i32. If an assigned value may not fit, its guess says how it is cut down:
+ * - `wraps`: to its low 32 bits, as for `a * b`. If some code needs the exact value, the variable becomes "wide": it is
+ *   stored as an f64, and a second variable, `NAME$$word`, holds the low 32 bits.
+ * - `clamps`: to the nearest u32. Such a variable is always wide.
  *
- * `guess.wraps` says that a value assigned to one variable may overflow. `file.wraps` says that all integer arithmetic
- * of the file wraps at 2^32, so that no variable needs widening. `counts` is a flag: "is incremented with `++`".
+ * A file can also declare that all its integer arithmetic is modulo 2^32 (`file.wraps`). Then no variable is wide.
  */
 import { portableType, withoutNull } from "../vocabulary/shapes.js";
 import {
@@ -34,6 +35,7 @@ import type { Range } from "./values.js";
  */
 const INCREMENTS_MAX = 2 ** 29;
 
+/** @param isFixed whether the variable is never reassigned */
 export function newLocal(type: string, isFixed: boolean): Local {
   return { type, isFixed, rows: new Map() };
 }
@@ -77,9 +79,12 @@ function isWide({ type, clamps, wraps, isRead }: Guess): boolean {
 /** Whether a second variable tracks the low 32 bits. Hashes need them, and an f64 loses them in a large product. */
 const tracksLowBits = (guess: Guess): boolean => isWide(guess) && guess.wraps === true;
 
-/** Code for the low 32 bits of a value just assigned to `name`. If it has side effects, `name` is read instead. */
-const lowBits = (name: string, value: Value): string =>
-  value.acts === true ? `word$(${name})` : wordOf(value);
+/** Code for the low 32 bits of a value just assigned to `name`. */
+function lowBits(name: string, value: Value): string {
+  // A value with side effects must not be evaluated again, so its bits are taken from the variable.
+  const hasSideEffects = value.acts === true;
+  return hasSideEffects ? `word$(${name})` : wordOf(value);
+}
 
 /**
  * Code that assigns to a variable without a declared type.
@@ -94,10 +99,14 @@ export function assignmentCode(
 ): string {
   const code = `${name} = ${widenAndStore(frame, node, guess, value, counts)}`;
   if (!tracksLowBits(guess)) return code;
-  const before: string[] = [];
+  const hasSideEffects = value.acts === true;
   const low = { code: lowBits(name, value), type: "u32" };
-  const { code: word } = value.acts === true ? low : hold(frame, node, low, before);
-  return sequence([...before, code], `${name}$$word = ${word}`);
+  if (hasSideEffects) return sequence([code], `${name}$$word = ${low.code}`);
+  // The value may read the variable itself, so `hold` saves its low bits in a temporary before the assignment:
+  // `(temporary = LOW_BITS, x = VALUE, x$$word = temporary)`.
+  const saveLow: string[] = [];
+  const savedLow = hold(frame, node, low, saveLow);
+  return sequence([...saveLow, code], `${name}$$word = ${savedLow.code}`);
 }
 
 /**
@@ -115,14 +124,15 @@ export function storedType({ type, guess }: Pick<Local, "type" | "guess">): stri
   return guess !== undefined && isWide(guess) ? "f64" : portableType(type);
 }
 
-/** The type that covers both the guess and `given`. `mayLack` marks a variable without an initialiser. */
+/** The type that covers both the guess and `given`. A non-number without an initialiser (`mayLack`) is nullable. */
 function widenType(frame: Frame, node: Ast, { type, mayLack }: Guess, given: string): string {
   const both = type === undefined || type === given ? given : commonType(frame, node, type, given);
   return mayLack === true && shapeOf(frame, both) ? `${withoutNull(both)}?` : both;
 }
 
 /**
- * Widens a variable's inferred type and range to include an assigned value.
+ * Extends a variable's inferred type and range to include an assigned value. Each `learn` updates the guess, and causes
+ * another pass if that changes it.
  * @param counts whether the assignment is an increment with `++`
  * @returns code for the value, converted to the variable's storage type
  */
@@ -133,21 +143,27 @@ export function widenAndStore(
   value: Value,
   counts = false,
 ): string {
+  // `let x = null` gets its type from a later assignment. `isTried` records that there is one, even if it fails below.
   if (guess.type === "null" && value.type !== "null") learn(frame, guess, { isTried: true });
   const type = widenType(frame, node, guess, value.type);
   learn(frame, guess, { type });
   if (type === "null") return "";
   if (!isInteger(type) || frame.file.wraps) return convert(frame, node, value, type);
-  // Record the sign, and either how the value may overflow or its upper bound.
-  const [least, most] = rangeOf(value);
-  if (least < 0) learn(frame, guess, { isNegative: true });
-  if (counts) learn(frame, guess, { counts });
-  else if (value.isClamped === true) learn(frame, guess, { clamps: true });
-  else if (value.exact !== undefined) learn(frame, guess, { wraps: true });
-  else learn(frame, guess, { most: Math.max(guess.most, roundedUpBound(most)) });
+  learnRange(frame, guess, value, counts);
   const [, typeMax] = limitsOf(type);
   if (upperBoundOf(guess) > typeMax) learn(frame, guess, { wraps: true });
   return isWide(guess) ? floatOf(frame, value) : bitsOf(value, type);
+}
+
+/** Records the sign of an assigned integer, and either how it may overflow or its upper bound. */
+function learnRange(frame: Frame, guess: Guess, value: Value, isIncrement: boolean): void {
+  const mayOverflow = value.exact !== undefined;
+  const [least, most] = rangeOf(value);
+  if (least < 0) learn(frame, guess, { isNegative: true });
+  if (isIncrement) learn(frame, guess, { counts: true });
+  else if (value.isClamped === true) learn(frame, guess, { clamps: true });
+  else if (mayOverflow) learn(frame, guess, { wraps: true });
+  else learn(frame, guess, { most: Math.max(guess.most, roundedUpBound(most)) });
 }
 
 /** Rounds an inclusive upper bound up to just below a multiple of INCREMENTS_MAX. */
@@ -247,17 +263,19 @@ function inferredDeclaration(
   const code = value && widenAndStore(frame, node.initializer!, guess, value);
   frame.guesses.version = version;
   const type = guess.type ?? "null";
+  // A constant keeps what is known about its initial value: its range, and whether it was read from a list.
   const constantFacts =
     isFixed && value !== null ? { range: rangeOf(value), isEntry: value.isEntry === true } : {};
   const local = { ...newLocal(type, isFixed), guess, ...constantFacts };
   frame.scopes.at(-1)!.set(name, local);
-  // `isTried`: a later assignment should have given the type, and reports its own error.
-  if (type === "null" && guess.isTried !== true)
+  // If a later assignment failed to give the variable a type, that assignment reports the error.
+  const isAssignedLater = guess.isTried === true;
+  if (type === "null" && !isAssignedLater)
     frame.file.fail(node, `${name} needs a type, such as Node | null`);
-  const word = tracksLowBits(guess)
+  const lowBitsDeclaration = tracksLowBits(guess)
     ? `, ${name}$$word: u32 = ${value ? lowBits(name, value) : 0}`
     : "";
-  return `${name}: ${storedType(local)} = ${code ?? firstValue(frame, node, type)}${word}`;
+  return `${name}: ${storedType(local)} = ${code ?? firstValue(frame, node, type)}${lowBitsDeclaration}`;
 }
 
 /** Whether anything within `node` assigns to the name. */

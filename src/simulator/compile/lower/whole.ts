@@ -2,6 +2,8 @@
  * How the lowering (lower.ts) represents integers. Each has `code` for its low 32 bits, which is all that a store or an
  * index needs. If its range shows that JavaScript's value may differ, as for `a - b`, it also has `exact`, code for
  * that value as an f64. The file ends with the numeric helper functions that lowered code calls.
+ *
+ * In generated code, `name$` is one of those helpers, and `$name` is a function of the engine.
  */
 import { portableType } from "../vocabulary/shapes.js";
 import type { Range, Value } from "./values.js";
@@ -29,7 +31,7 @@ export function rangeOf({ range, type }: Value): Range {
   return type === "Node" ? SMALL : limitsOf(type);
 }
 
-/** The value of a constant expression; otherwise undefined. */
+/** The value of an expression that is constant and has no side effects (`acts`); otherwise undefined. */
 export function constantOf({ range, acts }: Value): number | undefined {
   return range !== undefined && range[0] === range[1] && acts !== true ? range[0] : undefined;
 }
@@ -47,7 +49,9 @@ export function literal(number: number, isFloat = false): Value {
 
 /** Code for the value that JavaScript would compute, as an f64. */
 export function floatOf(frame: Frame, { code, type, exact }: Value): string {
-  if (exact !== undefined || type === "f64") return exact ?? code;
+  if (exact !== undefined) return exact;
+  if (type === "f64") return code;
+  // An integer literal becomes a float literal: `(7 as u32)` gives `7.0`.
   const digits = /^\((\d+) as u32\)$/.exec(code)?.[1];
   if (digits !== undefined) return `${digits}.0`;
   // A top-level constant is faster if its initialiser has no function call.
@@ -56,6 +60,7 @@ export function floatOf(frame: Frame, { code, type, exact }: Value): string {
 
 /** The low 32 bits, as a u32. */
 export function wordOf({ code, type, exact, isClamped }: Value): string {
+  // The `code` of a clamped value is limited to the range of u32, which loses the low bits. `exact` still has them.
   if (type === "f64" || isClamped === true) return `word$(${exact ?? code})`;
   return type === "i32" ? `((${code} as u32) >>> 0)` : code;
 }
@@ -83,7 +88,7 @@ export function fromFloat(exact: string, type: string, range: Range, isClamped =
 export const heldType = ({ type, exact }: Value): string =>
   exact === undefined ? portableType(type) : "f64";
 
-/** Portable functions that lowered code calls. */
+/** The source of the helper functions, which is valid as both AssemblyScript and TypeScript. */
 export const NUMBER_FUNCTIONS = {
   // As `x >>> 0` in JavaScript.
   word$: `function word$(x: f64): u32 {
@@ -104,7 +109,9 @@ export const NUMBER_FUNCTIONS = {
   if (Math.floor(size) != size || size >= 4294967296.0) return $exp_f64(exponent * $log_f64(base));
   return exponent < 0.0 ? 1.0 / $power_f64(base, $toU32(size)) : $power_f64(base, $toU32(size));
 }`,
-  // sin(x + quarters * pi / 2), by Taylor series. pi / 2 is split in two, and multiples of the high part are exact.
+  // sin(x + quarters * pi / 2), so `quarters` = 1 gives the cosine. First x is split into k * pi / 2 + r, with r small.
+  // For precision, pi / 2 is subtracted in two parts. The result is then sin r, cos r, -sin r or -cos r, for `quarter`
+  // 0 to 3, and is computed by Taylor series.
   // The loop sums the series in Horner form, from its last term: r^18 for the cosine, and r^19 for the sine.
   sine$: `function sine$(x: f64, quarters: f64): f64 {
   const k = Math.round(x / 1.5707963267948966);

@@ -1,7 +1,13 @@
 /**
- * The built-in types and globals available to every model's steps, as code templates (see shapes.ts). `c$` is the
- * context, and `$name` a function of the engine. In a member, `%0` is the owner, and `%1`, `%2`, … are the arguments,
- * each declared as "name type" with an optional default. In a loop (`each`), `%1` is the counter and `%2` its end.
+ * The built-in types ("shapes") and globals available to every model's steps. Each member has a template for the code
+ * that it compiles to: `node.hops` becomes `$hops(c$, node)`.
+ *
+ * - `c$` is the worker's context, from which `contextWord` reads a u32. `$name` is a function of the engine.
+ * - In a member, `%0` is the owner, and `%1`, `%2`, … are the arguments.
+ * - `method` takes the return type, the template, and the parameters, each as "name type" or "name type default".
+ * - A `scope` is a type that is only a namespace. The member that leads to one has the template "" or "%0".
+ * - `each` describes a `for…of` loop over `%0`. There, `%1` is the counter and `%2` is the value of `end`:
+ *   `for (%1 = from; %1 < %2; %1 = next) { const x = item; … }`. With `isOpen`, the test is `!=` instead of `<`.
  */
 import { INDEX, NONE, contextWord, method, range, scope } from "./shapes.js";
 import type { Member, Shape } from "./shapes.js";
@@ -9,53 +15,59 @@ import type { Member, Shape } from "./shapes.js";
 /** Code for the bounds of the current shard's node ids, [FIRST, END). */
 const FIRST = contextWord("FIRST");
 const END = contextWord("END");
-/** Repeating a draw within a tick returns the same number, so checked steps warn about it. */
-const DRAWN = { checkedSelf: "check$drawn($drawTick(c$), %0, %1, %p)" };
+/**
+ * Repeating a draw within a tick returns the same number, which is usually a mistake. In steps that are compiled with
+ * checks, `checkedSelf` replaces `%0` and warns about it. `%p` is the location in the source.
+ */
+const WARNS_IF_REPEATED = { checkedSelf: "check$drawn($drawTick(c$), %0, %1, %p)" };
 /** A read-only property. With "%0" as its template it only gives the owner another type, as in `node.send`. */
-const value = (type: string, get: string): Member => ({ type, get });
+const property = (type: string, get: string): Member => ({ type, get });
 
 function nodeMembers(): Shape["members"] {
   return {
-    id: value("u32", "%0"),
-    isUp: value("bool", "($isUp(c$, %0) == 1)"),
-    isAwake: value("bool", "($isAwake(c$, %0) == 1)"),
-    isInformed: value("bool", "$isInformed(c$, %0)"),
-    wasInformed: value("bool", "$knewAtStart(c$, %0)"),
-    informedFor: value("u32", "$informedFor(c$, %0)"),
-    hops: value("u32", "$hops(c$, %0)"),
+    id: property("u32", "%0"),
+    isUp: property("bool", "($isUp(c$, %0) == 1)"),
+    isAwake: property("bool", "($isAwake(c$, %0) == 1)"),
+    isInformed: property("bool", "$isInformed(c$, %0)"),
+    wasInformed: property("bool", "$knewAtStart(c$, %0)"),
+    informedFor: property("u32", "$informedFor(c$, %0)"),
+    hops: property("u32", "$hops(c$, %0)"),
     inform: method("bool", "($receiveRumor(c$, %0, %1) == 1)", "hopsOfSender u32 0"),
     random: method("f64", "$nextRandom(c$)"),
-    draw: { ...method("f64", "$draw(c$, %1, %0)", "number u32"), ...DRAWN },
+    draw: { ...method("f64", "$draw(c$, %1, %0)", "number u32"), ...WARNS_IF_REPEATED },
     drawBelow: {
       ...method("u32", "$drawWhole(c$, %1, %0, %2)", "number u32", "bound u32"),
-      ...DRAWN,
+      ...WARNS_IF_REPEATED,
     },
-    pick: { ...method("u32", "$drawWhole(c$, %1, %0, %2)"), ...DRAWN, picks: true },
+    // `node.pick(number, list)` returns a random entry of the list. The template only draws its index.
+    pick: { ...method("u32", "$drawWhole(c$, %1, %0, %2)"), ...WARNS_IF_REPEATED, picks: true },
     choosePeers: {
       ...method("Peers", "$choosePeers(c$, %0)"),
       checkedSelf: "check$chose($drawTick(c$), %0, 0, %p)",
     },
-    neighbours: value("node.neighbours", "%0"),
-    links: value("node.links", "%0"),
-    dialled: value("node.dialled", "%0"),
-    callers: value("node.callers", "%0"),
-    send: value("node.send", "%0"),
-    gossip: value("node.gossip", "%0"),
-    later: value("node.later", "%0"),
-    inTicks: value("node.inTicks", "%0"),
+    neighbours: property("node.neighbours", "%0"),
+    links: property("node.links", "%0"),
+    dialled: property("node.dialled", "%0"),
+    callers: property("node.callers", "%0"),
+    send: property("node.send", "%0"),
+    gossip: property("node.gossip", "%0"),
+    later: property("node.later", "%0"),
+    inTicks: property("node.inTicks", "%0"),
   };
 }
 
-/** @param hasLinks whether the trial stores the links of a node in place of its edges */
+/**
+ * `node.neighbours`. The engine stores a node's neighbours at the positions [from, end).
+ * @param hasLinks whether the trial stores the links of a node in place of its edges
+ */
 function neighbours(hasLinks: boolean): Shape {
-  // A node's neighbours have the positions [from, end). `unclosedPeerCall` gives the neighbour at a position, once that
-  // last argument and ")" are appended.
-  const [from, end, unclosedPeerCall] = hasLinks
-    ? ["$firstLink(c$, %0)", "$endLink(c$, %0)", "$peerOf(c$,"]
-    : ["$firstNeighbourPlace(c$, %0)", "$endNeighbourPlace(c$, %0)", "$neighbourInPlace(c$, %0,"];
-  const length = value("u32", `(${end} - ${from})`);
-  const entry = { ...value("Node", `${unclosedPeerCall} ${from} + %1)`), bound: length.get };
-  const each = { type: "Node", from, end, item: `${unclosedPeerCall} %1)` };
+  const from = hasLinks ? "$firstLink(c$, %0)" : "$firstNeighbourPlace(c$, %0)";
+  const end = hasLinks ? "$endLink(c$, %0)" : "$endNeighbourPlace(c$, %0)";
+  const neighbourAt = (position: string): string =>
+    hasLinks ? `$peerOf(c$, ${position})` : `$neighbourInPlace(c$, %0, ${position})`;
+  const length = property("u32", `(${end} - ${from})`);
+  const entry = { ...property("Node", neighbourAt(`${from} + %1`)), bound: length.get };
+  const each = { type: "Node", from, end, item: neighbourAt("%1") };
   return { ...scope({ length, [INDEX]: entry }), each };
 }
 
@@ -93,10 +105,11 @@ function nodesAtPhase(): Shape {
 
 /** The types of the batches that hooks receive; see entry.ts. A model's own types may shadow these names. */
 export function batchShapes(): Record<string, Shape> {
+  // A batch is the address of its first entry. The context holds the address at which the current batch ends.
   const end = contextWord("TAKEN_END");
-  // A batch is the address of its first entry, and ends at `end`. A TurnBatch has 4 bytes per node.
-  const length = value("u32", `((${end} - %0) >>> 2)`);
-  const entry = { ...value("Node", "$getU32(%0, %1)"), bound: length.get };
+  // A TurnBatch has 4 bytes per node.
+  const length = property("u32", `((${end} - %0) >>> 2)`);
+  const entry = { ...property("Node", "$getU32(%0, %1)"), bound: length.get };
   const next = `%1 + ${contextWord("MESSAGE_BYTES")}`;
   return {
     TurnBatch: {
@@ -118,28 +131,34 @@ export function builtInShapes(hasLinks: boolean): Record<string, Shape> {
     Node: { members: nodeMembers() },
     Link: {
       members: {
-        peer: value("Node", "$peerOf(c$, %0)"),
-        mirror: value("Link", "$mirrorOf(c$, %0)"),
+        peer: property("Node", "$peerOf(c$, %0)"),
+        mirror: property("Link", "$mirrorOf(c$, %0)"),
       },
     },
     Message: {
       isAddress: true,
       members: {
-        from: value("Node", "$messageFrom(%0)"),
-        to: value("Node", "$messageTo(%0)"),
-        kind: value("Kind", "$messageKind(%0)"),
-        isOwn: value("bool", "$isOwnMessage(%0)"),
-        reply: value("m.reply", "%0"),
+        from: property("Node", "$messageFrom(%0)"),
+        to: property("Node", "$messageTo(%0)"),
+        kind: property("Kind", "$messageKind(%0)"),
+        isOwn: property("bool", "$isOwnMessage(%0)"),
+        reply: property("m.reply", "%0"),
       },
     },
+    // The result of `choosePeers`. Its value is the number of peers; the engine holds the peers themselves.
     Peers: {
-      members: { length: value("u32", "%0"), [INDEX]: value("Node", "$chosenAmong(c$, %0, %1)") },
+      members: {
+        length: property("u32", "%0"),
+        [INDEX]: property("Node", "$chosenAmong(c$, %0, %1)"),
+      },
       each: { type: "Node", from: "0", end: "%0", item: "$chosenPeer(c$, %1)" },
     },
     "node.neighbours": neighbours(hasLinks),
     "node.links": range("Link", "$firstLink(c$, %0)", "$endLink(c$, %0)"),
+    // A node's links begin with those that it opened ("dialled"). Those that other nodes opened ("callers") follow.
     "node.dialled": range("Link", "$firstLink(c$, %0)", "$firstCaller(c$, %0)"),
     "node.callers": range("Link", "$firstCaller(c$, %0)", "$endLink(c$, %0)"),
+    // letters.ts fills these five with one method per message or timer.
     "node.send": scope(),
     "node.gossip": scope(),
     "node.later": scope(),
@@ -150,17 +169,18 @@ export function builtInShapes(hasLinks: boolean): Record<string, Shape> {
     "shard.upNodes": { ...scope(), each: { type: "Node", ...upNodes } },
     "shard.nodesAtPhase": nodesAtPhase(),
     shard: scope({
-      nodes: value("shard.nodes", ""),
-      upNodes: value("shard.upNodes", ""),
+      nodes: property("shard.nodes", ""),
+      upNodes: property("shard.upNodes", ""),
       nodesAtPhase: method("shard.nodesAtPhase", "%1", "ticks u32"),
-      first: value("Node", FIRST),
-      end: value("u32", END),
-      index: value("u32", contextWord("SHARD")),
-      isFirst: value("bool", `(${FIRST} == 0)`),
+      first: property("Node", FIRST),
+      end: property("u32", END),
+      index: property("u32", contextWord("SHARD")),
+      isFirst: property("bool", `(${FIRST} == 0)`),
       has: method("bool", `(((%1 - ${FIRST}) >>> 0) < ${END} - ${FIRST})`, "node u32"),
     }),
     seeded: seeded(),
     inbox: stream("Message", "$firstOfInbox(c$)", "$nextMessage(c$)", "0"),
+    // The shard's nodes that act in this tick.
     actors: stream("Node", "$firstActor(c$)", "$nextActor(c$, %1)", NONE),
     // Scopes such as `settings` and `world` start empty. The protocol's declaration supplies their members.
     ...Object.fromEntries(DECLARED.map((name) => [name, scope()])),
@@ -173,26 +193,24 @@ const DECLARED = "settings sizes world count scratch cells firstCells lastCells"
 export function builtInGlobals(): Record<string, Member> {
   const scopes = ["nodes", "shard", "seeded", "inbox", "actors", ...DECLARED];
   return {
-    c: value("u32", "c$"),
-    now: value("u32", contextWord("TICK")),
-    round: value("u32", contextWord("ROUND")),
-    arrivalRound: value("u32", contextWord("ARRIVAL_ROUND")),
-    hasRounds: value("bool", `(${contextWord("EVENT_CLOCK")} == 0)`),
-    period: value("u32", contextWord("PERIOD")),
-    origin: value("Node", contextWord("ORIGIN")),
+    c: property("u32", "c$"),
+    now: property("u32", contextWord("TICK")),
+    round: property("u32", contextWord("ROUND")),
+    arrivalRound: property("u32", contextWord("ARRIVAL_ROUND")),
+    hasRounds: property("bool", `(${contextWord("EVENT_CLOCK")} == 0)`),
+    period: property("u32", contextWord("PERIOD")),
+    origin: property("Node", contextWord("ORIGIN")),
     ticks: method("u32", "$toTicks(c$, %1)", "ms f64"),
     stayActive: method("void", "$countSent(c$, $ACTIVE)"),
     countRedundant: method("void", "$countArrived(c$, $REDUNDANT)"),
     popcount: method("u32", "$popcount(%1)", "word u32"),
     lowestBit: method("u32", "$lowestBit(%1)", "word u32"),
     deliver: method("void", "deliver$(c$, %1, %2)", "node Node", "m Message"),
-    ...Object.fromEntries(scopes.map((name) => [name, value(name, "")])),
+    ...Object.fromEntries(scopes.map((name) => [name, property(name, "")])),
   };
 }
 
-/**
- * Rejects the members that this model has no memory for. They would read or write unrelated memory.
- */
+/** Makes it a compile error to use the members that this model has no memory for. They would touch unrelated memory. */
 export function refuseMissing(node: Shape, isRumor: boolean, hasLinks: boolean): void {
   const refuse = (names: string, refusal: string): void => {
     for (const name of names.split(" ")) node.members[name] = { ...node.members[name]!, refusal };

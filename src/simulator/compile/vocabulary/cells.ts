@@ -1,59 +1,73 @@
 /**
  * Exposes cells, the f64 counters behind a protocol's measures, to its steps. Also generates `addTallies`, which adds
  * each `count` member to the cell of the same name.
+ *
+ * Members are code templates, in which `%0` is the member's owner, `%1` an index, and `%v` the assigned value.
  */
 import type { Draft } from "./memory.js";
 import { INDEX, contextWord, method, scope, type Member } from "./shapes.js";
 
-/** Maps each global that exposes cells to the context word that holds the address of its table. */
+/** Each of these globals exposes one array of cells. The worker's context holds its address under the given name. */
 const TABLES = { cells: "CELLS_AT", firstCells: "FIRST_CELLS_AT", lastCells: "LAST_CELLS_AT" };
 
 export function addCells(draft: Draft): void {
-  const names = draft.numbered.cell;
-  // Numbered cells such as hop1, hop2, … can also be indexed as a list, `hop`.
-  const lists = Map.groupBy(
-    names.filter((name) => /\d$/.test(name)),
-    (name) => name.replace(/\d+$/, ""),
-  );
-  for (const [table, word] of Object.entries(TABLES)) {
-    const cell = (index: string): Member => {
-      const place = `${contextWord(word)}, ${index}`;
-      // `firstCells` and `lastCells` are read-only.
-      const set = table === "cells" ? { set: `$setF64(${place}, %v)` } : {};
-      return { type: "f64", get: `$getF64(${place})`, ...set };
-    };
-    const { members } = draft.shapes[table]!;
-    for (const [listName, [first, ...more]] of lists) {
-      const bound = `(${more.length + 1} as u32)`;
-      const entry = { ...cell(`${names.indexOf(first!)} + %1`), bound };
-      draft.shapes[`${table}.${listName}`] = scope({
-        length: { type: "u32", get: bound },
-        [INDEX]: entry,
-      });
-      members[listName] = { type: `${table}.${listName}`, get: "" };
-    }
-    for (const [index, name] of names.entries()) members[name] = cell(String(index));
-  }
+  for (const [table, addressName] of Object.entries(TABLES)) addTable(draft, table, addressName);
   addTallies(draft);
 }
 
+/** Gives the global `table` one member per cell. */
+function addTable({ numbered, shapes }: Draft, table: string, addressName: string): void {
+  const cellNames = numbered.cell;
+  const { members } = shapes[table]!;
+  const isWritable = table === "cells";
+  const cellAt = (index: string): Member => {
+    const addressAndIndex = `${contextWord(addressName)}, ${index}`;
+    const readOnly = { type: "f64", get: `$getF64(${addressAndIndex})` };
+    return isWritable ? { ...readOnly, set: `$setF64(${addressAndIndex}, %v)` } : readOnly;
+  };
+  // Numbered cells such as hop1, hop2, … can also be indexed as a list, `hop`.
+  const lists = Map.groupBy(
+    cellNames.filter((name) => /\d$/.test(name)),
+    (name) => name.replace(/\d+$/, ""),
+  );
+  for (const [listName, namesInList] of lists) {
+    const listType = `${table}.${listName}`;
+    const firstIndex = cellNames.indexOf(namesInList[0]!);
+    const length = `(${namesInList.length} as u32)`;
+    shapes[listType] = scope({
+      length: { type: "u32", get: length },
+      [INDEX]: { ...cellAt(`${firstIndex} + %1`), bound: length },
+    });
+    // The list is only a namespace for `length` and `[i]`, so reading it needs no code.
+    members[listName] = { type: listType, get: "" };
+  }
+  for (const [index, name] of cellNames.entries()) members[name] = cellAt(String(index));
+}
+
 /** Generates `addTallies`. A tally is a member of `count`: a number or a list of numbers that steps increase. */
-function addTallies({ shapes, globals, functions }: Draft): void {
+function addTallies(draft: Draft): void {
+  const { shapes, globals, functions } = draft;
   const cells = shapes["cells"]!.members;
-  const addCode = (to: Member, amount: string): string =>
-    to.set!.replace("%v", () => `${to.get} + ${amount}`);
-  const statements = Object.entries(shapes["count"]!.members).map(([name, tally]) => {
-    const cell = Object.hasOwn(cells, name) ? cells[name]! : undefined;
-    if (cell?.type === "f64" && tally.type === "f64") return `${addCode(cell, tally.get)};`;
-    // Otherwise both must be lists, which are added entry by entry.
-    const [to, from] = [cell, tally].map((each) => shapes[each?.type ?? ""]?.members[INDEX]);
-    if (to === undefined || from?.type !== "f64") return "";
-    const addEntry = addCode(
-      to,
-      from.get.replace("%0", () => tally.get),
-    ).replaceAll("%1", "i");
-    return `for (let i: u32 = 0; i < $min_u32(${to.bound}, ${from.bound}); i++) ${addEntry};`;
-  });
+  const statements = Object.entries(shapes["count"]!.members).map(([name, tally]) =>
+    Object.hasOwn(cells, name) ? addTallyCode(draft, cells[name]!, tally) : "",
+  );
   functions["addTallies$"] = `function addTallies$(c$: u32): void { ${statements.join(" ")} }`;
   globals["addTallies"] = method("void", "addTallies$(c$)");
+}
+
+/** A statement that adds a tally to a cell, or a list of tallies to a list of cells. It is "" if their types differ. */
+function addTallyCode({ shapes }: Draft, cell: Member, tally: Member): string {
+  if (cell.type === "f64" && tally.type === "f64") return `${increaseCode(cell, tally.get)};`;
+  const cellEntry = shapes[cell.type]?.members[INDEX];
+  const tallyEntry = shapes[tally.type]?.members[INDEX];
+  if (cellEntry === undefined || tallyEntry?.type !== "f64") return "";
+  const amount = tallyEntry.get.replace("%0", () => tally.get);
+  const increaseEntry = increaseCode(cellEntry, amount).replaceAll("%1", "i");
+  const commonLength = `$min_u32(${cellEntry.bound}, ${tallyEntry.bound})`;
+  return `for (let i: u32 = 0; i < ${commonLength}; i++) ${increaseEntry};`;
+}
+
+/** Code for `cell += amount`. */
+function increaseCode(cell: Member, amount: string): string {
+  return cell.set!.replace("%v", () => `${cell.get} + ${amount}`);
 }

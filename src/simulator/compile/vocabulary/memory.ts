@@ -8,6 +8,8 @@
  * - `%v` is the assigned value.
  * - `$name` is the export `name` of assembly/internal.ts.
  * - `c$` is the address of the worker's context.
+ *
+ * A member's `get` template reads it, `set` assigns it, and `bound` is the exclusive limit of its index `%1`.
  */
 import type { Layout } from "../../../protocols/model-layout.js";
 import type { Extent, ListType, NumberType } from "../../../protocols/model-types.js";
@@ -47,7 +49,10 @@ export function packCode(type: NumberType, value: string, shift: number): string
   return type.bits === 32 ? word : `((${word} & ${2 ** type.bits - 1}) << ${shift})`;
 }
 
-/** Returns a type's name in steps. Records, lists and sets are added to the vocabulary on first use. */
+/**
+ * Returns a type's name in steps. A record, list or set is named by its declared `text`, such as "Node[8]", and is
+ * added to the vocabulary on first use.
+ */
 export function nameOf(draft: Draft, type: Type): string {
   if (type.sort === "number") return `${type.name}${type.isNullable ? "?" : ""}`;
   if (!Object.hasOwn(draft.shapes, type.text)) {
@@ -59,15 +64,21 @@ export function nameOf(draft: Draft, type: Type): string {
 /** The members that steps can use on a record, list or set. For a list or set, `each` describes its `for…of` loop. */
 function shapeOf(draft: Draft, type: RecordType | ListType | SetType): Shape {
   if (type.sort === "set") return setShape(draft, type);
+  if (type.sort === "list") return listShape(draft, type);
+  return { members: { ...clearAndCopy(draft, type), ...membersOf(draft, type, "%0") } };
+}
+
+/** The methods `clear` and `copy`, which treat a record or list as plain bytes. */
+function clearAndCopy(draft: Draft, type: RecordType | ListType): Shape["members"] {
   const bytes = extentCode(draft, type.bytes);
-  // Records and lists are cleared and copied as plain bytes.
-  const clearAndCopy = {
+  return {
     clear: method("void", `$clearShort(%0, ${bytes})`),
     copy: method("void", `$copyShort(%0, %1, ${bytes})`, `from ${type.text}`),
   };
-  if (type.sort === "record")
-    return { members: { ...clearAndCopy, ...membersOf(draft, type, "%0") } };
-  // The rest handles lists. Their entries begin `type.start` bytes after the list's address.
+}
+
+function listShape(draft: Draft, type: ListType): Shape {
+  // The entries begin `type.start` bytes after the list's address.
   const entriesAt = (address: string): string =>
     type.start === 0 ? address : `(${address} + ${type.start})`;
   const entry = entryOf(draft, type.entry, entriesAt("%0"), "%1");
@@ -78,13 +89,6 @@ function shapeOf(draft: Draft, type: RecordType | ListType | SetType): Shape {
   const capacity = extentCode(draft, type.length);
   // Code for the current length, which is also where iteration ends.
   const end = isBounded ? "$getU32(%0, 0)" : capacity;
-  // Fixed-length lists of u32 or f32 get `keepLarger`, an element-wise maximum.
-  const maximumFunction = isBounded
-    ? undefined
-    : { u32: "raiseU32", f32: "raiseF32" }[type.entry.text];
-  const keepLargerMethod = maximumFunction && {
-    keepLarger: method("bool", `($${maximumFunction}(%0, %1, ${end}) == 1)`, `other ${type.text}`),
-  };
   // Methods such as `indexOf` and `push` become functions or loops in which the variable `list` holds the address. So
   // `start` and `length` use that name in place of `%0`.
   const methods = listMethods(draft, {
@@ -97,9 +101,9 @@ function shapeOf(draft: Draft, type: RecordType | ListType | SetType): Shape {
   });
   return {
     members: {
-      ...clearAndCopy,
+      ...clearAndCopy(draft, type),
       length: { type: "u32", get: end },
-      ...keepLargerMethod,
+      ...(isBounded ? {} : keepLargerMethod(type, end)),
       ...methods,
       [INDEX]: { ...entry, bound: end },
     },
@@ -108,11 +112,25 @@ function shapeOf(draft: Draft, type: RecordType | ListType | SetType): Shape {
   };
 }
 
-/** The type of a set's elements, given the name of what the set ranges over. */
+/** `keepLarger(other)` stores the element-wise maximum of two fixed-length lists. Only u32 and f32 lists have it. */
+function keepLargerMethod(type: ListType, length: string): Shape["members"] {
+  const maximumFunction = { u32: "raiseU32", f32: "raiseF32" }[type.entry.text];
+  if (maximumFunction === undefined) return {};
+  const call = `($${maximumFunction}(%0, %1, ${length}) == 1)`;
+  return { keepLarger: method("bool", call, `other ${type.text}`) };
+}
+
+/**
+ * The type of a set's elements. `of` names what the set ranges over: all nodes, the nodes that a failure detector
+ * tracks ("subjects"), a declared group of nodes, or otherwise plain numbers.
+ */
 function elementTypeOf({ layout, model }: Draft, of: SetType["of"]): string {
   if (of === "nodes") return "Node";
   if (of === "subjects" && model.measuredAs === "detector") return "Subject";
-  return Object.entries(layout.groups).find(([, { name }]) => name === of)?.[0] ?? "u32";
+  for (const [groupType, group] of Object.entries(layout.groups)) {
+    if (group.name === of) return groupType;
+  }
+  return "u32";
 }
 
 /** The shape of a set, stored as one bit per element. Also adds the shape of its raw `words` to the vocabulary. */
@@ -168,7 +186,7 @@ function setShape(draft: Draft, { text, of, length, words }: SetType): Shape {
 }
 
 /** The suffix of the accessor for this type, such as "U16" in `getU16`. */
-function unitOf({ name, bytes }: NumberType): string {
+function accessorSuffix({ name, bytes }: NumberType): string {
   return `${name === "f64" ? "F" : "U"}${(bytes as number) * 8}`;
 }
 
@@ -178,16 +196,17 @@ export function entryOf(draft: Draft, type: Type, address: string, index: string
   if (type.sort !== "number") {
     return { type: name, get: `(${address} + $mul32(${index}, ${extentCode(draft, type.bytes)}))` };
   }
-  const get = decodeCode(type, `$get${unitOf(type)}(${address}, ${index})`);
+  const get = decodeCode(type, `$get${accessorSuffix(type)}(${address}, ${index})`);
   return {
     type: name,
     get,
-    set: `$set${unitOf(type)}(${address}, ${index}, ${encodeCode(type, "%v")})`,
+    set: `$set${accessorSuffix(type)}(${address}, ${index}, ${encodeCode(type, "%v")})`,
   };
 }
 
 /**
- * Accesses one member of the record at the address `record`. A number that is not aligned is shifted and masked.
+ * Accesses one member of the record at the address `record`. The `slot` gives the member's type and position. A number
+ * that is not aligned is shifted and masked.
  * @param wordBits the width of each memory access, which is 8 or 16 for a record of that size
  */
 export function slotMember(draft: Draft, slot: Slot, record: string, wordBits = 32): Member {
@@ -202,7 +221,8 @@ export function slotMember(draft: Draft, slot: Slot, record: string, wordBits = 
   if (usesWholeBytes && isAligned) {
     return entryOf(draft, type, address, String(bit / type.bits));
   }
-  const place = `${address}, ${bit >>> 5}`;
+  const wordIndex = bit >>> 5;
+  const place = `${address}, ${wordIndex}`;
   const shift = bit & 31;
   const mask = 2 ** type.bits - 1;
   const word = `$getU${wordBits}(${place})`;
@@ -219,7 +239,7 @@ export function namedSlots({ slots }: RecordType): Slot[] {
   return slots.filter(({ name }) => !name.startsWith("_"));
 }
 
-/** @param address code of the record's address */
+/** The members of the record whose address the code `address` computes. */
 export function membersOf(draft: Draft, type: RecordType, address: string): Shape["members"] {
   const wordBits = type.bytes === 1 || type.bytes === 2 ? type.bytes * 8 : 32;
   return Object.fromEntries(

@@ -1,9 +1,14 @@
 /**
- * The vocabulary is a table of the types ("shapes") and members that steps can use. Every value is a number: a node's
- * id, a link's index, or an address. Each member has a template for the portable code that it compiles to. In these
- * templates `%0` is the value itself, `%@` the address of its row, `%1` the first argument, `%v` the assigned value,
- * `c$` the worker's context, and `$name` an export of assembly/internal.ts. A row is the record that holds the state of
- * one node or link. "Checked steps" are compiled with the runtime checks of lower/checks.ts.
+ * The vocabulary is a table of the types ("shapes") and members that steps can use. Steps compile to "portable code",
+ * which is valid as both AssemblyScript and TypeScript. There, a node is its id, a link is its index, and a record or
+ * list is its address.
+ *
+ * Each member has a template for its portable code. For example, `node.hops` has the template `$hops(c$, %0)`.
+ * - `%0` is the member's owner, here `node`.
+ * - `%1`, `%2`, … are the arguments of a method.
+ * - `%v` is the assigned value.
+ * - `c$` is the address of the worker's context.
+ * - `$name` is an export of assembly/internal.ts.
  */
 import type { Model } from "../../../protocols/model.js";
 import type { Layout } from "../../../protocols/model-layout.js";
@@ -19,23 +24,31 @@ export interface Argument {
 export interface Member {
   /** Ends in `?` if nullable. */
   readonly type: string;
-  /** The template that reads a property or calls a method. */
+  /**
+   * The template that reads a property or calls a method. It is "" if there is no such code: for a namespace, or for a
+   * method whose code comes from `sends` or `loop`.
+   */
   readonly get: string;
   /** The template that assigns a property; absent if it cannot be assigned. */
   readonly set?: string;
   /** The parameters, if the member is a method. */
   readonly takes?: readonly Argument[];
-  /** The row address that replaces `%@`. If the owner is a constant, it is computed only once. */
+  /**
+   * Set for a member of a "row", a record that holds the state of one node or link. In the templates, `%@` stands for
+   * the row's `address`. If the owner is a constant, that address is computed only once.
+   */
   readonly row?: { readonly name: string; readonly address: string };
-  /** `%1` must be below this number. */
+  /** Code for the exclusive upper bound of the index `%1`. */
   readonly bound?: string;
-  /** Replaces `%0` in checked steps. `%p` is the place in the source. */
+  /** Replaces `%0` in "checked steps", which are compiled with runtime checks. `%p` is the location in the source. */
   readonly checkedSelf?: string;
   /** Set for a method that sends a message or sets a timer. */
   readonly sends?: Sending;
   /** Set for a method with a callback. In `body`, `list` is the list and `%f(…)` calls the callback. */
   readonly loop?: {
+    /** The types of the callback's parameters. */
     readonly takes: readonly string[];
+    /** The callback's return type. */
     readonly result: string;
     readonly body: string;
   };
@@ -52,7 +65,7 @@ export interface Member {
 export interface Sending {
   readonly letter: Layout["letters"][number];
   readonly route: "send" | "gossip" | "reply" | "later" | "inTicks";
-  /** Members that are given by name. */
+  /** The letter's members, which the sender passes by name. */
   readonly members: readonly (Argument & { readonly isOptional: boolean })[];
   /** Code for the wire size, used unless the send specifies `bytes`. */
   readonly bytes: string;
@@ -60,11 +73,19 @@ export interface Sending {
   readonly refusals: Readonly<Record<string, string>>;
   /** Code for the flags that the option `overTcp` adds. */
   readonly connection: string;
-  /** Statements that write members into the message `m`, and the value of its payload. */
+  /**
+   * Generates the writes of the `given` members. `payload` is code for the first word after the header, which is passed
+   * to the engine's send function. `rest` is the statements that store the other words in the message `m`.
+   */
   readonly writes: (given: readonly string[]) => { payload: string; rest: string };
 }
-/** Templates for `for (x of value)`. The counter `%1` starts at `from`, and runs while it is below `end` (`%2`). */
-interface Walk {
+/**
+ * Templates for a `for…of` loop over `%0`. Here `%1` is the loop's counter, and `%2` holds the value of `end`:
+ *
+ *     for (%1 = from; %1 < %2; %1 = next) { const x = item; … }
+ */
+interface Iteration {
+  /** The type of `item`. */
   readonly type: string;
   readonly from: string;
   readonly end: string;
@@ -87,14 +108,14 @@ export interface Shape {
   readonly isAddress?: boolean;
   readonly members: Record<string, Member>;
   /** Set if the type is iterable. */
-  readonly each?: Walk;
+  readonly each?: Iteration;
 }
 export interface Vocabulary {
   readonly model: Model;
   readonly shapes: Record<string, Shape>;
-  /** The names of the invariants in the declaration's `never`. The steps must have a function for each. */
+  /** The invariants that the protocol's declaration lists under `never`. The steps must have a function for each. */
   readonly laws: readonly string[];
-  /** Whether the declaration has `always`, which reads the state of all nodes. */
+  /** Whether the declaration also has invariants under `always`, which read the state of all nodes. */
   readonly hasInvariants: boolean;
   /** Other names of types. */
   readonly aliases: Record<string, string>;
@@ -118,7 +139,7 @@ export interface Vocabulary {
 
 /** The member that stands for `list[i]`. */
 export const INDEX = "[index: number]";
-/** The name of an argument that is an index, and so may be an i32. */
+/** A u32 parameter with this name is an index into a list. It also accepts an i32, such as the result of `indexOf`. */
 export const PLACE = "index";
 /** Code for null, in every type that is not an address. */
 export const NONE = "(0xffffffff as u32)";
@@ -127,10 +148,14 @@ export const PLAIN = ["u32", "i32", "f64", "bool", "void"];
 
 export const portableType = (type: string): string => (PLAIN.includes(type) ? type : "u32");
 export const withoutNull = (type: string): string => type.replace(/\?$/, "");
+/** Code that reads the u32 called `name` from the worker's context. */
 export const contextWord = (name: string): string => `$getU32(c$, $${name})`;
 export const scope = (members: Shape["members"] = {}): Shape => ({ isScope: true, members });
 
-/** @param takes each as "name type", or "name type default" */
+/**
+ * A method that returns `type` and compiles to the template `get`.
+ * @param takes its parameters, each as "name type" or "name type default"
+ */
 export function method(type: string, get: string, ...takes: string[]): Member {
   const list = takes.map((each) => {
     const [name = "", parameterType = "", otherwise] = each.split(" ");
@@ -143,11 +168,12 @@ export function method(type: string, get: string, ...takes: string[]): Member {
 export function range(type: string, from: string, end: string): Shape {
   const length = { type: "u32", get: from === "0" ? end : `(${end} - ${from})` };
   const entry = { type, get: from === "0" ? "%1" : `(${from} + %1)`, bound: length.get };
+  // One unsigned comparison tests both bounds, because a number below `from` wraps around to a large one.
   const has = method("bool", `(((%1 - ${from}) >>> 0) < ${length.get})`, "value u32");
   return { ...scope({ length, has, [INDEX]: entry }), each: { type, from, end } };
 }
 
-/** @throws Error when a name is taken */
+/** Like `Object.assign`, but throws if a name is already taken. */
 export function addAll<T>(to: Record<string, T>, entries: Readonly<Record<string, T>>): void {
   for (const [name, entry] of Object.entries(entries)) {
     if (Object.hasOwn(to, name)) throw new Error(`the name ${name} is taken`);
@@ -155,6 +181,7 @@ export function addAll<T>(to: Record<string, T>, entries: Readonly<Record<string
   }
 }
 
+/** Adds an enum: its type, and a global of the same name that holds its values, as in `Kind.turn`. */
 export function addEnumeration(
   { shapes, globals }: Vocabulary,
   type: string,

@@ -1,9 +1,13 @@
 /**
- * Adds a model's declared state to the vocabulary (see shapes.ts), as members of nodes, groups, links, shards and
- * `world`.
+ * Adds a model's declared state to the vocabulary, the table of types ("shapes") that steps can use. The state becomes
+ * members of nodes, groups, links, shards and `world`.
  *
- * A field is an array in memory with one entry per owner, such as a node or a shard. A column describes one field. If
- * its entries are "rows", they are records whose members steps access directly on the owner, as in `node.x`.
+ * A field is an array in memory with one entry per owner, such as a node or a shard. A `Column` is the description of
+ * one field. If its entries are "rows", they are records whose members steps access directly on the owner, as in
+ * `node.x`. State that is flagged "durable" survives a restart.
+ *
+ * Members are code templates, in which `%0` is the owner, `%v` the assigned value, `c$` the worker's context, and
+ * `$name` a function of the engine. A global that is only a namespace has the template "".
  */
 import { isBit } from "../../../protocols/model-entries.js";
 import type { Column } from "../../../protocols/model-layout.js";
@@ -14,12 +18,30 @@ import { addAll, contextWord, method, range, type Member, type Shape } from "./s
 type Members = Shape["members"];
 
 export function addState(draft: Draft): void {
+  const { layout, shapes } = draft;
+  addGroups(draft);
+  addFields(draft);
+  if (layout.link !== undefined) {
+    addAll(shapes["Link"]!.members, rowMembers(draft, layout.link, "state", "$linkState(c$, %0)"));
+  }
+  // A model without `measuredAs` writes its own loops, so no restart code is generated for it.
+  if (draft.model.measuredAs !== undefined) addRestart(draft);
+  addScratch(draft);
+}
+
+/** A group is the first `count` nodes. It gets a type, such as `Voter`, and a global list, such as `voters`. */
+function addGroups(draft: Draft): void {
   const { layout, shapes, globals } = draft;
   for (const [group, { name, count }] of Object.entries(layout.groups)) {
     const all = range(group, "0", extentCode(draft, count));
     addAll(shapes, { [group]: { base: "Node", members: {} }, [name]: all });
     addAll(globals, { [name]: { type: name, get: "" } });
   }
+}
+
+/** Makes the fields of each owner members of the owner's type. */
+function addFields(draft: Draft): void {
+  const { layout, shapes } = draft;
   for (const [owner, columns] of Map.groupBy(layout.columns, (column) => column.owner)) {
     const members: Members = {};
     for (const column of columns) addAll(members, columnMembers(draft, column));
@@ -30,12 +52,12 @@ export function addState(draft: Draft): void {
     // Declared names shadow built-in ones, so that adding a built-in never breaks an existing model.
     Object.assign(shape.members, builtIns, members);
   }
-  if (layout.link !== undefined) {
-    addAll(shapes["Link"]!.members, rowMembers(draft, layout.link, "state", "$linkState(c$, %0)"));
-  }
-  const hasCustomLoops = draft.model.measuredAs === undefined;
-  if (!hasCustomLoops) addRestart(draft);
-  // Unless scratch is stored in a field, which is handled above, the context points to it.
+}
+
+/** Adds the members of `scratch`, the memory that is valid during one step. */
+function addScratch(draft: Draft): void {
+  const { layout, shapes } = draft;
+  // Scratch memory is either a field, which `addFields` handles, or at an address that the context holds.
   const isScratchInField = layout.columns.some(({ owner }) => owner === "scratch");
   if (isScratchInField) return;
   addAll(
@@ -88,7 +110,7 @@ function rowMembers(draft: Draft, type: RecordType, name: string, address: strin
   );
 }
 
-/** Code for the index of an owner's entry in a field. */
+/** Code for the index of an owner's entry in a field. Tallies and scratch memory have one entry per shard. */
 function indexOfOwner(owner: string): string {
   if (owner === "world") return "0";
   return ["shard", "tallies", "scratch"].includes(owner) ? contextWord("SHARD") : "%0";
@@ -107,31 +129,35 @@ function entryOfOwner(draft: Draft, { field, owner, type }: Column): Member {
   return { type: "bool", get, set: `$writeBit(${place}, ${encodeCode(type as NumberType, "%v")})` };
 }
 
+/** The members that a field gives its owner: the field itself, or each member of its row. */
 function columnMembers(draft: Draft, column: Column): Members {
   const { field, type, isRow } = column;
+  if (!isRow) return { [field]: entryOfOwner(draft, column) };
+  const address = rowAddress(draft, column);
+  const record = type as RecordType;
+  const addressDependsOnOwner = address.includes("%0");
+  return addressDependsOnOwner
+    ? rowMembers(draft, record, field, address)
+    : membersOf(draft, record, address);
+}
+
+/** Code for the address of the owner's row. */
+function rowAddress(draft: Draft, column: Column): string {
   // `entryOfOwner` adds a record type to the vocabulary under its `text`. A row's type has no name in steps, so it is
   // given "row.FIELD", which cannot clash with a declared type.
-  const entry = entryOfOwner(
-    draft,
-    isRow ? { ...column, type: { ...type, text: `row.${field}` } } : column,
-  );
-  if (!isRow) return { [field]: entry };
-  const record = type as RecordType;
-  const addressDependsOnOwner = entry.get.includes("%0");
-  return addressDependsOnOwner
-    ? rowMembers(draft, record, field, entry.get)
-    : membersOf(draft, record, entry.get);
+  const type = { ...column.type, text: `row.${column.field}` };
+  return entryOfOwner(draft, { ...column, type }).get;
 }
 
 /** `forget()` clears the rows of an owner, each from its first member that is not durable. */
 function forgetMethod(draft: Draft, owner: string, columns: readonly Column[]): Members {
   const clears = columns.flatMap((column) => {
-    const { type, isRow, field } = column;
-    const firstVolatile =
-      type.sort === "record" && type.slots.find(({ flags }) => !flags.includes("durable"));
-    if (!isRow || !firstVolatile) return [];
-    // The row's address. Its type is named "row.FIELD", as in `columnMembers`.
-    const row = entryOfOwner(draft, { ...column, type: { ...type, text: `row.${field}` } }).get;
+    const { type, isRow } = column;
+    if (!isRow || type.sort !== "record") return [];
+    const firstVolatile = type.slots.find(({ flags }) => !flags.includes("durable"));
+    if (firstVolatile === undefined) return [];
+    const row = rowAddress(draft, column);
+    // A member starts `base` bytes plus `bit` bits into its record.
     const durableBytes = `(${extentCode(draft, firstVolatile.base)} + ${firstVolatile.bit >>> 3})`;
     const bytes = `${extentCode(draft, type.bytes)} - ${durableBytes}`;
     return [`$clear(${row.replaceAll("%0", "node")} + ${durableBytes}, ${bytes});`];
