@@ -1,7 +1,9 @@
 /**
  * Translates ("lowers") the expressions of a protocol's steps to portable code. Functions declare their types, so the
- * type of each expression follows in one pass. A file's `words` are its model's vocabulary; portable files have none.
- * A type that ends in `?` is nullable, and `frame.result` is undefined outside functions.
+ * type of each expression follows in one pass. A type that ends in `?` is nullable.
+ *
+ * Each expression becomes a `Value`: its `code`, its `type`, and in `acts` whether it may have side effects.
+ * `words` is the vocabulary of a file: the types and globals that its model provides. A portable file has none.
  */
 import { meantName } from "../../../shared/check.js";
 import {
@@ -23,12 +25,13 @@ import {
   lowerEach,
   fits,
   indexCode,
+  isAtTopLevel,
   nullOf,
   shapeOf,
   shownType,
 } from "./frame.js";
 import { topOf, valuesOf, type Frame } from "./frame.js";
-import { NULL, type Value } from "./values.js";
+import { NULL, type Local, type Value } from "./values.js";
 import { hidesContext, resultOf } from "./functions.js";
 import { pick, pushLiteral, withCallback } from "./list-calls.js";
 import { math } from "./math.js";
@@ -38,7 +41,7 @@ import { send } from "./sends.js";
 import type { Declaration } from "./source.js";
 import type { Ast } from "./syntax.js";
 import { read, readLocal } from "./variables.js";
-import { SMALL, literal, wordOf } from "./whole.js";
+import { SMALL, bitsOf, literal } from "./whole.js";
 
 export function expression(frame: Frame, node: Ast): Value {
   switch (node.kind) {
@@ -106,42 +109,53 @@ function ownerOf(frame: Frame, node: Ast): Value {
 /** Lowers a read of `list[index]`. */
 function element(frame: Frame, node: Ast): Value {
   const indexNode = node.elementExpression;
-  const [self, index] = lowerEach(frame, [node, indexNode], (each) =>
+  const [owner, index] = lowerEach(frame, [node, indexNode], (each) =>
     each === indexNode ? expression(frame, indexNode) : ownerOf(frame, node),
   );
-  const member = memberOf(frame, node, self!);
+  const member = memberOf(frame, node, owner!);
   const value = apply(frame, node, member, [
-    self!,
+    owner!,
     { code: indexCode(frame, indexNode, index!), type: "u32", acts: anyActs(index!) },
   ]);
-  // `isEntry` marks a read that may be past the end of the list, and so undefined in JavaScript.
-  const hasVariableLength = shapeOf(frame, self!.type)?.each?.isLive === true;
+  // `each` describes how to iterate over a type, and `isLive` says that its end can move. A read of such a list may be
+  // past the end, and so undefined in JavaScript. `isEntry` marks that.
+  const hasVariableLength = shapeOf(frame, owner!.type)?.each?.isLive === true;
   return { ...value, isEntry: hasVariableLength };
 }
 
-/** `x as T`, and `x!`. A whole number keeps its low 32 bits. */
+/** Lowers `x as T` and `x!`. */
 function cast(frame: Frame, node: Ast): Value {
   const value = expression(frame, node.expression);
   const isNullable = value.type.endsWith("?");
   // `x!` has no `toType`.
   if (node.toType === null && !isNullable) return value;
   const type = node.toType === null ? withoutNull(value.type) : frame.file.typeOf(node.toType);
+  if (isStoredAsInteger(frame, value.type) && portableType(type) === "u32")
+    return castToU32(frame, node, value, type);
+  return { code: convert(frame, node.expression, value, type), type, acts: anyActs(value) };
+}
+
+/** True for i32, u32 and the model's types, such as Node, which are all stored as a u32. */
+function isStoredAsInteger(frame: Frame, type: string): boolean {
+  const isNamespace = shapeOf(frame, type)?.isScope === true;
+  if (type === "null" || isNamespace) return false;
+  return type === "i32" || portableType(type) === "u32";
+}
+
+/**
+ * Casts an integer to a `type` that is stored as a u32. The value keeps its 32 bits. If runtime checks are on, they
+ * warn of a null that is cast to a non-null type, and of a number that is cast to Node but is not a node's id.
+ */
+function castToU32(frame: Frame, node: Ast, value: Value, type: string): Value {
   const acts = anyActs(value);
-  const isInteger =
-    (value.type === "i32" || portableType(value.type) === "u32") &&
-    value.type !== "null" &&
-    !shapeOf(frame, value.type)?.isScope;
-  if (portableType(type) !== "u32" || !isInteger)
-    return { code: convert(frame, node.expression, value, type), type, acts };
-  const assertsNonNull = isNullable && !type.endsWith("?");
+  const assertsNonNull = value.type.endsWith("?") && !type.endsWith("?");
   // Writing to a null message is allowed, so it needs no warning.
   if (assertsNonNull && !fits(frame, type, "Message")) {
     const code = withWarning(frame, node, "number", value.code, nullOf(frame, value.type));
     return { code, type, acts, wasNullable: true };
   }
-  const code = value.type === "i32" ? wordOf(value) : value.code;
-  const isInFunction = frame.result !== undefined;
-  const needsNodeIdCheck = type === "Node" && value.type !== "Node" && isInFunction;
+  const code = value.type === "i32" ? bitsOf(value, "u32") : value.code;
+  const needsNodeIdCheck = type === "Node" && value.type !== "Node" && !isAtTopLevel(frame);
   return {
     code: needsNodeIdCheck ? withWarning(frame, node, "node", code, contextWord("NODES")) : code,
     type,
@@ -151,32 +165,47 @@ function cast(frame: Frame, node: Ast): Value {
 
 /** Lowers a name or a member access, or a call to either if `call` is given. */
 function nameOrMember(frame: Frame, node: Ast, call?: Ast): Value {
-  const { file, words, scopes } = frame;
-  const isMember = node.kind === "PropertyAccess";
-  const head = isMember ? node.expression : node;
-  const isNamed = head.kind === "Identifier";
-  if (!isNamed && !isMember) file.refuse(node);
-  // The `a` of `a` or `a.b`; "" if the owner is any other expression, as in `f().b`.
-  const name = isNamed ? head.text : "";
-  const local = scopes.findLast((scope) => scope.has(name))?.get(name);
-  const found = local === undefined && name !== "" ? file.find(name) : undefined;
-  if (isMember) {
-    if (name === "Math" || name === "Number")
-      return math(frame, node, `${name}.${node.property.text}`, call);
-    if (found?.node.kind === "EnumDeclaration") return enumMember(frame, node, found);
-    const self = ownerOf(frame, node);
-    return useMember(frame, node, memberOf(frame, node, self), self, call);
+  if (node.kind === "PropertyAccess") return memberAccess(frame, node, call);
+  if (node.kind !== "Identifier") frame.file.refuse(node);
+  return identifier(frame, node, call);
+}
+
+function findLocal({ scopes }: Frame, name: string): Local | undefined {
+  return scopes.findLast((scope) => scope.has(name))?.get(name);
+}
+
+/** Lowers `a.b` or `a.b(…)`, where `a` is `Math`, `Number`, an enumeration or a value. */
+function memberAccess(frame: Frame, node: Ast, call: Ast | undefined): Value {
+  if (node.expression.kind === "Identifier") {
+    const ownerName = node.expression.text;
+    const isLocal = findLocal(frame, ownerName) !== undefined;
+    const declaration = isLocal ? undefined : frame.file.find(ownerName);
+    if (ownerName === "Math" || ownerName === "Number")
+      return math(frame, node, `${ownerName}.${node.property.text}`, call);
+    if (declaration?.node.kind === "EnumDeclaration") return enumMember(frame, node, declaration);
   }
+  const owner = ownerOf(frame, node);
+  return useMember(frame, node, memberOf(frame, node, owner), owner, call);
+}
+
+/** Lowers `a` or `a(…)`. Tries the variables, the file's declarations, the model's globals, then JavaScript's. */
+function identifier(frame: Frame, node: Ast, call: Ast | undefined): Value {
+  const { file, words } = frame;
+  const name = node.text;
+  const local = findLocal(frame, name);
   if (local?.error !== undefined) throw local.error;
   if (local !== undefined) {
     return call === undefined
       ? readLocal(frame, name, local)
       : file.fail(node, `${name} is not a function`);
   }
+  const found = file.find(name);
   if (found !== undefined)
     return call === undefined ? constant(frame, node, found) : functionCall(frame, call, found);
-  if (Object.hasOwn(words.globals, name))
-    return useMember(frame, node, words.globals[name]!, { code: "", type: "void" }, call);
+  if (Object.hasOwn(words.globals, name)) {
+    const noOwner = { code: "", type: "void" };
+    return useMember(frame, node, words.globals[name]!, noOwner, call);
+  }
   return javaScriptGlobal(frame, node, call);
 }
 
@@ -200,12 +229,12 @@ function javaScriptGlobal(frame: Frame, node: Ast, call: Ast | undefined): Value
   );
 }
 
-/** Lowers a read of a member of `self`, or a call to it. Only methods have `takes`, their parameter list. */
+/** Lowers a read of a member of `owner`, or a call to it. Only methods have `takes`, their parameter list. */
 function useMember(
   frame: Frame,
   node: Ast,
   member: Member,
-  self: Value,
+  owner: Value,
   call: Ast | undefined,
 ): Value {
   const { takes } = member;
@@ -217,29 +246,36 @@ function useMember(
       `${frame.file.source(node)} ${call ? "is not a function" : "must be called"}`,
     );
   }
-  if (call === undefined) {
-    const value = apply(frame, node, member, [self]);
-    const isLength =
-      node.property?.text === "length" && shapeOf(frame, self.type)?.each !== undefined;
-    const yieldsOwner = member.get === "%0"; // `get` is a code template, and `%0` is the owner
-    const isId = yieldsOwner && member.type === "u32" && node.property?.text === "id";
-    if (!isLength && !isId) return value;
-    // Lengths and ids have a known range. The list of all nodes is never empty.
-    const min = self.type === "nodes" ? 1 : 0;
-    const [, maxI32] = SMALL;
-    return { ...value, range: [min, maxI32] };
-  }
+  if (call === undefined) return readProperty(frame, node, member, owner);
   // Some methods have their own lowering: those that send or set a timer (`sends`), `node.pick` (`picks`), those that
   // take a callback (`loop`), and `push` (`grows`).
-  if (member.sends !== undefined) return send(frame, call, member, self);
-  if (member.picks === true) return pick(frame, call, member, self);
+  if (member.sends !== undefined) return send(frame, call, member, owner);
+  if (member.picks === true) return pick(frame, call, member, owner);
   const requiresCallback = member.get === ""; // no template for a call without one
   if (member.loop !== undefined && (call.args.length > 0 || requiresCallback))
-    return withCallback(frame, call, member, self);
+    return withCallback(frame, call, member, owner);
   const passesObjectLiteral = call.args.length === 1 && call.args[0]!.kind === "ObjectLiteral";
   if (member.grows !== undefined && passesObjectLiteral)
-    return pushLiteral(frame, call, member, self);
-  return { ...apply(frame, call, member, [self, ...argumentsOf(frame, call, takes!)]), acts: true };
+    return pushLiteral(frame, call, member, owner);
+  return {
+    ...apply(frame, call, member, [owner, ...argumentsOf(frame, call, takes!)]),
+    acts: true,
+  };
+}
+
+/** Lowers a read of a property. The value of a `length` or an `id` also gets its range. */
+function readProperty(frame: Frame, node: Ast, member: Member, owner: Value): Value {
+  const value = apply(frame, node, member, [owner]);
+  const name = node.property?.text;
+  const isIterable = shapeOf(frame, owner.type)?.each !== undefined;
+  const isLength = name === "length" && isIterable;
+  const yieldsOwner = member.get === "%0"; // `get` is a code template, and `%0` is the owner
+  const isId = name === "id" && yieldsOwner && member.type === "u32";
+  if (!isLength && !isId) return value;
+  // The list of all nodes is never empty.
+  const min = owner.type === "nodes" ? 1 : 0;
+  const [, maxI32] = SMALL;
+  return { ...value, range: [min, maxI32] };
 }
 
 /** A member of an enumeration of portable code, such as `Cell.sums`. */
@@ -251,36 +287,53 @@ function enumMember({ file }: Frame, node: Ast, found: Declaration): Value {
   return { code: `(${file.source(node)} as u32)`, type: "u32" };
 }
 
-/** Lowers a reference to a top-level constant, which may be declared in another file. */
-function constant(frame: Frame, node: Ast, { file, node: found }: Declaration): Value {
-  if (found.kind === "FunctionDeclaration") frame.file.fail(node, `${node.text} must be called`);
-  if (found.kind !== "VariableDeclaration") file.refuse(found);
-  if (found.initializer === null) return file.fail(found, ONLY_CONSTANTS);
-  const isAtTopLevel = frame.result === undefined;
-  if (isAtTopLevel && file === frame.file && found.range.end > node.range.start)
+/**
+ * Lowers a reference to a top-level constant, which may be declared in another file. The code is the constant's name,
+ * unless `frame.inlines` asks for its initialiser instead.
+ */
+function constant(frame: Frame, node: Ast, { file, node: declaration }: Declaration): Value {
+  if (declaration.kind === "FunctionDeclaration")
+    frame.file.fail(node, `${node.text} must be called`);
+  if (declaration.kind !== "VariableDeclaration") file.refuse(declaration);
+  if (declaration.initializer === null) return file.fail(declaration, ONLY_CONSTANTS);
+  if (isAtTopLevel(frame) && file === frame.file && declaration.range.end > node.range.start)
     file.fail(node, `${node.text} is used before it has a value; declare it first`);
-  const declared = found.type === null ? undefined : file.typeOf(found.type);
+  const declaredType = declaration.type === null ? undefined : file.typeOf(declaration.type);
   const isPortable = file.words === undefined;
   const inlines = frame.inlines === true && !isPortable;
-  if (declared !== undefined && !inlines) return { code: node.text, type: declared };
-  // Inline nested constants, because the exact value may be used in files that do not import them.
+  if (declaredType !== undefined && !inlines) return { code: node.text, type: declaredType };
+
+  // Parts of the initialiser's code may end up in this file, which need not import the constants that the initialiser
+  // names. Those constants are therefore inlined.
   const top = { ...topOf(frame, file), inlines: true };
-  const value = expression(top, found.initializer);
-  if (declared !== undefined) return { code: convert(top, found, value, declared), type: declared };
-  const { type, exact, range, isClamped = false } = value;
-  // AssemblyScript infers i32 for an untyped integer constant in portable code.
+  const initial = expression(top, declaration.initializer);
+  if (declaredType !== undefined)
+    return { code: convert(top, declaration, initial, declaredType), type: declaredType };
+
+  const { type } = initial;
+  // The cast is needed because AssemblyScript infers i32 for an untyped integer constant in portable code.
   if (isPortable) return { code: `(${node.text} as ${type})`, type };
-  // Where integer arithmetic wraps at 32 bits, exact values and ranges are not tracked.
+  // In a file whose integer arithmetic wraps at 32 bits, overflow is not tracked.
   if (frame.file.wraps) return { code: node.text, type };
-  return inlines
-    ? value
-    : { code: node.text, type, isClamped, ...(exact && { exact }), ...(range && { range }) };
+  return inlines ? initial : namedValue(node.text, initial);
 }
 
-/** Requires the first argument to be the context `c`. Any other value would make the function read unrelated memory. */
-function checkContext({ file, scopes }: Frame, call: Ast): void {
+/**
+ * A value that is read by `name`, but keeps what is known about its overflow: its `range`, code for its `exact` value
+ * as an f64, and whether its 32-bit form is clamped rather than wrapped.
+ */
+function namedValue(name: string, { type, exact, range, isClamped = false }: Value): Value {
+  return { code: name, type, isClamped, ...(exact && { exact }), ...(range && { range }) };
+}
+
+/**
+ * Requires the first argument to be `c`, the address of the worker's context. Any other value would make the function
+ * read unrelated memory.
+ */
+function checkContext(frame: Frame, call: Ast): void {
+  const { file } = frame;
   // The context parameter declares its type, so a `c` with an inferred type (`guess`) is some other variable.
-  const isOtherVariable = scopes.findLast((scope) => scope.has("c"))?.get("c")?.guess !== undefined;
+  const isOtherVariable = findLocal(frame, "c")?.guess !== undefined;
   if (call.args[0]?.text === "c" && !isOtherVariable) return;
   file.fail(
     call,

@@ -1,5 +1,5 @@
 /**
- * The context (scopes, variables and errors) in which a protocol's steps are lowered to portable code (see lower.ts),
+ * The frame (scopes, variables and errors) in which a protocol's steps are lowered to portable code (see lower.ts),
  * and the rules for type compatibility and conversion. Types are strings, and a trailing `?` marks a nullable type.
  * "Checked steps" are steps that are lowered with the runtime checks of checks.ts.
  */
@@ -42,6 +42,7 @@ export interface Frame {
 }
 
 export const valueOf = (frame: Frame, node: Ast): Value => frame.lower(frame, node);
+export const isAtTopLevel = (frame: Frame): boolean => frame.result === undefined;
 export const shownType = (type: string): string => type.replace(/\?$/, " | null");
 /** Whether any of the values may have side effects. */
 export const anyActs = (...values: readonly Value[]): boolean => values.some(({ acts }) => acts);
@@ -80,7 +81,10 @@ export function lowerEach<A, B>(
 export const valuesOf = (frame: Frame, nodes: readonly Ast[]): Value[] =>
   lowerEach(frame, nodes, (node) => valueOf(frame, node));
 
-/** Updates an inferred type. Any change increments the version, which causes another lowering pass. */
+/**
+ * Updates a guess: what has been inferred so far about a variable without a declared type. Any change increments the
+ * version, which causes another lowering pass.
+ */
 export function learn({ guesses }: Frame, guess: Guess, changes: Partial<Guess>): void {
   if (Object.entries(changes).some(([key, each]) => guess[key as keyof Guess] !== each))
     guesses.version++;
@@ -88,8 +92,8 @@ export function learn({ guesses }: Frame, guess: Guess, changes: Partial<Guess>)
 }
 
 /**
- * Marks the variables whose exact value this code needs, rather than only their low 32 bits. They appear in the code
- * as the placeholder `§id§`; see `read` in variables.ts.
+ * Records that `code` will be emitted, so that the variables whose exact value it reads must keep more than their low
+ * 32 bits. Such a read appears in the code as the placeholder `§id§`, where `id` identifies the variable's guess.
  */
 export function demand(frame: Frame, code: string): void {
   for (const [, id] of code.matchAll(/\u00a7(\d+)\u00a7/g))
@@ -111,6 +115,7 @@ export function topOf(frame: Frame, file: StepFile): Frame {
   };
 }
 
+/** An enumeration `E` has a second type in the vocabulary, `typeof E`, whose members are its values. */
 export function isEnumeration({ words }: Frame, type: string): boolean {
   return Object.hasOwn(words.shapes, `typeof ${withoutNull(type)}`);
 }
@@ -131,7 +136,8 @@ export function fits(frame: Frame, given: string, wanted: string): boolean {
   const from = withoutNull(given);
   const to = withoutNull(wanted);
   const shape = shapeOf(frame, given);
-  if (from === "void" || shape?.isScope === true) return false;
+  const isNamespace = shape?.isScope === true; // such as the `node.send` of `node.send.ping()`
+  if (from === "void" || isNamespace) return false;
   if (from === to) return true;
   if (from === "u32") return to === "f64" || to === "i32";
   if (from === "i32") return to === "f64";
@@ -147,9 +153,9 @@ export function nullOf(frame: Frame, type: string): string {
 
 /**
  * In checked steps, adds a null check. Messages are exempt, because writing to a null message is allowed.
- * @param isWrite whether a member is being assigned, in which case the check applies even after `!`
+ * @param isWrite whether a member of the value is being assigned. The check then also applies to `x!` (`wasNullable`).
  */
-function checkedValue(frame: Frame, node: Ast, value: Value, isWrite = false): Value {
+function withNullCheck(frame: Frame, node: Ast, value: Value, isWrite = false): Value {
   const mayBeNull = value.type.endsWith("?") || (isWrite && value.wasNullable === true);
   if (!frame.checksIndexes || !mayBeNull || fits(frame, value.type, "Message")) return value;
   const code = `check$present(${value.code}, ${nullOf(frame, value.type)}, ${placeCode(frame, node)}, ${isWrite})`;
@@ -169,12 +175,15 @@ export function checkedOwner(frame: Frame, access: Ast, given: Value): Value {
   const { local, type } = given;
   const node = access.expression;
   const isOptionalAccess = access.isNullable; // `a?.b` needs no null check
-  let owner = isOptionalAccess ? given : checkedValue(frame, node, given, isChanged(frame, access));
+  let owner = isOptionalAccess
+    ? given
+    : withNullCheck(frame, node, given, isChanged(frame, access));
   const withCode = (code: string): Value => ({ code, type: owner.type, acts: anyActs(owner) });
-  // Warn if this variable refers to a list entry that may have moved since the variable was set, which its companion
-  // variable `NAME$$since` records. A callback has no companion for a variable that it captures (`isOuter`).
+  // A variable that refers to a list entry goes stale if the entry moves, as in a sort. To detect that, the generated
+  // variable `NAME$$since` records when NAME was set. It is out of reach in a callback that captures NAME (`isOuter`).
   if (local?.isReference === true && local.isOuter !== true)
     owner = withCode(withWarning(frame, node, "unmoved", owner.code, `${given.code}$$since`));
+  // Warn if a handler changes the state of a node other than its own.
   if (isChanged(frame, access) && fits(frame, type, "Node"))
     owner = withCode(withWarning(frame, frame.changed!, "changed", owner.code));
   return owner;
@@ -191,32 +200,40 @@ export function checkType(frame: Frame, node: Ast, type: string, wanted: string)
   frame.file.fail(node, advice === undefined ? text : `${text}; ${advice}`);
 }
 
-/** Rejects a null test that relies on `undefined`, such as for an out-of-range list entry. Steps have no such value. */
+/**
+ * Rejects a null test of a value that JavaScript could leave `undefined`: a list entry, or a variable without an
+ * initialiser. Steps have no `undefined`, so the test would never find the value missing.
+ */
 export function checkNullTest({ file }: Frame, node: Ast, { type, isEntry, local }: Value): void {
   if (type.endsWith("?")) return;
   const neverNull = `${file.source(node)} is never null`;
-  if ((isEntry ?? local?.isEntry) === true)
+  const isListEntry = (isEntry ?? local?.isEntry) === true;
+  if (isListEntry)
     file.fail(node, `${neverNull}, even if the index is out of range; test the length of the list`);
-  if (local?.guess?.mayLack === true) file.fail(node, `${neverNull}; initialise it to null`);
+  const hasNoInitialiser = local?.guess?.mayLack === true;
+  if (hasNoInitialiser) file.fail(node, `${neverNull}; initialise it to null`);
 }
 
-/** In checked steps: warns of a negative number that is stored without its sign. */
+/**
+ * Code for an integer that is stored as a u32. Checked steps warn if it is negative, as `a - b` may be.
+ * An integer that may not fit its type has two forms: `code` computes 32 bits, and `exact` the full value as an f64.
+ */
 function unsignedCode(frame: Frame, node: Ast, value: Value): string {
   const { code, exact, acts } = value;
-  // `exact` is the code of the full value as an f64, and is set only if the value may not fit its type.
   if (exact === undefined) return code;
   const [min] = rangeOf(value);
-  const isAtTopLevel = frame.result === undefined;
-  if (min >= 0 || isAtTopLevel) return code;
-  // Checked and unchecked steps must infer the same variable types.
+  if (min >= 0 || isAtTopLevel(frame)) return code;
+  // Only checked steps emit `exact`, but unchecked steps demand it too, so that both infer the same variable types.
   demand(frame, exact);
   if (!frame.checksIndexes) return code;
-  const checked = withWarning(frame, node, "unsigned", exact);
-  // Code with side effects must run only once, so its result is derived from the checked value where that is possible.
-  if (acts !== true) return `(${checked}, ${code})`;
-  if (value.isClamped === true) return `$floor_f64(${checked})`;
+  const checkedExact = withWarning(frame, node, "unsigned", exact);
+  const hasSideEffects = acts === true;
+  if (!hasSideEffects) return `(${checkedExact}, ${code})`;
+  // Side effects must run only once, so the u32 is computed from the f64 that the check returns: `$floor_f64` clamps
+  // it to the u32 range, and `word$` takes its low 32 bits. Beyond 2^53 an f64 loses those bits, so no check is made.
+  if (value.isClamped === true) return `$floor_f64(${checkedExact})`;
   const isExactInF64 = isWithin(rangeOf(value), [-(2 ** 53), 2 ** 53]);
-  return isExactInF64 ? `word$(${checked})` : code;
+  return isExactInF64 ? `word$(${checkedExact})` : code;
 }
 
 /** Code that converts a value to the type `wanted`. */
@@ -232,11 +249,13 @@ export function convert(frame: Frame, node: Ast, value: Value, wanted: string): 
   checkType(frame, node, type, wanted);
   if (type === "null") return nullOf(frame, wanted);
   const acceptsNull = wanted.endsWith("?");
-  if (shapeOf(frame, wanted) && !acceptsNull) return checkedValue(frame, node, { code, type }).code;
-  const plain = acceptsNull ? value : checkedNumber(frame, node, value);
-  if (wanted === "f64") return floatOf(frame, plain);
-  if (wanted === "i32") return bitsOf(plain, wanted);
-  return withoutNull(wanted) === "u32" ? unsignedCode(frame, node, plain) : code;
+  const wantsModelType = shapeOf(frame, wanted) !== undefined;
+  if (wantsModelType && !acceptsNull) return withNullCheck(frame, node, { code, type }).code;
+  // Checked steps warn of a null that is used as a number.
+  const number = acceptsNull ? value : checkedNumber(frame, node, value);
+  if (wanted === "f64") return floatOf(frame, number);
+  if (wanted === "i32") return bitsOf(number, wanted);
+  return withoutNull(wanted) === "u32" ? unsignedCode(frame, node, number) : code;
 }
 
 /** Code for an index. A negative index wraps to a u32 that is out of range for every list. */

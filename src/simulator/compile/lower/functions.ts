@@ -31,17 +31,22 @@ import {
 
 /** A function's return type. `guess` holds the state of its inference, and is set only if the type is not declared. */
 type Result = Pick<Local, "type" | "guess">;
+/** A parameter's name, and the variable that it declares. */
+type Parameter = readonly [name: string, local: Local];
 /** The result of a function whose type has an error. Its body is still searched for other errors. */
 const UNKNOWN: Result = { type: "" };
 
-/** Whether the lowering adds the context parameter `c$` to this function, because its source does not declare one. */
+/**
+ * Whether the lowering adds the context parameter `c$` to this function. It does so for every lowered function, except
+ * one that follows the convention of portable code and declares the context itself, as in `export function f(c: u32)`.
+ */
 export function hidesContext({ file, node }: Declaration): boolean {
   const [first] = node.parameters;
-  // In a file that `wraps`, integer arithmetic wraps at 2^32, as in portable code.
-  const isCallableFromPortable = file.wraps || file.source(node).startsWith("export");
+  // The convention covers exports, and all of a file that keeps the 32-bit arithmetic of portable code (`wraps`).
+  const mayDeclareContext = file.wraps || file.source(node).startsWith("export");
   const declaresContext = first?.name.text === "c" && first.type?.text === "u32";
   const isLowered = file.words !== undefined; // only a file that is lowered has a vocabulary (`words`)
-  return isLowered && !(isCallableFromPortable && declaresContext);
+  return isLowered && !(mayDeclareContext && declaresContext);
 }
 
 /** A function's return type: the declared one, or else the one inferred from its `return` statements. */
@@ -53,14 +58,15 @@ export function resultOf(frame: Frame, { file, node }: Declaration): Result {
   const isBeingInferred = guess.state === "open";
   if (isBeingInferred)
     file.fail(node, `${node.name.text} is recursive, so it needs a return type, such as ): u32 {`);
-  if (guess.state === undefined) inferResult(topOf(frame, file), node, guess);
+  const isInferred = guess.state === "known";
+  if (!isInferred) inferResult(topOf(frame, file), node, guess);
   if (guess.type === undefined) throw guess.error!;
   return { type: guess.type, guess };
 }
 
 /** Lowers a function only to infer its return type, and discards the generated code. */
 function inferResult(frame: Frame, node: Ast, guess: Guess): void {
-  // `state` is "open" during the inference. `isRead` means that callers need the exact value, not only its low 32 bits.
+  // `isRead` tells the inference that callers need an integer result in full, even if it overflows 32 bits.
   Object.assign(guess, { state: "open", isRead: true });
   const draft: Frame = { ...frame, functions: new Map(), errors: [] };
   attempt(draft, () =>
@@ -72,13 +78,13 @@ function inferResult(frame: Frame, node: Ast, guess: Guess): void {
 
 /**
  * The portable text of a function declaration.
- * @param prologue generates a prologue for the body, given the name of the first parameter
+ * @param prologue generates the statements that open the body, given the name of the first parameter
  */
 export function functionText(frame: Frame, node: Ast, prologue?: (name: string) => string): string {
   const result = attempt(frame, () => resultOf(frame, { file: frame.file, node })) ?? UNKNOWN;
   const start = { ...frame.cursor! };
   return lowerUntilStable(frame, () => {
-    // Each pass emits the whole function again, so rewind the output line.
+    // Passes repeat until the inferred types stop changing. Each emits the whole function, so rewind the output line.
     Object.assign(frame.cursor!, start);
     return lowerOnce(frame, node, result, prologue);
   });
@@ -95,13 +101,12 @@ function lowerOnce(
   // `c$` replaces a context parameter that the source declares.
   const declaresContext = !hidesContext({ file, node });
   const ordinaryParameters = declaresContext ? node.parameters.slice(1) : node.parameters;
-  const parameters = ordinaryParameters.map((each) => {
+  const parameters = ordinaryParameters.map((each): Parameter => {
     const name = each.name.text;
     const type = resultOrError(frame, () => file.parameterType(each));
-    return [
-      name,
-      type instanceof StepError ? failedLocal(type) : newLocal(type, !isAssigned(node.body, name)),
-    ] as const;
+    if (type instanceof StepError) return [name, failedLocal(type)];
+    const isReadOnly = !isAssigned(node.body, name);
+    return [name, newLocal(type, isReadOnly)];
   });
   const inner = { ...frame, result: result.type, returned: returnLowering(result) };
   const firstParameterName = parameters[0]?.[0] ?? "";
@@ -109,7 +114,10 @@ function lowerOnce(
   return `function ${node.name.text}(c$: u32${parameterList(parameters)}): ${storedType(result)} ${body}`;
 }
 
-/** How to lower the operand of `return`; undefined selects the default, a conversion to the declared type. */
+/**
+ * How to lower the operand of `return`. An inferred return type is widened to include the operand.
+ * @returns undefined for a declared type, which selects the default: a conversion to that type
+ */
 function returnLowering(result: Result): Frame["returned"] {
   const { guess } = result;
   if (guess !== undefined)
@@ -117,54 +125,83 @@ function returnLowering(result: Result): Frame["returned"] {
   return result === UNKNOWN ? (frame, node) => valueOf(frame, node).code : undefined;
 }
 
-const parameterList = (list: readonly (readonly [string, Local])[]): string =>
+/** Such as `, a: u32, b: f64`. The list starts with a comma because it follows other parameters. */
+const parameterList = (list: readonly Parameter[]): string =>
   list.map(([name, local]) => `, ${name}: ${storedType(local)}`).join("");
 
+/** Such as `, a, b`. */
+const argumentList = (list: readonly Parameter[]): string =>
+  list.map(([name]) => `, ${name}`).join("");
+
+/** The lowered body of a function, with its braces. */
 function bodyText(frame: Frame, node: Ast, parameters: Map<string, Local>, prologue = ""): string {
   // Collects the types of the body's temporaries, which are then declared inside its braces.
   const held: string[] = [];
   const inner = { ...frame, held };
-  const body = block(inner, node.body, parameters, prologue).slice(1, -1);
+  const withoutBraces = block(inner, node.body, parameters, prologue).slice(1, -1);
   const hasResult = frame.result !== "void" && frame.result !== UNKNOWN.type;
   if (hasResult && mayEnd(node.body)) {
     const text = `the function may end without a result; return ${shownType(frame.result!)} at its end`;
     const closingBrace = { range: { start: node.range.end - 1, end: 0 } };
     attempt(frame, () => frame.file.fail(closingBrace, text));
   }
-  // asc cannot always prove that every path returns, so it may need an unreachable `return`.
+  // The AssemblyScript compiler cannot always prove that every path returns, so it may need an unreachable `return`.
   const needsFinalReturn = hasResult && node.body.statements.at(-1)?.kind !== "Return";
-  return `{${heldVariables(held)}${body}${needsFinalReturn ? ` return ${zeroOf(frame.result!)}; ` : ""}}`;
-}
-
-/** The variables in scope that a callback's source names, as read-only copies. Its own parameters shadow them. */
-function capturedVariables(
-  frame: Frame,
-  node: Ast,
-  ownParameters: readonly (readonly [string, Local])[],
-) {
-  const usedNames = new Set(frame.file.source(node).match(/[\p{ID_Continue}$]+/gu));
-  const inScope = new Map(frame.scopes.flatMap((scope) => [...scope]));
-  return [...inScope]
-    .filter(([name]) => usedNames.has(name) && !ownParameters.some(([other]) => other === name))
-    .map(
-      ([name, local]) =>
-        [name, { ...local, isFixed: true, isOuter: true, rows: new Map() }] as const,
-    );
+  const finalReturn = needsFinalReturn ? ` return ${zeroOf(frame.result!)}; ` : "";
+  return `{${heldVariables(held)}${withoutBraces}${finalReturn}}`;
 }
 
 /**
- * Lifts a callback to a top-level function. Captured variables become extra parameters.
+ * Lifts the callback of a list method to a top-level function. The variables that it captures become extra parameters.
+ * They reach it through the method's loop, which the caller generates. For a callback `(x) => x > limit`:
+ *
+ *     call site:  loop(c$, list, limit)                            `given` is ", limit"
+ *     the loop:   function loop(c$: u32, list: u32, outer$0: u32)  `parameters` is ", outer$0: u32"
+ *     its body:   callback$12$(c$, outer$0, entry)                 `passed` is ", outer$0"
+ *
  * @param takes the types of the callback's own parameters
- * @param result "bool" for a predicate, or the number type of a comparator
- * @returns the function's name and three lists of the captured variables: `parameters` declares them in the generated
- * loop function, `passed` forwards them from there to the callback, and `given` supplies them at the call site
+ * @param resultType "bool" for a predicate, or the number type of a comparator
+ * @returns the lifted function's `name`, and the three lists shown above
  */
-export function callback(frame: Frame, argument: Ast, takes: readonly string[], result: string) {
-  const { file } = frame;
+export function callback(
+  frame: Frame,
+  argument: Ast,
+  takes: readonly string[],
+  resultType: string,
+) {
   const node = asFunction(frame, argument, takes.length);
+  const ownParameters = callbackParameters(frame, node, takes);
+  const captured = capturedVariables(frame, node, ownParameters);
+  const allParameters = [...captured, ...ownParameters];
+  const returned = (inner: Frame, operand: Ast): string =>
+    callbackReturn(inner, operand, resultType);
+  const body = bodyText(
+    { ...frame, scopes: [], cursor: undefined, result: resultType, returned },
+    node,
+    new Map(allParameters),
+  );
+  const name = `callback$${node.range.start}$`;
+  // Tell type inference which integer variables the body reads in full, so that they are not cut to 32 bits.
+  demand(frame, body);
+  frame.functions.set(
+    name,
+    `function ${name}(c$: u32${parameterList(allParameters)}): ${resultType} ${body}`,
+  );
+  const loopParameters = captured.map(([, local], index): Parameter => [`outer$${index}`, local]);
+  return {
+    name,
+    parameters: parameterList(loopParameters),
+    passed: argumentList(loopParameters),
+    given: argumentList(captured),
+  };
+}
+
+/** One parameter for each type in `takes`. Those that the callback leaves out get a placeholder name. */
+function callbackParameters(frame: Frame, node: Ast, takes: readonly string[]): Parameter[] {
+  const { file } = frame;
   if (node.parameters.length > takes.length)
     file.fail(node, `this callback takes at most ${takes.length} parameters`);
-  const ownParameters = takes.map((type, index) => {
+  return takes.map((type, index) => {
     const each = node.parameters[index];
     const declared = each?.type ? file.typeOf(each.type) : type;
     // The argument is passed without conversion, so it cannot be widened to i32 or f64.
@@ -173,40 +210,37 @@ export function callback(frame: Frame, argument: Ast, takes: readonly string[], 
     if (!isCompatible)
       file.fail(each!, `${each!.name.text} is ${shownType(type)}; leave its type out`);
     const name = each?.name.text ?? `unused$${index}`;
-    return [name, newLocal(type, !isAssigned(node.body, name))] as const;
+    const isReadOnly = !isAssigned(node.body, name);
+    return [name, newLocal(type, isReadOnly)];
   });
-  const captured = capturedVariables(frame, node, ownParameters);
-  const returned = (inner: Frame, value: Ast): string => {
-    if (result === "bool") return condition(inner, value).code;
-    const order = valueOf(inner, value);
-    if (order.type === "bool")
-      file.fail(value, "a comparator must return a number, as in (a, b) => a - b");
-    return convert(inner, value, order, result);
-  };
-  const body = bodyText(
-    { ...frame, scopes: [], cursor: undefined, result, returned },
-    node,
-    new Map([...captured, ...ownParameters]),
-  );
-  const name = `callback$${node.range.start}$`;
-  // Record which variables the body needs exactly, rather than as their low 32 bits.
-  demand(frame, body);
-  frame.functions.set(
-    name,
-    `function ${name}(c$: u32${parameterList([...captured, ...ownParameters])}): ${result} ${body}`,
-  );
-  const renamed = captured.map(([, local], index) => [`outer$${index}`, local] as const);
-  const argumentList = (list: typeof captured | typeof renamed): string =>
-    list.map(([each]) => `, ${each}`).join("");
-  return {
-    name,
-    parameters: parameterList(renamed),
-    passed: argumentList(renamed),
-    given: argumentList(captured),
-  };
 }
 
-/** Wraps a function that is passed by name in an equivalent arrow function. */
+/** The variables in scope that a callback's source names. Its own parameters shadow them. */
+function capturedVariables(
+  frame: Frame,
+  node: Ast,
+  ownParameters: readonly Parameter[],
+): Parameter[] {
+  const usedNames = new Set(frame.file.source(node).match(/[\p{ID_Continue}$]+/gu));
+  const ownNames = new Set(ownParameters.map(([name]) => name));
+  const inScope = new Map(frame.scopes.flatMap((scope) => [...scope]));
+  // The callback gets a read-only copy (`isFixed`) that is marked as captured (`isOuter`). It cannot reach the state
+  // addresses that the enclosing function has cached for the variable (`rows`), so it starts with none.
+  return [...inScope]
+    .filter(([name]) => usedNames.has(name) && !ownNames.has(name))
+    .map(([name, local]) => [name, { ...local, isFixed: true, isOuter: true, rows: new Map() }]);
+}
+
+/** Lowers the operand of a `return` in a predicate or a comparator. */
+function callbackReturn(frame: Frame, operand: Ast, resultType: string): string {
+  if (resultType === "bool") return condition(frame, operand).code;
+  const order = valueOf(frame, operand);
+  if (order.type === "bool")
+    frame.file.fail(operand, "a comparator must return a number, as in (a, b) => a - b");
+  return convert(frame, operand, order, resultType);
+}
+
+/** Wraps a function that is passed by name in an arrow function: `f` becomes `(given$0) => f(given$0)`. */
 function asFunction({ file }: Frame, node: Ast, parametersMax: number): Ast {
   if (node.kind === "Function") return node;
   const found = node.kind === "Identifier" ? file.find(node.text)?.node : undefined;

@@ -1,10 +1,9 @@
 /**
  * Generates the calls from the engine to the handlers in steps. For example, a ping is dispatched
  * to `onPing`. Also checks the signatures of handlers and hooks, and generates the code that starts a node.
- * vocabulary/shapes.ts explains the placeholders, such as `%0`, in the code templates.
  *
  * `frame.words` is the model's vocabulary. Its `letters` are the messages and timers, and its `laws` the names of the
- * invariants. `c$` is the context, which the lowering adds to each function as its first parameter.
+ * invariants. In generated code, `c$` is the worker's context and `$name` is an export of assembly/internal.ts.
  */
 import { dirname } from "node:path";
 import { meantName } from "../../../shared/check.js";
@@ -14,15 +13,18 @@ import { HOOKS, START_NODE, hasExport, hasHook } from "../hooks.js";
 import { attempt, convert, fits, shownType, type Frame } from "./frame.js";
 import type { Value } from "./values.js";
 import { hidesContext, resultOf } from "./functions.js";
+import type { Declaration } from "./source.js";
 import { makeNode, type Ast } from "./syntax.js";
 import { read } from "./variables.js";
+
+/** A generated call. `node` is the syntax node that declares the function; its kind is "Missing" after an error. */
+type Call = Value & { readonly node: Ast };
 
 /**
  * Generates a call to a function that the file declares, imports or re-exports. The function may omit trailing
  * parameters.
  * @param results the allowed return types, separated by spaces. Error messages show the first.
  * @param takes its parameters, as "name: Type". The call passes variables of these names.
- * @returns the call and the function's declaration (`node`), whose kind is "Missing" after an error
  */
 export function engineCall(
   frame: Frame,
@@ -37,17 +39,17 @@ export function engineCall(
   };
   return attempt(frame, () => checkedCall(frame, name, results, takes)) ?? failed;
 }
-type Call = Value & { readonly node: Ast };
 
 function checkedCall(frame: Frame, name: string, results: string, takes: readonly string[]): Call {
   const { file } = frame;
   const signature = `${name}(${takes.join(", ")}): ${shownType(results.split(" ")[0]!)}`;
   const found = file.find(name) ?? file.fail(null, `must have a function ${signature}`);
   const failSignature = (): never => found.file.fail(found.node.name, `must be ${signature}`);
-  // The function must be one whose context parameter the lowering adds (`hidesContext`).
+  // The call passes `c$`, so the function must be one to which the lowering adds that parameter.
   if (found.node.kind !== "FunctionDeclaration" || !hidesContext(found)) failSignature();
   const argumentCodes = found.node.parameters.map((each, index) => {
-    const [variable = "", passedType = ""] = takes[index]?.split(": ") ?? failSignature();
+    const passed = takes[index] ?? failSignature();
+    const [variable = "", passedType = ""] = passed.split(": ");
     const type = found.file.parameterType(each);
     // A handler may narrow its node parameter to a group type.
     const isCompatible =
@@ -55,41 +57,53 @@ function checkedCall(frame: Frame, name: string, results: string, takes: readonl
     return isCompatible ? `, ${variable}` : failSignature();
   });
   const returned = resultOf(frame, found);
-  const { type } = returned;
-  const result =
-    results.split(" ").find((each) => each === "void" || fits(frame, type, each)) ??
+  // Any return type is accepted as "void", because the value is then ignored.
+  const resultType =
+    results.split(" ").find((each) => each === "void" || fits(frame, returned.type, each)) ??
     failSignature();
-  // A function of another file is imported under a name of its own.
-  const localName = found.file === file ? name : `${name}$`;
-  const from = relativePath(dirname(file.path), found.file.path).slice(0, -".ts".length);
-  if (localName !== name)
-    frame.functions.set(
-      localName,
-      `import { ${found.node.name.text} as ${localName} } from "./${from}";`,
-    );
+  const localName = importIfNeeded(frame, name, found);
   const value = read(frame, `${localName}(c$${argumentCodes.join("")})`, returned);
-  return {
-    code:
-      result === "void"
-        ? value.code
-        : convert({ ...frame, file: found.file }, found.node.name, value, result),
-    type: result,
-    node: found.node,
-  };
+  const code =
+    resultType === "void"
+      ? value.code
+      : convert({ ...frame, file: found.file }, found.node.name, value, resultType);
+  return { code, type: resultType, node: found.node };
+}
+
+/**
+ * Adds an import of a function, as `name$`, if another file declares it.
+ * @returns the name by which to call the function
+ */
+function importIfNeeded(frame: Frame, name: string, found: Declaration): string {
+  if (found.file === frame.file) return name;
+  const localName = `${name}$`;
+  const from = relativePath(dirname(frame.file.path), found.file.path).slice(0, -".ts".length);
+  frame.functions.set(
+    localName,
+    `import { ${found.node.name.text} as ${localName} } from "./${from}";`,
+  );
+  return localName;
 }
 
 /**
  * Rejects misspelt handlers such as `onTrun`, which would never be called, and an invariant or
- * `onTurn` with the wrong parameters.
+ * `onTurn` with the wrong parameters. Applies only to a model that chooses its measures, with `measuredAs` or with
+ * `plainRumor`. The latter is a lighter kind of rumor model, which has no `onStart`.
  */
 export function checkHandlers(frame: Frame): void {
   const { file, words } = frame;
   const { measuredAs, plainRumor } = words.model;
-  const isMeasuredOrPlainRumor = measuredAs !== undefined || plainRumor === true;
-  if (!isMeasuredOrPlainRumor) return;
+  if (measuredAs === undefined && plainRumor !== true) return;
+  checkHandlerNames(frame);
+  if (file.find("onTurn") !== undefined) checkNodeFunction(frame, "onTurn", "void");
+  for (const invariant of words.laws) checkNodeFunction(frame, invariant, "bool u32");
+}
+
+function checkHandlerNames(frame: Frame): void {
+  const { file, words } = frame;
   const handlerNames = [
     "turn",
-    ...(plainRumor === true ? [] : ["start"]),
+    ...(words.model.plainRumor === true ? [] : ["start"]),
     "message",
     ...words.letters.map(({ name }) => name),
   ].map((name) => `on${capitalised(name)}`);
@@ -103,29 +117,29 @@ export function checkHandlers(frame: Frame): void {
       attempt(frame, () => file.fail(node.name, text));
     }
   }
-  // The functions that the engine calls with a node, each as [name, allowed return types].
-  const invariants = words.laws.map((name) => [name, "bool u32"]);
-  const nodeFunctions = [...(file.find("onTurn") ? [["onTurn", "void"]] : []), ...invariants];
-  for (const [name = "", result = ""] of nodeFunctions) {
-    const { node } = engineCall(frame, name, result, ["node: Node"]);
-    const isExported = file.statements.includes(node) && file.source(node).startsWith("export");
-    if (node.kind !== "Missing" && (!isExported || node.parameters.length === 0)) {
-      attempt(frame, () => file.fail(null, `must export the function ${name}(node: Node)`));
-    }
-  }
+}
+
+/** Requires an exported function that takes a node and returns one of `results`. */
+function checkNodeFunction(frame: Frame, name: string, results: string): void {
+  const { file } = frame;
+  const declaration = engineCall(frame, name, results, ["node: Node"]).node;
+  const isExported =
+    file.statements.includes(declaration) && file.source(declaration).startsWith("export");
+  if (declaration.kind !== "Missing" && (!isExported || declaration.parameters.length === 0))
+    attempt(frame, () => file.fail(null, `must export the function ${name}(node: Node)`));
 }
 
 /**
- * Rejects a hook with the wrong parameters, or one that is never called because the steps have
- * their own loop.
+ * A hook is an optional function of the steps, such as `eachTick`, that the engine calls from its loop over messages or
+ * over turns. Rejects a hook with the wrong parameters, or one that is never called because the steps replace its loop.
  * @param code the lowered steps
  */
 export function checkHooks(frame: Frame, code: string): void {
   const { file, words } = frame;
   for (const [name, { loop, result, takes }] of Object.entries(HOOKS)) {
     if (!hasHook(code, name, words.laws)) continue;
-    const { node } = engineCall(frame, name, result, takes);
-    if (node.kind !== "Missing" && node.parameters.length < takes.length)
+    const declaration = engineCall(frame, name, result, takes).node;
+    if (declaration.kind !== "Missing" && declaration.parameters.length < takes.length)
       file.fail(null, `must have a function ${name}(${takes.join(", ")}): ${result}`);
     if (hasExport(code, loop))
       file.fail(null, `${name} is never called, because the steps have their own ${loop}`);
@@ -133,22 +147,29 @@ export function checkHooks(frame: Frame, code: string): void {
 }
 
 /**
- * Generates the function with which the engine starts all nodes of a batch before it calls a batch hook. `onStart` is
- * rejected with `handleMessages`: message batches depend on the worker count, and so would the order of its sends.
+ * Generates the function that starts one node. The hooks `handleMessages` and `handleTurns` handle a batch of nodes at
+ * once, so the engine first calls this function for each node of the batch.
  * @returns the source of the function that starts a node, or "" if none is needed
  */
 export function startNodeText(frame: Frame, has: (hook: keyof typeof HOOKS) => boolean): string {
   const { file } = frame;
-  const begin = has("handleMessages") || has("handleTurns") ? startStatement(frame, "node") : "";
-  if (begin === "") return "";
+  if (!has("handleMessages") && !has("handleTurns")) return "";
+  const start = startStatement(frame, "node");
+  if (start === "") return "";
   const onStart = file.find("onStart");
+  // Message batches depend on the worker count, and so would the order in which `onStart` sends.
   if (onStart !== undefined && has("handleMessages"))
     onStart.file.fail(onStart.node.name, "onStart and handleMessages cannot be used together");
-  return `export function ${START_NODE}(c$: u32, node: u32): void {${begin} }\n`;
+  return `export function ${START_NODE}(c$: u32, node: u32): void {${start} }\n`;
 }
 
-/** The `startedAt` member (the tick at which a node started), if the model needs it. Requires `measuredAs`. */
+/**
+ * The description of `node.startedAt`, the tick at which a node started. Its `get` and `set` are code templates, in
+ * which `%0` stands for the node and `%v` for the new value.
+ * @returns undefined if nothing depends on a node's start, or if the model has no `measuredAs`
+ */
 export function startedAt({ file, words }: Frame) {
+  // The generated function `restart$` exists if a restart must clear the state of the node's links or groups.
   const isNeeded =
     words.letters.some(({ isTimer }) => isTimer) ||
     file.find("onStart") !== undefined ||
@@ -165,17 +186,20 @@ export function startedAt({ file, words }: Frame) {
 
 /**
  * Generates the statement that starts a node on its first turn or message, including after a restart.
+ * The statement calls the generated function `begin$`, which in outline is:
+ *
+ *     if (node is up && node.startedAt == null) { node.startedAt = tick; restart$(node); onStart(node); }
+ *
  * @param nodeVariable the name of the variable that holds the node in the generated code
  * @returns "" if nodes need no initialisation
  */
 export function startStatement(frame: Frame, nodeVariable: string): string {
-  // The templates that read and write `startedAt`. Their node (`%0`) and new value (`%v`) are filled in below.
   const { get, set } = startedAt(frame) ?? {};
   if (get === undefined) return "";
   const onStart =
     frame.file.find("onStart") && engineCall(frame, "onStart", "void", ["node: Node"]).code;
   const restart = "restart$" in frame.words.functions ? "restart$(c$, node); " : "";
-  // `startedAt` is null (0xffffffff) until the node has started.
+  // Null is 0xffffffff.
   // Call isUp first: under churn, that call is what clears the state of a restarted node.
   const body = `if ($isUp(c$, node) == 1 && ${get} == 0xffffffff) { ${set}; ${restart}${onStart ?? ""}; }`;
   const filled = body.replaceAll("%0", "node").replace("%v", () => "$getU32(c$, $TICK)");
@@ -185,7 +209,10 @@ export function startStatement(frame: Frame, nodeVariable: string): string {
 
 /**
  * Generates `deliver$`, which dispatches a message or timer to its handler. Unless a timer is listed in `whileDown`, it
- * has no effect at a node that is down, or that has restarted since it set the timer.
+ * has no effect at a node that is down, or that has restarted since it set the timer. For example:
+ *
+ *     if (kind == 0) { onPing(c$, node, m); }
+ *     else if (kind == 1) { if ($isUp(c$, node) == 1 && <node's startedAt> == <timer's startedAt>) onRetry(c$, node); }
  */
 export function deliverText(frame: Frame): string {
   const nodeStartedAt = startedAt(frame)?.get.replace("%0", "node");
@@ -197,7 +224,8 @@ export function deliverText(frame: Frame): string {
         "node: Node",
         `m: ${shape}`,
       ]);
-      return `if (kind == ${kind}) { ${needsUp ? `if ($isUp(c$, node) == 1${notRestarted}) ` : ""}${code}; }`;
+      const guard = needsUp ? `if ($isUp(c$, node) == 1${notRestarted}) ` : "";
+      return `if (kind == ${kind}) { ${guard}${code}; }`;
     },
   );
   const body = `const kind = $messageKind(m);\n  ${cases.join("\n  else ")}`;

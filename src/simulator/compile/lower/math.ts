@@ -1,23 +1,26 @@
 /**
  * Lowers `Math` and `Number`, so that both backends compute identical values.
  *
- * An integer result has `code` for its 32-bit value and, if it may overflow, `exact` for JavaScript's value as an f64
- * (see whole.ts). In a file with `wraps` set, integers wrap at 2^32 and need no `exact`. `acts` marks side effects.
+ * An integer has `code` for its 32-bit value and, if it may overflow, `exact` for JavaScript's value as an f64. In a
+ * file with `wraps` set, integers wrap at 2^32 and need no `exact`. `acts` says whether a value has side effects.
+ *
+ * Generated code calls `$name` from assembly/internal.ts, and `name$` from NUMBER_FUNCTIONS in whole.ts.
  */
 import { meantName } from "../../../shared/check.js";
 import { isUnsigned, numberOf, numberType, power, signedResult } from "./arithmetic.js";
 import { checkedNumber, withWarning } from "./checks.js";
-import { anyActs, checkType, valuesOf, type Frame } from "./frame.js";
+import { anyActs, checkType, isAtTopLevel, valuesOf, type Frame } from "./frame.js";
 import type { Value } from "./values.js";
 import { after, hold } from "./order.js";
 import type { Ast } from "./syntax.js";
 import { ANY, bitsOf, floatOf, fromFloat, isWithin, limitsOf, literal } from "./whole.js";
-import { rangeOf, whole, wordOf } from "./whole.js";
+import { rangeOf, whole } from "./whole.js";
 import type { Range } from "./values.js";
 
 /** Lowers a call of one function, given its lowered arguments. */
 type Rule = (frame: Frame, values: readonly Value[], node: Ast) => Value;
 
+/** A rule for a function from f64 to f64. In the template, `%1` is the argument. */
 const floatFunction =
   (template: string): Rule =>
   (frame, [x]) => ({
@@ -26,46 +29,76 @@ const floatFunction =
     acts: anyActs(x!),
   });
 
-/** Code for the integer quotient of two u32 values. */
-function quotientCode(
+/**
+ * The Value of an integer that is computed as an f64 by the code `exact`. If it does not fit `type`, its 32-bit value
+ * wraps, or is clamped to the u32 range if `isClamped`.
+ */
+function integerFromFloat(
   frame: Frame,
-  call: Ast,
-  a: Value,
-  b: Value,
-  needsZeroCheck: boolean,
-): string {
-  if (needsZeroCheck) return `quotient$(${a.code}, ${withWarning(frame, call, "divisor", b.code)})`;
-  const isTopLevelConstant = frame.result === undefined;
-  return isTopLevelConstant ? `((${a.code} / ${b.code}) >>> 0)` : `$div32(${a.code}, ${b.code})`;
+  exact: string,
+  {
+    type,
+    range,
+    isClamped,
+    acts,
+  }: { type: string; range: Range; isClamped?: boolean | undefined; acts: boolean },
+): Value {
+  // `whole` finishes the Value of a whole number: it drops `exact` if that is not needed.
+  return whole(frame, { ...fromFloat(exact, type, range, isClamped), acts });
 }
 
-function rounding(name: string): Rule {
-  return (frame, [value], call) => {
-    const x = floatOf(frame, value!);
-    const acts = anyActs(value!);
-    if (isUnsigned(value!)) return numberOf(frame, call, value!);
+function rounding(name: "floor" | "ceil" | "round" | "trunc"): Rule {
+  return (frame, values, call) => {
+    const value = values[0]!;
+    if (isUnsigned(value)) return numberOf(frame, call, value); // already an integer
+    const x = floatOf(frame, value);
     const exact = `Math.${name}(${x})`;
-    // Rounding `a / b` down is an integer division if both operands are unsigned.
-    const [a, b] = value!.quotient ?? [];
-    if (a && b && [a, b].every(isUnsigned) && (name === "floor" || name === "trunc")) {
-      const [, dividendMax] = rangeOf(a);
-      const [divisorMin] = rangeOf(b);
-      const isDivisorPositive = divisorMin >= 1;
-      const needsZeroCheck = !frame.file.wraps && !isDivisorPositive;
-      const code = quotientCode(frame, call, a, b, needsZeroCheck);
-      const most = needsZeroCheck ? Infinity : Math.floor(dividendMax / divisorMin);
-      return whole(frame, { code, type: "u32", exact, range: [0, most], acts });
+    const acts = anyActs(value);
+    // If the argument is `a / b`, then `quotient` is [a, b].
+    const { quotient } = value;
+    const roundsDown = name === "floor" || name === "trunc";
+    if (roundsDown && quotient?.every(isUnsigned)) {
+      const { code, max } = integerDivision(frame, call, ...quotient);
+      return whole(frame, { code, type: "u32", exact, range: [0, max], acts });
     }
+    // `$floor_f64` rounds down to a u32.
     if (frame.file.wraps && name !== "ceil")
       return { code: `$floor_f64(${x}${name === "round" ? " + 0.5" : ""})`, type: "u32", acts };
-    const operands = value!.quotient ?? [value!];
+    const operands = quotient ?? [value];
     const isNonNegative = operands.map(rangeOf).every(([min]) => min >= 0);
-    const isClamped = true; // outside the u32 range, `code` is clamped instead of wrapping
-    return whole(frame, {
-      ...fromFloat(exact, "u32", isNonNegative ? [0, Infinity] : ANY, isClamped),
-      acts,
-    });
+    const range: Range = isNonNegative ? [0, Infinity] : ANY;
+    return integerFromFloat(frame, exact, { type: "u32", range, isClamped: true, acts });
   };
+}
+
+/** The code that divides two u32 values and rounds down, and the largest possible result. */
+function integerDivision(
+  frame: Frame,
+  call: Ast,
+  dividend: Value,
+  divisor: Value,
+): { code: string; max: number } {
+  const [, dividendMax] = rangeOf(dividend);
+  const [divisorMin] = rangeOf(divisor);
+  const isDivisorPositive = divisorMin >= 1;
+  if (!frame.file.wraps && !isDivisorPositive) {
+    // WebAssembly traps on a division by 0, so `quotient$` returns 0 instead. JavaScript's value may be Infinity.
+    const checkedDivisor = withWarning(frame, call, "divisor", divisor.code);
+    return { code: `quotient$(${dividend.code}, ${checkedDivisor})`, max: Infinity };
+  }
+  const code = isAtTopLevel(frame)
+    ? `((${dividend.code} / ${divisor.code}) >>> 0)`
+    : `$div32(${dividend.code}, ${divisor.code})`;
+  return { code, max: Math.floor(dividendMax / divisorMin) };
+}
+
+/** The range of the minimum or maximum of values that have these ranges. */
+function rangeOfExtreme(name: "min" | "max", ranges: readonly Range[]): Range {
+  const min = Math[name](...ranges.map(([low]) => low));
+  const max = Math[name](...ranges.map(([, high]) => high));
+  // An infinite bound also means that a value may be NaN. The result would then be NaN too, so it keeps such a bound.
+  const isUnbounded = ranges.some(([low, high]) => high - low === Infinity);
+  return [min, isUnbounded ? Infinity : max];
 }
 
 function minOrMax(name: "min" | "max"): Rule {
@@ -73,10 +106,7 @@ function minOrMax(name: "min" | "max"): Rule {
     const type = numberType(values);
     const acts = anyActs(...values);
     const ranges = values.map(rangeOf);
-    const isUnbounded = ranges.some(([least, most]) => most - least === Infinity);
-    const lower = Math[name](...ranges.map(([least]) => least));
-    const upper = Math[name](...ranges.map(([, most]) => most));
-    const range: Range = [lower, isUnbounded ? Infinity : upper];
+    const range = rangeOfExtreme(name, ranges);
     const fitsType =
       type !== "f64" &&
       values.every((each, i) => each.exact === undefined && isWithin(ranges[i]!, limitsOf(type)));
@@ -93,23 +123,30 @@ function minOrMax(name: "min" | "max"): Rule {
       .reduce((a, b) => `Math.${name}(${a}, ${b})`);
     if (type === "f64") return { code: exact, type, acts };
     const isClamped = type === "u32" && values.some((each) => each.isClamped);
-    return whole(frame, { ...fromFloat(exact, type, range, isClamped), acts });
+    return integerFromFloat(frame, exact, { type, range, isClamped, acts });
   };
 }
 
-const absolute: Rule = (frame, [value]) => {
-  const exact = `Math.abs(${floatOf(frame, value!)})`;
-  const acts = anyActs(value!);
-  if (value!.type === "f64" || (value!.type === "i32" && frame.file.wraps))
-    return { code: exact, type: "f64", acts };
+const absolute: Rule = (frame, values) => {
+  const value = values[0]!;
+  const exact = `Math.abs(${floatOf(frame, value)})`;
+  const acts = anyActs(value);
+  if (value.type === "f64") return { code: exact, type: "f64", acts };
   if (frame.file.wraps) {
-    return { code: `word$(Math.abs(${bitsOf(value!, "i32")} as f64))`, type: "u32", acts };
+    if (value.type === "i32") return { code: exact, type: "f64", acts };
+    // A u32 such as `a - b` may have wrapped below 0, so it is read as an i32. `word$` converts the result to a u32.
+    return { code: `word$(Math.abs(${bitsOf(value, "i32")} as f64))`, type: "u32", acts };
   }
-  const most = Math.max(...rangeOf(value!).map(Math.abs));
-  return whole(frame, { ...fromFloat(exact, "u32", [0, most], value!.isClamped), acts });
+  const max = Math.max(...rangeOf(value).map(Math.abs));
+  return integerFromFloat(frame, exact, {
+    type: "u32",
+    range: [0, max],
+    isClamped: value.isClamped,
+    acts,
+  });
 };
 
-/** A rule for a numeric predicate. The template may use its argument, `%1`, more than once. */
+/** A rule for a numeric predicate. The template may repeat its argument, `%1`, so that is held in a temporary. */
 const predicate =
   (template: string): Rule =>
   (frame, [value], node) => {
@@ -120,6 +157,13 @@ const predicate =
 
 /** The argument count of a function that takes one or more arguments. */
 const VARIADIC = 0;
+
+/** How an error message describes each argument count. */
+const ARGUMENT_COUNT_TEXT: Readonly<Record<number, string>> = {
+  [VARIADIC]: "numbers",
+  1: "one number",
+  2: "two numbers",
+};
 
 /** The supported functions, each as [argument count, rule]. */
 const FUNCTIONS: Readonly<Record<string, readonly [number, Rule]>> = {
@@ -133,8 +177,9 @@ const FUNCTIONS: Readonly<Record<string, readonly [number, Rule]>> = {
   "Math.sign": [
     1,
     (frame, [x]) =>
-      whole(frame, {
-        ...fromFloat(`Math.sign(${floatOf(frame, x!)})`, "i32", ANY),
+      integerFromFloat(frame, `Math.sign(${floatOf(frame, x!)})`, {
+        type: "i32",
+        range: ANY,
         acts: anyActs(x!),
       }),
   ],
@@ -158,18 +203,24 @@ const FUNCTIONS: Readonly<Record<string, readonly [number, Rule]>> = {
   "Math.imul": [
     2,
     (frame, [a, b]) =>
-      signedResult(frame, `$mul32(${wordOf(a!)}, ${wordOf(b!)})`, "u32", anyActs(a!, b!)),
+      signedResult(
+        frame,
+        `$mul32(${bitsOf(a!, "u32")}, ${bitsOf(b!, "u32")})`,
+        "u32",
+        anyActs(a!, b!),
+      ),
   ],
   "Math.clz32": [
     1,
     (_, [x]) => ({
-      code: `$leadingZeros(${wordOf(x!)})`,
+      code: `$leadingZeros(${bitsOf(x!, "u32")})`,
       type: "u32",
       range: [0, 32],
       acts: anyActs(x!),
     }),
   ],
   "Number.isNaN": [1, predicate("(%1 != %1)")],
+  // `x - x` is NaN if x is infinite or NaN.
   "Number.isFinite": [1, predicate("(%1 - %1 == 0.0)")],
   "Number.isInteger": [1, predicate("(%1 - Math.floor(%1) == 0.0)")],
 };
@@ -213,7 +264,7 @@ export function math(frame: Frame, node: Ast, name: string, call: Ast | undefine
   const [count, rule] = FUNCTIONS[name]!;
   const { args } = call ?? file.fail(node, `${name} must be called`);
   if (count === VARIADIC ? args.length === 0 : args.length !== count)
-    file.fail(node, `${name} takes ${["numbers", "one number", "two numbers"][count]}`);
+    file.fail(node, `${name} takes ${ARGUMENT_COUNT_TEXT[count]}`);
   const values = valuesOf(frame, args).map((each, i) => checkedNumber(frame, args[i]!, each));
   for (const [i, { type }] of values.entries()) checkType(frame, args[i]!, type, "f64");
   return rule(frame, values, call!);
