@@ -1,4 +1,13 @@
-/** Lowers member accesses: looks the member up, and fills in its code template (see vocabulary/shapes.ts). */
+/**
+ * Lowers (compiles to portable code) a member access in a protocol's steps, such as `list[i]` or `set.has(x)`. Each
+ * type has a "shape", which lists its members, and each member has a code template with these placeholders:
+ *
+ *     %0         the owner, which is the value before the dot or bracket
+ *     %1, %2, …  the arguments, or the index
+ *     %@         the address of the owner's row, which is the record that holds the state of one node or link
+ *
+ * "Checked steps" are steps that are lowered with runtime checks (`frame.checksIndexes`).
+ */
 import { meantName } from "../../../shared/check.js";
 import { INDEX, PLACE, type Argument, type Member } from "../vocabulary/shapes.js";
 import { FOR_MEMBERS, adviceFor } from "./advice.js";
@@ -9,22 +18,23 @@ import type { Value } from "./values.js";
 import { after, inOrder } from "./order.js";
 import type { Ast } from "./syntax.js";
 
-/** The member that `value.name` or `value[i]` names. */
-export function memberOf(frame: Frame, node: Ast, self: Value): Member {
+/** Finds the member that `owner.name` or `owner[i]` names, in the owner's type or its base types. */
+export function memberOf(frame: Frame, node: Ast, owner: Value): Member {
   const name = node.kind === "ElementAccess" ? INDEX : node.property.text;
   const known: string[] = [];
-  for (let shape = shapeOf(frame, self.type); shape; shape = shapeOf(frame, shape.base ?? "")) {
+  for (let shape = shapeOf(frame, owner.type); shape; shape = shapeOf(frame, shape.base ?? "")) {
     if (Object.hasOwn(shape.members, name)) {
       const member = shape.members[name]!;
+      // A `refusal` says why the member is unavailable in this model.
       if (member.refusal === undefined) return member;
       return frame.file.fail(node, `${frame.file.source(node)} ${member.refusal}`);
     }
     known.push(...Object.keys(shape.members));
   }
-  const owner = shownType(self.type).replace("typeof ", "");
-  if (name === INDEX) return frame.file.fail(node, `${owner} is not a list`);
-  const advice = missingMemberAdvice(frame, self.type, name, known);
-  return frame.file.fail(node, `${owner} has no ${name}${advice}`);
+  const typeName = shownType(owner.type).replace("typeof ", "");
+  if (name === INDEX) return frame.file.fail(node, `${typeName} is not a list`);
+  const advice = missingMemberAdvice(frame, owner.type, name, known);
+  return frame.file.fail(node, `${typeName} has no ${name}${advice}`);
 }
 
 /** The suffix for the error that `type` has no member `name`. `known` lists the members that it has. */
@@ -37,74 +47,80 @@ function missingMemberAdvice(frame: Frame, type: string, name: string, known: st
   return collectionAdvice || meantName(name, known);
 }
 
-/**
- * Substitutes the owner (`self`) for `%0`, the arguments for `%1`, `%2`, …, and the address of the owner's row of
- * state for `%@`. If the member has a `bound`, checked steps test the first argument against it.
- */
+/** Replaces the placeholders of a template. Checked steps also test that `%1` is below the member's `bound`, if any. */
 export function fill(
   frame: Frame,
   node: Ast,
   template: string,
-  self: Value,
-  given: readonly string[],
+  owner: Value,
+  argumentCodes: readonly string[],
   { row, bound }: Pick<Member, "row" | "bound"> = {},
 ): string {
-  const withSelf = (code: string): string => code.replaceAll("%0", () => self.code);
   return template.replace(/%([@\d])/g, (_, placeholder: string) => {
-    if (placeholder === "0") return self.code;
-    if (placeholder === "1" && bound !== undefined) {
-      const isWrite = isChanged(frame, node.kind === "Call" ? node.expression : node);
-      return checkedIndex(frame, node, given[0]!, {
-        bound: withSelf(bound),
-        isWrite,
-        what: "the index of ",
-      });
-    }
-    if (placeholder !== "@") return given[Number(placeholder) - 1]!;
-    // `%@` is a row address. For a variable that is never reassigned, it is computed once: registering it in
-    // `rows` adds a constant to the variable's declaration.
-    if (self.local?.isFixed !== true) return withSelf(row!.address);
-    self.local.rows.set(row!.name, withSelf(row!.address));
-    return `${self.code}$${row!.name}`;
+    if (placeholder === "0") return owner.code;
+    if (placeholder === "@") return rowAddress(owner, row!);
+    const argument = argumentCodes[Number(placeholder) - 1]!;
+    if (placeholder !== "1" || bound === undefined) return argument;
+    const isWrite = isChanged(frame, node.kind === "Call" ? node.expression : node);
+    return checkedIndex(frame, node, argument, {
+      bound: withOwner(bound, owner),
+      isWrite,
+      what: "the index of ",
+    });
   });
+}
+
+const withOwner = (template: string, owner: Value): string =>
+  template.replaceAll("%0", () => owner.code);
+
+/**
+ * Code for the address of the owner's row. If the owner is a variable that is never reassigned, the address is computed
+ * only once: this function records it in the variable's `rows`, for which `block` in statements.ts then declares
+ * `const VARIABLE$ROW = address` next to the variable.
+ */
+function rowAddress(owner: Value, row: NonNullable<Member["row"]>): string {
+  const address = withOwner(row.address, owner);
+  if (owner.local?.isFixed !== true) return address;
+  owner.local.rows.set(row.name, address);
+  return `${owner.code}$${row.name}`;
 }
 
 /** The template that reads a member. */
 export function getterOf(frame: Frame, node: Ast, { get, checkedSelf }: Member): string {
   if (!frame.checksIndexes || checkedSelf === undefined) return get;
-  // In checked steps, `checkedSelf` replaces the owner (`%0`). Its `%p` is the location in the source.
+  // `checkedSelf` is a template for the owner with a runtime check. Its `%p` is the location that the check reports.
   return get.replace("%0", () => checkedSelf.replace("%p", () => placeCode(frame, node)));
 }
 
-/** The value of a member. The owner and the arguments are evaluated once, and in their order. */
+/**
+ * Lowers the reading of a property or the call of a method.
+ * @param operands the owner, then the arguments. The generated code runs their side effects once, and in this order.
+ */
 export function apply(frame: Frame, node: Ast, member: Member, operands: readonly Value[]): Value {
-  const before: string[] = [];
   const template = getterOf(frame, node, member);
-  // Only checked steps use the bound, but checked and unchecked steps must get the same temporaries.
-  const [self, ...given] = inOrder(frame, node, template + (member.bound ?? ""), operands, before);
-  const code = fill(
-    frame,
-    node,
-    template,
-    self!,
-    given.map((each) => each.code),
-    member,
-  );
-  return after(before, { code, type: member.type, acts: operands.some(({ acts }) => acts) });
+  // The bound may use an operand too. It counts even in unchecked steps, so that both kinds get the same temporaries.
+  const allUses = template + (member.bound ?? "");
+  // `inOrder` may move operands into temporaries. It appends the assignments here, and `after` puts them first.
+  const assignments: string[] = [];
+  const [owner, ...args] = inOrder(frame, node, allUses, operands, assignments);
+  const argumentCodes = args.map((each) => each.code);
+  const code = fill(frame, node, template, owner!, argumentCodes, member);
+  const hasSideEffects = operands.some(({ acts }) => acts);
+  return after(assignments, { code, type: member.type, acts: hasSideEffects });
 }
 
 /** Lowers the arguments of a call, converting each to its parameter's type. */
 export function argumentsOf(
   frame: Frame,
   call: Ast,
-  takes: readonly Argument[],
+  parameters: readonly Argument[],
   nodes = call.args,
 ): Value[] {
   const { file } = frame;
-  const list = takes.map(({ name, type }) => `${name}: ${shownType(type)}`).join(", ");
+  const list = parameters.map(({ name, type }) => `${name}: ${shownType(type)}`).join(", ");
   const failUsage = (): never => file.fail(call, `${file.source(call.expression)} takes (${list})`);
-  if (nodes.length > takes.length) failUsage();
-  return lowerEach(frame, takes, ({ name, type, otherwise: defaultCode }, index) => {
+  if (nodes.length > parameters.length) failUsage();
+  return lowerEach(frame, parameters, ({ name, type, otherwise: defaultCode }, index) => {
     const node = nodes[index];
     if (node === undefined) return { code: defaultCode ?? failUsage(), type };
     const value = valueOf(frame, node);

@@ -1,69 +1,87 @@
 /**
- * Preserves the order of side effects in lowered code (see lower.ts). A value that is needed later, or twice, is held
- * in a temporary variable, `held$N`. Callers collect the assignments in a list, `before`, which `after` prepends.
+ * Keeps side effects in their source order when steps are lowered (compiled) to portable code. A value that is needed
+ * later, or twice, is held in a temporary variable: `held$1`, `held$2`, … For example, code that needs `f()` twice is
+ *
+ *     (held$1 = f(), held$1 * held$1)
+ *
+ * The caller starts with an empty list of assignments. `hold` and `inOrder` append to that list, and `sequence` or
+ * `after` then puts the assignments in front of the code that uses the temporaries.
  */
 import type { Frame } from "./frame.js";
 import type { Value } from "./values.js";
 import type { Ast } from "./syntax.js";
 import { fromFloat, heldType, rangeOf } from "./whole.js";
 
-/** Whether the expression has the same value everywhere: a constant, literal, temporary or the context. */
+/** Matches the empty code of null or a global, a boolean, the context `c$`, a temporary, an enum value or a number. */
+const STABLE_CODE = /^(|true|false|c\$|held\$\d+|\(\d+ as u32\)|[\d.]+)$/;
+
+/** Whether it makes no difference when, or how often, the value is evaluated. */
 function isStable({ code, local }: Value): boolean {
-  return (
-    local?.isFixed === true || /^(|true|false|c\$|held\$\d+|\(\d+ as u32\)|[\d.]+)$/.test(code)
-  );
+  const isNeverReassigned = local?.isFixed === true;
+  return isNeverReassigned || STABLE_CODE.test(code);
 }
 
 /**
- * Stores a value in a temporary, appending the assignment to `before`.
+ * Stores a value in a new temporary, unless it is stable, and appends the assignment to `assignments`.
  * @returns a value that reads the temporary
  */
-export function hold(frame: Frame, node: Ast, value: Value, before: string[]): Value {
+export function hold(frame: Frame, node: Ast, value: Value, assignments: string[]): Value {
   if (isStable(value)) return value;
-  const types =
+  const temporaryTypes =
     frame.held ?? frame.file.fail(node, "this expression can be used only inside a function");
-  const name = `held$${types.push(heldType(value))}`;
-  before.push(`${name} = ${value.exact ?? value.code}`);
-  // An integer that may overflow is held as its `exact` f64 value, and converted back when it is read.
+  temporaryTypes.push(heldType(value));
+  const name = `held$${temporaryTypes.length}`;
+  // An integer that may overflow has `exact`, which is code for its full value as an f64. The temporary holds that f64,
+  // and `fromFloat` converts it back to the integer type.
   const { type, exact, range, isClamped } = value;
-  if (exact === undefined) return { code: name, type, ...(range && { range }) };
-  return fromFloat(name, type, rangeOf(value), isClamped);
+  assignments.push(`${name} = ${exact ?? value.code}`);
+  if (exact !== undefined) return fromFloat(name, type, rangeOf(value), isClamped);
+  return range === undefined ? { code: name, type } : { code: name, type, range };
 }
 
+/** The declarations of a function's temporaries, given the types that `hold` has collected in `frame.held`. */
 export function heldVariables(types: readonly string[]): string {
   return types.map((type, i) => ` let held$${i + 1}: ${type} = ${zeroOf(type)};`).join("");
 }
 
 export const zeroOf = (type: string): string => (type === "bool" ? "false" : "0");
 
-export function sequence(before: readonly string[], code: string): string {
-  return before.length === 0 ? code : `(${[...before, code].join(", ")})`;
+/** A comma expression that runs the assignments, and then evaluates `code`. */
+export function sequence(assignments: readonly string[], code: string): string {
+  return assignments.length === 0 ? code : `(${[...assignments, code].join(", ")})`;
 }
 
-/** Prefixes a value with the expressions in `before`, using the comma operator. */
-export function after(before: readonly string[], value: Value): Value {
-  if (before.length === 0) return value;
-  // The result is no longer a plain variable or quotient, so those two properties are dropped.
+/** Like `sequence`, for a Value. The result is marked as having side effects (`acts`). */
+export function after(assignments: readonly string[], value: Value): Value {
+  if (assignments.length === 0) return value;
+  // `local` marks a plain variable and `quotient` a plain division. A comma expression is neither.
   const { local: _local, quotient: _quotient, exact, ...rest } = value;
-  const code = sequence(before, value.code);
-  return { ...rest, code, ...(exact && { exact: sequence(before, exact) }), acts: true };
+  const code = sequence(assignments, value.code);
+  if (!exact) return { ...rest, code, acts: true };
+  return { ...rest, code, exact: sequence(assignments, exact), acts: true };
 }
 
-/** Moves the operands into temporaries, unless the template evaluates each exactly once and in order. */
+/**
+ * Prepares operands for a code template, in which `%N` stands for operand N, and `%@` for an address computed from
+ * operand 0. A template such as `%1 + %0 * %0` would reorder or repeat their side effects. The operands are then held
+ * in temporaries, whose assignments are appended to `assignments`.
+ * @returns the values to put into the template
+ */
 export function inOrder(
   frame: Frame,
   node: Ast,
   template: string,
   operands: readonly Value[],
-  before: string[],
+  assignments: string[],
 ): readonly Value[] {
-  if (!operands.some(({ acts }) => acts)) return operands;
-  const unstable = operands.flatMap((each, index) => (isStable(each) ? [] : index));
-  // The operands in the order in which the template uses them. `%N` uses operand N, and `%@` uses operand 0.
-  const uses = [...template.matchAll(/%([@\d])/g)].map(([, mark]) =>
-    mark === "@" ? 0 : Number(mark),
+  const hasSideEffects = operands.some(({ acts }) => acts);
+  if (!hasSideEffects) return operands;
+  const unstableIndexes = operands.flatMap((each, index) => (isStable(each) ? [] : index));
+  const usedIndexes = [...template.matchAll(/%([@\d])/g)].map(([, placeholder]) =>
+    placeholder === "@" ? 0 : Number(placeholder),
   );
-  const unstableUses = uses.filter((index) => unstable.includes(index));
-  if (unstableUses.join() === unstable.join()) return operands;
-  return operands.map((each) => hold(frame, node, each, before));
+  const unstableUses = usedIndexes.filter((index) => unstableIndexes.includes(index));
+  const usesEachOnceInOrder = unstableUses.join() === unstableIndexes.join();
+  if (usesEachOnceInOrder) return operands;
+  return operands.map((each) => hold(frame, node, each, assignments));
 }

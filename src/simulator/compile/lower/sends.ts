@@ -1,6 +1,16 @@
 /**
- * Lowers sends and timers. Each becomes a call to a small generated function, which passes the
- * message to the engine and writes its members.
+ * Lowers (compiles to portable code) the calls with which steps send a message or set a timer. Each becomes a call to a
+ * small generated function. For example, `node.send.ping(peer, { round: 3 })` becomes
+ * `send$ping$to$round_$(c$, node, peer, 3)`. In outline, that function is
+ *
+ *     function send$ping$to$round_$(c$: u32, from: u32, to: u32, round_: u32): u32 {
+ *       const m = $post(c$, from, to, KIND | FLAGS, PAYLOAD, BYTES); WRITE OTHER MEMBERS TO m; return m;
+ *     }
+ *
+ * There `c$` is the worker's context, and `$name` is an export of assembly/internal.ts.
+ *
+ * A `Sending` describes the called method. Its `letter` is the message or timer, here `ping`. Its `route` is the word
+ * before that: `send`, `gossip` or `reply` for a message, and `later` (in ms) or `inTicks` for a timer.
  */
 import { STARTED_AT } from "../../../protocols/model-layout.js";
 import {
@@ -16,6 +26,7 @@ import type { Value } from "./values.js";
 import { argumentsOf } from "./members.js";
 import type { Ast } from "./syntax.js";
 
+/** The options that a message may have, as the last argument of the call. */
 const OPTIONS: readonly Argument[] = [
   { name: "bytes", type: "u32" },
   { name: "after", type: "u32" },
@@ -25,24 +36,93 @@ const OPTIONS: readonly Argument[] = [
   { name: "isLossless", type: "bool" },
 ];
 
-/** Lowers the entries of an object literal in source order. A key is required only if `isOptional` is false. */
-function entriesOf(
+/** A lowered entry of an object argument, such as `round: 3`. */
+type Entry = Argument & { readonly code: string };
+
+/** The entries of a call's object arguments: the members of the message or timer, and the options. */
+interface ObjectArguments {
+  readonly members: readonly Entry[];
+  readonly options: readonly Entry[];
+}
+
+/** A runtime check: its statement in the generated function, and the source location to pass to it as `place$`. */
+interface Check {
+  readonly code: string;
+  readonly place: string;
+}
+
+/** Lowers a call such as `sender.send.kind(to, { members }, { options })`. */
+export function send(
   frame: Frame,
   call: Ast,
-  node: Ast | undefined,
-  known: readonly (Argument & { readonly isOptional?: boolean })[],
-): (Argument & { readonly code: string })[] {
+  { type, takes: positionalParameters = [], sends }: Member,
+  sender: Value,
+): Value {
+  const sending = sends!;
+  const positionalCodes = positionalArguments(frame, call, positionalParameters);
+  const objects = objectArguments(frame, call, sending, positionalParameters.length);
+  const check = checkOf(frame, call, sending);
+  const name = addFunction(frame, sending, positionalParameters, objects, check);
+  const entryCodes = [...objects.members, ...objects.options].map(({ code }) => code);
+  const codes = [sender.code, ...positionalCodes, ...entryCodes];
+  if (check) codes.push(check.place);
+  return { code: `${name}(c$, ${codes.join(", ")})`, type, acts: true };
+}
+
+/** Lowers the leading arguments: a receiver or a delay. With runtime checks, a receiver must be a valid node id. */
+function positionalArguments(frame: Frame, call: Ast, parameters: readonly Argument[]): string[] {
+  const values = argumentsOf(frame, call, parameters, call.args.slice(0, parameters.length));
+  return values.map(({ code, type }) => {
+    if (type !== "Node") return code;
+    return checkedIndex(frame, call.args[0]!, code, {
+      bound: contextWord("NODES"),
+      isWrite: true,
+      what: "the receiver ",
+    });
+  });
+}
+
+/** Lowers the arguments after the positional ones. A timer has no options, and a letter may have no members. */
+function objectArguments(
+  frame: Frame,
+  call: Ast,
+  { letter, route, members: knownMembers, refusals }: Sending,
+  positionalCount: number,
+): ObjectArguments {
+  const remaining = call.args.slice(positionalCount);
+  const members =
+    knownMembers.length === 0 ? [] : entriesOf(frame, call, remaining.shift(), knownMembers);
+  const knownOptions = OPTIONS.filter(({ name }) => name !== "after" || route === "send");
+  const options = letter.isTimer ? [] : entriesOf(frame, call, remaining.shift(), knownOptions);
+  if (remaining.length > 0)
+    frame.file.fail(call, `${frame.file.source(call.expression)} has too many arguments`);
+  // `refusals` has the options that would have no effect on this message, each with the reason.
+  for (const { name } of options) {
+    if (name in refusals) frame.file.fail(call, `the option ${name} ${refusals[name]}`);
+  }
+  return { members, options };
+}
+
+/** A key that an object argument may have. It is optional unless `isOptional` is false. */
+type Key = Argument & { readonly isOptional?: boolean };
+const isRequired = ({ isOptional }: Key): boolean => isOptional === false;
+
+/**
+ * Lowers the entries of an object argument of `call`, in source order.
+ * @param node the object literal, or undefined if the call omits it
+ */
+function entriesOf(frame: Frame, call: Ast, node: Ast | undefined, known: readonly Key[]): Entry[] {
   const { file } = frame;
-  const list = known.map(({ name, isOptional }) => `${name}${isOptional === false ? "" : "?"}`);
+  const list = known.map((key) => (isRequired(key) ? key.name : `${key.name}?`));
   const failUsage = (): never =>
     file.fail(node ?? call, `${file.source(call.expression)} takes { ${list.join(", ")} }`);
+  // An object with a spread, or a computed or quoted key, has the kind "ObjectExpression".
   if (node !== undefined && node.kind === "ObjectExpression") file.refuse(node);
   if (node !== undefined && node.kind !== "ObjectLiteral") failUsage();
   const names = node?.names.map(({ text }) => text) ?? [];
-  const lacksRequired = known.some(
-    ({ name, isOptional }) => isOptional === false && !names.includes(name),
-  );
-  if (lacksRequired || new Set(names).size < names.length) failUsage();
+  const lacksRequired = known.some((key) => isRequired(key) && !names.includes(key.name));
+  const hasDuplicates = new Set(names).size < names.length;
+  if (lacksRequired || hasDuplicates) failUsage();
   return lowerEach(frame, names, (name, index) => {
     const { type } = known.find((each) => each.name === name) ?? failUsage();
     return { name, type, code: codeAs(frame, node!.values[index]!, type) };
@@ -50,28 +130,57 @@ function entriesOf(
 }
 
 /**
- * Generates the runtime call that posts a message or sets a timer. `letter` describes that message or timer.
+ * Adds the generated function to `frame.functions`. Calls with the same route, letter and keys share one function.
+ * @returns its name
+ */
+function addFunction(
+  frame: Frame,
+  sending: Sending,
+  positionalParameters: readonly Argument[],
+  { members, options }: ObjectArguments,
+  check: Check | undefined,
+): string {
+  const { letter, route, writes } = sending;
+  // The parameter of member `x` is named `x_`.
+  const memberParameters = members.map((each) => ({ ...each, name: `${each.name}_` }));
+  const parameters = [...positionalParameters, ...memberParameters, ...options];
+  const name = [route, letter.name, ...parameters.map((each) => each.name), ""].join("$");
+  const parameterList = parameters
+    .map((each) => `, ${each.name}: ${portableType(each.type)}`)
+    .join("");
+  const head = `function ${name}(c$: u32, from: u32${parameterList}${check ? ", place$: string" : ""}): u32`;
+  // The engine stores the payload when it creates the message `m`. The other members are written afterwards.
+  const { payload, rest: writeOtherMembers } = writes(members.map((each) => each.name));
+  const optionNames = options.map((each) => each.name);
+  const post = postCode(sending, payload, optionNames);
+  const stamp = startStamp(frame, sending);
+  frame.functions.set(
+    name,
+    `${head} { ${check?.code ?? ""}${stamp}const m = ${post}; ${writeOtherMembers} return m; }`,
+  );
+  return name;
+}
+
+/**
+ * A timer that must be dropped after a restart has the hidden member STARTED_AT: the tick at which its node started.
+ * @returns the statement that defines that member's value, or "" if the letter has no such member
+ */
+function startStamp(frame: Frame, { letter }: Sending): string {
+  if (!letter.type.slots.some((slot) => slot.name === STARTED_AT)) return "";
+  // In a member's code template, `%0` stands for the node.
+  const started = frame.words.shapes["Node"]!.members["startedAt"]?.get.replace("%0", "from");
+  return `const ${STARTED_AT}_ = ${started}; `;
+}
+
+/**
+ * Generates the runtime call that posts a message or sets a timer.
  * @param options the names of the options that the send specifies, which are parameters of the generated function
  */
-function postCode(
-  { letter, route, bytes: defaultBytes, connection }: Sending,
-  payload: string,
-  options: readonly string[],
-): string {
+function postCode(sending: Sending, payload: string, options: readonly string[]): string {
+  const { letter, route, bytes: defaultBytes } = sending;
   if (route === "later") return `$later(c$, from, ${letter.kind}, $toTicks(c$, ms), ${payload})`;
   if (route === "inTicks") return `$later(c$, from, ${letter.kind}, ticks, ${payload})`;
-  // Code that chooses `on` or `off` by a bool option. The list is empty if the send does not specify that option.
-  const flag = (name: string, on: string, off: string): string[] =>
-    options.includes(name) ? [`(${name} ? ${on} : ${off})`] : [];
-  const [copyFlag = letter.isCopy ? "$COPY" : "$CONTROL"] = flag("isCopy", "$COPY", "$CONTROL");
-  // The engine takes the kind of message and its flags in one word.
-  const kind = [
-    letter.kind,
-    copyFlag,
-    ...flag("overTcp", options.includes("inOrder") ? "$OVER_TCP" : connection, "0"),
-    ...flag("inOrder", "$IN_ORDER", "0"),
-    ...flag("isLossless", "$SPARED", "0"),
-  ].join(" | ");
+  const kind = kindWithFlags(sending, options);
   const bytes = options.includes("bytes") ? "bytes" : defaultBytes;
   const after = options.includes("after") ? "after" : "0";
   if (letter.isOverLink) return `$postOverLink(c$, from, to, ${kind}, ${bytes}, ${after})`;
@@ -81,8 +190,25 @@ function postCode(
   return after === "0" ? `$post(${postArguments})` : `$postAfter(${postArguments}, after)`;
 }
 
-/** In checked steps: the statement that checks the receivers of a send, and the source location that it reports. */
-function checkOf(frame: Frame, call: Ast, { route, letter }: Sending) {
+/** Code for the word in which the engine takes the number of the message's kind, together with its flags. */
+function kindWithFlags({ letter, connection }: Sending, options: readonly string[]): string {
+  const parts = [String(letter.kind)];
+  // A message is either a copy of the rumor or a control message. The option overrides what the model declares.
+  if (options.includes("isCopy")) parts.push("(isCopy ? $COPY : $CONTROL)");
+  else parts.push(letter.isCopy ? "$COPY" : "$CONTROL");
+  if (options.includes("overTcp")) {
+    // `connection` has the flags that TCP implies in this model. A call that specifies `inOrder` chooses for itself.
+    const tcpFlags = options.includes("inOrder") ? "$OVER_TCP" : connection;
+    parts.push(`(overTcp ? ${tcpFlags} : 0)`);
+  }
+  if (options.includes("inOrder")) parts.push("(inOrder ? $IN_ORDER : 0)");
+  // The network does not lose a message that has the flag SPARED.
+  if (options.includes("isLossless")) parts.push("(isLossless ? $SPARED : 0)");
+  return parts.join(" | ");
+}
+
+/** The check of a message's receivers, if runtime checks are on (`checksIndexes`) and this route has one. */
+function checkOf(frame: Frame, call: Ast, { route, letter }: Sending): Check | undefined {
   if (!frame.checksIndexes) return undefined;
   if (route === "gossip") {
     const code = `check$chose($drawTick(c$), from, ${letter.kind}, place$); `;
@@ -92,70 +218,4 @@ function checkOf(frame: Frame, call: Ast, { route, letter }: Sending) {
   if (route !== "send" || "link" in frame.words.shapes["Message"]!.members) return undefined;
   const place = placeCode(frame, call.args[0]!, "the receiver ");
   return { code: "checkNeighbour$(c$, from, to, place$); ", place };
-}
-
-/** Lowers a call such as `node.send.kind(to, { members }, { options })`. */
-export function send(
-  frame: Frame,
-  call: Ast,
-  { type, takes = [], sends }: Member,
-  self: Value,
-): Value {
-  const { letter, route, members, refusals, writes } = sends!;
-  // Lower the arguments: the positional ones (a receiver or a delay), the message's members, and the options.
-  const positional = argumentsOf(frame, call, takes, call.args.slice(0, takes.length));
-  const positionalCodes = positional.map(({ code, type: argumentType }) =>
-    argumentType === "Node"
-      ? checkedIndex(frame, call.args[0]!, code, {
-          bound: contextWord("NODES"),
-          isWrite: true,
-          what: "the receiver ",
-        })
-      : code,
-  );
-  const objectArguments = call.args.slice(takes.length);
-  const givenMembers =
-    members.length === 0 ? [] : entriesOf(frame, call, objectArguments.shift(), members);
-  const known = OPTIONS.filter(({ name }) => name !== "after" || route === "send");
-  const options = letter.isTimer ? [] : entriesOf(frame, call, objectArguments.shift(), known);
-  if (objectArguments.length > 0)
-    frame.file.fail(call, `${frame.file.source(call.expression)} has too many arguments`);
-  for (const { name } of options) {
-    if (name in refusals) frame.file.fail(call, `the option ${name} ${refusals[name]}`);
-  }
-
-  // Generate one function per combination of arguments. The parameter of member `x` is named `x_`.
-  const parameters = [
-    ...takes,
-    ...givenMembers.map((each) => ({ ...each, name: `${each.name}_` })),
-    ...options,
-  ];
-  const name = [route, letter.name, ...parameters.map((each) => each.name), ""].join("$");
-  const parameterList = parameters
-    .map((each) => `, ${each.name}: ${portableType(each.type)}`)
-    .join("");
-  // `payload` is passed to the call that posts the message, and `rest` then writes the remaining members.
-  const written = writes(givenMembers.map((each) => each.name));
-  const post = postCode(
-    sends!,
-    written.payload,
-    options.map((each) => each.name),
-  );
-  // A timer may record when its node started, so that it can be dropped after a restart.
-  const started = frame.words.shapes["Node"]!.members["startedAt"]?.get.replace("%0", "from");
-  const isStamped = letter.type.slots.some((slot) => slot.name === STARTED_AT);
-  const stamp = isStamped ? `const ${STARTED_AT}_ = ${started}; ` : "";
-  const check = checkOf(frame, call, sends!);
-  const head = `function ${name}(c$: u32, from: u32${parameterList}${check ? ", place$: string" : ""}): u32`;
-  frame.functions.set(
-    name,
-    `${head} { ${check?.code ?? ""}${stamp}const m = ${post}; ${written.rest} return m; }`,
-  );
-  const codes = [
-    self.code,
-    ...positionalCodes,
-    ...[...givenMembers, ...options].map(({ code }) => code),
-  ];
-  if (check) codes.push(check.place);
-  return { code: `${name}(c$, ${codes.join(", ")})`, type, acts: true };
 }

@@ -1,4 +1,10 @@
-/** Lowers statements to portable code. Each keeps its line number, so that errors point to the source. */
+/**
+ * Lowers (compiles) the statements of a protocol's steps to portable code, which is valid as both AssemblyScript and
+ * TypeScript. Each statement keeps its line number, so that errors point to the source.
+ *
+ * Lowering continues after an error, in order to report all errors. `attempt` and `resultOrError` record the error in
+ * the frame, and return undefined or the error. The code that is then generated is never run.
+ */
 import { portableType } from "../vocabulary/shapes.js";
 import { effect, mayAct } from "./assignments.js";
 import { chain, condition } from "./conditions.js";
@@ -15,7 +21,7 @@ import {
   valueOf,
 } from "./frame.js";
 import type { Frame } from "./frame.js";
-import type { Local } from "./values.js";
+import type { Local, Value } from "./values.js";
 import { fill } from "./members.js";
 import { StepError } from "./source.js";
 import { contains, rightSideCondition, makeNode, type Ast } from "./syntax.js";
@@ -24,41 +30,36 @@ import { wordOf } from "./whole.js";
 
 /** Returns the line breaks that advance the output to the line of source offset `at`. Call it in source order. */
 export function moveTo({ file, cursor }: Frame, at: number): string {
+  // Generated code that is appended to the file has no cursor, and no lines to keep.
   if (cursor === undefined) return " ";
-  const breaks = Math.max(0, file.line(at) - cursor.line);
-  cursor.line += breaks;
-  return "\n".repeat(breaks) || " ";
+  const lineCount = Math.max(0, file.line(at) - cursor.line);
+  cursor.line += lineCount;
+  return "\n".repeat(lineCount) || " ";
 }
 
-/** Declares a constant with the address of each state row that is accessed through this variable. */
+/**
+ * Declares `const VARIABLE$ROW = address` for each row that the code accesses through a variable. A row is the record
+ * that holds the state of one node or link. Lowering an access adds its row to the variable's `rows`.
+ */
 function rowDeclarations(name: string, { rows }: Local): string {
   return [...rows].map(([row, address]) => ` const ${name}$${row}: u32 = ${address};`).join("");
 }
 
 /**
  * Lowers a block or a single statement, in a new scope.
- * @param given variables that are bound on entry, such as parameters or a loop variable
+ * @param bound variables that are bound on entry, such as parameters or a loop variable
  * @param prologue code to insert at the start of the block
  */
 export function block(
   frame: Frame,
   node: Ast,
-  given = new Map<string, Local>(),
+  bound = new Map<string, Local>(),
   prologue = "",
 ): string {
   const statements = ["Block", "SwitchCase"].includes(node.kind) ? node.statements : [node];
   const scope = new Map<string, Local>();
-  const inner = { ...frame, scopes: [...frame.scopes, given, scope] };
-  // Split `let a, b` into two statements, because `b` may use the row addresses declared after `a`.
-  const splitStatements = statements.flatMap((each) =>
-    each.kind === "Variable"
-      ? each.declarations.map((one, i) => ({
-          ...each,
-          ...(i > 0 && { range: one.range }),
-          declarations: [one],
-        }))
-      : each,
-  );
+  const inner = { ...frame, scopes: [...frame.scopes, bound, scope] };
+  const splitStatements = statements.flatMap(splitDeclarations);
   const codes = splitStatements.map(
     (each) =>
       moveTo(frame, each.range.start) + (attempt(frame, () => statement(inner, each)) ?? ""),
@@ -68,10 +69,21 @@ export function block(
     const name = each.kind === "Variable" ? each.declarations[0]!.name.text : "";
     return codes[index] + (scope.has(name) ? rowDeclarations(name, scope.get(name)!) : "");
   });
-  const head = [...given].map(([name, local]) => rowDeclarations(name, local)).join("");
-  return `{${prologue}${head}${lines.join("")}${moveTo(frame, node.range.end)}}`;
+  const boundRows = [...bound].map(([name, local]) => rowDeclarations(name, local)).join("");
+  return `{${prologue}${boundRows}${lines.join("")}${moveTo(frame, node.range.end)}}`;
 }
 
+/** Splits `let a, b` into `let a; let b`, because `b` may use the row addresses that are declared after `a`. */
+function splitDeclarations(node: Ast): Ast[] {
+  if (node.kind !== "Variable") return [node];
+  return node.declarations.map((declaration, index) => ({
+    ...node,
+    range: index === 0 ? node.range : declaration.range,
+    declarations: [declaration],
+  }));
+}
+
+/** Lowers a `const` or `let` statement, without its semicolon. `node.text` is the keyword. */
 export function variables(frame: Frame, node: Ast): string {
   const { file } = frame;
   const list = node.declarations.map((each) =>
@@ -113,6 +125,7 @@ function statement(frame: Frame, node: Ast): string {
     case "Continue":
       return `${node.kind.toLowerCase()};`;
     case "FunctionDeclaration":
+      // Steps cannot nest functions. `declare` reports that, and still puts the name in scope.
       return declare(frame, node, true);
     default:
       return frame.file.refuse(node);
@@ -142,16 +155,17 @@ function expressionStatement(frame: Frame, node: Ast): string {
 function returnStatement(frame: Frame, node: Ast): string {
   const { value } = node;
   if (value === null) {
-    // The result type is "" if it has an error.
-    const isVoid = frame.result === "void" || frame.result === "";
-    return isVoid ? "return;" : frame.file.fail(node, `must return ${shownType(frame.result!)}`);
+    // `frame.result` is the function's return type, or "" if that type has an error.
+    if (frame.result === "void" || frame.result === "") return "return;";
+    return frame.file.fail(node, `must return ${shownType(frame.result!)}`);
   }
   if (frame.result === "void" && /^(Call|Assignment|Update)/.test(value.kind))
     return `${effect(frame, value)}; return;`;
+  // `frame.returned`, if it is set, replaces the usual conversion to the return type.
   return `return ${frame.returned?.(frame, value) ?? codeAs(frame, value, frame.result!)};`;
 }
 
-/** The switches that have a case for each value of an enumeration. */
+/** The switches that have a case for each value of an enumeration. `switchStatement` adds them, for `mayEnd`. */
 const exhaustiveSwitches = new WeakSet<Ast>();
 
 /** Whether control can reach the end of the statement. It must have been lowered already. */
@@ -205,11 +219,12 @@ function isCounting(frame: Frame, { ifTrue, ifFalse }: Ast): boolean {
   if (operand.kind !== "Identifier" || local?.type !== "u32" || local.isFixed) return false;
   // Lower the increment once, so that type inference knows the variable is a counter.
   effect(frame, ifTrue.expression);
+  // Only an integer that may overflow has `exact`, the code for its full value.
   const mayOverflow = valueOf(frame, operand).exact !== undefined;
   return !mayOverflow;
 }
 
-/** Adds the condition as 0 or 1, which avoids a branch that is often mispredicted. */
+/** Lowers `if (condition) count++;` as an addition of 0 or 1, which avoids a branch that is often mispredicted. */
 function conditionalCount(frame: Frame, node: Ast): string {
   const name = node.ifTrue.expression.operand.text;
   return `${name} = (((${testOf(frame, node.condition)} ? 1 : 0) as u32) + ${name}) >>> 0;`;
@@ -217,69 +232,72 @@ function conditionalCount(frame: Frame, node: Ast): string {
 
 /** Lowers `for (initializer; condition; incrementor)`. */
 function countedLoop(frame: Frame, node: Ast): string {
-  const { initializer: from, incrementor: step } = node;
-  if (from?.kind === "Variable" && from.text === "const")
-    frame.file.fail(from, "use let instead of const");
-  const head = [
-    from && attempt(frame, () => (from.kind === "Variable" ? variables : effect)(frame, from)),
-    (node.condition as Ast | null) && testOf(frame, node.condition),
-    step && attempt(frame, () => effect(frame, step)),
-  ];
-  return `for (${head.map((each) => each ?? "").join("; ")}) ${block(frame, node.body)}`;
+  const { initializer, incrementor } = node;
+  if (initializer?.kind === "Variable" && initializer.text === "const")
+    frame.file.fail(initializer, "use let instead of const");
+  const lowerInitializer = initializer?.kind === "Variable" ? variables : effect;
+  const start = initializer && attempt(frame, () => lowerInitializer(frame, initializer));
+  const test = (node.condition as Ast | null) && testOf(frame, node.condition);
+  const step = incrementor && attempt(frame, () => effect(frame, incrementor));
+  return `for (${start ?? ""}; ${test ?? ""}; ${step ?? ""}) ${block(frame, node.body)}`;
 }
 
-/** `for … of` becomes a counted loop, built from the templates of the iterable's type (see Walk in shapes.ts). */
+/** Lowers the iterable of a `for … of`. `walk` has the code templates with which its type is iterated. */
+function iterationOf(frame: Frame, node: Ast) {
+  if (node.declarations[0]!.kind === "LoopPattern") frame.file.refuse(node.declarations[0]!);
+  const iterable = valueOf(frame, node.iterable);
+  const walk =
+    shapeOf(frame, iterable.type)?.each ??
+    frame.file.fail(node, `cannot iterate over ${shownType(iterable.type)}`);
+  return { iterable, walk };
+}
+
+/**
+ * Lowers `for (const x of list) BODY` to a counted loop. Without type annotations, that is
+ *
+ *     for (let x$$of = list, x$$end = END, x$$at = FROM; x$$at < x$$end; x$$at = NEXT) { const x = ITEM; BODY }
+ *
+ * END, FROM, NEXT and ITEM are the templates of `walk`. In them, `%0` is `x$$of`, `%1` is `x$$at` and `%2` is `x$$end`.
+ */
 function forOfLoop(frame: Frame, node: Ast): string {
   const name = node.declarations[0]!.name.text;
-  const head = resultOrError(frame, () => {
-    if (node.declarations[0]!.kind === "LoopPattern") frame.file.refuse(node.declarations[0]!);
-    const iterable = valueOf(frame, node.iterable);
-    const walk = shapeOf(frame, iterable.type)?.each;
-    return [
-      iterable,
-      walk ?? frame.file.fail(node, `cannot iterate over ${shownType(iterable.type)}`),
-    ] as const;
-  });
-  if (head instanceof StepError)
-    return block(frame, node.body, new Map([[name, failedLocal(head)]]));
-  const [iterable, walk] = head;
+  const iteration = resultOrError(frame, () => iterationOf(frame, node));
+  // After an error, the body is lowered only to find its own errors.
+  if (iteration instanceof StepError)
+    return block(frame, node.body, new Map([[name, failedLocal(iteration)]]));
+  const { iterable, walk } = iteration;
   const isFixed = node.text === "const" || !isAssigned(node.body, name);
-  // The generated loop is `for (let OWNER, END, AT; TEST; STEP) { ITEM; … }`. AT runs from `walk.from` to `walk.end`.
-  // In the templates, `%0` is the iterable, `%1` is AT and `%2` is END.
   const at = `${name}$$at`;
   const end = `${name}$$end`;
-  // The iterable is evaluated once, into a variable. A global such as `nodes` has no code and needs none.
+  // The iterable is evaluated once, into a variable. A global such as `nodes` has no code and needs no variable.
   const isGlobal = iterable.code === "";
-  const self = isGlobal ? iterable : { code: `${name}$$of`, type: iterable.type };
-  const fillTemplate = (template: string): string => fill(frame, node, template, self, [at, end]);
-  const owner = isGlobal ? "" : `${self.code}: u32 = ${iterable.code}, `;
-  const initialiser = `${owner}${end}: u32 = ${fillTemplate(walk.end)}, ${at}: u32 = ${fillTemplate(walk.from)}`;
+  const list = isGlobal ? iterable : { code: `${name}$$of`, type: iterable.type };
+  const fillTemplate = (template: string): string => fill(frame, node, template, list, [at, end]);
+
+  const declareList = isGlobal ? "" : `${list.code}: u32 = ${iterable.code}, `;
+  const initialiser = `${declareList}${end}: u32 = ${fillTemplate(walk.end)}, ${at}: u32 = ${fillTemplate(walk.from)}`;
   const item = ` ${isFixed ? "const" : "let"} ${name}: ${portableType(walk.type)} = ${fillTemplate(walk.item ?? "%1")};`;
   const body = block(frame, node.body, new Map([[name, newLocal(walk.type, isFixed)]]), item);
-  // The test computes the end anew in each pass if the body may change it.
+
   const { isLive: endMayChange, isOpen: stopsOnEquality } = walk;
-  // As in JavaScript, forEach does not visit entries that are appended during the loop.
-  const skipsAppended = node.sign === "forEach" && endMayChange && !stopsOnEquality;
-  const limit = skipsAppended ? `${end} > ${at} && ` : "";
-  const test = `${at} ${stopsOnEquality ? "!=" : "<"} ${endMayChange ? fillTemplate(walk.end) : end}`;
+  const currentEnd = endMayChange ? fillTemplate(walk.end) : end;
+  let test = `${at} ${stopsOnEquality ? "!=" : "<"} ${currentEnd}`;
+  // A loop that was written as `list.forEach(…)` also stops at the initial end, so it skips appended entries.
+  if (node.sign === "forEach" && endMayChange && !stopsOnEquality)
+    test = `${end} > ${at} && ${test}`;
   const step = `${at} = ${fillTemplate(walk.next ?? "%1 + 1")}`;
-  return `for (let ${initialiser}; ${limit}${test}; ${step}) ${body}`;
+  return `for (let ${initialiser}; ${test}; ${step}) ${body}`;
 }
 
+/** Lowers a switch. Its value and labels are compared as u32: `wordOf` gives the low 32 bits of an integer. */
 function switchStatement(frame: Frame, node: Ast): string {
-  const value = attempt(frame, () => {
-    const given = valueOf(frame, node.condition);
-    if (given.type === "bool")
-      frame.file.fail(node, "a switch needs a whole number; use if and else");
-    if (given.type !== "i32") checkType(frame, node.condition, given.type, "u32");
-    return given;
-  });
+  const value = attempt(frame, () => switchValue(frame, node));
   const labelOf = (label: Ast): string => {
-    const given = valueOf(frame, label);
-    const type = commonType(frame, label, value?.type ?? given.type, given.type);
-    return type === "i32" || type === "u32"
-      ? wordOf(given)
-      : convert(frame, label, given, type === "f64" ? "u32" : type);
+    const labelValue = valueOf(frame, label);
+    const type = commonType(frame, label, value?.type ?? labelValue.type, labelValue.type);
+    if (type === "i32" || type === "u32") return wordOf(labelValue);
+    // An f64 label converts to u32 only if it is a whole constant, such as 1e3.
+    return convert(frame, label, labelValue, type === "f64" ? "u32" : type);
   };
   const labels = node.cases.map(({ label }) =>
     label === null ? "default" : `case ${attempt(frame, () => labelOf(label))}`,
@@ -288,9 +306,19 @@ function switchStatement(frame: Frame, node: Ast): string {
     (each, i) => `${moveTo(frame, each.range.start)}${labels[i]}: ${block(frame, each)}`,
   );
   if (value !== undefined && isEnumeration(frame, value.type) && !value.type.endsWith("?")) {
+    // The members of the type `typeof E` are the values of the enumeration E, and `get` is the code of each.
     const { members } = frame.words.shapes[`typeof ${value.type}`]!;
     if (Object.values(members).every(({ get }) => labels.includes(`case ${get}`)))
       exhaustiveSwitches.add(node);
   }
   return `switch (${value && wordOf(value)}) {${cases.join("")}}`;
+}
+
+/** Lowers the value that a switch tests, which must be an integer. */
+function switchValue(frame: Frame, node: Ast): Value {
+  const value = valueOf(frame, node.condition);
+  if (value.type === "bool")
+    frame.file.fail(node, "a switch needs a whole number; use if and else");
+  if (value.type !== "i32") checkType(frame, node.condition, value.type, "u32");
+  return value;
 }
