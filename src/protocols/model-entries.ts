@@ -6,7 +6,7 @@
 import { fieldBytes, type FieldSpec } from "../shared/memory/layout.js";
 import { lettersOf, lineage, type Model, type SizeSettings } from "./model.js";
 import { HEADER_WORDS, layoutOf, type Column, type Layout } from "./model-layout.js";
-import { valueOf, type Type } from "./model-types.js";
+import { isBoundedList, valueOf, type Type } from "./model-types.js";
 import type { Protocol } from "./protocol.js";
 
 type Entries = Pick<
@@ -15,7 +15,10 @@ type Entries = Pick<
 > &
   Pick<Protocol, "needsLinks" | "linkWords" | "scratchBytes">;
 
-/** @param declaredFields the declaration's own fields */
+/**
+ * Returns the properties of a `Protocol` that follow from its model.
+ * @param declaredFields the fields that the declaration lists by hand
+ */
 export function modelEntries(model: Model, declaredFields: Protocol["fields"]): Entries {
   // The layout is computed lazily, because most commands use only one protocol.
   let laidOut: Layout | undefined;
@@ -24,20 +27,22 @@ export function modelEntries(model: Model, declaredFields: Protocol["fields"]): 
   const letters = lettersOf(model);
   const messageNames = letters.filter(({ isTimer }) => !isTimer).map(({ name }) => name);
   const timerNames = letters.filter(({ isTimer }) => isTimer).map(({ name }) => name);
-  const connections = lineage(model).flatMap((each) => each.connections ?? []);
-  const overTcp = letters.filter(({ name }) => connections.includes(name)).map(({ kind }) => kind);
-  const hasDatagrams = overTcp.length < messageNames.length;
+  const tcpNames = lineage(model).flatMap((each) => each.connections ?? []);
+  const tcpKinds = letters.filter(({ name }) => tcpNames.includes(name)).map(({ kind }) => kind);
+  const hasDatagrams = tcpKinds.length < messageNames.length;
+  const overTcp = hasDatagrams ? tcpKinds : true;
   const entries: Entries = {
     fields: (settings) => withColumns(declaredFields(settings), layout().columns, settings),
     sizes: (settings) => layout().table.map(({ value }) => value(settings)),
+    // A model with standard measures (`measuredAs`) has its scratch memory among its columns instead.
     scratchBytes: (settings) =>
       model.measuredAs === undefined ? scratchBytes(layout(), settings) : 0,
     payloadWords: (parameters, nodes) => payloadWords(layout(), { parameters, nodes }),
-    // `true` if all messages go over a connection, otherwise the kinds that do.
-    ...(overTcp.length === 0 ? {} : { overTcp: !hasDatagrams || overTcp }),
+    ...(tcpKinds.length === 0 ? {} : { overTcp }),
   };
-  // Without link state, messages only get names. With it, the protocol needs links, and declares kinds and timers.
-  if (lineage(model).every(({ link }) => link === undefined)) {
+  const hasLinkState = lineage(model).some(({ link }) => link !== undefined);
+  if (!hasLinkState) {
+    // `messages` only labels the kinds for display, whereas `kinds` below also makes the engine count each of them.
     const messages = Object.fromEntries(letters.map(({ kind, name }) => [kind, name]));
     return letters.length === 0 ? entries : { ...entries, messages };
   }
@@ -53,7 +58,10 @@ export function modelEntries(model: Model, declaredFields: Protocol["fields"]): 
   };
 }
 
-/** The size of a `scratch` list declared without a length: 3 words per message in an inbox batch. */
+/**
+ * The room for an "open" list in scratch memory, which is one declared without a length, such as "u32[]". It holds
+ * 3 words for each message in a batch of received messages.
+ */
 const OPEN_LIST_BYTES = 12_288;
 
 function scratchBytes({ scratch }: Layout, settings: SizeSettings): number {
@@ -63,11 +71,17 @@ function scratchBytes({ scratch }: Layout, settings: SizeSettings): number {
   return valueOf(scratch.bytes, settings) + (hasOpenList ? OPEN_LIST_BYTES : 0);
 }
 
-/** The words of the longest message after its header and first word; an even number if a message has an f64. */
+/** Every message has room for its header and one word of data. */
+const FIXED_WORDS = HEADER_WORDS + 1;
+
+/** The words that the longest message or timer needs beyond FIXED_WORDS. */
 function payloadWords({ letters }: Layout, settings: Partial<SizeSettings>): number {
   const bytes = letters.map(({ type }) => valueOf(type.bytes, settings as SizeSettings));
-  const words = Math.max(0, Math.max(...bytes) / 4 - HEADER_WORDS - 1);
-  return letters.some(({ type }) => type.alignment === 8) ? words + (words & 1) : words;
+  const words = Math.max(0, Math.max(...bytes) / 4 - FIXED_WORDS);
+  // An even number of words keeps an f64 aligned in consecutive messages.
+  const hasF64 = letters.some(({ type }) => type.alignment === 8);
+  const paddingWords = hasF64 ? words & 1 : 0;
+  return words + paddingWords;
 }
 
 /** Whether a column of this type is stored as a bit field. */
@@ -75,29 +89,30 @@ export function isBit(type: Type): boolean {
   return type.text === "bool" || type.text === "bool:1";
 }
 
-/**
- * The element type of the typed array that stores a column, and its size in bytes. A list without a length prefix
- * (`start` is 0) has the element type of its entries.
- */
-function elementOf(type: Type): readonly [FieldSpec["type"], number] {
-  if (type.sort === "list" && type.start === 0) return elementOf(type.entry);
-  if (type.bytes === 1) return ["u8", 1];
-  if (type.bytes === 2) return ["u16", 2];
-  return type.alignment === 8 ? ["f64", 8] : ["u32", 4];
+/** The element of the typed array that stores a column. A list of fixed length is stored as its entries. */
+function elementOf(type: Type): { type: FieldSpec["type"]; bytes: number } {
+  if (type.sort === "list" && !isBoundedList(type)) return elementOf(type.entry);
+  if (type.bytes === 1) return { type: "u8", bytes: 1 };
+  if (type.bytes === 2) return { type: "u16", bytes: 2 };
+  return type.alignment === 8 ? { type: "f64", bytes: 8 } : { type: "u32", bytes: 4 };
 }
 
 function fieldOf(column: Column, settings: SizeSettings): FieldSpec {
   const { field: name, owner, type, flags } = column;
-  const owners = valueOf(column.owners, settings);
-  const [element, bytes] = elementOf(type);
+  const ownerCount = valueOf(column.owners, settings);
+  const element = elementOf(type);
+  // The "world" is state that exists once. Shards read each other's writes to it, unless it is flagged "byShard".
   const isSharedByAll = owner === "world" && !flags.includes("byShard");
-  const isDerived = flags.includes("scratch") || owner === "tallies";
+  // The digest is the hash of a trial's final state. Temporary memory and counters ("tallies") are not part of it.
+  const isInDigest = !flags.includes("scratch") && owner !== "tallies";
   return {
     name,
-    type: isBit(type) ? "bits" : element,
-    count: isBit(type) ? owners : (owners * valueOf(type.bytes, settings)) / bytes,
+    type: isBit(type) ? "bits" : element.type,
+    count: isBit(type) ? ownerCount : (ownerCount * valueOf(type.bytes, settings)) / element.bytes,
+    // A row is a record of several members, and has no type text to show.
     meaning: column.isRow ? name : `${name}: ${type.text}`,
-    ...(isDerived ? {} : { digest: true }),
+    ...(isInDigest ? { digest: true } : {}),
+    // A "durable" field survives a restart, and an "ahead" field is prefetched.
     ...(flags.includes("durable") ? { durable: true } : {}),
     ...(flags.includes("ahead") ? { ahead: true } : {}),
     ...(owner === "Node" ? {} : { shared: isSharedByAll ? true : "by shard" }),
@@ -105,31 +120,45 @@ function fieldOf(column: Column, settings: SizeSettings): FieldSpec {
 }
 
 /**
- * Completes the declared fields: sizes the placeholders from `modelField`, and appends a field for each other column.
- * @throws Error when a given field cannot contain its column
+ * Returns the declared fields, followed by a field for each column that they do not include.
+ * @throws Error when a declared field cannot contain its column
  */
 function withColumns(
   declaredFields: readonly FieldSpec[],
   columns: readonly Column[],
   settings: SizeSettings,
 ): readonly FieldSpec[] {
-  const sized = declaredFields.map((field) => {
-    // Only a placeholder has `changes`: its overrides of the derived field.
-    if (!("changes" in field)) return field;
-    const column = columns.find((each) => each.field === field.name);
-    if (column === undefined) throw new Error(`the model has no field ${field.name}`);
-    return { ...fieldOf(column, settings), ...(field.changes as Partial<FieldSpec>) };
-  });
-  const added = columns.flatMap((column) => {
+  const declared = declaredFields.map((field) => fillPlaceholder(field, columns, settings));
+  const added: FieldSpec[] = [];
+  for (const column of columns) {
     const needed = fieldOf(column, settings);
-    const field = sized.find(({ name }) => name === needed.name);
-    if (field === undefined) return [needed];
-    const hasWrongNumberType = column.type.sort === "number" && field.type !== needed.type;
-    if (hasWrongNumberType || (field.count > 0 && fieldBytes(field) < fieldBytes(needed))) {
-      const [has, needs] = [field, needed].map(({ type, count }) => `${type}[${count}]`);
-      throw new Error(`the field ${field.name} is ${has}, but the model needs ${needs}`);
-    }
-    return [];
-  });
-  return [...sized, ...added];
+    const field = declared.find(({ name }) => name === needed.name);
+    if (field === undefined) added.push(needed);
+    else checkFits(field, needed, column.type);
+  }
+  return [...declared, ...added];
+}
+
+/**
+ * A declaration can list a placeholder, `modelField(name, changes)`, to set the position of a column among its fields.
+ * This returns that column's field with the `changes` applied. Any other field is returned as it is.
+ */
+function fillPlaceholder(
+  field: FieldSpec,
+  columns: readonly Column[],
+  settings: SizeSettings,
+): FieldSpec {
+  if (!("changes" in field)) return field;
+  const column = columns.find((each) => each.field === field.name);
+  if (column === undefined) throw new Error(`the model has no field ${field.name}`);
+  return { ...fieldOf(column, settings), ...(field.changes as Partial<FieldSpec>) };
+}
+
+function checkFits(field: FieldSpec, needed: FieldSpec, columnType: Type): void {
+  const hasWrongNumberType = columnType.sort === "number" && field.type !== needed.type;
+  // A count of 0 is allowed: a declaration uses it to give a field no memory.
+  if (hasWrongNumberType || (field.count > 0 && fieldBytes(field) < fieldBytes(needed))) {
+    const [has, needs] = [field, needed].map(({ type, count }) => `${type}[${count}]`);
+    throw new Error(`the field ${field.name} is ${has}, but the model needs ${needs}`);
+  }
 }

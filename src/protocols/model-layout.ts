@@ -12,13 +12,26 @@ import type { Extent, Formula, Names, RecordType, Type } from "./model-types.js"
 /** A memory field: an array with one value per owner, such as per node or per shard. */
 export interface Column {
   readonly field: string;
-  /** "Node", the name of a group, "shard", "world", "tallies" or "scratch". */
+  /**
+   * What each value belongs to: "Node", the name of a group of nodes, "shard", or "world" for state that exists once.
+   * "tallies" (counters) and "scratch" (temporary memory) also have one value per shard.
+   */
   readonly owner: string;
+  /** The number of values in the array. */
   readonly owners: Extent;
   readonly type: Type;
+  /** The flags of the declared type, such as "durable", and "byShard" for world state that only one shard writes. */
   readonly flags: readonly string[];
-  /** If true, steps see the members of the record as members of the owner. */
+  /** If true, the field was declared as a record, `row: { a: "u32" }`. Steps read `node.a`, not `node.row.a`. */
   readonly isRow: boolean;
+}
+
+/** A group consists of the first `count` nodes. */
+interface Group {
+  /** The name of the parameter or size that gives the number of its nodes. */
+  readonly name: string;
+  /** That number, capped at the number of nodes. */
+  readonly count: Formula;
 }
 
 export interface Layout {
@@ -26,8 +39,9 @@ export interface Layout {
   readonly sizes: Readonly<Record<string, Formula>>;
   readonly enums: Readonly<Record<string, readonly string[]>>;
   readonly types: Readonly<Record<string, Type>>;
-  readonly groups: Readonly<Record<string, { readonly name: string; readonly count: Formula }>>;
+  readonly groups: Readonly<Record<string, Group>>;
   readonly columns: readonly Column[];
+  /** The state of each end of a link, if the model declares any. */
   readonly link: RecordType | undefined;
   readonly scratch: RecordType;
   /** The messages and timers. */
@@ -43,16 +57,69 @@ export interface Layout {
 export const HEADER_WORDS = 3;
 
 /**
- * With `measuredAs`, every timer ends with this member: the tick at which its node started. It reveals timers from
- * before a restart.
+ * A hidden last member of a timer: the tick at which its node started. It reveals timers from before a restart. Only
+ * models that use hearsay's standard measures (they declare `measuredAs`) have it.
  */
 export const STARTED_AT = "_startedAt";
 
-/** Merges the entries of one name from a model and from the models that it extends. */
+type Entries<T> = Readonly<Record<string, T>>;
+
+/**
+ * @param parameters the names of the declared parameters; without them any name is accepted as a length
+ * @throws Error that names the member, for a model that cannot be laid out
+ */
+export function layoutOf(model: Model, parameters?: readonly string[]): Layout {
+  const models = lineage(model);
+  const hasMeasuredAs = model.measuredAs !== undefined;
+  const sizes = mapValues(
+    mergeEntries(models, (each) => each.sizes),
+    (of, name) => formula(name, of),
+  );
+  const groups = groupsOf(models, sizes, parameters);
+  const enums = mergeEntries(models, (each) => each.enums);
+  const declaredTypes = mergeEntries(models, (each) => each.types);
+  const scalarTypes = [
+    ...NUMBERS,
+    "Node",
+    "Link",
+    ...(model.measuredAs === "detector" ? ["Subject"] : []),
+    ...Object.keys(enums),
+    ...Object.keys(groups),
+  ];
+  const names = nameResolver(scalarTypes, declaredTypes, (name) => {
+    // A name that counts a group gives the group's capped size, so that a list has one entry per node of the group.
+    const group = Object.values(groups).find((each) => each.name === name);
+    return group?.count ?? namedFormula(name, sizes, parameters);
+  });
+  const types = mapValues(declaredTypes, (given, name) => typeOf(name, given, names).type);
+
+  // A model may replace a field of the model that it extends: the last declaration of a name wins.
+  const declaredColumns = models.flatMap((each) => columnsOf(each, names));
+  const columns = [...new Map(declaredColumns.map((column) => [column.field, column])).values()];
+  const linkMembers = mergeEntries(models, (each) => each.link);
+  const linkType = recordOf("link", linkMembers, names);
+  const scratchMembers = mergeEntries(models, (each) => each.scratch);
+  const scratch = recordOf("scratch", scratchMembers, names);
+  if (hasMeasuredAs && scratch.slots.length > 0) columns.push(scratchColumn(scratch, names));
+  const letters = lettersOf(model).map((letter) => ({
+    ...letter,
+    type: letterType(letter, names, hasMeasuredAs),
+  }));
+
+  const allTypes = [...Object.values(types), ...[...columns, ...letters].map(({ type }) => type)];
+  const table = sizeTable(model, [
+    ...Object.values(sizes),
+    ...Object.values(groups).map(({ count }) => count),
+    ...[...allTypes, linkType, scratch].flatMap(formulasOf),
+  ]);
+  const link = models.some((each) => each.link !== undefined) ? linkType : undefined;
+  return { sizes, enums, types, groups, columns, link, scratch, letters, table };
+}
+
+/** Merges one section, such as `sizes`, of a model and of the models that it extends. Later models win. */
 function mergeEntries<T>(models: readonly Model[], of: (model: Model) => Entries<T> | undefined) {
   return Object.assign({}, ...models.map(of)) as Entries<T>;
 }
-type Entries<T> = Readonly<Record<string, T>>;
 
 function mapValues<A, B>(entries: Entries<A>, to: (value: A, name: string) => B): Entries<B> {
   return Object.fromEntries(Object.entries(entries).map(([name, each]) => [name, to(each, name)]));
@@ -67,48 +134,47 @@ function formula(key: string, of: (settings: SizeSettings) => number | undefined
   return { key, value };
 }
 
-/** Resolves the names that the types of a model use. */
-function namesOf(models: readonly Model[], parameters: readonly string[] | undefined) {
-  const sizes = mapValues(
-    mergeEntries(models, (each) => each.sizes),
-    (of, name) => formula(name, of),
-  );
-  const declaredLength = (name: string): Formula => {
-    if (Object.hasOwn(sizes, name)) return sizes[name]!;
-    if (name === "nodes" || name === "shards") return formula(name, (settings) => settings[name]);
-    // Without a list of parameters, every other name is taken to be one.
-    if (parameters?.includes(name) !== false) return formula(name, (s) => s.parameters[name]);
-    const known = [...parameters, ...Object.keys(sizes), "nodes"];
-    throw new Error(`${name} is neither a parameter nor a size${meantName(name, known)}`);
-  };
-  // A group declares its size as the name of a parameter or size. The result keeps that `name`, and adds the actual
-  // `count`, which is capped at `nodes` because a group consists of the first nodes.
-  const groups = mapValues(
-    mergeEntries(models, (each) => each.groups),
-    ({ count: name }) => {
-      const declaredCount = declaredLength(name);
-      return {
-        name,
-        count: formula(`first ${name}`, (s) => Math.min(declaredCount.value(s), s.nodes)),
-      };
-    },
-  );
-  const enums = mergeEntries(models, (each) => each.enums);
-  const declared = mergeEntries(models, (each) => each.types);
-  const scalarTypes = [
-    ...NUMBERS,
-    "Node",
-    "Link",
-    ...(models.at(-1)!.measuredAs === "detector" ? ["Subject"] : []),
-    ...Object.keys(enums),
-    ...Object.keys(groups),
-  ];
+/** The formula that a name stands for: one of the model's sizes, the number of nodes or shards, or a parameter. */
+function namedFormula(
+  name: string,
+  sizes: Entries<Formula>,
+  parameters: readonly string[] | undefined,
+): Formula {
+  if (Object.hasOwn(sizes, name)) return sizes[name]!;
+  if (name === "nodes" || name === "shards") return formula(name, (settings) => settings[name]);
+  if (parameters === undefined || parameters.includes(name)) {
+    return formula(name, (settings) => settings.parameters[name]);
+  }
+  const known = [...parameters, ...Object.keys(sizes), "nodes"];
+  throw new Error(`${name} is neither a parameter nor a size${meantName(name, known)}`);
+}
+
+function groupsOf(
+  models: readonly Model[],
+  sizes: Entries<Formula>,
+  parameters: readonly string[] | undefined,
+): Entries<Group> {
+  const declaredGroups = mergeEntries(models, (each) => each.groups);
+  return mapValues(declaredGroups, (declared) => {
+    const name = declared.count;
+    const uncapped = namedFormula(name, sizes, parameters);
+    const count = formula(`first ${name}`, (settings) =>
+      Math.min(uncapped.value(settings), settings.nodes),
+    );
+    return { name, count };
+  });
+}
+
+/** Resolves the names in a type such as "Entry[size]". A scalar type resolves to undefined: it has no definition. */
+function nameResolver(
+  scalarTypes: readonly string[],
+  declared: State,
+  length: Names["length"],
+): Names {
   // The types that are being resolved, to detect cycles.
   const resolving = new Set<string>();
   const names: Names = {
-    // A name that counts a group gives the group's capped size, so that a list has one entry per actual member.
-    length: (name) =>
-      Object.values(groups).find((g) => g.name === name)?.count ?? declaredLength(name),
+    length,
     type(name) {
       if (scalarTypes.includes(name)) return undefined;
       if (!Object.hasOwn(declared, name)) {
@@ -125,8 +191,7 @@ function namesOf(models: readonly Model[], parameters: readonly string[] | undef
       return type;
     },
   };
-  const types = mapValues(declared, (given, name) => typeOf(name, given, names).type);
-  return { names, sizes, groups, enums, types };
+  return names;
 }
 
 /** The type and flags of a declaration, which is either one type as text or a record of members. */
@@ -138,10 +203,10 @@ function typeOf(name: string, given: string | Members, names: Names) {
 }
 
 function columnsOf(model: Model, names: Names): Column[] {
-  const columns = (state: State | undefined, owner: string, owners: Extent): Column[] =>
+  const columns = (state: State | undefined, owner: string, count: Extent): Column[] =>
     Object.entries(state ?? {}).map(([field, given]) => {
       const { type, flags } = typeOf(field, given, names);
-      return { field, owner, owners, type, flags, isRow: typeof given !== "string" };
+      return { field, owner, owners: count, type, flags, isRow: typeof given !== "string" };
     });
   return [
     ...columns(model.node, "Node", names.length("nodes")),
@@ -158,68 +223,48 @@ function columnsOf(model: Model, names: Names): Column[] {
 }
 
 /**
- * The layout of a message or timer. The engine passes the first word after the header as a scalar, so a leading list,
- * set or record is shifted: it starts one word later. Over a link, the members start one word later anyway.
- * @param hasMeasuredAs whether the model has `measuredAs`, which adds STARTED_AT to its timers
+ * Scratch memory as one more field, for a model with `measuredAs`. Other models get it from the engine instead. They
+ * may share steps, which find a field by its index, so they must not have an extra field.
  */
-function letterType(letter: Letter, names: Names, hasMeasuredAs: boolean): RecordType {
-  const { like, isOverLink, isTimer } = letter;
-  const members =
-    isTimer && hasMeasuredAs ? { ...letter.members, [STARTED_AT]: "u32" } : letter.members;
-  // Lay the members out once, to learn the type of the first.
-  const unshifted = recordOf(like, members, names, HEADER_WORDS + (isOverLink ? 1 : 0));
-  const startsWithNumber = (unshifted.slots[0]?.type.sort ?? "number") === "number";
-  // Without `measuredAs`, timers are exempt from the shift if they declare their own members (`like` is their name).
-  // A timer that reuses a message's members shares that message's type in the steps, so it needs the same layout.
-  const needsNoShift = startsWithNumber || (isTimer && !hasMeasuredAs && like === letter.name);
-  return needsNoShift ? unshifted : recordOf(like, members, names, HEADER_WORDS + 1);
+function scratchColumn(scratch: RecordType, names: Names): Column {
+  return {
+    field: "ownScratch",
+    owner: "scratch",
+    owners: names.length("shards"),
+    type: scratch,
+    flags: ["scratch"],
+    isRow: true,
+  };
 }
 
 /**
- * @param parameters the names of the declared parameters; without them any name is accepted as a length
- * @throws Error that names the member, for a model that cannot be laid out
+ * The layout of a message or timer. The engine passes the first word after the header by value, so a list, set or
+ * record cannot start there, and is shifted by one word:
+ *
+ *     word                     0    1      2      3        4 ...
+ *     starts with a number     to   from   kind   members ...
+ *     starts with a list       to   from   kind   unused   members ...
+ *     goes over a link         to   from   kind   link     members ...
  */
-export function layoutOf(model: Model, parameters?: readonly string[]): Layout {
-  const models = lineage(model);
-  const { names, sizes, groups, enums, types } = namesOf(models, parameters);
-  // A model may replace a field of the model that it extends: the last declaration of a name wins.
-  const declared = models.flatMap((each) => columnsOf(each, names));
-  const columns = [...new Map(declared.map((column) => [column.field, column])).values()];
-  const hasLinks = models.some(({ link }) => link !== undefined);
-  const [links, scratch] = (["link", "scratch"] as const).map((name) => {
-    const members = mergeEntries(models, (each) => each[name]);
-    return recordOf(name, members, names);
-  }) as [RecordType, RecordType];
-  // With `measuredAs`, scratch memory is one more field. Other models get it from the engine (`scratchBytes`): steps
-  // find a field by its index, and models that share steps must agree on these indexes.
-  if (model.measuredAs !== undefined && scratch.slots.length > 0) {
-    const owners = names.length("shards");
-    columns.push({
-      field: "ownScratch",
-      owner: "scratch",
-      owners,
-      type: scratch,
-      flags: ["scratch"],
-      isRow: true,
-    });
-  }
-  const letters = lettersOf(model).map((letter) => ({
-    ...letter,
-    type: letterType(letter, names, model.measuredAs !== undefined),
-  }));
-  const allTypes = [...Object.values(types), ...[...columns, ...letters].map(({ type }) => type)];
-  const ownFormulas = [
-    ...Object.values(sizes),
-    ...Object.values(groups).map(({ count }) => count),
-    ...[...allTypes, links, scratch].flatMap(formulasOf),
-  ];
-  // The table keeps the base model's keys at their indexes. This model's formula replaces one with the same key.
-  const byKey = new Map(ownFormulas.map((each) => [each.key, each]));
+function letterType(letter: Letter, names: Names, hasMeasuredAs: boolean): RecordType {
+  // A letter that reuses the members of an earlier message also shares the type that is named after that message.
+  const { like: typeName, isOverLink, isTimer } = letter;
+  const hasOwnType = typeName === letter.name;
+  const members =
+    isTimer && hasMeasuredAs ? { ...letter.members, [STARTED_AT]: "u32" } : letter.members;
+  const unshifted = recordOf(typeName, members, names, HEADER_WORDS + (isOverLink ? 1 : 0));
+  const [first] = unshifted.slots;
+  if (first === undefined || first.type.sort === "number") return unshifted;
+  // The timers of a model without `measuredAs` are exempt, unless they share a message's type and so its layout.
+  if (isTimer && !hasMeasuredAs && hasOwnType) return unshifted;
+  return recordOf(typeName, members, names, HEADER_WORDS + 1);
+}
+
+/** The base model's table, followed by the new formulas. A formula with a key of the base replaces it in place. */
+function sizeTable(model: Model, ownFormulas: readonly Formula[]): Formula[] {
   const baseFormulas = model.extends === undefined ? [] : layoutOf(model.extends).table;
-  const keys = new Set([...baseFormulas, ...ownFormulas].map(({ key }) => key));
-  const table = [...keys].map((key, index) => byKey.get(key) ?? baseFormulas[index]!);
-  const link = hasLinks ? links : undefined;
-  return { sizes, enums, types, groups, columns, link, scratch, letters, table };
+  const byKey = new Map([...baseFormulas, ...ownFormulas].map((each) => [each.key, each]));
+  return [...byKey.values()];
 }
 
 /** Cached, because planning a trial looks up many sizes. */

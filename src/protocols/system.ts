@@ -2,10 +2,14 @@
 
 type Values = Readonly<Record<string, number>>;
 
+/** How one key of the system's configuration maps to the model's parameters. */
 export interface SystemKey {
   /** The parameter that the key sets, or "clock.periodMs". */
   readonly sets: string;
-  /** The form of the value in a file. Default: "whole". A duration has Go's syntax, such as "1m30s". */
+  /**
+   * The form of the value in a file. Default: "whole". A duration has Go's syntax, such as "1m30s". A switch
+   * is on or off.
+   */
   readonly form?: "whole" | "real" | "duration" | "switch";
   /** The key's default, where it is not the value of its parameter. */
   readonly default?: number;
@@ -36,8 +40,8 @@ export interface System {
 }
 
 /**
- * Keys in one section of a configuration.
- * @param parameters the parameter of each key
+ * Builds the keys of one section of a configuration: `section("gossip", { nodes: "fanout" })` gives
+ * `{ "gossip.nodes": { sets: "fanout" } }`.
  */
 export function section(
   name: string,
@@ -51,6 +55,7 @@ export function section(
 export function findKey(systems: readonly System[], typed: string): SystemKey | undefined {
   const plain = (name: string): string =>
     name.replace(/^-+/, "").replaceAll("-", "_").toLowerCase();
+  // The leading dots make only whole parts match: "nodes" finds "gossip.nodes", but not "gossip.max_nodes".
   const wanted = `.${plain(typed)}`;
   const keys = systems.flatMap(({ keys }) => Object.entries(keys));
   return keys.find(([name]) => `.${plain(name)}`.endsWith(wanted))?.[1];
@@ -58,21 +63,21 @@ export function findKey(systems: readonly System[], typed: string): SystemKey | 
 
 /** Returns why a system would not start with these values, or undefined if it would. */
 export function refusalOf(system: System, parameters: Values): string | undefined {
-  for (const [key, { sets, accepts, convert = Number }] of Object.entries(system.keys)) {
+  for (const [key, { sets, accepts, convert }] of Object.entries(system.keys)) {
     const value = parameters[sets];
     if (accepts === undefined || value === undefined) continue;
     // `accepts` is in the key's unit. Converting it to the parameter's unit may reverse the order of the two ends.
-    const ends = accepts.map((end) => convert(end));
+    const ends = convert === undefined ? accepts : accepts.map((end) => convert(end));
     const min = Math.min(...ends);
     const max = Math.max(...ends);
     if (value >= min && value <= max) continue;
     return `${system.name} accepts ${key} (${sets}) only from ${min} to ${max}, not ${value}`;
   }
-  const rule = system.refuses?.(parameters);
-  return rule === undefined ? undefined : `${system.name} ${rule}`;
+  const violation = system.refuses?.(parameters);
+  return violation === undefined ? undefined : `${system.name} ${violation}`;
 }
 
-/** For the description of a parameter: "Cassandra: phi_convict_threshold, 5 to 16"; "" without a key. */
+/** Lists the keys that set a parameter, such as "Cassandra: phi_convict_threshold, 5 to 16", or "" if none does. */
 export function keysText(systems: readonly System[], parameter: string): string {
   // Systems with the same key and range are listed together.
   const systemsByText = new Map<string, string[]>();
@@ -80,7 +85,8 @@ export function keysText(systems: readonly System[], parameter: string): string 
     const [key, spec] = Object.entries(keys).find(([, { sets }]) => sets === parameter) ?? [];
     if (key === undefined) continue;
     const range = spec?.accepts === undefined ? "" : `, ${spec.accepts.join(" to ")}`;
-    const text = `${key.replace(/.*\./, "")}${range}`;
+    const keyWithoutSections = key.replace(/.*\./, "");
+    const text = `${keyWithoutSections}${range}`;
     systemsByText.set(text, [...(systemsByText.get(text) ?? []), name]);
   }
   return [...systemsByText].map(([text, names]) => `${names.join(", ")}: ${text}`).join("; ");
