@@ -18,7 +18,7 @@ const BUDGET_DEFAULT = 13_000_000;
  * Binaryen is 10 MB of WebAssembly. With the default, V8 spends more time on optimising it than Binaryen spends on a
  * protocol. This budget cut the CPU time of a new protocol's first run from 9.7 s to 4.9 s.
  */
-const BUDGET = 200_000_000;
+const BINARYEN_BUDGET = 200_000_000;
 
 let loaded: Promise<void> | undefined;
 
@@ -27,8 +27,12 @@ export function loadBinaryen(): Promise<void> {
 }
 
 async function load(): Promise<void> {
-  if (process.execArgv.some((flag) => flag.replaceAll("_", "-").startsWith(FLAG))) return;
-  setFlagsFromString(`${FLAG}=${BUDGET}`);
+  const userSetsBudget = process.execArgv.some((flag) =>
+    flag.replaceAll("_", "-").startsWith(FLAG),
+  );
+  // The user's budget stays in force, and importing "assemblyscript" then loads Binaryen.
+  if (userSetsBudget) return;
+  setFlagsFromString(`${FLAG}=${BINARYEN_BUDGET}`);
   try {
     await import(BINARYEN);
   } finally {

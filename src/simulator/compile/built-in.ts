@@ -61,7 +61,8 @@ export function stepFiles(root: string): string[] {
 
 /**
  * @param change may edit the source of a file before it is lowered
- * @returns a function that lowers a file, given its path relative to src/protocols
+ * @returns a function that lowers a file, given its path relative to src/protocols. Its `checksIndexes` adds runtime
+ * checks, which only the TypeScript backend can run.
  */
 export function builtInLowering(
   root: string,
@@ -69,7 +70,8 @@ export function builtInLowering(
   change: (file: string, text: string) => string = (_, text) => text,
 ): (file: string, checksIndexes?: boolean) => string {
   const folderOf = (file: string): string => file.split("/")[0]!;
-  // A model that calls engine functions uses wrapping 32-bit arithmetic, as they do.
+  // The engine's integer arithmetic wraps at 2^32. If one step file imports the engine, the arithmetic of all files in
+  // that protocol's folder wraps too.
   const importsEngine = (file: string): boolean =>
     /from "[./]+assembly\//.test(readFileSync(join(root, FOLDER, file), "utf8"));
   const wrappingFolders = new Set(stepFiles(root).filter(importsEngine).map(folderOf));

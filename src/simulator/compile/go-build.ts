@@ -32,8 +32,8 @@ export async function buildGo(path: string): Promise<Buffer<ArrayBuffer>> {
   const go = async (...words: string[]): Promise<string> =>
     (await promisify(execFile)("go", words, { cwd, env })).stdout.trim();
   try {
-    // The overlay applies PATCHES, which only make the program faster. If that fails, build without it: Go refuses
-    // an overlay for a toolchain in its module cache.
+    // An overlay makes Go compile patched copies of its standard library, which only make the program faster. If that
+    // fails, build without it: Go refuses an overlay for a toolchain in its module cache.
     await writeOverlay(await go("env", "GOROOT"), folder)
       .then((overlay) => go("build", `-overlay=${overlay}`, ...args))
       .catch(() => go("build", ...args));
@@ -58,9 +58,16 @@ const EVENT_SIGNATURE = "func handleEvent() bool {";
 const READ_SIGNATURE = "func Read(fd int, b []byte) (int, error) {";
 
 /**
- * Patches to Go's standard library, by file, which halve the run time of a Maelstrom program. Reads and writes call
- * clients/go-process.ts directly, where GOOS=js would allocate JavaScript objects for each. Goroutines start with a
- * larger stack, which would otherwise grow several times while each message's JSON is decoded.
+ * Text replacements in Go's standard library, by file. Together they halve the run time of a Maelstrom program.
+ *
+ * Goroutines start with a larger stack, which would otherwise grow several times while each message's JSON is decoded.
+ *
+ * Reads and writes call the host (clients/go-process.ts) directly, where GOOS=js would allocate JavaScript objects for
+ * each. If `hearsayWrite` does not return 1, Go's own Write runs. A Read of stdin has four steps:
+ * 1. `hearsayRead(nil, 0)` asks the host to resume Go when there is input. Read then blocks on `hearsayInput`.
+ * 2. The host resumes Go, which runs `handleEvent`, and that calls `HearsayWake`.
+ * 3. `hearsayWoken` returns 1 if input was the reason for resuming. `HearsayWake` then unblocks Read.
+ * 4. The second `hearsayRead` copies the input into Read's buffer.
  */
 const PATCHES: Readonly<Record<string, readonly (readonly [old: string, changed: string])[]>> = {
   "runtime/stack.go": [["stackMin = 2048", "stackMin = 8192"]],
@@ -117,10 +124,10 @@ if fd == 0 && len(b) > 0 {
  * Writes patched copies of the standard library's files into `folder`.
  * @returns the file for `go build -overlay`
  */
-async function writeOverlay(root: string, folder: string): Promise<string> {
+async function writeOverlay(goRoot: string, folder: string): Promise<string> {
   const replaced: Record<string, string> = {};
   for (const [name, patches] of Object.entries(PATCHES)) {
-    const original = join(root, "src", name);
+    const original = join(goRoot, "src", name);
     const copy = join(folder, basename(name));
     const source = await readFile(original, "utf8");
     await writeFile(

@@ -12,21 +12,26 @@ import type { Vocabulary } from "./vocabulary/shapes.js";
 
 /**
  * Validates a declaration.
+ * @returns the names and types that its steps may use, or undefined if it has no model
  * @throws Error whose message names the file and the first error
  */
 export type Check = (declared: Mapping) => Vocabulary | undefined;
 
-/** One value of a declaration, with the keys that lead to it. */
+/** One value of a declaration, with the keys that lead to it, such as ["model", "messages", "ping"]. */
 interface Part {
   readonly path: readonly string[];
   readonly value: unknown;
 }
 
-/** Model sections whose entries can be split further, into individual members. */
-const WITH_MEMBERS = ["types", "node", "messages", "timers"];
+/** The sections of a model whose entries have members of their own, as a message has fields. */
+const SECTIONS_WITH_MEMBERS = ["types", "node", "messages", "timers"];
+
+/** A part with this value creates an empty mapping, or keeps the mapping that is already at its path. */
+const EMPTY = Symbol("empty");
 
 /**
- * Combines the errors of the declaration and the steps into one, without follow-on errors.
+ * Combines the errors of the declaration and the steps into one. It omits follow-on errors: those in code that uses a
+ * name whose own declaration was refused.
  * @param first the error of the whole declaration
  */
 export function allErrors(first: Error, declared: unknown, check: Check, folder: string): Error {
@@ -34,11 +39,8 @@ export function allErrors(first: Error, declared: unknown, check: Check, folder:
     return first;
   const { valid, refused } = largestValidDeclaration(declared, check);
   const declarationErrors = refused.flatMap((part) => {
-    const text = JSON.stringify(part.value, (_, each: unknown) =>
-      typeof each === "function" ? String(each) : each,
-    );
     const others = refused.filter((other) => other !== part);
-    const isFollowOnError = mentions(text ?? "", others);
+    const isFollowOnError = mentions(textOf(part), others);
     return isFollowOnError ? [] : (errorOf(check, withPart(valid, part)) ?? []);
   });
   const lines = [
@@ -46,6 +48,13 @@ export function allErrors(first: Error, declared: unknown, check: Check, folder:
   ];
   if (lines.length === 1) return first;
   return inLines(InputError, [`the protocol has ${lines.length} errors:`, ...lines]);
+}
+
+/** A part's value as JSON, including the source of its functions. */
+function textOf({ value }: Part): string {
+  const withSource = (_: string, each: unknown): unknown =>
+    typeof each === "function" ? String(each) : each;
+  return JSON.stringify(value, withSource) ?? "";
 }
 
 function errorOf(check: Check, declared: Mapping): string | undefined {
@@ -60,14 +69,21 @@ function errorOf(check: Check, declared: Mapping): string | undefined {
 /** A minimal declaration of the same kind, whose placeholders are then replaced by the user's entries. */
 function minimalDeclaration({ model }: Mapping): Mapping {
   if (!isMapping(model)) return { summary: "none" };
-  // A rumor model needs a message that carries the rumor, so the user's first message stands in for it.
   const { measuredAs, messages } = model;
-  const [copy = ""] = isMapping(messages) ? Object.keys(messages) : [];
-  const ofRumor = measuredAs === "rumor" && { messages: { [copy]: {} }, copies: [copy] };
-  return { summary: "none", model: { measuredAs, ...ofRumor } };
+  if (measuredAs !== "rumor") return { summary: "none", model: { measuredAs } };
+  // A rumor model must list in `copies` a message that carries the rumor. The user's first message stands in for it.
+  const [firstMessage = ""] = isMapping(messages) ? Object.keys(messages) : [];
+  return {
+    summary: "none",
+    model: { measuredAs, messages: { [firstMessage]: {} }, copies: [firstMessage] },
+  };
 }
 
-/** @returns the largest declaration that has no error, and the parts that it lacks */
+/**
+ * Grows the minimal declaration by every part of `declared` that keeps it valid. A part that is refused as a whole is
+ * split into its entries, so that the valid ones among them are still added.
+ * @returns the largest declaration that has no error, and the parts that it lacks
+ */
 function largestValidDeclaration(
   declared: Mapping,
   check: Check,
@@ -79,31 +95,45 @@ function largestValidDeclaration(
     valid = larger;
     return true;
   };
-  // Adds an empty mapping at the part's path (EMPTY; see `withPart`), and returns the part's entries. If that is not
-  // possible, the part stays whole.
-  const trySplit = (part: Part): Part[] =>
-    canSplit(part) && tryAdd({ ...part, value: EMPTY }) ? partsOf(part) : [part];
   // A missing summary is tried as "", which is an error. Otherwise the placeholder in `valid` would hide its absence.
   let refused = partsOf({ path: [], value: { summary: "", ...declared } });
   for (;;) {
     // A part may depend on a later one, so each pass retries all refused parts.
-    const stillRefused = refused.filter((part) => !tryAdd(part));
-    // Once no whole part can be added, the parts are split into their entries.
-    const isStuck = stillRefused.length === refused.length;
-    const remaining = isStuck ? stillRefused.flatMap(trySplit) : stillRefused;
-    const isUnchanged =
-      remaining.length === refused.length && remaining.every((part, at) => part === refused[at]);
-    if (isUnchanged) return { valid, refused };
-    refused = remaining;
+    const stillRefused: Part[] = [];
+    for (const part of refused) {
+      if (!tryAdd(part)) stillRefused.push(part);
+    }
+    if (stillRefused.length < refused.length) {
+      refused = stillRefused;
+      continue;
+    }
+    // No whole part can be added. To split a part, add an empty mapping in its place, for its entries to go into.
+    const smallerParts: Part[] = [];
+    let hasSplit = false;
+    for (const part of refused) {
+      if (canSplit(part) && tryAdd({ ...part, value: EMPTY })) {
+        smallerParts.push(...partsOf(part));
+        hasSplit = true;
+      } else {
+        smallerParts.push(part);
+      }
+    }
+    if (!hasSplit) return { valid, refused };
+    refused = smallerParts;
   }
 }
 
-/** Whether a part's entries can be tried one by one. `parameters` splits once, `model` down to entries or members. */
-function canSplit({ path: [top, entry = "", ...within], value }: Part): boolean {
+/**
+ * Whether a part's entries can be tried one by one. The smallest parts are `parameters.NAME`, `model.SECTION.ENTRY`
+ * and, in SECTIONS_WITH_MEMBERS, `model.SECTION.ENTRY.MEMBER`.
+ */
+function canSplit({ path, value }: Part): boolean {
   if (!isMapping(value)) return false;
-  if (top === "parameters") return entry === "";
-  const depthMax = WITH_MEMBERS.includes(entry) ? 2 : 1;
-  return top === "model" && within.length < depthMax;
+  const [top, section = ""] = path;
+  if (top === "parameters") return section === "";
+  if (top !== "model") return false;
+  const pathLengthMax = SECTIONS_WITH_MEMBERS.includes(section) ? 4 : 3;
+  return path.length < pathLengthMax;
 }
 
 function partsOf({ path, value }: Part): Part[] {
@@ -112,9 +142,6 @@ function partsOf({ path, value }: Part): Part[] {
     value: each,
   }));
 }
-
-/** A part with this value creates an empty mapping, or keeps the mapping that is already at its path. */
-const EMPTY = Symbol("empty");
 
 /** A copy of the mapping with the part's value at its path. */
 function withPart(to: Mapping, { path: [name = "", ...path], value }: Part): Mapping {
@@ -126,15 +153,20 @@ function withPart(to: Mapping, { path: [name = "", ...path], value }: Part): Map
 /** Whether the text uses a name declared by one of the refused parts, which suggests a follow-on error. */
 function mentions(text: string, parts: readonly Part[]): boolean {
   const words = new Set(text.toLowerCase().match(/\w+/g));
+  // Steps also use a name through its handler: `onPing` handles the message `ping`.
   return parts
-    .flatMap(({ path, value }) => {
-      // A section, such as `parameters` or `model.messages`, declares its keys. A deeper part declares its own name.
-      const isSection = path.length === (path[0] === "model" ? 2 : 1);
-      return isSection ? Object.keys(isMapping(value) ? value : {}) : path.slice(-1);
-    })
+    .flatMap(namesDeclaredBy)
     .some((name) => words.has(name.toLowerCase()) || words.has(`on${name.toLowerCase()}`));
 }
 
+/** A section, such as `parameters` or `model.messages`, declares its keys. Any other part declares its own name. */
+function namesDeclaredBy({ path, value }: Part): string[] {
+  const isSection = path.length === (path[0] === "model" ? 2 : 1);
+  if (!isSection) return path.slice(-1);
+  return isMapping(value) ? Object.keys(value) : [];
+}
+
+/** Compiles the steps to portable code, only to collect their errors. Follow-on errors are left out. */
 function stepErrors(
   folder: string,
   vocabulary: Vocabulary | undefined,

@@ -1,6 +1,11 @@
 /**
- * Generates the names that steps use for the parameters, fields and measures of their protocol. Enumerations number
- * them in the order of the declaration. Accessors read and write the values.
+ * Generates a protocol's names.ts, through which steps refer to its parameters, per-node fields, measures and messages.
+ * Enumerations number them in the order of the declaration. Accessors read and write the values. For example:
+ *
+ *     export const enum Field { informed, heard }
+ *     export function heard(c: u32, node: u32): u32 { return getU8(field(c, Field.heard), node); }
+ *
+ * `c` is the address of the engine's context, and `field` returns the address of a field's array.
  */
 import type { ElementType } from "../../shared/memory/layout.js";
 import type { Protocol, ProtocolSettings } from "../../protocols/protocol.js";
@@ -10,7 +15,7 @@ export type Declared = Readonly<Record<string, readonly string[]>>;
 
 const COLUMNS = 100;
 /** Two very different settings, used to verify that a protocol's field names do not depend on the settings. */
-const SETTINGS: readonly Omit<ProtocolSettings, "parameters">[] = [
+const SMALL_AND_LARGE_TRIAL: readonly Omit<ProtocolSettings, "parameters">[] = [
   {
     nodes: 100,
     shards: 1,
@@ -33,7 +38,10 @@ const SETTINGS: readonly Omit<ProtocolSettings, "parameters">[] = [
   },
 ];
 
-/** Text of a portable module with one enumeration for each entry that has names. */
+/**
+ * Generates the enumerations that have members.
+ * @param source the file that the generated header names as their origin
+ */
 export function enumerations(declared: Declared, source: string): string {
   const texts = Object.entries(declared)
     .filter(([, names]) => names.length > 0)
@@ -59,16 +67,19 @@ function wrappedList(names: readonly string[]): string {
 
 type Declaration = Pick<Protocol, "id" | "parameters" | "fields" | "measures" | "kinds" | "timers">;
 
-/** Parameters, fields, measures and messages of a protocol, by enumeration. */
+const FIRST_TIMER_KIND = 16;
+
+/** Lists the members of a protocol's enumerations. A `Cell` is a raw counter from which measures are computed. */
 export function declaredNames(declaration: Declaration): Declared {
   const { id, parameters, fields, measures, kinds = {}, timers = [] } = declaration;
-  // Kind 0 is a node's turn, 1 to 15 are messages, and timers start at 16.
-  const messages = [...Object.keys(kinds), ...timers.map((name, i) => `${name} = ${16 + i}`)];
+  // `Kind` numbers the events that a node handles: 0 is its turn, 1 to 15 are messages, and the rest are timers.
+  const timerKinds = timers.map((name, i) => `${name} = ${FIRST_TIMER_KIND + i}`);
+  const ownKinds = [...Object.keys(kinds), ...timerKinds];
   return {
     Parameter: Object.keys(parameters),
     Field: fieldsOf(id, fields, parameters).map(({ name }) => name),
     Cell: (measures?.cells ?? []).map(({ name }) => name),
-    Kind: messages.length === 0 ? [] : ["turn", ...messages],
+    Kind: ownKinds.length === 0 ? [] : ["turn", ...ownKinds],
   };
 }
 
@@ -81,7 +92,7 @@ export function fieldsOf(
   const parameters = Object.fromEntries(
     Object.entries(specs).map(([name, { default: value }]) => [name, value]),
   );
-  const [smallTrialFields = [], largeTrialFields = []] = SETTINGS.map((settings) =>
+  const [smallTrialFields = [], largeTrialFields = []] = SMALL_AND_LARGE_TRIAL.map((settings) =>
     fields({ ...settings, parameters }),
   );
   const names = (list: typeof smallTrialFields): string => list.map(({ name }) => name).join();
@@ -104,29 +115,41 @@ const ACCESS: Readonly<Record<Exclude<ElementType, "i16">, readonly [string, str
  * @param shared the names of fields that get no accessors
  */
 export function accessors(protocol: Declaration, shared: readonly string[]): string {
-  // `use` records each runtime function that the generated code must import.
-  const used = new Set<string>();
-  const use = (name: string): string => {
-    used.add(name);
-    return name;
-  };
-  const parameters = Object.entries(protocol.parameters).map(([name, { integer }]) => {
-    const [type, read] = integer ? ["u32", use("setting")] : ["f64", use("parameter")];
-    return `export function ${name}(c: u32): ${type} {\n  return ${read}(c, Parameter.${name});\n}\n`;
-  });
-  const ownFields = fieldsOf(protocol.id, protocol.fields, protocol.parameters).filter(
-    ({ name, type }) => !shared.includes(name) && type !== "i16",
+  const ofParameters = Object.entries(protocol.parameters).map(([name, { integer }]) =>
+    parameterGetter(name, Boolean(integer)),
   );
-  const fields = ownFields.map(({ name, type }) => {
-    const [read, write] = ACCESS[type as keyof typeof ACCESS];
-    const value = type === "f64" ? "f64" : "u32";
-    const setter = `set${name.charAt(0).toUpperCase()}${name.slice(1)}`;
-    const address = `${use("field")}(c, Field.${name})`;
-    return (
-      `export function ${name}(c: u32, node: u32): ${value} {\n  return ${use(read)}(${address}, node);\n}\n` +
-      `export function ${setter}(c: u32, node: u32, value: ${value}): void {\n  ${use(write)}(${address}, node, value);\n}\n`
-    );
-  });
-  if (used.size === 0) return "";
-  return `import { ${[...used].sort().join(", ")} } from "hearsay/steps";\n\n${parameters.join("")}${fields.join("")}`;
+  const ofFields = fieldsOf(protocol.id, protocol.fields, protocol.parameters)
+    .filter(({ name, type }) => !shared.includes(name) && type !== "i16")
+    .map(({ name, type }) => fieldAccessors(name, type as keyof typeof ACCESS));
+  const all = [...ofParameters, ...ofFields];
+  if (all.length === 0) return "";
+  const imports = [...new Set(all.flatMap((code) => code.imports))].sort();
+  const functions = all.map((code) => code.text).join("");
+  return `import { ${imports.join(", ")} } from "hearsay/steps";\n\n${functions}`;
+}
+
+interface GeneratedCode {
+  readonly text: string;
+  /** The runtime functions that the text calls. */
+  readonly imports: readonly string[];
+}
+
+function parameterGetter(name: string, isInteger: boolean): GeneratedCode {
+  const type = isInteger ? "u32" : "f64";
+  // The runtime's `setting` reads a parameter as an integer, and its `parameter` reads it as a float.
+  const read = isInteger ? "setting" : "parameter";
+  return {
+    text: `export function ${name}(c: u32): ${type} {\n  return ${read}(c, Parameter.${name});\n}\n`,
+    imports: [read],
+  };
+}
+
+function fieldAccessors(name: string, type: keyof typeof ACCESS): GeneratedCode {
+  const [read, write] = ACCESS[type];
+  const valueType = type === "f64" ? "f64" : "u32";
+  const setterName = `set${name.charAt(0).toUpperCase()}${name.slice(1)}`;
+  const address = `field(c, Field.${name})`;
+  const getter = `export function ${name}(c: u32, node: u32): ${valueType} {\n  return ${read}(${address}, node);\n}\n`;
+  const setter = `export function ${setterName}(c: u32, node: u32, value: ${valueType}): void {\n  ${write}(${address}, node, value);\n}\n`;
+  return { text: getter + setter, imports: ["field", read, write] };
 }
