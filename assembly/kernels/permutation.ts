@@ -1,14 +1,20 @@
 /**
- * Keyed permutations of 0 .. size - 1 that need no table: a Feistel network over mixed-radix pairs (left, right)
- * (Black, Rogaway 2002, Ciphers with Arbitrary Finite Domains, section 5). There may be more pairs than values, so an
- * out-of-range result is permuted again (cycle walking). Not cryptographically secure.
+ * Keyed permutations of 0 .. size - 1 that need no table (Black, Rogaway 2002, Ciphers with Arbitrary Finite Domains,
+ * section 5). They are not cryptographically secure.
+ *
+ * An index is split into a pair: index = left * rightRange + right, where both ranges are about sqrt(size). A Feistel
+ * network scrambles the pair. Each round adds a keyed hash of one side to the other side, modulo that side's range,
+ * and so can be undone. The key of round r is key0 + r * (key1 | 1).
+ *
+ * There may be more pairs than indices: size 10 has 4 * 3 pairs. A result of 10 or 11 is then scrambled again, until it
+ * is in range. This is called cycle walking.
  * Twin: src/shared/kernels/permutation.ts.
  */
 import { threefry, threefrySecond } from "./random";
 
 /** Random stream id for permutation keys. Each (epoch, node) pair has its own key. */
 const ORDER: u32 = 0xd0000000;
-/** Feistel rounds, half for each side. This many are enough for pairs of positions to pass a chi-square test (measured). */
+/** Feistel rounds, half for each side. With this many, the images of two indices pass a chi-square test (measured). */
 const ROUNDS: u32 = 8;
 const SMALL_SIZE_ROUNDS: u32 = 16;
 /** Smaller sizes need SMALL_SIZE_ROUNDS. */
@@ -40,31 +46,33 @@ export function permuteRun(
     }
     return;
   }
-  const allRights = i32x4.splat(rightRange);
+  // First split the indices into pairs. Each output word holds a pair: 16 bits of left above 16 bits of right.
+  const rightRanges = i32x4.splat(rightRange);
   const end = outAt + (count << 2);
-  // A word holds a pair, the left side in its high half. No side has more than 2^16 values.
   for (let k: u32 = 0; k < count; k += 4) {
-    const row = (first + k) / rightRange;
-    const right = i32x4.add(i32x4.splat(first + k - row * rightRange), i32x4(0, 1, 2, 3));
-    // Four consecutive indices may wrap into the next row of pairs. A true lane is -1, so subtracting it adds 1.
-    const left = i32x4.sub(i32x4.splat(row), i32x4.ge_u(right, allRights));
-    v128.store(outAt + (k << 2), v128.or(i32x4.shl(left, 16), wrapAroundLanes(right, allRights)));
+    const firstLeft = (first + k) / rightRange;
+    const right = i32x4.add(i32x4.splat(first + k - firstLeft * rightRange), i32x4(0, 1, 2, 3));
+    // Where `right` overflows its range, carry 1 into `left`. A true lane is -1, so subtracting it adds 1.
+    const left = i32x4.sub(i32x4.splat(firstLeft), i32x4.ge_u(right, rightRanges));
+    v128.store(outAt + (k << 2), v128.or(i32x4.shl(left, 16), wrapAroundLanes(right, rightRanges)));
   }
   // Rounds depend on each other, so run each round over all pairs before the next, swapping the halves.
   for (let round: u32 = 0; round < ROUNDS; round++) {
     const keys = i32x4.splat(key0 + round * (key1 | 1));
     const bounds = i32x4.splat((round & 1) == 0 ? leftRange : rightRange);
     for (let at = outAt; at < end; at += 16) {
-      // (high, low) becomes (low, high + hash of low). `moved` is the low half, shifted up into its new place.
-      const moved = i32x4.shl(v128.load(at), 16);
-      const sum = i32x4.add(i32x4.shr_u(v128.load(at), 16), hashBelowLanes(i32x4.add(i32x4.shr_u(moved, 16), keys), bounds));
-      v128.store(at, v128.or(moved, wrapAroundLanes(sum, bounds)));
+      // (high, low) becomes (low, high + hash of low).
+      const lowShiftedUp = i32x4.shl(v128.load(at), 16);
+      const high: v128 = i32x4.shr_u(v128.load(at), 16);
+      const low: v128 = i32x4.shr_u(lowShiftedUp, 16);
+      const sum = i32x4.add(high, hashBelowLanes(i32x4.add(low, keys), bounds));
+      v128.store(at, v128.or(lowShiftedUp, wrapAroundLanes(sum, bounds)));
     }
   }
   // Turn the pairs back into indices, and then cycle-walk the few that are out of range.
   for (let at = outAt; at < end; at += 16) {
     const pairs = v128.load(at);
-    v128.store(at, i32x4.add(i32x4.mul(i32x4.shr_u(pairs, 16), allRights), v128.and(pairs, i32x4.splat(0xffff))));
+    v128.store(at, i32x4.add(i32x4.mul(i32x4.shr_u(pairs, 16), rightRanges), v128.and(pairs, i32x4.splat(0xffff))));
   }
   for (let at = outAt; at < end; at += 4) {
     const image = load<u32>(at);
@@ -101,14 +109,15 @@ export function orderedPeers(
 
 /**
  * Like orderedPeers, for a list of nodes that are each at a different position. Handles four nodes at a time.
- * @param placesAt u32[count rounded up to 4]: epoch * bound + position; overwritten with the peers
+ * @param turnsAt u32[count rounded up to 4]: each node's turn, which is epoch * bound + position. The turns are
+ *                 overwritten with the peers.
  * @param nodesAt  u32[count rounded up to 4]
  */
-export function orderedPeersOf(placesAt: u32, nodesAt: u32, count: u32, bound: u32, seed: u32): void {
+export function orderedPeersOf(turnsAt: u32, nodesAt: u32, count: u32, bound: u32, seed: u32): void {
   const leftRange = leftRangeOf(bound);
   const rightRange = (bound - 1) / leftRange + 1;
   for (let k: u32 = 0; k < count; k += 4) {
-    const at = placesAt + (k << 2);
+    const at = turnsAt + (k << 2);
     const nodes = v128.load(nodesAt + (k << 2));
     const ranks = rankLanes(at, nodesAt + (k << 2), bound, leftRange, rightRange, seed);
     if (bound >= SMALL_SIZE && i32x4.all_true(i32x4.lt_u(ranks, i32x4.splat(bound)))) {
@@ -118,26 +127,29 @@ export function orderedPeersOf(placesAt: u32, nodesAt: u32, count: u32, bound: u
     }
     // A small size needs more rounds, and an out-of-range rank needs cycle walking: redo the four nodes one by one.
     for (let i = k; i < min<u32>(count, k + 4); i++) {
-      const place = load<u32>(placesAt + (i << 2));
-      orderedPeers(placesAt + (i << 2), load<u32>(nodesAt + (i << 2)), 1, bound, seed, place / bound, place % bound);
+      const turn = load<u32>(turnsAt + (i << 2));
+      orderedPeers(turnsAt + (i << 2), load<u32>(nodesAt + (i << 2)), 1, bound, seed, turn / bound, turn % bound);
     }
   }
 }
 
-/** The first iteration of `cycleWalk` for four nodes, each with its own key and position. Results may be out of range. */
-function rankLanes(placesAt: u32, nodesAt: u32, bound: u32, leftRange: u32, rightRange: u32, seed: u32): v128 {
+/**
+ * Scrambles the positions of four nodes once, each with its own key. The results are ranks (indices among the other
+ * nodes). There is no cycle walking, so they may be out of range.
+ */
+function rankLanes(turnsAt: u32, nodesAt: u32, bound: u32, leftRange: u32, rightRange: u32, seed: u32): v128 {
   let left = i32x4.splat(0);
   let right = left;
   let keys = left;
-  let steps = left;
-  for (let lane: u32 = 0; lane < 16; lane += 4) {
-    const place = load<u32>(placesAt + lane);
-    left = shiftIn(left, (place % bound) / rightRange);
-    right = shiftIn(right, (place % bound) % rightRange);
-    keys = shiftIn(keys, threefry(seed, ORDER, place / bound, load<u32>(nodesAt + lane)));
-    steps = shiftIn(steps, threefrySecond() | 1);
+  let keySteps = left;
+  for (let offset: u32 = 0; offset < 16; offset += 4) {
+    const turn = load<u32>(turnsAt + offset);
+    left = shiftIn(left, (turn % bound) / rightRange);
+    right = shiftIn(right, (turn % bound) % rightRange);
+    keys = shiftIn(keys, threefry(seed, ORDER, turn / bound, load<u32>(nodesAt + offset)));
+    keySteps = shiftIn(keySteps, threefrySecond() | 1);
   }
-  return feistelLanes(left, right, i32x4.splat(leftRange), i32x4.splat(rightRange), keys, steps);
+  return feistelLanes(left, right, i32x4.splat(leftRange), i32x4.splat(rightRange), keys, keySteps);
 }
 
 /** Drops the first lane, and appends a word. */
@@ -148,7 +160,7 @@ function shiftIn(lanes: v128, word: u32): v128 {
 /**
  * Like orderedPeers, for graph neighbours. The epoch is `index` / degree, and the position is the remainder.
  * @param outAt     u32[count]; receives `none` for a node without neighbours
- * @param offsetsAt u32[nodes + 1]
+ * @param offsetsAt u32[nodes + 1], where each node's neighbours start in `targetsAt`
  * @param targetsAt u32[offsets[nodes]]
  * @param index     0 .. 2^32 - 1
  */
@@ -158,27 +170,27 @@ export function orderedNeighbours(
 ): void {
   for (let i: u32 = 0; i < count; i++) {
     const node = from + i;
-    const row = load<u32>(offsetsAt + (node << 2));
-    const degree = load<u32>(offsetsAt + (node << 2), 4) - row;
+    const start = load<u32>(offsetsAt + (node << 2));
+    const degree = load<u32>(offsetsAt + (node << 2), 4) - start;
     let peer = none;
     if (degree != 0) {
       const epoch = index / degree;
       const key0 = threefry(seed, ORDER, epoch, node);
       const rank = permute(index - epoch * degree, degree, key0, threefrySecond());
-      peer = load<u32>(targetsAt + ((row + rank) << 2));
+      peer = load<u32>(targetsAt + ((start + rank) << 2));
     }
     store<u32>(outAt + (i << 2), peer);
   }
 }
 
-/** Number of left halves. With ceil(size / leftRange) right halves, fewer than `leftRange` pairs are out of range. */
+/** How many values the left side has. The right side has ceil(size / leftRange), so few pairs are out of range. */
 function leftRangeOf(size: u32): u32 {
   return <u32>Math.ceil(Math.sqrt(<f64>size));
 }
 
 /** Applies the Feistel network until the result is below `size`. An index is left * rightRange + right. */
 function cycleWalk(index: u32, size: u32, leftRange: u32, rightRange: u32, key0: u32, key1: u32): u32 {
-  const step = key1 | 1;
+  const keyStep = key1 | 1;
   const rounds = size < SMALL_SIZE ? SMALL_SIZE_ROUNDS : ROUNDS;
   do {
     let left = index / rightRange;
@@ -186,9 +198,9 @@ function cycleWalk(index: u32, size: u32, leftRange: u32, rightRange: u32, key0:
     let key = key0;
     for (let round: u32 = 0; round < rounds; round += 2) {
       left = wrapAround(left + hashBelow(right + key, leftRange), leftRange);
-      key += step;
+      key += keyStep;
       right = wrapAround(right + hashBelow(left + key, rightRange), rightRange);
-      key += step;
+      key += keyStep;
     }
     index = left * rightRange + right;
   } while (index >= size);
@@ -196,29 +208,29 @@ function cycleWalk(index: u32, size: u32, leftRange: u32, rightRange: u32, key0:
 }
 
 /** One iteration of cycleWalk for four pairs, for sizes from SMALL_SIZE on. */
-function feistelLanes(left: v128, right: v128, leftRange: v128, rightRange: v128, keys: v128, steps: v128): v128 {
+function feistelLanes(left: v128, right: v128, leftRange: v128, rightRange: v128, keys: v128, keySteps: v128): v128 {
   for (let round: u32 = 0; round < ROUNDS; round += 2) {
     left = wrapAroundLanes(i32x4.add(left, hashBelowLanes(i32x4.add(right, keys), leftRange)), leftRange);
-    keys = i32x4.add(keys, steps);
+    keys = i32x4.add(keys, keySteps);
     right = wrapAroundLanes(i32x4.add(right, hashBelowLanes(i32x4.add(left, keys), rightRange)), rightRange);
-    keys = i32x4.add(keys, steps);
+    keys = i32x4.add(keys, keySteps);
   }
   return i32x4.add(i32x4.mul(left, rightRange), right);
 }
 
 /** The steps of cycleWalk in reverse. */
 function cycleWalkBack(image: u32, size: u32, leftRange: u32, rightRange: u32, key0: u32, key1: u32): u32 {
-  const step = key1 | 1;
+  const keyStep = key1 | 1;
   const rounds = size < SMALL_SIZE ? SMALL_SIZE_ROUNDS : ROUNDS;
   do {
     let left = image / rightRange;
     let right = image - left * rightRange;
-    let key = key0 + step * (rounds - 1);
+    let key = key0 + keyStep * (rounds - 1);
     for (let round: u32 = 0; round < rounds; round += 2) {
       right = wrapAround(right + rightRange - hashBelow(left + key, rightRange), rightRange);
-      key -= step;
+      key -= keyStep;
       left = wrapAround(left + leftRange - hashBelow(right + key, leftRange), leftRange);
-      key -= step;
+      key -= keyStep;
     }
     image = left * rightRange + right;
   } while (image >= size);
@@ -228,6 +240,7 @@ function cycleWalkBack(image: u32, size: u32, leftRange: u32, rightRange: u32, k
 /** `sum` modulo `size`, for a sum below 2 * size, without a branch. */
 function wrapAround(sum: i32, size: i32): u32 {
   const less = sum - size;
+  // `less >> 31` is all ones if `less` is negative, which adds `size` back.
   return less + (size & (less >> 31));
 }
 

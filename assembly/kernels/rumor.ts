@@ -1,9 +1,13 @@
 /**
  * One synchronous round of push, pull or push-pull of a single rumor on the complete graph, with one bit for each node.
- * It is the fast path of models whose messages only mean "you are informed". All contacts read the state at the start
- * of the round. Each worker writes its own `next` bitmap. These are merged by OR, so the result does not depend
- * on the order of the nodes. There is no branch inside a word of 32 nodes. Words with only informed or only uninformed
- * nodes need half of the work. Twin: src/shared/kernels/rumor.ts.
+ * It is the fast path of models whose messages only mean "you are informed".
+ *
+ * Each node has `fanout` peers, in slots 0 .. fanout - 1. A "contact" is one message to such a peer, which pushes the
+ * rumor, requests it, or both. All contacts read the state at the start of the round. Each worker writes its own `next`
+ * bitmap. These are merged by OR, so the result does not depend on the order of the nodes.
+ *
+ * Random numbers are drawn for blocks of 1024 nodes. Nodes are then handled 32 at a time, with masks in which bit i
+ * belongs to node i. Twin: src/shared/kernels/rumor.ts.
  */
 import { BLOCK_WORDS, peerBlock, rawBlock } from "./random";
 import { openBuckets, runBuckets, roomOfBuckets, sortCalls, takeAnswers } from "./rumor-buckets";
@@ -13,8 +17,19 @@ import { addF64 } from "../memory";
 import { LOSS_OF_PUSH, LOSS_OF_REPLY } from "../runtime/peers/peer-words";
 import { LOST, PUSHED, REPLIED } from "../runtime/layout/round-counts";
 
-/** The value of `pull` with which requests can be lost too. */
+/** Values of `pull`. With 1, pulling is on, but a request is lost only together with a push. */
+const NO_PULL: u32 = 0;
+/** Pulling is on, and any request can be lost. */
 const LOSSY_PULL: u32 = 2;
+
+/** Passed as the address of an optional structure that is not in use. */
+const ABSENT: u32 = 0;
+
+/** log2 of the nodes of a block. */
+const BLOCK_SHIFT: u32 = 10;
+/** log2 of the bytes of a block with one u32 for each node. */
+const BLOCK_BYTES_SHIFT: u32 = 12;
+const BLOCK_BYTES: u32 = 4096;
 
 /**
  * Runs one round for nodes [from, to).
@@ -23,58 +38,57 @@ const LOSSY_PULL: u32 = 2;
  * @param from       first node, a multiple of 1024
  * @param to         end of the range: a multiple of 1024, or `nodes`
  * @param push       1: informed nodes send to their peers
- * @param pull       1: every node asks its peers, informed peers answer. 2: the same, and requests can be lost
+ * @param pull       unless NO_PULL, every node asks its peers, and informed peers answer
  * @param fanout     distinct peers per node, 1 .. 64
  * @param lossBelow  a transmission is lost when its random word is below this value; 0 = no loss
  * @param scratchAt  u32[(fanout + 2) * 1024], this worker's own
  * @param resultAt   f64[3]: pushes sent, replies sent, transmissions lost
- * @param marksAt    the summary bitmap of rumor-marks.ts; 0 = there is none
- * @param bucketsAt  buckets in which the contacts of these nodes were processed; 0 = they are processed now
+ * @param marksAt    a small summary of the informed bitmap that saves cache misses (rumor-marks.ts), or ABSENT
+ * @param bucketsAt  from rumorRoundBucketed, which has already delivered the pushes and stored the answers; or ABSENT
  */
 export function rumorRound(
   informedAt: u32, nextAt: u32, from: u32, to: u32, nodes: u32, push: u32, pull: u32,
   fanout: u32, seed: u32, tick: u32, lossBelow: u32, scratchAt: u32, resultAt: u32, marksAt: u32, bucketsAt: u32,
 ): void {
   let pushed: u32 = 0, replied: u32 = 0, lost: u32 = 0;
-  // The scratch has a block of 4096 (1 << 12) bytes for the peers of each slot, then two blocks of loss words.
-  const lossPushAt = scratchAt + (fanout << 12);
-  const lossReplyAt = lossPushAt + 4096;
+  // The scratch has a block of peers for each slot, then two blocks of random words that decide the losses.
+  const lossPushAt = scratchAt + (fanout << BLOCK_BYTES_SHIFT);
+  const lossReplyAt = lossPushAt + BLOCK_BYTES;
   for (let first = from; first < to; first += BLOCK_WORDS) {
-    const block = first >>> 10;
+    const block = first >>> BLOCK_SHIFT;
     const blockAt = informedAt + (first >>> 3);
-    if (pull == 0 && isBlank(blockAt)) continue;
+    // Without pull, a block with no informed node sends nothing.
+    if (pull == NO_PULL && isBlank(blockAt)) continue;
     const size = min<u32>(BLOCK_WORDS, to - first);
     for (let slot: u32 = 0; slot < fanout; slot++) {
-      const peersAt = scratchAt + (slot << 12);
-      peerBlock(peersAt, nodes, seed, slot, tick, block);
+      const blockPeersAt = scratchAt + (slot << BLOCK_BYTES_SHIFT);
+      peerBlock(blockPeersAt, nodes, seed, slot, tick, block);
       if (lossBelow != 0) sampleLosses(lossPushAt, lossReplyAt, push, pull, seed, slot, tick, block);
-      // 32 nodes at a time. Two masks have a bit for each: `callers` if it pushes, and `dropped` if its call is lost.
-      // `calls` is no mask, but the address of their 32 peers.
       for (let node: u32 = 0; node < size; node += 32) {
         const inRange: u32 = size - node >= 32 ? 0xffffffff : (1 << (size - node)) - 1;
-        const wordAt = blockAt + (node >>> 3);
-        const callers = push != 0 ? load<u32>(wordAt) : 0;
-        let dropped: u32 = 0;
-        const losable = pull == LOSSY_PULL ? inRange : callers;
+        const informedWordAt = blockAt + (node >>> 3);
+        const pushers = push != 0 ? load<u32>(informedWordAt) : 0;
+        let lostContacts: u32 = 0;
+        // A push and a request travel in one contact, so they are lost together. Only lost pushes count as `lost`.
+        const losable = pull == LOSSY_PULL ? inRange : pushers;
         if (lossBelow != 0 && losable != 0) {
-          dropped = losable & lossMask(lossPushAt + (node << 2), lossBelow);
-          lost += popcnt(dropped & callers);
+          lostContacts = losable & lossMask(lossPushAt + (node << 2), lossBelow);
+          lost += popcnt(lostContacts & pushers);
         }
-        pushed += popcnt(callers);
-        const calls = peersAt + (node << 2);
-        if (pull == 0) {
+        pushed += popcnt(pushers);
+        const peersAt = blockPeersAt + (node << 2);
+        const deliveredPushes: u32 = pushers & ~lostContacts;
+        if (pull == NO_PULL) {
           // With buckets, runBuckets has already delivered the pushes.
-          if (marksAt != 0) pushMarked(nextAt, calls, callers & ~dropped, marksAt);
-          else if (bucketsAt == 0) pushWord(nextAt, calls, callers & ~dropped);
+          if (marksAt != ABSENT) pushMarked(nextAt, peersAt, deliveredPushes, marksAt);
+          else if (bucketsAt == ABSENT) pushWord(nextAt, peersAt, deliveredPushes);
           continue;
         }
-        // A peer answers if it is informed and the call was not lost. Which peers are informed comes from the buckets
-        // if there are any, else from pullWord, or from pullMarked if there is a summary bitmap. These two also push.
-        let answers = inRange & ~dropped & (bucketsAt != 0
-          ? takeAnswers(bucketsAt, calls)
-          : marksAt == 0
-          ? pullWord(informedAt, nextAt, calls, callers & ~dropped)
-          : pullMarked(informedAt, nextAt, calls, callers & ~dropped, marksAt));
+        // pullWord and pullMarked also deliver the pushes.
+        const informedPeers: u32 = bucketsAt != ABSENT ? takeAnswers(bucketsAt, peersAt)
+          : marksAt == ABSENT ? pullWord(informedAt, nextAt, peersAt, deliveredPushes)
+          : pullMarked(informedAt, nextAt, peersAt, deliveredPushes, marksAt);
+        let answers = inRange & ~lostContacts & informedPeers;
         replied += popcnt(answers);
         if (lossBelow != 0 && answers != 0) {
           const lostReplies = answers & lossMask(lossReplyAt + (node << 2), lossBelow);
@@ -98,45 +112,45 @@ function sampleLosses(
   pushAt: u32, replyAt: u32, push: u32, pull: u32, seed: u32, slot: u32, tick: u32, block: u32,
 ): void {
   if (push != 0 || pull == LOSSY_PULL) rawBlock(pushAt, seed, LOSS_OF_PUSH | slot, tick, block);
-  if (pull != 0) rawBlock(replyAt, seed, LOSS_OF_REPLY | slot, tick, block);
+  if (pull != NO_PULL) rawBlock(replyAt, seed, LOSS_OF_REPLY | slot, tick, block);
 }
 
-/** Sets the peer's bit in `next` for every set bit of `callers`. */
-function pushWord(nextAt: u32, calls: u32, callers: u32): void {
-  if (callers == 0) return;
+/** Sets the peer's bit in `next` for every set bit of `pushers`. A shift by `peer` counts modulo 32. */
+function pushWord(nextAt: u32, peersAt: u32, pushers: u32): void {
+  if (pushers == 0) return;
   for (let i: u32 = 0; i < 32; i += 2) {
-    const peer = load<u32>(calls + (i << 2));
+    const peer = load<u32>(peersAt + (i << 2));
     const at = nextAt + ((peer >>> 5) << 2);
-    store<u32>(at, load<u32>(at) | (((callers >>> i) & 1) << peer));
-    const peer2 = load<u32>(calls + (i << 2), 4);
+    store<u32>(at, load<u32>(at) | (((pushers >>> i) & 1) << peer));
+    const peer2 = load<u32>(peersAt + (i << 2), 4);
     const at2 = nextAt + ((peer2 >>> 5) << 2);
-    store<u32>(at2, load<u32>(at2) | (((callers >>> (i + 1)) & 1) << peer2));
+    store<u32>(at2, load<u32>(at2) | (((pushers >>> (i + 1)) & 1) << peer2));
   }
 }
 
 /** Pushes as pushWord does, and returns which of the 32 peers are informed. */
-function pullWord(informedAt: u32, nextAt: u32, calls: u32, callers: u32): u32 {
+function pullWord(informedAt: u32, nextAt: u32, peersAt: u32, pushers: u32): u32 {
   let answers: u32 = 0;
-  if (callers == 0) {
+  if (pushers == 0) {
     for (let i: u32 = 0; i < 32; i += 4) {
-      answers |= bitOf(informedAt, load<u32>(calls + (i << 2))) << i;
-      answers |= bitOf(informedAt, load<u32>(calls + (i << 2), 4)) << (i + 1);
-      answers |= bitOf(informedAt, load<u32>(calls + (i << 2), 8)) << (i + 2);
-      answers |= bitOf(informedAt, load<u32>(calls + (i << 2), 12)) << (i + 3);
+      answers |= bitOf(informedAt, load<u32>(peersAt + (i << 2))) << i;
+      answers |= bitOf(informedAt, load<u32>(peersAt + (i << 2), 4)) << (i + 1);
+      answers |= bitOf(informedAt, load<u32>(peersAt + (i << 2), 8)) << (i + 2);
+      answers |= bitOf(informedAt, load<u32>(peersAt + (i << 2), 12)) << (i + 3);
     }
     return answers;
   }
   for (let i: u32 = 0; i < 32; i += 2) {
-    const peer = load<u32>(calls + (i << 2));
+    const peer = load<u32>(peersAt + (i << 2));
     const offset = (peer >>> 5) << 2;
     answers |= ((load<u32>(informedAt + offset) >>> peer) & 1) << i;
-    store<u32>(nextAt + offset, load<u32>(nextAt + offset) | (((callers >>> i) & 1) << peer));
-    const peer2 = load<u32>(calls + (i << 2), 4);
+    store<u32>(nextAt + offset, load<u32>(nextAt + offset) | (((pushers >>> i) & 1) << peer));
+    const peer2 = load<u32>(peersAt + (i << 2), 4);
     const offset2 = (peer2 >>> 5) << 2;
     answers |= ((load<u32>(informedAt + offset2) >>> peer2) & 1) << (i + 1);
     store<u32>(
       nextAt + offset2,
-      load<u32>(nextAt + offset2) | (((callers >>> (i + 1)) & 1) << peer2),
+      load<u32>(nextAt + offset2) | (((pushers >>> (i + 1)) & 1) << peer2),
     );
   }
   return answers;
@@ -190,15 +204,16 @@ export function rumorRoundBucketed(
   for (let first = from; first < to;) {
     openBuckets(bucketsAt, nodes, bucketShift, capacity);
     let end = first;
-    // Sort only as many blocks as would fit even if all their contacts fell into the fullest bucket.
-    for (let blocks = capacity / (fanout << 10); blocks > 0 && end < to;) {
+    // Sort only as many blocks as would fit even if all their contacts fell into the fullest bucket. After
+    // those, measure the room again. When no block fits, process the buckets and start with empty ones.
+    for (let blocksThatFit = capacity / (fanout << BLOCK_SHIFT); blocksThatFit > 0 && end < to;) {
       const size = min<u32>(BLOCK_WORDS, to - end);
       sortBlock(informedAt, end, size, nodes, push, pull, fanout, seed, tick, lossBelow, scratchAt, bucketsAt);
       end += size;
-      if (--blocks == 0) blocks = roomOfBuckets(bucketsAt) / (fanout << 10);
+      if (--blocksThatFit == 0) blocksThatFit = roomOfBuckets(bucketsAt) / (fanout << BLOCK_SHIFT);
     }
     runBuckets(bucketsAt, informedAt, nextAt);
-    rumorRound(informedAt, nextAt, first, end, nodes, push, pull, fanout, seed, tick, lossBelow, scratchAt, resultAt, 0, bucketsAt);
+    rumorRound(informedAt, nextAt, first, end, nodes, push, pull, fanout, seed, tick, lossBelow, scratchAt, resultAt, ABSENT, bucketsAt);
     first = end;
   }
 }
@@ -209,17 +224,17 @@ function sortBlock(
   fanout: u32, seed: u32, tick: u32, lossBelow: u32, scratchAt: u32, bucketsAt: u32,
 ): void {
   const blockAt = informedAt + (first >>> 3);
-  if (pull == 0 && isBlank(blockAt)) return;
-  const lossAt = scratchAt + (fanout << 12);
+  if (pull == NO_PULL && isBlank(blockAt)) return;
+  const lossAt = scratchAt + (fanout << BLOCK_BYTES_SHIFT);
   for (let slot: u32 = 0; slot < fanout; slot++) {
-    const peersAt = scratchAt + (slot << 12);
-    peerBlock(peersAt, nodes, seed, slot, tick, first >>> 10);
-    // Only lost pushes matter here, so the reply address and `pull` are 0.
-    if (lossBelow != 0) sampleLosses(lossAt, 0, push, 0, seed, slot, tick, first >>> 10);
+    const blockPeersAt = scratchAt + (slot << BLOCK_BYTES_SHIFT);
+    peerBlock(blockPeersAt, nodes, seed, slot, tick, first >>> BLOCK_SHIFT);
+    // Only lost pushes matter here, so no words are drawn for replies.
+    if (lossBelow != 0) sampleLosses(lossAt, ABSENT, push, NO_PULL, seed, slot, tick, first >>> BLOCK_SHIFT);
     for (let node: u32 = 0; node < size; node += 32) {
       let pushes = push != 0 ? load<u32>(blockAt + (node >>> 3)) : 0;
       if (lossBelow != 0 && pushes != 0) pushes &= ~lossMask(lossAt + (node << 2), lossBelow);
-      if (pull != 0 || pushes != 0) sortCalls(bucketsAt, peersAt + (node << 2), pushes);
+      if (pull != NO_PULL || pushes != 0) sortCalls(bucketsAt, blockPeersAt + (node << 2), pushes);
     }
   }
 }
