@@ -19,6 +19,7 @@ export function writeGaps(gaps: u32, row: u32, digest: u32, count: u32): u32 {
   let sums = i32x4.splat(0);
   let i: u32 = 0;
   for (; i + 4 <= count; i += 4) {
+    // There is no saturating subtraction of u32 lanes. The one for u16 works, because each lane's upper half is 0.
     const gap = i16x8.sub_sat_u(v128.load16x4_u(row + (i << 1)), v128.load16x4_u(digest + (i << 1)));
     v128.store(gaps + (i << 2), gap);
     sums = i32x4.add(sums, gap);
@@ -40,9 +41,10 @@ export function writeGaps(gaps: u32, row: u32, digest: u32, count: u32): u32 {
 export function gapsBelow(out: u32, row: u32, count: u32, newest: u32): void {
   const newests = i16x8.splat(<i16>newest);
   const ones = i16x8.splat(1);
-  let sums = i32x4.splat(0);
-  let gapCounts = sums;
-  let widests = sums;
+  const zero: v128 = i32x4.splat(0);
+  let sums = zero;
+  let gapCounts = zero;
+  let widests = zero;
   let i: u32 = 0;
   for (; i + 8 <= count; i += 8) {
     const gap = i16x8.sub_sat_u(newests, v128.load(row + (i << 1)));
@@ -66,7 +68,7 @@ export function gapsBelow(out: u32, row: u32, count: u32, newest: u32): void {
 
 /** Index of the widest of up to 32 gaps (u32 each). Ties go to the first. */
 export function widestGap(gaps: u32, count: u32): u32 {
-  // Pack each gap with its reversed index, so that the maximum is the first of the widest gaps.
+  // A gap's key is `gap << 5 | (31 - index)`. The largest key has the widest gap and, among ties, the lowest index.
   let reversedIndexes = i32x4(31, 30, 29, 28);
   let keys = i32x4.splat(0);
   let i: u32 = 0;

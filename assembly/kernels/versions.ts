@@ -1,14 +1,24 @@
 /**
- * Compares the versions that a node has heard with those in a message. Each word of `heard` packs a 26-bit version
- * above 6 timestamp bits. The message's `words` have a version in their low 26 bits, and flags above them. The *Bits
- * functions compare `count` (1 .. 32) entries and return one bit per entry.
+ * Compares the versions that a node has heard of other nodes with those in a message. `heard` and `words` are addresses
+ * of u32 arrays, with one entry for each of those other nodes:
+ *
+ *                bits 31 .. 6    bits 5 .. 0
+ *     heard[i]   version         top of the time at which that version arrived
+ *
+ *                bits 31 .. 26   bits 25 .. 0
+ *     words[i]   flags           version in the message
+ *
+ * The *Bits functions compare `count` (1 .. 32) entries and return one bit per entry. Each function handles four
+ * entries at a time with SIMD, and then the rest one by one.
  * Twin: src/shared/kernels/versions.ts.
  */
 const TIME_BITS: u32 = 6;
 const VERSION_MASK: u32 = 0x3ffffff;
-/** A full timestamp has 22 bits, and wraps around. Only its top TIME_BITS are in `heard`. */
+/** An arrival time has 22 bits, and wraps around. Its top 6 bits are in `heard`, and its low 16 in a separate array. */
 const TIME_MASK: u32 = 0x3fffff;
-/** An interval window packs the number of intervals into the high bits, and their sum into the low SUM_BITS. */
+const TIME_TOP_MASK: u32 = 0x3f;
+const TIME_LOW_BITS: u32 = 16;
+/** A "window" sums up the recent intervals between the arrivals of a node's versions: `number << SUM_BITS | sum`. */
 const SUM_BITS: u32 = 22;
 const SUM_MASK: u32 = 0x3fffff;
 
@@ -71,16 +81,16 @@ export function otherBits(heard: u32, words: u32, mask: u32, count: u32): u32 {
   return bits;
 }
 
-/** Bit i is set if the version of heard[i] is later than `least`. */
-export function knownBits(heard: u32, least: u32, count: u32): u32 {
-  const leasts = i32x4.splat(least);
+/** Bit i is set if the version of heard[i] is later than `threshold`. */
+export function knownBits(heard: u32, threshold: u32, count: u32): u32 {
+  const thresholds = i32x4.splat(threshold);
   let bits: u32 = 0;
   let i: u32 = 0;
   for (; i + 4 <= count; i += 4) {
     const version = i32x4.shr_u(v128.load(heard + (i << 2)), TIME_BITS);
-    bits |= <u32>i32x4.bitmask(i32x4.gt_s(version, leasts)) << i;
+    bits |= <u32>i32x4.bitmask(i32x4.gt_s(version, thresholds)) << i;
   }
-  for (; i < count; i++) bits |= u32(load<u32>(heard + (i << 2)) >>> TIME_BITS > least) << i;
+  for (; i < count; i++) bits |= u32(load<u32>(heard + (i << 2)) >>> TIME_BITS > threshold) << i;
   return bits;
 }
 
@@ -100,12 +110,12 @@ export function writeVersions(to: u32, heard: u32, count: u32): void {
 export function writeChosen(
   to: u32, heard: u32, count: u32, chosen: u32, flag: u32, others: u32, otherFlag: u32,
 ): void {
-  const lanes = i32x4(1, 2, 4, 8);
+  const laneBits = i32x4(1, 2, 4, 8);
   const zero = i32x4.splat(0);
   let i: u32 = 0;
   for (; i + 4 <= count; i += 4) {
-    const isChosen = i32x4.ne(v128.and(i32x4.splat(chosen >>> i), lanes), zero);
-    const isOther = i32x4.ne(v128.and(i32x4.splat(others >>> i), lanes), zero);
+    const isChosen = i32x4.ne(v128.and(i32x4.splat(chosen >>> i), laneBits), zero);
+    const isOther = i32x4.ne(v128.and(i32x4.splat(others >>> i), laneBits), zero);
     const version = i32x4.shr_u(v128.load(heard + (i << 2)), TIME_BITS);
     const flags = v128.or(v128.and(isChosen, i32x4.splat(flag)), v128.and(isOther, i32x4.splat(otherFlag)));
     v128.store(to + (i << 2), v128.or(flags, v128.and(version, v128.or(isChosen, isOther))));
@@ -119,14 +129,17 @@ export function writeChosen(
 }
 
 /**
- * Returns 1 if any known node has been silent for more than `limit` times its mean interval between versions, else 0.
- * The mean covers the node's window, plus `prior` assumed intervals that sum to `priorSum`.
- * @param heard   u32[count]; the low 6 bits are the top bits of the last version's 22-bit arrival time
- * @param last    u16[count], the low 16 bits of that time
- * @param windows u32[count], each node's interval window (see SUM_BITS)
+ * Returns 1 if any node has been silent for more than `limit` times its mean interval between versions, else 0.
+ * A node with version 0 is unknown, and is skipped. The mean includes `prior` assumed intervals that sum to `priorSum`:
+ *
+ *     mean = (sum of the window + priorSum) / (number of intervals in the window + prior)
+ *
+ * The code multiplies both sides of `silence > limit * mean` by the denominator, so that it needs no division.
+ * @param timeLows u16[count], the low bits of each arrival time
+ * @param windows  u32[count], each node's window
  */
 export function isAnySilent(
-  heard: u32, last: u32, windows: u32, count: u32, now: u32, prior: f64, priorSum: f64, limit: f64,
+  heard: u32, timeLows: u32, windows: u32, count: u32, now: u32, prior: f64, priorSum: f64, limit: f64,
 ): u32 {
   const priors = f64x2.splat(prior);
   const priorSums = f64x2.splat(priorSum);
@@ -136,17 +149,18 @@ export function isAnySilent(
   let i: u32 = 0;
   for (; i + 4 <= count; i += 4) {
     const word = v128.load(heard + (i << 2));
-    const top = i32x4.shl(v128.and(word, i32x4.splat(0x3f)), 16);
-    const heardAt = v128.or(top, v128.load16x4_u(last + (i << 1)));
+    const top = i32x4.shl(v128.and(word, i32x4.splat(TIME_TOP_MASK)), TIME_LOW_BITS);
+    const heardAt = v128.or(top, v128.load16x4_u(timeLows + (i << 1)));
     const since = v128.and(i32x4.sub(i32x4.splat(now), heardAt), i32x4.splat(TIME_MASK));
     const isKnown = i32x4.ne(i32x4.shr_u(word, TIME_BITS), zero);
     const silence = v128.and(since, isKnown);
     const window = v128.load(windows + (i << 2));
-    const samples = i32x4.shr_u(window, SUM_BITS);
+    const intervals = i32x4.shr_u(window, SUM_BITS);
     const sum = v128.and(window, i32x4.splat(SUM_MASK));
-    any = v128.or(any, exceeds(silence, samples, sum, priors, priorSums, limits));
-    any = v128.or(any, exceeds(
-      v128.shuffle<i32>(silence, silence, 2, 3, 2, 3), v128.shuffle<i32>(samples, samples, 2, 3, 2, 3),
+    // A vector holds only two f64, so test lanes 0 and 1 first, and then move lanes 2 and 3 into their place.
+    any = v128.or(any, isSilentTooLong(silence, intervals, sum, priors, priorSums, limits));
+    any = v128.or(any, isSilentTooLong(
+      v128.shuffle<i32>(silence, silence, 2, 3, 2, 3), v128.shuffle<i32>(intervals, intervals, 2, 3, 2, 3),
       v128.shuffle<i32>(sum, sum, 2, 3, 2, 3), priors, priorSums, limits,
     ));
   }
@@ -154,18 +168,20 @@ export function isAnySilent(
   for (; i < count; i++) {
     const word = load<u32>(heard + (i << 2));
     if (word >>> TIME_BITS == 0) continue;
-    const silence = (now - (((word & 0x3f) << 16) | load<u16>(last + (i << 1)))) & TIME_MASK;
+    const heardAt: u32 = ((word & TIME_TOP_MASK) << TIME_LOW_BITS) | load<u16>(timeLows + (i << 1));
+    const silence = (now - heardAt) & TIME_MASK;
     const window = load<u32>(windows + (i << 2));
     const intervalSum = <f64>(window & SUM_MASK) + priorSum;
     if (<f64>silence * (<f64>(window >>> SUM_BITS) + prior) > limit * intervalSum) return 1;
   }
   return 0;
 }
-/** silence > limit * mean interval, multiplied out, for the two low lanes. All integers are below 2^31. */
-function exceeds(
-  silence: v128, samples: v128, sum: v128, priors: v128, priorSums: v128, limits: v128,
+
+/** The test of isAnySilent for lanes 0 and 1. All integers are below 2^31, so signed conversions are exact. */
+function isSilentTooLong(
+  silence: v128, intervals: v128, sum: v128, priors: v128, priorSums: v128, limits: v128,
 ): v128 {
-  const weight = f64x2.add(f64x2.convert_low_i32x4_s(samples), priors);
+  const weight = f64x2.add(f64x2.convert_low_i32x4_s(intervals), priors);
   const intervalSum = f64x2.add(f64x2.convert_low_i32x4_s(sum), priorSums);
   return f64x2.gt(f64x2.mul(f64x2.convert_low_i32x4_s(silence), weight), f64x2.mul(limits, intervalSum));
 }

@@ -7,19 +7,26 @@
 export const DATAGRAM: u32 = 0;
 export const STREAM: u32 = 1;
 
-/** Events of `report`: the node has the rumor; it believes another one up, or down; an invariant was violated. */
+// The events of `report(event, subject)`.
+/** This node has the rumor. */
 export const INFORMED: u32 = 1;
+/** This node believes that node `subject` is up again, or down. */
 export const UP: u32 = 2;
 export const DOWN: u32 = 3;
+/** Your invariant number `subject` was violated. This ends the trial. */
 export const BROKEN: u32 = 4;
-/** For hunts; you choose the subject. PENDING/HOLDS: a liveness property. EXPECTED/REACHED: must occur in some case. */
+
+// The LAW_ events are for `hearsay hunt`, which runs many cases with different faults. You number the properties.
+/** Property `subject`, which must eventually be true, is now false (PENDING) or true (HOLDS) at this node. */
 export const LAW_PENDING: u32 = 5;
 export const LAW_HOLDS: u32 = 6;
+/** Property `subject` must be true in at least one case (EXPECTED, report it in `start`), or is true now (REACHED). */
 export const LAW_EXPECTED: u32 = 7;
 export const LAW_REACHED: u32 = 8;
 
 @external("hearsay_1", "send")
 declare function sendBytes(to: u32, at: usize, length: u32, how: u32): void;
+/** Calls the node's `timer(id)` once, `after` microseconds from now. */
 @external("hearsay_1", "set_timer")
 export declare function setTimer(id: u32, after: f64): void;
 @external("hearsay_1", "now")
@@ -64,7 +71,9 @@ export function run(own: Node): void {
   node = own;
 }
 
-/** The entry points that the simulator calls. Re-export them from your file. */
+// The entry points that the simulator calls. Re-export them from your file.
+
+/** Returns the address to which the simulator copies an arriving message, before it calls `message`. */
 export function buffer(length: u32): usize {
   inbox = new Uint8Array(length);
   return inbox.dataStart;

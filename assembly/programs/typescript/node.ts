@@ -4,6 +4,7 @@ export { buffer, inform, message, start, timer } from "./hearsay";
 
 const ASK: u8 = 0;
 const RUMOR: u8 = 1;
+const MESSAGE_BYTES: i32 = 32;
 
 class Gossip extends Node {
   self: u32 = 0;
@@ -21,6 +22,7 @@ class Gossip extends Node {
     this.learn();
   }
   timer(id: u32): void {
+    // Pick one of the other nodes: ids from this node's own upwards are shifted by one.
     const peer = random() % (this.nodes - 1);
     this.call(peer >= this.self ? peer + 1 : peer, this.isInformed ? RUMOR : ASK);
     setTimer(id, this.period);
@@ -34,7 +36,7 @@ class Gossip extends Node {
     this.isInformed = true;
   }
   private call(peer: u32, kind: u8): void {
-    const bytes = new Uint8Array(32);
+    const bytes = new Uint8Array(MESSAGE_BYTES);
     bytes[0] = kind;
     send(peer, bytes);
   }
