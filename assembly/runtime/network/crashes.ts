@@ -1,7 +1,9 @@
 /**
  * Aborts transfers when a node crashes. A message over a connection is lost if its sender goes down before the
- * last byte has left, or if its receiver goes down while the bytes arrive. Call these functions only while
- * LAST_SENT_AT is set.
+ * last byte has left, or if its receiver goes down while the bytes arrive.
+ *
+ * LAST_SENT_AT is the address of an array with the tick at which each node last sent a message. It is 0 in a trial in
+ * which no crash can abort a transfer, and these functions must not be called then.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getF64, getU32, setF64, setU32, toF64 } from "../../memory";
@@ -15,12 +17,14 @@ import { trafficOf } from "./rates";
 
 /**
  * true when a crash has aborted a message that would otherwise be complete by now.
- * @param tail address of the message's size and transfer times (layout/message.ts)
+ * @param tail address of the message's last words, which hold its size and transfer times (layout/message.ts)
  */
 export function isStopped(c: u32, from: u32, to: u32, tail: u32): bool {
-  if ((getU32(tail, TAIL_SIZE) & CONNECTED) == 0) return false;
+  const isOverConnection: bool = (getU32(tail, TAIL_SIZE) & CONNECTED) != 0;
+  if (!isOverConnection) return false;
   const sent = getU32(tail, TAIL_SENT);
   const latency = getU32(tail, TAIL_LATENCY);
+  // The tick at which the last byte arrives. The mask removes a flag that shares its word.
   const due = getU32(tail, TAIL_DUE) & DUE_TICK;
   // The bytes leave from `sent` to `due - latency`, and arrive from `sent + latency` to `due`. The span may be empty.
   if (due <= sent + latency) return false;
@@ -30,15 +34,18 @@ export function isStopped(c: u32, from: u32, to: u32, tail: u32): bool {
 /** Called before a node sends. After a restart, new messages must not wait for those sent before the crash. */
 export function noteSender(c: u32, node: u32): void {
   const now = getU32(c, TICK);
-  const last = getU32(getU32(c, LAST_SENT_AT), node);
-  if (last == now) return;
+  const lastSentTick = getU32(getU32(c, LAST_SENT_AT), node);
+  if (lastSentTick == now) return;
   setU32(getU32(c, LAST_SENT_AT), node, now);
+  // For each node, the time at which its uplink's queue will be empty. The address is 0 if uplinks have no rate limit.
   const uplinks = getU32(c, UPLINK_AT);
-  const isBusy = getU32(trafficOf(c, node), LATE_UNTIL) > now || (uplinks != 0 && getF64(uplinks, node) > toF64(now));
-  if (!isBusy || !wasDown(c, node, last)) return;
-  // The node has restarted with messages still pending: clear its queues and its ordering state.
+  // LATE_UNTIL is the latest tick at which one of the node's delayed messages arrives.
+  const hasPendingMessages = getU32(trafficOf(c, node), LATE_UNTIL) > now || (uplinks != 0 && getF64(uplinks, node) > toF64(now));
+  if (!hasPendingMessages || !wasDown(c, node, lastSentTick)) return;
+  // The node has restarted since it last sent. Empty its uplink's queues: the main one, and that of small messages.
   if (uplinks != 0) setF64(uplinks, node, 0.0);
   setF64(trafficOf(c, node), SMALL_BUSY, 0.0);
+  // Erase the arrival ticks that keep its messages in order, both of its open connections and of its evicted ones.
   dropOrders(c, node);
   clearForgotten(c, node);
 }

@@ -1,10 +1,15 @@
 /**
- * Preserves message order when a node's full connection table evicts a connection that has messages under way. The node
- * records the tick at which the last of them arrives, and later messages to that peer wait until then. A full table can
- * therefore delay a message, but never reorder it. In names, "forgotten" and "closed" both mean evicted.
+ * Preserves message order when a node forgets a connection to make room in its full table of connections.
+ * If that connection has messages under way, the node records the tick at which the last of them arrives. Later
+ * messages to the same peer wait until then. A full table can therefore delay a message, but never reorder it.
  *
- * Each node has a row of "cells" that hold these ticks, preceded by their maximum (FORGOTTEN_UNTIL). In a large network
- * each peer hashes to two cells that it shares with other peers, as in a count-min sketch.
+ * Each node records these ticks in a row of FORGOTTEN_WORDS words:
+ *
+ *     | the latest tick in any cell | cell | cell | ... |
+ *       ^ FORGOTTEN_UNTIL             ^ FORGOTTEN_CELLS
+ *
+ * In a small network each peer has its own cell. In a large one each peer hashes to two cells that it shares with other
+ * peers, as in a count-min sketch. A cell keeps the latest tick of all its peers.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, mul32, mulHigh, setU32 } from "../../memory";
@@ -13,21 +18,22 @@ import { FORGOTTEN_CELLS, FORGOTTEN_UNTIL } from "../layout/network";
 import { clearShort } from "../numbers/short-copies";
 import { mixed } from "../numbers/short-random";
 
-/** Records that a full table evicted the connection to `peer`, whose last message arrives at `last`. */
+/** Records that the node has forgotten its connection to `peer`, whose last message arrives at the tick `last`. */
 export function noteForgotten(c: u32, node: u32, peer: u32, last: u32): void {
   setU32(c, BUSY_CLOSED, getU32(c, BUSY_CLOSED) + 1);
   const row = rowOf(c, node);
-  // HAS_TAILS is 1 if messages end in a "tail", extra words that let the receiver hold them back; otherwise it is 0.
+  // HAS_TAILS is 1 if receivers can hold messages back, for example in a downlink's queue, and otherwise 0.
   // A held message is delivered after the other arrivals of its tick, so later messages must wait one more tick.
-  const until = last + getU32(c, HAS_TAILS);
-  raise(row, FORGOTTEN_UNTIL, until);
-  raise(row, cellOf(c, node, peer, 0), until);
-  raise(row, cellOf(c, node, peer, 1), until);
+  const extraTicks: u32 = getU32(c, HAS_TAILS);
+  const until = last + extraTicks;
+  raiseTo(row, FORGOTTEN_UNTIL, until);
+  raiseTo(row, cellOf(c, node, peer, 0), until);
+  raiseTo(row, cellOf(c, node, peer, 1), until);
 }
 
-/** Postpones the arrival `tick`, if needed, to stay behind the messages of an evicted connection to `peer`. @inline */
+/** Postpones the arrival `tick`, if needed, to stay behind the messages of a forgotten connection to `peer`. @inline */
 export function behindForgotten(c: u32, node: u32, peer: u32, tick: u32): u32 {
-  // BUSY_CLOSED is 0 only if no node of this worker has recorded an eviction. A node never changes its worker.
+  // noteForgotten increments the worker's counter BUSY_CLOSED. While it is 0, the rows of the worker's nodes are empty.
   return getU32(c, BUSY_CLOSED) == 0 ? tick : behindCells(c, node, peer, tick);
 }
 /** Each of the peer's two cells is an upper bound, so the lower one is used. */
@@ -40,6 +46,7 @@ function behindCells(c: u32, node: u32, peer: u32, tick: u32): u32 {
   return until > tick ? until : tick;
 }
 
+/** Empties the node's row. There are no rows (FORGOTTEN_AT is 0) if the tables have room for all peers. */
 export function clearForgotten(c: u32, node: u32): void {
   if (getU32(c, FORGOTTEN_AT) != 0) clearShort(rowOf(c, node), getU32(c, FORGOTTEN_WORDS) << 2);
 }
@@ -52,6 +59,6 @@ function cellOf(c: u32, node: u32, peer: u32, hash: u32): u32 {
   const cells = getU32(c, FORGOTTEN_WORDS) - FORGOTTEN_CELLS;
   return FORGOTTEN_CELLS + (cells == getU32(c, NODES) ? peer : mulHigh(mixed(hash, 0, node, peer) >>> 0, cells));
 }
-function raise(row: u32, word: u32, tick: u32): void {
-  if (tick > getU32(row, word)) setU32(row, word, tick);
+function raiseTo(row: u32, index: u32, tick: u32): void {
+  if (tick > getU32(row, index)) setU32(row, index, tick);
 }

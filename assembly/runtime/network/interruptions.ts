@@ -2,6 +2,12 @@
  * Handles a partition ("cut") that begins while a message is still being sent. The rest of the message follows
  * once a retransmission is acknowledged, or is lost if the connection breaks first. The first bytes keep their
  * arrival time, so a cut never affects earlier ticks.
+ *
+ * An "outcome" is a word that holds a tick (the bits DUE_TICK) and the flag NEVER_COMPLETE (the top bit):
+ *
+ *     500                    the transfer succeeds, and 500 is the tick at which it resumes or ends
+ *     NEVER_COMPLETE + 500   the connection breaks at tick 500, and the message is lost
+ *
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, setU32 } from "../../memory";
@@ -16,44 +22,53 @@ import { downlinkTicks, trafficOf, wholeTicks } from "./rates";
 import { acknowledgedAfterCut } from "./resends";
 import { stallOf } from "./stalls";
 
+const NO_BREAK: u32 = 0;
+
 /**
- * Computes when a message is complete, given the cuts that begin during its transfer. Only while ALL_CUTS is set.
+ * Computes when a message is complete, given the cuts that begin during its transfer.
+ * Call it only in a trial with partitions that cut connections (the context's ALL_CUTS is not 0).
  * @param firstByteTick the tick at which the first byte arrives without a cut
  * @param lastByteTick the same for the last byte
  * @param bytes that the receiver's downlink must take
- * @returns the tick at which the last byte arrives; or NEVER_COMPLETE plus the tick at which the connection breaks
+ * @returns an outcome: the tick at which the last byte arrives, or that at which the connection breaks
  */
 export function throughCuts(c: u32, from: u32, to: u32, firstByteTick: u32, lastByteTick: u32, bytes: f64): u32 {
   const earlierBreak = pendingBreak(c, from, to);
-  if (earlierBreak != 0) return earlierBreak;
-  const received = getU32(c, DOWNLINK_AT) == 0 ? firstByteTick : firstByteTick + wholeTicks(downlinkTicks(c, to, bytes));
-  const complete = received > lastByteTick ? received : lastByteTick;
-  if (complete <= firstByteTick || firstCutWithin(c, from, to, getU32(c, TICK) + 1, complete) == NO_TICK) return lastByteTick;
+  if (earlierBreak != NO_BREAK) return earlierBreak;
+  // Without a cut, the transfer ends once the last byte has arrived and the downlink, if limited, has taken all bytes.
+  const downlinkDoneTick = getU32(c, DOWNLINK_AT) == 0 ? firstByteTick : firstByteTick + wholeTicks(downlinkTicks(c, to, bytes));
+  const uncutEndTick = downlinkDoneTick > lastByteTick ? downlinkDoneTick : lastByteTick;
+  if (uncutEndTick <= firstByteTick || firstCutWithin(c, from, to, getU32(c, TICK) + 1, uncutEndTick) == NO_TICK) return lastByteTick;
+  // IN_ORDER selects the pair's fixed latency, instead of a random one for this message.
   const oneWayTicks = latencyOf(c, from, to, IN_ORDER, NO_EDGE);
-  // Each pass sends from the tick `leaves` until the next cut, with `ticksLeft` ticks of the transfer still to go.
-  let leaves = firstByteTick > getU32(c, TICK) + oneWayTicks ? firstByteTick - oneWayTicks : getU32(c, TICK);
-  let ticksLeft = complete - firstByteTick;
+  // Each pass sends from the tick `sendsFrom` until the next cut, with `ticksLeft` ticks of the transfer still to go.
+  let sendsFrom = firstByteTick > getU32(c, TICK) + oneWayTicks ? firstByteTick - oneWayTicks : getU32(c, TICK);
+  let ticksLeft = uncutEndTick - firstByteTick;
   let due = lastByteTick;
   while (true) {
-    const cutTick = firstCutWithin(c, from, to, leaves + 1, leaves + ticksLeft);
+    const cutTick = firstCutWithin(c, from, to, sendsFrom + 1, sendsFrom + ticksLeft);
     if (cutTick == NO_TICK) return due;
-    ticksLeft -= cutTick - leaves;
-    const resumes = acknowledgedAfterCut(c, from, to, cutTick, oneWayTicks << 1, timeoutTicks(c, oneWayTicks << 1));
-    // If the transfer never resumes, `leaves` becomes the result: the flag NEVER_COMPLETE (the top bit) plus the tick
-    // at which the connection breaks. The mask DUE_TICK removes the flag.
-    leaves = resumes == NO_TICK ? NEVER_COMPLETE + cutTick + getU32(c, BREAK_TICKS) : resumes;
-    // Record the interruption, so that later messages of the connection wait for it.
-    setU32(stallOf(c, openConnection(c, from, to)), INTERRUPTED_UNTIL, leaves);
-    if ((leaves & DUE_TICK) > getU32(trafficOf(c, from), LATE_UNTIL)) setU32(trafficOf(c, from), LATE_UNTIL, leaves & DUE_TICK);
-    if (resumes == NO_TICK) return leaves;
-    due = leaves + ticksLeft + oneWayTicks;
+    ticksLeft -= cutTick - sendsFrom;
+    const roundTrip: u32 = oneWayTicks << 1;
+    const resumes = acknowledgedAfterCut(c, from, to, cutTick, roundTrip, timeoutTicks(c, roundTrip));
+    // A connection breaks after BREAK_TICKS without an acknowledgement.
+    const outcome: u32 = resumes == NO_TICK ? NEVER_COMPLETE + cutTick + getU32(c, BREAK_TICKS) : resumes;
+    // Store the outcome in the connection's record of stalls, so that its later messages wait for it.
+    setU32(stallOf(c, openConnection(c, from, to)), INTERRUPTED_UNTIL, outcome);
+    // The sender's LATE_UNTIL is the latest tick until which any of its connections delays messages.
+    const outcomeTick: u32 = outcome & DUE_TICK;
+    if (outcomeTick > getU32(trafficOf(c, from), LATE_UNTIL)) setU32(trafficOf(c, from), LATE_UNTIL, outcomeTick);
+    if (resumes == NO_TICK) return outcome;
+    sendsFrom = outcome;
+    due = sendsFrom + ticksLeft + oneWayTicks;
   }
 }
 
-/** @returns as throughCuts, when an earlier message of the connection will never be complete; otherwise 0 */
+/** The outcome of an earlier message, if it says that the connection is going to break; otherwise NO_BREAK. */
 function pendingBreak(c: u32, from: u32, to: u32): u32 {
+  // The lookup is skipped if none of the sender's connections delays messages. The address 0 means no connection.
   const connection = getU32(trafficOf(c, from), LATE_UNTIL) > getU32(c, TICK) ? findConnection(c, from, to) : 0;
-  const until: u32 = connection == 0 ? 0 : getU32(stallOf(c, connection), INTERRUPTED_UNTIL);
+  const outcome: u32 = connection == 0 ? NO_BREAK : getU32(stallOf(c, connection), INTERRUPTED_UNTIL);
   // One comparison tests both that the flag NEVER_COMPLETE is set and that the break is still ahead.
-  return until > NEVER_COMPLETE + getU32(c, TICK) ? until : 0;
+  return outcome > NEVER_COMPLETE + getU32(c, TICK) ? outcome : NO_BREAK;
 }

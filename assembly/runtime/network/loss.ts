@@ -1,8 +1,11 @@
 /**
- * Decides losses before a message is sent. A call (or "push") goes to one of the peers that a node chose, and its
- * "slot" is that peer's position among them. Losses of calls and their answers (or "replies") are keyed by slot, to
- * match the bitmap-based rounds in bit-calls.ts. Steps can also ask whether a message will be lost. carry.ts decides
- * the loss of all other datagrams.
+ * Decides whether a message will be lost, before it is sent. Each decision compares a random u32 (a "word") with the
+ * context's LOSS_BELOW, which is the probability of loss times 2^32.
+ *
+ * When a node acts, it chooses some peers and sends each a "push", to which the peer may send a reply. The "slot" of a
+ * push is its peer's position among those chosen. The words of a push and its reply depend on the node and the slot,
+ * not on the peer. The fast path in bit-calls.ts draws the same words, so both lose the same messages.
+ * carry.ts decides the loss of the datagrams that nobody asks about in advance.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, mul32, setU32 } from "../../memory";
@@ -16,39 +19,49 @@ import { LOSS_OF_PUSH, LOSS_OF_REPLY } from "../peers/peer-words";
 import { openBlock } from "../peers/peers";
 import { sawLost, sawPushLost } from "../witness";
 
-/** Random stream for the loss of individual messages on an event clock. */
+/** The random stream of isMessageLost. */
 const LOSS_OF_MESSAGE: u32 = 0x32000000;
+/** Words are generated in blocks. A block has one word for each of 2^10 consecutive nodes, and takes 2^12 bytes. */
+const BLOCK_NODES_SHIFT: u32 = 10;
+const BLOCK_BYTES_SHIFT: u32 = 12;
 
-/** 1 when the push in `slot` of `node` is lost in this round or tick. */
+/** 1 when the push in `slot` of `node` is lost in this round or tick. It reports a loss to the microscope's trace. */
 export function isPushLost(c: u32, node: u32, slot: u32): u32 {
   if (getU32(c, LOSS_BELOW) == 0) return 0;
   const isLost = isSlotCallLost(c, node, slot);
   if (isLost == 1) sawPushLost(c, node, slot);
   return isLost;
 }
-/** Like isPushLost, but it does not report the loss to the microscope. */
+/** Like isPushLost, but it does not report the loss. */
 export function isSlotCallLost(c: u32, node: u32, slot: u32): u32 {
   return isSlotLost(c, node, slot, LOSS_OF_PUSH, DRAWN_PUSH_LOSS, getU32(c, SLOTS));
 }
-/** 1 when the reply to the request in `slot` of `node` will be lost. */
+/** 1 when the reply to the push in `slot` of `node` will be lost. */
 export function isReplyLost(c: u32, node: u32, slot: u32): u32 {
   if (getU32(c, LOSS_BELOW) == 0) return 0;
   return isSlotLost(c, node, slot, LOSS_OF_REPLY, DRAWN_REPLY_LOSS, getU32(c, SLOTS) << 1);
 }
-/** Decides the loss of a call and of its answer in advance, as DOOMED or SPARED flags for the call's kind. */
+/**
+ * Decides the fates of a push and of its reply. A fate is the flag DOOMED (lost) or SPARED (not lost).
+ * @returns flags for the push to carry: its own fate, and its reply's fate shifted left by ANSWER_SHIFT. The result is
+ *   0 if this trial does not decide losses by slot.
+ */
 export function slotFates(c: u32, from: u32, slot: u32): u32 {
   if (getU32(c, LOSS_BY_SLOT) == 0) return 0;
-  const answer = isReplyLost(c, from, slot) == 1 ? DOOMED : SPARED;
-  return (answer << ANSWER_SHIFT) | (isSlotCallLost(c, from, slot) == 1 ? DOOMED : SPARED);
+  const replyFate = isReplyLost(c, from, slot) == 1 ? DOOMED : SPARED;
+  const pushFate: u32 = isSlotCallLost(c, from, slot) == 1 ? DOOMED : SPARED;
+  return (replyFate << ANSWER_SHIFT) | pushFate;
 }
 
 /**
- * 1 when the message in `slot` is lost, which it is when its random word is less than LOSS_BELOW.
- * Each slot caches its random words in its own scratch block. Nodes go through all their slots in turn, so a shared
- * block would be regenerated for every message.
- * @param purpose selects the random stream: that of calls or that of answers
- * @param cachedCountField index of the context word that counts the cached slots
- * @param firstBlock the scratch block of slot 0. The blocks of calls begin at SLOTS, and those of answers at 2 * SLOTS.
+ * 1 when the push, or the reply, in `slot` is lost. On an event clock its word is computed singly. On a round clock
+ * nodes act in order, so the worker caches the words of the current 1024 nodes in its scratch memory, a block per slot:
+ *
+ *     | SLOTS blocks for choosing peers | SLOTS blocks for pushes | SLOTS blocks for replies |
+ *
+ * @param purpose selects the random stream: that of pushes or that of replies
+ * @param cachedCountField index of the context word that counts how many of the stream's blocks are filled
+ * @param firstBlock index in the scratch memory of the stream's block for slot 0
  */
 function isSlotLost(c: u32, node: u32, slot: u32, purpose: u32, cachedCountField: u32, firstBlock: u32): u32 {
   const lossThreshold = getU32(c, LOSS_BELOW);
@@ -56,17 +69,18 @@ function isSlotLost(c: u32, node: u32, slot: u32, purpose: u32, cachedCountField
   if (getU32(c, EVENT_CLOCK) == 1) {
     return threefry(getU32(c, SEED), purpose | slot, drawTick(c), node) < lossThreshold ? 1 : 0;
   }
-  // A block has one word for each of 2^10 consecutive nodes, so it takes 2^12 bytes.
-  openBlock(c, node >>> 10);
-  const words = getU32(c, SCRATCH_AT) + (firstBlock << 12);
+  const nodeGroup: u32 = node >>> BLOCK_NODES_SHIFT;
+  // Empty the cache if it holds the words of another group of nodes. Then fill the missing blocks up to `slot`.
+  openBlock(c, nodeGroup);
+  const words = getU32(c, SCRATCH_AT) + (firstBlock << BLOCK_BYTES_SHIFT);
   for (let next = getU32(c, cachedCountField); next <= slot; next++) {
-    rawBlock(words + (next << 12), getU32(c, SEED), purpose | next, drawTick(c), node >>> 10);
+    rawBlock(words + (next << BLOCK_BYTES_SHIFT), getU32(c, SEED), purpose | next, drawTick(c), nodeGroup);
     setU32(c, cachedCountField, next + 1);
   }
-  return getU32(words + (slot << 12), node & (BLOCK_WORDS - 1)) < lossThreshold ? 1 : 0;
+  return getU32(words + (slot << BLOCK_BYTES_SHIFT), node & (BLOCK_WORDS - 1)) < lossThreshold ? 1 : 0;
 }
 
-/** 1 when one message between two nodes is lost; keyed by the pair, the tick and the kind. */
+/** 1 when a message without a slot is lost. Its word depends on the two nodes, the round or tick, and its kind. */
 export function isMessageLost(c: u32, from: u32, to: u32, kind: u32): u32 {
   const lossThreshold = getU32(c, LOSS_BELOW);
   if (lossThreshold == 0) return 0;

@@ -1,13 +1,15 @@
 /**
- * Decides which messages a partition ("cut") drops, and which nodes it isolates. No partition is active while the
- * context's partition words are 0.
+ * Decides which messages a network partition (a "cut" in names) drops, and which nodes it isolates.
  *
- * A partition separates an id range, or the nodes of a role, from all others. A "partial" one separates them only from
- * a second id range. Its PASSES_* flags may let one direction, or connections, through. There are three stores:
- * - One active partition is in the context itself: BLOCK_* for isBlocked, and CUT_* for isCut and isCutOff.
- * - The other active ones are the "further" cuts.
- * - The "planned" cuts are all partitions of the trial that cut connections, with their start and end ticks.
- * isBlocked tests one message, isCut a pair of nodes, and isCutOff a single node.
+ * A partition separates the nodes inside it from all others. It is stored as a record with these words:
+ *
+ *     FIRST_ID, END_ID                 the id range of the nodes inside
+ *     ROLE_BIT                         not 0 if the nodes inside are chosen by their role instead
+ *     OTHERS_FIRST_ID, OTHERS_END_ID   if set, the partition is "partial": it separates them from this id range only
+ *     CUT_PASSES                       flags for what still gets through: PASSES_OUT, PASSES_IN, PASSES_CONNECTIONS
+ *
+ * For speed, the first active partition of an id range from all others has no record. Its range and flags are words of
+ * the context: BLOCK_FIRST, BLOCK_END and BLOCK_PASSES. The other active ones are a list of "further" cuts.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, mul32 } from "../../memory";
@@ -21,7 +23,7 @@ import {
 } from "../layout/network";
 import { NO_TICK } from "../layout/values";
 
-/** true when a partition drops this packet now. */
+/** true when a partition drops this message now. */
 export function isBlocked(c: u32, from: u32, to: u32, isOverConnection: bool): bool {
   const transportFlag: u32 = isOverConnection ? PASSES_CONNECTIONS : 0;
   const first = getU32(c, BLOCK_FIRST);
@@ -32,7 +34,11 @@ export function isBlocked(c: u32, from: u32, to: u32, isOverConnection: bool): b
   return getU32(c, FURTHER_CUTS) != 0 && crossesFurtherCut(c, from, to, transportFlag | PASSES_OUT, transportFlag | PASSES_IN);
 }
 
-/** true when two nodes cannot exchange messages now: a partition cuts at least one direction of all transports. */
+/**
+ * true when two nodes cannot exchange messages now: a partition cuts at least one direction of all transports.
+ * The context's CUT_FIRST and CUT_END are like BLOCK_FIRST and BLOCK_END, but for the first such partition that also
+ * cuts connections. The range is empty if there is none.
+ */
 export function isCut(c: u32, from: u32, to: u32): bool {
   const first = getU32(c, CUT_FIRST);
   const end = getU32(c, CUT_END);
@@ -41,17 +47,17 @@ export function isCut(c: u32, from: u32, to: u32): bool {
 }
 
 /**
- * true when a partition other than the one at BLOCK_FIRST blocks the message.
- * @param outward PASSES_* flags, any of which lets a message out of a partition
- * @param inward the flags that let a message in
+ * true when a further cut lies between the nodes and blocks the message. A cut lets it through if its CUT_PASSES has
+ * any of the given flags for the message's direction.
  */
-function crossesFurtherCut(c: u32, from: u32, to: u32, outward: u32, inward: u32): bool {
+function crossesFurtherCut(c: u32, from: u32, to: u32, flagsThatLetOut: u32, flagsThatLetIn: u32): bool {
   for (let index: u32 = 0; index < getU32(c, FURTHER_CUTS); index++) {
     const cut = furtherCut(c, index);
-    if (liesBetween(c, cut, from, to) && (getU32(cut, CUT_PASSES) & (isInsideCut(c, cut, from) ? outward : inward)) == 0) return true;
+    if (liesBetween(c, cut, from, to) && (getU32(cut, CUT_PASSES) & (isInsideCut(c, cut, from) ? flagsThatLetOut : flagsThatLetIn)) == 0) return true;
   }
   return false;
 }
+/** Address of a further cut's record. The list is inside the context, from the word FURTHER_CUT_WORDS on. */
 export function furtherCut(c: u32, index: u32): u32 {
   return c + (FURTHER_CUT_WORDS << 2) + mul32(index, CUT_WORDS << 2);
 }
@@ -65,7 +71,7 @@ function liesBetween(c: u32, cut: u32, one: u32, other: u32): bool {
 function isPartial(cut: u32): bool {
   return getU32(cut, OTHERS_END_ID) != 0;
 }
-/** A partition of a role sets its ROLE_BIT in its nodes' words at OUTAGE_HITS_AT. Others use an id range. */
+/** OUTAGE_HITS_AT has a bit mask for each node. The nodes inside a partition by role have its ROLE_BIT set there. */
 function isInsideCut(c: u32, cut: u32, node: u32): bool {
   if (getU32(cut, ROLE_BIT) != 0) return (getU32(getU32(c, OUTAGE_HITS_AT), node) & getU32(cut, ROLE_BIT)) != 0;
   return node >= getU32(cut, FIRST_ID) && node < getU32(cut, END_ID);
@@ -89,13 +95,16 @@ export function hasCutIds(c: u32): bool {
 }
 
 /**
- * Number of ranges of ids that are cut off now, for rangeFirst and rangeEnd. Some may be empty or equal. Each further
- * partition has two: its own ids, and the second group of a partial one.
+ * The number of id ranges that are cut off now. rangeFirst and rangeEnd give the bounds of each. Some may be empty or
+ * equal. The ranges are numbered like this:
+ *
+ *     0      CUT_FIRST .. CUT_END
+ *     1, 2   further cut 0: the ids inside it, and the other ids if it is partial
+ *     3, 4   the same for further cut 1, and so on
  */
 export function cutRanges(c: u32): u32 {
   return 1 + (getU32(c, FURTHER_CUTS) << 1);
 }
-/** Range 0 is at CUT_FIRST. Odd ranges are a further cut's own ids, and even ranges its second group. */
 export function rangeFirst(c: u32, range: u32): u32 {
   if (range == 0) return getU32(c, CUT_FIRST);
   return getU32(furtherCut(c, (range - 1) >>> 1), (range & 1) == 1 ? FIRST_ID : OTHERS_FIRST_ID);
@@ -108,7 +117,9 @@ export function rangeEnd(c: u32, range: u32): u32 {
   return getU32(cut, (range & 1) == 1 ? END_ID : OTHERS_END_ID);
 }
 
-// A connection resends at later ticks, so it reads the table of all partitions that cut connections.
+// The functions below answer for any tick, because the resends of a connection are computed in advance. They read the
+// table of "planned" cuts: all partitions of the trial that cut connections, whether active now or not. It has ALL_CUTS
+// records, each with two more words: the partition lasts from the tick CUT_FROM until just before CUT_UNTIL.
 
 /** true when a partition drops the segments from one node to the other at this tick. */
 export function isBlockedAt(c: u32, from: u32, to: u32, tick: u32): bool {

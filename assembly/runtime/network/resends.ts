@@ -1,7 +1,10 @@
 /**
- * How TCP recovers a segment that was lost, or whose acknowledgement was lost. The rules are those of Linux: a later
- * segment reveals the loss (RACK), a probe asks for an acknowledgement (both RFC 8985), and at last a timeout resends
- * the segment, and doubles each time (RFC 6298). Random loss and cuts drop segments and acknowledgements alike.
+ * How TCP recovers a segment that was lost, or whose acknowledgement was lost. Random loss and partitions ("cuts") drop
+ * both alike. As in Linux, the sender has three ways to notice, from the fastest to the slowest:
+ * 1. The acknowledgement of a later segment reveals the gap (RACK, RFC 8985).
+ * 2. If no acknowledgement comes, the sender asks for one with a probe segment (RFC 8985).
+ * 3. If that fails too, it resends the segment after a timeout, which doubles each time (RFC 6298).
+ * The connection breaks if the segment is still unacknowledged after the context's BREAK_TICKS.
  *
  * The whole recovery is computed when the segment first leaves. The times of later messages are not known then. So they
  * are assumed to follow at the same interval as the last two.
@@ -23,7 +26,7 @@ import { wholeTicks } from "./rates";
 const SEGMENT_LOST: u32 = 0;
 const ACK_LOST: u32 = 1;
 export const ACKED: u32 = 2;
-/** A random word with which no segment is lost. */
+/** Random u32 words decide losses, and low ones lose. Passing this word turns random loss off. */
 export const NOT_LOST: u32 = 0xffffffff;
 
 /** Window in segments before any loss (RFC 6928), and the minimum window after losses. */
@@ -31,14 +34,15 @@ const WINDOW_FIRST: u32 = 10;
 const WINDOW_LEAST: u32 = 2;
 /** The longest timeout (TCP_RTO_MAX of Linux). */
 const TIMEOUT_MS_MAX: f64 = 120000.0;
-/** Each transmission of a recovery draws its random word from postWord with its own purpose, counted from this one. */
-const FIRST_ATTEMPT: u32 = 2;
+/** postWord(c, from, n) is the current message's random word number n. A recovery uses the numbers from this one on. */
+const FIRST_WORD_NUMBER: u32 = 2;
 
 /**
  * The outcome of one transmission at `tick`: SEGMENT_LOST, ACK_LOST or ACKED.
  * @param oneWay ticks until the acknowledgement leaves
- * @param word random
- * @inline */
+ * @param word a random word; it can cause a loss only if it is less than UNACKED_BELOW
+ * @inline
+ */
 export function fateOf(c: u32, from: u32, to: u32, tick: u32, oneWay: u32, word: u32): u32 {
   const hasCuts = getU32(c, ALL_CUTS) != 0;
   const fate = word < getU32(c, UNACKED_BELOW) ? randomFate(c, tick, word) : ACKED;
@@ -59,12 +63,17 @@ function randomFate(c: u32, tick: u32, word: u32): u32 {
 /**
  * Computes how a segment is recovered, without changing any connection. The first loop resends it whenever a later
  * segment or the probe reveals its loss. Once neither does, the second loop resends it at each timeout.
- * `deliveredAt` is the send tick of the first transmission that arrives, and `stopsSendingAt` the tick from which the
- * sender sends nothing new. Both are NO_TICK until that happens.
+ * For example, with a round trip of 40 ticks and a gap of 15:
+ *
+ *     tick 0    the segment leaves, and is lost
+ *     tick 15   a later segment leaves
+ *     tick 55   its acknowledgement reveals the loss, and the segment is resent
+ *     tick 95   the resent segment is acknowledged
+ *
  * @param start tick of the first transmission, whose fate was `firstFate`
  * @param gap ticks between the messages of the connection
  * @param timeout ticks of the first timeout
- * @returns address of the result (recovery in layout/network.ts), which is valid until the next call
+ * @returns address of the result (see writeRecovery), which is valid until the next call
  */
 export function recover(c: u32, from: u32, to: u32, start: u32, firstFate: u32, roundTrip: u32, gap: u32, timeout: u32): u32 {
   const oneWay = roundTrip >>> 1;
@@ -73,11 +82,13 @@ export function recover(c: u32, from: u32, to: u32, start: u32, firstFate: u32, 
   // The probe follows the last segment after two round trips (RFC 8985, 7.2).
   const probeWait = roundTrip << 1;
   let window = windowSegments(c, roundTrip, gap);
+  // The send tick of the first transmission that reaches the receiver.
   let deliveredAt: u32 = firstFate == ACK_LOST ? start : NO_TICK;
+  // The tick from which the sender sends nothing new.
   let stopsSendingAt: u32 = NO_TICK;
-  // The send time of the last later segment whose acknowledgement was lost. It inflates the measured round trip.
-  let timedSegmentAt: u32 = NO_TICK;
-  let attempt = FIRST_ATTEMPT;
+  // The send tick of the most recent later segment whose acknowledgement was lost.
+  let lostAckSentAt: u32 = NO_TICK;
+  let wordNumber = FIRST_WORD_NUMBER;
   let segmentSentAt = start;
   let expiresAt = start;
   // Each pass follows one transmission of the segment, and the later segments that may reveal its loss.
@@ -89,8 +100,8 @@ export function recover(c: u32, from: u32, to: u32, start: u32, firstFate: u32, 
     // Later segments leave every `gap` ticks, until one is acknowledged, the window is full or the timeout expires.
     for (; !isLossRevealed && inFlight < window && gap < expiresAt - lastSentAt; inFlight++) {
       lastSentAt += gap;
-      const laterFate = fateOf(c, from, to, lastSentAt, oneWay, postWord(c, from, attempt++));
-      if (laterFate == ACK_LOST) timedSegmentAt = lastSentAt;
+      const laterFate = fateOf(c, from, to, lastSentAt, oneWay, postWord(c, from, wordNumber++));
+      if (laterFate == ACK_LOST) lostAckSentAt = lastSentAt;
       isLossRevealed = laterFate == ACKED;
     }
     // A full window stops the sender, but no earlier than when the segment's acknowledgement is overdue.
@@ -99,9 +110,10 @@ export function recover(c: u32, from: u32, to: u32, start: u32, firstFate: u32, 
     }
     // Only the first transmission is followed by a probe.
     if (!isLossRevealed && segmentSentAt == start) {
-      // The probe for a single segment is that segment. It waits for a delayed acknowledgement too.
+      // If no later segment has left, the probe is a copy of the lost segment, and so it can deliver it. That probe
+      // waits for the whole timeout, because a receiver may delay its acknowledgement of a single segment.
       lastSentAt = inFlight > 1 ? earlierTick(lastSentAt + probeWait, expiresAt) : expiresAt;
-      const probeFate = fateOf(c, from, to, lastSentAt, oneWay, postWord(c, from, attempt++));
+      const probeFate = fateOf(c, from, to, lastSentAt, oneWay, postWord(c, from, wordNumber++));
       if (inFlight == 1 && probeFate != SEGMENT_LOST) deliveredAt = earlierTick(deliveredAt, lastSentAt);
       isLossRevealed = probeFate == ACKED;
       expiresAt = lastSentAt + timeout;
@@ -109,30 +121,40 @@ export function recover(c: u32, from: u32, to: u32, start: u32, firstFate: u32, 
     if (!isLossRevealed) break;
     // If only its acknowledgement was lost, the later acknowledgement covers the segment. Otherwise it is resent.
     if (deliveredAt != NO_TICK) {
-      return writeRecovery(c, start, deliveredAt, lastSentAt + roundTrip, stopsSendingAt, timedSegmentAt);
+      return writeRecovery(c, start, deliveredAt, lastSentAt + roundTrip, stopsSendingAt, lostAckSentAt);
     }
     // From now on a segment leaves only for each one that is acknowledged (RFC 6937). So the lost one shrinks the window.
     window--;
+    // Resend when the revealing acknowledgement is back, but not before the segment's own is overdue by reorderWait.
     segmentSentAt = roundTrip + (lastSentAt > segmentSentAt + reorderWait ? lastSentAt : segmentSentAt + reorderWait);
-    const fate = fateOf(c, from, to, segmentSentAt, oneWay, postWord(c, from, attempt++));
+    const fate = fateOf(c, from, to, segmentSentAt, oneWay, postWord(c, from, wordNumber++));
     if (fate != SEGMENT_LOST) deliveredAt = segmentSentAt;
     if (fate == ACKED || segmentSentAt - start >= getU32(c, BREAK_TICKS)) {
-      return writeRecovery(c, start, deliveredAt, segmentSentAt + roundTrip, stopsSendingAt, timedSegmentAt);
+      return writeRecovery(c, start, deliveredAt, segmentSentAt + roundTrip, stopsSendingAt, lostAckSentAt);
     }
   }
   // Nothing has revealed the loss. From now on only timeouts resend the segment.
   stopsSendingAt = earlierTick(stopsSendingAt, expiresAt);
   for (let wait = timeout; expiresAt - start < getU32(c, BREAK_TICKS); expiresAt += wait) {
-    const resendFate = fateOf(c, from, to, expiresAt, oneWay, postWord(c, from, attempt++));
+    const resendFate = fateOf(c, from, to, expiresAt, oneWay, postWord(c, from, wordNumber++));
     if (resendFate != SEGMENT_LOST) deliveredAt = earlierTick(deliveredAt, expiresAt);
     if (resendFate == ACKED) break;
     wait = doubleTimeout(c, wait);
   }
-  return writeRecovery(c, start, deliveredAt, expiresAt + roundTrip, stopsSendingAt, timedSegmentAt);
+  return writeRecovery(c, start, deliveredAt, expiresAt + roundTrip, stopsSendingAt, lostAckSentAt);
 }
 
-/** Makes the result of `recover`. Nothing is sent or acknowledged after the connection has broken. */
-function writeRecovery(c: u32, start: u32, deliveredAt: u32, acknowledged: u32, stopsSendingAt: u32, timedSegmentAt: u32): u32 {
+/**
+ * Writes the result of `recover` into the context, and returns its address. Each of its words is a tick, or NO_TICK if
+ * the event never happens. Nothing is delivered or acknowledged after the connection has broken.
+ *
+ *     GETS_THROUGH    the first transmission that reaches the receiver leaves
+ *     ACKNOWLEDGED    the acknowledgement reaches the sender
+ *     STOPS_SENDING   the sender stops sending new segments
+ *     TIMED_SEGMENT   a later segment leaves whose acknowledgement is lost. The sender measures that segment's round
+ *                     trip up to ACKNOWLEDGED, and so overestimates it.
+ */
+function writeRecovery(c: u32, start: u32, deliveredAt: u32, acknowledged: u32, stopsSendingAt: u32, lostAckSentAt: u32): u32 {
   const recovery = c + (RECOVERY << 2);
   const breaksAt = start + getU32(c, BREAK_TICKS);
   setU32(recovery, GETS_THROUGH, deliveredAt < breaksAt ? deliveredAt : NO_TICK);
@@ -141,7 +163,7 @@ function writeRecovery(c: u32, start: u32, deliveredAt: u32, acknowledged: u32, 
   // the latest, or already at `start` if the segment never got through.
   setU32(recovery, STOPS_SENDING,
     acknowledged < breaksAt ? stopsSendingAt : deliveredAt < breaksAt ? earlierTick(stopsSendingAt, breaksAt) : start);
-  setU32(recovery, TIMED_SEGMENT, timedSegmentAt);
+  setU32(recovery, TIMED_SEGMENT, lostAckSentAt);
   return recovery;
 }
 
@@ -171,7 +193,10 @@ export function acknowledgedAfterCut(c: u32, from: u32, to: u32, start: u32, rou
   return NO_TICK;
 }
 
-/** Estimates the window in segments. Under loss it stays near the amount in flight, as only a full window grows. */
+/**
+ * Estimates the congestion window in segments. Losses shrink a window, and it grows back only while it is full. So it
+ * settles near what the traffic keeps in flight, or at what the loss rate allows (LOSS_WINDOW bytes), if that is less.
+ */
 function windowSegments(c: u32, roundTrip: u32, gap: u32): u32 {
   if (getU32(c, LOSS_BELOW) == 0) return WINDOW_FIRST;
   const neededByTraffic = WINDOW_LEAST + div32(roundTrip, gap == 0 ? 1 : gap);
