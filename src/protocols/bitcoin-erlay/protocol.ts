@@ -41,14 +41,19 @@ const parameters = {
   ),
 };
 
-/** Simulated messages carry the whole set instead of a sketch, but are counted at the size of the real message. */
+/**
+ * Both ends of a link collect transaction ids in a set. To reconcile the sets, one end sends a sketch: a summary from
+ * which the other can decode their difference, if the sketch has at least as many elements as that difference.
+ * Simulated messages carry the whole set (`withItems`) instead, but are counted at the size of the real message.
+ */
 const model: Model<keyof typeof parameters> = {
   extends: transactionModel,
-  // The index of the dialled link that is reconciled next.
+  // A node reconciles its outbound links in rotation. `turns` is the index of the next one.
   node: { turns: "u32" },
-  // The set to reconcile, and the expected difference as a share of the smaller set.
+  // `set` has the ids to reconcile. `q` is the expected difference as a share of the smaller set, times 32,767.
   link: { set: "Items", q: "u32" },
   // The messages of BIP 330; `kinds` below says what each is. `elements` is the number of sketch elements.
+  // `isExtension` marks the reply to `reqsketchext`.
   messages: {
     reqrecon: { ...withItems, q: "u32" },
     sketch: { ...withItems, elements: "u32:31", isExtension: "bool:1" },
@@ -56,6 +61,7 @@ const model: Model<keyof typeof parameters> = {
     reconcildiff: withItems,
   },
   timers: { round: {} },
+  // The timer also fires while its node is down, so that rounds resume afterwards.
   whileDown: ["round"],
 };
 

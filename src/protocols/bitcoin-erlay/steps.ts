@@ -3,9 +3,21 @@
  * - A few links get an id in an inv, as without Erlay (steps/fanout.ts). On the other links both ends collect ids in a set.
  * - In each round the end that dialled asks for a sketch of the other set. The sketch is as long as the expected difference.
  * - With the difference each end announces what the other lacks. A sketch that is too short is extended once.
+ *
+ *     initiator (dialled the link)      responder
+ *       reqrecon      ---->
+ *                     <----  sketch
+ *       reqsketchext  ---->                     only if the sketch was too short
+ *                     <----  sketch
+ *       inv           ---->                     the ids that the responder lacks
+ *       reconcildiff  ---->
+ *                     <----  inv                the ids that the initiator lacks
+ *
  * Sketches are not decoded: a message carries the set itself, and succeeds when the true difference fits its capacity.
- * Sets hold transactions ("items") by slots, which are reused. Each message carries `retired`, the number of items
- * whose slots had been freed when it was sent, so that the receiver can drop those freed since.
+ *
+ * A set of transactions (`Items`) is a bit set. A new transaction reuses the bit ("slot") of an old one, which is then
+ * "retired". Each message carries `retired`, the number of transactions retired when it was sent, so that the receiver
+ * can drop those that were retired while it was in flight.
  */
 import { openItems, retireItems, retiredItems } from "../../../assembly/internal";
 import { fireCallersClock, firedLink, restartDialledClocks, takeQueue } from "../shared/steps/inv-clocks";
@@ -27,9 +39,15 @@ const Q_ONE: f64 = 32767.0;
 /** The size of a short transaction id, which is also that of a sketch element. */
 const SHORT_BYTES: u32 = 4;
 const REQUEST_BYTES: u32 = 4;
+/** The size of a `reconcildiff` message without its short ids. */
+const DIFF_FIXED_BYTES: u32 = 2;
 
 // --- Queues and sets
+//
+// A link's queue is the ids that the node has, and that are not yet in `link.known`. It is emptied when the link's
+// Poisson clock fires. Each dialled (outbound) link has its own clock, and all callers (inbound links) share one.
 
+/** One timer stands for the clocks of `m.clocks` dialled links. `firedLink` draws the link whose clock has fired. */
 export function onDialledClock(node: Node, m: DialledClock): void {
   const link = firedLink(node, m.clocks) as Link | null;
   if (link != null) announce(node, link);
@@ -38,7 +56,7 @@ export function onDialledClock(node: Node, m: DialledClock): void {
 export function onCallersClock(node: Node): void {
   if (fireCallersClock(node)) for (const link of node.callers) announce(node, link);
 }
-/** Sends the queue of a link as an inv, or moves it into the link's set. */
+/** Empties a link's queue. The ids to flood are sent as an inv, and the others move into the link's set. */
 function announce(node: Node, link: Link): void {
   const items = scratch.items;
   if (!takeQueue(node, link, items)) return;
@@ -52,7 +70,7 @@ function splitFloodedFromSet(node: Node, link: Link, items: Items): void {
   scratch.rest.deleteAll(items);
   link.set.addAll(scratch.rest);
 }
-/** With `setsAtOnce`, moves queued ids straight into the reconciliation set. Only flooded ids wait for the link's timer. */
+/** With `setsAtOnce`, moves queued ids straight into the link's set. Only flooded ids wait for the link's clock. */
 function fillSet(node: Node, link: Link): void {
   if (!settings.setsAtOnce || !takeQueue(node, link, scratch.items)) return;
   splitFloodedFromSet(node, link, scratch.items);
@@ -62,7 +80,7 @@ function fillSet(node: Node, link: Link): void {
 
 // --- Rounds
 
-/** Asks the next dialled peer that supports Erlay for a sketch. */
+/** The initiator asks for a sketch, over the next of its dialled links that reconciles. */
 export function onRound(node: Node): void {
   // Rounds stop `settleMs` after the last transaction.
   if (now > ticks(settings.interval * (settings.items - 1.0) + settings.settleMs)) return;
@@ -81,11 +99,11 @@ export function onRound(node: Node): void {
 }
 /** Ticks between a node's reconciliation rounds, which rotate over its outbound links; 0 if no link reconciles. */
 function roundTicks(node: Node): u32 {
-  const flooding = settings.variant == Variant.backup ? settings.floodLinks : 0;
-  if (node.dialled.length <= flooding) return 0;
-  return Math.max(1, ticks(settings.roundMs / (node.dialled.length - flooding)));
+  const floodOnlyLinks = settings.variant == Variant.backup ? settings.floodLinks : 0;
+  if (node.dialled.length <= floodOnlyLinks) return 0;
+  return Math.max(1, ticks(settings.roundMs / (node.dialled.length - floodOnlyLinks)));
 }
-/** The peer sends a sketch of its set, and empties the set. If either set is empty, the sketch is empty. */
+/** The responder sends a sketch of its set, and empties the set. If either set is empty, the sketch is empty. */
 export function onReqrecon(node: Node, m: Reqrecon): void {
   const link = m.link;
   countMessage(node);
@@ -96,6 +114,7 @@ export function onReqrecon(node: Node, m: Reqrecon): void {
   sendSketch(node, link, link.set, capacity, false);
   link.set.clear();
 }
+/** The responder has already emptied its set, so the request brings that set back in `m.items`. */
 export function onReqsketchext(node: Node, m: Reqsketchext): void {
   countMessage(node);
   sendSketch(node, m.link, m.items, m.elements, true);
@@ -128,19 +147,24 @@ export function onSketch(node: Node, m: Sketch): void {
   const toAnnounce = scratch.items;
   toAnnounce.copy(link.set);
   if (isDecoded) toAnnounce.deleteAll(m.items);
-  // So far `m.items` was the peer's set. It is now reduced to the ids that only the peer has, and sent back for the
-  // peer to announce. After a failed decoding the peer announces the same ids: its set without this node's inv.
-  m.items.deleteAll(link.set);
+  // The responder's set is reduced in place to the ids that this node's set lacks.
+  const toRequest = m.items;
+  toRequest.deleteAll(link.set);
   link.set.clear();
   sendInv(node, link, toAnnounce);
   countMessage(node);
-  const bytes = 2 + (isDecoded ? m.items.count() * SHORT_BYTES : 0);
-  node.send.reconcildiff(link, { retired: retiredItems(c), items: m.items }, { bytes });
+  // After a failed decoding the real message lists no ids, so they cost no bytes. A real responder then announces its
+  // set without the ids of the inv above, which is `toRequest` again.
+  const bytes = DIFF_FIXED_BYTES + (isDecoded ? toRequest.count() * SHORT_BYTES : 0);
+  node.send.reconcildiff(link, { retired: retiredItems(c), items: toRequest }, { bytes });
 }
+/** The responder announces the ids that the initiator lacks. */
 export function onReconcildiff(node: Node, m: Reconcildiff): void {
   countMessage(node);
   sendInv(node, m.link, m.items);
 }
+
+// --- Engine hooks
 
 export function start(): void {
   startTransactions();
@@ -149,19 +173,20 @@ export function start(): void {
 export function eachTick(): void {
   createTransactions();
   if (now != 0) return;
+  // Each node's first round comes at a random time within its first interval.
   for (const node of shard.nodes) {
     const interval = roundTicks(node);
     if (interval != 0 && supportsErlay(node)) node.inTicks.round(1 + node.drawBelow(FIRST_ROUND_STREAM, interval));
   }
 }
 export function beforeMessages(): void {
-  // A link has two sets of items: `known` and `set`.
+  // Frees the slots that this tick's new transactions reuse. Each link has 2 sets to clear: `known` and `set`.
   retireItems(c, 2);
 }
 export function onMessage(node: Node, m: Message): void {
   // Ids that the peer announces need no reconciliation.
   if (m.kind == Kind.inv) m.link.set.deleteAll((m as Inv).items);
-  // `openItems` drops the items whose slots were freed while the message was in flight. These three timers have none.
+  // `openItems` drops the transactions that were retired while the message was in flight. These timers carry none.
   if (m.kind != Kind.dialledClock && m.kind != Kind.callersClock && m.kind != Kind.round) openItems(c, m);
   deliver(node, m);
 }

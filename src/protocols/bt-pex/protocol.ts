@@ -15,10 +15,13 @@ const FIRST_MAX = 100;
 const HEADER_BYTES = 40;
 const PERIODS_PER_HOUR = 60;
 /**
- * Connected components (`parts`) are counted by electing one leader in each; see steps/exchange.ts. News of a leader
- * takes minutes to spread, so the measure is the minimum over this many final steps.
+ * To count the connected components of the swarm (`parts`), the peers of each component elect a leader: the one with
+ * the smallest random "election id". There are too many leaders until the news has spread, which takes minutes. So the
+ * measure is the minimum over this many final measuring steps.
  */
 const STEPS_TO_AGREE = 100;
+/** The longest delay that the engine's timers support. It is long enough for a peer that comes back after days. */
+const TIMER_TICKS_MAX = 4_194_303;
 
 const parameters = {
   connections: whole("maximum connections per peer", [50, 4, 200], "peers"),
@@ -76,27 +79,32 @@ const parameters = {
 } as const;
 type Name = keyof typeof parameters;
 
-/**
- * Counters of the current state. `observers`: peers that are up. `members`: those in the swarm. `known`: addresses that
- * they could dial. `looked`: sampled connections. `gone`: those whose other end is down.
- */
+/** Counters of the current state. */
 const NOW = [
-  "observers",
-  "members",
-  "connections",
-  "known",
-  "alone",
-  "leaders",
-  "looked",
-  "gone",
+  "observers", // peers that are up
+  "members", // those of them that have joined the swarm
+  "connections", // open connections, summed over the members
+  "known", // addresses that the members could dial
+  "alone", // members without a connection
+  "leaders", // connected members that consider themselves the leader of their component
+  "looked", // sampled connections
+  "gone", // those of them whose other end is down
 ] as const;
-/**
- * Counters that accumulate over the trial. `came`: measured newcomers. `settled`: those that got enough connections.
- * `named`: peers in the first list of a connection. `common`: those that the receiver was already connected to.
- */
-const SUMS = ["came", "settled", "dials", "failed", "refused", "named", "common"] as const;
+/** Counters that accumulate over the trial. */
+const SUMS = [
+  "came", // measured newcomers
+  "settled", // those of them that got enough connections
+  "dials", // connection attempts
+  "failed", // dials that timed out
+  "refused", // dials that were refused
+  "named", // peers listed in the first PEX message of a connection
+  "common", // those of them that the receiver was already connected to
+] as const;
 
-/** A peer's state during one stay in the swarm. */
+/**
+ * A peer's state during one stay in the swarm. In the types, `T?` may be null, `T:5` takes five bits, and `T[n]` is a
+ * list whose length is a number, a parameter or one of the model's `sizes`.
+ */
 const session = {
   isMember: "bool:1",
   // Whether the timer dialDue is running.
@@ -106,7 +114,7 @@ const session = {
   // The number of open connections, and of unanswered dials.
   connected: "u32",
   awaited: "u32",
-  // The number of candidates that may be dialled now (`known`), and that are backing off (`resting`).
+  // The number of `candidates` (see `row`) that may be dialled now (`known`), and that are backing off (`resting`).
   known: "u32",
   resting: "u32",
   // Dials that a newcomer may still make without waiting for the timer.
@@ -122,35 +130,45 @@ const session = {
   lost: `Node[${LOST_MAX}]`,
   slots: "Slot[connections]",
 };
+/** The part of a peer's state that is stored side by side in memory. */
 const row = {
   ...session,
+  // The addresses that the peer has stored for later dials, and the backoff state of each.
   candidates: "Node[candidates]",
   retries: "Retry[candidates]",
-  // An alias at offset 0, which covers all the session fields above as one record.
+  // A second view of the session fields above, which start at offset 0. It lets the steps clear them with one call.
   session: "Session @0",
 };
 const model: Model<Name> = {
   sizes: {
+    // The list `linked` is searched four entries at a time, so its length is rounded up to a multiple of 4.
     linkedCapacity: ({ parameters: given }) => 4 * Math.ceil(given.connections / 4),
+    // The most peers in one PEX message: added plus dropped.
     peerCapacity: ({ parameters: given }) => Math.min(given.connections, FIRST_MAX) + LOST_MAX,
   },
   types: {
-    // A connection slot. `isAwaited`: the peer was dialled and has not answered. `hasList`: it was sent the full list
-    // of connections. `made` and `heard` are the ticks at which the connection began and was last heard from.
+    // A slot holds a connection or an unanswered dial.
     Slot: {
-      peer: "Node?:28",
-      isAwaited: "bool:1",
-      hasList: "bool:1",
-      made: "u32",
-      heard: "u32",
-      failures: "u16",
-      accepted: "u16",
+      peer: "Node?:28", // null in a free slot
+      isAwaited: "bool:1", // the peer was dialled and has not answered
+      hasList: "bool:1", // the peer was sent the full list of connections
+      made: "u32", // the tick at which the dial or the connection began
+      heard: "u32", // the tick at which the peer was last heard from
+      failures: "u16", // earlier dials to the peer that timed out
+      accepted: "u16", // addresses accepted from the peer, limited by the parameter `accepted`
     },
     Retry: { failures: "u32", dueAt: "u32" },
     Session: session,
   },
-  node: { rows: row, linked: "Node?[linkedCapacity]", weakness: "u32[connections] scratch" },
+  node: {
+    rows: row,
+    // A compact copy of each slot's peer, for fast searches.
+    linked: "Node?[linkedCapacity]",
+    // A score for each slot. When a connection must be closed, it is the one with the highest score.
+    weakness: "u32[connections] scratch",
+  },
   tallies: { tallies: f64s(SUMS) },
+  // Temporary lists of a peer's new connections and of all its connections. A peer has at most 200.
   scratch: { gained: "Node[200]", all: "Node[200]" },
   messages: {
     dial: {},
@@ -178,12 +196,16 @@ const counters = new Counters({
   series: (at) => ({ parts: at("leaders") }),
 });
 
+/** Declares the time within which the share `quantile` of all measured newcomers had enough connections. */
 const connectedTime = (quantile: number, shareText: string) =>
   counters.formula(
     (at, settings) => {
-      // The histogram lacks the newcomers that never got enough connections.
-      const connected = ratio(at("settled"), at("came"));
-      return quantile <= connected ? histogramOf(settings).quantile(quantile / connected) : NaN;
+      // The histogram has only the newcomers that got enough connections, so the quantile is rescaled to them. If 80 %
+      // did, the median of all newcomers is the quantile 0.5 / 0.8 of the histogram, and 90 % is never reached.
+      const settledShare = ratio(at("settled"), at("came"));
+      return quantile <= settledShare
+        ? histogramOf(settings).quantile(quantile / settledShare)
+        : NaN;
     },
     {
       unit: "ms",
@@ -274,8 +296,7 @@ export default defineProtocol({
   },
   timers: ["dialDue", "comes"],
   model,
-  // Long enough for a peer that comes back after days.
-  timerTicks: () => 4_194_303,
+  timerTicks: () => TIMER_TICKS_MAX,
   fields: () => [
     modelField("rows"),
     modelField("linked", { digest: false }),

@@ -27,7 +27,10 @@ export function onTurn(node: Node): void {
 function scheduleJoin(node: Node, tick: u32): void {
   node.inTicks.comes(timerDelayUntil(tick), { tick });
 }
-/** The timer `comes`: a peer joins the swarm at `m.tick`. A long wait takes several timers. */
+/**
+ * Handles the timer `comes`: the peer joins the swarm at `m.tick`. A timer's delay is limited, so it may fire before
+ * that tick, and is then set again.
+ */
 export function onComes(node: Node, m: Comes): void {
   if (m.tick > now) {
     scheduleJoin(node, m.tick);
@@ -47,10 +50,12 @@ export function beforeMessages(): void {
   if (now == 0) for (const node of shard.nodes) scheduleJoin(node, firstJoinTick(node));
 }
 
+/** Tells the engine the next tick at which a node has its periodic turn, so that it does not skip that tick. */
 export function nextWork(): u32 {
   return nextTurn(c, 0);
 }
 
+/** Adds this shard's peers to `cells`, the counters of the current measuring step. protocol.ts lists them. */
 export function measure(): void {
   // A period has ten measuring steps.
   const step = Math.floor((now * 10) / period);
@@ -62,7 +67,8 @@ export function measure(): void {
     cells.connections += node.connected;
     cells.known += node.known;
     if (node.connected == 0) cells.alone++;
-    // Each connected component has one leader (steps/exchange.ts), so this counts the components.
+    // Each connected component elects one leader (steps/exchange.ts). Counting the peers that have elected themselves
+    // counts the components.
     else if (node.leader == electionIdOf(node)) cells.leaders++;
     if (canFail && (node + step) % SAMPLE_EVERY == 0) countDeadConnections(node);
   }

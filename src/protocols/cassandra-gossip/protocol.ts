@@ -1,4 +1,10 @@
-/** Cassandra's gossip and failure detection; its steps are in steps.ts. */
+/**
+ * Cassandra's gossip and failure detection; its steps are in steps.ts.
+ *
+ * Nodes ("endpoints") exchange the versions of each other's heartbeats in three messages: SYN, ACK and ACK2. The model
+ * stores versions only for a sample of the nodes, the tracked nodes or `subjects`. A node considers an endpoint down
+ * when phi, a suspicion level that grows with the endpoint's silence, exceeds a threshold.
+ */
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
 import type { Series } from "../protocol.js";
@@ -24,6 +30,7 @@ import { ALARM_IS_RAISED, PHI_IS_TRUE } from "../shared/laws.js";
 const MESSAGE_BYTES = 60;
 /** A version is generation * GENERATION + heartbeats. A node's generation starts at 1 and grows with each restart. */
 const GENERATION = 2 ** 18;
+/** Measures are sampled in steps. A series has one value per step. */
 const STEPS_PER_PERIOD = 10;
 const TALLIES = ["handled", "handledBySeeds", "synBytes", "ackBytes", "ack2Bytes"] as const;
 
@@ -32,18 +39,25 @@ type Values = readonly number[];
 const model: Model = {
   extends: arrivalModel,
   types: {
-    // steps/versions.ts defines the flag bits above the version.
+    // A message has one entry per tracked node: 26 bits of version, and 6 bits for the flags of steps/versions.ts.
     Entry: { version: "u32:26", _flags: "u32:6" },
     Entries: "Entry[subjects]",
     // How many endpoints a node believes to be live or unreachable. `downSubjects` counts the tracked nodes that it
     // considers down, and `noticedShare` is the share of the real failures that it has noticed.
     View: { live: "f64", unreachable: "f64", noticedShare: "f64", downSubjects: "u32" },
   },
-  // When a node last checked phi (its suspicion level of each endpoint), and when it last noticed its own pause.
-  node: { checked: "u16 scratch", stood: "u16 scratch" },
-  shard: { reach: "u32[2] scratch", view: "View scratch" },
+  node: {
+    checked: "u16 scratch", // when the node last checked phi
+    stood: "u16 scratch", // when it last noticed that it had been paused itself
+  },
+  shard: {
+    reach: "u32[2] scratch", // a cache for counting the nodes that an outage has made unreachable
+    view: "View scratch", // the view of the node whose turn it is
+  },
   tallies: arrivalTallies(TALLIES),
+  // Temporary sets of tracked nodes: those that a node knows, and those that are newer or older in a message.
   scratch: { known: "Subjects", newer: "Subjects", older: "Subjects" },
+  // "@4" starts a member at word 4 of the message. A message that is declared as the name of another has its members.
   messages: {
     syn: { entries: "Entries @4" },
     ack: "syn",
@@ -51,6 +65,7 @@ const model: Model = {
     echo: { subject: "u32" },
     echoReply: "echo",
   },
+  // The messages that deliver new versions.
   copies: ["ack", "ack2"],
 };
 
@@ -68,7 +83,10 @@ export function restartKnown(version: Values, known: Values): number | null {
   return hasRestarted && end >= 0 ? end - start : null;
 }
 
-/** Steps from the last return of node 0 until nobody believes it to be down any more. */
+/**
+ * Steps from the last return of node 0 until nobody believes it to be down any more. For each step, `firstIsDown` is 1
+ * while node 0 is down, and `firstBelievers` is the number of nodes that believe so.
+ */
 export function restartUp({ firstIsDown = [], firstBelievers = [] }: Series): number | null {
   const start = firstIsDown.findLastIndex(
     (down, step) => down === 0 && firstIsDown[step - 1] === 1,
@@ -78,10 +96,15 @@ export function restartUp({ firstIsDown = [], firstBelievers = [] }: Series): nu
   return end < 0 ? null : end - start;
 }
 
-// Names that start with "first" describe node 0, whose heartbeats are used to measure how fast news spreads: its own
-// version, its oldest version at any other node, the number of nodes that believe it down, and whether it is down.
 const counters = new Counters({
-  names: [...TALLIES, "firstVersion", "firstKnown", "firstBelievers", "firstDown"],
+  names: [
+    ...TALLIES,
+    // "first" means node 0, whose heartbeats are used to measure how fast news spreads.
+    "firstVersion", // its own version
+    "firstKnown", // its oldest version at any other node
+    "firstBelievers", // the number of nodes that believe it to be down
+    "firstDown", // 1 while it is down
+  ],
   maxima: ["firstVersion"],
   minima: ["firstKnown"],
   series: (at, { nodes }) => ({
@@ -175,7 +198,8 @@ export default defineProtocol({
   endless: true,
   length: detectorLength,
   timing: {
-    // The mean heartbeat interval is at most two periods, which bounds the time for phi to reach the threshold.
+    // The periods that a trial must last after a fault, until the timeouts have expired. Phi reaches the threshold
+    // after a silence of threshold * ln 10 mean heartbeat intervals, and that mean is at most 2 periods.
     settles: ({ parameters: given }) =>
       SPREAD_PERIODS + Math.max(2 * Math.LN10 * given.threshold, given.clientTimeout),
     calmNodeRounds: CALM_NODE_ROUNDS / 2,

@@ -5,42 +5,52 @@
  */
 import { Link, Node, Sendcmpct, settings } from "../model";
 
-const FIRST_PEER_STREAM: u32 = 0x20000;
+/** The id of the random stream that chooses the initial fast peers. */
+const INITIAL_PEERS_STREAM: u32 = 0x20000;
 const SENDCMPCT_BYTES: u32 = 9;
 
-/** The initial high-bandwidth peers are chosen among the outbound peers. */
+/** Fills the list at the start of a trial, with consecutive outbound peers from a random position. */
 export function askFirstPeers(node: Node): void {
-  const dialled = node.dialled.length;
-  if (dialled == 0) return;
-  const start = node.drawBelow(FIRST_PEER_STREAM, dialled);
-  for (let index = 0; index < Math.min(settings.highBandwidth, dialled); index++) {
-    promoteToFastPeer(node, node.dialled[(start + index) % dialled]);
+  const dialledCount = node.dialled.length;
+  if (dialledCount == 0) return;
+  const start = node.drawBelow(INITIAL_PEERS_STREAM, dialledCount);
+  for (let index = 0; index < Math.min(settings.highBandwidth, dialledCount); index++) {
+    promoteToFastPeer(node, node.dialled[(start + index) % dialledCount]);
   }
 }
-/** Moves a link to the end of the node's list, and tells the peers that enter or leave it. */
+/**
+ * Moves a link to the end of the node's list. A `sendcmpct` message tells a peer that it enters or leaves the list.
+ * The list has a fixed length, and its free entries are nulls at the end:
+ *
+ *     [A, null, null]  promote B  [A, B, null]
+ *     [A, B, C]        promote A  [B, C, A]
+ *     [A, B, C]        promote D  [B, C, D]     A is evicted
+ */
 export function promoteToFastPeer(node: Node, link: Link): void {
   const list = node.fastPeers;
   if (list.length == 0 || !settings.compact) return;
-  // Find the link, or else the first free entry. Free entries are null, and come last.
-  let index = 0;
-  while (index < list.length && list[index] != null && list[index] != link) index++;
-  const isNew = index == list.length || list[index] == null;
-  if (index == list.length) {
-    // The list is full. Evict the first peer, or the second if that would replace the only outbound peer by an inbound one.
-    index = list.length > 1 && isFirstOnlyDialled(node) && !node.dialled.has(link) ? 1 : 0;
-    node.send.sendcmpct(list[index]!, { isWanted: false }, { bytes: SENDCMPCT_BYTES });
+  // `gap` is the entry that may be overwritten: the link's own, or else a free one, or else that of an evicted peer.
+  let gap = 0;
+  while (gap < list.length && list[gap] != null && list[gap] != link) gap++;
+  const mustEvict = gap == list.length;
+  const isNew = mustEvict || list[gap] == null;
+  if (mustEvict) {
+    const sparesFirst = list.length > 1 && isOnlyDialledPeerFirst(node) && !node.dialled.has(link);
+    gap = sparesFirst ? 1 : 0;
+    node.send.sendcmpct(list[gap]!, { isWanted: false }, { bytes: SENDCMPCT_BYTES });
   }
-  // Close the gap at `index`.
-  for (; index + 1 < list.length && list[index + 1] != null; index++) list[index] = list[index + 1];
-  list[index] = link;
+  // The later peers move forward by one, which moves the gap behind the last of them.
+  for (; gap + 1 < list.length && list[gap + 1] != null; gap++) list[gap] = list[gap + 1];
+  list[gap] = link;
   if (isNew) node.send.sendcmpct(link, { isWanted: true }, { bytes: SENDCMPCT_BYTES });
 }
-/** Whether the first peer is the only outbound one. The list must be full. */
-function isFirstOnlyDialled(node: Node): bool {
-  let dialled = 0;
-  for (const link of node.fastPeers) if (node.dialled.has(link!)) dialled++;
-  return dialled == 1 && node.dialled.has(node.fastPeers[0]!);
+/** Whether the list has exactly one outbound peer, and that peer comes first. The list must be full. */
+function isOnlyDialledPeerFirst(node: Node): bool {
+  let dialledCount = 0;
+  for (const link of node.fastPeers) if (node.dialled.has(link!)) dialledCount++;
+  return dialledCount == 1 && node.dialled.has(node.fastPeers[0]!);
 }
+/** A peer has added this node to its list, or evicted it. The node pushes new blocks over links with `wantsAtOnce`. */
 export function onSendcmpct(node: Node, m: Sendcmpct): void {
   m.link.wantsAtOnce = m.isWanted;
 }

@@ -1,7 +1,9 @@
 /**
- * Mining, and the measurement of block delays. Miners are spread over the nodes with inbound connections, and block
- * intervals are exponentially distributed. Each node tracks recent blocks in a bit set, where a new block reuses the
- * oldest slot.
+ * Mining, and the measurement of block delays. Miners run on nodes with inbound connections (`callers`), and block
+ * intervals are exponentially distributed.
+ *
+ * Sets of blocks, such as `node.have`, are bit sets of the last SLOTS blocks. A block's bit is its "slot", and a new
+ * block reuses the oldest slot.
  */
 import { MORTAL, drawWait, getU32, noteValue, toMs } from "../../../../assembly/internal";
 import { Found, Node, c, cells, nodes, now, origin, seeded, settings, shard, ticks } from "../model";
@@ -11,17 +13,19 @@ const MINER_STREAM: u32 = 0x80000000;
 /** The id of the random clock that all miners share. No node's clock has this id. */
 const MINING_CLOCK: u32 = 0xffff;
 const NO_NODE: u32 = 0xffffffff;
+const DELAY_HISTOGRAM: u32 = 0;
 
 export function slotOf(block: Found): u32 {
   return block.number % SLOTS;
 }
-/** The first block is mined after the nodes know which peers want blocks at once. */
+/** Schedules the first block one second into the trial, so that nodes can first agree on their high-bandwidth peers. */
 export function start(): void {
   shard.blocksFound = 0;
   shard.nextBlockAt = ticks(1000);
 }
 /**
- * Fills `block` with the next block. All shards agree on it.
+ * Mines the next block, and writes it to `block`. Every shard calls this, and draws the same time and the same miner.
+ * The first block is mined by the scenario's `origin` node, and each later one by a random miner.
  * @returns its miner, or null if the miner is in another shard
  */
 export function findBlock(block: Found): Node | null {
@@ -35,9 +39,12 @@ export function findBlock(block: Found): Node | null {
   block.height = miner.height + 1;
   return miner;
 }
-/** Miners are evenly spaced by id. Each runs on the next node that has inbound connections. */
-function minerNode(miner: u32): Node {
-  let index = Math.floor((1.0 * miner * nodes.length) / settings.miners) % nodes.length;
+/**
+ * The node on which a miner runs. Miners have evenly spaced home ids: 0, 25, 50 and 75 for 4 miners among 100 nodes.
+ * A miner runs on the first node with inbound connections at or after its home id.
+ */
+function minerNode(minerIndex: u32): Node {
+  let index = Math.floor((1.0 * minerIndex * nodes.length) / settings.miners) % nodes.length;
   for (let tried = 0; tried < nodes.length && nodes[index].callers.length == 0; tried++) index = (index + 1) % nodes.length;
   return nodes[index];
 }
@@ -52,33 +59,36 @@ function clearSlot(slot: u32): void {
 }
 
 // --- Measures
+//
+// `shard.covered` counts the (node, block) pairs in which the node has the block.
+// - If nodes cannot fail, `countHolder` counts a pair as soon as the node gets the block.
+// - If they can, only nodes that are up may count, so a pair is counted as late as possible: by `clearSlot` when the
+//   block loses its slot, or by `measure` while it still has one.
 
-/**
- * Whether nodes can fail in this run. It decides how `shard.covered`, the number of (node, block) pairs in which the
- * node has the block, is counted: without failures, as a node gets a block; with failures, over the live nodes only,
- * when the block's slot is reused (`measure` adds the blocks that are still in their slots).
- */
 function canFail(): bool {
   return getU32(c, MORTAL) != 0;
 }
+/** Called when a node stores a block. */
 export function countHolder(): void {
   if (!canFail()) shard.covered++;
 }
 export function countDelivery(block: Found): void {
   const ms = toMs(c, now - block.born);
-  noteValue(c, 0, ms);
+  noteValue(c, DELAY_HISTOGRAM, ms);
   shard.deliveries++;
   shard.delayMs += ms;
 }
 /** If the node is a miner, records how long it kept mining on the previous block before it validated this one. */
 export function countMiner(node: Node, block: Found): void {
   if (now == block.born || node.callers.length == 0) return;
-  // Inverts minerNode: the only candidate is the last miner whose evenly spaced id is at most that of the node.
+  // If any miner runs on this node, then so does the last miner whose home id is at most the node's id. That is the
+  // largest index with index * nodes / miners < node + 1. With 4 miners among 100 nodes, it is 1 for nodes 25 to 49.
   const candidateMiner = Math.floor(((node + 1.0) * settings.miners - 1.0) / nodes.length);
   if (minerNode(candidateMiner) != node) return;
   shard.minerChecks++;
   shard.minerDelayMs += toMs(c, now - block.born);
 }
+/** Adds this shard's totals to `cells`, the counters from which the measures are computed. */
 export function measure(): void {
   let covered = shard.covered;
   for (const node of shard.nodes) {

@@ -1,9 +1,10 @@
 /**
- * Which links of a node still flood with Erlay.
+ * Decides which links flood a transaction ("item") with Erlay, and which reconcile it. `node.dialled` are a node's
+ * outbound links, and `node.callers` its inbound links. There are three variants:
  * - hybrid: each transaction goes to invToDialled dialled peers and a share of the inbound peers. The links differ for
  *   each transaction.
  * - backup: the first floodLinks dialled links flood everything, in both directions. The others only reconcile.
- * - paper: a reachable node floods to its first floodLinks dialled peers.
+ * - paper: a node with inbound links floods to its first floodLinks dialled peers. Other nodes only reconcile.
  */
 import { isChosen } from "../../../../assembly/internal";
 import { Items, Link, Node, Variant, c, seeded, settings } from "../model";
@@ -19,8 +20,9 @@ export function supportsErlay(node: Node): bool {
 export function reconciles(node: Node, link: Link): bool {
   if (!supportsErlay(node) || !supportsErlay(link.peer)) return false;
   if (settings.variant != Variant.backup) return true;
-  // Both ends use the link's index at the dialling node, so they agree.
-  return (node.dialled.has(link) ? linkIndex(node, link) : linkIndex(link.peer, link.mirror)) >= settings.floodLinks;
+  // Both ends use the link's index at the node that dialled, so they agree. `link.mirror` is the peer's end.
+  const indexAtDialler = node.dialled.has(link) ? linkIndex(node, link) : linkIndex(link.peer, link.mirror);
+  return indexAtDialler >= settings.floodLinks;
 }
 /** Filters `items` to those that a reconciling link still floods. */
 export function keepFlooded(node: Node, link: Link, items: Items): void {
@@ -28,18 +30,19 @@ export function keepFlooded(node: Node, link: Link, items: Items): void {
     for (const item of items) if (!isFanout(node, link, item)) items.delete(item);
     return;
   }
-  // backup: a reconciling link floods nothing. paper: only a reachable node (one with inbound links) floods.
+  // backup: a reconciling link floods nothing. paper: a flood link floods everything, if the node has callers.
   const isFloodLink = node.dialled.has(link) && linkIndex(node, link) < settings.floodLinks;
   if (settings.variant == Variant.backup || !isFloodLink || node.callers.length == 0) items.clear();
 }
 /** hybrid: whether the link floods the item. Of the dialled links, `invToDialled` in a row do, from a random start. */
 function isFanout(node: Node, link: Link, item: u32): bool {
   if (!node.dialled.has(link)) return isChosen(c, link, FANOUT_STREAM + item, settings.invToCallers);
-  const dialled = node.dialled.length;
-  const start = seeded.below(FANOUT_STREAM, item, node, dialled);
-  return (linkIndex(node, link) + dialled - start) % dialled < settings.invToDialled;
+  const dialledCount = node.dialled.length;
+  const start = seeded.below(FANOUT_STREAM, item, node, dialledCount);
+  const distanceFromStart = (linkIndex(node, link) + dialledCount - start) % dialledCount;
+  return distanceFromStart < settings.invToDialled;
 }
-/** The link's position among the node's links, whose ids are consecutive. */
+/** The link's position among the node's links. Links are consecutive numbers, and the dialled ones come first. */
 function linkIndex(node: Node, link: Link): u32 {
   return link - node.links[0];
 }

@@ -6,20 +6,24 @@
 import { toMs } from "../../../../assembly/internal";
 import { Bucket, Items, Link, Node, c, now, scratch, settings, sizes } from "../model";
 
-/** Tokens per transaction. `bucket.lacks` is the number of tokens missing from a full bucket. */
+/** A full bucket has the tokens for `settings.limitBurst` transactions. `bucket.lacks` counts the missing tokens. */
 const TOKENS_PER_TX: u32 = 1000;
+/** Indexes into `node.buckets`: outbound links, and inbound links. */
+const DIALLED_BUCKET: u32 = 0;
+const CALLERS_BUCKET: u32 = 1;
 
 /**
- * Moves rate-limited ids from `items` back to the link's queue.
+ * Applies the limit to `items`, the ids that a link is about to announce. Those beyond it go back to the link's queue.
  * @returns whether any id was held back
  */
 export function holdBack(node: Node, link: Link, items: Items): bool {
   const isDialled = node.dialled.has(link);
   const perSecond = isDialled ? sizes.dialledLimit : sizes.callersLimit;
   if (perSecond == 0) return false;
-  const bucket = node.buckets[isDialled ? 0 : 1];
+  const bucket = node.buckets[isDialled ? DIALLED_BUCKET : CALLERS_BUCKET];
   refill(bucket, perSecond);
   // A transaction costs tokens once per bucket: after its release, all links of that direction may announce it.
+  // `held` starts as the ids that are not released yet, and then loses those that the bucket can pay for.
   const held = scratch.rest;
   held.copy(items);
   held.deleteAll(bucket.released);
@@ -41,8 +45,8 @@ function refill(bucket: Bucket, perSecond: u32): void {
   bucket.since = now;
 }
 /**
- * Clears the `released` marks of transactions that the node no longer has. Call this before it receives a transaction,
- * which may reuse the slot of one of those.
+ * Clears the `released` marks of transactions that the node no longer has. Call this before it receives a transaction:
+ * sets of transactions are bit sets, and the new one may reuse the bit of an old one.
  */
 export function forgetReleased(node: Node): void {
   for (const bucket of node.buckets) bucket.released.keepOnly(node.have);

@@ -2,9 +2,10 @@
  * How connections begin and end.
  * - Once a second a peer with free slots dials some candidates, and gives up those that have not answered in time.
  * - A newcomer makes its first 30 dials at once.
- * - A full peer accepts a caller only in place of a connection with a lower rank (BEP 40).
- * A slot holds a connection, or a dial that is still unanswered (`isAwaited`; `node.awaited` counts these). Candidates
- * are stored addresses; `node.known` counts those that may be dialled now.
+ * - A full peer accepts a caller only in place of a connection with a lower rank, a hash of both ends (BEP 40).
+ *
+ * A slot holds a connection, or a dial that is still unanswered (`isAwaited`; `node.awaited` counts these).
+ * Candidates are the addresses that a peer has stored for later dials. `node.known` counts those that it may dial now.
  */
 import { noteValue } from "../../../../assembly/internal";
 import { msOf } from "../../shared/steps/milliseconds";
@@ -17,6 +18,7 @@ import { isReachable } from "./swarm";
 /** The handshakes of BEP 3 and BEP 10. */
 const HANDSHAKE_BYTES: u32 = 68 + 150;
 const DIAL_MS: f64 = 1000;
+const NEWCOMER_WAIT_HISTOGRAM: u32 = 0;
 
 /** Starts the dial timer if a dial is unanswered, or if a new one is possible. */
 export function dialSoon(node: Node): void {
@@ -27,6 +29,7 @@ function startTimer(node: Node): void {
   node.isDialling = true;
   node.later.dialDue(DIAL_MS);
 }
+/** Gives up the dials that have timed out (`slot.made` is the tick of the dial), and makes new ones. */
 export function expireAndDial(node: Node): void {
   const timeoutTicks = ticks(settings.timeoutMs);
   for (const slot of node.slots) {
@@ -55,7 +58,7 @@ function dialSome(node: Node, wanted: u32): u32 {
     const failures = node.retries[index].failures;
     removeCandidate(node, index);
     if (slotWith(node, peer) != null) continue;
-    takeSlot(node, peer, true, failures);
+    takeSlot(node, peer, /* isAwaited */ true, failures);
     count.dials++;
     node.send.dial(peer, { bytes: HANDSHAKE_BYTES });
   }
@@ -76,7 +79,7 @@ export function onDial(node: Node, m: Message): void {
       node.send.close(caller);
       return;
     }
-    takeSlot(node, caller, false);
+    takeSlot(node, caller, /* isAwaited */ false);
   }
   noteConnection(node);
   node.send.accept(caller, { bytes: HANDSHAKE_BYTES });
@@ -86,14 +89,14 @@ function makeRoomFor(node: Node, caller: Node): void {
   const lowest = lowestSlot(node);
   if (lowest != null && rankOf(node, lowest.peer!) < rankOf(node, caller)) close(node, lowest);
 }
-/** The connection with the lowest rank, or without ranks the oldest one. */
+/** The connection to close first: the one with the lowest rank, or the oldest one if `settings.ranking` is off. */
 export function lowestSlot(node: Node): Slot | null {
-  // `weakness` has one entry per slot: the higher, the sooner it is closed; 0 = no connection.
-  let weakest = 0;
-  for (const weakness of node.weakness) weakest = Math.max(weakest, weakness);
-  if (weakest == 0) return null;
+  // `node.weakness` has a score for each slot, which is highest for that connection, and 0 without a connection.
+  let highestScore = 0;
+  for (const score of node.weakness) highestScore = Math.max(highestScore, score);
+  if (highestScore == 0) return null;
   let index = 0;
-  while (node.weakness[index] != weakest) index++;
+  while (node.weakness[index] != highestScore) index++;
   return node.slots[index];
 }
 export function close(node: Node, slot: Slot): void {
@@ -108,8 +111,8 @@ export function onClose(node: Node, m: Message): void {
   freeSlot(node, slot);
 }
 /**
- * Records that a connection is alive.
- * @returns null when the node has no such connection; it then sends a close
+ * Records that a message came from the peer. If the node was dialling it, the dial becomes a connection.
+ * @returns the peer's slot, or null if it has none; the node then replies with a close
  */
 export function noteAlive(node: Node, peer: Node): Slot | null {
   const slot = slotWith(node, peer);
@@ -124,12 +127,15 @@ export function noteAlive(node: Node, peer: Node): Slot | null {
   slot.heard = now;
   return slot;
 }
-/** After a new connection: schedules its first report, and records how long a newcomer waited for enough connections. */
+/** Called for each new connection. If it gives a newcomer enough connections, records how long that took. */
 function noteConnection(node: Node): void {
-  if (settings.added > 0) startTimer(node);
-  const since = node.waitsSince;
-  if (since == null || node.connected < settings.enough) return;
-  noteValue(c, 0, msOf(now - since));
+  // The dial timer also sends the first peer exchange (PEX) message over new connections.
+  const isPexOn = settings.added > 0;
+  if (isPexOn) startTimer(node);
+  // This is null unless the node is a measured newcomer that still waits for enough connections.
+  const joinedAt = node.waitsSince;
+  if (joinedAt == null || node.connected < settings.enough) return;
+  noteValue(c, NEWCOMER_WAIT_HISTOGRAM, msOf(now - joinedAt));
   count.settled++;
   node.waitsSince = null;
 }

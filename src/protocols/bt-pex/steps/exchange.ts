@@ -2,6 +2,8 @@
  * Peer exchange (BEP 11). Once per period, a peer reports the connections added and dropped since its last report. A
  * new connection receives the full list within a second. The receiver may dial the added peers. It does not forget the
  * dropped peers, because they may have closed only that one connection.
+ *
+ * A slot holds one of a node's connections. A candidate is an address that it has stored to dial later.
  */
 import { Node, Pex, Slot, count, now, period, scratch, settings, ticks } from "../model";
 import { boost, close, dialSoon, expireAndDial, lowestSlot, noteAlive } from "./dialling";
@@ -11,12 +13,13 @@ import { askForPeers, electionIdOf } from "./swarm";
 
 /** Most peers that libtorrent lists in one message. BEP 11 has no limit for the first message. */
 const FIRST_MAX: u32 = 100;
-/** torrent_connect_boost of libtorrent. */
+/** Dials that a newcomer makes at once (`boost`), without the dial timer: torrent_connect_boost of libtorrent. */
 const BOOSTS: u32 = 30;
 const KEEP_ALIVE_BYTES: u32 = 4;
-/** Turns without news after which a leader is gone. */
-const LEADER_TURNS: u32 = 10;
-/** peer_turnover_interval and peer_turnover of libtorrent: every fifth turn, one connection in 25. */
+/**
+ * Every fifth turn, a nearly full peer closes one connection in 25: peer_turnover_interval and peer_turnover of
+ * libtorrent.
+ */
 const TURNOVER_TURNS: u32 = 5;
 const TURNOVER_DIVISOR: u32 = 25;
 /** Turns after which a peer with few connections may ask the tracker again (libtorrent: 5 min). */
@@ -26,12 +29,14 @@ const REANNOUNCE_TURNS: u32 = 5;
 export function joinSwarm(node: Node): void {
   // `isDialling` survives the reset, because the dial timer of the last session may still be running.
   const isDialling = node.isDialling;
+  // These three hold the state of one stay in the swarm. `linked` and `weakness` are lookup tables for the slots.
   node.session.clear();
   node.linked.clear();
   node.weakness.clear();
   node.isDialling = isDialling;
   node.isMember = true;
   node.boostsLeft = BOOSTS;
+  // The measures record how long a newcomer waits for enough connections, but only from `settings.after` on.
   if (now >= ticks(settings.after)) {
     node.waitsSince = now;
     count.came++;
@@ -45,8 +50,9 @@ export function joinSwarm(node: Node): void {
 export function onDialDue(node: Node): void {
   node.isDialling = false;
   if (!node.isUp) return;
-  if (settings.added > 0 && node.connected > 1) {
-    for (const slot of node.slots) if (isConnected(slot) && !slot.hasList) report(node, slot, 0);
+  const isPexOn = settings.added > 0;
+  if (isPexOn && node.connected > 1) {
+    for (const slot of node.slots) if (isConnected(slot) && !slot.hasList) report(node, slot, /* gainedCount */ 0);
   }
   expireAndDial(node);
 }
@@ -57,11 +63,11 @@ export function takeTurn(node: Node): void {
   for (const slot of node.slots) if (isConnected(slot) && now - slot.heard >= silence) freeSlot(node, slot);
   if (settings.turnover && Math.floor(now / period) % TURNOVER_TURNS == 0) closeLowestRanked(node);
   claimLeadership(node);
-  const gained = listGained(node);
-  for (const slot of node.slots) if (isConnected(slot)) report(node, slot, gained);
+  const gainedCount = listGained(node);
+  for (const slot of node.slots) if (isConnected(slot)) report(node, slot, gainedCount);
   node.lostCount = 0;
   node.reportedAt = now;
-  announce(node);
+  askTrackerIfDue(node);
   wakeCandidates(node);
   dialSoon(node);
 }
@@ -70,8 +76,8 @@ function closeLowestRanked(node: Node): void {
   if (node.connected * 10 <= settings.connections * 9) return;
   for (let i = 0; i < Math.ceil(settings.connections / TURNOVER_DIVISOR); i++) close(node, lowestSlot(node)!);
 }
-/** Asks for peers again, sooner with few connections. */
-function announce(node: Node): void {
+/** Asks the tracker for peers again ("announces") at regular intervals, and sooner if the node has few connections. */
+function askTrackerIfDue(node: Node): void {
   const since = now - node.announcedAt;
   const needsPeers = node.connected < settings.enough && since >= period * REANNOUNCE_TURNS;
   if (needsPeers || since >= ticks(settings.announceMs)) askForPeers(node);
@@ -80,7 +86,7 @@ function announce(node: Node): void {
 // --- Reports
 
 /**
- * Writes the new connections to scratch.gained.
+ * Writes the peers that have connected since the last report to scratch.gained.
  * @returns how many
  */
 function listGained(node: Node): u32 {
@@ -106,13 +112,19 @@ function listAll(node: Node, except: Slot): u32 {
   return size;
 }
 /**
- * Sends a PEX message over one connection, or a keep-alive if nothing has changed.
- * @param gained the number of peers in scratch.gained; unused in a connection's first message, which lists all peers
+ * Sends a PEX message over one connection, or a keep-alive if it would list no peers.
+ *
+ *                        added peers          dropped peers
+ *     PEX is off         none                 none
+ *     first message      all other peers      none
+ *     later messages     scratch.gained       node.lost
+ *
+ * @param gainedCount the number of peers in scratch.gained
  */
-function report(node: Node, to: Slot, gained: u32): void {
+function report(node: Node, to: Slot, gainedCount: u32): void {
   const isFirst = !to.hasList;
   const isPexOff = settings.added == 0;
-  const added = isPexOff ? 0 : isFirst ? Math.min(listAll(node, to), FIRST_MAX) : Math.min(gained, settings.added);
+  const added = isPexOff ? 0 : isFirst ? Math.min(listAll(node, to), FIRST_MAX) : Math.min(gainedCount, settings.added);
   const dropped = isPexOff || isFirst ? 0 : node.lostCount;
   const leader = node.leader;
   const leaderAt = node.leaderAt;
@@ -122,6 +134,7 @@ function report(node: Node, to: Slot, gained: u32): void {
     return;
   }
   const out = node.send.pex(to.peer!, { added, dropped, isFirst, leader, leaderAt }, { bytes: pexBytes(added, dropped) });
+  // A send returns the message in flight, so that its list can be filled in, or null if the message will not arrive.
   if (out == null) return;
   const list = isFirst ? scratch.all : scratch.gained;
   for (let i = 0; i < added; i++) out.peers[i] = list[i];
@@ -131,16 +144,18 @@ export function onPex(node: Node, m: Pex): void {
   const source = noteAlive(node, m.from);
   if (source == null) return;
   followLeader(node, m.leader, m.leaderAt);
-  // Each connection has a quota of accepted addresses. Peers that it reports as dropped free part of the quota.
+  // A node accepts at most `settings.accepted` addresses from one connection, and `source.accepted` is the part of this
+  // quota that is used. Each peer that the connection reports as dropped frees one place.
   source.accepted -= Math.min(source.accepted, m.dropped);
-  const accepted = Math.min(m.added, settings.accepted - source.accepted);
-  source.accepted += accepted;
+  const withinQuota = Math.min(m.added, settings.accepted - source.accepted);
+  source.accepted += withinQuota;
+  // `common` counts the listed peers that the node is already connected to. The measure `clustering` needs it for the
+  // whole of a first message, so the loop then goes on beyond the quota.
   let common = 0;
-  // The measure `clustering` counts the listed peers that are already connected, so it reads all of a first message.
-  const end = m.isFirst ? m.added : accepted;
+  const end = m.isFirst ? m.added : withinQuota;
   for (let i = 0; i < end; i++) {
     const slot = slotWith(node, m.peers[i]);
-    if (slot == null && i < accepted) addCandidate(node, m.peers[i], false);
+    if (slot == null && i < withinQuota) addCandidate(node, m.peers[i], /* isFromTracker */ false);
     else if (slot != null && isConnected(slot)) common++;
   }
   if (m.isFirst) {
@@ -151,20 +166,30 @@ export function onPex(node: Node, m: Pex): void {
   dialSoon(node);
 }
 
-// --- To count the swarm's connected components (`parts`), each elects the peer with the smallest election id as
-// its leader. This is only for measuring, and adds no bytes.
+// --- Leaders
+//
+// The measures count the swarm's connected components by counting leaders. Each peer has a random election id, and the
+// peer with the smallest one leads its component. Every report carries `leader`, the smallest id that its sender knows,
+// and `leaderAt`, the tick at which that peer last claimed leadership. These fields cost no bytes, because
+// BitTorrent does not have them.
+
+/** The value of `leaderAt` while a peer knows no leader. */
+const NO_LEADER_TICK: u32 = 0;
+/** Turns without news after which a leader counts as gone. */
+const LEADER_TURNS: u32 = 10;
 
 /** A peer becomes its own leader, unless it has recently heard of one with a smaller id. */
 function claimLeadership(node: Node): void {
-  const isGone = node.leaderAt == 0 || now - node.leaderAt > period * LEADER_TURNS;
+  const isGone = node.leaderAt == NO_LEADER_TICK || now - node.leaderAt > period * LEADER_TURNS;
   if (!isGone && node.leader < electionIdOf(node)) return;
   node.leader = electionIdOf(node);
   node.leaderAt = now;
 }
-/** Adopts a leader with a smaller id, or newer news of the same leader. A `leaderAt` of 0 means no leader. */
+/** Adopts a leader with a smaller id, or newer news of the same leader. */
 function followLeader(node: Node, leader: u32, leaderAt: u32): void {
-  if (leaderAt == 0) return;
-  if (node.leaderAt != 0 && (leader > node.leader || (leader == node.leader && leaderAt <= node.leaderAt))) return;
+  if (leaderAt == NO_LEADER_TICK) return;
+  const hasLeader = node.leaderAt != NO_LEADER_TICK;
+  if (hasLeader && (leader > node.leader || (leader == node.leader && leaderAt <= node.leaderAt))) return;
   node.leader = leader;
   node.leaderAt = leaderAt;
 }

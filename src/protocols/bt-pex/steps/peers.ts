@@ -1,6 +1,8 @@
 /**
- * A peer's connection slots, and its list of dial candidates. A candidate is "known" (ready to dial) or "resting"
- * (backing off).
+ * A peer's connection slots, and its candidates: the addresses that it has stored to dial later.
+ *
+ * Both are searched with the SIMD kernel `slotOf(address, length, word)`, which finds a word in any list of u32. It
+ * returns the word's index, or `length` if the word is missing. The length must be a multiple of 4.
  */
 import { slotOf } from "../../../../assembly/kernels/view-rows";
 import { FIRST_KEY, SECOND_KEY, getU32, mixed } from "../../../../assembly/internal";
@@ -12,10 +14,14 @@ const CANDIDATE_STREAM: u32 = 0x80000000;
 const RECONNECT_MS: u32 = 60_000;
 const FAILURES_MAX: u32 = 3;
 
-// --- Slots. `linked` duplicates their peer ids, so that a kernel can compare four at a time. `weakness` holds the
-// bitwise complement of each connection's rank (or start time, without ranking), and 0 for other slots.
+// --- Slots
+//
+// A slot is free, or holds an unanswered dial (`isAwaited`), or holds a connection. Two lists are parallel to
+// `node.slots`:
+// - `node.linked[i]` is a copy of the slot's peer, for `slotOf`.
+// - `node.weakness[i]` is a score that is highest for the connection to close first, and 0 without a connection.
 
-/** BEP 40: both ends of a connection give it the same rank. */
+/** The priority of a connection (BEP 40): a seeded hash of both ids, so that both ends compute the same rank. */
 export function rankOf(node: Node, peer: Node): u32 {
   return mixed(getU32(c, FIRST_KEY) ^ RANK_STREAM, getU32(c, SECOND_KEY), Math.min(node, peer), Math.max(node, peer));
 }
@@ -26,12 +32,13 @@ export function freeSlotCount(node: Node): u32 {
   return settings.connections - node.connected - node.awaited;
 }
 /**
- * The index of a peer's slot, or at least `settings.connections` if it has none. The kernel `slotOf` searches an array
- * for a word. `linked` stores each id plus 1, and null as 0.
+ * The index of a peer's slot, or at least `settings.connections` if it has none.
  * @param peer null finds a free slot
  */
 function indexOf(node: Node, peer: Node | null): u32 {
-  return slotOf(node.linked as u32, node.linked.length, (peer as u32) + 1);
+  // In memory, a nullable node is its id plus 1, and null is 0. The cast makes null 2^32 - 1, so the sum wraps to 0.
+  const storedPeer: u32 = (peer as u32) + 1;
+  return slotOf(node.linked as u32, node.linked.length, storedPeer);
 }
 /** A slot is an address, so its index is its offset divided by the size of a slot. */
 function indexOfSlot(node: Node, slot: Slot): u32 {
@@ -57,6 +64,7 @@ export function takeSlot(node: Node, peer: Node, isAwaited: bool, failures: u32 
 }
 function countConnection(node: Node, index: u32): void {
   node.connected++;
+  // The complement reverses the order: the lowest rank, or without ranking the oldest connection, scores highest.
   node.weakness[index] = ~(settings.ranking ? rankOf(node, node.linked[index]!) : now);
 }
 /** A dialled peer has answered. */
@@ -69,8 +77,8 @@ export function confirm(node: Node, slot: Slot): void {
   countConnection(node, indexOfSlot(node, slot));
 }
 /**
- * Frees a slot, and makes its peer a resting candidate. If the connection was already reported, the next report lists
- * it as dropped.
+ * Frees a slot, and makes its peer a candidate that may be dialled again after a backoff. If the node's last peer
+ * exchange report already included the connection, the peer joins `node.lost`, which the next report lists as dropped.
  */
 export function freeSlot(node: Node, slot: Slot): void {
   const peer = slot.peer!;
@@ -89,12 +97,19 @@ export function freeSlot(node: Node, slot: Slot): void {
   slot.hasList = false;
 }
 
-// --- Candidates. The `known` ones come first, then the `resting` ones. `retries` has the same order.
+// --- Candidates
+//
+// A candidate is "known" (ready to dial) or "resting" (backing off). `node.known` and `node.resting` count them:
+//
+//     node.candidates:  [ known ... | resting ... | unused ... ]
+//
+// `node.retries[i]` has the failed dials of candidate i, and the tick at which its backoff ends.
 
 function findCandidate(node: Node, peer: Node): u32 | null {
   const used = node.known + node.resting;
-  // The kernel compares four words at a time, so it may read up to three past the end.
-  const index = slotOf(node.candidates as u32, (used + 3) & ~3, peer);
+  // The length is rounded up to a multiple of 4, so a match may lie among the unused entries. That does not count.
+  const searchLength: u32 = (used + 3) & ~3;
+  const index = slotOf(node.candidates as u32, searchLength, peer);
   return index < used ? index : null;
 }
 function setCandidate(node: Node, index: u32, peer: Node, failures: u32, dueAt: u32): void {
@@ -162,8 +177,10 @@ export function wakeCandidates(node: Node): void {
 }
 /**
  * The index of a random candidate that is ready to dial.
- * @param number distinguishes the draws within one tick
+ * @param drawIndex distinguishes the draws within one tick
  */
-export function pickCandidate(node: Node, number: u32): u32 {
-  return seeded.below(CANDIDATE_STREAM, now ^ (number << 25), node, node.known);
+export function pickCandidate(node: Node, drawIndex: u32): u32 {
+  // `seeded.below` hashes its arguments. The key combines the tick (low bits) with the draw's index (high bits).
+  const drawKey: u32 = now ^ (drawIndex << 25);
+  return seeded.below(CANDIDATE_STREAM, drawKey, node, node.known);
 }

@@ -31,16 +31,21 @@ function isTrackerLost(): bool {
   return settings.trackerLostMs > 0 && now >= ticks(settings.trackerLostMs);
 }
 
-/** A peer asks the tracker for others, or the DHT once the tracker is lost. */
+/**
+ * A peer asks the tracker for others, or the DHT once the tracker is lost. No message is simulated: the peer at once
+ * stores random members of the swarm as candidates to dial, except those that already have one of its connection slots.
+ */
 export function askForPeers(node: Node): void {
   const wanted = isTrackerLost() ? settings.dhtPeers : settings.trackerPeers;
   node.announcedAt = now;
   for (let i = 0; i < wanted; i++) {
     for (let attempt = 0; attempt < TRIES; attempt++) {
-      // The shift gives each attempt of a tick its own random number.
-      const peer = seededNode(TRACKER_STREAM, now ^ ((i * TRIES + attempt) << 20), node) as Node;
+      // `seededNode` hashes its arguments. The key combines the tick (low bits) with the draw's index (high bits).
+      const drawIndex = i * TRIES + attempt;
+      const peer = seededNode(TRACKER_STREAM, now ^ (drawIndex << 20), node) as Node;
+      // Try again if the peer is the node itself, has not joined yet, or is away because of churn.
       if (peer == node || now < firstJoinTick(peer) || !isInSession(peer, now)) continue;
-      if (slotWith(node, peer) == null) addCandidate(node, peer, true);
+      if (slotWith(node, peer) == null) addCandidate(node, peer, /* isFromTracker */ true);
       break;
     }
   }

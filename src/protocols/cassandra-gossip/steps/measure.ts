@@ -18,9 +18,10 @@ export function measure(): void {
   measureVerdicts();
   addTallies();
   cells.firstBelievers += believersOf(c, sizes.subjects, 0);
-  // `(now + 1) % period` is how far into a period the next tick lies. A large cluster measures the spread only if that
-  // is less than one step (period / STEPS_PER_PERIOD). Its other steps repeat the previous value, from `lastCells`.
-  const isSkipped = nodes.length > EVERY_STEP_NODES_MAX && ((now + 1) % period) * STEPS_PER_PERIOD >= period;
+  // A large cluster measures the spread only in the step that ends a period, and otherwise repeats the previous value
+  // (`lastCells`). After that step, the next tick, `now + 1`, lies within the first tenth of a period.
+  const isLarge = nodes.length > EVERY_STEP_NODES_MAX;
+  const isSkipped = isLarge && ((now + 1) % period) * STEPS_PER_PERIOD >= period;
   cells.firstKnown = Math.min(cells.firstKnown, isSkipped ? lastCells.firstKnown : oldestVersion());
   // Only the first shard, which contains node 0, reports that node's own state.
   if (!shard.isFirst) return;
@@ -31,6 +32,7 @@ export function measure(): void {
 
 /** The oldest version of node 0 (`heard[0]`) at this shard's other nodes that are up; Infinity without such nodes. */
 function oldestVersion(): f64 {
+  // VERSION_MASK, the largest possible version, stands for "none found yet".
   let oldest = VERSION_MASK;
   for (const node of shard.upNodes) if (node != 0) oldest = Math.min(oldest, node.heard[0].version);
   return oldest < VERSION_MASK ? oldest : Infinity;
