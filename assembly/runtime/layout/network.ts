@@ -1,6 +1,7 @@
 /**
  * Memory layout of partitions, link rates, connections and geographic positions. Each `@offsets` section lists the
- * indexes of one record. A comment that names several things describes the constants below it, in order.
+ * indexes of one record, a `@bits` section the masks within a word, and `@values` the sizes of the records.
+ * A comment that names several things describes the constants below it, in order.
  */
 // @values
 export const CUT_WORDS: u32 = 6;
@@ -19,7 +20,10 @@ export const NUMBERED_CONNECTION_WORDS: u32 = 7;
 /** The nodes inside have the ids [FIRST_ID, END_ID), unless ROLE_BIT is set. */
 export const FIRST_ID: u32 = 0;
 export const END_ID: u32 = 1;
-/** If the nodes inside are chosen by role: the bit that marks them in their words at OUTAGE_HITS_AT. Otherwise 0. */
+/**
+ * Not 0 if the nodes inside are chosen by their role in the protocol, such as leader. Each node has a bit mask of the
+ * faults that affect it, and the nodes inside have this bit set in theirs.
+ */
 export const ROLE_BIT: u32 = 2;
 /** The PASSES_ flags below, which say what the partition lets through. */
 export const CUT_PASSES: u32 = 3;
@@ -27,7 +31,7 @@ export const CUT_PASSES: u32 = 3;
 export const OTHERS_FIRST_ID: u32 = 4;
 export const OTHERS_END_ID: u32 = 5;
 // @offsets cut u32[CUT_WORDS..PLANNED_CUT_WORDS]
-/** In the table of all partitions: it lasts for the ticks [CUT_FROM, CUT_UNTIL). */
+/** The trial's schedule of partitions has longer records. They add the ticks [CUT_FROM, CUT_UNTIL) that each lasts. */
 export const CUT_FROM: u32 = 6;
 export const CUT_UNTIL: u32 = 7;
 
@@ -38,26 +42,29 @@ export const PASSES_IN: u32 = 2;
 export const PASSES_CONNECTIONS: u32 = 4;
 
 // @offsets rates f64[CLASS_RATES + 1]
-/** Bytes per tick in each direction, and the ticks that a message may wait. */
+/** The rates of a node's uplink and downlink, in bytes per tick. */
 export const UP: u32 = 0;
 export const DOWN: u32 = 1;
+/** A busy link drops a message that would have to wait more ticks than this. */
 export const LONGEST_WAIT: u32 = 2;
 /** From here on: bytes per tick up and down for each class of nodes. */
 export const CLASS_RATES: u32 = 4;
 
-// The traffic of one node. A "burst" is the large messages that it sends in one tick, which share its uplink.
-// A "transfer" is a large message that has a share of its downlink. See network/transport.ts.
+// The traffic of one node (network/transport.ts). The record has four f64 values, and then eight u32 words.
+// A message is "large" if it fills two TCP segments or more. Large messages over connections can share a link equally:
+// - On the uplink, those that the node sends in one tick form a "burst".
+// - On the downlink, each one that is being received is a "transfer".
 // @offsets traffic f64[TRAFFIC_WORDS / 2]
 /** The time at which the node's small messages will have left. */
 export const SMALL_BUSY: u32 = 0;
 /** The time at which its open burst, the one that still collects messages, starts to leave. */
 export const BURST_START: u32 = 1;
-/** All open transfers progress equally. This is the running total of the bytes that each gets, modulo SERVED_WRAP. */
+/** All transfers progress equally. This is the running total of the bytes that each gets. It wraps around. */
 export const SERVED: u32 = 2;
 /** The time at which the node's downlink will be idle. */
 export const DRAINED: u32 = 3;
 // @offsets traffic u32[TRAFFIC_WORDS]
-/** The number of open transfers, and the tick at which SERVED was last updated. */
+/** The number of unfinished transfers, and the tick at which SERVED was last updated. */
 export const OPEN_TRANSFERS: u32 = 8;
 export const SERVED_TICK: u32 = 9;
 /** The first and the last message of the node's open burst. */
@@ -65,19 +72,22 @@ export const BURST_FIRST: u32 = 10;
 export const BURST_LAST: u32 = 11;
 /** The nodes that have an open burst form a linked list. This link is the next node's id + 1, or 0 at the end. */
 export const BURST_NEXT: u32 = 12;
-/** The latest tick at which a delayed message from the node is due. */
+/** Until this tick, one of the node's connections may have a delayed message, which new messages must not overtake. */
 export const LATE_UNTIL: u32 = 13;
 /** The latest tick at which a message over a connection leaves the queue of the node's downlink. */
 export const HELD_UNTIL: u32 = 14;
 /** A count: the undelivered messages to this node that have a sequence number (see NEXT_NUMBER). */
 export const NUMBERED: u32 = 15;
 
+// A node's TCP connection with one peer.
 // @offsets connection u32[CONNECTION_WORDS]
-/** The window in bytes, 0 until data is sent; the last tick with data. */
+/** The congestion window in bytes. It is 0 until data is sent. */
 export const WINDOW: u32 = 0;
+/** The last tick in which the connection carried data. */
 export const USED: u32 = 1;
-/** For its delayed messages: the latest tick at which one reaches the peer, and at which one is complete. */
+/** The latest tick at which the first byte of a delayed message arrives. Later messages must not arrive before it. */
 export const REACH: u32 = 2;
+/** Like REACH, for the last byte. */
 export const DUE: u32 = 3;
 // On a shared downlink, a message could finish before an earlier transfer from the same peer. So the receiver gives
 // sequence numbers to transfers and to the messages behind them, and delivers them in that order.
@@ -97,13 +107,16 @@ export const RESUME: u32 = 1;
 /** The tick at which the waiting messages begin to leave, and their bytes. */
 export const FLUSH: u32 = 2;
 export const WAITING_SIZE: u32 = 3;
-/** Ticks by which the round trip that the sender measured at RESUME was too long. */
+/**
+ * An acknowledgement that ends a stall can make the sender measure too long a round trip, which lengthens its next
+ * timeouts. This is the measured round trip minus the true one, in ticks.
+ */
 export const ROUND_TRIP_EXCESS: u32 = 4;
-/** Bytes of the window that losses in large messages have left; 0 before the first. See congestion.ts. */
+/** A loss within a large message shrinks the window (congestion.ts). This is its new size in bytes; 0 = no loss yet. */
 export const SHRUNK_WINDOW: u32 = 5;
 /**
- * For a message that a partition stopped halfway (interruptions.ts). The low 31 bits are a tick, and the top bit is the
- * flag NEVER_COMPLETE. Without the flag, the message resumes at that tick. With it, the connection breaks at that tick.
+ * The tick at which a message that a partition stopped halfway resumes (interruptions.ts). If the top bit
+ * (NEVER_COMPLETE in message.ts) is set, the connection breaks at that tick instead.
  */
 export const INTERRUPTED_UNTIL: u32 = 6;
 /** The tick (not an address) at which the connection breaks; 0 when its stall ends with an acknowledgement. */
@@ -117,21 +130,25 @@ export const GETS_THROUGH: u32 = 0;
 export const ACKNOWLEDGED: u32 = 1;
 /** The sender stops sending new segments. */
 export const STOPS_SENDING: u32 = 2;
-/** The send time of a later segment whose acknowledgement is lost. Its round trip is measured up to ACKNOWLEDGED. */
+/**
+ * The sender sends a later segment whose own acknowledgement is lost. It then takes the whole time from this tick to
+ * ACKNOWLEDGED for a round trip, which causes ROUND_TRIP_EXCESS.
+ */
 export const TIMED_SEGMENT: u32 = 3;
 
-// When a node evicts a busy connection from its full table, it notes the tick at which the last message arrives, so
-// that later ones cannot overtake it. A "cell" holds that tick for the peers that hash to it (network/forgotten.ts).
+// A node whose table of connections is full forgets one of them, which may still have messages under way. Later
+// messages to that peer must not overtake these, so the node notes the tick at which the last one arrives. It keeps
+// such ticks in a small hash table, whose "cells" are shared by several peers (network/forgotten.ts).
 // @offsets forgotten u32[2]
 /** The latest tick in any cell, and the index at which the cells begin. */
 export const FORGOTTEN_UNTIL: u32 = 0;
 export const FORGOTTEN_CELLS: u32 = 1;
 
-// A table of delays in ticks, ascending.
+// The quantiles of a distribution of delays, in ticks and ascending. The first is the shortest delay.
 // @offsets quantiles u16[QUANTILE_ENTRIES]
 export const LEAST_QUANTILE: u32 = 0;
 
-// A node's place on the globe, as a unit vector.
+// A node's place on the globe, as a vector of length 2^14 from the centre.
 // @offsets place i16[4]
 export const PLACE_X: u32 = 0;
 export const PLACE_Y: u32 = 1;

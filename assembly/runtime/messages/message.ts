@@ -13,11 +13,11 @@ export function messageFrom(m: u32): u32 {
 export function messageKind(m: u32): u32 {
   return getU32(m, MESSAGE_INFO) & KIND_NUMBER;
 }
-/** COPY and CONTROL, as the message was sent; 0 for a timer. */
+/** The message's counting flags: COPY if it carries the data being spread, CONTROL, both, or 0 (a timer). */
 export function messageFlags(m: u32): u32 {
   return getU32(m, MESSAGE_INFO) & COUNTING_FLAGS;
 }
-/** Ticks between sending, or the end of its last wait, and receipt; WAIT_MAX for all longer ones. */
+/** Ticks from sending to receipt, capped at WAIT_MAX. If the message had to wait, they count from its last wait. */
 export function messageDelay(m: u32): u32 {
   return (getU32(m, MESSAGE_INFO) >>> DELAY_SHIFT) & WAIT_MAX;
 }

@@ -5,8 +5,9 @@
  * Each function returns the address at which to write the payload (MESSAGE_PAYLOAD) and the protocol's own words. It is
  * valid until the next message or timer is sent, and does not reveal whether the message is lost.
  *
- * The fast path appends to the outbox. STAGING, REPLY_STAGING and PEER_STAGING hold the batch size, or 0 while that
- * path is off, so a single comparison detects both a full outbox and a disabled path.
+ * The fast path (addPost) appends to the outbox, which sends its messages in batches. STAGING, REPLY_STAGING and
+ * PEER_STAGING hold the batch size, or 0 while that path is off, so a single comparison detects both a full outbox and
+ * a disabled path. postOne bypasses the outbox. It needs the flags declared for the kind, which wholeKind adds.
  * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32 } from "../../memory";
@@ -23,7 +24,7 @@ import { postOne, postSlowly, postToSlots, postWaiting, replySlowly } from "./po
 /**
  * Sends a message.
  * @param from a node of the shard that runs now
- * @param kind 1 .. 63, the protocol's own. Add COPY when it carries what is spread
+ * @param kind 1 .. 63, the protocol's own. Add COPY when the message carries the data being spread
  * @param bytes on the wire, beyond the fixed size that the protocol declares
  */
 export function post(c: u32, from: u32, to: u32, kind: u32, payload: u32, bytes: u32): u32 {
@@ -46,7 +47,7 @@ export function postAfter(c: u32, from: u32, to: u32, kind: u32, payload: u32, b
   return ticks == 0 ? post(c, from, to, kind, payload, bytes) : postWaiting(c, from, to, kind, payload, bytes, ticks);
 }
 
-/** Sends to the neighbour at the end of an edge of the network. */
+/** Sends over an edge of the network's graph. `edge` is an index into TARGETS_AT, the list of where edges lead. */
 export function postOverEdge(c: u32, from: u32, edge: u32, kind: u32, payload: u32, bytes: u32): u32 {
   const to = getU32(getU32(c, TARGETS_AT), edge);
   if (getU32(c, LATENCY) != BY_EDGE) return post(c, from, to, kind, payload, bytes);
@@ -54,7 +55,10 @@ export function postOverEdge(c: u32, from: u32, edge: u32, kind: u32, payload: u
   return postOne(c, from, to, flaggedKind, payload, bytes, NO_LINK, latencyOf(c, from, to, flaggedKind, edge));
 }
 
-/** Sends over a link, after `ticks` at the sender. The payload is the receiver's end of the link. */
+/**
+ * Sends over a link, after waiting `ticks` at the sender. A link joins two nodes, and each has a record for its end
+ * (peers/overlay.ts). `link` is the index of the sender's record. The payload is that of the receiver's, its "mirror".
+ */
 export function postOverLink(c: u32, from: u32, link: u32, kind: u32, bytes: u32, ticks: u32): u32 {
   const to = peerOf(c, link);
   const latency = ticks + pairDelay(c, from, to, link);
@@ -72,6 +76,7 @@ export function postReply(c: u32, m: u32, kind: u32, payload: u32, bytes: u32): 
 export function postToPeers(c: u32, from: u32, kind: u32, payload: u32, bytes: u32): u32 {
   const index = getU32(c, OUTBOX_COUNT);
   if (index >= getU32(c, PEER_STAGING)) return postToSlots(c, from, kind, payload, bytes);
-  // Each node has one peer here, which is chosen later for the whole batch. EVENT_PEER stands in for it until then.
+  // The fast path is on only for a fanout of 1. The flag ANY_PEER has the peer chosen later, for the whole batch.
+  // Until then, EVENT_PEER is a placeholder for the receiver.
   return addPost(c, index, from, EVENT_PEER, kind | ANY_PEER, payload, bytes);
 }

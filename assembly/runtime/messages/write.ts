@@ -1,6 +1,8 @@
 /**
- * Writes one message or timer into the timing wheel. Callers must flush the outbox first, to preserve the send
- * order.
+ * Writes one message or timer into the timing wheel (wheel.ts), where it waits until it is due. Callers must first
+ * flush the outbox, which buffers earlier messages, to preserve the send order.
+ *
+ * The context word WAITING_BYTES counts the bytes in the wheel. Bytes that are counted there keep the trial running.
  * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, setU32 } from "../../memory";
@@ -21,11 +23,13 @@ export function delayBits(ticks: u32): u32 {
   return (ticks < WAIT_MAX ? ticks : WAIT_MAX) << DELAY_SHIFT;
 }
 
-/** Implements `later` of mailbox.ts. */
+/** Writes a timer: a message from a node to itself, due after `ticks` but at least 1. Returns its address, or 0. */
 export function writeTimer(c: u32, node: u32, kind: u32, ticks: u32, payload: u32): u32 {
   const wait: u32 = ticks == 0 ? 1 : ticks;
   const m = writeMessage(c, node, node, kind | delayBits(wait), wait, payload);
-  // With links, the timer of a node that is down must not keep the trial running, so its bytes do not count as waiting.
+  // The timer of a node that is down must not keep the trial running. So its bytes are subtracted again, and the flag
+  // MARKED records that for its arrival. This applies only if the protocol keeps links between nodes and nodes can go
+  // down, which is when FIRST_LINKS_AT is set.
   if (getU32(c, FIRST_LINKS_AT) != 0 && m != 0 && isUp(c, node) == 0) {
     setU32(m, MESSAGE_INFO, getU32(m, MESSAGE_INFO) | MARKED);
     setU32(c, WAITING_BYTES, getU32(c, WAITING_BYTES) - getU32(c, MESSAGE_BYTES));
@@ -33,10 +37,14 @@ export function writeTimer(c: u32, node: u32, kind: u32, ticks: u32, payload: u3
   return m;
 }
 
-/** Writes a message into the wheel. @returns its address; 0 when the trial has to end @inline */
+/**
+ * Writes a message into the wheel.
+ * @param word the header's MESSAGE_INFO: kind, flags and delay
+ * @returns its address; 0 after an error, which is stored in OVERFLOW and ends the trial
+ * @inline */
 export function writeMessage(c: u32, to: u32, from: u32, word: u32, ticks: u32, payload: u32): u32 {
-  // `word` becomes MESSAGE_INFO: kind, flags and delay. Shards run a stretch of ticks independently of each other, so a
-  // message that is due within this stretch must stay in this shard, and must take at least a tick.
+  // Shards run independently of each other until the tick STRETCH_END. So a message that is due before then must stay
+  // in this shard, and must take at least a tick.
   if (getU32(c, TICK) + ticks < getU32(c, STRETCH_END) && (ticks == 0 || !isInThisShard(c, to))) {
     setU32(c, OVERFLOW, SENT_TOO_LATE);
     return 0;
@@ -45,7 +53,8 @@ export function writeMessage(c: u32, to: u32, from: u32, word: u32, ticks: u32, 
   const due = getU32(c, TICK) + ticks;
   const list = getU32(c, LISTS_AT) + listOffset(c, due, shardOf(c, to));
   let m = getU32(list, LIST_FREE);
-  // Inlined fast path of `place`: the list is for a near tick, and its last chunk has room.
+  // `place` allocates the message in any case. Its common case is inlined here: the tick is near enough to have its own
+  // list, and that list has room.
   if (due < getU32(c, NEAR_END) && m != getU32(list, LIST_END)) setU32(list, LIST_FREE, m + bytes);
   else m = place(c, to, ticks);
   if (m != 0) writeHeader(c, m, to, from, word, ticks, payload);
@@ -58,8 +67,11 @@ function writeHeader(c: u32, m: u32, to: u32, from: u32, word: u32, ticks: u32, 
   setU32(m, MESSAGE_FROM, from);
   setU32(m, MESSAGE_INFO, word);
   setU32(m, MESSAGE_PAYLOAD, payload);
-  // With neither flag (a timer) or both, the entry does not count as exactly one message.
-  if ((((word >>> CONTROL_SHIFT) ^ (word >>> COPY_SHIFT)) & 1) == 0) noteIrregular(c);
+  // A message counts once for each of its flags CONTROL and COPY, and a timer has neither. Readers count messages by
+  // their bytes, until noteIrregular tells them that not everything in the wheel counts exactly once.
+  const hasExactlyOneFlag: u32 = ((word >>> CONTROL_SHIFT) ^ (word >>> COPY_SHIFT)) & 1;
+  if (hasExactlyOneFlag == 0) noteIrregular(c);
+  // Show the message to the tracer, if one is watching.
   sawSent(c, m, ticks);
 }
 
