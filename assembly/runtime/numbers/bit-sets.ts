@@ -1,5 +1,10 @@
-/** Bit sets, which implement the `bits[n]` type of readable steps. A set is passed as the address of its words. */
+/**
+ * Bit sets, which implement the `bits[n]` type in a protocol's code. `set` and `other` are addresses of u32 arrays of
+ * length `words`. Element i is bit i % 32 of word i / 32. Only `set` is ever changed.
+ */
 import { getU32, lowestBit, popcount, setU32 } from "../../memory";
+
+const NO_ELEMENT: u32 = 0xffffffff;
 
 export function bitsCount(set: u32, words: u32): u32 {
   let count: u32 = 0;
@@ -34,14 +39,14 @@ export function bitsDeleteAll(set: u32, other: u32, words: u32): void {
 export function bitsKeepOnly(set: u32, other: u32, words: u32): void {
   for (let i: u32 = 0; i < words; i++) setU32(set, i, getU32(set, i) & getU32(other, i));
 }
-/** The smallest element from `from` on; 0xffffffff when there is none. */
+/** The smallest element from `from` on; NO_ELEMENT when there is none. */
 export function bitsNext(set: u32, from: u32, words: u32): u32 {
-  let word = from >>> 5;
-  if (word >= words) return 0xffffffff;
-  const rest = getU32(set, word) >>> (from & 31);
+  let wordIndex = from >>> 5;
+  if (wordIndex >= words) return NO_ELEMENT;
+  const rest = getU32(set, wordIndex) >>> (from & 31);
   if (rest != 0) return from + lowestBit(rest);
-  for (word++; word < words; word++) {
-    if (getU32(set, word) != 0) return (word << 5) + lowestBit(getU32(set, word));
+  for (wordIndex++; wordIndex < words; wordIndex++) {
+    if (getU32(set, wordIndex) != 0) return (wordIndex << 5) + lowestBit(getU32(set, wordIndex));
   }
-  return 0xffffffff;
+  return NO_ELEMENT;
 }

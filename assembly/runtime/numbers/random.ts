@@ -1,6 +1,7 @@
 /**
- * Random numbers for the protocol's own use. The protocol numbers its streams from 0 to 255, and the engine uses none
- * of them. The same node, number and round always give the same value.
+ * Random numbers for the protocol's own use. A draw keeps no state: it is a hash of the trial's seed, the node, the
+ * time and a stream. The time (drawTick) is the round on a round clock, and the tick on an event clock. The parameter
+ * `number`, from 0 to 255, names the stream, so a node needs a different one for each independent draw at one time.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, toF64 } from "../../memory";
@@ -9,20 +10,25 @@ import { SEED } from "../layout/context";
 import { drawTick } from "../access";
 import { mixed } from "./short-random";
 
-const OWN: u32 = 0x80000000;
+/** Added to a protocol's stream numbers, to keep them apart from the engine's. */
+const PROTOCOL_STREAMS: u32 = 0x80000000;
+/** 2^32, the number of values of a u32. */
+const U32_VALUES: f64 = 4294967296.0;
 
 /** Returns a random number between 0 and 1, both excluded. */
 export function draw(c: u32, number: u32, node: u32): f64 {
-  return (toF64(threefry(getU32(c, SEED), OWN | number, drawTick(c), node)) + 0.5) / 4294967296.0;
+  return (toF64(threefry(getU32(c, SEED), PROTOCOL_STREAMS | number, drawTick(c), node)) + 0.5) / U32_VALUES;
 }
 /**
- * true for a share of the nodes, or of other numbered things. The choice is the same during the whole trial.
+ * Whether `index`, such as a node's id, belongs to a random subset that stays the same during the whole trial.
  * @param what an id for this choice; different ids select independent subsets
+ * @param share the probability that an index is in the subset
  */
 export function isChosen(c: u32, index: u32, what: u32, share: f64): bool {
-  return toF64(mixed(getU32(c, SEED), what, index, what) >>> 0) < share * 4294967296.0;
+  const hash: u32 = mixed(getU32(c, SEED), what, index, what) >>> 0;
+  return toF64(hash) < share * U32_VALUES;
 }
 /** Returns a random whole number from 0 to `bound` - 1. */
 export function drawWhole(c: u32, number: u32, node: u32, bound: u32): u32 {
-  return drawBelow(getU32(c, SEED), OWN | number, drawTick(c), node, bound);
+  return drawBelow(getU32(c, SEED), PROTOCOL_STREAMS | number, drawTick(c), node, bound);
 }

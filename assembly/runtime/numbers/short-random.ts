@@ -1,6 +1,7 @@
 /**
- * Random words for the messages of an event clock. Each is a hash of the trial's keys, the tick and two words, and
- * costs a third of a Threefry word. It depends only on these inputs, not on earlier calls.
+ * A cheap source of random words (uniform u32 values) for the messages of an event clock. A word costs a third as much
+ * as one from Threefry, the engine's main generator. There is no state: a word is a hash of two keys, which are fixed
+ * for a trial and tick, and of two inputs that the caller chooses. The hex constants are common hash multipliers.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, mul32, mulHigh } from "../../memory";
@@ -8,7 +9,7 @@ import { rejectBelow } from "../../kernels/random";
 import { FIRST_KEY, POSTED, SECOND_KEY, TICK } from "../layout/context";
 import { POST_NUMBERS } from "../layout/values";
 
-/** The random keys for this tick. Loops compute them once. */
+/** The two keys of this tick: the trial's random keys, mixed with the tick. A caller may compute them before a loop. */
 export function firstKey(c: u32): u32 {
   return mul32(getU32(c, TICK), 0x9e3779b1) ^ getU32(c, FIRST_KEY);
 }
@@ -16,7 +17,7 @@ export function secondKey(c: u32): u32 {
   return mul32(getU32(c, TICK), 0x85ebca6b) ^ getU32(c, SECOND_KEY);
 }
 
-/** Hashes the keys `first` and `second` and two arbitrary words, such as a node and a purpose, into a random word. */
+/** Hashes the keys `first` and `second` and the inputs `a` and `b`, such as two node ids, into a random word. */
 export function mixed(first: u32, second: u32, a: u32, b: u32): u32 {
   let h = a ^ first;
   h = mul32(h ^ (h >>> 16), 0x7feb352d);
@@ -25,21 +26,24 @@ export function mixed(first: u32, second: u32, a: u32, b: u32): u32 {
   return h ^ (h >>> 16);
 }
 
-/** The word of (this tick, a, b). */
+/** The random word for the inputs `a` and `b` in this tick. */
 export function shortWord(c: u32, a: u32, b: u32): u32 {
   return mixed(firstKey(c), secondKey(c), a, b);
 }
 
 /**
- * A random word of the current message.
- * @param purpose separates the words of one message; 0 decides the loss of a datagram
+ * A random word for the message that the node `from` is sending ("posting") now.
+ * @param purpose gives one message several independent words; that of purpose 0 decides whether a datagram is lost
  */
 export function postWord(c: u32, from: u32, purpose: u32): u32 {
+  // POSTED counts the messages that the shard has sent in this tick, so it identifies this one. POST_NUMBERS is a
+  // high bit that keeps these counts apart from other callers' inputs.
   return mixed(firstKey(c), secondKey(c) ^ mul32(purpose, 0xc2b2ae35), from, POST_NUMBERS | getU32(c, POSTED)) >>> 0;
 }
 
 /**
- * An unbiased random number below `bound`.
+ * An unbiased random number below `bound`, by Lemire's method: the result is the high half of the 64-bit product
+ * word * bound. A low half below rejectBelow(bound) would bias it, so such a word is rejected and another is drawn.
  * @param b as in `mixed`; bits 8 .. 17 must be 0, because they count the attempts of rejection sampling
  */
 export function mixedBelow(first: u32, second: u32, a: u32, b: u32, bound: u32): u32 {

@@ -1,9 +1,14 @@
 /**
- * Links with state at both ends, for protocols that declare `linkWords`. A half-link is a record in its node's row:
- * peer, mirror (the half-link at the other end), then the protocol's own words. The peers that the node dialled come
- * first, then those that called it. A link is identified by the index of a half-link. A message has the index of the
- * receiver's half-link, so the receiver need not search. The table at ENDS_AT has two words per node: its first
- * half-link, and the first one of its callers.
+ * Stores lasting links between nodes, for protocols that keep state for each link (they declare `linkWords`).
+ *
+ * A link has one record at each of its two nodes, called a "half-link". The record holds the peer, the index of the
+ * peer's half-link (the "mirror"), and then the protocol's own words. All half-links are in one array at LINKS_AT, and
+ * a parameter `link` is an index into it. A node's half-links are adjacent:
+ *
+ *   | links that the node dialled | links that other nodes ("callers") dialled | the next node's links …
+ *   ^ firstLink                   ^ firstCaller                                ^ endLink
+ *
+ * The table at ENDS_AT holds these bounds, as one pair (firstLink, firstCaller) for each node.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { div32, getU32, mul32, setU32 } from "../../memory";
@@ -11,17 +16,17 @@ import { END, ENDS_AT, FIRST, FIRST_LINKS_AT, LINKS_AT, LINK_WORDS, TICK } from 
 import { ENDS_CALLERS, LINK_MIRROR, LINK_OWN, LINK_PEER, QUEUE_BUSY, QUEUE_TAKEN } from "../layout/nodes";
 import { clearShort } from "../numbers/short-copies";
 
-/** First link of a node; its links are firstLink(c, node) .. endLink(c, node) - 1. */
 export function firstLink(c: u32, node: u32): u32 {
   return getU32(getU32(c, ENDS_AT), node << 1);
 }
-/** First link that another node dialled to this node. The links that the node dialled itself end here. */
 export function firstCaller(c: u32, node: u32): u32 {
   return getU32(getU32(c, ENDS_AT), (node << 1) + ENDS_CALLERS);
 }
+/** The index after the node's last half-link, which is the next node's firstLink. */
 export function endLink(c: u32, node: u32): u32 {
   return getU32(getU32(c, ENDS_AT), (node + 1) << 1);
 }
+/** The address of a half-link's record. */
 function linkAt(c: u32, link: u32): u32 {
   return getU32(c, LINKS_AT) + (mul32(link, getU32(c, LINK_WORDS)) << 2);
 }
@@ -33,7 +38,7 @@ export function peerOf(c: u32, link: u32): u32 {
 export function mirrorOf(c: u32, link: u32): u32 {
   return getU32(linkAt(c, link), LINK_MIRROR);
 }
-/** Address of the protocol's own words of this end: zero at the start. Only the node's own shard may touch them. */
+/** Address of the protocol's own words in a half-link. They start as 0. Only the node's own shard may touch them. */
 export function linkState(c: u32, link: u32): u32 {
   return linkAt(c, link) + (LINK_OWN << 2);
 }
@@ -54,7 +59,8 @@ export function closeLink(c: u32, link: u32): void {
 /** Resets the links of the shard's nodes. The engine calls it before a trial. */
 export function clearLinks(c: u32): void {
   const end = firstLink(c, getU32(c, END));
-  // The initial (peer, mirror) of each half-link. The address is 0 if no node is ever down, so that links never change.
+  // A table with the initial pair (peer, mirror) of each half-link. If no node is ever down, links keep their peers.
+  // Then there is no table, its address is 0, and only the protocol's words need clearing.
   const initialLinks = getU32(c, FIRST_LINKS_AT);
   for (let link = firstLink(c, getU32(c, FIRST)); link < end; link++) {
     if (initialLinks == 0) setLink(c, link, peerOf(c, link), mirrorOf(c, link));
@@ -64,7 +70,8 @@ export function clearLinks(c: u32): void {
 
 /**
  * Adds bytes to a rate-limited queue, which a protocol keeps in two of its words of a link.
- * @param queue address of two words: the tick until which it is busy, and bytes of that tick that are taken
+ * @param queue the address of those words: QUEUE_BUSY is the first tick that has capacity left, and QUEUE_TAKEN is how
+ *   many bytes of that tick's capacity are used
  * @param perTick bytes that leave it in a tick, 1 or more
  * @returns ticks until the last of these bytes has left, rounded down
  */

@@ -1,11 +1,19 @@
 /**
- * Replaces links that close when a node goes down. Each node that had dialled it dials another random node that is up
- * and accepts callers. So does a node that comes back and finds its place taken. A node accepts as many callers as it
- * had at the start; callers that are down free their places.
+ * Replaces the links between nodes that break when a node goes down.
  *
- * network/closed-links.ts calls this file, and only when nodes can be down. HELLO tells the new peer the index of its
- * caller's half-link (see overlay.ts). Messages sent before HELLO arrives lack that index, so their receiver searches.
- * An "end" is a half-link.
+ * A link has a record at each of its two nodes, called an "end" (a half-link in overlay.ts). An end holds the peer and
+ * the "mirror", the index of the peer's end. A variable `link` is the index of an end. Each node has a fixed range:
+ *
+ *   | ends of links that the node dialled | ends for nodes that dial it ("callers") |
+ *   ^ firstLink                           ^ firstCaller                             ^ endLink (exclusive limit)
+ *
+ * network/closed-links.ts sends the messages, and calls these steps:
+ * 1. Once in a period, a node looks for broken links that it had dialled (nextBroken).
+ * 2. It closes such a link, and a period later picks a random new peer (redial), to which it sends HELLO.
+ * 3. The peer gives the caller a free end (welcome), or else answers NO_SUCH_LINK.
+ * 4. A node that receives NO_SUCH_LINK closes its end (closeEnd). So does one that was down and lost its peer's end to
+ *    another caller. Both then dial again.
+ *
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32 } from "../../memory";
@@ -20,8 +28,9 @@ export const NO_SUCH_LINK: u32 = 63;
 /** Sentinel for "no link" or "no peer". */
 export const NOWHERE_TO: u32 = 0xffffffff;
 
+/** The random stream from which new peers are drawn. */
 const REDIALS: u32 = 0x83000000;
-/** Attempts to find a peer to dial. In Bitcoin's network only one node in eleven accepts connections. */
+/** Attempts to find a peer to dial. Many are needed if few nodes accept callers: in Bitcoin, one in eleven does. */
 const TRIES: u32 = 64;
 
 /** The mirror of a closed end points to itself. */
@@ -29,14 +38,14 @@ function isClosed(c: u32, link: u32): bool {
   return mirrorOf(c, link) == link;
 }
 /**
- * The end at `node` of its link with `peer`; NOWHERE_TO when there is none.
- * @param likelyEnd the end that the message names; it is tried first
+ * The node's open end of its link with `peer`; NOWHERE_TO when there is none.
+ * @param likelyEnd a guess that saves the search if it is right, such as the end that a message names; or NOWHERE_TO
  */
 export function endWith(c: u32, node: u32, peer: u32, likelyEnd: u32): u32 {
   const link = lastEndWith(c, node, peer, likelyEnd);
   return link != NOWHERE_TO && isClosed(c, link) ? NOWHERE_TO : link;
 }
-/** Like endWith, but it also finds closed ends: a message sent before a link closed still arrives. */
+/** Like endWith, but falls back to the last closed end with `peer`, so that a message in flight can still arrive. */
 export function lastEndWith(c: u32, node: u32, peer: u32, likelyEnd: u32): u32 {
   const first = firstLink(c, node);
   const linkLimit = endLink(c, node);
@@ -75,10 +84,10 @@ export function redial(c: u32, node: u32, link: u32): u32 {
   }
   for (let attempt: u32 = 0; attempt < TRIES; attempt++) {
     const peer = drawBelow(getU32(c, SEED), REDIALS | attempt, getU32(c, TICK), link, getU32(c, NODES));
-    // A peer without half-links for callers accepts no connections.
+    // A peer without ends for callers accepts no connections.
     if (peer == node || firstCaller(c, peer) == endLink(c, peer)) continue;
     if (isUpAnywhere(c, peer) == 0 || endWith(c, node, peer, link) != NOWHERE_TO) continue;
-    // The peer has not chosen its half-link yet, so its first one for callers stands in as the mirror.
+    // The peer has not chosen its end yet, so the mirror is a guess. If that is wrong, the peer searches (lastEndWith).
     setLink(c, link, peer, firstCaller(c, peer));
     return peer;
   }
@@ -88,13 +97,13 @@ export function redial(c: u32, node: u32, link: u32): u32 {
 /**
  * Accepts a link from a node that has dialled this one.
  * @param mirror the caller's end
- * @returns false when the node has no free place
+ * @returns false when the node has no free end for a caller
  */
 export function welcome(c: u32, node: u32, caller: u32, mirror: u32): bool {
   let link = endWith(c, node, caller, NOWHERE_TO);
   const linkLimit = endLink(c, node);
   if (link == NOWHERE_TO) {
-    // Take the first place for callers that is closed, or whose peer is down.
+    // Take the first end for callers that is closed, or whose peer is down.
     link = firstCaller(c, node);
     while (link < linkLimit && !isClosed(c, link) && isUpAnywhere(c, peerOf(c, link)) == 1) link++;
   }

@@ -1,14 +1,17 @@
 /**
- * Stores contacts (compact calls and answers; see contacts.ts) in the timing wheel. A "draft" is one not yet sent.
- * All contacts due in one window of ticks ("stretch") go into the list for its first tick, so that few lists are
- * written at a time. The receiver then sorts them by tick, within its own cache.
+ * Holds "contacts" until they are due. A contact is a message of rumor spreading, packed into two u32 words:
  *
- * A contact is two words: CONTACT_TO, the receiver, and CONTACT_INFO, which is
- * (sender << senderShift) | (tick within the stretch << 2) | the flags ASKS and CARRIES.
- * A list is a 16-byte header and a chain of chunks.
+ *   CONTACT_TO     the receiver
+ *   CONTACT_INFO   | sender (from bit senderShift) | tick within the stretch (from bit 2) | CARRIES | ASKS |
  *
- * Drafts are stored in columns in the scratch, 4 bytes apart: `draft + DRAFT_X` is a draft's word in column X.
- * addDelays reuses two columns. After it, DRAFT_RANDOM holds a delay, and DRAFT_KIND the finished CONTACT_INFO.
+ * ASKS means that the contact asks for the rumor, and CARRIES that it brings it.
+ *
+ * Contacts wait in the timing wheel, where each worker writes its own list for each tick and receiving shard. A list is
+ * a header and a chain of fixed-size chunks. Its last chunk has room from LIST_FREE up to LIST_END.
+ *
+ * Time is divided into "stretches" of a few ticks. `post` puts a contact into the list for the first tick of the
+ * stretch in which it is due, so that it writes to few lists at a time. When that stretch begins, dueContacts sorts its
+ * contacts into one list for each tick, in the receiving worker's scratch memory.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { clear, div32, getU32, getU8, leadingZeros, loadU32, mul32, setU32, storeU32, toF64 } from "../../memory";
@@ -31,28 +34,37 @@ import { quantileDelay } from "../network/delay";
 import { readLinesAhead } from "../nodes/ahead";
 import { firstKey, secondKey } from "../numbers/short-random";
 
-/** Address of the list of all contacts that are due in this shard. The caller frees its chunks. */
+/** `index << LIST_BYTES_SHIFT` is the byte offset of a list in an array of 16-byte list headers. */
+const LIST_BYTES_SHIFT: u32 = 4;
+/** The position of the tick in CONTACT_INFO, above the two flags. */
+const TICK_SHIFT: u32 = 2;
+
+/** Address of the list of all contacts that are due now in this shard. The caller frees its chunks. */
 export function dueContacts(c: u32): u32 {
   const tickInStretch = getU8(getU32(c, STRETCH_PLACES_AT), getU32(c, TICK) % getU32(c, STEP_TICKS));
   if (tickInStretch == 0) sortStretch(c);
-  return getU32(c, SCRATCH_AT) + SORTED_LISTS + (tickInStretch << 4);
+  return getU32(c, SCRATCH_AT) + SORTED_LISTS + (tickInStretch << LIST_BYTES_SHIFT);
 }
 
-/** Address of a table with the offset of this and each following tick within its stretch. */
+/**
+ * Address of a u8 table whose entry i is the offset of the tick `now + i` within its stretch. It is a part of the table
+ * at STRETCH_PLACES_AT, whose pattern repeats every STEP_TICKS ticks, such as 0 1 2 0 1 2 0 for 7 ticks.
+ */
 function stretchOffsetsFromNow(c: u32): u32 {
   return getU32(c, STRETCH_PLACES_AT) + (getU32(c, TICK) % getU32(c, STEP_TICKS));
 }
-/** Bit position of the sender in a contact's second word. */
+/** The position of the sender in CONTACT_INFO. The sender takes as few of the top bits as the largest node id needs. */
 export function senderShift(c: u32): u32 {
   return leadingZeros((getU32(c, NODES) - 1) | 1);
 }
+/** The address at which a chunk's contacts end. All chunks of a list but the last are full. */
 export function endOfChunk(c: u32, list: u32, chunk: u32): u32 {
   return getU32(chunk, CHUNK_NEXT) == 0 ? getU32(list, LIST_FREE) : chunk + getU32(c, CHUNK_BYTES);
 }
 
 /** Moves the contacts of a stretch from the lists of all workers into one list for each tick. */
 function sortStretch(c: u32): void {
-  clear(getU32(c, SCRATCH_AT) + SORTED_LISTS, getU32(c, STRETCH_TICKS) << 4);
+  clear(getU32(c, SCRATCH_AT) + SORTED_LISTS, getU32(c, STRETCH_TICKS) << LIST_BYTES_SHIFT);
   // Worker 0's list for this tick and shard. Those of the other workers follow, LISTS_BYTES apart.
   const firstWorkerList = getU32(c, WHEELS_AT) + listOffset(c, getU32(c, TICK), getU32(c, SHARD));
   for (let worker: u32 = 0; worker < getU32(c, WORKERS); worker++) {
@@ -62,11 +74,11 @@ function sortStretch(c: u32): void {
     for (let chunk = getU32(list, LIST_FIRST); chunk != 0; chunks++) {
       const next = getU32(chunk, CHUNK_NEXT);
       readLinesAhead(c, chunk, endOfChunk(c, list, chunk));
-      sortRun(c, chunk + CHUNK_HEADER_BYTES, endOfChunk(c, list, chunk));
+      sortChunk(c, chunk + CHUNK_HEADER_BYTES, endOfChunk(c, list, chunk));
       if (keepsChunks) giveBack(c, chunk, chunk);
       chunk = next;
     }
-    // LIST_NOTE counts the redundant answers that appendNear did not store.
+    // Answers to callers that have the rumor already are not stored. appendNear only counts them, in LIST_NOTE.
     addArrived(c, REDUNDANT, toF64(getU32(list, LIST_NOTE)));
     if (!keepsChunks) continue;
     clearList(list);
@@ -76,8 +88,9 @@ function sortStretch(c: u32): void {
 }
 
 /**
- * Whether this worker may keep the chunks that it read from another worker, which are now in its cache. If the exchange
- * between the two has become too unbalanced, the other worker reclaims them instead.
+ * Whether this worker may add the chunks that it reads from worker `from` to its own pool of free chunks (giveBack).
+ * That is faster, because they are in its CPU cache. But it must not drain the other's pool, so it may keep only a few
+ * more than the other has kept from it. Beyond that, the other worker reclaims them.
  */
 function mayKeep(c: u32, from: u32): bool {
   const worker = getU32(c, WORKER);
@@ -85,8 +98,8 @@ function mayKeep(c: u32, from: u32): bool {
   return loadU32(keptAt(c, worker, from)) <= loadU32(keptAt(c, from, worker)) + allowedImbalance;
 }
 /**
- * Address of the count of chunks that `worker` has kept from worker `from`. It reuses the cursors, which contacts
- * do not need.
+ * Address of the count of chunks that `worker` has kept from worker `from`. The counts use the memory of the wheel's
+ * read cursors, which only ordinary messages need.
  */
 function keptAt(c: u32, worker: u32, from: u32): u32 {
   const workers = getU32(c, WORKERS);
@@ -96,58 +109,73 @@ function keptAt(c: u32, worker: u32, from: u32): u32 {
 }
 
 /** Copies the contacts at the addresses [start, end) into the lists of their ticks. */
-function sortRun(c: u32, start: u32, end: u32): void {
+function sortChunk(c: u32, start: u32, end: u32): void {
   const lists = getU32(c, SCRATCH_AT) + SORTED_LISTS;
-  // These bits hold the tick within the stretch, times 4. Shifted by 2, they are the byte offset of its list.
+  // A mask for the tick in CONTACT_INFO. The masked value is tick * 4, so `<< 2` gives tick * 16, its list's offset.
   const tickBits = (0xffffffff >>> (32 - senderShift(c))) & ~(ASKS | CARRIES);
-  for (let m = sortUntilFull(lists, tickBits, start, end); m < end; m = sortUntilFull(lists, tickBits, m + CONTACT_BYTES, end)) {
-    const sorted = append(c, lists + ((getU32(m, CONTACT_INFO) & tickBits) << 2), CONTACT_BYTES);
-    setU32(sorted, CONTACT_TO, getU32(m, CONTACT_TO));
-    setU32(sorted, CONTACT_INFO, getU32(m, CONTACT_INFO));
+  // sortUntilFull copies most contacts. The loop's body copies each one at which it stops, and `append` adds a chunk.
+  for (
+    let contact = sortUntilFull(lists, tickBits, start, end);
+    contact < end;
+    contact = sortUntilFull(lists, tickBits, contact + CONTACT_BYTES, end)
+  ) {
+    const sorted = append(c, lists + ((getU32(contact, CONTACT_INFO) & tickBits) << 2), CONTACT_BYTES);
+    setU32(sorted, CONTACT_TO, getU32(contact, CONTACT_TO));
+    setU32(sorted, CONTACT_INFO, getU32(contact, CONTACT_INFO));
   }
 }
 /**
- * The fast path of sortRun.
- * @returns the first contact that needs a new chunk
+ * The fast path of sortChunk: copies contacts for as long as their lists have room.
+ * @returns the first contact that needs a new chunk, or `end`
  */
 function sortUntilFull(lists: u32, tickBits: u32, start: u32, end: u32): u32 {
-  for (let m = start; m < end; m += CONTACT_BYTES) {
-    const word = getU32(m, CONTACT_INFO);
-    const list = lists + ((word & tickBits) << 2);
+  for (let contact = start; contact < end; contact += CONTACT_BYTES) {
+    const info = getU32(contact, CONTACT_INFO);
+    const list = lists + ((info & tickBits) << 2);
     const sorted = getU32(list, LIST_FREE);
-    if (sorted == getU32(list, LIST_END)) return m;
+    if (sorted == getU32(list, LIST_END)) return contact;
     setU32(list, LIST_FREE, sorted + CONTACT_BYTES);
-    setU32(sorted, CONTACT_TO, getU32(m, CONTACT_TO));
-    setU32(sorted, CONTACT_INFO, word);
+    setU32(sorted, CONTACT_TO, getU32(contact, CONTACT_TO));
+    setU32(sorted, CONTACT_INFO, info);
   }
   return end;
 }
 
 /**
- * Puts the drafts into the wheel, each with a delay of its own. The loops are separate and call nothing, so that their
- * variables stay in registers.
+ * Sends `count` "drafts", contacts that the caller has listed in the scratch, each with a delay of its own.
+ *
+ * Drafts are stored as columns of u32. A draft is the address of its cell in the first column, and each DRAFT_ constant
+ * is a column's byte offset. addDelays overwrites two columns:
+ *
+ *   column         before addDelays                after
+ *   DRAFT_TO       the receiver
+ *   DRAFT_FROM     the sender
+ *   DRAFT_KIND     the flags ASKS and CARRIES      the whole CONTACT_INFO
+ *   DRAFT_RANDOM   a random word for the delay     the ticks until the stretch in which it is due
+ *
+ * Each pass over the drafts is a separate loop, so that its variables stay in registers.
  */
 export function post(c: u32, count: u32): void {
   const drafts = getU32(c, SCRATCH_AT);
   const end = drafts + (count << 2);
-  // Give each draft a random word, which chooses its delay. A constant delay needs the word 0.
+  // Give each draft a random word, which chooses its delay. Without a table, the word 0 chooses the constant delay.
   if (getU32(c, DELAY_TABLE_AT) == 0) clear(drafts + DRAFT_RANDOM, count << 2);
   else mixWords(drafts + DRAFT_RANDOM, drafts + DRAFT_FROM, drafts + DRAFT_TO, count, firstKey(c), secondKey(c));
   addDelays(c, drafts, end);
-  // DRAFT_RANDOM is now the delay. appendNear stores most drafts, and the loop's body each one at which it stops.
+  // appendNear stores most drafts. The loop's body stores each one at which it stops, in room that `place` reserves.
   for (let draft = appendNear(c, drafts, end); draft < end; draft = appendNear(c, draft + 4, end)) {
-    const m = place(c, loadU32(draft + DRAFT_TO), loadU32(draft + DRAFT_RANDOM));
-    setU32(m, CONTACT_TO, loadU32(draft + DRAFT_TO));
-    // A draft with neither flag is a redundant answer, which appendNear only counts. Lists of later blocks have no
-    // such counter, so here it is sent with CARRIES, like every contact that does not ask.
-    const word = loadU32(draft + DRAFT_KIND);
-    setU32(m, CONTACT_INFO, (word & ASKS) == 0 ? word | CARRIES : word);
+    const contact = place(c, loadU32(draft + DRAFT_TO), loadU32(draft + DRAFT_RANDOM));
+    setU32(contact, CONTACT_TO, loadU32(draft + DRAFT_TO));
+    // A draft with neither flag is an answer to a caller that has the rumor already. The lists beyond NEAR_END have no
+    // counter for those, so it is sent as an ordinary answer, with CARRIES.
+    const info = loadU32(draft + DRAFT_KIND);
+    setU32(contact, CONTACT_INFO, (info & ASKS) == 0 ? info | CARRIES : info);
   }
 }
 
 /** Overwrites each draft's DRAFT_RANDOM with the ticks until its stretch, and its DRAFT_KIND with its CONTACT_INFO. */
 function addDelays(c: u32, drafts: u32, end: u32): void {
-  // A constant delay is a table with one entry.
+  // The table lists the quantiles of the delay. For a constant delay, the context's word DELAY_TICKS is its only entry.
   const table = getU32(c, DELAY_TABLE_AT) == 0 ? c + (DELAY_TICKS << 2) : getU32(c, DELAY_TABLE_AT);
   const stretchOffsets = stretchOffsetsFromNow(c);
   const shift = senderShift(c);
@@ -155,17 +183,19 @@ function addDelays(c: u32, drafts: u32, end: u32): void {
     const delay = quantileDelay(c, table, 0, loadU32(draft + DRAFT_RANDOM));
     const tickInStretch = getU8(stretchOffsets, delay);
     storeU32(draft + DRAFT_RANDOM, delay - tickInStretch);
-    storeU32(draft + DRAFT_KIND, (loadU32(draft + DRAFT_FROM) << shift) | (tickInStretch << 2) | loadU32(draft + DRAFT_KIND));
+    const senderBits: u32 = loadU32(draft + DRAFT_FROM) << shift;
+    storeU32(draft + DRAFT_KIND, senderBits | (tickInStretch << TICK_SHIFT) | loadU32(draft + DRAFT_KIND));
   }
 }
 
 /**
- * The fast path of `place`, which reserves room for a message in the wheel.
- * @returns the first draft that needs a new chunk or a later block
+ * The fast path of `post`: stores drafts for as long as their lists have room and their ticks are "near". Only ticks
+ * before NEAR_END have lists of their own, in a ring of NEAR_MASK + 1 ticks. Later ticks share coarser lists.
+ * @returns the first draft that needs a new chunk or is not near, or `end`
  */
 function appendNear(c: u32, first: u32, end: u32): u32 {
   const tick = getU32(c, TICK);
-  const nearBlockEnd = getU32(c, NEAR_END);
+  const nearEnd = getU32(c, NEAR_END);
   const lists = getU32(c, LISTS_AT);
   const mask = getU32(c, NEAR_MASK);
   const shards = getU32(c, SHARDS);
@@ -173,20 +203,21 @@ function appendNear(c: u32, first: u32, end: u32): u32 {
   for (let draft = first; draft < end; draft += 4) {
     const to = loadU32(draft + DRAFT_TO);
     const due = tick + loadU32(draft + DRAFT_RANDOM);
-    if (due >= nearBlockEnd) return draft;
-    // The list for the due tick and the receiver's shard, computed as in listOffset and shardOf.
-    const list = lists + ((mul32(due & mask, shards) + (mul32(to >>> SHARD_BLOCK_SHIFT, scale) >>> SCALE_SHIFT)) << 4);
-    const m = getU32(list, LIST_FREE);
-    const word = loadU32(draft + DRAFT_KIND);
+    if (due >= nearEnd) return draft;
+    // The receiver's shard is proportional to its id. A fixed-point product avoids a division.
+    const shard: u32 = mul32(to >>> SHARD_BLOCK_SHIFT, scale) >>> SCALE_SHIFT;
+    const list = lists + ((mul32(due & mask, shards) + shard) << LIST_BYTES_SHIFT);
+    const contact = getU32(list, LIST_FREE);
+    const info = loadU32(draft + DRAFT_KIND);
     // A draft with neither flag is an answer to a caller that has the rumor already. It is only counted.
-    if ((word & (ASKS | CARRIES)) == 0) {
+    if ((info & (ASKS | CARRIES)) == 0) {
       setU32(list, LIST_NOTE, getU32(list, LIST_NOTE) + 1);
       continue;
     }
-    if (m == getU32(list, LIST_END)) return draft;
-    setU32(list, LIST_FREE, m + CONTACT_BYTES);
-    setU32(m, CONTACT_TO, to);
-    setU32(m, CONTACT_INFO, word);
+    if (contact == getU32(list, LIST_END)) return draft;
+    setU32(list, LIST_FREE, contact + CONTACT_BYTES);
+    setU32(contact, CONTACT_TO, to);
+    setU32(contact, CONTACT_INFO, info);
   }
   return end;
 }
