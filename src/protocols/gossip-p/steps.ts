@@ -16,26 +16,36 @@ const DECISION = 0x3e000000;
  * The first copy informs the node. Duplicates are counted in `repeats` while they can still change what the node does.
  */
 export function onRumor(node: Node, m: Rumor): void {
-  if (node.inform(m.hops)) return;
+  const isFirstCopy = node.inform(m.hops);
+  if (isFirstCopy) return;
   const countsDuplicates = settings.copiesMax > 0 || settings.repairCopies > 0 || settings.copyPower != 0;
   if (countsDuplicates && !isDone(node) && node.repeats < REPEATS_MAX) node.repeats++;
 }
 
+/**
+ * Moves an informed node towards its final fate:
+ *
+ *     undecided, after `wait` turns:       forwarded if it decides so; else watching, or silent if `repairCopies` is 0
+ *     watching, after `repairWait` turns:  forwarded if it has fewer than `repairCopies` duplicates; else silent
+ */
 export function onTurn(node: Node): void {
   if (!node.isInformed || isDone(node)) return;
-  // An undecided node waits `wait` turns, and then decides. If it does not forward, it falls silent, or with
-  // `repairCopies` starts watching: it waits `repairWait` turns, and then forwards if too few duplicates have arrived.
   const isWatching = node.fate == Fate.watching;
-  if (node.waited < (isWatching ? settings.repairWait : settings.wait)) {
+  const turnsToWait = isWatching ? settings.repairWait : settings.wait;
+  if (node.waited < turnsToWait) {
     node.waited++;
+    // Keeps the trial running although the node sends nothing.
     stayActive();
-  } else if (isWatching ? node.repeats < settings.repairCopies : decidesToForward(node)) forward(node);
-  else if (isWatching || settings.repairCopies == 0) node.fate = Fate.silent;
-  else {
-    node.fate = Fate.watching;
-    // This turn is the first of the new wait.
-    node.waited = 1;
-    stayActive();
+  } else {
+    const shouldForward = isWatching ? node.repeats < settings.repairCopies : decidesToForward(node);
+    if (shouldForward) forward(node);
+    else if (isWatching || settings.repairCopies == 0) node.fate = Fate.silent;
+    else {
+      node.fate = Fate.watching;
+      // This turn is the first of the new wait.
+      node.waited = 1;
+      stayActive();
+    }
   }
 }
 
@@ -46,6 +56,7 @@ function isDone(node: Node): bool {
 /** The node's one decision. Its random number depends only on the node, so a larger probability only adds forwarding nodes. */
 function decidesToForward(node: Node): bool {
   if (node.hops < settings.certainHops) return true;
+  // The node has received the first copy and `repeats` duplicates.
   if (settings.copiesMax > 0 && node.repeats + 1 >= settings.copiesMax) return false;
   return seeded.fraction(DECISION, 0, node) < probability(node);
 }

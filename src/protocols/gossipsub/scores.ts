@@ -1,16 +1,21 @@
 /**
- * Peer scoring parameters. The specification has no defaults, so weights, caps and thresholds come from Prysm's block
- * topic (beacon-chain/p2p/gossip_scoring_params.go), scaled by its topic weight of 0.8. Decay times cover the same
+ * The parameters of gossipsub's peer scoring. A node scores each peer, and keeps the good ones in its "mesh", the peers
+ * to which it forwards messages. The specification numbers the terms of a score:
+ * - P1 rewards time in the mesh.
+ * - P2 rewards messages that the peer was the first to deliver.
+ * - P3 penalises a mesh peer that delivers too few messages in time.
+ * - P7 penalises misbehaviour.
+ *
+ * The specification has no defaults, so weights, caps and thresholds come from the block topic of the Ethereum client
+ * Prysm (beacon-chain/p2p/gossip_scoring_params.go), scaled by its topic weight of 0.8. Decay times cover the same
  * number of messages as in Prysm, at one message per second. The P3 threshold, cap, window and activation time were
  * chosen for this model.
- *
- * The specification numbers the terms of a score: P1 is time in the mesh, P2 first deliveries, P3 a deficit of
- * deliveries in the mesh, and P7 misbehaviour.
  */
 import type { Parameters } from "../protocol.js";
 import { onOff, real, whole } from "../shared/parameters.js";
 
 const DAY = 86_400_000;
+// In this file each triple is [default, minimum, maximum].
 const amount = (description: string, byDefault: number) => real(description, [byDefault, 0, 1e6]);
 const threshold = (description: string, byDefault: number) =>
   real(description, [byDefault, -1e6, 0]);
@@ -63,16 +68,24 @@ export function scoreCaution(given: Parameters<Name>): string | undefined {
       ? "without scores hostile nodes stay in the mesh; --set scores=on adds v1.1's defence"
       : undefined;
   }
-  const streamMs = (items - 1) * interval;
-  if (meshWeight > 0 && streamMs <= meshActivationMs) {
+  const publishingMs = (items - 1) * interval;
+  if (meshWeight > 0 && publishingMs <= meshActivationMs) {
     return hostile > 0
       ? "publishing ends before meshActivationMs, so no hostile node is penalised; increase items"
       : undefined;
   }
-  // The P3 counter covers the activation time, or the time constant of its decay (to 1 % in meshDecayMs) if that is
-  // less. An honest peer delivers about half of the messages in that time: it gets the others from this node.
-  const expected = Math.min(meshActivationMs, given.meshDecayMs / Math.log(100)) / interval / 2;
+  const expected = honestDeliveries(given);
   return meshWeight > 0 && expected < meshThreshold
     ? `an honest peer delivers about ${expected.toPrecision(2)} messages in time, so meshThreshold ${meshThreshold} penalises it too; lower it, or raise meshActivationMs and meshDecayMs`
     : undefined;
+}
+
+/** Estimates the P3 count of deliveries that an honest peer has reached when the penalty starts to apply. */
+function honestDeliveries({ meshActivationMs, meshDecayMs, interval }: Parameters<Name>): number {
+  // The count decays to 1/100 in meshDecayMs, so in effect it remembers the deliveries of this time.
+  const decayTimeConstantMs = meshDecayMs / Math.log(100);
+  const countedMs = Math.min(meshActivationMs, decayTimeConstantMs);
+  const publishedMessages = countedMs / interval;
+  // The peer delivers about half of them. The other half travel the other way, from the scoring node to the peer.
+  return publishedMessages / 2;
 }

@@ -5,9 +5,18 @@
  * - v1.2: a node that receives a large message asks its mesh to send no copy (IDONTWANT).
  * - With scores (steps/score.ts) a node leaves peers below a threshold out of gossip and publishing, or ignores them.
  *
- * Published messages are the "items" of assembly/runtime/models/items.ts. A set of items has a limited number of slots.
- * `retired` in a message or timer counts the items that have lost their slot, so that `openItems` can drop stale ones.
- * The sets: `node.have` was received, `node.checked` may be passed on, and `link.known` need not be sent to that peer.
+ * The runtime calls a published message an "item", and says that it is "born" when it is published. Items are kept in
+ * bit sets:
+ *
+ *     node.have      the items that the node has received
+ *     node.checked   those that have passed its check (validation), and may be passed on
+ *     link.known     those that need not be sent to this peer, because it has or has declined them
+ *
+ * A set has bits only for the latest items, so a new item "retires" the oldest and reuses its bit. A set that is sent
+ * therefore comes with `retired`, the number of items retired so far. Each handler first calls `openItems`, which
+ * removes the items that have been retired since.
+ *
+ * `c` is the engine's context, which the runtime's functions need.
  */
 import {
   bornBefore, bornNow, bornUntil, giveBirth, isChosen, keepRunning, measureItems, openItems, retireItems, retiredItems,
@@ -30,20 +39,23 @@ const SPEAKS_IDONTWANT: u32 = 0x6964776e;
 const HOPS_MAX: u32 = 8;
 /** Heartbeats after the last message, so that nodes without it can still ask. */
 const LAST_BEATS: u32 = 6;
-/** IWantFollowupTime: a message that was asked for must arrive within this time. */
+/** A peer "promises" a message by offering it. Once asked for, it must arrive within this time (IWantFollowupTime). */
 const PROMISE_MS: u32 = 3000;
 
 // --- Messages
 
+/** Receives copies of published messages. New ones are passed on after their check. `count` feeds the measures. */
 export function onPublish(node: Node, m: Publish): void {
   openItems(c, m);
   count.copies += m.items.count();
   if (isListener(node)) {
     count.listenerCopies += m.items.count();
     node.copies += m.items.count();
+    // Duplicates from outside the mesh are mostly answers to the listener's IWANT.
     if (!m.link.inMesh) count.listenerAsked += m.items.countCommon(node.have);
   }
   if (keepsScores()) noteDeliveries(node, m.link, m.items, checkTicks(node));
+  // With `skipSenders` the node remembers who sent duplicates too. Otherwise it remembers only the first sender, below.
   if (settings.skipSenders) m.link.known.addAll(m.items);
   // Stores the items, and leaves only the new ones in `m.items`.
   const newCount = takeItems(c, node, m.items);
@@ -53,13 +65,13 @@ export function onPublish(node: Node, m: Publish): void {
   if (isListener(node)) count.listenerFirsts += newCount;
   count.hop[Math.min(m.hops, HOPS_MAX) - 1] += newCount;
   countHonest(node, m.items);
-  if (settings.version == Version.v1_2) refuseCopies(node, m.link, m.items);
+  if (settings.version == Version.v1_2) sendDontWant(node, m.link, m.items);
   const checkDelay = checkTicks(node);
   if (checkDelay == 0) passOn(node, m.link, m.items, m.hops);
   else node.inTicks.checked(checkDelay, { source: m.link, retired: retiredItems(c), items: m.items, hops: m.hops });
 }
 /** Sends IDONTWANT to the other mesh peers, without waiting for the message to be validated. */
-function refuseCopies(node: Node, source: Link, items: Items): void {
+function sendDontWant(node: Node, source: Link, items: Items): void {
   if (settings.messageBytes < settings.dontWantFrom || !isChosen(c, node, SPEAKS_IDONTWANT, settings.adoption)) return;
   const bytes = idBytes(items);
   for (const link of node.links) {
@@ -74,7 +86,7 @@ export function onIdontwant(node: Node, m: Idontwant): void {
  * Models nim-libp2p before e811c1ad3 (May 2025), which dropped all IDONTWANT entries at the next heartbeat. Entries for
  * messages that the node already has are kept, because `known` also records who sent them.
  */
-function forgetRefusals(node: Node): void {
+function forgetDontWants(node: Node): void {
   for (const link of node.links) link.known.keepOnly(node.have);
 }
 export function onChecked(node: Node, m: Checked): void {
@@ -83,7 +95,7 @@ export function onChecked(node: Node, m: Checked): void {
 }
 function passOn(node: Node, source: Link, items: Items, hops: u32): void {
   if (isWithholding(node)) return;
-  remember(node, items);
+  addToCache(node, items);
   for (const link of node.links) if (link.inMesh && link != source) send(node, link, items, hops + 1);
 }
 /** Sends the messages that the peer may lack. */
@@ -100,7 +112,7 @@ function send(node: Node, link: Link, items: Items, hops: u32): void {
 /**
  * Adds checked messages to the cache, which has a window for each of the last heartbeats, the newest first (mcache.go).
  */
-function remember(node: Node, items: Items): void {
+function addToCache(node: Node, items: Items): void {
   node.checked.addAll(items);
   node.cache[0].addAll(items);
   keepRunning(c);
@@ -108,8 +120,9 @@ function remember(node: Node, items: Items): void {
 /** A heartbeat. */
 export function onTurn(node: Node): void {
   if (keepsScores()) decayScores(node);
-  if (settings.forgetDontWant) forgetRefusals(node);
-  if (now < period && settings.graftAtOnce) greetPeers(node);
+  if (settings.forgetDontWant) forgetDontWants(node);
+  const isFirstHeartbeat = now < period;
+  if (isFirstHeartbeat && settings.graftAtOnce) greetPeers(node);
   else tendMesh(node);
   // Collect the ids of all cache windows for IHAVE, and shift the windows by one heartbeat.
   const recent = scratch.items;
@@ -117,20 +130,21 @@ export function onTurn(node: Node): void {
   for (const window of node.cache) recent.addAll(window);
   for (let age = settings.gossipBeats - 1; age > 0; age--) node.cache[age].copy(node.cache[age - 1]);
   node.cache[0].clear();
+  // Retiring an item clears it from `node.checked`, but not from the cache.
   recent.keepOnly(node.checked);
   if (!recent.isEmpty()) offer(node, recent);
 }
-/** Sends ids to some random peers outside the mesh. */
+/** Sends IHAVE to random peers outside the mesh: `dLazy` of them, or from v1.1 the share `gossipFactor` if larger. */
 function offer(node: Node, items: Items): void {
   keepRunning(c);
   const bytes = idBytes(items);
   let candidatesLeft = 0;
-  for (const link of node.links) if (getsIds(link)) candidatesLeft++;
-  const share = settings.version == Version.v1_0 ? 0 : Math.floor(settings.gossipFactor * candidatesLeft);
-  let wanted = Math.max(share, settings.dLazy);
+  for (const link of node.links) if (mayGetIhave(link)) candidatesLeft++;
+  const peersByFactor = settings.version == Version.v1_0 ? 0 : Math.floor(settings.gossipFactor * candidatesLeft);
+  let wanted = Math.max(peersByFactor, settings.dLazy);
   for (const link of node.links) {
     if (wanted == 0) break;
-    if (!getsIds(link)) continue;
+    if (!mayGetIhave(link)) continue;
     if (isPicked(link, GOSSIP_PICK, wanted, candidatesLeft)) {
       node.send.ihave(link, { retired: retiredItems(c), items }, { bytes });
       wanted--;
@@ -138,7 +152,7 @@ function offer(node: Node, items: Items): void {
     candidatesLeft--;
   }
 }
-function getsIds(link: Link): bool {
+function mayGetIhave(link: Link): bool {
   return !link.inMesh && !isBelow(link, settings.gossipThreshold);
 }
 /** Every peer that offers a missing message is asked. */
@@ -148,7 +162,7 @@ export function onIhave(node: Node, m: Ihave): void {
   if (m.items.isEmpty() || isBelow(m.link, settings.gossipThreshold)) return;
   node.send.iwant(m.link, { retired: retiredItems(c), items: m.items }, { bytes: idBytes(m.items) });
   if (!keepsScores()) return;
-  // The node tracks one message of the request as a promise.
+  // Set a timer to see whether the peer keeps its promise. It covers only the first message in the set.
   scratch.items.clear();
   scratch.items.add(m.items.next(0)!);
   node.later.followup(PROMISE_MS, { source: m.link, retired: retiredItems(c), items: scratch.items });
@@ -178,30 +192,37 @@ export function start(): void {
 }
 
 export function beforeMessages(): void {
-  // Each link has 1 set of items to clear: `known`.
-  retireItems(c, 1);
+  // A link has one set from which retired items must be cleared: `known`.
+  const setsPerLink = 1;
+  retireItems(c, setsPerLink);
 }
 
+/** Passes each timer (`isOwn`) and message to its handler, but ignores peers whose score is too low. */
 export function onMessage(node: Node, m: Message): void {
   if (m.isOwn || !isBelow(m.link, settings.graylistThreshold)) deliver(node, m);
 }
 
+/** Publishes the items that are due in this tick. Items are numbered from 0 in the order of their birth. */
 export function eachTick(): void {
-  const born = bornNow(c);
-  for (let item = bornBefore(c); item < born; item++) {
+  const endOfDueItems = bornNow(c);
+  const firstDueItem = bornBefore(c);
+  for (let item = firstDueItem; item < endOfDueItems; item++) {
+    // Puts the item into `scratch.items`. The author is null if it is a node of another shard.
     const author = giveBirth(c, item, scratch.items) as Node | null;
     if (author != null) publish(author, scratch.items);
   }
-  // The trial goes on while the mesh settles, and until LAST_BEATS heartbeats after the last message.
+  // The trial goes on while the mesh settles, and until LAST_BEATS heartbeats after the last birth.
+  // `bornUntil` counts the items born before a tick.
   const linger = LAST_BEATS * period;
   if (now < linger + settings.settle * period || bornUntil(c, now - linger) < settings.items) keepRunning(c);
 }
 function publish(node: Node, items: Items): void {
-  remember(node, items);
+  addToCache(node, items);
   const toAll = settings.version != Version.v1_0 && settings.floodPublish;
   for (const link of node.links) if (toAll ? !isBelow(link, settings.publishThreshold) : link.inMesh) send(node, link, items, 1);
 }
 
+/** Adds this shard's figures to `cells`, from which protocol.ts derives the measures. */
 export function measure(): void {
   measureItems(c);
   addTallies();

@@ -1,4 +1,8 @@
-/** Broadcasts along a tree over an overlay that repairs itself; its steps are in steps.ts. */
+/**
+ * Broadcasts along a tree over an overlay that repairs itself; its steps are in steps.ts. HyParView maintains the
+ * overlay: a node has connections to the peers of its "active view", and keeps replacements in its "passive view".
+ * Plumtree chooses which connections form the tree.
+ */
 import { defineProtocol } from "../define.js";
 import type { Measures } from "../protocol.js";
 import type { Model } from "../model.js";
@@ -11,9 +15,10 @@ import { modelField } from "../shared/fields.js";
 /** IPv4 and TCP. */
 const HEADER_BYTES = 40;
 const PERIOD_MS = 1000;
-/** Time for the last messages of a broadcast. */
+/** A trial runs this much longer than its broadcasts, so that the last messages can arrive. */
 const REST_MS = 1000;
 
+/** Each triple is [default, minimum, maximum]. */
 const parameters = {
   spread: choice(
     "how broadcasts spread: along a tree, to all connections, or to `fanout` peers of the passive view",
@@ -35,12 +40,21 @@ const parameters = {
   payloadBytes: whole("size of a broadcast", [1024, 0, 1_000_000], "bytes"),
 } as const;
 
-/**
- * `owed` and `delivered` sum the live nodes and the nodes reached over all finished broadcasts. The rest describe the
- * latest finished broadcast: live nodes, nodes that got it, copies sent, and total hops.
- */
-const BROADCAST_COUNTS = ["owed", "delivered", "live", "got", "copies", "hops"] as const;
-const row = {
+/** Counts of finished broadcasts. A broadcast is finished when the next one is due. */
+const BROADCAST_COUNTS = [
+  // Summed over all finished broadcasts:
+  "owed", // live nodes, which should have got the broadcast
+  "delivered", // those that got it
+  // For the latest finished broadcast alone:
+  "live", // live nodes
+  "got", // those that got it
+  "copies", // copies sent
+  "hops", // hops, summed over all deliveries
+] as const;
+
+// The types below are written as text. "T[n]" is a list, whose length may be a parameter, and "bits[n]" a set of
+// numbers below n. "T?" may be null, "T:31" takes 31 bits, and "T @3.8" is stored at bit 8 of word 3.
+const nodeState = {
   // Requests for a connection that have no answer yet, and all attempts since the node's last turn.
   waiting: "u16",
   attempts: "u16",
@@ -51,9 +65,11 @@ const row = {
   passive: "Slot[passive]",
   received: "bits[broadcasts]",
 };
+/** The running counts of each shard. */
 const tallies = {
+  // `mostHops` is the longest path of the latest finished broadcast. It is reported as `lastHop`.
   ...f64s([...BROADCAST_COUNTS, "mostHops"]),
-  // For each of the latest four broadcasts.
+  // The values of `copies`, `hops` and `mostHops` so far, for each of the latest four broadcasts.
   copiesOf: "f64[4]",
   hopsOf: "f64[4]",
   mostHopsOf: "f64[4]",
@@ -66,22 +82,26 @@ const model: Model = {
     // The peers in a shuffle or its answer.
     Entries: "Node[8]",
   },
-  node: { rows: row },
+  node: { rows: nodeState },
   tallies: { tallies },
+  // `kinds` below says what each message is for.
   messages: {
     copy: { broadcast: "u16", hops: "u16" },
     have: { broadcast: "u32" },
+    // The same members as `have`.
     graft: "have",
     prune: {},
     neighbor: { isUrgent: "bool" },
     accept: {},
     refuse: {},
     disconnect: {},
+    // A shuffle refreshes passive views: `owner` sends `size` of its peers on a random walk with `steps` steps left.
     shuffle: { size: "u8", steps: "u8", owner: "Node", entries: "Entries" },
     shuffled: { size: "u32", entries: "Entries" },
     join: {},
     forwardJoin: { steps: "u8 @3.8", newcomer: "Node" },
   },
+  // Fires when a broadcast is overdue. Here `owner` is the peer that announced it.
   timers: { missing: { broadcast: "u32", owner: "Node" } },
   copies: ["copy"],
 };
@@ -148,10 +168,12 @@ const measures: Measures = {
   },
   summary(series) {
     const finite = (name: string): number[] => (series[name] ?? []).filter(Number.isFinite);
-    const last = Object.keys(named).map((name) => [name, finite(name).at(-1) ?? null] as const);
+    const finalValues = Object.keys(named).map(
+      (name) => [name, finite(name).at(-1) ?? null] as const,
+    );
     const reachPerBroadcast = finite("deliveryLast");
     return {
-      ...(Object.fromEntries(last) as Record<string, number | null>),
+      ...(Object.fromEntries(finalValues) as Record<string, number | null>),
       deliveryLeast: reachPerBroadcast.length === 0 ? null : Math.min(...reachPerBroadcast),
     };
   },
@@ -160,6 +182,7 @@ const measures: Measures = {
 export default defineProtocol({
   title: "Broadcast tree over HyParView",
   summary: "broadcasts follow a tree; nodes replace their connections when peers fail",
+  // The measures that a report shows first, by the kind of failure in the run; `calm` is a run without one.
   answer: {
     calm: ["delivery", "redundancy"],
     crash: ["delivery", "deliveryLeast", "redundancy"],
@@ -171,6 +194,7 @@ export default defineProtocol({
     "the papers of Leitão et al. 2007, as iroh-gossip of June 2026 quotes and implements them",
   parameters,
   clocks: ["event"],
+  // A trial always lasts `length` periods, even if all nodes are reached or some periods have no messages (`rests`).
   endless: true,
   length: ({ broadcasts, interval }) => Math.ceil((broadcasts * interval + REST_MS) / PERIOD_MS),
   rests: () => true,

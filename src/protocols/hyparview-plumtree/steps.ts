@@ -39,6 +39,7 @@ export function start(): void {
  */
 export function afterTurns(): void {
   const interval = exactTicks(settings.interval);
+  // Entry i of the schedule is due at bornTick(i). `bornBy` counts the entries that are due up to and including now.
   const dueCount = bornBy(now, interval, settings.broadcasts + 1);
   if (dueCount == 0 || bornTick(dueCount - 1, interval) != now) return;
   const broadcast = dueCount - 1;
@@ -47,12 +48,17 @@ export function afterTurns(): void {
   const sender = senderOf(broadcast);
   if (sender != null && shard.has(sender)) spread(sender, broadcast, 0, null);
 }
-/** A live node, of any shard, that starts the broadcast. */
+/**
+ * Picks a node that is up, of any shard, to start the broadcast; null if it finds none. With a single sender this is
+ * the trial's `origin`, unless that is down ("away").
+ */
 function senderOf(broadcast: u32): Node | null {
   const hasOneSender = settings.senders == Senders.one;
   if (hasOneSender && !isAway(origin)) return origin;
   for (let attempt = 0; attempt < TRIES; attempt++) {
-    const node = seededNode(SENDER, hasOneSender ? 0 : broadcast + 1, attempt) as Node;
+    // Equal keys give equal draws, so all broadcasts try the same substitutes for a single sender.
+    const drawKey = hasOneSender ? 0 : broadcast + 1;
+    const node = seededNode(SENDER, drawKey, attempt) as Node;
     if (!isAway(node)) return node;
   }
   return null;
@@ -81,16 +87,17 @@ function countReach(broadcast: u32): void {
   count.mostHopsOf[afterNext] = 0;
 }
 
+/** Adds this shard's connections and its tallies (`count`) to `cells`, from which protocol.ts derives the measures. */
 export function measure(): void {
-  let observers = 0;
+  let liveNodes = 0;
   let connectionSum = 0;
   for (const node of shard.upNodes) {
     const connected = connections(node);
-    observers++;
+    liveNodes++;
     connectionSum += connected;
     if (connected == 0) cells.alone++;
   }
-  cells.observers += observers;
+  cells.observers += liveNodes;
   cells.connections += connectionSum;
   addTallies();
   cells.lastHop = Math.max(cells.lastHop, count.mostHops);

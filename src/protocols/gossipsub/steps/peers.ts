@@ -1,6 +1,8 @@
 /**
  * Decides which nodes are hostile, slow or listeners; these roles are fixed for a trial. Also measures how many hostile
- * and slow nodes are in the meshes of honest nodes.
+ * and slow nodes are in the meshes of honest nodes. A node's mesh is the set of links over which it forwards messages.
+ *
+ * `count` holds running totals, and `cells` the figures of the current sample. `c` is the engine's context.
  */
 import { isChosen, isHostile, itemAgeMs } from "../../../../assembly/internal";
 import { Attack, Items, Node, c, cells, count, settings, ticks } from "../model";
@@ -23,7 +25,7 @@ function isSlow(node: Node): bool {
 export function isListener(node: Node): bool {
   return settings.listenerEvery > 0 && node % settings.listenerEvery == 0;
 }
-/** A bound of the mesh for this node: `usual`, or the fixed size of a listener's mesh. */
+/** Returns `usual`, which is a target or limit of the mesh size. For a listener, `listenerMesh` replaces it if set. */
 export function meshBound(node: Node, usual: u32): u32 {
   return settings.listenerMesh > 0 && isListener(node) ? settings.listenerMesh : usual;
 }

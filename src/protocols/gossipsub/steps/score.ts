@@ -10,9 +10,10 @@
 import { toMs } from "../../../../assembly/internal";
 import { Items, Link, Node, c, now, period, settings, shard, sizes, ticks } from "../model";
 
-/** DecayToZero. The decay time of a counter is the time in which it falls from 1 to this value. */
+/** A counter below this value becomes 0 (DecayToZero). In its "decay time" a counter falls from 1 to this. */
 const NEARLY_ZERO: f64 = 0.01;
 
+/** Whether peer scoring is on. The model gives its lists for scoring the length 0 when it is off. */
 export function keepsScores(): bool {
   return sizes.scoredSlots != 0;
 }
@@ -20,17 +21,22 @@ export function scoreOf(link: Link): f64 {
   if (!keepsScores()) return 0.0;
   const seen = link.seen[0];
   const meshTimeShare = link.inMesh ? Math.min(1.0, toMs(c, now - seen.graftedAt) / settings.timeMs) : 0.0;
-  const excess = Math.max(0.0, seen.penalties - settings.penaltyThreshold);
+  const excessPenalties = Math.max(0.0, seen.penalties - settings.penaltyThreshold);
   const rewards = settings.timePoints * meshTimeShare + settings.firstWeight * seen.firsts;
-  return rewards - settings.meshWeight * (deliveryPenalty(link) + seen.failures) - settings.penaltyWeight * excess * excess;
+  const deliveryCost = settings.meshWeight * (deliveryPenalty(link) + seen.failures);
+  const misbehaviourCost = settings.penaltyWeight * excessPenalties * excessPenalties;
+  return rewards - deliveryCost - misbehaviourCost;
 }
 export function isBelow(link: Link, threshold: f64): bool {
   return keepsScores() && scoreOf(link) < threshold;
 }
-/** P3: the squared delivery deficit. Its activation delay starts at the graft or the first message, whichever is later. */
+/**
+ * P3: the square of the deliveries by which a mesh peer falls short of `meshThreshold`. It is 0 for `meshActivationMs`
+ * after the peer joined the mesh, and after publishing began, which is at heartbeat number `settle`.
+ */
 function deliveryPenalty(link: Link): f64 {
-  const since = Math.max(link.seen[0].graftedAt, settings.settle * period);
-  if (!link.inMesh || now <= since + ticks(settings.meshActivationMs)) return 0.0;
+  const graceStart = Math.max(link.seen[0].graftedAt, settings.settle * period);
+  if (!link.inMesh || now <= graceStart + ticks(settings.meshActivationMs)) return 0.0;
   const deficit = Math.max(0.0, settings.meshThreshold - link.seen[0].deliveries);
   return deficit * deficit;
 }

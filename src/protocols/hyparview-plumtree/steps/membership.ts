@@ -4,6 +4,10 @@
  * - It replaces a broken connection by one to a node of its passive view (NEIGHBOR).
  * - A newcomer gets its connections at the ends of random walks (JOIN, FORWARDJOIN).
  * - Nodes refresh their passive views by exchanging entries with the end of a random walk (SHUFFLE).
+ *
+ * The views `node.active` and `node.passive` are arrays of slots, and `settings` has their lengths under the same
+ * names. A free slot's peer is null. `connect` and `disconnect` change the active view, and `remember` and `forget` the
+ * passive one.
  */
 import { seededNode } from "../../shared/steps/keyed-random";
 import {
@@ -14,7 +18,7 @@ import {
   remember,
 } from "./views";
 
-/** The basic size of every message, which is that of a broadcast's number. */
+/** The size of a message without headers, view entries or payload: room for a broadcast's number. */
 export const MESSAGE_BYTES: u32 = 8;
 /** The size of a view entry: an address with a port. */
 const ENTRY_BYTES: u32 = 6;
@@ -26,12 +30,15 @@ const ATTEMPTS_MAX: u32 = 8;
 /** Random draws to find a reachable member to join. */
 const MEMBER_TRIES: u32 = 16;
 
-/** Ids of independent random streams. */
-const MEMBER: u32 = 0x80000001;
-const EVICTED: u32 = 1;
-const CANDIDATE: u32 = 2;
-const STEP: u32 = 3;
-const SHUFFLED: u32 = 4;
+/**
+ * Ids of independent random streams. The `random…` functions take a stream and a "salt", which can be any number. Two
+ * draws of one node in one tick are equal unless their streams or their salts differ.
+ */
+const MEMBER_STREAM: u32 = 0x80000001;
+const EVICTION_STREAM: u32 = 1;
+const CANDIDATE_STREAM: u32 = 2;
+const WALK_STREAM: u32 = 3;
+const SHUFFLE_STREAM: u32 = 4;
 /** Separates the draws of a shuffle's entries from the draw of its receiver, which has salt 0 in the same stream. */
 const ENTRIES_SALT: u32 = 6;
 
@@ -39,10 +46,9 @@ function bytesWith(entries: u32): u32 {
   return MESSAGE_BYTES + entries * ENTRY_BYTES;
 }
 
-/**
- * A node's turn: drops broken connections, replaces them, and starts a shuffle. `waiting` counts unanswered NEIGHBORs.
- */
+/** A node's turn: drops broken connections, replaces them, and starts a shuffle. */
 export function tendViews(node: Node): void {
+  // Stop counting on unanswered NEIGHBOR requests, and allow new attempts.
   node.waiting = 0;
   node.attempts = 0;
   for (const slot of node.active) {
@@ -59,8 +65,8 @@ export function tendViews(node: Node): void {
 export function repair(node: Node): void {
   const connected = connections(node);
   while (connected + node.waiting < settings.active && node.attempts < ATTEMPTS_MAX) {
-    // The last argument is a salt, which makes the draws of one tick differ.
-    const peer = randomPassive(node, CANDIDATE, (node.attempts << 16) | node.waiting);
+    const salt = (node.attempts << 16) | node.waiting;
+    const peer = randomPassive(node, CANDIDATE_STREAM, salt);
     if (peer == null) {
       if (connected == 0) join(node);
       return;
@@ -75,18 +81,18 @@ export function repair(node: Node): void {
 /** Connects to a peer. If the active view is full, a random peer is moved to the passive view first. */
 function connectAnyway(node: Node, peer: Node): void {
   if (connect(node, peer)) return;
-  const slot = node.active[randomBelow(node, EVICTED, peer, settings.active)];
-  const dropped = slot.peer!;
+  const slot = node.active[randomBelow(node, EVICTION_STREAM, peer, settings.active)];
+  const evicted = slot.peer!;
   disconnect(slot);
-  remember(node, dropped);
-  node.send.disconnect(dropped, { bytes: MESSAGE_BYTES });
+  remember(node, evicted);
+  node.send.disconnect(evicted, { bytes: MESSAGE_BYTES });
   connect(node, peer);
 }
 export function onNeighbor(node: Node, m: Neighbor): void {
-  // A request is urgent if its sender has no connection. `connect` also returns true for a peer that is connected
-  // already.
+  // A request is urgent if its sender has no connection. It is granted even if the active view is full.
   if (m.isUrgent) connectAnyway(node, m.from);
-  if (connect(node, m.from)) node.send.accept(m.from, { bytes: MESSAGE_BYTES });
+  const isConnected = connect(node, m.from);
+  if (isConnected) node.send.accept(m.from, { bytes: MESSAGE_BYTES });
   else node.send.refuse(m.from, { bytes: MESSAGE_BYTES });
 }
 export function onAccept(node: Node, m: Accept): void {
@@ -105,7 +111,8 @@ export function onDisconnect(node: Node, m: Disconnect): void {
   repair(node);
 }
 /**
- * Sends DISCONNECT, like a TCP reset, to a peer outside the active view. It may have missed the drop while it was away.
+ * Answers a peer that uses a connection which this node no longer has with DISCONNECT, like a TCP reset. The peer may
+ * have been unreachable when the node dropped the connection.
  */
 export function resetUnknown(node: Node, peer: Node): void {
   if (activeSlot(node, peer) == null) node.send.disconnect(peer, { bytes: MESSAGE_BYTES });
@@ -117,7 +124,9 @@ export function resetUnknown(node: Node, peer: Node): void {
 function join(node: Node): void {
   node.attempts++;
   for (let attempt = 0; attempt < MEMBER_TRIES; attempt++) {
-    const member = seededNode(MEMBER, now ^ (attempt << 26), node) as Node;
+    // Mixes the attempt into the high bits of the tick, so that each attempt draws anew.
+    const salt = now ^ (attempt << 26);
+    const member = seededNode(MEMBER_STREAM, salt, node) as Node;
     if (member == node || !reaches(node, member)) continue;
     node.send.join(member, { bytes: MESSAGE_BYTES });
     return;
@@ -131,9 +140,10 @@ export function onJoin(node: Node, m: Join): void {
   }
   admit(node, m.from);
 }
+/** Passes the request to a random peer other than its sender. The node where the walk ends connects to the newcomer. */
 export function onForwardJoin(node: Node, m: ForwardJoin): void {
   if (m.newcomer == node) return;
-  const next = m.steps == 0 ? null : randomActive(node, m.from, STEP, m.newcomer);
+  const next = m.steps == 0 ? null : randomActive(node, m.from, WALK_STREAM, m.newcomer);
   if (next == null || next == m.newcomer) {
     admit(node, m.newcomer);
     return;
@@ -153,19 +163,25 @@ function admit(node: Node, newcomer: Node): void {
  * `owner`, and adds one entry to the wire size.
  */
 function shuffle(node: Node): void {
-  const to = randomActive(node, null, SHUFFLED, 0)!;
-  const active = Math.min(connections(node) - 1, SHUFFLED_ACTIVE);
-  const size = active + Math.min(passiveCount(node), SHUFFLED_PASSIVE);
+  const to = randomActive(node, null, SHUFFLE_STREAM, 0)!;
+  const activeEntries = Math.min(connections(node) - 1, SHUFFLED_ACTIVE);
+  const size = activeEntries + Math.min(passiveCount(node), SHUFFLED_PASSIVE);
+  // A send returns the message, whose entries are then written in place, or null if the message is lost.
   const out = node.send.shuffle(to, { size, steps: settings.activeWalk, owner: node }, { bytes: bytesWith(size + 1) });
   if (out == null) return;
-  fillEntries(node, node.active as u32 as View, settings.active, to, out.entries, 0, active);
-  fillEntries(node, node.passive as u32 as View, settings.passive, null, out.entries, active, size);
+  // The casts turn an array of a fixed length into a `View`, which may have any length.
+  fillEntries(node, node.active as u32 as View, settings.active, to, out.entries, 0, activeEntries);
+  fillEntries(node, node.passive as u32 as View, settings.passive, null, out.entries, activeEntries, size);
 }
-/** Fills the entries from `first` to `end` with the peers that follow a random slot. The view has enough of them. */
+/**
+ * Copies peers of a view into `entries`, from index `first` up to but excluding `end`. It reads the view's `slots`
+ * slots in a circle from a random one, and skips the peer `except`. The view must hold enough peers.
+ */
 function fillEntries(node: Node, view: View, slots: u32, except: Node | null, entries: Entries, first: u32, end: u32): void {
   if (first == end) return;
   let filled = first;
-  for (let i = randomBelow(node, SHUFFLED, ENTRIES_SALT + first, slots); filled < end; i = i + 1 == slots ? 0 : i + 1) {
+  const startSlot = randomBelow(node, SHUFFLE_STREAM, ENTRIES_SALT + first, slots);
+  for (let i = startSlot; filled < end; i = i + 1 == slots ? 0 : i + 1) {
     const peer = view[i].peer;
     if (peer == null || peer == except) continue;
     entries[filled] = peer;
@@ -175,7 +191,7 @@ function fillEntries(node: Node, view: View, slots: u32, except: Node | null, en
 /** Forwards the shuffle. At the end of the walk, the node answers with passive entries, and keeps those that it got. */
 export function onShuffle(node: Node, m: Shuffle): void {
   resetUnknown(node, m.from);
-  const next = m.steps <= 1 ? null : randomActive(node, m.from, STEP, m.owner);
+  const next = m.steps <= 1 ? null : randomActive(node, m.from, WALK_STREAM, m.owner);
   if (next != null) {
     const bytes = bytesWith(m.size + 1);
     node.send.shuffle(next, { size: m.size, steps: m.steps - 1, owner: m.owner, entries: m.entries }, { bytes });

@@ -1,15 +1,20 @@
 /**
- * Plumtree.
+ * Plumtree builds a broadcast tree from the nodes' connections (`node.active`). Links outside the tree are "lazy".
  * - A node sends a new broadcast over the links of the tree, and only announces it over its lazy links (IHAVE).
  * - A second copy makes a link lazy (PRUNE).
  * - A node that still misses an announced broadcast asks for it, and that link becomes part of the tree (GRAFT).
- * For comparison, `spread` has two other modes: flood never makes a link lazy, and gossip sends to the passive view.
+ * For comparison, `settings.spread` has two other modes: flood never makes a link lazy, and gossip sends to the node's
+ * backup peers (the passive view) instead of its connections.
  */
 import { Copy, Graft, Have, Missing, Node, Prune, Spread, count, now, settings, ticks } from "../model";
 import { MESSAGE_BYTES, repair, resetUnknown } from "./membership";
 import { activeSlot, disconnect, randomBelow, reaches } from "./views";
 
-/** Hops and copies are kept for this many broadcasts. */
+/**
+ * Data about a broadcast is kept only for this many of the latest ones, in ring buffers indexed by
+ * `broadcast % LATEST`. `node.hopsOf` holds the hops by which it reached one node. The buffers in `count` hold
+ * statistics over all nodes of the shard.
+ */
 export const LATEST: u32 = 4;
 const HOPS_MAX: u32 = 255;
 /** Random stream for the first passive slot in gossip mode. */
@@ -29,17 +34,17 @@ export function spread(node: Node, broadcast: u32, hops: u32, from: Node | null)
     gossip(node, broadcast);
     return;
   }
-  let isBroken = false;
+  let lostConnection = false;
   for (const slot of node.active) {
     const peer = slot.peer;
     if (peer == null || peer == from) continue;
     if (!reaches(node, peer)) {
       disconnect(slot);
-      isBroken = true;
+      lostConnection = true;
     } else if (slot.isLazy) node.send.have(peer, { broadcast }, { bytes: MESSAGE_BYTES });
     else sendCopy(node, peer, broadcast);
   }
-  if (isBroken) repair(node);
+  if (lostConnection) repair(node);
 }
 function sendCopy(node: Node, peer: Node, broadcast: u32): void {
   count.copiesOf[broadcast % LATEST]++;
@@ -62,6 +67,7 @@ function setLazy(node: Node, peer: Node, isLazy: bool): void {
   if (slot != null) slot.isLazy = isLazy;
 }
 export function onCopy(node: Node, m: Copy): void {
+  // If this node has no connection to the sender any more, it tells the sender to drop its end too.
   if (settings.spread != Spread.gossip) resetUnknown(node, m.from);
   const isNew = !node.received.has(m.broadcast);
   if (settings.spread == Spread.tree) {
