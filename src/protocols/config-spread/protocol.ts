@@ -1,4 +1,10 @@
-/** The spread of a versioned configuration, with canaries and rollback; its steps are in steps.ts. */
+/**
+ * The spread of a versioned configuration, with canaries and rollback; its steps are in steps.ts.
+ *
+ * Writers publish changes, numbered from 1. A node's "version" is the number of the change that it runs.
+ * A change may first run on a few nodes, the canaries, until its writer decides to promote it or to roll it back.
+ * Nodes gossip "revisions": each change is a revision, and so is each such decision (steps/revisions.ts).
+ */
 import {
   allAgreeOn,
   choice,
@@ -14,15 +20,19 @@ import {
 /** 28 bytes of IPv4 and UDP headers, and 20 for the message kind, sender, revision and mask of held chunks. */
 const HEADER_BYTES = 28 + 20;
 
+/** The index of "exchange" among the choices of `method`. */
+const EXCHANGE = 1;
+
 const rounds = (description: string, byDefault: number) =>
   real(description, [byDefault, 1, 100_000], "rounds");
 
+// The three numbers of a parameter are its default, its minimum and its maximum.
 const parameters = {
   fanout: { ...fanout, description: "peers contacted per round" },
   method: choice(
     "push the whole payload, or compare chunks and send the missing ones",
     ["push", "exchange"],
-    1,
+    EXCHANGE,
   ),
   activeRounds: whole("push: rounds for which a node forwards a revision", [4, 1, 1000], "rounds"),
   payloadBytes: whole("size of the configuration", [65_536, 0, 16_777_216], "bytes"),
@@ -68,7 +78,7 @@ const CELLS = [
 ] as const;
 type Counter = (typeof CELLS)[number]["name"];
 
-function reader(cells: readonly number[]): (counter: Counter) => number {
+function counterReader(cells: readonly number[]): (counter: Counter) => number {
   return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
 }
 
@@ -108,7 +118,7 @@ const measures: Measures = {
   named,
   cells: CELLS,
   derive(cells, _, { parameters: given, nodes }) {
-    const at = reader(cells);
+    const at = counterReader(cells);
     const live = at("live");
     const chunksPerPayload = parameter(given, "chunks");
     return {
@@ -147,7 +157,8 @@ export default defineProtocol({
   summary:
     "a node runs its newest complete revision; changes spread in chunks, reach canaries first, and can be rolled back",
   answer: ({ changes, badChange }) => ({
-    // With several changes the time until all have the last one is mostly the time between the changes.
+    // The headline measures of a run without faults. With several changes, the version lag replaces `timeTo100`,
+    // because the time until all nodes have the last change is mostly the wait between the changes.
     calm: [
       ...(badChange > 0 ? ["onBadNodesMax"] : []),
       changes > 1 ? "versionsBehindMean" : "timeTo100",
@@ -171,12 +182,22 @@ export default defineProtocol({
     sizes: {
       chunkBytes: ({ parameters: given }) => Math.ceil(given.payloadBytes / given.chunks),
     },
-    // Each change has one revision, or two if it is staged (steps/revisions.ts). A "version" is a change's number.
-    // The newest known revision, a mask of its received chunks, the running revision, and its start tick plus 1.
-    node: { rows: { newest: "u32", held: "u32", running: "u32", runningSince: "u32" } },
+    node: {
+      rows: {
+        // The newest revision that the node has heard of, and a bit mask of the chunks that it has of that revision.
+        newest: "u32",
+        held: "u32",
+        // The newest revision of which the node has had all chunks.
+        running: "u32",
+        // The tick at which it began to run that revision, plus 1 so that 0 can mean never.
+        runningSince: "u32",
+      },
+    },
     tallies: { tallies: { chunks: "f64", wasted: "f64" } },
     messages: {
+      // The sender's `newest` and `held`, and a bit mask of the chunks that the message delivers.
       push: { revision: "u32", held: "u32", chunks: "u32" },
+      // The three messages of an exchange have the same fields as `push`.
       syn: "push",
       answer: "push",
       chunks: "push",
@@ -186,9 +207,9 @@ export default defineProtocol({
   measures,
   wireBytes: () => ({ rumor: HEADER_BYTES, control: HEADER_BYTES }),
   messages: { 1: "push", 2: "SYN", 3: "answer", 4: "chunks" },
-  // Only the exchange method (index 1) guarantees agreement, because pushing stops after `activeRounds`.
+  // Only the exchange method guarantees agreement, because pushing stops after `activeRounds`.
   eventually: ({ method }) =>
-    method === 1
+    method === EXCHANGE
       ? { "all live nodes have heard of the same revision": allAgreeOn("heard of") }
       : {},
   knows: ({ member }) => ({ "heard of": member("newest"), runs: member("running") }),

@@ -3,8 +3,11 @@
  * - Writers publish revisions. The last writer wins, and every node runs the newest revision that it has completely.
  * - Nodes either push the whole payload while it is new, or they compare their chunks and send the missing ones.
  * - A change may go to canaries first. Then it is promoted, or rolled back when it is bad (steps/revisions.ts).
- * A set of chunks is a word, with a bit for each chunk: `held` is what a node has of its newest revision, and
- * `m.chunks` is what a message delivers. Revision 0 means none. `runningSince` is a tick plus 1.
+ *
+ * Each change is a revision, and so is each decision to promote it or to roll it back. Revision 0 means none.
+ * A node knows of revision `node.newest`, and has the chunks `node.held` of it. Until it has them all, `node.running`
+ * stays at an older revision. A set of chunks is a u32 with one bit per chunk.
+ * Every message has the type `Push`: the sender's newest `revision`, the chunks `held` of it, and the `chunks` sent.
  */
 import {
   type Node, type Push, Method, addTallies, cells, count, countRedundant, lowestBit, nodes, now, period, popcount, seeded,
@@ -17,7 +20,7 @@ const FIRST_CHUNK = 0xfc200001;
 
 /**
  * A node calls its peers. With the method push it sends the payload, but only while that is new. With the method
- * exchange it sends a list of its chunks in every turn.
+ * exchange it starts an exchange in every turn: `syn` lists its chunks, then `answer` and `chunks` fill the gaps.
  */
 export function onTurn(node: Node): void {
   const revision = node.newest;
@@ -33,11 +36,12 @@ export function onTurn(node: Node): void {
 /** Whether the node received its revision recently enough to push it. */
 function isSpreading(node: Node): bool {
   if (node.running == 0 || node.running != node.newest) return false;
+  // `runningSince` is the tick at which the node began to run the revision, plus 1.
   return now + 1 - node.runningSince < settings.activeRounds * period;
 }
 
 export function onPush(node: Node, m: Push): void {
-  if (!take(node, m.revision, m.chunks)) countRedundant();
+  if (!storeRevision(node, m.revision, m.chunks)) countRedundant();
 }
 
 export function onChunks(node: Node, m: Push): void {
@@ -46,14 +50,14 @@ export function onChunks(node: Node, m: Push): void {
 
 /** The called node always answers, with the chunks that the caller lacks. */
 export function onSyn(node: Node, m: Push): void {
-  take(node, m.revision, 0);
+  storeRevision(node, m.revision, 0);
   const chunks = chunksFor(node, m);
   m.reply.answer({ revision: node.newest, held: node.held, chunks }, { bytes: countSentBytes(chunks), isCopy: chunks != 0 });
 }
 
-/** The caller sends back what the called node lacks. */
+/** The caller sends back what the called node lacks: chunks, or only the number of a newer revision. */
 export function onAnswer(node: Node, m: Push): void {
-  if (!take(node, m.revision, m.chunks) && m.chunks != 0) countRedundant();
+  if (!storeRevision(node, m.revision, m.chunks) && m.chunks != 0) countRedundant();
   const chunks = chunksFor(node, m);
   if (chunks == 0 && node.newest <= m.revision) return;
   m.reply.chunks({ revision: node.newest, held: node.held, chunks }, { bytes: countSentBytes(chunks) });
@@ -66,7 +70,10 @@ function chunksFor(node: Node, m: Push): u32 {
   return pickChunks(node, node.held & lacking);
 }
 
-/** Chunks of a newer revision that a node lacks, when it holds `held` of `revision`. A rollback needs none. */
+/**
+ * The chunks that a node still needs for revision `newer`, if it has the chunks `held` of `revision`.
+ * A rollback needs no chunks. A promotion shares the chunks of its change. Another change needs all chunks.
+ */
 function chunksLacking(revision: u32, held: u32, newer: u32): u32 {
   if (isRollback(newer)) return 0;
   return changeOf(revision) == changeOf(newer) ? allChunks() & ~held : allChunks();
@@ -79,6 +86,7 @@ function chunksLacking(revision: u32, held: u32, newer: u32): u32 {
 function pickChunks(node: Node, chunks: u32): u32 {
   if (popcount(chunks) <= settings.chunksPerMessage) return chunks;
   const first = seeded.word(FIRST_CHUNK, now, node) % settings.chunks;
+  // Picks upwards from chunk `first`, and wraps around to the lower chunks when none remains.
   let remaining = chunks & (0xffffffff << first);
   let chosen = 0;
   for (let taken = 0; taken < settings.chunksPerMessage; taken++) {
@@ -94,13 +102,13 @@ function pickChunks(node: Node, chunks: u32): u32 {
  * Stores a received revision number and chunks, and starts running the revision once it is complete.
  * @returns whether the revision or any chunk was new
  */
-function take(node: Node, revision: u32, chunks: u32): bool {
+function storeRevision(node: Node, revision: u32, chunks: u32): bool {
   if (revision < node.newest || revision == 0) {
     count.wasted += popcount(chunks);
     return false;
   }
   const isNewer = revision > node.newest;
-  // Chunks carry over to a newer revision of the same change.
+  // What the node had of `revision` before this message. Of a newer revision it has all chunks that it does not lack.
   const held = isNewer ? allChunks() & ~chunksLacking(node.newest, node.held, revision) : node.held;
   count.wasted += popcount(chunks & held);
   node.newest = revision;
@@ -131,25 +139,29 @@ export function eachTick(): void {
   const published = publishedBy(now);
   for (let revision = now == 0 ? 1 : publishedBy(now - 1) + 1; revision <= published; revision++) publish(revision);
 }
-/** A writer has all chunks of its own revision. While it is down it publishes nothing. */
+/**
+ * Gives a revision, with all its chunks, to its writer, unless the writer is down. The writers are evenly spaced and
+ * take turns: with 4 writers among 100 nodes, changes 1 to 5 come from nodes 0, 25, 50, 75 and 0.
+ */
 function publish(revision: u32): void {
   const writer = nodes[((changeOf(revision) - 1) % settings.writers) * Math.floor(nodes.length / settings.writers)];
-  if (shard.has(writer) && writer.isUp) take(writer, revision, allChunks());
+  if (shard.has(writer) && writer.isUp) storeRevision(writer, revision, allChunks());
 }
 
+/** Compares each node's version (the number of the change that it runs) with the one that it should run by now. */
 export function measure(): void {
   const published = publishedBy(now);
   const last = lastRevision();
   for (const node of shard.upNodes) {
     const version = versionOf(node, node.running);
     const wanted = versionOf(node, published);
-    const behind = Math.max(wanted, version) - Math.min(wanted, version);
+    const versionGap = Math.max(wanted, version) - Math.min(wanted, version);
     cells.live++;
     if (node.running == last) cells.done++;
-    if (behind > 0) cells.behind++;
-    if (behind == 1) cells.oneBehind++;
-    if (behind > 1) cells.moreBehind++;
-    cells.versionsBehind += behind;
+    if (versionGap > 0) cells.behind++;
+    if (versionGap == 1) cells.oneBehind++;
+    if (versionGap > 1) cells.moreBehind++;
+    cells.versionsBehind += versionGap;
     if (version == settings.badChange && version > 0) cells.onBad++;
     cells.oldest = Math.min(cells.oldest, version);
     cells.newest = Math.max(cells.newest, version);

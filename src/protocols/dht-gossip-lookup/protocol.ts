@@ -1,4 +1,10 @@
-/** Locating nodes by gossip; its steps are in steps.ts. A "contact" is a node in another node's routing table. */
+/**
+ * Locating nodes by gossip; its steps are in steps.ts. A "contact" is a node in another node's routing table. Nodes
+ * learn contacts by gossip, and a lookup hops along contacts to its target. The table depends on the `method`:
+ * - contacts (T-Man): row r holds contacts whose ids share their first r bits with the node's id, as in Kademlia.
+ * - groups (Kelips): the nodes are divided into groups. Row g holds contacts in group g, and a node also tracks all
+ *   members of its own group.
+ */
 import { defineProtocol } from "../define.js";
 import type { Measures } from "../protocol.js";
 import type { Model, SizeSettings } from "../model.js";
@@ -36,19 +42,16 @@ const parameters = {
 } as const;
 type Name = keyof typeof parameters;
 
-/**
- * Totals since the start. `begun`: lookups of live nodes; `found`: those that succeeded. `absent`: lookups of departed
- * nodes; `stale`: those that still found an entry for the target. `asked`: queries; `silent`: those to a departed node.
- */
+/** Totals since the start. */
 const SUMS = [
-  "begun",
-  "found",
-  "hopSum",
-  "absent",
-  "stale",
-  "silent",
-  "asked",
-  "upkeepBytes",
+  "begun", // lookups of live nodes
+  "found", // those of them that succeeded
+  "hopSum", // hops of the successful lookups
+  "absent", // lookups of departed nodes
+  "stale", // those of them that still found the target in a routing table
+  "silent", // queries to a departed node
+  "asked", // all queries: one for each attempted hop
+  "upkeepBytes", // bytes sent and received to exchange contacts
 ] as const;
 /** The number of bins in the hop count histogram. The last bin also counts longer paths. */
 const HOP_BINS = 16;
@@ -58,13 +61,19 @@ const hopCells = Array.from({ length: HOP_BINS }, (_, hop) => `hops${hop + 1}` a
 const GROUPS = 1;
 /** About sqrt(nodes) groups minimise the contacts per node. */
 const groupCount = (nodes: number): number => Math.ceil(Math.sqrt(nodes));
-/** Routing table rows: one per group, or one per common prefix length. The last row also takes longer prefixes. */
+/** The number of bits in `nodes`, about log2(nodes). Few ids have a longer common prefix; they share the last row. */
+const prefixRowCount = (nodes: number): number => 32 - Math.clz32(nodes);
+/** The number of rows in a routing table. */
 const rowCount = ({ nodes, parameters: given }: SizeSettings<Name>): number =>
-  given.method === GROUPS ? groupCount(nodes) : 32 - Math.clz32(nodes);
+  given.method === GROUPS ? groupCount(nodes) : prefixRowCount(nodes);
 
-// A node's routing table: the members of its own group (method `groups` only), and its other contacts.
-// `heard` and the entries of `members` are the latest tick at which a node was up, plus 1.
-const routingTable = { members: "u32[members]", contacts: "Contact[places]" };
+// In a type, the name in brackets is a length from `model.sizes` or a parameter.
+const routingTable = {
+  // Method `groups` only: a `heard` value (see `Contact`) for each member of the node's own group.
+  members: "u32[members]",
+  // All rows, one after the other.
+  contacts: "Contact[places]",
+};
 const tallies = {
   ...f64s(SUMS),
   hops: `f64[${HOP_BINS}]`,
@@ -80,21 +89,26 @@ const model: Model<Name> = {
     expiryTicks: ({ parameters: given, ticksPerMs }) => Math.round(given.expiryMs * ticksPerMs),
   },
   types: {
+    // `heard` is the latest tick at which the peer is known to have been up, plus 1 so that 0 can mean never.
     Contact: { peer: "Node?", heard: "u32" },
+    // A contact in a message.
     Entry: { peer: "Node", heard: "u32" },
   },
   node: { rows: routingTable },
   tallies: { tallies },
   messages: {
     swap: { size: "u32", entries: "Entry[entries]" },
+    // A message that names another one has the same fields.
     swapped: "swap",
     query: lookup,
     found: "query",
   },
+  // Retries a lookup with another contact after a timeout.
   timers: { again: "query" },
 };
 
 const counters = new Counters({
+  // Table sizes are measured on a sample of the live nodes: `observers` counts these, and `contacts` all they know.
   names: ["observers", "contacts", ...SUMS, ...hopCells, "elapsedMs"],
   maxima: ["elapsedMs"],
   series: (at) =>
@@ -157,6 +171,7 @@ const declared = counters.measures({
     },
   ),
 });
+// The one histogram holds the durations of the successful lookups, for the percentiles.
 const measures: Measures = { ...declared, histograms: 1 };
 
 export default defineProtocol({

@@ -18,10 +18,12 @@ export { onSwap, onSwapped } from "./steps/swap";
 const HOPS_MAX: u32 = 64;
 const QUERY_BYTES: u32 = 60;
 /** The table of one in this many nodes is measured. */
-const SAMPLED: u32 = 32;
+const MEASURED_NODE_STRIDE: u32 = 32;
 /** Random streams for the two ends of a lookup. */
 const ASKER: u32 = 0x80000002;
 const TARGET: u32 = 0x80000003;
+/** The index of the histogram of lookup durations. */
+const DURATION_HISTOGRAM: u32 = 0;
 
 export function onTurn(node: Node): void {
   swap(node);
@@ -30,11 +32,13 @@ export function onTurn(node: Node): void {
 /**
  * Forwards a lookup by one hop. If the next hop is down, no message is simulated: the node forgets that contact, and
  * tries again after the timeout, unless the contact was the target itself.
- * @param wasGone the target was down when the lookup began
+ * @param began the tick at which the lookup began
+ * @param wasGone whether the target was down at that tick
  */
 function route(node: Node, target: Node, asker: Node, began: u32, wasGone: bool, hops: u32): void {
   const next = hops < HOPS_MAX ? nextHop(node, target) : null;
   if (next == null) return;
+  // `asked` counts all queries, and `silent` those to a node that is down ("away").
   count.asked++;
   if (!isAway(next)) {
     node.send.query(next, { target, asker, began, wasGone, hops: hops + 1 }, { bytes: QUERY_BYTES });
@@ -43,8 +47,9 @@ function route(node: Node, target: Node, asker: Node, began: u32, wasGone: bool,
   count.silent++;
   forget(node, next);
   if (next != target) node.later.again(settings.timeoutMs, { target, asker, began, wasGone, hops });
-  else if (wasGone) count.stale++;
+  else if (wasGone) count.stale++; // An outdated table still listed the target, although it was down.
 }
+/** The timer that `route` has set fires. */
 export function onAgain(node: Node, m: Again): void {
   route(node, m.target, m.asker, m.began, m.wasGone, m.hops);
 }
@@ -57,9 +62,10 @@ export function onQuery(node: Node, m: Query): void {
     m.asker, { target: node, asker: m.asker, began: m.began, wasGone: m.wasGone, hops: m.hops }, { bytes: QUERY_BYTES },
   );
 }
+/** The asker gets the target's answer. Only lookups whose target was up at their start count as successes. */
 export function onFound(node: Node, m: Found): void {
   if (m.wasGone) return;
-  noteValue(c, 0, msOf(now - m.began));
+  noteValue(c, DURATION_HISTOGRAM, msOf(now - m.began));
   count.found++;
   count.hopSum += m.hops;
   // Bin 0 is for one hop. The last bin also takes longer paths.
@@ -75,24 +81,29 @@ export function start(): void {
 export function afterTurns(): void {
   if (now >= ticks(settings.after)) beginLookups(now - ticks(settings.after));
 }
-/** Begins the lookups that are due in this tick, `since` ticks after the warm-up. `bornBy` counts those due so far. */
-function beginLookups(since: u32): void {
+/**
+ * Begins the lookups that are due in this tick, each between two random nodes. Lookups are numbered from 0, one per
+ * `interval`, and `bornBy` returns how many are due up to and including a tick.
+ */
+function beginLookups(ticksSinceWarmUp: u32): void {
   const interval = exactTicks(settings.interval);
-  const end = bornBy(since, interval, settings.lookups);
-  for (let lookup = since == 0 ? 0 : bornBy(since - 1, interval, settings.lookups); lookup < end; lookup++) {
+  const end = bornBy(ticksSinceWarmUp, interval, settings.lookups);
+  for (let lookup = ticksSinceWarmUp == 0 ? 0 : bornBy(ticksSinceWarmUp - 1, interval, settings.lookups); lookup < end; lookup++) {
     const node = seededNode(ASKER, lookup, 0) as Node;
     const target = seededNode(TARGET, lookup, 0) as Node;
     if (node == target || !shard.has(node) || !node.isUp) continue;
     const wasGone = isAway(target);
+    // Lookups of a target that is down are counted apart, so that they do not lower the success rate.
     if (wasGone) count.absent++;
     else count.begun++;
     route(node, target, node, now, wasGone, 0);
   }
 }
 
+/** Counts a sample of the nodes (`observers`), and the unexpired entries in their tables (`contacts`). */
 export function measure(): void {
   for (const node of shard.upNodes) {
-    if (node % SAMPLED != 0) continue;
+    if (node % MEASURED_NODE_STRIDE != 0) continue;
     cells.observers++;
     for (const heard of node.members) if (isFresh(heard)) cells.contacts++;
     for (const contact of node.contacts) if (isFresh(contact.heard)) cells.contacts++;

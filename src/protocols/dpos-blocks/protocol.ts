@@ -1,4 +1,13 @@
-/** Blocks of delegated proof of stake, as Antelope's nodes make and relay them; its steps are in steps.ts. */
+/**
+ * Blocks of delegated proof of stake, as the Antelope blockchain makes and relays them; its steps are in steps.ts.
+ *
+ * Time is divided into slots, one for each block. The producers take turns of several slots, and a "handover" is the
+ * change from one producer to the next. Their order is the "schedule", and a position in it is a "seat". An election
+ * gives one seat to another candidate.
+ *
+ * A block is final when it can no longer be reverted. Antelope has two finality rules, legacy and Savanna. Both need
+ * the support of a quorum: more than two thirds of the producers. Spring is the name of Antelope's node software.
+ */
 import { roles, spacingOf } from "./roles.js";
 import { InputError } from "../../shared/errors.js";
 import { defineProtocol } from "../define.js";
@@ -57,23 +66,25 @@ const parameters = {
 };
 type Name = keyof typeof parameters;
 
+/** What the steps count from the start of a trial. A block's "lag" is its height minus the final height at its time. */
 const TALLIES = [
-  "blocks",
-  "height",
-  "slotsPassed",
-  "handovers",
-  "handoverForks",
-  "handoverSpare",
-  "lagBlocks",
-  "lags",
-  "copies",
-  "duplicates",
-  "schedules",
-  "unaware",
-  "weakVotes",
+  "blocks", // blocks produced, on all forks
+  "height", // the greatest height of any block
+  "slotsPassed", // the slots that it took to reach that height
+  "handovers", // last blocks of a turn that reached the next producer
+  "handoverForks", // turns that began without the last block of the turn before
+  "handoverSpare", // ticks by which those last blocks were early, summed over `handovers`
+  "lagBlocks", // the sum of the blocks' lags
+  "lags", // the number of lags in that sum
+  "copies", // received blocks that were new to their receiver
+  "duplicates", // received blocks that were not
+  "schedules", // new schedules that took effect
+  "unaware", // times that a node learned of a schedule only after its first turn had begun
+  "weakVotes", // Savanna: votes that cannot make a block final
 ] as const;
 
 const counters = new Counters({
+  // `observers` is the number of live nodes.
   names: ["observers", "lagMin", "lagMax", ...TALLIES],
   minima: ["lagMin"],
   maxima: ["lagMax"],
@@ -161,11 +172,12 @@ const model: Model<Name> = {
     offsetMs: checkedOffset,
     spacing: spacingOf,
     votedBlocks: ({ parameters: given }) => (given.finality === SAVANNA ? VOTED_BLOCKS : 0),
-    // Two producers that know different schedules may make blocks for the same slot.
+    // The capacity of `chain`. Two producers that know different schedules may make blocks for the same slot.
     blocks: ({ parameters: given }) => 2 * given.slots + 2,
   },
   enums: { Strength: ["none", "weak", "strong"] },
   types: {
+    // A set of elections, by number.
     Elections: "bits[32]",
     // Blocks are numbered from 1. Block 0 is the start of the chain.
     Block: {
@@ -173,13 +185,14 @@ const model: Model<Name> = {
       height: "u32",
       slot: "u32",
       producer: "u32",
-      // The lowest height that this block confirms.
+      // Legacy: with this block, its producer confirms all heights from `confirmsFrom` to `height`.
       confirmsFrom: "u32",
-      // Legacy: the highest height that two thirds have confirmed. Savanna: the newest ancestor with enough votes.
+      // The newest block that a quorum supports, which is the first of two stages towards finality.
+      // Legacy stores that block's height, and Savanna its number.
       claim: "u32",
       // The highest height that is final as of this block.
       final: "u32",
-      // The elections whose vote is on the chain.
+      // The elections whose transaction is on the chain.
       voted: "Elections",
       // How many of them have been tallied, and the height of the last tally.
       counted: "u32",
@@ -192,18 +205,26 @@ const model: Model<Name> = {
       // The highest height that the candidate has produced, and the parent of the block that it is building.
       made: "u32",
       buildsOn: "u32?",
-      // Savanna: the block that it last voted for, and the block that it is locked on.
+      // Savanna: the block that it last voted for, and its lock: a block that it may leave only for a newer claim.
       lastVote: "u32",
       lock: "u32",
-      // The time of its last vote on another branch.
+      // Savanna: the slot, counted from 1, of the last block that it voted for on an abandoned branch; 0 = none.
       otherBranch: "u32",
     },
+    // Savanna: the candidates that voted for a block, and those whose vote was strong and so can make a block final.
     BlockVotes: { block: "u32", all: "bits[candidates]", strong: "bits[candidates]" },
   },
   node: {
-    // `highest` is the highest block number received. `seen` marks which of the last 64 numbers were received.
-    rows: { head: "u32 durable", highest: "u32 durable", seen: "bits[64] durable" },
+    // Durable fields survive a restart.
+    rows: {
+      // The last block of the chain that the node follows.
+      head: "u32 durable",
+      // The highest block number received, and which of the 64 numbers up to it were received.
+      highest: "u32 durable",
+      seen: "bits[64] durable",
+    },
     memory: {
+      // The elections whose transaction has reached the node.
       elections: "Elections",
       // The tick at which the pending request for missing blocks times out.
       requestEnd: "u32",
@@ -214,13 +235,17 @@ const model: Model<Name> = {
   },
   // How many consecutive blocks the peer reported as duplicates, and whether the last one sent was among them.
   link: { nacks: "u32:3", hadLast: "bool:1" },
+  // Global state. Only the first shard, which has all candidates, writes it.
   firstShard: {
+    // All blocks of all forks, by number.
     chain: "Block[blocks] scratch",
     producerRows: "Candidate[candidates]",
-    // For invariant checks: the final block of each height, starting at 1.
+    // `made` is the number of the newest block. `finalBlocks[h - 1]` is the final block of height h.
     ledger: { made: "u32", finalBlocks: "u32[blocks]" },
+    // Working memory for legacy finality.
     confirmations: "u32[1024] scratch",
   },
+  // The steps keep the extremes of the lag in `leastLag` and `mostLag`, and report them as `lagMin` and `lagMax`.
   tallies: { tallies: f64s([...TALLIES, "leastLag", "mostLag"]) },
   messages: {
     block: { block: "u32" },

@@ -15,6 +15,7 @@ export { onDirectVote, onVote } from "./steps/votes";
 
 
 export function eachTick(): void {
+  // All nodes that can become producers are in the first shard.
   if (shard.isFirst) produce();
   castElections();
 }
@@ -24,6 +25,7 @@ export function measure(): void {
   for (const _node of shard.upNodes) live++;
   cells.observers += live;
   addTallies();
+  // The lag is the number of blocks by which finality trails a new block. `leastLag` is 0 until one is measured.
   if (count.leastLag > 0) cells.lagMin = Math.min(cells.lagMin, count.leastLag);
   cells.lagMax = Math.max(cells.lagMax, count.mostLag);
 }

@@ -1,6 +1,12 @@
 /**
  * Revision numbering. A revision is either a configuration change, or the decision to promote or roll back a change
- * after its canary phase. A decision has no payload, so both revisions of a change share the same chunks.
+ * after its canary phase, in which only a few nodes (the canaries) run it. A decision has no payload, so both revisions
+ * of a change share the same chunks. For example, with three changes of which the second is bad:
+ *
+ *     revision            1       2          3       4            5       6
+ *     meaning             try 1   promote 1  try 2   roll back 2  try 3   promote 3
+ *     a canary runs       1       1          2       1            3       3
+ *     other nodes run     0       1          1       1            1       3
  */
 import { type Node, period, seeded, settings } from "../model.js";
 
@@ -42,6 +48,6 @@ export function versionOf(node: Node, revision: u32): u32 {
   // An even revision is the decision that ends a canary phase.
   if ((revision & 1) == 0) return isRollback(revision) ? change - 1 : change;
   if (seeded.fraction(CANARY, 0, node) < settings.canaryShare) return change;
-  // The last promoted change. A change that was rolled back is skipped.
+  // The other nodes stay on the previous change, or on the one before that if the previous one was rolled back.
   return change > 1 && change - 1 == settings.badChange ? change - 2 : change - 1;
 }

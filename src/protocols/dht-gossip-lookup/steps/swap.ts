@@ -1,7 +1,11 @@
 /**
  * Contact exchange: once per period, a node and a partner send each other contacts that suit the receiver's routing
- * table. A "place" is an index into all nodes that a node knows: first the `sizes.members` members of its group, then
- * its contacts. `sizes.places` counts only the contacts.
+ * table. The table has two arrays, and a "place" is an index into both, as if they were joined:
+ *
+ *     | node.members: the node's own group, if any | node.contacts: rows of `settings.contacts` other nodes |
+ *     | length sizes.members                       | length sizes.places                                    |
+ *
+ * Each place has a `heard` value: the latest tick at which its node is known to have been up, plus 1; 0 = never.
  */
 import { CONTROL, bytesOf } from "../../../../assembly/internal";
 import { freshBelow, seededNode } from "../../shared/steps/keyed-random";
@@ -12,16 +16,17 @@ import { groupOf, isFresh, learn, rowStart, sharesGroup } from "./table";
 /** The size of a contact in a message: an id, an address with a port, and a timestamp. */
 const ENTRY_BYTES: u32 = 28;
 /** Once in this many turns, the partner is a random live node instead of a known contact. */
-const SAMPLED_TURNS: u32 = 4;
-const TRIES: u32 = 16;
-/** Ids of independent random streams. */
-const BOOTSTRAP: u32 = 0x80000001;
-const PARTNER: u32 = 0x5a000000;
-const ENTRIES: u32 = 0x5b000000;
+const RANDOM_PARTNER_EVERY: u32 = 4;
+const LIVE_NODE_ATTEMPTS: u32 = 16;
+/** Ids of independent random streams. `freshBelow(key, stream, n)` draws a number below n, anew in each tick. */
+const LIVE_NODE_STREAM: u32 = 0x80000001;
+const PARTNER_STREAM: u32 = 0x5a000000;
+const ENTRIES_STREAM: u32 = 0x5b000000;
 
 export function swap(node: Node): void {
   const partner = partnerOf(node);
   if (partner == null) return;
+  // A send returns the message, so that it can be filled in, or null if the message will not be delivered.
   const out = node.send.swap(partner, { size: 0 }, { bytes: countUpkeepBytes() });
   if (out != null) fillEntries(node, partner, out);
 }
@@ -34,18 +39,21 @@ export function onSwap(node: Node, m: Swap): void {
 export function onSwapped(node: Node, m: Swapped): void {
   for (let i = 0; i < m.size; i++) learn(node, m.entries[i].peer, m.entries[i].heard);
 }
-/** The size of a message. It counts as upkeep for both ends. */
+/** Counts one message, with its header, as upkeep traffic of both sender and receiver. Returns its payload bytes. */
 function countUpkeepBytes(): u32 {
   const bytes = settings.entries * ENTRY_BYTES;
   count.upkeepBytes += 2 * bytesOf(c, CONTROL, bytes);
   return bytes;
 }
 
-/** The first known node from a random place on. A random live node instead, periodically or if none is known. */
+/**
+ * Chooses the first known node at or after a random place. Every few turns, and whenever the table is empty, it chooses
+ * a random live node instead.
+ */
 function partnerOf(node: Node): Node | null {
-  if (Math.floor(now / period) % SAMPLED_TURNS == 0) return randomLiveNode(node);
+  if (Math.floor(now / period) % RANDOM_PARTNER_EVERY == 0) return randomLiveNode(node);
   const allPlaces = sizes.members + sizes.places;
-  const first = freshBelow(node, PARTNER, allPlaces);
+  const first = freshBelow(node, PARTNER_STREAM, allPlaces);
   for (let i = 0; i < allPlaces; i++) {
     const other = knownAt(node, (first + i) % allPlaces);
     if (other != null) return other;
@@ -54,8 +62,9 @@ function partnerOf(node: Node): Node | null {
 }
 /** Stands in for a peer sampling service. Without random partners, isolated cliques would never find the others. */
 function randomLiveNode(node: Node): Node | null {
-  for (let attempt = 0; attempt < TRIES; attempt++) {
-    const other = seededNode(BOOTSTRAP, now ^ (attempt << 26), node) as Node;
+  for (let attempt = 0; attempt < LIVE_NODE_ATTEMPTS; attempt++) {
+    // The tick and the attempt share one key of the draw, with the attempt in the high bits.
+    const other = seededNode(LIVE_NODE_STREAM, now ^ (attempt << 26), node) as Node;
     if (other != node && !isAway(other)) return other;
   }
   return null;
@@ -64,7 +73,7 @@ function randomLiveNode(node: Node): Node | null {
 function knownAt(node: Node, place: u32): Node | null {
   if (!isFresh(heardAt(node, place))) return null;
   if (place >= sizes.members) return node.contacts[place - sizes.members].peer;
-  // The inverse of memberIndex in table.ts.
+  // `members` stores no ids. There are `sizes.rows` groups, and group g has the nodes g, g + rows, g + 2 * rows, ...
   return (place * sizes.rows + groupOf(node)) as Node;
 }
 function heardAt(node: Node, place: u32): u32 {
@@ -78,12 +87,12 @@ function fillEntries(node: Node, to: Node, out: Swap): void {
   const nearStart = sharesGroup(node, to) ? 0 : sizes.members + rowStart(node, to);
   const nearSize = sharesGroup(node, to) ? sizes.members : settings.contacts;
   // Hashing the receiver gives each receiver of this tick its own starting point.
-  const first = freshBelow(node ^ ((to + 1) * 0x9e3779b1), ENTRIES, allPlaces);
-  // `heard` is the last tick at which a node was known to be up, plus 1.
+  const first = freshBelow(node ^ ((to + 1) * 0x9e3779b1), ENTRIES_STREAM, allPlaces);
   addEntry(out, node, now + 1);
   for (let i = 0; i < nearSize && out.size <= settings.entries >>> 1; i++) {
     addKnownNode(node, to, out, nearStart + ((first + i) % nearSize));
   }
+  // Goes once around the whole table, and skips the near places.
   for (let i = nearSize; i < nearSize + allPlaces && out.size < settings.entries; i++) {
     const place = (first + i) % allPlaces;
     if (place < nearStart || place >= nearStart + nearSize) addKnownNode(node, to, out, place);

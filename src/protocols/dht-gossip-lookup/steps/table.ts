@@ -1,10 +1,16 @@
 /**
- * A node's routing table. Contacts are arranged in rows, by common id prefix length (T-Man) or by group (Kelips). With
- * groups, a node also tracks the members of its own group. A full row keeps the most recently seen contacts.
+ * A node's routing table. `node.contacts` is a flat array of `sizes.rows` rows, with `settings.contacts` contacts each.
+ * A full row keeps the most recently seen contacts. The row of a contact depends on the method:
+ * - contacts (T-Man): row r is for nodes whose random ids share exactly their first r bits with this node's id.
+ * - groups (Kelips): row g is for group g, which has the nodes g, g + rows, g + 2 * rows, ... The node's own group is
+ *   in `node.members` instead, with one `heard` value for each member.
+ *
+ * A `heard` value is the latest tick at which a node is known to have been up, plus 1 so that 0 can mean never.
  */
 import { fixedWord } from "../../shared/steps/keyed-random";
 import { Method, Node, now, settings, sizes } from "../model";
 
+/** The random stream from which `fixedWord` derives a node's id. */
 const ID_STREAM: u32 = 0x69000000;
 
 function inGroups(): bool {
@@ -29,7 +35,7 @@ export function rowStart(node: Node, other: Node): u32 {
   const row = inGroups() ? groupOf(other) : Math.min(Math.clz32(distance(node, other)), sizes.rows - 1);
   return row * settings.contacts;
 }
-/** @param heard the latest tick at which a node was up, plus 1; 0 = never */
+/** Whether a node has been heard of, and recently enough that its entry has not expired. */
 export function isFresh(heard: u32): bool {
   return heard != 0 && now + 1 - heard < sizes.expiryTicks;
 }
@@ -67,20 +73,24 @@ export function forget(node: Node, other: Node): void {
   for (let i = first; i < first + settings.contacts; i++) if (node.contacts[i].peer == other) node.contacts[i].clear();
 }
 
-/** The target if the node knows it. Otherwise the freshest contact in the target's group, or the nearest contact. */
+/**
+ * The node to which a lookup goes next: the target if it is known, or else the best contact in the target's row.
+ * Returns null if there is none.
+ */
 export function nextHop(node: Node, target: Node): Node | null {
   if (sharesGroup(node, target)) return isFresh(node.members[memberIndex(target)]) ? target : null;
   const first = rowStart(node, target);
   let best: Node | null = null;
-  let bestRank = 0xffffffff;
+  let lowestCost = 0xffffffff;
   for (let i = first; i < first + settings.contacts; i++) {
     const contact = node.contacts[i];
     const peer = contact.peer;
     if (peer == null || !isFresh(contact.heard)) continue;
     if (peer == target) return target;
-    const rank = inGroups() ? now + 1 - contact.heard : distance(peer, target);
-    if (rank >= bestRank) continue;
-    bestRank = rank;
+    // With groups, the contact with the lowest age is best. Otherwise the one nearest to the target is.
+    const cost = inGroups() ? now + 1 - contact.heard : distance(peer, target);
+    if (cost >= lowestCost) continue;
+    lowestCost = cost;
     best = peer;
   }
   return best;

@@ -1,10 +1,14 @@
 /**
- * The global block store, and each node's record of the blocks it has received. Blocks are referred to by number. The
- * first shard writes each block before any other shard can read it.
+ * The global block store, and each node's record of the blocks it has received. Blocks are numbered in the order of
+ * their production, across all forks, and block 0 is the start of the chain. The first shard writes each block before
+ * any other shard can read it.
  */
 import { Block, Node, count, now, period, settings, world } from "../model";
 
-/** The number of recent blocks for which a node remembers whether it has them. Older ones count as known. */
+/**
+ * The length of `node.seen`, a ring of bits for the block numbers up to `node.highest`, the highest one received.
+ * Bit `block % REMEMBERED` tells whether the node has that block. Blocks too old for the ring count as received.
+ */
 const REMEMBERED = 64;
 
 export function blockOf(number: u32): Block {
@@ -28,32 +32,40 @@ export function hasParent(node: Node, block: u32): bool {
   return hasBlock(node, blockOf(block).parent);
 }
 
-/** Stores a block and applies the fork choice rule: highest finalised height, then longest chain, then first received. */
+/**
+ * Marks a block as received, and makes it the node's head if it wins the fork choice: the higher final height wins,
+ * then the longer chain, then the block that came first.
+ */
 export function keepBlock(node: Node, block: u32): void {
-  // Clear the slots of skipped block numbers, which still hold the bits of older blocks.
-  const from = node.highest + REMEMBERED < block ? block - REMEMBERED : node.highest;
-  for (let skipped = from + 1; skipped < block; skipped++) node.seen.delete(skipped % REMEMBERED);
+  // The bits for the numbers between `node.highest` and `block` still describe older blocks. Clear them, but go around
+  // the ring at most once.
+  const clearAfter = node.highest + REMEMBERED < block ? block - REMEMBERED : node.highest;
+  for (let skipped = clearAfter + 1; skipped < block; skipped++) node.seen.delete(skipped % REMEMBERED);
   node.highest = Math.max(node.highest, block);
   node.seen.add(block % REMEMBERED);
   const received = blockOf(block);
   const head = blockOf(node.head);
   if (received.final < head.final || (received.final == head.final && received.height <= head.height)) return;
-  // `active` numbers the producer schedules. The node is counted as unaware if it learns of one after it has begun.
+  // A higher `active` means a newer schedule of producers. `unaware` counts the nodes that learn of it too late.
   if (received.active > head.active && hasScheduleBegun(received)) count.unaware++;
   node.head = block;
 }
-/** Whether the first turn of the block's schedule has begun. */
+/**
+ * Whether the block's schedule is already in use. A schedule that took effect in slot `activeSince` is first used in
+ * the next producer's turn. A turn has `repetitions` slots of `period` ticks.
+ */
 function hasScheduleBegun(block: Block): bool {
-  const turn = Math.floor(block.activeSince / settings.repetitions) + 1;
-  return now > turn * settings.repetitions * period;
+  const firstTurn = Math.floor(block.activeSince / settings.repetitions) + 1;
+  return now > firstTurn * settings.repetitions * period;
 }
 
 /** Gives the node a block, and all its ancestors that the node lacks. */
 export function keepChain(node: Node, block: u32): void {
-  // Count the missing blocks first, because keepBlock moves the window of remembered blocks.
+  // Count the missing blocks first, because keepBlock advances the ring, after which old ones count as received.
   let missing = 0;
   for (let each = block; !hasBlock(node, each) && missing < REMEMBERED; each = blockOf(each).parent) missing++;
   keepBlock(node, block);
+  // Mark the other missing blocks as received, as far back as the ring reaches.
   let ancestor = blockOf(block).parent;
   for (let i = 1; i < missing && block - ancestor < REMEMBERED; i++) {
     node.seen.add(ancestor % REMEMBERED);

@@ -1,8 +1,14 @@
 /**
- * Elections of producers. Candidates are numbered, and the first ones produce at the start. Election e replaces the
- * producer at position e by the next candidate. Its vote spreads as a transaction, enters the chain, is counted, and takes
- * effect when the count is final. `sizes.seats` is the number of positions. In a block, `voted` is the set of elections
- * on the chain, `counted` the number that are counted, and `active` the number in effect.
+ * Elections of producers. The schedule has `sizes.seats` seats, whose holders take turns to produce blocks. The nodes
+ * that may hold a seat are the candidates, numbered from 0. Each election gives the next seat to the next candidate:
+ *
+ *     elections in effect     0       1       2       3       4
+ *     holders of 3 seats      0 1 2   3 1 2   3 4 2   3 4 5   6 4 5
+ *
+ * Elections are numbered from 0. Each passes three stages, which every block records:
+ * 1. Its vote spreads as a transaction, and a producer adds it to the set `block.voted`.
+ * 2. A periodic tally counts it. `block.counted` is the number of elections tallied.
+ * 3. It takes effect once the block with the tally is final. `block.active` is the number of elections in effect.
  */
 import { Block, Election, Link, Node, count, nodes, now, period, seeded, settings, shard, sizes, ticks } from "../model";
 
@@ -17,26 +23,31 @@ export function quorum(): u32 {
 }
 /** The candidate that produces in this turn, according to the block's schedule. */
 export function producerOf(turn: u32, block: Block): u32 {
-  const position = turn % sizes.seats;
-  // Elections 0 to active - 1 are in effect. Each one for this position has moved its candidate up by `seats`.
-  if (block.active <= position) return position;
-  return position + sizes.seats * (1 + Math.floor((block.active - position - 1) / sizes.seats));
+  const seat = turn % sizes.seats;
+  // This seat changes hands in the elections seat, seat + seats, seat + 2 * seats, ... Each of them that is below
+  // `block.active` has raised the holder's number by `seats`.
+  if (block.active <= seat) return seat;
+  return seat + sizes.seats * (1 + Math.floor((block.active - seat - 1) / sizes.seats));
 }
 export function nodeOf(candidate: u32): Node {
   return (candidate * sizes.spacing) as Node;
 }
+/** The node's number as a candidate, or null if it is not one. */
 export function candidateAt(node: Node): u32 | null {
   if (node >= nodeOf(sizes.candidates) || node % sizes.spacing != 0) return null;
   return Math.floor(node / sizes.spacing);
 }
 
-/** Whether a producer needs a direct link to reach another. A schedule may name more candidates than there are nodes. */
+/**
+ * Whether `other` is another node that is not a neighbour, so that only a direct message reaches it in one hop.
+ * False if `other` does not exist: a schedule may name more candidates than there are nodes.
+ */
 export function needsDirect(node: Node, other: Node): bool {
   for (const link of node.links) if (link.peer == other) return false;
   return other != node && nodes.has(other);
 }
 
-/** Casts the election votes that are due. Elections are `electionBlocks` slots apart, like the vote counts. */
+/** Casts the election votes that are due. Elections are `electionBlocks` slots apart, like the tallies. */
 export function castElections(): void {
   for (let election = 0; election < settings.elections; election++) {
     if (now != ticks(settings.electionTime) + election * settings.electionBlocks * period) continue;
@@ -53,14 +64,16 @@ function spreadElection(node: Node, election: u32, source: Link | null): void {
   for (const link of node.links) if (link != source) node.send.election(link, { election }, { bytes: ELECTION_EXTRA_BYTES });
 }
 
-/** Updates a new block's schedule, copied from its parent: activates the last count once final, then counts again. */
+/** Advances the elections through the three stages in a new block, which begins as a copy of its parent. */
 export function countElections(producer: Node, block: Block): void {
   block.voted.addAll(producer.elections);
+  // A pending tally takes effect once its height, `countedAt`, is final.
   if (block.counted != block.active && block.final >= block.countedAt) {
     block.active = block.counted;
     block.activeSince = block.slot;
     count.schedules++;
   }
+  // A new tally waits until none is pending. It counts the elections in order, until one is not on the chain.
   if (block.counted == block.active && block.height % settings.electionBlocks == 0) {
     while (block.voted.has(block.counted)) block.counted++;
     block.countedAt = block.height;

@@ -1,6 +1,10 @@
 /**
  * Computes which blocks a new block makes final, by the rules of block_header_state_legacy.cpp and finality_core.cpp.
- * `block.final` is a height. `block.claim` is a height with legacy finality, but a block number with Savanna.
+ *
+ * Antelope has two finality rules, legacy and Savanna. Both have two stages, and each stage needs a quorum: more than
+ * two thirds of the producers. `block.claim` records the first stage: the newest block that a quorum supports. Legacy
+ * finality stores that block's height, and Savanna its number. `block.final` records the second stage: the height up to
+ * which the chain is final. A new block begins with the values of its parent.
  */
 import { noteBroken } from "../../../../assembly/internal";
 import { Block, Node, c, count, world } from "../model";
@@ -22,22 +26,27 @@ export function settleLegacy(number: u32): void {
 }
 
 /**
- * The highest height that a quorum has confirmed. Each block confirms a range of heights up to its own, so this walks
- * back from `newest` and counts the overlapping ranges.
+ * The highest height that a quorum has confirmed, or 0. Each block confirms the range from `confirmsFrom` to its own
+ * height, so this walks back from `newest` and counts the ranges that cover each height. For example:
+ *
+ *     height           9      8      7      6
+ *     its range        7..9   8..8   5..7   6..6
+ *     confirmations    1      2      2      2
  */
 function confirmedHeight(newest: u32): u32 {
-  // A scratch array, used as a ring buffer by height. Its length limits how far the walk goes back.
-  const rangesEndingAt = world.confirmations;
-  rangesEndingAt.clear();
-  const top = blockOf(newest).height;
+  // For each height h, the number of ranges so far whose lowest height is h + 1. The scratch array serves as a ring
+  // buffer, so its length limits how far the walk goes back.
+  const rangesJustAbove = world.confirmations;
+  rangesJustAbove.clear();
+  const newestHeight = blockOf(newest).height;
   let confirmations = 0;
-  for (let block = blockOf(newest); block.height > 0 && top - block.height < rangesEndingAt.length; block = blockOf(block.parent)) {
-    // Going down, a range stops counting at the height just below its lowest one.
-    confirmations -= rangesEndingAt[block.height % rangesEndingAt.length];
+  for (let block = blockOf(newest); block.height > 0 && newestHeight - block.height < rangesJustAbove.length; block = blockOf(block.parent)) {
+    // Drop the ranges that the walk has just left. Then add this block's range, unless it is empty.
+    confirmations -= rangesJustAbove[block.height % rangesJustAbove.length];
     if (block.confirmsFrom <= block.height) {
       confirmations++;
       const belowRange = block.confirmsFrom - 1;
-      if (top - belowRange < rangesEndingAt.length) rangesEndingAt[belowRange % rangesEndingAt.length]++;
+      if (newestHeight - belowRange < rangesJustAbove.length) rangesJustAbove[belowRange % rangesJustAbove.length]++;
     }
     if (confirmations >= quorum()) return block.height;
   }
@@ -52,9 +61,9 @@ function claimedHeight(newest: u32): u32 {
   // The same scratch array, here with one flag per producer.
   const seen = world.confirmations;
   seen.clear();
-  const top = blockOf(newest).height;
+  const newestHeight = blockOf(newest).height;
   let producers = 0;
-  for (let block = blockOf(newest); block.height > 0 && top - block.height < seen.length; block = blockOf(block.parent)) {
+  for (let block = blockOf(newest); block.height > 0 && newestHeight - block.height < seen.length; block = blockOf(block.parent)) {
     if (seen[block.producer] == 1) continue;
     seen[block.producer] = 1;
     producers++;
@@ -64,8 +73,8 @@ function claimedHeight(newest: u32): u32 {
 }
 
 /**
- * Savanna: a block claims the newest ancestor for which its producer has the votes of a quorum. If enough of these are
- * strong, the block that this ancestor had claimed is final.
+ * Savanna: a block claims the newest ancestor for which its producer has the votes of a quorum. If a quorum of them is
+ * strong, the block that this ancestor had claimed is final. A vote is strong unless the voter recently switched forks.
  */
 export function settleSavanna(producer: Node, block: Block): void {
   for (let each = block.parent; each != block.claim && keepsVotes(producer, each); each = blockOf(each).parent) {
@@ -86,7 +95,8 @@ export function noteFinal(number: u32): void {
   count.lags++;
   if (count.leastLag == 0 || lag < count.leastLag) count.leastLag = lag;
   count.mostLag = Math.max(count.mostLag, lag);
-  // Records each newly final block under its height (from 1). A different block there breaks the invariant.
+  // Record the newly final blocks, from the highest down to the first height that already has a final block (is not 0).
+  // If that is a different block, two forks are final.
   for (let each = ancestorAt(number, block.final); each != 0; each = blockOf(each).parent) {
     const heightIndex = blockOf(each).height - 1;
     if (world.finalBlocks[heightIndex] != 0) {

@@ -1,8 +1,13 @@
 /**
- * Block production and its timing (producer_plugin.cpp). A producer's turn starts at the timestamp of the previous
- * turn's last block. Each block takes one slot to build, minus its share of the production offset, and extends the
- * producer's head as of the start of that build.
+ * Block production and its timing (producer_plugin.cpp).
+ *
+ * The producers are elected from a list of candidates, and take turns. A turn has `settings.repetitions` slots of
+ * `period` ticks, with one block per slot. A producer builds slightly faster than the slots pass, so that its last
+ * block has `sizes.offsetMs` to reach the next producer. With 12 slots of 500 ms and an offset of 450 ms, a build takes
+ * 462.5 ms, and the last one ends 5550 ms into the turn of 6000 ms.
+ *
  * Blocks are numbered in the order of their production, on all forks, and `world.made` is the newest number.
+ * A producer's own `made` is not a block number, but the greatest height that it has produced.
  */
 import { TICKS_PER_MS, getF64, noteBroken } from "../../../../assembly/internal";
 import { Finality, c, count, now, period, settings, sizes, world } from "../model";
@@ -16,13 +21,14 @@ const CONFIRMS_TWICE = 2;
 
 /** Starts and finishes the block builds that are due in this tick. All candidates share one clock, without skew. */
 export function produce(): void {
+  // Only a node that `isCurrent`, which means that it has seen an up-to-date block, may produce. At first all are.
   if (now == 0) for (let candidate = 0; candidate < sizes.candidates; candidate++) nodeOf(candidate).isCurrent = true;
   const repetitions = settings.repetitions;
   const turn = Math.floor(now / (repetitions * period));
-  const blockTicks = period - (sizes.offsetMs * getF64(c, TICKS_PER_MS)) / repetitions;
+  const ticksPerBuild = period - (sizes.offsetMs * getF64(c, TICKS_PER_MS)) / repetitions;
   // At each boundary between two builds of a turn, one block is finished and the next one begins.
   for (let blocksDone = 0; blocksDone <= repetitions; blocksDone++) {
-    if (now != turn * repetitions * period + Math.round(blockTicks * blocksDone)) continue;
+    if (now != turn * repetitions * period + Math.round(ticksPerBuild * blocksDone)) continue;
     const slot = turn * repetitions + blocksDone;
     if (slot > settings.slots) return;
     for (let candidate = 0; candidate < sizes.candidates; candidate++) {
@@ -32,7 +38,7 @@ export function produce(): void {
   }
 }
 
-/** Starts a build, if the slot is the candidate's according to the schedule in its own head block. */
+/** Starts a build on the candidate's head block, if the schedule in that block gives the slot to the candidate. */
 function beginBlock(candidate: u32, slot: u32): void {
   const node = nodeOf(candidate);
   if (!node.isAwake) return;
@@ -40,11 +46,12 @@ function beginBlock(candidate: u32, slot: u32): void {
   const head = blockOf(node.head);
   if (producerOf(Math.floor(slot / settings.repetitions), head) != candidate) return;
   if (!node.isCurrent && !settings.staleProduction) return;
-  // `producer.made` is the greatest height that this producer has produced. If its head is lower, the new block would
-  // repeat a height that it has confirmed on another fork, which legacy finality forbids.
+  // With legacy finality, a block confirms its height and those since its producer's previous block. If the head is
+  // below `producer.made`, the new block would repeat a height that the producer has confirmed on another fork.
   if (settings.finality == Finality.legacy && producer.made > head.height) return;
   producer.buildsOn = node.head;
-  // Counts a fork if the newest block of all is the last one of the turn before, and this producer does not have it.
+  // A handover is the start of a turn. It forks the chain if the last block of the turn before exists, but is not
+  // this producer's head.
   const isHandover = slot > 0 && slot % settings.repetitions == 0 && world.made > 0;
   if (isHandover && blockOf(world.made).slot == slot - 1 && head.slot != slot - 1) count.handoverForks++;
 }

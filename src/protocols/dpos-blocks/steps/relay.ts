@@ -1,7 +1,11 @@
 /**
- * How blocks spread (net_plugin.cpp). A node passes a new block on over all its other links. A node that has it already
- * answers with a nack. After four nacks in a row a peer gets notices instead of blocks, so the links become a tree. A node
- * that lacks the parent of a block asks one peer for the missing blocks, and gets whole blocks from it again.
+ * How blocks spread (net_plugin.cpp).
+ * - A node passes a new block on over all its other links. A peer that has it already answers with a nack.
+ * - After four nacks in a row, the peer gets only notices, which name a block. So the links with blocks become a tree.
+ * - A node that lacks the parent of a block asks one peer for the missing blocks, and gets whole blocks from it again.
+ *
+ * The sender keeps two fields per link. `link.nacks` counts the peer's nacks in a row. `link.hadLast` tells whether the
+ * peer already had the last block sent, which means that a nack has arrived since.
  */
 import {
   BlockMessage, DirectBlock, Finality, Link, Nack, Node, count, countRedundant, now, period, settings, sizes, ticks,
@@ -22,8 +26,9 @@ export function onBlock(node: Node, m: BlockMessage): void {
   } else if (hasParent(node, m.block)) {
     keepBlock(node, m.block);
     afterBlock(node, m.block, m.link);
-  } else request(node, m.link);
+  } else requestMissing(node, m.link);
 }
+/** A block that its producer sent straight to this producer. There is no link for a nack or a request. */
 export function onDirectBlock(node: Node, m: DirectBlock): void {
   if (countAndCheckIfDuplicate(node, m.block) || !hasParent(node, m.block)) return;
   keepBlock(node, m.block);
@@ -44,8 +49,9 @@ function countAndCheckIfDuplicate(node: Node, block: u32): bool {
 }
 
 /**
- * A new block is passed on, and a producer votes for it. The time of the receiver's check is added to the message's
- * delay.
+ * Relays a block that the node has just received or produced, and lets a producer vote for it. The receiver's time to
+ * validate the block is modelled as an extra delay of the message (`after`).
+ * @param source the link over which the block came, if any
  */
 export function afterBlock(node: Node, block: u32, source: Link | null): void {
   const isOwn = nodeOf(blockOf(block).producer) == node;
@@ -55,7 +61,7 @@ export function afterBlock(node: Node, block: u32, source: Link | null): void {
       node.send.notice(link, { block }, { bytes: NOTICE_EXTRA_BYTES });
       continue;
     }
-    // `hadLast`: the peer nacked the last block sent. If it did not, its run of nacks is broken.
+    // A block without a nack ends the run of nacks.
     if (!link.hadLast) link.nacks = 0;
     link.hadLast = false;
     node.send.block(link, { block }, { bytes: settings.blockBytes, after: ticks(settings.validation) });
@@ -63,13 +69,16 @@ export function afterBlock(node: Node, block: u32, source: Link | null): void {
   // The rest applies only to nodes that may produce blocks.
   const candidate = candidateAt(node);
   if (candidate == null) return;
-  // A restarted producer waits for an up-to-date head. Slot s ends at (s + 1) periods; its block is up to date for
-  // one more slot.
+  // A restarted producer may produce again (`isCurrent`) once its head is up to date. Each block has a time slot of one
+  // period. Slot s ends after s + 1 periods, and its block is up to date for one more period.
   if ((blockOf(node.head).slot + 2) * period >= now) node.isCurrent = true;
   if (!isOwn) noteHandover(candidate, block);
   if (settings.finality == Finality.savanna) voteFor(candidate, block);
 }
-/** Measures how long before its deadline the last block of a turn reaches the next producer. */
+/**
+ * Producers take turns of `repetitions` slots. If the block is the last of a turn and the candidate has the next turn,
+ * this adds the ticks that remain until that turn to `handoverSpare`.
+ */
 function noteHandover(candidate: u32, block: u32): void {
   const nextSlot = blockOf(block).slot + 1;
   if (nextSlot % settings.repetitions != 0) return;
@@ -95,21 +104,22 @@ export function onNack(_node: Node, m: Nack): void {
 }
 /** A node that lacks only the announced block expects it from another peer. Without the parent, it is behind. */
 export function onNotice(node: Node, m: BlockMessage): void {
-  if (!hasBlock(node, m.block) && !hasParent(node, m.block)) request(node, m.link);
+  if (!hasBlock(node, m.block) && !hasParent(node, m.block)) requestMissing(node, m.link);
 }
 
-/** Asks for all blocks after the node's head, unless it waits for an answer already. */
-function request(node: Node, link: Link): void {
+/** Asks for all blocks after the node's head, unless an earlier request is pending until tick `requestEnd`. */
+function requestMissing(node: Node, link: Link): void {
   if (now < node.requestEnd) return;
   node.requestEnd = now + ticks(ANSWER_WAIT_MS);
   node.send.request(link, { block: node.head });
 }
-/** Answers with a single message that names the node's head block, and has the size of all the missing blocks. */
+/** Answers with one message that names the node's head, and stands for all the missing blocks. */
 export function onRequest(node: Node, m: BlockMessage): void {
   m.link.nacks = 0;
   m.link.hadLast = false;
-  const knownHeight = blockOf(m.block).height;
-  const bytes = (Math.max(blockOf(node.head).height, knownHeight + 1) - knownHeight) * settings.blockBytes;
+  const requesterHeight = blockOf(m.block).height;
+  // The answer is as large as the blocks above the requester's head, and at least as large as one block.
+  const bytes = (Math.max(blockOf(node.head).height, requesterHeight + 1) - requesterHeight) * settings.blockBytes;
   node.send.missing(m.link, { block: node.head }, { bytes, after: ticks(settings.validation) });
 }
 export function onMissing(node: Node, m: BlockMessage): void {

@@ -1,8 +1,9 @@
 /**
- * Savanna's voting rules (finalizer.cpp). A block "claims" its newest ancestor with a quorum of votes. A producer votes
- * only for blocks newer than its last vote, and only if they extend its locked block or claim a block newer than the
- * lock. After it switches branches, its votes are weak until a block's claim is at least as new as its last vote on the
- * old branch.
+ * The voting rules of Savanna, Antelope's finality protocol (finalizer.cpp). The producers vote on each block, and the
+ * votes flood the network. A block's "claim" is its newest ancestor that has the votes of a quorum.
+ *
+ * A vote is strong or weak. Both kinds count towards a claim, but only strong votes can make a block final.
+ * The producers are the candidates that hold a seat in a block's schedule. Blocks and candidates are passed by number.
  */
 import {
   BlockVotes, Candidate, DirectVote, Link, Node, Strength, Vote, VoteRelay, count, settings, sizes, world,
@@ -13,33 +14,42 @@ import { candidateAt, needsDirect, nodeOf, producerOf } from "./elections";
 /** Bytes that a vote's key and signature add to the size of a control message. */
 const VOTE_EXTRA_BYTES = 284;
 
+/** Casts the candidate's vote for a block, if the rules allow one, and sends it to the producers and the neighbours. */
 export function voteFor(candidate: u32, block: u32): void {
-  if (!isFinalizer(candidate, block)) return;
+  if (!holdsSeat(candidate, block)) return;
   const strength = decideVote(world.producerRows[candidate], block);
   if (strength == Strength.none) return;
   if (strength == Strength.weak) count.weakVotes++;
   const node = nodeOf(candidate);
-  for (let place = 0; place < sizes.seats && settings.producerLinks; place++) {
-    const other = nodeOf(producerOf(place, blockOf(block)));
+  for (let seat = 0; seat < sizes.seats && settings.producerLinks; seat++) {
+    const other = nodeOf(producerOf(seat, blockOf(block)));
     if (needsDirect(node, other)) node.send.directVote(other, { block, voter: candidate, strength }, { bytes: VOTE_EXTRA_BYTES });
   }
-  takeVote(node, block, candidate, strength, null);
+  recordAndRelayVote(node, block, candidate, strength, null);
 }
-/** Whether the candidate is in the block's schedule. It can only hold the seat of turn `candidate` (modulo seats). */
-function isFinalizer(candidate: u32, block: u32): bool {
+/**
+ * Whether the candidate is in the block's schedule. `producerOf(n, block)` is the holder of seat `n % sizes.seats`, and
+ * that is the only seat that candidate n can hold.
+ */
+function holdsSeat(candidate: u32, block: u32): bool {
   return producerOf(candidate, blockOf(block)) == candidate;
 }
 
 /**
- * Applies the rules above, and updates the voter. `lastVote` and `lock` are block numbers. `otherBranch` is the time of
- * its last vote on an abandoned branch, or 0.
+ * Decides whether and how a producer votes for a block, and updates the voter's state:
+ * - `lastVote` is the block that it last voted for.
+ * - `lock` is the newest claim among the blocks that got its strong vote.
+ * - `otherBranch` is the time of its last vote on a branch that it has left, or 0 if that no longer matters.
  */
 function decideVote(voter: Candidate, block: u32): Strength {
   const claim = blockOf(block).claim;
+  // Votes only move forward in time.
   if (timeOf(block) <= timeOf(voter.lastVote)) return Strength.none;
+  // The voter leaves the branch of its lock only for a block with a newer claim.
   if (timeOf(claim) <= timeOf(voter.lock) && !extendsBlock(block, voter.lock)) return Strength.none;
   if (!extendsBlock(block, voter.lastVote)) voter.otherBranch = timeOf(voter.lastVote);
   voter.lastVote = block;
+  // After a switch of branches, votes are weak until the claim has caught up with the last vote on the old branch.
   if (voter.otherBranch > timeOf(claim)) return Strength.weak;
   voter.otherBranch = 0;
   if (timeOf(claim) > timeOf(voter.lock)) voter.lock = claim;
@@ -51,13 +61,13 @@ function timeOf(block: u32): u32 {
 }
 
 export function onVote(node: Node, m: Vote): void {
-  takeVote(node, m.block, m.voter, m.strength, m.link);
+  recordAndRelayVote(node, m.block, m.voter, m.strength, m.link);
 }
 export function onDirectVote(node: Node, m: DirectVote): void {
-  takeVote(node, m.block, m.voter, m.strength, null);
+  recordAndRelayVote(node, m.block, m.voter, m.strength, null);
 }
 /** Counts a vote once, and passes it on. */
-function takeVote(node: Node, block: u32, voter: u32, strength: Strength, source: Link | null): void {
+function recordAndRelayVote(node: Node, block: u32, voter: u32, strength: Strength, source: Link | null): void {
   if (settings.voteRelay == VoteRelay.producers && candidateAt(node) == null) return;
   if (!keepsVotes(node, block)) return;
   const votes = votesFor(node, block);
