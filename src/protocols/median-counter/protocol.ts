@@ -1,6 +1,10 @@
 /**
  * Push-pull that stops by itself; its steps are in steps.ts. A node passes through the paper's states: A (uninformed),
- * B (spreading, with a rising counter), C (its last rounds of spreading) and D (silent). `stage` encodes all of them.
+ * B (spreading, with a rising counter), C (its last rounds of spreading) and D (silent). One number, `stage`, encodes
+ * the state and the progress within it. With counterMax = 4 and lastRounds = 3:
+ *
+ *     state   A   B       C       D
+ *     stage   0   1 2 3   4 5 6   255
  */
 import {
   defineProtocol,
@@ -10,10 +14,10 @@ import {
   type ProtocolSettings,
 } from "hearsay/protocol";
 
-/** Stages are u8 and the last is 255, so counterMax + lastRounds must stay below it. */
+/** The limit of both counterMax and lastRounds. It keeps their sum below 255, the stage of state D. */
 const STAGES_MAX = 120;
 
-/** The stage at which a node enters its final spreading rounds (state C): `counterMax`, or ceil(ln ln n) + 2 if 0. */
+/** The first stage of state C. It is `counterMax`; if that is 0, it is ceil(ln ln n) + 2, and at least 3. */
 function firstOfC({ nodes, parameters }: ProtocolSettings): number {
   return parameters["counterMax"] || 2 + Math.max(1, Math.ceil(Math.log(Math.log(nodes))));
 }
@@ -23,7 +27,7 @@ const model: Model = {
   sizes: { firstOfC },
   node: {
     stage: "u8",
-    // Since the node's last turn: contacts at the same or a later stage, minus contacts at an earlier stage.
+    // Counts the messages since the node's last turn: +1 from a peer at the same or a later stage, otherwise -1.
     balance: "i32 scratch",
     // Whether the node has heard the rumor from a node in state C since its last turn.
     heard: "bool:8 scratch",

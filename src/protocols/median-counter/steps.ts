@@ -7,26 +7,34 @@
  */
 import { type Call, type Node, settings, sizes, stayActive } from "./model.js";
 
-/** `node.stage` is 0 in A, the counter in B, from `sizes.firstOfC` upwards in C (one more per round), and 255 in D. */
+/**
+ * `node.stage` numbers the stages. `sizes.firstOfC` is the first stage of C. If it is 4 and `lastRounds` is 3:
+ *
+ *     A   B-1 B-2 B-3   C       D (silent)
+ *     0   1   2   3     4 5 6   255
+ */
 const A = 0;
 const B1 = 1;
 const D = 255;
 
 export function onTurn(node: Node): void {
   advance(node);
+  // `isCopy` marks a message that carries the rumor. `stayActive` keeps the trial running while any node spreads it.
   const isCopy = spreads(node.stage);
   if (isCopy) stayActive();
   for (const peer of node.choosePeers()) node.send.call(peer, { hops: node.hops, stage: node.stage }, { isCopy });
 }
 
+/** A call has the same content as an answer, so the node handles it like one, and then replies. */
 export function onCall(node: Node, m: Call): void {
   onAnswer(node, m);
   m.reply.answer({ hops: node.hops, stage: node.stage }, { isCopy: spreads(node.stage) });
 }
 
 /**
- * Takes the rumor, if the message carries it, and compares the stages for the node's next turn. `heard` marks a contact
- * in C. `balance` is the contacts at the node's stage or later, minus those at an earlier one.
+ * Learns the rumor, if the message carries it, and notes the stage of the sender (a "contact") for `advance`:
+ * - `node.heard` says that some contact was in C.
+ * - `node.balance` is above 0 if most contacts were at the node's stage or a later one.
  */
 export function onAnswer(node: Node, m: Call): void {
   if (spreads(m.stage)) node.inform(m.hops);

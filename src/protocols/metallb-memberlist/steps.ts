@@ -1,9 +1,12 @@
 /**
- * Speakers of MetalLB in layer 2, over memberlist. The speakers are the tracked members, indexed by `subject`.
+ * MetalLB in layer 2 mode. Its "speakers" announce service addresses, and detect failures with memberlist (SWIM).
  * - Each address has its own order of the speakers. A speaker announces it when it believes that all speakers before it
  *   are dead.
  * - So an address has no owner until a crash is noticed, and two owners while the speakers disagree.
  * - Once in a join interval a speaker calls all speakers that it believes to be dead (speakerlist.go, mlJoin).
+ *
+ * In the SWIM model, nodes keep beliefs only about a sample of `settings.subjects` nodes, the "tracked" ones. These are
+ * the speakers. A `subject` is an index among them, and `speaker.dead` is the set of subjects that it believes dead.
  */
 import { phaseWord } from "../../../assembly/internal";
 import { startMemberlist } from "../shared/steps/memberlist";
@@ -16,7 +19,7 @@ export { onMessage, beforeMessages, eachTick, handleTurns } from "../shared/step
 
 /** Random stream for the offset of a speaker's rejoin attempts within the join interval. */
 const JOIN_PHASE = 2;
-/** Random stream for the order of an address. */
+/** Random stream for each address's order of the speakers. */
 const ORDER = 0xff000000;
 
 export function start(): void {
@@ -39,12 +42,14 @@ export function nextWork(): u32 {
   for (let subject = 0; subject < settings.subjects; subject++) next = Math.min(next, nextJoin(nodeOfTracked(subject) as Node, now + 1));
   return next;
 }
-/** The speaker's next rejoin attempt at or after tick `from`. */
+/** The tick of the speaker's next rejoin attempt at or after `from`. Attempts are `sizes.joinTicks` apart. */
 function nextJoin(speaker: Node, from: u32): u32 {
-  const since = (from + (phaseWord(c, JOIN_PHASE, speaker) % sizes.joinTicks)) % sizes.joinTicks;
-  return since == 0 ? from : from + sizes.joinTicks - since;
+  const randomOffset = phaseWord(c, JOIN_PHASE, speaker) % sizes.joinTicks;
+  const sinceLastAttempt = (from + randomOffset) % sizes.joinTicks;
+  return sinceLastAttempt == 0 ? from : from + sizes.joinTicks - sinceLastAttempt;
 }
 
+/** Adds to SWIM's measures the number of owners of each address: the speakers that are up and announce it. */
 export function measure(): void {
   swimMeasure();
   for (let subject = 0; subject < settings.subjects; subject++) {
@@ -63,6 +68,7 @@ function announces(speaker: Node, subject: u32, address: u32): bool {
   }
   return true;
 }
+/** A random number that stands for MetalLB's hash of speaker and address. The lowest comes first in the order. */
 function rankOf(subject: u32, address: u32): u32 {
   return seeded.word(ORDER, subject, address);
 }

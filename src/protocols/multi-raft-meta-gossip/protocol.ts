@@ -1,4 +1,8 @@
-/** Many small groups that decide writes, and gossip that spreads the addresses of their leaders; its steps are in steps.ts. */
+/**
+ * A database in the style of CockroachDB; its steps are in steps.ts. The data is split into ranges. Each range has its
+ * own Raft group of a few storage nodes ("stores"). Gossip tells all nodes which store leads each group, and how much
+ * free capacity the stores have.
+ */
 import { ROLES, roles } from "./roles.js";
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
@@ -45,11 +49,13 @@ const parameters = {
 };
 type Name = keyof typeof parameters;
 
+/** The events that the steps count. */
 const TALLIES = ["elections", "refusals", "retries"] as const;
 
-/** The index of the histogram of write latencies. */
-const WRITES = 1;
+/** The index of the histogram of write latencies. Histogram 0, the default, holds the delays of gossip. */
+const WRITE_HISTOGRAM = 1;
 
+/** `knowing` counts the live nodes that know a leader for every range. */
 const counters = new Counters({ names: ["knowing", ...TALLIES] });
 
 const declared = counters.measures({
@@ -71,7 +77,7 @@ const declared = counters.measures({
     unfinished: ["residue", "unfinishedShare"],
     from: "knownTicksP99",
   }),
-  writtenMs: counters.formula((_, settings) => histogramOf(settings, WRITES).mean, {
+  writtenMs: counters.formula((_, settings) => histogramOf(settings, WRITE_HISTOGRAM).mean, {
     unit: "ms",
     better: "lower",
     meaning: "from a client's write until it hears that a majority stored it, mean",
@@ -95,9 +101,9 @@ const declared = counters.measures({
       never: "no write completes",
       from: "writtenTicksP99",
     },
-    WRITES,
+    WRITE_HISTOGRAM,
   ),
-  written: counters.formula((_, settings) => histogramOf(settings, WRITES).count, {
+  written: counters.formula((_, settings) => histogramOf(settings, WRITE_HISTOGRAM).count, {
     better: "higher",
     meaning: "completed writes",
     label: "finished writes",
@@ -105,7 +111,11 @@ const declared = counters.measures({
   }),
   unfinishedShare: counters.formula(
     (_, settings) =>
-      1 - ratio(histogramOf(settings, WRITES).count, parameterIn(settings, parameters, "writes")),
+      1 -
+      ratio(
+        histogramOf(settings, WRITE_HISTOGRAM).count,
+        parameterIn(settings, parameters, "writes"),
+      ),
     {
       unit: "share",
       better: "lower",
@@ -126,24 +136,26 @@ const declared = counters.measures({
 });
 const measures: Measures = { ...declared, histograms: 2 };
 
-const infosOf = ({ ranges, capacities }: Parameters<Name>): number => ranges + capacities;
+/** There is one info for the leader of each range, and one for each gossiped capacity. */
+const infoCount = ({ ranges, capacities }: Parameters<Name>): number => ranges + capacities;
 
-/** The members of all messages within a group. */
+/** The fields of every Raft message. `sender` and `receiver` are "places": positions of stores in the range's group. */
 const IN_GROUP = { sender: "u8", receiver: "u8", range: "u16", term: "u32" };
 
 const model: Model<Name> = {
   sizes: {
-    // `keys` is the number of infos, and `places` the number of stores in a group.
-    keys: ({ parameters: given }) => infosOf(given),
+    keys: ({ parameters: given }) => infoCount(given),
     storeCount: ({ nodes, parameters: given }) => Math.min(nodes, given.stores),
+    // The number of stores in a group.
     places: ({ nodes, parameters: given }) => Math.min(nodes, given.stores, given.replicas),
     writeCapacity: ({ parameters: given }) => given.writes + 1,
   },
   enums: { Role: ROLES },
   types: {
     // `stamp` is the tick at which the info was created, plus 1. It is 0 if the node lacks the info.
+    // The `content` of a range's info is the place of its leader.
     Info: { stamp: "u32", content: "u32" },
-    // A store's Raft state in one group. Stores are identified by their position in the group (`place`).
+    // A store's Raft state in one group. `vote` and `leader` are places; `votes` and `match` are indexed by place.
     Replica: {
       term: "u32",
       vote: "u32?",
@@ -162,14 +174,16 @@ const model: Model<Name> = {
       place: "u32",
       store: "Node",
     },
-    // A term's first log index, and the term of the preceding entry.
+    // The model stores no log entries. It keeps only each term's first log index, and the term of the entry before it.
     Term: { first: "u32", before: "u32" },
-    // For invariant checks: a group's latest leader and its last completed write.
+    // For invariant checks: the term and place of a group's latest leader, and the index and term of its last commit.
     Truth: { term: "u32", place: "u32", finished: "u32", finishedTerm: "u32" },
   },
+  // A restart clears `started`, which is how the steps notice it.
   node: { infos: "Info[keys]", started: "bool" },
   // The newest stamp of each key that the peer has.
   link: { stamps: "u32[keys]" },
+  // State that exists once, and not per node. All stores are in the first shard.
   firstShard: {
     groups: "Replica[ranges][replicas]",
     leaders: "Truth[ranges]",
@@ -183,14 +197,17 @@ const model: Model<Name> = {
   tallies: { tallies: f64s(TALLIES) },
   messages: {
     info: { key: "u32", stamp: "u32", content: "u32" },
+    // Between a client and a store. The field `write` is the number of the write.
     write: { write: "u32", place: "u32" },
     done: { write: "u32" },
     refused: { write: "u32", leader: "u32?" },
-    // The entries after `previous` up to `last`, whose term is `lastTerm`.
+    // Raft's AppendEntries, with the entries after `previous` up to `last`, whose term is `lastTerm`.
     append: { ...IN_GROUP, previous: "u32", last: "u32", lastTerm: "u32" },
-    // `shared` is the last entry that both logs have, or may have.
+    // Its reply. If the entries were accepted (`isTaken`), both logs agree up to `shared`. If not, that is a guess.
     appended: { ...IN_GROUP, isTaken: "bool", shared: "u32" },
+    // A heartbeat has the same fields as `append`.
     beat: "append",
+    // Raft's RequestVote, and its reply.
     ask: { ...IN_GROUP, last: "u32", lastTerm: "u32" },
     vote: IN_GROUP,
   },
@@ -216,7 +233,7 @@ export default defineProtocol({
   hasHubs: true,
   choosesPeers: false,
   endless: true,
-  // All writes, and time for an election.
+  // The trial's length in periods of one second: all writes, and time for an election.
   length: ({ writes, writeInterval, electionTimeout }) =>
     Math.max(60, (writes * writeInterval + 4 * electionTimeout) / 1000),
   rests: () => true,
@@ -247,6 +264,7 @@ export default defineProtocol({
   wireBytes: () => ({ rumor: INFO_BYTES, control: CONTROL_BYTES }),
   roles,
   roleSizes: ({ ranges, stores }) => ({ leaders: Math.min(ranges, stores), followers: stores }),
+  // What the microscope shows of a node: for each range, the place of the leader that the node knows.
   knows: ({ member, parameters: { ranges } }) => {
     const leaders = Array.from({ length: ranges }, (_, range) =>
       member("infos", range, "stamp") === 0 ? "-" : member("infos", range, "content"),

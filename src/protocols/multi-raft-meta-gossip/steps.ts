@@ -1,8 +1,9 @@
 /**
- * Data in many small groups, each of which decides as Raft does.
+ * A database whose data is split into ranges. Each range has its own Raft group of a few storage nodes ("stores").
  * - A group elects its leader by majority (steps/elections.ts). A write is done when a majority has stored it (steps/logs.ts).
  * - The leader of a group and the free space of a store need no agreement, so they spread by gossip (steps/infos.ts).
  * - A client sends its write to the leader that it knows, and tries again when it is refused (steps/clients.ts).
+ * All stores are in the first shard, so only that shard runs the groups. Clients are in every shard.
  */
 import { Node, addTallies, c, cells, count, settings, shard } from "./model";
 import { startWrites } from "./steps/clients";
@@ -18,7 +19,6 @@ export function start(): void {
   if (shard.isFirst) startGroups();
 }
 
-
 export function eachTick(): void {
   if (shard.isFirst) {
     tendGroups();
@@ -27,12 +27,14 @@ export function eachTick(): void {
   startWrites();
 }
 
+/** Reports how many live nodes know a leader for every range, and the events that the steps have counted. */
 export function measure(): void {
   let knowing = 0;
   for (const node of shard.upNodes) if (knowsAllLeaders(node)) knowing++;
   cells.knowing += knowing;
   addTallies();
 }
+/** `node.infos[range]` is what gossip has told the node about the range's leader. Its stamp is 0 until then. */
 function knowsAllLeaders(node: Node): bool {
   for (let range = 0; range < settings.ranges; range++) if (node.infos[range].stamp == 0) return false;
   return true;

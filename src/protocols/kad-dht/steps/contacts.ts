@@ -1,8 +1,10 @@
 /**
- * How contacts enter and leave a table.
+ * How contacts enter and leave a node's Kademlia routing table. A contact is a peer in the table, and its "place" is
+ * its index in `node.contacts`. With `isLazy()`, nodes store no tables, so there is nothing to update.
  * - A node adds each peer that it hears from, if the bucket has room.
- * - Old contacts are preferred. A full bucket pings its oldest silent contact, and replaces it after two missed pings.
- * - A contact is dropped after `failures` unanswered queries in a row, or after one if it has never answered.
+ * - If the bucket is full, the node pings the contact that has been silent for longest. The newcomer takes its place
+ *   only if that contact fails to answer.
+ * - A contact is dropped after `settings.failures` unanswered queries in a row, or after one if it has never answered.
  */
 import { Contact, Kind, Message, Node, PingOver, Upkeep, settings, sizes } from "../model";
 import { countUpkeep, sizeOf } from "./messages";
@@ -12,18 +14,24 @@ import {
   addContact, bucketFor, contactAge, dropContact, isFree, peerIn, placeOf, stampBucket, stampContact,
 } from "./table";
 
-/** The number of missed pings after which an old contact is replaced by a newcomer. */
-const PINGS_OF_OLD: u32 = 2;
+/** The number of failures in a row after which a pinged contact is replaced by a newcomer. */
+const FAILURES_TO_REPLACE: u32 = 2;
 /** A contact's failure count has 5 bits. */
 const FAILURES_MAX: u32 = 31;
+/** `contactAge` is the time since a contact was heard from, divided by `settings.refreshMs`. This age is stale. */
+const STALE_AGE: f64 = 1.0;
 
-/** Records a message from a peer. A query also refreshes a contact, provided that it has answered before. */
+/**
+ * Updates the table after a message from a peer. An unknown peer may become a contact. A contact counts as alive again,
+ * unless it has only ever sent queries.
+ * @param isAnswer whether the message is an answer, and not a query
+ */
 export function hear(node: Node, peer: Node, isAnswer: bool): void {
   if (isLazy() || node == peer) return;
   const bucket = bucketFor(node, peer);
   const place = placeOf(node, bucket, peer);
   if (place == null) {
-    addIfRoom(node, bucket, peer, isAnswer);
+    addOrPingOldest(node, bucket, peer, isAnswer);
     return;
   }
   const contact = node.contacts[place];
@@ -36,12 +44,11 @@ export function hear(node: Node, peer: Node, isAnswer: bool): void {
   contact.failures = 0;
   stampContact(node, place);
 }
-/** Puts the peer in a free or failed place. In a full bucket it pings the oldest contact, to perhaps replace it. */
-function addIfRoom(node: Node, bucket: u32, peer: Node, isAnswer: bool): void {
+/** Adds the peer in a free place, or in that of a failed contact. If there is none, pings the stalest contact. */
+function addOrPingOldest(node: Node, bucket: u32, peer: Node, isAnswer: bool): void {
   const end = endPlace(bucket);
   let oldest: Contact | null = null;
-  // Ages are in units of refreshMs, so only a contact that was silent for that long is pinged.
-  let oldestAge = 1.0;
+  let oldestAge: f64 = STALE_AGE;
   for (let place = firstPlace(bucket); place < end; place++) {
     const contact = node.contacts[place];
     if (isFree(contact) || contact.failures >= settings.failures) {
@@ -52,10 +59,10 @@ function addIfRoom(node: Node, bucket: u32, peer: Node, isAnswer: bool): void {
     oldest = contact;
     oldestAge = contactAge(node, place);
   }
-  // A full bucket of IPFS rejects the newcomer. IPFS pings only during a refresh.
+  // `Upkeep.cycle` models IPFS, where a full bucket rejects the newcomer without a ping.
   if (oldest != null && settings.upkeep != Upkeep.cycle) ping(node, oldest, peer);
 }
-/** Adds a peer learned from a response as an unverified contact, if its bucket has room. */
+/** Adds a peer that another node has named in an answer, if its bucket has a free place. */
 export function hearOf(node: Node, peer: Node): void {
   const bucket = bucketFor(node, peer);
   if (node == peer || placeOf(node, bucket, peer) != null) return;
@@ -64,7 +71,10 @@ export function hearOf(node: Node, peer: Node): void {
   if (free != null) addContact(node, bucket, free, peer, false);
 }
 
-/** @param newcomer the peer that replaces the contact if the contact keeps failing to answer */
+/**
+ * Pings a contact, and starts a timer that calls `onPingOver` after the query timeout, `sizes.lostTicks`.
+ * @param newcomer the peer that replaces the contact if the contact keeps failing to answer
+ */
 export function ping(node: Node, contact: Contact, newcomer: Node | null): void {
   const peer = peerIn(contact);
   contact.isPinged = true;
@@ -89,10 +99,10 @@ export function onPingOver(node: Node, m: PingOver): void {
   const contact = node.contacts[place];
   const newcomer = m.newcomer;
   contact.isPinged = false;
-  const isBad = countFailure(contact);
+  const mustDrop = countFailure(contact);
   if (newcomer == null) {
-    if (isBad) dropContact(node, contact);
-  } else if (isBad || contact.failures >= PINGS_OF_OLD) addContact(node, bucket, place, newcomer, false);
+    if (mustDrop) dropContact(node, contact);
+  } else if (mustDrop || contact.failures >= FAILURES_TO_REPLACE) addContact(node, bucket, place, newcomer, false);
   else ping(node, contact, newcomer);
 }
 

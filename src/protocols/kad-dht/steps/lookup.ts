@@ -1,12 +1,17 @@
 /**
- * Kademlia's iterative lookups.
+ * Kademlia's iterative lookups. A lookup searches for the K nodes whose ids are nearest to a target, by XOR distance.
  * - A node asks the nearest nodes that it knows, `alpha` at a time. Each answers with its K nearest contacts.
- * - The lookup ends when the nearest nodes have answered. Nodes that were silent for a time-out do not count.
- * - With `followUp` it then asks the rest of the K nearest at once, and waits for them (runLookupWithFollowup of IPFS).
- * - After `slowMs` without an answer, the node already asks another one.
- * A shard has slots for its lookups. Each slot has a timer, which frees the slot once the lookup has ended.
- * `lookup.mark` is the word that packs `slot`, `serial` and `isUsers` (false for table maintenance). Queries and
- * answers carry it, and it is 0 once the lookup has ended. `lookup.entries` lists the known nodes, nearest first.
+ * - The lookup ends when the nearest nodes have answered.
+ * - With `settings.followUp` it first asks the rest of the K nearest at once, and waits for them, as IPFS does
+ *   (runLookupWithFollowup).
+ *
+ * `lookup.entries` lists the nodes that a lookup knows, nearest first. An entry's `fate` is the state of its query:
+ *
+ *     unasked    no query was sent yet
+ *     asked      the query counts in `lookup.open`, which `alpha` limits
+ *     slow       no answer within `sizes.slowTicks` (0 = off); the query is still awaited, but no longer open
+ *     silent     no answer within `sizes.lostTicks`; the lookup ignores this node
+ *     answered   the answer has arrived
  */
 import { connect, noteValue } from "../../../../assembly/internal";
 import { msOf } from "../../shared/steps/milliseconds";
@@ -19,8 +24,15 @@ import { countUpkeep, isLibp2p, sizeOf } from "./messages";
 import { hasRecord } from "./records";
 import { bucketFor, findNearest } from "./table";
 
-/** A serial number tells apart the lookups that use one slot. It has 11 bits, and is never 0. */
+/**
+ * Each lookup occupies a slot of `shard.lookups`, and a serial number tells it from earlier lookups in that slot.
+ * The fields `slot`, `serial` and `isUsers` are bits of one word, `mark`. Queries and answers carry the mark, which
+ * identifies their lookup. A serial number has 11 bits and is never 0, so no running lookup has the mark ENDED.
+ */
 const SERIAL_MAX: u32 = 0x7ff;
+const ENDED: u32 = 0;
+/** The index of the histogram of the times that successful lookups took. */
+const FOUND_TIMES: u32 = 0;
 /** IPFS keeps the connections to the contacts of its first buckets open. */
 const PROTECTED_BUCKETS: u32 = 2;
 
@@ -28,13 +40,15 @@ const PROTECTED_BUCKETS: u32 = 2;
 
 /**
  * Starts a lookup from a node's nearest contacts.
+ * @param purpose a user's lookup is `measured` (a search that counts in the results) or a `store` of a record. The
+ *   others maintain the routing table: `join`, `refresh`, and `probe`, which is a single query to `contact`
  * @param record the record to find or store; null to find the nearest node
- * @param contact is queried too, even if the table lacks it. A probe queries no other node
+ * @param contact one more node to start from, which need not be in the routing table
  * @param began the tick from which the lookup is timed
  * @returns false if the shard has no free lookup slot
  */
 export function lookUp(node: Node, target: u32, purpose: Purpose, record: u32 | null, contact: Node | null, began: u32): bool {
-  const slot = findSlot();
+  const slot = findFreeSlot();
   if (slot == null) return false;
   const lookup = shard.lookups[slot];
   shard.lastSerial = shard.lastSerial == SERIAL_MAX ? 1 : shard.lastSerial + 1;
@@ -54,6 +68,7 @@ export function lookUp(node: Node, target: u32, purpose: Purpose, record: u32 | 
   // The node's own contacts are 1 hop away.
   if (contact != null) addEntry(lookup, contact, 1);
   if (purpose != Purpose.probe) {
+    // `findNearest` writes the node's K nearest contacts to `scratch.nearest`, and returns their number.
     const known = findNearest(node, target);
     for (let i = 0; i < known; i++) addEntry(lookup, scratch.nearest[i], 1);
   }
@@ -61,7 +76,8 @@ export function lookUp(node: Node, target: u32, purpose: Purpose, record: u32 | 
   advanceLookup(lookup);
   return true;
 }
-function findSlot(): u32 | null {
+/** A slot is free while its purpose is `none`. The search continues after the slot that it found last. */
+function findFreeSlot(): u32 | null {
   let slot = shard.nextSlot;
   for (let tried = 0; tried < sizes.lookupSlots; tried++) {
     if (slot >= sizes.lookupSlots) slot = 0;
@@ -86,15 +102,16 @@ function addEntry(lookup: Lookup, peer: Node, hops: u32): void {
   while (place > 0 && entries[place - 1].distance > distance) place--;
   // No two nodes have the same distance, so an equal distance means that the peer is listed already.
   if (place > 0 && entries[place - 1].distance == distance) return;
-  // The shift below overwrites the entry at `last`: a new one at the end, or the one that a full list drops.
-  let last = lookup.size;
-  if (last < entries.length) lookup.size++;
+  // To make room at `place`, the entries from there move up by one, as far as the index `overwritten`.
+  let overwritten = lookup.size;
+  if (overwritten < entries.length) lookup.size++;
   else {
-    while (last > place && isAwaited(entries[last - 1])) last--;
-    if (last == place) return;
-    last--;
+    // The list is full. Search backwards for an entry to drop, and give up if all entries from `place` on are awaited.
+    while (overwritten > place && isAwaited(entries[overwritten - 1])) overwritten--;
+    if (overwritten == place) return;
+    overwritten--;
   }
-  for (let i = last; i > place; i--) moveEntry(entries[i], entries[i - 1]);
+  for (let i = overwritten; i > place; i--) copyEntry(entries[i], entries[i - 1]);
   const entry = entries[place];
   entry.distance = distance;
   entry.peer = peer;
@@ -102,7 +119,7 @@ function addEntry(lookup: Lookup, peer: Node, hops: u32): void {
   entry.hops = hops;
 }
 /** Copies field by field, which avoids the call overhead of the generic `copy`. */
-function moveEntry(to: Entry, from: Entry): void {
+function copyEntry(to: Entry, from: Entry): void {
   to.distance = from.distance;
   to.peer = from.peer;
   to.fate = from.fate;
@@ -117,14 +134,14 @@ function isAwaited(entry: Entry): bool {
 
 /** Asks the next nodes, or ends the lookup. */
 function advanceLookup(lookup: Lookup): void {
-  // The lookup has converged once its `settled` nearest nodes have answered. Without `followUp` it then ends. With it,
-  // the lookup asks the rest of the K nearest once, and ends when all K have answered.
-  if (lookup.isFollowingUp || haveAnswered(lookup, settings.settled == 0 ? settings.k : settings.settled)) {
-    if (!settings.followUp || haveAnswered(lookup, settings.k)) end(lookup);
+  // `settings.settled` is how many of the nearest nodes must answer for the lookup to converge; 0 means K.
+  const hasConverged = lookup.isFollowingUp || haveAnswered(lookup, settings.settled == 0 ? settings.k : settings.settled);
+  if (hasConverged) {
+    if (!settings.followUp || haveAnswered(lookup, settings.k)) endWithResult(lookup);
     else if (!lookup.isFollowingUp) followUp(lookup);
     return;
   }
-  // Not converged: keep `alpha` queries open. With `rounds`, first wait until none is open.
+  // Keep `alpha` queries open. With `settings.rounds`, first wait until none is open.
   if (settings.rounds && lookup.open > 0) return;
   const queriesBefore = lookup.queries;
   while (lookup.open < settings.alpha) {
@@ -134,7 +151,7 @@ function advanceLookup(lookup: Lookup): void {
   }
   if (lookup.queries > queriesBefore) lookup.rounds++;
 }
-/** Freezes the set of the K nearest nodes, and queries any that have not been queried yet. */
+/** Cuts the list after the K nearest nodes that are not silent, and queries those that were not asked yet. */
 function followUp(lookup: Lookup): void {
   const queriesBefore = lookup.queries;
   let size = 0;
@@ -185,12 +202,17 @@ function ask(lookup: Lookup, entry: Entry): void {
   else node.send.getPeers(entry.peer, { mark, target, record }, { bytes: sizeOf(Kind.getPeers) });
 }
 
+/**
+ * Answers a query with the node's K nearest contacts. `findNode` gets the answer `nodes`. `getPeers`, the query for a
+ * record, gets `peers`, which also says whether the node has the record.
+ */
 export function onQuestion(node: Node, m: FindNode): void {
   const size = findNearest(node, m.target);
   const record = m.record;
   const out = record == null
     ? node.send.nodes(m.from, { mark: m.mark, size, hasRecord: false }, { bytes: sizeOf(Kind.nodes, size) })
     : node.send.peers(m.from, { mark: m.mark, size, hasRecord: hasRecord(node, record) }, { bytes: sizeOf(Kind.peers, size) });
+  // `send` returns the message in transit, if there is one, so that its array can be filled in place.
   if (out != null) for (let i = 0; i < size; i++) out.nearest[i] = scratch.nearest[i];
   hear(node, m.from, false);
 }
@@ -199,14 +221,16 @@ export function onAnswer(node: Node, m: Nodes): void {
   const lookup = shard.lookups[m.slot];
   if (!m.isUsers) countUpkeep(Kind.nodes, m.size);
   hear(node, m.from, true);
+  // Ignore a late answer: its lookup has ended, and another one may have the slot.
   if (lookup.mark != m.mark || lookup.asker != node) return;
   const entry = entryOf(lookup, m.from);
   if (entry == null || !isAwaited(entry)) return;
   setFate(lookup, entry, Fate.answered);
+  // `since` was the tick of the query. From now on it is the tick of the answer.
   entry.since = now;
   if (m.hasRecord && lookup.purpose == Purpose.measured) {
     countFound(lookup, entry);
-    end(lookup);
+    endWithResult(lookup);
     return;
   }
   const hops = entry.hops + 1;
@@ -228,9 +252,10 @@ function setFate(lookup: Lookup, entry: Entry, fate: Fate): void {
 
 // --- Time-outs
 
+/** The timer of a lookup. It handles overdue queries and restarts itself, or frees the slot if the lookup has ended. */
 export function onLookupDue(node: Node, m: LookupDue): void {
   const lookup = shard.lookups[m.slot];
-  if (isRunning(lookup) && !node.isUp) stop(lookup);
+  if (isRunning(lookup) && !node.isUp) markEnded(lookup);
   if (isRunning(lookup)) {
     const wait = noteOverdue(lookup);
     advanceLookup(lookup);
@@ -258,7 +283,8 @@ function noteOverdue(lookup: Lookup): u32 {
       continue;
     }
     if (sizes.slowTicks > 0 && age >= sizes.slowTicks) setFate(lookup, entry, Fate.slow);
-    wait = Math.min(wait, (entry.fate == Fate.asked ? firstTimeoutTicks() : sizes.lostTicks) - age);
+    const timeoutAge = entry.fate == Fate.asked ? firstTimeoutTicks() : sizes.lostTicks;
+    wait = Math.min(wait, timeoutAge - age);
   }
   return wait;
 }
@@ -266,18 +292,18 @@ function noteOverdue(lookup: Lookup): u32 {
 // --- End
 
 function isRunning(lookup: Lookup): bool {
-  return lookup.mark != 0;
+  return lookup.mark != ENDED;
 }
-function stop(lookup: Lookup): void {
-  lookup.mark = 0;
+function markEnded(lookup: Lookup): void {
+  lookup.mark = ENDED;
   if (lookup.purpose == Purpose.join) lookup.asker.isJoining = false;
 }
-function end(lookup: Lookup): void {
-  stop(lookup);
+function endWithResult(lookup: Lookup): void {
+  markEnded(lookup);
   if (lookup.purpose == Purpose.measured) measureLookup(lookup);
   else if (lookup.purpose == Purpose.store) storeAtNearest(lookup);
 }
-/** The K nearest nodes that have answered get the record. Each gave its token with the answer. */
+/** Sends the record to the K nearest nodes that have answered. BitTorrent needs a write token from such an answer. */
 function storeAtNearest(lookup: Lookup): void {
   let remaining = settings.k;
   for (let i = 0; i < lookup.size && remaining > 0; i++) {
@@ -287,7 +313,10 @@ function storeAtNearest(lookup: Lookup): void {
     remaining--;
   }
 }
-/** A lookup of a node succeeds when it found the nearest of all nodes that were up at its start and at its end. */
+/**
+ * Adds an ended lookup to the results. A lookup of a node has succeeded if it found the nearest of all nodes that were
+ * up at its start and at its end. `onAnswer` has already counted the success of a lookup of a record.
+ */
 function measureLookup(lookup: Lookup): void {
   count.finished++;
   count.queries += lookup.queries;
@@ -305,7 +334,8 @@ function measureLookup(lookup: Lookup): void {
 function countFound(lookup: Lookup, entry: Entry): void {
   count.found++;
   count.hopSum += entry.hops;
+  // `count.hops[0]` counts the lookups of 1 hop, and so on. The last element also counts all longer ones.
   count.hops[Math.min(entry.hops, count.hops.length) - 1]++;
-  // Histogram 0 holds the times of successful lookups. `since` is now the tick of the answer.
-  noteValue(c, 0, msOf(entry.since - lookup.began));
+  const answerTick = entry.since;
+  noteValue(c, FOUND_TIMES, msOf(answerTick - lookup.began));
 }

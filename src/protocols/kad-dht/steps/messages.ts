@@ -1,24 +1,43 @@
-/** Message sizes for BitTorrent (bencoded, BEP 5) and libp2p (dht.proto in go-libp2p-kad-dht). */
+/**
+ * The sizes of Kademlia's messages, in the formats of BitTorrent and libp2p. The kinds of message are:
+ *
+ *     query      answer   purpose
+ *     findNode   nodes    lists the nodes nearest to an id
+ *     getPeers   peers    the same, in a search for a stored record
+ *     announce   (none)   stores a record
+ *     ping       pong     checks that a node is up
+ */
 import { CONTROL, bytesOf } from "../../../../assembly/internal";
 import { Kind, Transport, c, count, settings } from "../model";
 
+// --- BitTorrent (bencoded, BEP 5)
+
 const FIND_NODE_BYTES: u32 = 92;
 const GET_PEERS_BYTES: u32 = 95;
-/** Includes an 8-byte token, as does the get_peers response. */
 const ANNOUNCE_BYTES: u32 = 147;
+/** A `peers` answer has a token that permits an `announce`: 8 bytes, after the 9 bytes of "5:token8:". */
 const TOKEN_BYTES: u32 = 17;
 const PING_BYTES: u32 = 56;
 const PONG_BYTES: u32 = 47;
-/** An answer without its nodes. A node has 20 bytes of id, 4 of address and 2 of port. */
+/** An answer without its list of nodes. */
 const ANSWER_BYTES: u32 = 55;
+/** One node in that list: 20 bytes of id, 4 of address and 2 of port. */
 const NODE_BYTES: u32 = 26;
-/** libp2p: length, type and cluster level. */
+
+// --- libp2p (dht.proto in go-libp2p-kad-dht). The sizes of fields include their protobuf tags.
+
+/** What every message has: its length, and the fields `type` and `clusterLevelRaw`. */
 const PROTOBUF_BYTES: u32 = 5;
-/** With their tags: the id of a peer with an Ed25519 key, and a SHA-256 multihash. */
+/** The id of a peer with an Ed25519 key. */
 const PEER_ID_BYTES: u32 = 40;
+/** The key of a record, a SHA-256 multihash. */
 const KEY_BYTES: u32 = 36;
-/** An assumption: a peer has four addresses, for TCP and QUIC over IPv4 and IPv6. They take 70 bytes. */
-const PEER_BYTES: u32 = 2 + PEER_ID_BYTES + 70 + 2;
+/** The model assumes that a peer has four addresses, for TCP and QUIC over IPv4 and IPv6. */
+const ADDRESSES_BYTES: u32 = 70;
+/** The tag and length of a listed peer, and its field `connection`. */
+const PEER_OVERHEAD_BYTES: u32 = 4;
+/** One node in a list. */
+const PEER_BYTES: u32 = PEER_OVERHEAD_BYTES + PEER_ID_BYTES + ADDRESSES_BYTES;
 
 export function isLibp2p(): bool {
   return settings.transport == Transport.libp2p;
@@ -33,7 +52,7 @@ function protobufSize(kind: Kind, nodes: u32): u32 {
 
 /**
  * The payload size of a message.
- * @param nodes the number of nodes listed in a response
+ * @param nodes the number of nodes listed in an answer
  */
 export function sizeOf(kind: Kind, nodes: u32 = 0): u32 {
   if (isLibp2p()) return protobufSize(kind, nodes);
@@ -47,7 +66,10 @@ export function sizeOf(kind: Kind, nodes: u32 = 0): u32 {
   const digits = bytes < 10 ? 1 : bytes < 100 ? 2 : 3;
   return ANSWER_BYTES + (kind == Kind.peers ? TOKEN_BYTES : 0) + digits + bytes;
 }
-/** Counts a table maintenance query or response as upkeep traffic. */
+/**
+ * Counts a message as upkeep, the traffic that maintains routing tables. `bytesOf` adds the transport's headers, whose
+ * size the engine's context `c` holds for CONTROL messages.
+ */
 export function countUpkeep(kind: Kind, nodes: u32 = 0): void {
   count.upkeepBytes += bytesOf(c, CONTROL, sizeOf(kind, nodes));
 }

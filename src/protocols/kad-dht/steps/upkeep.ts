@@ -1,7 +1,8 @@
 /**
- * The upkeep of tables.
+ * How a node keeps its Kademlia routing table up to date. The peers in the table are its contacts, and a "place" is an
+ * index into `node.contacts`.
  * - A node that joins or returns looks up its own id, so that it and its neighbours learn of each other.
- * - Once a period it refreshes its table, in the way that `upkeep` names.
+ * - Once a period it refreshes its table, in the way that `settings.upkeep` selects; see `maintainTable`.
  */
 import { seededNode } from "../../shared/steps/keyed-random";
 import { hasChurn, nextReturn, timerDelayUntil } from "../../shared/steps/presence";
@@ -13,13 +14,20 @@ import { isGrowing, isUpAt, joinTick } from "./presence";
 import { endPlace, firstPlace } from "./shape";
 import { bucketAge, contactAge, fillTable, isFree, peerIn, stampBucket } from "./table";
 
-/** Random streams: the member that a new node asks, and the id that refreshes a bucket. */
-const MEMBER: u32 = 0x80000002;
-const REFRESHED: u32 = 0x80000003;
-const TRIES: u32 = 64;
+/** Random streams: the bootstrap node that a joining node asks, and the id that is looked up to refresh a bucket. */
+const BOOTSTRAP_STREAM: u32 = 0x80000002;
+const REFRESH_STREAM: u32 = 0x80000003;
+const BOOTSTRAP_ATTEMPTS: u32 = 64;
+/**
+ * An age is the time since a contact was heard from, or since a bucket changed, divided by `settings.refreshMs`.
+ * From this age on, the contact or bucket is stale.
+ */
+const STALE_AGE: f64 = 1.0;
+const ANY_AGE: f64 = 0.0;
 
 // --- Joins
 
+/** In a growing network, nodes join one by one. Otherwise they start with full tables, and join only after churn. */
 export function initTables(): void {
   for (const node of shard.nodes) {
     if (isGrowing()) scheduleJoin(node, joinTick(node));
@@ -43,36 +51,41 @@ export function onComes(node: Node, m: Comes): void {
 }
 function join(node: Node): void {
   if (node.isJoining) return;
-  const member = findMember(node);
-  if (member == null && node.contactCount == 0) return;
-  // Set the flag first, because the lookup may end at once and clear it.
+  const bootstrap = pickBootstrap(node);
+  if (bootstrap == null && node.contactCount == 0) return;
+  // The lookup clears this flag when it ends, which may be at once. `lookUp` returns false if it cannot start.
   node.isJoining = true;
-  if (!lookUp(node, idOf(node), Purpose.join, null, member, now)) node.isJoining = false;
+  if (!lookUp(node, idOf(node), Purpose.join, null, bootstrap, now)) node.isJoining = false;
 }
-/** Picks a bootstrap node that has been up for a while, because two fresh nodes could form a separate network. */
-function findMember(node: Node): Node | null {
+/**
+ * Picks a random node to join through. It must have been up one query timeout (`lostTicks`) ago as well, because two
+ * fresh nodes could form a separate network.
+ */
+function pickBootstrap(node: Node): Node | null {
   const since = now - Math.min(now, sizes.lostTicks);
-  for (let attempt = 0; attempt < TRIES; attempt++) {
-    const member = seededNode(MEMBER, now ^ (attempt << 24), node) as Node;
-    if (member != node && isUpAt(member, now) && isUpAt(member, since)) return member;
+  for (let attempt = 0; attempt < BOOTSTRAP_ATTEMPTS; attempt++) {
+    const drawKey = now ^ (attempt << 24);
+    const candidate = seededNode(BOOTSTRAP_STREAM, drawKey, node) as Node;
+    if (candidate != node && isUpAt(candidate, now) && isUpAt(candidate, since)) return candidate;
   }
-  // Every node knows the first one.
+  // In a growing network, node 0 joins first, and every node knows it.
   return isGrowing() && node != 0 ? nodes[0] : null;
 }
 
 // --- Refreshes
 
-/** A node's turn. The ages passed below are in units of refreshMs, so 1.0 selects what is at least that old. */
+/** Runs once a period for each node. A node that has no contacts joins again. */
 export function maintainTable(node: Node): void {
   if (now < joinTick(node)) return;
   if (node.contactCount == 0) join(node);
-  else if (settings.upkeep == Upkeep.buckets) refreshBuckets(node, 1.0);
+  else if (settings.upkeep == Upkeep.buckets) refreshBuckets(node, STALE_AGE);
   else if (settings.upkeep == Upkeep.oldest) askOldest(node);
-  else if (settings.upkeep == Upkeep.contacts) pingOld(node, 1.0);
+  else if (settings.upkeep == Upkeep.contacts) pingOld(node, STALE_AGE);
   else if (settings.upkeep == Upkeep.cycle) runCycle(node);
 }
+/** A random id that belongs in the bucket: the bucket's prefix, followed by random bits. */
 function randomIdIn(node: Node, bucket: u32): u32 {
-  return firstId(idOf(node), bucket) | (seeded.word(REFRESHED + (bucket << 8), now, node) & idMask(bucket));
+  return firstId(idOf(node), bucket) | (seeded.word(REFRESH_STREAM + (bucket << 8), now, node) & idMask(bucket));
 }
 function contactsIn(node: Node, bucket: u32): u32 {
   let count = 0;
@@ -81,17 +94,18 @@ function contactsIn(node: Node, bucket: u32): u32 {
 }
 
 /**
- * Looks up a random id in each bucket that did not change for `age` times refreshMs. It stops once at most K contacts
- * are left: a real table splits only full buckets, so it has these in one bucket.
+ * Looks up a random id in each bucket that is at least `minAge` old.
+ * The model has a fixed number of buckets, but a real table splits its last bucket only when that overflows. So once
+ * the contacts from some bucket on number K or fewer, that bucket is the last of a real table, and the refresh ends.
  */
-function refreshBuckets(node: Node, age: f64): void {
-  let remaining = node.contactCount;
+function refreshBuckets(node: Node, minAge: f64): void {
+  let contactsFromHere = node.contactCount;
   for (let bucket = 0; bucket < sizes.buckets; bucket++) {
-    if (bucketAge(node, bucket) >= age && lookUp(node, randomIdIn(node, bucket), Purpose.refresh, null, null, now)) {
+    if (bucketAge(node, bucket) >= minAge && lookUp(node, randomIdIn(node, bucket), Purpose.refresh, null, null, now)) {
       stampBucket(node, bucket);
     }
-    if (remaining <= settings.k) return;
-    remaining -= contactsIn(node, bucket);
+    if (contactsFromHere <= settings.k) return;
+    contactsFromHere -= contactsIn(node, bucket);
   }
 }
 /** Asks the contact with the longest silence for nodes, or only pings it when its bucket is full. */
@@ -109,23 +123,29 @@ function askOldest(node: Node): void {
     }
   }
   if (oldest == null) return;
-  if (contactsIn(node, oldestBucket) == endPlace(oldestBucket) - firstPlace(oldestBucket)) ping(node, oldest, null);
+  const isBucketFull = contactsIn(node, oldestBucket) == endPlace(oldestBucket) - firstPlace(oldestBucket);
+  if (isBucketFull) ping(node, oldest, null);
   else lookUp(node, randomIdIn(node, oldestBucket), Purpose.probe, null, peerIn(oldest), now);
 }
-function pingOld(node: Node, age: f64): void {
+function pingOld(node: Node, minAge: f64): void {
   for (let place = 0; place < node.contacts.length; place++) {
     const contact = node.contacts[place];
-    if (!isFree(contact) && !contact.isPinged && contactAge(node, place) >= age) ping(node, contact, null);
+    if (!isFree(contact) && !contact.isPinged && contactAge(node, place) >= minAge) ping(node, contact, null);
   }
 }
-/** Once in refreshMs IPFS pings its old contacts, and looks up its own id and each bucket (rt_refresh_manager.go). */
+/**
+ * The refresh of IPFS (rt_refresh_manager.go). Once in a cycle of refreshMs, a node pings its old contacts, and looks
+ * up its own id and an id in each bucket.
+ */
 function runCycle(node: Node): void {
   const turnsPerCycle = Math.ceil(sizes.refreshTicks / period);
   // Adding the node's number spreads the cycles of the nodes over the turns.
   if ((Math.floor(now / period) + node) % turnsPerCycle != 0) return;
-  // A contact is old after the number of cycles in which lookups should have asked it (dht.go).
+  // A contact is old if lookups should have asked it by now (dht.go). Each cycle asks `alpha` of a bucket's k contacts,
+  // so n cycles miss a contact with the probability (1 - alpha / k)^n. `oldAge` is the n at which that falls to 1 / k.
   const k = settings.k;
-  pingOld(node, settings.alpha < k ? Math.log(1 / k) / Math.log(1.0 - settings.alpha / k) : 1.0);
+  const oldAge = settings.alpha < k ? Math.log(1 / k) / Math.log(1.0 - settings.alpha / k) : STALE_AGE;
+  pingOld(node, oldAge);
   lookUp(node, idOf(node), Purpose.refresh, null, null, now);
-  refreshBuckets(node, 0.0);
+  refreshBuckets(node, ANY_AGE);
 }

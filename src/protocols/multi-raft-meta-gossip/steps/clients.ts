@@ -1,4 +1,8 @@
-/** A client sends its write to the store that leads the range, as far as its node knows. Without an answer it tries the next store. */
+/**
+ * The clients of a database whose data is split into ranges. Each range has a Raft group of storage nodes ("stores"),
+ * and a store's position in the group is its "place". A client sends its write to the store that it believes to be the
+ * leader. Without an answer it tries the next store.
+ */
 import { TICKS_PER_MS, bornBy, bornTick, getF64, noteValue } from "../../../../assembly/internal";
 import { Done, Node, Refused, Retry, c, count, now, settings, shard, sizes, world } from "../model";
 import { storeInfo } from "./infos";
@@ -7,9 +11,8 @@ import { clientOf, storeOf } from "./stores";
 /** The index of the write latency histogram; see protocol.ts. */
 const WRITE_TIMES = 1;
 
-/** The attempt counter saturates at this value. */
+/** `world.tries[write]` counts how often a write was sent, up to TRIES_MAX. It becomes DONE when the write is done. */
 const TRIES_MAX = 254;
-/** Replaces the count of tries when the write is done. */
 const DONE = 255;
 
 /** The time between two writes, in ticks. */
@@ -19,14 +22,17 @@ function writeInterval(): f64 {
 
 /** Starts the writes that are due in this tick. Writes are numbered, and write w goes to the range w % ranges. */
 export function startWrites(): void {
-  const dueCount = bornBy(now, writeInterval(), settings.writes);
-  for (let write = now == 0 ? 0 : bornBy(now - 1, writeInterval(), settings.writes); write < dueCount; write++) {
+  // `bornBy` counts the writes that are due up to and including a tick.
+  const dueByNow = bornBy(now, writeInterval(), settings.writes);
+  const dueEarlier = now == 0 ? 0 : bornBy(now - 1, writeInterval(), settings.writes);
+  for (let write = dueEarlier; write < dueByNow; write++) {
     const client = clientOf(write);
     if (shard.has(client) && client.isUp) tryNext(client, write);
   }
 }
-/** Tries the leader that the client knows, and one store further for each earlier attempt. */
+/** Sends the write to the leader that the client knows, or one place further for each earlier try. */
 function tryNext(client: Node, write: u32): void {
+  // `client.infos[range]` holds the place of the range's leader, as far as the client knows. It is 0 at first.
   const leader = client.infos[write % settings.ranges].content;
   tryAt(client, write, (leader + world.tries[write]) % sizes.places);
 }
@@ -37,13 +43,16 @@ function tryAt(client: Node, write: u32, place: u32): void {
   client.later.retry(settings.retryInterval, { write, tries: world.tries[write] });
 }
 
-/** Retries a write that timed out. Timers of earlier attempts, and of completed writes, are ignored. */
+/** Retries a write that timed out. Timers of earlier tries, and of completed writes, are ignored. */
 export function onRetry(client: Node, m: Retry): void {
   if (world.tries[m.write] != m.tries) return;
   count.retries++;
   tryNext(client, m.write);
 }
-/** Resends the write to the leader that the store names. If it names none, the client waits for its retry timer. */
+/**
+ * A store that is not the leader has refused the write. The client remembers the leader that the store names, and
+ * resends the write there. It does nothing if no leader is named, or if the write has reached TRIES_MAX or DONE.
+ */
 export function onRefused(client: Node, m: Refused): void {
   if (m.leader == null || world.tries[m.write] >= TRIES_MAX) return;
   storeInfo(client, m.write % settings.ranges, m.leader);
@@ -52,5 +61,6 @@ export function onRefused(client: Node, m: Refused): void {
 export function onDone(_client: Node, m: Done): void {
   if (world.tries[m.write] == DONE) return;
   world.tries[m.write] = DONE;
-  noteValue(c, WRITE_TIMES, now - bornTick(m.write, writeInterval()));
+  const startTick = bornTick(m.write, writeInterval());
+  noteValue(c, WRITE_TIMES, now - startTick);
 }

@@ -1,9 +1,12 @@
 /**
- * Raft leader election within each group. A store that receives no heartbeats starts a new term and requests votes.
- * Each store votes once per term, and only for a candidate whose log is at least as up to date as its own. A new leader
- * announces itself by gossip.
- * Each data range has one group. A "replica" is a store's state in a group, and `place` its position there. Votes,
- * leaders, senders and receivers are all given as places.
+ * Raft leader election. Each range of the data has its own Raft group of storage nodes ("stores").
+ * - A store that receives no heartbeats starts a new term and requests votes.
+ * - Each store votes once per term, and only for a candidate whose log is at least as up to date as its own.
+ * - A new leader announces itself by gossip (`publish`).
+ *
+ * A store's position in a group is its "place". Votes, leaders, senders and receivers are all given as places.
+ * A "replica" is a store's Raft state in one group. Its `last` and `lastTerm` are the index and term of its last log
+ * entry. Its `due` is the tick of its next heartbeat if it leads, and otherwise that of its election timeout.
  */
 import { MORTAL, getU32 } from "../../../../assembly/internal";
 import { Ask, Node, Replica, Role, Vote, c, count, nodes, now, settings, sizes, ticks, world } from "../model";
@@ -11,7 +14,7 @@ import { isRenewalDue, publish } from "./infos";
 import { isMajority, storeOf } from "./stores";
 import { noteLeader, openTerm } from "./terms";
 
-/** At the start, the first store of each group leads. */
+/** At the start, the first store of each group leads. `openTerm` records the log index at which a term begins. */
 export function startGroups(): void {
   for (let range = 0; range < settings.ranges; range++) {
     for (let place = 0; place < sizes.places; place++) {
@@ -30,8 +33,8 @@ export function startGroups(): void {
 }
 /** Restarts the election timer, with a random timeout of one to two times `electionTimeout`. */
 export function waitForLeader(replica: Replica): void {
-  const least = ticks(settings.electionTimeout);
-  replica.due = now + least + replica.store.drawBelow(replica.range, least);
+  const shortestTimeout = ticks(settings.electionTimeout);
+  replica.due = now + shortestTimeout + replica.store.drawBelow(replica.range, shortestTimeout);
 }
 
 /** A store that restarts has term, vote and log on disk. It becomes a follower in all its groups. */
@@ -50,18 +53,19 @@ function restart(store: Node): void {
 
 /** Runs the timers of all groups: restarts, renewal of the gossiped leader, heartbeats and election timeouts. */
 export function tendGroups(): void {
-  // MORTAL: nodes can fail in this trial. A restart clears a node's state, and with it `started`.
-  if (getU32(c, MORTAL) == 1) {
+  const canNodesFail = getU32(c, MORTAL) == 1;
+  if (canNodesFail) {
+    // The engine clears a node's state when it restarts, so `started` is false for a store that has just come back.
     for (let store = 0; store < sizes.storeCount; store++) {
       if (!nodes[store].started && nodes[store].isAwake) restart(nodes[store]);
     }
   }
   for (let range = 0; range < settings.ranges; range++) {
-    const isRenewed = now == 0 || isRenewalDue(range);
+    const isGossipDue = now == 0 || isRenewalDue(range);
     const group = world.groups[range];
     for (let place = 0; place < sizes.places; place++) {
       const replica = group[place];
-      if (isRenewed && replica.role == Role.leader && replica.store.isAwake) publish(replica.store, range, place);
+      if (isGossipDue && replica.role == Role.leader && replica.store.isAwake) publish(replica.store, range, place);
       if (replica.due > now || !replica.store.isAwake) continue;
       if (replica.role == Role.leader) beat(replica);
       else campaign(replica);
@@ -85,7 +89,7 @@ function beat(leader: Replica): void {
 function campaign(replica: Replica): void {
   waitForLeader(replica);
   const range = replica.range;
-  // Elections stop once the table of terms is full.
+  // `world.terms` has a fixed number of rows, one per term. Elections stop once it is full.
   if (replica.term + 1 >= world.terms[range].length) return;
   replica.term++;
   replica.leader = null;
@@ -115,11 +119,13 @@ export function enterTerm(replica: Replica, term: u32): bool {
   return true;
 }
 
+/** Handles a request for a vote. A store that denies its vote sends no reply. */
 export function onAsk(store: Node, m: Ask): void {
   const replica = world.groups[m.range][m.receiver];
   if (!enterTerm(replica, m.term)) return;
   if (replica.vote != null && replica.vote != m.sender) return;
-  if (m.lastTerm < replica.lastTerm || (m.lastTerm == replica.lastTerm && m.last < replica.last)) return;
+  const isCandidateBehind = m.lastTerm < replica.lastTerm || (m.lastTerm == replica.lastTerm && m.last < replica.last);
+  if (isCandidateBehind) return;
   replica.vote = m.sender;
   waitForLeader(replica);
   store.send.vote(m.from, { sender: m.receiver, receiver: m.sender, range: m.range, term: m.term });
@@ -132,10 +138,12 @@ export function onVote(_store: Node, m: Vote): void {
 function countVote(replica: Replica, place: u32): void {
   replica.votes.add(place);
   if (!isMajority(replica.votes.count())) return;
+  // `noteLeader` only checks Raft's invariants.
   noteLeader(replica);
   openTerm(replica);
   replica.role = Role.leader;
   replica.leader = replica.place;
+  // A leader answers clients only for the entries after `finished`, which are those of its own term.
   replica.finished = replica.last;
   replica.match.clear();
   count.elections++;

@@ -1,9 +1,12 @@
 /**
- * Raft log replication. The leader appends a client's write to its log and sends it to the group's other stores, which
- * accept entries only if they have the preceding one. A write from the leader's own term is committed once a majority
- * has replicated it.
- * The model stores no entries: the index and term of its last entry (`last`, `lastTerm`) stand for a whole log; see
- * terms.ts. A store is identified by its position in the group (`place`).
+ * Raft log replication. Each range of the data has its own Raft group of storage nodes ("stores"). The leader appends a
+ * client's write to its log and sends it to the group's other stores, which accept entries only if they have the
+ * preceding one. A write from the leader's own term is committed ("finished") once a majority has replicated it.
+ *
+ * A store is identified by its position in the group, its `place`. A "replica" is its Raft state in that group.
+ *
+ * The model keeps no entries. A log is just the index and term of its last entry (`last`, `lastTerm`), because these
+ * determine all earlier entries.
  */
 import { Append, Appended, Node, Replica, Role, Write, count, settings, sizes, world } from "../model";
 import { enterTerm, waitForLeader } from "./elections";
@@ -21,6 +24,7 @@ export function onWrite(store: Node, m: Write): void {
     store.send.refused(m.from, { write: m.write, leader: replica.leader });
     return;
   }
+  // A ring buffer with the write of each unfinished entry, so that the leader can answer its client later.
   const pending = world.pending[range][m.place];
   // Too many pending writes: drop this one, and let the client retry.
   if (replica.last - replica.finished >= pending.length) return;
@@ -41,7 +45,8 @@ function sendLog(leader: Replica, receiver: u32, previous: u32): void {
 }
 
 /**
- * `m.shared` is the last entry that both logs have. After a refusal it is only a guess, and the leader resends from it.
+ * Handles the reply to an append. If the store has accepted the entries (`m.isTaken`), its log matches the leader's up
+ * to the index `m.shared`. If not, `m.shared` is the store's guess of that index, and the leader resends what follows.
  */
 export function onAppended(_store: Node, m: Appended): void {
   const leader = world.groups[m.range][m.receiver];
@@ -78,6 +83,7 @@ export function onAppend(store: Node, m: Append): void {
   replica.role = Role.follower;
   replica.leader = m.sender;
   waitForLeader(replica);
+  // `agreesAt` compares the replica's log, up to an index, with the leader's log, which `m.lastTerm` identifies.
   const isTaken = agreesAt(replica, m.lastTerm, m.previous);
   if (isTaken && m.last == m.previous) return;
   // Adopt the leader's log, unless this log already contains it.
@@ -85,14 +91,16 @@ export function onAppend(store: Node, m: Append): void {
     replica.last = m.last;
     replica.lastTerm = m.lastTerm;
   }
-  const shared = isTaken ? m.last : lastPossibleMatch(replica, m.previous);
+  const shared = isTaken ? m.last : guessLastMatch(replica, m.previous);
   store.send.appended(m.from, { sender: m.receiver, receiver: m.sender, range: m.range, term: m.term, isTaken, shared });
 }
 /**
- * The last entry that the leader's log may also have. Where two logs differ in an entry, all entries of its term may
- * differ.
+ * Guesses up to which index the replica's log matches the leader's, given that it does not match at `mismatchIndex`.
+ * If the log is too short, the guess is its end. Otherwise the guess skips back over the whole conflicting term.
  */
-function lastPossibleMatch(replica: Replica, refused: u32): u32 {
-  if (replica.last < refused) return replica.last;
-  return world.terms[replica.range][termAt(replica.range, replica.lastTerm, refused)].first - 1;
+function guessLastMatch(replica: Replica, mismatchIndex: u32): u32 {
+  if (replica.last < mismatchIndex) return replica.last;
+  const conflictingTerm = termAt(replica.range, replica.lastTerm, mismatchIndex);
+  const firstIndexOfTerm = world.terms[replica.range][conflictingTerm].first;
+  return firstIndexOfTerm - 1;
 }
