@@ -1,7 +1,10 @@
 /**
- * Growable u32 lists, for views of unbounded size. A list is two words: its length and its last chunk. A chunk is
- * 16 words: a link to the previous chunk, and 15 values. Empty chunks are reused.
- * `c` is the address of the service's context (context.ts).
+ * Growable u32 lists, for views of unbounded size. A list is two words: its length and the address of its last chunk.
+ * A chunk holds the address of the chunk before it, and PER_CHUNK (15) values. A list of 17 values is:
+ *
+ *     [LIST_LENGTH 17, LIST_LAST] -> [CHUNK_BEFORE, values 15 and 16] -> [CHUNK_BEFORE, values 0 .. 14]
+ *
+ * `c` is the address of the service's context (context.ts). It has the pool of chunks that all lists share.
  */
 import { div32, getU32, setU32 } from "../memory";
 import {
@@ -22,6 +25,7 @@ export function listIndex(list: u32, value: u32): u32 {
   const length = getU32(list, LIST_LENGTH);
   let chunk = getU32(list, LIST_LAST);
   let end = length;
+  // Search the chunks from last to first. `chunk` holds the indices [first, end).
   while (end > 0) {
     const first = end - 1 - ((end - 1) % PER_CHUNK);
     for (let index = first; index < end; index++) {
@@ -47,10 +51,11 @@ export function appendValue(c: u32, list: u32, value: u32): void {
 
 /** Removes the value at `index`; the last value takes its place. */
 export function removeValueAt(c: u32, list: u32, index: u32): void {
-  const last = getU32(list, LIST_LENGTH) - 1;
-  setU32(chunkOf(list, index), CHUNK_VALUES + (index % PER_CHUNK), listValue(list, last));
-  setU32(list, LIST_LENGTH, last);
-  if (last % PER_CHUNK != 0) return;
+  const lastIndex = getU32(list, LIST_LENGTH) - 1;
+  setU32(chunkOf(list, index), CHUNK_VALUES + (index % PER_CHUNK), listValue(list, lastIndex));
+  setU32(list, LIST_LENGTH, lastIndex);
+  if (lastIndex % PER_CHUNK != 0) return;
+  // The last chunk is now empty. Unlink it, and push it onto the chain of freed chunks, which starts at CHUNK_FREE.
   const chunk = getU32(list, LIST_LAST);
   setU32(list, LIST_LAST, getU32(chunk, CHUNK_BEFORE));
   setU32(chunk, CHUNK_BEFORE, getU32(c, CHUNK_FREE));
@@ -58,17 +63,21 @@ export function removeValueAt(c: u32, list: u32, index: u32): void {
   setU32(c, CHUNKS_LEFT, getU32(c, CHUNKS_LEFT) + 1);
 }
 
+/** Address of the chunk that holds the value at `index`, found by walking back from the last chunk. */
 function chunkOf(list: u32, index: u32): u32 {
   let chunk = getU32(list, LIST_LAST);
-  let steps = div32(getU32(list, LIST_LENGTH) - 1, PER_CHUNK) - div32(index, PER_CHUNK);
-  while (steps > 0) {
+  let chunksBack = div32(getU32(list, LIST_LENGTH) - 1, PER_CHUNK) - div32(index, PER_CHUNK);
+  while (chunksBack > 0) {
     chunk = getU32(chunk, CHUNK_BEFORE);
-    steps--;
+    chunksBack--;
   }
   return chunk;
 }
 
-/** Callers make sure that CHUNKS_LEFT is above zero. */
+/**
+ * Allocates a chunk: a freed one if there is any (CHUNK_FREE is not 0), or else the next unused one, at CHUNK_NEXT.
+ * CHUNKS_LEFT counts both kinds, and callers make sure that it is above zero.
+ */
 function takeChunk(c: u32): u32 {
   setU32(c, CHUNKS_LEFT, getU32(c, CHUNKS_LEFT) - 1);
   const free = getU32(c, CHUNK_FREE);

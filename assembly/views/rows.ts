@@ -1,7 +1,7 @@
 /**
  * Stores the views of a peer sampling service, one "row" per node. The row of node v is at ROWS_AT + v * ROW_BYTES.
- * It contains u32 ids[SLOTS], then u16 ages[SLOTS rounded up to 8]. Entries use the first slots; free slots contain
- * NO_PEER.
+ * It contains u32 ids[SLOTS], then u16 ages[SLOTS rounded up to 8]. SLOTS is the maximum view size (VIEW), rounded up
+ * for SIMD. Entries use the first slots; free slots contain NO_PEER.
  * `c` is the address of the service's context (context.ts).
  */
 import { getBit, getU16, getU32, mul32, setU16, setU32 } from "../memory";
@@ -12,12 +12,22 @@ import {
 } from "./context";
 import { listInOrder } from "./order";
 
-/** Nodes whose rows are fetched ahead of their turn; a multiple of 4. */
+/** Nodes act in batches of this size, so that their rows can be prefetched together. A multiple of 4. */
 export const BATCH: u32 = 64;
-/** Scratch layout: the batch's nodes, their peers, and the prefetch checksum. Protocol data starts at BATCH_BYTES. */
+/**
+ * Byte offsets in the scratch space:
+ *
+ *     0             u32[BATCH]: the nodes of the batch
+ *     BATCH_PEERS   u32[BATCH]: the peer that each will contact
+ *     FETCHED       the word that keepLoads writes
+ *     BATCH_BYTES   free for the protocol
+ */
 export const BATCH_PEERS: u32 = BATCH << 2;
 const FETCHED: u32 = BATCH_PEERS << 1;
 export const BATCH_BYTES: u32 = FETCHED + 128;
+
+const ID_BYTES: u32 = 4;
+const CACHE_LINE_WORDS: u32 = 16;
 
 export function rowOf(c: u32, node: u32): u32 {
   return getU32(c, ROWS_AT) + mul32(node, getU32(c, ROW_BYTES));
@@ -27,7 +37,7 @@ export function agesOf(c: u32, row: u32): u32 {
   return row + getU32(c, AGES_OFFSET);
 }
 
-/** Entries in a row. */
+/** The number of entries in a row. */
 export function sizeOf(c: u32, row: u32): u32 {
   let size = getU32(c, VIEW);
   while (size > 0 && getU32(row, size - 1) == NO_PEER) size--;
@@ -38,7 +48,10 @@ export function isAlive(c: u32, node: u32): u32 {
   return getBit(getU32(c, ALIVE_AT), node);
 }
 
-/** true if `peer` is alive and no partition separates it from `node`. */
+/**
+ * true if `peer` is alive and no partition separates it from `node`. A partition cuts the nodes [CUT_FIRST, CUT_END)
+ * off from the nodes [OTHERS_FIRST, OTHERS_END), or from all other nodes if OTHERS_END is 0.
+ */
 export function answers(c: u32, node: u32, peer: u32): bool {
   if (isAlive(c, peer) == 0) return false;
   const first = getU32(c, CUT_FIRST);
@@ -46,7 +59,7 @@ export function answers(c: u32, node: u32, peer: u32): bool {
   if (first == end) return true;
   const isInside = node >= first && node < end;
   if (isInside == (peer >= first && peer < end)) return true;
-  // The two are on different sides. A partial partition separates them only if the outer one is among the OTHERS.
+  // One is inside the cut range and one outside. They still reach each other if the partition spares the outer one.
   const outside = isInside ? peer : node;
   return getU32(c, OTHERS_END) != 0 && (outside < getU32(c, OTHERS_FIRST) || outside >= getU32(c, OTHERS_END));
 }
@@ -73,9 +86,9 @@ export function setEntry(c: u32, row: u32, slot: u32, id: u32, age: u32): void {
 }
 
 /**
- * Lists the next nodes of the order, positions first .. first + BATCH - 1 below `end`, and fetches
- * their rows.
- * @returns how many there are
+ * Starts a batch: writes its nodes to the scratch space, and prefetches their rows. Nodes act in a random order
+ * (order.ts), and the batch has up to BATCH of those at positions first .. end - 1.
+ * @returns the number of nodes in the batch
  */
 export function openBatch(c: u32, first: u32, end: u32): u32 {
   const list = getU32(c, SCRATCH_AT);
@@ -87,7 +100,7 @@ export function openBatch(c: u32, first: u32, end: u32): u32 {
 
 /** Prefetches the rows of `count` nodes, so that the cache misses overlap. */
 export function fetchRows(c: u32, nodes: u32, count: u32): void {
-  keepLoads(c, readRows(getU32(c, ROWS_AT), getU32(c, ROW_BYTES), nodes, 4, count));
+  keepLoads(c, readRows(getU32(c, ROWS_AT), getU32(c, ROW_BYTES), nodes, ID_BYTES, count));
 }
 
 /** Prefetches the first `bytes` bytes of each node's row, and its alive bit. */
@@ -96,17 +109,17 @@ export function fetchFronts(c: u32, nodes: u32, count: u32, bytes: u32): void {
   const rowBytes = getU32(c, ROW_BYTES);
   const alive = getU32(c, ALIVE_AT);
   const words = bytes >>> 2;
-  let sum: u32 = 0;
+  let checksum: u32 = 0;
   for (let k: u32 = 0; k < count; k++) {
     const node = getU32(nodes, k);
     const row = rows + mul32(node, rowBytes);
-    sum = sum ^ getU32(alive, node >>> 5);
-    for (let word: u32 = 0; word < words; word += 16) sum = sum ^ getU32(row, word);
+    checksum = checksum ^ getU32(alive, node >>> 5); // A word has the bits of 32 nodes.
+    for (let word: u32 = 0; word < words; word += CACHE_LINE_WORDS) checksum = checksum ^ getU32(row, word);
   }
-  keepLoads(c, sum);
+  keepLoads(c, checksum);
 }
 
-/** Stores a word that depends on all loads, so that no compiler leaves them out. */
+/** A prefetch is a load whose value is not needed. Storing the loads' checksum stops compilers from removing them. */
 function keepLoads(c: u32, word: u32): void {
   setU32(getU32(c, SCRATCH_AT) + FETCHED, 0, word);
 }

@@ -1,8 +1,11 @@
 /**
- * SCAMP (Ganesh, Kermarrec, Massoulie 2003): the contact of a new node copies its subscription to all nodes that it
- * knows, and `copies` more. Each copy walks until a node keeps it, with probability 1 / (1 + size of its view). Every
- * node has two lists: the nodes that it knows, and the nodes that know it. Parameters: P0 = copies (c), P1 = rounds
- * of a lease, 0 for subscriptions that never end.
+ * SCAMP (Ganesh, Kermarrec, Massoulie 2003). A newcomer subscribes at one node, its contact. The contact sends a copy
+ * of the subscription to each node in its view, and EXTRA_COPIES more. Each copy walks at random until a node keeps
+ * it, which adds the newcomer to that node's view. A node keeps a copy with probability 1 / (1 + size of its view).
+ * Subscriptions expire every LEASE_ROUNDS rounds, or never if that is 0.
+ *
+ * Every node has two lists: its view, and its "holders", the nodes whose views contain it. Lists grow by chunks of
+ * memory from a shared pool (lists.ts), so each operation first checks that enough are left (CHUNKS_LEFT).
  * `c` is the address of the service's context (context.ts).
  */
 import { getU32, mul32, setU32 } from "../memory";
@@ -21,13 +24,13 @@ const FORWARDS_MAX: u32 = 4096;
 /** Copies that walk at the same time. */
 const WALKERS_MAX: u32 = 512;
 
-/** The nodes that `node` knows: its view. */
+/** Address of the list that is the view of `node`. Each node's two lists lie side by side. */
 export function scampView(c: u32, node: u32): u32 {
   return getU32(c, ROWS_AT) + mul32(node, LIST_BYTES << 1);
 }
 
-/** The nodes whose views contain `node`. */
-function knownBy(c: u32, node: u32): u32 {
+/** Address of the list of nodes whose views contain `node`. */
+function holdersOf(c: u32, node: u32): u32 {
   return scampView(c, node) + LIST_BYTES;
 }
 
@@ -47,12 +50,19 @@ export function scampJoin(c: u32, first: u32, end: u32): u32 {
   return end;
 }
 
-/** Whether enough chunks are free for a subscription. Each of its copies may grow two lists. */
+/**
+ * Whether enough chunks are free for a subscription. It makes at most one link per copy, and two between the newcomer
+ * and the contact. A link grows two lists, so it may need two chunks.
+ */
 function hasRoom(c: u32, contact: u32): bool {
-  return getU32(c, CHUNKS_LEFT) >= (listLength(scampView(c, contact)) + getU32(c, EXTRA_COPIES) + 2) << 1;
+  const linksMax: u32 = listLength(scampView(c, contact)) + getU32(c, EXTRA_COPIES) + 2;
+  return getU32(c, CHUNKS_LEFT) >= linksMax << 1;
 }
 
-/** Sends copies to all nodes that the contact knows, and to `extraCopies` random ones of them. Copies to dead nodes are lost. */
+/**
+ * Sends a copy to each node in the contact's view, and to `extraCopies` random ones of them. Copies to dead nodes are
+ * lost. A contact with an empty view keeps the subscription itself.
+ */
 function subscribe(c: u32, newcomer: u32, contact: u32, extraCopies: u32): void {
   const view = scampView(c, contact);
   const viewSize = listLength(view);
@@ -74,7 +84,10 @@ function subscribe(c: u32, newcomer: u32, contact: u32, extraCopies: u32): void 
   walk(c, walkers, count, newcomer);
 }
 
-/** Advances all copies of a subscription in lockstep, until each has been kept. */
+/**
+ * Advances the copies of a subscription in lockstep, until each has been kept or dropped.
+ * @param walkers u32[walking]: the node that each copy has reached
+ */
 function walk(c: u32, walkers: u32, walking: u32, newcomer: u32): void {
   let count = walking;
   for (let hop: u32 = 0; hop < FORWARDS_MAX && count > 0; hop++) {
@@ -82,6 +95,7 @@ function walk(c: u32, walkers: u32, walking: u32, newcomer: u32): void {
     let stillWalking: u32 = 0;
     for (let k: u32 = 0; k < count; k++) {
       const at = stepCopy(c, getU32(walkers, k), newcomer);
+      // A finished copy is not counted, so the next one overwrites it.
       setU32(walkers, stillWalking, at);
       stillWalking += at == NO_PEER ? 0 : 1;
     }
@@ -108,9 +122,10 @@ function fetchLists(c: u32, walkers: u32, count: u32): void {
 function stepCopy(c: u32, at: u32, newcomer: u32): u32 {
   const view = scampView(c, at);
   const size = listLength(view);
-  // One random number decides both: 0 keeps the copy, any other value is the index of the next node.
+  // One random number decides both: 0 keeps the copy, and n > 0 forwards it to entry n - 1 of the view.
   let sampled = nextRandom(c, size + 1);
   if (sampled == 0) {
+    // The newcomer itself cannot keep the copy, nor can a node that already has it in its view. They forward it.
     if (at != newcomer && listIndex(view, newcomer) == size) {
       link(c, at, newcomer);
       return NO_PEER;
@@ -122,34 +137,37 @@ function stepCopy(c: u32, at: u32, newcomer: u32): u32 {
   return isAlive(c, next) == 1 ? next : at;
 }
 
+/** Adds `to` to the view of `from`. */
 function link(c: u32, from: u32, to: u32): void {
   appendValue(c, scampView(c, from), to);
-  appendValue(c, knownBy(c, to), from);
+  appendValue(c, holdersOf(c, to), from);
 }
 
 function unlink(c: u32, from: u32, to: u32): void {
   removeValueAt(c, scampView(c, from), listIndex(scampView(c, from), to));
-  removeValueAt(c, knownBy(c, to), listIndex(knownBy(c, to), from));
+  removeValueAt(c, holdersOf(c, to), listIndex(holdersOf(c, to), from));
 }
 
 /**
- * Unsubscribes a node. Of the nodes that know it, P0 + 1 simply forget it. The others replace it with an entry from
- * its view, so that the number of links shrinks in step with the number of nodes.
+ * Unsubscribes a node. Its holders replace it with an entry from its view, except the last EXTRA_COPIES + 1, which
+ * simply forget it. That makes the number of links shrink in step with the number of nodes.
  * @returns 0 when too few chunks were free and nothing was done, else 1
  */
 export function scampLeave(c: u32, node: u32): u32 {
   const view = scampView(c, node);
   const viewSize = listLength(view);
-  const holders = knownBy(c, node);
+  const holders = holdersOf(c, node);
   const holderCount = listLength(holders);
   if (getU32(c, CHUNKS_LEFT) < holderCount << 1) return 0;
   const forgettingCount = getU32(c, EXTRA_COPIES) + 1;
   for (let k: u32 = 0; k < holderCount; k++) {
     const holder = listValue(holders, listLength(holders) - 1);
     unlink(c, holder, node);
-    if (k + forgettingCount >= holderCount || viewSize == 0) continue;
+    const onlyForgets: bool = k + forgettingCount >= holderCount;
+    if (onlyForgets || viewSize == 0) continue;
     const replacement = listValue(view, k % viewSize);
     const holderView = scampView(c, holder);
+    // `listIndex` returns the list's length for a value that is not in it.
     if (replacement != holder && listIndex(holderView, replacement) == listLength(holderView)) link(c, holder, replacement);
   }
   while (listLength(view) > 0) unlink(c, node, listValue(view, listLength(view) - 1));
@@ -157,9 +175,9 @@ export function scampLeave(c: u32, node: u32): u32 {
 }
 
 /**
- * Processes the leases of the nodes at positions first .. end - 1 of this round's order. Expired subscriptions are
- * removed from all views. A live node resubscribes through a known peer if its lease expired or no live node knows
- * it. Renewals omit the extra `copies`, which would make views grow without bound.
+ * Processes the leases of the nodes at positions first .. end - 1 of this round's random order. A node whose lease
+ * ends is removed from all views. A live node resubscribes through a peer in its view if its lease ends or it has no
+ * live holder. Renewals omit the EXTRA_COPIES, which would make views grow without bound.
  * @returns the position at which the chunks ran out, or `end` if all nodes acted
  */
 export function scampRound(c: u32, first: u32, end: u32): u32 {
@@ -168,32 +186,33 @@ export function scampRound(c: u32, first: u32, end: u32): u32 {
   shuffleOrder(c);
   for (let position = first; position < end; position++) {
     const node = nodeInOrder(c, position);
+    // Each node has a fixed random phase in [0, lease), so that the leases do not all end in the same round.
     const phase = drawBelow(getU32(c, SEED), SCAMP_PHASE, 0, node, lease);
     const leaseEnds = getU32(c, ROUND) % lease == phase;
     openEvent(c, SCAMP_RENEWAL, node);
-    const renews = isAlive(c, node) == 1 && (leaseEnds || !isKnown(c, node));
-    // The node itself stands for "no renewal".
+    const renews = isAlive(c, node) == 1 && (leaseEnds || !hasLiveHolder(c, node));
     const contact = renews ? liveContact(c, node) : node;
-    if (contact != node && !hasRoom(c, contact)) return position;
+    const resubscribes: bool = contact != node;
+    if (resubscribes && !hasRoom(c, contact)) return position;
     if (leaseEnds) {
-      const holders = knownBy(c, node);
+      const holders = holdersOf(c, node);
       while (listLength(holders) > 0) unlink(c, listValue(holders, listLength(holders) - 1), node);
     }
-    if (contact != node) subscribe(c, node, contact, 0);
+    if (resubscribes) subscribe(c, node, contact, 0);
   }
   return end;
 }
 
 /** Whether any live node has `node` in its view. */
-function isKnown(c: u32, node: u32): bool {
-  const holders = knownBy(c, node);
+function hasLiveHolder(c: u32, node: u32): bool {
+  const holders = holdersOf(c, node);
   for (let k: u32 = 0; k < listLength(holders); k++) {
     if (isAlive(c, listValue(holders, k)) == 1) return true;
   }
   return false;
 }
 
-/** A live node that `node` knows, tried in a random order; `node` itself when there is none. */
+/** The first live node in the view of `node`, searching from a random entry; `node` itself when there is none. */
 function liveContact(c: u32, node: u32): u32 {
   const view = scampView(c, node);
   const viewSize = listLength(view);

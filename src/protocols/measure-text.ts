@@ -1,8 +1,14 @@
-/** Types that describe a protocol's measures and select its headline measures. */
+/**
+ * Types that describe a protocol's measures: the named numbers that each trial yields, such as the time to detect a
+ * crash. A report opens with a "headline", a sentence that states the main ones.
+ */
 
 /**
- * "time": rounds on a round clock, else ms. "share": from 0 to 1. "per hour": events for each node and hour. "number":
- * any other count, which `meaning` explains.
+ * The units that need explaining:
+ * - "time": rounds on the round clock, and ms on the event clock.
+ * - "share": a fraction from 0 to 1.
+ * - "per hour": events per node and hour.
+ * - "number": any other quantity, which the measure's `meaning` explains.
  */
 export type MeasureUnit =
   | "time"
@@ -28,26 +34,29 @@ export interface MeasureText {
   readonly total?: boolean;
   /** The good direction. Default: neither is better. */
   readonly better?: "lower" | "higher";
-  /** A change or an error that can be negative. A negative value of any other measure is stored as null. */
+  /** If true, the value may be negative, like a change or an error. Otherwise a negative value is stored as null. */
   readonly signed?: true;
   /**
-   * The name of the value of `summary` that the measure comes from, if it differs. For a time, this name must contain
-   * "Steps" or "Ticks", which declares its unit. For "per hour", the value counts events of tracked nodes.
+   * The key of the raw value from which the measure is converted. A protocol's `Measures.summary` returns the raw
+   * values at the end of a trial. Default: the measure's own name.
+   * - For a time, the key must contain the raw unit, "Steps" or "Ticks", as in "decisionTicksP99".
+   * - For "per hour", the raw value counts the events of the tracked nodes, a sample that all nodes monitor.
    */
   readonly from?: string;
   /** What a mean, share or percentile is taken over, in the plural: "nodes", "deliveries", "successful writes". */
   readonly population?: string;
   /**
-   * For a percentile: 0.99. With the population "nodes" it has no value unless this share of them was reached, according
-   * to the first measure of `unfinished`.
+   * Which percentile the measure is: 0.99 for p99. A p99 over the population "nodes" has no value if more than 1 % of
+   * the nodes were never reached. The first measure in `unfinished` gives that share.
    */
   readonly quantile?: number;
   /**
-   * For a time: the measures that give the share of unfinished work (or of finished work, if higher is better for
-   * them). If more than 1 % is unfinished, the time is only a lower bound and cannot satisfy an upper limit.
+   * For a time: the names of other measures that give the share of the work that the trial left unfinished. If more
+   * than 1 % is unfinished, the time is only a lower bound, and cannot meet a goal that sets an upper limit.
+   * A listed measure with `better: "higher"` is read as the finished share instead.
    */
   readonly unfinished?: readonly string[];
-  /** The event that it measures: a node that stays down, or one that returns. */
+  /** The fault without which the measure has no value: a node that stays down, or one that returns. */
   readonly needs?: "crash" | "return";
   /** The text for headlines, with # for the value: "all nodes know of a crash after #". */
   readonly says?: string;
@@ -55,34 +64,42 @@ export interface MeasureText {
   readonly one?: string;
   /** The headline when the event never happened: "not all nodes learn of a crash". */
   readonly never?: string;
-  /** The headline when a trial without a value is not a failure: "no new leader is needed". */
+  /** Replaces `never` where it is harmless that the event did not happen: "no new leader is needed". */
   readonly otherwise?: string;
   /**
-   * The measure that overrides `otherwise`: where it is 1 or more, the trial is a failure and `never` applies.
-   * Default: `residue`.
+   * The name of a second measure, which chooses between `otherwise` and `never`. If it reaches 1 in any trial, the
+   * event should have happened, and `never` is shown. Default: "residue", the share of the nodes never reached.
    */
   readonly unless?: string;
   /**
-   * Marks a measure that counts faults. This text describes runs without any: "without a false alarm". Such runs have
-   * the value 0, or 1 where higher is better.
+   * For a measure of the protocol's mistakes, the text for a run without any: "without a false alarm". Such a run has
+   * the value 0, or 1 if higher is better.
    */
   readonly none?: string;
-  /** If true, pages draw the series of this name over time. */
+  /** If true, the measure is also sampled during a trial, and pages draw it over time. */
   readonly hasCurve?: true;
-  /** If true, a user-defined gauge or count. Another protocol may use the same name for something else. */
+  /** If true, it is one of a model's own `gauges` or `counts`, so its name may mean something else in another model. */
   readonly isDeclared?: true;
-  /** For the measures of a named condition (shared/conditions.ts). `share` is absent where it tests gauges. */
+  /** Set if the measure belongs to a condition that a model waits for, such as "all nodes have one colour". */
   readonly condition?: {
     readonly name: string;
     readonly meaning: string;
+    /** The share of the live nodes that must meet the condition. Absent if it tests the cluster as a whole. */
     readonly share?: number | undefined;
+    /**
+     * Which of the condition's four measures this is:
+     * - first: the time until it first holds.
+     * - lasting: the time from which it stays true.
+     * - lost: how often it stopped being true.
+     * - afterFault: the longest time from the start or end of a fault until it holds.
+     */
     readonly part: "first" | "lasting" | "lost" | "afterFault";
   };
 }
 
 /**
- * The main measures of a run, for each kind of node failure. The most important comes first. The first sentence, the
- * first table and the first chart show them. Lost messages do not count as a failure.
+ * The names of a run's main measures, most important first, for each kind of node failure that the run may have. A
+ * report shows them in its headline, its first table and its first chart. Lost messages do not count as a failure.
  */
 export interface Answers {
   /** No node fails. */
@@ -96,7 +113,8 @@ export interface Answers {
   /** Nodes come and go all the time. Default: `pause`. */
   readonly churn?: readonly string[];
   /**
-   * If true, tables and charts show how coverage grows. This is the default where an answer names a time such as timeTo99.
+   * If true, tables and charts show how the share of informed nodes grows. This is the default if the main measures
+   * include a spreading time, such as timeTo99.
    */
   readonly spreads?: boolean;
 }

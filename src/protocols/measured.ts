@@ -1,10 +1,10 @@
 /**
  * Fills in the defaults that a model's `measuredAs` implies: the measures, the headline measures (`answer`), and when a
  * trial ends. A model may add measures of its own: `counts` (events), `gauges` (a value per node, combined over the
- * nodes) and `until` (conditions whose time is measured). A "cell" is one accumulator that a measure is derived from.
+ * nodes) and `until` (conditions whose time is measured).
  */
 import { meantName } from "../shared/check.js";
-import type { Condition, Measured, Model } from "./model.js";
+import type { Condition, Measured, Model, State } from "./model.js";
 import { COUNTED_KINDS } from "./protocol.js";
 import type { Measures } from "./protocol.js";
 import type { Answers, MeasureText } from "./measure-text.js";
@@ -33,24 +33,10 @@ interface Declared extends Pick<Partial<Protocol>, "periodMs" | "bitRounds"> {
 /** The default period of an event clock. */
 const PERIOD_MS = 200;
 
-/** Trials of an endless model last at least 60 periods, and at least three times the sum of its parameters in ms. */
-function endlessDefaults({ parameters, periodMs }: Declared): Partial<Protocol> {
-  const msParameters = Object.keys(parameters).filter((name) => parameters[name]!.unit === "ms");
-  const periods = (values: Parameters, ms: number): number =>
-    Math.max(
-      detectorLength(),
-      (3 * msParameters.reduce((sum, name) => sum + values[name]!, 0)) / ms,
-    );
-  return {
-    endless: true,
-    length: (values) => Math.ceil(periods(values, periodMs?.(values) ?? PERIOD_MS)),
-    timing: { settles: (run) => periods(run.parameters, run.periodMs) },
-  };
-}
-
 /**
- * Timers require the event clock, and nodes may be silent while one is pending. `timerTicks` is only an initial
- * estimate for sizing the mailboxes.
+ * The entries of a model that has timers. Timers require the event clock. One may still be pending when no messages
+ * are sent, so the trial goes on through silence (`rests`). `timerTicks`, the longest delay of a timer, is only an
+ * initial estimate for sizing the mailboxes.
  */
 const WITH_TIMERS: Partial<Protocol> = {
   clocks: ["event"],
@@ -58,12 +44,29 @@ const WITH_TIMERS: Partial<Protocol> = {
   timerTicks: ({ ticksPerMs }) => 10_000 * ticksPerMs,
 };
 
-/** @returns default entries, which the declaration's own entries replace */
+/** The default entries of a declaration, and its model extended with the state that the measures need. */
+export function measuredDefaults(model: Model, declared: Declared): Defaults {
+  const { measuredAs = "rumor", timers = {} } = model;
+  const standard = standardDefaults(measuredAs, declared);
+  const extended = applyCountsAndGauges(standard, model);
+  const defaults = applyConditions(extended, model, declared);
+  return {
+    parameters: {},
+    fields: () => [],
+    timesInMs: true,
+    ...defaults,
+    ...(Object.keys(timers).length > 0 ? WITH_TIMERS : {}),
+    ...kindNames(model, declared),
+    model: withMeasuringState(model, declared),
+  };
+}
+
+/** The entries that each value of `measuredAs` stands for. */
 function standardDefaults(
-  sort: NonNullable<Model["measuredAs"]>,
+  measuredAs: NonNullable<Model["measuredAs"]>,
   declared: Declared,
 ): Partial<Protocol> {
-  const defaultsBySort = {
+  const choices = {
     rumor: { fields: rumorFields, answer: RUMOR_ANSWERS },
     detector: {
       ...endlessDefaults(declared),
@@ -79,65 +82,97 @@ function standardDefaults(
     },
     estimate: { parameters: { tolerance }, measures: ESTIMATE_MEASURES, answer: ESTIMATE_ANSWERS },
     own: { ...endlessDefaults(declared), measures: COVERAGE_MEASURES },
-  } satisfies Record<typeof sort, Partial<Protocol>>;
-  if (Object.hasOwn(defaultsBySort, sort)) return defaultsBySort[sort];
-  const names = Object.keys(defaultsBySort);
+  } satisfies Record<typeof measuredAs, Partial<Protocol>>;
+  if (Object.hasOwn(choices, measuredAs)) return choices[measuredAs];
+  const names = Object.keys(choices);
   throw new Error(
-    `measuredAs must be one of ${names.join(", ")}, got ${sort}${meantName(String(sort), names)}`,
+    `measuredAs must be one of ${names.join(", ")}, got ${measuredAs}${meantName(String(measuredAs), names)}`,
   );
 }
 
-/** The default entries of a declaration, and its model extended with the state that the measures need. */
-export function measuredDefaults(model: Model, declared: Declared): Defaults {
-  const { measuredAs = "rumor", counts = {}, gauges = {}, messages = {}, timers = {} } = model;
-  const standard = standardDefaults(measuredAs, declared);
-  const hasCountsOrGauges = Object.keys({ ...counts, ...gauges }).length > 0;
-  // Extend the standard defaults: first with the model's counts and gauges, if any, and then with its conditions.
-  const defaults = applyConditions(
-    hasCountsOrGauges
-      ? {
-          ...standard,
-          measures: withCountsAndGauges(standard.measures ?? COVERAGE_MEASURES, model),
-        }
-      : standard,
-    model,
-    declared,
-  );
-  // A gathered gauge, such as a median, needs the values of all nodes at once, so each node gets a field for its value.
-  const gatheredGauges = Object.keys(gauges).filter((name) =>
-    isGathered(aggregationOf(name, gauges[name]!)),
-  );
+/**
+ * The entries of an "endless" model, which has no natural end, such as a failure detector. Its trials last a fixed
+ * number of periods: at least 60, and at least three times the sum of its parameters in ms, such as timeouts. The
+ * same time is allowed for the nodes to settle after a fault.
+ */
+function endlessDefaults({ parameters, periodMs }: Declared): Partial<Protocol> {
+  const msParameters = Object.keys(parameters).filter((name) => parameters[name]!.unit === "ms");
+  const periods = (values: Parameters, msPerPeriod: number): number => {
+    const totalMs = msParameters.reduce((sum, name) => sum + values[name]!, 0);
+    return Math.max(detectorLength(), (3 * totalMs) / msPerPeriod);
+  };
+  return {
+    endless: true,
+    length: (values) => Math.ceil(periods(values, periodMs?.(values) ?? PERIOD_MS)),
+    timing: { settles: (run) => periods(run.parameters, run.periodMs) },
+  };
+}
+
+/** Names the model's messages and timers, so that the engine counts messages by kind. Empty where it cannot. */
+function kindNames(model: Model, declared: Declared): Partial<Protocol> {
+  const { messages = {}, timers = {} } = model;
   const kinds = Object.keys(messages).map((name) => [name, `${name} messages`] as const);
-  // The bitRounds fast paths do not count messages by kind.
-  const countsKinds =
-    kinds.length <= COUNTED_KINDS && (model.numbers ?? declared.bitRounds) === undefined;
-  const tallies = f64s(Object.keys(counts));
-  // Plain push and pull nodes need no start-up state. Omitting it saves memory in the largest runs.
-  const isStateless =
+  if (kinds.length > COUNTED_KINDS) return {};
+  // Kinds are not counted if the model gives them its own `numbers`, or has the fast path on bit sets (`bitRounds`).
+  if ((model.numbers ?? declared.bitRounds) !== undefined) return {};
+  return { kinds: Object.fromEntries(kinds), timers: Object.keys(timers) };
+}
+
+/** Adds what measuring stores: some values in each node, and a counter ("tally") for each of the model's counts. */
+function withMeasuringState(model: Model, declared: Declared): Model {
+  const extended = { ...model, node: { ...model.node, ...measuringNodeState(model, declared) } };
+  const { counts = {} } = model;
+  const countNames = Object.keys(counts);
+  if (countNames.length === 0) return extended;
+  return { ...extended, tallies: { ...model.tallies, ownCounts: f64s(countNames) } };
+}
+
+/**
+ * The values to add to each node, with their types. In a type, `?` allows null, `durable` survives a restart, and
+ * `scratch` keeps the value out of the digest of the trial's final state.
+ */
+function measuringNodeState(model: Model, declared: Declared): State {
+  const { measuredAs, gauges = {} } = model;
+  const state: Record<string, string> = {};
+  // The tick at which the node started. Plain push and pull nodes omit it, which saves memory in the largest runs.
+  const isPlainPushPull =
     declared.bitRounds !== undefined &&
     (model.node ?? model.timers ?? model.link ?? model.groups) === undefined;
-  return {
-    parameters: {},
-    fields: () => [],
-    timesInMs: true,
-    ...defaults,
-    ...(Object.keys(timers).length > 0 ? WITH_TIMERS : {}),
-    ...(countsKinds ? { kinds: Object.fromEntries(kinds), timers: Object.keys(timers) } : {}),
-    model: {
-      ...model,
-      node: {
-        ...model.node,
-        ...(isStateless ? {} : { startedAt: "u32? scratch" }),
-        ...(measuredAs === "detector" ? { lastVerdicts: "bits[subjects] scratch" } : {}),
-        ...Object.fromEntries(
-          gatheredGauges.map((name) => [sampleName(name), "f64 durable scratch"]),
-        ),
-      },
-      ...(Object.keys(counts).length > 0
-        ? { tallies: { ...model.tallies, ownCounts: tallies } }
-        : {}),
-    },
+  if (!isPlainPushPull) state["startedAt"] = "u32? scratch";
+  // One bit for each monitored node ("subject"): whether this node last believed it to be down.
+  if (measuredAs === "detector") state["lastVerdicts"] = "bits[subjects] scratch";
+  // A "gathered" gauge, such as a median, needs the values of all nodes at once, so each node stores its value.
+  for (const [name, given] of Object.entries(gauges)) {
+    if (isGathered(aggregationOf(name, given))) state[sampleName(name)] = "f64 durable scratch";
+  }
+  return state;
+}
+
+/** Applies a model's `until` conditions: their measures lead the headline measures, and trials wait until they hold. */
+function applyConditions(
+  defaults: Partial<Protocol>,
+  model: Model,
+  declared: Declared,
+): Partial<Protocol> {
+  const conditions = conditionsOf(model);
+  if (Object.keys(conditions).length === 0) return defaults;
+  const parameterNames = Object.keys({ ...defaults.parameters, ...declared.parameters });
+  const base = {
+    ...(defaults.measures ?? COVERAGE_MEASURES),
+    // A model that is measured as "own" spreads no rumor, so its coverage (the share of informed nodes) means nothing.
+    ...(model.measuredAs === "own" && { spreadsNothing: true }),
   };
+  const measures = withConditions(base, conditions, parameterNames);
+  const answer = answerWithConditions(defaults, conditions);
+  const conditionsEndTrial = measures.endsWhenAnswered === true;
+  if (!conditionsEndTrial) return { ...defaults, measures, answer };
+  // The trial no longer has a fixed length.
+  const { length: _length, ...withoutLength } = defaults;
+  // A fault may break a condition only after a timeout. So the trial waits as long as an endless one would.
+  const timing = { ...endlessDefaults(declared).timing, waits: true };
+  // A model that was endless now ends, but still goes on after a step without messages (`rests`).
+  const noLongerEndless = defaults.endless === true && { endless: false, rests: () => true };
+  return { ...withoutLength, measures, answer, timing, ...noLongerEndless };
 }
 
 /** Validates a model's `until` conditions, and fills in the default for whether each one ends the trial. */
@@ -153,72 +188,80 @@ function conditionsOf({ until = {}, measuredAs }: Model): Conditions {
   return Object.fromEntries(entries);
 }
 
-/** Applies a model's `until` conditions: their measures lead the headline measures, and trials wait until they hold. */
-function applyConditions(
-  defaults: Partial<Protocol>,
-  model: Model,
-  declared: Declared,
-): Partial<Protocol> {
-  const conditions = conditionsOf(model);
-  if (Object.keys(conditions).length === 0) return defaults;
-  // Add the measures of the conditions. An "own" model spreads no rumor, so its coverage has no meaning.
-  const isOwn = model.measuredAs === "own";
-  const parameters = Object.keys({ ...defaults.parameters, ...declared.parameters });
-  const base = {
-    ...(defaults.measures ?? COVERAGE_MEASURES),
-    ...(isOwn && { spreadsNothing: true }),
-  };
-  const measures = withConditions(base, conditions, parameters);
-  // Put them first in each list of headline measures. `spreads` is the only entry of an answer that is not a list.
-  const { spreads: _, ...answerLists } = (defaults.answer ?? { calm: ["bytesPerNode"] }) as Answers;
+/** Puts the conditions' measures first in each list of headline measures. There is a list for each kind of failure. */
+function answerWithConditions(defaults: Partial<Protocol>, conditions: Conditions): Answers {
+  const { spreads: _, ...lists } = (defaults.answer ?? { calm: ["bytesPerNode"] }) as Answers;
   const conditionMeasures = conditionAnswers(conditions);
-  const answer = {
+  return {
     ...Object.fromEntries(
-      Object.entries(answerLists).map(([key, list]) => [key, [...conditionMeasures, ...list]]),
+      Object.entries(lists).map(([failure, list]) => [failure, [...conditionMeasures, ...list]]),
     ),
+    // Reports show how coverage grows, unless the model is endless.
     spreads: defaults.endless !== true,
   } as Answers;
-  if (measures.endsWhenAnswered !== true) return { ...defaults, measures, answer };
-  // From here on, the conditions end the trial, so it has no fixed length.
-  const { length: _length, ...withoutLength } = defaults;
-  // A fault may break a condition only after a timeout. So the trial waits as long as an endless one would.
-  const timing = { ...endlessDefaults(declared).timing, waits: true };
-  // A model that was endless now ends, but still goes on after a step without messages (`rests`).
-  const noLongerEndless = defaults.endless === true && { endless: false, rests: () => true };
-  return { ...withoutLength, measures, answer, timing, ...noLongerEndless };
 }
 
-const AGGREGATIONS = ["mean", "sum", "min", "max", ...GATHERED] as const;
-
-/** How a gauge combines the values of the nodes. */
-function aggregationOf(name: string, given: Measured): (typeof AGGREGATIONS)[number] {
-  const of = (typeof given === "string" ? undefined : given.of) ?? "mean";
-  if (AGGREGATIONS.includes(of)) return of;
-  throw new Error(
-    `gauges.${name}.of must be one of ${AGGREGATIONS.join(", ")}, got ${of}${meantName(String(of), AGGREGATIONS)}`,
-  );
+function applyCountsAndGauges(defaults: Partial<Protocol>, model: Model): Partial<Protocol> {
+  if (Object.keys({ ...model.counts, ...model.gauges }).length === 0) return defaults;
+  const measures = withCountsAndGauges(defaults.measures ?? COVERAGE_MEASURES, model);
+  return { ...defaults, measures };
 }
 
-/** The description of a count or gauge. What the model declares takes precedence over `fallbacks`. */
-function textOf(given: Measured, fallbacks: Partial<MeasureText>): MeasureText {
-  const { of: _, ...text } = typeof given === "string" ? { meaning: given, of: "" } : given;
-  const words = { label: text.meaning, says: `# ${text.meaning}` };
-  return { unit: "number", ...words, hasCurve: true, isDeclared: true, ...fallbacks, ...text };
-}
-
-/** Extends the standard measures in `base` with the model's own counts and gauges. */
+/**
+ * Extends the standard measures in `base` with the model's counts and gauges. A "cell" is a number that the engine
+ * accumulates over the nodes. `derive` turns the cells into one sample of named values, and `summary` turns a trial's
+ * samples into its measures. The cells are, in order:
+ *
+ *     those of `base` | upNodes, the divisor of means | one per count | one per gauge
+ */
 function withCountsAndGauges(base: Measures, { counts = {}, gauges = {} }: Model): Measures {
-  const aggregations = Object.entries(gauges).map(
-    ([name, given]) => [name, aggregationOf(name, given)] as const,
+  const gaugeList = Object.entries(gauges).map(([name, given]) => ({
+    name,
+    given,
+    aggregation: aggregationOf(name, given),
+  }));
+  const names = [...Object.keys(counts), ...Object.keys(gauges)];
+  checkNamesUnused(base, names);
+  const means = gaugeList
+    .filter(({ aggregation }) => aggregation === "mean")
+    .map(({ name }) => name);
+  const countTexts = Object.entries(counts).map(
+    ([name, given]) => [name, textOf(given, { total: true })] as const,
   );
-  const ownCells: Measures["cells"] = [
-    ...sums(["upNodes", ...Object.keys(counts)]),
-    ...aggregations.map(
-      ([name, of]) => ({ name, combine: of === "min" || of === "max" ? of : "sum" }) as const,
+  const gaugeTexts = gaugeList.map(({ name, given, aggregation }) => {
+    // "commonest" is the share of the nodes that have the most frequent value.
+    const unit = aggregation === "commonest" ? "share" : "number";
+    return [name, textOf(given, { signed: true, unit })] as const;
+  });
+  const gaugeCells = gaugeList.map(({ name, aggregation }) => {
+    const combine = aggregation === "min" || aggregation === "max" ? aggregation : "sum";
+    return { name, combine } as const;
+  });
+  return {
+    ...base,
+    named: { ...base.named, ...Object.fromEntries([...countTexts, ...gaugeTexts]) },
+    cells: [...base.cells, ...sums(["upNodes", ...Object.keys(counts)]), ...gaugeCells],
+    // The cell of a gathered gauge is computed from the values that the nodes have stored.
+    gathered: gaugeList.flatMap(({ name, aggregation }) =>
+      isGathered(aggregation)
+        ? { cell: name, field: sampleName(name), of: (values) => gathered(aggregation, values) }
+        : [],
     ),
-  ];
-  // The first cell, upNodes, is only the divisor of the means.
-  const names = ownCells.slice(1).map(({ name }) => name);
+    derive(cells, initialCells, settings) {
+      const [upNodes = 0, ...values] = cells.slice(base.cells.length);
+      const entries = names.map(
+        (name, i) => [name, values[i]! / (means.includes(name) ? upNodes : 1)] as const,
+      );
+      return { ...base.derive(cells, initialCells, settings), ...Object.fromEntries(entries) };
+    },
+    summary(series) {
+      const entries = names.map((name) => [name, finiteOrNull(lastOf(series[name]))] as const);
+      return { ...base.summary(series), ...Object.fromEntries(entries) };
+    },
+  };
+}
+
+function checkNamesUnused(base: Measures, names: readonly string[]): void {
   const existingNames = [
     ...base.cells.map(({ name }) => name),
     ...Object.keys(base.named ?? {}),
@@ -228,33 +271,25 @@ function withCountsAndGauges(base: Measures, { counts = {}, gauges = {} }: Model
     (name, index) => existingNames.includes(name) || names.indexOf(name) !== index,
   );
   if (duplicate !== undefined) throw new Error(`the measure ${duplicate} already exists`);
-  const means = aggregations.filter(([, of]) => of === "mean").map(([name]) => name);
-  const texts = [
-    ...Object.entries(counts).map(
-      ([name, given]) => [name, textOf(given, { total: true })] as const,
-    ),
-    ...aggregations.map(([name, of]) => {
-      const unit = of === "commonest" ? "share" : "number";
-      return [name, textOf(gauges[name]!, { signed: true, unit })] as const;
-    }),
-  ];
-  return {
-    ...base,
-    named: { ...base.named, ...Object.fromEntries(texts) },
-    cells: [...base.cells, ...ownCells],
-    gathered: aggregations.flatMap(([cell, of]) =>
-      isGathered(of) ? { cell, field: sampleName(cell), of: (all) => gathered(of, all) } : [],
-    ),
-    derive(cells, first, settings) {
-      const [up = 0, ...values] = cells.slice(base.cells.length);
-      const entries = names.map(
-        (name, i) => [name, values[i]! / (means.includes(name) ? up : 1)] as const,
-      );
-      return { ...base.derive(cells, first, settings), ...Object.fromEntries(entries) };
-    },
-    summary(series) {
-      const entries = names.map((name) => [name, finiteOrNull(lastOf(series[name]))] as const);
-      return { ...base.summary(series), ...Object.fromEntries(entries) };
-    },
-  };
+}
+
+const AGGREGATIONS = ["mean", "sum", "min", "max", ...GATHERED] as const;
+type Aggregation = (typeof AGGREGATIONS)[number];
+
+/** How a gauge combines the values of the nodes, which a model declares as in `{ meaning, of: "max" }`. */
+function aggregationOf(name: string, given: Measured): Aggregation {
+  const of = (typeof given === "string" ? undefined : given.of) ?? "mean";
+  if (AGGREGATIONS.includes(of)) return of;
+  throw new Error(
+    `gauges.${name}.of must be one of ${AGGREGATIONS.join(", ")}, got ${of}${meantName(String(of), AGGREGATIONS)}`,
+  );
+}
+
+/** The description of a count or gauge. What the model declares takes precedence over `fallbacks`. */
+function textOf(given: Measured, fallbacks: Partial<MeasureText>): MeasureText {
+  // A gauge's aggregation, `of`, is not part of its description.
+  const { of: _, ...text } = typeof given === "string" ? { meaning: given, of: "" } : given;
+  // `says` is the text for a headline, in which # stands for the value.
+  const words = { label: text.meaning, says: `# ${text.meaning}` };
+  return { unit: "number", ...words, hasCurve: true, isDeclared: true, ...fallbacks, ...text };
 }

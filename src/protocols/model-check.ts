@@ -40,30 +40,41 @@ export function checkModel(model: Model): void {
   const letters = lettersOf(model);
   const messages = letters.filter(({ isTimer }) => !isTimer).map(({ name }) => name);
   const timers = letters.filter(({ isTimer }) => isTimer).map(({ name }) => name);
-  for (const [entry, value] of lineage(model).flatMap(
-    (each) => Object.entries(each) as [string, object][],
-  )) {
+  // The lineage is the model and all models that it extends.
+  const entries = lineage(model).flatMap((each) => Object.entries(each) as [string, object][]);
+  for (const [entry, value] of entries) {
     if (!Object.hasOwn(ENTRIES, entry)) {
       throw new Error(`it has no entry ${entry}${meantName(entry, Object.keys(ENTRIES))}`);
     }
-    const sort = ENTRIES[entry as keyof Model];
-    // The keys of a mapping must be identifiers.
-    const names = sort === "mapping" ? Object.keys(value) : [];
-    const invalidKey = names.find((name) => !/^[A-Za-z_]\w*$/.test(name));
-    if (invalidKey !== undefined)
-      throw new Error(`${entry} must be a mapping with alphanumeric keys, got "${invalidKey}"`);
-    if (sort !== "messages" && sort !== "timers") continue;
-    // A list may name only declared messages or timers. `[value].flat()` also accepts a single name.
-    const known = sort === "timers" ? timers : messages;
-    const noun = sort === "timers" ? "timer" : "message";
-    const unknown = [value]
-      .flat()
-      .map(String)
-      .find((name) => !known.includes(name));
-    if (unknown !== undefined)
-      throw new Error(`${entry}: ${unknown} is not a ${noun}${meantName(unknown, known)}`);
+    const content = ENTRIES[entry as keyof Model];
+    if (content === "mapping") checkKeysAreIdentifiers(entry, value);
+    if (content === "messages") checkNamesAreKnown(entry, value, messages, "message");
+    if (content === "timers") checkNamesAreKnown(entry, value, timers, "timer");
   }
   if (model.measuredAs !== undefined) checkDurable(model);
+  checkMeasuredAs(model, messages);
+}
+
+function checkKeysAreIdentifiers(entry: string, mapping: object): void {
+  const invalidKey = Object.keys(mapping).find((name) => !/^[A-Za-z_]\w*$/.test(name));
+  if (invalidKey !== undefined)
+    throw new Error(`${entry} must be a mapping with alphanumeric keys, got "${invalidKey}"`);
+}
+
+function checkNamesAreKnown(
+  entry: string,
+  nameOrNames: unknown,
+  known: readonly string[],
+  noun: "message" | "timer",
+): void {
+  const names = [nameOrNames].flat().map(String);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined)
+    throw new Error(`${entry}: ${unknown} is not a ${noun}${meantName(unknown, known)}`);
+}
+
+/** `measuredAs` selects a model's standard measures. Checks the entries that need it, or that conflict with it. */
+function checkMeasuredAs(model: Model, messages: readonly string[]): void {
   if (model.plainRumor === true && model.measuredAs !== undefined) {
     throw new Error("measuredAs and plainRumor cannot be used together");
   }
@@ -80,14 +91,14 @@ export function checkModel(model: Model): void {
   }
 }
 
-/** Rejects a misplaced `durable`. A restart keeps or clears a whole field, so only whole node fields can be durable. */
+/**
+ * Rejects a misplaced `durable`, the suffix of a type whose value survives a restart. A restart keeps or clears each
+ * entry of `node` as a whole. So a "row", an entry with several members, cannot be partly durable:
+ *
+ *     node: { term: "u32 durable" }                      valid
+ *     node: { vote: { for: "u8 durable", at: "u32" } }   invalid
+ */
 function checkDurable({ node = {}, types = {}, link = {} }: Model): void {
-  // The durable members of a record. A single type, such as "u32 durable", has no members and gives an empty list,
-  // because `Object.entries` yields its characters, and none of them contains " durable".
-  const durableNames = (members: string | Members): string[] =>
-    Object.entries(members).flatMap(([name, type]) =>
-      String(type).includes(" durable") ? name : [],
-    );
   for (const [name, members] of Object.entries(node)) {
     const durableCount = durableNames(members).length;
     if (durableCount !== 0 && durableCount !== Object.keys(members).length) {
@@ -99,4 +110,10 @@ function checkDurable({ node = {}, types = {}, link = {} }: Model): void {
     if (member !== undefined)
       throw new Error(`${name}.${member}: only a member of a node can be durable`);
   }
+}
+
+/** The names of the durable members. A single type, such as "u32 durable", has no members. */
+function durableNames(members: string | Members): string[] {
+  if (typeof members === "string") return [];
+  return Object.keys(members).filter((name) => String(members[name]).includes(" durable"));
 }
