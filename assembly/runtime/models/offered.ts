@@ -1,6 +1,7 @@
 /**
- * Updates the counters ("cells") behind the standard measures that a model selects with `measuredAs`.
- * src/protocols/shared/offered.ts defines their order.
+ * Collects the standard measures that a model can select with `measuredAs`: those of an estimate, an election or a
+ * failure detector. At each measurement, generated code calls the matching `note` function for the nodes. It updates
+ * "cells", the f64 counters from which src/protocols/shared/offered.ts computes the measures.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { clearBit, getBit, setBit, toF64 } from "../../memory";
@@ -8,10 +9,12 @@ import { countBeliever, countRetraction, countVerdict, trackedNode, trackedIndex
 import { addCell, isWithin, lowerCell, raiseCell } from "./values";
 
 const NOBODY: u32 = 0xffffffff;
-/** Cell indexes. After COVERED, estimates and elections use the same indexes for different cells. */
+/** The first cell counts the nodes whose estimate is within the tolerance or, in an election, all live nodes. */
 const COVERED: u32 = 0;
+/** The other cells of an estimate: the number of estimates, and the sum of their squared relative errors. */
 const ESTIMATES: u32 = 1;
 const ERROR_SQUARES: u32 = 2;
+/** The other cells of an election. These two count the nodes that follow a leader, and those that follow themselves. */
 const FOLLOWERS: u32 = 1;
 const LEADERS: u32 = 2;
 /** The lowest and the highest id that any node follows. They are equal when the followers agree. */
@@ -38,17 +41,21 @@ export function noteFollower(c: u32, node: u32, leader: u32): void {
 }
 
 /**
- * Counts what a node believes about the tracked node with index `s` (see tracked.ts).
- * @param verdicts bit set of the tracked nodes that it believed to be down at the last step; updated here
+ * Counts whether `node` believes that another node is down. A failure detector is measured on a sample of
+ * `trackedCount` "tracked" nodes (tracked.ts). The counts of believers are reset before each measurement.
+ * @param s the index of the other node in the sample
+ * @param verdicts address of a bit set of the tracked nodes that it believed down at the last measurement; updated here
  * @param isDown whether the node now believes that `s` is down
  */
 export function noteVerdict(c: u32, trackedCount: u32, node: u32, s: u32, verdicts: u32, isDown: bool): void {
   if (getBit(verdicts, s) == 1) {
+    // Count the old belief again. If the node has given it up, countRetraction subtracts it.
     countBeliever(c, trackedCount, s);
     if (isDown) return;
     clearBit(verdicts, s);
     countRetraction(c, trackedCount, s);
   } else if (isDown && trackedNode(c, trackedCount, s) != node) {
+    // This is a new belief. A node's verdict about itself does not count.
     setBit(verdicts, s);
     countVerdict(c, trackedCount, node, s);
   }

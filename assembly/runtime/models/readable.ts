@@ -12,8 +12,12 @@ import { exponential, naturalLog } from "../numbers/math";
 import { chosenPeer } from "../peers/peers";
 import { since } from "../rumor/infection";
 
-/** The random stream of `node.random()`. Its low bits number the shard. */
-const CALLS: u32 = 0x88000000;
+/**
+ * A random u32 is a hash (threefry) of the seed, a "purpose" and two more numbers. The purpose keeps unrelated uses
+ * independent. This is the purpose of `node.random()`, to which the shard's number is added.
+ */
+const NODE_RANDOM_PURPOSE: u32 = 0x88000000;
+const TWO_TO_32: f64 = 4294967296.0;
 
 /**
  * A new random number between 0 and 1, both excluded. It is keyed by the shard's call count, which does not depend on
@@ -23,14 +27,16 @@ const CALLS: u32 = 0x88000000;
 export function nextRandom(c: u32): f64 {
   const call = getU32(c, RANDOM_CALLS);
   setU32(c, RANDOM_CALLS, call + 1);
-  // Dividing a random u32 by 2^32 gives a fraction, and adding 0.5 first keeps it above 0.
-  return (toF64(threefry(getU32(c, SEED), CALLS | getU32(c, SHARD), getU32(c, TICK), call)) + 0.5) / 4294967296.0;
+  const word: u32 = threefry(getU32(c, SEED), NODE_RANDOM_PURPOSE | getU32(c, SHARD), getU32(c, TICK), call);
+  // Adding 0.5 keeps the fraction above 0.
+  return (toF64(word) + 0.5) / TWO_TO_32;
 }
 
 /** An entry of the table of sizes that the host computes from a model. */
 export function modelSize(c: u32, index: u32): u32 {
   return getU32(c, SIZES + index);
 }
+/** Opens the shard's inbox, and returns the address of its first message, or 0. */
 export function firstOfInbox(c: u32): u32 {
   openInbox(c);
   return nextMessage(c);
@@ -41,8 +47,9 @@ export function chosenAmong(c: u32, count: u32, index: u32): u32 {
 }
 
 /**
- * Start of the index range of a node's neighbours; endNeighbourPlace returns its end. On the complete graph (GRAPH
- * is 0), all other nodes are neighbours.
+ * A loop over a node's neighbours counts a "place" from firstNeighbourPlace up to endNeighbourPlace, and gets each id
+ * from neighbourInPlace. A place is an index into the graph's adjacency list (TARGETS_AT), in which OFFSETS_AT gives
+ * each node's start. The complete graph (GRAPH is 0) has no such list, so its places just number the other nodes.
  */
 export function firstNeighbourPlace(c: u32, node: u32): u32 {
   return getU32(c, GRAPH) == 0 ? 0 : getU32(getU32(c, OFFSETS_AT), node);
@@ -56,29 +63,33 @@ export function neighbourInPlace(c: u32, node: u32, place: u32): u32 {
   return place < node ? place : place + 1;
 }
 
-/** The rounds or periods that have passed since a node was informed: 0 in its first one, and without the rumor. */
+/** How many whole rounds or periods a node has known the rumor for. It is also 0 if the node does not know it. */
 export function informedFor(c: u32, node: u32): u32 {
   const isEventClock = getU32(c, EVENT_CLOCK) == 1;
-  // The time at which the node was informed, on the same scale as `time`; 0 if it has no rumor.
+  // `since` is 0 if the node is not informed. Otherwise it is the tick after the node learned the rumor or, on a round
+  // clock, the number of its first whole round with the rumor. That number is 1-based, while ROUND is 0-based.
   const informedAt = since(c, node);
   const time = isEventClock ? getU32(c, TICK) : getU32(c, ROUND) + 1;
   if (informedAt == 0 || informedAt >= time) return 0;
   return isEventClock ? div32(time - informedAt, getU32(c, PERIOD)) : time - informedAt;
 }
 
-/**
- * An exponential variate with mean 1. It uses both Threefry words, so that the minimum of many samples is still
- * precise.
- */
+// The `seeded` functions of steps, which give the same result for the same arguments throughout a trial.
+// threefry computes two random words. It returns the first, and threefrySecond then returns the other.
+
+/** An exponential variate with mean 1. It uses both words, so that the minimum of many samples is still precise. */
 export function seededExponential(c: u32, purpose: u32, first: u32, second: u32): f64 {
   const word = threefry(getU32(c, SEED), purpose, first, second);
-  return 0.0 - naturalLog((toF64(word) + (toF64(threefrySecond()) + 0.5) / 4294967296.0) / 4294967296.0);
+  const fraction: f64 = (toF64(threefrySecond()) + 0.5) / TWO_TO_32;
+  const uniform: f64 = (toF64(word) + fraction) / TWO_TO_32;
+  return 0.0 - naturalLog(uniform);
 }
 /** Maps `index` through a random permutation of 0 .. count - 1, which `purpose` and `number` select. */
 export function seededPermute(c: u32, purpose: u32, number: u32, index: u32, count: u32): u32 {
   const key = threefry(getU32(c, SEED), purpose, number, 0);
   return permute(index, count, key, threefrySecond());
 }
+/** The inverse of seededPermute. */
 export function seededUnpermute(c: u32, purpose: u32, number: u32, index: u32, count: u32): u32 {
   const key = threefry(getU32(c, SEED), purpose, number, 0);
   return permuteInverse(index, count, key, threefrySecond());
@@ -124,5 +135,6 @@ export function log_f64(x: f64): f64 {
   return x == 0.0 ? -Infinity : x < 0.0 ? NaN : x;
 }
 export function exp_f64(x: f64): f64 {
+  // `exponential` computes e^x only for x <= 0.
   return x > 0.0 ? 1.0 / exponential(0.0 - x) : exponential(x);
 }

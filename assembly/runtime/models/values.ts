@@ -1,14 +1,15 @@
 /**
- * Initial node values for aggregation protocols, and access to the cells in which measures accumulate.
+ * Initial node values for aggregation protocols, and access to "cells". A cell is an f64 in which a model accumulates
+ * a sum, minimum or maximum over the nodes at each measurement. The engine computes the model's measures from them.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { addF64, getF64, getU32, setF64, toF64 } from "../../memory";
 import { threefry } from "../../kernels/random";
 import { CELLS_AT, FIRST_CELLS_AT, LAST_CELLS_AT, NODES, ORIGIN, SEED } from "../layout/context";
 
-/** Random stream of a node's first value. */
+/** The tag that sets the random numbers for initial values apart from all others. */
 const VALUE: u32 = 0x38000000;
-/** Kinds of first values; see src/protocols/shared/aggregation.ts. */
+/** Kinds of initial values; see src/protocols/shared/aggregation.ts. */
 const PEAK: u32 = 1;
 const LINEAR: u32 = 2;
 
@@ -22,10 +23,12 @@ export function firstValue(c: u32, kind: u32, node: u32): f64 {
 export function addCell(c: u32, cell: u32, amount: f64): void {
   addF64(getU32(c, CELLS_AT), cell, amount);
 }
+/** Sets a cell to the minimum of itself and `value`. */
 export function lowerCell(c: u32, cell: u32, value: f64): void {
   const cells = getU32(c, CELLS_AT);
   if (value < getF64(cells, cell)) setF64(cells, cell, value);
 }
+/** Sets a cell to the maximum of itself and `value`. */
 export function raiseCell(c: u32, cell: u32, value: f64): void {
   const cells = getU32(c, CELLS_AT);
   if (value > getF64(cells, cell)) setF64(cells, cell, value);

@@ -1,6 +1,9 @@
 /**
- * Applies partitions and counts cross-zone traffic in bitmap-based rumor rounds (bit-calls.ts), for 32 callers at once.
- * Bit i of a mask belongs to the caller `node + i`, whose peer is word i at `calls`.
+ * Applies partitions and counts cross-zone traffic for the fast path that keeps one bit per node (bit-calls.ts).
+ * In a round, each node "calls" a peer: it sends a request or a copy of the rumor, and the peer may answer.
+ *
+ * The functions handle the 32 callers from `node` on at once. `calls` is the address of the ids of their 32 peers.
+ * Bit i of a mask stands for the call from `node + i` to `calls[i]`.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { addF64, getU32, popcount, toF64 } from "../../memory";
@@ -11,7 +14,10 @@ import { CARRIED, CROSS_DC, CROSS_RACK } from "../layout/round-counts";
 import { furtherCut } from "./partitions";
 import { dcEnd, dcFirst, rackEnd, rackFirst } from "./zones";
 
-/** true while a partition lasts. */
+/**
+ * true while a partition ("cut") lasts. A partition separates a range of ids from the other nodes. The context holds
+ * the first as [BLOCK_FIRST, BLOCK_END), and FURTHER_CUTS counts the others, which have a record each.
+ */
 export function hasCuts(c: u32): bool {
   return getU32(c, BLOCK_FIRST) != getU32(c, BLOCK_END) || getU32(c, FURTHER_CUTS) != 0;
 }
@@ -27,26 +33,34 @@ export function blockedCalls(c: u32, node: u32, calls: u32, isAnswer: bool): u32
   return blocked;
 }
 /**
- * A mask of the calls with an endpoint in [first, end): the only nodes that a "partial" partition cuts its own
- * nodes off from. Returns all ones for an ordinary partition, whose `end` is 0.
+ * A partial partition cuts its nodes off only from a second range of ids, [first, end). This is the mask of the calls
+ * with an endpoint in that range. An ordinary partition has an `end` of 0, and the mask then has all calls.
  */
 function reachingOthers(first: u32, end: u32, node: u32, calls: u32): u32 {
   if (end == 0) return 0xffffffff;
   return (callersBelow(node, end) & ~callersBelow(node, first)) | peersWithin(calls, first, end);
 }
-/** A mask of the calls, or answers, that cross the border of [first, end) in a direction that `passes` lacks. */
+/**
+ * A mask of the calls, or answers, that the partition of the ids [first, end) blocks.
+ * @param passes flags for the directions that it lets through: PASSES_OUT and PASSES_IN
+ */
 function blockedBy(first: u32, end: u32, passes: u32, node: u32, calls: u32, isAnswer: bool): u32 {
-  // `callers`, `peers` and `senders` mark the calls for which that endpoint is inside the partition.
-  const callers = callersBelow(node, end) & ~callersBelow(node, first);
-  const peers = peersWithin(calls, first, end);
-  const senders = isAnswer ? peers : callers;
-  const outward: u32 = (passes & PASSES_OUT) == 0 ? senders : 0;
-  const inward: u32 = (passes & PASSES_IN) == 0 ? ~senders : 0;
-  // A call crosses the border if exactly one of its endpoints is inside.
-  return (callers ^ peers) & (outward | inward);
+  const callerInside = callersBelow(node, end) & ~callersBelow(node, first);
+  const peerInside = peersWithin(calls, first, end);
+  const senderInside = isAnswer ? peerInside : callerInside;
+  const blockedOutward: u32 = (passes & PASSES_OUT) == 0 ? senderInside : 0;
+  const blockedInward: u32 = (passes & PASSES_IN) == 0 ? ~senderInside : 0;
+  const crossesBorder: u32 = callerInside ^ peerInside;
+  return crossesBorder & (blockedOutward | blockedInward);
 }
 
-/** Counts bytes as countCarried of zones.ts does. The last three arguments are masks of the messages not lost. */
+/**
+ * Adds bytes to three counters at `resultAt`: all that are carried, those between data centres, and those between
+ * racks of one data centre. Data centres and racks are ranges of ids. The masks have only messages that are not lost.
+ * @param requests mask of the callers that send a request
+ * @param copies mask of the callers that send a copy of the rumor
+ * @param answers mask of the calls that are answered with a copy
+ */
 export function countCrossings(c: u32, resultAt: u32, node: u32, calls: u32, requests: u32, copies: u32, answers: u32): void {
   let outsideDc: u32 = 0;
   let outsideRack: u32 = 0;
@@ -71,7 +85,8 @@ function callersBelow(node: u32, id: u32): u32 {
   if (id <= node) return 0;
   return id - node >= 32 ? 0xffffffff : ~(0xffffffff << (id - node));
 }
-/** A mask of the callers whose peer is in [first, end). lossMask marks the words below a threshold. */
+/** A mask of the callers whose peer is in [first, end). */
 function peersWithin(calls: u32, first: u32, end: u32): u32 {
+  // No loss is involved: lossMask just marks those of 32 numbers that are below a limit.
   return lossMask(calls, end) & ~lossMask(calls, first);
 }

@@ -1,10 +1,17 @@
 /**
- * Handles messages that a connection delays or gives up on. A held message is lost if either node goes down in the
- * meantime. If BREAK_KIND is set, the sender gets a timer for each lost message, with the peer as its payload.
- * For nodes that are programs, BREAK_KIND equals RETURN_KIND: the lost packet itself returns to its sender.
+ * Handles messages that a TCP connection cannot deliver at once, because of a loss or a partition. The connection
+ * either "holds" such a message and delivers it later, or it breaks and the message is lost. A held message is also
+ * lost if either node goes down in the meantime.
  *
- * Two context words describe the departing message. LEAVING_HELD is 0 if it is not held, 1 if it is, and ABANDONED if
- * it is held until its connection breaks. LEAVING_BREAK is the number of ticks until the sender learns of a break.
+ * The sender learns of a break in one of two ways:
+ * - A protocol can declare BREAK_KIND. Each lost message then causes a timer of that kind, with the peer as payload.
+ * - A node that is an ordinary TypeScript program gets its lost packet back. The context marks such a trial by a
+ *   BREAK_KIND that equals RETURN_KIND, the kind of the messages that return when they are not answered.
+ *
+ * Two context words describe the message that is being sent:
+ * - LEAVING_HELD is 0 if it is not held, 1 if it is, and ABANDONED if it is held until its connection breaks.
+ * - LEAVING_BREAK is the number of ticks until the sender learns of a break.
+ *
  * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, setU32 } from "../../memory";
@@ -30,17 +37,18 @@ import { beginsWithin, longestCut } from "./partitions";
  * @returns `latency`, or DROPPED if the connection breaks
  */
 export function leaveInRound(c: u32, from: u32, to: u32, latency: u32): u32 {
-  const ticks = longestCut(c, from, to, getU32(c, TICK));
-  if (ticks == 0) return latency;
-  const breaks = ticks >= getU32(c, BREAK_TICKS);
+  const cutTicks = longestCut(c, from, to, getU32(c, TICK));
+  if (cutTicks == 0) return latency;
+  const breaks = cutTicks >= getU32(c, BREAK_TICKS);
   // Either the sender learns of the break in one tick, or the message is held.
   setU32(c, breaks ? LEAVING_BREAK : LEAVING_HELD, 1);
   return breaks ? DROPPED : latency;
 }
 
 /**
- * Handles a departing message whose connection will break. It normally counts as lost at once. If the cause may be a
- * future cut, the message instead stays in the wheel until the break, so that the cut affects no earlier count.
+ * Handles a message that is being sent over a connection that will break. It normally counts as lost at once. But if a
+ * cut begins before the break, that cut may be the cause, and its losses must not be counted before it begins. The
+ * message then stays in the timing wheel until the break, provided that arrivals check held messages (CHECKS_HELD).
  * @returns ticks that the message stays in the wheel, or DROPPED
  */
 export function abandon(c: u32, from: u32, to: u32, latency: u32): u32 {
@@ -55,20 +63,24 @@ export function abandon(c: u32, from: u32, to: u32, latency: u32): u32 {
 
 /** Drops a message because the sender's queue is full. A program sees this like a lost datagram. */
 export function refuse(c: u32): u32 {
-  // Unless the nodes are programs, the sender learns of the loss after one tick.
+  // A protocol, but not a program, is told of a break after one tick.
   if (getU32(c, BREAK_KIND) != getU32(c, RETURN_KIND)) setU32(c, LEAVING_BREAK, 1);
   return DROPPED;
 }
 
-/** Marks the message of the last departure, for which LEAVING_HELD is set. */
+/**
+ * Moves LEAVING_HELD into the header of the message `m`. The header says "held" by the flag MARKED without the flag
+ * WAITED, and "will be lost" by the flag ABANDONED in the sender's word.
+ */
 export function markHeld(c: u32, m: u32): void {
   if (getU32(c, LEAVING_HELD) == ABANDONED) setU32(m, MESSAGE_FROM, messageFrom(m) | ABANDONED);
   setU32(c, LEAVING_HELD, 0);
   if (getU32(c, CHECKS_HELD) != 0) setU32(m, MESSAGE_INFO, (getU32(m, MESSAGE_INFO) & ~WAITED) | MARKED);
 }
-/** true for a message that markHeld marked. Only while CHECKS_HELD is set. `>>> 0` keeps the top bit unsigned. */
+/** true for a message that markHeld marked. Call it only while CHECKS_HELD is set. */
 export function isHeldMessage(m: u32): bool {
   const info = getU32(m, MESSAGE_INFO);
+  // `>>> 0` keeps the top bit unsigned. The second test excludes timers, on which MARKED means something else.
   return (info & (MARKED | WAITED)) >>> 0 == MARKED && (info & COUNTING_FLAGS) != 0;
 }
 /**
@@ -94,32 +106,37 @@ export function hasSurvived(c: u32, m: u32): bool {
 export function ticksUntilBreak(c: u32, m: u32): u32 {
   const breakKind = getU32(c, BREAK_KIND);
   if (breakKind == 0 || (getU32(getU32(c, KIND_FLAGS_AT), messageKind(m)) & OVER_TCP) == 0) return 0;
-  // For nodes that are programs, only the packets of a stream have a connection to break.
+  // Among the packets of programs, only those of a stream have a connection to break.
   if (breakKind == getU32(c, RETURN_KIND) && (getU32(m, PACKET_HANDLE) & ON_STREAM) == 0) return 0;
   if (getU32(c, EVENT_CLOCK) == 0) return 1;
-  // If only the process is down, its machine answers with a reset, which takes the latency of the way back.
+  // If only the receiver's process is down, its machine answers with a TCP reset, which takes the latency back.
   if (isKilled(c, messageTo(m))) return markAsReset(c, m, latencyOf(c, messageTo(m), messageFrom(m), IN_ORDER, NO_EDGE));
-  // A node that is back answers with a reset. One that stays down is silent.
+  // Otherwise the receiver is silent while it is down, and answers with a reset once it restarts. The sender notices
+  // that reset or its own timeout, whichever comes first. The timeout has been running since the message was sent.
   const timeoutTicks = getU32(c, BREAK_TICKS);
   const untilTimeout = timeoutTicks > messageDelay(m) ? timeoutTicks - messageDelay(m) : 0;
   const untilRestart = ticksDown(c, messageTo(m));
-  const untilReset = (untilRestart < untilTimeout ? untilRestart : untilTimeout) + getU32(c, STRETCH_TICKS);
-  // The timeout wins if it comes first and takes at least STRETCH_TICKS, the shortest delay allowed between shards.
-  // Otherwise the sender gets a reset.
-  return untilReset > untilTimeout && untilTimeout >= getU32(c, STRETCH_TICKS) ? untilTimeout : markAsReset(c, m, untilReset);
+  // No news can reach another shard faster than this. A reset takes just this long, and a timeout that would come
+  // sooner is reported as a reset too.
+  const shortestDelay: u32 = getU32(c, STRETCH_TICKS);
+  const untilReset = (untilRestart < untilTimeout ? untilRestart : untilTimeout) + shortestDelay;
+  const timesOut: bool = untilReset > untilTimeout && untilTimeout >= shortestDelay;
+  return timesOut ? untilTimeout : markAsReset(c, m, untilReset);
 }
 
 /**
- * Marks the packet as reset rather than timed out, and returns `ticks`. The program host cannot infer this, since the
- * receiver may be down again.
+ * Marks a program's packet as reset rather than timed out, and returns `ticks` unchanged. The engine could not tell
+ * the two apart when the packet returns, since the receiver may be down again by then.
  */
 function markAsReset(c: u32, m: u32, ticks: u32): u32 {
-  if (getU32(c, BREAK_KIND) == getU32(c, RETURN_KIND)) setU32(m, PACKET_HANDLE, getU32(m, PACKET_HANDLE) | RETURNS_EARLY);
+  const isProgram: bool = getU32(c, BREAK_KIND) == getU32(c, RETURN_KIND);
+  if (isProgram) setU32(m, PACKET_HANDLE, getU32(m, PACKET_HANDLE) | RETURNS_EARLY);
   return ticks;
 }
 
 /** true while only the process of a node is down. A machine that has also crashed does not answer. */
 function isKilled(c: u32, node: u32): bool {
+  // These are bit sets of outages: those that end only a process, and those that keep this node down now.
   const killing = getU32(c, KILLING_OUTAGES);
   if (killing == 0) return false;
   const outages = getU32(getU32(c, OUTAGE_HITS_AT), node) & getU32(c, OUTAGES_NOW);
@@ -128,9 +145,10 @@ function isKilled(c: u32, node: u32): bool {
 
 /**
  * Sets the timer by which a node learns that its connection to a peer lost a message. The node may be of any shard.
- * The caller has emptied the outbox.
+ * The caller must first flush the outbox, to preserve the send order.
  */
 export function reportBreak(c: u32, node: u32, peer: u32, ticks: u32): void {
   const m = writeMessage(c, node, node, getU32(c, BREAK_KIND) | delayBits(ticks), ticks, peer);
+  // Zero the protocol's own words, unless the timer could not be stored.
   for (let word = HEADER_WORDS; m != 0 && word < getU32(c, OWN_WORDS_END); word++) setU32(m, word, 0);
 }

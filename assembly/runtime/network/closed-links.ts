@@ -1,6 +1,11 @@
 /**
  * Handles the control messages that open and close links between peers, and returns unanswered requests to their
  * senders. HELLO asks a peer to accept a new link, and NO_SUCH_LINK tells a node to close its end of one.
+ *
+ * A link has a record at each of its two nodes, called an "end" (peers/redial.ts). A variable `link` is the index of an
+ * end, and NOWHERE_TO means no end or no peer. A message's payload names the receiver's end. That is only a guess,
+ * because ends are reused for other peers when links break.
+ *
  * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, setU32 } from "../../memory";
@@ -15,10 +20,13 @@ import {
 } from "../peers/redial";
 import { sendPostedFirst } from "../stages/outbox";
 
-/** The nodes of the shard replace their broken links. The engine calls this once in a period when nodes can be down. */
+/**
+ * Has each live node of the shard replace its broken links. The engine calls this once in a period when nodes can be
+ * down. `redial` closes a broken link in one period, and returns a new peer for it in the next.
+ */
 export function mendLinks(c: u32): void {
-  const end = getU32(c, END);
-  for (let node = nextUp(c, getU32(c, FIRST), end); node < end; node = nextUp(c, node + 1, end)) {
+  const shardEnd = getU32(c, END);
+  for (let node = nextUp(c, getU32(c, FIRST), shardEnd); node < shardEnd; node = nextUp(c, node + 1, shardEnd)) {
     for (let link = nextBroken(c, node, firstLink(c, node)); link != NOWHERE_TO; link = nextBroken(c, node, link + 1)) {
       const peer = redial(c, node, link);
       if (peer != NOWHERE_TO) sendLinkControl(c, peer, node, HELLO, link);
@@ -40,18 +48,23 @@ export function handleLinkEvent(c: u32, m: u32, kind: u32): bool {
   // A node that is down ignores link control. Its timers and returning requests still reach the protocol.
   if (isUp(c, node) == 0) return kind != HELLO && kind != NO_SUCH_LINK;
   if (kind == HELLO) {
-    if (!welcome(c, node, peer, messagePayload(m))) sendLinkControl(c, peer, node, NO_SUCH_LINK, messagePayload(m));
+    // The payload of HELLO is the sender's end. The node accepts the link if it has a free end of its own.
+    const isAccepted: bool = welcome(c, node, peer, messagePayload(m));
+    if (!isAccepted) sendLinkControl(c, peer, node, NO_SUCH_LINK, messagePayload(m));
     return false;
   }
   if (kind == NO_SUCH_LINK) closeEnd(c, node, peer);
   else if (peer != node) {
-    // Timers come from the node itself, so this is an unanswered request. Its link may have another peer by now, so
-    // look up the link to the original peer.
+    // Timers come from the node itself, so this is an unanswered request. Correct its payload to the node's open end
+    // with that peer, or NOWHERE_TO.
     setMessagePayload(m, endWith(c, node, peer, messagePayload(m)));
   }
   return kind != NO_SUCH_LINK;
 }
-/** Finds the receiver's end of the link. When there is none, it informs the sender and returns false. */
+/**
+ * Corrects a message's payload to the receiver's end of its link with the sender. A closed end will do, so that
+ * messages in flight still arrive. If there is no end at all, it sends NO_SUCH_LINK back and returns false.
+ */
 export function resolveOrRejectLink(c: u32, m: u32): bool {
   const node = messageTo(m);
   const link = lastEndWith(c, node, messageFrom(m), messagePayload(m));
@@ -64,18 +77,20 @@ export function resolveOrRejectLink(c: u32, m: u32): bool {
 }
 
 /**
- * Returns a request (Protocol.returns) to its sender when the timeout expires, because the receiver will never answer.
- * This saves setting a timer for the many requests that are answered.
+ * Sends a lost request back, so that it reaches its sender when the timeout expires. A protocol asks for this with
+ * `returns`. The returning request takes the place of a timer, so the many requests that are answered need none.
  */
 export function leaveUnanswered(c: u32, m: u32): void {
   const timeout = getU32(c, RETURN_TICKS);
   const elapsed = messageDelay(m);
-  // A request that took half of the timeout or more to arrive waits a whole timeout from now.
-  returnAfter(c, m, elapsed << 1 < timeout ? timeout - elapsed : timeout);
+  // The request waits for the rest of the timeout. If half or more has already passed, it waits a whole timeout.
+  const arrivedInFirstHalf: bool = elapsed << 1 < timeout;
+  returnAfter(c, m, arrivedInFirstHalf ? timeout - elapsed : timeout);
 }
-/** Returns a message to its sender after `ticks`. */
+/** Returns a message to its sender after `ticks`. Its payload becomes the "mirror": the end at the other node. */
 export function returnAfter(c: u32, m: u32, ticks: u32): void {
-  const back = writeAfterPosted(c, messageFrom(m), messageTo(m), messageKind(m) | delayBits(ticks), ticks, mirrorOf(c, messagePayload(m)));
+  const info: u32 = messageKind(m) | delayBits(ticks);
+  const back = writeAfterPosted(c, messageFrom(m), messageTo(m), info, ticks, mirrorOf(c, messagePayload(m)));
   if (back == 0) return;
   // Copy everything after the header.
   for (let word = HEADER_WORDS; word < getU32(c, MESSAGE_BYTES) >>> 2; word++) setU32(back, word, getU32(m, word));
