@@ -1,4 +1,10 @@
-/** Scuttlebutt reconciliation; its steps are in steps.ts. */
+/**
+ * Scuttlebutt reconciliation; its steps are in steps.ts.
+ *
+ * Some nodes are writers. Each write of one is an "entry" (a key and its value), and has the next version. A node's
+ * digest lists the version that it has of each writer, and a peer answers it with a delta: the entries that it lacks.
+ * Digests also carry heartbeats, which feed a phi accrual failure detector (../shared/arrivals.ts).
+ */
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
 import type { Measures, ParameterSpec, ProtocolSettings } from "../protocol.js";
@@ -24,13 +30,22 @@ import { ALARM_IS_RAISED, PHI_IS_TRUE } from "../shared/laws.js";
 const WRITERS_MAX = 32;
 /** Largest payload of a UDP packet over IPv4. */
 const UDP_BYTES_MAX = 65_507;
-/**
- * Counters of the current step, over pairs of a live node and a writer. `behind`: missing versions. `pairsBehind`:
- * pairs that miss any. `mostBehind`: the largest gap. `zombieKeys`: deleted keys that nodes still hold.
- */
-const CELLS = ["covered", "live", "behind", "pairsBehind", "mostBehind", "zombieKeys"] as const;
-/** Totals since the start: entries sent, duplicate entries, packets too small for all entries, and resets. */
-const TALLIES = ["entries", "wasted", "full", "resets"] as const;
+/** Counters of the current measuring step. A pair is a live node and a writer. */
+const CELLS = [
+  "covered", // live nodes that have all writes, once writing is over
+  "live", // nodes that are up
+  "behind", // missing versions, summed over the pairs
+  "pairsBehind", // pairs with any missing version
+  "mostBehind", // the most missing versions of any pair
+  "zombieKeys", // deleted keys that nodes still hold
+] as const;
+/** Totals since the start. */
+const TALLIES = [
+  "entries", // entries sent
+  "wasted", // entries that the receiver already had
+  "full", // packets that were too small for all entries
+  "resets", // times that a node dropped a writer's keys to fetch them again
+] as const;
 
 const parameters = {
   writers: {
@@ -97,7 +112,7 @@ const parameters = {
 
 type Name = keyof typeof parameters;
 
-/** The size of a whole digest. The parameter `digestBytes` is the size of one node's entry in it. */
+/** The size of a whole digest. The parameter `digestBytes` is the size per node. */
 function wholeDigestBytes({
   nodes,
   parameters: given,
@@ -108,10 +123,11 @@ function wholeDigestBytes({
 const model: Model<Name> = {
   extends: arrivalModel,
   sizes: {
+    // The failure detector tracks only its "subjects", here the writers. Its intervals count PERIOD_UNITS per period.
     subjects: ({ parameters: given }) => given.writers,
     firstInterval: ({ parameters: given }) => Math.floor(given.initialInterval * PERIOD_UNITS),
     longestInterval: ({ parameters: given }) => Math.floor(given.longestInterval * PERIOD_UNITS),
-    // Per writer. The 1 is the version that it writes at the start.
+    // The last version of each writer. The 1 is the version that it writes at the start.
     totalWrites: ({ parameters: given }) =>
       Math.floor(given.writesPerRound * given.writeRounds) + 1,
     digestBytes: (settings) => Math.min(wholeDigestBytes(settings), 2 ** 31),
@@ -123,29 +139,33 @@ const model: Model<Name> = {
       const left = UDP_BYTES_MAX - wholeDigestBytes(settings);
       return Math.floor(Math.min(left > 0 ? left : Infinity, given.packetBytes) / given.entryBytes);
     },
+    // The number of writers that delete keys: all or none.
     deleters: ({ parameters: given }) => (given.deleteEvery > 1 ? given.writers : 0),
   },
   types: {
     // `count` entries of a writer, up to the version `last`.
     Run: { last: "u16", count: "u16" },
-    // The result of the kernel gapsBelow.
+    // A gap is the number of a writer's versions that a node lacks. These are their sum, number and maximum.
     Gaps: { sum: "u32", count: "u32", widest: "u32" },
   },
-  // For each writer: the version that a node has, and the deleted keys that it still has.
+  // For each writer: the version that a node has, and the number of deleted keys that it still has. "ahead" makes the
+  // engine prefetch the list.
   node: { versions: "u16[subjects] ahead", zombies: "u16[deleters]" },
   tallies: arrivalTallies(TALLIES),
+  // Temporary values of one step.
   scratch: {
     gaps: "Gaps",
-    newer: "Subjects",
-    lacking: "u32[subjects]",
-    chosen: "u32[subjects]",
+    newer: "Subjects", // the set of writers with a newer heartbeat in a digest
+    lacking: "u32[subjects]", // per writer, the entries that a peer lacks and that are not in the packet yet
+    chosen: "u32[subjects]", // per writer, the entries in the packet
     delta: "Run[subjects]",
   },
   messages: {
+    // All three have the same members. A SYN uses only the digest, an ACK only the delta, and a SYN-ACK both.
     syn: {
-      entries: "u32",
-      versions: "u16[subjects]",
-      beats: "u32[subjects]",
+      entries: "u32", // the number of entries in the delta
+      versions: "u16[subjects]", // the digest's versions
+      beats: "u32[subjects]", // the digest's heartbeats
       delta: "Run[subjects]",
     },
     synAck: "syn",
@@ -200,7 +220,7 @@ const arrivals = arrivalMeasures({
   // `null` turns off this shared measure. It assumes ten steps per period, but a round clock has only one.
   summary: (series) => ({ falseDownsPerPairHour: null, ...declared.summary(series) }),
 });
-/** Overrides `covered`, so that coverage is the share of nodes that have all writes, not a failure detector measure. */
+/** `covered` is the index of the counter that gives the coverage. Here that is the nodes that have all writes. */
 const measures: Measures = {
   ...arrivals,
   covered: arrivals.cells.findIndex(({ name }) => name === "covered"),
@@ -210,6 +230,7 @@ export default defineProtocol({
   title: "Scuttlebutt as in chitchat",
   summary:
     "nodes compare the versions of each writer, and send missing entries in packets of limited size",
+  // The headline measures for each kind of scenario.
   answer: (_, clock) => {
     const [faults, bytes] =
       clock === "event"
@@ -230,6 +251,8 @@ export default defineProtocol({
   roundTicks: 3,
   rests: () => true,
   timing: {
+    // The periods that a trial must last after a fault: the last heartbeat spreads, and then phi reaches the threshold
+    // after `threshold` mean intervals of silence.
     settles: ({ parameters: given }) =>
       SPREAD_PERIODS + given.threshold * Math.max(2, given.initialInterval),
     waits: true,

@@ -16,7 +16,7 @@ export { onBroken, onFlush, onState } from "./steps/peers";
 export { onTimeout } from "./steps/rounds";
 export { onVotes, onVoteTurn } from "./steps/votes";
 
-
+/** In the first tick, each node starts gossiping with its peers, enters round 0, and votes if it already can. */
 export function eachTick(): void {
   if (now != 0) return;
   for (const node of shard.nodes) {
@@ -26,11 +26,15 @@ export function eachTick(): void {
   }
 }
 
-/** All timers are messages. */
+/**
+ * Tells the engine the next tick that it must not skip even if no message or timer is due. There is none, because all
+ * work after the first tick is triggered by these.
+ */
 export function nextWork(): u32 {
   return NONE;
 }
 
+/** Adds this shard to the counters of the measures (`cells`). `knowingAll` counts the nodes that have all blocks. */
 export function measure(): void {
   let finishedNodes = 0;
   for (const node of shard.upNodes) if (node.height >= settings.heights) finishedNodes++;

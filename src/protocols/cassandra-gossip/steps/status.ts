@@ -1,8 +1,12 @@
 /**
- * Gossiper.doStatusCheck: an endpoint with a phi above the threshold is down. A gossip-only member that stays silent is
- * removed. A node that has just been paused itself gives no verdict for 5 s.
- * Only a sample of the endpoints is simulated (the tracked nodes, or "subjects"). `s` is the index of one, and `own` is
- * the node's own index, or null. A version of 0 means unknown, so `version <= REMOVED` means unknown or removed.
+ * The status check that a node runs once per one-second period (Gossiper.doStatusCheck).
+ * - It marks an endpoint as down when its phi, a suspicion level that grows with silence, exceeds the threshold.
+ * - With `clientTimeout`, endpoints are gossip-only members, and it removes those that stay silent for that long.
+ * - A node that has just been paused itself does neither for 5 s.
+ *
+ * A node stores beliefs only about a sample of the endpoints: the tracked nodes, or "subjects". `s` is the index of
+ * one, and `own` is the node's own index, or null if it is not tracked. "Down" is a node's belief (`node.downs`).
+ * "Gone" is the truth: the endpoint has failed, or is behind a partition.
  */
 import { MORTAL, PAUSING_OUTAGES, TIMER_KIND, getU32 } from "../../../../assembly/internal";
 import {
@@ -14,23 +18,29 @@ import { countUnreachable, isFullyConnected, isGone } from "../../shared/steps/r
 import { Node, View, c, nodes, settings, shard, sizes } from "../model";
 import { REMOVED, findKnown } from "./versions";
 
-/** Pause timestamps are in eighths of a period, modulo 2^15, plus 1 so that 0 means "none". */
+/** The version of an endpoint that the node has not heard of. UNKNOWN < REMOVED < all real versions. */
+const UNKNOWN = 0;
+/**
+ * `time` counts 256ths of a period (PERIOD_UNITS). The timestamps of `wasPaused` must fit in 16 bits, so they count
+ * eighths of a period, modulo 2^15. They start at 1, which leaves 0 for NO_TIMESTAMP.
+ */
 const UNITS_PER_EIGHTH = 32;
 const EIGHTHS_MASK = 0x7fff;
+const NO_TIMESTAMP = 0;
 /** No verdicts for 5 s after a pause of more than 5 s. */
 const PAUSE_EIGHTHS = 40;
 
 /**
  * Marks overdue endpoints as down.
- * @returns the node's view of the cluster, valid during its turn
+ * @returns the node's view: how many of all endpoints it believes `live` and `unreachable`; valid during its turn
  */
 export function checkStatus(node: Node, own: u32 | null, time: u32): View {
   // Phi exceeds the threshold after a silence of this many mean heartbeat intervals.
   const limit = settings.threshold * LN_10;
   const mayJudge = !wasPaused(node, time);
   const otherSubjects = own == null ? sizes.subjects : sizes.subjects - 1;
-  // A node that knows any endpoint besides itself has had an exchange, so it knows all endpoints. The subtraction
-  // gives its own entry: 1 if it is tracked, or else 0. With no other tracked node to tell by, assume that it does.
+  // One exchange of gossip tells a node of all endpoints. So it knows the cluster once it knows a tracked node other
+  // than itself: more than 1 if it is tracked, or else more than 0. If no other node is tracked, assume that it does.
   const knowsCluster = otherSubjects == 0 || findKnown(node).count() > sizes.subjects - otherSubjects;
   if (mayJudge && isAnyOverdue(node, time, limit)) {
     for (let s = 0; s < sizes.subjects; s++) if (isOverdue(node, s, time, limit)) believeDown(node, s);
@@ -47,15 +57,15 @@ export function checkStatus(node: Node, own: u32 | null, time: u32): View {
   return view;
 }
 
-/** Removes silent members, and counts the unreachable endpoints. */
+/** Removes silent members, and estimates from the tracked nodes how many endpoints the node believes unreachable. */
 function updateView(node: Node, own: u32 | null, time: u32, mayJudge: bool, view: View): void {
   const timeout = settings.clientTimeout * PERIOD_UNITS;
-  let gone = 0;
-  let noticed = 0;
+  let goneSubjects = 0;
+  let noticedSubjects = 0;
   for (let s = 0; s < sizes.subjects; s++) {
     if (s == own) continue;
     const isReallyGone = !isFullyConnected(c) && isGone(c, node, nodeOf(s));
-    if (isReallyGone) gone++;
+    if (isReallyGone) goneSubjects++;
     if (node.heard[s].version <= REMOVED) {
       endQuarantine(node, s, time);
       continue;
@@ -63,13 +73,16 @@ function updateView(node: Node, own: u32 | null, time: u32, mayJudge: bool, view
     if (timeout > 0 && mayJudge && silenceOf(node, s, time) > timeout) remove(node, s, time);
     if (!node.downs.has(s)) continue;
     view.downSubjects++;
-    if (isReallyGone) noticed++;
+    if (isReallyGone) noticedSubjects++;
   }
-  // Assume that the node has noticed the same share of the other dead nodes as of the tracked nodes.
-  if (gone > 0) view.noticedShare = noticed / gone;
-  view.unreachable = view.downSubjects + Math.max(0.0, countUnreachable(c, shard.reach, node) - gone) * view.noticedShare;
+  // `countUnreachable` counts all nodes that really are gone. Assume that the node has noticed the same share of the
+  // untracked ones as of the tracked ones.
+  if (goneSubjects > 0) view.noticedShare = noticedSubjects / goneSubjects;
+  const goneUntracked = Math.max(0.0, countUnreachable(c, shard.reach, node) - goneSubjects);
+  view.unreachable = view.downSubjects + goneUntracked * view.noticedShare;
 }
 
+/** Forgets the endpoint's heartbeat intervals (its "window"), and stores REMOVED as its version, with the time. */
 function remove(node: Node, s: u32, time: u32): void {
   believeDown(node, s);
   clearWindow(node, s);
@@ -79,7 +92,8 @@ function remove(node: Node, s: u32, time: u32): void {
 /** Accepts gossip about a removed endpoint again after its quarantine, when stale gossip should have died out. */
 function endQuarantine(node: Node, s: u32, time: u32): void {
   if (node.heard[s].version != REMOVED) return;
-  if (silenceOf(node, s, time) > settings.quarantine * PERIOD_UNITS) hear(node, s, 0, 0); // Unknown again.
+  const sinceRemoval = silenceOf(node, s, time);
+  if (sinceRemoval > settings.quarantine * PERIOD_UNITS) hear(node, s, UNKNOWN, /* time */ 0);
 }
 
 /**
@@ -90,16 +104,16 @@ function wasPaused(node: Node, time: u32): bool {
   // A gap needs nodes that go down (MORTAL), nodes that are paused (PAUSING_OUTAGES), or turns at random times
   // (TIMER_KIND other than 0). Without these, each node checks in every period, and nothing needs to be stored.
   if (getU32(c, MORTAL) == 0 && getU32(c, PAUSING_OUTAGES) == 0 && getU32(c, TIMER_KIND) == 0) return false;
-  const eighths = (Math.floor(time / UNITS_PER_EIGHTH) & EIGHTHS_MASK) + 1;
-  // A long gap since the last call: a pause has just ended.
-  if (node.checked != 0 && ((eighths - node.checked) & EIGHTHS_MASK) > PAUSE_EIGHTHS) node.stood = eighths;
-  node.checked = eighths;
-  // The pause is forgotten 5 s after its end.
-  if (((eighths - node.stood) & EIGHTHS_MASK) >= PAUSE_EIGHTHS) node.stood = 0;
-  return node.stood != 0;
+  const timestamp = (Math.floor(time / UNITS_PER_EIGHTH) & EIGHTHS_MASK) + 1;
+  const endsPause = node.checked != NO_TIMESTAMP && ((timestamp - node.checked) & EIGHTHS_MASK) > PAUSE_EIGHTHS;
+  if (endsPause) node.stood = timestamp;
+  node.checked = timestamp;
+  const eighthsSincePause = (timestamp - node.stood) & EIGHTHS_MASK;
+  if (eighthsSincePause >= PAUSE_EIGHTHS) node.stood = NO_TIMESTAMP;
+  return node.stood != NO_TIMESTAMP;
 }
 
-/** Records the phi of the next tracked node in turn, if it is up and known. */
+/** For the measures only: records the phi of one tracked node per period, in rotation, if it is up and known. */
 function samplePhi(node: Node, own: u32 | null, time: u32): void {
   const s = sampledTracked(node, time);
   if (s == own || node.heard[s].version <= REMOVED || node.windows[s].count == 0) return;

@@ -1,7 +1,12 @@
 /**
- * chitchat's failure_detector.rs. A newer heartbeat in a digest is an arrival. Phi is the silence divided by the mean
- * interval, and a writer with a phi above the threshold is dead. A "window" holds the recent intervals between a
- * writer's arrivals. `own` is the node's index among the writers, or null if it is no writer.
+ * The failure detector of chitchat (failure_detector.rs). In the model it watches only the writers ("subjects").
+ *
+ * A newer heartbeat of a writer in a digest is an arrival. A node keeps the recent intervals between these arrivals
+ * in a "window". Phi is the time since the last arrival, divided by the mean interval. A node believes a writer dead
+ * (`node.downs`) when its phi exceeds the threshold.
+ *
+ * `node.heard[writer].version` is the latest heartbeat that a node knows. `own` is the node's index among the writers,
+ * or null if it is no writer. Times count PERIOD_UNITS per gossip period.
  */
 import { laterBits } from "../../../../assembly/kernels/versions";
 import { isDownNow } from "../../../../assembly/internal";
@@ -11,8 +16,13 @@ import {
 } from "../../shared/steps/arrivals";
 import { Node, Syn, c, scratch, settings, sizes } from "../model";
 
-/** `initialInterval` enters the mean as this many samples. It also seeds an empty window, which makes five in all. */
+/**
+ * The mean interval includes a prior: five imaginary samples of `settings.initialInterval`. `addInterval` puts one of
+ * them into each new window, and `phiOf` adds these four.
+ */
 const PRIOR_SAMPLES = 4.0;
+/** The heartbeat of a writer that the node has not heard of. */
+const NEVER_HEARD = 0;
 /** Lowers the threshold slightly for the fast pre-check, so that rounding cannot hide an overdue writer. */
 const JUST_BELOW_ONE = 0.999999;
 
@@ -25,6 +35,8 @@ export function countBeat(node: Node, own: u32 | null): void {
 export function hearBeats(node: Node, own: u32 | null, m: Syn): void {
   const time = clock();
   const beats = m.beats;
+  // The kernel returns a bit for each writer with a newer heartbeat; VERSION_MASK makes it consider all of them. There
+  // are at most 32 writers, so one word holds the whole set.
   scratch.newer.words[0] = laterBits(node.heard, beats, VERSION_MASK, sizes.subjects);
   for (const writer of scratch.newer) {
     if (writer == own) continue;
@@ -32,7 +44,9 @@ export function hearBeats(node: Node, own: u32 | null, m: Syn): void {
     // A dead writer is alive again when two heartbeats come within the longest interval.
     if (node.downs.has(writer) && silenceOf(node, writer, time) <= sizes.longestInterval) believeUp(node, writer);
     if (!node.downs.has(writer)) {
-      if (generationOf(version) != generationOf(node.heard[writer].version)) clearWindow(node, writer);
+      // A heartbeat includes its writer's generation, which grows with each restart.
+      const hasRestarted = generationOf(version) != generationOf(node.heard[writer].version);
+      if (hasRestarted) clearWindow(node, writer);
       addInterval(node, writer, time);
     }
     hear(node, writer, version, time);
@@ -44,7 +58,7 @@ export function detectFailures(node: Node, own: u32 | null): void {
   const time = clock();
   if (isAnyOverdue(node, time, settings.threshold * JUST_BELOW_ONE, PRIOR_SAMPLES, priorSum())) {
     for (let writer = 0; writer < sizes.subjects; writer++) {
-      if (writer == own || node.heard[writer].version == 0 || node.downs.has(writer)) continue;
+      if (writer == own || node.heard[writer].version == NEVER_HEARD || node.downs.has(writer)) continue;
       if (phiOf(node, writer, time) <= settings.threshold) continue;
       believeDown(node, writer);
       clearWindow(node, writer);
@@ -63,5 +77,6 @@ function priorSum(): f64 {
 function phiOf(node: Node, writer: u32, time: u32): f64 {
   const samples = node.windows[writer].count;
   const sum = samples == 0 ? 0.0 : meanOf(node, writer) * samples;
+  // This is silence / mean, where mean = (sum + priorSum) / (samples + PRIOR_SAMPLES).
   return (silenceOf(node, writer, time) * (samples + PRIOR_SAMPLES)) / (sum + priorSum());
 }

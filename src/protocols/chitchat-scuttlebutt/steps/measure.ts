@@ -1,28 +1,39 @@
-/** Measures how far nodes lag behind the writers, and the deleted keys that they still hold. */
+/**
+ * Measures how far nodes lag behind the writers ("subjects"), and the deleted keys that they still hold ("zombies").
+ * Each shard adds its nodes to `cells`, the counters of the current measuring step.
+ *
+ * A gap is the number of a writer's versions that a node lacks. `Gaps` has the sum of some gaps, how many of them
+ * are above 0, and the widest.
+ */
 import { gapsBelow } from "../../../../assembly/kernels/version-gaps";
 import { MORTAL, OUTAGES_NOW, getU32, isDownNow, nextUp } from "../../../../assembly/internal";
 import { measureVerdicts, nodeOf } from "../../shared/steps/arrivals";
 import { Gaps, Node, addTallies, c, cells, now, scratch, shard, sizes } from "../model";
 import { hasTombstones, writtenBy } from "./tombstones";
 
-/** The number of consecutive nodes whose versions are measured at once. */
-const MEASURED_NODES = 1024;
+/**
+ * For speed, up to this many consecutive nodes are measured as one group. Their version lists are adjacent in memory,
+ * so one call of the kernel `gapsBelow` covers them all.
+ */
+const GROUP_SIZE_MAX = 1024;
 
 export function measure(): void {
   measureVerdicts();
   addTallies();
+  // All writers write at the same rate, so this is the latest version of each.
   const written = writtenBy(now);
   const isWritingOver = written == sizes.totalWrites;
-  // Before the last write only sums matter, so many nodes are measured as one group. Nodes are measured one by one
-  // after it, and if they may be down or keep deleted keys.
-  const groupSize = isWritingOver || getU32(c, MORTAL) == 1 || hasTombstones() ? 1 : MEASURED_NODES;
+  // A group gives only totals. Single nodes are needed to count those that have all writes (`covered`), to skip those
+  // that are down (MORTAL says that some can be), and to count zombies.
+  const needsSingleNodes = isWritingOver || getU32(c, MORTAL) == 1 || hasTombstones();
+  const groupSize = needsSingleNodes ? 1 : GROUP_SIZE_MAX;
   const gaps = scratch.gaps;
+  // `nextUp` returns the first node from an id on that is up.
   for (let id = nextUp(c, shard.first, shard.end); id < shard.end; id = nextUp(c, id + groupSize, shard.end)) {
     const node = id as Node;
     const nodesInGroup = Math.min(shard.end - node, groupSize);
-    // A gap is the number of a writer's versions that a node lacks. The version arrays of consecutive nodes are
-    // adjacent in memory, so one call of the kernel gapsBelow covers the whole group.
-    if (getU32(c, OUTAGES_NOW) == 0) gapsBelow(gaps, node.versions, nodesInGroup * sizes.subjects, written);
+    const hasNoOutage = getU32(c, OUTAGES_NOW) == 0;
+    if (hasNoOutage) gapsBelow(gaps, node.versions, nodesInGroup * sizes.subjects, written);
     else gapsOfLiveWriters(gaps, node, written);
     cells.live += nodesInGroup;
     if (gaps.sum > 0) {

@@ -1,14 +1,19 @@
 /**
- * The gossip loop for proposals and block parts. A peer in the node's current round, or in the round that decided the
- * previous height, is sent the proposal and then its missing parts one by one. Peers further behind are sent the stored
- * block.
+ * The gossip loop for proposals and block parts. A node runs it for each link, whose fields (`link.height`,
+ * `link.parts`, ...) are what the node knows of the peer.
+ * - A peer in the node's current round, or in the round that decided the previous height, is sent the proposal and then
+ *   its missing parts one by one.
+ * - A peer at a lower height is sent the whole stored block of that height, with the precommits that decided it.
+ *
+ * A block is identified by a number, its "content". A connection buffers messages until its next flush, so sends are
+ * delayed by `after` ticks.
  */
 import { drawWhole } from "../../../../assembly/internal";
 import {
   DataTurn, Link, Node, Part, Proposal, Stored, c, countRedundant, now, scratch, settings, sizes, ticks, world,
 } from "../model";
 import { announce, flushTicks, isConnected, movePeer, sleepTicks } from "./peers";
-import { decide, hasBlock, progress } from "./rounds";
+import { NO_BLOCK, decide, hasBlock, progress } from "./rounds";
 import { VOTE_BYTES } from "./votes";
 
 const PROPOSAL_BYTES = 180;
@@ -29,26 +34,27 @@ export function onDataTurn(node: Node, m: DataTurn): void {
  * @returns the transfer time in ticks; 0 if no part was sent
  */
 function sendData(node: Node, link: Link): u32 {
-  // The link's fields describe the peer, as far as the node knows. A proposal of 0 means none.
-  const isInSameRound = link.height == node.height && link.round == node.round && node.proposal != 0;
-  const isInLastRound = link.height + 1 == node.height && link.round == node.lastRound && node.lastProposal != 0;
-  if (link.height < node.height) sendStoredBlock(node, link, isInLastRound);
-  if (!isInSameRound && !isInLastRound) return 0;
+  const getsCurrentBlock = link.height == node.height && link.round == node.round && node.proposal != NO_BLOCK;
+  // `lastRound` and `lastProposal` are the round and the block that decided the node's previous height.
+  const getsLastBlock = link.height + 1 == node.height && link.round == node.lastRound && node.lastProposal != NO_BLOCK;
+  if (link.height < node.height) sendStoredBlock(node, link, getsLastBlock);
+  if (!getsCurrentBlock && !getsLastBlock) return 0;
   if (!link.hasProposal) {
     link.hasProposal = true;
-    const content = isInSameRound ? node.proposal : node.lastProposal;
+    const content = getsCurrentBlock ? node.proposal : node.lastProposal;
     node.send.proposal(
       link,
       { height: link.height, round: link.round, content },
       { bytes: PROPOSAL_BYTES, after: flushTicks() },
     );
   }
+  // `missing` is the parts that the node has and the peer lacks. Of a decided block, the node has all parts.
   const missing = scratch.missingParts;
   missing.copy(node.parts);
-  if (isInLastRound) for (let part = 0; part < sizes.parts; part++) missing.add(part);
+  if (getsLastBlock) for (let part = 0; part < sizes.parts; part++) missing.add(part);
   missing.deleteAll(link.parts);
   if (missing.isEmpty()) return 0;
-  // Picks a random missing part.
+  // Picks a random missing part, by skipping a random number of them. `next(i)` is the first member from i on.
   let part = missing.next(0)!;
   for (let skip = drawWhole(c, PART_STREAM, link, missing.count()); skip > 0; skip--) part = missing.next(part + 1)!;
   return sendPart(node, link, part);
@@ -70,25 +76,26 @@ export function onProposal(node: Node, m: Proposal): void {
   if (m.height != node.height || m.round != node.round) return;
   movePeer(m.link, m.height, m.round);
   m.link.hasProposal = true;
-  if (node.proposal != 0) return;
+  if (node.proposal != NO_BLOCK) return;
   node.proposal = m.content;
   progress(node);
 }
 export function onPart(node: Node, m: Part): void {
-  if (m.height != node.height || m.round != node.round || node.proposal == 0 || node.parts.has(m.part)) {
+  if (m.height != node.height || m.round != node.round || node.proposal == NO_BLOCK || node.parts.has(m.part)) {
     countRedundant();
     return;
   }
   m.link.parts.add(m.part);
   node.parts.add(m.part);
-  // The notice of a part is counted at the size of the notice of one vote.
-  if (settings.partNotices) announce(node, 1);
+  // Tells the peers of the new part. This costs as many bytes as telling them of one new vote.
+  if (settings.partNotices) announce(node, /* newVotes */ 1);
   if (hasBlock(node)) progress(node);
 }
 
 /**
- * Sends a lagging peer the stored block and its commit, once per `timeoutCommit`. The first send is skipped if the peer
- * is receiving parts.
+ * Sends a peer at a lower height the stored block and its precommits, once per `timeoutCommit`. `link.behindSince` is
+ * the start of the current wait, or null if the peer has only just fallen behind.
+ * @param getsParts whether the peer is being sent the same block in parts; it then has one wait to catch up that way
  */
 function sendStoredBlock(node: Node, link: Link, getsParts: bool): void {
   const since = link.behindSince;
@@ -98,6 +105,7 @@ function sendStoredBlock(node: Node, link: Link, getsParts: bool): void {
   const bytes = settings.blockBytes + VOTE_BYTES * settings.validators;
   node.send.stored(link, { height: link.height }, { bytes, after: flushTicks() });
 }
+/** The message does not carry the block's content, so the node reads it from the simulation's record of decisions. */
 export function onStored(node: Node, m: Stored): void {
   if (m.height == node.height) decide(node, world.heights[m.height].content);
   else countRedundant();

@@ -1,7 +1,9 @@
 /**
- * Tracks each peer's consensus state (consensus/reactor.go). Nodes announce their height, round and votes in notices,
- * to avoid duplicates. Two loops per peer, for data and for votes, send whatever the peer lacks and otherwise sleep.
- * Messages are buffered until the connection's next flush.
+ * Tracks each peer's consensus state (consensus/reactor.go), in the fields of the link to it.
+ * - A node tells its peers its height, round, block parts and votes in a notice (the message `state`), so that they do
+ *   not send it what it already has.
+ * - Two loops per link, for block data and for votes, send whatever the peer lacks and otherwise sleep.
+ * - A connection buffers messages, and sends ("flushes") them after `flushWait`.
  */
 import { drawWhole } from "../../../../assembly/internal";
 import { isGone } from "../../shared/steps/reach";
@@ -10,8 +12,8 @@ import { Broken, Link, Node, State, VoteSet, Voters, c, settings, sizes, ticks }
 /** The bytes that each newly announced vote adds to a notice (a HasVote message). */
 const HAS_VOTE_BYTES = 15;
 /** Random streams for the start times of the two loops. */
-const DATA_PHASE = 2;
-const VOTE_PHASE = 3;
+const DATA_START_STREAM = 2;
+const VOTE_START_STREAM = 3;
 
 export function sleepTicks(): u32 {
   return sizes.sleepTicks;
@@ -20,36 +22,52 @@ export function flushTicks(): u32 {
   return ticks(settings.flushWait);
 }
 
+/** Starts both loops of each link, at random times within one sleep. Each pass of a loop is a timer. */
 export function startLoops(node: Node): void {
   for (const link of node.links) {
-    node.inTicks.dataTurn(1 + drawWhole(c, DATA_PHASE, link, sleepTicks()), { over: link });
-    node.inTicks.voteTurn(1 + drawWhole(c, VOTE_PHASE, link, sleepTicks()), { over: link });
+    node.inTicks.dataTurn(1 + drawWhole(c, DATA_START_STREAM, link, sleepTicks()), { over: link });
+    node.inTicks.voteTurn(1 + drawWhole(c, VOTE_START_STREAM, link, sleepTicks()), { over: link });
   }
 }
 
-/** One word of the set of all validators that have voted, for any value. */
+/**
+ * A VoteSet has three bit sets of validators: those that voted for the proposed `block`, for `nothing`, and for an
+ * `other` block. This returns one 32-bit word of their union.
+ */
 export function votersIn(votes: VoteSet, word: u32): u32 {
   return votes.block.words[word] | votes.nothing.words[word] | votes.other.words[word];
 }
+/** Adds to `voters` every validator that has a vote in `votes`. */
 export function addVoters(voters: Voters, votes: VoteSet): void {
   for (let word = 0; word < voters.words.length; word++) voters.words[word] |= votersIn(votes, word);
 }
 
 // --- Notices
 
-/** The node's state has changed, and its peers get a notice at the next flush. */
+/**
+ * Schedules a notice to all peers for the next flush, because the node's state has changed.
+ * @param newVotes the number of votes that the node has gained; it affects only the size of the notice
+ */
 export function announce(node: Node, newVotes: u32): void {
   node.newVotes += newVotes;
   if (!node.isFlushing) node.inTicks.flush(Math.max(1, flushTicks()));
   node.isFlushing = true;
 }
 export function onFlush(node: Node): void {
-  if (node.isUp) for (const link of node.links) sendState(node, link, node.newVotes * HAS_VOTE_BYTES, false);
+  if (node.isUp) {
+    for (const link of node.links) sendState(node, link, node.newVotes * HAS_VOTE_BYTES, /* isFirst */ false);
+  }
   node.isFlushing = false;
   node.newVotes = 0;
 }
+/**
+ * Sends a notice.
+ * @param bytes its size beyond the fixed part
+ * @param isFirst whether it opens a new connection
+ */
 function sendState(node: Node, link: Link, bytes: u32, isFirst: bool): void {
   const state = node.send.state(link, { height: node.height, round: node.round, isFirst, parts: node.parts }, { bytes });
+  // A send returns the message, which is then filled in place, or null if the message is lost.
   if (state == null) return;
   for (let word = 0; word < state.prevotes.words.length; word++) {
     state.prevotes.words[word] = votersIn(node.prevotes, word);
@@ -58,7 +76,7 @@ function sendState(node: Node, link: Link, bytes: u32, isFirst: bool): void {
 }
 export function onState(node: Node, m: State): void {
   const link = m.link;
-  if (m.isFirst) reconnect(node, link, false);
+  if (m.isFirst) reconnect(node, link, /* isFirst */ false);
   movePeer(link, m.height, m.round);
   if (settings.partNotices) link.parts.addAll(m.parts);
   link.prevotes.addAll(m.prevotes);
@@ -82,12 +100,13 @@ function resetPeer(link: Link, height: u32, round: u32): void {
 // --- Connections
 
 /**
- * Whether the link is usable. It breaks while either end is down or cut off. The first call after it recovers only
- * reconnects, and returns false.
+ * Updates the state of a link's connection, and returns whether the node can send over it.
+ * - While either end is down or cut off by a partition, the link is marked as broken.
+ * - The first call after that reconnects, but still returns false.
  */
 export function isConnected(node: Node, link: Link): bool {
   if (!node.isUp || isGone(c, node, link.peer)) link.isBroken = true;
-  else if (link.isBroken) reconnect(node, link, true);
+  else if (link.isBroken) reconnect(node, link, /* isFirst */ true);
   else return true;
   return false;
 }
@@ -101,6 +120,6 @@ export function onBroken(node: Node, m: Broken): void {
  */
 function reconnect(node: Node, link: Link, isFirst: bool): void {
   link.isBroken = false;
-  resetPeer(link, 0, 0);
-  sendState(node, link, 0, isFirst);
+  resetPeer(link, /* height */ 0, /* round */ 0);
+  sendState(node, link, /* bytes */ 0, isFirst);
 }
