@@ -3,13 +3,18 @@
  * (resends.ts). New messages then wait at the sender, and leave together once an acknowledgement arrives. If none
  * arrives in time, the connection breaks and they are lost.
  *
- * A connection's stall record (layout/network.ts) holds these ticks:
- * - STALL_FROM and RESUME: the start and end of the latest stall. RESUME is 0 until a segment has needed recovery.
- * - BREAKS_AT: when that stall breaks the connection, or 0 if it does not.
- * - FLUSH: when the waiting messages, WAITING_SIZE bytes in all, begin to leave.
- * - INTERRUPTED_UNTIL: when a message that a partition ("cut") stopped halfway goes on (interruptions.ts). With the
- *   flag NEVER_COMPLETE, it is when the connection breaks instead. The mask DUE_TICK removes the flag.
- * The connection itself has USED, its last tick with data, and REACH, when its last delayed message reaches the peer.
+ * The whole "recovery" of a lost segment is computed when it is first sent, so the stall may lie in the future.
+ * Each connection has a stall record, which holds the ticks of its latest stall:
+ *
+ *     a segment is lost     STALL_FROM                           RESUME
+ *     ------x-------------------|---------------------------------|--------------------------->
+ *             messages leave          new messages are queued       the queue drains
+ *
+ * - RESUME is 0 until a segment has needed recovery.
+ * - BREAKS_AT is the tick at which the stall breaks the connection, or 0 if it does not.
+ * - FLUSH is the tick at which the queue begins to drain, and WAITING_SIZE is the queue's length in bytes.
+ *
+ * Connections have stall records only if the context's RECOVERS is set: when loss or partitions ("cuts") affect them.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { div32, getU32, setU32, toF64, toU32 } from "../../memory";
@@ -36,7 +41,7 @@ const SEGMENTS_AFTER_TIMEOUT: f64 = 2.0;
 /** Both ends of an empty stall. It is not 0, so it marks a connection that has recovered a segment. */
 const EMPTY_STALL: u32 = 1;
 
-/** Address of a connection's stall record. It exists only when loss or cuts affect connections. */
+/** Address of a connection's stall record, which forms the connection's last words. */
 export function stallOf(c: u32, connection: u32): u32 {
   return connection + getU32(c, CONNECTION_BYTES) - (STALL_WORDS << 2);
 }
@@ -50,7 +55,8 @@ export function hasRecovered(c: u32, connection: u32): bool {
 }
 
 /**
- * true when the connection has lost a segment, also in the middle of a large message.
+ * true when the connection has lost any segment. A loss in the middle of a large message needs no recovery here, and
+ * only leaves a smaller window in SHRUNK_WINDOW.
  * @param connection may be 0
  */
 export function hasLost(c: u32, connection: u32): bool {
@@ -73,6 +79,7 @@ export function stalledUntil(c: u32, from: u32, to: u32): u32 {
   return getU32(stall, willBreak(stall) ? BREAKS_AT : RESUME);
 }
 
+/** Clears the stall, and the arrival ticks of the first (REACH) and last (DUE) byte that later messages wait for. */
 function resetConnection(c: u32, connection: u32): void {
   clearShort(stallOf(c, connection), STALL_WORDS << 2);
   setU32(connection, REACH, 0);
@@ -82,26 +89,28 @@ function resetConnection(c: u32, connection: u32): void {
 /**
  * Hands a message to its connection, and computes its final transmission: the one that gets through, after any stall
  * and resends. Call it before noteUse, which overwrites the time of the previous message.
- * @param word random; it decides the first transmission of the last segment of the message
- * @returns the tick at which the message leaves for the last time; or NO_TICK when it is lost, and LEAVING_BREAK is set
+ * @param word a random u32 that decides whether the message's last segment is lost when it is first sent
+ * @returns the tick at which the message leaves for the last time; or NO_TICK when it is lost (see loseWaiting)
  */
 export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size: f64, roundTrip: u32, word: u32): u32 {
   const now = getU32(c, TICK);
   const stall = stallOf(c, connection);
-  // A recovery is under way until the stall has ended and the messages that it delayed have reached the peer.
+  // A recovery is under way until the stall has ended and the last delayed message has reached the peer (at REACH).
   const isRecovering = getU32(stall, RESUME) > now || (getU32(stall, RESUME) != 0 && getU32(connection, REACH) > now);
   const lastUsed = getU32(connection, USED) < now ? getU32(connection, USED) : now;
   // A node that has restarted has new connections.
   if ((isRecovering || isInterrupted(c, stall)) && wasDown(c, from, lastUsed)) resetConnection(c, connection);
+  // reachableFrom is the first tick at which no cut separates the nodes. If that is not now, the cut has begun.
   if (isInterrupted(c, stall) && reachableFrom(c, from, to, now) != now) stallBehindInterrupted(c, from, to, stall);
+  // The tick of the message's first transmission.
   let tick = now;
   // Messages are already waiting for the end of a stall: queue behind them.
   if (now < getU32(stall, FLUSH)) {
     const bytesAhead = toF64(getU32(stall, WAITING_SIZE));
     tick = joinWaiting(c, from, stall, size, roundTrip);
-    // joinWaiting has added this message to WAITING_SIZE. If the queue still ends in the same segment, the message
-    // shares that segment's fate, and needs no loss decision of its own.
-    if (toU32(bytesAhead / SEGMENT_BYTES) == toU32(toF64(getU32(stall, WAITING_SIZE)) / SEGMENT_BYTES)) return tick;
+    const bytesWithMessage: f64 = toF64(getU32(stall, WAITING_SIZE));
+    // If the queue still ends in the same segment, the message shares that segment's fate, and needs no loss decision.
+    if (toU32(bytesAhead / SEGMENT_BYTES) == toU32(bytesWithMessage / SEGMENT_BYTES)) return tick;
   }
   // The message would leave during a stall: it starts a new queue, or is lost if the connection will break.
   if (tick < getU32(stall, RESUME) && (tick >= getU32(stall, STALL_FROM) || isBlockedAt(c, from, to, tick))) {
@@ -110,14 +119,16 @@ export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size:
   }
   const fate = fateOf(c, from, to, tick, roundTrip >>> 1, word);
   if (fate == ACKED) return tick;
-  // The segment or its acknowledgement is lost. `gap` is the time since the previous message; NO_TICK for the first.
-  const gap = getU32(connection, WINDOW) == 0 ? NO_TICK : now - lastUsed;
+  // The segment or its acknowledgement is lost. Later messages can reveal that, so the recovery depends on the gap
+  // between messages. A connection gets its WINDOW with its first message, for which the gap counts as infinite.
+  const isFirstMessage: bool = getU32(connection, WINDOW) == 0;
+  const gap = isFirstMessage ? NO_TICK : now - lastUsed;
   const recovery = recover(c, from, to, tick, fate, roundTrip, gap, firstTimeout(c, stall, tick, roundTrip, gap));
-  const hasStalled = noteStall(c, from, to, stall, tick, roundTrip, recovery);
-  const leaves = getU32(recovery, GETS_THROUGH);
-  if (leaves == NO_TICK) return loseWaiting(c, stall, roundTrip);
+  const setsStallEnd = noteStall(c, from, to, stall, tick, roundTrip, recovery);
+  const getsThroughAt = getU32(recovery, GETS_THROUGH);
+  if (getsThroughAt == NO_TICK) return loseWaiting(c, stall, roundTrip);
   // One case remains special: a cut drops a message of several segments, and stalls the connection.
-  if (!hasStalled || size <= SEGMENT_BYTES || !isBlockedAt(c, from, to, tick)) return leaves;
+  if (!setsStallEnd || size <= SEGMENT_BYTES || !isBlockedAt(c, from, to, tick)) return getsThroughAt;
   // In that case a timeout resends one segment, and the others follow when it is acknowledged.
   return willBreak(stall) ? loseWaiting(c, stall, roundTrip) : startWaiting(c, from, stall, size - SEGMENT_BYTES, roundTrip);
 }
@@ -129,6 +140,7 @@ export function lastDeparture(c: u32, from: u32, to: u32, connection: u32, size:
 function stallBehindInterrupted(c: u32, from: u32, to: u32, stall: u32): void {
   const now = getU32(c, TICK);
   const until = getU32(stall, INTERRUPTED_UNTIL) & DUE_TICK;
+  // The flag NEVER_COMPLETE, the word's top bit, says that the connection breaks at `until` instead of resuming.
   const breaks = getU32(stall, INTERRUPTED_UNTIL) >= NEVER_COMPLETE;
   // Keep a current stall that breaks the connection, or that lasts at least as long.
   if (willBreak(stall) && getU32(stall, RESUME) > now) return;
@@ -139,6 +151,10 @@ function stallBehindInterrupted(c: u32, from: u32, to: u32, stall: u32): void {
   setU32(stall, ROUND_TRIP_EXCESS, 0);
   setU32(stall, FLUSH, 0);
 }
+/**
+ * true when a cut stops an earlier message halfway, and that message has yet to resume. interruptions.ts stores the
+ * tick at which it resumes in INTERRUPTED_UNTIL, in the bits DUE_TICK.
+ */
 function isInterrupted(c: u32, stall: u32): bool {
   return (getU32(stall, INTERRUPTED_UNTIL) & DUE_TICK) > getU32(c, TICK);
 }
@@ -148,26 +164,33 @@ function willBreak(stall: u32): bool {
 }
 
 /**
- * The first retransmission timeout of a recovery. The sender samples the round-trip time from segments that it sent
- * only once, so one that is acknowledged after a stall gives a far too long sample. The resulting variance replaces the
- * usual 200 ms margin, and decays with each later sample (RFC 6298, 2.3).
+ * The first retransmission timeout of a recovery. Usually it is the round trip plus 200 ms, but an earlier stall makes
+ * it longer. A segment that was acknowledged only after that stall gave the sender a measurement of the round trip that
+ * was ROUND_TRIP_EXCESS ticks too long. By RFC 6298, 2.3, the timeout is then
+ *
+ *     roundTrip + excess / 8 + max(excess, 200 ms)
+ *
+ * Each later measurement shrinks the excess by 1/8. There is one per round trip, or one per `gap` if that is longer.
  */
 function firstTimeout(c: u32, stall: u32, tick: u32, roundTrip: u32, gap: u32): u32 {
   const usualTimeout = timeoutTicks(c, roundTrip);
   let excess = tick < getU32(stall, RESUME) ? 0 : getU32(stall, ROUND_TRIP_EXCESS);
   let measurementsSince = excess == 0 ? 0 : div32(tick - getU32(stall, RESUME), gap > roundTrip ? gap : roundTrip);
   for (; measurementsSince != 0 && excess >>> SMOOTHING_SHIFT != 0; measurementsSince--) excess -= excess >>> SMOOTHING_SHIFT;
-  return (excess >>> SMOOTHING_SHIFT) + (roundTrip + excess > usualTimeout ? roundTrip + excess : usualTimeout);
+  const roundTripWithMargin: u32 = roundTrip + excess > usualTimeout ? roundTrip + excess : usualTimeout;
+  return (excess >>> SMOOTHING_SHIFT) + roundTripWithMargin;
 }
 
 /**
  * Merges a recovery that began at `start` into the connection's stall record: first the stall's start, then its end.
+ * The record may already hold a "pending" stall: one from an earlier loss that has not ended by `start`.
  * @param recovery the result of `recover`: ticks, each of which is NO_TICK if its event never happens
  * @returns true when this recovery sets the end of the stall
  */
 function noteStall(c: u32, from: u32, to: u32, stall: u32, start: u32, roundTrip: u32, recovery: u32): bool {
   const stallStart = getU32(recovery, STOPS_SENDING);
   const acknowledgedAt = getU32(recovery, ACKNOWLEDGED);
+  // The send tick of the segment that gives the too long measurement of the round trip (see firstTimeout).
   const timedSegmentAt = getU32(recovery, TIMED_SEGMENT);
   const breaksAt: u32 = acknowledgedAt == NO_TICK ? start + getU32(c, BREAK_TICKS) : 0;
   // Mark the connection for hasRecovered, even if this recovery causes no stall.
@@ -188,13 +211,14 @@ function noteStall(c: u32, from: u32, to: u32, stall: u32, start: u32, roundTrip
   setU32(stall, BREAKS_AT, breaksAt);
   setU32(stall, ROUND_TRIP_EXCESS,
     acknowledgedAt == NO_TICK || timedSegmentAt == NO_TICK ? 0 : acknowledgedAt - timedSegmentAt - roundTrip);
+  // The sender's LATE_UNTIL is the latest tick until which any of its connections delays messages.
   if (resume > getU32(trafficOf(c, from), LATE_UNTIL)) setU32(trafficOf(c, from), LATE_UNTIL, resume);
   return true;
 }
 
 /**
- * Drops the message and all messages queued behind it. The sender finds out when the connection breaks. After
- * that, a new connection fails within one timeout.
+ * Drops the message and all messages queued behind it, and returns NO_TICK. It sets the context's LEAVING_BREAK to the
+ * ticks until the sender finds out: when the connection breaks, or after one timeout if it has broken already.
  */
 function loseWaiting(c: u32, stall: u32, roundTrip: u32): u32 {
   const now = getU32(c, TICK);

@@ -1,8 +1,15 @@
 /**
- * Parks messages and timers for paused nodes, and on a round clock also messages that wait for a partition to end.
- * Each shard keeps one list in arrival order. When a pause ends, the shard reads this list before its inbox, so new
- * messages cannot overtake parked ones. The list's LIST_NOTE holds the earliest tick at which a wait ends.
- * While the inbox is only previewed (INBOX_PREVIEW), the list is read but neither cleared nor freed.
+ * Keeps ("parks") messages and timers for paused nodes, and on a round clock also messages that wait for a partition to
+ * end. Each shard parks them in one list, in arrival order. When a wait ends, the shard reads this list before its
+ * inbox, so new messages cannot overtake parked ones. The list is a chain of fixed-size chunks from the worker's pool:
+ *
+ *     LIST_FIRST -> [ header | message | message ] -> [ header | message | unused ]
+ *                                                                        ^ LIST_FREE
+ *
+ * LIST_FIRST is 0 while the list is empty. Its spare word LIST_NOTE holds the earliest tick at which a wait ends.
+ *
+ * The engine may "preview" an inbox: read it once in advance without consuming it. While the context's INBOX_PREVIEW is
+ * set, the list is therefore neither cleared nor freed.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, setU32 } from "../../memory";
@@ -12,18 +19,23 @@ import {
 import { CHUNK_HEADER_BYTES, CHUNK_NEXT, LIST_FIRST, LIST_FREE, LIST_NOTE } from "../layout/wheel";
 import { append, clearList, giveBack } from "../messages/wheel";
 
+/** Address of this shard's list. The words of a list take 16 bytes. */
 function parkedList(c: u32): u32 {
   return getU32(c, PARKED_AT) + (getU32(c, SHARD) << 4);
 }
 
-/** Memory for a message that waits until a tick, for a node of this shard; 0 when the pool is full. */
+/** Appends space for a message that waits until the tick `until`. Returns its address, or 0 if no chunk is left. */
 export function placeParked(c: u32, until: u32): u32 {
   const list = parkedList(c);
   if (getU32(list, LIST_FIRST) == 0 || until < getU32(list, LIST_NOTE)) setU32(list, LIST_NOTE, until);
   return append(c, list, getU32(c, MESSAGE_BYTES));
 }
 
-/** Opens the shard's list when a pause is over. Messages whose nodes are still paused then form a new list. */
+/**
+ * Starts to read the shard's list, if the earliest wait is over. The reader's position is in the context: PARKED_CHUNK
+ * is the next chunk, and PARKED_LAST the end of the last message. The list itself is emptied, so that the reader can
+ * park again the messages that must still wait.
+ */
 export function openParked(c: u32): void {
   const list = parkedList(c);
   if (getU32(list, LIST_FIRST) == 0 || getU32(c, TICK) < getU32(list, LIST_NOTE)) return;
@@ -33,17 +45,19 @@ export function openParked(c: u32): void {
 }
 
 /**
- * Makes the next chunk of the open list the run of messages to read.
- * @returns its first message
+ * Advances the reader to the next chunk, and frees the previous one. Call it only while PARKED_CHUNK is not 0.
+ * @returns the address of the chunk's first message. Its messages end at the context's INBOX_END.
  */
 export function nextParked(c: u32): u32 {
-  // The chunk that was read last, which is freed below; 0 if there is none to free.
-  const read = getU32(c, INBOX_READ);
+  // INBOX_READ remembers a chunk while it is read, so that it can be freed afterwards; 0 if there is none to free.
+  const finishedChunk = getU32(c, INBOX_READ);
   const chunk = getU32(c, PARKED_CHUNK);
   const next = getU32(chunk, CHUNK_NEXT);
-  if (read != 0) giveBack(c, read, read);
+  if (finishedChunk != 0) giveBack(c, finishedChunk, finishedChunk);
   setU32(c, INBOX_READ, getU32(c, INBOX_PREVIEW) == 0 ? chunk : 0);
   setU32(c, PARKED_CHUNK, next);
-  setU32(c, INBOX_END, next == 0 ? getU32(c, PARKED_LAST) : chunk + getU32(c, CHUNK_BYTES));
+  // Every chunk but the last is full.
+  const isLastChunk: bool = next == 0;
+  setU32(c, INBOX_END, isLastChunk ? getU32(c, PARKED_LAST) : chunk + getU32(c, CHUNK_BYTES));
   return chunk + CHUNK_HEADER_BYTES;
 }

@@ -1,7 +1,8 @@
 /**
- * Messages and timers for nodes that are user programs. The host runs the programs and stores the message
- * contents; see src/simulator/programs. A message refers to its contents by a handle, which stays the same if the
- * message returns undelivered.
+ * Messages and timers for nodes that are user programs. The host (src/simulator/programs) runs the programs and stores
+ * the contents of their messages. The engine only carries a "packet", which has the contents' length and a numeric
+ * handle for them. The handle stays the same if the packet returns undelivered. The flag COPY makes a packet count as
+ * data, rather than as control traffic.
  * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { addF64, getF64, getU32, setU32, toF64 } from "../../memory";
@@ -23,13 +24,16 @@ import { hops, receiveRumor } from "../rumor/infection";
 
 /** Linux sizes a send buffer for twice the bytes in flight. */
 const WINDOW_ROUND_TRIPS: f64 = 2.0;
-/** One stream fills this share of a link's queue, so datagrams beside a few streams are not dropped. */
+/** One stream may fill this share of a link's queue, so that a few streams still leave room for datagrams. */
 const QUEUE_SHARE: f64 = 0.25;
+/** A packet does not use the payload word of a message. */
+const NO_PAYLOAD: u32 = 0;
 
 /** Sends a datagram, which the network may lose. */
 export function sendPacket(c: u32, from: u32, to: u32, handle: u32, bytes: u32): void {
   const latency = latencyOf(c, from, to, PACKET, NO_EDGE);
-  writePacket(postOne(c, from, to, PACKET | COPY, 0, bytes, NO_LINK, latency), handle, bytes);
+  const m: u32 = postOne(c, from, to, PACKET | COPY, NO_PAYLOAD, bytes, NO_LINK, latency);
+  writePacket(m, handle, bytes);
 }
 
 /**
@@ -44,22 +48,31 @@ export function sendOnStream(c: u32, from: u32, to: u32, handle: u32, bytes: u32
   const latency = latencyOf(c, from, to, kind, NO_EDGE);
   // `leave` applies the sender's network rules and returns the delay, or DROPPED. `enter` then creates the message.
   const ticks = leave(c, from, to, kind, bytes, NO_LINK, latency);
+  // DROPPED is the largest u32, so it survives this maximum.
   const ticksInOrder = ticks < earlierBytesTicks ? earlierBytesTicks : ticks;
-  writePacket(enter(c, from, to, kind, 0, bytes, NO_LINK, latency, ticksInOrder), handle, bytes);
+  const m: u32 = enter(c, from, to, kind, NO_PAYLOAD, bytes, NO_LINK, latency, ticksInOrder);
+  writePacket(m, handle, bytes);
   return ticks == DROPPED ? earlierBytesTicks : ticksInOrder;
 }
 
-/** The bytes in flight that keep the slower link of a stream busy. Called while links have rates. */
+/**
+ * The bytes that a stream may have in flight: what the slower of the sender's uplink and the receiver's downlink
+ * carries in two round trips, plus the stream's share of the queue. Call it only if one of them has a rate limit.
+ */
 export function streamWindow(c: u32, from: u32, to: u32): f64 {
   const upTicksPerByte: f64 = getU32(c, UPLINK_AT) == 0 ? 0.0 : uplinkTicks(c, from, 1.0);
   const downTicksPerByte: f64 = getU32(c, DOWNLINK_AT) == 0 ? 0.0 : downlinkTicks(c, to, 1.0);
-  const slow: u32 = getU32(c, SLOW_NOW) == 0 ? 0 : slowTicks(c, from, to);
-  const roundTrip = toF64((latencyOf(c, from, to, IN_ORDER, NO_EDGE) + slow) << 1);
-  const ticks = WINDOW_ROUND_TRIPS * roundTrip + QUEUE_SHARE * getF64(getU32(c, BANDWIDTH_AT), LONGEST_WAIT);
+  const slowNodeTicks: u32 = getU32(c, SLOW_NOW) == 0 ? 0 : slowTicks(c, from, to);
+  const roundTrip = toF64((latencyOf(c, from, to, IN_ORDER, NO_EDGE) + slowNodeTicks) << 1);
+  const fullQueueTicks: f64 = getF64(getU32(c, BANDWIDTH_AT), LONGEST_WAIT);
+  const ticks = WINDOW_ROUND_TRIPS * roundTrip + QUEUE_SHARE * fullQueueTicks;
   return ticks / (upTicksPerByte > downTicksPerByte ? upTicksPerByte : downTicksPerByte);
 }
 
-/** Adds headers and acknowledgements of a stream to the traffic. They take no time: rates leave a share for them. */
+/**
+ * Adds a stream's headers and acknowledgements to the byte totals: those sent, those that left their sender, and, if
+ * there are data centres, those between zones. They add no delay, because link rates already reserve a share for them.
+ */
 export function countHeaders(c: u32, from: u32, to: u32, bytes: u32): void {
   countBytes(c, toF64(bytes));
   addF64(c, BYTES_LEFT, toF64(bytes));
@@ -79,8 +92,9 @@ export function countTaken(c: u32): void {
 }
 
 /**
- * Sets a timer of any length. A timer longer than WAIT_MAX is set again for the remaining ticks.
- * @param life identifies the node's current incarnation; it is stored in the timer
+ * Sets a timer of any length. A timer is a message from the node to itself, and a message can wait at most WAIT_MAX
+ * ticks. Any remaining ticks go into ALARM_LEFT, and the host sets another timer for them when this one fires.
+ * @param life identifies the node's current incarnation, so that a timer from before a restart can be ignored
  */
 export function setAlarm(c: u32, node: u32, kind: u32, id: u32, ticks: u32, life: u32): void {
   const delay = ticks < WAIT_MAX ? ticks : WAIT_MAX;
@@ -92,6 +106,8 @@ export function setAlarm(c: u32, node: u32, kind: u32, id: u32, ticks: u32, life
 
 /** The program of a node reports that it has the rumor, which it got from `from`. */
 export function noteInformed(c: u32, node: u32, from: u32): void {
-  // receiveRumor counts an arrival, and countTaken has counted the packet already.
-  if (receiveRumor(c, node, from == node ? 0 : hops(c, from)) == 1) addArrived(c, ARRIVED, -1.0);
+  const hopsOfSender: u32 = from == node ? 0 : hops(c, from);
+  const isNewlyInformed: bool = receiveRumor(c, node, hopsOfSender) == 1;
+  // receiveRumor has then counted an arrival. Take that back, because countTaken has counted the same packet.
+  if (isNewlyInformed) addArrived(c, ARRIVED, -1.0);
 }
