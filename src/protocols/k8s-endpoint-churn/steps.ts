@@ -4,7 +4,8 @@
  * - In Kubernetes and Consul it reports to a server, which informs its watchers (steps/hub.ts).
  * - With gossip every node passes the change on (steps/gossip.ts).
  * The servers are called hubs, and have the lowest ids. `node.heard` holds the changes that a node has received, and
- * `node.followed` those that its proxy has applied.
+ * `node.followed` those that its proxy has applied. `shard.changes` is the schedule of all changes, and
+ * `shard.happened` holds those that have really taken place.
  */
 import { isCut, isDownNow, isDue, trackedIndex } from "../../../assembly/internal";
 import {
@@ -17,7 +18,10 @@ import { sampleChanges, noteTruth } from "./steps/truth";
 export { onList, onReport, onShare } from "./steps/hub";
 export { measure } from "./steps/measure";
 
-/** Ids for `isDue`, which gives each kind of infrequent action its own time offset at each node. */
+/**
+ * `isDue(c, node, n, id)` is true in one of every n periods. Which one is random, but fixed for a node and an id, so
+ * each kind of action has its own id. `c` is the engine's context.
+ */
 const SYNC_PHASE = 40;
 const REPORT_PHASE = 41;
 const SERVER_UP_PHASE = 43;
@@ -26,11 +30,14 @@ const SERVER_UP_PHASE = 43;
 export function onTurn(node: Node): void {
   const isGossip = settings.mode == Mode.gossip;
   const isHub = !isGossip && node < settings.hubs;
-  // Missed periods mean an outage, in which the watch was lost.
-  const isBack = now + 1 - node.afterLastTurn > 2.5 * period;
+  // `afterLastTurn` is the tick after the previous turn. A node that has missed turns was in an outage.
+  const ticksSinceLastTurn = now + 1 - node.afterLastTurn;
+  const isBack = ticksSinceLastTurn > 2.5 * period;
   node.afterLastTurn = now + 1;
   if (isBack && !isHub) reconnect(node);
-  if (!isGossip || isDue(c, node, shard.syncPeriods, SYNC_PHASE)) node.followed.copy(node.heard);
+  // Without gossip, the period is the proxy's own interval, so it updates in every turn.
+  const isProxyUpdateDue = !isGossip || isDue(c, node, shard.syncPeriods, SYNC_PHASE);
+  if (isProxyUpdateDue) node.followed.copy(node.heard);
   if (isGossip) gossip(node);
   else if (!isHub && isReportDue(node)) report(node);
 }
@@ -55,8 +62,8 @@ function isOwnChange(node: Node, change: u32): bool {
 }
 
 /**
- * Whether a lease renewal (Kubernetes) or agent sync (Consul) is due. A failed report is retried soon after the server
- * rejoins (Consul's client_serf.go, nodeJoin).
+ * Whether the node's periodic report is due. In Kubernetes this renews its lease, which shows that it is alive. In
+ * Consul it is the agent's sync. A failed report is retried soon after the hub is back (client_serf.go, nodeJoin).
  */
 function isReportDue(node: Node): bool {
   if (isDue(c, node, shard.reportPeriods, REPORT_PHASE)) return true;
@@ -66,6 +73,7 @@ function isReportDue(node: Node): bool {
 /** Reports the node's changed endpoints. */
 function report(node: Node): void {
   node.hasReportFailed = !canReport(node);
+  // A send returns the message, whose set is then filled in place, or null if the message is lost.
   const m = node.send.report(reportHub(node), {});
   if (m == null) return;
   m.changes.clear();
@@ -77,6 +85,7 @@ function report(node: Node): void {
  * crashes are measured) report to the first hub, which keeps their leases.
  */
 function reportHub(node: Node): Node {
+  // `settings.subjects` is the number of tracked nodes. `trackedIndex` returns that number for any other node.
   const hasLease = settings.mode == Mode.watch && trackedIndex(c, settings.subjects, node) < settings.subjects;
   return nodes[hasLease ? 0 : node % settings.hubs];
 }
@@ -84,6 +93,8 @@ function canReport(node: Node): bool {
   const hub = reportHub(node);
   return isDownNow(c, hub) == 0 && !isCut(c, node, hub);
 }
+
+// --- Messages. `learn` and `learnAll` add to `node.heard`, and return whether anything was new.
 
 export function onEvent(node: Node, m: Event): void {
   if (!learn(node, m.change)) countRedundant();

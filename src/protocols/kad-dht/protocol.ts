@@ -1,4 +1,8 @@
-/** A distributed hash table after Kademlia; its steps are in steps.ts. */
+/**
+ * A distributed hash table after Kademlia; its steps are in steps.ts. A node's routing table holds "contacts", grouped
+ * into "buckets" by the length of the prefix that their ids share with its own. A lookup queries ever nearer nodes
+ * until it has found those nearest to a target id. "Upkeep" is the traffic that keeps the tables fresh.
+ */
 import { defineProtocol } from "../define.js";
 import type { Measures, ParameterSpec } from "../protocol.js";
 import { choice, onOff, real, whole } from "../shared/parameters.js";
@@ -22,6 +26,7 @@ const REST_MS = 30_000;
 
 type ParameterValues = Readonly<Record<string, number>>;
 
+/** Each triple is [default, minimum, maximum]. The default of a `choice` is an index into its options. */
 const parameters = {
   lookups: whole("number of measured lookups", [1000, 1, 10_000_000], "lookups"),
   interval: real("time between lookup starts", [50, 0.01, 3_600_000], "ms"),
@@ -82,9 +87,14 @@ const parameters = {
   expiryMs: whole("how long a node keeps a record", [2_700_000, 10_000, 1_000_000_000], "ms"),
 } satisfies Record<string, ParameterSpec>;
 
+/** Names of the counters of the lookups that succeeded after 1, 2, … hops. */
 const hopCells = Array.from({ length: HOPS }, (_, hop) => `hops${hop + 1}` as const);
 
-/** `observers` counts the live nodes, and `contacts` their routing table entries. state.ts explains the SUMS. */
+/**
+ * `observers` counts the live nodes, and `contacts` their routing table entries. The SUMS are totals over the measured
+ * lookups, such as those that have `finished`, those that `found` their target, and their `silent` (unanswered)
+ * queries. Below, `counters.share(a, b)` and `counters.mean(a, b)` both divide counter a by counter b.
+ */
 const counters = new Counters({
   names: ["observers", "contacts", ...SUMS, ...hopCells, "upkeepBytes", "elapsedMs"],
   maxima: ["elapsedMs"],
@@ -178,6 +188,7 @@ export default defineProtocol({
   follows: "libtorrent 2.0, bittorrent-dht 11, go-libp2p-kad-dht of 2026",
   parameters,
   clocks: ["event"],
+  // A trial always lasts `length` periods, even if some of them have no messages (`rests`).
   endless: true,
   length: (given) => {
     const { after, lookups, interval } = given;
@@ -203,7 +214,9 @@ export default defineProtocol({
   model,
   // 2^22 - 1 ticks. A longer wait, such as for a node that comes back after days, takes several timers.
   timerTicks: () => 4_194_303,
+  // The order in memory of the model's state, with overrides. `digest` says whether a field enters the trial's digest.
   fields: (settings) => [
+    // Lazy tables take no memory.
     modelField("tables", isStored(settings) ? {} : { count: 0 }),
     ...["order", "starts", "rules", "lookups"].map((name) =>
       modelField(name, { shared: "by shard", digest: false }),

@@ -1,4 +1,14 @@
-/** The state and the messages of kad-dht. */
+/**
+ * The state and the messages of kad-dht, a Kademlia hash table. A node's routing table holds "contacts", grouped into
+ * "buckets" by the length of the prefix that their ids share with its own.
+ *
+ * Types are written as text:
+ *
+ *     T[n]      a list of n entries; n may be a parameter or one of the model's `sizes`
+ *     T?        may be null
+ *     T:5       takes five bits
+ *     T @2.20   is stored at bit 20 of the 32-bit word 2, so it can overlay another member
+ */
 import type { Model, SizeSettings } from "../model.js";
 import { f64s } from "../shared/measure.js";
 import { bucketCapacity } from "./steps/capacities.js";
@@ -19,31 +29,33 @@ type ParameterName =
 export const FEW_NODES = 0x20000;
 /** Longer paths count as this many hops. */
 export const HOPS = 12;
-/**
- * Totals over the measured lookups: those that ended, those that succeeded, the hops of these, queries, rounds of
- * queries, unanswered queries, and durations.
- */
+/** Totals over the measured lookups. */
 export const SUMS = [
-  "finished",
-  "found",
-  "hopSum",
+  "finished", // lookups that ended
+  "found", // lookups that succeeded
+  "hopSum", // the hops of the successful lookups
   "queries",
-  "rounds",
-  "silent",
-  "endMs",
+  "rounds", // rounds of queries
+  "silent", // unanswered queries
+  "endMs", // durations
 ] as const;
 /** Indexes of the choices `tables=lazy` and `upkeep=cycle`. */
 const LAZY = 1;
 const CYCLE = 4;
 
+/** Whether nodes store their routing tables. Lazy tables are computed on demand instead. */
 export const isStored = ({ parameters }: Settings): boolean => parameters.tables !== LAZY;
+/** A table has as many buckets as the number of nodes has binary digits. */
 const buckets = ({ nodes }: Settings): number => 32 - Math.clz32(nodes);
-/** The number of leading id bits that select a bin, chosen for two to four nodes per bin; see steps/ids.ts. */
+/**
+ * To find ids quickly, the model groups the nodes into "bins" by the leading bits of their ids. This is the number of
+ * those bits, chosen for two to four nodes per bin.
+ */
 const binBits = (settings: Settings): number => Math.max(0, buckets(settings) - 2);
 const inTicks = (name: ParameterName) => (settings: Settings) =>
   Math.round(settings.parameters[name] * settings.ticksPerMs);
 
-/** The number of contact slots in a routing table, over all buckets. */
+/** The number of contacts that a routing table can hold, over all buckets. */
 function places(settings: Settings): number {
   const { k, wideBuckets } = settings.parameters;
   const capacities = Array.from({ length: buckets(settings) }, (_, bucket) =>
@@ -52,12 +64,16 @@ function places(settings: Settings): number {
   return capacities.reduce((sum, capacity) => sum + capacity);
 }
 
-/** The most concurrent lookups of a shard. Stored tables need lookups for their maintenance. */
+/** The number of lookups that a shard can run at once. Each running lookup occupies one "slot". */
 function lookupSlots(settings: Settings): number {
   const { nodes, shards, parameters } = settings;
   const shardNodes = shards === 1 ? nodes : 2 ** Math.ceil(Math.log2(nodes / shards));
-  const forUpkeep = shardNodes >>> (parameters.upkeep === CYCLE ? 1 : 2);
-  return 64 + Math.min(parameters.lookups, 4096) + (isStored(settings) ? forUpkeep : 0);
+  const spare = 64;
+  const forMeasured = Math.min(parameters.lookups, 4096);
+  if (!isStored(settings)) return spare + forMeasured;
+  // Stored tables are maintained by further lookups.
+  const nodesPerUpkeepSlot = parameters.upkeep === CYCLE ? 2 : 4;
+  return spare + forMeasured + Math.floor(shardNodes / nodesPerUpkeepSlot);
 }
 
 /** A node's stored routing table; see steps/table.ts. */
@@ -65,7 +81,8 @@ const table = {
   contactCount: "u32",
   isJoining: "bool",
   contacts: "Contact[places]",
-  // When each contact was last heard from: the low byte of the time below FEW_NODES, otherwise the whole time.
+  // When each contact was last heard from, as a 16-bit timestamp. Only one of these lists has memory. Below FEW_NODES,
+  // `lowStamps` has the low byte, and the contact's `highStamp` the high byte. Otherwise `stamps` has all of it.
   lowStamps: "u8[lowStampCapacity]",
   stamps: "u16[stampCapacity]",
   // When each bucket last changed.
@@ -90,9 +107,13 @@ const tallies = {
   upkeepBytes: "f64",
 };
 /**
- * The members of a "mark", which identifies a lookup. They overlay one word: `mark` is the whole word, and the others
- * are its bits. The serial number is needed because a response may arrive after the lookup's slot was reused. The mark
- * is 0 once the lookup ends.
+ * The members of a "mark", which identifies a lookup in its queries and their answers. `mark` is a whole word, and the
+ * other members are its parts:
+ *
+ *     bits 0 to 19: slot | bits 20 to 30: serial | bit 31: isUsers
+ *
+ * The serial number is needed because an answer may arrive after the lookup's slot was reused. A lookup's mark is set
+ * to 0 when it ends.
  * @param word the index of that word in the record
  */
 const markAt = (word: number) => ({
@@ -107,6 +128,7 @@ export const model: Model<ParameterName> = {
   sizes: {
     buckets,
     binBits,
+    // One entry for each bin, and two more that sorting the nodes into bins needs.
     binStarts: (settings) => 2 ** binBits(settings) + 2,
     places,
     lowStampCapacity: (settings) => (settings.nodes < FEW_NODES ? places(settings) : 0),
@@ -121,10 +143,14 @@ export const model: Model<ParameterName> = {
   enums: {
     // A probe is a single query that checks whether a contact is up.
     Purpose: ["none", "measured", "refresh", "join", "probe", "store"],
+    // The state of a lookup's query to one node. It is `slow` after `slowMs`, and `silent` after `timeoutMs`.
     Fate: ["unasked", "asked", "slow", "answered", "silent"],
   },
   types: {
-    // One packed word. `shortPeer` and `highStamp` are used below FEW_NODES, and `longPeer` otherwise.
+    // All members overlay `word`, which is 0 where the table has no contact.
+    //   below FEW_NODES:  bits 0 to 16: shortPeer | bits 17 to 24: highStamp
+    //   otherwise:        bits 0 to 23: longPeer
+    //   always:           bits 25 to 29: failures | bit 30: isPinged | bit 31: hasAnswered
     Contact: {
       word: "u32",
       shortPeer: "Node?:17 @0",
@@ -166,6 +192,7 @@ export const model: Model<ParameterName> = {
   node: { tables: table, stored: "u32[records]" },
   shard: { rules: bookkeeping, lookups: "Lookups" },
   // `order` lists all nodes sorted by id, and `starts` has the index in it at which each bin begins.
+  // The first shard writes them, and all shards read them.
   firstShard: { order: "Node[nodes]", starts: "u32[binStarts]" },
   tallies: { tallies },
   scratch: {
@@ -180,6 +207,7 @@ export const model: Model<ParameterName> = {
     findNode: { mark: "u32", target: "u32", record: "u32?" },
     // Words 0 to 2 of a message are its header, so the mark is the first member here too.
     nodes: { ...markAt(3), size: "u8", hasRecord: "bool:1", nearest: "Node[k]" },
+    // These two have the same members as the messages that they name.
     getPeers: "findNode",
     peers: "nodes",
     announce: { record: "u32?" },
@@ -196,5 +224,6 @@ export const model: Model<ParameterName> = {
     // The retry of a measured lookup that found no free slot.
     again: { lookup: "u32" },
   },
+  // These timers also fire while their node is down.
   whileDown: ["lookupDue", "pingOver", "comes", "again"],
 };

@@ -3,7 +3,8 @@
  * - A lookup asks nearer and nearer nodes for the nodes that are nearest to a target (steps/lookup.ts).
  * - Nodes add the peers they hear from to their tables (steps/contacts.ts), and keep these fresh (steps/upkeep.ts).
  * - Lazy tables are not stored: their buckets are computed when they are needed (steps/buckets.ts).
- * This file starts the lookups that are measured, and the stores of records.
+ * This file starts the lookups that are measured, which are numbered from 0, and those that store records. A running
+ * lookup occupies one of its shard's limited "slots".
  */
 import { bornBy, bornTick } from "../../../assembly/internal";
 import { seededNode } from "../shared/steps/keyed-random";
@@ -24,9 +25,9 @@ export { onAnnounce } from "./steps/records";
 export { onComes } from "./steps/upkeep";
 
 /** Ids of independent random streams. */
-const ASKER: u32 = 0x80000004;
-const TARGET: u32 = 0x80000005;
-const STORER: u32 = 0x80000007;
+const ASKER_STREAM: u32 = 0x80000004;
+const TARGET_STREAM: u32 = 0x80000005;
+const STORER_STREAM: u32 = 0x80000007;
 /** Attempts to pick a node that is up. */
 const TRIES: u32 = 64;
 /** The time between the stores of two records. */
@@ -43,9 +44,12 @@ export function onAgain(node: Node, m: Again): void {
 /** Starts a measured lookup, or retries later if no slot is free. The wait counts towards its latency. */
 function beginLookup(node: Node, lookup: u32): void {
   const record = settings.records == 0 ? null : lookup % settings.records;
-  const target = record == null ? seeded.word(TARGET, 0, lookup) : keyOf(record);
-  const began = ticks(settings.after) + bornTick(lookup, exactTicks(settings.interval));
-  if (!lookUp(node, target, Purpose.measured, record, null, began)) node.inTicks.again(sizes.lostTicks, { lookup });
+  const target = record == null ? seeded.word(TARGET_STREAM, 0, lookup) : keyOf(record);
+  // `bornTick` is the time from the first lookup until this one is due.
+  const dueTick = ticks(settings.after) + bornTick(lookup, exactTicks(settings.interval));
+  const hasStarted = lookUp(node, target, Purpose.measured, record, null, dueTick);
+  // The retry comes after `lostTicks`, the timeout of a query.
+  if (!hasStarted) node.inTicks.again(sizes.lostTicks, { lookup });
 }
 
 // --- Engine hooks and measures
@@ -69,8 +73,9 @@ export function eachTick(): void {
 function beginLookups(since: u32): void {
   const interval = exactTicks(settings.interval);
   const end = bornBy(since, interval, settings.lookups);
-  for (let lookup = since == 0 ? 0 : bornBy(since - 1, interval, settings.lookups); lookup < end; lookup++) {
-    const node = pickLiveNodeInShard(ASKER, lookup);
+  const alreadyStarted = since == 0 ? 0 : bornBy(since - 1, interval, settings.lookups);
+  for (let lookup = alreadyStarted; lookup < end; lookup++) {
+    const node = pickLiveNodeInShard(ASKER_STREAM, lookup);
     if (node != null) beginLookup(node, lookup);
   }
 }
@@ -82,13 +87,13 @@ function pickLiveNodeInShard(purpose: u32, number: u32): Node | null {
   }
   return null;
 }
-/** Random nodes store one record after the other, and again every republishMs. */
+/** Stores the record that is due now, if any, from a random node. Record i is due `i * pause` ticks into each cycle. */
 function storeRecords(): void {
   const pause = ticks(STORE_PAUSE_MS) + 1;
   const tickInCycle = now % ticks(settings.republishMs);
   const record = Math.floor(tickInCycle / pause);
   if (record >= settings.records || record * pause != tickInCycle) return;
-  const node = pickLiveNodeInShard(STORER, now);
+  const node = pickLiveNodeInShard(STORER_STREAM, now);
   if (node != null) lookUp(node, keyOf(record), Purpose.store, record, null, now);
 }
 
@@ -96,15 +101,16 @@ export function hasTurns(): bool {
   return !isLazy();
 }
 
+/** Adds this shard's figures to `cells`, from which protocol.ts derives the measures. */
 export function measure(): void {
   const isStored = !isLazy();
-  let observers = 0;
+  let liveNodes = 0;
   let contacts = 0.0;
   for (const node of shard.upNodes) {
-    observers++;
+    liveNodes++;
     if (isStored) contacts += node.contactCount;
   }
-  cells.observers += observers;
+  cells.observers += liveNodes;
   cells.contacts += contacts;
   addTallies();
   cells.elapsedMs = msOf(now);

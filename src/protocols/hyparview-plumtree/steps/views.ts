@@ -1,6 +1,9 @@
 /**
  * A node's HyParView views: active (open connections) and passive (backup peers). Each is an array of slots; a free
- * slot's peer is null.
+ * slot's peer is null. `settings.active` and `settings.passive` are the lengths of the arrays.
+ *
+ * In steps an array is just its address. `node.active as u32 as View` drops the length from its type, so that one
+ * function can serve both views.
  */
 import { slotOf } from "../../../../assembly/kernels/view-rows";
 import { isCut } from "../../../../assembly/internal";
@@ -15,14 +18,15 @@ const REPLACED: u32 = 0;
 
 /** A random number below `bound`. A node's draws within one tick differ only if `purpose` or `salt` differs. */
 export function randomBelow(node: Node, purpose: u32, salt: u32, bound: u32): u32 {
+  // `freshBelow` hashes its arguments with the tick. The odd multiplier spreads the salt over all bits of the node id.
   return freshBelow(node ^ ((salt + 1) * 0x9e3779b1), STREAM | purpose, bound);
 }
-/** Whether a connection to a node of any shard would work now. TCP reports when it does not. */
+/** Whether the peer is up, and no partition cuts it off. A real node would learn this from its TCP connection. */
 export function reaches(node: Node, peer: Node): bool {
   return !isAway(peer) && !isCut(c, node, peer);
 }
 
-/** @param peer null finds a free slot */
+/** Returns the slot that holds `peer`, or null if none does. With `peer` null it finds a free slot. */
 function findSlot(view: View, size: u32, peer: Node | null): Slot | null {
   for (let i = 0; i < size; i++) if (view[i].peer == peer) return view[i];
   return null;
@@ -34,11 +38,11 @@ function countPeers(view: View, size: u32): u32 {
 }
 /**
  * Picks a random peer other than `except`.
- * @param others the number of such peers in the view
+ * @param candidates the number of such peers in the view
  */
-function randomPeer(node: Node, view: View, others: u32, except: Node | null, purpose: u32, salt: u32): Node | null {
-  if (others == 0) return null;
-  let toSkip = randomBelow(node, purpose, salt, others);
+function randomPeer(node: Node, view: View, candidates: u32, except: Node | null, purpose: u32, salt: u32): Node | null {
+  if (candidates == 0) return null;
+  let toSkip = randomBelow(node, purpose, salt, candidates);
   let i = 0;
   while (true) {
     const peer = view[i].peer;
@@ -58,11 +62,11 @@ export function connections(node: Node): u32 {
   return countPeers(node.active as u32 as View, settings.active);
 }
 export function randomActive(node: Node, except: Node | null, purpose: u32, salt: u32): Node | null {
-  const excepted = except != null && activeSlot(node, except) != null ? 1 : 0;
-  return randomPeer(node, node.active as u32 as View, connections(node) - excepted, except, purpose, salt);
+  const exceptedCount = except != null && activeSlot(node, except) != null ? 1 : 0;
+  return randomPeer(node, node.active as u32 as View, connections(node) - exceptedCount, except, purpose, salt);
 }
 /**
- * Adds a peer to the active view. A new link is eager (not lazy), so it starts out as part of the broadcast tree.
+ * Moves a peer to the active view. A free slot has `isLazy` false, which makes the new link part of the broadcast tree.
  * @returns false when the view is full
  */
 export function connect(node: Node, peer: Node): bool {
@@ -80,13 +84,13 @@ export function disconnect(slot: Slot): void {
 
 // --- The passive view
 
-/**
- * Finds a peer's slot in the passive view. A passive slot never sets `isLazy`, so its word is just the peer's id plus 1
- * (0 for null). `slotOf` compares four words at a time, so the length is rounded up, and a match past the end of the
- * view is ignored.
- */
+/** Like `findSlot` for the passive view, but faster: `slotOf` searches the view's memory four words at a time. */
 function passiveSlot(node: Node, peer: Node | null): Slot | null {
-  const index = slotOf(node.passive as u32, (settings.passive + 3) & ~3, (peer as u32) + 1);
+  const lengthRoundedUpToFour: u32 = (settings.passive + 3) & ~3;
+  // A passive slot is one word that holds the peer's id plus 1, or 0 if it is free. As a u32, null + 1 wraps to 0.
+  const wantedWord: u32 = (peer as u32) + 1;
+  const index = slotOf(node.passive as u32, lengthRoundedUpToFour, wantedWord);
+  // A larger index means no match, or a match in the words past the end of the view.
   return index < settings.passive ? node.passive[index] : null;
 }
 export function passiveCount(node: Node): u32 {

@@ -1,6 +1,9 @@
 /**
- * Wire sizes of endpoint changes and lists. A tracked node is a sample that represents many nodes, so its changes are
- * scaled up.
+ * The wire sizes of changes and of full lists of endpoints. A change either adds or removes one endpoint of a service
+ * (`isEndpoint`), or says that a node has died or returned, with all its endpoints.
+ *
+ * Deaths and returns are simulated only for a sample of `settings.subjects` nodes, the "tracked" nodes. Each stands for
+ * many nodes, so the size of its change is scaled up.
  */
 import { LEAVING_NOW, OUTAGES_NOW, getU32, isGone, trackedNode } from "../../../../assembly/internal";
 import { countNodesInOutages } from "../../shared/steps/reach";
@@ -13,28 +16,34 @@ import { allEndpoints, isEndpoint, serviceSize } from "./truth";
  */
 const NODE_NEWS_BYTES = 80;
 
-/** The number of nodes that are down or leaving, divided by the number of tracked nodes among them. */
+/** How many nodes a tracked node stands for: all nodes that are down or leaving, per tracked node among them. */
 export function nodesPerTracked(): f64 {
-  let tracked = 0;
-  for (let s = 0; s < settings.subjects; s++) tracked += isGone(c, trackedNode(c, settings.subjects, s));
-  if (tracked == 0) return 1;
-  return countNodesInOutages(c, shard.downNodes, getU32(c, OUTAGES_NOW) | getU32(c, LEAVING_NOW)) / tracked;
+  let trackedGone = 0;
+  // `isGone` is 1 for a node that is down or leaving, and otherwise 0.
+  for (let i = 0; i < settings.subjects; i++) trackedGone += isGone(c, trackedNode(c, settings.subjects, i));
+  if (trackedGone == 0) return 1;
+  // One bit for each outage that is active or announced. `shard.downNodes` only caches the count.
+  const outageMask = getU32(c, OUTAGES_NOW) | getU32(c, LEAVING_NOW);
+  const allGone = countNodesInOutages(c, shard.downNodes, outageMask);
+  return allGone / trackedGone;
 }
 
-/** The size of a change in a gossip packet. A change concerns one endpoint (`isEndpoint`), or a whole tracked node. */
+/** The size of a change in a gossip packet. */
 export function recordBytes(change: u32): f64 {
   return isEndpoint(change) ? settings.endpointBytes : floorBytes(nodesPerTracked() * NODE_NEWS_BYTES);
 }
 
 /**
- * The size of a change sent to a watcher: a full slice per endpoint, or in Consul all instances of the service. It is
- * scaled by `watchShare` to give the mean over watchers.
+ * The mean size of a change that a server sends to a node. For each changed endpoint, Consul resends the whole service.
+ * Kubernetes resends one "slice" of it, which has up to `sliceSize` endpoints. A node watches only the share
+ * `watchShare` of the services.
  */
 export function watchBytes(change: u32): f64 {
-  const endpoints = isEndpoint(change) ? 1.0 : settings.endpointsPerNode * nodesPerTracked();
-  const size = isEndpoint(change) ? shard.changes[change].serviceSize : serviceSize(change);
-  const entriesPerEndpoint = settings.mode == Mode.consul ? size : Math.min(size, settings.sliceSize);
-  return floorBytes(endpoints * entriesPerEndpoint * settings.endpointBytes * settings.watchShare);
+  const changedEndpoints = isEndpoint(change) ? 1.0 : settings.endpointsPerNode * nodesPerTracked();
+  // The size of the service is stored for an endpoint's change, and drawn at random for a node's.
+  const serviceEndpoints = isEndpoint(change) ? shard.changes[change].serviceSize : serviceSize(change);
+  const entriesPerEndpoint = settings.mode == Mode.consul ? serviceEndpoints : Math.min(serviceEndpoints, settings.sliceSize);
+  return floorBytes(changedEndpoints * entriesPerEndpoint * settings.endpointBytes * settings.watchShare);
 }
 
 /** The size of a full list of the endpoints that a node watches. */
@@ -42,7 +51,7 @@ export function listBytes(): f64 {
   return floorBytes(allEndpoints() * settings.endpointBytes * settings.watchShare);
 }
 
-/** Rounds down to whole bytes, so that sums do not depend on shard order. */
+/** Rounds down to whole bytes, so that sums do not depend on shard order. A size beyond a u32 stays as it is. */
 function floorBytes(bytes: f64): f64 {
   return bytes < 4294967295.0 ? Math.floor(bytes) : bytes;
 }

@@ -1,8 +1,13 @@
 /**
  * Spreads endpoint changes over memberlist. A node retransmits each new change a limited number of times, and
  * periodically exchanges its full state with a peer over TCP.
- * `node.transmits` is the queue: for each word of 32 changes, a countdown per change of the transmits that are left
- * (../../shared/steps/countdown.ts). A "subject" is the index of a tracked node, a sample that represents many nodes.
+ *
+ * Changes are numbered, and a set of changes has one bit for each, in 32-bit words. A change is "queued" while its
+ * counter of remaining transmits is above 0. `node.transmits[w]` holds the counters for the 32 changes of word w. Each
+ * counter has `sizes.digits` bits, and the countdown functions select counters by a bit mask.
+ *
+ * The death or return of a node is also a change. It is simulated only for a sample of "tracked" nodes, each of which
+ * stands for many nodes. A "subject" is an index into that sample.
  */
 import { MORTAL, getU32, isDownNow, isDue, trackedNode } from "../../../../assembly/internal";
 import { coin } from "../../shared/steps/coin";
@@ -28,7 +33,9 @@ export function learn(node: Node, change: u32): bool {
   if (node.heard.has(change)) return false;
   node.heard.add(change);
   if (settings.mode == Mode.gossip) {
-    setCountdown(node.transmits[change >>> 5], sizes.digits, 1 << (change & 31), sizes.transmits);
+    const word = change >>> 5;
+    const bitInWord: u32 = 1 << (change & 31);
+    setCountdown(node.transmits[word], sizes.digits, bitInWord, sizes.transmits);
   }
   return true;
 }
@@ -43,12 +50,16 @@ export function learnAll(node: Node, changes: Changes): bool {
   return true;
 }
 
-/** Starts the gossip about tracked nodes that were declared dead, were drained, or have returned. */
+/**
+ * Starts the gossip about tracked nodes that have died or returned. A death is noticed after `detectTicks`, or at once
+ * if the node is drained, which means that it announced its shutdown.
+ */
 export function announceNodes(): void {
   // No node can fail in this trial.
   if (getU32(c, MORTAL) == 0) return;
   for (let subject = 0; subject < settings.subjects; subject++) {
-    if (goneFor(subject) > 0) {
+    const isNodeGone = goneFor(subject) > 0;
+    if (isNodeGone) {
       const isDetected = goneFor(subject) > shard.detectTicks || shard.gone[subject].isDrained;
       if (isDetected) announceChange(subject, deathOf(subject));
     } else if (shard.happened.has(returnOf(subject))) {
@@ -94,6 +105,7 @@ function fillPacket(node: Node): f64 {
   for (let step = 0; step < sizes.words; step++) {
     const word = (firstWord + step) % sizes.words;
     node.packet.words[word] = 0;
+    // `queued` is the mask of the word's queued changes. Each pass handles its lowest bit, and then clears it.
     for (let queued = countingDown(node.transmits[word], sizes.digits); queued != 0; queued &= queued - 1) {
       const change = 32 * word + lowestBit(queued);
       const fullBytes = recordBytes(change);
@@ -111,6 +123,7 @@ function fillPacket(node: Node): f64 {
   return bytes;
 }
 
+/** Starts a full state exchange. It carries only the set of changes, but costs as much as a list of all endpoints. */
 export function exchange(node: Node, peer: Node): void {
   node.send.exchange(peer, { changes: node.heard }, { bytes: wireSize(c, listBytes()) });
 }

@@ -1,8 +1,12 @@
 /**
- * A hub is an API server or a Consul server. It sends each change to all its watchers, one after the other, at the rate
- * of its uplink. A watcher that returns lists everything again. Hubs are the first nodes, and node w watches hub w mod
- * hubs. The first hub finds the dead nodes. Only the tracked nodes are checked; a "subject" is the index of one of
- * them.
+ * A hub is a Kubernetes API server or a Consul server. It sends each change of the services' endpoints to all its
+ * "watchers", one after the other, at the rate of its uplink. A watcher that returns from an outage asks for the full
+ * list of endpoints.
+ *
+ * The hubs are the first nodes, and the other nodes are dealt out to them in turn. With two hubs, hub 0 has the
+ * watchers 2, 4, 6, … and hub 1 has 3, 5, 7, …
+ *
+ * Hub 0 also finds dead nodes, but checks only a sample, the "tracked" nodes. A "subject" is an index into that sample.
  */
 import { isCut, isDownNow, trackedNode, trackedIndex } from "../../../../assembly/internal";
 import { wireSize } from "../../shared/steps/wire-bytes";
@@ -14,13 +18,14 @@ import { deathOf, goneFor, perMs, returnOf, ticksOf } from "./truth";
 const SCAN_MAX = 4096;
 /** Headers of a message: TCP, HTTP/2 and the metadata of an object. */
 const HEADER_BYTES = 400;
-/** Bytes in a millisecond at 1 Mbit/s. */
-const BYTES_OF_MBPS = 125.0;
+const BYTES_PER_MS_AT_1_MBPS = 125.0;
 
-/** Stores the reported changes. A report from a tracked node also renews its lease. */
+/** Stores the reported changes. A report from a tracked node also renews its "lease", the sign that it is alive. */
 export function onReport(hub: Node, m: Report): void {
   const subject = trackedIndex(c, settings.subjects, m.from);
-  if (subject < settings.subjects) world.hubs[0].afterRenewal[subject] = now + 1;
+  const isTracked = subject < settings.subjects;
+  // `afterRenewal` is the tick after the last renewal, and 0 before the first.
+  if (isTracked) world.hubs[0].afterRenewal[subject] = now + 1;
   for (const change of m.changes) store(hub, change);
 }
 
@@ -45,40 +50,50 @@ export function onList(hub: Node, m: List): void {
   watcher.restarted = true;
 }
 
-/** A tick of a hub that is up. Changes come before lists. */
+/** A tick of a hub that is up. It sends until its uplink is full: first the pending changes, then the lists. */
 export function actHub(hub: Node): void {
   if (hub == 0) detectDeadNodes(hub);
   const state = world.hubs[hub];
-  // The bytes that the uplink can send in this tick, less the backlog from earlier ticks.
-  let credit = world.credits[hub] + (settings.hubMbps * BYTES_OF_MBPS) / perMs();
+  // The bytes that the uplink can send in this tick, less any backlog. `perMs()` is the ticks per millisecond.
+  let credit = world.credits[hub] + (settings.hubMbps * BYTES_PER_MS_AT_1_MBPS) / perMs();
   while (credit > 0) {
     if (state.sending == null) {
+      // Start on the pending change with the lowest number, if there is one.
       state.sending = state.pending.next(0);
       if (state.sending != null) state.nextWatcher = 0;
     }
     const change = state.sending;
     const spent = change != null ? sendChange(hub, state, change) : sendList(hub, state);
-    if (change == null && spent == 0) break;
+    const hasNothingToSend = change == null && spent == 0;
+    if (hasNothingToSend) break;
     credit -= spent;
   }
   // Unused bandwidth does not carry over.
   world.credits[hub] = Math.min(credit, 0);
 }
 
-/** Kubernetes finds dead nodes by expired leases. Consul's leader gets them from memberlist. */
+/**
+ * Stores the death or the return of each tracked node as a change. Kubernetes (the mode `watch`) looks for expired
+ * leases every `monitorInterval`. Consul's leader learns of a death from memberlist, which takes `detectTicks`.
+ * A "drained" node has announced its shutdown, so both handle it at once.
+ */
 function detectDeadNodes(hub: Node): void {
   const hasLeases = settings.mode == Mode.watch;
   const isCheckDue = !hasLeases || now % ticksOf(settings.monitorInterval) == 0;
   for (let subject = 0; subject < settings.subjects; subject++) {
     const isDrained = shard.gone[subject].isDrained;
-    // A drained node is handled at once, any other only at a check. A tracked node that is a hub has no endpoints.
+    // A tracked node that is itself a hub is skipped, because it has no endpoints.
     if ((!isCheckDue && !isDrained) || trackedNode(c, settings.subjects, subject) < settings.hubs) continue;
     const isSilent = hasLeases
       ? now + 1 - world.hubs[hub].afterRenewal[subject] > ticksOf(settings.leaseDuration)
       : goneFor(subject) > shard.detectTicks;
-    // A node that was declared dead is back once it renews its lease or, in Consul, as soon as it has really returned.
     if (isDrained || isSilent) store(hub, deathOf(subject));
-    else if (hub.heard.has(deathOf(subject)) && (hasLeases || shard.happened.has(returnOf(subject)))) store(hub, returnOf(subject));
+    else {
+      const wasDeclaredDead = hub.heard.has(deathOf(subject));
+      // With leases, a node that is not silent has renewed its lease. Consul sees a return as soon as it happens.
+      const isBack = wasDeclaredDead && (hasLeases || shard.happened.has(returnOf(subject)));
+      if (isBack) store(hub, returnOf(subject));
+    }
   }
 }
 
@@ -115,10 +130,11 @@ function sendChange(hub: Node, state: Hub, change: u32): f64 {
 /**
  * Serves one of the waiting watchers. A `restarted` watcher gets the full list. One that is `behind` after a partition
  * gets the changes that it missed. `state.waiting` counts both flags.
- * @returns bytes; 0 when none can be served now
+ * @returns the bytes sent; 0 if no watcher can be served now
  */
 function sendList(hub: Node, state: Hub): f64 {
   for (let scanned = 0; state.waiting > 0 && scanned < SCAN_MAX; scanned++) {
+    // The scan goes round the watchers, and resumes where the previous one stopped.
     const watcher = watcherAt(hub, state.nextListed);
     state.nextListed = watcher == null ? 0 : state.nextListed + 1;
     if (watcher == null || !(watcher.restarted || watcher.behind)) continue;

@@ -1,21 +1,33 @@
-/** Compares the proxies' endpoints with the true state. The first 32 changes and all crashes have their own cells. */
+/**
+ * Compares the changes that each node's proxy has applied (`node.followed`) with those that have really happened
+ * (`shard.happened`). Both are bit sets, stored in 32-bit words:
+ *
+ *     words 0 to endpointWords - 1   changes of single endpoints; an even bit adds one, an odd bit removes one
+ *     word endpointWords             deaths of the "tracked" nodes, a sample of up to 32 that stands for all nodes
+ *     the last word                  returns of the tracked nodes
+ *
+ * The results go to `cells`, the counters from which protocol.ts derives the measures. The lists `cells.happened` and
+ * `cells.unknown` have one entry for each of the first 32 endpoint changes, and then one for each death.
+ */
 import { isDownNow, trackedNode } from "../../../../assembly/internal";
 import { Changes, addTallies, c, cells, lowestBit, popcount, settings, shard, sizes, world } from "../model";
 import { nodesPerTracked } from "./bytes";
 
 /** Bit mask of the odd-numbered changes, which remove an endpoint. */
 const REMOVALS = 0xaaaaaaaa;
-/** The cell of the first crash, after those of the changes. */
-const FIRST_CRASH_CELL = 32;
+/** The index of the first death in `cells.happened` and `cells.unknown`. */
+const FIRST_DEATH_CELL = 32;
 
 export function measure(): void {
   measureProxies();
   addTallies();
+  // The rest is the same in all shards, so only one counts it: nodes that wait for a server (hub), and the true state.
   if (!shard.isFirst) return;
   for (let hub = 0; hub < settings.hubs; hub++) cells.listsWaiting += world.hubs[hub].waiting;
   const happened = shard.happened.words;
+  // Each loop visits the set bits of one word: `bits &= bits - 1` clears the lowest.
   for (let bits = happened[0]; bits != 0; bits &= bits - 1) cells.happened[lowestBit(bits)]++;
-  for (let bits = happened[sizes.endpointWords]; bits != 0; bits &= bits - 1) cells.happened[FIRST_CRASH_CELL + lowestBit(bits)]++;
+  for (let bits = happened[sizes.endpointWords]; bits != 0; bits &= bits - 1) cells.happened[FIRST_DEATH_CELL + lowestBit(bits)]++;
 }
 
 /** Consecutive nodes usually have the same state, so each run of equal proxies is compared only once. */
@@ -45,26 +57,28 @@ function areEqual(a: Changes, b: Changes): bool {
  */
 function countProxies(followed: Changes, proxies: f64): void {
   const happened = shard.happened.words;
-  // A set of changes has the endpoint words, then one word of deaths and one of returns; see truth.ts.
   const deathsWord = sizes.endpointWords;
   const returnsWord = deathsWord + 1;
-  let stale = 0;
+  // For each proxy: the changes that it has not applied, and the endpoints that it uses although they are gone.
+  let staleChanges = 0;
   let deadEndpoints = 0.0;
   for (let word = 0; word < deathsWord; word++) {
     const unknown = happened[word] & ~followed.words[word];
-    stale += popcount(unknown);
+    staleChanges += popcount(unknown);
     deadEndpoints += popcount(unknown & REMOVALS);
     if (word == 0) countUnknown(0, unknown, proxies);
   }
-  // Tracked nodes whose endpoints the proxies have removed and not added again.
-  const dropped = followed.words[deathsWord] & ~followed.words[returnsWord];
-  const unseenDeaths = happened[deathsWord] & ~dropped;
-  countUnknown(FIRST_CRASH_CELL, unseenDeaths, proxies);
-  stale += popcount(unseenDeaths) + popcount(happened[returnsWord] & dropped);
-  if (unseenDeaths != 0) deadEndpoints += settings.endpointsPerNode * nodesPerTracked() * popcount(unseenDeaths & ~stillServing());
+  // These masks have one bit for each tracked node.
+  const believedDead = followed.words[deathsWord] & ~followed.words[returnsWord];
+  const unknownDeaths = happened[deathsWord] & ~believedDead;
+  countUnknown(FIRST_DEATH_CELL, unknownDeaths, proxies);
+  const unknownReturns = happened[returnsWord] & believedDead;
+  staleChanges += popcount(unknownDeaths) + popcount(unknownReturns);
+  // Each unknown death leaves the endpoints of all the nodes for which the tracked node stands.
+  if (unknownDeaths != 0) deadEndpoints += settings.endpointsPerNode * nodesPerTracked() * popcount(unknownDeaths & ~stillServing());
   cells.live += proxies;
-  if (stale == 0) cells.current += proxies;
-  cells.stale += stale * proxies;
+  if (staleChanges == 0) cells.current += proxies;
+  cells.stale += staleChanges * proxies;
   cells.deadRequests += deadEndpoints * proxies;
 }
 

@@ -1,8 +1,13 @@
 /**
- * The ground truth: which endpoint changes have happened, and which tracked nodes are down or back. Each shard derives
- * it independently from the seed and the outages. A change's number is its index in a bit set: first the single
- * endpoints (even: added, odd: removed), then 32 bits for tracked nodes that went down, then 32 bits for tracked nodes
- * that returned. A "subject" is the index of a tracked node.
+ * The ground truth: which changes of the services' endpoints have happened. Each shard derives it independently from
+ * the seed and the outages.
+ *
+ * The death or return of a node is also a change. It is simulated only for a sample of up to 32 "tracked" nodes, and a
+ * "subject" is an index into that sample. A change's number is its index in a bit set. With 64 endpoint changes:
+ *
+ *      0 to  63   one endpoint is added (even numbers) or removed (odd numbers)
+ *     64 to  95   subject 0 to 31 has died
+ *     96 to 127   subject 0 to 31 has returned
  */
 import { MORTAL, getU32, isDownNow, isGone, isPaused, pushPullFactor, trackedNode } from "../../../../assembly/internal";
 import { LN_10 } from "../../shared/steps/phi";
@@ -20,7 +25,7 @@ const EULER_GAMMA = 0.5772156649015329;
 const PROBE_MS = 1000;
 /** The mean number of probe intervals until some node first pings a dead one: e / (e - 1), as in the SWIM paper. */
 const FIRST_PING = 1.58;
-/** Consul's agent/ae.go, serverUpIntv. */
+/** Within this time after its server is back, a Consul agent reports again (agent/ae.go, serverUpIntv). */
 const SERVER_UP_MS = 3000;
 
 export function isEndpoint(change: u32): bool {
@@ -33,7 +38,7 @@ export function returnOf(subject: u32): u32 {
   return deathOf(subject) + 32;
 }
 
-/** Ticks per millisecond. */
+/** Ticks per millisecond: the clock's period in ticks, divided by the parameter that gives it in milliseconds. */
 export function perMs(): f64 {
   return period / (settings.mode == Mode.gossip ? settings.gossipInterval : settings.proxySync);
 }
@@ -46,17 +51,19 @@ function periodsOf(ms: f64): u32 {
 
 /** Converts the intervals of the parameters to periods and ticks, scaled by cluster size as in the real systems. */
 function setIntervals(): void {
-  // Consul's agent/ae.go, staggerFn: a random part is added to an interval. It is up to the whole interval with 128
-  // nodes, and one more for each doubling. The model takes the mean.
+  // Consul delays a report by a random time of up to `stagger` intervals (agent/ae.go, staggerFn). `stagger` is 1 for
+  // up to 128 nodes, and grows by 1 with each doubling. The model adds the mean delay, which is half of that.
   let stagger = 1;
   for (let clusterSize = 128.0; clusterSize < nodes.length; clusterSize *= 2) stagger++;
-  shard.reportPeriods = periodsOf(settings.reportInterval * (settings.mode == Mode.watch ? 1.0 : 1 + stagger / 2));
+  const reportFactor = settings.mode == Mode.watch ? 1.0 : 1 + stagger / 2;
+  shard.reportPeriods = periodsOf(settings.reportInterval * reportFactor);
   shard.serverUpPeriods = periodsOf(SERVER_UP_MS * stagger);
   shard.syncPeriods = periodsOf(settings.proxySync);
   shard.exchangePeriods = periodsOf(settings.pushPullInterval) * pushPullFactor(nodes.length);
-  // In probe intervals, memberlist needs FIRST_PING to ping a dead node, 1 for that probe to fail, and `suspicion`.
-  // -log(1 / n) / LN_10 is log10(n).
-  const suspicion = settings.suspicionMult * Math.max(1, -Math.log(1 / nodes.length) / LN_10);
+  const log10Nodes = -Math.log(1 / nodes.length) / LN_10;
+  const suspicion = settings.suspicionMult * Math.max(1, log10Nodes);
+  // In probe intervals, memberlist needs FIRST_PING to ping a dead node, 1 for that probe to fail, and `suspicion`
+  // until it declares the suspected node dead.
   shard.detectTicks = Math.floor((FIRST_PING + 1 + suspicion) * PROBE_MS * perMs());
 }
 
@@ -64,15 +71,16 @@ function setIntervals(): void {
 export function sampleChanges(): void {
   setIntervals();
   const batchSize = Math.ceil(settings.changes / BATCHES);
-  const mean = settings.changeInterval as f64;
+  const meanGapMs = settings.changeInterval as f64;
   let ms = 0.0;
   for (let index = 0; index < settings.changes; index++) {
     // rolling: a random time within the change's batch. poisson: an exponential gap after the previous change.
     const chance = uniform(TIMES, index);
-    if (settings.pattern == Pattern.rolling) ms = mean * (1 + Math.floor(index / batchSize)) + chance * BATCH_MS;
-    else ms -= Math.log(chance) * mean;
+    if (settings.pattern == Pattern.rolling) ms = meanGapMs * (1 + Math.floor(index / batchSize)) + chance * BATCH_MS;
+    else ms -= Math.log(chance) * meanGapMs;
     const change = shard.changes[index];
     change.tick = 1 + Math.floor(ms * perMs());
+    // The owner is any node but the hubs, the servers, which are the first nodes.
     change.owner = nodes[settings.hubs + seeded.below(OWNERS, 0, index, nodes.length - settings.hubs)];
     change.serviceSize = serviceSize(index);
   }
@@ -87,10 +95,12 @@ function uniform(purpose: u32, change: u32): f64 {
 export function serviceSize(change: u32): u32 {
   // This is ln(services + 1). The error bound of the steps' logarithm covers only arguments up to 1.
   const logServices = -Math.log(1 / (settings.services + 1));
-  // The rank is log-uniform, so a service is chosen in proportion to its size. The size is endpoints / (rank * H), where
-  // the harmonic number H is about ln(services) + EULER_GAMMA.
-  const rank = Math.floor(Math.exp(uniform(isEndpoint(change) ? SERVICE : SERVICE | 1, change) * logServices));
-  return Math.max(1, Math.floor(allEndpoints() / (rank * (logServices + EULER_GAMMA))));
+  const stream: u32 = isEndpoint(change) ? SERVICE : SERVICE | 1;
+  // The largest service has rank 1. The rank is log-uniform, so a service is chosen in proportion to its size.
+  const rank = Math.floor(Math.exp(uniform(stream, change) * logServices));
+  // Approximates 1 + 1/2 + … + 1/services, which makes the sizes of all services add up to all endpoints.
+  const harmonicNumber = logServices + EULER_GAMMA;
+  return Math.max(1, Math.floor(allEndpoints() / (rank * harmonicNumber)));
 }
 export function allEndpoints(): f64 {
   return (nodes.length as f64) * settings.endpointsPerNode;
@@ -107,19 +117,21 @@ export function noteTruth(): void {
     const owner = changes[change].owner;
     if (isDownNow(c, owner) == 0 && isPaused(c, owner) == 0) shard.happened.add(change);
   }
-  // The rest records tracked nodes that went away or returned. MORTAL is 0 if no node can fail in this trial.
+  // The rest records tracked nodes that have died or returned. MORTAL is 0 if no node can fail in this trial.
   if (getU32(c, MORTAL) == 0) return;
   for (let subject = 0; subject < settings.subjects; subject++) {
     const node = trackedNode(c, settings.subjects, subject);
     // A hub has no pods.
     if (settings.mode != Mode.gossip && node < settings.hubs) continue;
     const gone = shard.gone[subject];
-    const isAway = isGone(c, node) == 1;
-    if (isAway == (gone.since != null)) continue;
-    gone.since = isAway ? now : null;
-    gone.isDrained = isAway && isDownNow(c, node) == 0;
-    shard.happened.add(isAway ? deathOf(subject) : returnOf(subject));
-    shard.happened.delete(isAway ? returnOf(subject) : deathOf(subject));
+    // A node is gone if it is down, or "drained": still up, but about to shut down, with its endpoints removed.
+    const isGoneNow = isGone(c, node) == 1;
+    const wasGone = gone.since != null;
+    if (isGoneNow == wasGone) continue;
+    gone.since = isGoneNow ? now : null;
+    gone.isDrained = isGoneNow && isDownNow(c, node) == 0;
+    shard.happened.add(isGoneNow ? deathOf(subject) : returnOf(subject));
+    shard.happened.delete(isGoneNow ? returnOf(subject) : deathOf(subject));
   }
 }
 

@@ -1,6 +1,9 @@
 /**
- * Computes a lazy bucket on demand by filling it with random nodes from its id range. Each contact is checked once per
- * refreshMs, and replaced only if it is down.
+ * Computes a bucket of a Kademlia routing table on demand, so that tables need no memory. A bucket holds up to
+ * `capacity` contacts from one range of ids. They are chosen at random, but by hashing (`fixedWord`, `fixedBelow`), so
+ * every call makes the same choices. The node is assumed to check the bucket once per refreshMs, and to replace the
+ * contacts that are down then.
+ *
  * A "rank" is an index into `world.order`, the nodes sorted by id. So a bucket's id range is `size` ranks from `first`.
  */
 import { FIRST_KEY, SECOND_KEY, getU32, mixedBelow } from "../../../../assembly/internal";
@@ -14,14 +17,15 @@ import { endPlace, firstPlace } from "./shape";
 const FULL_SCAN_FACTOR: u32 = 4;
 /** Attempts to pick a node that is up. */
 const TRIES: u32 = 16;
+/** Random streams: the contact of a slot, a node's own order of the candidates, and the time of its checks. */
 const CONTACT_STREAM: u32 = 0x62000000;
-const RANK_STREAM: u32 = 0x72000000;
+const ORDER_STREAM: u32 = 0x72000000;
 const CHECK_STREAM: u32 = 0x63000000;
 
 /**
- * Writes the contacts to scratch.bucket.
- * @param id of the node
- * @returns how many there are
+ * Writes the contacts of one of the node's buckets to `scratch.bucket`.
+ * @param id the node's Kademlia id
+ * @returns the number of contacts
  */
 export function computeBucket(node: Node, id: u32, bucket: u32): u32 {
   const capacity = endPlace(bucket) - firstPlace(bucket);
@@ -29,8 +33,8 @@ export function computeBucket(node: Node, id: u32, bucket: u32): u32 {
   const size = endRank(id, bucket) - first;
   if (size <= capacity * FULL_SCAN_FACTOR) return fillFromSmallRange(node, bucket, first, size, capacity);
   let count = 0;
-  for (let place = 0; place < capacity; place++) {
-    const contact = pickFromLargeRange(node, bucket, first, size, capacity, place);
+  for (let slot = 0; slot < capacity; slot++) {
+    const contact = pickFromLargeRange(node, bucket, first, size, capacity, slot);
     if (contact == null || contact == node) continue;
     scratch.bucket[count] = contact;
     count++;
@@ -47,8 +51,8 @@ function fillFromSmallRange(node: Node, bucket: u32, first: u32, size: u32, capa
   let count = 0;
   for (let rank = first; rank < first + size; rank++) {
     const contact = world.order[rank];
-    // A node that is down stays a contact if it was up at the last check. One that is up counts at once, because a new
-    // node asks its neighbours first.
+    // A node that is down stays a contact if it was up at the last check. One that is up is a contact without waiting
+    // for a check, because a joining node introduces itself to the nodes with nearby ids.
     if (contact == node || (mayBeDown && !isUpAt(contact, now) && !isUpAt(contact, lastCheckTick))) continue;
     if (size <= capacity) {
       list[count] = contact;
@@ -56,25 +60,31 @@ function fillFromSmallRange(node: Node, bucket: u32, first: u32, size: u32, capa
       continue;
     }
     // An insertion sort that keeps the `capacity` lowest preference values.
-    const preference = fixedWord(contact, node ^ RANK_STREAM);
+    const preference = fixedWord(contact, node ^ ORDER_STREAM);
     if (count == capacity && preference >= preferences[capacity - 1]) continue;
-    let place = Math.min(count, capacity - 1);
-    for (; place > 0 && preferences[place - 1] > preference; place--) {
-      preferences[place] = preferences[place - 1];
-      list[place] = list[place - 1];
+    let slot = Math.min(count, capacity - 1);
+    for (; slot > 0 && preferences[slot - 1] > preference; slot--) {
+      preferences[slot] = preferences[slot - 1];
+      list[slot] = list[slot - 1];
     }
-    preferences[place] = preference;
-    list[place] = contact;
+    preferences[slot] = preference;
+    list[slot] = contact;
     if (count < capacity) count++;
   }
   return count;
 }
 
-/** Picks the contact for one slot of a bucket with a large range. Slots draw from disjoint ranks, so they never collide. */
-function pickFromLargeRange(node: Node, bucket: u32, first: u32, size: u32, capacity: u32, place: u32): Node | null {
-  const purpose = CONTACT_STREAM | (bucket << 18) | place;
-  const offset = ((fixedWord(node, RANK_STREAM | bucket) % capacity) + place) % capacity;
-  // This slot draws from the ranks first + offset, first + offset + capacity, and so on.
+/**
+ * Picks the contact for one slot of a bucket with a large range. The ranks are dealt out to the slots in turn, so two
+ * slots never pick the same node. With a capacity of 3 and a range of 14 ranks, counted from `first`:
+ *
+ *     offset 0: ranks 0, 3, 6, 9, 12    offset 1: ranks 1, 4, 7, 10, 13    offset 2: ranks 2, 5, 8, 11
+ */
+function pickFromLargeRange(node: Node, bucket: u32, first: u32, size: u32, capacity: u32, slot: u32): Node | null {
+  const purpose = CONTACT_STREAM | (bucket << 18) | slot;
+  const offsetOfFirstSlot = fixedWord(node, ORDER_STREAM | bucket) % capacity;
+  const offset = (offsetOfFirstSlot + slot) % capacity;
+  // The number of this slot's ranks: (size - offset) / capacity, rounded up.
   const choices = Math.floor((size - offset + capacity - 1) / capacity);
   // Replay the slot's history: each check that finds the contact down picks a new one.
   let since = 0;
@@ -86,9 +96,10 @@ function pickFromLargeRange(node: Node, bucket: u32, first: u32, size: u32, capa
     since = failedCheckTick;
   }
 }
-/** A node of the ranks first, first + step, … that was up at a tick. */
+/** Picks a node that was up at `tick` from the `choices` ranks first, first + step, …; null if it finds none. */
 function pickLiveNode(node: Node, purpose: u32, first: u32, choices: u32, step: u32, tick: u32): Node | null {
-  // The odd multipliers hash the tick and the attempt into the keys.
+  // `mixedBelow` hashes the trial's two keys, the node and the purpose to a number below `choices`. The odd multipliers
+  // mix the tick and the attempt into the keys.
   const key = getU32(c, FIRST_KEY) ^ (tick * 0x9e3779b1);
   for (let attempt = 0; attempt < TRIES; attempt++) {
     const picked = mixedBelow(key, getU32(c, SECOND_KEY) ^ (attempt * 0x85ebca6b), node, purpose, choices);
@@ -97,7 +108,7 @@ function pickLiveNode(node: Node, purpose: u32, first: u32, choices: u32, step: 
   }
   return null;
 }
-/** The first check between `since` and now that found a contact down. */
+/** The tick of the first check between `since` and now that found the contact down, or null if none did. */
 function firstFailedCheck(node: Node, bucket: u32, contact: Node, since: u32): u32 | null {
   let tick = since;
   while (true) {
@@ -108,10 +119,13 @@ function firstFailedCheck(node: Node, bucket: u32, contact: Node, since: u32): u
     if (!isUpAt(contact, tick)) return tick;
   }
 }
-/** Ticks from `tick` until the node next checks the bucket. Each bucket has its own phase. */
+/** Ticks from `tick` until the node next checks the bucket; 0 if it does so in that tick. */
 function ticksToCheck(node: Node, bucket: u32, tick: u32): u32 {
   const every = sizes.refreshTicks;
-  return every - 1 - ((tick + fixedBelow(node, CHECK_STREAM | bucket, every)) % every);
+  // The check is in the last tick of a cycle of `every` ticks. Each bucket's cycle is shifted by a random phase.
+  const phase = fixedBelow(node, CHECK_STREAM | bucket, every);
+  const tickInCycle = (tick + phase) % every;
+  return every - 1 - tickInCycle;
 }
 /** The tick at which the node last checked the bucket; 0 before its first check. */
 function lastCheck(node: Node, bucket: u32): u32 {
