@@ -26,7 +26,7 @@ const ENTRIES_STREAM: u32 = 0x5b000000;
 export function swap(node: Node): void {
   const partner = partnerOf(node);
   if (partner == null) return;
-  // A send returns the message, so that it can be filled in, or null if the message will not be delivered.
+  // A send returns the message, so that it can be filled in, or null if it is already known to be lost.
   const out = node.send.swap(partner, { size: 0 }, { bytes: countUpkeepBytes() });
   if (out != null) fillEntries(node, partner, out);
 }
