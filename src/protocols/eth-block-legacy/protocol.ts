@@ -5,6 +5,10 @@ import { withItems } from "../shared/items.js";
 import { whole } from "../shared/parameters.js";
 import { ITEM_ANSWERS } from "../shared/answers.js";
 
+/** The timeout of a request for a block, as `ethRelay.returns` declares it. */
+const REQUEST_TIMEOUT_MS = 5000;
+
+// The relay is shared with Ethereum's transactions, so its declarations call each block an "item".
 export default defineProtocol({
   ...ethRelay,
   title: "Relay of Ethereum blocks before the Merge",
@@ -24,8 +28,9 @@ export default defineProtocol({
       "ms",
     ),
   },
+  // The timer `imported` fires `importMs` after the header check. Its fields, `withItems`, name the executed blocks.
   model: { extends: ethModel, timers: { imported: withItems } },
-  // 5000 ms is the timeout of a request; see ../shared/eth-relay.ts.
+  // The longest delay of any timer.
   timerTicks: ({ parameters: { waitMs, checkMs, importMs }, ticksPerMs }) =>
-    (Math.max(waitMs, checkMs, importMs, 5000) + 1) * ticksPerMs,
+    (Math.max(waitMs, checkMs, importMs, REQUEST_TIMEOUT_MS) + 1) * ticksPerMs,
 });

@@ -11,9 +11,12 @@ import { Checked, Imported, Items, Message, Node, Whole, c, deliver, scratch, se
 
 export { onDue, onHashes, onRequest } from "../shared/steps/eth-relay";
 
-// Blocks are the "items" of assembly/runtime/models/items.ts. A set of items has a limited number of slots. Each
-// message and timer carries `retired`, the number of items that have lost their slot, so that `openItems` can drop
-// stale ones.
+// The engine calls the blocks "items" (assembly/runtime/models/items.ts), and mining one its "birth". `Items` is a bit
+// set of fixed size, so a new block eventually reuses the bit of an old one, which is then "retired". Each message and
+// timer carries the number of blocks retired when it was created, so that `openItems` can drop those retired since.
+
+/** Each link stores one `Items` set, the blocks that the peer is known to have. Retired blocks are cleared from it. */
+const SETS_PER_LINK: u32 = 1;
 
 /**
  * Whole blocks arrive. Two timers follow: `checked` when the header is checked, `imported` when the block is executed.
@@ -23,7 +26,9 @@ export function onWhole(node: Node, m: Whole): void {
   node.inTicks.checked(1 + ticks(settings.checkMs), { retired: retiredItems(c), items: m.items });
 }
 export function onChecked(node: Node, m: Checked): void {
+  // `takeItems` stores the blocks, reduces `m.items` to the new ones, and returns their number.
   if (takeItems(c, node, m.items) == 0) return;
+  // A hostile node withholds the blocks, but still announces their hashes.
   if (!isWithholding(node)) sendBlocks(node, m.items);
   node.inTicks.imported(1 + ticks(settings.importMs), { retired: retiredItems(c), items: m.items });
 }
@@ -45,23 +50,24 @@ export function start(): void {
   startItems(c, 0);
 }
 export function beforeMessages(): void {
-  // Each link has 1 set of items to clear: `known`.
-  retireItems(c, 1);
+  retireItems(c, SETS_PER_LINK);
 }
+/** Runs for every message and timer. `deliver` calls the handler for its kind, such as `onWhole`. */
 export function onMessage(node: Node, m: Message): void {
   openItems(c, m);
   deliver(node, m);
 }
 /** Mines new blocks. The miner has already executed its block, so it sends the block and its hash at once. */
 export function eachTick(): void {
-  const born = bornNow(c);
-  for (let item = bornBefore(c); item < born; item++) {
+  const minedCount = bornNow(c);
+  for (let item = bornBefore(c); item < minedCount; item++) {
+    // `giveBirth` puts just the new block into `scratch.items`. It returns null if the miner is in another shard.
     const miner = giveBirth(c, item, scratch.items) as Node | null;
     if (miner == null) continue;
     sendBlocks(miner, scratch.items);
     sendHashes(miner, scratch.items);
   }
-  if (born < settings.items) keepRunning(c);
+  if (minedCount < settings.items) keepRunning(c);
 }
 export function measure(): void {
   measureItems(c);

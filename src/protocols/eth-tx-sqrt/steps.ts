@@ -15,9 +15,12 @@ export { onDue, onHashes, onRequest } from "../shared/steps/eth-relay";
 /** The largest transaction that is sent without a request (txMaxBroadcastSize of eth/handler.go). */
 const DIRECT_BYTES: u32 = 4096;
 
-// Transactions are the "items" of assembly/runtime/models/items.ts. A set of items has a limited number of slots. Each
-// message and timer carries `retired`, the number of items that have lost their slot, so `openItems` can drop stale
-// ones.
+// The engine calls the transactions "items" (assembly/runtime/models/items.ts), and creating one its "birth". `Items`
+// is a bit set of fixed size, so a new item eventually reuses the bit of an old one, which is then "retired". Each
+// message and timer carries the number of items retired at its creation, so `openItems` can drop those retired since.
+
+/** Each link stores one `Items` set, the items that the peer is known to have. Retired items are cleared from it. */
+const SETS_PER_LINK: u32 = 1;
 
 /** Whole transactions arrive. The node accepts them after it has checked them. */
 export function onWhole(node: Node, m: Whole): void {
@@ -30,10 +33,13 @@ export function onChecked(node: Node, m: Checked): void {
 }
 /** Stores the transactions, and relays those that are new. A hostile node relays only hashes. */
 function accept(node: Node, items: Items): void {
-  if (takeItems(c, node, items) != 0) spread(node, items, isWithholding(node) ? 0 : directPeers(node), settings.hashes);
+  // `takeItems` reduces `items` to the new ones, and returns their number.
+  const newCount = takeItems(c, node, items);
+  // `spread` sends the whole transactions to the given number of peers, and their hashes to the others if enabled.
+  if (newCount != 0) spread(node, items, isWithholding(node) ? 0 : directPeerCount(node), settings.hashes);
 }
 /** The number of peers that get the whole transaction without a request. */
-function directPeers(node: Node): u32 {
+function directPeerCount(node: Node): u32 {
   if (!settings.push || settings.blobs || settings.payloadBytes > DIRECT_BYTES) return 0;
   return Math.ceil(Math.sqrt(node.links.length));
 }
@@ -43,21 +49,22 @@ export function start(): void {
   startItems(c, 0);
 }
 export function beforeMessages(): void {
-  // Each link has 1 set of items to clear: `known`.
-  retireItems(c, 1);
+  retireItems(c, SETS_PER_LINK);
 }
+/** Runs for every message and timer. `deliver` calls the handler for its kind, such as `onWhole`. */
 export function onMessage(node: Node, m: Message): void {
   openItems(c, m);
   deliver(node, m);
 }
-/** Creates this tick's new transactions. `author` is null if the node belongs to another shard. */
+/** Creates and sends this tick's new transactions. */
 export function eachTick(): void {
-  const born = bornNow(c);
-  for (let item = bornBefore(c); item < born; item++) {
+  const createdCount = bornNow(c);
+  for (let item = bornBefore(c); item < createdCount; item++) {
+    // `giveBirth` puts just the new item into `scratch.items`. It returns null if the author is in another shard.
     const author = giveBirth(c, item, scratch.items) as Node | null;
-    if (author != null) spread(author, scratch.items, directPeers(author), settings.hashes);
+    if (author != null) spread(author, scratch.items, directPeerCount(author), settings.hashes);
   }
-  if (born < settings.items) keepRunning(c);
+  if (createdCount < settings.items) keepRunning(c);
 }
 export function measure(): void {
   measureItems(c);

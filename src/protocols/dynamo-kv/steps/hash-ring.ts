@@ -1,14 +1,23 @@
 /**
- * A consistent hashing ring that is computed instead of stored. The ring consists of `tokens` segments ("rounds") of n
- * positions ("places"). In round t, place i belongs to node (c_t * i + b_t) mod n, where c_t is random and coprime to
- * n. Every node therefore has one token per round, with different neighbours each time. b_t is redrawn until nearby
- * places also have distinct owners across the boundary between two rounds (a "seam"). All ranges have the same size, as
+ * A consistent hashing ring that is computed instead of stored. Its positions, called "places", are evenly spaced, as
  * in Dynamo's third partitioning strategy.
- * In the code, c_t is FACTOR and b_t is SHIFT. The parameter `c` is unrelated: it is the engine's context.
+ *
+ * The ring is a sequence of "rounds". A round has n places, one for each of the n nodes, so every node owns one place
+ * (its token) per round. The i-th place of a round belongs to node (FACTOR * i + SHIFT) mod n. Each round has its own
+ * random FACTOR, coprime to n, so a node has different neighbours in each. The formula gives, for n = 5:
+ *
+ *              round 0: FACTOR 2, SHIFT 0     round 1: FACTOR 3, SHIFT 4
+ *     place    0  1  2  3  4                  5  6  7  8  9
+ *     owner    0  2  4  1  3                  4  2  0  3  1
+ *
+ * The parameter `c` is the address of the engine's context, and `ring` is the address of the words below.
  */
 import { NODES, SEED, div32, drawBelow, getU32, mul32, setU32, toF64, toU32 } from "../../../../assembly/internal";
 
-/** Memory layout, in words: the number of places, the number of rounds, then FACTOR, INVERSE and SHIFT per round. */
+/**
+ * Word offsets. The ring stores the number of places, the number of rounds, and then three words per round.
+ * INVERSE is the inverse of FACTOR modulo n, which leads from a node back to its place.
+ */
 const PLACES: u32 = 0;
 const ROUNDS: u32 = 1;
 const FIRST_ROUND: u32 = 2;
@@ -18,16 +27,19 @@ const SHIFT: u32 = 2;
 const ROUND_WORDS: u32 = 3;
 export const ROUNDS_MAX: u32 = 16;
 
-/** With fewer nodes all rounds are equal, so seams need no special care. */
+/** With fewer nodes than this, all rounds are made equal. Any n consecutive places then have different owners. */
 const NODES_MIN: u32 = 256;
 const ATTEMPTS: u32 = 64;
 
 /**
- * Writes the ring at `ring`; n < 2^26, so that products are exact in a double.
- * @param window this many consecutive places belong to different nodes; at most the number of nodes
+ * Draws the rounds and writes them at `ring`. n must be below 2^26, so that products are exact in a double.
+ *
+ * Within a round all owners differ, but a node could appear on both sides of the boundary between two rounds, a "seam".
+ * So each SHIFT is redrawn, up to ATTEMPTS times, until no node does so within `distinctSpan` places.
+ * @param distinctSpan this many consecutive places should belong to different nodes; at most the number of nodes
  * @param purpose the id of the random stream
  */
-export function writeRing(c: u32, ring: u32, rounds: u32, window: u32, purpose: u32): void {
+export function writeRing(c: u32, ring: u32, rounds: u32, distinctSpan: u32, purpose: u32): void {
   const nodes = getU32(c, NODES);
   setU32(ring, PLACES, mul32(nodes, rounds));
   setU32(ring, ROUNDS, rounds);
@@ -41,22 +53,22 @@ export function writeRing(c: u32, ring: u32, rounds: u32, window: u32, purpose: 
       // The bit 0x100 separates the random stream of a round's shift from that of its factor.
       const key = purpose | 0x100 | t;
       setU32(roundAddress, SHIFT, areRoundsEqual ? 0 : drawBelow(getU32(c, SEED), key, attempt, 0, nodes));
-      if (areRoundsEqual || t == 0 || isSeamless(c, ring, t, window)) break;
+      if (areRoundsEqual || t == 0 || hasDistinctOwnersAtSeams(c, ring, t, distinctSpan)) break;
     }
   }
 }
 
-/** Whether the places around the seam before round t, and after the last round, belong to different nodes. */
-function isSeamless(c: u32, ring: u32, t: u32, window: u32): bool {
+/** Checks the seam before round t. For the last round it also checks the seam at place 0, where the ring closes. */
+function hasDistinctOwnersAtSeams(c: u32, ring: u32, t: u32, distinctSpan: u32): bool {
   const nodes = getU32(c, NODES);
   const seam = mul32(t, nodes);
-  if (!areDistinct(c, ring, seam, window)) return false;
-  return t + 1 < getU32(ring, ROUNDS) || areDistinct(c, ring, 0, window);
+  if (!hasDistinctOwnersAround(c, ring, seam, distinctSpan)) return false;
+  return t + 1 < getU32(ring, ROUNDS) || hasDistinctOwnersAround(c, ring, 0, distinctSpan);
 }
-function areDistinct(c: u32, ring: u32, seam: u32, window: u32): bool {
-  for (let before: u32 = 1; before < window; before++) {
+function hasDistinctOwnersAround(c: u32, ring: u32, seam: u32, distinctSpan: u32): bool {
+  for (let before: u32 = 1; before < distinctSpan; before++) {
     const owner = ringOwner(c, ring, placeBefore(ring, seam, before));
-    for (let after: u32 = 0; after + before < window; after++) {
+    for (let after: u32 = 0; after + before < distinctSpan; after++) {
       if (ringOwner(c, ring, seam + after) == owner) return false;
     }
   }

@@ -17,7 +17,7 @@ export function onPutHint(node: Node, m: PutHint): void {
 /** Stores a write as a hint, or merges it into an existing hint for the same home and key. */
 function keepHint(node: Node, m: PutHint): void {
   const found = findHint(node, m.home, m.slot, m.key);
-  const index = found != null ? found : freeIndex(node);
+  const index = found != null ? found : allocateIndex(node);
   const hint = node.hints[index];
   hint.clock = found != null ? mergeClocks(hint.clock, m.clock) : m.clock;
   hint.home = m.home;
@@ -25,21 +25,22 @@ function keepHint(node: Node, m: PutHint): void {
   hint.key = m.key;
   hint.storedAt = now;
   node.held.add(index);
+  // The measures count hints only at nodes with this flag.
   node.notable = true;
   if (found == null) count.hintsStored++;
 }
 
 function findHint(node: Node, home: Node, slot: u32, key: u32): u32 | null {
-  for (const index of node.held) if (isFor(node, index, home, slot, key)) return index;
+  for (const index of node.held) if (isHintFor(node, index, home, slot, key)) return index;
   return null;
 }
-function isFor(node: Node, index: u32, home: Node, slot: u32, key: u32): bool {
+function isHintFor(node: Node, index: u32, home: Node, slot: u32, key: u32): bool {
   const hint = node.hints[index];
   return hint.home == home && hint.slot == slot && hint.key == key;
 }
 
 /** A free index, or else that of the oldest hint, which is then counted as lost. */
-function freeIndex(node: Node): u32 {
+function allocateIndex(node: Node): u32 {
   let oldest: u32 = 0;
   for (let index: u32 = 0; index < settings.hints; index++) {
     if (!node.held.has(index)) return index;
@@ -49,12 +50,16 @@ function freeIndex(node: Node): u32 {
   return oldest;
 }
 
-/** The versions of a key that a substitute keeps for a home. */
+/** The clock of the hint that a substitute keeps for a home's key, or the empty clock 0 if it has none. */
 export function hintedClock(node: Node, home: Node, slot: u32, key: u32): u32 {
   const index = findHint(node, home, slot, key);
   return index == null ? 0 : node.hints[index].clock;
 }
 
+/**
+ * Drops the expired hints, and sends the others to their homes. A hint with several concurrent versions ("siblings")
+ * makes a larger message.
+ */
 export function deliverHints(node: Node): void {
   for (const index of node.held) {
     const hint = node.hints[index];
@@ -65,6 +70,7 @@ export function deliverHints(node: Node): void {
   }
 }
 
+/** The home merges the write into its replica, and confirms it. */
 export function onHint(node: Node, m: Hint): void {
   takeWrite(node.clocks[m.slot], m.key, m.clock);
   m.reply.hintArrived({ index: m.index, slot: m.slot, key: m.key, clock: m.clock });
@@ -72,7 +78,7 @@ export function onHint(node: Node, m: Hint): void {
 
 /** Drops a delivered hint, unless another write was merged into it in the meantime. */
 export function onHintArrived(node: Node, m: Hint): void {
-  if (!node.held.has(m.index) || !isFor(node, m.index, m.from, m.slot, m.key) || node.hints[m.index].clock != m.clock) return;
+  if (!node.held.has(m.index) || !isHintFor(node, m.index, m.from, m.slot, m.key) || node.hints[m.index].clock != m.clock) return;
   node.held.delete(m.index);
   count.hintsDelivered++;
 }

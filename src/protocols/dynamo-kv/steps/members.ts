@@ -1,8 +1,9 @@
 /**
  * Membership changes. The operator removes and adds nodes, and random pairs of nodes exchange the changes they know. A
  * node that stops being a replica ("home") of a key range streams the range to its new home.
- * Changes are numbered, removals first, and `changes` is a bitmask of the known ones. `trackedNode` gives the node that
- * a change removes or adds.
+ *
+ * A trial has `sizes.changes` changes, numbered from 0 with the removals first. `node.changes` is a bitmask of those
+ * that the node knows. `trackedNode` gives the node that a change removes or adds.
  */
 import { trackedNode } from "../../../../assembly/internal";
 import { wireSize } from "../../shared/steps/wire-bytes";
@@ -14,7 +15,7 @@ const CHANGE_BYTES: u32 = 16;
 /** The bytes that accompany each streamed value, for its key and version. */
 const VERSION_BYTES: f64 = 32.0;
 
-/** The operator informs one other node of each removal. */
+/** The operator reports each removal to one node only: the one with the next id after the removed node. */
 export function removeNodes(): void {
   for (let change: u32 = 0; change < settings.removals; change++) {
     const node = nodes[(trackedNode(c, sizes.changes, change) + 1) % nodes.length];
@@ -50,22 +51,28 @@ export function onMembersBack(node: Node, m: Members): void {
  * it can compare them. If the node itself is no longer a home, it hands the range over.
  */
 function learnChanges(node: Node, changes: u32): void {
-  const known = node.changes;
-  if ((changes & ~known) == 0) return;
+  const oldChanges = node.changes;
+  if ((changes & ~oldChanges) == 0) return;
   node.changes |= changes;
   node.notable = true;
+  // The node has a slot for each range that it may have to store. `place` is the range's position on the hash ring.
   for (let slot: u32 = 0; slot < sizes.slots; slot++) {
     const place = placeOf(node, slot);
-    const oldHomes = homesOf(place, known);
+    // The nodes that may store a range are its "candidates", numbered from 0. Its homes are a bitmask of candidates.
+    const oldHomes = homesOf(place, oldChanges);
     const homes = homesOf(place, node.changes);
     if (oldHomes == homes) continue;
     count.treesRebuilt++;
     node.rebuildsUntil = now + sizes.rebuildTicks;
-    if (contains(oldHomes & ~homes, candidateOf(slot))) handOver(node, slot, place, homes & ~oldHomes);
+    const isNoLongerHome = contains(oldHomes & ~homes, candidateOf(slot));
+    if (isNoLongerHome) handOver(node, slot, place, homes & ~oldHomes);
   }
 }
 
-/** Streams all keys of a range to its new homes. */
+/**
+ * Streams all keys of a range to its new homes. One large, delayed message stands for each stream, and the keys' vector
+ * clocks stand for their values.
+ */
 function handOver(node: Node, slot: u32, place: u32, newHomes: u32): void {
   const bytes = settings.keysPerRange * (settings.valueBytes + VERSION_BYTES);
   for (let candidate: u32 = 0; candidate < sizes.width; candidate++) {
@@ -78,6 +85,7 @@ function handOver(node: Node, slot: u32, place: u32, newHomes: u32): void {
     count.movedRanges++;
   }
 }
+/** The new home merges the streamed keys into its own replica. */
 export function onHandover(node: Node, m: Handover): void {
   takeClocks(node.clocks[m.slot], m.clocks);
 }

@@ -71,15 +71,16 @@ export function hasNotJoined(node: Node, changes: u32): bool {
   return settings.joins > 0 && !isMember(node, changes) && trackedIndex(c, sizes.changes, node) >= settings.removals;
 }
 
-/** The candidates that are homes of a range, for a node that knows these changes. */
+/** The set of candidates that are homes of a range, for a node that knows these changes. */
 export function homesOf(place: u32, changes: u32): u32 {
+  // A shortcut: if all nodes are members, the homes are the first `sizes.homes` candidates.
   if (changes == 0 && settings.joins == 0) return (1 << sizes.homes) - 1;
   let homes: u32 = 0;
-  let found: u32 = 0;
-  for (let candidate: u32 = 0; candidate < sizes.width && found < sizes.homes; candidate++) {
+  let homeCount: u32 = 0;
+  for (let candidate: u32 = 0; candidate < sizes.width && homeCount < sizes.homes; candidate++) {
     if (!isMember(candidateNode(place, candidate), changes)) continue;
     homes |= 1 << candidate;
-    found++;
+    homeCount++;
   }
   return homes;
 }
@@ -88,6 +89,8 @@ export function isHome(look: Look, changes: u32): bool {
 }
 
 // --- The keys of a range
+// Values are not simulated. A replica has one vector clock per key, packed into a u32. The clock also tells how many
+// versions of the key are "live": concurrent, and not replaced by a later write.
 
 /**
  * Merges a clock into a replica.
@@ -99,11 +102,14 @@ export function takeClock(replica: Clocks, key: u32, clock: u32): bool {
   replica[key] = merged;
   return true;
 }
-/** Like takeClock, for a write that arrives. */
+/** Merges an arriving write into a replica, and counts its message as redundant if it changes nothing. */
 export function takeWrite(replica: Clocks, key: u32, clock: u32): void {
   if (!takeClock(replica, key, clock)) countRedundant();
 }
-/** @returns number of keys that changed */
+/**
+ * Merges the clocks of all keys of a range into a replica.
+ * @returns the number of keys that changed
+ */
 export function takeClocks(replica: Clocks, clocks: Clocks): u32 {
   let changed: u32 = 0;
   for (let key: u32 = 0; key < clocks.length; key++) if (takeClock(replica, key, clocks[key])) changed++;
@@ -114,7 +120,7 @@ export function takeClocks(replica: Clocks, clocks: Clocks): u32 {
 export function valueBytes(clock: u32): u32 {
   return liveVersions(clock) * settings.valueBytes;
 }
-/** Like valueBytes without the first value, which is part of the fixed size of a write. */
+/** Bytes of the live versions beyond the first, its "siblings". The first is part of the fixed size of a write. */
 export function siblingBytes(clock: u32): u32 {
   return (Math.max(liveVersions(clock), 1) - 1) * settings.valueBytes;
 }

@@ -8,7 +8,8 @@ import { Get, Kind, MessageBatch, scratch, world } from "../model";
 export function previewMessages(batch: MessageBatch): void {
   let checksum: u32 = 0;
   for (const message of batch) {
-    // The slot has the same position in a put and in a get.
+    // A get or a put needs the receiver's vector clocks of the key range at index `slot`. Both messages store `slot` at
+    // the same offset, so one cast serves both. Most other messages are answers, which need the open operation.
     const m = message as Get;
     const node = m.to;
     checksum ^= m.kind == Kind.get || m.kind == Kind.put ? node.clocks[m.slot][0] : node.operation.state ^ node.suspects[0];
@@ -16,7 +17,10 @@ export function previewMessages(batch: MessageBatch): void {
   scratch.touched = checksum;
 }
 
-/** Prefetches the key ranges listed in `scratch.looks`. */
+/**
+ * Prefetches the first `length` entries of `scratch.looks`. Each names one key range at one node, by its index at that
+ * node (`slot`) and its position on the ring (`place`).
+ */
 export function readLooks(length: u32): void {
   let checksum: u32 = 0;
   for (let i: u32 = 0; i < length; i++) {

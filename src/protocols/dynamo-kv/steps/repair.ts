@@ -1,7 +1,10 @@
 /**
  * Anti-entropy between two replicas ("homes") of a key range. They find their differing keys by exchanging full lists
  * or by walking a binary Merkle tree, then merge them. Both methods end in the same state, so the model compares the
- * recent keys directly and only computes the traffic of a tree walk (merkle-walk.ts).
+ * keys directly and only computes the traffic of a tree walk (merkle-walk.ts).
+ *
+ * A range has `settings.keysPerRange` keys, but only a few are ever written. `node.clocks[slot]` has a vector clock for
+ * each of those, where `slot` is the range's index at that node. `place` is the range's position on the hash ring.
  */
 import { SEED, getU32, threefry } from "../../../../assembly/internal";
 import { wireSize } from "../../shared/steps/wire-bytes";
@@ -13,26 +16,28 @@ import { mergeClocks } from "./vector-clock";
 /** A key with its version in a list. */
 const ENTRY_BYTES: u32 = 32;
 
-/** Random streams: the range, the partner, and the equal keys in differing leaves. */
+/** Random streams: the range, the partner, and the rounding of the number of equal keys in differing leaves. */
 const RANGE_STREAM: u32 = 0xef000200;
 const PARTNER_STREAM: u32 = 0xef000201;
-const BESIDE_STREAM: u32 = 0xef000203;
-const ATTEMPTS: u32 = 8;
+const ROUNDING_STREAM: u32 = 0xef000203;
+const PARTNER_ATTEMPTS: u32 = 8;
 
 /** Compares a random range of the node with another of its homes. */
 export function startComparison(node: Node): void {
   if (settings.repair == Repair.none || !hasTrees(node)) return;
   const slot = seeded.below(RANGE_STREAM, now, node, sizes.slots);
   const place = placeOf(node, slot);
+  // The `sizes.width` nodes that may store a range are its "candidates", numbered from 0. `homes` is a bitmask of them,
+  // according to the membership changes that the node knows. `candidateOf(slot)` is the node's own number.
   const homes = homesOf(place, node.changes);
   if (!contains(homes, candidateOf(slot))) return;
-  for (let attempt: u32 = 0; attempt < ATTEMPTS; attempt++) {
+  for (let attempt: u32 = 0; attempt < PARTNER_ATTEMPTS; attempt++) {
     const partner = seeded.word(PARTNER_STREAM | (attempt << 12), now, node) % sizes.width;
     if (partner == candidateOf(slot) || !contains(homes, partner)) continue;
     node.send.compare(
       candidateNode(place, partner),
       { place, slot: candidateSlot(place, partner), senderSlot: slot, clocks: node.clocks[slot] },
-      { bytes: firstBytes() },
+      { bytes: firstMessageBytes() },
     );
     return;
   }
@@ -42,7 +47,7 @@ function hasTrees(node: Node): bool {
   return node.rebuildsUntil == null || node.rebuildsUntil <= now;
 }
 /** The size of a comparison's first message: all keys of the range with their versions, or the root of its tree. */
-function firstBytes(): u32 {
+function firstMessageBytes(): u32 {
   return settings.repair == Repair.full ? settings.keysPerRange * ENTRY_BYTES : settings.hashBytes;
 }
 
@@ -51,7 +56,7 @@ export function onCompare(node: Node, m: Compare): void {
   const isReady = hasTrees(node);
   const bytes = isReady ? reconcile(node, node.clocks[m.slot], m) : 0.0;
   if (isReady) count.syncs++;
-  count.syncBytes += firstBytes() + bytes;
+  count.syncBytes += firstMessageBytes() + bytes;
   m.reply.compared({ isReady, slot: m.senderSlot, clocks: node.clocks[m.slot] }, { bytes: wireSize(c, bytes) });
 }
 export function onCompared(node: Node, m: Compared): void {
@@ -64,7 +69,7 @@ export function onCompared(node: Node, m: Compared): void {
  */
 function reconcile(node: Node, replica: Clocks, m: Compare): f64 {
   // The answer starts with this node's own list or root, of the same size as the first message.
-  let bytes: f64 = firstBytes();
+  let bytes: f64 = firstMessageBytes();
   let differing: u32 = 0;
   for (let key: u32 = 0; key < replica.length; key++) {
     const own = replica[key];
@@ -91,7 +96,9 @@ function treeBytes(node: Node, place: u32, differing: u32): f64 {
   const depth = settings.leafBits;
   const leaves = differingLeaves(seed, place, differing, depth);
   const differingKeys = popcount(differing);
-  const streamed = differingKeys + keysBeside(leaves, settings.keysPerRange - differingKeys, depth, threefry(seed, BESIDE_STREAM, now, node));
+  const roundingWord = threefry(seed, ROUNDING_STREAM, now, node);
+  const equalKeysInLeaves = keysBeside(leaves, settings.keysPerRange - differingKeys, depth, roundingWord);
+  const streamed = differingKeys + equalKeysInLeaves;
   count.streamedKeys += streamed;
   // Four hashes per inner node: two children, in both directions. The keys also go both ways.
   return 4.0 * differingInner(seed, place, differing, depth) * settings.hashBytes + 2.0 * streamed * ENTRY_BYTES;

@@ -1,11 +1,16 @@
 /**
- * Vector clocks for up to four coordinators, packed into one word: four 7-bit counters, then four flags. A flag is set
- * while that coordinator's latest write is a live version, one that no other write has replaced. A coordinator's later
- * write replaces its earlier one, as in Dynamo's list of (node, counter) pairs.
+ * The vector clock of one key, packed into one word. It counts the writes through each of up to four coordinators, the
+ * nodes that accept writes of the key:
+ *
+ *     bits    31..28             27..21      20..14      13..7       6..0
+ *             live bits 3..0     counter 3   counter 2   counter 1   counter 0
+ *
+ * A live bit is set while that coordinator's latest write is a live version, one that no other write has replaced.
+ * A coordinator's later write replaces its earlier one, as in Dynamo's list of (node, counter) pairs.
  */
 
 const COORDINATORS_MAX: u32 = 4;
-/** Writes of a key that one coordinator can count. */
+/** The largest value of a counter, and so also the mask of its 7 bits. */
 export const CLOCK_MAX: u32 = 127;
 const LIVE_SHIFT: u32 = 28;
 
@@ -13,14 +18,14 @@ const LIVE_SHIFT: u32 = 28;
 export function countOf(clock: u32, i: u32): u32 {
   return (clock >>> ((i << 3) - i)) & CLOCK_MAX;
 }
-function isLive(clock: u32, i: u32): u32 {
+function liveBit(clock: u32, i: u32): u32 {
   return (clock >>> (LIVE_SHIFT + i)) & 1;
 }
-function entry(i: u32, count: u32, live: u32): u32 {
+function packEntry(i: u32, count: u32, live: u32): u32 {
   return (count << ((i << 3) - i)) | (live << (LIVE_SHIFT + i));
 }
 
-/** Live versions of the key, 0 when it was never written. */
+/** The number of live versions of the key, 0 when it was never written. */
 export function liveVersions(clock: u32): u32 {
   const live = clock >>> LIVE_SHIFT;
   return (live & 1) + ((live >>> 1) & 1) + ((live >>> 2) & 1) + (live >>> 3);
@@ -31,12 +36,13 @@ export function mergeClocks(a: u32, b: u32): u32 {
   if (a == b) return a;
   let merged: u32 = 0;
   for (let i: u32 = 0; i < COORDINATORS_MAX; i++) {
-    const left = countOf(a, i);
-    const right = countOf(b, i);
-    const live: u32 = left == right ? isLive(a, i) & isLive(b, i) : isLive(left > right ? a : b, i);
-    merged = merged | entry(i, left > right ? left : right, live);
+    const countA = countOf(a, i);
+    const countB = countOf(b, i);
+    // If both sides know the same write, it must be live on both. Otherwise the side with the later write decides.
+    const live: u32 = countA == countB ? liveBit(a, i) & liveBit(b, i) : liveBit(countA > countB ? a : b, i);
+    merged = merged | packEntry(i, countA > countB ? countA : countB, live);
   }
-  // `>>> 0` keeps the word unsigned when its top flag is set.
+  // `>>> 0` keeps the word unsigned when its top bit is set.
   return merged >>> 0;
 }
 
@@ -46,13 +52,14 @@ export function mergeClocks(a: u32, b: u32): u32 {
  * @param count the number of the coordinator's writes, this one included
  */
 export function writeClock(stored: u32, context: u32, i: u32, count: u32): u32 {
-  let written = entry(i, count, 1);
+  let written = packEntry(i, count, 1);
   for (let other: u32 = 0; other < COORDINATORS_MAX; other++) {
     if (other == i) continue;
-    const otherCount = countOf(stored, other);
+    const storedCount = countOf(stored, other);
     const readCount = countOf(context, other);
-    const live: u32 = otherCount > readCount ? isLive(stored, other) : 0;
-    written = written | entry(other, otherCount > readCount ? otherCount : readCount, live);
+    // Another coordinator's version survives only if the client has not read it.
+    const live: u32 = storedCount > readCount ? liveBit(stored, other) : 0;
+    written = written | packEntry(other, storedCount > readCount ? storedCount : readCount, live);
   }
   return written >>> 0;
 }
@@ -64,7 +71,7 @@ export function knowsAll(clock: u32, counts: u32): u32 {
   }
   return 1;
 }
-/** A word with only one counter set. Combine such words with `|`. */
+/** Builds a word in which counter `i` is `count` and all else is 0. Combine such words with `|`. */
 export function countAt(i: u32, count: u32): u32 {
-  return entry(i, count, 0);
+  return packEntry(i, count, 0);
 }
