@@ -3,11 +3,17 @@
  * src/simulator/engine/plan/plan.ts). Calls are answered from the state at the start of the tick, so their order within
  * a tick does not matter and any worker may run any shard.
  *
- * A "contact" is a call or an answer in 8 bytes. Its flags say whether it ASKS for the rumor or CARRIES it. ASKS is 1
- * and CARRIES is 2, so the loops combine them directly with a node's bit `knows`, which is 1 if it is informed.
+ * A "contact" is a call or an answer, packed into two u32 words:
  *
- * Whether a node is informed is unpredictable, so the loops never branch on it. They work on blocks in separate passes:
- * first list the outgoing messages ("drafts") by receiver, sender and kind, then assign all delays.
+ *   CONTACT_TO     the receiver
+ *   CONTACT_INFO   | sender (from bit senderShift) | … | bit 1: CARRIES the rumor | bit 0: ASKS for it |
+ *
+ * Outgoing contacts are first listed as "drafts" in the worker's scratch memory, and `post` then sends the whole list.
+ * Drafts are stored as columns of u32. A draft is the address of its cell in the first column, and each DRAFT_ constant
+ * is a column's byte offset: `draft + DRAFT_KIND` holds its two flags, and `draft + 4` is the next draft.
+ *
+ * The CPU cannot predict whether a node is informed, so the loops never branch on it. They append to a list by always
+ * writing the element, and then advancing the list's end by `keep << 2` bytes, where `keep` is 0 or 1.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getBit, getU32, loadU32, mul32, mulHigh, setBit, setU32, storeU32, toF64 } from "../../memory";
@@ -27,52 +33,61 @@ import { otherThan } from "../numbers/ranges";
 import { firstKey, mixedBelow, secondKey } from "../numbers/short-random";
 import { dueContacts, endOfChunk, post, senderShift } from "./contact-lists";
 
+/** The protocol's field with one bit for each node, which is set once the node is informed. */
 const INFORMED_FIELD: u32 = 0;
+/** The flags of a node that makes no call. */
+const NO_CALL: u32 = 0;
 
-/** Receives all contacts (calls and answers; see layout/contacts.ts) that are due in this shard. */
+/** Receives all contacts that are due in this shard. Their list is a chain of fixed-size chunks of memory. */
 export function receiveContacts(c: u32): void {
   const list = dueContacts(c);
   const first = getU32(list, LIST_FIRST);
   if (first == 0) return;
+  // Answer all calls before informing any node, so that the answers reflect the start of the tick.
   for (let chunk = first; chunk != 0; chunk = getU32(chunk, CHUNK_NEXT)) answerChunk(c, chunk, endOfChunk(c, list, chunk));
   for (let chunk = first; chunk != 0; chunk = getU32(chunk, CHUNK_NEXT)) {
     inform(c, chunk + CHUNK_HEADER_BYTES, getU32(chunk, CHUNK_NEWS_END));
   }
-  giveBack(c, first, getU32(list, LIST_END) - getU32(c, CHUNK_BYTES));
+  // Free the whole chain.
+  const lastChunk: u32 = getU32(list, LIST_END) - getU32(c, CHUNK_BYTES);
+  giveBack(c, first, lastChunk);
 }
 
 /**
- * Informed nodes answer the chunk's calls. Uninformed nodes that receive a copy are listed in the chunk itself, over
- * the contacts already read, up to CHUNK_NEWS_END. A chunk's answers fit into one block of drafts.
+ * Lets informed nodes answer the chunk's calls, and lists the uninformed nodes that receive the rumor. That list
+ * overwrites the contacts that have been read, and its end is stored in the chunk's header, at CHUNK_NEWS_END.
  */
 function answerChunk(c: u32, chunk: u32, end: u32): void {
   const start = chunk + CHUNK_HEADER_BYTES;
-  const informed = field(c, INFORMED_FIELD);
+  const informedBits = field(c, INFORMED_FIELD);
   const shift = senderShift(c);
   const drafts = getU32(c, SCRATCH_AT);
   let draft = drafts;
   let newlyInformedEnd = start;
-  let copies: u32 = 0;
-  for (let m = start; m < end; m += CONTACT_BYTES) {
-    const node = getU32(m, CONTACT_TO);
-    // The sender is in the top bits. ASKS is bit 0, and CARRIES is bit 1.
-    const info = getU32(m, CONTACT_INFO);
-    const knows = getBit(informed, node);
+  let rumorCount: u32 = 0;
+  for (let contact = start; contact < end; contact += CONTACT_BYTES) {
+    const node = getU32(contact, CONTACT_TO);
+    const info = getU32(contact, CONTACT_INFO);
+    const knows = getBit(informedBits, node);
     const carriesRumor = (info >>> 1) & 1;
-    // Each draft and each node is always written, but kept only if its cursor then advances.
-    storeU32(draft + DRAFT_TO, info >>> shift);
+    const sender: u32 = info >>> shift;
+    storeU32(draft + DRAFT_TO, sender);
     storeU32(draft + DRAFT_FROM, node);
-    // A caller that sent the rumor has it already, so its answer is only counted.
+    // A caller that sent the rumor has it already. Its answer gets no flag, which makes `post` only count it.
     storeU32(draft + DRAFT_KIND, ~info & CARRIES);
-    // An informed node answers a contact that asks: only then is `knows & info` 1, and the cursor moves 4 bytes.
-    draft += (knows & info) << 2;
+    // `knows` is 0 or 1, so it selects ASKS, which is bit 0.
+    const isAnswered: u32 = knows & info;
+    draft += isAnswered << 2;
     storeU32(newlyInformedEnd, node);
-    newlyInformedEnd += (carriesRumor & ~knows) << 2;
-    copies += carriesRumor;
+    const isNews: u32 = carriesRumor & ~knows;
+    newlyInformedEnd += isNews << 2;
+    rumorCount += carriesRumor;
   }
   const answers = (draft - drafts) >>> 2;
-  addArrived(c, REQUESTS_ARRIVED, toF64(((end - start) >>> 3) - copies));
-  addArrived(c, REDUNDANT, toF64(copies - ((newlyInformedEnd - start) >>> 2)));
+  const contactCount: u32 = (end - start) >>> 3;
+  const newsCount: u32 = (newlyInformedEnd - start) >>> 2;
+  addArrived(c, REQUESTS_ARRIVED, toF64(contactCount - rumorCount));
+  addArrived(c, REDUNDANT, toF64(rumorCount - newsCount));
   addSent(c, SENT, toF64(answers));
   setU32(chunk, CHUNK_NEWS_END, newlyInformedEnd);
   post(c, answers);
@@ -80,11 +95,11 @@ function answerChunk(c: u32, chunk: u32, end: u32): void {
 
 /** Informs the listed nodes. The list may contain duplicates. */
 function inform(c: u32, start: u32, end: u32): void {
-  const informed = field(c, INFORMED_FIELD);
+  const informedBits = field(c, INFORMED_FIELD);
   let duplicates: u32 = 0;
   for (let at = start; at < end; at += 4) {
-    duplicates += getBit(informed, loadU32(at));
-    setBit(informed, loadU32(at));
+    duplicates += getBit(informedBits, loadU32(at));
+    setBit(informedBits, loadU32(at));
   }
   addArrived(c, INFORMED, toF64(((end - start) >>> 2) - duplicates));
   addArrived(c, REDUNDANT, toF64(duplicates));
@@ -96,22 +111,25 @@ function inform(c: u32, start: u32, end: u32): void {
  * @param pulls  1 when they ask for it
  */
 export function callPeers(c: u32, pushes: u32, pulls: u32): void {
+  // The origin knows the rumor from the first tick.
   if (getU32(c, TICK) == 0 && shardOf(c, getU32(c, ORIGIN)) == getU32(c, SHARD)) {
     setBit(field(c, INFORMED_FIELD), getU32(c, ORIGIN));
   }
-  // The kind of call that an uninformed or an informed node makes. The former calls only to pull.
-  const uninformedKind: u32 = pulls == 1 ? ASKS : 0;
+  // The flags ("kind") of an uninformed and of an informed node's call. An uninformed node calls only to pull.
+  const uninformedKind: u32 = pulls == 1 ? ASKS : NO_CALL;
   const informedKind: u32 = pushes == 0 ? uninformedKind : uninformedKind | CARRIES;
+  // The nodes whose timer is due are a range of indexes in the list at PHASE_NODES_AT. At most DRAFTS call at a time.
   const phaseRange = lateRow(c, 0);
   const end = getU32(phaseRange, PHASE_END);
   const nodes = getU32(c, PHASE_NODES_AT);
   let informedCount: u32 = 0;
   for (let index = getU32(phaseRange, PHASE_FIRST); index < end; index += DRAFTS) {
-    informedCount += callBlock(c, nodes + (index << 2), index + DRAFTS < end ? DRAFTS : end - index, uninformedKind, informedKind);
+    const count: u32 = index + DRAFTS < end ? DRAFTS : end - index;
+    informedCount += callBlock(c, nodes + (index << 2), count, uninformedKind, informedKind);
   }
-  const uninformed = end - getU32(phaseRange, PHASE_FIRST) - informedCount;
+  const uninformedCount = end - getU32(phaseRange, PHASE_FIRST) - informedCount;
   // Calls that only ask count as requests. Calls that carry the rumor count as sent copies.
-  const requests = (informedKind == ASKS ? informedCount : 0) + (uninformedKind == ASKS ? uninformed : 0);
+  const requests = (informedKind == ASKS ? informedCount : 0) + (uninformedKind == ASKS ? uninformedCount : 0);
   addSent(c, REQUESTED, toF64(requests));
   addSent(c, SENT, toF64((informedKind & CARRIES) != 0 ? informedCount : 0));
 }
@@ -123,10 +141,12 @@ export function callPeers(c: u32, pushes: u32, pulls: u32): void {
 function callBlock(c: u32, nodes: u32, count: u32, uninformedKind: u32, informedKind: u32): u32 {
   const drafts = getU32(c, SCRATCH_AT);
   const informedCount = draftCalls(field(c, INFORMED_FIELD), drafts, nodes, count, uninformedKind, informedKind);
-  const calls = uninformedKind == 0 ? informedCount : count;
+  const calls = uninformedKind == NO_CALL ? informedCount : count;
   const end = drafts + (calls << 2);
+  // Give each draft a random word: a hash of its sender and of the stream id that draftCalls left in DRAFT_TO.
   mixWords(drafts + DRAFT_RANDOM, drafts + DRAFT_FROM, drafts + DRAFT_TO, calls, firstKey(c), secondKey(c));
   const otherNodes = getU32(c, NODES) - 1;
+  // takePeers chooses nearly all peers. The loop's body chooses each one at which it stops, with an exact method.
   for (let draft = takePeers(drafts, end, otherNodes); draft < end; draft = takePeers(draft + 4, end, otherNodes)) {
     setPeer(draft, mixedBelow(firstKey(c), secondKey(c), loadU32(draft + DRAFT_FROM), EVENT_PEER, otherNodes));
   }
@@ -134,20 +154,20 @@ function callBlock(c: u32, nodes: u32, count: u32, uninformedKind: u32, informed
   return informedCount;
 }
 /**
- * Writes a draft for each node that calls. Until its peer is chosen, DRAFT_TO holds the number of the random stream.
- * @returns as callBlock
+ * Writes a draft for each node that calls. Until its peer is chosen, DRAFT_TO holds the id of the random stream.
+ * @returns how many of the nodes know the rumor
  */
-function draftCalls(informed: u32, drafts: u32, nodes: u32, count: u32, uninformedKind: u32, informedKind: u32): u32 {
-  const purpose = EVENT_PEER;
+function draftCalls(informedBits: u32, drafts: u32, nodes: u32, count: u32, uninformedKind: u32, informedKind: u32): u32 {
+  const streamId = EVENT_PEER;
   let draft = drafts;
   let informedCount: u32 = 0;
   for (let index: u32 = 0; index < count; index++) {
     const node = getU32(nodes, index);
-    const knows = getBit(informed, node);
+    const knows = getBit(informedBits, node);
     storeU32(draft + DRAFT_FROM, node);
     // CARRIES is bit 1: only an informed node keeps it.
     storeU32(draft + DRAFT_KIND, informedKind & ((knows << 1) | ASKS));
-    storeU32(draft + DRAFT_TO, purpose);
+    storeU32(draft + DRAFT_TO, streamId);
     // Keep the draft if the node is informed, or if uninformed nodes pull: `uninformedKind` is then ASKS, which is 1.
     draft += (uninformedKind | knows) << 2;
     informedCount += knows;
@@ -155,8 +175,8 @@ function draftCalls(informed: u32, drafts: u32, nodes: u32, count: u32, uninform
   return informedCount;
 }
 /**
- * Converts random words to peers, as mixedBelow does.
- * @returns the first draft whose word may give a biased peer, which the caller then samples with mixedBelow
+ * Converts random words to peers by Lemire's method: the choice is the high half of the product word * otherNodes.
+ * @returns the first draft whose choice may be biased, because the low half is below `otherNodes`; or `end`
  */
 function takePeers(first: u32, end: u32, otherNodes: u32): u32 {
   for (let draft = first; draft < end; draft += 4) {
@@ -166,6 +186,7 @@ function takePeers(first: u32, end: u32, otherNodes: u32): u32 {
   }
   return end;
 }
+/** Stores the receiver. `sampled` is an index among all nodes but the sender. */
 function setPeer(draft: u32, sampled: u32): void {
   storeU32(draft + DRAFT_TO, otherThan(loadU32(draft + DRAFT_FROM), sampled));
 }

@@ -1,6 +1,9 @@
 /**
  * State of one rumor, shared by the protocols that spread one: which nodes are informed, since when and over how many
- * hops, and how many messages each node handled. Field order: src/protocols/shared/rumor.ts.
+ * hops, and how many messages each node handled (its "load"). Each is a "field", an array with one element per node,
+ * which src/protocols/shared/rumor.ts declares. `field` returns its address, or 0 if the trial does not record it.
+ *
+ * On a round clock, ROUND is the round of the messages that are sent now, and ARRIVAL_ROUND that of those arriving now.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { clear, getBit, getU16, getU32, mul32, setBit, setU16, setU32 } from "../../memory";
@@ -17,16 +20,19 @@ const HOPS_FIELD: u32 = RumorField.hops;
 const LOAD_FIELD: u32 = RumorField.load;
 /** Hops are stored in a u16; longer paths count as this many. */
 const HOPS_MAX: u32 = 65535;
+/** Added to a time before it is stored, so that a stored 0 can mean "never". */
+const TIME_OFFSET: u32 = 1;
 
 /** Informs the origin before the first tick; call in the origin's shard. */
 export function informOrigin(c: u32): void {
   setBit(field(c, INFORMED_FIELD), getU32(c, ORIGIN));
-  setU32(field(c, SINCE_FIELD), getU32(c, ORIGIN), 1);
+  setU32(field(c, SINCE_FIELD), getU32(c, ORIGIN), TIME_OFFSET);
 }
 
 /**
- * When a node was informed: round + 2 on a round clock, tick + 1 on an event clock. The offsets leave 0 for "not yet",
- * and 1 for the origin, which knows the rumor before round 0.
+ * The time from which a node knows the rumor, plus TIME_OFFSET; 0 if it is not informed. The origin's time is 0.
+ * - On an event clock, the time is the tick in which the rumor arrived.
+ * - On a round clock, it is the round after the one in which the rumor arrived: the first in which the node can send.
  */
 export function since(c: u32, node: u32): u32 {
   return getU32(field(c, SINCE_FIELD), node);
@@ -38,18 +44,19 @@ export function since(c: u32, node: u32): u32 {
  */
 export function knewAt(c: u32, node: u32, round: u32): bool {
   if (getBit(field(c, INFORMED_FIELD), node) == 0) return false;
-  return getU32(c, EVENT_CLOCK) == 1 || since(c, node) <= round + 1;
+  return getU32(c, EVENT_CLOCK) == 1 || since(c, node) <= round + TIME_OFFSET;
 }
 
-/** true while `node` may still send: forever when `activeRounds` is 0, else that many rounds. */
+/** true while `node` spreads the rumor: for `activeRounds` rounds after it was informed, or forever if that is 0. */
 export function isActive(c: u32, node: u32, activeRounds: u32): bool {
   if (!knewAt(c, node, getU32(c, ROUND))) return false;
   if (activeRounds == 0) return true;
-  // The left sides are the ticks since the node was informed, and the whole rounds that it has had for sending.
   if (getU32(c, EVENT_CLOCK) == 1) {
-    return getU32(c, TICK) + 1 - since(c, node) <= activeRounds * getU32(c, PERIOD);
+    const ticksInformed: u32 = getU32(c, TICK) + TIME_OFFSET - since(c, node);
+    return ticksInformed <= activeRounds * getU32(c, PERIOD);
   }
-  return getU32(c, ROUND) + 1 - since(c, node) < activeRounds;
+  const roundsInformed: u32 = getU32(c, ROUND) + TIME_OFFSET - since(c, node);
+  return roundsInformed < activeRounds;
 }
 
 /** Length of the path over which `node` was informed; 0 if the trial does not record hops. */
@@ -72,7 +79,8 @@ export function receiveRumor(c: u32, node: u32, hopsOfSender: u32): u32 {
 export function gainRumor(c: u32, node: u32, hopsOfSender: u32): u32 {
   const pathHops = hopsOfSender < HOPS_MAX ? hopsOfSender + 1 : HOPS_MAX;
   const isEventClock = getU32(c, EVENT_CLOCK) == 1;
-  const sinceNow = isEventClock ? getU32(c, TICK) + 1 : getU32(c, ARRIVAL_ROUND) + 2;
+  // The value of `since` for a node that is informed by this copy.
+  const sinceNow = isEventClock ? getU32(c, TICK) + TIME_OFFSET : getU32(c, ARRIVAL_ROUND) + (1 + TIME_OFFSET);
   if (getBit(field(c, INFORMED_FIELD), node) == 1) {
     countArrived(c, REDUNDANT);
     if (since(c, node) == sinceNow && pathHops < hops(c, node)) setU16(field(c, HOPS_FIELD), node, pathHops);
@@ -86,11 +94,15 @@ export function gainRumor(c: u32, node: u32, hopsOfSender: u32): u32 {
   return 1;
 }
 
-/** Marks the node in a small bitmap, indexed by id modulo its size, of the nodes informed in this tick. */
+/**
+ * Records that a node is "fresh": informed in this tick. The record is a bitmap that is small enough to stay in the CPU
+ * cache, indexed by the id modulo FRESH_BITS. So a set bit means only "maybe fresh", but a clear bit is certain.
+ * FRESH_TICK stores the tick to which the bitmap belongs.
+ */
 function noteFresh(c: u32, node: u32): void {
   const fresh = getU32(c, OUTBOX_AT) + POST_FRESH;
-  if (getU32(c, FRESH_TICK) != getU32(c, TICK) + 1) clear(fresh, FRESH_BITS >>> 3);
-  setU32(c, FRESH_TICK, getU32(c, TICK) + 1);
+  if (getU32(c, FRESH_TICK) != getU32(c, TICK) + TIME_OFFSET) clear(fresh, FRESH_BITS >>> 3);
+  setU32(c, FRESH_TICK, getU32(c, TICK) + TIME_OFFSET);
   setBit(fresh, node & (FRESH_BITS - 1));
 }
 
@@ -100,11 +112,13 @@ function noteFresh(c: u32, node: u32): void {
  */
 export function knewAtStart(c: u32, node: u32): bool {
   if (getBit(field(c, INFORMED_FIELD), node) == 0) return false;
-  if (getU32(c, EVENT_CLOCK) == 0) return since(c, node) <= getU32(c, ARRIVAL_ROUND) + 1;
+  if (getU32(c, EVENT_CLOCK) == 0) return since(c, node) <= getU32(c, ARRIVAL_ROUND) + TIME_OFFSET;
   const tick = getU32(c, TICK);
-  // FRESH_TICK is the tick of the bitmap plus 1. An older bitmap means that no node was informed in this tick.
-  if (getU32(c, FRESH_TICK) != tick + 1) return true;
-  return getBit(getU32(c, OUTBOX_AT) + POST_FRESH, node & (FRESH_BITS - 1)) == 0 || since(c, node) <= tick;
+  // If the bitmap belongs to an earlier tick, no node is fresh.
+  if (getU32(c, FRESH_TICK) != tick + TIME_OFFSET) return true;
+  const mayBeFresh: u32 = getBit(getU32(c, OUTBOX_AT) + POST_FRESH, node & (FRESH_BITS - 1));
+  // A fresh node's `since` is tick + TIME_OFFSET, which is greater than `tick`.
+  return mayBeFresh == 0 || since(c, node) <= tick;
 }
 
 /** Counts a message that `node` received. */

@@ -1,11 +1,12 @@
 /**
- * Defers messages that the engine itself creates during a batch: random timers, and messages that wait for a link.
- * They are neither counted nor lost, but must enter the wheel after the messages posted before them.
+ * Holds back the engine's own messages while the outbox collects a batch of the protocol's messages ("entries").
  *
- * An "entry" is an ordinary message in the outbox, which has one u32 column per property (POST_TO, POST_DELAY, …).
- * An "item" is a deferred message. Items have a second set of the same columns, so the same kernels can read them.
- * Both are identified by their address in the first column. An item needs no edge, so its POST_EDGE holds the entry
- * that it must precede.
+ * The engine's messages are random timers, and messages that must wait for a busy link. They cannot be entries, because
+ * they must be neither counted nor lost. Nor can they go into the timing wheel at once, because they would overtake
+ * earlier entries. So they wait as "items" in a second table, and enter the wheel with the batch, in the right order.
+ *
+ * Both tables have the same columns of u32. An entry or item is the address of its cell in the first column, and a
+ * column is named by its byte offset: `item + POST_DELAY` holds the item's delay, and `item + 4` is the next item.
  * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, loadU32, mul32, setU32, storeU32 } from "../../memory";
@@ -21,13 +22,17 @@ import { copyShort } from "../numbers/short-copies";
 import { isWatched } from "../witness";
 
 const HEADER_BYTES: u32 = HEADER_WORDS << 2;
+/** The column with the entry that an item must precede. Items have no other use for POST_EDGE. */
+const ENTRY_AFTER_COLUMN: u32 = POST_EDGE;
+/** The column with an item's address in the wheel, once stages.ts has reserved room for it. */
+const WHEEL_ADDRESS_COLUMN: u32 = POST_RANDOM;
 
-/** true when a batch has begun, and the list has space. */
+/** true if the outbox has entries, batching (STAGING) is on, an item fits, and no recorder watches each message. */
 export function mayDefer(c: u32): bool {
   return getU32(c, OUTBOX_COUNT) != 0 && getU32(c, STAGING) != 0 && getU32(c, DEFERRED_COUNT) < DEFERRED_MAX && !isWatched();
 }
 
-/** The same for deferCopy. The words and the tail of a message may be too long for an item. */
+/** Like mayDefer, for deferCopy. An item has room for only DEFERRED_BYTES of a message after the header. */
 export function mayDeferCopy(c: u32): bool {
   return getU32(c, MESSAGE_BYTES) <= HEADER_BYTES + DEFERRED_BYTES && mayDefer(c);
 }
@@ -39,21 +44,21 @@ export function mayDeferCopy(c: u32): bool {
  * @inline */
 export function defer(c: u32, from: u32, to: u32, kind: u32, ticks: u32): u32 {
   const item = endOfDeferred(c);
-  const entry = getU32(c, OUTBOX_AT) + (getU32(c, OUTBOX_COUNT) << 2);
+  const nextEntry = getU32(c, OUTBOX_AT) + (getU32(c, OUTBOX_COUNT) << 2);
   setU32(c, DEFERRED_COUNT, getU32(c, DEFERRED_COUNT) + 1);
   writeColumns(item, from, to, kind);
   storeU32(item + POST_DELAY, ticks);
-  storeU32(item + POST_EDGE, entry);
+  storeU32(item + ENTRY_AFTER_COLUMN, nextEntry);
   return item;
 }
 /**
  * Defers a copy of the message `m`.
- * @param kind its new flags of the header
+ * @param kind the kind and flags for the copy's header
  */
 export function deferCopy(c: u32, m: u32, kind: u32, ticks: u32): void {
   const item = defer(c, messageFrom(m), messageTo(m), kind, ticks);
   storeU32(item + POST_PAYLOAD, messagePayload(m));
-  copyShort(wordsOfItem(c, item), m + HEADER_BYTES, getU32(c, MESSAGE_BYTES) - HEADER_BYTES);
+  copyShort(bodyOf(c, item), m + HEADER_BYTES, getU32(c, MESSAGE_BYTES) - HEADER_BYTES);
 }
 
 export function firstDeferred(c: u32): u32 {
@@ -64,14 +69,13 @@ export function endOfDeferred(c: u32): u32 {
 }
 /** The outbox entry that the item must precede. */
 export function entryAfter(item: u32): u32 {
-  return loadU32(item + POST_EDGE);
+  return loadU32(item + ENTRY_AFTER_COLUMN);
 }
-/**
- * Address of the part of an item's message after the header: the item's index times DEFERRED_BYTES into the table.
- * The item's offset is already 4 times its index, so the factor is divided by 4.
- */
-function wordsOfItem(c: u32, item: u32): u32 {
-  return getU32(c, OUTBOX_AT) + POST_DEFERRED_WORDS + mul32(item - firstDeferred(c), DEFERRED_BYTES >>> 2);
+/** Address of an item's body, the part of its message after the header. Bodies are an array of DEFERRED_BYTES each. */
+function bodyOf(c: u32, item: u32): u32 {
+  const bodies: u32 = getU32(c, OUTBOX_AT) + POST_DEFERRED_WORDS;
+  const indexTimes4: u32 = item - firstDeferred(c);
+  return bodies + mul32(indexTimes4, DEFERRED_BYTES >>> 2);
 }
 
 /**
@@ -80,19 +84,21 @@ function wordsOfItem(c: u32, item: u32): u32 {
  */
 export function moveDeferred(c: u32, firstItem: u32, entry: u32, newEntry: u32): u32 {
   let item = firstItem;
-  for (; item != endOfDeferred(c) && entryAfter(item) == entry; item += 4) storeU32(item + POST_EDGE, newEntry);
+  for (; item != endOfDeferred(c) && entryAfter(item) == entry; item += 4) storeU32(item + ENTRY_AFTER_COLUMN, newEntry);
   return item;
 }
 
-/** Writes the items to their places in the wheel, which are in POST_RANDOM. */
+/** Writes the items into the room that was reserved for them in the wheel, and adds them to its total size. */
 export function writeDeferred(c: u32): void {
   const first = firstDeferred(c);
   const end = endOfDeferred(c);
   const size = getU32(c, MESSAGE_BYTES);
-  writeHeaders(first, end, getU32(c, OUTBOX_AT) + POST_SINK);
+  // writeHeaders handles four items at a time, so it needs spare memory for up to three beyond the end.
+  const spare: u32 = getU32(c, OUTBOX_AT) + POST_SINK;
+  writeHeaders(first, end, spare);
   setU32(c, WAITING_BYTES, getU32(c, WAITING_BYTES) + mul32(getU32(c, DEFERRED_COUNT), size));
   if (size == HEADER_BYTES) return;
   for (let item = first; item < end; item += 4) {
-    copyShort(loadU32(item + POST_RANDOM) + HEADER_BYTES, wordsOfItem(c, item), size - HEADER_BYTES);
+    copyShort(loadU32(item + WHEEL_ADDRESS_COLUMN) + HEADER_BYTES, bodyOf(c, item), size - HEADER_BYTES);
   }
 }

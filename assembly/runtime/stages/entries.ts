@@ -1,7 +1,10 @@
 /**
- * Reads and writes outbox entries (outbox.ts). The outbox is stored by column, and an entry is identified by its
- * address in the first column. In names, "post" means an entry. Each entry also has a "row" outside the columns, which
- * holds its payload and the protocol's own words.
+ * Reads and writes the outbox, which collects messages so that they can be sent as a batch. A message in the outbox is
+ * an "entry", or in function names a "post". It is stored in two parts:
+ * - Its receiver, sender, kind and so on are in columns of u32. A variable `entry` is the address of its cell in the
+ *   first column, and each column's constant is a byte offset: `entry + POST_KIND` holds its kind and flags.
+ * - What the protocol writes is in a "row": one word of payload, then any further words that it declares for its
+ *   messages (its "own words").
  * `c` is the address of the worker's context (layout/context.ts), and `m` the address of a message.
  */
 import { getU32, loadU32, mul32, setU32, storeU32 } from "../../memory";
@@ -13,14 +16,16 @@ import { NO_EDGE } from "../layout/values";
 
 /**
  * Appends an entry to the outbox, at `index`.
+ * @param bytes its size beyond the fixed size of its kind; if that is not 0, the entry gets the flag SIZED
  * @returns its row
  */
 export function addPost(c: u32, index: u32, from: u32, to: u32, kind: u32, payload: u32, bytes: u32): u32 {
   const entry = getU32(c, OUTBOX_AT) + (index << 2);
   const row = wordsOfPost(c, index);
   setU32(c, OUTBOX_COUNT, index + 1);
-  // A kind without COPY gets CONTROL, which is the bit below it.
-  writeColumns(entry, from, to, kind | ((~kind & COPY) >>> 1) | (bytes == 0 ? 0 : SIZED));
+  // A message that is not flagged as a COPY of the spread data counts as a CONTROL message. That flag is one bit lower.
+  const controlFlag: u32 = (~kind & COPY) >>> 1;
+  writeColumns(entry, from, to, kind | controlFlag | (bytes == 0 ? 0 : SIZED));
   if (bytes != 0) storeU32(entry + POST_BYTES, bytes);
   setU32(row, MESSAGE_PAYLOAD, payload);
   return row;
@@ -29,26 +34,31 @@ export function addPost(c: u32, index: u32, from: u32, to: u32, kind: u32, paylo
 export function bytesOfPost(entry: u32): u32 {
   return (loadU32(entry + POST_KIND) & SIZED) == 0 ? 0 : loadU32(entry + POST_BYTES);
 }
+/** The graph's edge to the receiver. It is known if the batch chose the receiver (ANY_PEER) or the sender named it. */
 export function edgeOfPost(entry: u32): u32 {
   return (loadU32(entry + POST_KIND) & (ANY_PEER | WITH_EDGE)) == 0 ? NO_EDGE : loadU32(entry + POST_EDGE);
 }
 
 /**
- * Address of an entry's row, which steps may write. It holds the payload and the protocol's own words at the same
- * offsets as a message. Without own words, rows overlap so that their payloads form the column POST_PAYLOAD.
+ * Address of an entry's row. A row has the layout of a message, so the protocol can write to it as if it were one.
+ * If the protocol has no own words, only a row's payload is ever used. Then the rows start just 4 bytes apart, at an
+ * address chosen so that each payload lands directly in the column POST_PAYLOAD.
  */
 export function wordsOfPost(c: u32, index: u32): u32 {
   return getU32(c, POST_ROWS_AT) + mul32(index, getU32(c, POST_ROW_BYTES));
 }
 
-/** A dummy row for a message that is lost at once or has no receiver. Steps may still read back its payload. */
+/** A dummy row for a message that is lost at once or has no receiver. The protocol may read back its payload. */
 export function unsentRow(c: u32, index: u32, payload: u32): u32 {
   const row = wordsOfPost(c, index);
   setU32(row, MESSAGE_PAYLOAD, payload);
   return row;
 }
 
-/** Fills the column of payloads from the rows. An entry with SAME_WORDS takes the payload of the entry before it. */
+/**
+ * Fills the column of payloads from the rows. When one message goes to several peers, only the first entry's row is
+ * written. The others have the flag SAME_WORDS, and share that row.
+ */
 export function gatherPayloads(c: u32, first: u32, count: u32): void {
   let payload: u32 = 0;
   const rowBytes = getU32(c, POST_ROW_BYTES);

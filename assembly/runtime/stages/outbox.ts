@@ -1,6 +1,10 @@
 /**
- * The outbox buffers posted messages, and sends them to the timing wheel in batches (stages.ts). The result is
- * identical to sending each message immediately (carry.ts), so the engine can switch between the two at any time.
+ * Flushes the outbox, which collects the messages that nodes send ("post") before they enter the timing wheel.
+ * While STAGING is not 0, they are sent as a batch, in one loop ("stage") for each part of the work. Otherwise they are
+ * sent one by one. The results are identical, so the engine can switch between the two at any time.
+ *
+ * The outbox is stored as columns of u32. An "entry" is the address of a message's cell in the first column, and each
+ * POST_ constant is a column's byte offset.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, loadU32, setU32 } from "../../memory";
@@ -30,14 +34,14 @@ export function makeRoom(c: u32): u32 {
 }
 
 /**
- * Empties the outbox before a write that bypasses it, such as a timer. If the outbox had only a few messages, the other
- * messages of this tick are sent one by one.
+ * Empties the outbox before a write that bypasses it, such as a timer. If that cuts a batch very short, batching does
+ * not pay, so the other messages of this tick are sent one by one.
  */
 export function sendPostedFirst(c: u32): void {
   const isSmallBatch = getU32(c, OUTBOX_COUNT) < STAGED_MESSAGES_MIN;
   sendPosted(c);
   if (!isSmallBatch) return;
-  // Switch off every kind of batching.
+  // Switch off batching: of messages, of replies, and of the choice of peers (the last two settings).
   setU32(c, STAGING, 0);
   setU32(c, REPLY_STAGING, 0);
   setU32(c, STAGED_SLOTS, 0);
@@ -51,24 +55,28 @@ export function sendPosted(c: u32): void {
   setU32(c, OUTBOX_COUNT, 0);
   if (getU32(c, STAGING) != 0) sendInStages(c, count);
   else sendSingly(c, count);
+  // The engine's own messages that waited for this batch (deferred.ts) have been sent with it.
   setU32(c, DEFERRED_COUNT, 0);
 }
 
 function sendSingly(c: u32, count: u32): void {
-  let words: u32 = 0;
+  let row: u32 = 0;
   for (let index: u32 = 0; index < count; index++) {
     const entry = getU32(c, OUTBOX_AT) + (index << 2);
     const from = loadU32(entry + POST_FROM);
     const to = loadU32(entry + POST_TO);
+    // Add the flags that the protocol declares for this kind of message.
     const kind = wholeKind(c, loadU32(entry + POST_KIND));
     const bytes = bytesOfPost(entry);
-    // An entry with SAME_WORDS shares the payload and the protocol's own words of the entry before it.
-    if ((kind & SAME_WORDS) == 0) words = wordsOfPost(c, index);
-    const payload = getU32(words, MESSAGE_PAYLOAD);
+    // The payload and the protocol's further ("own") words are in a separate row. SAME_WORDS reuses the previous row.
+    if ((kind & SAME_WORDS) == 0) row = wordsOfPost(c, index);
+    const payload = getU32(row, MESSAGE_PAYLOAD);
     countPosted(c, from, kind, bytes);
-    const m = isPostLost(c, from, kind)
+    // `carry` writes the message into the wheel. `lose` counts a loss, and may write a notice for the sender.
+    // Both return the address of what they wrote, or 0.
+    const message = isPostLost(c, from, kind)
       ? lose(c, from, to, kind, payload)
       : carry(c, from, to, kind, payload, bytes, NO_LINK, latencyOf(c, from, to, kind, edgeOfPost(entry)));
-    if (m != 0) copyOwnWords(c, m, words);
+    if (message != 0) copyOwnWords(c, message, row);
   }
 }

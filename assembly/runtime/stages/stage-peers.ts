@@ -1,10 +1,13 @@
 /**
- * The first batch stage (see stages.ts): chooses the receivers of messages flagged ANY_PEER, with the same results
- * as choosePeers. A "slot" is the index of a peer within one action. The entries of an action are adjacent, so those
- * of its earlier slots begin at `entry - (slot << 2)`. A "block" is 1024 consecutive nodes, whose random words are
- * generated together on a round clock; `node >>> 10` is a node's block.
- * A word gives a number below n as the high half of word * n (Lemire's method). If the low half is below n, the
- * result may be biased, and a slow path decides.
+ * Chooses random receivers for a batch of outgoing messages: for those whose kind has the flag ANY_PEER. The results
+ * are the same as if each sender had called choosePeers (peers/peers.ts).
+ *
+ * The batch is stored as columns of u32. An "entry" is the address of a message's cell in the first column, and each
+ * POST_ constant is a column's byte offset: `entry + POST_TO` holds the receiver, and `entry + 4` is the next entry.
+ * A node that sends to SLOTS distinct peers has that many adjacent entries. An entry's "slot" is its index among them.
+ *
+ * A random u32 ("word") gives a number below n as the high half of word * n (Lemire's method). If the low half is below
+ * n, the result may be biased, and a slow path decides.
  * `c` is the address of the worker's context (layout/context.ts).
  */
 import { getU32, loadU32, mul32, mulHigh, storeU32 } from "../../memory";
@@ -22,8 +25,21 @@ import { isListed } from "../peers/selection";
 import { firstDeferred, moveDeferred } from "./deferred";
 import { copyOwnWords, wordsOfPost } from "./entries";
 
+/** On a graph, readEdgeRows borrows two columns for the index of the sender's first edge and for its degree. */
+const FIRST_EDGE_COLUMN: u32 = POST_ROW;
+const DEGREE_COLUMN: u32 = POST_DELAY;
+/** The distance between two columns. POST_TO is the first, at offset 0, and POST_FROM the second. */
+const COLUMN_BYTES: u32 = POST_FROM;
+/** The kind that marks an entry for removal, because its sender has no neighbour left for its slot. */
+const SURPLUS: u32 = 0;
+/** On a round clock, random words are drawn for a "block" of 1024 consecutive nodes at once. */
+const NODE_TO_BLOCK_SHIFT: u32 = 10;
+/** The position of the retry count in the id of a random stream. */
+const RETRY_SHIFT: u32 = 18;
+
 /**
- * Chooses the receivers. Until then, the receiver column of such an entry holds EVENT_PEER and its slot.
+ * Chooses the receivers of the entries [first, end). Before the call, POST_TO holds the id of the random stream for
+ * each choice, `EVENT_PEER | slot`.
  * @param allNeedPeers whether all entries have ANY_PEER
  * @returns the new end of the entries
  */
@@ -38,24 +54,25 @@ export function stagePeers(c: u32, first: u32, end: u32, allNeedPeers: bool): u3
     takeBlockWords(c, first, end, isGraph ? POST_RANDOM : POST_TO);
     if (!isGraph) return end;
   }
-  // Step 2 with neighbour lists, on either clock: turn each word into an edge, and the edge into its target.
+  // Step 2 on a graph: turn each word into an edge (POST_EDGE), an index into the array of neighbours at TARGETS_AT.
   if (isGraph) {
     readEdgeRows(first, end, getU32(c, OFFSETS_AT));
-    // takeAnyEdges is a fast pass for single-peer actions. chooseEdges does the rest, and returns false if it has
-    // left surplus entries, which must then be removed.
+    // If each sender needs one peer, SIMD code chooses edges for as long as it can. chooseEdges does the rest.
     const firstUnchosen = allNeedPeers && getU32(c, SLOTS) == 1 ? takeAnyEdges(first, end) : first;
-    const newEnd = chooseEdges(c, firstUnchosen, end) ? end : dropSurplus(c, first, end);
+    const hasNoSurplus: bool = chooseEdges(c, firstUnchosen, end);
+    const newEnd = hasNoSurplus ? end : dropSurplus(c, first, end);
+    // Look up the neighbour at each edge, and store it as the receiver.
     if (allNeedPeers) readTargets(first, newEnd, getU32(c, TARGETS_AT));
     else readSomeTargets(getU32(c, TARGETS_AT), first, newEnd);
     return newEnd;
   }
-  // Step 2 on the complete graph, on an event clock: turn each word into a peer. Each pass takes over where the faster
-  // one before it stops: takeAnyPeers, takePeers, choosePeerSlowly. If the first pass chose a peer twice in one action,
-  // the second starts from the top.
+  // Step 2 on the complete graph, on an event clock: turn each word into a peer.
   const otherNodes = getU32(c, NODES) - 1;
+  // SIMD code goes first, up to a word that may be biased. If it gave a sender the same peer twice, start over.
   let firstSlow = takeAnyPeers(first, end, otherNodes);
   if (hasRepeats(first, firstSlow, getU32(c, SLOTS))) firstSlow = first;
-  for (let entry = takePeers(firstSlow, end, otherNodes); entry < end; entry = takePeers(entry + 4, end, otherNodes)) {
+  // wordsToPeers does the rest. The loop's body handles each entry at which it stops.
+  for (let entry = wordsToPeers(firstSlow, end, otherNodes); entry < end; entry = wordsToPeers(entry + 4, end, otherNodes)) {
     choosePeerSlowly(c, entry, otherNodes);
   }
   return end;
@@ -65,19 +82,22 @@ function slotOf(entry: u32): u32 {
   return (loadU32(entry + POST_KIND) & KIND_SLOT) >>> SLOT_SHIFT;
 }
 
-/** Round clock: copies the word of each entry from the block of its sender into a column. Losses come from blocks too. */
+/**
+ * Round clock: gives each ANY_PEER entry its sender's word for its slot, in `column`. pickSlots draws a block's words
+ * into the scratch memory, and takeWordsOfBlock copies them until it reaches a sender in another block.
+ */
 function takeBlockWords(c: u32, first: u32, end: u32, column: u32): void {
   let entry = first;
   while (entry < end && (loadU32(entry + POST_KIND) & ANY_PEER) == 0) entry += 4;
   while (entry < end) {
-    pickSlots(c, loadU32(entry + POST_FROM) >>> 10, getU32(c, SLOTS));
+    pickSlots(c, loadU32(entry + POST_FROM) >>> NODE_TO_BLOCK_SHIFT, getU32(c, SLOTS));
     const next = takeWordsOfBlock(entry, end, getU32(c, SCRATCH_AT), column);
-    if (getU32(c, LOSS_BY_SLOT) != 0) addFates(c, entry, next);
+    if (getU32(c, LOSS_BY_SLOT) != 0) addLossFlags(c, entry, next);
     entry = next;
   }
 }
-/** Adds to each entry's kind the flags that say whether the message of its slot is lost. */
-function addFates(c: u32, first: u32, end: u32): void {
+/** For trials that draw losses by block too: flags each entry with whether it, and the answer to it, will be lost. */
+function addLossFlags(c: u32, first: u32, end: u32): void {
   for (let entry = first; entry < end; entry += 4) {
     const kind = loadU32(entry + POST_KIND);
     if ((kind & ANY_PEER) != 0) storeU32(entry + POST_KIND, kind | slotFates(c, loadU32(entry + POST_FROM), slotOf(entry)));
@@ -88,14 +108,15 @@ function addFates(c: u32, first: u32, end: u32): void {
  * Converts random words to peers.
  * @returns the first entry whose word may be biased, or gives the peer of an earlier slot
  */
-function takePeers(first: u32, end: u32, otherNodes: u32): u32 {
+function wordsToPeers(first: u32, end: u32, otherNodes: u32): u32 {
   for (let entry = first; entry < end; entry += 4) {
     if ((loadU32(entry + POST_KIND) & ANY_PEER) == 0) continue;
     const word = loadU32(entry + POST_RANDOM);
     if (mul32(word, otherNodes) < otherNodes) return entry; // the word may be biased
     const peer = otherThan(loadU32(entry + POST_FROM), mulHigh(word, otherNodes));
     const slot = slotOf(entry);
-    for (let earlierEntry = entry - (slot << 2); earlierEntry < entry; earlierEntry += 4) {
+    const slotZeroEntry: u32 = entry - (slot << 2);
+    for (let earlierEntry = slotZeroEntry; earlierEntry < entry; earlierEntry += 4) {
       if (loadU32(earlierEntry + POST_TO) == peer) return entry;
     }
     storeU32(entry + POST_TO, peer);
@@ -103,20 +124,22 @@ function takePeers(first: u32, end: u32, otherNodes: u32): u32 {
   return end;
 }
 
-/** Samples without bias until the peer differs from those of earlier slots. `salt << 18` gives each retry a new key. */
+/** Samples without bias until the peer differs from those of earlier slots. */
 function choosePeerSlowly(c: u32, entry: u32, otherNodes: u32): void {
   const from = loadU32(entry + POST_FROM);
   const slot = slotOf(entry);
-  for (let salt: u32 = 0; ; salt++) {
-    const peer = otherThan(from, mixedBelow(firstKey(c), secondKey(c), from, EVENT_PEER | (salt << 18) | slot, otherNodes));
+  for (let retry: u32 = 0; ; retry++) {
+    const stream: u32 = EVENT_PEER | (retry << RETRY_SHIFT) | slot;
+    const peer = otherThan(from, mixedBelow(firstKey(c), secondKey(c), from, stream, otherNodes));
     storeU32(entry + POST_TO, peer);
-    if (!isListed(entry - (slot << 2) + POST_TO, slot, peer)) return;
+    const earlierPeers: u32 = entry - (slot << 2) + POST_TO;
+    if (!isListed(earlierPeers, slot, peer)) return;
   }
 }
 
 /**
- * Chooses an edge for each entry; readEdgeRows has left the degree in POST_DELAY. A node with fewer neighbours than slots
- * sends to all of them, and its surplus entries get the kind 0.
+ * Chooses an edge for each ANY_PEER entry. A node with no more neighbours than slots sends to all of them, in order,
+ * and its other entries are marked as SURPLUS.
  * @returns true when there is no surplus entry
  */
 function chooseEdges(c: u32, first: u32, end: u32): bool {
@@ -125,11 +148,11 @@ function chooseEdges(c: u32, first: u32, end: u32): bool {
   for (let entry = first; entry < end; entry += 4) {
     if ((loadU32(entry + POST_KIND) & ANY_PEER) == 0) continue;
     const slot = slotOf(entry);
-    const degree = loadU32(entry + POST_DELAY);
+    const degree = loadU32(entry + DEGREE_COLUMN);
     const word = loadU32(entry + POST_RANDOM);
-    let edge = loadU32(entry + POST_ROW) + (degree <= slots ? slot : mulHigh(word, degree));
+    let edge = loadU32(entry + FIRST_EDGE_COLUMN) + (degree <= slots ? slot : mulHigh(word, degree));
     if (slot >= degree) {
-      storeU32(entry + POST_KIND, 0);
+      storeU32(entry + POST_KIND, SURPLUS);
       hasNoSurplus = false;
     } else if (degree > slots && (mul32(word, degree) < degree || isListed(entry - (slot << 2) + POST_EDGE, slot, edge))) {
       // The word may give a biased edge, or an earlier slot has chosen the same edge.
@@ -141,21 +164,25 @@ function chooseEdges(c: u32, first: u32, end: u32): bool {
 }
 function chooseEdgeSlowly(c: u32, entry: u32, slot: u32, degree: u32): u32 {
   const from = loadU32(entry + POST_FROM);
-  return pickEdge(c, from, slot, loadU32(entry + POST_ROW), degree, entry - (slot << 2) + POST_EDGE);
+  const earlierEdges: u32 = entry - (slot << 2) + POST_EDGE;
+  return pickEdge(c, from, slot, loadU32(entry + FIRST_EDGE_COLUMN), degree, earlierEdges);
 }
 
 /**
- * Removes the entries without a kind.
+ * Removes the SURPLUS entries, and moves the others up to close the gaps.
  * @returns the new end
  */
 function dropSurplus(c: u32, first: u32, end: u32): u32 {
   let destination = first;
   let deferredItem = firstDeferred(c);
   for (let entry = first; entry < end; entry += 4) {
+    // A deferred message (deferred.ts) points to the entry that it must precede, so that pointer has to move too.
     deferredItem = moveDeferred(c, deferredItem, entry, destination);
-    if (loadU32(entry + POST_KIND) == 0) continue;
-    // Move the columns from POST_TO to POST_EDGE. POST_FROM, the second, is also the distance between two columns.
-    for (let column = POST_TO; column <= POST_EDGE; column += POST_FROM) storeU32(destination + column, loadU32(entry + column));
+    if (loadU32(entry + POST_KIND) == SURPLUS) continue;
+    // Move the entry's cells, and then the protocol's own words of the message, which are stored apart by index.
+    for (let column = POST_TO; column <= POST_EDGE; column += COLUMN_BYTES) {
+      storeU32(destination + column, loadU32(entry + column));
+    }
     copyOwnWords(c, wordsOfPost(c, (destination - first) >>> 2), wordsOfPost(c, (entry - first) >>> 2));
     destination += 4;
   }
