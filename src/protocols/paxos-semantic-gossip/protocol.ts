@@ -1,4 +1,8 @@
-/** Paxos over an overlay that floods, filters and merges its messages; its steps are in steps.ts. */
+/**
+ * Multi-Paxos, which decides a sequence of log entries; its steps are in steps.ts. All nodes flood its messages over
+ * their links. The gossip is "semantic" because nodes understand the votes, and so can filter and merge them.
+ * The `decision…` imports are the parts that all consensus models share, such as the clients' requests.
+ */
 import { roles } from "./roles.js";
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
@@ -41,15 +45,16 @@ const parameters = {
 };
 type Name = keyof typeof parameters;
 
+/** The events that the steps count. A received vote is "fresh" if it is new to the node, and otherwise "known". */
 const TALLIES = ["votesSent", "freshVotes", "knownVotes", "filteredVotes", "ballots"] as const;
 
 const measures = decisionMeasures({
   tallies: TALLIES,
-  derive: (at) => ({
-    votesSent: at("votesSent"),
-    filteredVotes: at("filteredVotes"),
-    duplicateShare: at("knownVotes") / at("freshVotes", "knownVotes"),
-    ballots: at("ballots"),
+  derive: (sumOf) => ({
+    votesSent: sumOf("votesSent"),
+    filteredVotes: sumOf("filteredVotes"),
+    duplicateShare: sumOf("knownVotes") / sumOf("freshVotes", "knownVotes"),
+    ballots: sumOf("ballots"),
   }),
   named: {
     votesSent: measure("number", "votes sent over all links", "lower"),
@@ -68,28 +73,33 @@ const model: Model<Name> = {
   extends: decisionModel,
   sizes: {
     committee: ({ nodes, parameters: given }) => acceptorsOf(nodes, given),
-    // The entries in progress, and as many decided ones.
+    // The number of log entries for which a node keeps state: those in progress, and as many decided ones.
     remembered: ({ parameters: given }) => 2 * given.window,
     mergedMax: ({ nodes, parameters: given }) =>
       given.mergeWait > 0 ? acceptorsOf(nodes, given) : 0,
   },
   types: {
+    // Two types for a set of acceptors. `Merged` travels in a vote message, and takes no space if merging is off.
     Votes: "bits[acceptors]",
     Merged: "bits[mergedMax]",
-    // A node's state for one log entry. `proposal` is the ballot of the last proposal that the node forwarded.
+    // A node's state for one log entry. `votes` are the acceptors that have voted for `value` in `ballot`.
     Slot: {
       entry: "u32?",
       ballot: "u32",
       value: "u32",
+      // The ballot of the last proposal that the node forwarded.
       proposal: "u32",
       // Whether it has new votes that wait to be sent as one merged message.
       isFresh: "bool",
       isDecided: "bool",
       votes: "Votes",
     },
+    // An acceptor's own latest vote for one log entry.
     Accepted: { entry: "u32?", ballot: "u32", value: "u32" },
   },
   node: {
+    // `ballot` is the newest that the node has seen, and `promises` are the acceptors that it has seen promise it.
+    // `isMerging` says that the timer `mergeEnds` is running.
     rows: { ballot: "u32", isMerging: "bool", promises: "Votes", slots: "Slot[remembered]" },
   },
   groups: {
@@ -97,12 +107,15 @@ const model: Model<Name> = {
     Acceptor: {
       count: "acceptors",
       members: {
+        // `promised` is a ballot. A leader proposes from the entry `firstProposed` on; earlier ones are decided.
         acceptorRows: { promised: "u32", leads: "bool", firstProposed: "u32" },
         accepted: "Accepted[window]",
+        // The values from earlier ballots that a new leader must propose again.
         carried: "Carried",
       },
     },
   },
+  // The ledger has the first decision of each entry, against which the invariant `twoValues` is checked.
   firstShard: { ledger: "Ledger" },
   tallies: { voteCounts: f64s(TALLIES) },
   messages: {
@@ -113,6 +126,7 @@ const model: Model<Name> = {
   },
   timers: { mergeEnds: {} },
   whileDown: ["mergeEnds"],
+  // The kinds of message are numbered in order, from `prepare` on. The display names at the end use these numbers.
   numbers: { prepare: 1, mergeEnds: 5 },
   copies: ["proposal"],
 };
@@ -135,6 +149,7 @@ export default defineProtocol({
   },
   model,
   measures,
+  // The longest timer is `mergeWait`. A period lasts `pullInterval` ms, which gives the conversion to ticks.
   timerTicks: ({ parameters: given, periodTicks, delayTicksMax }) =>
     Math.max(delayTicksMax, Math.ceil((given.mergeWait * periodTicks) / given.pullInterval) + 1),
   wireBytes: () => ({ rumor: VOTE_BYTES, control: VOTE_BYTES }),
@@ -150,8 +165,10 @@ export default defineProtocol({
   roleSizes: ({ acceptors }, nodes) => ({ leader: 1, acceptors: Math.min(nodes, acceptors) - 1 }),
   knows: ({ member }) => {
     const known = { ballot: member("ballot"), decided: member("decided") };
-    // `leads` is 0 or 1 for an acceptor, and -1 for any other node, which has no role.
-    const role = ["acceptor", "leader"][member("leads")];
-    return role === undefined ? known : { role, ...known };
+    const leads = member("leads");
+    if (leads === 1) return { role: "leader", ...known };
+    if (leads === 0) return { role: "acceptor", ...known };
+    // Only acceptors have the field `leads`. For any other node it reads as -1.
+    return known;
   },
 });

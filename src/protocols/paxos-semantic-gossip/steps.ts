@@ -19,47 +19,55 @@ export { onPrepare, onPromise } from "./steps/ballots";
 export { onMergeEnds } from "./steps/overlay";
 export { onProposal, onVote } from "./steps/proposals";
 
-/** Receives decisions that the node has missed. */
+/** Receives decisions that the node has missed. If any is new, the node advances in the log. */
 export function onNews(node: Node, m: News): void {
   if (takeNews(node, m)) advance(node);
 }
 
+/** Asks a random peer for missed decisions. The peer answers with a `news` message. */
 export function onTurn(node: Node): void {
-  const mark = bytesMark();
+  const bytesBefore = bytesMark();
   askAround(node);
-  countIfLeader(node, mark);
+  countIfLeader(node, bytesBefore);
 }
 
-/** Counts the bytes sent since `mark`, a reading of `bytesMark()`, as leader traffic if the node leads. */
-function countIfLeader(node: Node, mark: f64): void {
-  if (acceptors.has(node) && (node as Acceptor).leads) countLeaderBytes(mark);
+/**
+ * If the node leads, counts the bytes that it has just sent as leader traffic.
+ * @param bytesBefore the engine's running total of sent bytes, `bytesMark()`, from before the node acted
+ */
+function countIfLeader(node: Node, bytesBefore: f64): void {
+  if (acceptors.has(node) && (node as Acceptor).leads) countLeaderBytes(bytesBefore);
 }
 
 // --- Engine hooks and measures
 
+/** Wraps every message handler, to count what a leader sends in response. `deliver` calls the handler. */
 export function onMessage(node: Node, m: Message): void {
-  const mark = acceptors.has(node) ? bytesMark() : 0.0;
+  const bytesBefore = acceptors.has(node) ? bytesMark() : 0.0;
   deliver(node, m);
-  countIfLeader(node, mark);
+  countIfLeader(node, bytesBefore);
 }
 
 export function eachTick(): void {
+  // Begins to count the bytes that all nodes send. The hook `afterTurns` ends the count.
   openByteCount();
+  // All acceptors are in the first shard.
   if (shard.isFirst) actAsAcceptors();
 }
+/** What acceptors do without a message: start the first ballot, propose new requests, and react to timeouts. */
 function actAsAcceptors(): void {
   if (now == 0) {
     for (const acceptor of acceptors) restartTimeout(acceptor);
     startBallot(acceptors[0]);
   }
-  // Clients send their requests to all acceptors.
+  // Every acceptor learns of a client's request at once, but `propose` does nothing unless the acceptor leads.
   if (hasNewRequests(world.ledger)) {
-    const mark = bytesMark();
+    const bytesBefore = bytesMark();
     for (const acceptor of acceptors) if (acceptor.isAwake) propose(acceptor);
-    countLeaderBytes(mark);
+    countLeaderBytes(bytesBefore);
   }
   // Each acceptor whose timeout has expired starts a ballot. `nextAlarm(n)` finds the first such acceptor from n on.
-  for (let due = nextAlarm(0); due != null; due = nextAlarm(due + 1)) startBallot(due as Acceptor);
+  for (let timedOut = nextAlarm(0); timedOut != null; timedOut = nextAlarm(timedOut + 1)) startBallot(timedOut as Acceptor);
 }
 
 export function measure(): void {

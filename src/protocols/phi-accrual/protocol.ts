@@ -1,8 +1,12 @@
-/** The phi accrual detector alone; its steps are in steps.ts. */
+/**
+ * The phi accrual failure detector; its steps are in steps.ts. A sample of `subjects` nodes is "tracked": these send
+ * heartbeats, and all nodes watch them. For each tracked node, a node keeps a "window" of recent heartbeat intervals.
+ * Phi is -log10 of the probability of the current silence, given those intervals.
+ */
 import { sum } from "../../shared/statistics/sum.js";
 import { defineProtocol } from "../define.js";
 import type { Model, SizeSettings } from "../model.js";
-import type { Measures, ProtocolSettings, TrafficBounds } from "../protocol.js";
+import type { Measures, ProtocolSettings, TimedRun, TrafficBounds } from "../protocol.js";
 import {
   arrivalMeasures,
   arrivalModel,
@@ -22,7 +26,7 @@ import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { systems } from "./systems.js";
 import { ALARM_IS_RAISED, PHI_IS_TRUE } from "../shared/laws.js";
 
-/** UDP over IPv4, kind and sender. */
+/** The fixed size of a message: the UDP and IPv4 headers, plus its kind and sender. */
 const MESSAGE_BYTES = 28 + 8;
 /** Samples of the measures per period. */
 const STEPS_PER_PERIOD = 10;
@@ -30,9 +34,10 @@ const STEPS_PER_PERIOD = 10;
 const DIRECT = 1;
 const EXPONENTIAL = 0;
 const AKKA = 2;
-/** monitored-by-nr-of-members of Akka's reference.conf. */
+/** How many nodes watch each node in Akka (monitored-by-nr-of-members in its reference.conf). */
 const AKKA_MONITORS = 9;
 
+/** The time between two checks of phi, in ticks. */
 function checkTicks({
   parameters,
   ticksPerMs,
@@ -45,7 +50,8 @@ function checkTicks({
 const model: Model<"subjects" | "longest" | "acceptedPause" | "checkInterval"> = {
   extends: arrivalModel,
   sizes: {
-    // These three times are in 1 / PERIOD_UNITS of a period.
+    // These three times are in 1 / PERIOD_UNITS of a period. `firstInterval` is the sample with which an empty window
+    // starts: two periods, as in Cassandra, unless `longest` is less.
     firstInterval: ({ parameters }) => Math.floor(Math.min(2, parameters.longest) * PERIOD_UNITS),
     longestInterval: ({ parameters }) => Math.floor(parameters.longest * PERIOD_UNITS),
     acceptedPause: ({ parameters, ticksPerMs, periodTicks }) =>
@@ -60,23 +66,42 @@ const model: Model<"subjects" | "longest" | "acceptedPause" | "checkInterval"> =
   node: { squares: "f64[squared]" },
   tallies: arrivalTallies(["arrivals"]),
   messages: {
+    // A version numbers a tracked node's heartbeats. A digest has the newest version that its sender knows of each.
+    // "@4" places the list at word 4 of the message.
     digest: { versions: "u32[digested] @4" },
     heartbeat: { subject: "u32", version: "u32" },
   },
   timers: { check: { due: "u32" } },
   copies: ["digest", "heartbeat"],
 };
-/** A margin for tracked nodes that have the same phase by chance, added to four times the mean number. */
-const SAME_PHASE_MARGIN = 8;
 
-/** With direct heartbeats a tracked node sends to all nodes in one tick. With digests, nodes take turns. */
+/** By chance, more tracked nodes than the mean send in the same tick. The bound is mean * factor + margin. */
+const SAME_TICK_FACTOR = 4;
+const SAME_TICK_MARGIN = 8;
+
+/** Upper bounds on the number of messages, for which the engine reserves memory. */
 function traffic(settings: ProtocolSettings<"subjects">): TrafficBounds {
   const { nodes, parameters, periodTicks, delayTicksMax } = settings;
   if (parameters.spreading !== DIRECT) return contactTraffic(settings);
-  const { subjects: count } = parameters;
-  const simultaneous = Math.min(count, SAME_PHASE_MARGIN + Math.ceil((4 * count) / periodTicks));
-  const periods = Math.ceil((delayTicksMax + 1) / periodTicks) + 1;
-  return { perTick: 2 * simultaneous * nodes, inFlight: 2 * count * periods * nodes };
+  // Once a period, each tracked node sends a heartbeat to all nodes in one tick. Both bounds allow for twice as many.
+  const { subjects: senders } = parameters;
+  const burst = SAME_TICK_MARGIN + Math.ceil((SAME_TICK_FACTOR * senders) / periodTicks);
+  const sendersPerTick = Math.min(senders, burst);
+  const periodsInFlight = Math.ceil((delayTicksMax + 1) / periodTicks) + 1;
+  return { perTick: 2 * sendersPerTick * nodes, inFlight: 2 * senders * periodsInFlight * nodes };
+}
+
+/** A generous estimate of the periods from a crash until all nodes have noticed it. */
+function periodsToDetect({
+  parameters: given,
+  periodMs,
+}: TimedRun<"acceptedPause" | "checkInterval" | "threshold" | "longest" | "deviationMin">): number {
+  const rareChecksMarginMs = Math.max(0, given.checkInterval - periodMs) * given.threshold;
+  const extraWait = (given.acceptedPause + rareChecksMarginMs) / periodMs;
+  // Under the exponential law, phi reaches the threshold after a silence of threshold * ln 10 mean intervals.
+  const silence = given.threshold * Math.LN10 * Math.max(given.longest, given.deviationMin);
+  // SPREAD_PERIODS is the time in which the crashed node's last heartbeat reaches all nodes.
+  return SPREAD_PERIODS + extraWait + silence;
 }
 
 const named: Measures["named"] = {
@@ -130,13 +155,8 @@ export default defineProtocol({
   endless: true,
   length: detectorLength,
   timing: {
-    // In periods: the spread of the last heartbeat, the accepted pause, a margin for checks that are rarer than the
-    // period, and the silence at which phi reaches the threshold (threshold * ln 10 intervals).
-    settles: ({ parameters: given, periodMs }) =>
-      SPREAD_PERIODS +
-      (given.acceptedPause + Math.max(0, given.checkInterval - periodMs) * given.threshold) /
-        periodMs +
-      given.threshold * Math.LN10 * Math.max(given.longest, given.deviationMin),
+    settles: periodsToDetect,
+    // The length of a trial without faults, as nodes times rounds.
     calmNodeRounds: CALM_NODE_ROUNDS / 2,
   },
   systems,
@@ -157,10 +177,10 @@ export default defineProtocol({
     summary: ({ arrivals = [], pairsUp = [], falseAlarms = [] }) => {
       // `pairsUp` counts, in each sample, the pairs of a live observer and a live tracked node.
       const pairPeriods = sum(pairsUp.slice(1)) / STEPS_PER_PERIOD;
-      const count = lastOf(arrivals);
+      const totalArrivals = lastOf(arrivals);
       return {
-        arrivalsPerPairPeriod: pairPeriods === 0 ? null : count / pairPeriods,
-        falseDownsPerArrival: count === 0 ? null : lastOf(falseAlarms) / count,
+        arrivalsPerPairPeriod: pairPeriods === 0 ? null : totalArrivals / pairPeriods,
+        falseDownsPerArrival: totalArrivals === 0 ? null : lastOf(falseAlarms) / totalArrivals,
       };
     },
   }),

@@ -1,4 +1,7 @@
-/** Push-pull averaging; its steps are in steps.ts. */
+/**
+ * Push-pull averaging; its steps are in steps.ts. Every node starts with an input value. Pairs of nodes combine their
+ * values until all hold the aggregate of the inputs. With `epochRounds`, this starts anew in each "epoch".
+ */
 import {
   InputError,
   ESTIMATE_ANSWERS,
@@ -21,6 +24,10 @@ import {
 } from "hearsay/protocol";
 
 const DOUBLE_BYTES = 8;
+/** Indexes of the choices `aggregate=max`, `aggregate=min` and `pairing=matching`. */
+const MAX = 1;
+const MIN = 2;
+const MATCHING = 1;
 
 const parameters = {
   initial,
@@ -54,7 +61,7 @@ function parameter(values: readonly number[], name: keyof typeof parameters): nu
 /** A matching pairs any two nodes, so it needs the complete graph. */
 function traffic(settings: ProtocolSettings): TrafficBounds {
   const isSparseGraph = settings.edges > 0;
-  const usesMatching = settings.parameters.pairing === 1;
+  const usesMatching = settings.parameters.pairing === MATCHING;
   if (usesMatching && isSparseGraph) {
     throw new InputError(
       "pairing=matching needs the complete graph; use pairing=peers on other topologies",
@@ -76,7 +83,7 @@ function fields({ parameters }: ProtocolSettings<"epochRounds">): ReturnType<Pro
   ];
 }
 
-/** The counters that `measure` in steps.ts fills. */
+/** The counters that `measure` in steps.ts fills in each sample. `combine` merges the counters of the shards. */
 const CELLS = [
   // Live nodes whose estimate is within the tolerance. Coverage is computed from this counter.
   { name: "within", combine: "sum" },
@@ -103,23 +110,33 @@ function counterReader(cells: readonly number[]): (counter: Counter) => number {
   return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
 }
 
+/** The average, maximum or minimum of the values in a sample, as the parameter `aggregate` selects. */
+function aggregateOf(
+  counterValue: (counter: Counter) => number,
+  nodes: number,
+  aggregate: number,
+): number {
+  if (aggregate === MAX) return counterValue("most");
+  if (aggregate === MIN) return counterValue("least");
+  return counterValue("sums") / nodes;
+}
+
 /**
- * The sum of the live nodes' squared errors in the first sample. The steps do not know the true aggregate yet, so they
- * measure `offsets` and `squares` from 0, and the errors are derived from these.
- * @param aggregate the index of the choice: average, max or min
+ * The sum of the live nodes' squared errors in the first sample. The steps cannot count these, because they learn the
+ * true aggregate only from that sample. But in it, `offsets` is Σ value and `squares` is Σ value², over all nodes.
  */
 function initialSquaredErrors(
   counterValue: (counter: Counter) => number,
   nodes: number,
   aggregate: number,
 ): number {
-  const average = counterValue("sums") / nodes;
-  const trueValue = [average, counterValue("most"), counterValue("least")][aggregate]!;
+  const trueValue = aggregateOf(counterValue, nodes, aggregate);
   // The sum of (value - trueValue)^2, multiplied out.
   const ofAllNodes =
     counterValue("squares") -
     2 * trueValue * counterValue("offsets") +
     nodes * trueValue * trueValue;
+  // Scale the sum down to the live nodes' share of it.
   return (Math.max(0, ofAllNodes) * counterValue("living")) / nodes;
 }
 
@@ -159,7 +176,7 @@ export default defineProtocol({
   traffic,
   model: {
     node: { value: "f64", epoch: "u32", result: "f64" },
-    // When averaging, an answer carries half the difference of the values. For max and min, it carries the callee's.
+    // A call carries the caller's value. The answer carries the callee's value or, when averaging, half the difference.
     messages: { call: { fails: "bool:1", epoch: "u32:31", value: "f64" }, answer: "call" },
     copies: ["call", "answer"],
   },
@@ -167,21 +184,21 @@ export default defineProtocol({
     reached: ESTIMATE_REACHED,
     named,
     cells: CELLS,
+    // `derive` turns the counters of one sample into one value of each series. `first` has those of the first sample.
     derive(cells, first, { nodes, parameters: parameterValues }) {
       const counterValue = counterReader(cells);
-      const initialValue = counterReader(first);
-      // `first` holds the counters of the first sample, so `cells === first` identifies that sample.
-      const squaredErrors =
-        cells === first
-          ? initialSquaredErrors(counterValue, nodes, parameter(parameterValues, "aggregate"))
-          : counterValue("misses");
+      const firstCounterValue = counterReader(first);
+      const isFirstSample = cells === first;
+      const squaredErrors = isFirstSample
+        ? initialSquaredErrors(counterValue, nodes, parameter(parameterValues, "aggregate"))
+        : counterValue("misses");
       const offsets = counterValue("offsets");
       return {
         estimateMean: counterValue("shown") / counterValue("living"),
         estimateMin: counterValue("least"),
         estimateMax: counterValue("most"),
         variance: Math.max(0, counterValue("squares") - (offsets * offsets) / nodes) / (nodes - 1),
-        sumDrift: (counterValue("sums") - counterValue("due")) / initialValue("sums") - 1,
+        sumDrift: (counterValue("sums") - counterValue("due")) / firstCounterValue("sums") - 1,
         // With initial=peak, one node starts at 1 and all others at 0, so the estimates converge to 1 / nodes.
         sizeMean: counterValue("living") / counterValue("shown"),
         trackingError: Math.sqrt(squaredErrors / counterValue("living")),

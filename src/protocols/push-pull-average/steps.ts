@@ -15,6 +15,8 @@ const INPUT = 0x38000000;
 /** Random streams: whether an exchange fails, and the pairs of a round. */
 const FAILS = 0x39000000;
 const MATCHING = 0x39100000;
+/** 2^32, which scales a random 32-bit word to a fraction. */
+const WORD_RANGE: f64 = 4294967296.0;
 
 export function start(): void {
   for (const node of shard.nodes) {
@@ -23,11 +25,11 @@ export function start(): void {
   }
 }
 
-/** A node's input: random in (0, 1) (uniform), 1 at the origin and 0 elsewhere (peak), or evenly spaced (linear). */
+/** A node's input: 1 at the node `origin` and 0 elsewhere (peak), evenly spaced (linear), or random in (0, 1). */
 function inputOf(node: Node): f64 {
   if (settings.initial == Initial.peak) return node == origin ? 1.0 : 0.0;
   if (settings.initial == Initial.linear) return (node + 0.5) / nodes.length;
-  return (seeded.word(INPUT, 0, node) + 0.5) / 4294967296.0;
+  return (seeded.word(INPUT, 0, node) + 0.5) / WORD_RANGE;
 }
 
 export function onTurn(node: Node): void {
@@ -41,18 +43,19 @@ export function onTurn(node: Node): void {
 }
 
 /**
- * The node's partner in a random matching, which pairs positions 2i and 2i + 1 of a permutation. Returns null if the
- * partner makes the call, or the node is unpaired.
+ * The node that this one calls in a random matching, or null. Each round shuffles the nodes, and the node at each even
+ * position calls the one after it. `permute` gives a node's position, and `unpermute` the node at a position.
  */
 function partnerOf(node: Node): Node | null {
-  const place = seeded.permute(MATCHING, roundNumber(), node, nodes.length);
-  if (place % 2 == 1 || place + 1 == nodes.length) return null;
-  return nodes[seeded.unpermute(MATCHING, roundNumber(), place + 1, nodes.length)];
+  const position = seeded.permute(MATCHING, roundNumber(), node, nodes.length);
+  if (position % 2 == 1 || position + 1 == nodes.length) return null;
+  return nodes[seeded.unpermute(MATCHING, roundNumber(), position + 1, nodes.length)];
 }
 
 function call(node: Node, peer: Node, epoch: u32): void {
-  const ratio = settings.failedExchanges;
-  const fails = ratio > 0 && seeded.fraction(FAILS, hasRounds ? round : now, node) < ratio;
+  const failureChance = settings.failedExchanges;
+  // The call of a failing exchange is still sent, but the callee ignores it.
+  const fails = failureChance > 0 && seeded.fraction(FAILS, hasRounds ? round : now, node) < failureChance;
   node.send.call(peer, { fails, epoch, value: node.value });
 }
 
@@ -60,9 +63,10 @@ function call(node: Node, peer: Node, epoch: u32): void {
 export function onCall(node: Node, m: Call): void {
   if (m.fails || !isOfThisEpoch(node, m)) return;
   const isAverage = settings.aggregate == Aggregate.average;
-  const value = isAverage ? (node.value - m.value) / 2 : node.value;
-  m.reply.answer({ fails: false, epoch: m.epoch, value });
-  applyExchange(node, isAverage ? 0.0 - value : m.value);
+  const amountForCaller = isAverage ? (node.value - m.value) / 2 : node.value;
+  m.reply.answer({ fails: false, epoch: m.epoch, value: amountForCaller });
+  const amountForCallee = isAverage ? 0.0 - amountForCaller : m.value;
+  applyExchange(node, amountForCallee);
 }
 
 export function onAnswer(node: Node, m: Call): void {
@@ -100,37 +104,39 @@ function enterEpoch(node: Node, epoch: u32): void {
   node.epoch = epoch;
 }
 
-/** The drift of all inputs at the start of an epoch. */
+/** Every input grows by `settings.drift` per round. This is its total growth by the start of an epoch. */
 function driftBy(epoch: u32): f64 {
   return settings.drift * epoch * settings.epochRounds;
 }
 
 /**
- * Sums and variance cover all nodes, estimates only live nodes. The variance is computed around the previous round's
- * mean to preserve precision.
+ * Takes a sample: adds this shard's nodes to the counters in `cells`. `firstCells` and `lastCells` hold the totals of
+ * the first and the previous sample. During the first sample both are NaN, and differences are taken from 0 instead.
  */
 export function measure(): void {
   const rounds = now / period;
   const truth = initialAggregate() + settings.drift * rounds;
-  // The first sample has no earlier counters, so `truth` and `mean` are NaN. It measures from 0 instead.
-  const target = Number.isNaN(truth) ? 0.0 : truth;
-  const mean = lastCells.sums / nodes.length;
-  const pivot = Number.isNaN(mean) ? 0.0 : mean;
+  const truthOrZero = Number.isNaN(truth) ? 0.0 : truth;
+  const previousMean = lastCells.sums / nodes.length;
+  const meanOrZero = Number.isNaN(previousMean) ? 0.0 : previousMean;
   const hasEpochs = settings.epochRounds > 0;
   for (const node of shard.nodes) {
     const value = node.value;
-    const shown = hasEpochs ? node.result : value;
+    const estimate = hasEpochs ? node.result : value;
+    // Over all nodes: the sum, and the variance. Its terms are taken around the previous mean to preserve precision.
     cells.sums += value;
-    cells.offsets += value - pivot;
-    cells.squares += (value - pivot) * (value - pivot);
+    cells.offsets += value - meanOrZero;
+    cells.squares += (value - meanOrZero) * (value - meanOrZero);
+    // `due` is the part of the sum that comes from the growth of the inputs.
     if (hasEpochs) cells.due += driftBy(node.epoch);
     if (!node.isUp) continue;
+    // Over the live nodes: their estimates (`shown`), and the squared errors of these (`misses`).
     cells.living++;
-    cells.least = Math.min(cells.least, shown);
-    cells.most = Math.max(cells.most, shown);
-    cells.shown += shown;
-    cells.misses += (shown - target) * (shown - target);
-    if (Math.abs(shown - truth) <= Math.abs(truth) * settings.tolerance) cells.within++;
+    cells.least = Math.min(cells.least, estimate);
+    cells.most = Math.max(cells.most, estimate);
+    cells.shown += estimate;
+    cells.misses += (estimate - truthOrZero) * (estimate - truthOrZero);
+    if (Math.abs(estimate - truth) <= Math.abs(truth) * settings.tolerance) cells.within++;
   }
 }
 

@@ -1,4 +1,7 @@
-/** Push-sum; its steps are in steps.ts. */
+/**
+ * Push-sum; its steps are in steps.ts. Every node has a sum and a weight, and passes parts of both to its peers. Its
+ * estimate, sum / weight, converges to the true value: the total sum divided by the total weight at the start.
+ */
 import {
   ESTIMATE_ANSWERS,
   ESTIMATE_REACHED,
@@ -15,7 +18,7 @@ import {
 
 const DOUBLE_BYTES = 8;
 
-/** The counters that `measure` in steps.ts fills. */
+/** The counters that `measure` in steps.ts fills in each sample. `combine` merges the counters of the shards. */
 const CELLS = [
   // Live nodes whose estimate is within the tolerance. Coverage is computed from this counter.
   { name: "within", combine: "sum" },
@@ -27,28 +30,65 @@ const CELLS = [
   // The errors of these estimates, and their squares.
   { name: "errors", combine: "sum" },
   { name: "squares", combine: "sum" },
-  // The square of `sum - weight * true value` at each live node.
+  // The square of `sum - weight * true value` at each live node. The total shows how far the nodes are from converging.
   { name: "potential", combine: "sum" },
   // The smallest and the largest estimate of a live node.
   { name: "least", combine: "min" },
   { name: "most", combine: "max" },
 ] as const;
 type Counter = (typeof CELLS)[number]["name"];
+type CounterReader = (counter: Counter) => number;
 
-function counterReader(cells: readonly number[]): (counter: Counter) => number {
+function counterReader(cells: readonly number[]): CounterReader {
   return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
 }
 
+/** How far the nodes of one sample are from the true value. */
+interface Errors {
+  readonly meanError: number;
+  readonly meanSquare: number;
+  readonly potential: number;
+}
+
+function errorsOfLaterSample(counterValue: CounterReader): Errors {
+  const defined = counterValue("defined");
+  return {
+    meanError: counterValue("errors") / defined,
+    meanSquare: counterValue("squares") / defined,
+    potential: counterValue("potential"),
+  };
+}
+
 /**
- * The potential Σ(s - w * truth)^2 of the first sample, where s and w are a node's sum and weight. The steps do not
- * know `truth` yet and use 0 instead, and each w is still 0 or 1. So the counter "potential" holds Σs^2, and "errors"
- * holds Σ(w * s). Multiplied out, the result is potential - 2 * truth * errors + truth^2 * weights.
+ * The steps learn the true value only from the first sample, so in that sample they use 0 for it. Its "errors" are thus
+ * the estimates themselves. This shifts them to the true value t, with (x - t)² = x² - 2tx + t².
  */
-function firstPotential(counterValue: (counter: Counter) => number, truth: number): number {
-  const sumsWithoutWeight = counterValue("sums") - counterValue("errors");
-  // Substituting errors = sums - sumsWithoutWeight and sums = truth * weights gives these two terms.
-  const mainTerm = counterValue("potential") - truth * truth * counterValue("weights");
-  return mainTerm + 2 * truth * sumsWithoutWeight;
+function errorsOfFirstSample(counterValue: CounterReader, truth: number): Errors {
+  const defined = counterValue("defined");
+  const estimates = counterValue("errors");
+  const squaredEstimates = counterValue("squares");
+  return {
+    meanError: estimates / defined - truth,
+    meanSquare: squaredEstimates / defined - (2 * truth * estimates) / defined + truth * truth,
+    potential: firstPotential(counterValue, truth),
+  };
+}
+
+/**
+ * The potential of the first sample. Below, s and w are a node's sum and weight, and t is the true value.
+ *
+ *     Σ(s - wt)² = Σs² - 2t Σws + t² Σw             because each w is still 0 or 1, so w² = w
+ *                = Σs² - t² Σw + 2t (Σs - Σws)      because Σs = t Σw
+ */
+function firstPotential(counterValue: CounterReader, truth: number): number {
+  // With 0 for the true value, the steps have counted Σs² as "potential", and Σws as "errors".
+  const squaredSums = counterValue("potential");
+  const weightedSums = counterValue("errors");
+  return (
+    squaredSums -
+    truth * truth * counterValue("weights") +
+    2 * truth * (counterValue("sums") - weightedSums)
+  );
 }
 
 const named: Measures["named"] = {
@@ -94,29 +134,24 @@ export default defineProtocol({
     reached: ESTIMATE_REACHED,
     named,
     cells: CELLS,
+    // `derive` turns the counters of one sample into one value of each series. `first` has those of the first sample.
     derive(cells, first) {
       const counterValue = counterReader(cells);
-      const initialValue = counterReader(first);
-      const truth = initialValue("sums") / initialValue("weights");
-      const defined = counterValue("defined");
-      // The steps measure errors from the true value, but do not know it in the first sample and use 0 instead.
-      // The `isFirst` branches shift these counters to the true value: (x - t)^2 = x^2 - 2tx + t^2.
-      const isFirst = cells === first;
-      const meanError = counterValue("errors") / defined - (isFirst ? truth : 0);
-      const meanSquare = isFirst
-        ? counterValue("squares") / defined -
-          (2 * truth * counterValue("errors")) / defined +
-          truth * truth
-        : counterValue("squares") / defined;
+      const firstCounterValue = counterReader(first);
+      const truth = firstCounterValue("sums") / firstCounterValue("weights");
+      const { meanError, meanSquare, potential } =
+        cells === first
+          ? errorsOfFirstSample(counterValue, truth)
+          : errorsOfLaterSample(counterValue);
       return {
         estimateMean: truth + meanError,
         estimateMin: counterValue("least"),
         estimateMax: counterValue("most"),
         errorSquareMean: Math.max(0, meanSquare),
         errorRelativeRms: Math.sqrt(Math.max(0, meanSquare)) / Math.abs(truth),
-        potential: isFirst ? firstPotential(counterValue, truth) : counterValue("potential"),
-        sumDrift: counterValue("sums") / initialValue("sums") - 1,
-        weightDrift: counterValue("weights") / initialValue("weights") - 1,
+        potential,
+        sumDrift: counterValue("sums") / firstCounterValue("sums") - 1,
+        weightDrift: counterValue("weights") / firstCounterValue("weights") - 1,
       };
     },
     summary: ({ potential = [], errorRelativeRms = [], sumDrift = [], weightDrift = [] }) => ({

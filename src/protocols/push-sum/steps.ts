@@ -10,8 +10,13 @@ import {
 
 /** Random stream for the nodes' input values. */
 const INPUT = 0x38000000;
+/** 2^32, which scales a random 32-bit word to a fraction. */
+const WORD_RANGE: f64 = 4294967296.0;
 
-/** Estimates converge to total sum / total weight: a total weight of n gives the average, and of 1 the sum or count. */
+/**
+ * Estimates converge to the total sum divided by the total weight. For the average, every node starts with weight 1.
+ * For the sum or the count, only one node does, the `origin`.
+ */
 export function start(): void {
   for (const node of shard.nodes) {
     node.sum = settings.aggregate == Aggregate.count ? 1 : inputOf(node);
@@ -19,11 +24,11 @@ export function start(): void {
   }
 }
 
-/** A node's input: random in (0, 1) (uniform), 1 at the origin and 0 elsewhere (peak), or evenly spaced (linear). */
+/** A node's input: 1 at the origin and 0 elsewhere (peak), evenly spaced (linear), or random in (0, 1). */
 function inputOf(node: Node): f64 {
   if (settings.initial == Initial.peak) return node == origin ? 1.0 : 0.0;
   if (settings.initial == Initial.linear) return (node + 0.5) / nodes.length;
-  return (seeded.word(INPUT, 0, node) + 0.5) / 4294967296.0;
+  return (seeded.word(INPUT, 0, node) + 0.5) / WORD_RANGE;
 }
 
 export function onTurn(node: Node): void {
@@ -40,22 +45,26 @@ export function onShare(node: Node, m: Share): void {
   node.weight += m.weight;
 }
 
-/** The true value is the total sum divided by the total weight at the start. Errors are measured from it. */
+/**
+ * Takes a sample: adds this shard's live nodes to the counters in `cells`. The true value follows from the totals of
+ * the first sample, `firstCells`.
+ */
 export function measure(): void {
   const truth = firstCells.sums / firstCells.weights;
   // During the first sample `truth` is still NaN, so errors are measured from 0.
-  const pivot = Number.isNaN(truth) ? 0 : truth;
+  const truthOrZero = Number.isNaN(truth) ? 0 : truth;
   const tolerance = settings.tolerance;
   for (const node of shard.upNodes) {
     const sum = node.sum;
     const weight = node.weight;
     cells.sums += sum;
     cells.weights += weight;
-    const residual = sum - weight * pivot;
+    // The paper's "potential" falls to 0 as the nodes converge. Unlike an estimate, it is defined at weight 0 too.
+    const residual = sum - weight * truthOrZero;
     cells.potential += residual * residual;
     if (weight == 0) continue;
     const estimate = sum / weight;
-    const error = estimate - pivot;
+    const error = estimate - truthOrZero;
     cells.defined++;
     cells.errors += error;
     cells.squares += error * error;

@@ -1,4 +1,7 @@
-/** Quantiles by averaging a histogram; its steps are in steps.ts. */
+/**
+ * Estimates a quantile of the nodes' values; its steps are in steps.ts. Each node starts with a histogram of its own
+ * value alone. Pairs of nodes average their histograms, until each has the share of all nodes in every bin.
+ */
 import {
   ESTIMATE_ANSWERS,
   ESTIMATE_REACHED,
@@ -15,6 +18,7 @@ import {
 
 /** The limit of the `bins` parameter. Each possible bin has its own measurement counter. */
 const BINS_MAX = 128;
+const DOUBLE_BYTES = 8;
 
 const parameters = {
   bins: whole(
@@ -39,7 +43,7 @@ function parameter(values: readonly number[], name: keyof typeof parameters): nu
   return values[Object.keys(parameters).indexOf(name)]!;
 }
 
-/** The counters that `measure` in steps.ts fills. The cells of the bins follow them. */
+/** The counters ("cells") that `measure` in steps.ts fills in each sample. */
 const CELLS = [
   // Live nodes whose estimate is within the tolerance. Coverage is computed from this counter.
   { name: "within", combine: "sum" },
@@ -53,6 +57,8 @@ const CELLS = [
   { name: "most", combine: "max" },
 ] as const;
 type Counter = (typeof CELLS)[number]["name"];
+/** These cells follow CELLS, and hold the sum of all histograms. Its total, the "mass", starts at 1 per node. */
+const BIN_CELLS = sums(Array.from({ length: BINS_MAX }, (_, index) => `bin${index}`));
 
 function counterReader(cells: readonly number[]): (counter: Counter) => number {
   return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
@@ -85,9 +91,10 @@ export default defineProtocol({
   parameters,
   fields: () => [],
   model: {
-    // The share of the nodes in each bin.
     types: { Histogram: "f64[bins]" },
+    // A node's estimate of the share of all nodes in each bin. "ahead" only asks the engine to prefetch it.
     node: { shares: "Histogram ahead" },
+    // Working space in which the steps hold the histogram of all values.
     scratch: { all: "Histogram" },
     messages: { call: { shares: "Histogram" }, answer: { changes: "Histogram" } },
     copies: ["call", "answer"],
@@ -95,30 +102,25 @@ export default defineProtocol({
   measures: {
     reached: ESTIMATE_REACHED,
     named,
-    cells: [...CELLS, ...sums(Array.from({ length: BINS_MAX }, (_, index) => `bin${index}`))],
+    cells: [...CELLS, ...BIN_CELLS],
+    // `derive` turns the cells of one sample into one value of each series. `first` has those of the first sample.
     derive(cells, first, { nodes, parameters: parameterValues }) {
       const counterValue = counterReader(cells);
-      const bins = cells.slice(CELLS.length);
-      const firstBins = first.slice(CELLS.length);
+      const histogram = cells.slice(CELLS.length);
+      const firstHistogram = first.slice(CELLS.length);
       const truth = quantileOf(
-        firstBins,
+        firstHistogram,
         parameter(parameterValues, "bins"),
         parameter(parameterValues, "level"),
       );
-      // The steps do not know the true value in the first sample, and measure errors from 0. Shift them to the true
-      // value with (x - t)^2 = x^2 - 2tx + t^2.
       const squaredErrors =
-        cells === first
-          ? counterValue("squares") -
-            2 * truth * counterValue("estimates") +
-            counterValue("defined") * truth * truth
-          : counterValue("squares");
+        cells === first ? firstSquaredErrors(counterValue, truth) : counterValue("squares");
       return {
         estimateMean: counterValue("estimates") / counterValue("defined"),
         estimateMin: counterValue("least"),
         estimateMax: counterValue("most"),
         errorRms: Math.sqrt(Math.max(0, squaredErrors) / counterValue("defined")),
-        massDrift: bins.reduce((sum, mass) => sum + mass, 0) / nodes - 1,
+        massDrift: histogram.reduce((sum, mass) => sum + mass, 0) / nodes - 1,
       };
     },
     summary: ({ estimateMean = [], errorRms = [], massDrift = [] }) => ({
@@ -127,16 +129,37 @@ export default defineProtocol({
       massDrift: massDrift.at(-1) ?? null,
     }),
   },
-  wireBytes: ({ bins }) => vectorBytes(8 * bins),
-  // A node's state is shown as its median bin: the first at which the cumulative share reaches one half.
-  knows: ({ row }) => {
-    let left = 0.5;
-    const shares = Array.from(row("shares"));
-    return { "median in bin": shares.findIndex((share) => (left -= share) <= 0) };
-  },
+  wireBytes: ({ bins }) => vectorBytes(DOUBLE_BYTES * bins),
+  // What the microscope shows of a node.
+  knows: ({ row }) => ({ "median in bin": medianBin(Array.from(row("shares"))) }),
 });
 
-/** The quantile of a histogram from 0 to 1, interpolated within its bin. */
+/**
+ * The sum of the squared errors in the first sample. The steps learn the true value t only from that sample, so in it
+ * they count the squares of the estimates x themselves. This shifts them with (x - t)² = x² - 2tx + t².
+ */
+function firstSquaredErrors(counterValue: (counter: Counter) => number, truth: number): number {
+  return (
+    counterValue("squares") -
+    2 * truth * counterValue("estimates") +
+    counterValue("defined") * truth * truth
+  );
+}
+
+/** The first bin at which the cumulative share reaches one half, or -1 if there is none. */
+function medianBin(shares: readonly number[]): number {
+  let missingToHalf = 0.5;
+  for (const [bin, share] of shares.entries()) {
+    missingToHalf -= share;
+    if (missingToHalf <= 0) return bin;
+  }
+  return -1;
+}
+
+/**
+ * The value, from 0 to 1, below which the share `level` of a histogram lies. It is interpolated within its bin.
+ * @param bins how many of the histogram's bins are in use
+ */
 function quantileOf(histogram: readonly number[], bins: number, level: number): number {
   const shares = histogram.slice(0, bins);
   const wanted = level * shares.reduce((total, share) => total + share, 0);

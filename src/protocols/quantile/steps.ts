@@ -11,16 +11,22 @@ import {
 
 /** Random stream for the nodes' input values. */
 const INPUT = 0x38000000;
+/** 2^32, which scales a random 32-bit word to a fraction. */
+const WORD_RANGE: f64 = 4294967296.0;
 
+/** `node.shares` is a node's histogram. Its bins divide the range from 0 to 1 evenly, and the last one includes 1. */
 export function start(): void {
-  for (const node of shard.nodes) node.shares[Math.min(Math.floor(valueOf(node) * settings.bins), settings.bins - 1)] = 1;
+  for (const node of shard.nodes) {
+    const bin: u32 = Math.min(Math.floor(valueOf(node) * settings.bins), settings.bins - 1);
+    node.shares[bin] = 1;
+  }
 }
 
-/** A node's input: random in (0, 1) (uniform), 1 at the origin and 0 elsewhere (peak), or evenly spaced (linear). */
+/** A node's input: 1 at the node `origin` and 0 elsewhere (peak), evenly spaced (linear), or random in (0, 1). */
 function inputOf(node: Node): f64 {
   if (settings.initial == Initial.peak) return node == origin ? 1.0 : 0.0;
   if (settings.initial == Initial.linear) return (node + 0.5) / nodes.length;
-  return (seeded.word(INPUT, 0, node) + 0.5) / 4294967296.0;
+  return (seeded.word(INPUT, 0, node) + 0.5) / WORD_RANGE;
 }
 
 /** The node's input raised to the power `skew`; between 0 and 1. */
@@ -41,9 +47,9 @@ export function onCall(node: Node, m: Call): void {
   const answer = m.reply.answer({});
   const own = node.shares;
   for (let bin = 0; bin < settings.bins; bin++) {
-    const half = (own[bin] - m.shares[bin]) / 2;
-    if (answer != null) answer.changes[bin] = half;
-    own[bin] -= half;
+    const halfDifference = (own[bin] - m.shares[bin]) / 2;
+    if (answer != null) answer.changes[bin] = halfDifference;
+    own[bin] -= halfDifference;
   }
 }
 
@@ -53,28 +59,30 @@ export function onAnswer(node: Node, m: Answer): void {
 }
 
 /**
- * The true value is the quantile of the histogram of all values at the start, which `firstCells` holds. During the
- * first sample `firstCells` is still NaN, so errors are measured from 0.
+ * Takes a sample: adds this shard's nodes to the counters in `cells`. `firstCells` holds the totals of the first
+ * sample. Its `bin` is the histogram of all values, whose quantile is the true value. During the first sample
+ * `firstCells` is still NaN, so errors are measured from 0.
  */
 export function measure(): void {
-  const isStart = Number.isNaN(firstCells.defined);
+  const isFirstSample = Number.isNaN(firstCells.defined);
   for (let bin = 0; bin < settings.bins; bin++) scratch.all[bin] = firstCells.bin[bin];
-  const truth = isStart ? 0.0 : quantileOf(scratch.all);
+  const truth = isFirstSample ? 0.0 : quantileOf(scratch.all);
   for (const node of shard.nodes) {
     const own = node.shares;
     for (let bin = 0; bin < settings.bins; bin++) cells.bin[bin] += own[bin];
     const estimate = quantileOf(own);
     if (Number.isNaN(estimate) || !node.isUp) continue;
+    // `defined` counts the live nodes that have an estimate, and `within` those whose error is within the tolerance.
     cells.defined++;
     cells.estimates += estimate;
     cells.squares += (estimate - truth) * (estimate - truth);
     cells.least = Math.min(cells.least, estimate);
     cells.most = Math.max(cells.most, estimate);
-    if (!isStart && Math.abs(estimate - truth) <= Math.abs(truth) * settings.tolerance) cells.within++;
+    if (!isFirstSample && Math.abs(estimate - truth) <= Math.abs(truth) * settings.tolerance) cells.within++;
   }
 }
 
-/** The quantile of a histogram, interpolated within its bin; not a number when the histogram is empty. */
+/** The value below which the share `settings.level` of a histogram lies, by interpolation; NaN for an empty one. */
 function quantileOf(shares: Histogram): f64 {
   let total = 0.0;
   for (const share of shares) total += share;

@@ -1,11 +1,18 @@
 /**
- * Represents a Raft log by the index and term of its last entry, which identify it (section 3.5 of Ongaro's thesis).
- * Also checks the invariants, by comparing each new leader and completed write with the earlier ones.
+ * Raft logs without stored entries, and the checks of Raft's invariants. Each range of the data has its own Raft group,
+ * and a "replica" is the state of one member.
+ *
+ * A replica keeps only the index and term of its last entry (`last`, `lastTerm`), which identify its whole log (section
+ * 3.5 of Ongaro's thesis). The rest follows from `world.terms`, which has for each term the index of its `first` entry,
+ * and the term of the entry `before` that one. For example:
+ *
+ *     index   1 2 3 4 5     terms[3] = { first: 4, before: 1 }
+ *     term    1 1 1 3 3     terms[1] = { first: 1, before: 0 }
  */
 import { noteBroken } from "../../../../assembly/internal";
 import { Replica, c, world } from "../model";
 
-/** Identify the invariants by their 1-based positions under `never` in protocol.ts. */
+/** The numbers with which `noteBroken` reports an invariant: its position, from 1, under `never` in protocol.ts. */
 const TWO_LEADERS = 1;
 const LOST_WRITE = 2;
 
@@ -28,24 +35,26 @@ export function agreesAt(replica: Replica, lastTerm: u32, index: u32): bool {
   return index <= replica.last && termAt(range, replica.lastTerm, index) == termAt(range, lastTerm, index);
 }
 
-/**
- * Checks a new leader: no other store may lead this term, and it must have all writes that earlier terms finished.
- * `truth` records the group's latest leader, and the index and term of its last finished (committed) write.
- */
+// --- Invariants
+// `world.leaders[range]` is a record of a group's history that only these checks use:
+// - `term` and `place` (the position in the group) are those of the latest leader.
+// - `finished` and `finishedTerm` are the index and term of the last committed entry.
+
+/** Checks and records a new leader. Its term must have no other leader, and it must have earlier terms' commits. */
 export function noteLeader(leader: Replica): void {
-  const truth = world.leaders[leader.range];
-  if (truth.term == leader.term && truth.place != leader.place) noteBroken(c, TWO_LEADERS, leader.store);
-  truth.term = leader.term;
-  truth.place = leader.place;
-  const hasFinishedWrites = agreesAt(leader, truth.finishedTerm, truth.finished);
-  if (!hasFinishedWrites && leader.term > truth.finishedTerm) noteBroken(c, LOST_WRITE, leader.store);
+  const history = world.leaders[leader.range];
+  if (history.term == leader.term && history.place != leader.place) noteBroken(c, TWO_LEADERS, leader.store);
+  history.term = leader.term;
+  history.place = leader.place;
+  const hasAllCommits = agreesAt(leader, history.finishedTerm, history.finished);
+  if (!hasAllCommits && leader.term > history.finishedTerm) noteBroken(c, LOST_WRITE, leader.store);
 }
-/** Checks and records a newly finished write: all finished writes must be in one log. */
+/** Checks and records that a leader has committed the index `leader.finished`. All commits must be in one log. */
 export function noteFinished(leader: Replica): void {
-  const truth = world.leaders[leader.range];
-  const shared = Math.min(leader.finished, truth.finished);
-  if (!agreesAt(leader, truth.finishedTerm, shared)) noteBroken(c, LOST_WRITE, leader.store);
-  if (leader.finished <= truth.finished) return;
-  truth.finished = leader.finished;
-  truth.finishedTerm = leader.term;
+  const history = world.leaders[leader.range];
+  const committedByBoth = Math.min(leader.finished, history.finished);
+  if (!agreesAt(leader, history.finishedTerm, committedByBoth)) noteBroken(c, LOST_WRITE, leader.store);
+  if (leader.finished <= history.finished) return;
+  history.finished = leader.finished;
+  history.finishedTerm = leader.term;
 }

@@ -2,8 +2,13 @@
  * Paxos phase 1. A would-be leader asks all acceptors to promise to reject older ballots. Once a majority has promised,
  * it leads and re-proposes the values they have accepted. In the model, the leader reads those values from the
  * acceptors' durable state instead of from the promise messages.
- * `node.ballot` is the newest ballot that a node has seen, and `node.promises` the promises that it has seen for it.
- * `acceptor.promised` is the ballot that an acceptor has promised itself. `decided` counts the decided entries.
+ *
+ * Every node, acceptor or not, floods the messages: `flood…(node, source, …)` sends to all neighbours but `source`.
+ *
+ *     node.ballot         the newest ballot that the node has seen
+ *     node.promises       the acceptors whose promise for that ballot it has seen
+ *     node.decided        how many log entries it knows to be decided; they are the first ones of the log
+ *     acceptor.promised   the newest ballot for which the acceptor has given its own promise
  */
 import { carry, openCarried } from "../../shared/steps/carried";
 import { askFor } from "../../shared/steps/decisions";
@@ -12,24 +17,25 @@ import { floodPrepare, floodPromise } from "./overlay";
 import { propose } from "./proposals";
 import { isUnderWay, leaderOf, majority, nextBallot, restartTimeout } from "./rows";
 
+/** The acceptor tries to become the leader. Each ballot belongs to one acceptor, `leaderOf(ballot)`. */
 export function startBallot(acceptor: Acceptor): void {
   const ballot = nextBallot(acceptor);
-  openBallot(acceptor, ballot);
+  switchToBallot(acceptor, ballot);
   floodPrepare(acceptor, acceptor, ballot);
-  promise(acceptor, ballot);
+  givePromise(acceptor, ballot);
 }
-function openBallot(node: Node, ballot: u32): void {
+function switchToBallot(node: Node, ballot: u32): void {
   node.ballot = ballot;
   node.promises.clear();
 }
 
 export function onPrepare(node: Node, m: Prepare): void {
   if (m.ballot <= node.ballot) return;
-  openBallot(node, m.ballot);
+  switchToBallot(node, m.ballot);
   floodPrepare(node, m.from, m.ballot);
-  if (acceptors.has(node)) promise(node as Acceptor, m.ballot);
+  if (acceptors.has(node)) givePromise(node as Acceptor, m.ballot);
 }
-function promise(acceptor: Acceptor, ballot: u32): void {
+function givePromise(acceptor: Acceptor, ballot: u32): void {
   if (ballot <= acceptor.promised) return;
   acceptor.promised = ballot;
   acceptor.leads = false;
@@ -41,7 +47,7 @@ function promise(acceptor: Acceptor, ballot: u32): void {
 
 export function onPromise(node: Node, m: Promise): void {
   if (m.ballot < node.ballot) return;
-  if (m.ballot > node.ballot) openBallot(node, m.ballot);
+  if (m.ballot > node.ballot) switchToBallot(node, m.ballot);
   if (node.promises.has(m.voter)) return;
   // With `filter`, promises beyond a majority are not forwarded.
   if (!settings.filter || node.promises.count() < majority()) floodPromise(node, m.from, m.ballot, m.voter);
@@ -58,8 +64,10 @@ function leadIfMajority(acceptor: Acceptor, ballot: u32): void {
 }
 
 /**
- * Collects in `carried` the values that a new leader must re-propose: for each entry, the one accepted in the newest
- * ballot. Entries that a promising acceptor knows to be decided are fetched from it instead.
+ * Brings a new leader up to date, from the state of the acceptors that have promised.
+ * - The entries that one of them knows to be decided need no proposal. The leader asks that acceptor for them.
+ * - Each later entry must be proposed again with the value that was accepted in the newest ballot, if there is one.
+ *   `leader.carried` collects these values: `openCarried` empties it, and `carry` keeps the newest for each entry.
  */
 function takeOver(leader: Acceptor): void {
   let bestInformed = leader;
@@ -67,6 +75,7 @@ function takeOver(leader: Acceptor): void {
   openCarried(leader.carried, leader.promised, bestInformed);
   leader.firstProposed = bestInformed.decided;
   for (const other of leader.promises) {
+    // An acceptor works on `settings.window` undecided entries at a time, and `accepted` is a ring buffer for them.
     for (let entry = bestInformed.decided; isUnderWay(other, entry); entry++) {
       const accepted = other.accepted[entry % settings.window];
       if (accepted.entry == entry) carry(leader.carried, entry, accepted.ballot, accepted.value);

@@ -1,22 +1,37 @@
-/** Phase 2. The leader proposes values. An acceptor votes unless it has promised a newer ballot. Every node counts the votes. */
+/**
+ * Paxos phase 2. The leader proposes a value for each log entry. An acceptor votes for it unless it has promised a
+ * newer ballot. Every node forwards proposals and votes, and counts the votes.
+ *
+ * A node knows the decisions of the first `node.decided` entries. The next `settings.window` entries are "under way".
+ * It "remembers" these, and as many decided ones. For each remembered entry it has a slot:
+ *
+ *     slot.proposal   the ballot of the newest proposal that the node has sent or forwarded
+ *     slot.votes      the acceptors that have voted for `slot.value` in `slot.ballot`
+ */
 import { contentCarried } from "../../shared/steps/carried";
 import { checkDecision, learn, requestsBorn } from "../../shared/steps/decisions";
 import { Acceptor, Node, Proposal, Slot, Vote, Votes, acceptors, count, countRedundant, settings, world } from "../model";
 import { floodProposal, passVotes } from "./overlay";
 import { isRemembered, isUnderWay, majority, restartTimeout, slotOf } from "./rows";
 
-/** The leader proposes what clients asked for, up to the end of the window. A new value is identified by its ballot. */
+const NO_VALUE = 0;
+
+/**
+ * If the acceptor leads, it proposes each entry that is under way and that a client has requested.
+ * Requests have no content in the model. A leader uses its ballot as the value, so that leaders propose different ones.
+ */
 export function propose(acceptor: Acceptor): void {
   if (!acceptor.leads) return;
   const ballot = acceptor.promised;
   const requestCount = requestsBorn();
+  // In phase 1 the leader has learned that the entries before `firstProposed` are decided.
   const first = Math.max(acceptor.decided, acceptor.firstProposed);
   for (let entry = first; entry < requestCount && isUnderWay(acceptor, entry); entry++) {
     const slot = slotOf(acceptor, entry);
     if (slot.proposal >= ballot) continue;
-    // A value from an earlier ballot must be proposed again. 0 means that there is none.
-    const carried = contentCarried(acceptor.carried, ballot, entry);
-    const value = carried == 0 ? ballot : carried;
+    // If phase 1 has found a value that was accepted in an earlier ballot, the leader must propose that one again.
+    const earlierValue = contentCarried(acceptor.carried, ballot, entry);
+    const value = earlierValue == NO_VALUE ? ballot : earlierValue;
     slot.proposal = ballot;
     floodProposal(acceptor, acceptor, value, ballot, entry);
     accept(acceptor, entry, ballot, value);
@@ -33,6 +48,7 @@ export function onProposal(node: Node, m: Proposal): void {
   if (acceptors.has(node) && isUnderWay(node, m.entry)) accept(node as Acceptor, m.entry, m.ballot, m.value);
 }
 
+/** Unless it has promised a newer ballot, the acceptor stores the proposal for later leaders, and casts its vote. */
 function accept(acceptor: Acceptor, entry: u32, ballot: u32, value: u32): void {
   if (ballot < acceptor.promised) return;
   if (ballot > acceptor.promised) acceptor.leads = false;
@@ -42,10 +58,12 @@ function accept(acceptor: Acceptor, entry: u32, ballot: u32, value: u32): void {
   accepted.ballot = ballot;
   accepted.value = value;
   const slot = slotOf(acceptor, entry);
-  if (!openVotes(slot, ballot, value)) return;
+  if (!prepareSlot(slot, ballot, value)) return;
   if (!slot.votes.has(acceptor)) {
     slot.votes.add(acceptor);
-    passVotes(acceptor, acceptor, slot, acceptor, slot.votes.count() - 1);
+    const votesBefore = slot.votes.count() - 1;
+    // The acceptor is the sending node, the source of the message, and the voter.
+    passVotes(acceptor, acceptor, slot, acceptor, votesBefore);
   }
   decideIfMajority(acceptor, slot);
 }
@@ -54,7 +72,7 @@ function accept(acceptor: Acceptor, entry: u32, ballot: u32, value: u32): void {
  * Prepares a slot to count votes for `ballot`, discarding any votes for an older ballot.
  * @returns false if the slot already counts votes for a newer ballot
  */
-function openVotes(slot: Slot, ballot: u32, value: u32): bool {
+function prepareSlot(slot: Slot, ballot: u32, value: u32): bool {
   if (ballot <= slot.ballot) return ballot == slot.ballot;
   slot.ballot = ballot;
   slot.value = value;
@@ -65,23 +83,24 @@ function openVotes(slot: Slot, ballot: u32, value: u32): bool {
 export function onVote(node: Node, m: Vote): void {
   if (!isRemembered(node, m.entry)) return;
   const slot = slotOf(node, m.entry);
-  if (!openVotes(slot, m.ballot, m.value)) return;
-  // A message has either a set of voters (`merged`) or a single `voter`. It is a duplicate if the node has them all.
+  if (!prepareSlot(slot, m.ballot, m.value)) return;
+  // With `mergeWait`, a message has a set of voters, `merged`, laid out like `Votes`. Otherwise it has one `voter`.
   const isMerged = settings.mergeWait > 0;
   const merged = m.merged as u32 as Votes;
-  if (isMerged ? slot.votes.countCommon(merged) == merged.count() : slot.votes.has(m.voter)) {
+  const isDuplicate = isMerged ? slot.votes.countCommon(merged) == merged.count() : slot.votes.has(m.voter);
+  if (isDuplicate) {
     count.knownVotes++;
     return;
   }
-  const before = slot.votes.count();
+  const votesBefore = slot.votes.count();
   if (isMerged) slot.votes.addAll(merged);
   else slot.votes.add(m.voter);
   count.freshVotes++;
-  passVotes(node, m.from, slot, m.voter, before);
+  passVotes(node, m.from, slot, m.voter, votesBefore);
   decideIfMajority(node, slot);
 }
 
-/** A majority of votes decides. */
+/** A majority of votes decides the entry. `checkDecision` checks that no acceptor has seen another value decided. */
 function decideIfMajority(node: Node, slot: Slot): void {
   if (slot.isDecided || slot.votes.count() < majority()) return;
   slot.isDecided = true;

@@ -1,32 +1,44 @@
-/** Ballots, the entries that a node remembers, and the timer of an acceptor. */
+/**
+ * Helpers for both phases of Paxos: who owns a ballot, when an acceptor times out, and which log entries a node keeps.
+ * The acceptors are the nodes with the lowest numbers. A node knows the decisions of the first `node.decided` entries.
+ */
 import { NO_ALARM, setAlarm } from "../../shared/steps/alarms";
 import { requestTick, ticksOf } from "../../shared/steps/decisions";
 import { Acceptor, Node, Slot, acceptors, now, settings } from "../model";
 
-/** Caps the timeout multiplier, which grows with an acceptor's distance from the leader in the ballot rotation. */
-const RANK_MAX = 8;
+/** An acceptor waits at most this many times `ballotTimeout`. */
+const TIMEOUTS_MAX = 8;
 
 export function majority(): u32 {
   return Math.floor(acceptors.length / 2) + 1;
 }
 
-/** Ballots are numbered from 1, and belong to the acceptors in turn. */
+/** Ballots belong to the acceptors in turn. With three acceptors, acceptor 0 owns the ballots 1, 4, 7 and so on. */
 export function leaderOf(ballot: u32): Acceptor {
   return acceptors[(ballot - 1) % acceptors.length];
 }
 /** The lowest ballot that belongs to this acceptor and is above the ballot that it has promised. */
 export function nextBallot(acceptor: Acceptor): u32 {
   const size = acceptors.length;
-  return acceptor.promised + 1 + ((acceptor + size - (acceptor.promised % size)) % size);
+  // The ballot `promised + 1` belongs to `nextOwner`. Skip one ballot for each acceptor from there to this one.
+  const nextOwner = acceptor.promised % size;
+  const skipped = (acceptor + size - nextOwner) % size;
+  return acceptor.promised + 1 + skipped;
 }
-/** Restarts the acceptor's decision timeout. Acceptors later in the ballot rotation wait longer. */
+/**
+ * Sets the tick at which the acceptor starts its own ballot, unless an entry is decided before. The owner of the next
+ * ballot waits one `ballotTimeout`, the owner of the ballot after it two, and so on, so that they rarely compete.
+ */
 export function restartTimeout(acceptor: Acceptor): void {
-  if (acceptor.decided >= settings.entries) {
+  const isAllDecided = acceptor.decided >= settings.entries;
+  if (isAllDecided) {
     setAlarm(acceptor, NO_ALARM);
     return;
   }
-  const rank = Math.min(nextBallot(acceptor) - acceptor.promised, RANK_MAX);
-  setAlarm(acceptor, Math.max(now, requestTick(acceptor.decided)) + rank * ticksOf(settings.ballotTimeout));
+  const timeouts = Math.min(nextBallot(acceptor) - acceptor.promised, TIMEOUTS_MAX);
+  // The wait does not begin until a client has requested the first undecided entry.
+  const waitStart = Math.max(now, requestTick(acceptor.decided));
+  setAlarm(acceptor, waitStart + timeouts * ticksOf(settings.ballotTimeout));
 }
 
 /** Whether an entry is in progress. Earlier entries are decided, and later ones must wait. */
