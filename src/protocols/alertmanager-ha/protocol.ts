@@ -1,6 +1,7 @@
 /**
  * Alertmanager's cluster; its steps are in steps.ts. Every peer gets every alert. Peers take turns, in the order of
  * their ids, to notify the receiver (such as a pager), and gossip a log of the notified alerts to avoid duplicates.
+ * Alertmanager batches alerts into groups. Here each alert is its own group, "ready" `groupWait` after it fires.
  */
 import { defineProtocol } from "../define.js";
 import type { Measures, ParameterSpec } from "../protocol.js";
@@ -30,6 +31,7 @@ const GROUP_INTERVAL_MS = 300_000;
 const WATCHED_MAX = 64;
 const RETRANSMIT_MULT_MAX = 20;
 
+// The three numbers of each parameter are [default, min, max].
 const parameters = {
   fanout: {
     ...fanout,
@@ -86,18 +88,22 @@ const parameters = {
   ),
 } satisfies Record<string, ParameterSpec>;
 
-/** The number of notifications of each alert. */
+/** The names of one counter per alert, which counts its notifications. */
 const NOTIFICATIONS = numbered("notifications", ALERTS_MAX);
-/**
- * `running`: peers that are up. `complete`: those whose log has every fired alert. `fired`: alerts so far. `ready`:
- * alerts for which a notification is due by now.
- */
+/** The counters ("cells") that the steps fill for each sample of a trial. */
 const counters = new Counters({
-  names: ["complete", "running", "fired", "ready", ...NOTIFICATIONS],
-  // These counts of alerts depend only on the time, so they are equal at all peers.
+  names: [
+    "complete", // Running peers whose log has every fired alert.
+    "running", // Peers that are up.
+    "fired", // Alerts that have fired so far.
+    "ready", // Ready alerts for which the first running peer has had its turn, so a notification is due.
+    ...NOTIFICATIONS,
+  ],
+  // These count alerts, not peers, so the shards' values are combined by their maximum and not added up.
   maxima: ["fired", "ready"],
 });
 
+/** The texts for reports. In `says` and its singular `one`, # is the value. `never` is for no value, `none` for 0. */
 const named: Measures["named"] = {
   notificationDelay: measure("time", "from an alert until its first notification", "lower", {
     label: "time to first notification",
@@ -123,23 +129,25 @@ const named: Measures["named"] = {
   },
 };
 
+/** `derive` turns the counters into one sample. `summary` turns the series of all samples into the trial's measures. */
 const measures: Measures = {
   named,
   cells: counters.cells,
   derive(cells) {
-    const at = counters.read(cells);
+    const counter = counters.read(cells);
     const counts = counters.slice(cells, NOTIFICATIONS);
     const alertsNotified = counts.filter((count) => count > 0).length;
     const notifications = counts.reduce((sum, count) => sum + count, 0);
     return {
-      alertsFired: at("fired"),
-      alertsReady: at("ready"),
+      alertsFired: counter("fired"),
+      alertsReady: counter("ready"),
       alertsNotified,
       notifications,
       duplicates: notifications - alertsNotified,
-      logCompleteShare: at("running") === 0 ? 0 : at("complete") / at("running"),
+      logCompleteShare: counter("running") === 0 ? 0 : counter("complete") / counter("running"),
     };
   },
+  // The work that is still open. A trial of the default length goes on while this number falls.
   open: ({ alertsFired = 0, alertsNotified = 0 }) => alertsFired - alertsNotified,
   summary(series) {
     const { alertsFired = [], alertsReady = [], alertsNotified = [] } = series;
@@ -164,14 +172,15 @@ export default defineProtocol({
   parameters,
   clocks: ["event"],
   endless: true,
-  // Long enough for every alert, its first notification, and the turns of two more peers.
+  // The length of a trial, in gossip intervals.
   length: (given) => {
     const { alerts, alertInterval, groupWait, peerTimeout, receiverFailsFor } = given;
-    const turnsMs = (alerts - 1) * alertInterval + groupWait + 2 * peerTimeout;
-    const retriesMs =
+    const lastAlertReadyMs = (alerts - 1) * alertInterval + groupWait;
+    const thirdPeersTurnMs = lastAlertReadyMs + 2 * peerTimeout;
+    const lastRetryMs =
       receiverFailsFor > 0 ? given.receiverFailsAt + receiverFailsFor + RETRY_MS : 0;
-    const lastMs = Math.max(turnsMs, retriesMs) + given.receiverDelay + SPREAD_MS;
-    return lastMs / given.gossipInterval + given.settle;
+    const endMs = Math.max(thirdPeersTurnMs, lastRetryMs) + given.receiverDelay + SPREAD_MS;
+    return endMs / given.gossipInterval + given.settle;
   },
   usualNodes: 3,
   // cluster.go, Create: half of the peers, and at least 3.
@@ -188,25 +197,30 @@ export default defineProtocol({
     ...evenWork("alerts", "alertInterval"),
   },
   systems,
+  // Warns where real peers would behave differently. `cutMs` is the longest partition, and `nodesHit` counts the peers
+  // that crash or pause.
   outsideDomain: ({ nodes, parameters: given, pauseMs = 0, cutMs = 0, nodesHit = 0, hasChurn }) => {
     if (given.receiverFailsFor > GROUP_INTERVAL_MS)
       return "real peers stop retrying after group_interval (5 min) and wait for their turn again; the model keeps retrying";
     if (nodes > WATCHED_MAX + 1 && (cutMs > 0 || nodesHit > WATCHED_MAX))
       return `the model detects failures of only the first ${WATCHED_MAX} peers, so in a real cluster later peers can notify sooner`;
-    return pauseMs > 0 || hasChurn
-      ? "real peers move up in the notification order a few seconds after a peer ahead of them pauses or leaves; in the model this happens only after a crash or a partition"
-      : undefined;
+    if (pauseMs > 0 || hasChurn)
+      return "real peers move up in the notification order a few seconds after a peer ahead of them pauses or leaves; in the model this happens only after a crash or a partition";
+    return undefined;
   },
+  // A trial goes on through intervals without messages.
   rests: () => true,
   periodMs: ({ gossipInterval }) => gossipInterval,
+  // Storage options for the state below. `tallies` outlives a peer's state, and the trial's hash omits `turnOrder`.
   fields: () => [
     modelField("tallies", { shared: true }),
     modelField("turnOrder", { digest: false }),
   ],
+  // In a type, `bits[n]` is a set of numbers below n, `?` allows null, and `ahead` prefetches the memory.
   model: {
     sizes: {
+      // How often a peer gossips each new entry of its log, and how many binary digits that number has.
       transmits: retransmitLimit,
-      // The binary digits of a transmit count.
       digits: (settings) => 32 - Math.clz32(retransmitLimit(settings)),
     },
     types: { Alerts: `bits[${ALERTS_MAX}]` },
@@ -221,20 +235,24 @@ export default defineProtocol({
         lastTurn: "u32?",
         // Alerts that this peer is notifying, and that the receiver has not accepted yet.
         sending: "Alerts",
-        // The transmit count of each alert, as in shared/steps/countdown.ts.
+        // How many more times to gossip each alert. Bit a of word k is binary digit k of the count of alert a.
         transmits: "u32[digits]",
       },
       turnOrder: {
-        // How many peers with lower ids have left the member list, and when further ones fell silent.
+        // How many peers with lower ids this peer has detected as failed. Each moves its turn forward.
         departed: "u32",
+        // The tick since which more of them than that have been unreachable.
         silentSince: "u32?",
-        // Alerts whose wait has begun, and `departed` at that time.
+        // Alerts for which this peer has begun to wait for its turn, and for each the value of `departed` at that time.
         waiting: "Alerts",
         departedThen: `u8[${ALERTS_MAX}]`,
       },
     },
+    // Each shard's running counts, stored in a field that is also named "tallies".
     tallies: { tallies: { notifications: `f64[${ALERTS_MAX}]` } },
+    // Temporary sets: the alerts to gossip, and the received alerts that are new.
     scratch: { queued: "Alerts", news: "Alerts" },
+    // `entries` is gossip. The other two carry a whole log, and have the same members as `entries`.
     messages: { entries: { alerts: "Alerts" }, exchange: "entries", exchangeAnswer: "entries" },
     copies: ["entries"],
     connections: ["exchange", "exchangeAnswer"],

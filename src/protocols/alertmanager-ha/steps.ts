@@ -3,6 +3,10 @@
  * - When the group of an alert is ready, a peer waits one peer timeout for each live peer before it.
  * - It then notifies the receiver, unless its log has the alert. It tries until the receiver accepts.
  * - It logs the alert. Peers gossip new entries, and exchange their whole logs periodically.
+ *
+ * A peer is a `Node`, which is also its numeric id. Alerts are numbered from 0, and fire `alertInterval` apart. Each is
+ * its own group, ready `groupWait` after it fires. The receiver is the service to notify, such as a pager.
+ * `now` and `period` (one gossip interval) are in ticks. A factor `1.0 *` makes a product floating-point.
  */
 import { hasTurn, ticksPerMs } from "../../../assembly/internal";
 import { countDown, countingDown, setCountdown } from "../shared/steps/countdown";
@@ -30,13 +34,14 @@ export function onTurn(node: Node): void {
   if (isStarting) restart(node);
   watchPeers(node, isStarting);
   notify(node);
+  // `hasTurn(c, node, n)` is true in one of every n intervals.
   const isExchangeDue = isStarting || hasTurn(c, node, settings.pushPullInterval / settings.gossipInterval);
   if (queuedAlerts(node).isEmpty() && !isExchangeDue) return;
   const peers = node.choosePeers();
   for (let i = 0; i < peers.length; i++) {
-    // memberlist's queue.go, GetBroadcasts: the packet to each peer is one transmit, lost or not.
     const alerts = queuedAlerts(node);
     if (!alerts.isEmpty()) node.send.entries(peers[i], { alerts }, { bytes: bytesOf(alerts) });
+    // Each packet, even a lost one, uses up one transmit of every queued alert (memberlist's queue.go, GetBroadcasts).
     countDown(node.transmits, sizes.digits);
     if (isExchangeDue && i == 0) node.send.exchange(peers[i], { alerts: node.log }, { bytes: bytesOf(node.log) });
   }
@@ -50,8 +55,9 @@ function restart(node: Node): void {
 }
 
 /**
- * Updates `departed`, the number of unreachable peers ahead of this one. An increase takes effect after DETECTION_MS,
- * or at once on start-up, because a starting peer lists only the peers that it can reach.
+ * Models failure detection. `node.departed` is how many peers with lower ids this peer believes to have failed. It
+ * follows the true number of silent (down or cut off) ones, but rises only after DETECTION_MS. On start-up it rises at
+ * once, because a starting peer lists only the peers that it can reach.
  */
 function watchPeers(node: Node, isStarting: bool): void {
   let silent = 0;
@@ -71,15 +77,15 @@ function watchPeers(node: Node, isStarting: bool): void {
  * then `decided`. If the log lacks it at that moment, it is also `sending` until the receiver accepts it.
  */
 function notify(node: Node): void {
-  const ready = firedBefore(ticksOf(settings.groupWait));
-  for (let alert = 0; alert < ready; alert++) {
+  const readyCount = firedBefore(ticksOf(settings.groupWait));
+  for (let alert = 0; alert < readyCount; alert++) {
     // Skip an alert that this peer has finished with.
     if (node.decided.has(alert) && !node.sending.has(alert)) continue;
     // notify.go, New: a peer waits until the cluster has settled, and only then for its turn.
     const readyAt = ticksOf(1.0 * alert * settings.alertInterval) + ticksOf(settings.groupWait);
     const waitsFrom = Math.max(readyAt, settledAt(node));
     if (waitsFrom > now) continue;
-    // A peer's position is its id, minus the peers ahead of it that had departed when the wait began.
+    // A peer's position in the order of turns is its id, minus the peers ahead that had departed when the wait began.
     if (!node.waiting.has(alert)) node.departedThen[alert] = node.departed;
     node.waiting.add(alert);
     const turnAt = waitsFrom + peerWaitTicks(node - node.departedThen[alert]);
@@ -94,7 +100,10 @@ function notify(node: Node): void {
     learn(node, alert);
   }
 }
-/** The tick at which a restarted peer may notify again. Peers that are up at the start of a trial need not wait. */
+/**
+ * The tick from which a peer may notify. A restarted peer first "settles": it waits `settle` intervals for its log to
+ * catch up. Peers that are up at the start of a trial need not wait.
+ */
 function settledAt(node: Node): f64 {
   if (node.startedAt! <= period) return 0.0;
   return 1.0 * node.startedAt! + settings.settle * period;
@@ -103,8 +112,8 @@ function peerWaitTicks(position: u32): f64 {
   return ticksOf(1.0 * position * settings.peerTimeout);
 }
 /**
- * The tick at which the receiver accepts a notification. A peer retries with exponential backoff (RetryStage), and does not
- * read its log meanwhile.
+ * The tick at which the receiver accepts a notification. While the receiver fails, the peer retries with exponential
+ * backoff (Alertmanager's RetryStage).
  */
 function acceptedAt(firstAttempt: f64): f64 {
   const failsAt = ticksOf(settings.receiverFailsAt);
@@ -127,20 +136,23 @@ export function onExchangeAnswer(node: Node, m: Entries): void {
   merge(node, m.alerts);
 }
 
-/** @returns whether an entry was new */
+/** Adds received alerts to the log, and returns whether any was new. */
 function merge(node: Node, alerts: Alerts): bool {
   scratch.news.copy(alerts);
   scratch.news.deleteAll(node.log);
   for (const alert of scratch.news) learn(node, alert);
   return !scratch.news.isEmpty();
 }
-/** Logs an alert, and queues it for gossip. */
+/**
+ * Logs an alert, and queues it to be gossiped `sizes.transmits` times. `node.transmits` packs one countdown per alert
+ * into `sizes.digits` words, and the countdown functions select alerts by a bit mask.
+ */
 function learn(node: Node, alert: u32): void {
   if (node.log.has(alert)) return;
   node.log.add(alert);
   setCountdown(node.transmits, sizes.digits, 1 << alert, sizes.transmits);
 }
-/** The entries with transmits left. */
+/** The alerts whose countdown is above 0. The result is a temporary set, whose only word is their bit mask. */
 function queuedAlerts(node: Node): Alerts {
   scratch.queued.words[0] = countingDown(node.transmits, sizes.digits);
   return scratch.queued;
@@ -161,6 +173,7 @@ function ticksOf(ms: f64): f64 {
 
 // --- Measures
 
+/** Adds this shard's values to `cells`, the counters from which the measures are computed. */
 export function measure(): void {
   const fired = firedBefore(0.0);
   for (const node of shard.upNodes) {
@@ -170,17 +183,20 @@ export function measure(): void {
   }
   cells.fired = Math.max(cells.fired, fired);
   if (shard.isFirst) cells.ready = Math.max(cells.ready, dueAlerts());
-  addTallies();
+  addTallies(); // Adds `count.notifications` to the cells.
 }
 
-/** Counts the alerts for which the first running peer has had its turn, or all ready alerts if no peer is running. */
+/**
+ * Counts the alerts that should have been notified by now: those for which the first running peer has had its turn.
+ * If no peer is running, all ready alerts count.
+ */
 function dueAlerts(): u32 {
   for (const node of shard.nodes) {
     if (!node.isAwake) continue;
     // The longest wait for this peer's turn: its position is at most its id, and it checks only once per period.
     const wait = peerWaitTicks(node) + period;
-    // Nothing is due until the peer has started, settled and waited that long.
-    return node.startedAt == null || settledAt(node) + wait > now ? 0 : firedBefore(ticksOf(settings.groupWait) + wait);
+    const isBeforeFirstTurn = node.startedAt == null || settledAt(node) + wait > now;
+    return isBeforeFirstTurn ? 0 : firedBefore(ticksOf(settings.groupWait) + wait);
   }
   return firedBefore(ticksOf(settings.groupWait));
 }

@@ -1,59 +1,64 @@
-/** The measures of anti-entropy: nodes in sync, update latency, and the cost of comparing and sending. */
+/**
+ * The measures of anti-entropy: nodes in sync, update latency, and the cost of comparing and sending.
+ * The steps fill named counters, which are sampled throughout a trial. A "series" has one value per sample. A measure
+ * is computed from the final counters, or with `overTrial` from whole series.
+ */
 import { sum } from "../../shared/statistics/sum.js";
 import type { MeasureText } from "../measure-text.js";
 import type { Measures, Series } from "../protocol.js";
 import { Counters } from "../shared/counters.js";
 import { f64s, lastOf, meanOf, mostOf, ratio } from "../shared/measure.js";
 
-/**
- * Counters of the current step. `covered`: nodes with all updates, once the stream is over. `inSync`: nodes that lack
- * at most the last round's updates. `lacking`: missing updates of all nodes. `born`: updates created so far.
- */
-const STATE = ["covered", "inSync", "lacking", "liveNodes", "elapsed", "born"] as const;
-/**
- * Counters that accumulate from the start of the trial.
- * - `overwritten`: times that a node still lacked an update when a newer one took its slot.
- * - `exchanges`: comparisons of two nodes. `trips` sums their round trips, and `differences` their differing updates.
- * - `leafSent`: ids listed from differing Merkle leaves. `leafEqual`: those among them that the receiver already had.
- * - `sentAll`: checksum comparisons that fell back to listing all ids.
- * - `byExchange`, `byRumor`: updates that nodes learned in each of the two ways.
- */
+/** Counters that describe the moment of a sample. */
+const STATE = [
+  "covered", // Nodes with all updates. It is 0 until the last update has been created.
+  "inSync", // Nodes that lack at most the last round's updates.
+  "lacking", // Missing updates, summed over the live nodes.
+  "liveNodes",
+  "elapsed", // Rounds since the start.
+  "born", // Updates created so far.
+] as const;
+/** Counters that accumulate from the start of the trial. */
 const SUMS = [
-  "overwritten",
-  "exchanges",
-  "trips",
-  "differences",
-  "leafSent",
-  "leafEqual",
-  "sentAll",
+  "overwritten", // Times that a node still lacked an update when the model dropped it to track a newer one.
+  "exchanges", // Comparisons of two nodes' databases.
+  "trips", // Round trips of those comparisons.
+  "differences", // Differing updates that they found.
+  "leafSent", // Ids listed from differing leaves of Merkle trees.
+  "leafEqual", // Those of the listed ids that the receiver already had.
+  "sentAll", // Checksum comparisons that fell back to listing all ids.
   "comparingBytes",
   "updateBytes",
   "rumorBytes",
-  "byExchange",
-  "byRumor",
+  "byExchange", // Updates that nodes learned in an exchange.
+  "byRumor", // Updates that nodes learned as a rumor.
 ] as const;
-/** The counts of each shard. */
+/** The state in which each shard accumulates SUMS: one f64 for each. */
 export const tallies = f64s(SUMS);
 
 const BYTES = ["comparingBytes", "updateBytes", "rumorBytes"] as const;
 const DELIVERIES = ["byExchange", "byRumor"] as const;
 
-/** Measures that are above 0 when some nodes never got an update, so that the latency percentiles are incomplete. */
+/**
+ * Measures that are above 0 when some nodes never got an update, so that the latency percentiles are incomplete.
+ * `residue` is a measure of every run: the share of the nodes that are not covered at the end.
+ */
 const UNREACHED = ["overdueShare", "residue"];
 
 const counters = new Counters({
   names: [...STATE, ...SUMS],
+  // All shards have the same value for these, so they are combined by their maximum and not added up.
   maxima: ["elapsed", "born"],
-  series: (at, { nodes }) => ({
-    elapsedRounds: at("elapsed"),
-    updatesBorn: at("born"),
-    inSyncShare: ratio(at("inSync"), at("liveNodes")),
-    missingPerNode: ratio(at("lacking"), at("liveNodes")),
-    comparingBytesPerNode: at("comparingBytes") / nodes,
-    updateBytesPerNode: at("updateBytes") / nodes,
-    rumorBytesPerNode: at("rumorBytes") / nodes,
-    byExchangePerNode: at("byExchange") / nodes,
-    byRumorPerNode: at("byRumor") / nodes,
+  series: (counter, { nodes }) => ({
+    elapsedRounds: counter("elapsed"),
+    updatesBorn: counter("born"),
+    inSyncShare: ratio(counter("inSync"), counter("liveNodes")),
+    missingPerNode: ratio(counter("lacking"), counter("liveNodes")),
+    comparingBytesPerNode: counter("comparingBytes") / nodes,
+    updateBytesPerNode: counter("updateBytes") / nodes,
+    rumorBytesPerNode: counter("rumorBytes") / nodes,
+    byExchangePerNode: counter("byExchange") / nodes,
+    byRumorPerNode: counter("byRumor") / nodes,
   }),
 });
 
@@ -63,16 +68,17 @@ const counters = new Counters({
  */
 function overdueShare({ updatesBorn = [], learnRounds100, ...series }: Series): number {
   const { elapsedRounds = [], inSyncShare, missingPerNode } = series;
-  // Each series has one entry per measurement step. The updates born after the cutoff are the recent ones.
+  // The updates born after the cutoff are the recent ones.
   const cutoffRound = lastOf(elapsedRounds) - mostOf(learnRounds100);
   const born = lastOf(updatesBorn);
-  const cutoffStep = elapsedRounds.findLastIndex((round) => round <= cutoffRound);
-  const recentUpdates = born - updatesBorn[Math.max(0, cutoffStep)]!;
-  // Without recent updates, every node that is out of sync lacks an overdue one. Otherwise, assume that all nodes lack
-  // all recent updates, and that the remaining gaps are concentrated in as few nodes as possible, `born` in each.
-  return recentUpdates === 0
-    ? 1 - lastOf(inSyncShare)
-    : Math.max(0, lastOf(missingPerNode) - recentUpdates) / born;
+  const cutoffSample = elapsedRounds.findLastIndex((round) => round <= cutoffRound);
+  const recentUpdates = born - updatesBorn[Math.max(0, cutoffSample)]!;
+  // Without recent updates, every node that is out of sync lacks an overdue one.
+  if (recentUpdates === 0) return 1 - lastOf(inSyncShare);
+  // At best, every node lacks all recent updates, and only the rest of what it lacks is overdue.
+  const overduePerNode = Math.max(0, lastOf(missingPerNode) - recentUpdates);
+  // One node lacks at most `born` updates. So with 2 overdue per node and 10 born, at least 20 % of the nodes lack one.
+  return overduePerNode / born;
 }
 
 /** Declares a measure of the bytes of these kinds, per node and round. */
@@ -86,6 +92,7 @@ const traffic = (kinds: readonly (typeof BYTES)[number][], text: Omit<MeasureTex
     { unit: "bytes", better: "lower", ...text },
   );
 
+// In the texts for reports, # stands for the value. `never` is shown if there is no value, and `none` if it is 0.
 const declared = counters.measures({
   learnRounds50: counters.percentile(50, {
     unit: "rounds",
@@ -180,4 +187,5 @@ const declared = counters.measures({
   }),
 });
 
+/** The one histogram holds the delay of each delivery, in rounds. The `learnRounds` measures are its percentiles. */
 export const measures: Measures = { ...declared, histograms: 1 };

@@ -18,6 +18,7 @@ import { evenWork } from "../shared/work.js";
 /** The framing of each message, from BIP 324: length 3, header 1, type 1, tag 16. */
 const FRAME_BYTES = 21;
 
+// The three numbers of a whole-number parameter are [default, min, max].
 const parameters = {
   blocks: whole("blocks mined per trial", [10, 1, 100_000], "blocks"),
   interval: whole("mean time between blocks", [600_000, 100, 86_400_000], "ms"),
@@ -32,24 +33,34 @@ const parameters = {
   validationMs: whole("time to validate a block", [200, 0, 60_000], "ms"),
 };
 
-/** Blocks received by nodes and their summed delay; blocks validated by miners and their summed delay. */
-const TALLIES = ["deliveries", "delayMs", "minerChecks", "minerDelayMs"] as const;
-/** The body of a message about one block: its `Found` record, stored from word 4 on. */
+/** The running totals that each shard keeps. Delays count from the mining of the block. */
+const TALLIES = [
+  "deliveries", // Times that a node received a block.
+  "delayMs", // The sum of their delays.
+  "minerChecks", // Times that a miner validated another miner's block.
+  "minerDelayMs", // The sum of their delays.
+] as const;
+/** The body of a message about one block. `@4` stores the record from the message's 32-bit word 4 on. */
 const withBlock = { found: "Found @4" };
 const model: Model<keyof typeof parameters> = {
-  // `Blocks`: a set of the last 32 blocks. `Found`: a mined block's serial number, chain height and tick of mining.
-  types: { Blocks: "bits[32]", Found: { number: "u32", height: "u32", born: "u32" } },
+  types: {
+    // A subset of the last 32 blocks, one bit each.
+    Blocks: "bits[32]",
+    // A mined ("found") block: its serial number, its height in the chain, and the tick at which it was mined.
+    Found: { number: "u32", height: "u32", born: "u32" },
+  },
   node: {
-    // `height`: the highest validated block. `fastHeight`: the highest block pushed before validation.
     rows: {
-      have: "Blocks",
-      asked: "Blocks",
-      height: "u32",
-      fastHeight: "u32",
+      have: "Blocks", // The blocks that the node has in full.
+      asked: "Blocks", // The blocks that it has requested.
+      height: "u32", // The height of its highest validated block.
+      fastHeight: "u32", // The height of the highest block that it pushed to peers before validation.
+      // The peers that it asked to push blocks without a request (high-bandwidth mode). Free entries are null.
       fastPeers: "Link?[highBandwidth]",
     },
   },
   shard: {
+    // `covered` counts the pairs of a node and a block that it has.
     tallies: f64s(["covered", ...TALLIES]),
     mining: { blocksFound: "u32", nextBlockAt: "u32" },
   },
@@ -65,15 +76,24 @@ const model: Model<keyof typeof parameters> = {
     blocktxn: withBlock,
     sendcmpct: { isWanted: "bool" },
   },
+  // Fires when a node has finished validating a block.
   timers: { checked: withBlock },
   copies: ["cmpctblock", "block"],
 };
 
+/**
+ * The counters ("cells") that the steps fill for each sample. `height` is the length of the longest chain, and `found`
+ * the number of mined blocks. Those two are maxima over the shards, and the others are sums.
+ */
 const counters = new Counters({
   names: [...ITEM_COUNTERS, ...TALLIES, "height", "found"],
   maxima: ["height", "found"],
 });
 
+/**
+ * The measures' texts, in which # stands for the value. Protocols that relay items, here blocks, share `itemMeasures`.
+ * `unfinished: ["residue"]` marks a measure that leaves out the deliveries that never happened.
+ */
 const named: NonNullable<Measures["named"]> = {
   ...itemMeasures,
   deliveredMsMean: measure("ms", "from the mining of a block until a node has it, mean", "lower", {
@@ -100,18 +120,22 @@ const named: NonNullable<Measures["named"]> = {
 const measures: Measures = {
   named,
   cells: counters.cells,
+  // The histogram holds the delay of each delivery, and `deliveryTimes` reads its percentiles.
   histograms: 1,
   derive(cells, _, settings) {
-    const at = counters.read(cells);
+    const counter = counters.read(cells);
     const interval = parameterIn(settings, parameters, "interval");
     const miners = parameterIn(settings, parameters, "miners");
-    // Until a miner hears of a block, it keeps mining a competing one with its share of the hash rate.
-    const unawareMs = (at("minerDelayMs") / at("minerChecks")) * (1 - 1 / miners);
+    const meanMinerDelayMs = counter("minerDelayMs") / counter("minerChecks");
+    // Until they have validated a new block, the other miners keep mining a rival, with their share of the hash rate.
+    const rivalMiningMs = meanMinerDelayMs * (1 - 1 / miners);
+    // Mining is a Poisson process, with one block per `interval` on average.
+    const rivalProbability = 1 - Math.exp(-rivalMiningMs / interval);
     return {
       ...deliveryTimes(settings),
-      deliveredMsMean: at("delayMs") / at("deliveries"),
-      staleShare: 1 - ratio(at("height"), at("found")),
-      staleExpected: miners === 1 ? 0 : 1 - Math.exp(-unawareMs / interval),
+      deliveredMsMean: counter("delayMs") / counter("deliveries"),
+      staleShare: 1 - ratio(counter("height"), counter("found")),
+      staleExpected: miners === 1 ? 0 : rivalProbability,
     };
   },
   summary: lastValues(named),
@@ -128,7 +152,8 @@ export default defineProtocol({
   parameters,
   ...itemRelay,
   timing: evenWork("blocks", "interval"),
-  // Nothing in the model is periodic. This period makes the usual limit of 1000 periods hold ten blocks or more.
+  // Nothing in the model is periodic, but a trial is usually limited to 1000 periods. A period of a sixtieth of the
+  // block interval, in whole seconds, leaves time for ten blocks or more.
   periodMs: ({ interval }) => 1000 * Math.max(1, Math.round(interval / 60_000)),
   model,
   kinds: {
@@ -140,9 +165,10 @@ export default defineProtocol({
     blocktxn: "missing transactions",
     sendcmpct: "requests to start or stop pushing blocks",
   },
-  // An unanswered request times out after one block interval (BLOCK_DOWNLOAD_TIMEOUT_BASE in net_processing.cpp).
+  // An unanswered request returns to its sender after ten minutes (BLOCK_DOWNLOAD_TIMEOUT_BASE in net_processing.cpp).
   returns: { kind: "getdata", ms: 600_000 },
   timerTicks: ({ parameters: given, ticksPerMs }) => given.validationMs * ticksPerMs + 1,
+  // Storage options for the model's state: `ahead` prefetches it, and `digest: false` omits it from the trial's hash.
   fields: () => [
     modelField("rows", { ahead: true }),
     modelField("tallies", { digest: false }),
@@ -151,6 +177,7 @@ export default defineProtocol({
   measures,
   wireBytes: () => ({ rumor: FRAME_BYTES, control: FRAME_BYTES }),
   knows: ({ member }) => ({ height: member("height") }),
+  // A warning for runs with a partition (`cutMs`) or a restart.
   outsideDomain: ({ cutMs = 0, restartMs = 0 }) =>
     cutMs + restartMs > 0
       ? "real nodes fetch the blocks that they missed on another branch; the model does not"

@@ -1,9 +1,11 @@
 /**
  * The cost of one exchange between caller A and callee B: the bytes and round trips until A knows the set difference.
- * For trees and ranges, the cost depends on where the differing keys are in the key space; otherwise only on their
- * number.
- * In a `Pair`, `extra` counts the updates that only A has, `missing` those that only B has, and `held` all of B's. Both
- * also have the `settings.keys` initial keys. In sums of bytes, `HEADER + 1` is a packet header and a one-byte tag.
+ * A database has the `settings.keys` initial keys, which all nodes share, and one more key per update. A key is sent as
+ * an id of ID bytes. In sums of bytes, `HEADER + 1` is a packet header and a one-byte tag.
+ *
+ * Each key has a "place": its 32-bit position in the key space. A node of a Merkle tree, or a range, covers all places
+ * with one prefix. So the cost of those two methods follows from `distinctPrefixes(n)`: the number of n-bit prefixes
+ * that contain a differing key.
  */
 import { Method, Pair, Updates, count, settings, shard, world } from "../model";
 import {
@@ -15,18 +17,19 @@ import {
 export function comparePair(a: Updates, b: Updates): Pair {
   const pair = shard.pair;
   const common = a.countCommon(b);
-  pair.held = b.count();
-  pair.extra = a.count() - common;
-  pair.missing = pair.held - common;
+  pair.held = b.count(); // All updates of B.
+  pair.extra = a.count() - common; // Those that only A has.
+  pair.missing = pair.held - common; // Those that only B has.
   pair.trips = 1;
   const difference = pair.extra + pair.missing;
   if (settings.method == Method.full) pair.bytes = HEADER + 1 + HEADER + 1 + listBytes(settings.keys + pair.held);
   else if (settings.method == Method.merkle || settings.method == Method.range) {
-    if (difference > 0) countPrefixes(a, b);
+    if (difference > 0) indexDifferingPlaces(a, b);
     if (settings.method == Method.merkle) treeCosts(pair, difference);
     else rangeCosts(pair, difference);
   } else if (settings.method == Method.checksum && difference > 0) checksumCosts(pair, a, b);
   else {
+    // All other costs depend only on the size of the difference, and are precomputed.
     pair.bytes = world.costs.byDifference[difference].bytes;
     pair.trips = world.costs.byDifference[difference].trips;
   }
@@ -37,15 +40,14 @@ export function comparePair(a: Updates, b: Updates): Pair {
   return pair;
 }
 
-/** A list of ids and their number. */
+/** The bytes of a list of `ids` ids, with its length. */
 function listBytes(ids: f64): f64 {
   return varintBytes(ids) + ID * ids;
 }
 
 /**
  * The cost of a checksum mismatch. B sends its young ids (at most `recentRounds` old). A replies with the young ids
- * that B lacks and an updated checksum.
- * If the checksums still differ, B sends all its ids.
+ * that B lacks and an updated checksum. If the checksums still differ, B sends all its ids.
  */
 function checksumCosts(pair: Pair, a: Updates, b: Updates): void {
   const youngOfA = shard.updates;
@@ -58,8 +60,8 @@ function checksumCosts(pair: Pair, a: Updates, b: Updates): void {
   const youngListBytes = HEADER + 1 + listBytes(youngOfB);
   const replyBytes = HEADER + 1 + summaryBytes(settings.keys) + listBytes(youngOnlyAtA);
   let lastBytes = HEADER + 1;
-  // Some difference is not among the young updates.
-  if (pair.extra + pair.missing > youngOnlyAtA + youngOfB - common) {
+  const youngDifference = youngOnlyAtA + youngOfB - common;
+  if (pair.extra + pair.missing > youngDifference) {
     lastBytes += listBytes(settings.keys + pair.held);
     count.sentAll++;
   }
@@ -71,42 +73,49 @@ function checksumCosts(pair: Pair, a: Updates, b: Updates): void {
 function leafBits(pair: Pair): u32 {
   if (settings.leafBits > 0) return settings.leafBits;
   let bits: u32 = 1;
-  // Doubles the leaves until A's keys (the right side) fit at eight per leaf.
-  while (8 << bits < settings.keys + pair.held + pair.extra - pair.missing) bits++;
+  const keysOfA = settings.keys + pair.held + pair.extra - pair.missing;
+  // Doubles the leaves until the keys fit at eight per leaf.
+  while (8 << bits < keysOfA) bits++;
   return bits;
 }
 
 /** The cost of a Merkle comparison: the hashes down to the differing leaves, then B's ids in those leaves. */
 function treeCosts(pair: Pair, difference: u32): void {
   const bitsOfLeaf = leafBits(pair);
-  // The root is level 0. The level below it may have fewer bits than the others.
+  // Each level adds `childBits` to the prefix, except that level 1 adds what is left over. With 2^10 leaves and a
+  // `childBits` of 4, the levels 0 (the root) to 3 (`depth`, the leaves) have prefixes of 0, 2, 6 and 10 bits.
   const depth = Math.floor((bitsOfLeaf + settings.childBits - 1) / settings.childBits);
-  let differingParents = 1.0;
-  let parentBits: u32 = 0;
-  pair.bytes = FORM;
+  // The tree nodes that differed in the previous trip, and the length of their prefixes. It starts with the root.
+  let differingNodes = 1.0;
+  let previousBits: u32 = 0;
+  pair.bytes = FORM; // The description of the tree's shape.
   pair.trips = 0;
   // Each trip descends `levelsPerTrip` levels, and compares the hashes of the last one, or of the leaves (at `depth`).
-  for (let level = settings.levelsPerTrip - 1; differingParents > 0; level += settings.levelsPerTrip) {
+  for (let level = settings.levelsPerTrip - 1; differingNodes > 0; level += settings.levelsPerTrip) {
     const comparedLevel = Math.min(level, depth);
     // The length of the key prefix that a tree node of this level covers.
     const bits = comparedLevel == 0 ? 0 : bitsOfLeaf - (depth - comparedLevel) * settings.childBits;
-    const hashes = differingParents * (1 << (bits - parentBits));
+    // A sends the hashes of all descendants that the differing nodes have on this level.
+    const hashes = differingNodes * (1 << (bits - previousBits));
     // One round trip: the hashes, and an answer with one bit per hash.
     pair.bytes += 2 * HEADER + HASH * hashes + ((Math.floor(hashes) + 7) >>> 3);
     pair.trips++;
-    differingParents = difference == 0 ? 0 : distinctPrefixes(bits);
-    parentBits = bits;
+    differingNodes = difference == 0 ? 0 : distinctPrefixes(bits);
+    previousBits = bits;
     if (comparedLevel == depth) break;
   }
   if (difference == 0) return;
-  // B lists all ids in the differing leaves, including the initial keys there, which A has too.
-  const equalKeys = roundBytes((differingParents * settings.keys) / (1 << bitsOfLeaf));
+  // The differing nodes are now leaves. B lists all ids in them, including the initial keys there, which A has too.
+  const equalKeys = roundBytes((differingNodes * settings.keys) / (1 << bitsOfLeaf));
   pair.bytes += HEADER + listBytes(equalKeys + pair.missing);
   count.leafEqual += equalKeys;
   count.leafSent += equalKeys + pair.missing;
 }
 
-/** The cost of range reconciliation: A and B take turns splitting differing ranges until they are short enough to list. */
+/**
+ * The cost of range reconciliation. A and B take turns to split each differing range into 2^BUCKETS_BITS parts, until a
+ * range has fewer than LIST_BELOW keys. A message skips over the equal ranges. A's first message splits the whole set.
+ */
 function rangeCosts(pair: Pair, difference: u32): void {
   const table = world.costs;
   pair.bytes = HEADER + table.firstBytes;
@@ -122,10 +131,11 @@ function rangeCosts(pair: Pair, difference: u32): void {
     messages++;
     keysPerRange /= 1 << BUCKETS_BITS;
   }
-  // Each message above split the differing ranges. The last one or two list the ids in them. A list has a bound,
-  // 2 bytes for its mode and its length, and the ids.
-  const listingBytes = HEADER + skippedRanges(bits) * skipBytes(table) + distinctPrefixes(bits) * (table.boundBytes + 2 + ID * keysPerRange);
-  // A learns the difference only from B's lists, so B must reply if A lists first.
+  // Now the ids in each differing range are listed: the range's upper bound, 2 bytes of tag and length, and the ids.
+  const bytesPerList = table.boundBytes + 2 + ID * keysPerRange;
+  const listingBytes = HEADER + skippedRanges(bits) * skipBytes(table) + distinctPrefixes(bits) * bytesPerList;
+  // After an even number of messages it is A's turn, so A lists first. B lists in any case, because A learns the
+  // difference only from B's lists.
   if (messages % 2 == 0) {
     pair.bytes += roundBytes(listingBytes + ID * pair.extra);
     messages++;
@@ -134,15 +144,19 @@ function rangeCosts(pair: Pair, difference: u32): void {
   pair.trips = (messages + 1) >>> 1;
 }
 
-// --- Key prefixes. A key's "place" is its 32-bit position in the key space. A tree node or range covers one prefix.
+// --- Key prefixes
 
-/** Lists the differing keys' places in order, and counts the leading bits that each shares with its predecessor. */
-function countPrefixes(a: Updates, b: Updates): void {
+/**
+ * Prepares distinctPrefixes and skippedRanges. It writes the differing keys' places to `shard.differing`, in ascending
+ * order. `shard.sharedBits[n]` counts the places that share exactly n leading bits with the place before them.
+ */
+function indexDifferingPlaces(a: Updates, b: Updates): void {
   const places = shard.differing;
   const used = shard.used.count();
   let found: u32 = 0;
   shard.sharedBits.clear();
   for (let index: u32 = 0; index < used; index++) {
+    // A slot is an update's number within a set. `byPlace` lists the slots in use, sorted by their keys' places.
     const slot = shard.byPlace[index];
     if (a.has(slot) == b.has(slot)) continue;
     places[found] = shard.places[slot];
@@ -153,8 +167,8 @@ function countPrefixes(a: Updates, b: Updates): void {
 }
 
 /**
- * The number of distinct prefixes of this length among the places that countPrefixes listed (at least one).
- * `sharedBits[n]` counts the places that share exactly n bits with their predecessor; each starts a prefix if n < bits.
+ * The number of distinct prefixes of `bits` bits among the differing places. The first place starts a prefix, and so
+ * does each that shares fewer than `bits` bits with the place before it.
  */
 function distinctPrefixes(bits: u32): u32 {
   let prefixes: u32 = 1;
@@ -164,7 +178,8 @@ function distinctPrefixes(bits: u32): u32 {
 
 /**
  * Counts the skip entries in a range message: one before each run of consecutive differing prefixes, unless the run
- * starts at prefix 0. `bits` must be above 0.
+ * starts at prefix 0. For example, the prefixes 0 1 4 5 9 need two skips, before 4 and before 9.
+ * @param bits the length of the prefixes, above 0
  */
 function skippedRanges(bits: u32): u32 {
   let skips: u32 = 0;
