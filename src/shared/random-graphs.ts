@@ -9,6 +9,7 @@ export const CHANGING = [
   "framework-healer",
   "framework-swapper",
 ] as const;
+/** All overlays. SCAMP changes only when nodes join or leave, so its graph is fixed during a trial. */
 export const OVERLAY_TOPOLOGIES = [...CHANGING, "scamp"] as const;
 /** Topologies whose graph depends on a seed. */
 export const RANDOM_TOPOLOGIES = [
@@ -36,10 +37,12 @@ export function isRandom({
   nodes,
   network: { topology, rewire, sources },
 }: RecordedNetwork): boolean {
-  // Centrality weights depend on the seed if they are estimated from a sample of `sources` nodes.
-  const isSampled = typeof sources === "number" && sources < nodes;
-  // With `rewire` 0, a small world is a plain lattice and so not random.
-  return isSampled || (rewire !== 0 && RANDOM_TOPOLOGIES.some((name) => name === topology));
+  // Links may be weighted by the centrality of nodes, which is estimated from a random sample of `sources` nodes.
+  const hasSampledWeights = typeof sources === "number" && sources < nodes;
+  if (hasSampledWeights) return true;
+  // `rewire` is the share of a small world's links that are moved at random. Without any, it is a plain lattice.
+  if (rewire === 0) return false;
+  return RANDOM_TOPOLOGIES.some((name) => name === topology);
 }
 
 /** Whether all trials ran on the same random graph. */

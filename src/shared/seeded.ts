@@ -37,9 +37,11 @@ export class SeededStream {
     const divisor = bound >>> 0;
     for (;;) {
       const word = this.nextU32() >>> 0;
-      const rest = (word % divisor) >>> 0;
-      // Accept unless the word is in the last, incomplete run of `divisor` values. `-divisor >>> 0` is 2^32 - divisor.
-      if ((word - rest) >>> 0 <= -divisor >>> 0) return rest;
+      const remainder = (word % divisor) >>> 0;
+      // The 2^32 words form groups of `divisor` consecutive values. An incomplete last group would favour small
+      // remainders, so a word is accepted only if its group starts at 2^32 - divisor (`-divisor >>> 0`) or earlier.
+      const groupStart = (word - remainder) >>> 0;
+      if (groupStart <= -divisor >>> 0) return remainder;
     }
   }
 

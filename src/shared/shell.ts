@@ -5,24 +5,37 @@
  * the text contains `"`, `$`, a backtick or a variable such as %PATH%, or ends in a backslash.
  */
 export function shellWord(text: string, platform: NodeJS.Platform = process.platform): string {
-  if (platform !== "win32") {
-    return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
-  }
-  // PowerShell reads a comma as a list, and a leading @ as a variable.
-  if (/^[\w+=:./\\-]+$/.test(text)) return text;
-  return /["$`]|\\$/.test(text) ? `'${text.replaceAll("'", "''")}'` : `"${text}"`;
+  return platform === "win32" ? quoteForPowerShell(text) : quoteForPosix(text);
 }
 
-/** One argument: double-quoted, single-quoted (with POSIX or PowerShell escapes), or bare. */
-const WORD = /"[^"]*"|(?:'[^']*'(?:\\')?)+|\S+/g;
+/** Single quotes cannot contain an apostrophe, so it is escaped between two quoted pieces: it's becomes 'it'\''s'. */
+function quoteForPosix(text: string): string {
+  const isPlain = /^[\w@%+=:,./-]+$/.test(text);
+  return isPlain ? text : `'${text.replaceAll("'", "'\\''")}'`;
+}
+
+/** Prefers double quotes, which cmd.exe accepts too. Within single quotes, an apostrophe is doubled: 'it''s $5'. */
+function quoteForPowerShell(text: string): string {
+  // A comma and an @ are not plain here: PowerShell reads a comma as a list, and a leading @ as a variable.
+  const isPlain = /^[\w+=:./\\-]+$/.test(text);
+  if (isPlain) return text;
+  const needsSingleQuotes = /["$`]|\\$/.test(text);
+  return needsSingleQuotes ? `'${text.replaceAll("'", "''")}'` : `"${text}"`;
+}
+
+/** One argument, in one of three forms: "a b"; single-quoted pieces, as in 'it'\''s' or 'it''s'; or unquoted. */
+const ARGUMENT = /"[^"]*"|(?:'[^']*'(?:\\')?)+|\S+/g;
+/** Single-quoted pieces with \' between them, as quoteForPosix writes them. */
 const POSIX_QUOTED = /^'[^']*'(?:\\''[^']*')*$/;
 
 /** Splits a command line that was quoted with shellWord, for any platform, back into arguments. */
 export function shellWords(line: string): string[] {
-  return (line.match(WORD) ?? []).map((word) => {
-    if (word.startsWith('"')) return word.slice(1, -1);
-    if (!word.startsWith("'")) return word;
-    const inner = word.slice(1, -1);
-    return POSIX_QUOTED.test(word) ? inner.replaceAll("'\\''", "'") : inner.replaceAll("''", "'");
-  });
+  return (line.match(ARGUMENT) ?? []).map(unquote);
+}
+
+function unquote(argument: string): string {
+  if (argument.startsWith('"')) return argument.slice(1, -1);
+  if (!argument.startsWith("'")) return argument;
+  const escapedApostrophe = POSIX_QUOTED.test(argument) ? "'\\''" : "''";
+  return argument.slice(1, -1).replaceAll(escapedApostrophe, "'");
 }

@@ -1,6 +1,16 @@
 /**
- * Alias tables for constant-time weighted sampling. Each column holds its own item and an alias, and a threshold
- * decides between them. "Light" items weigh less than one column and are topped up from "heavy" ones.
+ * Alias tables (Walker's method), which sample an item by weight in constant time.
+ *
+ * A table has one column per item, and each column stands for the mean weight. A "light" item weighs less than that, so
+ * it fills its column only up to a threshold. The rest of the column goes to another, "heavy" item: the column's alias.
+ * To sample, choose a column and a height in it. For the weights 1 and 3:
+ *
+ *     column 0: threshold 0.5, alias 1     item 0 below the threshold, item 1 above it
+ *     column 1: full                       always item 1
+ *
+ * Names that end in `At` are byte addresses. `>>> 2` turns one into an index of `u32`, and `>>> 3` of `f64`.
+ * A processor cannot predict the choices here, so the code selects without a branch: `a ^ ((a ^ b) & mask)` is a if the
+ * mask is 0, and b if it is -1.
  * TypeScript version of assembly/kernels/alias.ts, with identical floating-point operations.
  */
 import { f64, u32 } from "./memory.js";
@@ -28,45 +38,49 @@ export function aliasBuild(
   let total = 0;
   for (let i = weights; i < weights + count; i++) total += values[i]!;
   const columnsPerWeight = count / total;
-  // The scratch list has the light items at its front, read forwards, and the heavy ones at its back, read backwards.
-  let lightAt = scratchAt >>> 2;
-  const lightsEnd = lightAt + partition(weights, columnsPerWeight, count, lightAt);
-  let heavyAt = lightAt + count - 1;
+  // The scratch list holds item numbers:  | light items, read forwards -> | <- heavy items, read backwards |
+  const list = scratchAt >>> 2;
+  const lightsEnd = list + partition(weights, columnsPerWeight, count, list);
+  let lightIndex = list;
+  let heavyIndex = list + count - 1;
   // When no item is heavy, all are equal except for rounding errors, and each fills its own column.
-  if (heavyAt < lightsEnd) {
+  if (heavyIndex < lightsEnd) {
     for (let i = 0; i < count; i++) setColumn(table, i, FULL_COLUMN, i);
     return;
   }
-  let heavy = words[heavyAt]!;
+  let heavy = words[heavyIndex]!;
   // The part of the heavy item that is not in a column yet, as a number of columns.
   let heavyLeft = values[weights + heavy]! * columnsPerWeight;
-  while (lightAt < lightsEnd && heavyAt > lightsEnd) {
-    // When the heavy item has less than a column left, the next heavy item fills this column up. Otherwise the heavy
-    // item fills up the column of a light one. The code uses masks, because a processor cannot predict which case comes
-    // next: `a ^ ((a ^ b) & mask)` is b if the heavy item is spent, and a otherwise.
+  while (lightIndex < lightsEnd && heavyIndex > lightsEnd) {
+    // Each pass completes one column, in one of two ways:
+    // - Usually, the next light item comes in. It gets its column, and the current heavy item is the alias.
+    // - If the heavy item is "spent" (less than a column of it is left), the next heavy item comes in and replaces it.
+    //   The spent item gets its own column, and its replacement is the alias.
     const isHeavySpent = +(heavyLeft < 1);
-    const mask = -isHeavySpent;
-    const light = words[lightAt]!;
-    const nextHeavy = words[heavyAt - 1]!;
-    const incoming = light ^ ((light ^ nextHeavy) & mask);
-    const part = values[weights + incoming]! * columnsPerWeight;
-    const column = light ^ ((light ^ heavy) & mask);
+    const spentMask = -isHeavySpent;
+    const light = words[lightIndex]!;
+    const nextHeavy = words[heavyIndex - 1]!;
+    const incoming = light ^ ((light ^ nextHeavy) & spentMask);
+    const incomingSize = values[weights + incoming]! * columnsPerWeight;
+    const column = light ^ ((light ^ heavy) & spentMask);
     const heavyThreshold = thresholdOf(heavyLeft);
-    const lightThreshold = thresholdOf(part);
-    heavy ^= (heavy ^ nextHeavy) & mask;
-    setColumn(table, column, lightThreshold ^ ((lightThreshold ^ heavyThreshold) & mask), heavy);
-    heavyLeft += part - 1;
-    heavyAt -= isHeavySpent;
-    lightAt += 1 - isHeavySpent;
+    const lightThreshold = thresholdOf(incomingSize);
+    const threshold = lightThreshold ^ ((lightThreshold ^ heavyThreshold) & spentMask);
+    heavy ^= (heavy ^ nextHeavy) & spentMask;
+    setColumn(table, column, threshold, heavy);
+    // In both cases, the incoming item adds its size to what is left, and one column is used up.
+    heavyLeft += incomingSize - 1;
+    heavyIndex -= isHeavySpent;
+    lightIndex += 1 - isHeavySpent;
   }
   // At most one of these loops runs. Remaining light items are topped up from the last heavy item, and each remaining
   // heavy item from the next one.
-  for (; lightAt < lightsEnd; lightAt++) {
-    const light = words[lightAt]!;
+  for (; lightIndex < lightsEnd; lightIndex++) {
+    const light = words[lightIndex]!;
     setColumn(table, light, thresholdOf(values[weights + light]! * columnsPerWeight), heavy);
   }
-  for (; heavyAt > lightsEnd; heavyAt--) {
-    const nextHeavy = words[heavyAt - 1]!;
+  for (; heavyIndex > lightsEnd; heavyIndex--) {
+    const nextHeavy = words[heavyIndex - 1]!;
     setColumn(table, heavy, heavyLeft < 1 ? thresholdOf(heavyLeft) : FULL_COLUMN, nextHeavy);
     heavyLeft += values[weights + nextHeavy]! * columnsPerWeight - 1;
     heavy = nextHeavy;
@@ -82,9 +96,9 @@ function thresholdOf(part: number): number {
 
 /**
  * Writes light items to the front of `list` and heavy items to the back. To avoid a branch, each item is written at
- * both ends and only one cursor advances. The test uses the same product as the threshold, because a fraction of
- * exactly 1 would wrap to 0.
- * @returns number of items that need less than a column
+ * both ends and only one cursor advances. An item's size is computed exactly as in aliasBuild. Otherwise rounding could
+ * give a light item the size 1 there, and its threshold would wrap to 0.
+ * @returns the number of light items
  */
 function partition(weights: number, columnsPerWeight: number, count: number, list: number): number {
   const values = f64;
@@ -92,11 +106,11 @@ function partition(weights: number, columnsPerWeight: number, count: number, lis
   let front = list;
   let back = list + count - 1;
   for (let i = 0; i < count; i++) {
-    const step = +(values[weights + i]! * columnsPerWeight < 1);
+    const isLight = +(values[weights + i]! * columnsPerWeight < 1);
     words[front] = i;
     words[back] = i;
-    front += step;
-    back += step - 1;
+    front += isLight;
+    back += isLight - 1;
   }
   return front - list;
 }
@@ -104,8 +118,10 @@ function partition(weights: number, columnsPerWeight: number, count: number, lis
 /** Samples an item, given a uniformly chosen column and a random 32-bit word. */
 export function aliasItem(tableAt: number, column: number, word: number): number {
   const cell = (tableAt >>> 2) + column * 2;
-  // The processor cannot predict this comparison, so a mask is faster than a branch.
-  return (column ^ ((column ^ u32[cell + 1]!) & -+(word >>> 0 >= u32[cell]!))) >>> 0;
+  const alias = u32[cell + 1]!;
+  const threshold = u32[cell]!;
+  const aliasMask = -+(word >>> 0 >= threshold);
+  return (column ^ ((column ^ alias) & aliasMask)) >>> 0;
 }
 
 function setColumn(table: number, column: number, threshold: number, alias: number): void {

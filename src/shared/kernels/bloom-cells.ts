@@ -1,34 +1,47 @@
 /**
- * Kernels for counting Bloom filters, stable Bloom filters and an exact hash set.
- * Parameters that end in `At` are byte addresses. Each 64-bit hash is a pair of u32 words, low word first.
+ * Kernels for three ways to remember which hashes were seen:
+ * - counting…: a Bloom filter whose cells are 4-bit counters, so that a hash can be removed again.
+ * - stable…: a Bloom filter whose cells are bytes that fade towards 0, so that old hashes are forgotten.
+ * - seen…: an exact hash set.
+ * In both filters, each hash maps to `probes` cells, and counts as present if all of them are above 0.
+ *
+ * Parameters that end in `At` are byte addresses. A call handles `count` 64-bit hashes, each a pair of u32 words with
+ * the low word first. Answers go to `resultAt`, one byte per hash.
  * TypeScript version of assembly/kernels/bloom-cells.ts.
  */
 import { u32, u8 } from "./memory.js";
 import { mixed, scaled } from "./words.js";
 
-/** A saturated counter is never decremented, because its true value is unknown. */
+/** The largest 4-bit value. A counter that reaches it is never decremented, because its true value is unknown. */
 const SATURATED = 15;
 /** 2^32 divided by the golden ratio, the multiplier of Fibonacci hashing. */
 const GOLDEN = 0x9e3779b9;
 
-/** The cell index for one probe of a hash, below `size`, by double hashing. */
-function placeBelow(low: number, high: number, probe: number, size: number): number {
+/**
+ * The cell for probe number `probe` of a hash, by double hashing. `mixed` scrambles a word, and `scaled` maps it to
+ * 0 .. size - 1.
+ */
+function cellOfProbe(low: number, high: number, probe: number, size: number): number {
   return scaled(mixed((low + Math.imul(probe, high | 1)) | 0), size);
 }
 
-function readCounter(base: number, place: number): number {
-  return (u8[base + (place >>> 1)]! >>> ((place & 1) << 2)) & 15;
+/** Two counters share a byte: an even cell has its low four bits, and an odd cell its high four bits. */
+function readCounter(filterAt: number, cell: number): number {
+  const byte = u8[filterAt + (cell >>> 1)]!;
+  const shift = (cell & 1) << 2;
+  return (byte >>> shift) & 15;
 }
 
-function setCounter(base: number, place: number, value: number): void {
-  const at = base + (place >>> 1);
-  const shift = (place & 1) << 2;
+function setCounter(filterAt: number, cell: number, value: number): void {
+  const at = filterAt + (cell >>> 1);
+  const shift = (cell & 1) << 2;
   u8[at] = (u8[at]! & ~(15 << shift)) | (value << shift);
 }
 
 /**
  * Increments each hash's counters.
- * @param filterAt u8[size / 2], two counters in a byte
+ * @param filterAt u8[size / 2]
+ * @param size the number of counters
  */
 export function countingInsert(
   filterAt: number,
@@ -42,9 +55,9 @@ export function countingInsert(
     const low = u32[hashes + 2 * i]!;
     const high = u32[hashes + 2 * i + 1]!;
     for (let probe = 0; probe < probes; probe++) {
-      const place = placeBelow(low, high, probe, size);
-      const value = readCounter(filterAt, place);
-      if (value < SATURATED) setCounter(filterAt, place, value + 1);
+      const cell = cellOfProbe(low, high, probe, size);
+      const value = readCounter(filterAt, cell);
+      if (value < SATURATED) setCounter(filterAt, cell, value + 1);
     }
   }
 }
@@ -62,9 +75,9 @@ export function countingRemove(
     const low = u32[hashes + 2 * i]!;
     const high = u32[hashes + 2 * i + 1]!;
     for (let probe = 0; probe < probes; probe++) {
-      const place = placeBelow(low, high, probe, size);
-      const value = readCounter(filterAt, place);
-      if (value > 0 && value < SATURATED) setCounter(filterAt, place, value - 1);
+      const cell = cellOfProbe(low, high, probe, size);
+      const value = readCounter(filterAt, cell);
+      if (value > 0 && value < SATURATED) setCounter(filterAt, cell, value - 1);
     }
   }
 }
@@ -85,7 +98,7 @@ export function countingQuery(
     const high = u32[hashes + 2 * i + 1]!;
     let hit = 1;
     for (let probe = 0; probe < probes && hit === 1; probe++) {
-      hit = readCounter(filterAt, placeBelow(low, high, probe, size)) > 0 ? 1 : 0;
+      hit = readCounter(filterAt, cellOfProbe(low, high, probe, size)) > 0 ? 1 : 0;
     }
     u8[resultAt + i] = hit;
     hits += hit;
@@ -94,10 +107,12 @@ export function countingQuery(
 }
 
 /**
- * Runs one stable-filter step per hash (Deng, Rafiei 2006): looks it up, decrements `fade` consecutive cells at a
- * random offset, and sets the hash's cells to `most`. Writes 1 for each hash that was not in the filter, else 0.
+ * Looks up and inserts each hash in a stable filter (Deng, Rafiei 2006). Writes 1 for each hash that was not in the
+ * filter, else 0.
  * @param filterAt u8[cells]
- * @param before number of hashes in earlier calls, which seeds the random offsets
+ * @param most the largest value of a cell, which the cells of an inserted hash get
+ * @param fade how many cells are decremented before each insertion
+ * @param before the number of hashes in earlier calls; with `seed`, it decides which cells fade
  * @returns number of ones
  */
 export function stableAddUnseen(
@@ -120,8 +135,9 @@ export function stableAddUnseen(
     const high = u32[hashes + 2 * i + 1]!;
     let fresh = 0;
     for (let probe = 0; probe < probes; probe++) {
-      if (bytes[filterAt + placeBelow(low, high, probe, cells)] === 0) fresh = 1;
+      if (bytes[filterAt + cellOfProbe(low, high, probe, cells)] === 0) fresh = 1;
     }
+    // Fade consecutive cells, from a pseudo-random one onwards.
     let cell = scaled(mixed((seed + Math.imul(before + i, GOLDEN)) | 0), cells);
     for (let step = 0; step < fade; step++) {
       const value = bytes[filterAt + cell]!;
@@ -130,7 +146,7 @@ export function stableAddUnseen(
       if (cell === cells) cell = 0;
     }
     for (let probe = 0; probe < probes; probe++) {
-      bytes[filterAt + placeBelow(low, high, probe, cells)] = most;
+      bytes[filterAt + cellOfProbe(low, high, probe, cells)] = most;
     }
     bytes[resultAt + i] = fresh;
     unseen += fresh;
@@ -157,7 +173,7 @@ export function stableQuery(
     const high = u32[hashes + 2 * i + 1]!;
     let hit = 1;
     for (let probe = 0; probe < probes && hit === 1; probe++) {
-      hit = u8[filterAt + placeBelow(low, high, probe, cells)]! > 0 ? 1 : 0;
+      hit = u8[filterAt + cellOfProbe(low, high, probe, cells)]! > 0 ? 1 : 0;
     }
     u8[resultAt + i] = hit;
     hits += hit;
@@ -176,6 +192,7 @@ export function zeroCells(filterAt: number, cells: number): number {
  * Adds 64-bit items to an exact set, using open addressing with linear probing. Zero marks an empty slot, so it must
  * not be added.
  * @param tableAt u32[2 * (mask + 1)], zeroed at first; the caller keeps it at most half full
+ * @param mask the number of slots, a power of two, minus 1
  * @param itemsAt u32[2 * count]
  * @param resultAt u8[count], 1 for each item that was not in the set
  * @returns number of ones
@@ -231,12 +248,12 @@ export function seenQuery(
 /** Returns the u32 index of the item's slot, or of the empty slot where it would be inserted. */
 function findItem(table: number, mask: number, low: number, high: number): number {
   const words = u32;
-  let place = mixed((low + mixed(high)) | 0) & mask;
+  let slot = mixed((low + mixed(high)) | 0) & mask;
   for (;;) {
-    const at = table + 2 * place;
+    const at = table + 2 * slot;
     const heldLow = words[at]!;
     const heldHigh = words[at + 1]!;
     if ((heldLow === low && heldHigh === high) || (heldLow === 0 && heldHigh === 0)) return at;
-    place = (place + 1) & mask;
+    slot = (slot + 1) & mask;
   }
 }
