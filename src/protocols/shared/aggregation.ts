@@ -2,7 +2,7 @@
 import type { ParameterSpec, WireBytes } from "../protocol.js";
 import { choice, real } from "./parameters.js";
 
-/** UDP over IPv4: 20 + 8 bytes; kind, sender and epoch before the values. */
+/** The IPv4 and UDP headers take 28 bytes. The message's kind, sender and epoch take 12. */
 const HEADER_BYTES = 28 + 12;
 
 /** The distribution of initial values. Each model's steps implement it. */
@@ -16,17 +16,20 @@ export const tolerance: ParameterSpec = real(
   [0.01, 1e-12, 1],
 );
 
-/** Every message carries this many bytes of values. */
+/** The sizes on the wire for a model in which every message, of either class, carries `valuesBytes` of values. */
 export function vectorBytes(valuesBytes: number): WireBytes {
   const bytes = HEADER_BYTES + valuesBytes;
   return { rumor: bytes, control: bytes };
 }
 
-/** The geometric mean of the ratios between consecutive entries, up to where rounding errors dominate. */
+/**
+ * The factor by which an error, such as the variance of the estimates, shrinks per round: 0.5 for [8, 4, 2, 1]. It is
+ * the geometric mean over the rounds before rounding errors dominate, or null if there is no such round.
+ */
 export function factorPerRound(series: readonly number[]): number | null {
   const first = series[0] ?? 0;
   // Rounding errors of doubles dominate at about 1e-26 of the first variance.
-  const end = series.findIndex((value) => !(value > first * 1e-26));
-  const last = (end === -1 ? series.length : end) - 1;
-  return first > 0 && last > 0 ? (series[last]! / first) ** (1 / last) : null;
+  const noiseStart = series.findIndex((value) => !(value > first * 1e-26));
+  const rounds = (noiseStart === -1 ? series.length : noiseStart) - 1;
+  return first > 0 && rounds > 0 ? (series[rounds]! / first) ** (1 / rounds) : null;
 }

@@ -1,4 +1,7 @@
-/** The time until a change at one node has reached all nodes. The heartbeats of node 0 stand for such changes. */
+/**
+ * The time until a change at one node has reached all nodes. Each new heartbeat of node 0 counts as a change. Times are
+ * in steps, the intervals at which a trial is sampled.
+ */
 import type { MeasureText } from "../measure-text.js";
 import { finiteOrNull, meanOf, measure, mostOf, ratio } from "./measure.js";
 
@@ -51,9 +54,10 @@ export function overdueShare(version: readonly number[], known: readonly number[
 
 /** Lists the step of each change, and the steps until all nodes had it (NaN if they never did). */
 function changesOf(version: readonly number[], known: readonly number[]) {
-  return version.flatMap((value, step) => {
-    if (step === 0 || value === version[step - 1] || value === 0) return [];
-    const end = known.findIndex((oldest, later) => later >= step && oldest >= value);
-    return [{ step, delay: end < 0 ? NaN : end - step }];
+  return version.flatMap((heartbeat, step) => {
+    const isChange = step > 0 && heartbeat !== version[step - 1] && heartbeat !== 0;
+    if (!isChange) return [];
+    const reachedAllAt = known.findIndex((knownByAll, at) => at >= step && knownByAll >= heartbeat);
+    return [{ step, delay: reachedAllAt < 0 ? NaN : reachedAllAt - step }];
   });
 }

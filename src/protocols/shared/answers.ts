@@ -11,7 +11,7 @@ export const RUMOR_ANSWERS: Answers = {
   churn: ["timeTo99", "residue", "messagesPerNode"],
 };
 
-/** Transactions, blocks or messages that spread over links. */
+/** For transactions, blocks or messages. `spreads` makes the report show how the share of informed nodes grows. */
 export const ITEM_ANSWERS: Answers = {
   calm: ["deliveredMsTo99", "residue", "bytesPerNode"],
   spreads: true,
@@ -24,7 +24,7 @@ export const DETECTOR_ANSWERS = {
   pause: ["falseAlarmsPerNodeHour", "bytesPerNodeSecond"],
 } as const satisfies Answers;
 
-/** A fault delays only a few entries, so these use p99 instead of the mean. */
+/** For consensus on log entries. A fault delays only a few entries, so runs with faults show p99, not the mean. */
 export const DECISION_ANSWERS = {
   calm: ["decisionMs", "residue", "bytesPerEntry"],
   crash: ["decisionMsP99", "residue", "bytesPerEntry"],
@@ -33,4 +33,5 @@ export const DECISION_ANSWERS = {
 
 /** Nodes estimate a value of the whole cluster. */
 export const ESTIMATE_ANSWERS: Answers = { calm: ["timeTo99", "residue", "bytesPerNode"] };
+/** The words that follow "99 % of the nodes" in the report of such a model. */
 export const ESTIMATE_REACHED = "have an estimate within the tolerance";

@@ -1,8 +1,10 @@
 /**
- * Named conditions, such as "all nodes have one colour": their cells, their series, and the texts of their measures.
- * src/simulator/metrics/conditions.ts computes the times from the series.
- * A condition is either per node, and holds once it is true for a `share` of the live nodes, or has a function `when`
- * of the whole cluster's values. Each yields two series: that share (0 or 1 with `when`), and whether it holds.
+ * Measures the conditions that a model lists under `until`, such as "all nodes have one colour". There are two kinds:
+ * - A per-node condition holds while it is true for at least its `share` of the live nodes.
+ * - A condition with `when` holds while that function of the whole cluster's values returns true.
+ *
+ * Each condition yields two series: the share of the live nodes for which it is true (0 or 1 with `when`), and whether
+ * it holds. src/simulator/metrics/conditions.ts computes the times from them.
  */
 import { conditionNames } from "../../shared/condition-names.js";
 import { meantName, shown } from "../../shared/check.js";
@@ -15,7 +17,7 @@ import { sums } from "./measure.js";
 export type Conditions = Readonly<Record<string, Condition>>;
 type Values = Readonly<Record<string, number>>;
 
-/** The cell that counts the nodes that are up. */
+/** The name of the cell that counts the live nodes. A cell is an accumulator that the steps fill from all nodes. */
 export const ASKED = "askedNodes";
 /** The keys that a condition may have. */
 const CONDITION_KEYS = [
@@ -63,19 +65,18 @@ export function withConditions(
   // The trial waits for the conditions with `ends`, or for all conditions if none has it.
   const awaited = ending.length > 0 ? ending : Object.keys(conditions);
   const firstOwnCell = base.cells.length;
+  const firstConditionCell = firstOwnCell + 1;
   return {
     ...base,
     named: { ...Object.fromEntries(texts), ...base.named },
     cells: [...base.cells, ...sums([ASKED, ...perNodeNames])],
     ...(ending.length > 0 && { endsWhenAnswered: true }),
-    // How much is still unanswered. The sum starts at the base's own amount, or at 0 if conditions with `ends` alone
-    // decide. Each awaited condition adds 0 if it holds, and otherwise the share of the nodes for which it is false.
-    open: (values, run) =>
-      awaited.reduce(
-        (sum, name) =>
-          sum + (values[conditionNames(name).holds] === 1 ? 0 : 1 - (values[name] || 0)),
-        ending.length > 0 ? 0 : (base.open?.(values, run) ?? 0),
-      ),
+    // How far the trial is from what it waits for; 0 once it is there. Conditions with `ends` replace the base's goal.
+    open(values, run) {
+      let distance = ending.length > 0 ? 0 : (base.open?.(values, run) ?? 0);
+      for (const name of awaited) distance += unmetShare(name, values);
+      return distance;
+    },
     derive(cells, first, settings) {
       const baseValues = base.derive(
         cells.slice(0, firstOwnCell),
@@ -85,20 +86,29 @@ export function withConditions(
       const values = { ...baseValues };
       const up = cells[firstOwnCell]!;
       for (const [name, { when, share = 1 }] of entries) {
-        // The nodes for which a per-node condition is true. A condition with `when` has no cell, and ignores `count`.
-        const count = cells[firstOwnCell + 1 + perNodeNames.indexOf(name)]!;
-        // A condition never holds vacuously: at least one node must be up.
-        const holds =
-          up > 0 &&
-          (when === undefined
-            ? count / up >= share
-            : evaluateWhen(name, when, baseValues, withParameterNames(settings, parameters)));
-        values[name] = when === undefined ? count / up : Number(holds);
+        // A condition of either kind holds only if at least one node is up.
+        let holds: boolean;
+        if (when === undefined) {
+          const trueShare = cells[firstConditionCell + perNodeNames.indexOf(name)]! / up;
+          holds = up > 0 && trueShare >= share;
+          values[name] = trueShare;
+        } else {
+          holds =
+            up > 0 &&
+            evaluateWhen(name, when, baseValues, withParameterNames(settings, parameters));
+          values[name] = Number(holds);
+        }
         values[conditionNames(name).holds] = Number(holds);
       }
       return values;
     },
   };
+}
+
+/** 0 if the condition holds, and otherwise the share of the live nodes for which it is false. */
+function unmetShare(name: string, values: Values): number {
+  if (values[conditionNames(name).holds] === 1) return 0;
+  return 1 - (values[name] || 0);
 }
 
 function withParameterNames({ nodes, parameters }: MeasureSettings, names: readonly string[]) {
@@ -141,7 +151,10 @@ function evaluateWhen(
   }
 }
 
-/** The measures of a condition: when it first holds, when it holds for good, how often it is lost, and its recovery. */
+/**
+ * The names and texts of a condition's measures: when it first holds, when it holds for good, how often it is lost, and
+ * when it holds after a fault. A report prints `says` with the value in place of #, or `never` if there is no value.
+ */
 function textsOf(name: string, { meaning, share, when, sameAs }: Condition) {
   const { lasting, lost, afterFault } = conditionNames(name);
   const condition = { name, meaning, ...(when === undefined && { share: share ?? 1 }) };

@@ -1,10 +1,14 @@
 /**
- * Declares each measure of a model once: its formula over named counters, its population and its text. The compiler checks
- * the names. A formula without samples gives NaN, which a trial records as no value. A model that writes its own
- * `derive` uses only `cells`, `read` and `slice`.
+ * Declares a model's measures as formulas over named counters, whose names the compiler checks:
  *
- * A "counter" is a named cell: an accumulator that the steps fill from all nodes. A "series" holds one value per step.
- * A "curve" is an extra series that the layout computes from the counters.
+ *     const counters = new Counters({ names: ["hops", "lookups"] });
+ *     const measures = counters.measures({
+ *       meanHops: counters.mean("hops", "lookups", { meaning: "hops per lookup", population: "lookups" }),
+ *     });
+ *
+ * The model's step functions fill the counters. After each step of a trial, the engine passes them to `derive` as an
+ * array, `cells`. Each value that `derive` returns is appended to the "series" of its name.
+ * A formula without samples gives NaN, which a trial records as no value.
  */
 import type { MeasureText } from "../measure-text.js";
 import type { Measures, MeasureSettings } from "../protocol.js";
@@ -17,6 +21,7 @@ type OneOrSum<Counter> = Counter | readonly Counter[];
 
 /** The unit defaults to "number". */
 type Text = Omit<MeasureText, "unit"> & Partial<Pick<MeasureText, "unit">>;
+/** `population` says what a mean, share or percentile is taken over, such as "lookups". */
 type SampleText = Text & { readonly population: string };
 
 /** A model's counters, and the series that are recorded from them. */
@@ -28,7 +33,7 @@ interface Layout<Counter extends string, Curve extends string> {
   readonly minima?: readonly NoInfer<Counter>[];
   /** Counters that are stored as series. A mean, share or total of these needs no series of its own. */
   readonly stored?: readonly NoInfer<Counter>[];
-  /** Further series, for charts, properties and `overTrial`. */
+  /** Computes one step's values of further series, for charts, properties and `overTrial`. `Curve` is their names. */
   readonly series?: (
     readCounters: Read<NoInfer<Counter>>,
     settings: MeasureSettings,
@@ -62,12 +67,12 @@ export class Counters<const Counter extends string, Curve extends string = never
     this.#indexes = new Map(names.map((name, index) => [name, index]));
   }
 
-  /** Reads counters by name from the `cells` that `derive` receives. */
+  /** Reads counters by name from `cells`. A model that writes its own `derive` calls this directly. */
   read(cells: readonly number[]): Read<Counter> {
     return reader((name) => cells[this.#indexes.get(name)!]!);
   }
 
-  /** The values of consecutive counters, such as a list from `numbered`. */
+  /** The values of consecutive counters, such as "bin0", "bin1", "bin2". */
   slice(cells: readonly number[], names: readonly Counter[]): number[] {
     const first = this.#indexes.get(names[0]!)!;
     return cells.slice(first, first + names.length);

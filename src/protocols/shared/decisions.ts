@@ -37,29 +37,45 @@ export function decisionTiming(timeout: string): Timing<Name> {
   };
 }
 
+/** Counters that each shard keeps: the bytes sent by leaders, and by all nodes. */
 const TALLIES = ["leaderBytes", "allBytes"] as const;
 
-/** The base model for consensus. A model that extends it sets `committee` to its number of voters. */
+/** The numbers of the shared message kinds. They are fixed, so that they are the same in every model. */
+const NEWS_KIND = 62;
+const PULL_KIND = 63;
+
+/** The histograms of the time from a request until the first node knows its decision, and until each node does. */
+const DECISION_TIMES = 0;
+const LEARNED_TIMES = 1;
+
+/**
+ * The base model for consensus. A model that extends it sets `committee` to its number of voters. Its parameter
+ * `window`, if it has one, is the most entries that may be undecided at once.
+ */
 export const decisionModel: Model<Name> = {
   sizes: { committee: () => 0, carriedMax: ({ parameters }) => parameters["window"] ?? 0 },
   types: {
-    // The last vote and its term. Term 0 means no vote.
+    // A node's last vote on an entry: in which leader's term, and for what content. Term 0 means no vote.
     Choice: { term: "u32", content: "u32" },
-    // The state that a new leader takes over. The node `informed` knows all decisions before the entry `first`.
+    // The state that a new leader takes over. The entries before `first` are decided, and the node `informed` knows
+    // them. `choices` has the votes on the entries from `first` on.
     Carried: { term: "u32", first: "u32", informed: "Node", choices: "Choice[carriedMax]" },
-    // For invariant checks: the requests so far, and the first decision of each entry.
+    // For invariant checks: the number of requests so far (`born`), and the first decision of each entry.
     Ledger: { born: "u32", decisions: "u32[entries]" },
   },
+  // Entries are decided in order, so a node stores only how many it knows. "durable" state survives a restart.
   node: { decided: "u32 durable" },
+  // The tick at which each voter's timeout expires, and a lower bound of these ticks.
   firstShard: { alarms: { earliestAlarm: "u32", alarm: "u32[committee]" } },
   tallies: { decisionTallies: f64s(TALLIES) },
   // News carries the entries from `known` up to `decided`, so its receiver must already have the first `known`.
   messages: { news: { decided: "u32", known: "u32" }, pull: { known: "u32" } },
-  // Fixed numbers for these message kinds, so that they are the same in every model.
-  numbers: { news: 62, pull: 63 },
+  numbers: { news: NEWS_KIND, pull: PULL_KIND },
+  // The messages that carry what is being spread.
   copies: ["news"],
 };
 
+/** The texts of the shared measures. In `says`, # stands for the value. `from` names the series with the raw value. */
 const named: NonNullable<Measures["named"]> = {
   decisionMs: {
     label: "decision latency",
@@ -147,9 +163,8 @@ export function decisionMeasures<const Tally extends string>(own: {
     derive(cells, _, settings) {
       const at = counters.read(cells);
       const decided = at("decidedMost");
-      // Two latencies from a request: until the first node knows its decision, and until each node does.
-      const decision = histogramOf(settings, 0);
-      const learned = histogramOf(settings, 1);
+      const decision = histogramOf(settings, DECISION_TIMES);
+      const learned = histogramOf(settings, LEARNED_TIMES);
       return {
         decided,
         decisionTicks: decision.mean,
@@ -169,15 +184,21 @@ export function decisionMeasures<const Tally extends string>(own: {
 }
 
 /** Display names of the messages of `decisionModel`. */
-export const decisionMessages = { 62: "news of decisions", 63: "request for decisions" } as const;
+export const decisionMessages = {
+  [NEWS_KIND]: "news of decisions",
+  [PULL_KIND]: "request for decisions",
+} as const;
 
 /** The protocol properties that all consensus models share. */
 export const decisionShared = {
   clocks: ["event"],
   overTcp: true,
+  // A few nodes send most of the messages.
   hasHubs: true,
+  // A period without messages does not end the trial.
   rests: () => true,
   periodMs: ({ pullInterval }) => pullInterval,
+  // The steps report violated invariants themselves.
   notesLaws: true,
   fields: () => [],
 } satisfies Partial<Protocol<Name>>;

@@ -43,8 +43,9 @@ export function checkLivenessNames(
 }
 
 function nodeLaws({ always, eventually, sometimes }: DeclaredNode): Law[] {
-  // Invariants skip nodes that are still in `start`, so require that it returns. Any `eventually` property already
-  // implies this.
+  // Invariants skip nodes that are still in `start`, so a node that hangs there would pass them all. `started` catches
+  // that. It is needed only without an `eventually` property, because each of those implies it.
+  const needsStarted = always.length > 0 && eventually.length === 0;
   const started: Law = {
     kind: "eventually",
     name: "start() has returned",
@@ -52,7 +53,7 @@ function nodeLaws({ always, eventually, sometimes }: DeclaredNode): Law[] {
   };
   return [
     ...always.map(checkedInTrial),
-    ...(always.length > 0 && eventually.length === 0 ? [started] : eventually.map(lawOfCondition)),
+    ...(needsStarted ? [started] : eventually.map(lawOfCondition)),
     ...sometimes.map((name): Law => ({
       kind: "sometimes",
       name,
@@ -61,7 +62,10 @@ function nodeLaws({ always, eventually, sometimes }: DeclaredNode): Law[] {
   ];
 }
 
-/** An invariant that needs no test here: the steps or the node host end any trial that violates it. */
+/**
+ * An invariant that the steps or the node host check themselves, ending any trial that violates it. Its `test` returns
+ * undefined, which means "not checked in this step".
+ */
 const checkedInTrial = (name: string): Law => ({ kind: "always", name, test: () => undefined });
 
 export const livenessKind = ({ stays }: DeclaredNode["eventually"][number]): LawKind =>

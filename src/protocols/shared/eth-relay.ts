@@ -1,4 +1,7 @@
-/** Shared declarations of the relays of Ethereum transactions and blocks. Their steps are in steps/eth-relay.ts. */
+/**
+ * Shared declarations of the relays of Ethereum transactions and blocks ("items"). A node sends the whole item to some
+ * peers, and its hash to the others, which may then request it. The steps are in steps/eth-relay.ts.
+ */
 import type { Model } from "../model.js";
 import type { Measures, Protocol, ProtocolSettings, TrafficBounds } from "../protocol.js";
 import {
@@ -41,20 +44,30 @@ const ethKinds = {
 export const ethModel: Model<Name> = {
   extends: itemModel,
   sizes: { waitMs: ({ parameters }) => parameters.waitMs },
+  // Every message and timer carries a set of items. `withSource` adds the link on which they were announced.
   messages: { hashes: withItems, request: withItems, whole: withItems },
+  // `due` ends the wait for announced items, and `checked` ends the validation of received ones.
   timers: { due: withSource, checked: withItems },
+  // The messages that deliver the items themselves.
   copies: ["whole"],
 };
 
-/** Bounds the messages in flight: per item, at most one message per link, plus a request and a timer per node. */
+/** Messages that each estimate of `ethTraffic` adds as a margin. */
+const SPARE_MESSAGES = 8192;
+
+/** Estimates the most messages and timers per tick and in flight, which sets the initial size of the message pool. */
 function ethTraffic({ nodes, edges, parameters }: ProtocolSettings<Name>): TrafficBounds {
   const { items, activeItems, interval, checkMs, importMs = 0 } = parameters;
-  // The bound allows for up to 4 items that spread at once. Each further item in validation holds one timer per node.
-  const atOnce = Math.min(items, activeItems, 4);
-  const inValidation = Math.min(items, Math.ceil((checkMs + importMs) / interval));
+  // The estimate allows for up to 4 items that spread at once.
+  const spreadingItems = Math.min(items, activeItems, 4);
+  // Each needs a message per link and direction (`edges`), and a request and a timer per node.
+  const perSpreadingItem = edges + 2 * nodes;
+  // Each further item that is being validated or, for a block, imported holds one timer per node.
+  const itemsInValidation = Math.min(items, Math.ceil((checkMs + importMs) / interval));
+  const validationTimers = Math.max(0, itemsInValidation - spreadingItems) * nodes;
   return {
-    perTick: Math.ceil(edges / 4) + 8192,
-    inFlight: atOnce * (edges + 2 * nodes) + Math.max(0, inValidation - atOnce) * nodes + 8192,
+    perTick: Math.ceil(edges / 4) + SPARE_MESSAGES,
+    inFlight: spreadingItems * perSpreadingItem + validationTimers + SPARE_MESSAGES,
   };
 }
 

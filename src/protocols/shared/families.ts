@@ -24,8 +24,9 @@ import {
 
 interface Family extends Pick<Protocol, "kinds" | "timers" | "model"> {
   readonly parameters?: Protocol["parameters"];
-  /** Called with the defaults of `parameters`. */
+  /** The family's arrays in memory. The function is called with the defaults of `parameters`. */
   fields?(this: void, settings: ProtocolSettings): ReturnType<Protocol["fields"]>;
+  /** The accumulators that the steps fill for the measures. */
   readonly cells?: readonly { readonly name: string }[];
 }
 
@@ -33,15 +34,17 @@ const NO_OWN_MEASURES = { cells: [], derive: () => ({}), summary: () => ({}) };
 
 /** The families, in the form in which the compiler of steps reads declarations. */
 export function familyDeclarations() {
-  return Object.entries(families).map(
-    ([id, { cells = [], fields: ownFields = () => [], ...declared }]) => {
-      // Only the names of the measures' cells are read.
-      const measures = { cells } as unknown as Measures;
-      const fields =
-        declared.model === undefined ? ownFields : modelEntries(declared.model, ownFields).fields;
-      return { parameters: {}, ...declared, id, fields, measures };
-    },
-  );
+  return Object.entries(families).map(([id, family]) => {
+    const { cells = [], fields: listedFields = () => [], ...declared } = family;
+    // The compiler reads only the names of the cells, so the rest of `Measures` can be missing.
+    const measures = { cells } as unknown as Measures;
+    // A model's state adds fields to those that the family lists.
+    const fields =
+      declared.model === undefined
+        ? listedFields
+        : modelEntries(declared.model, listedFields).fields;
+    return { parameters: {}, ...declared, id, fields, measures };
+  });
 }
 
 const families: Readonly<Record<string, Family>> = {

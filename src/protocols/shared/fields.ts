@@ -24,7 +24,10 @@ interface ModelField extends FieldSpec {
   readonly changes: Partial<FieldSpec>;
 }
 
-/** Places a model's field at this position in the field list, with optional overrides. `count: 0` allocates no memory. */
+/**
+ * Places a model's field at this position in the field list.
+ * @param changes overrides what the model declares; with `count: 0` the field gets no memory
+ */
 export function modelField(name: string, changes: Partial<FieldSpec> = {}): ModelField {
   return { ...field(name, "u8", 0, name), changes };
 }

@@ -1,8 +1,11 @@
 /**
  * How a Serf member handles a user event (serf.go, handleUserEvent). It advances its Lamport clock past the event's
  * time, and drops the event if it is too old for the buffer or is a duplicate (same time and name). Otherwise it
- * delivers the event and queues it for gossip. Events are numbered, and the recent ones have a slot in a ring. Those
- * below `shard.over` have lost their slot. A set of events is a bit per slot, in `sizes.cells` words.
+ * delivers the event and queues it for gossip.
+ *
+ * Events are numbered, and the model keeps only the recent ones, each in a slot of a ring. `shard.over` is the oldest
+ * event that still has a slot. A set of events has a bit per slot, in `sizes.cells` 32-bit words. For the events that a
+ * member has, these words are `node.cells[word].held`.
  */
 import { LAST_TICK, countLatest } from "../../../../assembly/internal";
 import {
@@ -13,6 +16,7 @@ import { bornBefore, eventInSlot, setTime, slotOf, timeOf } from "./spread";
 
 /** Random stream for the choice of a sender. */
 const SENDERS = 0xf4000000;
+const WHOLE_WORD = 0xffffffff;
 
 export function senderOf(event: u32): Node {
   if (event == 0 || settings.source == Source.one) return origin;
@@ -43,35 +47,37 @@ function isTooOld(node: Node, event: u32): bool {
 /**
  * Handles a message's events newest first, as in a real packet. Order matters: a newer event advances the Lamport
  * clock, which can make an older one too old.
- * @param first the sender's `shard.over`, which is the oldest event that had a slot when the message was sent
- * @returns whether one was new
+ * @param oldestAtSend the value of `shard.over` when the message was sent
+ * @param isExchange whether the message is a push/pull exchange of full state, whose events are not gossiped further
+ * @returns whether an event was new to the member
  */
-export function takeCopies(node: Node, first: u32, events: Events, isExchange: bool): bool {
-  let isNew = false;
+export function takeCopies(node: Node, oldestAtSend: u32, events: Events, isExchange: bool): bool {
+  let hasNewEvent = false;
   // The slots are a ring. Walk its words backwards, starting and ending at the word of the oldest event:
   // - The first step takes that word's bits below the oldest slot (`newestMask`). They are the newest events.
   // - The steps between take whole words.
   // - The last step takes that word's other bits, which are the oldest events.
-  const oldestSlot = slotOf(first);
+  const oldestSlot = slotOf(oldestAtSend);
   const newestMask = (1 << (oldestSlot & 31)) - 1;
   for (let step = 0; step <= sizes.cells; step++) {
     const word = ((oldestSlot >>> 5) + sizes.cells - step) & (sizes.cells - 1);
-    const slots = events.words[word] & (step == 0 ? newestMask : step == sizes.cells ? ~newestMask : 0xffffffff);
+    const slots = events.words[word] & (step == 0 ? newestMask : step == sizes.cells ? ~newestMask : WHOLE_WORD);
     if (slots == 0) continue;
     if (!isExchange) count.copies += popcount(slots);
     // Known events are skipped at once, unless slots were reused since the message was sent.
-    let unread = first == shard.over ? slots & ~node.cells[word].held : slots;
+    let unread = oldestAtSend == shard.over ? slots & ~node.cells[word].held : slots;
     while (unread != 0) {
       const bit = 31 - Math.clz32(unread);
       unread ^= 1 << bit;
-      const event = eventInSlot((word << 5) + bit, first);
+      const event = eventInSlot((word << 5) + bit, oldestAtSend);
       if (event < shard.over) count.expired++;
-      else if (!holds(node, slotOf(event)) && takeEvent(node, event, isExchange)) isNew = true;
+      else if (!holds(node, slotOf(event)) && deliverIfAcceptable(node, event, isExchange)) hasNewEvent = true;
     }
   }
-  return isNew;
+  return hasNewEvent;
 }
-function takeEvent(node: Node, event: u32, isExchange: bool): bool {
+/** Handles an event that the member does not have. Returns false if it is dropped as too old or as a duplicate. */
+function deliverIfAcceptable(node: Node, event: u32, isExchange: bool): bool {
   witness(node, timeOf(event));
   if (isTooOld(node, event)) {
     count.tooOld++;
@@ -82,6 +88,7 @@ function takeEvent(node: Node, event: u32, isExchange: bool): bool {
     return false;
   }
   deliverEvent(node, event);
+  // The engine's counter LAST_TICK holds the tick of the latest delivery, plus 1 so that 0 means none.
   countLatest(c, LAST_TICK, now + 1);
   if (isExchange) count.repaired++;
   else {
@@ -90,7 +97,7 @@ function takeEvent(node: Node, event: u32, isExchange: bool): bool {
   }
   return true;
 }
-/** Whether the member has another event of the same Lamport time and name. */
+/** Whether the member has another event of the same Lamport time and name. The name is `event % eventNames`. */
 function holdsDuplicate(node: Node, event: u32): bool {
   const end = bornBefore(now);
   for (let other = shard.over; other < end; other++) {
@@ -112,7 +119,10 @@ export function bufferedEvents(node: Node, events: Events): void {
   for (const slot of events) if (isTooOld(node, eventInSlot(slot, shard.over))) events.delete(slot);
 }
 
-/** Frees an event's slot for a later event, after counting the members that it has reached. */
+/**
+ * Frees an event's slot for a later event, and counts its final result. A sent event is `owed` to every member that is
+ * up, and is `delivered` to those of them that have it.
+ */
 export function retire(event: u32): void {
   const slot = slotOf(event);
   const wasSent = timeOf(event) > 0;

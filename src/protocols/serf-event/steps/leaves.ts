@@ -2,6 +2,9 @@
  * Serf's graceful leave. A member gossips its leave intent until the transmits are used up or a timeout expires. It
  * then announces itself dead, waits for `leavePropagateDelay`, and exits. Members that missed the intent show it as
  * failed.
+ *
+ * Each event of the model is one leave intent. The events from `shard.over` on have a slot in a ring, and the state of
+ * a leave is kept in its event's slot.
  */
 import { ticksPerMs } from "../../../../assembly/internal";
 import { Leave, Node, Stage, c, count, now, period, settings, shard } from "../model";
@@ -15,7 +18,7 @@ export function followLeaves(): void {
   const end = bornBefore(now);
   for (let event = shard.over; event < end; event++) {
     const node = senderOf(event);
-    // Each event is a leave intent. Its time is 0 if its sender was down, and it was never sent.
+    // The Lamport time 0 marks an event that was never sent, because its sender was down.
     if (!shard.has(node) || timeOf(event) == 0) continue;
     const leave = shard.leaves[slotOf(event)];
     // Slots are reused, so a record of another event starts afresh.
@@ -27,19 +30,20 @@ export function followLeaves(): void {
 }
 
 function advance(node: Node, leave: Leave): void {
-  const perMs = ticksPerMs(c, settings.gossipInterval);
+  const ticksPerMillisecond = ticksPerMs(c, settings.gossipInterval);
   if (leave.stage == Stage.leaving) {
-    const age = ageOf(leave.event, now);
-    const isWaiting = isQueued(node, slotOf(leave.event));
-    if (isWaiting && age < settings.broadcastTimeout * perMs) return;
+    const ageTicks = ageOf(leave.event, now);
+    const hasTransmitsLeft = isQueued(node, slotOf(leave.event));
+    if (hasTransmitsLeft && ageTicks < settings.broadcastTimeout * ticksPerMillisecond) return;
     leave.stage = Stage.announced;
     leave.announcedAt = now;
     count.leavesSent++;
-    count.leaveWaits += age / period;
-    if (isWaiting) count.leaveTimeouts++;
-  } else if (leave.stage == Stage.announced && now - leave.announcedAt >= settings.leavePropagateDelay * perMs) {
+    count.leaveWaits += ageTicks / period;
+    if (hasTransmitsLeft) count.leaveTimeouts++;
+  } else if (leave.stage == Stage.announced && now - leave.announcedAt >= settings.leavePropagateDelay * ticksPerMillisecond) {
     leave.stage = Stage.left;
     count.leavesEnded++;
+    // The share of the live members that have missed the intent.
     count.unaware += 1.0 - reachedShare(leave.event);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Tracks when events are created and how far they have spread. An event keeps its slot until `slots` newer events
- * exist; it is then "over".
+ * Tracks when events are created ("born") and how far they have spread. Events are numbered from 0. Each has a slot in
+ * a ring until `sizes.slots` newer events exist; it is then "over". `shard.over` is the oldest event that is not over.
  */
 import { CHURN, MORTAL, bornBy, bornTick, getU32 } from "../../../../assembly/internal";
 import { addTallies, c, cells, count, lastCells, lowestBit, now, period, settings, shard, sizes, world } from "../model";
@@ -12,14 +12,14 @@ const INTERVAL_MIN = 0.0625;
 function interval(): f64 {
   return Math.max((settings.eventInterval / settings.gossipInterval) * period, INTERVAL_MIN);
 }
-/** Events that are born in the ticks up to this one. */
+/** The number of events that are born up to and including this tick. */
 export function bornUntil(tick: u32): u32 {
   return bornBy(tick, interval(), settings.events);
 }
 export function bornBefore(tick: u32): u32 {
   return tick == 0 ? 0 : bornUntil(tick - 1);
 }
-/** Events that are over by the end of a tick. */
+/** The number of events that are over by the end of a tick. */
 export function overBy(tick: u32): u32 {
   return Math.max(bornUntil(tick), sizes.slots) - sizes.slots;
 }
@@ -30,9 +30,9 @@ export function ageOf(event: u32, tick: u32): u32 {
 export function slotOf(event: u32): u32 {
   return event & (sizes.slots - 1);
 }
-/** The event that had a slot when `first` was the oldest one. */
-export function eventInSlot(slot: u32, first: u32): u32 {
-  return first + slotOf(slot - first);
+/** The event in `slot` while `oldest` is the oldest event in the ring. With 32 slots and `oldest` 40, slot 3 has 67. */
+export function eventInSlot(slot: u32, oldest: u32): u32 {
+  return oldest + slotOf(slot - oldest);
 }
 /**
  * The Lamport time of an event; 0 if its sender was down. The array has two entries per slot, so no shard reads an
@@ -49,9 +49,14 @@ export function reachedShare(event: u32): f64 {
   return lastCells.slot[slotOf(event)] / lastCells.live;
 }
 
-/** Counts the holders of each event that has a slot, and the coverage. */
+/**
+ * Adds this shard's counts to `cells`, the accumulators that the engine combines over all shards after each measurement
+ * step. `lastCells` has the combined values of the previous step. `shard.reached` counts, by slot, the shard's members
+ * that have the event.
+ */
 export function measureEvents(): void {
-  const live = getU32(c, MORTAL) == 1 ? recount() : shard.nodes.length;
+  const canBeDown = getU32(c, MORTAL) == 1;
+  const live = canBeDown ? recount() : shard.nodes.length;
   let delivered = 0.0;
   let events = 0;
   const end = bornBefore(now);
@@ -82,6 +87,7 @@ function recount(): u32 {
   for (const node of shard.upNodes) {
     live++;
     queued += node.depth;
+    // `node.cells` is unrelated to the measures' `cells`. Each `held` has a bit for each of 32 slots.
     for (let word = 0; word < sizes.cells; word++) {
       for (let left = node.cells[word].held; left != 0; left &= left - 1) shard.reached[(word << 5) + lowestBit(left)]++;
     }
@@ -95,44 +101,45 @@ function recount(): u32 {
  * Also sets `shard.isIncomplete`: whether some event may not have reached all members yet.
  */
 function recordSpreadTimes(): void {
-  const last = shard.lastStep;
-  const end = bornBefore(last);
+  const lastStepTick = shard.lastStep;
+  const end = bornBefore(lastStepTick);
   shard.isIncomplete = now > 0 && shard.born > end;
   for (let event = shard.over; event < end; event++) {
-    if (timeOf(event) > 0 && !recordMilestones(event, ageOf(event, last) / period)) shard.isIncomplete = true;
+    if (timeOf(event) > 0 && !recordMilestones(event, ageOf(event, lastStepTick) / period)) shard.isIncomplete = true;
   }
   shard.lastStep = now;
 }
 /**
- * Records an event's age for each coverage milestone that it has newly reached.
- * @returns whether all members have the event
+ * Records an event's age for each newly reached milestone: 50 %, 99 %, 99.9 % and 100 % of the live members.
+ * @returns whether the event has finished spreading
  */
-function recordMilestones(event: u32, periods: f64): bool {
+function recordMilestones(event: u32, agePeriods: f64): bool {
   const progress = shard.progress[slotOf(event)];
   // `progress.shares` counts the milestones reached, 0 to 4. It starts afresh when the slot has a new event.
   if (progress.event != event) progress.shares = 0;
   progress.event = event;
   const share = reachedShare(event);
   if (progress.shares == 0 && share >= 0.5) {
-    count.spread50 += periods;
+    count.spread50 += agePeriods;
     count.reached50++;
     progress.shares++;
   }
   if (progress.shares == 1 && share >= 0.99) {
-    count.spread99 += periods;
+    count.spread99 += agePeriods;
     count.reached99++;
     progress.shares++;
   }
   if (progress.shares == 2 && share >= 0.999) {
-    count.spread99_9 += periods;
+    count.spread99_9 += agePeriods;
     count.reached99_9++;
     progress.shares++;
   }
   if (progress.shares == 3 && share >= 1.0) {
-    count.spread100 += periods;
+    count.spread100 += agePeriods;
     count.reached100++;
     progress.shares++;
   }
-  // Members that return from a crash may lack it again. Under churn some always do.
+  // After 100 %, a member that returns from a crash may lack the event, which must then spread again. Under churn some
+  // members always lack it, so reaching 100 % once is enough.
   return progress.shares == 4 && (share >= 1.0 || getU32(c, CHURN) != 0);
 }
