@@ -1,6 +1,11 @@
 /**
  * Up to 32 bit-sliced countdown counters. Word k holds bit k of every counter, so one pass over the words decrements
- * them all. Counters are selected by bit masks.
+ * them all. Counters are selected by bit masks. For example, with `words` = 2:
+ *
+ *                counter 2   counter 1   counter 0
+ *     word 0         1           0           1
+ *     word 1         1           1           0
+ *     value          3           2           1
  */
 import { getU32, setU32 } from "../../../../assembly/internal";
 
@@ -29,9 +34,9 @@ export function highestCount(address: u32, words: u32, among: u32): u32 {
   let number: u32 = 0;
   // From the highest bit down: if any remaining counter has the bit set, only those that have it stay in the race.
   for (let word = words; word > 0; word--) {
-    const higher = remaining & getU32(address, word - 1);
-    if (higher == 0) continue;
-    remaining = higher;
+    const withBitSet = remaining & getU32(address, word - 1);
+    if (withBitSet == 0) continue;
+    remaining = withBitSet;
     number = number | (1 << (word - 1));
   }
   return number;
@@ -40,8 +45,8 @@ export function highestCount(address: u32, words: u32, among: u32): u32 {
 export function equalTo(address: u32, words: u32, number: u32, among: u32): u32 {
   let remaining = among;
   for (let word: u32 = 0; word < words; word++) {
-    const digit = getU32(address, word);
-    remaining = remaining & (((number >>> word) & 1) == 1 ? digit : ~digit);
+    const bitOfEach = getU32(address, word);
+    remaining = remaining & (((number >>> word) & 1) == 1 ? bitOfEach : ~bitOfEach);
   }
   return remaining;
 }
@@ -52,10 +57,11 @@ export function countDown(address: u32, words: u32): void {
 }
 /** Decrements the counters in the mask `bits`, which must all be non-zero. */
 export function decrement(address: u32, words: u32, bits: u32): void {
+  // Binary subtraction of 1, from the lowest bit up: a counter flips its bits until it has flipped a 1.
   let borrow = bits;
   for (let word: u32 = 0; word < words; word++) {
-    const digit = getU32(address, word);
-    setU32(address, word, digit ^ borrow);
-    borrow = borrow & ~digit;
+    const bitOfEach = getU32(address, word);
+    setU32(address, word, bitOfEach ^ borrow);
+    borrow = borrow & ~bitOfEach;
   }
 }

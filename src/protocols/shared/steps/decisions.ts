@@ -1,6 +1,8 @@
 /**
- * Entries that a committee decides, and how all other nodes learn of them. Entries are decided in order, so a node
- * stores only how many it knows. News spreads from node to node, and each node asks for missed decisions in its turn.
+ * Steps that the consensus models share: how all nodes learn the log entries that a committee of nodes decides.
+ * Clients make requests at a fixed interval, and request i becomes entry i. Entries are decided in order, so a node
+ * stores only how many decisions it knows (`node.decided`). It learns more from a "news" message, which a peer sends
+ * either unasked or in answer to a "pull" message. `c` is the address of the engine's context.
  */
 import { NONE, bornBy, bornTick, noteBroken, ticksPerMs, noteValue } from "../../../../assembly/internal";
 import { Ledger, News, Node, Pull, c, cells, count, countRedundant, now, settings, shard } from "./decision.model";
@@ -10,19 +12,22 @@ import { postedBytes } from "./posted-bytes";
 const DECISION_TIMES = 0;
 const LEARNED_TIMES = 1;
 
-/** The agreement invariant's position in the declaration's `never`. */
+/** The number of the invariant "no two decisions for one entry". A protocol lists its invariants under `never`. */
 const TWO_DECISIONS = 1;
+/** The value in `ledger.decisions` of an entry that no node has decided. */
+const UNDECIDED = 0;
 
 // --- Time
 
-/** Converts milliseconds to ticks; at least 1. */
+/** Converts milliseconds to ticks; at least 1. The scale follows from the clock's period of `pullInterval` ms. */
 export function ticksOf(ms: u32): u32 {
   return Math.max(1, Math.round(ms * ticksPerMs(c, settings.pullInterval)));
 }
+/** The ticks between two client requests. */
 function requestInterval(): f64 {
   return settings.entryInterval * ticksPerMs(c, settings.pullInterval);
 }
-/** Requests that clients have made by now. */
+/** The number of requests that clients have made by now. A request is "born" in the tick in which it is made. */
 export function requestsBorn(): u32 {
   return bornBy(now, requestInterval(), settings.entries);
 }
@@ -37,7 +42,10 @@ export function nextRequestTick(): u32 {
 
 // --- What nodes know
 
-/** @returns false when the node already knew this many decisions */
+/**
+ * Records that the node knows the first `decided` decisions.
+ * @returns false when it already knew that many
+ */
 export function learn(node: Node, decided: u32): bool {
   if (decided <= node.decided) return false;
   addLatencies(LEARNED_TIMES, node.decided, decided);
@@ -45,7 +53,7 @@ export function learn(node: Node, decided: u32): bool {
   return true;
 }
 
-/** Sends the decided entries after the first `known`. */
+/** Sends the entries from `known` to before `decided`. The receiver can use them only if it has the first `known`. */
 export function sendNews(node: Node, to: Node, known: u32, decided: u32): void {
   node.send.news(to, { decided, known }, { bytes: (decided - known) * settings.entryBytes });
 }
@@ -63,6 +71,7 @@ export function takeNews(node: Node, m: News): bool {
   return false;
 }
 
+/** Asks `other` for the decisions that the node lacks. */
 export function askFor(node: Node, other: Node): void {
   node.send.pull(other, { known: node.decided });
 }
@@ -85,9 +94,13 @@ function addLatencies(histogram: u32, from: u32, until: u32): void {
   for (let request = from; request < until; request++) noteValue(c, histogram, now - bornTick(request, interval));
 }
 
-/** Checks the agreement invariant of PBFT and Paxos: every decision of an entry equals the first one. */
+/**
+ * Checks the agreement invariant of PBFT and Paxos: every decision of an entry equals the first one.
+ * @param ledger the simulation's global record of the first decision of each entry, and of the number of requests
+ * @param content a number above 0 that identifies the value that `node` has decided
+ */
 export function checkDecision(ledger: Ledger, node: Node, entry: u32, content: u32): void {
-  if (ledger.decisions[entry] == 0) {
+  if (ledger.decisions[entry] == UNDECIDED) {
     ledger.decisions[entry] = content;
     noteDecided(entry, entry + 1);
   } else if (ledger.decisions[entry] != content) noteBroken(c, TWO_DECISIONS, node);
@@ -99,14 +112,24 @@ export function hasNewRequests(ledger: Ledger): bool {
   return ledger.born != before;
 }
 
-/** The engine's current count of sent bytes, to be passed to countLeaderBytes after the leader has acted. */
+// --- Sent bytes. `postedBytes` is the engine's running total, so two readings differ by what was sent in between.
+
+/** Reads the running total before the leader acts. */
 export function bytesMark(): f64 {
   return postedBytes(c);
 }
+/** Adds the bytes sent since `mark`, a result of bytesMark, to the leader's traffic. */
+export function countLeaderBytes(mark: f64): void {
+  count.leaderBytes += postedBytes(c) - mark;
+}
+
 /**
- * Starts to count sent bytes in `allBytes`: the engine's running total is subtracted here, and added when the count is
- * closed. A tick has two counts, each between two engine hooks: from beforeMessages to afterMessages, and from the
- * model's eachTick, which must call this first, to afterTurns.
+ * Starts to count the bytes that all nodes send. Opening a count subtracts the running total from `allBytes`, and
+ * closing it adds the new total. The engine's hooks open and close two counts in each tick:
+ *
+ *     opened by                                          closed by
+ *     beforeMessages                                     afterMessages
+ *     the model's eachTick, which must call this first   afterTurns
  */
 export function openByteCount(): void {
   count.allBytes -= postedBytes(c);
@@ -122,17 +145,15 @@ export function afterMessages(): void {
 export function afterTurns(): void {
   afterMessages();
 }
-export function countLeaderBytes(mark: f64): void {
-  count.leaderBytes += postedBytes(c) - mark;
-}
 
+/** Adds this shard's progress to `cells`, the measured values that are combined over all shards. */
 export function measureDecisions(): void {
   let completeNodes = 0;
-  let most = 0;
+  let mostDecided = 0;
   for (const node of shard.upNodes) {
     if (node.decided == settings.entries) completeNodes++;
-    most = Math.max(most, node.decided);
+    mostDecided = Math.max(mostDecided, node.decided);
   }
   cells.knowingAll += completeNodes;
-  cells.decidedMost = Math.max(cells.decidedMost, most);
+  cells.decidedMost = Math.max(cells.decidedMost, mostDecided);
 }

@@ -1,28 +1,36 @@
 /**
- * The Poisson clocks that trigger inv messages in Bitcoin Core. A link's queue holds the ids that the node has and the
- * peer does not know. Each outbound link has its own clock. All inbound peers share one, so an observer learns nothing
- * from extra links. A clock runs only while its queue is non-empty, and k outbound clocks are simulated by one timer at
- * k times the rate. In the names below, outbound links are "dialled" and inbound peers are "callers".
+ * Decides when a Bitcoin Core node announces transaction ids to its peers, in "inv" messages.
+ *
+ * A link's "queue" is the ids that the node has (`node.have`) and the peer does not know (`link.known`). The node sends
+ * a queue when a Poisson clock fires, that is, after an exponentially distributed wait.
+ * - Each link that the node opened itself ("dialled") has its own clock, which runs while its queue is non-empty.
+ * - The peers that connected to the node ("callers") share one clock, so an observer learns nothing from extra links.
+ *
+ * When k clocks of dialled links start together, the model sets one engine timer with 1/k of the mean wait, and picks
+ * the link only when that timer fires. `node.dialledClocks` counts the clocks that all pending timers represent.
  */
 import { countQueuedDialled, drawWait } from "../../../../assembly/internal";
 import { Items, Link, Node, c, settings } from "./transaction.model";
 
+/** The random stream that picks the link whose clock fired. Its low bits are free for the timer's number of clocks. */
 const LINK_STREAM: u32 = 0x10000;
+/** The random stream of the callers' wait. The wait for k dialled links uses stream k, which is at least 1. */
+const CALLERS_WAIT_STREAM: u32 = 0;
 
 /** Starts the clocks that are not running yet: those of the dialled links with a queue, and that of the callers. */
 export function runClocks(node: Node): void {
   runDialledClocks(node);
   if (node.hasCallersClock || node.callers.length == 0) return;
   node.hasCallersClock = true;
-  // drawWait's third argument only separates random draws: 0 here, and the number of clocks for dialled links.
-  node.inTicks.callersClock(drawWait(c, node, 0, settings.callersMs));
+  // `node.inTicks.name(wait)` sets the timer of that name.
+  node.inTicks.callersClock(drawWait(c, node, CALLERS_WAIT_STREAM, settings.callersMs));
 }
 /** Starts one timer for all dialled links that have a queue and no clock. */
 function runDialledClocks(node: Node): void {
-  const queued = countQueuedDialled(c, node);
-  if (queued <= node.dialledClocks) return;
-  const clocks = queued - node.dialledClocks;
-  node.dialledClocks = queued;
+  const linksWithQueue = countQueuedDialled(c, node);
+  if (linksWithQueue <= node.dialledClocks) return;
+  const clocks = linksWithQueue - node.dialledClocks;
+  node.dialledClocks = linksWithQueue;
   node.inTicks.dialledClock(drawWait(c, node, clocks, settings.dialledMs / clocks), { clocks });
 }
 /**
@@ -32,12 +40,12 @@ function runDialledClocks(node: Node): void {
 export function firedLink(node: Node, clocks: u32): Link | null {
   // A node that lost its state has no clocks.
   if (!node.isUp || node.dialledClocks < clocks) return null;
-  let pick = node.drawBelow(LINK_STREAM | clocks, node.dialledClocks);
+  let queuesToSkip = node.drawBelow(LINK_STREAM | clocks, node.dialledClocks);
   for (const link of node.dialled) {
-    // Skip links whose queue is empty.
-    if (node.have.countCommon(link.known) == node.have.count()) continue;
-    if (pick == 0) return link;
-    pick--;
+    const isQueueEmpty = node.have.countCommon(link.known) == node.have.count();
+    if (isQueueEmpty) continue;
+    if (queuesToSkip == 0) return link;
+    queuesToSkip--;
   }
   return null;
 }
@@ -47,8 +55,8 @@ export function restartDialledClocks(node: Node, clocks: u32): void {
   runDialledClocks(node);
 }
 /**
- * Handles the expiry of the inbound peers' shared clock. If the node is down, the clock only restarts.
- * @returns whether the node should now send its inbound queues
+ * Handles the expiry of the callers' shared clock. If the node is down, the clock only restarts.
+ * @returns whether the node should now send its queues to its callers
  */
 export function fireCallersClock(node: Node): bool {
   node.hasCallersClock = false;

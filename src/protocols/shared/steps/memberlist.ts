@@ -10,22 +10,33 @@ const LN_10 = 2.302585092994046;
 /** Absorbs the rounding error in logarithms of exact powers. */
 const ROUNDING = 1e-9;
 
+/**
+ * Prepares a shard for a run. It fills `shard.suspicionTicks`, whose entry k is the timeout after k confirmations.
+ * `sizes.confirmations` is the number of confirmations at which the timeout reaches its minimum.
+ */
 export function startMemberlist(): void {
+  // Nodes keep beliefs only about a sample of "tracked" members. This computes how many members each one represents.
   weighTracked();
   const nodeScale = Math.max(Math.log(nodes.length) / LN_10, 1.0);
   // memberlist truncates the scale to three decimals.
   const thousandths = Math.floor(nodeScale * 1000.0 + 1000.0 * ROUNDING);
-  const leastMs = (1.0 * settings.suspicionMult * thousandths * settings.probeInterval) / 1000.0;
+  // The factor 1.0 makes the product floating-point.
+  const minMs = (1.0 * settings.suspicionMult * thousandths * settings.probeInterval) / 1000.0;
   const maxMultiple: f64 = settings.suspicionMaxTimeoutMult;
-  shard.suspicionTicks[0] = ticksOf(leastMs);
+  // If confirmations are off, the timeout is always the minimum. Otherwise the loop overwrites this entry.
+  shard.suspicionTicks[0] = ticksOf(minMs);
   if (sizes.confirmations == 0) return;
   for (let confirmations = 0; confirmations <= sizes.confirmations; confirmations++) {
-    const share = Math.log(confirmations + 1) / Math.log(sizes.confirmations + 1);
-    const ms = Math.floor(leastMs * maxMultiple - share * leastMs * (maxMultiple - 1.0) + ROUNDING);
-    shard.suspicionTicks[confirmations] = ticksOf(Math.max(ms, leastMs));
+    // As `progress` goes from 0 to 1, the timeout falls from the maximum to the minimum.
+    const progress = Math.log(confirmations + 1) / Math.log(sizes.confirmations + 1);
+    const maxMs = minMs * maxMultiple;
+    const reductionMs = progress * minMs * (maxMultiple - 1.0);
+    const ms = Math.floor(maxMs - reductionMs + ROUNDING);
+    shard.suspicionTicks[confirmations] = ticksOf(Math.max(ms, minMs));
   }
 }
 
+/** One probe interval is `period` ticks long. */
 function ticksOf(ms: f64): u32 {
   return Math.max(1, Math.round((ms * period) / settings.probeInterval));
 }

@@ -1,6 +1,9 @@
 /**
  * PBFT message routing. Without gossip, every message is broadcast to all validators. With gossip, it is sent to a few,
  * which forward it if it is new. Votes travel either individually or merged into one message with a bitmap of voters.
+ *
+ * A "replica" is a validator; as a number, it is its index in `validators`. A "content" is a number that identifies a
+ * proposal for a log entry. A replica's "slot" for an entry holds the votes that it has seen in one view (`votesView`).
  */
 import { inOrder } from "./committee-order";
 import { ticksOf } from "./decisions";
@@ -9,6 +12,8 @@ import { Merged, Phase, Slot, Validator, c, count, now, settings, sizes, validat
 
 /** Bytes that an aggregate of signatures has beyond a single one. */
 const AGGREGATE_EXTRA_BYTES = 32;
+/** `replica.mergeAt` is the tick at which a validator sends its merged votes. It has this value if there are none. */
+const NO_MERGE_DUE = 0;
 
 export function isGossip(): bool {
   return sizes.relayFanout > 0;
@@ -21,10 +26,14 @@ export function isMerging(): bool {
 function receiverCount(): u32 {
   return isGossip() ? Math.min(sizes.relayFanout, validators.length - 1) : validators.length - 1;
 }
+/** The `index`th validator, not counting `replica` itself. */
 function otherValidator(replica: Validator, index: u32): Validator {
   return validators[index >= replica ? index + 1 : index];
 }
-/** The `index`th receiver of a broadcast. With gossip, the next validator in the sender's own random order instead. */
+/**
+ * The `index`th receiver of a broadcast. With gossip, `index` is ignored: the sender walks through its own random order
+ * of the other validators, and `replica.cursor` keeps its position from one message to the next.
+ */
 function nextReceiver(replica: Validator, index: u32): Validator {
   if (!isGossip()) return otherValidator(replica, index);
   replica.cursor++;
@@ -47,20 +56,22 @@ export function spreadNewView(replica: Validator, view: u32): void {
   count.newViews += receiverCount();
 }
 
-/** Sends a newly seen vote, either immediately or merged with the votes that arrive within `mergeWait`. */
+/** Sends a newly seen vote, either immediately or merged with the votes that arrive within `mergeMs`. */
 export function spreadVote(replica: Validator, slot: Slot, phase: Phase, content: u32, voter: Validator): void {
   if (isMerging()) {
+    // `slot.fresh` lists the slot's vote sets that have gained a vote. The replica's alarm calls sendMerged for them.
     slot.fresh.add(voteSetIndex(phase, content));
-    if (replica.mergeAt != 0) return;
+    if (replica.mergeAt != NO_MERGE_DUE) return;
     replica.mergeAt = now + ticksOf(sizes.mergeMs);
     scheduleReplica(replica);
     return;
   }
+  // With gossip, the replica also forwards the votes of others, which may be of a view that it has not reached.
   const view = isGossip() ? slot.votesView : replica.view;
   const entry = slot.entry!;
   const receivers = receiverCount();
   for (let i = 0; i < receivers; i++) {
-    // nextReceiver is too large to be inlined, and most messages are votes.
+    // nextReceiver alone gives the same result. Most messages are votes, so a broadcast saves that call for speed.
     const to = isGossip() ? nextReceiver(replica, i) : otherValidator(replica, i);
     if (phase == Phase.prepare) replica.send.prepare(to, { content, view, entry, voter });
     else replica.send.commit(to, { content, view, entry, voter });
@@ -72,23 +83,27 @@ function countVotesSent(phase: Phase): void {
   else count.commits += receiverCount();
 }
 
-/** Called when `mergeWait` is over. Sends each vote set that has gained a vote (`slot.fresh`) to a few validators. */
+/** Called at the tick `mergeAt`. For each entry in progress, sends the vote sets that have gained a vote. */
 export function sendMerged(replica: Validator): void {
-  replica.mergeAt = 0;
+  replica.mergeAt = NO_MERGE_DUE;
   for (let entry = replica.decided; entry < replica.decided + settings.window; entry++) {
     const slot = slotOf(replica, entry);
-    for (const setIndex of slot.fresh) sendSet(replica, slot, setIndex);
+    for (const setIndex of slot.fresh) sendVoteSet(replica, slot, setIndex);
     slot.fresh.clear();
   }
 }
-/** Sends one merged vote set. The view and the content's lowest bit identify the proposal. */
-function sendSet(replica: Validator, slot: Slot, setIndex: u32): void {
-  // The inverse of voteSetIndex.
+/**
+ * Sends one vote set as a merged message. A slot has two sets per phase, because a lying primary makes two proposals,
+ * whose contents differ in the lowest bit. So `setIndex` is 2 * phase + that bit, and receivers need only that bit.
+ */
+function sendVoteSet(replica: Validator, slot: Slot, setIndex: u32): void {
   const phase = Math.floor(setIndex / 2) as Phase;
   const content = setIndex % 2;
   const view = slot.votesView;
   const entry = slot.entry!;
+  // A vote set is the address of a bitmap of voters. The casts give that address the type of the message's field.
   const merged = slot.votes[setIndex] as u32 as Merged;
+  // The bitmap has one bit per validator.
   const bytes = AGGREGATE_EXTRA_BYTES + Math.ceil(validators.length / 8);
   for (let i = 0; i < receiverCount(); i++) {
     const to = nextReceiver(replica, i);

@@ -1,8 +1,10 @@
 /**
- * PBFT view changes (sections 4.4 and 4.5.2). A validator that times out stops voting and requests the next view. Once
- * a quorum has done so, that view's primary takes over and re-proposes every entry they had prepared. The model reads
- * those entries from the senders' durable state, which is frozen until the new view begins, instead of from their
- * messages. What it collects is stored in the primary's `carried`.
+ * PBFT view changes (Castro, Liskov 1999, sections 4.4 and 4.5.2). A view is the numbered term of one primary.
+ * A validator ("replica") that times out stops voting and requests the next view. Once a quorum has done so, that
+ * view's primary takes over and re-proposes every log entry that they had prepared.
+ *
+ * While `replica.isChanging` is set, `replica.view` is the view that it has requested, which has not begun yet.
+ * `replica.viewChanges[v]` is the latest view that it has heard validator v request.
  */
 import { carry, openCarried } from "./carried";
 import { askFor } from "./decisions";
@@ -11,23 +13,26 @@ import { isGossip, spreadNewView, spreadViewChange } from "./pbft-spread";
 import { prepare, propose, requiredContent } from "./pbft-votes";
 import { NewView, Node, Validator, ViewChange, count, settings, validators } from "./pbft.model";
 
+/** A "content" is a number that identifies a proposal for an entry. This one means that there is no proposal. */
+const NO_CONTENT = 0;
+
 /**
- * Requests the next view, with two exceptions. A primary never times out in its own view. And a pending view change
- * times out only once a quorum has asked for it; until then, the validator repeats its request.
+ * Requests the next view, with two exceptions. A primary never gives up its own view. And a validator gives up a
+ * pending view change only once a quorum has requested it; until then, the validator repeats its request.
  */
 export function onViewTimeout(replica: Validator): void {
-  const hasTimedOut = replica.isChanging ? countAskingAtLeast(replica, replica.view) >= quorum() : primaryOf(replica.view) != replica;
-  if (hasTimedOut) requestView(replica, replica.view + 1);
+  const givesUpView = replica.isChanging ? countRequestersFrom(replica, replica.view) >= quorum() : primaryOf(replica.view) != replica;
+  if (givesUpView) requestView(replica, replica.view + 1);
   else {
     restartTimeout(replica);
     if (replica.isChanging) spreadViewChange(replica, replica.view, replica);
   }
 }
-/** The number of validators that, as far as `replica` knows, have asked for `view` or a later one. */
-function countAskingAtLeast(replica: Validator, view: u32): u32 {
-  let askers = 0;
-  for (const asked of replica.viewChanges) if (asked >= view) askers++;
-  return askers;
+/** The number of validators that, as far as `replica` knows, have requested `view` or a later one. */
+function countRequestersFrom(replica: Validator, view: u32): u32 {
+  let requesters = 0;
+  for (const requestedView of replica.viewChanges) if (requestedView >= view) requesters++;
+  return requesters;
 }
 
 function requestView(replica: Validator, view: u32): void {
@@ -36,37 +41,42 @@ function requestView(replica: Validator, view: u32): void {
   replica.isChanging = true;
   restartTimeout(replica);
   spreadViewChange(replica, view, replica);
-  countRequest(replica, replica, view);
+  recordRequest(replica, replica, view);
 }
 
 export function onViewChange(replica: Validator, m: ViewChange): void {
   if (replica.viewChanges[m.voter] >= m.view) return;
   if (isGossip()) spreadViewChange(replica, m.view, m.voter);
-  countRequest(replica, m.voter, m.view);
+  recordRequest(replica, m.voter, m.view);
 }
 /**
- * Counts a view-change request. A validator joins once f + 1 others request later views, since at least one is honest.
- * The new primary takes over at a quorum.
+ * Records that `voter` requests `view`. If more validators request later views than can be liars, at least one of them
+ * is honest, so the replica joins them. The new primary takes over once a quorum requests exactly its view.
  */
-function countRequest(replica: Validator, voter: Validator, view: u32): void {
+function recordRequest(replica: Validator, voter: Validator, view: u32): void {
   const isNewRequester = replica.viewChanges[voter] < replica.view && view >= replica.view;
   replica.viewChanges[voter] = view;
-  const forThisOrLater = countAskingAtLeast(replica, replica.view);
-  const forLater = countAskingAtLeast(replica, replica.view + 1);
+  const forThisOrLater = countRequestersFrom(replica, replica.view);
+  const forLater = countRequestersFrom(replica, replica.view + 1);
   // The timeout of a pending view change starts when its quorum is complete.
   if (isNewRequester && replica.isChanging && forThisOrLater == quorum()) restartTimeout(replica);
-  if (forLater > faultsTolerated()) requestView(replica, nextAskedView(replica));
+  if (forLater > faultsTolerated()) requestView(replica, nextRequestedView(replica));
   else if (replica.isChanging && primaryOf(replica.view) == replica && forThisOrLater - forLater >= quorum()) takeOver(replica);
 }
-function nextAskedView(replica: Validator): u32 {
+/** The lowest requested view that is later than the replica's own. */
+function nextRequestedView(replica: Validator): u32 {
   let least = 0xffffffff;
-  for (const asked of replica.viewChanges) if (asked > replica.view) least = Math.min(least, asked);
+  for (const requestedView of replica.viewChanges) if (requestedView > replica.view) least = Math.min(least, requestedView);
   return least;
 }
 
-/** The new primary collects what the validators that asked have prepared. */
+/**
+ * Begins the primary's view. The primary first collects in `primary.carried` what the view's requesters have prepared.
+ * The model reads this from their durable state, which is frozen until the view begins, instead of from their messages.
+ */
 function takeOver(primary: Validator): void {
   const view = primary.view;
+  // The requester that knows the most decisions. Only the entries after those can need a new proposal.
   let bestInformed = primary;
   for (const other of validators) {
     if (primary.viewChanges[other] == view && other.decided > bestInformed.decided) bestInformed = other;
@@ -76,6 +86,7 @@ function takeOver(primary: Validator): void {
     if (primary.viewChanges[other] != view) continue;
     for (let entry = bestInformed.decided; isUnderWay(other, entry); entry++) {
       const slot = slotOf(other, entry);
+      // For each entry, `carry` keeps the content that was prepared in the latest view.
       carry(primary.carried, entry, slot.preparedView, slot.prepared);
     }
   }
@@ -86,19 +97,23 @@ function takeOver(primary: Validator): void {
 
 export function onNewView(replica: Validator, m: NewView): void {
   // `carried.term` is the view that the primary last took over. It may have gone on to another view meanwhile.
-  if (!isAhead(replica, m.view) || primaryOf(m.view).carried.term != m.view) return;
+  if (!isYetToBegin(replica, m.view) || primaryOf(m.view).carried.term != m.view) return;
   if (isGossip()) spreadNewView(replica, m.view);
   enterView(replica, m.view);
 }
 /** Whether a view has not begun for the validator. */
-function isAhead(replica: Validator, view: u32): bool {
+function isYetToBegin(replica: Validator, view: u32): bool {
   return view > replica.view || (view == replica.view && replica.isChanging);
 }
-/** The validator prepares what the primary carries over, and the proposals that it has kept. */
+/**
+ * Begins a view at one validator. It votes to prepare the entries that the primary carries over from earlier views, and
+ * the proposals of this view that arrived early.
+ */
 function enterView(replica: Validator, view: u32): void {
   const carried = primaryOf(view).carried;
   replica.view = view;
   replica.isChanging = false;
+  // The entries before `carried.first` are already decided, and the validator `carried.informed` knows them all.
   replica.firstProposed = carried.first;
   restartTimeout(replica);
   if (replica.decided < carried.first) askFor(replica, carried.informed);
@@ -107,18 +122,19 @@ function enterView(replica: Validator, view: u32): void {
     const slot = slotOf(replica, entry);
     if (!openVotes(slot, view)) continue;
     const required = requiredContent(view, entry);
-    if (required != 0) slot.proposed = required;
-    if (slot.proposed != 0) prepare(replica, slot);
+    if (required != NO_CONTENT) slot.proposed = required;
+    if (slot.proposed != NO_CONTENT) prepare(replica, slot);
   }
   propose(replica);
 }
 
 /** After a message of a later view, the validator asks its sender once for the proof that this view began. */
 export function askForView(replica: Validator, sender: Node, view: u32): void {
-  if (!isAhead(replica, view) || replica.askedView == view) return;
+  if (!isYetToBegin(replica, view) || replica.askedView == view) return;
   replica.askedView = view;
   replica.send.whichView(sender, { view });
 }
+/** Answers askForView with the view that the validator is in. */
 export function onWhichView(replica: Validator, m: NewView): void {
   if (replica.isChanging) return;
   replica.send.newView(m.from, { view: replica.view });

@@ -1,8 +1,10 @@
 /**
  * The normal case of PBFT (section 4.2). The primary proposes an entry, and the other validators prepare it. A validator
  * with a quorum of prepares commits to it. A quorum of commits decides it.
- * A "content" is a number that identifies a proposal, and 0 in `slot.proposed` means none. Votes are counted by the
- * content's lowest bit, which tells a lying primary's two proposals apart.
+ *
+ * A "replica" is a validator; as a number, it is its node id. `replica.decided` counts the log entries that it knows to
+ * be decided, and the next few entries are "under way". For each of those it has a "slot", which holds the proposal and
+ * the votes of one view. `openVotes(slot, view)` moves a slot on to `view`, and returns false if it holds a later one.
  */
 import { contentCarried } from "./carried";
 import { checkDecision, learn, requestsBorn, sendNews, spreadNews } from "./decisions";
@@ -12,32 +14,41 @@ import {
   Phase, PrePrepare, Prepare, Slot, Validator, Votes, count, countRedundant, nodes, validators, world,
 } from "./pbft.model";
 
+/** A "content" is a number that identifies a proposal. This one means that there is no proposal. */
+const NO_CONTENT = 0;
+
 // --- Proposals
 
 /**
- * An id for a new proposal. It depends on the view, because each primary orders requests differently.
+ * The content of a new proposal: 2 or 3 in view 0, 4 or 5 in view 1, and so on. It depends on the view, because each
+ * primary orders requests differently. Within a view, the lowest bit is enough to tell which proposal a vote is for.
  * @param variant 1 for a lying primary's second proposal, otherwise 0
  */
 function freshContent(view: u32, variant: u32): u32 {
   return 2 * (view + 1) + variant;
 }
-/** What the primary of a view must propose for an entry; 0 when it may propose any content. */
+/**
+ * The content that the primary of a view must propose for an entry, because it was prepared in an earlier view.
+ * NO_CONTENT if the primary is free to choose.
+ */
 export function requiredContent(view: u32, entry: u32): u32 {
   return contentCarried(primaryOf(view).carried, view, entry);
 }
 
-/** The primary proposes what clients asked for, as far as the window reaches. */
+/** If the replica is the primary, it proposes each entry under way that a client has requested. */
 export function propose(replica: Validator): void {
   const view = replica.view;
   if (primaryOf(view) != replica || replica.isChanging) return;
   const requestCount = requestsBorn();
+  // The entries before `firstProposed` were decided before this view began.
   const first = Math.max(replica.decided, replica.firstProposed);
   for (let entry = first; entry < requestCount && isUnderWay(replica, entry); entry++) {
     const slot = slotOf(replica, entry);
-    if (!openVotes(slot, view) || slot.proposed != 0) continue;
+    if (!openVotes(slot, view) || slot.proposed != NO_CONTENT) continue;
     const required = requiredContent(view, entry);
-    slot.proposed = required == 0 ? freshContent(view, 0) : required;
-    if (required == 0 && isLiar(replica)) proposeTwo(replica, entry);
+    const isFreeToChoose = required == NO_CONTENT;
+    slot.proposed = isFreeToChoose ? freshContent(view, 0) : required;
+    if (isFreeToChoose && isLiar(replica)) proposeTwo(replica, entry);
     else spreadProposal(replica, slot.proposed, view, entry);
     prepare(replica, slot);
   }
@@ -51,9 +62,10 @@ function proposeTwo(replica: Validator, entry: u32): void {
 
 /** Accepts the first proposal for an entry in a view. A proposal for a future view is kept for later. */
 export function takeProposal(replica: Validator, m: PrePrepare): void {
-  const isWanted = m.view >= replica.view && isUnderWay(replica, m.entry) && openVotes(slotOf(replica, m.entry), m.view);
+  const isSlotOpen = m.view >= replica.view && isUnderWay(replica, m.entry) && openVotes(slotOf(replica, m.entry), m.view);
   const required = requiredContent(m.view, m.entry);
-  if (!isWanted || (required != 0 && required != m.content) || slotOf(replica, m.entry).proposed != 0) {
+  // The proposal is ignored if the slot is not open for it, if it is not the required one, or if it is not the first.
+  if (!isSlotOpen || (required != NO_CONTENT && required != m.content) || slotOf(replica, m.entry).proposed != NO_CONTENT) {
     countRedundant();
     return;
   }
@@ -76,7 +88,7 @@ function castVote(replica: Validator, slot: Slot, phase: Phase, content: u32): v
   votesOf(slot, phase, content).add(replica);
   spreadVote(replica, slot, phase, content, replica);
 }
-/** A liar votes for both contents as soon as it hears of an entry. */
+/** A liar votes for both possible proposals, in both phases. A vote needs only the content's lowest bit, 0 or 1. */
 function lie(replica: Validator, slot: Slot): void {
   slot.hasLied = true;
   for (let content = 0; content < 2; content++) {
@@ -85,7 +97,7 @@ function lie(replica: Validator, slot: Slot): void {
   }
 }
 
-/** Votes of a view that the validator has not reached are kept for it. */
+/** Handles a prepare or commit message. Votes of a future view are stored, but not acted on before that view begins. */
 export function takeVotes(replica: Validator, m: Prepare, phase: Phase): void {
   if (m.view < replica.view || !isUnderWay(replica, m.entry)) return;
   const slot = slotOf(replica, m.entry);
@@ -100,10 +112,14 @@ export function takeVotes(replica: Validator, m: Prepare, phase: Phase): void {
   if (isLiar(replica) && !slot.hasLied) lie(replica, slot);
   checkQuorums(replica, slot);
 }
-/** @returns whether any vote is new */
+/**
+ * Adds a message's voters to `votes`. If votes are merged, the message has a whole set of them in `m.merged`.
+ * @returns whether any vote is new
+ */
 function addVotes(votes: Votes, m: Prepare): bool {
   if (isMerging()) {
     const before = votes.count();
+    // Both types are the address of a bitmap of validators.
     votes.addAll(m.merged as u32 as Votes);
     return votes.count() > before;
   }
@@ -112,13 +128,17 @@ function addVotes(votes: Votes, m: Prepare): bool {
   return true;
 }
 
-/** Checks the paper's two predicates: prepared, and committed-local. */
+/**
+ * Casts the commit vote at a quorum of prepares (the paper's "prepared"), and decides the entry at a quorum of commits
+ * ("committed-local"). `slot.isCommitted` means that this replica has cast its commit vote.
+ */
 function checkQuorums(replica: Validator, slot: Slot): void {
   const content = slot.proposed;
-  if (content == 0 || replica.isChanging || slot.isDecided) return;
+  if (content == NO_CONTENT || replica.isChanging || slot.isDecided) return;
   if (votesOf(slot, Phase.prepare, content).count() < quorum()) return;
   if (!slot.isCommitted) {
     slot.isCommitted = true;
+    // A view change reads these two fields. The view is stored plus 1, so that 0 means "never prepared".
     slot.preparedView = replica.view + 1;
     slot.prepared = content;
     castVote(replica, slot, Phase.commit, content);
@@ -129,7 +149,7 @@ function checkQuorums(replica: Validator, slot: Slot): void {
   advance(replica);
 }
 
-/** Executes the decided entries in order, up to the first undecided one. */
+/** Moves `replica.decided` on to the first undecided entry. If it moves, the replica reports that and proposes more. */
 export function advance(replica: Validator): void {
   const known = replica.decided;
   let next = known;
@@ -139,7 +159,10 @@ export function advance(replica: Validator): void {
   noteProgress(replica);
   propose(replica);
 }
-/** Notifies non-validators of new decisions: a few peers with gossip, otherwise this validator's fixed share of them. */
+/**
+ * Sends the decisions after the first `known` to "learners", the nodes whose ids follow the validators'. With gossip, a
+ * few peers get them. Otherwise each validator serves a fixed share: of 4 validators, number 1 serves 5, 9, 13, ….
+ */
 function informLearners(replica: Validator, known: u32): void {
   if (nodes.length == validators.length) return;
   if (isGossip()) spreadNews(replica, known, replica.decided);

@@ -1,6 +1,12 @@
 /**
  * The engine hooks of PBFT (Castro, Liskov 1999), which tolerates fewer than a third of lying validators. See
  * pbft-votes.ts for the normal case, pbft-views.ts for view changes, and pbft-spread.ts for message routing.
+ *
+ * The validators ("replicas") decide the entries of a log, led by the primary of the current view. All other nodes only
+ * learn the decisions, from "news" messages. `node.decided` is the number of decisions that a node knows.
+ *
+ * The primary's traffic is measured separately. `bytesMark()` reads the running total of sent bytes, and
+ * `countLeaderBytes(mark)` attributes everything sent since that reading to the primary.
  */
 import { MORTAL, getU32 } from "../../../../assembly/internal";
 import { nextAlarm } from "./alarms";
@@ -20,6 +26,10 @@ export { onNewView, onViewChange, onWhichView } from "./pbft-views";
 
 /** Random stream that chooses the validator that a node asks for missed decisions. */
 const PULL_STREAM = 1;
+/** `replica.mergeAt` is the tick at which a validator sends its batched votes. It has this value if there are none. */
+const NO_MERGE_DUE = 0;
+
+// A message may be of a view that the replica has not entered. askForView then asks the sender for proof of that view.
 
 export function onPrePrepare(replica: Validator, m: PrePrepare): void {
   askForView(replica, m.from, m.view);
@@ -45,6 +55,7 @@ export function onNews(node: Node, m: News): void {
   advance(replica);
   propose(replica);
 }
+/** Asks for missed decisions. With gossip, a non-validator asks a peer. Otherwise a node asks a random validator. */
 function seekNews(node: Node): void {
   if (isGossip() && !validators.has(node)) {
     askAround(node);
@@ -54,9 +65,10 @@ function seekNews(node: Node): void {
   if (other != node) askFor(node, other);
 }
 
+/** A validator has one alarm for two deadlines: `mergeAt`, and `patienceEnd`, the tick of its view-change timeout. */
 function onAlarm(replica: Validator): void {
   const mark = bytesMark();
-  if (replica.mergeAt != 0 && replica.mergeAt <= now) sendMerged(replica);
+  if (replica.mergeAt != NO_MERGE_DUE && replica.mergeAt <= now) sendMerged(replica);
   scheduleReplica(replica);
   if (replica.patienceEnd <= now) onViewTimeout(replica);
   if (isPrimary(replica)) countLeaderBytes(mark);
@@ -68,13 +80,14 @@ function isPrimary(node: Node): bool {
 // --- Engine hooks
 
 export function onMessage(node: Node, m: Message): void {
-  // What the primary sends in response counts as leader traffic. Most messages are votes, which make nobody the
-  // primary, so other nodes skip the count for them.
-  const mayLead = (m.kind != Kind.prepare && m.kind != Kind.commit) || isPrimary(node);
-  const mark = mayLead ? bytesMark() : 0.0;
+  // The response is measured if the node is the primary afterwards. A vote never makes a node the primary, and most
+  // messages are votes, so for those only the current primary needs to read the byte total.
+  const mayBePrimary = (m.kind != Kind.prepare && m.kind != Kind.commit) || isPrimary(node);
+  const mark = mayBePrimary ? bytesMark() : 0.0;
   if (validators.has(node)) startIfNew(node as Validator);
+  // Calls the handler for the message's kind, such as onPrepare.
   deliver(node, m);
-  if (mayLead && isPrimary(node)) countLeaderBytes(mark);
+  if (mayBePrimary && isPrimary(node)) countLeaderBytes(mark);
 }
 
 export function onTurn(node: Node): void {
@@ -84,11 +97,14 @@ export function onTurn(node: Node): void {
 }
 
 export function eachTick(): void {
+  // Starts this tick's count of the bytes that all nodes send.
   openByteCount();
-  if (shard.isFirst) actAsValidators();
+  // All validators are in the first shard.
+  if (shard.isFirst) tickValidators();
 }
-function actAsValidators(): void {
-  // MORTAL is 1 if nodes can crash. A validator may then restart at any tick, and needs its timer again.
+function tickValidators(): void {
+  // startIfNew starts the timer of a validator that has just started. If nodes can crash (MORTAL is 1 in the engine's
+  // context `c`), a validator may restart at any tick. A node is "awake" if it is neither down nor paused.
   if (now == 0 || getU32(c, MORTAL) == 1) for (const replica of validators) if (replica.isAwake) startIfNew(replica);
   // Clients send their requests to all validators.
   if (hasNewRequests(world.ledger)) {
@@ -96,7 +112,8 @@ function actAsValidators(): void {
     for (const replica of validators) if (replica.isAwake) propose(replica);
     countLeaderBytes(mark);
   }
-  for (let due = nextAlarm(0); due != null; due = nextAlarm(due + 1)) onAlarm(due as Validator);
+  // nextAlarm(id) is the first validator from that id on whose alarm is due.
+  for (let dueValidator = nextAlarm(0); dueValidator != null; dueValidator = nextAlarm(dueValidator + 1)) onAlarm(dueValidator as Validator);
 }
 
 export function measure(): void {

@@ -3,7 +3,9 @@
  * - A node with news sends it to some members in each gossip interval.
  * - Now and then it exchanges its full state with one live member, over TCP.
  * - Serf also tries this with a failed member. Nothing else joins the sides of a long partition again.
- * `s` is the index of a tracked node: one of the sample about which nodes keep beliefs.
+ *
+ * To save memory, nodes keep beliefs only about a sample of `settings.subjects` "tracked" members. `s` is an index into
+ * that sample, and `node.members[s]` is the node's belief. "News" is the changed beliefs that are in `node.queued`.
  */
 import { ATTEMPTS, EXCHANGE, PARTNERS, drawnMember, isListed, phaseWord } from "../../../../assembly/internal";
 import { coin } from "./coin";
@@ -19,35 +21,50 @@ import { wireSize } from "./wire-bytes";
 const RECONNECT_COIN = 0xe9000001;
 const RECONNECT_PEER = 0xe9000002;
 const GOSSIP_PHASE = 0;
+/** Each packet that a node sends in one tick has an id for its random draws. Probes use the ids below this one. */
 const FIRST_GOSSIP_PACKET = 16;
+/** `node.gossipDue` is the tick at which the node's gossip timer fires. It has this value while no timer is set. */
+const NO_TIMER = 0;
 const MIB = 1048576.0;
-/** `States` packs three members per word, each with a 2-bit status and an 8-bit incarnation. */
-const STATE_BITS = 10;
 
-/** Schedules the node's next gossip interval, if it has queued updates and none is scheduled. */
+/**
+ * The layout of `States`, the beliefs in a state exchange. Each 32-bit word has the states of three tracked members,
+ * the first in the lowest bits. A state is an 8-bit incarnation (the member's version number) above a 2-bit status.
+ */
+const STATES_PER_WORD = 3;
+const STATE_BITS = 10;
+const STATUS_BITS = 2;
+const STATUS_MASK = 3;
+const INCARNATION_MASK = 255;
+
+/** Sets the timer for the node's next gossip interval, if it has news and no timer is set. */
 export function setGossipTimer(node: Node): void {
-  if (!node.busy || node.queued.isEmpty() || node.gossipDue != 0 || sizes.gossipTicks == 0) return;
+  // A node that is not `busy` has no news, and that flag is cheaper to read. An interval of 0 turns gossip off.
+  if (!node.busy || node.queued.isEmpty() || node.gossipDue != NO_TIMER || sizes.gossipTicks == 0) return;
+  // Each node has a fixed random phase, and gossips in the ticks where `now + phase` is a multiple of the interval.
   const phase = phaseWord(c, GOSSIP_PHASE, node) % sizes.gossipTicks;
   const wait = sizes.gossipTicks - ((now + phase) % sizes.gossipTicks);
   node.gossipDue = now + wait;
   node.inTicks.gossipBeat(wait, { due: now + wait });
 }
 
+/** The gossip timer has fired: the node sends its news to a few members. */
 export function onGossipBeat(node: Node, m: GossipBeat): void {
   // Ignore a timer that was discarded or replaced.
   if (node.gossipDue != m.due) return;
-  node.gossipDue = 0;
+  node.gossipDue = NO_TIMER;
   if (!node.isUp) return;
-  const partners = choosePartners(node);
-  for (let i = 0; i < partners; i++) {
-    // A gossip packet holds only updates, so its own size is 0.
+  const partnerCount = choosePartners(node);
+  for (let i = 0; i < partnerCount; i++) {
+    // packQueue writes news to `scratch.packet`, and `attach` copies it into the sent message. The 0 is the size of the
+    // message without news.
     const bytes = packQueue(node, 0, FIRST_GOSSIP_PACKET + i);
     if (scratch.packet.count == 0) return;
     attach(node.send.gossip(scratch.peers[i], {}, { bytes }));
   }
 }
 /**
- * Lists distinct members in `scratch.peers`.
+ * Draws distinct random members to gossip to, and lists them in `scratch.peers`.
  * @returns how many
  */
 function choosePartners(node: Node): u32 {
@@ -71,7 +88,7 @@ function getsGossip(node: Node, peer: Node): bool {
 }
 
 export function onGossip(node: Node, m: Gossip): void {
-  // Most gossip is known already. Then the node's row is not read.
+  // hearPacket applies the packet's updates, and returns whether any of them was new to the node.
   if (hearPacket(node, m.packet)) setGossipTimer(node);
   else countRedundant();
 }
@@ -87,8 +104,9 @@ export function exchangeWithLiveMember(node: Node): void {
   }
 }
 
-/** Calls a random failed member, with the probability failed / alive. */
+/** Begins an exchange with a random failed member, with the probability (failed members) / (live members). */
 export function reconnect(node: Node): void {
+  // Both sums weigh each tracked member by how many members it represents.
   let failed = 0.0;
   let alive = 0.0;
   let chosen = node;
@@ -99,6 +117,7 @@ export function reconnect(node: Node): void {
       chosen = nodeOfTracked(s);
     }
   }
+  // `coin` is uniform between 0 and 1.
   if (coin(c, RECONNECT_COIN, node) * alive >= failed) return;
   // If few members have failed, every attempt may miss them. The last failed tracked node is then the fallback.
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -115,7 +134,10 @@ export function reconnect(node: Node): void {
 export function join(node: Node, peer: Node): void {
   writeStates(node, node.send.exchange(peer, {}, { bytes: stateSize() }));
 }
-/** Answers with the node's own state, then merges. `refusedMiB` is above 0 if exchanges are refused as too large. */
+/**
+ * Answers with the node's own state, then merges the sender's. If the cluster's state exceeds the size limit, every
+ * exchange is refused, and `sizes.refusedMiB` is that limit. Otherwise it is 0.
+ */
 export function onExchange(node: Node, m: Exchange): void {
   if (sizes.refusedMiB == 0) writeStates(node, node.send.exchangeAnswer(m.from, {}, { bytes: stateSize() }));
   onExchangeAnswer(node, m);
@@ -129,14 +151,16 @@ function stateSize(): u32 {
   return wireSize(c, sizes.refusedMiB > 0 ? sizes.refusedMiB * MIB : 1.0 * nodes.length * sizes.memberBytes);
 }
 
-/** Packs the node's beliefs into the message: three members per word, each with its incarnation above 2 status bits. */
+/** Packs the node's beliefs into a message that was just sent, unless the send returned null. */
 function writeStates(node: Node, m: Exchange | null): void {
   if (m == null) return;
   m.states.clear();
   for (let s = 0; s < settings.subjects; s++) {
     const member = node.members[s];
     const status = hasLeft(node, s) ? Status.left : member.status;
-    m.states[Math.floor(s / 3)] |= (status | (member.incarnation << 2)) << ((s % 3) * STATE_BITS);
+    const state = status | (member.incarnation << STATUS_BITS);
+    const shift: u32 = (s % STATES_PER_WORD) * STATE_BITS;
+    m.states[Math.floor(s / STATES_PER_WORD)] |= state << shift;
   }
 }
 /**
@@ -147,13 +171,14 @@ function writeStates(node: Node, m: Exchange | null): void {
 function mergeStates(node: Node, states: States): bool {
   let isNew = false;
   for (let s = 0; s < settings.subjects; s++) {
-    // A word holds three members. After the shift, the status is in the low 2 bits and the incarnation in the next 8.
-    const state = states[Math.floor(s / 3)] >>> ((s % 3) * STATE_BITS);
-    const peerStatus = (state & 3) as Status;
-    // Left becomes dead, alive stays alive, and both suspect and dead become suspect.
+    const shift: u32 = (s % STATES_PER_WORD) * STATE_BITS;
+    const state = states[Math.floor(s / STATES_PER_WORD)] >>> shift;
+    const peerStatus = (state & STATUS_MASK) as Status;
+    const incarnation = (state >>> STATUS_BITS) & INCARNATION_MASK;
+    // A node stores "left" as dead, with the member as its own accuser. Both suspect and dead become suspect.
     const status = peerStatus == Status.left ? Status.dead : peerStatus == Status.alive ? Status.alive : Status.suspect;
-    // The last argument is the accuser. "Left" is stored as dead, with the member as its own accuser.
-    if (applyUpdate(node, s, status, (state >>> 2) & 255, peerStatus == Status.left ? nodeOfTracked(s) : node)) isNew = true;
+    const accuser = peerStatus == Status.left ? nodeOfTracked(s) : node;
+    if (applyUpdate(node, s, status, incarnation, accuser)) isNew = true;
   }
   return isNew;
 }

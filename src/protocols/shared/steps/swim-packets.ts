@@ -2,7 +2,10 @@
  * Piggybacks membership updates ("news") on SWIM datagrams, as many as fit (memberlist's queue.go). The least-sent
  * update goes first, then the longest, then the newest. An update is dequeued after its last transmit. To send, call
  * `pack`, send the message with the returned size, and pass the message to `attach`.
- * A "piece" is one update in a packet, and `s` is the index of the tracked node that it is about.
+ *
+ * To save memory, nodes keep beliefs only about a sample of "tracked" nodes, each of which represents many members.
+ * `s` is an index into that sample. An update is the belief `node.members[s]`, and it is queued while `s` is in
+ * `node.queued`. In a packet, an update is called a "piece".
  */
 import { coin } from "./coin";
 import { ACCUSER_MASK, applyUpdate } from "./swim-news";
@@ -13,8 +16,7 @@ import { Gossip, Member, Message, Node, Packet, Status, c, count, scratch, sizes
 const FIT_STREAM = 0xeb000000;
 
 /**
- * Moves queued updates into `scratch.packet`. A tracked node represents many members, so an update about it uses up
- * the space of one update for each of them. The updates after it get only the space that is left.
+ * Writes queued updates to `scratch.packet`, a temporary buffer. A node that is not `busy` has none.
  * @param ownBytes the message's size without updates
  * @param packetId distinguishes the node's packets within a tick, so that each has its own random numbers
  * @returns the message's size with updates
@@ -25,38 +27,41 @@ export function pack(node: Node, ownBytes: u32, packetId: u32): u32 {
   return ownBytes;
 }
 /**
- * Like `pack`, without the check for an idle node.
+ * Like `pack`, without the check of `busy`. An update about a tracked node uses up the space of one update for each
+ * member that it represents. The updates after it get only the space that is left.
  * @returns the size of the updates alone
  */
 export function packQueue(node: Node, ownBytes: u32, packetId: u32): u32 {
   scratch.packet.count = 0;
   if (node.queued.isEmpty()) return 0;
   const queued = sortQueue(node);
-  let capacity: f64 = sizes.packetBytes - ownBytes;
-  let packed = 0;
+  let freeBytes: f64 = sizes.packetBytes - ownBytes;
+  let packedBytes = 0;
   for (let i = 0; i < queued; i++) {
     const s = scratch.order[i];
     const member = node.members[s];
+    // An "alarm" is a suspect or dead update.
     const bytes = member.status == Status.alive ? sizes.aliveBytes : sizes.alarmBytes;
     const representedBytes = bytes * newsWeight(s);
     // The free space that the update needs to get in for certain. An outage creates news about all its nodes at once,
     // and these updates compete for the packet. Other news comes one by one, so the space of one update is enough.
     const needed: f64 = isHitByOutage(s) ? representedBytes : bytes;
-    // With less space, but enough for one update, it gets in with the probability capacity / needed. `coin` is uniform
+    // With less space, but enough for one update, it gets in with the probability freeBytes / needed. `coin` is uniform
     // between 0 and 1, and has a separate stream for each packet and tracked node.
-    if (needed <= capacity || (capacity >= bytes && coin(c, FIT_STREAM | (packetId << 8) | s, node) * needed < capacity)) {
+    const getsIn = needed <= freeBytes || (freeBytes >= bytes && coin(c, FIT_STREAM | (packetId << 8) | s, node) * needed < freeBytes);
+    if (getsIn) {
       addPiece(s, member.status, member.incarnation, member.accuser);
-      packed += Math.floor(Math.min(representedBytes, capacity));
+      packedBytes += Math.floor(Math.min(representedBytes, freeBytes));
       member.transmits--;
       if (member.transmits == 0) node.queued.delete(s);
     } else count.newsCrowdedOut++;
-    capacity = Math.max(capacity - representedBytes, 0.0);
+    freeBytes = Math.max(freeBytes - representedBytes, 0.0);
   }
-  return packed;
+  return packedBytes;
 }
 
 /**
- * Lists the queued tracked nodes in `scratch.order`, by insertion.
+ * Lists the queued indexes in `scratch.order`, in the order of sending. This is an insertion sort.
  * @returns how many
  */
 function sortQueue(node: Node): u32 {
@@ -71,15 +76,20 @@ function sortQueue(node: Node): u32 {
   }
   return length;
 }
-/** `transmits` counts down, so the least-sent update has the most left. "Alive" is the longer kind of update. */
+/**
+ * Whether one update is sent before another. `transmits` counts down, so the least-sent update has the most left.
+ * "Alive" is the longer kind of update. `since` is the tick at which the belief changed.
+ */
 function goesBefore(one: Member, other: Member): bool {
   if (one.transmits != other.transmits) return one.transmits > other.transmits;
-  const isLonger = one.status == Status.alive;
-  return isLonger != (other.status == Status.alive) ? isLonger : one.since > other.since;
+  const isOneLong = one.status == Status.alive;
+  const isOtherLong = other.status == Status.alive;
+  return isOneLong != isOtherLong ? isOneLong : one.since > other.since;
 }
 
 /**
- * Lifeguard's buddy system: a ping to a suspect carries only the suspicion.
+ * Packs only the node's suspicion of `s`, for a ping to that suspect, which can then refute it at once. This is the
+ * "buddy system" of Lifeguard, an extension of SWIM.
  * @returns bytes, as `pack` does
  */
 export function packSuspicion(node: Node, ownBytes: u32, s: u32): u32 {
@@ -96,15 +106,20 @@ function addPiece(s: u32, status: Status, incarnation: u32, accuser: u32): void 
   scratch.packet.count++;
 }
 
-/** Copies the packed updates into a message that was just sent. Every message kind has `packet` at the same offset. */
+/** Copies the packed updates into a message that was just sent, unless the send returned null. */
 export function attach(m: Message | null): void {
   if (m == null) return;
+  // Every kind of message that carries updates has `packet` at the same offset, so one cast serves them all.
   const packet = (m as Gossip).packet;
   packet.count = scratch.packet.count;
+  // `whole` is all the fields of a piece, read as one word.
   for (let i = 0; i < scratch.packet.count; i++) packet.pieces[i].whole = scratch.packet.pieces[i].whole;
 }
 
-/** @returns whether a piece was new to the node */
+/**
+ * Applies the updates of a received packet.
+ * @returns whether any of them was new to the node
+ */
 export function hearPacket(node: Node, packet: Packet): bool {
   let isNew = false;
   for (let i = 0; i < packet.count; i++) {

@@ -5,8 +5,13 @@
  * - A helper passes the ack on. With Lifeguard it sends a nack when no ack comes.
  * - Without any ack by the deadline the node accuses the target. Bad local health moves the deadline by whole periods.
  *
- * The "asker" is the node that a helper pings for, and is null in a direct probe. A "relay" is the slot in which the
- * helper remembers that request, and `isKept` says whether it had a free one.
+ * Lifeguard is an extension of SWIM. Its "local health" (`probe.health`) is a penalty score, so 0 is healthy.
+ *
+ * Pings, acks and ping requests also carry membership updates: `pack` selects them and returns the message's size,
+ * `attach` copies them into the sent message, and `hearPacket` applies them at the receiver.
+ *
+ * To save memory, nodes keep beliefs only about a sample of "tracked" members, so only those can be accused. A node
+ * that is not `busy` believes that all are alive, and that flag is cheaper to read than its beliefs.
  */
 import { orderedPeersOf, permute } from "../../../../assembly/kernels/permutation";
 import {
@@ -30,10 +35,20 @@ const FIRST_REQUEST_PACKET = 1;
 const ACK_PACKET = 9;
 const RELAYED_ACK_PACKET = 10;
 const RELAYED_PING_PACKET = 11;
-/** A relay keeps these bits of the asker's id. */
+/**
+ * The "asker" is the node that a helper pings for. The helper remembers the request in one of a few slots, a "relay",
+ * which keeps these bits of the asker's id.
+ */
 const ASKER_MASK = 0xffffff;
+/** Both the asker and the sequence number of a free relay. */
+const FREE = 0;
+/** The engine's TIMER_KIND if each node's period always begins at the same offset. */
+const PERIODIC_TIMERS = 0;
 
-/** @param first the member whose turn it is; see firstTargets */
+/**
+ * Starts the node's probe of this period, unless the previous one still has time.
+ * @param first the first candidate for the target, which firstTargets has chosen
+ */
 export function probeNext(node: Node, first: Node): void {
   if (node.isProbing) {
     if (now < node.probe.deadline) return;
@@ -45,17 +60,20 @@ export function probeNext(node: Node, first: Node): void {
 
 function startProbe(node: Node, target: Node): void {
   const probe = node.probe;
-  // 1 to 255, because 0 marks a free relay.
+  // `probe.count` counts the node's candidate targets so far. The sequence number is 1 to 255, so it is never FREE.
   const sequence = (probe.count % 255) + 1;
   count.probes++;
   probe.target = target;
   probe.deadline = now + period * (probe.health + 1);
   probe.sequence = sequence;
+  // The number of nacks to expect is null until helpers are asked.
   probe.nacksDue = null;
   probe.nacks = 0;
   node.isProbing = true;
-  const isSuspect = node.busy && sizes.hasBuddy == 1 && beliefOf(node, target) == Status.suspect;
-  const bytes = isSuspect ? packSuspicion(node, sizes.pingBytes, trackedOfNode(target)!) : pack(node, sizes.pingBytes, PING_PACKET);
+  // Lifeguard's "buddy system": a ping to a suspect tells it of the suspicion.
+  const sendsSuspicion = node.busy && sizes.hasBuddy == 1 && beliefOf(node, target) == Status.suspect;
+  const bytes = sendsSuspicion ? packSuspicion(node, sizes.pingBytes, trackedOfNode(target)!) : pack(node, sizes.pingBytes, PING_PACKET);
+  // A direct ping has no asker. In a helper's ping, `isKept` says whether the helper has a relay for it.
   attach(node.send.ping(target, { asker: null, sequence, isKept: false }, { bytes }));
   if (!timesOutByPhase()) node.inTicks.noAck(sizes.timeout, { sequence });
 }
@@ -72,13 +90,13 @@ export function onPing(node: Node, m: Ping): void {
 export function onAck(node: Node, m: Ack): void {
   hearPacket(node, m.packet);
   const asker = m.asker;
-  if (asker == null) endProbe(node, m.sequence);
+  if (asker == null) acceptAck(node, m.sequence);
   else if (!m.isKept || freeRelay(node, asker, m.sequence)) {
     const bytes = pack(node, sizes.ackBytes, RELAYED_ACK_PACKET);
     attach(node.send.ack(asker, { asker: null, sequence: m.sequence, isKept: false }, { bytes }));
   }
 }
-function endProbe(node: Node, sequence: u32): void {
+function acceptAck(node: Node, sequence: u32): void {
   const probe = node.probe;
   if (sequence != probe.sequence || !node.isProbing || now > probe.deadline) return;
   node.isProbing = false;
@@ -102,24 +120,28 @@ function failProbe(node: Node): void {
 
 // --- After the timeout
 
-/** Whether each ping times out at a fixed offset in its sender's period. If so, `eachTick` replaces the timer. */
+/**
+ * Whether each ping times out at a fixed offset in its sender's period. If so, a ping needs no `noAck` timer, because
+ * `eachTick` in swim-run.ts calls probeIndirectly at that offset.
+ */
 export function timesOutByPhase(): bool {
-  return getU32(c, TIMER_KIND) == 0 && sizes.timeout < period;
+  return getU32(c, TIMER_KIND) == PERIODIC_TIMERS && sizes.timeout < period;
 }
 export function onNoAck(node: Node, m: NoAck): void {
   if (node.isProbing && node.probe.sequence == m.sequence) probeIndirectly(node);
 }
 
-/** Asks helpers to ping the target, once per probe: `nacksDue`, the number of nacks to expect, is null until then. */
+/** Asks helpers to ping the target, at most once per probe. */
 export function probeIndirectly(node: Node): void {
   const probe = node.probe;
-  if (probe.nacksDue != null) return;
-  const helpers = chooseHelpers(node, probe.target);
-  for (let i = 0; i < helpers; i++) {
+  const hasAskedHelpers = probe.nacksDue != null;
+  if (hasAskedHelpers) return;
+  const helperCount = chooseHelpers(node, probe.target);
+  for (let i = 0; i < helperCount; i++) {
     const bytes = pack(node, sizes.requestBytes, FIRST_REQUEST_PACKET + i);
     attach(node.send.pingRequest(scratch.peers[i], { target: probe.target, sequence: probe.sequence }, { bytes }));
   }
-  probe.nacksDue = sizes.hasNacks == 1 ? helpers : 0;
+  probe.nacksDue = sizes.hasNacks == 1 ? helperCount : 0;
   if (sizes.hasTcpPings == 1) node.send.tcpPing(probe.target, { sequence: probe.sequence }, { bytes: sizes.pingBytes });
 }
 /**
@@ -141,7 +163,7 @@ export function onTcpPing(node: Node, m: TcpPing): void {
   node.send.tcpAck(m.from, { sequence: m.sequence }, { bytes: sizes.ackBytes });
 }
 export function onTcpAck(node: Node, m: TcpAck): void {
-  endProbe(node, m.sequence);
+  acceptAck(node, m.sequence);
 }
 export function onNack(node: Node, m: Nack): void {
   if (m.sequence == node.probe.sequence) node.probe.nacks++;
@@ -155,8 +177,7 @@ export function onNack(node: Node, m: Nack): void {
  */
 export function onPingRequest(node: Node, m: PingRequest): void {
   hearPacket(node, m.packet);
-  // Asker 0 and sequence 0 find a free relay.
-  const relay = findRelay(node, 0, 0);
+  const relay = findRelay(node, FREE, FREE);
   if (relay != null) {
     node.busy = true;
     relay.asker = m.from & ASKER_MASK;
@@ -166,16 +187,16 @@ export function onPingRequest(node: Node, m: PingRequest): void {
   const bytes = pack(node, sizes.pingBytes, RELAYED_PING_PACKET);
   attach(node.send.ping(m.target, { asker: m.from, sequence: m.sequence, isKept: relay != null }, { bytes }));
 }
+/** The helper's wait for the target's ack has timed out. If no ack has freed the relay, it may send a nack. */
 export function onRelayEnds(node: Node, m: RelayEnds): void {
   if (freeRelay(node, m.asker, m.sequence) && sizes.hasNacks == 1) node.send.nack(m.asker, { sequence: m.sequence });
 }
-/** @returns false when the relay is over already */
+/** @returns false if an ack or the timeout has already freed the relay */
 function freeRelay(node: Node, asker: Node, sequence: u32): bool {
   const relay = findRelay(node, asker & ASKER_MASK, sequence);
   if (relay != null) relay.clear();
   return relay != null;
 }
-/** Finds the relay of a probe. A free relay has asker and sequence 0. */
 function findRelay(node: Node, asker: u32, sequence: u32): Relay | null {
   for (const relay of node.relays) if (relay.asker == asker && relay.sequence == sequence) return relay;
   return null;
@@ -192,18 +213,25 @@ function nextTarget(node: Node, first: Node): Node | null {
   }
   return null;
 }
-/** Round-robin: all others in a random order, which changes after each pass. */
+/**
+ * A candidate target. In round-robin mode, a node passes through all others in a random order, which changes after each
+ * pass. Otherwise it draws a random member.
+ */
 function targetOf(node: Node, attempt: u32): Node {
   if (sizes.isRoundRobin == 0) return drawnMember(c, TARGETS, node, attempt) as Node;
   const others = nodes.length - 1;
   const pass = Math.floor(node.probe.count / others);
+  const placeInPass: u32 = node.probe.count - pass * others;
+  // The generator yields two random words, which select this pass's permutation. threefrySecond returns the second.
   const key = threefry(getU32(c, SEED), ORDER, pass, node);
-  const rank = permute(node.probe.count - pass * others, others, key, threefrySecond());
+  const rank = permute(placeInPass, others, key, threefrySecond());
+  // `rank` counts only the other nodes, so skip the node's own id.
   return (rank >= node ? rank + 1 : rank) as Node;
 }
 /**
- * Writes each node's first probe target to `scratch.targets`. In round-robin mode, the list first holds the nodes'
- * probe counts (hence the cast), and the kernel `orderedPeersOf` replaces each with the member whose turn it is.
+ * For a batch of nodes whose period begins, writes each one's first candidate target to `scratch.targets`.
+ * In round-robin mode, `orderedPeersOf` does the work of targetOf for the whole batch, in place: it takes each node's
+ * `probe.count` from the list (hence the cast), and overwrites it with the target.
  */
 export function firstTargets(batch: TurnBatch): void {
   const length = batch.length;
