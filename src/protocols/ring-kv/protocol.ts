@@ -1,6 +1,9 @@
 /**
- * A hash ring in a gossiped key-value store; its steps are in steps.ts. Each node runs one instance. Nodes keep entries
- * only for the tracked instances (`subjects`), which represent all others.
+ * Declares the model of a hash ring in a gossiped key-value store; its steps are in steps.ts. Each node runs one
+ * instance of a service. The ring has an entry for each instance, with its tokens (its positions on the ring) and its
+ * latest heartbeat. Every node keeps a copy of the ring, and considers an instance unhealthy if its heartbeat is old.
+ *
+ * To save memory, nodes keep entries only for a sample of `subjects` tracked instances, which represent all others.
  */
 import { defineProtocol } from "../define.js";
 import type { Measures, ParameterSpec } from "../protocol.js";
@@ -19,8 +22,8 @@ import { trackedForOverload, unsureUnderOverload } from "./overload.js";
 import { systems } from "./systems.js";
 import { ALARM_IS_RAISED, LIVE_ARE_UP, noDeadIsTrusted } from "../shared/laws.js";
 
-/** The shortest partition that can make members forget each other. */
-const APART_MS = 60_000;
+/** The shortest partition after which the nodes of its two sides can have forgotten each other. */
+const FORGETTING_PARTITION_MS = 60_000;
 /** Wire sizes of a ring entry without its tokens, and of each token. */
 const ENTRY_BYTES = 100;
 const TOKEN_BYTES = 5;
@@ -30,10 +33,22 @@ const SPREAD_MS = 60_000;
 const HEARTBEATS_MAX = 65_000;
 const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 /** Counters that accumulate over the trial. */
-const TALLIES = ["offered", "dropped", "leftOut"] as const;
-/** Sums over all nodes that are recomputed in each step; see steps/measure.ts. */
-const GAUGES = ["ages", "known", "ghosts", "backlog", "oldest", "watchers"] as const;
+const TALLIES = [
+  "offered", // entries that arrived at a receive queue
+  "dropped", // those of them that found it full
+  "leftOut", // entries that did not fit into a packet
+] as const;
+/** Sums over the live nodes, which steps/measure.ts recomputes in each step. */
+const GAUGES = [
+  "ages", // the ages of the heartbeats that they know, in ticks
+  "known", // the number of heartbeats in `ages`
+  "ghosts", // entries that still show an instance which has left
+  "backlog", // entries that wait in receive queues
+  "oldest", // the age of each node's oldest heartbeat, for a sample of nodes
+  "watchers", // the number of nodes in that sample
+] as const;
 
+// `whole` declares an integer parameter from its description, [default, minimum, maximum] and unit.
 const parameters = {
   subjects,
   fanout: { ...fanout, description: "nodes to gossip to per interval", default: 3 },
@@ -98,6 +113,21 @@ function strideOf(count: number): number {
   return stride;
 }
 
+/**
+ * An instance that stops is unhealthy after one timeout, and one that was cut off returns within one rejoin interval. A
+ * trial lasts for the longer of the two, plus the time for the next heartbeat to reach all nodes.
+ * @returns the default length of a trial, in gossip intervals
+ */
+function trialLength(given: Readonly<Record<keyof typeof parameters, number>>): number {
+  const waitMs = Math.max(given.heartbeatTimeout, given.rejoinInterval);
+  const recoveryMs = Math.max(SPREAD_MS, given.heartbeatInterval + SPREAD_MS / 2);
+  return (waitMs + recoveryMs) / given.gossipInterval;
+}
+
+/**
+ * How reports present the model's own measures. `from` names the raw value in the summary of a trial. `unfinished`
+ * names a share of unfinished work: if that is high, the time is only a lower bound.
+ */
 const named: Measures["named"] = {
   agreement: AGREEMENT,
   overdueShare: OVERDUE,
@@ -127,13 +157,17 @@ const named: Measures["named"] = {
 
 const counters = new Counters({
   names: [...TALLIES, ...GAUGES, "firstBeats", "firstKnown"],
-  // For the first tracked instance: the newest heartbeat that any node has, and the newest that all have.
+  // "first" is tracked instance 0, whose heartbeats serve to time how fast a change spreads.
+  // The number of its newest heartbeat that any node has:
   maxima: ["firstBeats"],
+  // The number of its newest heartbeat that all nodes have:
   minima: ["firstKnown"],
 });
 
+/** A failure detector's standard measures, plus the values that `derive` computes from the counters in each step. */
 const measures = detectorMeasures({
   named,
+  // The index of `subjects` in `parameters`.
   subjectsAt: 0,
   cells: counters.cells,
   derive(cells) {
@@ -158,6 +192,7 @@ export default defineProtocol({
   title: "Ring in a gossiped key-value store",
   summary:
     "instances rewrite their entries at each heartbeat; a node that receives a newer entry passes it on",
+  // The headline measures of a report, for each kind of scenario. `calm` is one without faults.
   answer: {
     ...DETECTOR_ANSWERS,
     calm: ["agreement", "bytesPerNodeSecond", "heartbeatAge", "falseAlarmsPerNodeHour"],
@@ -168,14 +203,12 @@ export default defineProtocol({
   parameters,
   clocks: ["event"],
   overTcp: true,
-  // tcp_transport.go dials for each packet, and gives it up after packet-dial-timeout: 5 s, or 2 s in some releases.
+  // dskit's tcp_transport.go opens a connection for each packet, and gives up after packet-dial-timeout. That is 5 s,
+  // or 2 s in some releases.
   breakAfterMs: 5000,
   endless: true,
-  // An instance that stops is unhealthy after one timeout. One that returns is healthy with its next heartbeat.
-  length: ({ heartbeatTimeout, heartbeatInterval, gossipInterval, rejoinInterval }) =>
-    (Math.max(heartbeatTimeout, rejoinInterval) +
-      Math.max(SPREAD_MS, heartbeatInterval + SPREAD_MS / 2)) /
-    gossipInterval,
+  length: trialLength,
+  // The length of a trial without faults, in nodes times rounds: half that of other failure detectors.
   timing: { calmNodeRounds: CALM_NODE_ROUNDS / 2 },
   systems,
   defaultsAt: (nodes, given) => trackedForOverload(nodes, given, entryBytes(given)),
@@ -185,6 +218,7 @@ export default defineProtocol({
       ? `a trial is limited to ${HEARTBEATS_MAX} heartbeats: use --max-rounds ${most} or less`
       : undefined;
   },
+  // A trial goes on after a round without messages.
   rests: () => true,
   periodMs: ({ gossipInterval }) => gossipInterval,
   fields: ({ parameters: given, shards }) => [
@@ -194,6 +228,7 @@ export default defineProtocol({
   model: {
     sizes: {
       transmits: retransmitLimit,
+      // Shuffles the evenly spaced heartbeat times among the tracked instances.
       phaseStride: ({ parameters: given }) => strideOf(given.subjects),
       entryBytes: ({ parameters: given }) => entryBytes(given),
       exchangeMs: ({ nodes, parameters: given }) => given.pushPullInterval * pushPullScale(nodes),
@@ -201,37 +236,49 @@ export default defineProtocol({
         rejoinInterval === 0 ? 0 : Math.max(1, Math.floor(rejoinInterval / gossipInterval)),
     },
     types: {
-      // beats is the number of the newest heartbeat; 0 = the instance is unknown.
+      // What a node knows of one tracked instance. In a type, ":1" is a width in bits.
       Entry: {
+        // The number of the newest known heartbeat; 0 = the instance is unknown.
         beats: "u16",
+        // How many more times the node will send this entry.
         transmits: "u8",
         hasLeft: "bool:1",
         isUnhealthy: "bool:1",
-        // Overlays the two booleans, so that both can be tested at once.
+        // This byte lies at bit 24 of word 0, on top of the two booleans, so that both can be tested at once.
         flags: "u8 @0.24",
       },
       Beats: "u16[subjects]",
-      // A partition as a node sees it: its range of node ids, and how many turns it has lasted.
+      // A partition as a node sees it: the range of node ids that is cut off, how many turns that has lasted, and
+      // whether the node has forgotten the other side.
       Split: { first: "u32", end: "u32", turns: "u32:31", isForgotten: "bool:1" },
     },
     node: {
       rows: {
-        // Messages in the queue, and the tick at which they were counted.
+        // The length of the receive queue, and the tick at which they were counted.
         waiting: "f32 scratch",
         countedAt: "u32",
         // The share of the recent entries that the queue dropped.
         dropping: "f32 scratch",
+        // How many of `splits` are in use.
         splitCount: "u32",
       },
       entries: "Entry[subjects]",
       splits: "Split[8]",
     },
     tallies: { tallies: f64s(TALLIES) },
-    // For measuring: the instances left out of heartbeat ages, and how many nodes lack an entry for each.
-    scratch: { ageless: "bits[64]", unknowing: "u32[subjects]", beats: "Beats" },
-    // A heartbeat is 0 where the message has no entry.
+    scratch: {
+      // The tracked instances that are down or have left. The measures of heartbeat age omit them.
+      ageless: "bits[64]",
+      // For each tracked instance, how many nodes have no heartbeat of it.
+      unknowing: "u32[subjects]",
+      // The content of the packet that is being built.
+      beats: "Beats",
+    },
     messages: {
+      // `beats[s]` is the heartbeat number of tracked instance s, or 0 if the message omits it. Only the last tracked
+      // instance, the "leaver", can leave the ring, so one flag suffices to say that it has.
       entries: { leaverHasLeft: "bool", beats: "Beats" },
+      // The two halves of a full ring sync have the same members as `entries`.
       exchange: "entries",
       exchangeAnswer: "entries",
     },
@@ -239,7 +286,7 @@ export default defineProtocol({
   },
   measures: {
     ...measures,
-    // The digest leaves out the last two counters: `firstBeats` and `firstKnown`.
+    // The digest (the hash of a trial's results) leaves out the last two counters: `firstBeats` and `firstKnown`.
     undigested: 2,
     unsure: (measured, run) =>
       unsureUnderOverload(
@@ -266,15 +313,17 @@ export default defineProtocol({
     },
   },
   outsideDomain: ({ cutMs = 0, parameters: given }) =>
-    cutMs > APART_MS && given.rejoinInterval === 0
+    cutMs > FORGETTING_PARTITION_MS && given.rejoinInterval === 0
       ? "the sides of a long partition forget each other, and stay apart without rejoin_interval (--set rejoinInterval=60s); the time until they forget is an estimate"
       : undefined,
   wireBytes: () => ({ rumor: DATAGRAM_BYTES, control: DATAGRAM_BYTES }),
   messages: { 1: "heartbeats", 2: "exchange", 3: "answer to an exchange" },
-  // Without rejoinInterval, the sides of a long partition stay apart.
+  // What must hold some time after the last fault. Live nodes need to see each other as up only with a rejoinInterval,
+  // because without one the sides of a long partition stay apart.
   eventually: ({ rejoinInterval }) => ({
     ...(rejoinInterval > 0 && LIVE_ARE_UP),
     ...noDeadIsTrusted((member, node, s) => {
+      // The node trusts tracked instance s if it knows a heartbeat, and has marked it neither unhealthy nor left.
       const entry = (name: string): number => member(node, "entries", s, name);
       return entry("beats") > 0 && entry("isUnhealthy") + entry("hasLeft") === 0;
     }),

@@ -4,8 +4,14 @@
  * - A node that receives a newer entry passes it on in its next packets. Periodically it exchanges the whole ring.
  * - Received entries wait in a queue, which drops them when it is full.
  * - An instance whose heartbeat is older than the timeout is unhealthy.
- * Only `settings.subjects` instances are tracked, with the index `s`. Each represents `weight()` instances on average:
- * its entry takes the bytes and the work of all of them. `entry.beats` is the number of its newest known heartbeat.
+ *
+ * Each node runs one instance, but only a sample of `settings.subjects` instances is tracked. Each of these represents
+ * `weight()` instances on average: its entry takes the bytes and the work of all of them.
+ *
+ * `node.entries[s]` is what a node knows of tracked instance `s`. Its `beats` is the number of the newest known
+ * heartbeat, or 0 if the instance is unknown. Its `transmits` says how many more times the node will send it.
+ *
+ * Only one instance ever leaves: `leaver()`, at the time `settings.leaveAt`. An entry with `hasLeft` is a tombstone.
  */
 import { REDUNDANT, acquit, convict, countArrived, hasTurn, trackedIndex, trackedWeight } from "../../../assembly/internal";
 import { coin } from "../shared/steps/coin";
@@ -16,15 +22,20 @@ import { enqueue } from "./steps/queue";
 import { measureRing } from "./steps/measure";
 import { hasForgotten, memberToRejoin, rediscover, watchPartitions } from "./steps/partitions";
 
-/** Random streams: whether an entry fits into a packet, and whether it fits into the queue. */
-const PACKET_PLACE = 0xfc100000;
-const QUEUE_PLACE = 0xfc100001;
+/**
+ * Random streams: whether an entry fits into a packet, and whether it fits into the queue. `coin` draws a number from 0
+ * to 1 that is fixed by the stream, the node and the tick. So each entry and packet adds its index to the stream's id.
+ */
+const PACKET_STREAM = 0xfc100000;
+const QUEUE_STREAM = 0xfc100001;
 
 /** One gossip interval. */
 export function onTurn(node: Node): void {
   const ownIndex = trackedIndex(c, settings.subjects, node);
-  if (ownIndex < settings.subjects) heartbeat(node, ownIndex);
-  let pendingCount = expireEntries(node, ownIndex);
+  const isTracked = ownIndex < settings.subjects;
+  if (isTracked) heartbeat(node, ownIndex);
+  let pendingCount = expireAndCountPending(node, ownIndex);
+  // In a long partition a node forgets the other side. It then contacts that side only in periodic attempts to rejoin.
   watchPartitions(node);
   const forgotten = memberToRejoin(node);
   if (forgotten != null) exchange(node, forgotten);
@@ -32,11 +43,11 @@ export function onTurn(node: Node): void {
   if (pendingCount == 0 && !isExchangeDue) return;
   const peers = node.choosePeers();
   if (isExchangeDue && peers.length > 0 && !hasForgotten(node, peers[0])) exchange(node, peers[0]);
-  // memberlist's queue.go, GetBroadcasts: the packet to each peer is one transmit.
+  // The packet to each peer uses up one transmit, as in GetBroadcasts of memberlist's queue.go.
   for (let i = 0; i < peers.length && pendingCount > 0; i++) {
     if (hasForgotten(node, peers[i])) continue;
     sendEntries(node, peers[i], i, pendingCount);
-    pendingCount = countTransmit(node);
+    pendingCount = useTransmit(node);
   }
 }
 
@@ -47,6 +58,7 @@ function heartbeat(node: Node, ownIndex: u32): void {
     if (entry.beats != 0 && !entry.hasLeft) rewrite(entry, entry.beats, true);
   } else if (beatsByNow(ownIndex) > entry.beats) rewrite(entry, beatsByNow(ownIndex), false);
 }
+/** Gives an entry new content, and schedules it to be gossiped. */
 function rewrite(entry: Entry, beats: u32, hasLeft: bool): void {
   entry.beats = beats;
   entry.transmits = sizes.transmits;
@@ -55,18 +67,24 @@ function rewrite(entry: Entry, beats: u32, hasLeft: bool): void {
 }
 
 /**
- * Removes expired tombstones, and finds instances that have been silent for too long.
- * @returns the number of entries with transmits left
+ * Removes expired tombstones, and marks the instances that have been silent for too long as unhealthy.
+ * @returns the number of pending entries: those with transmits left
  */
-function expireEntries(node: Node, ownIndex: u32): u32 {
+function expireAndCountPending(node: Node, ownIndex: u32): u32 {
   const timeout = ticksOf(settings.heartbeatTimeout);
   const isTombstoneOver = now > ticksOf(settings.leaveAt + settings.tombstone);
-  // A shortcut: heartbeats from the number `oldestSafeBeat` on cannot have timed out, whatever their phase.
-  // Heartbeat n is sent no earlier than n - 2 intervals after the start. There are three cases:
-  // - After the first timeout, n - 2 must exceed the intervals until `now - timeout`: round these down, and add 1 + 2.
-  // - Shortly before that, only heartbeat 1 can be too old, as it lies up to one interval before the start: 2.
-  // - Earlier still, all heartbeats are safe: 1.
-  const oldestSafeBeat = now > timeout ? Math.floor((now - timeout) / beatTicks()) + 3 : now + beatTicks() > timeout ? 2 : 1;
+  // A heartbeat has timed out if it was sent before the cutoff, `now - timeout`. Its exact tick is costly to compute,
+  // so first find a heartbeat number that is recent enough for every instance. Each instance sends one heartbeat
+  // somewhere in each interval of beatTicks():
+  //
+  //     heartbeat number       |  1  |  2  |  3  |  4  |
+  //     time, in intervals    -1     0     1     2     3
+  //
+  // The first safe number is that of the interval after the cutoff's. For a cutoff at 1.5, it is floor(1.5) + 3 = 4.
+  // For a cutoff between -1 and 0 it is 2, and for an earlier one it is 1.
+  const oldestSafeBeat = now > timeout
+    ? Math.floor((now - timeout) / beatTicks()) + 3
+    : now + beatTicks() > timeout ? 2 : 1;
   const entries = node.entries;
   const subjects = settings.subjects;
   let pendingCount = 0;
@@ -78,19 +96,23 @@ function expireEntries(node: Node, ownIndex: u32): u32 {
     if (entry.beats >= oldestSafeBeat || entry.beats == 0 || s == ownIndex || entry.hasLeft || entry.isUnhealthy) continue;
     if (now - beatTick(s, entry.beats) <= timeout) continue;
     entry.isUnhealthy = true;
+    // Tell the engine's failure detector measures that this node now believes the instance to be down.
     convict(c, subjects, node, s);
   }
   return pendingCount;
 }
 
 /**
- * Sends the entries with transmits left, as many as fit into a packet.
+ * Sends the pending entries in one packet. If they do not all fit, each is included at random.
  * @param packetIndex the index of the packet in this turn
  */
 function sendEntries(node: Node, peer: Node, packetIndex: u32, pendingCount: u32): void {
   const meanWeight = weight();
-  // Heartbeats are not simultaneous, so an entry competes with all entries that the other tracked instances represent.
-  const fitProbability = settings.packetBytes / sizes.entryBytes / (1.0 + (pendingCount - 1) * meanWeight);
+  const entriesPerPacket = settings.packetBytes / sizes.entryBytes;
+  // The instances that one tracked entry represents would beat at different times, and not compete with each other. So
+  // the candidates for the packet are this one entry, and all that the other pending entries represent.
+  const candidates = 1.0 + (pendingCount - 1) * meanWeight;
+  const fitProbability = entriesPerPacket / candidates;
   const entries = node.entries;
   const subjects = settings.subjects;
   const beats = scratch.beats;
@@ -98,7 +120,7 @@ function sendEntries(node: Node, peer: Node, packetIndex: u32, pendingCount: u32
   for (let s = 0; s < subjects; s++) {
     beats[s] = 0;
     if (entries[s].transmits == 0) continue;
-    if (fitProbability < 1.0 && coin(c, PACKET_PLACE | (packetIndex << 8) | (s << 1), node) >= fitProbability) {
+    if (fitProbability < 1.0 && coin(c, PACKET_STREAM | (packetIndex << 8) | (s << 1), node) >= fitProbability) {
       count.leftOut += instancesOf(s, meanWeight);
     } else {
       beats[s] = entries[s].beats;
@@ -110,7 +132,7 @@ function sendEntries(node: Node, peer: Node, packetIndex: u32, pendingCount: u32
   node.send.entries(peer, { leaverHasLeft: entries[leaver()].hasLeft, beats }, { bytes });
 }
 /** Uses up one transmit of every entry, and returns the number of entries that have transmits left. */
-function countTransmit(node: Node): u32 {
+function useTransmit(node: Node): u32 {
   let pendingCount = 0;
   for (const entry of node.entries) {
     if (entry.transmits == 0) continue;
@@ -120,38 +142,45 @@ function countTransmit(node: Node): u32 {
   return pendingCount;
 }
 
+/** A gossip packet arrives. Its entries must get through the receive queue before they are merged. */
 export function onEntries(node: Node, m: Entries): void {
   const meanWeight = weight();
   const subjects = settings.subjects;
-  let tracked = 0;
-  let arriving = 0.0;
+  let trackedEntries = 0;
+  let representedEntries = 0.0;
   for (let s = 0; s < subjects; s++) {
     if (m.beats[s] == 0) continue;
-    tracked++;
-    arriving += instancesOf(s, meanWeight);
+    trackedEntries++;
+    representedEntries += instancesOf(s, meanWeight);
   }
-  if (!merge(node, m, enqueue(node, tracked, arriving))) countArrived(c, REDUNDANT);
+  const survivalProbability = enqueue(node, trackedEntries, representedEntries);
+  const hadNews = merge(node, m, survivalProbability);
+  if (!hadNews) countArrived(c, REDUNDANT);
 }
-/** The number of instances that tracked instance `s` represents. An instance that fails alone represents only itself. */
+/**
+ * The number of instances that tracked instance `s` represents. It can differ from the mean: for example, an instance
+ * that is tracked because it alone will fail represents only itself.
+ */
 function instancesOf(s: u32, meanWeight: f64): f64 {
   return meanWeight * trackedWeight(c, s);
 }
 
+/** Starts an exchange: the node sends its whole ring, and the peer answers with its own. Both bypass the queue. */
 function exchange(node: Node, peer: Node): void {
-  writeRing(node, node.send.exchange(peer, { leaverHasLeft: node.entries[leaver()].hasLeft }, { bytes: ringSize() }));
+  writeRing(node, node.send.exchange(peer, { leaverHasLeft: node.entries[leaver()].hasLeft }, { bytes: ringBytes() }));
 }
 export function onExchange(node: Node, m: Entries): void {
   merge(node, m, 1.0);
-  writeRing(node, m.reply.exchangeAnswer({ leaverHasLeft: node.entries[leaver()].hasLeft }, { bytes: ringSize() }));
+  writeRing(node, m.reply.exchangeAnswer({ leaverHasLeft: node.entries[leaver()].hasLeft }, { bytes: ringBytes() }));
 }
 export function onExchangeAnswer(node: Node, m: Entries): void {
   merge(node, m, 1.0);
 }
-/** Fills an outgoing message with the node's whole ring. */
+/** Writes the node's whole ring into the message that a send has just returned. A send that fails returns null. */
 function writeRing(node: Node, m: Entries | null): void {
   if (m != null) for (let s = 0; s < settings.subjects; s++) m.beats[s] = node.entries[s].beats;
 }
-function ringSize(): u32 {
+function ringBytes(): u32 {
   return wireSize(c, 1.0 * nodes.length * sizes.entryBytes);
 }
 
@@ -161,26 +190,28 @@ function ringSize(): u32 {
  * @returns whether any entry was newer
  */
 function merge(node: Node, m: Entries, survivalProbability: f64): bool {
+  // A message from a forgotten side of a partition makes that side known again.
   rediscover(node, m.from);
   const entries = node.entries;
   const subjects = settings.subjects;
   const ownIndex = trackedIndex(c, subjects, node);
-  let isNew = false;
+  let hasNewerEntry = false;
   for (let s = 0; s < subjects; s++) {
     const beats = m.beats[s];
     if (beats == 0) continue;
-    if (survivalProbability < 1.0 && coin(c, QUEUE_PLACE | (s << 1), node) >= survivalProbability) continue;
+    if (survivalProbability < 1.0 && coin(c, QUEUE_STREAM | (s << 1), node) >= survivalProbability) continue;
     const entry = entries[s];
     const hasLeft = m.leaverHasLeft && s == leaver();
     // Take only a newer heartbeat or a new tombstone, and never for the node's own entry.
     if (s == ownIndex || !(beats > entry.beats || (hasLeft && !entry.hasLeft))) continue;
     // A node that has removed a tombstone does not take it again.
     if (hasLeft && entry.beats == 0) continue;
-    isNew = true;
+    hasNewerEntry = true;
+    // Tell the measures that this node no longer believes the instance to be down.
     if (entry.isUnhealthy) acquit(c, subjects, s);
     rewrite(entry, beats, hasLeft);
   }
-  return isNew;
+  return hasNewerEntry;
 }
 
 // --- Engine hooks and measures

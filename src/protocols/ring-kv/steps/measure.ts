@@ -1,6 +1,11 @@
 /**
- * Measures of a ring: who is considered unhealthy, the age of heartbeats, queues, and "ghosts" (instances that have
- * left but are still known). `s` indexes the tracked instances; `entry.beats` is the newest known heartbeat's number.
+ * Measures a gossiped hash ring at each step. Each node runs one instance, and knows the heartbeats of a sample of
+ * `settings.subjects` tracked instances. `node.entries[s].beats` is the number of the newest heartbeat that the node
+ * has from tracked instance `s`, or 0 for none. Each shard adds the results of its live nodes to these `cells`:
+ * - `ages` and `known`: the sum of the ages of their heartbeats in ticks, and the number of these heartbeats;
+ * - `oldest` and `watchers`: the sum of the age of each node's oldest heartbeat, and the number of nodes in that sum;
+ * - `backlog`: the entries that wait in receive queues;
+ * - `ghosts`: the nodes that still list the one instance that has left the ring, `leaver()`.
  */
 import { countBeliever, forgetBelievers, isGone, measureBeliefs, trackedNode } from "../../../../assembly/internal";
 import { Entry, Node, addTallies, c, cells, now, scratch, settings, shard } from "../model";
@@ -11,9 +16,11 @@ import { beatTick, beatTicks, leaver, leaverHasLeft } from "./times";
 const WATCHERS = 8;
 
 export function measureRing(): void {
+  // A "believer" is a node that considers an instance unhealthy. scanEntries counts them anew for measureBeliefs.
   forgetBelievers(c, settings.subjects);
-  // `unknowing[s]` counts the nodes that lack a heartbeat of instance s. The ages omit the instances in `ageless`.
+  // scanEntries also counts in `unknowing[s]` the nodes that lack a heartbeat of instance s.
   scratch.unknowing.clear();
+  // The ages omit the "ageless" instances, which are down or have left, and so send no heartbeats.
   scratch.ageless.clear();
   for (let s = 0; s < settings.subjects; s++) if (!hasAge(s)) scratch.ageless.add(s);
   let live = 0;
@@ -24,23 +31,28 @@ export function measureRing(): void {
     for (const s of scratch.ageless) nodeBeatSum -= beatsOf(node.entries[s]);
     shardBeatSum += nodeBeatSum;
     live++;
-    // For tracked instance 0: the newest heartbeat that any node has, and the newest that all have.
+    // The heartbeats of tracked instance 0 show how fast a change spreads. This is the newest that any node has.
     cells.firstBeats = Math.max(cells.firstBeats, node.entries[0].beats);
+    // This is the newest that all nodes have.
     cells.firstKnown = Math.min(cells.firstKnown, node.entries[0].beats);
     if (live <= WATCHERS) measureOldest(node);
     if (node.waiting != 0) cells.backlog += Math.min(waitingNow(node), 1.0 * settings.queue);
   }
   if (leaverHasLeft()) cells.ghosts += live - scratch.unknowing[leaver()];
-  // The age of heartbeat n is (time since heartbeat 0) - n * interval. Sum the two terms separately over all entries.
+  // Heartbeats are beatTicks() apart, so the age of heartbeat n of instance s is
+  //     (now - beatTick(s, 0)) - n * beatTicks().
+  // Summed over all entries, the second term is `shardBeatSum * beatTicks()`. The loop adds the first term, which is
+  // the same for all nodes that have a heartbeat of s. This saves computing an age for each entry.
   let ages = -shardBeatSum * beatTicks();
   for (let s = 0; s < settings.subjects; s++) {
     if (scratch.ageless.has(s)) continue;
-    const knowing = live - scratch.unknowing[s];
-    cells.known += knowing;
-    ages += knowing * (now - beatTick(s, 0));
+    const nodesWithHeartbeat = live - scratch.unknowing[s];
+    cells.known += nodesWithHeartbeat;
+    ages += nodesWithHeartbeat * (now - beatTick(s, 0));
   }
   cells.ages += ages;
   measureBeliefs(c, settings.subjects);
+  // Report the model's running counters in the cells of the same names.
   addTallies();
 }
 
@@ -54,34 +66,37 @@ function scanEntries(node: Node): u32 {
   const subjects = settings.subjects;
   let beatSum = 0;
   let unusual = 0;
-  // First pass, without branches: sum all entries, and make `unusual` non-zero if any is unhealthy, has left (both are
-  // in `flags`), or is unknown. `entry.beats - 1` has high bits only if `entry.beats` is 0, which means unknown.
+  // First pass, without branches: sum all entries, and make `unusual` non-zero if any is unknown, is unhealthy or has
+  // left. `entry.flags` holds the bits of both `isUnhealthy` and `hasLeft`.
   for (const entry of entries) {
     beatSum += entry.beats;
-    unusual |= entry.flags | ((entry.beats - 1) >>> 16);
+    // `beats` has 16 bits, so subtracting 1 sets higher bits only if it is 0.
+    const nonZeroIfUnknown = (entry.beats - 1) >>> 16;
+    unusual |= entry.flags | nonZeroIfUnknown;
   }
   // Second pass, only for the rare node with an unusual entry.
   for (let s = 0; s < subjects && unusual != 0; s++) {
     if (entries[s].isUnhealthy) countBeliever(c, subjects, s);
     if (beatsOf(entries[s]) != 0) continue;
-    // The instance is unknown or has left. A tombstone keeps its last heartbeat number, so take that out of the sum.
+    // The instance is unknown or has left. In the second case the entry keeps its last number, which must not count.
     beatSum -= entries[s].beats;
     scratch.unknowing[s]++;
   }
   return beatSum;
 }
 
+/** Adds the age of the node's oldest heartbeat to `cells.oldest`. */
 function measureOldest(node: Node): void {
-  let oldest: f64 = now;
+  let oldestTick: f64 = now;
   for (let s = 0; s < settings.subjects; s++) {
     const beats = beatsOf(node.entries[s]);
-    if (beats != 0 && !scratch.ageless.has(s)) oldest = Math.min(oldest, beatTick(s, beats));
+    if (beats != 0 && !scratch.ageless.has(s)) oldestTick = Math.min(oldestTick, beatTick(s, beats));
   }
-  cells.oldest += now - oldest;
+  cells.oldest += now - oldestTick;
   cells.watchers++;
 }
 
-/** 0 for an instance that is unknown or has left. */
+/** The number of an entry's heartbeat, or 0 if its instance is unknown or has left. */
 function beatsOf(entry: Entry): u32 {
   return entry.hasLeft ? 0 : entry.beats;
 }
