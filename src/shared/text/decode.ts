@@ -33,11 +33,18 @@ export function lineText(bytes: Buffer): string {
  */
 function decodeByLine(bytes: Buffer): string {
   if (isUtf8(bytes)) return bytes.toString("utf8");
-  const middle = bytes.length >> 1;
-  // Split after the last newline before the middle, or else after the first one behind it. 0 means that there is none.
-  const cut = bytes.lastIndexOf(NEWLINE, middle - 1) + 1 || bytes.indexOf(NEWLINE, middle) + 1;
-  if (cut === 0 || cut === bytes.length) return WINDOWS.decode(bytes);
+  const newlineAt = newlineNearMiddle(bytes);
+  const isSingleLine = newlineAt === -1 || newlineAt === bytes.length - 1;
+  if (isSingleLine) return WINDOWS.decode(bytes);
+  const cut = newlineAt + 1;
   return decodeByLine(bytes.subarray(0, cut)) + decodeByLine(bytes.subarray(cut));
+}
+
+/** The index of the last newline in the first half, or else of the first in the second half. -1 if there is none. */
+function newlineNearMiddle(bytes: Buffer): number {
+  const middle = bytes.length >> 1;
+  const inFirstHalf = bytes.lastIndexOf(NEWLINE, middle - 1);
+  return inFirstHalf === -1 ? bytes.indexOf(NEWLINE, middle) : inFirstHalf;
 }
 
 /** Normalises Unicode so that identical-looking names match. macOS writes "ü" as "u" plus a combining accent. */
@@ -46,7 +53,7 @@ export function normalName(name: string): string {
 }
 
 /**
- * Describes a file that is not text. Returns undefined for text.
+ * Describes a file that is not text, recognising common formats by their magic bytes. Returns undefined for text.
  * @param head its first bytes, after decompression
  * @returns the end of a sentence that begins with the name of the file
  */

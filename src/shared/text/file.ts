@@ -35,12 +35,13 @@ export async function readTextStream(
   { label = "stdin", bytesMax = TEXT_BYTES_MAX }: TextLimits = {},
 ): Promise<string> {
   const chunks: Buffer[] = [];
-  let bytes = 0;
+  let bytesRead = 0;
   try {
-    for await (const chunk of stream) {
-      chunks.push(typeof chunk === "string" ? Buffer.from(chunk) : chunk);
-      bytes += chunks.at(-1)!.length;
-      if (bytes > bytesMax) throw tooLarge(label, bytesMax);
+    for await (const piece of stream) {
+      const chunk = typeof piece === "string" ? Buffer.from(piece) : piece;
+      chunks.push(chunk);
+      bytesRead += chunk.length;
+      if (bytesRead > bytesMax) throw tooLarge(label, bytesMax);
     }
     return contentOf(Buffer.concat(chunks), label, bytesMax);
   } catch (error) {
@@ -55,12 +56,15 @@ function readBytes(file: string, label: string, bytesMax: number): Buffer {
     const { size } = fstatSync(handle);
     if (size > bytesMax) throw tooLarge(label, bytesMax, size);
     const chunks: Buffer[] = [];
-    for (let bytes = 0; bytes <= bytesMax;) {
-      const chunk = Buffer.allocUnsafe(Math.max(size - bytes, CHUNK_BYTES));
+    let bytesRead = 0;
+    while (bytesRead <= bytesMax) {
+      // A regular file fits in the first chunk, which is then returned without a copy.
+      const chunk = Buffer.allocUnsafe(Math.max(size - bytesRead, CHUNK_BYTES));
       const length = readSync(handle, chunk);
-      if (length === 0) return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
+      const isAtEnd = length === 0;
+      if (isAtEnd) return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
       chunks.push(chunk.subarray(0, length));
-      bytes += length;
+      bytesRead += length;
     }
     throw tooLarge(label, bytesMax);
   } finally {
@@ -70,8 +74,8 @@ function readBytes(file: string, label: string, bytesMax: number): Buffer {
 
 function contentOf(stored: Buffer, label: string, bytesMax: number): string {
   const bytes = decompress(stored, label, bytesMax);
-  const binary = binaryKind(bytes.subarray(0, HEAD_BYTES));
-  if (binary !== undefined) throw new InputError(`${label} ${binary}`);
+  const whyNotText = binaryKind(bytes.subarray(0, HEAD_BYTES));
+  if (whyNotText !== undefined) throw new InputError(`${label} ${whyNotText}`);
   const text = textOf(bytes);
   // Strip a code fence copied from Markdown, preserving line numbers.
   return text.startsWith("```") ? text.replace(/^```.*/, "").replace(/\n```\s*$/, "\n") : text;
@@ -100,8 +104,10 @@ function tooLarge(label: string, bytesMax: number, size?: number): InputError {
 
 /** Formats a path for a one-line message. A long path is truncated at the start, to keep the file name. */
 export function pathLabel(path: string): string {
-  const text = path.replace(/\p{C}/gu, "?");
-  return text.length > PATH_CHARS_MAX ? `...${text.slice(3 - PATH_CHARS_MAX)}` : text;
+  const printable = path.replace(/\p{C}/gu, "?");
+  if (printable.length <= PATH_CHARS_MAX) return printable;
+  const keptChars = PATH_CHARS_MAX - "...".length;
+  return `...${printable.slice(-keptChars)}`;
 }
 
 const CAUSES: Readonly<Record<string, string>> = {

@@ -1,6 +1,7 @@
 /**
- * Parses YAML and JSON into a tree with source positions, for scenarios and `advise`. An alias resolves to its anchor's
- * node, and tags are ignored. Error messages never quote the file, which may contain secrets.
+ * Parses YAML and JSON into a tree with source positions, for scenarios and `advise`. There are two stages: `eventsOf`
+ * turns the text into js-yaml's flat list of events, and `treeOf` nests them. An alias (`*name`) resolves to the node
+ * of its anchor (`&name`), and tags are ignored. Error messages never quote the file, which may contain secrets.
  */
 import {
   COLLECTION_STYLE,
@@ -46,7 +47,8 @@ interface TreeReader<Scalar> {
 }
 
 /**
- * Builds the tree from the parser's events.
+ * Builds the tree from the parser's events. A POP event closes the innermost open collection or document, so
+ * `a: [1, 2]` arrives as DOCUMENT, MAPPING, SCALAR a, SEQUENCE, SCALAR 1, SCALAR 2, POP, POP, POP.
  * @param events emptied by this call, because they take more memory than the tree
  * @returns the content of each document
  */
@@ -54,23 +56,26 @@ export function treeOf<Scalar>(
   events: Event[],
   { failure, scalarOf, nameAt }: TreeReader<Scalar>,
 ): (Collection<Scalar> | Scalar)[] {
-  /** A stack: each open collection, followed by its items so far. `starts` holds the index of each one's first item. */
-  const nodes: (Collection<Scalar> | Scalar)[] = [];
-  const starts: number[] = [];
+  // Each open collection is followed on the stack by its items so far, and takes them off when it closes. Before the
+  // first POP of the example, `stack` is [mapping, a, list, 1, 2], and `openIndexes` is [0, 2].
+  const stack: (Collection<Scalar> | Scalar)[] = [];
+  const openIndexes: number[] = [];
   const anchors = new Map<string, Collection<Scalar> | Scalar>();
-  /** The source offset that the events have reached. An event marks a missing anchor or value by a negative offset. */
+  /** The source offset that the events have reached. */
   let at = 0;
   events.reverse();
   for (let event; (event = events.pop()) !== undefined;) {
     if (event.type === EVENT_ID.DOCUMENT) continue;
     if (event.type === EVENT_ID.POP) {
-      const start = starts.pop();
-      if (start === undefined) continue; // The end of a document.
-      const closed = nodes[start - 1] as Collection<Scalar>;
-      if (start < nodes.length) closed.items = nodes.splice(start);
-      closed.to = at;
+      const index = openIndexes.pop();
+      if (index === undefined) continue; // The end of a document.
+      const collection = stack[index] as Collection<Scalar>;
+      const firstItem = index + 1;
+      if (firstItem < stack.length) collection.items = stack.splice(firstItem);
+      collection.to = at;
       continue;
     }
+    // An event marks a missing anchor or value by a negative offset.
     const anchor = event.anchorStart < 0 ? undefined : nameAt(event.anchorStart, event.anchorEnd);
     let node: Collection<Scalar> | Scalar | undefined;
     if (event.type === EVENT_ID.ALIAS) {
@@ -86,12 +91,12 @@ export function treeOf<Scalar>(
       at = event.start;
       const isFlow = event.style === COLLECTION_STYLE.FLOW;
       node = new Collection(event.type === EVENT_ID.MAPPING, isFlow, at);
-      starts.push(nodes.length + 1);
+      openIndexes.push(stack.length);
     }
     if (anchor !== undefined) anchors.set(anchor, node);
-    nodes.push(node);
+    stack.push(node);
   }
-  return nodes;
+  return stack;
 }
 
 /** Budget of characters to reparse after indentation repairs, which keeps the running time linear. */
@@ -101,51 +106,66 @@ const ATTEMPT_COST_CHARS = 10_000;
 /** Spaces added to a repaired line: more than any block's indentation. */
 const REPAIR_INDENT = 40;
 
+/** A copy of the source with spaces added. For "ab" padded to " a b", the two lists are [0, 1] and [0, 2]. */
+interface Padded {
+  readonly text: string;
+  /** For each added space, in ascending order: the offset in the source at which it was inserted. */
+  readonly insertions: readonly number[];
+  /** For each added space: its offset in `text`. */
+  readonly spaceOffsets: readonly number[];
+}
+
 /**
- * Parses YAML into events. Unlike the standard, the Go, Java and Python parsers accept any indentation inside brackets
- * and quotes, so such lines are indented and the text is reparsed. Event positions refer to the original `source`.
+ * Parses YAML into events, whose positions refer to `source`.
+ *
+ * The Go, Java and Python parsers accept any indentation inside brackets and quotes, but the standard and js-yaml do
+ * not. To accept the same files, this function indents each line that js-yaml refuses, and parses the text again.
  */
 export function eventsOf(source: string, failure: Failure): Event[] {
-  let text = source;
-  /** The offset of each added blank in `text`, the repaired copy. Subtract the earlier blanks to get it in `source`. */
-  let addedBlanks: number[] = [];
-  const toSourceOffset = (offset: number): number =>
-    offset - countBefore(addedBlanks, (blank) => blank < offset);
-  for (let reparsedChars = 0; ; reparsedChars += text.length + ATTEMPT_COST_CHARS) {
+  let padded: Padded = { text: source, insertions: [], spaceOffsets: [] };
+  let reparsedChars = 0;
+  for (;;) {
     try {
-      const events = parseEvents(text, {});
-      if (addedBlanks.length > 0)
-        for (const event of events) restoreSourceOffsets(event, toSourceOffset);
+      const events = parseEvents(padded.text, {});
+      if (padded.insertions.length > 0)
+        for (const event of events) restoreSourceOffsets(event, padded);
       return events;
     } catch (error) {
       if (!(error instanceof YAMLException)) throw error;
-      const at = toSourceOffset(error.mark?.position ?? 0);
-      if (error.reason !== "deficient indentation" || reparsedChars > REPARSED_CHARS_MAX) {
-        const kind = /^\s*[{[]/.test(source) ? "JSON" : "YAML";
-        // The parser's messages about tags and directives quote the file, so they are replaced.
-        const cause = /\btag\b|directive/i.test(error.reason)
-          ? "bad tag or directive"
-          : error.reason;
-        throw failure(`this is not valid ${kind} (${cause})`, at);
-      }
-      // Each repair rebuilds `text` from `source`. An "insertion" is an offset in `source` that gets one blank.
-      // Begin with the blanks added so far, converted back to such offsets. The first repair has none, and begins
-      // with all lines that start with a closing bracket, because these are the usual cause.
-      const earlierInsertions =
-        reparsedChars > 0
-          ? addedBlanks.map((blank, blanksBefore) => blank - blanksBefore)
-          : Array.from(source.matchAll(/^ *[\]}]/gm), ({ index }) => index);
-      // Then indent the line that failed.
-      const lineStart = source.lastIndexOf("\n", at - 1) + 1;
-      const newInsertions = Array<number>(REPAIR_INDENT).fill(lineStart);
-      const insertions = [...earlierInsertions, ...newInsertions].sort((a, b) => a - b);
-      // Cut the source at each insertion, and join the pieces with a blank.
-      text = [0, ...insertions]
-        .map((from, piece) => source.slice(from, insertions[piece]))
-        .join(" ");
-      addedBlanks = insertions.map((offset, blanksBefore) => offset + blanksBefore);
+      const at = toSourceOffset(error.mark?.position ?? 0, padded);
+      if (error.reason !== "deficient indentation" || reparsedChars > REPARSED_CHARS_MAX)
+        throw failure(syntaxProblem(source, error.reason), at);
+      padded = withLineIndented(source, padded, at);
+      reparsedChars += padded.text.length + ATTEMPT_COST_CHARS;
     }
   }
+}
+
+function syntaxProblem(source: string, reason: string): string {
+  const kind = /^\s*[{[]/.test(source) ? "JSON" : "YAML";
+  // The parser's messages about tags and directives quote the file, so they are replaced.
+  const cause = /\btag\b|directive/i.test(reason) ? "bad tag or directive" : reason;
+  return `this is not valid ${kind} (${cause})`;
+}
+
+/** Keeps the spaces of `previous`, and also indents the line that contains the source offset `at`. */
+function withLineIndented(source: string, previous: Padded, at: number): Padded {
+  // Lines that start with a closing bracket are the usual cause, so the first repair adds a space to all of them.
+  const isFirstRepair = previous.insertions.length === 0;
+  const otherInsertions = isFirstRepair
+    ? Array.from(source.matchAll(/^ *[\]}]/gm), ({ index }) => index)
+    : previous.insertions;
+  const lineStart = source.lastIndexOf("\n", at - 1) + 1;
+  const lineInsertions = Array<number>(REPAIR_INDENT).fill(lineStart);
+  const insertions = [...otherInsertions, ...lineInsertions].sort((a, b) => a - b);
+  // Cut the source at each insertion, and join the pieces with a space.
+  const pieces = [0, ...insertions].map((from, piece) => source.slice(from, insertions[piece]));
+  const spaceOffsets = insertions.map((offset, spacesBefore) => offset + spacesBefore);
+  return { text: pieces.join(" "), insertions, spaceOffsets };
+}
+
+function toSourceOffset(paddedOffset: number, { spaceOffsets }: Padded): number {
+  return paddedOffset - countBefore(spaceOffsets, (space) => space < paddedOffset);
 }
 
 const OFFSET_FIELDS = [
@@ -158,8 +178,8 @@ const OFFSET_FIELDS = [
   "tagEnd",
 ];
 
-function restoreSourceOffsets(event: object, toSourceOffset: (offset: number) => number): void {
+function restoreSourceOffsets(event: object, padded: Padded): void {
   const offsets = event as Record<string, number>;
   for (const name of OFFSET_FIELDS)
-    if (name in offsets) offsets[name] = toSourceOffset(offsets[name]!);
+    if (name in offsets) offsets[name] = toSourceOffset(offsets[name]!, padded);
 }

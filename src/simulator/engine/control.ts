@@ -1,45 +1,60 @@
-/** The control block of a trial: the words through which its threads share work, and by which the host pauses or ends it. */
+/**
+ * The control block: a region of a trial's memory through which its threads coordinate. Thread 0 runs the trial, and
+ * offers jobs to the other threads, its helpers. A job is a function that is called once for each worker, on whichever
+ * thread claims that worker (see team.ts). The host, which started the trial, uses the block to pause or abort it.
+ *
+ *     bytes     contents                             addressed by
+ *     0–15      the start and end of the trial       CONTROL_WORDS (i32 indices)
+ *     16–31     progress for display                 PROGRESS_… (f64 indices)
+ *     32–191    hash states, and counts to hash      …_OFFSET (byte offsets)
+ *     192–      jobs and pauses                      CONTROL_WORDS (i32 indices)
+ */
 import type { Pacing } from "../../shared/lockstep.js";
 
-/** Words of the control block, an Int32Array over the start of the layout. See team.ts. */
 export const CONTROL_WORDS = {
   /** The number of helper threads that have started. */
   arrived: 0,
-  /** Flags: the trial is over, and the host has aborted it. */
+  /** 1 once the trial is over. */
   ended: 1,
+  /** 1 once the host has aborted the trial. */
   abort: 2,
   /** The number of trials that have used this memory. */
   trials: 3,
   /** Incremented whenever thread 0 offers a job to the helpers, which wait on this word. */
   offers: 48,
-  /** The number of workers that have not finished their part of the offered job. Thread 0 waits on this word. */
+  /** The number of workers, apart from worker 0, whose call has not finished. Thread 0 waits on this word. */
   pending: 49,
-  /** Time that helpers spent on the offered job. */
+  /** The microseconds that helpers spent on the offered job. */
   helpedUs: 50,
-  /** Counts all jobs, offered or not. */
+  /** The serial number of the current job. It also counts jobs that thread 0 runs alone. */
   jobs: 51,
   /** Four words: the index of the offered job, and its three arguments. */
   job: 52,
-  /** A 64-bit mask of the workers whose part of the job is still unclaimed. */
+  /** Two words: a 64-bit mask of the workers that no thread has claimed yet. */
   open: 56,
   /** How many pauses thread 0 has begun, and how many the host has ended. All threads sleep while these differ. */
   pauses: 58,
   resumes: 59,
   /** 1 if the work after the current pause is timed. */
   nextIsTimed: 60,
-  /** For each part of a shared job, the value of `jobs` when that part was last claimed. */
+  /**
+   * PARTS_MAX words, for a job that is cut into small parts which the workers compete for (`Team.share`). Each word
+   * holds the serial number of the last job in which its part was claimed.
+   */
   taken: 64,
 } as const;
 export const PARTS_MAX = 256;
-// Words 4 to 47, which CONTROL_WORDS leaves free, hold the progress, the hash states and the counts below.
-/** Progress for display, as f64 indices into the control block. */
+export const CONTROL_BYTES = 4 * (CONTROL_WORDS.taken + PARTS_MAX);
+
+/** The current round, and the number of informed nodes. */
 export const PROGRESS_ROUND = 2;
 export const PROGRESS_INFORMED = 3;
-export const CONTROL_BYTES = 4 * (CONTROL_WORDS.taken + PARTS_MAX);
-/** Byte offsets of two u32[4] hash states: the digest being computed, and the running digest of every step's counts. */
+
+/** A u32[4] hash state, for the digest that is being computed. */
 export const DIGEST_STATE_OFFSET = 32;
+/** A u32[4] hash state, for the course of the trial: the counts of every step so far. */
 export const COURSE_STATE_OFFSET = 48;
-/** The byte offset of an f64[16] buffer for the counts to be hashed. */
+/** An f64[COUNTS_LENGTH] buffer for the counts to be hashed. */
 export const COUNTS_OFFSET = 64;
 export const COUNTS_LENGTH = 16;
 
@@ -53,9 +68,11 @@ export function abortTrial(buffer: ArrayBufferLike, controlAt: number): void {
   const control = new Int32Array(buffer, controlAt, CONTROL_BYTES / 4);
   Atomics.store(control, CONTROL_WORDS.abort, 1);
   const { offers, pending, arrived, resumes } = CONTROL_WORDS;
+  // A thread that waits on one of these words goes on only if the word has changed. Helpers may still subtract 1 per
+  // worker from `pending`, so the change must be too large for them to undo.
+  const moreThanAllWorkers = PARTS_MAX;
   for (const word of [offers, pending, arrived, resumes]) {
-    // Add more than the workers can subtract, so that every waiter sees a changed value.
-    Atomics.add(control, word, PARTS_MAX);
+    Atomics.add(control, word, moreThanAllWorkers);
     Atomics.notify(control, word);
   }
 }
@@ -73,11 +90,13 @@ export function servePauses(
   const { pauses, resumes, nextIsTimed } = CONTROL_WORDS;
   let isOver = false;
   const serve = async (): Promise<void> => {
-    for (let served = 0; ;) {
+    let served = 0;
+    for (;;) {
       await Atomics.waitAsync(control, pauses, served).value;
       if (isOver) return;
-      // The notification of the previous pause may arrive late.
-      if (Atomics.load(control, pauses) === served) continue;
+      // A late notification of the previous pause also ends the wait.
+      const hasNewPause = Atomics.load(control, pauses) !== served;
+      if (!hasNewPause) continue;
       await onPause(control[nextIsTimed] === 1 ? "timed" : "untimed");
       if (isOver) return;
       served++;

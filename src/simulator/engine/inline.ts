@@ -12,13 +12,18 @@ export interface InlineSetup extends Prepared {
   readonly backend: Backend;
 }
 
-/** @param overrides values for the task, such as its origin, clock or per-round digests */
+/**
+ * Runs one trial on the network that is already in the setup's memory.
+ * @param overrides values for the task, such as its origin, clock or per-round digests
+ */
 export function runInline(
   { settings, plan, backend, memory }: InlineSetup,
   seed: number,
   overrides: Partial<Omit<TrialTask, "plan" | "seed" | "worker">> = {},
 ): TrialResult {
-  if (!isOfTrial(settings.network, seed)) {
+  // Some networks draw a new graph for each seed. This function does not draw it.
+  const hasGraphForSeed = isOfTrial(settings.network, seed);
+  if (!hasGraphForSeed) {
     throw new Error(`hearsay bug: seed ${seed} has its own graph, so it needs prepareGraph`);
   }
   resetControl(memory.buffer, plan.fields.control!.at);
