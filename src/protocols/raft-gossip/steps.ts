@@ -5,6 +5,9 @@
  * - A follower stores the entries that fit its log. The leader sends them to each voter, or voters pass them on
  *   (steps/follower.ts).
  * - Learners do not vote. They only get the decisions.
+ *
+ * The engine calls the functions that this file exports, for one shard (a block of nodes) at a time. All voters are in
+ * the first shard. `c` is the shard's context, from which `getU32` reads the engine's settings.
  */
 import { CHURN, MORTAL, getU32, nextTurn } from "../../../assembly/internal";
 import { nextAlarm, nextAlarmTick } from "../shared/steps/alarms";
@@ -30,43 +33,48 @@ const ASKED = 4;
 
 // --- Learners
 
-/** A "news" message tells a learner how many requests are decided. */
+/** A "news" message tells a learner how many requests are decided. With gossip, it passes on what it has learned. */
 export function onNews(node: Node, m: News): void {
-  const known = node.decided;
+  const decidedBefore = node.decided;
   // Voters get decisions from the log.
   if (voters.has(node)) countRedundant();
-  else if (takeNews(node, m) && settings.relay) spreadNews(node, known, m.decided);
+  else if (takeNews(node, m) && settings.relay) spreadNews(node, decidedBefore, m.decided);
 }
-/** A learner pulls missed decisions from a random peer or, if relaying is off, from a random voter. */
+/** Once a period, a learner asks for missed decisions: a random peer with gossip, and otherwise a random voter. */
 export function onTurn(node: Node): void {
   if (voters.has(node)) return;
   if (settings.relay) askAround(node);
   else askFor(node, nodes[node.drawBelow(ASKED, voters.length)]);
 }
 
-// --- Engine hooks
+// --- Voters
+//
+// The bytes that leaders send are a measure. So each action that a leader may take lies between `bytesMark`, which
+// reads the engine's count of sent bytes, and `countLeaderBytes`, which adds the bytes sent since then to the measure.
 
+/** Receives every message. `deliver` calls the handler of its kind, such as `onAppend`. */
 export function onMessage(node: Node, m: Message): void {
   if (voters.has(node)) receiveAsVoter(node as Voter, m);
   else deliver(node, m);
 }
 function receiveAsVoter(voter: Voter, m: Message): void {
   startIfNew(voter);
-  // `bytesMark` reads the byte counter, and `countLeaderBytes` attributes the bytes sent since then to the leader.
-  // No single message makes a follower the leader, so a follower skips the reading.
+  // No single message makes a follower the leader, so a follower needs no mark.
   const bytesBefore = voter.role == Role.follower ? 0.0 : bytesMark();
   deliver(voter, m);
   if (voter.role == Role.leader) countLeaderBytes(bytesBefore);
 }
 
 export function eachTick(): void {
+  // Count the bytes that all nodes send from here until the engine calls `afterTurns`.
   openByteCount();
   if (shard.isFirst) actAsVoters();
 }
 function actAsVoters(): void {
   if (now == 0) startVoters();
-  // If nodes can go down (MORTAL), a voter may just have restarted.
-  if (getU32(c, MORTAL) == 1) for (const voter of voters) if (voter.isAwake) startIfNew(voter);
+  // Initialise the voters that have just restarted. A voter is awake if it is neither down nor paused.
+  const canNodesGoDown = getU32(c, MORTAL) == 1;
+  if (canNodesGoDown) for (const voter of voters) if (voter.isAwake) startIfNew(voter);
   watchLeader();
   // Each voter has one timer, its "alarm". Visit the voters whose alarm is due, in order of id.
   for (let dueVoter = nextAlarm(0); dueVoter != null; dueVoter = nextAlarm(dueVoter + 1)) onAlarm(dueVoter as Voter);
@@ -87,8 +95,10 @@ function startVoters(): void {
     return;
   }
   const bytesBefore = bytesMark();
+  const firstTerm = 1;
   for (const voter of voters) {
-    follow(voter, 1);
+    follow(voter, firstTerm);
+    // A polled election timer, as in Consul, runs all the time, so it is already part of the way through.
     if (isPolled()) startPolling(voter);
   }
   lead(voters[settings.leader]);
@@ -96,13 +106,16 @@ function startVoters(): void {
   countLeaderBytes(bytesBefore);
 }
 
-/** The next tick in which anything is due. The engine skips the idle ticks before it. */
+// --- Scheduling and measures
+
+/** The next tick with an alarm, a client request or a call of `onTurn`. The engine skips the idle ticks before it. */
 export function nextWork(): u32 {
-  // Churn can change who is up in any tick.
+  // Skip nothing if churn can take nodes down in any tick, or if a loss or return of the leader is yet to be recorded.
   if (getU32(c, CHURN) != 0 || isWatchDue()) return now + 1;
   return Math.min(Math.min(nextAlarmTick(), nextRequestTick()), nextTurn(c, 0));
 }
 
+/** Writes one sample of the shard's measures into `cells`. `addTallies` adds the running counters of `count`. */
 export function measure(): void {
   measureDecisions();
   addTallies();

@@ -1,19 +1,31 @@
 /**
- * Maps the configuration of etcd and Consul to the model's parameters. The flags and limits of etcd 3.4 to 3.6 are from
- * Config.Validate in server/embed/config.go. The keys of Consul's servers are from agent/config/builder.go.
+ * Maps the configuration keys of etcd and Consul to the model's parameters. A key `sets` one parameter, and `implies`
+ * computes further parameters from it. `accepts` is the range of the key that the real system allows.
+ *
+ * The flags and limits of etcd 3.4 to 3.6 are from Config.Validate in server/embed/config.go. The keys of Consul's
+ * servers are from agent/config/builder.go.
  */
 import type { System } from "../system.js";
 
 const ELECTION_MS_MAX = 50_000;
+/** etcd's election timeout must last at least this many heartbeat intervals. */
 const HEARTBEATS_MIN = 5;
 
-/** etcd rounds the election timeout down to whole heartbeats, then picks a random timeout of up to twice that. */
-function timeouts({
+/**
+ * etcd's clock advances by one heartbeat interval at a time (`clockStep`). So it rounds the election timeout down to
+ * whole heartbeats, then picks a random timeout of up to twice that.
+ */
+function etcdTimeouts({
   heartbeatInterval = 1,
   electionTimeoutMin = 1,
 }: Readonly<Record<string, number>>): Record<string, number> {
-  const least = heartbeatInterval * Math.max(1, Math.floor(electionTimeoutMin / heartbeatInterval));
-  return { clockStep: heartbeatInterval, electionTimeoutMin: least, electionTimeoutMax: 2 * least };
+  const roundedMs =
+    heartbeatInterval * Math.max(1, Math.floor(electionTimeoutMin / heartbeatInterval));
+  return {
+    clockStep: heartbeatInterval,
+    electionTimeoutMin: roundedMs,
+    electionTimeoutMax: 2 * roundedMs,
+  };
 }
 
 export const systems: readonly System[] = [
@@ -21,11 +33,11 @@ export const systems: readonly System[] = [
     name: "etcd",
     presets: ["etcd"],
     keys: {
-      "heartbeat-interval": { sets: "heartbeatInterval", implies: timeouts },
+      "heartbeat-interval": { sets: "heartbeatInterval", implies: etcdTimeouts },
       "election-timeout": {
         sets: "electionTimeoutMin",
         accepts: [HEARTBEATS_MIN, ELECTION_MS_MAX],
-        implies: timeouts,
+        implies: etcdTimeouts,
       },
       "pre-vote": { sets: "preVote", form: "switch" },
     },

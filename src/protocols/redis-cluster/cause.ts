@@ -1,13 +1,18 @@
-/** Why a shard of a Redis Cluster got no new master, or a late one. */
+/** Explains why a shard of a Redis Cluster (a master with its replicas) got no new master in a trial, or a late one. */
 import type { Cause, Measures, Parameters } from "../protocol.js";
 import { noMajority } from "../shared/measure.js";
 import { columnsOf, groupsOf, type ParameterName } from "./state.js";
 
-/** clusterHandleSlaveFailover: a replica without a majority tries again after four timeouts, and at least 4 s. */
+/** The time after which a replica that lost its election tries again, as in Redis's clusterHandleSlaveFailover. */
 export function retryMs({ nodeTimeout }: Parameters<"nodeTimeout">): number {
   return 4 * Math.max(1000, nodeTimeout);
 }
 
+/**
+ * Returns the explanation, or undefined if there is nothing to explain. `measured` has the trial's measures at its end.
+ * Among them, `shardsLost` counts the shards whose nodes are all down, and `promotedAll` is the time in ms from the
+ * crash until the last replica was promoted to master.
+ */
 export const cause: NonNullable<Measures["cause"]> = (
   measured,
   { nodes, parameters },
@@ -20,23 +25,27 @@ export const cause: NonNullable<Measures["cause"]> = (
     cluster.parameters.fastElection === 1 ? "; a real Valkey can try again sooner" : "";
   // Every shard has a master again. Only a promotion that took longer than one retry needs an explanation.
   if (shardsWithoutMaster === 0) {
-    return hasLostElection && (promotedAll ?? 0) > retryMs(cluster.parameters)
-      ? {
-          text: `a replica lost its election, and tried again four timeouts later${valkeyNote}`,
-          late: "promotedAll",
-        }
-      : undefined;
+    const wasDelayedByRetry = hasLostElection && (promotedAll ?? 0) > retryMs(cluster.parameters);
+    if (!wasDelayedByRetry) return undefined;
+    return {
+      text: `a replica lost its election, and tried again four timeouts later${valkeyNote}`,
+      // The name of the measure that shows the delay.
+      late: "promotedAll",
+    };
   }
   // Some shard still has no master. Report the first reason that applies.
   if (cluster.parameters.replicas === 0) return { text: "the masters have no replicas" };
   const masters = groupsOf(cluster);
+  // In a large cluster `shardsWithoutMaster` is extrapolated from a sample, so it may be a fraction.
   const mastersUp = Math.max(0, masters - Math.round(shardsWithoutMaster));
   if (2 * mastersUp <= masters) return { text: noMajority(mastersUp, masters, "masters") };
   if (shardsLost > 0) {
+    // In a large cluster, a node's table has entries ("columns") for only some of the nodes.
+    const isTableReduced = columnsOf(cluster) < nodes;
     const reducedTableNote =
       "; in a cluster with more nodes than `columns`, the model puts replicas next to their masters";
     return {
-      text: `a master is down with all its replicas${columnsOf(cluster) < nodes ? reducedTableNote : ""}`,
+      text: `a master is down with all its replicas${isTableReduced ? reducedTableNote : ""}`,
     };
   }
   if ((measured.staleReplicas ?? 0) > 0) {

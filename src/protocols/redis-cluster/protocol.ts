@@ -1,4 +1,12 @@
-/** The bus of a Redis Cluster; its steps are in steps.ts. */
+/**
+ * Declares the parameters, measures and limits of the Redis Cluster bus; the behaviour is in steps.ts. Nodes ping each
+ * other from a periodic task, the "cron". A node flags a silent peer as PFAIL (suspected), and a majority of masters
+ * turns that into FAIL. A replica of a failed master is then elected in its place. "Shard" has Redis's meaning here: a
+ * master with its replicas.
+ *
+ * Each node has a table of the cluster, whose entry about one node is a "column". A full table has a column for every
+ * node. A large cluster uses a reduced table, with columns for only a sample of the nodes.
+ */
 import { cause, retryMs } from "./cause.js";
 import { roles } from "./roles.js";
 import { defineProtocol } from "../define.js";
@@ -20,62 +28,74 @@ import { BURST_TOTAL, columnsOf, fields, model, TALLIES, type ParameterName } fr
 import { systems } from "./systems.js";
 import { ALARM_IS_RAISED, LIVE_ARE_UP } from "../shared/laws.js";
 
-/** The most peers ("columns", see state.ts) in a node's table. 4096 tables of 4096 columns take 250 MB. */
+/** 4096 tables of 4096 columns take 250 MB. */
 const COLUMNS_MAX = 4096;
 /** Redis is designed for clusters of about this many nodes. */
 const DESIGN_NODES = 1000;
 /** How often a master pings its replicas: Redis's repl-ping-replica-period. */
-const PING_MS = 10_000;
+const REPLICA_PING_MS = 10_000;
+/** The length of one period of the simulation's clock. */
+const PERIOD_MS = 1000;
 const CRON_RUNS_PER_SECOND = 10;
 /** A trial is long enough for this many election retries. */
 const RETRIES = 2;
 /** cluster_legacy.h: the header of every message. */
 const HEADER_BYTES = 2256;
+/** A margin that is added to each estimate of the traffic. */
+const SPARE_MESSAGES = 4096;
 
 /**
- * Initial message pool size. Pings come in waves far above the engine's estimate: a burst per node per cron run, plus
- * pongs.
+ * Estimates the peak number of messages, which sets the initial size of the engine's message pool. Pings come in waves,
+ * far above the engine's own estimate.
  */
 function traffic(settings: ProtocolSettings<ParameterName>): TrafficBounds {
   const { nodes, parameters, periodTicks, delayTicksMax } = settings;
+  // In one cron run, a node sends at most `burst` pings, and each gets a pong.
   const burst = Math.min(nodes, sizeOf(model, "burst", settings));
   const ticksPerCronRun = Math.max(1, periodTicks / CRON_RUNS_PER_SECOND);
   const messagesPerTick = (2 * nodes * burst) / ticksPerCronRun;
-  // The longest delay, in half timeouts: 2 * its milliseconds / nodeTimeout, where a period is 1000 ms.
-  const halfTimeoutsInFlight = (2000 * delayTicksMax) / periodTicks / parameters.nodeTimeout;
-  // A pair of nodes has one open ping. But a node without a column is pinged every half timeout, answered or not.
-  const pairsBound = nodes ** 2 * (columnsOf(settings) === nodes ? 1 : 1 + halfTimeoutsInFlight);
+  // Leave room for many nodes that send in the same tick. BURST_TOTAL is the whole cluster's budget per cron run.
+  const spike = Math.min(nodes ** 2, BURST_TOTAL / 2);
+
+  // With a full table, a node has at most one unanswered ping per peer. But a peer without a column is pinged every
+  // half timeout, answered or not, so several pings to it can be in flight during the longest delay.
+  const longestDelayMs = (PERIOD_MS * delayTicksMax) / periodTicks;
+  const halfTimeoutsPerDelay = (2 * longestDelayMs) / parameters.nodeTimeout;
+  const pingsPerPair = columnsOf(settings) === nodes ? 1 : 1 + halfTimeoutsPerDelay;
+  const inFlightByPairs = nodes ** 2 * pingsPerPair;
+  const inFlightByRate = messagesPerTick * (delayTicksMax + 1);
   return {
-    perTick: Math.ceil(messagesPerTick + Math.min(nodes ** 2, BURST_TOTAL / 2)) + 4096,
-    inFlight: Math.ceil(Math.min(messagesPerTick * (delayTicksMax + 1), pairsBound)) + 4096,
+    perTick: Math.ceil(messagesPerTick + spike) + SPARE_MESSAGES,
+    inFlight: Math.ceil(Math.min(inFlightByRate, inFlightByPairs)) + SPARE_MESSAGES,
   };
 }
 
-const PLAIN_COUNTERS = ["suspected", "wrongly", ...TALLIES] as const;
 /**
- * Counters that steps/measure.ts fills. A group is a master with its replicas; the measures use Redis's word for it,
- * "shard". Its "first" is its initial master.
- * A group is "followed" if it has a column, "served" if it has a live master, and "lost" if all its nodes are down.
+ * Counters that need no extrapolation. Failure detection is measured on a sample of "tracked" nodes (`subjects`).
+ * `suspected` counts the suspicions of tracked nodes that are down, and `wrongly` of those that are up. TALLIES has
+ * running totals, such as `mentions` (gossip entries received) and `adoptions` (a node learned of a new master).
  */
+const PLAIN_COUNTERS = ["suspected", "wrongly", ...TALLIES] as const;
+/** Counters of shards, which the steps call groups. A shard is "followed" if its initial master has a column. */
 const GROUP_COUNTERS = [
   "followedGroups",
-  "servedGroups",
-  "followedFirstsDown",
-  "firstsDown",
-  "lostGroups",
+  "servedGroups", // Followed shards that have a live master.
+  "followedFirstsDown", // Followed shards whose initial master is down.
+  "firstsDown", // All shards whose initial master is down. It stays 0 with a full table.
+  "lostGroups", // Followed shards whose nodes are all down.
 ] as const;
 const counters = new Counters({ names: [...PLAIN_COUNTERS, ...GROUP_COUNTERS, "staleReplicas"] });
 
 /**
- * Extrapolates a count from the followed groups to the whole cluster. The factor is the ratio of all initial masters
+ * Extrapolates a count from the followed shards to the whole cluster. The factor is the ratio of all initial masters
  * that are down to the followed ones that are down. With a full table the count is already exact.
  */
-function extrapolate(groups: number, counterValue: Read<(typeof GROUP_COUNTERS)[number]>): number {
+function extrapolate(shards: number, counterValue: Read<(typeof GROUP_COUNTERS)[number]>): number {
   const scale = counterValue("firstsDown") / Math.max(1, counterValue("followedFirstsDown"));
-  return Math.max(0, groups) * Math.max(1, scale);
+  return Math.max(0, shards) * Math.max(1, scale);
 }
 
-/** Shards that have a replica, and no master yet. */
+/** Shards that have no master, but still a live node that could become one. */
 function waitingShards(withoutAMaster = 0, lost = 0): number {
   return Math.max(0, withoutAMaster - lost);
 }
@@ -90,6 +110,7 @@ const FAILOVER = {
   unless: "shardsWithoutMaster",
 } as const;
 
+/** The measures that users see. `from` names a value of `summary` below. In a report's text, # stands for the value. */
 const named: Measures["named"] = {
   shardsWithoutMaster: measure("number", "shards that have no master at the end", "lower", {
     label: "shards without a master",
@@ -138,60 +159,74 @@ const named: Measures["named"] = {
   mentionsPerPairPeriod: measure("number", "gossip entries received per node pair per second"),
 };
 
-const measures: Measures = (() => {
-  const detector = detectorMeasures({
-    named,
-    cells: counters.cells,
-    derive(cells) {
-      const counterValue = counters.read(cells);
-      return {
-        ...Object.fromEntries(PLAIN_COUNTERS.map((name) => [name, counterValue(name)])),
-        shardsWithoutMaster: extrapolate(
-          counterValue("followedGroups") - counterValue("servedGroups"),
-          counterValue,
-        ),
-        shardsLost: extrapolate(counterValue("lostGroups"), counterValue),
-        staleReplicas: counterValue("staleReplicas"),
-      };
-    },
-  });
-  return {
-    ...detector,
-    // The digest leaves out the last two counters: `lostGroups` and `staleReplicas`.
-    undigested: 2,
-    cause,
-    open: (values, faults) =>
-      detector.open!(values, faults) + waitingShards(values.shardsWithoutMaster, values.shardsLost),
-    derive(cells, first, settings) {
-      const observers = observerCount(cells);
-      const { suspected = 0, mentions = 0, ...values } = detector.derive(cells, first, settings);
-      const down = values.subjectsDown ?? 0;
-      const names = Object.keys(redisCluster.parameters);
-      const parameters = Object.fromEntries(
-        names.map((name, i) => [name, settings.parameters[i]!]),
-      ) as Parameters<ParameterName>;
-      const columns = columnsOf({ nodes: settings.nodes, parameters });
-      return {
-        ...values,
-        suspectedShare: down === 0 ? 0 : suspected / (down * observers),
-        mentionsPerPair: mentions / (settings.nodes * columns),
-      };
-    },
-    summary: (series) => ({ ...detector.summary(series), ...summary(series) }),
-  };
-})();
+/** The measures of every failure detector, extended by the counters above. `cells` holds the counters' values. */
+const detector = detectorMeasures({
+  named,
+  cells: counters.cells,
+  derive(cells) {
+    const counterValue = counters.read(cells);
+    return {
+      ...Object.fromEntries(PLAIN_COUNTERS.map((name) => [name, counterValue(name)])),
+      shardsWithoutMaster: extrapolate(
+        counterValue("followedGroups") - counterValue("servedGroups"),
+        counterValue,
+      ),
+      shardsLost: extrapolate(counterValue("lostGroups"), counterValue),
+      staleReplicas: counterValue("staleReplicas"),
+    };
+  },
+});
 
-/** Times are in steps from the first outage of a tracked node. The time of an event that did not happen is null. */
+const measures: Measures = {
+  ...detector,
+  // The digest, a trial's hash, leaves out the last two counters: `lostGroups` and `staleReplicas`.
+  undigested: 2,
+  cause,
+  // How much is still unresolved. A trial of the default length goes on while this number falls.
+  open: (values, faults) =>
+    detector.open!(values, faults) + waitingShards(values.shardsWithoutMaster, values.shardsLost),
+  // Computes one sample, in which the counts `suspected` and `mentions` are replaced by averages per pair of nodes.
+  derive(cells, initialCells, settings) {
+    const liveNodes = observerCount(cells);
+    const {
+      suspected = 0,
+      mentions = 0,
+      ...values
+    } = detector.derive(cells, initialCells, settings);
+    const trackedDown = values.subjectsDown ?? 0;
+    const parameters = parametersByName(settings.parameters);
+    const columns = columnsOf({ nodes: settings.nodes, parameters });
+    return {
+      ...values,
+      suspectedShare: trackedDown === 0 ? 0 : suspected / (trackedDown * liveNodes),
+      mentionsPerPair: mentions / (settings.nodes * columns),
+    };
+  },
+  summary: (series) => ({ ...detector.summary(series), ...summary(series) }),
+};
+
+/** Names the values of the parameters, which are given in the order of their declaration. */
+function parametersByName(values: readonly number[]): Parameters<ParameterName> {
+  const entries = Object.keys(redisCluster.parameters).map((name, i) => [name, values[i]!]);
+  return Object.fromEntries(entries) as Parameters<ParameterName>;
+}
+
+/**
+ * Reduces the samples of a trial to its results. A "step" is the time between two samples. Times are in steps from the
+ * first outage of a tracked node. The time of an event that did not happen is null.
+ */
 function summary(series: Series): Record<string, number | null> {
   const { subjectsDown = [], suspectedShare = [], promotions = [], adoptions = [] } = series;
   const last = (name: string): number => lastOf(series[name]);
   const crashStep = subjectsDown.findIndex((down) => down > 0);
-  const stepsUntil = (values: readonly number[], least: number): number | null => {
-    const step = values.findIndex((value) => value >= least);
-    return crashStep < 0 || least === 0 || step < 0 ? null : stepsBetween(crashStep, step, series);
+  const stepsUntil = (values: readonly number[], target: number): number | null => {
+    const reachedStep = values.findIndex((value) => value >= target);
+    if (crashStep < 0 || target === 0 || reachedStep < 0) return null;
+    return stepsBetween(crashStep, reachedStep, series);
   };
   const down = last("subjectsDown");
-  // The integral over time of the down nodes, each weighted by the share of observers that do not suspect it yet.
+  // The mean time until a down node is suspected is the area under the share of live nodes that do not suspect it yet.
+  // This is the sum of those areas over all down nodes.
   const unsuspectedSteps = areaOf(
     subjectsDown.map((n, step) => n * (1 - suspectedShare[step]!)),
     series,
@@ -220,6 +255,7 @@ function summary(series: Series): Record<string, number | null> {
 const redisCluster = defineProtocol({
   title: "Redis Cluster bus",
   summary: "pings carry gossip; a majority of masters turns PFAIL into FAIL, and elects a replica",
+  // The main measures of a report: those of any detector, and after "allKnow" those of the failover.
   answer: ({ replicas }) => ({
     ...DETECTOR_ANSWERS,
     crash: DETECTOR_ANSWERS.crash.flatMap((name) =>
@@ -287,15 +323,18 @@ const redisCluster = defineProtocol({
   endless: true,
   length: detectorLength,
   timing: {
-    // FAIL takes up to two timeouts. An election follows, or two more until a master that returns is cleared.
-    // Elections at the same time can split the votes, so there is time for two more attempts.
+    // The periods that a trial must run after a fault. FAIL takes up to two timeouts. Two more cover the election, or
+    // the clearing of FAIL if the master returns. Simultaneous elections can split the votes, and need retries.
     settles: ({ parameters, periodMs, hasManyDown = false }) => {
       const retries = hasManyDown && parameters.replicas > 0 ? RETRIES : 0;
       return (4 * parameters.nodeTimeout + retries * retryMs(parameters)) / periodMs;
     },
+    // The length of a trial without faults, in nodes × periods.
     calmNodeRounds: CALM_NODE_ROUNDS / 5,
   },
   systems,
+  // Warns where a real cluster would behave differently. Each time is that of the longest such fault; a cut is a
+  // partition. `nodesHit` counts the nodes that crash or pause.
   outsideDomain: ({ nodes, parameters, losesDisk, hasChurn, ...faults }) => {
     const { restartMs = 0, crashMs = 0, pauseMs = 0, cutMs = 0, nodesHit = 0 } = faults;
     if (nodes > DESIGN_NODES)
@@ -306,25 +345,32 @@ const redisCluster = defineProtocol({
     if (hasChurn)
       return "under churn the model does not age the data of replicas, so it elects some that a real cluster would not";
     const { replicas, validityFactor, nodeTimeout } = parameters;
-    const isStale = validityFactor > 0 && pauseMs > PING_MS + (validityFactor + 1) * nodeTimeout;
-    const texts = [
-      restartMs > 0 &&
+    const isStale =
+      validityFactor > 0 && pauseMs > REPLICA_PING_MS + (validityFactor + 1) * nodeTimeout;
+    const warnings: string[] = [];
+    if (restartMs > 0) {
+      warnings.push(
         "a real replica must copy its master's data after a restart before it can replace it; here that takes no time",
-      // A single paused master is replaced long before its replica's data goes stale.
-      isStale &&
-        (nodesHit > 1 || cutMs > 0) &&
+      );
+    }
+    // A single paused master is replaced long before its replica's data goes stale.
+    if (isStale && (nodesHit > 1 || cutMs > 0)) {
+      warnings.push(
         "the data of a real replica gets too old for an election while its master is paused this long; here it does not",
-      replicas > 1 &&
-        crashMs > 0 &&
-        nodesHit >= replicas &&
+      );
+    }
+    if (replicas > 1 && crashMs > 0 && nodesHit >= replicas) {
+      warnings.push(
         "a real master that has lost all its replicas gets one from another shard; here it stays alone",
-    ];
-    return texts.filter(Boolean).join(". Also, ") || undefined;
+      );
+    }
+    return warnings.length > 0 ? warnings.join(". Also, ") : undefined;
   },
+  // A trial goes on after a period without messages.
   rests: () => true,
   // The protocol itself decides which nodes a node pings.
   choosesPeers: false,
-  periodMs: () => 1000,
+  periodMs: () => PERIOD_MS,
   model,
   fields,
   traffic,
@@ -348,6 +394,7 @@ const redisCluster = defineProtocol({
       ),
   },
   sometimes: ALARM_IS_RAISED,
+  // A node's belief about each other node in its table, by id; this is the `view` above. `member` reads its state.
   knows: (state) => {
     const { node, nodes, member } = state;
     const columns = columnsOf(state);

@@ -1,15 +1,49 @@
 /**
- * Node roles that a fault can target. A group is an initial master with its replicas. A node is a master when it
- * believes that it owns its group's hash slots.
+ * The roles of Redis Cluster nodes that a fault can target: masters and replicas.
+ *
+ * The nodes sit in numbered "seats", and consecutive seats form a group: an initial master with its replicas. With two
+ * replicas per master:
+ *
+ *     seat       0  1  2 | 3  4  5
+ *     position   0  1  2 | 0  1  2      position 0 is the initial master
+ *
+ * Each node has a table of the cluster, whose entry about one node is a "column". A full table has a column for every
+ * node. A large cluster uses a reduced table, with columns for only some nodes.
  */
 import type { Roles, RoleState } from "../protocol.js";
 import { columnsOf, type ParameterName } from "./state.js";
 
-/** The index of a node in the cluster table (see state.ts), or -1 if a reduced table leaves it out. */
+const NO_COLUMN = -1;
+const INITIAL_MASTER_POSITION = 0;
+
+export const roles: Roles<ParameterName> = {
+  masters: isMaster,
+  replicas: (state) => !isMaster(state),
+};
+
+/** A node is a master when it believes that it owns its group's hash slots. */
+function isMaster(state: RoleState<ParameterName>): boolean {
+  // `read("list", i, "field")` returns `list[i].field` of the simulated state.
+  const { node, nodes, parameters, member: read } = state;
+  // The list `seats` maps nodes to seats, and `seated` maps them back. With a reduced table, a node's seat is its id.
+  const isTableFull = columnsOf(state) === nodes;
+  const seat = isTableFull ? read("seats", node) : node;
+  const groupSize = parameters.replicas + 1;
+  const position = seat % groupSize;
+  const firstSeat = seat - position;
+  const initialMaster = isTableFull ? read("seated", firstSeat) : firstSeat;
+  // The initial master's column records which position owns the slots. A group without that column never fails over.
+  const column = columnOf(state, initialMaster);
+  const ownerPosition =
+    column === NO_COLUMN ? INITIAL_MASTER_POSITION : read("owners", column, "member");
+  return position === ownerPosition;
+}
+
+/** The column about `node`, or NO_COLUMN if a reduced table leaves it out. */
 function columnOf(state: RoleState<ParameterName>, node: number): number {
   const columns = columnsOf(state);
   if (columns === state.nodes) return node;
-  // Binary search: columns are sorted by node id.
+  // Binary search in `columnNodes`, which lists the node of each column, sorted by id.
   let first = 0;
   let end = columns;
   while (first < end) {
@@ -17,24 +51,5 @@ function columnOf(state: RoleState<ParameterName>, node: number): number {
     if (state.member("columnNodes", middle) < node) first = middle + 1;
     else end = middle;
   }
-  return state.member("columnNodes", first) === node ? first : -1;
+  return state.member("columnNodes", first) === node ? first : NO_COLUMN;
 }
-
-function isMaster(state: RoleState<ParameterName>): boolean {
-  const { node, nodes, parameters, member } = state;
-  // A seat is `group * groupSize + position in the group`. With a reduced table it equals the id (steps/seats.ts).
-  const hasSeats = columnsOf(state) === nodes;
-  const seat = hasSeats ? member("seats", node) : node;
-  const position = seat % (parameters.replicas + 1);
-  const firstSeat = seat - position;
-  const initialMaster = hasSeats ? member("seated", firstSeat) : firstSeat;
-  // The initial master's column records which position owns the slots. Without a column, it stays position 0.
-  const column = columnOf(state, initialMaster);
-  const ownerPosition = column < 0 ? 0 : member("owners", column, "member");
-  return position === ownerPosition;
-}
-
-export const roles: Roles<ParameterName> = {
-  masters: isMaster,
-  replicas: (state) => !isMaster(state),
-};

@@ -1,7 +1,11 @@
 /**
  * A Raft follower accepts entries only if its log contains the preceding entry (section 3.5 of Ongaro's thesis), and
- * replies to the leader. With gossip (`settings.relay`), it also forwards each round (a numbered broadcast of the
- * leader) once, and sends missing entries to other voters. Such repairs have the round number REPAIR_ROUND.
+ * replies to the leader. With gossip (`settings.relay`), it has two more jobs:
+ * - It forwards each "round", a numbered broadcast of the leader. So a voter can receive a round several times.
+ * - It sends a "repair" to a voter that asks for missing entries. A repair has the round number REPAIR_ROUND.
+ *
+ * A log is stored as the index and term of its last entry, `last` and `lastTerm`. The table `world.terms` has each
+ * term's leader and first index. So a `lastTerm` is enough for `termAt` and `agreeAt` to look up any entry of a log.
  */
 import { ticksOf } from "../../shared/steps/decisions";
 import { Append, Voter, countRedundant, settings, voters, world } from "../model";
@@ -14,9 +18,8 @@ import { follow, isPolled, restartTimeout, tickAfter } from "./voters";
 const HELPER = 3;
 
 /**
- * Handles the leader's entries after the index `m.previous` up to `m.last`; a heartbeat has none. `voter.heard` is the
- * newest round of this term that the voter has received, and `voter.relayed` the newest that it has forwarded. Without
- * gossip, every message comes straight from the leader, and counts as a new round.
+ * Handles the leader's entries after the index `m.previous` up to `m.last`; a heartbeat has none. The reply `appended`
+ * accepts or rejects them (`isTaken`), and says up to which index the two logs match, or may match (`shared`).
  */
 export function onAppend(voter: Voter, m: Append): void {
   const leader = world.terms[m.term].leader!;
@@ -25,28 +28,32 @@ export function onAppend(voter: Voter, m: Append): void {
     return;
   }
   follow(voter, m.term);
-  // Only a newer round resets the election timer. Otherwise, old relayed messages would hide a dead leader.
-  if (!settings.relay || m.round > voter.heard) {
+  // `voter.heard` is the newest round that the voter has received. With gossip, only a newer round shows that the
+  // leader is alive, because old ones may still circulate after its crash.
+  const isSignOfLife = !settings.relay || m.round > voter.heard;
+  if (isSignOfLife) {
     voter.heard = m.round;
+    // Measures when all voters first follow one leader.
     watchAgreement();
+    // Put off the next election. A polled timer, as in Consul, is not restarted: it checks `leaseEnd` when it fires.
     voter.leaseEnd = tickAfter(voter, ticksOf(settings.electionTimeoutMin));
     if (!isPolled()) restartTimeout(voter);
   }
-  // Store the entries if the log has the one before them.
+  // `voter.relayed` is the newest round that the voter has forwarded. Without gossip, every message counts as new.
   const isNewRound = !settings.relay || m.round > voter.relayed;
+  // Store the entries if the log has the one before them.
   const matchesLog = m.previous <= voter.last && agreeAt(voter.lastTerm, m.lastTerm, m.previous);
   const hasNewEntries = matchesLog && appendEntries(voter, m);
-  // A message is redundant if it carries entries (it is no heartbeat), but brings nothing new.
-  if (m.last != m.previous && !isNewRound && !hasNewEntries) countRedundant();
+  const isHeartbeat = m.last == m.previous;
+  if (!isHeartbeat && !isNewRound && !hasNewEntries) countRedundant();
   // Forward a new round, and also an older one whose entries were new. Repairs are not forwarded.
   if (settings.relay && (isNewRound || (hasNewEntries && m.round != REPAIR_ROUND))) {
     if (isNewRound) voter.relayed = m.round;
     passOn(voter, m.lastTerm, m.previous, m.last, m.commit, m.round);
   }
-  // Acknowledge entries that match, and refuse the others. Gossip delivers a round several times, so stay silent on a
-  // copy that changes nothing. `shared` is the last index that both logs have, or may have.
+  // Accept entries that match, and reject the others. A repeated round that changes nothing gets no reply.
   if (matchesLog && (isNewRound || hasNewEntries)) voter.send.appended(leader, { term: voter.term, shared: m.last, isTaken: true });
-  if (!matchesLog && (isNewRound || m.round == REPAIR_ROUND)) refuse(voter, m, leader);
+  if (!matchesLog && (isNewRound || m.round == REPAIR_ROUND)) rejectEntries(voter, m, leader);
 }
 
 /**
@@ -65,29 +72,32 @@ function appendEntries(voter: Voter, m: Append): bool {
 }
 
 /**
- * Handles entries that do not match the log. With gossip, the missing entries may still be in flight, so the voter
- * waits once. It then requests them from the sender, or from a random voter if the sender is the leader.
+ * Rejects entries that do not match the log. The rejection asks its receiver for the entries after the index `shared`.
  */
-function refuse(voter: Voter, m: Append, leader: Voter): void {
-  const isGossip = settings.relay && m.round != REPAIR_ROUND;
+function rejectEntries(voter: Voter, m: Append, leader: Voter): void {
+  const isGossipedRound = settings.relay && m.round != REPAIR_ROUND;
   const isLogTooShort = voter.last < m.previous;
-  // Wait only if the first missing entry is of the current term, and the voter has not yet waited for this gap.
-  // `lackedAfter` is where the log ended at the previous mismatch.
+  // Gossip can reorder rounds, so missing entries of the current term may still be in flight. The voter therefore lets
+  // the first mismatch pass. `lackedAfter` remembers where its log ended, so that it asks if the same gap shows again.
   const mayBeInFlight = isLogTooShort && termAt(m.lastTerm, voter.last + 1) == m.term && voter.lackedAfter != voter.last;
   voter.lackedAfter = voter.last;
-  if (isGossip && mayBeInFlight) return;
+  if (isGossipedRound && mayBeInFlight) return;
   // Where two logs differ in an entry, all entries of its term may differ, so go back to the end of the term before.
   const shared = isLogTooShort ? voter.last : world.terms[termAt(voter.lastTerm, m.previous)].first - 1;
+  // Ask the sender. But if a gossiped round came straight from the leader, ask a random voter.
   let helper = settings.relay ? (m.from as Voter) : leader;
-  if (isGossip && helper == leader) {
-    // Draw among the other voters: ids from this voter's own on move up by one.
+  if (isGossipedRound && helper == leader) {
+    // Draw from one id fewer, then skip this voter's own id. A voter compares as its id.
     const other = voter.drawBelow(HELPER, voters.length - 1);
     helper = voters[other >= voter ? other + 1 : other];
   }
   voter.send.appended(helper, { term: voter.term, shared, isTaken: false });
 }
 
-/** A follower sends missing entries to another voter, but never to the leader, which would step down on receiving them. */
+/**
+ * Sends `other` a repair with the entries after `shared`, if the voter has any and its log ends in the current term.
+ * The leader never gets a repair, because it would step down on receiving one.
+ */
 export function help(voter: Voter, other: Voter, shared: u32): void {
   if (voter.lastTerm != voter.term || voter.last <= shared || other == world.terms[voter.term].leader) return;
   sendEntries(voter, other, shared, voter.last, REPAIR_ROUND);

@@ -1,10 +1,10 @@
 /**
- * The Raft leader (section 3.5 of Ongaro's thesis) appends client requests to its log and replicates them in numbered
- * rounds. An entry is committed once a majority has stored it. If a voter rejects entries, the leader retries from an
- * earlier index. `settings.relay` turns gossip on.
+ * The Raft leader (section 3.5 of Ongaro's thesis) appends client requests to its log and replicates them in "rounds",
+ * which are numbered broadcasts. With gossip (`settings.relay`), it sends a round to a few voters, which forward it.
+ * An entry is committed once a majority has stored it. If a voter rejects entries, the leader retries from an earlier
+ * index.
  *
- * For each voter, `progress.match` is the last index that it is known to store, and `progress.next` the next to send.
- * `beatAt` is the tick of the leader's next heartbeat, and `quorumAt` that of its next check for a majority.
+ * A log is stored only as the index and term of its last entry, `last` and `lastTerm`. So raising `last` appends.
  */
 import { setAlarm } from "../../shared/steps/alarms";
 import { requestsBorn, ticksOf } from "../../shared/steps/decisions";
@@ -18,12 +18,13 @@ import { follow, majority, tickAfter } from "./voters";
 /** Random stream that chooses the time of the first heartbeat. */
 const BEAT = 5;
 
-/** A new leader adds an empty entry, because earlier entries are decided only with an entry of its own term. */
+/** Makes the voter the leader of its term, and sends its first round. */
 export function lead(voter: Voter): void {
   noteLeader(voter);
   openTerm(voter);
   voter.role = Role.leader;
   voter.sentLast = voter.last;
+  // `match` is the last index that another voter is known to store, and `next` the next index to send to it.
   for (const progress of voter.progress) {
     progress.match = 0;
     progress.next = voter.last + 1;
@@ -31,15 +32,20 @@ export function lead(voter: Voter): void {
     progress.isProbing = false;
     progress.answeredAt = now;
   }
+  // Append a no-op entry, because earlier entries are committed only together with an entry of the leader's own term.
   voter.last++;
   voter.lastTerm = voter.term;
+  // Schedule the first check that a majority still answers, and the first heartbeat.
   voter.quorumAt = tickAfter(voter, ticksOf(settings.electionTimeoutMin));
   voter.beatAt = tickAfter(voter, ticksOf(settings.heartbeatInterval));
-  takeRequests(voter);
+  appendRequests(voter);
   sendRound(voter);
   advanceCommit(voter);
 }
-/** Starts the heartbeats of the first leader at a random phase, or after one interval on a clock with steps. */
+/**
+ * Schedules the first leader's first heartbeat at a random time within one interval. With `clockStep`, the leader's own
+ * clock already has a random phase, so it waits a whole interval.
+ */
 export function startBeats(leader: Voter): void {
   const interval = ticksOf(settings.heartbeatInterval);
   leader.beatAt = tickAfter(leader, settings.clockStep > 0 ? interval : 1 + leader.drawBelow(BEAT, interval));
@@ -53,20 +59,23 @@ export function startBeats(leader: Voter): void {
  */
 export function serveClients(): bool {
   const leader = world.leader;
-  if (leader == null || !leader.isAwake || leader.role != Role.leader || !takeRequests(leader)) return false;
+  if (leader == null || !leader.isAwake || leader.role != Role.leader || !appendRequests(leader)) return false;
   sendRound(leader);
   advanceCommit(leader);
   return true;
 }
 /** Appends the client requests that the leader's log still lacks, and returns whether there were any. */
-function takeRequests(leader: Voter): bool {
+function appendRequests(leader: Voter): bool {
   const requested = requestsBorn();
   const logged = requestsIn(leader.lastTerm, leader.last);
   if (requested > logged) leader.last += requested - logged;
   return requested > logged;
 }
 
-/** Sends a heartbeat if due. With `quorumCheck` or `leaderLease` a leader steps down when no majority answers. */
+/**
+ * Runs when the leader's timer, its "alarm", fires, and sends a heartbeat if one is due. But with `leaderLease` or
+ * `quorumCheck`, a leader that no majority answers steps down: `follow` makes it a follower in its own term.
+ */
 export function onLeaderAlarm(leader: Voter): void {
   if (settings.leaderLease > 0 && votersInLease(leader) < majority()) {
     follow(leader, leader.term);
@@ -108,7 +117,10 @@ function countAndClearAnswers(leader: Voter): u32 {
 
 // --- Entries
 
-/** Starts a round: sends each voter what it lacks, or with gossip sends a few voters the entries after `sentLast`. */
+/**
+ * Starts a round. With gossip, it has the entries after `sentLast`, the index at which the previous round ended.
+ * Without gossip, each voter gets the entries that it lacks. A round without entries is a heartbeat.
+ */
 function sendRound(leader: Voter): void {
   // `heard` and `relayed` are a voter's newest round received and forwarded. For the leader, both are its own round.
   leader.heard++;
@@ -119,6 +131,7 @@ function sendRound(leader: Voter): void {
     leader.sentLast = leader.last;
   } else for (const other of voters) if (other != leader) sendMissing(leader, other);
 }
+/** Sends one voter the entries from its `next` on. With gossip this is no broadcast, so it is marked REPAIR_ROUND. */
 function sendMissing(leader: Voter, other: Voter): void {
   const progress = leader.progress[other];
   const previous = progress.next - 1;
@@ -128,13 +141,18 @@ function sendMissing(leader: Voter, other: Voter): void {
   sendEntries(leader, other, previous, last, settings.relay ? REPAIR_ROUND : leader.heard);
 }
 /**
- * etcd's flow control: entries are held back while a voter is being probed after a rejection, or has `inFlightMax`
- * unacknowledged entries.
+ * Whether etcd's flow control, which `inFlightMax` turns on, forbids sending more entries to a voter. It does so while
+ * the voter has `inFlightMax` unacknowledged entries, and while a "probe" is unanswered. A probe is the one message
+ * that the leader sends after a rejection, to find out where the two logs match.
  */
 function isHeldBack(progress: Progress): bool {
   return settings.inFlightMax > 0 && (progress.isProbing || progress.next > progress.match + settings.inFlightMax);
 }
 
+/**
+ * Handles a reply that accepts entries (`m.isTaken`) or rejects them. With gossip, a follower can get a rejection too,
+ * and then sends the missing entries itself.
+ */
 export function onAppended(voter: Voter, m: Appended): void {
   if (m.term > voter.term) follow(voter, m.term);
   if (m.term != voter.term) return;
@@ -143,7 +161,7 @@ export function onAppended(voter: Voter, m: Appended): void {
     voter.progress[other].hasAnswered = true;
     voter.progress[other].answeredAt = now;
     if (m.isTaken) onAccepted(voter, other, m.shared);
-    else onRefused(voter, other, m.shared);
+    else onRejected(voter, other, m.shared);
   } else if (!m.isTaken && settings.relay) help(voter, other, m.shared);
 }
 /** A voter accepted entries: its log matches the leader's up to the index `shared`. */
@@ -151,7 +169,9 @@ function onAccepted(leader: Voter, other: Voter, shared: u32): void {
   const progress = leader.progress[other];
   const wasHeldBack = isHeldBack(progress);
   const hasAdvanced = shared > progress.match;
-  if (progress.isProbing && shared + 1 >= progress.next) {
+  // A probe starts at `next`, so it has succeeded if the logs match up to the entry before that.
+  const hasProbeSucceeded = progress.isProbing && shared + 1 >= progress.next;
+  if (hasProbeSucceeded) {
     progress.isProbing = false;
     progress.next = shared + 1;
   }
@@ -159,23 +179,25 @@ function onAccepted(leader: Voter, other: Voter, shared: u32): void {
     progress.match = shared;
     advanceCommit(leader);
   }
-  // Send the entries that were held back, or were too many for one message.
-  const wasTruncated = hasAdvanced && settings.appendMax > 0 && progress.next == shared + 1;
-  if ((wasTruncated || wasHeldBack) && !isHeldBack(progress) && progress.next <= leader.last) sendMissing(leader, other);
+  // With `appendMax`, entries go out in batches. The next batch is due when all that were sent are acknowledged.
+  const isNextBatchDue = hasAdvanced && settings.appendMax > 0 && progress.next == shared + 1;
+  const wasWaitingForAnswer = isNextBatchDue || wasHeldBack;
+  if (wasWaitingForAnswer && !isHeldBack(progress) && progress.next <= leader.last) sendMissing(leader, other);
 }
 /** A voter rejected entries: its log can match the leader's at most up to the index `shared`. Resends from there. */
-function onRefused(leader: Voter, other: Voter, shared: u32): void {
+function onRejected(leader: Voter, other: Voter, shared: u32): void {
   const progress = leader.progress[other];
-  // A rejection can cover a whole term, including entries that are known to match.
-  const next = Math.max(shared, progress.match) + 1;
-  if (progress.isProbing && next >= progress.next) return;
-  progress.next = next;
+  // A voter may ask for a whole term again. Skip the entries that it is known to store.
+  const retryFrom = Math.max(shared, progress.match) + 1;
+  const isCoveredByProbe = progress.isProbing && retryFrom >= progress.next;
+  if (isCoveredByProbe) return;
+  progress.next = retryFrom;
   // Clear the flag so that `sendMissing` does not hold this message back.
   progress.isProbing = false;
   sendMissing(leader, other);
   if (settings.inFlightMax == 0) return;
   // With flow control that message is a probe: undo its advance of `next`, and send no more entries until an answer.
-  progress.next = next;
+  progress.next = retryFrom;
   progress.isProbing = true;
 }
 
@@ -190,6 +212,7 @@ function advanceCommit(leader: Voter): void {
     else beyond = middle;
   }
   if (stored == leader.commit || termAt(leader.lastTerm, stored) != leader.term) return;
+  // Commit, and tell the other voters either now or with the next round.
   decide(leader, stored);
   if (settings.tellCommits == TellCommits.atOnce) sendRound(leader);
 }
