@@ -1,20 +1,29 @@
 /**
  * Counter-based random numbers. Threefry hashes (seed, purpose, tick, node) into single values, and seeds four
  * interleaved xoshiro128++ lanes for bulk output. A "purpose" is an id that keeps different uses independent.
- * TypeScript version of assembly/kernels/random.ts. The high word of a product is computed with doubles, unless
- * rounding could affect it.
+ *
+ * A random 32-bit word becomes an integer below `bound` by Lemire's method (2019). The high word of the 64-bit product
+ * `word * bound` is the result. A low word below rejectBelow(bound) would bias it, so that sample is drawn again.
+ *
+ * A name that is `at` or ends in `At` is a byte address in the shared memory; `>>> 2` turns it into an index of `u32`.
+ * TypeScript version of assembly/kernels/random.ts.
  */
 import { mulHigh, u32 } from "./memory.js";
 
 /** Random words per block. Node v uses word v % BLOCK_WORDS of block v / BLOCK_WORDS. */
 export const BLOCK_WORDS = 1024;
-/** Purpose of the random value that replaces a rejected or repeated peer. */
+/**
+ * Purpose of the random value that replaces a rejected or repeated peer. Its low bits are filled in as follows:
+ *
+ *     bits 27 .. 18        bits 17 .. 8           bits 7 .. 0
+ *     salt (see redraw)    attempt of drawBelow   slot
+ */
 const REDRAW = 0x20000000;
-/** Purpose of the random blocks for peers; the slot of the fanout is added. */
+/** Purpose of the random blocks for peers. The low byte holds the "slot": which of a node's peers is being chosen. */
 const PEER = 0x10000000;
 /**
- * As a double, the product of two words is off by at most 2^10, so its high word is exact unless the low word is close
- * to 2^32. Adding this margin to the low word lets one comparison detect both that case and a rejected sample.
+ * A margin for the rounding error of multiplying two words as doubles, which is at most 2^10. The error can only carry
+ * into the high word of the product if the low word is within this margin of 2^32.
  */
 export const ROUNDING = 2048;
 const TWO_TO_MINUS_32 = 2 ** -32;
@@ -92,7 +101,7 @@ export function threefryOfNodes(
   }
 }
 
-/** Lemire's rejection threshold (2019): a sample is rejected if its low product word is below this value. */
+/** Lemire's rejection threshold, 2^32 mod `bound`. A sample is rejected if the low word of its product is below it. */
 export function rejectBelow(bound: number): number {
   return ((-bound >>> 0) % (bound >>> 0)) >>> 0;
 }
@@ -167,6 +176,7 @@ export function rawLanes(
   // Handles one lane after another, so that the state of a lane stays in registers. Two lanes at once take 50 % longer.
   for (let lane = 0; lane < 4; lane++) {
     if (((lanes >>> lane) & 1) === 0) continue;
+    // Two Threefry calls seed the lane's xoshiro128++ state a, b, c, d. Each stream thus owns 4 * 2 counter values.
     const counter = (stream << 3) | (lane << 1);
     let a = signedThreefry(seed, purpose, tick, counter) | 0;
     let b = secondWord | 0;
@@ -202,7 +212,7 @@ export function peerBlock(
 ): void {
   const bound = (nodes - 1) >>> 0;
   const reject = rejectBelow(bound);
-  const first = block * BLOCK_WORDS;
+  const firstNode = block * BLOCK_WORDS;
   rawBlock(at, seed, PEER | slot, tick, block);
   const words = u32;
   const start = at >>> 2;
@@ -210,24 +220,27 @@ export function peerBlock(
   const slowPathBelow = (reject + ROUNDING) >>> 0;
   for (let i = 0; i < BLOCK_WORDS; i++) {
     const cell = (start + i) | 0;
-    const node = (first + i) >>> 0;
+    const node = (firstNode + i) >>> 0;
     const word = words[cell]!;
     const low = Math.imul(word, bound);
+    // The high word of word * bound, computed quickly with doubles.
     let peer = (word * ratio) >>> 0;
-    // Rarely, the sample is biased or the double may have rounded up (see ROUNDING).
+    // One comparison detects two rare cases. If `low` is below `reject`, the sample is biased. If `low` is within
+    // ROUNDING of 2^32, the sum wraps around to a small value; the double may then have rounded up.
     if ((low + ROUNDING) >>> 0 < slowPathBelow) {
       const isRejected = low >>> 0 < reject;
-      peer =
-        (isRejected ? drawBelow(seed, REDRAW | slot, tick, node, bound) : mulHigh(word, bound)) >>>
-        0;
+      const exactPeer = isRejected
+        ? drawBelow(seed, REDRAW | slot, tick, node, bound)
+        : mulHigh(word, bound);
+      peer = exactPeer >>> 0;
     }
     // Skipping the node itself keeps the choice uniform over the others. `+` of a boolean avoids a branch.
     words[cell] = peer + +(peer >= node);
   }
-  if (hasRepeats(start, slot)) makeDistinct(start, bound, seed, slot, tick, first);
+  if (hasRepeats(start, slot)) makeDistinct(start, bound, seed, slot, tick, firstNode);
 }
 
-/** An unbiased peer for `node` from Threefry; `salt` numbers the repeats of one slot, 0 .. 1023. */
+/** Draws another peer for `node`. Each `salt`, 0 .. 1023, gives an independent one. */
 function redraw(
   seed: number,
   slot: number,
@@ -240,19 +253,19 @@ function redraw(
   return peer >= node ? peer + 1 : peer;
 }
 
-/** Replaces peers that the node already has in an earlier slot. */
+/** Replaces each peer that its node already has in an earlier slot. The peers of `slot` begin at u32[start]. */
 function makeDistinct(
   start: number,
   bound: number,
   seed: number,
   slot: number,
   tick: number,
-  first: number,
+  firstNode: number,
 ): void {
   for (let i = 0; i < BLOCK_WORDS; i++) {
     let salt = 1;
     while (isRepeated(start + i, slot)) {
-      u32[start + i] = redraw(seed, slot, tick, first + i, bound, salt++);
+      u32[start + i] = redraw(seed, slot, tick, firstNode + i, bound, salt++);
     }
   }
 }
@@ -277,8 +290,8 @@ function isRepeated(cell: number, slot: number): boolean {
 }
 
 /**
- * Batch form of the cheap hash in assembly/runtime/numbers/short-random.ts:
- * out[i] = mixed(first, second, a[i], b[i]).
+ * Sets out[i] to a cheap hash of a[i] and b[i], with the two words `first` and `second` as its key. The three arrays
+ * are u32[count]. This is the batch form of `mixed` in assembly/runtime/numbers/short-random.ts.
  */
 export function mixWords(
   outAt: number,

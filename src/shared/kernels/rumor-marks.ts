@@ -1,16 +1,21 @@
 /**
- * A summary of the bitmap of informed nodes, for when that bitmap exceeds the cache. Early and late in an epidemic,
- * most groups of nodes are "plain": all uninformed, or all informed. One mark bit per group flags the others, so
- * contacting a plain group avoids a cache miss.
- * TypeScript version of assembly/kernels/rumor-marks.ts, which documents the memory layout.
+ * A summary of the bitmap of informed nodes, for when that bitmap exceeds the cache. The summary has one bit, a "mark",
+ * for each group of consecutive nodes. Early in an epidemic, most groups are entirely uninformed, and late in it most
+ * are entirely informed. A group in that prevailing state is "plain", and every other group is marked. The state of a
+ * peer in a plain group is thus known without a cache miss.
+ * TypeScript version of assembly/kernels/rumor-marks.ts.
  */
 import { u32 } from "./memory.js";
 
-/** Word 0 of the summary holds `groupShift`, and word 1 holds `plain`. The mark bits follow this header. */
+// The summary begins with a header that holds two arguments of markGroups, at these word offsets. The marks follow it.
+const GROUP_SHIFT = 0;
+const PLAIN = 1;
 const HEADER_WORDS = 4;
 
 /**
- * Computes words [from, to) of the mark bitmap.
+ * Writes the header of the summary, and words [from, to) of its marks. Each word covers 32 groups.
+ * @param informedAt byte address of the bitmap of informed nodes, which is padded to a multiple of 64 bits
+ * @param marksAt    byte address of the summary
  * @param groupShift log2 of the nodes of a group, 6 or more
  * @param plain      each word of a plain group: 0 (all uninformed) or 0xffffffff (all informed)
  */
@@ -25,18 +30,18 @@ export function markGroups(
 ): void {
   const words = u32;
   const marksWord = marksAt >>> 2;
-  words[marksWord] = groupShift;
-  words[marksWord + 1] = plain;
+  words[marksWord + GROUP_SHIFT] = groupShift;
+  words[marksWord + PLAIN] = plain;
   const groupWords = 2 ** (groupShift - 5);
   const end = (informedAt >>> 2) + Math.ceil(nodes / 64) * 2;
-  let group = (informedAt >>> 2) + from * 32 * groupWords;
+  // The index of the next word to read from the bitmap of informed nodes.
+  let cursor = (informedAt >>> 2) + from * 32 * groupWords;
   for (let word = from; word < to; word++) {
     let marks = 0;
-    for (let bit = 0; bit < 32 && group < end; bit++) {
+    for (let bit = 0; bit < 32 && cursor < end; bit++) {
       let differingBits = 0;
-      for (const stop = Math.min(group + groupWords, end); group < stop; group++) {
-        differingBits |= words[group]! ^ plain;
-      }
+      const groupEnd = Math.min(cursor + groupWords, end);
+      for (; cursor < groupEnd; cursor++) differingBits |= words[cursor]! ^ plain;
       if (differingBits !== 0) marks |= 1 << bit;
     }
     words[marksWord + HEADER_WORDS + word] = marks;
@@ -44,17 +49,23 @@ export function markGroups(
 }
 
 /**
- * Pushes the rumor for 32 nodes: sets each caller's peer in `next`, unless its group is known to be informed.
- * @param calls   word index of a u32[32], the peer of each node; `next` and `marksWord` are word indexes too
- * @param callers bit i: node i pushes
+ * Pushes the rumor from 32 nodes to their peers. It skips a peer whose group is known to be informed.
+ * @param next      word index of the bitmap in which the receivers of pushes are set
+ * @param calls     word index of a u32[32], the peer of each node
+ * @param callers   bit i: node i pushes
+ * @param marksWord word index of the summary
  */
 export function pushMarked(next: number, calls: number, callers: number, marksWord: number): void {
   if (callers === 0) return;
-  const isPlainInformed = u32[marksWord + 1] !== 0;
+  const isPlainInformed = u32[marksWord + PLAIN] !== 0;
   pushEach(next, calls, isPlainInformed ? callers & marksOf(calls, marksWord) : callers);
 }
 
-/** Pushes as pushMarked does, and returns which of the 32 peers are informed. */
+/**
+ * Pushes as pushMarked does, and also asks all 32 peers whether they are informed.
+ * @param informed word index of the bitmap of informed nodes
+ * @returns bit i: peer i is informed
+ */
 export function pullMarked(
   informed: number,
   next: number,
@@ -63,8 +74,9 @@ export function pullMarked(
   marksWord: number,
 ): number {
   const words = u32;
-  const plain = words[marksWord + 1]! | 0;
+  const plain = words[marksWord + PLAIN]! | 0;
   const marks = marksOf(calls, marksWord);
+  // An unmarked peer has the plain state. The loop looks up the marked ones: `i` is the lowest set bit of `rest`.
   let answers = plain & ~marks;
   for (let rest = marks; rest !== 0; rest &= rest - 1) {
     const i = 31 - Math.clz32(rest & -rest);
@@ -75,10 +87,12 @@ export function pullMarked(
   return answers;
 }
 
+/** Sets peer i in `next` for each set bit i of `callers`. */
 function pushEach(next: number, calls: number, callers: number): void {
   const words = u32;
   for (let rest = callers; rest !== 0; rest &= rest - 1) {
-    const peer = words[calls + 31 - Math.clz32(rest & -rest)]!;
+    const lowestBit = rest & -rest;
+    const peer = words[calls + 31 - Math.clz32(lowestBit)]!;
     words[next + (peer >>> 5)]! |= 1 << peer;
   }
 }
@@ -86,7 +100,7 @@ function pushEach(next: number, calls: number, callers: number): void {
 /** Bit i of the result: the group of peer i is marked. */
 function marksOf(calls: number, marksWord: number): number {
   const words = u32;
-  const shift = words[marksWord]!;
+  const shift = words[marksWord + GROUP_SHIFT]!;
   const bits = marksWord + HEADER_WORDS;
   let marks = 0;
   for (let i = 0; i < 32; i++) {

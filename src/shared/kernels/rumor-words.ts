@@ -1,6 +1,6 @@
 /**
- * Helpers for bitmap-based rumor rounds that process 32 calling nodes at once. Bit i of a word belongs to caller i,
- * whose peer is element i of the u32[32] at `calls`.
+ * Helpers for rumor rounds on bitmaps with one bit per node. They handle either the 32 nodes of one bitmap word, or a
+ * block of 1024 nodes. Arrays are passed as byte addresses; `>>> 2` turns one into an index of `u32`.
  * TypeScript version of assembly/kernels/rumor-words.ts.
  */
 import { NEIGHBOUR } from "../../../assembly/runtime/peers/peer-words.js";
@@ -15,7 +15,7 @@ export function isBlank(at: number): boolean {
   return any === 0;
 }
 
-/** Returns a mask in which bit i is set if random word i is less than the loss threshold `below`. */
+/** Decides which of 32 messages are lost: bit i is set if word i of the random u32[32] at `at` is less than `below`. */
 export function lossMask(at: number, below: number): number {
   const first = at >>> 2;
   let mask = 0;
@@ -25,7 +25,7 @@ export function lossMask(at: number, below: number): number {
   return mask;
 }
 
-/** Returns a mask in which bit i is set if peer i is in both bitmaps. */
+/** Returns a mask in which bit i is set if peer i of the u32[32] at `calls` is in both bitmaps. */
 export function peersInBoth(oneAt: number, otherAt: number, calls: number): number {
   const words = u32;
   const one = oneAt >>> 2;
@@ -40,9 +40,12 @@ export function peersInBoth(oneAt: number, otherAt: number, calls: number): numb
 }
 
 /**
- * Replaces the random words of a block of 1024 nodes by neighbours. A node that does not call gets 0.
- * @param callersAt bits[1024], then a spare word. A node with no neighbour left for this slot loses its bit.
- * @param startsAt, endsAt u32[1024]: the neighbours of a node are these words at `targetsAt`
+ * Picks the neighbour that each node of a block calls. A node with more than `fanout` neighbours picks one at random.
+ * Any other node calls its neighbours in turn, one per slot.
+ * @param wordsAt u32[1024]: on entry a random word per node; on return its neighbour, or 0 if it does not call
+ * @param callersAt bits[1024], the nodes that call, followed by one word of scratch space. The bit of a node with no
+ *   neighbour left for this slot is cleared.
+ * @param startsAt, endsAt, targetsAt u32 arrays: node i of the block has the neighbours targets[starts[i] .. ends[i])
  * @param slot which of each node's `fanout` calls this is
  * @param first the first node of the block
  */
@@ -61,12 +64,12 @@ export function pickNeighbours(
   const words = u32;
   const peers = wordsAt >>> 2;
   const callers = callersAt >>> 2;
-  // The first loop replaces each word by the index of its neighbour, or of this zero word. The second loads from there.
-  const zero = callers + 32;
-  words[zero] = 0;
+  const zeroCell = callers + 32;
+  words[zeroCell] = 0;
+  // Pass 1 stores, for each node, the index of the cell that holds its result. That is `zeroCell` if it does not call.
   for (let i = 0; i < 1024; i++) {
-    const word = words[peers + i]!;
-    words[peers + i] = zero;
+    const random = words[peers + i]!;
+    words[peers + i] = zeroCell;
     if (((words[callers + (i >>> 5)]! >>> i) & 1) === 0) continue;
     const start = words[(startsAt >>> 2) + i]!;
     const degree = words[(endsAt >>> 2) + i]! - start;
@@ -74,15 +77,15 @@ export function pickNeighbours(
       words[callers + (i >>> 5)]! ^= 1 << i;
       continue;
     }
-    // A node with no more neighbours than the fanout calls each in turn.
-    let place = degree <= fanout ? slot : mulHigh(word, degree);
-    // The rejection threshold is below `degree`, so testing `degree` first usually avoids a division.
-    const lowProduct = Math.imul(word, degree) >>> 0;
+    // Lemire's method: the high word of random * degree is a uniform position in the list of neighbours, unless the low
+    // word is below rejectBelow(degree). That threshold is below `degree`, so testing `degree` first saves a division.
+    let place = degree <= fanout ? slot : mulHigh(random, degree);
+    const lowProduct = Math.imul(random, degree) >>> 0;
     if (degree > fanout && lowProduct < degree && lowProduct < rejectBelow(degree)) {
       place = drawBelow(seed, NEIGHBOUR | slot, round, first + i, degree);
     }
     words[peers + i] = (targetsAt >>> 2) + start + place;
   }
-  // These loads miss the cache. A separate loop lets them overlap.
+  // Pass 2 replaces each index by the contents of its cell. These loads miss the cache; a tight loop lets them overlap.
   for (let at = peers; at < peers + 1024; at++) words[at] = words[words[at]!]!;
 }

@@ -4,22 +4,29 @@
  * wrap an expression. `place` is the file, line and source text of the checked expression.
  */
 
+/** How steps represent a null integer, such as a missing node id. */
 const NULL = 0xffffffff;
-/** Maximum draws per tick that are tracked for repeats. Further nodes run the same code, so little is missed. */
-const DRAWS_MAX = 2 ** 16;
-/** Number of record moves that are tracked. A step exceeds this only when it sorts a long list. */
-const MOVES_MAX = 256;
+const NO_TICK = -1;
 /**
- * A "draw" is a random value fixed by node, tick and a draw number below this limit. A choice of peers is tracked as
- * the draw number DRAW_NUMBERS + message kind, so each node has 2 * DRAW_NUMBERS keys in `draws`.
+ * A "draw" is a random value that is fixed by the node, the tick and a draw number below this limit. A node that
+ * repeats a draw number within a tick gets the same value again, which is usually a mistake.
  */
 const DRAW_NUMBERS = 256;
+/** Choices of peers repeat in the same way. They are tracked as the draw numbers DRAW_NUMBERS + message kind. */
+const KEYS_PER_NODE = 2 * DRAW_NUMBERS;
+/** Maximum draws per tick that are tracked for repeats. Further nodes run the same code, so little is missed. */
+const DRAWS_MAX = 2 ** 16;
+/**
+ * A step refers to a record, such as a list entry, by its address. The reference goes stale when a change to the list
+ * moves its entries. This many moves are tracked; a step exceeds that only when it sorts a long list.
+ */
+const MOVES_MAX = 256;
 
 let toleratesReads = false;
 let warnings: Record<string, string> = {};
 /** The draws made in `drawTick`, each a node id and a draw number packed into one key. */
 const draws = new Set<number>();
-let drawTick = -1;
+let drawTick = NO_TICK;
 let actingNode = NULL;
 /** A ring buffer of the most recently moved address ranges, as (from, end) pairs. */
 const moves = new Uint32Array(2 * MOVES_MAX);
@@ -31,7 +38,7 @@ let moveCount = 0;
  */
 export function takeWarnings(): Record<string, string> {
   const taken = warnings;
-  [warnings, drawTick, actingNode] = [{}, -1, NULL];
+  [warnings, drawTick, actingNode] = [{}, NO_TICK, NULL];
   return taken;
 }
 
@@ -59,7 +66,10 @@ export function index(value: number, length: number, place: string, isWrite: boo
   return value;
 }
 
-/** Fails if a value is null, which steps represent as `none`. */
+/**
+ * Fails if a value is null.
+ * @param none the number that represents null in the value's type: NULL for an integer, 0 for a record's address
+ */
 export function present(value: number, none: number, place: string, isWrite: boolean): number {
   if (value === none) fail(place, "is null", isWrite);
   return value;
@@ -67,7 +77,7 @@ export function present(value: number, none: number, place: string, isWrite: boo
 
 /**
  * Warns if a null is used as a number.
- * @param none the value that represents null: 0 for a record
+ * @param none as for `present`
  */
 export function number(value: number, none: number, place: string): number {
   if (value === none) {
@@ -113,7 +123,7 @@ export function stranger(from: number, to: number, place: string): void {
 function recordAndTestRepeat(tick: number, nodeId: number, drawNumber: number): boolean {
   if (tick !== drawTick) draws.clear();
   drawTick = tick;
-  const key = nodeId * 2 * DRAW_NUMBERS + drawNumber;
+  const key = nodeId * KEYS_PER_NODE + drawNumber;
   if (draws.has(key)) return true;
   if (draws.size < DRAWS_MAX) draws.add(key);
   return false;

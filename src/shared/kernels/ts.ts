@@ -15,7 +15,9 @@ export interface Bundle extends Kernels {
 /** A bundle variant that reports every message to a listener (see witness.ts), for recording trials. */
 export interface WatchedBundle extends Bundle {
   readonly listen: typeof listen;
+  /** Sends the messages that wait in the outbox. `context` is the address of the worker's state in the memory. */
   sendPosted(context: number): void;
+  /** Returns 1 or 0, as does `isPaused`. */
   isUp(context: number, node: number): number;
   isPaused(context: number, node: number): number;
 }

@@ -1,6 +1,6 @@
 /**
  * Compares version vectors (rows of u16). A "digest" is a copy of a row, and a "gap" is how far one version is ahead of
- * another, or 0 if it is not ahead.
+ * another, or 0 if it is not ahead. Arrays are passed as byte addresses, and have `count` entries.
  * TypeScript version of assembly/kernels/version-gaps.ts.
  */
 import { u16, u32 } from "./memory.js";
@@ -49,7 +49,7 @@ export function gapsBelow(out: number, row: number, count: number, newest: numbe
 /** Index of the widest gap. Ties go to the first. */
 export function widestGap(gaps: number, count: number): number {
   const first = gaps >>> 2;
-  let widest = 0;
-  for (let i = 1; i < count; i++) if (u32[first + i]! > u32[first + widest]!) widest = i;
-  return widest;
+  let widestIndex = 0;
+  for (let i = 1; i < count; i++) if (u32[first + i]! > u32[first + widestIndex]!) widestIndex = i;
+  return widestIndex;
 }

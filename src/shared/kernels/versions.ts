@@ -1,16 +1,25 @@
 /**
- * Compares the versions that a node has heard with those in a message. Each word of `heard` packs a 26-bit version
- * above 6 timestamp bits. The message's `words` have a version in their low 26 bits, and flags above them.
- * The *Bits functions compare up to 32 entries and return one bit per entry.
+ * Compares the versions that a node has heard of other nodes with those in a message. `heard` and `words` are byte
+ * addresses of u32 arrays, with one entry for each of those other nodes:
+ *
+ *                bits 31 .. 6    bits 5 .. 0
+ *     heard[i]   version         top of the time at which that version arrived
+ *
+ *                bits 31 .. 26   bits 25 .. 0
+ *     words[i]   flags           version in the message
+ *
+ * The *Bits functions compare `count` (at most 32) entries and return one bit per entry.
  * TypeScript version of assembly/kernels/versions.ts.
  */
 import { u16, u32 } from "./memory.js";
 
 const TIME_BITS = 6;
 const VERSION_MASK = 0x3ffffff;
-/** A full timestamp has 22 bits, and wraps around. */
+/** An arrival time has 22 bits, and wraps around. Its top 6 bits are in `heard`, and its low 16 in a separate array. */
 const TIME_MASK = 0x3fffff;
-/** An interval window packs the number of intervals into the high bits, and their sum into the low SUM_BITS. */
+const TIME_TOP_MASK = 0x3f;
+const TIME_LOW_BITS = 16;
+/** A "window" describes the recent intervals between the arrivals of a node's versions: `number << SUM_BITS | sum`. */
 const SUM_BITS = 22;
 const SUM_MASK = 0x3fffff;
 
@@ -66,6 +75,7 @@ export function knownBits(heard: number, least: number, count: number): number {
   return bits >>> 0;
 }
 
+/** Writes the versions of `heard`, without their time bits, to the u32[count] at `to`. */
 export function writeVersions(to: number, heard: number, count: number): void {
   const memory = u32;
   const at = to >>> 2;
@@ -74,8 +84,11 @@ export function writeVersions(to: number, heard: number, count: number): void {
 }
 
 /**
- * Writes u32[count] to `to`. Entry i is the version heard plus `flag` if bit i of `chosen` is set, the version plus
- * `otherFlag` if bit i of `others` is set, and otherwise 0.
+ * Writes the u32[count] of a message at `to`. Entry i is the first of these that applies:
+ *
+ *     flag | version of heard[i]        if bit i of `chosen` is set
+ *     otherFlag | version of heard[i]   if bit i of `others` is set
+ *     0
  */
 export function writeChosen(
   to: number,
@@ -97,8 +110,13 @@ export function writeChosen(
 }
 
 /**
- * Returns 1 if any known node has been silent for more than `limit` times its mean interval between versions, else 0.
- * The mean covers the node's entry in `windows`, plus `prior` assumed intervals that sum to `priorSum`.
+ * Returns 1 if any node has been silent for more than `limit` times its mean interval between versions, else 0. Nodes
+ * with version 0 have never been heard of, and are skipped. The mean includes `prior` assumed intervals:
+ *
+ *     mean = (sum in the window + priorSum) / (number in the window + prior)
+ *
+ * @param last    address of u16[count], the low bits of each node's last arrival time
+ * @param windows address of u32[count], each node's window
  */
 export function isAnySilent(
   heard: number,
@@ -110,20 +128,21 @@ export function isAnySilent(
   priorSum: number,
   limit: number,
 ): number {
-  const words = u32;
+  const memory = u32;
   const halves = u16;
   const heardStart = heard >>> 2;
   const lastStart = last >>> 1;
   const windowsStart = windows >>> 2;
   for (let i = 0; i < count; i++) {
-    const word = words[heardStart + i]!;
+    const word = memory[heardStart + i]!;
     if (word >>> TIME_BITS === 0) continue;
-    // The time of the last version has its top six bits in `heard`, and its low 16 in `last`.
-    const silence = (now - (((word & 0x3f) << 16) | halves[lastStart + i]!)) & TIME_MASK;
-    const window = words[windowsStart + i]!;
+    const arrivalTime = ((word & TIME_TOP_MASK) << TIME_LOW_BITS) | halves[lastStart + i]!;
+    const silence = (now - arrivalTime) & TIME_MASK;
+    const window = memory[windowsStart + i]!;
     const intervalSum = (window & SUM_MASK) + priorSum;
-    // silence > limit * mean interval, multiplied out to avoid a division.
-    if (silence * ((window >>> SUM_BITS) + prior) > limit * intervalSum) return 1;
+    const intervalCount = (window >>> SUM_BITS) + prior;
+    // silence > limit * mean, multiplied out to avoid a division.
+    if (silence * intervalCount > limit * intervalSum) return 1;
   }
   return 0;
 }

@@ -1,6 +1,12 @@
 /**
- * Samples one weighted peer per node for a strip of 128 consecutive nodes, using alias tables (alias.ts). Rejected
- * samples are set to NO_PEER for the caller to retry.
+ * Samples one weighted peer per node for a strip of 128 consecutive nodes, using alias tables (alias.ts). One random
+ * word picks a column of the table uniformly, and a second chooses between that column's two items.
+ *
+ * Uniform picks use Lemire's method: the high word of the 64-bit product `word * n` is the result. A low word below
+ * rejectBelow(n) would bias it. Such a sample is rejected: it is set to NO_PEER (all ones) for the caller to retry.
+ * The high word is computed with doubles, as (product - low word) / 2^32, rounded to remove their error.
+ *
+ * A name that is `at` or ends in `At` is a byte address. `slot` says which of a node's peers is being sampled.
  * TypeScript version of assembly/kernels/weighted-strips.ts.
  */
 import { aliasItem } from "./alias.js";
@@ -8,20 +14,23 @@ import { u32 } from "./memory.js";
 import { NO_PEER, STRIP_NODES } from "./peer-sampling.js";
 import { rawWords, rejectBelow } from "./random.js";
 
-/** Random stream ids for the alias column, its threshold test and the group member. The low byte is the peer's slot. */
-const STREAM = 0x80000000;
-const CHOICE = 0x90000000;
-const MEMBER = 0xa0000000;
+/** Random stream ids for the column, the choice within it, and the member of a group. The low byte is the slot. */
+const COLUMN_STREAM = 0x80000000;
+const CHOICE_STREAM = 0x90000000;
+const MEMBER_STREAM = 0xa0000000;
 
 const STRIP_BYTES = STRIP_NODES * 4;
-/** The top bit, which turns an unsigned comparison into a signed one. */
+/** Each column of an alias table is two u32. */
+const COLUMN_BYTES = 8;
+/** The top bit. With it flipped in both operands, a signed comparison orders them as unsigned words. */
 const FLIP = 0x80000000;
 const TWO_TO_MINUS_32 = 2 ** -32;
 
 /**
- * Fills u32[STRIP_NODES] with samples from an alias table. A sample is rejected if it would be biased.
- * @param width of the torus on which the samples are steps. 0: they are node ids, and a node's own id is rejected
- * @param wordsAt u32[2 * STRIP_NODES], may begin at `at`
+ * Fills u32[STRIP_NODES] at `at` with items sampled from an alias table.
+ * @param wordsAt u32[2 * STRIP_NODES] of scratch space for random words; may begin at `at`
+ * @param width 0 if the items are node ids, in which case a node's own id is rejected too. Otherwise the nodes lie on a
+ *   torus of this width, and the items are offsets from a node to its peer.
  * @returns true when any is NO_PEER
  */
 export function sampleItems(
@@ -35,25 +44,28 @@ export function sampleItems(
   slot: number,
   tick: number,
 ): boolean {
-  rawWords(wordsAt, STRIP_NODES, seed, STREAM | slot, tick, strip);
-  rawWords(wordsAt + STRIP_BYTES, STRIP_NODES, seed, CHOICE | slot, tick, strip);
+  rawWords(wordsAt, STRIP_NODES, seed, COLUMN_STREAM | slot, tick, strip);
+  rawWords(wordsAt + STRIP_BYTES, STRIP_NODES, seed, CHOICE_STREAM | slot, tick, strip);
   const words = u32;
   const first = at >>> 2;
   const randomWords = wordsAt >>> 2;
   const ratio = columns * TWO_TO_MINUS_32;
   const rejectFlipped = rejectBelow(columns) ^ FLIP;
-  // self + i * step is the id of the strip's node i. On a torus it stays NO_PEER, which equals no sample.
-  const self = width === 0 ? strip * STRIP_NODES : NO_PEER;
-  const step = width === 0 ? 1 : 0;
+  // Node i of the strip must not get the item firstOwnId + i * ownIdStride, which is its own id. On a torus no item is
+  // ruled out: the expression is then always NO_PEER, which equals no item. This saves a branch in the loop.
+  const firstOwnId = width === 0 ? strip * STRIP_NODES : NO_PEER;
+  const ownIdStride = width === 0 ? 1 : 0;
   let anyRejected = 0;
   for (let i = 0; i < STRIP_NODES; i++) {
     const word = words[randomWords + i]!;
     const low = Math.imul(word, columns);
-    // The high word of the product: subtracting the exact low word and rounding removes the error of the double.
+    // The high word of word * columns.
     const column = (word * ratio - (low >>> 0) * TWO_TO_MINUS_32 + 0.5) >>> 0;
     const item = aliasItem(tableAt, column, words[randomWords + i + STRIP_NODES]!);
-    // All ones (NO_PEER) if the sample is biased or is the node itself, otherwise 0. `+` of a boolean avoids a branch.
-    const rejectMask = -(+((low ^ FLIP) < rejectFlipped) | +(item === self + i * step));
+    const isBiased = +((low ^ FLIP) < rejectFlipped);
+    const isSelf = +(item === firstOwnId + i * ownIdStride);
+    // All ones (NO_PEER) if either flag is 1, and otherwise 0. Arithmetic on the flags avoids a branch.
+    const rejectMask = -(isBiased | isSelf);
     words[first + i] = item | rejectMask;
     anyRejected |= rejectMask;
   }
@@ -65,7 +77,7 @@ export function sampleItems(
  * @param groupsAt the group (rack, data centre) of each node
  * @param startsAt where each group starts in `membersAt`, the node ids sorted by group
  * @param tablesAt for each group, an alias table of the groups that its members call
- * @param wordsAt u32[3 * STRIP_NODES]; must not overlap `at`
+ * @param wordsAt u32[3 * STRIP_NODES] of scratch space for random words; must not overlap `at`
  * @returns true when any is NO_PEER
  */
 export function sampleMembers(
@@ -81,9 +93,9 @@ export function sampleMembers(
   slot: number,
   tick: number,
 ): boolean {
-  rawWords(wordsAt, STRIP_NODES, seed, STREAM | slot, tick, strip);
-  rawWords(wordsAt + STRIP_BYTES, STRIP_NODES, seed, CHOICE | slot, tick, strip);
-  rawWords(wordsAt + 2 * STRIP_BYTES, STRIP_NODES, seed, MEMBER | slot, tick, strip);
+  rawWords(wordsAt, STRIP_NODES, seed, COLUMN_STREAM | slot, tick, strip);
+  rawWords(wordsAt + STRIP_BYTES, STRIP_NODES, seed, CHOICE_STREAM | slot, tick, strip);
+  rawWords(wordsAt + 2 * STRIP_BYTES, STRIP_NODES, seed, MEMBER_STREAM | slot, tick, strip);
   const words = u32;
   const first = at >>> 2;
   const randomWords = wordsAt >>> 2;
@@ -106,7 +118,10 @@ export function sampleMembers(
   return isRejected;
 }
 
-/** Picks a group with `word` and `choice`, then a member with `placeWord`. Returns NO_PEER on rejection. */
+/**
+ * Picks a peer for `node` from three random words. `word` and `choice` pick a group from the alias table of the node's
+ * own group. `placeWord` then picks a member of that group uniformly, but never `node`. Returns NO_PEER on rejection.
+ */
 export function sampledMember(
   node: number,
   groupsAt: number,
@@ -123,15 +138,15 @@ export function sampledMember(
   if (low < groups && low < rejectBelow(groups)) return NO_PEER;
   const column = ((word * groups - low) * TWO_TO_MINUS_32 + 0.5) >>> 0;
   const ownGroup = words[(groupsAt >>> 2) + node]!;
-  const group = aliasItem(tablesAt + ownGroup * groups * 8, column, choice);
+  const group = aliasItem(tablesAt + ownGroup * groups * COLUMN_BYTES, column, choice);
   const start = words[(startsAt >>> 2) + group]!;
-  const inOwn = +(group === ownGroup);
-  const size = words[(startsAt >>> 2) + group + 1]! - start - inOwn;
-  const lowProduct = Math.imul(placeWord, size) >>> 0;
-  if (lowProduct < size && lowProduct < rejectBelow(size)) return NO_PEER;
-  const place = ((placeWord * size - lowProduct) * TWO_TO_MINUS_32 + 0.5) >>> 0;
-  const at = (membersAt >>> 2) + start + place;
-  const peer = words[at]!;
-  // Members are sorted, so skipping the node itself shifts all later members by one.
-  return words[at + (inOwn & +(peer >= node))]!;
+  const isOwnGroup = +(group === ownGroup);
+  const candidates = words[(startsAt >>> 2) + group + 1]! - start - isOwnGroup;
+  const lowProduct = Math.imul(placeWord, candidates) >>> 0;
+  if (lowProduct < candidates && lowProduct < rejectBelow(candidates)) return NO_PEER;
+  const place = ((placeWord * candidates - lowProduct) * TWO_TO_MINUS_32 + 0.5) >>> 0;
+  const cell = (membersAt >>> 2) + start + place;
+  const peer = words[cell]!;
+  // A group's members are in order of id. To skip the node itself, a pick at or after it moves on by one.
+  return words[cell + (isOwnGroup & +(peer >= node))]!;
 }

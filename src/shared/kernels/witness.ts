@@ -1,14 +1,21 @@
 /**
- * Forwards message events to a listener (the "witness") that records a trial. In the recording bundle, this file
- * replaces assembly/runtime/witness.ts, which documents the hooks. `c` is the context, and `m` a message's address.
+ * Forwards message events to a listener (the "witness") that records a trial. The simulator calls the `saw*` hooks.
+ * Ordinary builds use the empty hooks of assembly/runtime/witness.ts; the recording bundle uses this file instead.
+ * `c` is the address of the worker's context (its state in the shared memory), and `m` the address of a message.
  */
 
 export interface Witness {
+  /** A message or a timer has been scheduled, and is due in `ticks`. */
   sent(c: number, m: number, ticks: number): void;
+  /** The network loses a message as it is sent. `kind` is the protocol's number for that type of message. */
   lost(c: number, from: number, to: number, kind: number): void;
+  /** Like `lost`, for what `node` sends to the peer at index `slot` of the peers that it chose. */
   pushLost(c: number, node: number, slot: number): void;
+  /** A message that is due is lost at its receiver. */
   gone(c: number, m: number): void;
+  /** A message that is due has to wait for its receiver. */
   waiting(c: number, m: number, ticks: number): void;
+  /** The worker has finished with the previous message, and takes `m` from its inbox. `m` is 0 when none is left. */
   taken(c: number, m: number): void;
 }
 
