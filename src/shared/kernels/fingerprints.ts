@@ -1,5 +1,12 @@
 /**
- * Kernels for cuckoo, xor and binary fuse filters. Each 64-bit hash is handled as two 32-bit words.
+ * Kernels for three filters that test set membership by a "fingerprint", a few bits of a key's hash:
+ * - A cuckoo filter stores the fingerprint in one of the key's two buckets, which have four slots each.
+ * - An xor filter is built once, from all keys. A key has three slots, one in each third of the filter, and the XOR of
+ *   their values is its fingerprint.
+ * - A binary fuse filter is like an xor filter, but has many short segments. A key's slots are in three adjacent ones.
+ *
+ * Names that end in `At` are byte addresses, and `>>> 2` turns one into an index of `u32`.
+ * A 64-bit hash is a pair of u32 words, low word first. `scaled(x, n)` maps a word to 0 .. n - 1, by its top bits.
  * TypeScript version of assembly/kernels/fingerprints.ts.
  */
 import { u16, u32, u8 } from "./memory.js";
@@ -10,13 +17,18 @@ import { xxh64High, xxh64Of8 } from "./xxhash.js";
 const KICKS_MAX = 500;
 /** 2^32 divided by the golden ratio, the multiplier of Fibonacci hashing. */
 const GOLDEN = 0x9e3779b9;
+/** The value of a free slot in a cuckoo filter. */
+const EMPTY = 0;
 
-/** Returns a fingerprint in 1 .. 2^bits - 1, because 0 marks an empty slot. */
+/** Returns a fingerprint in 1 .. 2^bits - 1, so that it is never EMPTY. */
 function cuckooFingerprint(low: number, bits: number): number {
   return 1 + scaled(low, (1 << bits) - 1);
 }
 
-/** The other bucket of a fingerprint. Applied twice it returns the first bucket, for any number of buckets. */
+/**
+ * The other bucket of a fingerprint. Its two buckets add up to a hash of the fingerprint, modulo `buckets`, so each
+ * can be found from the other without the key.
+ */
 function otherBucket(bucket: number, fingerprint: number, buckets: number): number {
   const sum = scaled(Math.imul(fingerprint, GOLDEN), buckets);
   return sum >= bucket ? sum - bucket : sum + buckets - bucket;
@@ -52,7 +64,8 @@ function replaceInBucket(
 
 /** 1 when one of the bucket's four slots contains the fingerprint. */
 function isInBucket(filterAt: number, bucket: number, bits: number, fingerprint: number): number {
-  // A matching slot is zero after the XOR. `(x - 1) & ~x` in each slot then sets a top bit only if some slot is zero.
+  // This tests all slots of a word at once. The multiplication repeats the fingerprint in each slot, so the XOR turns a
+  // matching slot into zero. Subtracting 1 from each slot then sets a top bit that was clear only if some slot is zero.
   if (bits === 8) {
     const x = u32[(filterAt >>> 2) + bucket]! ^ Math.imul(fingerprint, 0x01010101);
     return ((x - 0x01010101) & ~x & 0x80808080) !== 0 ? 1 : 0;
@@ -84,15 +97,19 @@ export function cuckooInsert(
     const low = u32[hashes + 2 * i]!;
     const fingerprint = cuckooFingerprint(low, bits);
     const first = scaled(u32[hashes + 2 * i + 1]!, buckets);
-    if (replaceInBucket(filterAt, first, bits, 0, fingerprint) === 1) continue;
+    if (replaceInBucket(filterAt, first, bits, EMPTY, fingerprint) === 1) continue;
     const second = otherBucket(first, fingerprint, buckets);
-    if (replaceInBucket(filterAt, second, bits, 0, fingerprint) === 1) continue;
+    if (replaceInBucket(filterAt, second, bits, EMPTY, fingerprint) === 1) continue;
     if (insertByEviction(filterAt, buckets, bits, fingerprint, second, low, pathAt) === 0) return i;
   }
   return count;
 }
 
-/** Moves fingerprints to their other buckets until one finds a free slot. Undoes all moves when none does. */
+/**
+ * Inserts the fingerprint `carried` into the full bucket `start`. It evicts a random fingerprint, which is carried to
+ * its other bucket, and so on until a bucket has a free slot. `pathAt` records the slots, so that this can be undone.
+ * @returns 1, or 0 if no slot was found and all moves were undone
+ */
 function insertByEviction(
   filterAt: number,
   buckets: number,
@@ -106,20 +123,21 @@ function insertByEviction(
   let bucket = start;
   let state = seed;
   for (let step = 0; step < KICKS_MAX; step++) {
-    state = (Math.imul(state, 1664525) + 1013904223) | 0; // Numerical Recipes; only its two top bits are used
+    // The top two bits of a linear congruential generator (Numerical Recipes) choose the slot.
+    state = (Math.imul(state, 1664525) + 1013904223) | 0;
     const slot = bucket * 4 + (state >>> 30);
-    const moved = slotValue(filterAt, slot, bits);
+    const evicted = slotValue(filterAt, slot, bits);
     setSlot(filterAt, slot, bits, carried);
     u32[path + step] = slot;
-    carried = moved;
+    carried = evicted;
     bucket = otherBucket(bucket, carried, buckets);
-    if (replaceInBucket(filterAt, bucket, bits, 0, carried) === 1) return 1;
+    if (replaceInBucket(filterAt, bucket, bits, EMPTY, carried) === 1) return 1;
   }
   for (let step = KICKS_MAX; step > 0; step--) {
     const slot = u32[path + step - 1]!;
-    const moved = slotValue(filterAt, slot, bits);
+    const evicted = slotValue(filterAt, slot, bits);
     setSlot(filterAt, slot, bits, carried);
-    carried = moved;
+    carried = evicted;
   }
   return 0;
 }
@@ -140,10 +158,10 @@ export function cuckooRemove(
   for (let i = 0; i < count; i++) {
     const fingerprint = cuckooFingerprint(u32[hashes + 2 * i]!, bits);
     const first = scaled(u32[hashes + 2 * i + 1]!, buckets);
-    if (replaceInBucket(filterAt, first, bits, fingerprint, 0) === 1) found++;
+    if (replaceInBucket(filterAt, first, bits, fingerprint, EMPTY) === 1) found++;
     else {
       const second = otherBucket(first, fingerprint, buckets);
-      found += replaceInBucket(filterAt, second, bits, fingerprint, 0);
+      found += replaceInBucket(filterAt, second, bits, fingerprint, EMPTY);
     }
   }
   return found;
@@ -180,8 +198,8 @@ export function cuckooQuery(
 let highWord = 0;
 
 /**
- * Returns the hash itself for seed 0, and otherwise rehashes it. If peeling fails, a new seed maps all keys to new
- * slots.
+ * Returns the hash itself for seed 0, and otherwise rehashes it. Building an xor or fuse filter can fail, and the
+ * caller then tries another seed, which maps all keys to new slots.
  * @param hash the u32 index of the hash
  * @returns the low word; the high word is left in `highWord`
  */
@@ -189,34 +207,40 @@ function seededHash(hash: number, seed: number): number {
   const low = u32[hash]!;
   highWord = u32[hash + 1]!;
   if (seed === 0) return low;
-  const other = xxh64Of8(low, highWord, seed, 0);
+  const rehashedLow = xxh64Of8(low, highWord, seed, 0);
   highWord = xxh64High();
-  return other;
+  return rehashedLow;
 }
 
 function fingerprintOf(low: number, high: number): number {
   return (low ^ high) & 0xff;
 }
 
-/** The slot in one third of an xor filter. The thirds use the hash bits from 63, 42 and 21 downwards. */
-function xorPlace(low: number, high: number, third: number, part: number): number {
+/**
+ * A key's slot in part 0, 1 or 2 of an xor filter, whose parts have `third` slots each. The parts use the hash bits
+ * from 63, 42 and 21 downwards.
+ */
+function xorSlot(low: number, high: number, third: number, part: number): number {
   if (part === 0) return scaled(high, third);
   if (part === 1) return third + scaled((low >>> 11) | (high << 21), third);
   return 2 * third + scaled((low << 10) | (high >>> 22), third);
 }
 
-/** The second (`part` 1) or third (`part` 2) slot of a key in a binary fuse filter. `start` is its first slot. */
-function fusePlace(low: number, high: number, start: number, length: number, part: number): number {
-  // As in the paper, the offsets in the second and third segments come from other bits of the hash.
-  const offset = part === 1 ? (low >>> 18) | (high << 14) : low;
-  return ((start + part * length) ^ (offset & (length - 1))) >>> 0;
+/**
+ * A key's slot in a binary fuse filter, `part` (1 or 2) segments after its first slot `start`.
+ * @param length the slots per segment, a power of two
+ */
+function fuseSlot(low: number, high: number, start: number, length: number, part: number): number {
+  // Move on by whole segments, then XOR the position within the segment with the hash bits from 18 or from 0 upwards.
+  const hashBits = part === 1 ? (low >>> 18) | (high << 14) : low;
+  return ((start + part * length) ^ (hashBits & (length - 1))) >>> 0;
 }
 
 /**
  * Computes each hash's three slots and fingerprint for peelTriples. Sorted hashes give sorted first slots.
  * @param third the number of slots in one third of the filter
- * @param placesAt u32[3 * count]
- * @param printsAt u8[count]
+ * @param placesAt u32[3 * count]; receives the three slots of each hash
+ * @param printsAt u8[count]; receives the fingerprints
  */
 export function xorPlaces(
   hashesAt: number,
@@ -231,9 +255,9 @@ export function xorPlaces(
     const low = seededHash(hashes + 2 * i, seed);
     const high = highWord;
     const at = (placesAt >>> 2) + 3 * i;
-    u32[at] = xorPlace(low, high, third, 0);
-    u32[at + 1] = xorPlace(low, high, third, 1);
-    u32[at + 2] = xorPlace(low, high, third, 2);
+    u32[at] = xorSlot(low, high, third, 0);
+    u32[at + 1] = xorSlot(low, high, third, 1);
+    u32[at + 2] = xorSlot(low, high, third, 2);
     u8[printsAt + i] = fingerprintOf(low, high);
   }
 }
@@ -259,16 +283,19 @@ export function fusePlaces(
     const start = scaled(high, starts);
     const at = (placesAt >>> 2) + 3 * i;
     u32[at] = start;
-    u32[at + 1] = fusePlace(low, high, start, length, 1);
-    u32[at + 2] = fusePlace(low, high, start, length, 2);
+    u32[at + 1] = fuseSlot(low, high, start, length, 1);
+    u32[at + 2] = fuseSlot(low, high, start, length, 2);
     u8[printsAt + i] = fingerprintOf(low, high);
   }
 }
 
 /**
- * Fills `filterAt` so that the XOR of each key's three slots is its fingerprint. It repeatedly peels off a key that is
- * alone in a slot, then assigns values in reverse order.
+ * Fills `filterAt` so that the XOR of each key's three slots is its fingerprint. Keys are numbered from 0.
+ *
+ * A key that is alone in a slot can use that slot to correct its XOR, whatever its other two slots hold. Such a key is
+ * "peeled" (set aside), which may leave other keys alone in a slot. Then the slots are filled in the reverse order.
  * @param filterAt u8[slots], zeroed
+ * @param placesAt with `printsAt`, the output of xorPlaces or fusePlaces
  * @param scratchAt u32[3 * slots + count], zeroed
  * @returns 1 on success; 0 if peeling gets stuck, in which case another seed is needed
  */
@@ -282,45 +309,52 @@ export function peelTriples(
 ): number {
   const words = u32;
   const places = placesAt >>> 2;
-  // The scratch holds two words per slot (see updateSlot), a queue of slots with one key, and the keys in peel order.
-  const links = scratchAt >>> 2;
-  const queue = links + 2 * slots;
-  const order = queue + slots;
-  for (let at = 0; at < 3 * count; at++) updateSlot(links, words[places + at]!, (at / 3) >>> 0, 1);
-  let waiting = 0;
+  // A slot's "tally" is two words: the number of its keys, and their XOR. For a single key, the XOR is that key.
+  const tallies = scratchAt >>> 2;
+  // The slots that have a single key.
+  const queue = tallies + 2 * slots;
+  // The peeled keys in order, and the slot in which each was alone. These slots overwrite queue entries already read.
+  const peeledKeys = queue + slots;
+  const peeledSlots = queue;
+
+  for (let at = 0; at < 3 * count; at++) {
+    updateTally(tallies, words[places + at]!, (at / 3) >>> 0, 1);
+  }
+  let queued = 0;
   let peeled = 0;
   for (let slot = 0; slot < slots; slot++) {
-    if (words[links + 2 * slot] === 1) words[queue + waiting++] = slot;
+    if (words[tallies + 2 * slot] === 1) words[queue + queued++] = slot;
   }
-  for (let next = 0; next < waiting; next++) {
+  for (let next = 0; next < queued; next++) {
     const slot = words[queue + next]!;
-    if (words[links + 2 * slot] !== 1) continue;
-    const key = words[links + 2 * slot + 1]!;
-    // The front of the queue has been read, so it can store the slots of removed keys.
-    words[queue + peeled] = slot;
-    words[order + peeled] = key;
+    // The slot's key may have been peeled from another slot meanwhile.
+    if (words[tallies + 2 * slot] !== 1) continue;
+    const key = words[tallies + 2 * slot + 1]!;
+    words[peeledSlots + peeled] = slot;
+    words[peeledKeys + peeled] = key;
     peeled++;
     for (let at = places + 3 * key; at < places + 3 * key + 3; at++) {
-      const other = words[at]!;
-      if (updateSlot(links, other, key, -1) === 1) words[queue + waiting++] = other;
+      const slotOfKey = words[at]!;
+      const keysLeft = updateTally(tallies, slotOfKey, key, -1);
+      if (keysLeft === 1) words[queue + queued++] = slotOfKey;
     }
   }
   if (peeled !== count) return 0;
+
   for (; peeled > 0; peeled--) {
-    const key = words[order + peeled - 1]!;
+    const key = words[peeledKeys + peeled - 1]!;
     const at = places + 3 * key;
-    u8[filterAt + words[queue + peeled - 1]!] =
+    // The key's own slot is still 0, so it adds nothing to xorOfSlots.
+    const ownSlot = words[peeledSlots + peeled - 1]!;
+    u8[filterAt + ownSlot] =
       u8[printsAt + key]! ^ xorOfSlots(filterAt, words[at]!, words[at + 1]!, words[at + 2]!);
   }
   return 1;
 }
 
-/**
- * Adds or removes a key at a slot. The slot stores the number of its keys and their XOR.
- * @returns number of keys at the slot
- */
-function updateSlot(links: number, slot: number, key: number, by: number): number {
-  const at = links + 2 * slot;
+/** Adds (`by` 1) or removes (`by` -1) a key in a slot's tally. Returns the slot's new number of keys. */
+function updateTally(tallies: number, slot: number, key: number, by: number): number {
+  const at = tallies + 2 * slot;
   const keys = u32[at]! + by;
   u32[at] = keys;
   u32[at + 1]! ^= key;
@@ -350,9 +384,9 @@ export function xorQuery(
     const high = highWord;
     const stored = xorOfSlots(
       filterAt,
-      xorPlace(low, high, third, 0),
-      xorPlace(low, high, third, 1),
-      xorPlace(low, high, third, 2),
+      xorSlot(low, high, third, 0),
+      xorSlot(low, high, third, 1),
+      xorSlot(low, high, third, 2),
     );
     const hit = stored === fingerprintOf(low, high) ? 1 : 0;
     u8[resultAt + i] = hit;
@@ -380,8 +414,8 @@ export function fuseQuery(
     const stored = xorOfSlots(
       filterAt,
       start,
-      fusePlace(low, high, start, length, 1),
-      fusePlace(low, high, start, length, 2),
+      fuseSlot(low, high, start, length, 1),
+      fuseSlot(low, high, start, length, 2),
     );
     const hit = stored === fingerprintOf(low, high) ? 1 : 0;
     u8[resultAt + i] = hit;

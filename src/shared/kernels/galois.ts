@@ -1,15 +1,23 @@
 /**
- * GF(2^bits) arithmetic for PinSketch. Squaring and multiplying by a constant are linear maps, applied through lookup
- * tables four input bits at a time. An element is two 32-bit words, so private functions return their result in the
- * module variables `low` and `high`. `bits` is 12, 32 or 64. Addition is XOR. Names ending in `At` are byte addresses.
+ * Arithmetic in the finite field GF(2^bits), for the set reconciliation method PinSketch. `bits` is 12, 32 or 64.
+ *
+ * An element is a polynomial in x, whose bit i is the coefficient of x^i. Addition is XOR. An element is stored as two
+ * u32 words, low word first. Private functions return theirs in the module variables `low` and `high`.
+ *
+ * Squaring, and multiplying by a constant, are linear maps: map(a + b) = map(a) + map(b). So a map is stored as a table
+ * with one "window" for each nibble (four bits) of the input. A window lists the results for the nibble's 16 values:
+ *
+ *     map(0x3a) = window0[0xa] ^ window1[0x3]
+ *
+ * Names that end in `At` are byte addresses, and `>>> 2` turns one into an index of `u32`.
  * TypeScript version of assembly/kernels/galois.ts.
  */
 import { u32 } from "./memory.js";
 
-/** A table has one "window" per four input bits: the 64-bit images of their sixteen values. This is its size. */
+/** The size of a window: 16 entries of two words. */
 const WINDOW_WORDS = 32;
 
-/** The current element. */
+/** The result of the last private function, called the "current element". */
 let low = 0;
 let high = 0;
 
@@ -21,7 +29,8 @@ export function gfTimesTable(tableAt: number, factorAt: number, bits: number): v
   low = u32[factorAt >>> 2]!;
   high = u32[(factorAt >>> 2) + 1]!;
   for (let bit = 0; bit < bits; bit++) {
-    addImage(tableAt, bit);
+    // The current element is factor * x^bit.
+    recordBit(tableAt, bit);
     timesX(bits);
   }
 }
@@ -34,7 +43,8 @@ export function gfSquareTable(tableAt: number, bits: number): void {
   low = 1;
   high = 0;
   for (let bit = 0; bit < bits; bit++) {
-    addImage(tableAt, bit);
+    // The current element is x^(2 * bit), the square of x^bit.
+    recordBit(tableAt, bit);
     timesX(bits);
     timesX(bits);
   }
@@ -96,18 +106,22 @@ export function gfDot(
 export function gfInvert(outAt: number, aAt: number, bits: number, squareAt: number): void {
   const aLow = u32[aAt >>> 2]!;
   const aHigh = u32[(aAt >>> 2) + 1]!;
-  const last = bits - 1;
+  const finalK = bits - 1;
+  // The current element is a^(2^k - 1) throughout. Squaring it once more at the end gives a^(2^bits - 2).
   low = aLow;
   high = aHigh;
   let k = 1;
-  // Follow the bits of `last` below its highest one: each bit doubles k, and a set bit then adds 1.
-  for (let shift = 30 - Math.clz32(last); shift >= 0; shift--) {
+  // k grows into `finalK` one binary digit at a time, from the top: for 11 = 0b1011, k is 1, 2, 5, 11.
+  const secondHighestBit = 30 - Math.clz32(finalK);
+  for (let shift = secondHighestBit; shift >= 0; shift--) {
+    // Double k: square the element k times, and multiply by its old value.
     const powerLow = low;
     const powerHigh = high;
     for (let i = 0; i < k; i++) applyMap(low, high, squareAt);
     multiply(powerLow, powerHigh, low, high, bits);
     k <<= 1;
-    if (((last >>> shift) & 1) !== 0) {
+    if (((finalK >>> shift) & 1) !== 0) {
+      // Add 1 to k: square the element, and multiply by a.
       applyMap(low, high, squareAt);
       multiply(low, high, aLow, aHigh, bits);
       k++;
@@ -138,13 +152,14 @@ export function gfDivide(
     k--;
     const leading = polyAt + k * 8;
     if ((words[leading >>> 2]! | words[(leading >>> 2) + 1]!) === 0) continue;
+    // Long division: subtract leading * divisor from the coefficients below. `leading` stays as part of the quotient.
     gfTimesTable(tableAt, leading, bits);
     gfMapAdd(leading - degree * 8, divisorAt, degree, tableAt);
   }
 }
 
 /**
- * Adds the odd powers x, x^3, x^5, ... of every element to a sketch.
+ * Adds the odd powers e, e^3, e^5, ... of every element e to the sums ("syndromes") that make up a sketch.
  * @param syndromesAt u64[capacity]
  * @param elementsAt u64[count], none 0
  * @param tableAt u64[256], overwritten
@@ -164,35 +179,42 @@ export function gfSyndromes(
   const words = u32;
   const end = (syndromesAt >>> 2) + capacity * 2;
   for (let i = 0; i < count; i++) {
+    // Build the table for multiplying by e^2, which leads from one odd power to the next.
     gfMap(powerAt, elementsAt + i * 8, 1, squareAt);
     gfTimesTable(tableAt, powerAt, bits);
     low = words[(elementsAt >>> 2) + i * 2]!;
     high = words[(elementsAt >>> 2) + i * 2 + 1]!;
-    for (let p = syndromesAt >>> 2; p < end; p += 2) {
-      words[p] = words[p]! ^ low;
-      words[p + 1] = words[p + 1]! ^ high;
+    for (let syndrome = syndromesAt >>> 2; syndrome < end; syndrome += 2) {
+      words[syndrome] = words[syndrome]! ^ low;
+      words[syndrome + 1] = words[syndrome + 1]! ^ high;
       applyMap(low, high, tableAt);
     }
   }
 }
 
-/**
- * Multiplies the current element by x, and subtracts the modulus on overflow. The moduli are x^64 + x^4 + x^3 + x + 1,
- * x^32 + x^7 + x^3 + x^2 + 1 and x^12 + x^3 + 1.
- */
+// The polynomial modulo which each field multiplies. The two larger ones omit their top term, which a shift drops.
+const MODULUS_64 = 0x1b; // x^64 + x^4 + x^3 + x + 1
+const MODULUS_32 = 0x8d; // x^32 + x^7 + x^3 + x^2 + 1
+const MODULUS_12 = 0x1009; // x^12 + x^3 + 1
+
+/** Multiplies the current element by x, which is a left shift. If the top bit was set, it subtracts the modulus. */
 function timesX(bits: number): void {
+  // `-carry` and `low >> 31` are masks: all ones if the top bit is set, and otherwise 0.
   if (bits === 64) {
     const carry = high >>> 31;
     high = (high << 1) | (low >>> 31);
-    low = (low << 1) ^ (0x1b & -carry);
+    low = (low << 1) ^ (MODULUS_64 & -carry);
   } else if (bits === 32) {
-    low = (low << 1) ^ (0x8d & (low >> 31));
+    low = (low << 1) ^ (MODULUS_32 & (low >> 31));
   } else {
-    low = (low << 1) ^ (0x1009 & -((low >>> 11) & 1));
+    const carry = (low >>> 11) & 1;
+    low = (low << 1) ^ (MODULUS_12 & -carry);
   }
 }
 
-/** Leaves a * b in `low` and `high`. */
+/**
+ * Leaves a * b in `low` and `high`. For each bit of b from the top, it multiplies by x and adds a if the bit is set.
+ */
 function multiply(aLow: number, aHigh: number, bLow: number, bHigh: number, bits: number): void {
   low = 0;
   high = 0;
@@ -205,21 +227,22 @@ function multiply(aLow: number, aHigh: number, bLow: number, bHigh: number, bits
 }
 
 /**
- * Adds the current element to the table as the image of x^bit. This completes the entries whose highest bit is this
- * one.
+ * Records in the table that x^bit maps to the current element. Bits must come in ascending order. Each doubles the
+ * filled part of its window: for bit 2, entries 4 to 7 become entries 0 to 3 plus the current element.
  */
-function addImage(tableAt: number, bit: number): void {
+function recordBit(tableAt: number, bit: number): void {
   const words = u32;
   const window = (tableAt >>> 2) + (bit >>> 2) * WINDOW_WORDS;
-  const filled = 1 << (bit & 3);
-  if (filled === 1) words[window] = words[window + 1] = 0;
-  for (let i = window; i < window + filled * 2; i += 2) {
-    words[i + filled * 2] = words[i]! ^ low;
-    words[i + filled * 2 + 1] = words[i + 1]! ^ high;
+  const filledEntries = 1 << (bit & 3);
+  // The first bit of a window also sets entry 0, because 0 maps to 0.
+  if (filledEntries === 1) words[window] = words[window + 1] = 0;
+  for (let i = window; i < window + filledEntries * 2; i += 2) {
+    words[i + filledEntries * 2] = words[i]! ^ low;
+    words[i + filledEntries * 2 + 1] = words[i + 1]! ^ high;
   }
 }
 
-/** Leaves the image of an element in `low` and `high`. */
+/** Leaves map(element) in `low` and `high`. */
 function applyMap(elementLow: number, elementHigh: number, tableAt: number): void {
   const table = tableAt >>> 2;
   low = 0;

@@ -1,7 +1,13 @@
 /**
- * Encodes and decodes rateless invertible Bloom lookup tables. Each id is added to a pseudorandom, increasingly sparse
- * sequence of coded symbols. A "source" tracks an id's progress in six words: the id (2), the generator state (2), the
- * next symbol index and a checksum.
+ * Rateless invertible Bloom lookup tables (Yang, Gilad, Alizadeh 2024), which find the difference of two sets of ids.
+ *
+ * A set is encoded as an endless sequence of "symbols", each of which sums up some of the ids. Symbol 0 contains all
+ * ids, and later symbols contain fewer and fewer. Subtracting the symbols of two sets cancels the ids that they share.
+ * A symbol with a single id left is "pure". Decoding reads that id and removes it from its other symbols, which may
+ * make them pure in turn.
+ *
+ * Each id has its own random generator, which picks the symbols that contain it.
+ * Names that end in `At` are byte addresses, and `>>> 2` turns one into an index of `u32`.
  * TypeScript version of assembly/kernels/iblt-rateless.ts. The 64-bit state rounds to the same double in both.
  */
 import { u32 } from "./memory.js";
@@ -10,16 +16,25 @@ import { xxh64High, xxh64Of8 } from "./xxhash.js";
 /** An id's generator starts at the id's 64-bit hash. Each step multiplies the state by this constant, modulo 2^64. */
 const MULTIPLIER_LOW = 0xe4dd58b5;
 const MULTIPLIER_HIGH = 0xda942042;
-const SOURCE_WORDS = 6;
-/** Word offsets of the fields of a source that follow its id. */
+
+/** A "source" records how far an id has got. Its first two words are the id, and these are the offsets of the rest. */
 const STATE_LOW = 2;
 const STATE_HIGH = 3;
 const NEXT_SYMBOL = 4;
+/** An id's checksum is the low word of its hash. */
 const CHECKSUM = 5;
-/** A cell holds one symbol: a count, the XOR of the checksums, and the XOR of the ids (2 words). */
+const SOURCE_WORDS = 6;
+
+/** A "cell" stores one symbol. Its first word counts the ids. The others are XORs of their checksums and of the ids. */
+const CELL_CHECKSUM = 1;
+const CELL_ID_LOW = 2;
+const CELL_ID_HIGH = 3;
 const CELL_WORDS = 4;
+
 /** Index of a symbol that no sequence reaches. */
 const NEVER = 0xffffffff;
+/** What ratelessDecode returns when it has not recovered all ids. */
+const INCOMPLETE = 0;
 const TWO_TO_32 = 2 ** 32;
 const TWO_TO_MINUS_16 = 2 ** -16;
 
@@ -33,10 +48,11 @@ export function ratelessPrepare(
   const words = u32;
   let source = sourcesAt >>> 2;
   const end = (idsAt >>> 2) + count * 2;
-  for (let p = idsAt >>> 2; p < end; p += 2) {
-    const hashLow = xxh64Of8(words[p]!, words[p + 1]!, seed, 0);
-    words[source] = words[p]!;
-    words[source + 1] = words[p + 1]!;
+  for (let id = idsAt >>> 2; id < end; id += 2) {
+    // xxh64Of8 returns the low word of the hash, and xxh64High() then returns its high word.
+    const hashLow = xxh64Of8(words[id]!, words[id + 1]!, seed, 0);
+    words[source] = words[id]!;
+    words[source + 1] = words[id + 1]!;
     words[source + STATE_LOW] = hashLow;
     words[source + STATE_HIGH] = xxh64High();
     words[source + NEXT_SYMBOL] = 0;
@@ -46,7 +62,8 @@ export function ratelessPrepare(
 }
 
 /**
- * Adds (sign 1) or removes (sign -1) sources in the symbols start .. end - 1 and moves them past `end`.
+ * Adds (sign 1) or removes (sign -1) the sources' ids in the symbols start .. end - 1. Each source advances to its
+ * first symbol at or after `end`, so that a later call can continue there.
  * @param cellsAt cells[end - start], symbol `start` first
  * @param sourcesAt sources whose next symbol is `start` or later
  */
@@ -59,6 +76,7 @@ export function ratelessEncode(
   sign: number,
 ): void {
   const words = u32;
+  // Where the cell of symbol 0 would be.
   const base = (cellsAt >>> 2) - start * CELL_WORDS;
   const sourcesEnd = (sourcesAt >>> 2) + count * SOURCE_WORDS;
   for (let source = sourcesAt >>> 2; source < sourcesEnd; source += SOURCE_WORDS) {
@@ -66,15 +84,15 @@ export function ratelessEncode(
     if (next >= end) continue;
     const idLow = words[source]!;
     const idHigh = words[source + 1]!;
-    const check = words[source + CHECKSUM]!;
+    const checksum = words[source + CHECKSUM]!;
     let stateLow = words[source + STATE_LOW]!;
     let stateHigh = words[source + STATE_HIGH]!;
     do {
       const cell = base + next * CELL_WORDS;
       words[cell] = (words[cell]! + sign) | 0;
-      words[cell + 1] = words[cell + 1]! ^ check;
-      words[cell + 2] = words[cell + 2]! ^ idLow;
-      words[cell + 3] = words[cell + 3]! ^ idHigh;
+      words[cell + CELL_CHECKSUM] = words[cell + CELL_CHECKSUM]! ^ checksum;
+      words[cell + CELL_ID_LOW] = words[cell + CELL_ID_LOW]! ^ idLow;
+      words[cell + CELL_ID_HIGH] = words[cell + CELL_ID_HIGH]! ^ idHigh;
       stateHigh = productHigh(stateLow, stateHigh);
       stateLow = Math.imul(stateLow, MULTIPLIER_LOW) >>> 0;
       next = nextSymbol(next, stateLow, stateHigh);
@@ -86,14 +104,14 @@ export function ratelessEncode(
 }
 
 /**
- * Adds the symbols from .. end - 1 one by one and recovers ids, until symbol 0, which contains every id, is empty.
- * Recovered ids are removed from all symbols below `end`.
+ * Recovers the ids in which two sets differ. It uses one more symbol at a time, from `from` up to `end` - 1, until
+ * symbol 0 is empty, which means that no id is left. Recovered ids are removed from all symbols below `end`.
  * @param cellsAt cells[end], symbol 0 first: differences of two sets' symbols
- * @param plusAt sources[end] of the ids with count 1; new ones are appended to those found earlier
- * @param minusAt sources[end] of the ids with count -1
+ * @param plusAt sources[end] of the ids that only the first set has (count 1); new ones are appended
+ * @param minusAt the same for the ids that only the second set has (count -1)
  * @param foundAt u32[2]: numbers of plus and minus sources, read and written
- * @param stackAt u32[end], overwritten
- * @returns the number of symbols used when all ids were recovered, 0 when more are needed
+ * @param stackAt u32[end], scratch for the indexes of symbols that may be pure
+ * @returns the number of symbols used when all ids were recovered, otherwise INCOMPLETE
  */
 export function ratelessDecode(
   cellsAt: number,
@@ -110,32 +128,34 @@ export function ratelessDecode(
   const stack = stackAt >>> 2;
   for (let symbolsUsed = from + 1; symbolsUsed <= end; symbolsUsed++) {
     words[stack] = symbolsUsed - 1;
-    // Peel: remove the id of a pure symbol from all its symbols, and push those that become pure.
-    for (let depth = 1; depth !== 0;) {
-      const cell = cells + words[stack + --depth]! * CELL_WORDS;
+    for (let stackSize = 1; stackSize !== 0;) {
+      const cell = cells + words[stack + --stackSize]! * CELL_WORDS;
       if (!isPure(cell, seed)) continue;
       const count = words[cell]!;
       const isPlus = count === 1;
       const counterWord = (foundAt >>> 2) + (isPlus ? 0 : 1);
       const found = words[counterWord]!;
-      if (found === end) return 0; // Valid symbols hold no more ids than there are symbols.
+      // Valid symbols hold no more ids than there are symbols.
+      if (found === end) return INCOMPLETE;
       words[counterWord] = found + 1;
-      const idLow = words[cell + 2]!;
-      const idHigh = words[cell + 3]!;
-      const check = words[cell + 1]!;
+      const idLow = words[cell + CELL_ID_LOW]!;
+      const idHigh = words[cell + CELL_ID_HIGH]!;
+      const checksum = words[cell + CELL_CHECKSUM]!;
       // Restart the id's generator from its hash. The low word is the checksum, so only the high word is needed.
       xxh64Of8(idLow, idHigh, seed, 0);
-      let stateLow = check;
+      let stateLow = checksum;
       let stateHigh = xxh64High();
       let next = 0;
+      // Remove the id from all its symbols, and push those that become pure.
       while (next < end) {
         const other = cells + next * CELL_WORDS;
         words[other] = words[other]! - count;
-        words[other + 1] = words[other + 1]! ^ check;
-        words[other + 2] = words[other + 2]! ^ idLow;
-        words[other + 3] = words[other + 3]! ^ idHigh;
-        // A symbol becomes pure (holds a single id) at most once, so only false matches can fill the stack.
-        if (next < symbolsUsed && depth < end && isPure(other, seed)) words[stack + depth++] = next;
+        words[other + CELL_CHECKSUM] = words[other + CELL_CHECKSUM]! ^ checksum;
+        words[other + CELL_ID_LOW] = words[other + CELL_ID_LOW]! ^ idLow;
+        words[other + CELL_ID_HIGH] = words[other + CELL_ID_HIGH]! ^ idHigh;
+        // `stackSize < end` guards against chance matches of checksums. Without them, the stack cannot fill up.
+        if (next < symbolsUsed && stackSize < end && isPure(other, seed))
+          words[stack + stackSize++] = next;
         stateHigh = productHigh(stateLow, stateHigh);
         stateLow = Math.imul(stateLow, MULTIPLIER_LOW) >>> 0;
         next = nextSymbol(next, stateLow, stateHigh);
@@ -146,33 +166,41 @@ export function ratelessDecode(
       words[source + STATE_LOW] = stateLow;
       words[source + STATE_HIGH] = stateHigh;
       words[source + NEXT_SYMBOL] = next;
-      words[source + CHECKSUM] = check;
+      words[source + CHECKSUM] = checksum;
     }
     if ((words[cells]! | words[cells + 1]! | words[cells + 2]! | words[cells + 3]!) === 0) {
       return symbolsUsed;
     }
   }
-  return 0;
+  return INCOMPLETE;
 }
 
-/** A symbol is pure when it holds exactly one id. */
+/** Whether the cell holds exactly one id: its count is 1 or -1, and its checksum is that of its id. */
 function isPure(cell: number, seed: number): boolean {
   const words = u32;
   const count = words[cell]!;
   // A count of -1 reads as 0xffffffff.
   if (count !== 1 && count !== 0xffffffff) return false;
-  return xxh64Of8(words[cell + 2]!, words[cell + 3]!, seed, 0) === words[cell + 1]!;
+  return (
+    xxh64Of8(words[cell + CELL_ID_LOW]!, words[cell + CELL_ID_HIGH]!, seed, 0) ===
+    words[cell + CELL_CHECKSUM]!
+  );
 }
 
-/** High word of the generator's next state; both words 0 .. 2^32 - 1. */
+/** The high word of state * multiplier modulo 2^64, the generator's next state. Both arguments are unsigned. */
 function productHigh(stateLow: number, stateHigh: number): number {
-  // Multiply by each 16-bit half of `stateLow` separately, so that the products stay exact (below 2^49).
+  // `top` is the high word of stateLow * MULTIPLIER_LOW. Each 16-bit half of `stateLow` is multiplied separately, so
+  // that the products stay exact (below 2^49).
   const carry = ((stateLow & 0xffff) * MULTIPLIER_LOW * TWO_TO_MINUS_16) >>> 0;
   const top = (((stateLow >>> 16) * MULTIPLIER_LOW + carry) * TWO_TO_MINUS_16) >>> 0;
   return (top + Math.imul(stateLow, MULTIPLIER_HIGH) + Math.imul(stateHigh, MULTIPLIER_LOW)) >>> 0;
 }
 
-/** The symbol after `index`: skips ceil((index + 1.5) * (2^32 / sqrt(state + 1) - 1)), at least one. */
+/**
+ * The index of an id's next symbol after `index`. With the state as a uniform number r = (state + 1) / 2^64, it
+ * advances by ceil((index + 1.5) * (1 / sqrt(r) - 1)), and at least by 1. This is the paper's way to put an id into
+ * symbol i with probability 1 / (1 + i / 2).
+ */
 function nextSymbol(index: number, stateLow: number, stateHigh: number): number {
   const root = Math.sqrt(stateHigh * TWO_TO_32 + stateLow + 1);
   const skip = Math.ceil((index + 1.5) * (TWO_TO_32 / root - 1));

@@ -1,21 +1,30 @@
 /**
- * Kernels for invertible Bloom lookup tables. Each id maps to one cell per partition. A cell is four words: a count,
- * the XOR of the checksums, and the 64-bit XOR of the ids. Partitions have at most 2^21 cells, so that the product
- * which selects a cell is exact as a double. The low word of an id's hash is its checksum, `check`, and the high word
- * is a `step`: check + i * step selects the cell in partition i.
+ * Kernels for invertible Bloom lookup tables, which find the difference of two sets of 64-bit ids.
+ *
+ * A table has `hashes` partitions of `partCells` cells each, and an id is added to one cell in every partition.
+ * Subtracting two tables cancels the ids that they share. "Peeling" then lists the rest: it reads an id that is alone
+ * in a cell, and removes it from its other cells, which may leave more ids alone.
+ *
+ * An id's hash has two words: xxh64Of8 returns its `checksum`, and xxh64High() then returns its `step`. In partition i,
+ * checksum + i * step selects the id's cell.
+ * Names that end in `At` are byte addresses, and `>>> 2` turns one into an index of `u32`.
  * TypeScript version of assembly/kernels/iblt.ts.
  */
 import { u32 } from "./memory.js";
 import { xxh64High, xxh64Of8 } from "./xxhash.js";
 
+/** The first word of a cell counts its ids. These words hold the XORs of their checksums and of the ids themselves. */
+const CELL_CHECKSUM = 1;
+const CELL_ID_LOW = 2;
+const CELL_ID_HIGH = 3;
 const CELL_WORDS = 4;
 const TWO_TO_MINUS_32 = 2 ** -32;
 
 /**
  * Adds (sign 1) or removes (sign -1) ids.
  * @param tableAt cells[hashes * partCells], aligned to 16
- * @param partCells cells of a partition, 1 .. 2^21
- * @param hashes 2 .. 8
+ * @param partCells cells of a partition, 1 .. 2^21, so that the product in cellBelow is exact as a double
+ * @param hashes the number of partitions, 2 .. 8
  * @param idsAt u64[count]
  */
 export function ibltAdd(
@@ -31,21 +40,21 @@ export function ibltAdd(
   const table = tableAt >>> 2;
   const partWords = partCells * CELL_WORDS;
   const end = (idsAt >>> 2) + count * 2;
-  for (let p = idsAt >>> 2; p < end; p += 2) {
-    const idLow = words[p]!;
-    const idHigh = words[p + 1]!;
-    const check = xxh64Of8(idLow, idHigh, seed, 0);
+  for (let id = idsAt >>> 2; id < end; id += 2) {
+    const idLow = words[id]!;
+    const idHigh = words[id + 1]!;
+    const checksum = xxh64Of8(idLow, idHigh, seed, 0);
     const step = xxh64High();
     let partStart = table;
-    let word = check | 0;
-    for (let i = 0; i < hashes; i++) {
-      const cell = partStart + cellBelow(word, partCells) * CELL_WORDS;
+    let selector = checksum | 0;
+    for (let part = 0; part < hashes; part++) {
+      const cell = partStart + cellBelow(selector, partCells) * CELL_WORDS;
       words[cell] = (words[cell]! + sign) | 0;
-      words[cell + 1] = words[cell + 1]! ^ check;
-      words[cell + 2] = words[cell + 2]! ^ idLow;
-      words[cell + 3] = words[cell + 3]! ^ idHigh;
+      words[cell + CELL_CHECKSUM] = words[cell + CELL_CHECKSUM]! ^ checksum;
+      words[cell + CELL_ID_LOW] = words[cell + CELL_ID_LOW]! ^ idLow;
+      words[cell + CELL_ID_HIGH] = words[cell + CELL_ID_HIGH]! ^ idHigh;
       partStart += partWords;
-      word = (word + step) | 0;
+      selector = (selector + step) | 0;
     }
   }
 }
@@ -54,13 +63,13 @@ export function ibltAdd(
 export function ibltSubtract(tableAt: number, otherAt: number, cells: number): void {
   const words = u32;
   const end = (tableAt >>> 2) + cells * CELL_WORDS;
-  let q = otherAt >>> 2;
-  for (let p = tableAt >>> 2; p < end; p += CELL_WORDS) {
-    words[p] = (words[p]! - words[q]!) | 0;
-    words[p + 1] = words[p + 1]! ^ words[q + 1]!;
-    words[p + 2] = words[p + 2]! ^ words[q + 2]!;
-    words[p + 3] = words[p + 3]! ^ words[q + 3]!;
-    q += CELL_WORDS;
+  let other = otherAt >>> 2;
+  for (let cell = tableAt >>> 2; cell < end; cell += CELL_WORDS) {
+    words[cell] = (words[cell]! - words[other]!) | 0;
+    words[cell + CELL_CHECKSUM] = words[cell + CELL_CHECKSUM]! ^ words[other + CELL_CHECKSUM]!;
+    words[cell + CELL_ID_LOW] = words[cell + CELL_ID_LOW]! ^ words[other + CELL_ID_LOW]!;
+    words[cell + CELL_ID_HIGH] = words[cell + CELL_ID_HIGH]! ^ words[other + CELL_ID_HIGH]!;
+    other += CELL_WORDS;
   }
 }
 
@@ -69,16 +78,16 @@ export function ibltOccupied(tableAt: number, cells: number): number {
   const words = u32;
   const end = (tableAt >>> 2) + cells * CELL_WORDS;
   let occupied = 0;
-  for (let p = tableAt >>> 2; p < end; p += CELL_WORDS) {
-    if ((words[p]! | words[p + 1]! | words[p + 2]! | words[p + 3]!) !== 0) occupied++;
+  for (let cell = tableAt >>> 2; cell < end; cell += CELL_WORDS) {
+    if ((words[cell]! | words[cell + 1]! | words[cell + 2]! | words[cell + 3]!) !== 0) occupied++;
   }
   return occupied;
 }
 
 /**
- * Finds ids that are alone in a cell and removes them, until none is left.
+ * Peels the table, until no id is alone in a cell.
  * @param outAt cells[hashes * partCells]: one per id found, its count 1 (added) or -1 (removed)
- * @param stackAt u32[hashes * hashes * partCells], overwritten
+ * @param stackAt u32[hashes * hashes * partCells], scratch for the indexes of cells that may hold a single id
  * @returns ids found
  */
 export function ibltPeel(
@@ -96,52 +105,52 @@ export function ibltPeel(
   let out = outAt >>> 2;
   let found = 0;
   for (let first = 0; first < cells; first++) {
-    if (!isSingle(words[table + first * CELL_WORDS]!)) continue;
+    if (!mayHoldOneId(words[table + first * CELL_WORDS]!)) continue;
     words[stack] = first;
-    // Each found id empties its cell, so a valid table contains at most `cells` ids.
-    for (let depth = 1; depth !== 0;) {
-      const index = words[stack + --depth]!;
+    for (let stackSize = 1; stackSize !== 0;) {
+      const index = words[stack + --stackSize]!;
       const cell = table + index * CELL_WORDS;
       const count = words[cell]!;
-      if (!isSingle(count)) continue;
-      const idLow = words[cell + 2]!;
-      const idHigh = words[cell + 3]!;
-      const check = xxh64Of8(idLow, idHigh, seed, 0);
+      if (!mayHoldOneId(count)) continue;
+      const idLow = words[cell + CELL_ID_LOW]!;
+      const idHigh = words[cell + CELL_ID_HIGH]!;
+      const checksum = xxh64Of8(idLow, idHigh, seed, 0);
       const step = xxh64High();
-      if (check !== words[cell + 1]!) continue;
+      if (checksum !== words[cell + CELL_CHECKSUM]!) continue;
       // Guard against a chance match of the checksum: the id must also map to this cell.
-      const part = (index / partCells) >>> 0;
-      const cellInPart = cellBelow((check + Math.imul(part, step)) | 0, partCells);
-      if (cellInPart + part * partCells !== index) continue;
+      const ownPart = (index / partCells) >>> 0;
+      const cellInPart = cellBelow((checksum + Math.imul(ownPart, step)) | 0, partCells);
+      if (cellInPart + ownPart * partCells !== index) continue;
+      // Each found id empties its cell, so a valid table contains at most `cells` ids.
       if (found === cells) return found;
       found++;
       words[out] = count;
-      words[out + 1] = check;
-      words[out + 2] = idLow;
-      words[out + 3] = idHigh;
+      words[out + CELL_CHECKSUM] = checksum;
+      words[out + CELL_ID_LOW] = idLow;
+      words[out + CELL_ID_HIGH] = idHigh;
       out += CELL_WORDS;
       // Remove the id from its cell in every partition, and push the cells that may now hold a single id.
       let firstOfPart = 0;
-      let word = check | 0;
-      for (let i = 0; i < hashes; i++) {
-        const other = firstOfPart + cellBelow(word, partCells);
-        const at = table + other * CELL_WORDS;
-        const newCount = (words[at]! - count) >>> 0;
-        words[at] = newCount;
-        words[at + 1] = words[at + 1]! ^ check;
-        words[at + 2] = words[at + 2]! ^ idLow;
-        words[at + 3] = words[at + 3]! ^ idHigh;
-        if (isSingle(newCount)) words[stack + depth++] = other;
+      let selector = checksum | 0;
+      for (let part = 0; part < hashes; part++) {
+        const otherIndex = firstOfPart + cellBelow(selector, partCells);
+        const other = table + otherIndex * CELL_WORDS;
+        const newCount = (words[other]! - count) >>> 0;
+        words[other] = newCount;
+        words[other + CELL_CHECKSUM] = words[other + CELL_CHECKSUM]! ^ checksum;
+        words[other + CELL_ID_LOW] = words[other + CELL_ID_LOW]! ^ idLow;
+        words[other + CELL_ID_HIGH] = words[other + CELL_ID_HIGH]! ^ idHigh;
+        if (mayHoldOneId(newCount)) words[stack + stackSize++] = otherIndex;
         firstOfPart += partCells;
-        word = (word + step) | 0;
+        selector = (selector + step) | 0;
       }
     }
   }
   return found;
 }
 
-/** Count 1 or -1: the cell may contain a single id. */
-function isSingle(count: number): boolean {
+/** Whether a count is 1 or -1 (0xffffffff). The cell may still hold several ids, such as two added and one removed. */
+function mayHoldOneId(count: number): boolean {
   return count === 1 || count === 0xffffffff;
 }
 

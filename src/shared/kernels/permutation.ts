@@ -1,14 +1,23 @@
 /**
- * Keyed pseudorandom permutations that need no table, used for round-robin peer selection. An index is split into two
- * halves for a Feistel network, which is reapplied until the result is in range (cycle walking).
+ * Pseudorandom permutations of 0 .. size - 1 that need no table, only a key of two words. They let each node go through
+ * its peers in its own random order. One pass through all peers is an "epoch".
+ *
+ * The permutation is a Feistel network. It splits an index into two halves, index = left * rightRange + right, and adds
+ * a hash of each half to the other in turn, which can be undone. The result may be `size` or more. The network is then
+ * applied again, until the result is in range ("cycle walking").
+ *
+ * Names that end in `At` are byte addresses, and `>>> 2` turns one into an index of `u32`.
  * TypeScript version of assembly/kernels/permutation.ts. The halves are at most 2^16, so products are exact.
  */
 import { u32 } from "./memory.js";
 import { threefry, threefrySecond } from "./random.js";
 
-/** Random stream id for permutation keys. Each (epoch, node) pair has its own key. */
+/**
+ * Random stream id for keys. Each (epoch, node) pair has its own key: threefry(seed, ORDER, epoch, node) returns its
+ * first word, and threefrySecond() then returns the second.
+ */
 const ORDER = 0xd0000000;
-/** Feistel rounds, half for each side. This many are enough for pairs of positions to pass a chi-square test (measured). */
+/** Each round changes one half. This many are enough for pairs of positions to pass a chi-square test. */
 const ROUNDS = 8;
 const SMALL_SIZE_ROUNDS = 16;
 /** Smaller sizes need SMALL_SIZE_ROUNDS. */
@@ -56,8 +65,8 @@ export function permuteInverse(image: number, size: number, key0: number, key1: 
 /**
  * For each node, the peer at `position` in its own permutation of all other nodes.
  * @param outAt    u32[count], for nodes from .. from + count - 1
- * @param bound    nodes - 1, at least 1
- * @param epoch    number of the pass through all peers; each uses a different permutation
+ * @param bound    the number of other nodes, at least 1
+ * @param epoch    each epoch uses a different permutation
  * @param position 0 .. bound - 1
  */
 export function orderedPeers(
@@ -97,14 +106,16 @@ export function orderedPeersOf(
   for (let i = 0; i < count; i++) {
     const place = u32[(placesAt >>> 2) + i]!;
     const node = u32[(nodesAt >>> 2) + i]!;
-    orderedPeers(placesAt + 4 * i, node, 1, bound, seed, (place / bound) >>> 0, place % bound);
+    const epoch = (place / bound) >>> 0;
+    const position = place % bound;
+    orderedPeers(placesAt + 4 * i, node, 1, bound, seed, epoch, position);
   }
 }
 
 /**
  * Like orderedPeers, for graph neighbours. The epoch is `index` / degree, and the position is the remainder.
  * @param outAt     u32[count]; receives `none` for a node without neighbours
- * @param offsetsAt u32[nodes + 1]
+ * @param offsetsAt u32[nodes + 1], where each node's neighbours start in `targetsAt`
  * @param targetsAt u32[offsets[nodes]]
  * @param index     0 .. 2^32 - 1
  */
@@ -142,7 +153,7 @@ function leftRangeOf(size: number): number {
   return Math.ceil(Math.sqrt(size));
 }
 
-/** Applies the Feistel network until the result is below `size`. An index is left * rightRange + right. */
+/** Applies the Feistel network until the result is below `size`. Round r hashes with key0 + r * keyStep. */
 function cycleWalk(
   index: number,
   size: number,
@@ -151,18 +162,18 @@ function cycleWalk(
   key0: number,
   key1: number,
 ): number {
-  const step = key1 | 1;
+  const keyStep = key1 | 1;
   const rounds = size < SMALL_SIZE ? SMALL_SIZE_ROUNDS : ROUNDS;
   let value = index;
   do {
     let left = (value / rightRange) | 0;
     let right = (value - left * rightRange) | 0;
-    let key = key0 | 0;
+    let roundKey = key0 | 0;
     for (let round = 0; round < rounds; round += 2) {
-      left = wrapAround((left + hashBelow((right + key) | 0, leftRange)) | 0, leftRange);
-      key = (key + step) | 0;
-      right = wrapAround((right + hashBelow((left + key) | 0, rightRange)) | 0, rightRange);
-      key = (key + step) | 0;
+      left = wrapAround((left + hashBelow((right + roundKey) | 0, leftRange)) | 0, leftRange);
+      roundKey = (roundKey + keyStep) | 0;
+      right = wrapAround((right + hashBelow((left + roundKey) | 0, rightRange)) | 0, rightRange);
+      roundKey = (roundKey + keyStep) | 0;
     }
     value = left * rightRange + right;
   } while (value >= size);
@@ -178,24 +189,24 @@ function cycleWalkBack(
   key0: number,
   key1: number,
 ): number {
-  const step = key1 | 1;
+  const keyStep = key1 | 1;
   const rounds = size < SMALL_SIZE ? SMALL_SIZE_ROUNDS : ROUNDS;
   let value = image;
   do {
     let left = (value / rightRange) | 0;
     let right = (value - left * rightRange) | 0;
-    let key = (key0 + Math.imul(step, rounds - 1)) | 0;
+    let roundKey = (key0 + Math.imul(keyStep, rounds - 1)) | 0;
     for (let round = 0; round < rounds; round += 2) {
       right = wrapAround(
-        (right + rightRange - hashBelow((left + key) | 0, rightRange)) | 0,
+        (right + rightRange - hashBelow((left + roundKey) | 0, rightRange)) | 0,
         rightRange,
       );
-      key = (key - step) | 0;
+      roundKey = (roundKey - keyStep) | 0;
       left = wrapAround(
-        (left + leftRange - hashBelow((right + key) | 0, leftRange)) | 0,
+        (left + leftRange - hashBelow((right + roundKey) | 0, leftRange)) | 0,
         leftRange,
       );
-      key = (key - step) | 0;
+      roundKey = (roundKey - keyStep) | 0;
     }
     value = left * rightRange + right;
   } while (value >= size);
