@@ -9,9 +9,11 @@ import { stripVTControlCharacters } from "node:util";
 const LINES_MAX = 40;
 const LINE_CHARS_MAX = 200;
 /**
- * Detects assertions in a function's source. `expect` must be a call (helpers such as `expectSorted` count), because
- * variables are often named `expected`. In a bundle, a call may read `(0, x.expect)(…)`, and node:assert/strict becomes
- * `import_strict`.
+ * Detects assertions in a function's source. The three alternatives match:
+ * - `assert` as a word or a part of a camelCase name: `assert.ok`, `assertSorted`;
+ * - a call of `expect`: `expect(`, `expectSorted(`, `expect.soft(`, or `(0, x.expect)(` in a bundle, but not a
+ *   variable named `expected`;
+ * - `import_strict`, which is a bundle's name for node:assert/strict.
  */
 const ASSERTS = /[aA]ssert(?![a-z])|[eE]xpect(?![a-z])\w*(?:\.soft)?\)?\(|import_strict/;
 /** How Node says that two values differ only in their prototypes. */
@@ -30,16 +32,19 @@ export function answerOf<Given extends unknown[]>(
   try {
     const answer = property(...given);
     if (typeof answer === "boolean") return answer;
-    // The matchers of Chai and Vitest return their assertion.
-    const returnedNothing =
-      answer === undefined || Object.hasOwn(Object(answer) as object, "__flags");
+    // A property such as `() => expect(x).toBe(1)` returns Chai's or Vitest's assertion object, which has `__flags`.
+    const returnedNothing = answer === undefined || hasOwnKey(answer, "__flags");
     if (returnedNothing && ASSERTS.test(String(property))) return true;
     return { other: answer };
   } catch (error) {
-    const isJestError = Object.hasOwn(Object(error) as object, "matcherResult");
+    const isJestError = hasOwnKey(error, "matcherResult");
     if (error instanceof Error && (error.name === "AssertionError" || isJestError)) return error;
     throw error;
   }
+}
+
+function hasOwnKey(value: unknown, key: string): boolean {
+  return Object.hasOwn(Object(value) as object, key);
 }
 
 /** The message of a failed assertion, and the difference of its two values. */
@@ -53,16 +58,31 @@ export function assertionLines(error: Error): string[] {
   return more > 0 ? [...lines.slice(0, LINES_MAX), `… ${more} more lines`] : lines;
 }
 
-/** Builds a diff for an error whose message lacks one. Node's generated messages include it; Chai only sets `showDiff`. */
+/** An error from node:assert, or from Chai, which adds `showDiff`. */
+type FailedAssertion = Error & Partial<AssertionError> & { readonly showDiff?: boolean };
+
+/** A diff of the actual and the expected value; empty if the error needs none. */
 function diffOf(error: Error): string {
-  const { actual, expected, operator, generatedMessage, showDiff, message } = error as Error &
-    Partial<AssertionError> & { readonly showDiff?: boolean };
-  const isEquality =
-    /^(deep|strict|deepStrict)Equal$/.test(operator ?? "") ||
-    (operator === "==" && expected !== true);
-  const needsDiff = showDiff ?? (generatedMessage === false && isEquality);
-  if (!needsDiff || message.includes("+ actual - expected") || message.includes(" !== ")) return "";
+  const failure = error as FailedAssertion;
+  if (!wantsDiff(failure) || containsDiff(failure.message)) return "";
+  const { actual, expected } = failure;
   if (actual === undefined && expected === undefined) return "";
-  const diff = new AssertionError({ actual, expected, operator: "deepStrictEqual" }).message;
-  return diff.startsWith("Expected values") ? diff.slice(diff.indexOf("\n")) : "";
+  // Node writes the diff into a new error's message, below a heading such as "Expected values to be strictly
+  // deep-equal:". Under any other heading, it has found no visible difference.
+  const { message } = new AssertionError({ actual, expected, operator: "deepStrictEqual" });
+  return message.startsWith("Expected values") ? message.slice(message.indexOf("\n")) : "";
+}
+
+/** Chai says whether it wants a diff. Node's error needs one if it is about equality and has the user's own message. */
+function wantsDiff({ operator, expected, generatedMessage, showDiff }: FailedAssertion): boolean {
+  // `assert.ok(x)` is reported as `x == true`, which is not a comparison of two values.
+  const isLooseEquality = operator === "==" && expected !== true;
+  const isEquality = /^(deep|strict|deepStrict)Equal$/.test(operator ?? "") || isLooseEquality;
+  const hasUserMessage = generatedMessage === false;
+  return showDiff ?? (hasUserMessage && isEquality);
+}
+
+/** Whether a message has one of Node's two forms of diff: lines marked + and -, or `1 !== 2` for short values. */
+function containsDiff(message: string): boolean {
+  return message.includes("+ actual - expected") || message.includes(" !== ");
 }

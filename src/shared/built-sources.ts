@@ -30,11 +30,17 @@ export function staleBuildReason(root: string): string | undefined {
   const states = JSON.parse(readFileSync(join(root, SOURCE_LIST), "utf8")) as SourceState[];
   // A copy of dist/ alone has no sources to compare with.
   if (!existsSync(join(root, "tools/build"))) return undefined;
-  const changed = states.find(([path, modifiedMs, builtHash]) => {
-    const file = join(root, path);
-    const now = statSync(file, { throwIfNoEntry: false });
-    return now === undefined || (now.mtimeMs !== modifiedMs && hashOf(file) !== builtHash);
-  });
+  const changed = states.find((state) => hasChanged(root, state));
   const where = root === process.cwd() ? "" : ` in ${root}`;
-  return changed && `${changed[0]} has changed since the last build: run npm run build${where}`;
+  if (changed === undefined) return undefined;
+  const [changedPath] = changed;
+  return `${changedPath} has changed since the last build: run npm run build${where}`;
+}
+
+/** Whether a source is deleted or has new contents. Its hash is computed only if its modification time differs. */
+function hasChanged(root: string, [path, modifiedMs, builtHash]: SourceState): boolean {
+  const file = join(root, path);
+  const stats = statSync(file, { throwIfNoEntry: false });
+  if (stats === undefined) return true;
+  return stats.mtimeMs !== modifiedMs && hashOf(file) !== builtHash;
 }

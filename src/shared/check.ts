@@ -14,6 +14,7 @@ export interface NumberRange {
 
 /** Parses text with a unit, such as "1.5 s" for a time or "5%" for a share. */
 export function withUnit(text: string, { max, integer, unit }: NumberRange): number | undefined {
+  // A fractional range that ends at 1 or below and has no unit is taken for a share, so it accepts percentages.
   const isShare = unit === undefined && integer !== true && max <= 1;
   return quantityIn(isShare ? "share" : (unit ?? ""), text);
 }
@@ -27,20 +28,26 @@ export function checkNumber(field: string, value: unknown, range: NumberRange): 
     number >= range.min &&
     number <= range.max &&
     (range.integer !== true || Number.isInteger(number));
-  if (!fits) {
-    const kind = range.integer === true ? "a whole number" : "a number";
-    const unit = (range.unit ?? "") === "" ? "" : ` ${range.unit}`;
-    const isUnbounded = range.max === Number.MAX_VALUE && range.min === -range.max;
-    const span = isUnbounded ? "" : ` from ${range.min} to ${range.max}`;
-    // Suggest a percentage only for string input, because library callers pass numbers.
-    const share = isText && Number(value) >= 1 ? withUnit(`${value}%`, range) : undefined;
-    const hint =
-      share !== undefined && share >= range.min && share <= range.max
-        ? `; did you mean ${Number(value)}%?`
-        : "";
-    throw new InputError(`${field} must be ${kind}${span}${unit}, got ${shown(value)}${hint}`);
-  }
-  return number;
+  if (fits) return number;
+  // Suggest a percentage only for string input, because library callers pass numbers.
+  const hint = isText ? percentHint(value, range) : "";
+  throw new InputError(`${field} must be ${describeRange(range)}, got ${shown(value)}${hint}`);
+}
+
+/** For example "a whole number from 1 to 60 ms". */
+function describeRange(range: NumberRange): string {
+  const kind = range.integer === true ? "a whole number" : "a number";
+  const unit = (range.unit ?? "") === "" ? "" : ` ${range.unit}`;
+  const isUnbounded = range.max === Number.MAX_VALUE && range.min === -range.max;
+  const span = isUnbounded ? "" : ` from ${range.min} to ${range.max}`;
+  return `${kind}${span}${unit}`;
+}
+
+/** For the text "5", suggests 5% if that would be in range. Otherwise it is empty. */
+function percentHint(text: string, range: NumberRange): string {
+  const share = Number(text) >= 1 ? withUnit(`${text}%`, range) : undefined;
+  const wouldFit = share !== undefined && share >= range.min && share <= range.max;
+  return wouldFit ? `; did you mean ${Number(text)}%?` : "";
 }
 
 /**
@@ -93,9 +100,8 @@ export function nearestName(name: string, candidates: readonly string[]): string
     candidate,
     typos: typoDistance(name, candidate),
   }));
-  const [best] = scored
-    .filter(({ typos }) => typos <= Math.max(2, Math.floor(name.length / 2)))
-    .sort((a, b) => a.typos - b.typos);
+  const typosMax = Math.max(2, Math.floor(name.length / 2));
+  const [best] = scored.filter(({ typos }) => typos <= typosMax).sort((a, b) => a.typos - b.typos);
   return best?.candidate;
 }
 
@@ -111,6 +117,7 @@ function typoDistance(name: string, candidate: string): number {
   // The whole name costs its edit distance, plus 0.25 for a wrong first letter, where typos are rare.
   const costs = [toWhole + (typed[0] === meant[0] ? 0 : 0.25)];
   if (typed.length >= PART_CHARS_MIN) {
+    // Words end at punctuation and before a camelCase capital.
     const words = candidate
       .split(/[^A-Za-z0-9]+|(?<=[a-z])(?=[A-Z])/)
       .map((word) => word.toLowerCase());
@@ -121,25 +128,38 @@ function typoDistance(name: string, candidate: string): number {
   return Math.min(...costs);
 }
 
-/** A user's value for a one-line message: no control codes, no password, about 60 characters at most. */
+/** A longer value is shortened in messages. */
+const SHOWN_CHARS_MAX = 60;
+/** A shortened value keeps at least this much of its start. */
+const START_CHARS_MIN = 12;
+const ELLIPSIS = "...";
+
+/** Formats a user's value for a one-line message: short, and without control codes or passwords. */
 export function shown(value: unknown): string {
   if (typeof value === "string" && mayHavePassword(value)) return "an address";
   const text = typeof value === "string" ? JSON.stringify(value) : String(value);
   const printable = text.replace(/\p{C}/gu, "?");
-  if (printable.length <= 60) return printable;
-  // When shortening a path, keep the file name.
-  const name = /[/\\][^/\\]{1,100}$/.exec(printable)?.[0] ?? "";
-  const start = printable.slice(0, Math.max(12, 57 - name.length));
-  return start.length + name.length + 3 < printable.length ? `${start}...${name}` : printable;
+  return printable.length <= SHOWN_CHARS_MAX ? printable : shorten(printable);
+}
+
+/** Keeps the start of a text and, if it is a path, the file name: "/home/ada/proj.../node.ts". */
+function shorten(text: string): string {
+  const fileName = /[/\\][^/\\]{1,100}$/.exec(text)?.[0] ?? "";
+  const roomForStart = SHOWN_CHARS_MAX - ELLIPSIS.length - fileName.length;
+  const start = text.slice(0, Math.max(START_CHARS_MIN, roomForStart));
+  const shortened = `${start}${ELLIPSIS}${fileName}`;
+  return shortened.length < text.length ? shortened : text;
 }
 
 /**
- * Edit distances (optimal string alignment): from `a` to all of `b`, and from `a` to the closest prefix of `b`.
+ * Edit distances: from `a` to all of `b`, and from `a` to the closest prefix of `b`. An edit inserts, deletes or
+ * substitutes a character, or swaps two neighbours ("optimal string alignment").
  */
 function editDistances(
   a: string,
   b: string,
 ): { readonly toWhole: number; readonly toPrefix: number } {
+  // Entry j of row i is the distance from the first i characters of `a` to the first j characters of `b`.
   let twoRowsBack: number[] = [];
   let previous = Array.from({ length: b.length + 1 }, (_, index) => index);
   for (let i = 1; i <= a.length; i++) {
@@ -148,13 +168,9 @@ function editDistances(
       const substituted = (previous[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
       const isSwapped = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
       const swapped = isSwapped ? twoRowsBack[j - 2]! + 1 : Infinity;
-      const best = Math.min(
-        substituted,
-        swapped,
-        (previous[j] ?? 0) + 1,
-        (current[j - 1] ?? 0) + 1,
-      );
-      current.push(best);
+      const deleted = (previous[j] ?? 0) + 1;
+      const inserted = (current[j - 1] ?? 0) + 1;
+      current.push(Math.min(substituted, swapped, deleted, inserted));
     }
     twoRowsBack = previous;
     previous = current;

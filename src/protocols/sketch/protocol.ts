@@ -1,4 +1,8 @@
-/** Estimates the number of nodes, or the sum of their values, from gossiped random minima. See steps.ts. */
+/**
+ * Estimates the number of nodes, or the sum of their values. Each node draws a list of exponentially distributed random
+ * numbers ("variates"), and gossip spreads the minimum at each position of the list. The larger the sum of the values,
+ * the smaller these minima are, so a node can estimate the sum from them. The rules are in steps.ts.
+ */
 import {
   choice,
   defineProtocol,
@@ -9,12 +13,12 @@ import {
   type Measures,
 } from "hearsay/protocol";
 
-/** The limit of `variates`; each has its own measurement counter. For more precision, averaging works better. */
+/** The limit of `variates`, since each needs its own cell. For more precision, an averaging protocol works better. */
 const VARIATES_MAX = 256;
 
-/** The counters that `measure` in steps.ts fills. The cells of the variates follow them. */
+/** A "cell" is a number that `measure` in steps.ts fills at each measurement. `combine` merges those of all shards. */
 const CELLS = [
-  // Live nodes that have the minima of all nodes. Coverage is computed from this counter.
+  // Live nodes that have the minima of all nodes. Coverage is computed from this cell.
   { name: "converged", combine: "sum" },
   // The estimates of the live nodes, and their squared errors.
   { name: "estimates", combine: "sum" },
@@ -22,15 +26,21 @@ const CELLS = [
   // The smallest and the largest estimate of a live node.
   { name: "least", combine: "min" },
   { name: "most", combine: "max" },
-  // The values of all nodes, whose sum is the true value. Only the first sample has it.
+  // The true value: the sum of the values of all nodes. Only the first measurement fills it.
   { name: "values", combine: "sum" },
   // The number of live nodes.
   { name: "living", combine: "sum" },
 ] as const;
-type Counter = (typeof CELLS)[number]["name"];
+type CellName = (typeof CELLS)[number]["name"];
 
-function counterReader(cells: readonly number[]): (counter: Counter) => number {
-  return (counter) => cells[CELLS.findIndex(({ name }) => name === counter)]!;
+/** One cell per position of the list, for its minimum over all nodes. Nodes store inverses, hence "largest". */
+const MINIMUM_CELLS = Array.from({ length: VARIATES_MAX }, (_, index) => ({
+  name: `largest${index}`,
+  combine: "max" as const,
+}));
+
+function cellReader(cells: readonly number[]): (wanted: CellName) => number {
+  return (wanted) => cells[CELLS.findIndex(({ name }) => name === wanted)]!;
 }
 
 const named: Measures["named"] = {
@@ -66,40 +76,35 @@ export default defineProtocol({
   },
   fields: () => [],
   model: {
-    // 1 over the smallest variate that a node has heard of; 0 = none.
+    // For each position, 1 over the smallest variate that a node has heard of; 0 = none.
     types: { Inverses: "f32[variates]" },
-    // `total` is the sum of the smallest variates; 0 while one is unknown.
+    // `total` is the sum of the smallest variates; 0 while one is unknown. The flag "ahead" makes the engine prefetch a
+    // field, and "scratch" leaves it out of the digest of the final state.
     node: { inverses: "Inverses ahead", total: "f64 scratch" },
+    // "@4" places the list at byte 4 of the message. An answer has the same fields as a call.
     messages: { call: { inverses: "Inverses @4" }, answer: "call" },
     copies: ["call", "answer"],
   },
   measures: {
     reached: "have the final estimate",
     named,
-    cells: [
-      ...CELLS,
-      ...Array.from({ length: VARIATES_MAX }, (_, index) => ({
-        name: `largest${index}`,
-        combine: "max" as const,
-      })),
-    ],
+    cells: [...CELLS, ...MINIMUM_CELLS],
     derive(cells, firstCells) {
-      const counterValue = counterReader(cells);
-      const initialValue = counterReader(firstCells);
-      const truth = initialValue("values");
-      const living = counterValue("living");
-      // In the first sample the true value is not known yet, so "squares" is the sum of the squared estimates. Convert
-      // it by expanding (estimate - truth)^2. Later samples hold the squared errors themselves.
-      const squaredErrors =
-        cells === firstCells
-          ? counterValue("squares") - 2 * truth * counterValue("estimates") + living * truth * truth
-          : counterValue("squares");
+      const cell = cellReader(cells);
+      const truth = cellReader(firstCells)("values");
+      const living = cell("living");
+      const isFirstMeasurement = cells === firstCells;
+      // During the first measurement the true value is not known yet, so "squares" is the sum of the squared estimates.
+      // Convert it by expanding (estimate - truth)^2. Later measurements hold the squared errors themselves.
+      const squaredErrors = isFirstMeasurement
+        ? cell("squares") - 2 * truth * cell("estimates") + living * truth * truth
+        : cell("squares");
       return {
-        convergedShare: counterValue("converged") / living,
-        estimateMean: counterValue("estimates") / living,
-        estimateMin: counterValue("least"),
-        estimateMax: counterValue("most"),
-        errorRelative: counterValue("estimates") / living / truth - 1,
+        convergedShare: cell("converged") / living,
+        estimateMean: cell("estimates") / living,
+        estimateMin: cell("least"),
+        estimateMax: cell("most"),
+        errorRelative: cell("estimates") / living / truth - 1,
         errorRelativeRms: Math.sqrt(Math.max(0, squaredErrors) / living) / truth,
       };
     },

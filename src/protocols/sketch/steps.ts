@@ -3,7 +3,12 @@
  * - Every node takes some exponential variates, at the rate of its value.
  * - In each round a node calls a peer, and both keep the smaller of each two variates.
  * - The minimum over all nodes has the sum of their values as its rate.
- * Nodes store the inverses, so that 0 means that nothing was heard.
+ *
+ * A "variate" is a random number. Each node has a list of k of them, and minima are taken position by position. Each
+ * minimum has the mean 1 / sum, so (k - 1) / (total of the k minima) is an unbiased estimate of the sum. To estimate
+ * the number of nodes, every node has the value 1.
+ *
+ * Nodes store 1 / variate, so the smaller variate is the larger inverse, and 0 means that nothing was heard.
  */
 import {
   type Call, type Node, Aggregate, Initial, cells, firstCells, nodes, origin, seeded, settings, shard,
@@ -17,6 +22,7 @@ const VARIATE = 0x38100000;
 export function start(): void {
   for (const node of shard.nodes) {
     const value = valueOf(node);
+    // `seeded.exponential` has the rate 1. Divided by `value`, it is a variate, so this is that variate's inverse.
     for (let i = 0; i < settings.variates; i++) node.inverses[i] = value / seeded.exponential(VARIATE, i, node);
     node.total = totalOf(node);
   }
@@ -43,10 +49,12 @@ export function onCall(node: Node, m: Call): void {
 }
 
 export function onAnswer(node: Node, m: Call): void {
-  if (node.inverses.keepLarger(m.inverses)) node.total = totalOf(node);
+  // keepLarger takes the maximum at each position.
+  const hasChanged = node.inverses.keepLarger(m.inverses);
+  if (hasChanged) node.total = totalOf(node);
 }
 
-/** Sum of the minima, always in the same order; 0 while one is unknown. */
+/** The total of the minima that the node knows; 0 while one is unknown. */
 function totalOf(node: Node): f64 {
   let total = 0.0;
   for (const inverse of node.inverses) {
@@ -56,14 +64,16 @@ function totalOf(node: Node): f64 {
   return total;
 }
 
-/** Estimates are those of the nodes that are up. The true value covers all nodes at the start. */
+/** Adds the estimates of this shard's live nodes to `cells`, the counters of the current measurement. */
 export function measure(): void {
-  // `firstCells` holds the cells of the first sample, and NaN while that sample is being taken.
-  const isStart = Number.isNaN(firstCells.values);
-  if (isStart) measureStart();
+  // `firstCells` holds the cells of the first measurement, and NaN while that measurement is being taken.
+  const isFirstMeasurement = Number.isNaN(firstCells.values);
+  if (isFirstMeasurement) measureStart();
+  // The total of a node that knows all global minima. It is added up in the order of totalOf, so `==` is exact.
   let convergedTotal = 0.0;
   for (let i = 0; i < settings.variates; i++) convergedTotal += 1 / firstCells.largest[i];
-  const truth = isStart ? 0.0 : firstCells.values;
+  // The first measurement does not know the true sum yet. It uses 0, and protocol.ts corrects `squares` afterwards.
+  const truth = isFirstMeasurement ? 0.0 : firstCells.values;
   for (const node of shard.upNodes) {
     const estimate = node.total > 0 ? (settings.variates - 1) / node.total : 0.0;
     if (node.total == convergedTotal) cells.converged++;

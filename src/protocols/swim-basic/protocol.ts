@@ -1,4 +1,7 @@
-/** SWIM as in its paper; its steps are in steps.ts. */
+/**
+ * The failure detector SWIM, as in its paper. This file adds the paper's options and sizes to the model that the SWIM
+ * family shares. Its steps are in steps.ts.
+ */
 import { defineProtocol } from "../define.js";
 import { detectorLength } from "../shared/detector.js";
 import {
@@ -13,8 +16,8 @@ import { DETECTOR_ANSWERS } from "../shared/answers.js";
 import { swimModel } from "../shared/swim-model.js";
 import { ALARM_IS_RAISED, DEAD_ARE_DOWN } from "../shared/laws.js";
 
-/** The size of one membership update: message type, address of the tracked node, incarnation. */
-const NEWS_BYTES = 12;
+/** The size of one membership update: message type, address of the member, incarnation (its version number). */
+const UPDATE_BYTES = 12;
 /** The size of a request for an indirect probe: sequence number and the target's address. */
 const PING_REQUEST_BYTES = 8;
 
@@ -51,25 +54,30 @@ export default defineProtocol({
   model: {
     extends: swimModel,
     sizes: {
+      // Flags are 0 or 1. The value of a choice is its index, so "round-robin" is 1.
       isRoundRobin: ({ parameters }) => parameters.targets,
       hasSuspicion: ({ parameters }) => Math.min(1, parameters.suspicionPeriods),
       requestBytes: () => PING_REQUEST_BYTES,
-      alarmBytes: () => NEWS_BYTES,
-      aliveBytes: () => NEWS_BYTES,
-      packetBytes: ({ parameters }) => parameters.piggybackMax * NEWS_BYTES + PING_REQUEST_BYTES,
+      // An "alarm" is an update that says suspect or dead.
+      alarmBytes: () => UPDATE_BYTES,
+      aliveBytes: () => UPDATE_BYTES,
+      // A packet has room for a ping request and `piggybackMax` updates.
+      packetBytes: ({ parameters }) => parameters.piggybackMax * UPDATE_BYTES + PING_REQUEST_BYTES,
+      // A "piece" is an update in a packet. There is at most one for each of the `subjects` nodes that are tracked.
       piecesMax: ({ parameters }) => Math.min(parameters.subjects, parameters.piggybackMax),
     },
   },
   timing: {
     ...swimShared.timing,
-    // A probe finds the crash, and pings carry the suspicion and then the verdict.
+    // The periods that a trial needs after a crash: a probe finds it, and pings spread the suspicion, then the verdict.
     settles: ({ nodes, parameters }) => parameters.suspicionPeriods + 20 + 2 * Math.log2(nodes),
   },
   outsideDomain: probeTimeoutWarning,
   measures: swimMeasures,
-  // The paper promises completeness. It removes a member for good, also after a wrong verdict.
+  // The paper promises that every crash is eventually detected. It does not promise that live members stay listed,
+  // because it removes a member for good, even after a wrong verdict.
   eventually: DEAD_ARE_DOWN,
-  // In round-robin order a node probes each other one within 2n - 1 periods.
+  // The deadline for that promise, in periods. A round-robin node probes each other one within 2n - 1 periods.
   within: ({ nodes, parameters }) => detectorLength() + 2 * nodes + parameters.suspicionPeriods,
   sometimes: ALARM_IS_RAISED,
 });

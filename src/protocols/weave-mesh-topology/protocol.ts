@@ -1,4 +1,10 @@
-/** Weave's mesh that gossips its topology; its steps are in steps.ts. */
+/**
+ * Weave's mesh, in which every peer learns the links of all others. Each peer has a "record", the list of its links,
+ * and raises the record's version when a link goes down or up. The steps are in steps.ts.
+ *
+ * In a trial, only a few "flapping" links ever change. So the model stores only the records of their two ends, and of
+ * each record only the version.
+ */
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
 import type { Measures } from "../protocol.js";
@@ -8,16 +14,22 @@ import { f64s, lastOf, mostOf, ratio } from "../shared/measure.js";
 import { evenWork } from "../shared/work.js";
 import { allAgreeOn } from "../shared/laws.js";
 
-/** mesh/peer.go, peerShortIDBits: 12 bits. */
+/** A short peer id has 12 bits (mesh/peer.go, peerShortIDBits). */
 const PEERS_MAX = 4096;
 const PERIOD_MS = 1000;
-/** TCP and IPv4 headers, length and tag, the channel's name and sender, and gob's description of its types. */
+/** A message's overhead: TCP and IPv4 headers, length and tag, channel name and sender, and Go's gob type header. */
 const MESSAGE_BYTES = 40 + 5 + 29 + 231;
 
-/** Per step: the live peers that know the final topology, those that lack the current one, and the elapsed time. */
-const STATE = ["final", "outdated", "seconds"] as const;
+/** Measured anew each time: live peers that know the final topology, those that lack the current one, and the time. */
+const SNAPSHOT_COUNTERS = ["final", "outdated", "seconds"] as const;
 /** Running totals. `byBroadcast` and `byGossip` count the changes that peers learned in each way. */
-const SUMS = ["byBroadcast", "byGossip", "outdatedMs", "broadcastBytes", "gossipBytes"] as const;
+const RUNNING_TOTALS = [
+  "byBroadcast",
+  "byGossip",
+  "outdatedMs",
+  "broadcastBytes",
+  "gossipBytes",
+] as const;
 
 const parameters = {
   links: whole("number of flapping links, spread over the peers", [8, 1, 16], "links"),
@@ -50,23 +62,24 @@ const ROUTES_MS = 100;
 function ticksOf(ms: number, periodTicks: number): number {
   return Math.max(1, Math.round((ms * periodTicks) / PERIOD_MS));
 }
-/** The 32-bit words that hold a peer's versions: one byte for each of the two ends of a link. */
+/** The size of a peer's "row" of versions in 32-bit words. Each flapping link takes two bytes, one for each end. */
 const rowWords = (links: number): number => Math.ceil(links / 2);
 
+// In a field's type, "?" allows null, ":2" is a width in bits, and "scratch" keeps it out of the state's digest.
 const model: Model<Name> = {
   sizes: {
-    // A record is a peer's versioned list of links. Only the records of the two ends of each tracked link are stored.
     records: ({ parameters: given }) => 2 * given.links,
     rowWords: ({ parameters: given }) => rowWords(given.links),
     rowBytes: ({ parameters: given }) => 4 * rowWords(given.links),
     edges: ({ edges }) => edges,
-    // routes.go, randomNeighbours.
+    // The most neighbours that a peer sends to (routes.go, randomNeighbours). The 1e-9 absorbs a rounding error.
     gossipPeers: ({ nodes }) => Math.floor(2 * Math.log2(nodes) + 1e-9),
     gossipPeriods: ({ parameters: given }) => Math.ceil(given.gossipInterval / PERIOD_MS),
     changeTicks: ({ parameters: given, periodTicks }) => ticksOf(given.changeInterval, periodTicks),
     updateTicks: ({ periodTicks }) => ticksOf(UPDATE_MS, periodTicks),
     routesTicks: ({ periodTicks }) => ticksOf(ROUTES_MS, periodTicks),
   },
+  // `Words` is the same row as `Versions`, read four versions at a time. `Records` is a set of record numbers.
   types: { Versions: "u8[rowBytes]", Words: "u32[rowWords]", Records: "bits[32]" },
   // `routes` is the tick at which the peer's latest route computation finishes.
   node: { versions: "Versions", routes: "u32 scratch" },
@@ -74,19 +87,21 @@ const model: Model<Name> = {
   shard: { pending: "u32?[records] scratch" },
   // The peer of each record.
   world: { ends: "Node[records] scratch" },
-  tallies: { tallies: f64s(SUMS) },
+  tallies: { tallies: f64s(RUNNING_TOTALS) },
   scratch: { records: "Records", lost: "Records", versions: "Versions", lastVersions: "Versions" },
-  // The messages: a broadcast of changes, the new records from an exchange, and the exchange itself. A record that a
-  // message lacks has version 0.
+  // `update` broadcasts a change, `all` is the periodic whole topology, and `news` passes on what was new in that.
+  // All three have the same field, in which a record that is not sent has version 0.
   messages: { update: { versions: "Versions" }, news: "update", all: "update" },
+  // Holds `records` back until the routes are computed. `sendAs` is the kind of message, `source` where they came from.
   timers: { routesReady: { sendAs: "u32:2", source: "Node?:30", records: "Records" } },
   copies: ["update", "news", "all"],
 };
 
+/** A "delivery" is one peer learning of one changed record, in either way. */
 const DELIVERIES = ["byBroadcast", "byGossip"] as const;
 
 const counters = new Counters({
-  names: [...STATE, ...SUMS],
+  names: [...SNAPSHOT_COUNTERS, ...RUNNING_TOTALS],
   maxima: ["seconds"],
   series: (at, { nodes }) => ({
     elapsedSeconds: at("seconds"),

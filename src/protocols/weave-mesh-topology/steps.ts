@@ -4,9 +4,14 @@
  * - Every 30 s a peer sends the whole topology to its neighbours.
  * - The highest version wins. A peer passes a new record on as soon as it has computed its routes.
  *
- * A few tracked links disappear and return. Only the records of their ends change: 2 i and 2 i + 1 for link i.
- * A record is a peer's list of links, and `world.ends[record]` is that peer. The messages are `update` (a broadcast
- * change), `all` (the periodic whole topology) and `news` (records that were new in an `all` or `news`, passed on).
+ * A "record" is a peer's list of links. In a trial, only a few "flapping" links go down and up, so the model stores
+ * only the records of their ends. Link i has the records 2 i and 2 i + 1, and `world.ends[record]` is the peer at that
+ * end. `node.versions[record]` is the version that a node knows. It counts the link's changes, so odd means down.
+ *
+ * There are three messages:
+ *     update   a broadcast change
+ *     all      the periodic whole topology
+ *     news     records that were new in an `all` or `news` message, passed on
  */
 import { LAST_TICK, countLatest, noteValue } from "../../../assembly/internal";
 import { wireSize } from "../shared/steps/wire-bytes";
@@ -19,10 +24,13 @@ import {
 const RECORD_BYTES: f64 = 50.0;
 const LINK_BYTES: f64 = 29.0;
 
-/** Random streams: which link of a peer is tracked, when a peer gossips, with which neighbour it begins. */
+/** Random streams: which link of a peer flaps, when a peer gossips, with which neighbour it begins. */
 const LINK_STREAM: u32 = 0xf7000000;
 const TURN_STREAM: u32 = 0xf7100000;
 const NEIGHBOUR_STREAM: u32 = 0xf7200000;
+
+/** The index of the histogram of the times from a link change until a peer learns of it. */
+const LEARN_TIMES: u32 = 0;
 
 /** Once in an interval, at its own phase, a peer sends its whole topology. */
 export function onTurn(node: Node): void {
@@ -34,20 +42,20 @@ export function onTurn(node: Node): void {
 }
 
 export function onUpdate(node: Node, m: Update): void {
-  count.byBroadcast += takeNewer(node, m, Kind.update);
+  count.byBroadcast += mergeNewer(node, m, Kind.update);
 }
 export function onNews(node: Node, m: Update): void {
-  count.byGossip += takeNewer(node, m, Kind.news);
+  count.byGossip += mergeNewer(node, m, Kind.news);
 }
 export function onAll(node: Node, m: Update): void {
   onNews(node, m);
 }
 
 /**
- * Takes the newer records, and passes only those on, in a message of this kind.
+ * Stores the message's records that are newer than the node's, and passes only those on, in a message of `kind`.
  * @returns their number
  */
-function takeNewer(node: Node, m: Update, kind: Kind): u32 {
+function mergeNewer(node: Node, m: Update, kind: Kind): u32 {
   const known = node.versions;
   const news = scratch.records;
   news.clear();
@@ -55,17 +63,17 @@ function takeNewer(node: Node, m: Update, kind: Kind): u32 {
     if (m.versions[record] <= known[record]) continue;
     known[record] = m.versions[record];
     news.add(record);
-    computeRoutes(node);
+    scheduleRoutes(node);
     countLearned(node, changeTick(record, known[record]));
   }
-  const taken = news.count();
-  if (taken == 0) countRedundant();
+  const newCount = news.count();
+  if (newCount == 0) countRedundant();
   else passOn(node, kind, news, m.from);
-  return taken;
+  return newCount;
 }
 
 /** Schedules a route computation, unless one is pending. `node.routes` is the tick at which it finishes. */
-function computeRoutes(node: Node): void {
+function scheduleRoutes(node: Node): void {
   if (node.routes <= now) node.routes = now + sizes.routesTicks;
 }
 
@@ -81,7 +89,7 @@ export function onRoutesReady(node: Node, m: RoutesReady): void {
   gossip(node, m.sendAs as Kind, m.records, m.source);
 }
 
-/** Sends to `gossipPeers` consecutive neighbours, starting at a random one. */
+/** Sends records to `gossipPeers` neighbours in a row, from a random one on. Skips `source` and links that are down. */
 function gossip(node: Node, kind: Kind, records: Records, source: Node | null): void {
   const degree = node.neighbours.length;
   if (degree == 0) return;
@@ -91,17 +99,19 @@ function gossip(node: Node, kind: Kind, records: Records, source: Node | null): 
   // The whole topology also has the records that never change.
   const bytes = kind == Kind.all ? RECORD_BYTES * nodes.length + LINK_BYTES * sizes.edges : bytesOf(records);
   const first = seeded.below(NEIGHBOUR_STREAM, now, node, degree);
-  const hasLostLink = findLostLinks(node, scratch.lost);
+  const lostRecords = scratch.lost;
+  const hasLostLink = findLostLinks(node, lostRecords);
   let remaining = sizes.gossipPeers;
   for (let i: u32 = 0; i < degree && remaining > 0; i++) {
-    const peer = node.neighbours[(first + i) % degree];
-    if (peer == source || (hasLostLink && leadsTo(scratch.lost, peer))) continue;
+    const neighbour = node.neighbours[(first + i) % degree];
+    if (neighbour == source || (hasLostLink && leadsTo(lostRecords, neighbour))) continue;
     remaining--;
-    send(node, peer, kind, versions, bytes);
+    send(node, neighbour, kind, versions, bytes);
   }
 }
 
 function send(node: Node, peer: Node, kind: Kind, versions: Versions, size: f64): void {
+  // wireSize caps the size at what a message's u32 can hold, and counts any excess separately.
   const bytes = wireSize(c, size);
   if (kind == Kind.update) node.send.update(peer, { versions }, { bytes });
   else if (kind == Kind.news) node.send.news(peer, { versions }, { bytes });
@@ -116,10 +126,18 @@ function bytesOf(records: Records): f64 {
   return bytes;
 }
 
-// --- Link changes. They rotate over the tracked links, and a link is down while its version is odd.
+// --- Link changes
+//
+// Changes are numbered from 0, and rotate over the flapping links. `atOnce` of them happen at the end of each interval
+// of `changeTicks`. With 3 links and `atOnce` = 2:
+//
+//     change        0  1  2  3  4  5
+//     link          0  1  2  0  1  2
+//     new version   1  1  1  2  2  2
+//     interval      1  1  2  2  3  3
 
 /**
- * Collects the node's own records whose links are gone.
+ * Fills `lost` with the node's own records whose links are down.
  * @returns whether there is one
  */
 function findLostLinks(node: Node, lost: Records): bool {
@@ -129,32 +147,36 @@ function findLostLinks(node: Node, lost: Records): bool {
   }
   return !lost.isEmpty();
 }
+/** Whether the link of one of the records ends at `peer`. */
 function leadsTo(records: Records, peer: Node): bool {
   // record ^ 1 is the record of the link's other end.
   for (const record of records) if (world.ends[record ^ 1] == peer) return true;
   return false;
 }
 
-/** The tick of the change that gave a record this version. record >>> 1 is its link. */
+/** The tick of the change that gave a record this version. */
 function changeTick(record: u32, version: u32): u32 {
-  const change = (version - 1) * settings.links + (record >>> 1);
+  const link = record >>> 1;
+  const change = (version - 1) * settings.links + link;
   return (Math.floor(change / settings.atOnce) + 1) * sizes.changeTicks;
 }
 
 // --- Measures
 
 function countLearned(node: Node, changedAt: u32): void {
+  // The engine stores the last tick at which any node learned something plus 1, so that 0 means never.
   countLatest(c, LAST_TICK, now + 1);
   count.outdatedMs += msOf(node.routes - changedAt);
-  noteValue(c, 0, msOf(now - changedAt));
+  noteValue(c, LEARN_TIMES, msOf(now - changedAt));
 }
+/** A period is one second. */
 function msOf(ticks: u32): f64 {
   return (ticks * 1000.0) / period;
 }
 
 // --- Engine hooks
 
-/** The first shard chooses the tracked links. */
+/** The first shard chooses the flapping links: a random link of each of some evenly spaced peers. */
 export function start(): void {
   if (!shard.isFirst) return;
   for (let link: u32 = 0; link < settings.links; link++) {
@@ -169,7 +191,10 @@ export function start(): void {
 export function eachTick(): void {
   changeLinks();
 }
-/** The ends of a link notice that it went up or down. A peer that was down notices when it is back. */
+/**
+ * The ends of a link notice that it went up or down. A peer that was down notices when it is back.
+ * `shard.pending[record]` is the tick at which the change is to be broadcast, or null if no broadcast is waiting.
+ */
 function changeLinks(): void {
   const changes = changesUntil(now);
   for (let record: u32 = 0; record < sizes.records; record++) {
@@ -178,7 +203,7 @@ function changeLinks(): void {
     const version = versionAfter(record, changes);
     if (node.versions[record] != version) {
       node.versions[record] = version;
-      computeRoutes(node);
+      scheduleRoutes(node);
       if (settings.broadcast && shard.pending[record] == null) shard.pending[record] = now + sizes.updateTicks;
     }
     const due = shard.pending[record];
@@ -199,6 +224,7 @@ function broadcast(node: Node): void {
 function changesUntil(tick: u32): u32 {
   return Math.min(Math.floor(tick / sizes.changeTicks) * settings.atOnce, settings.changes);
 }
+/** A record's version after the first `changes` changes: how many of them hit its link. See the table above. */
 function versionAfter(record: u32, changes: u32): u32 {
   const link = record >>> 1;
   return changes <= link ? 0 : Math.floor((changes - link - 1) / settings.links) + 1;
@@ -219,7 +245,7 @@ function writeTruth(versions: Versions, changes: u32): void {
   versions.clear();
   for (let record: u32 = 0; record < sizes.records; record++) versions[record] = versionAfter(record, changes);
 }
-/** Compares four versions at a time. */
+/** A version is one byte. The casts view the lists as 32-bit words, to compare four versions at a time. */
 function isSame(a: Versions, b: Versions): bool {
   for (let i: u32 = 0; i < sizes.rowWords; i++) if ((a as u32 as Words)[i] != (b as u32 as Words)[i]) return false;
   return true;

@@ -1,7 +1,10 @@
 /**
  * The SWIM protocol period and the engine hooks. The rules are in swim-probe.ts, swim-news.ts, swim-packets.ts and
- * swim-gossip.ts. `node.busy` marks a node that may have updates, timers, relays or bad health. Most nodes have none,
- * and skipping them saves reading their memory (their "row").
+ * swim-gossip.ts. The engine gives each node one "turn" per period. `c` is the address of the engine's context.
+ *
+ * To save memory, nodes keep beliefs only about a sample of `settings.subjects` "tracked" members. `s` is an index into
+ * that sample. A node whose `busy` flag is clear has nothing pending and believes that all members are alive. That is
+ * true of most nodes, so testing the flag first saves reading the rest of their state.
  */
 import {
   MORTAL, NONE, bitsNext, countBeliever, field, forgetBelievers, getU32, isDue, measureBeliefs, nextTurn,
@@ -23,6 +26,10 @@ import {
 /** Random streams that stagger state exchanges and reconnects. */
 const EXCHANGE_PHASE = 1;
 const RECONNECT_PHASE = 3;
+/** `gossipDue` and `suspicionDue` are the ticks at which a node's timers fire. This value means that one is not set. */
+const NO_TIMER = 0;
+/** A "relay" is a slot in which a node remembers a ping that it makes for another. A free one has this sequence. */
+const FREE = 0;
 
 /** @param target the member whose turn it is to be probed */
 function onPeriod(node: Node, target: Node): void {
@@ -30,27 +37,28 @@ function onPeriod(node: Node, target: Node): void {
   if (hasOutages()) announceLeaving(node);
   // Only a node that has lost its state has made no probe after two periods.
   const hasRestarted = node.probe.count == 0 && now >= 2 * period;
+  // isDue is true once in the given number of periods.
   if (hasRestarted || isDue(c, node, sizes.exchangePeriods, EXCHANGE_PHASE)) exchangeWithLiveMember(node);
   if (node.busy && isDue(c, node, sizes.reconnectPeriods, RECONNECT_PHASE)) reconnect(node);
   probeNext(node, target);
   if (node.busy) setGossipTimer(node);
 }
 /**
- * Discards timers that expired while the node was down, and clears `busy` if the node is healthy and has nothing
- * pending.
+ * Discards timers that expired while the node was down, and sets the timer for its suspects. Clears `busy` if the node
+ * has nothing pending and is healthy. `probe.health` is a penalty score, so 0 is healthy.
  */
 function resumeTimers(node: Node): void {
-  if (node.gossipDue < now) node.gossipDue = 0;
-  if (node.suspicionDue < now) node.suspicionDue = 0;
+  if (node.gossipDue < now) node.gossipDue = NO_TIMER;
+  if (node.suspicionDue < now) node.suspicionDue = NO_TIMER;
   watchSuspects(node);
-  const hasTimers = node.gossipDue != 0 || node.suspicionDue != 0;
-  const hasNews = !node.queued.isEmpty() || !node.dead.isEmpty() || !node.suspects.isEmpty();
-  node.busy = hasNews || hasTimers || node.probe.health > 0 || node.relays.some((relay) => relay.sequence != 0);
+  const hasTimers = node.gossipDue != NO_TIMER || node.suspicionDue != NO_TIMER;
+  const hasUpdatesOrAccusations = !node.queued.isEmpty() || !node.dead.isEmpty() || !node.suspects.isEmpty();
+  node.busy = hasUpdatesOrAccusations || hasTimers || node.probe.health > 0 || node.relays.some((relay) => relay.sequence != FREE);
 }
 
 /**
- * Any message may bring news, so the gossip timer is set afterwards. onGossip does that itself, and only if there was
- * news, which saves reading the node's row for redundant gossip.
+ * `deliver` calls the imported handler for the message's kind, such as onPing. Any message may bring updates to pass
+ * on, so the gossip timer is set afterwards. onGossip does that itself, and only for a new update, which is faster.
  */
 export function onMessage(node: Node, m: Message): void {
   if (m.kind == Kind.gossip) {
@@ -67,12 +75,12 @@ export function beforeMessages(): void {
   notePartition();
 }
 
-/** A ping times out at a fixed phase of its sender's period, so it needs no timer. */
+/** Times out pings without a timer: a node that is still probing `sizes.timeout` ticks into its period asks helpers. */
 export function eachTick(): void {
   for (const node of shard.nodesAtPhase(sizes.timeout)) if (node.isProbing) probeIndirectly(node);
 }
 
-/** Picks the targets of a whole batch first, so that their cache misses overlap. */
+/** Runs the turns of a batch of nodes. Their probe targets are picked first, so that the cache misses overlap. */
 export function handleTurns(batch: TurnBatch): void {
   firstTargets(batch);
   batch.forEach((node, i) => onPeriod(node, scratch.targets[i]));
@@ -80,17 +88,19 @@ export function handleTurns(batch: TurnBatch): void {
 
 /** The next tick at which a period begins, or a ping may time out. */
 export function swimNextWork(): u32 {
+  // nextTurn(c, lag) is the next tick at which a node of this shard is `lag` ticks into its period.
   const turn = nextTurn(c, 0);
-  if (!timesOutByPhase() || nextWith(SwimField.isProbing, shard.first) == null) return turn;
+  if (!timesOutByPhase() || nextFlagged(SwimField.isProbing, shard.first) == null) return turn;
   return Math.min(turn, nextTurn(c, sizes.timeout));
 }
 
-/** Only busy nodes are read: the others are healthy, and have no dead members or queued updates. */
+/** Adds this shard's nodes to `cells`, the measured counters. Nodes that are not busy would add nothing to the loop. */
 export function swimMeasure(): void {
-  // A node that crashes does not retract its verdicts, so they are counted again.
+  // The engine keeps a running count of each tracked member's "believers": the nodes that believe it dead. A believer
+  // that crashes is not subtracted, so if nodes can crash, the counts are reset and rebuilt from the live nodes.
   const mayCrash = getU32(c, MORTAL) == 1;
   if (mayCrash) forgetBelievers(c, settings.subjects);
-  for (let node = nextWith(SwimField.busy, shard.first); node != null; node = nextWith(SwimField.busy, node + 1)) {
+  for (let node = nextFlagged(SwimField.busy, shard.first); node != null; node = nextFlagged(SwimField.busy, node + 1)) {
     if (!node.isUp) continue;
     cells.healthScores += node.probe.health;
     if (node.probe.health > 0) cells.unhealthyNodes++;
@@ -101,9 +111,9 @@ export function swimMeasure(): void {
   addTallies();
 }
 
-/** The next node of the shard, from `from` on, whose bit is set in a field. */
-function nextWith(bitField: u32, from: u32): Node | null {
-  // The last argument is the number of 32-bit words up to the end of the shard.
-  const node = bitsNext(field(c, bitField), from, (shard.end + 31) >>> 5);
+/** The first node of the shard, from the id `from` on, that has a flag set. A flag is stored as one bit per node. */
+function nextFlagged(flagField: u32, from: u32): Node | null {
+  const wordsToShardEnd: u32 = (shard.end + 31) >>> 5;
+  const node = bitsNext(field(c, flagField), from, wordsToShardEnd);
   return node == NONE ? null : (node as Node);
 }

@@ -1,15 +1,21 @@
 /**
- * Maps untracked members to the tracked members that represent them: one hit by the same outage, or one on the same
- * side of a partition. This is a simplification of the model, not part of SWIM.
- * Nodes keep beliefs only about the tracked members ("subjects"), and `s` is an index among them. A "cut" is the range
- * of ids that a partition separates from the rest.
+ * To save memory, the SWIM models keep beliefs only about a sample of "tracked" nodes. Field names call them
+ * "subjects", and `s` is an index into the sample. This is a simplification of the model, not part of SWIM.
+ *
+ * This file lets the tracked nodes represent all others. An untracked node is represented by a tracked one that shares
+ * its fate: one hit by the same outage (a scheduled fault), or one on the same side of a partition.
+ *
+ * `c` is the address of the engine's context. Its words named …_AT hold the address of a table, or 0 if there is none.
  */
 import {
   OUTAGES_NOW, OUTAGE_HITS_AT, TRACKED_WEIGHTS_AT, cutRanges, getF64, getU32, rangeEnd, rangeFirst, trackedNode, trackedIndex,
 } from "../../../../assembly/internal";
 import { Node, c, lowestBit, nodes, settings, shard, sizes } from "./swim.model";
 
-/** The group of the nodes that no outage hits. Group i has the nodes whose first outage is i. */
+/**
+ * Nodes are grouped by outage in `shard.groups`. Group i, from 0 to 31, has the nodes whose lowest-numbered outage is
+ * i. This last group has the nodes that no outage hits.
+ */
 const UNHIT = 32;
 
 export function nodeOfTracked(s: u32): Node {
@@ -35,7 +41,10 @@ export function isHitByOutage(s: u32): bool {
   return outagesOf(nodeOfTracked(s)) != 0;
 }
 
-/** Sets each group's weight: its nodes per tracked node, or 1 without `backgroundLoad`. */
+/**
+ * Counts each group's nodes (`members`) and tracked nodes (`subjects`), and sets its weight to their ratio. With the
+ * option `backgroundLoad` off, updates about untracked nodes take no space in packets, so every weight is 1.
+ */
 export function weighTracked(): void {
   if (!hasOutages()) shard.groups[UNHIT].members = nodes.length;
   else for (const node of nodes) shard.groups[groupOf(node)].members++;
@@ -52,24 +61,31 @@ export function weighTracked(): void {
 export function newsWeight(s: u32): f64 {
   return shard.groups[groupOf(nodeOfTracked(s))].weight;
 }
-/** The members that tracked node `s` represents, as a multiple of the mean. */
+/**
+ * The weight of tracked node `s` when estimating a share of the cluster from the sample. The mean weight is 1. The
+ * engine supplies these weights, because the sample can over-represent nodes, such as those that will fail.
+ */
 export function memberWeight(s: u32): f64 {
   const weights = getU32(c, TRACKED_WEIGHTS_AT);
   return weights == 0 ? 1.0 : getF64(weights, s);
 }
 
-/** Records the active partitions, because their sides may stay separated after they heal. */
+/**
+ * Adds the "cuts" of the active partitions to `shard.cuts`. A cut is a range of ids that is separated from the rest.
+ * Cuts are never removed, because the sides may still believe each other dead after the partition heals.
+ */
 export function notePartition(): void {
-  for (let range = 0; range < cutRanges(c); range++) noteRange(rangeFirst(c, range), rangeEnd(c, range));
+  for (let range = 0; range < cutRanges(c); range++) noteCut(rangeFirst(c, range), rangeEnd(c, range));
 }
-function noteRange(first: u32, end: u32): void {
+/** Appends a cut, unless it is empty or already listed, or the list is full. */
+function noteCut(first: u32, end: u32): void {
   if (first == end || shard.cutCount == shard.cuts.length) return;
   for (let i = 0; i < shard.cutCount; i++) if (shard.cuts[i].first == first && shard.cuts[i].end == end) return;
   shard.cuts[shard.cutCount].first = first;
   shard.cuts[shard.cutCount].end = end;
   shard.cutCount++;
 }
-/** A bit for each partition so far that has cut the node off. */
+/** A mask with a bit for each cut that contains the node. Nodes with equal masks have never been separated. */
 function sideOf(node: Node): u32 {
   let side = 0;
   for (let i = 0; i < shard.cutCount; i++) if (node >= shard.cuts[i].first && node < shard.cuts[i].end) side |= 1 << i;
@@ -82,13 +98,14 @@ export function representativeOf(node: Node, peer: Node): u32 | null {
   if (outages != 0) return shard.groups[lowestBit(outages)].firstSubject;
   const side = sideOf(peer);
   if (side == sideOf(node)) return null;
-  // Find a tracked node on the peer's side, preferably one that no outage hits.
-  let found: u32 | null = null;
+  // Find a tracked node on the peer's side, preferably one that no outage hits. The search starts at an index that
+  // depends on the peer's id, so that peers are spread over the representatives.
+  let fallback: u32 | null = null;
   for (let i = 0; i < settings.subjects; i++) {
     const s = (peer + i) % settings.subjects;
     if (sideOf(nodeOfTracked(s)) != side) continue;
     if (!isHitByOutage(s)) return s;
-    found = s;
+    fallback = s;
   }
-  return found;
+  return fallback;
 }

@@ -4,8 +4,12 @@
  * - One request is open for each transaction. Without an answer the node asks the next peer that announced it.
  * - A checked transaction joins the queue of each link whose peer does not know it (inv-clocks.ts).
  *
- * A node's links are first its outbound ones (`dialled`), then its inbound ones (`callers`). `claim(node, items, set)`
- * reduces `items` to those neither held, requested nor in `set`, adds them to `set`, and returns their number.
+ * An `inv` message announces transaction ids, `getdata` requests transactions, and `tx` delivers them.
+ * A node's links are first those that it opened (`dialled`), then those that its peers opened (`callers`).
+ *
+ * `Items` is a set of transactions, and `link.known` is the set that the link's peer is known to have. A set has a
+ * fixed number of slots, so old transactions are "retired" to make room. Each message carries the number retired so
+ * far, which lets its receiver drop those that were retired while it was in flight.
  */
 import {
   bornBefore, bornNow, giveBirth, isHostile, keepRunning, leaveUnanswered, measureItems, retiredItems, startItems, takeItems, toMs,
@@ -17,7 +21,11 @@ import {
 } from "./transaction.model";
 
 const ID_BYTES: u32 = 36;
+/** The random stream that picks the first link of a retry. */
 const RETRY_STREAM: u32 = 0;
+/** `shard.firstInvMs` is a minimum over the times of all invs, so it starts out larger than any time. */
+const NO_INV_YET: f64 = 4294967295.0;
+const FIRST_CREATION_TICK: u32 = 0;
 
 export function sendInv(node: Node, link: Link, items: Items): void {
   const count = items.count();
@@ -26,19 +34,24 @@ export function sendInv(node: Node, link: Link, items: Items): void {
   node.send.inv(link, { retired: retiredItems(c), items }, { bytes: idBytes(count) });
   shard.firstInvMs = Math.min(shard.firstInvMs, toMs(c, now));
 }
+/**
+ * Requests the announced transactions, at once or when the `due` timer fires.
+ * `claim(node, items, set)` removes from `items` those that the node has, has requested (`node.asked`) or has in `set`.
+ * It adds the remaining ones to `set`, and returns their number.
+ */
 export function onInv(node: Node, m: Inv): void {
   countIds(node, m.items.count());
   m.link.known.addAll(m.items);
   const wait = node.dialled.has(m.link) ? 0 : ticks(settings.callerWaitMs);
-  if (wait == 0) ask(node, m.link, m.items);
+  if (wait == 0) requestMissing(node, m.link, m.items);
   else if (claim(node, m.items, node.waiting) != 0) {
     node.inTicks.due(wait, { source: m.link, retired: retiredItems(c), items: m.items });
   }
 }
 export function onDue(node: Node, m: Due): void {
-  ask(node, m.source, m.items);
+  requestMissing(node, m.source, m.items);
 }
-function ask(node: Node, link: Link, items: Items): void {
+function requestMissing(node: Node, link: Link, items: Items): void {
   const count = claim(node, items, node.asked);
   if (count == 0) return;
   countIds(node, count);
@@ -53,23 +66,23 @@ function idBytes(count: u32): u32 {
 export function onGetdata(node: Node, m: Getdata): void {
   if (m.isOwn) {
     cancelRequest(node, m.link as Link | null, m.items);
-    askAmong(node, 0, node.dialled.length, m.items);
-    askAmong(node, node.dialled.length, node.callers.length, m.items);
+    requestAmong(node, 0, node.dialled.length, m.items);
+    requestAmong(node, node.dialled.length, node.callers.length, m.items);
     return;
   }
   countIds(node, m.items.count());
   if (isHostile(c, node, settings.hostile)) withhold(node, m);
   else sendTransactions(node, m.link, m.items);
 }
-/** Requests the items from the peers that announced them, trying `count` links from a random starting point. */
-function askAmong(node: Node, first: u32, count: u32, items: Items): void {
+/** Requests the items from peers that announced them. It tries the `count` links from index `first`, in rotation. */
+function requestAmong(node: Node, first: u32, count: u32, items: Items): void {
   if (count == 0) return;
   const start = node.drawBelow(RETRY_STREAM, count);
   for (let step = 0; step < count; step++) {
     const link = node.links[first + ((start + step) % count)];
     scratch.items.copy(items);
     scratch.items.keepOnly(link.known);
-    ask(node, link, scratch.items);
+    requestMissing(node, link, scratch.items);
   }
 }
 /** A hostile node delivers only its own transactions: those that it never asked for. */
@@ -94,22 +107,24 @@ export function onTx(node: Node, m: Tx): void {
 export function onChecked(node: Node, m: Checked): void {
   accept(node, m.items);
 }
+/** Adds validated transactions to those that the node has. If any is new, it starts the clocks that announce them. */
 function accept(node: Node, items: Items): void {
   if (takeItems(c, node, items) != 0) runClocks(node);
 }
 
 export function startTransactions(): void {
-  startItems(c, 0);
+  startItems(c, FIRST_CREATION_TICK);
   for (const node of shard.nodes) {
     if (node.callers.length > 0) shard.reachable++;
     shard.links += node.dialled.length;
   }
-  // No inv yet: larger than any time, because the minimum is taken.
-  shard.firstInvMs = 4294967295.0;
+  shard.firstInvMs = NO_INV_YET;
 }
+/** Creates the transactions that are due ("born") in this tick, and keeps the trial running while more are to come. */
 export function createTransactions(): void {
   const born = bornNow(c);
   for (let item = bornBefore(c); item < born; item++) {
+    // The engine picks the node that creates the transaction. The result is null if another shard has that node.
     const author = giveBirth(c, item, scratch.items) as Node | null;
     if (author != null) runClocks(author);
   }
@@ -135,6 +150,7 @@ function countTxs(node: Node, count: u32): void {
   const traffic = countMessage(node);
   traffic.txs += count;
 }
+/** Adds this shard's counters to the totals in `cells`. Only Erlay uses `sketched`: the elements of its sketches. */
 export function measureTransactions(): void {
   measureItems(c);
   cells.messagesAtOthers += shard.atOthers.messages;
