@@ -1,11 +1,13 @@
 /**
- * Statistics, such as the median, that need the values of all nodes at once instead of a running sum. The steps write
- * each node's value of a gauge into a field, and NaN for a node that is down.
+ * Statistics, such as the median, that need the values of all nodes at once instead of a running sum. They apply to a
+ * "gauge", a number that is sampled from each node. The steps write the samples into one array, with NaN for a node
+ * that is down.
  */
 
 /** Each statistic takes the live nodes' values as a non-empty, ascending array. */
 const STATISTICS = {
   distinct: (sorted) => runsOf(sorted).count,
+  // The share of the nodes that have the most frequent value.
   commonest: (sorted) => runsOf(sorted).longest / sorted.length,
   median: (sorted) => (sorted[(sorted.length - 1) >> 1]! + sorted[sorted.length >> 1]!) / 2,
   variance(sorted) {

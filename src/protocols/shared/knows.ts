@@ -1,10 +1,15 @@
-/** Shared `knows` functions, which describe a node's state for the microscope, the step-by-step view of a trial. */
+/**
+ * Shared `knows` functions, which describe a node's state for the microscope, the step-by-step view of a trial.
+ * They read the state by path: `member("members", 2, "status")` is the number `node.members[2].status`, and
+ * `row("have")` is the words of the bit set `node.have`.
+ */
 import type { NodeState, Protocol } from "../protocol.js";
 
 type Knows = NonNullable<Protocol["knows"]>;
 
 /**
- * For a detector: what a node believes of each other node that is tracked.
+ * For a failure detector: what a node believes of each other tracked node, by node id. The tracked nodes are the sample
+ * of the cluster that all nodes monitor.
  * @param belief returns the belief about the tracked node with index `s`
  */
 export function believes(belief: (state: NodeState, s: number) => string): Knows {

@@ -1,6 +1,14 @@
 /**
  * Liveness properties ("laws") shared by several models. `hearsay hunt` checks them under random faults; see
- * docs/model-properties.md.
+ * docs/model-properties.md. A law is a named predicate on the `Cluster`, in which `up` lists the live nodes and
+ * `member(3, "downs", 5)` reads `downs[5]` of node 3.
+ *
+ * A failure detector monitors only a sample of the cluster, the tracked nodes ("subjects"). Its `values` include:
+ *
+ *     subjectsDown         tracked nodes that are down
+ *     subjectsNoticed      those of them that some live node believes down
+ *     subjectsKnownByAll   those of them that all live nodes believe down
+ *     falseBeliefs         pairs in which a live node believes a live tracked node down
  */
 import type { Cluster, ClusterLaws } from "../laws.js";
 
@@ -19,7 +27,7 @@ export const BELIEFS_ARE_TRUE: ClusterLaws = { ...LIVE_ARE_UP, ...DEAD_ARE_DOWN 
 
 /**
  * For nodes that learn of members only by their heartbeats, and lose them at a restart.
- * @param isTrusted whether a node has heard tracked node `s`, and believes it to be up
+ * @param isTrusted whether a node has heard the tracked node with index `s`, and believes it to be up
  */
 export function noDeadIsTrusted(
   isTrusted: (member: Cluster["member"], node: number, s: number) => boolean,
@@ -28,14 +36,14 @@ export function noDeadIsTrusted(
     "all live nodes believe each dead node down, if they have heard it": (cluster) => {
       const { values, up, member, tracked } = cluster;
       if (values.subjectsKnownByAll === values.subjectsDown) return true;
-      return tracked().every(
-        (other, s) => up.includes(other) || !up.some((node) => isTrusted(member, node, s)),
-      );
+      const isDeadButTrusted = (other: number, s: number): boolean =>
+        !up.includes(other) && up.some((node) => isTrusted(member, node, s));
+      return !tracked().some(isDeadButTrusted);
     },
   };
 }
 
-/** For accrual detectors, which cannot compute phi for a node until they have a sample. */
+/** For phi accrual detectors, which cannot judge a node until its window has at least one heartbeat interval. */
 export const PHI_IS_TRUE: ClusterLaws = {
   ...LIVE_ARE_UP,
   ...noDeadIsTrusted(
@@ -60,13 +68,21 @@ export function groupsAgree(dead: string): ClusterLaws {
   };
 }
 
-/**
- * Whether, within each group, no node believes another one dead. A group is a connected component of the live nodes,
- * in which two nodes are linked if at least one of them believes the other alive.
- */
+/** Whether, within each group, no node believes another one dead. A view maps node ids to their believed status. */
 function doGroupsAgree({ up, view }: Cluster, dead: string): boolean {
   const views = new Map(up.map((node) => [node, view(node)]));
   const believesAlive = (node: number, other: number): boolean => views.get(node)![other] !== dead;
+  return groupsOf(up, believesAlive).every((group) =>
+    group.every((node) => group.every((other) => believesAlive(node, other))),
+  );
+}
+
+/** The connected components of the live nodes. Two nodes are linked if at least one believes the other alive. */
+function groupsOf(
+  up: readonly number[],
+  believesAlive: (node: number, other: number) => boolean,
+): number[][] {
+  const groups: number[][] = [];
   const ungrouped = new Set(up);
   for (const first of ungrouped) {
     // A breadth-first search: the loop also visits the nodes that it adds to `group`.
@@ -76,10 +92,9 @@ function doGroupsAgree({ up, view }: Cluster, dead: string): boolean {
       for (const other of ungrouped)
         if (believesAlive(node, other) || believesAlive(other, node)) group.add(other);
     }
-    if ([...group].some((node) => [...group].some((other) => !believesAlive(node, other))))
-      return false;
+    groups.push([...group]);
   }
-  return true;
+  return groups;
 }
 
 /** Whether all live nodes have one value for an entry of their views. */
@@ -87,7 +102,7 @@ export function allAgreeOn(name: string): (cluster: Cluster) => boolean {
   return ({ up, view }) => new Set(up.map((node) => view(node)[name])).size <= 1;
 }
 
-/** For nodes that never stop calling. The rumor is gone when all nodes that had it have lost their state. */
+/** For nodes that never stop gossiping. The rumor is gone when all nodes that had it have lost their state. */
 export const RUMOR_REACHES_ALL: ClusterLaws = {
   "all live nodes have the rumor, or none": ({ up, member }) =>
     new Set(up.map((node) => member(node, "informed"))).size <= 1,

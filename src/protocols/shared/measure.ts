@@ -1,4 +1,7 @@
-/** Helpers for declaring and computing a model's measures. A "cell" is an accumulator that the steps fill from all nodes. */
+/**
+ * Helpers for declaring and computing a model's measures. A "cell" is an accumulator that the model fills from all
+ * nodes. A "series" has one value for each step of a trial.
+ */
 import { sum } from "../../shared/statistics/sum.js";
 import type { Members } from "../model.js";
 import type { MeasureSettings } from "../protocol.js";
@@ -21,7 +24,7 @@ export function sums(
   return names.map((name) => ({ name, combine: "sum" }));
 }
 
-/** The members of a model's tallies: an f64 for each name. */
+/** Declares an f64 for each name, as a model does for the counters that each shard keeps. */
 export function f64s(names: readonly string[]): Members {
   return Object.fromEntries(names.map((name) => [name, "f64"]));
 }

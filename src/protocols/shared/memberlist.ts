@@ -93,8 +93,8 @@ const CONFIRMATIONS_MAX = 7;
 
 type Sized = Pick<TimedRun<Name>, "nodes" | "parameters">;
 /**
- * The confirmations that shorten a suspicion to its minimum timeout (suspicion.go): suspicionMult - 2, or 0 if the
- * cluster has too few nodes to supply them.
+ * A node that suspects a member is an "accuser", and each accuser after the first confirms the suspicion. Returns how
+ * many confirmations shorten it to its minimum timeout (suspicion.go), or 0 if the cluster is too small to supply them.
  */
 function confirmations({ nodes, parameters }: Sized): number {
   const wanted = Math.max(0, parameters.suspicionMult - 2);
@@ -106,6 +106,7 @@ const alarmBytes = ({ parameters }: Sized): number => PART_BYTES + 31 + 2 * para
 const aliveBytes = ({ parameters }: Sized): number =>
   PART_BYTES + 62 + parameters.nameBytes + parameters.metaBytes;
 
+/** The SWIM model with memberlist's features. `sizes` are the whole numbers that the steps read; a flag is 1 or 0. */
 export const memberlistState: Model<Name> = {
   extends: swimModel,
   sizes: {
@@ -125,6 +126,7 @@ export const memberlistState: Model<Name> = {
     gossipTicks: (settings) => ticksOf(settings.parameters.gossipInterval, settings),
     gossipNodes: ({ parameters }) => parameters.gossipNodes,
     gossipToDeadTicks: (settings) => ticksOf(settings.parameters.gossipToTheDeadTime, settings),
+    // An "exchange" is a full state sync. `pushPullScale` stretches its interval in large clusters.
     exchangePeriods: ({ nodes, parameters }) =>
       periodsOf(parameters.pushPullInterval * pushPullScale(nodes), parameters.probeInterval),
     reconnectPeriods: ({ parameters }) =>
@@ -137,13 +139,11 @@ export const memberlistState: Model<Name> = {
     aliveBytes,
     memberBytes,
     packetBytes: ({ parameters }) => parameters.udpBufferSize - COMPOUND_BYTES,
-    // The most updates in one packet.
+    // The most updates in one packet. Updates exist only for the tracked nodes, a sample of the cluster: one for each.
     piecesMax(settings) {
-      const { subjects: count, udpBufferSize } = settings.parameters;
-      return Math.min(
-        count,
-        Math.floor(udpBufferSize / Math.min(alarmBytes(settings), aliveBytes(settings))),
-      );
+      const { subjects: trackedNodes, udpBufferSize } = settings.parameters;
+      const smallestUpdateBytes = Math.min(alarmBytes(settings), aliveBytes(settings));
+      return Math.min(trackedNodes, Math.floor(udpBufferSize / smallestUpdateBytes));
     },
   },
 };
@@ -157,18 +157,23 @@ const RECONNECTS = 3;
 /** In clusters up to this size, a suspicion may not get the confirmations that shorten it. */
 const FEW_NODES = 32;
 
-/** Periods needed for a probe, the suspicion timeout and gossip. A returning node may also wait for a full state sync. */
+/**
+ * The periods after a fault until all nodes know of it: the time for a probe, the suspicion timeout and gossip. A node
+ * that returns may also have to wait for a full state sync or a reconnect.
+ */
 export function memberlistSettles({ nodes, parameters, hasReturns }: TimedRun<Name>): number {
   const { suspicionMult, suspicionMaxTimeoutMult, gossipInterval, pushPullInterval } = parameters;
   const minSuspicionPeriods = suspicionMult * Math.max(1, Math.log10(nodes));
-  const suspicionPeriods = minSuspicionPeriods * (nodes <= FEW_NODES ? suspicionMaxTimeoutMult : 2);
+  // Allow for the maximum timeout in a small cluster, and for twice the minimum in a larger one.
+  const timeoutFactor = nodes <= FEW_NODES ? suspicionMaxTimeoutMult : 2;
+  const suspicionPeriods = minSuspicionPeriods * timeoutFactor;
   const exchangeMs = pushPullInterval * pushPullScale(nodes);
   const returnMs = Math.max(exchangeMs, RECONNECTS * parameters.reconnectInterval);
   const waitMs = SPREAD_INTERVALS * gossipInterval + (hasReturns ? returnMs : 0);
   return PROBED_PERIODS + suspicionPeriods + waitMs / parameters.probeInterval;
 }
 
-/** A warning when the model sends news less often than memberlist would. */
+/** A warning when the model sends an update less often than memberlist would. */
 function transmitLimitWarning({
   nodes,
   parameters,
@@ -194,19 +199,24 @@ function lastingSplitWarning({
   );
 }
 
+function pauseWarning({ pauseMs = 0 }: { pauseMs?: number }): string | undefined {
+  return pauseMs > 0
+    ? "a real process handles a missed timer after a pause, so it accuses other members more often than here"
+    : undefined;
+}
+
 /** Everything that a memberlist model declares, except its names and measures. */
 export const memberlistModel = {
   ...swimShared,
   model: memberlistState,
   timing: { ...swimShared.timing, settles: memberlistSettles },
+  // The first reason, if any, why real memberlist would behave differently from the model.
   outsideDomain: (settings) =>
     probeTimeoutWarning(settings) ??
     refusedState(settings) ??
     transmitLimitWarning(settings) ??
     lastingSplitWarning(settings) ??
-    ((settings.pauseMs ?? 0) > 0
-      ? "a real process handles a missed timer after a pause, so it accuses other members more often than here"
-      : undefined),
+    pauseWarning(settings),
   // Without reconnects or joins, groups that have declared each other dead never merge again.
   eventually: ({ reconnectInterval, joinInterval = 0 }) =>
     reconnectInterval + joinInterval > 0

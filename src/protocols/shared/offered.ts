@@ -1,6 +1,9 @@
 /**
- * The measures that a model gets with `measuredAs`. They have the names and definitions of the built-in models, so that
- * both can be compared. The cells are filled in src/simulator/compile/lower/measuring.ts.
+ * Ready-made measures that a user's model selects with `measuredAs`, such as "estimate" or "election". They have the
+ * names and definitions of the built-in models, so that both can be compared.
+ *
+ * Generated code (src/simulator/compile/lower/measuring.ts) fills the `cells`, which are counters over all nodes.
+ * `derive` turns them into one sample of each series, and `summary` turns the series into the trial's results.
  */
 import type { Measures, Series } from "../protocol.js";
 import type { Answers } from "../measure-text.js";
@@ -16,6 +19,7 @@ export const COVERAGE_MEASURES: Measures = {
   summary: () => ({}),
 };
 
+/** The nodes whose estimate is within the tolerance, the number of estimates, and their squared relative errors. */
 const estimateCounters = new Counters({ names: ["covered", "estimates", "errorSquares"] });
 
 export const ESTIMATE_MEASURES: Measures = {
@@ -35,13 +39,17 @@ export const ESTIMATE_MEASURES: Measures = {
   summary: (series) => ({ errorRelativeRms: finiteOrNull(series.errorRelativeRms?.at(-1)) }),
 };
 
+/** The measures that a report shows first, without faults ("calm"), with crashes, and with pauses. */
 export const ELECTION_ANSWERS: Answers = {
   calm: ["firstAgreement", "bytesPerNodeSecond"],
   crash: ["leaderlessMs", "newAgreement", "bytesPerNodeSecond"],
   pause: ["newAgreement", "leadersMax", "bytesPerNodeSecond"],
 };
 
-/** `covered` counts the live nodes. The last two are the lowest and the highest id that a node follows. */
+/**
+ * In an election, `covered` counts all live nodes, and `followers` those that follow some leader. `leastLeader` and
+ * `mostLeader` are the lowest and the highest id that a node follows, so they are equal if all follow the same one.
+ */
 const electionCounters = new Counters({
   names: ["covered", "followers", "leaders", "leastLeader", "mostLeader"],
   minima: ["leastLeader"],
@@ -112,13 +120,15 @@ export const ELECTION_MEASURES: Measures = {
 /**
  * The mean length in steps of the gaps in which a series is 0, after its first positive value. Returns null if there is
  * no gap, or if the series ends in one.
- * @param series all series of the trial; only their `leads` are read, which place each change within its step
+ * For example, [0, 1, 0, 0, 1, 0, 1] has two gaps, with a mean length of 1.5.
+ * @param series all series of the trial, from which `areaOf` learns when within its step each change happened
  */
 export function meanGap(values: readonly number[], series: Series = {}): number | null {
-  const first = values.findIndex((value) => value > 0);
-  const later = values.slice(first);
-  const gaps = later.filter((value, step) => value === 0 && later[step - 1]! > 0).length;
-  if (gaps === 0 || lastOf(later) === 0) return null;
-  const inGap = values.map((value, step) => Number(step > first && value === 0));
-  return areaOf(inGap, series) / gaps;
+  const firstPositive = values.findIndex((value) => value > 0);
+  const later = values.slice(firstPositive);
+  const gapCount = later.filter((value, step) => value === 0 && later[step - 1]! > 0).length;
+  if (gapCount === 0 || lastOf(later) === 0) return null;
+  const inGap = values.map((value, step) => Number(step > firstPositive && value === 0));
+  const stepsInGaps = areaOf(inGap, series);
+  return stepsInGaps / gapCount;
 }

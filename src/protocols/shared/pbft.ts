@@ -1,4 +1,8 @@
-/** Shared declarations of the two models of PBFT. Their steps are in steps/pbft.ts and its files. */
+/**
+ * Shared declarations of the two models of PBFT. In pbft-broadcast a validator sends each vote to all others, and in
+ * pbft-gossip to a few, which forward it. An "entry" is a position in the log, and a "content" is a number above 0 that
+ * identifies a proposal for it. The steps are in steps/pbft.ts and its files.
+ */
 import type { Model } from "../model.js";
 import type { NodeState, Parameters, Protocol } from "../protocol.js";
 import {
@@ -88,6 +92,7 @@ export const pbftMeasures = decisionMeasures({
 const validatorsOf = (nodes: number, { validators }: Parameters<Name>): number =>
   Math.min(nodes, validators);
 
+/** The members of a vote message. If votes are batched (`mergeWait`), `merged` is the set of all voters in it. */
 const VOTE = {
   content: "u32",
   view: "u32",
@@ -108,11 +113,13 @@ export const pbftModel: Model<Name> = {
   },
   enums: { Phase: ["prepare", "commit"] },
   types: {
+    // Two sets of validators. `Merged` travels in messages, and has no bits unless votes are batched.
     Votes: "bits[validators]",
     Merged: "bits[mergedMax]",
-    // An entry in progress. A "content" is a number above 0 that identifies a proposal; 0 means none.
+    // An entry in progress. Entry e uses the slot e % window. In the types, "?" allows null and ":1" takes one bit.
     Slot: {
       entry: "u32?",
+      // The content that the primary proposed; 0 means none.
       proposed: "u32",
       // `prepared` is the last content that a quorum prepared. `preparedView` is that view plus 1, so 0 means none.
       preparedView: "u32",
@@ -122,12 +129,13 @@ export const pbftModel: Model<Name> = {
       isCommitted: "bool:1",
       isDecided: "bool:1",
       hasLied: "bool:1",
-      // The sets of `votes` that have news to pass on.
+      // The indexes in `votes` of the sets that have gained votes which are still to be passed on.
       fresh: "bits[4]",
-      // Two sets per phase, because a lying primary proposes two contents.
+      // The voters: two sets for the prepare phase, then two for commit. A lying primary proposes two contents.
       votes: "Votes[4]",
     },
   },
+  // A restart clears `started`, which tells the validator to start its timer again.
   node: { started: "bool" },
   groups: {
     Validator: {
@@ -138,7 +146,7 @@ export const pbftModel: Model<Name> = {
           isChanging: "bool",
           // View changes requested since the last decision.
           failed: "u32",
-          // The validator's position in its peer order.
+          // With gossip: the validator's position in its own random order of receivers.
           cursor: "u32",
           // The tick at which it sends its merged votes; 0 while it has none.
           mergeAt: "u32",
@@ -152,25 +160,30 @@ export const pbftModel: Model<Name> = {
         slots: "Slot[window]",
         // The latest view that each validator has asked this one for.
         viewChanges: "u32[validators] scratch",
+        // The undecided entries that a new primary must propose again.
         carried: "Carried",
       },
     },
   },
+  // The first decision of each entry, against which later ones are checked.
   firstShard: { ledger: "Ledger" },
   tallies: { voteCounts: f64s(TALLIES) },
+  // A message that is given as the name of another has the same members.
   messages: {
     prePrepare: { content: "u32", view: "u32", entry: "u32" },
     prepare: VOTE,
     commit: "prepare",
     viewChange: { view: "u32", voter: "Validator" },
     newView: { view: "u32" },
+    // Asks for the proof of a view that the sender has not begun yet.
     whichView: "newView",
   },
+  // The kinds of these messages are numbered from 1, in the order above.
   numbers: { prePrepare: 1 },
   copies: ["prePrepare"],
 };
 
-/** A validator's state of the next entry to decide. */
+/** The stage of a validator's next entry to decide, for display; "" before its proposal. */
 function nextEntry(decided: number, { parameters, member }: NodeState<Name>): string {
   const ofSlot = (name: string): number => member("slots", decided % parameters.window, name);
   if (ofSlot("entry") !== decided) return "";
@@ -202,6 +215,7 @@ export const pbftShared = {
     const decided = state.member("decided");
     return view < 0 ? { decided } : { view, decided, next: nextEntry(decided, state) };
   },
+  // Decisions must arrive while no more validators are down than this. Liars count against the tolerated faults.
   eventually: decisionsArrive("validators", (count, { parameters }) =>
     Math.max(0, underAThird(count) - parameters.liars!),
   ),

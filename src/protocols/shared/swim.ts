@@ -1,4 +1,7 @@
-/** Shared declarations of the SWIM family: parameters, notes and measures. Their state is in swim-model.ts. */
+/**
+ * Shared declarations of the SWIM family: parameters, warnings and measures. Their state is in swim-model.ts. Nodes
+ * keep beliefs only about a sample of the cluster, the tracked nodes (`subjects`). An "exchange" is a full state sync.
+ */
 import type { Measures, Protocol, ProtocolSettings } from "../protocol.js";
 import { formatBytes, formatNodes } from "../../shared/units.js";
 import {
@@ -14,7 +17,7 @@ import { Counters } from "./counters.js";
 import { lastOf, measure, mostOf } from "./measure.js";
 import { TALLIES } from "./swim-model.js";
 
-/** Counters that are recomputed in each step, unlike the cumulative TALLIES. */
+/** Counters that are recomputed in each step, unlike the cumulative TALLIES. `spreaders` have updates queued. */
 const GAUGES = ["healthScores", "unhealthyNodes", "spreaders"] as const;
 /** IPv4 and UDP headers, and a message with only type and sequence number. */
 export const DATAGRAM_BYTES = 28 + 13;
@@ -59,7 +62,7 @@ const STATE_NODES_MAX = 1_048_576;
 const MEMBER_BYTES = 70;
 const MIB = 1_048_576;
 
-/** A warning when the probe's timeout leaves helpers no time. */
+/** A warning when the probe's timeout leaves no time for an indirect probe. */
 export function probeTimeoutWarning({
   parameters,
 }: Pick<ProtocolSettings, "parameters">): string | undefined {
@@ -81,17 +84,16 @@ export function memberBytes({ parameters }: Pick<ProtocolSettings, "parameters">
 }
 
 /**
- * The size in MiB at which exchanges of full state are cut off, or 0 if they are accepted. memberlist's net.go refuses
- * an exchange with too many members or bytes. With `stateLimit` 0 (no limit), the model refuses none.
+ * memberlist's net.go refuses an exchange of full state that has too many members or bytes. Returns `stateLimit`, in
+ * MiB, if this cluster's exchanges are refused, and 0 if they are accepted. So a `stateLimit` of 0 refuses none.
  */
 export function refusedMiB(settings: Pick<ProtocolSettings, "nodes" | "parameters">): number {
   const {
     nodes,
     parameters: { stateLimit = 0 },
   } = settings;
-  return nodes > STATE_NODES_MAX || nodes * memberBytes(settings) > stateLimit * MIB
-    ? stateLimit
-    : 0;
+  const isTooLarge = nodes > STATE_NODES_MAX || nodes * memberBytes(settings) > stateLimit * MIB;
+  return isTooLarge ? stateLimit : 0;
 }
 
 /** The text of a warning if the cluster is so large that its exchanges of full state are refused, else undefined. */
@@ -110,7 +112,10 @@ export function refusedState(
   );
 }
 
-/** Longest timer: a suspicion that ends within a period, a gossip interval, a timeout. */
+/**
+ * The longest delay of a timer, in ticks: the probe timeout, the gossip interval or one period. A suspicion lasts
+ * longer, but gets its timer only when it ends within a period.
+ */
 function swimTimerTicks(settings: Pick<ProtocolSettings, "periodTicks" | "parameters">): number {
   const { periodTicks, parameters } = settings;
   const { probeInterval: period = 1, probeTimeout: timeout = 0, gossipInterval = 0 } = parameters;
@@ -151,39 +156,41 @@ const SWIM_MEASURES: Measures["named"] = {
 
 const COUNTERS = [...TALLIES, ...GAUGES];
 const counters = new Counters({ names: COUNTERS });
-/** The counters that `derive` returns. `probes` is left out because `kept` below already stores it as a series. */
+/** The counters that `derive` records as series. The engine records `probes` directly; see `kept` below. */
 const DERIVED = COUNTERS.filter((name) => name !== "probes");
 
-export const swimMeasures: Measures = (() => {
-  const detector = detectorMeasures({
-    named: SWIM_MEASURES,
-    subjectsAt: 0,
-    cells: counters.cells,
-    derive(cells) {
-      const at = counters.read(cells);
-      return Object.fromEntries(DERIVED.map((name) => [name, at(name)]));
-    },
-  });
-  return {
-    ...detector,
-    kept: ["probes"],
-    summary(series) {
-      const last = (name: string): number => lastOf(series[name]);
-      const probes = last("probes");
-      return {
-        ...detector.summary(series),
-        newsCrowdedOut: last("newsCrowdedOut"),
-        failedProbeRatio: probes === 0 ? null : last("failedProbes") / probes,
-        falseSuspicions: last("falseSuspicions"),
-        falseBeliefsAtEnd: last("falseBeliefs"),
-        refutations: last("refutations"),
-        healthyAccused: last("healthyAccused"),
-        exchangesRefused: last("exchangesRefused"),
-        unhealthyNodesMax: mostOf(series.unhealthyNodes),
-      };
-    },
-  };
-})();
+/** The measures of every failure detector, with SWIM's counters added. */
+const detector = detectorMeasures({
+  named: SWIM_MEASURES,
+  // `subjects` is the first parameter.
+  subjectsAt: 0,
+  cells: counters.cells,
+  derive(cells) {
+    const at = counters.read(cells);
+    return Object.fromEntries(DERIVED.map((name) => [name, at(name)]));
+  },
+});
+
+export const swimMeasures: Measures = {
+  ...detector,
+  // `derive` runs again whenever one of its counters changes. `probes` grows all the time, so it bypasses `derive`.
+  kept: ["probes"],
+  summary(series) {
+    const last = (name: string): number => lastOf(series[name]);
+    const probes = last("probes");
+    return {
+      ...detector.summary(series),
+      newsCrowdedOut: last("newsCrowdedOut"),
+      failedProbeRatio: probes === 0 ? null : last("failedProbes") / probes,
+      falseSuspicions: last("falseSuspicions"),
+      falseBeliefsAtEnd: last("falseBeliefs"),
+      refutations: last("refutations"),
+      healthyAccused: last("healthyAccused"),
+      exchangesRefused: last("exchangesRefused"),
+      unhealthyNodesMax: mostOf(series.unhealthyNodes),
+    };
+  },
+};
 
 /** Kinds of messages, in the order of swim-model.ts. */
 const swimMessages = {
@@ -198,10 +205,11 @@ const swimMessages = {
   9: "answer to an exchange",
 };
 
-/** The entries that all models of the family declare. Each adds `settles` to the timing. */
+/** The entries that all models of the family declare. Each adds `timing.settles`, its time to react to a fault. */
 export const swimShared = {
   clocks: ["event"],
   fields: detectorFields,
+  // There is no rumor whose spread would end the trial, so it runs for `length` periods.
   endless: true,
   length: detectorLength,
   timing: { calmNodeRounds: CALM_NODE_ROUNDS },

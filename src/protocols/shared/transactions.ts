@@ -1,4 +1,9 @@
-/** Shared declarations of the relays of Bitcoin transactions. Their steps are in steps/transactions.ts. */
+/**
+ * Shared declarations of the relays of Bitcoin transactions ("items"). Their steps are in steps/transactions.ts.
+ *
+ * A node announces transactions to a peer when a "clock" fires, after a random delay. Each outbound ("dialled") peer
+ * has its own clock, and the inbound peers ("callers") share one.
+ */
 import type { FieldSpec } from "../../shared/memory/layout.js";
 import { sum } from "../../shared/statistics/sum.js";
 import type { Model } from "../model.js";
@@ -56,6 +61,7 @@ export const transactionKinds = {
 
 export const transactionModel: Model<Name> = {
   extends: itemModel,
+  // Counts of messages, and of what they carry: ids, transactions, and elements of Erlay's reconciliation sketches.
   types: { Traffic: { messages: "f64", ids: "f64", txs: "f64", sketched: "f64" } },
   // The number of dialled links whose clock runs, and whether the clock of the inbound peers runs.
   node: { rows: { dialledClocks: "u16", hasCallersClock: "bool:1", ...itemSets } },
@@ -64,6 +70,7 @@ export const transactionModel: Model<Name> = {
     relayed: {
       atOthers: "Traffic",
       atReachable: "Traffic",
+      // The shard's numbers of reachable nodes and of outbound links, and the time of its first announcement.
       reachable: "f64",
       links: "f64",
       firstInvMs: "f64",
@@ -71,11 +78,15 @@ export const transactionModel: Model<Name> = {
   },
   messages: { inv: withItems, getdata: withItems, tx: withItems },
   timers: {
+    // One timer stands for the `clocks` dialled clocks that started together.
     dialledClock: { clocks: "u32" },
     callersClock: {},
+    // Ends the wait before announced transactions are requested from an inbound peer.
     due: withSource,
+    // Ends the validation of received transactions.
     checked: withItems,
   },
+  // Timers that also expire while their node is down.
   whileDown: ["dialledClock", "callersClock"],
   copies: ["tx"],
 };
@@ -100,8 +111,8 @@ export function transactionFields(): FieldSpec[] {
   return [...itemFields(), modelField("relayed", { digest: false })];
 }
 
-/** The kinds of message that announce transactions. */
-const ANNOUNCING = ["Inv", "Reqrecon", "Sketch", "Reqsketchext", "Reconcildiff"];
+/** The kinds of message that announce transactions: inv, and Erlay's. The series `bytesInv` etc. count their bytes. */
+const ANNOUNCING_KINDS = ["Inv", "Reqrecon", "Sketch", "Reqsketchext", "Reconcildiff"];
 
 const named: NonNullable<Measures["named"]> = {
   ...itemMeasures,
@@ -129,20 +140,20 @@ export const transactionMeasures: Measures = {
     const items = parameterIn(settings, itemParameters, "items");
     const at = counters.read(cells);
     const reachable = at("reachable");
-    const counted = COUNTED.flatMap((what) => [
+    const trafficPerNode = COUNTED.flatMap((what) => [
       [`${what}PerReachable`, at(`${what}AtReachable`) / reachable],
       [`${what}PerOther`, at(`${what}AtOthers`) / (nodes - reachable)],
     ]);
     return {
       ...deliveryTimes(settings),
-      ...(Object.fromEntries(counted) as Record<string, number>),
+      ...(Object.fromEntries(trafficPerNode) as Record<string, number>),
       // Halved, because both ends of a link count each id.
       idsPerLink: at("idsAtReachable", "idsAtOthers") / 2 / at("links") / items,
       firstInvMs: at("firstInvMs"),
     };
   },
   summary(series) {
-    const bytes = ANNOUNCING.map((kind) => series[`bytes${kind}`]?.at(-1) ?? 0);
+    const bytes = ANNOUNCING_KINDS.map((kind) => series[`bytes${kind}`]?.at(-1) ?? 0);
     return { ...lastValues(named)(series), announcementBytes: sum(bytes) };
   },
 };
@@ -150,9 +161,11 @@ export const transactionMeasures: Measures = {
 /** Declaration entries shared by all protocols in this family. */
 export const transactionRelay = {
   ...itemRelay,
-  // An unanswered getdata returns to its sender after GETDATA_TX_INTERVAL of node/txdownloadman.h.
+  // The engine hands an unanswered getdata back to its sender, which then asks another peer. The timeout is
+  // GETDATA_TX_INTERVAL of node/txdownloadman.h.
   returns: { kind: "getdata", ms: 60_000 },
   fields: transactionFields,
+  // The longest delay of a timer.
   timerTicks: ({ ticksPerMs }) => 60_000 * ticksPerMs,
   wireBytes: () => ({ rumor: FRAME_BYTES, control: FRAME_BYTES }),
 } satisfies Partial<Protocol<Name>>;

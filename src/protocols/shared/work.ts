@@ -14,6 +14,7 @@ export function evenWork(count: string, interval: string, start?: string): Timin
   return {
     work: {
       count,
+      // The rounds until the last item starts.
       lasts: ({ parameters, periodMs }) => {
         const startMs = start === undefined ? 0 : parameters[start]!;
         return (startMs + (parameters[count]! - 1) * parameters[interval]!) / periodMs;
@@ -22,7 +23,10 @@ export function evenWork(count: string, interval: string, start?: string): Timin
   };
 }
 
-/** Like evenWork, but the default workload is extended to outlast the last fault. */
+/**
+ * Like evenWork, but adds `settles`, the rounds that a fault needs to show its effect. With it, the simulator raises
+ * the default number of items until the work outlasts the last fault.
+ */
 export function growingWork(count: string, interval: string, start?: string): Timing {
   return { ...evenWork(count, interval, start), settles: () => AFTER_ROUNDS };
 }

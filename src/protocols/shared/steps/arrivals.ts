@@ -1,7 +1,13 @@
 /**
- * Per-node state for phi accrual failure detection. For each tracked node `s`, a node stores the latest heartbeat
- * version, its arrival time, a window of intervals, and whether `s` is considered down. The state is declared in
- * ../arrivals.ts. `time` is always the result of `clock()`.
+ * Per-node state for phi accrual failure detection. All nodes monitor the same sample of the cluster, the tracked nodes
+ * (`sizes.subjects` of them), and `s` is an index among these. For each `s`, a node stores:
+ *
+ *     heard[s]     the latest version (26 bits), then the high 6 bits of its arrival time
+ *     timeLow[s]   the low 16 bits of that time
+ *     windows[s]   the sum and the count of the recent intervals between arrivals
+ *     downs        a bit for whether the node considers `s` down
+ *
+ * `whole` accesses a record as one word. The parameter `time` is always the result of `clock()`.
  */
 import { isAnySilent } from "../../../../assembly/kernels/versions";
 import {
@@ -13,14 +19,19 @@ import { withSample } from "./windows";
 /** Times are counted in 256ths of a period, modulo 2^22: they repeat after 16,384 periods. */
 export const PERIOD_UNITS = 256;
 const TIME_MASK = 0x3fffff;
-/** An arrival time has its low 16 bits in `timeLow`, and this many high bits below the version in `heard`. */
 const TIME_HIGH_BITS = 6;
-/** A version holds the generation in its high bits and the heartbeat count in its low bits; 0 = never heard of. */
+const TIME_LOW_BITS = 16;
+const TIME_LOW_MASK = 0xffff;
+/**
+ * A version numbers a heartbeat. Its high 8 bits are the "generation", which counts the starts of the tracked node. Its
+ * low 18 bits count the heartbeats since the last start, from 1. The version 0 means that none was heard.
+ */
 const BEAT_BITS = 18;
 export const VERSION_MASK = 0x3ffffff;
 export const GENERATION_MASK = 0x3fc0000;
 export const FIRST_VERSION = (1 << BEAT_BITS) | 1;
 const GENERATION_MAX = 255;
+const PHI_HISTOGRAM = 0;
 
 export function clock(): u32 {
   return Math.floor(((now as f64) * PERIOD_UNITS) / period) & TIME_MASK;
@@ -40,12 +51,12 @@ export function generationOf(version: u32): u32 {
 }
 /** The time since the latest version arrived, in the units of `clock`. */
 export function silenceOf(node: Node, s: u32, time: u32): u32 {
-  return (time - ((node.heard[s].timeHigh << 16) | node.timeLow[s])) & TIME_MASK;
+  return (time - ((node.heard[s].timeHigh << TIME_LOW_BITS) | node.timeLow[s])) & TIME_MASK;
 }
 /** Stores a version and the time of its arrival. */
 export function hear(node: Node, s: u32, version: u32, time: u32): void {
-  node.heard[s].whole = (version << TIME_HIGH_BITS) | (time >>> 16);
-  node.timeLow[s] = time & 0xffff;
+  node.heard[s].whole = (version << TIME_HIGH_BITS) | (time >>> TIME_LOW_BITS);
+  node.timeLow[s] = time & TIME_LOW_MASK;
 }
 
 /** The next heartbeat of a node that is tracked node `s`. The first one after a restart starts a new generation. */
@@ -53,7 +64,7 @@ export function beat(node: Node, s: u32, time: u32): void {
   const before = node.heard[s].version;
   hear(node, s, before == 0 ? boot(s) : before + 1, time);
 }
-/** Starts a new generation for a tracked node, and returns its first version. The generation counter survives crashes. */
+/** Starts a new generation for a tracked node, and returns its first version. `world.boots` survives crashes. */
 export function boot(s: u32): u32 {
   world.boots[s] = Math.min(world.boots[s] + 1, GENERATION_MAX);
   return (world.boots[s] << BEAT_BITS) | 1;
@@ -79,7 +90,7 @@ export function addSample(node: Node, s: u32, sample: u32, time: u32): void {
 export function clearWindow(node: Node, s: u32): void {
   node.windows[s].whole = 0;
 }
-/** Mean interval in units; the window must not be empty. */
+/** The mean interval, in the units of `clock`; the window must not be empty. */
 export function meanOf(node: Node, s: u32): f64 {
   return node.windows[s].sum / node.windows[s].count;
 }
@@ -88,11 +99,12 @@ export function isOverdue(node: Node, s: u32, time: u32, limit: f64): bool {
   const window = node.windows[s];
   return (silenceOf(node, s, time) as f64) * window.count > limit * window.sum;
 }
-/** Checks `isOverdue` for all tracked nodes in one pass, adding `prior` intervals that total `priorSum` to each window. */
+/** Whether any tracked node `isOverdue`. Each window counts as if it had `prior` more intervals, of sum `priorSum`. */
 export function isAnyOverdue(node: Node, time: u32, limit: f64, prior: f64 = 0.0, priorSum: f64 = 0.0): bool {
   return isAnySilent(node.heard, node.timeLow, node.windows, sizes.subjects, time, prior, priorSum, limit) == 1;
 }
 
+/** Changes the node's belief. `convict` here, and `acquit` below, report the change to the detector's measures. */
 export function believeDown(node: Node, s: u32): void {
   if (node.downs.has(s)) return;
   node.downs.add(s);
@@ -111,12 +123,13 @@ export function sampledTracked(node: Node, time: u32): u32 {
 export function notePhi(node: Node, s: u32, phi: f64): void {
   count.pairsSampled++;
   count.meanIntervals += meanOf(node, s) / PERIOD_UNITS;
-  noteValue(c, 0, phi);
+  noteValue(c, PHI_HISTOGRAM, phi);
 }
 
 /**
- * Counts the live nodes that believe a tracked node to be down. Few do, and the `downs` of a shard's nodes are adjacent
- * in memory, so they are scanned as one long bit set that starts at the first node's.
+ * Counts anew, for each tracked node, the live nodes that believe it to be down ("believers"). Few do, and the `downs`
+ * of a shard's nodes are adjacent in memory, so they are scanned as one long bit set. With 32 bits per node, bit 70 is
+ * the belief of the shard's third node about tracked node 6.
  */
 export function measureVerdicts(): void {
   forgetBelievers(c, sizes.subjects);

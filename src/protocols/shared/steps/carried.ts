@@ -1,6 +1,9 @@
 /**
- * Entries carried over to a new leader. It must re-propose every entry that may have been decided, with the content of
- * the latest vote.
+ * Log entries carried over to a new leader. The nodes that elect it ("responders") report their votes. It must propose
+ * again every entry that may have been decided, with the content (a number above 0) of the vote from the latest term.
+ *
+ * `carried.first` is the first entry that no responder knows to be decided. `carried.choices[i]` is the latest vote
+ * for the entry `first + i`.
  */
 import { Carried, Node } from "./decision.model";
 
