@@ -16,7 +16,7 @@ import {
   type TrialTask,
 } from "./trial-run.js";
 
-type Trial = readonly [
+type TrialArguments = readonly [
   task: TrialTask,
   protocol: Protocol,
   backend: Backend,
@@ -24,30 +24,31 @@ type Trial = readonly [
 ];
 
 /** Runs a trial as its thread 0. The network is already in memory. */
-export function executeTrial(...trial: Trial): TrialResult {
+export function executeTrial(...trial: TrialArguments): TrialResult {
   return withSeries(runPacked(...trial));
 }
 
 /** Like `executeTrial`, but leaves the series packed, for sending to another thread. */
-export function runPacked(...[task, protocol, backend, memory]: Trial): PackedResult {
+export function runPacked(...[task, protocol, backend, memory]: TrialArguments): PackedResult {
   const run = new TrialRun(task, backend, memory);
-  const result = run.team.lead(loopOf(run, protocol));
+  const loop = defineJobs(run, protocol);
+  const result = run.team.lead(loop);
   return backend.takeWarnings ? { ...result, warnings: backend.takeWarnings() } : result;
 }
 
 /** Runs a helper thread, which takes work from thread 0 until the trial ends. */
-export function helpTrial(...[task, protocol, backend, memory]: Trial): void {
+export function helpTrial(...[task, protocol, backend, memory]: TrialArguments): void {
   const run = new TrialRun(task, backend, memory);
-  // A helper needs the job definitions, but does not run the loop.
-  loopOf(run, protocol);
+  defineJobs(run, protocol);
   run.team.serve(task.worker);
 }
 
 /**
- * Defines the jobs of the trial's team.
- * @returns the loop that runs them
+ * Registers the trial's jobs (the functions that threads run in parallel) with its team, and returns the loop that
+ * calls them. The plan has chosen one of three paths. Plain rumors have two fast ones: "bits" on a round clock, and
+ * "contacts" on an event clock. All else runs the protocol's own compiled steps.
  */
-function loopOf(run: TrialRun, protocol: Protocol): () => PackedResult {
+function defineJobs(run: TrialRun, protocol: Protocol): () => PackedResult {
   const { task, backend } = run;
   const { path } = task.plan;
   if (path === "bits") return bitLoop(run, protocol.bitRounds ?? { push: false, pull: false });
@@ -57,7 +58,10 @@ function loopOf(run: TrialRun, protocol: Protocol): () => PackedResult {
   return () => ({ ...loop(), ...kernelTimes(run), ...incidentsOf(run) });
 }
 
-/** The steps of the "contacts" fast path, which run whole blocks of nodes: assembly/runtime/rumor/contacts.ts. */
+/**
+ * Replaces a plain rumor's steps with the kernels of assembly/runtime/rumor/contacts.ts, which run whole blocks of
+ * nodes. They only need to know whether the protocol pushes and whether it pulls, which its `bitRounds` says.
+ */
 function contactSteps({ bitRounds }: Protocol, { kernels }: Backend): Steps {
   const pushes = Number(bitRounds?.push);
   const pulls = Number(bitRounds?.pull);

@@ -1,10 +1,16 @@
 /**
- * Tracks which nodes are up during a round on the bit path, which stores one bit per node (see bit-rounds.ts). A round
- * has three moments: calls leave, calls arrive, and answers arrive. Each moment has its own context and bit field of
- * live nodes. See assembly/runtime/rumor/bit-calls.ts.
+ * Tracks which nodes are up on the bit path, which simulates a rumor with one bit per node (see bit-rounds.ts). Nodes
+ * go down through churn, or through an outage that "hits" them. Either may also make them forget the rumor.
  *
- * The bit fields are `upBits` (live nodes, per moment), `hitBits` (affected nodes, per outage) and `keptBits` (nodes
- * whose state survives this round's churn). A mask of outages has bit i set for outage i.
+ * A round has three moments at which it matters who is up: calls leave, calls arrive, and answers arrive. This class
+ * maintains these bitmaps, each with one bit per node:
+ *
+ *     upBits     one per moment    the nodes that are up
+ *     hitBits    one per outage    the nodes that it hits
+ *     keptBits   one               the nodes that churn has not made forget in this round
+ *
+ * Each moment also has a "context": a block of words from which the kernels read the settings and the active faults.
+ * A mask of outages has bit i set for outage i.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import { batchOf } from "../../network/batches.js";
@@ -22,75 +28,89 @@ const CALLS_LEAVE = 0;
 const CALLS_ARRIVE = 1;
 const ANSWERS_ARRIVE = 2;
 
+const ALL_BITS = 0xffffffff;
+
 export class BitLives {
-  /** The addresses of the contexts. */
+  /** Per moment: the address of its context. */
   readonly contexts: readonly [number, number, number];
   readonly #run: TrialRun;
-  /** The length of one bit field, in words. */
-  readonly #fieldWords: number;
+  readonly #bitmapWords: number;
+  /** Per moment: writes the faults of a tick into its context. */
   readonly #surroundings: readonly Surroundings[];
-  /** Per moment: the tick at which its live bits expire. */
+  /** Per moment: the tick from which its `upBits` must be recomputed. */
   readonly #expiresAt = new Array<number>(UP_MOMENTS).fill(0);
-  /** Per moment: a mask of the outages that begin then and erase node state. */
+  /** Per moment: a mask of the outages that begin then and make their nodes forget. */
   readonly #forgetting = new Array<number>(UP_MOMENTS).fill(0);
-  /** The currently marked batch of a long rolling restart, by outage index. */
+  /** For each outage of a rolling restart, by its index: the batch of nodes that its `hitBits` now hold. */
   readonly #batches = new Map<number, number>();
+  /** These jobs run #writeUpBits and #forget on all workers, each for its own range of nodes. */
   readonly #writeAllUpBits: Job;
   readonly #forgetAll: Job;
 
   constructor(run: TrialRun) {
     this.#run = run;
-    this.#fieldWords = paddedBytes(run.task.plan.nodes) / 4;
-    this.contexts = [contextOf(run, 0), contextOf(run, 1), contextOf(run, 2)];
+    this.#bitmapWords = paddedBytes(run.task.plan.nodes) / 4;
+    this.contexts = [
+      contextOf(run, CALLS_LEAVE),
+      contextOf(run, CALLS_ARRIVE),
+      contextOf(run, ANSWERS_ARRIVE),
+    ];
     this.#surroundings = this.contexts.map((context) => new Surroundings(run, context));
     this.#writeAllUpBits = run.team.define((worker, moment) => this.#writeUpBits(worker, moment));
     this.#forgetAll = run.team.define((worker, outages) => this.#forget(worker, outages));
   }
 
-  /** Writes the contexts, and marks the nodes that each outage hits. Call it when the fields are cleared. */
+  /** Writes the contexts, and marks the nodes that each outage hits. Call it after the bitmaps have been zeroed. */
   open(): void {
     const { words, task } = this.#run;
     const { plan, seed } = task;
     this.contexts.forEach((context, moment) => this.#writeContext(context, moment));
     if (plan.environment.churnForgets) {
-      // Churn clears a single field, which has 1 bit per node.
+      // The churn kernel needs the bits per node of the state that it erases; see FIELDS in #writeContext.
       words[this.#run.at("fieldWidths") / 4] = 1;
-      this.#field("keptBits", 0).fill(0xffffffff);
+      this.#bitmap("keptBits").fill(ALL_BITS);
     }
     plan.environment.outages.forEach(({ nodes, turns }, index) => {
-      // The batches of a rolling restart, which has `turns`, are marked later by #markBatches.
-      if (turns === undefined) this.#markHits(nodes, index, seed);
+      // A rolling restart hits one batch after another, so #markBatches marks its nodes as the trial runs.
+      const isRollingRestart = turns !== undefined;
+      if (!isRollingRestart) this.#markHits(nodes, index, seed);
     });
   }
 
-  /** Updates the live bits of all three moments. Runs before the nodes make their calls in this round. */
+  /** Updates `upBits` for all three moments. Runs before the nodes make their calls in this round. */
   update(round: number): void {
-    const { roundTicks, environment } = this.#run.task.plan;
-    const tickOffsetOfMoment = [0, 1, roundTicks];
-    tickOffsetOfMoment.forEach((offset, moment) => {
-      const tick = round * roundTicks + offset;
-      const surroundings = this.#surroundings[moment]!;
-      const previousMoment = (moment + UP_MOMENTS - 1) % UP_MOMENTS;
-      // Calls leave as the last round's answers arrive. In a round of one tick, calls and answers arrive together.
-      const sharesTickWithPrevious =
-        (moment === CALLS_LEAVE && round > 0) || (moment === ANSWERS_ARRIVE && roundTicks === 1);
-      // `write` stores the faults of this tick in the context, and returns the outages that erase state now.
-      this.#forgetting[moment] = surroundings.write(tick);
-      this.#run.words[this.contexts[moment]! / 4 + CONTEXT.TICK] = tick;
-      if (tick < this.#expiresAt[moment]!) return;
-      // Under churn the bits expire at once, because nodes may come and go in every round.
-      this.#expiresAt[moment] = environment.churn === 0 ? surroundings.until : 0;
-      // At the same tick the same nodes are up, so copy their bits and go on to the next moment.
-      if (sharesTickWithPrevious)
-        return this.#field("upBits", moment).set(this.#field("upBits", previousMoment));
-      this.#markBatches(moment, tick);
-      this.#writeAllUpBits(moment);
-    });
+    const { roundTicks } = this.#run.task.plan;
+    const firstTick = round * roundTicks;
+    // Calls leave as the last round's answers arrive. In a round of one tick, calls and answers arrive together.
+    this.#updateMoment(CALLS_LEAVE, firstTick, round > 0 ? ANSWERS_ARRIVE : undefined);
+    this.#updateMoment(CALLS_ARRIVE, firstTick + 1, undefined);
+    this.#updateMoment(
+      ANSWERS_ARRIVE,
+      firstTick + roundTicks,
+      roundTicks === 1 ? CALLS_ARRIVE : undefined,
+    );
+  }
+
+  /** @param sameTickMoment a moment that was already computed for this tick, if any, whose bits can be copied */
+  #updateMoment(moment: number, tick: number, sameTickMoment: number | undefined): void {
+    const surroundings = this.#surroundings[moment]!;
+    this.#forgetting[moment] = surroundings.write(tick);
+    this.#run.words[this.contexts[moment]! / 4 + CONTEXT.TICK] = tick;
+    if (tick < this.#expiresAt[moment]!) return;
+    // The bits hold until the faults next change. Under churn they expire at once: nodes come and go in every round.
+    const hasChurn = this.#run.task.plan.environment.churn !== 0;
+    this.#expiresAt[moment] = hasChurn ? 0 : surroundings.until;
+    if (sameTickMoment !== undefined) {
+      this.#bitmap("upBits", moment).set(this.#bitmap("upBits", sameTickMoment));
+      return;
+    }
+    this.#markBatches(moment, tick);
+    this.#writeAllUpBits(moment);
   }
 
   /**
-   * Clears the informed bits of nodes that have lost their state. Runs after the calls but before their results are
-   * merged, because such a node may still get an answer in the same round.
+   * Clears the `informed` bits of nodes that have forgotten. Runs after the calls, but before the newly informed nodes
+   * are merged into `informed`, because a node that forgot may still get an answer in the same round.
    */
   forgetBeforeAnswers(): void {
     const { churnForgets } = this.#run.task.plan.environment;
@@ -98,7 +118,7 @@ export class BitLives {
     if (churnForgets || outages !== 0) this.#forgetAll(outages);
   }
 
-  /** Does the same after the merge, because a call may inform a node that then loses its state as the round ends. */
+  /** Does the same after the merge, because a call may inform a node that then forgets as the round ends. */
   forgetAtEnd(): void {
     const outages = this.#forgetting[ANSWERS_ARRIVE];
     if (outages !== 0) this.#forgetAll(outages);
@@ -121,24 +141,24 @@ export class BitLives {
       ...environmentWords(plan, address),
       [CONTEXT.SEED, seed],
       [CONTEXT.ORIGIN, origin],
-      [CONTEXT.AWAKE_AT, this.#field("upBits", moment).byteOffset],
-      // FIELDS lists the state that the runtime erases when a node returns from churn: here one field, `informed`. The
-      // last moment is computed before the calls run, and they still need the old `informed` bits. So it lists
-      // `keptBits` instead, and #forget applies that mask to `informed` after the calls.
+      [CONTEXT.AWAKE_AT, this.#bitmap("upBits", moment).byteOffset],
+      // When a node returns from churn, the kernel clears its bit in the bitmap that FIELDS names. That is normally
+      // `informed`. But ANSWERS_ARRIVE is computed before the calls run, and they still need the old `informed` bits.
+      // So that moment clears the bit in `keptBits`, and #forget carries it over to `informed` after the calls.
       [CONTEXT.FIELD_COUNT, 1],
       [CONTEXT.FIELDS, address(moment === ANSWERS_ARRIVE ? "keptBits" : "informed")],
     ] as const;
     for (const [word, value] of values) words[context / 4 + word] = value;
   }
 
-  /** One of several consecutive bit fields. */
-  #field(name: string, index: number): Uint32Array {
-    const first = this.#run.at(name) / 4 + index * this.#fieldWords;
-    return this.#run.words.subarray(first, first + this.#fieldWords);
+  /** @param index the moment or the outage, where the name stands for several bitmaps */
+  #bitmap(name: string, index = 0): Uint32Array {
+    const first = this.#run.at(name) / 4 + index * this.#bitmapWords;
+    return this.#run.words.subarray(first, first + this.#bitmapWords);
   }
 
   #markHits(nodes: Parameters<typeof eachHit>[1], index: number, seed: number): void {
-    const hits = this.#field("hitBits", index);
+    const hits = this.#bitmap("hitBits", index);
     eachHit(this.#run.task.plan, nodes, index, seed, (node) => {
       hits[node >>> 5]! |= 1 << node;
     });
@@ -151,15 +171,18 @@ export class BitLives {
       if (turns === undefined || nodes.kind !== "range") return;
       const isActive = ((this.#activeOutagesAt(moment) >>> index) & 1) !== 0;
       if (!isActive) return;
-      // The restart begins at tick `from`, and advances by `turns.step` batches each `every` ticks.
-      const batch = turns.first + turns.step * Math.floor((tick - from) / every);
+      // The outage begins at tick `from` with batch `turns.first`. It repeats each `every` ticks, `turns.step` batches
+      // further on. `turns.batches` is the number of batches in all.
+      const repetition = Math.floor((tick - from) / every);
+      const batch = turns.first + turns.step * repetition;
       if (this.#batches.get(index) === batch) return;
       this.#batches.set(index, batch);
-      this.#field("hitBits", index).fill(0);
+      this.#bitmap("hitBits", index).fill(0);
       this.#markHits(batchOf(nodes, turns.batches, batch), index, seed);
     });
   }
 
+  /** The mask of the outages that are active at a moment. */
   #activeOutagesAt(moment: number): number {
     return this.#run.words[this.contexts[moment]! / 4 + CONTEXT.OUTAGES_NOW]!;
   }
@@ -168,20 +191,20 @@ export class BitLives {
   #clearHits(bits: Uint32Array, outages: number, from: number, to: number): void {
     for (let rest = outages; rest !== 0; rest &= rest - 1) {
       const outage = 31 - Math.clz32(rest & -rest); // The index of the lowest set bit.
-      const hits = this.#field("hitBits", outage);
+      const hits = this.#bitmap("hitBits", outage);
       for (let word = from; word < to; word++) bits[word]! &= ~hits[word]!;
     }
   }
 
   #writeUpBits(worker: number, moment: number): void {
     const { nodes, workers, environment } = this.#run.task.plan;
-    const up = this.#field("upBits", moment);
+    const up = this.#bitmap("upBits", moment);
     const words = Math.ceil(nodes / 32);
     const [from, to] = ownRange(words, worker, workers);
-    up.fill(0xffffffff, from, to);
-    // Clear the bits beyond the last node. JavaScript takes the shift count modulo 32.
+    up.fill(ALL_BITS, from, to);
     const ownsLastWord = from < to && to === words;
-    if (ownsLastWord) up[to - 1] = 0xffffffff >>> -nodes;
+    const bitsBeyondLastNode = 32 * words - nodes;
+    if (ownsLastWord) up[to - 1] = ALL_BITS >>> bitsBeyondLastNode;
     this.#clearHits(up, this.#activeOutagesAt(moment), from, to);
     if (environment.churn !== 0)
       this.#run.backend.kernels.applyChurn(this.contexts[moment]!, from, to);
@@ -189,12 +212,12 @@ export class BitLives {
 
   #forget(worker: number, outages: number): void {
     const { workers, environment } = this.#run.task.plan;
-    const informed = this.#field("informed", 0);
-    const [from, to] = ownRange(this.#fieldWords, worker, workers);
+    const informed = this.#bitmap("informed");
+    const [from, to] = ownRange(this.#bitmapWords, worker, workers);
     this.#clearHits(informed, outages, from, to);
     if (!environment.churnForgets) return;
-    const kept = this.#field("keptBits", 0);
+    const kept = this.#bitmap("keptBits");
     for (let word = from; word < to; word++) informed[word]! &= kept[word]!;
-    kept.fill(0xffffffff, from, to);
+    kept.fill(ALL_BITS, from, to);
   }
 }

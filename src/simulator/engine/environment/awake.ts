@@ -1,7 +1,7 @@
 /**
- * Decides when to update the bit field of awake nodes (neither down nor paused), and when nodes lose their state; see
- * assembly/runtime/nodes/awake.ts.
- * An outage of an id range updates only that range, so a rolling restart may have any number of batches.
+ * Keeps a trial's awake bits up to date: one bit per node, set if it is neither down nor paused. Kernels compute the
+ * bits (see assembly/runtime/nodes/awake.ts); this file decides when, and for which nodes. When an outage of a range
+ * of ids begins or ends, only that range is recomputed, so that a rolling restart of many batches stays cheap.
  */
 import { END, FIRST } from "../../../../assembly/runtime/layout/context.js";
 import { batchOf } from "../../network/batches.js";
@@ -10,26 +10,32 @@ import type { PlannedOutage } from "./planned-faults.js";
 import type { TrialRun } from "../trial-run.js";
 import { has } from "./effects.js";
 
-type Ids = Readonly<Record<"first" | "end", number>>;
+/** The node ids [first, end). */
+type IdRange = Readonly<Record<"first" | "end", number>>;
 
-/**
- * Keeps the awake bits of each shard up to date. A thread may mark a shard that another thread has
- * already marked, which is harmless.
- */
+/** In place of an expiry tick: the trial keeps no awake bits. Bits that never expire have the finite tick NEVER. */
+const NO_AWAKE_BITS = Infinity;
+
+/** Each thread has its own instances, so it may recompute bits that another thread already has. That is harmless. */
 export class AwakeMarks {
   readonly #run: TrialRun;
+  /**
+   * The address of the worker's context, a block of words from which the kernels read their arguments. They work on
+   * the nodes from its word FIRST to its word END, which are normally the current shard.
+   */
   readonly #context: number;
-  /** Per shard, the tick at which all awake bits must be recomputed; Infinity if the trial keeps no such bits. */
+  /** Per shard: the tick at which all its awake bits must be recomputed. */
   readonly #expiresAt: Float64Array;
-  /** Ranges of ids that contain all nodes whose outages begin or end at the tick #changedAt. */
-  #changed: readonly Ids[] = [];
-  #changedAt = -1;
+  /** The result of `changedRanges` for the tick #cachedTick, which all shards reuse. */
+  #cachedRanges: readonly IdRange[] = [];
+  #cachedTick = -1;
 
   constructor(run: TrialRun, context: number) {
     const { shards, fields } = run.task.plan;
     this.#run = run;
     this.#context = context;
-    this.#expiresAt = new Float64Array(shards).fill(fields.awakeBits === undefined ? Infinity : 0);
+    const firstExpiry = fields.awakeBits === undefined ? NO_AWAKE_BITS : 0;
+    this.#expiresAt = new Float64Array(shards).fill(firstExpiry);
   }
 
   /**
@@ -37,46 +43,50 @@ export class AwakeMarks {
    * @param mayChange false if no outage begins or ends now
    */
   update(shard: number, tick: number, mayChange: boolean): void {
-    const until = this.#expiresAt[shard]!;
-    const keepsAwakeBits = until !== Infinity;
-    if (tick >= until) this.#markShard(shard, tick);
-    else if (mayChange && keepsAwakeBits) this.#markChanged(tick, until);
+    const expiresAt = this.#expiresAt[shard]!;
+    if (expiresAt === NO_AWAKE_BITS) return;
+    if (tick >= expiresAt) this.#recomputeShard(shard, tick);
+    else if (mayChange) this.#recomputeChanged(tick, expiresAt);
   }
 
   /**
-   * Erases the state of the affected nodes in the current shard.
-   * @param outages a bit for each outage that begins at this tick
+   * Erases the state of the current shard's nodes that these outages hit.
+   * @param outages a mask with bit i set for outage i, which begins at this tick
    */
   forget(tick: number, outages: number): void {
     const { kernels } = this.#run.backend;
     this.#eachChanged(tick, () => kernels.forgetHit(this.#context, outages));
   }
 
-  /** Recomputes all bits of a shard. Under churn they expire with the period, at a tick on which all threads agree. */
-  #markShard(shard: number, tick: number): void {
+  #recomputeShard(shard: number, tick: number): void {
     const { environment, clock } = this.#run.task.plan;
+    // Under churn the bits expire when the next period begins, a tick on which all threads agree.
     const nextPeriod = tick + clock.periodTicks - (tick % clock.periodTicks);
-    const until = environment.churn === 0 ? NEVER : Math.min(NEVER, nextPeriod);
-    this.#run.backend.kernels.markLives(this.#context, until);
-    this.#expiresAt[shard] = until;
+    const expiresAt = environment.churn === 0 ? NEVER : Math.min(NEVER, nextPeriod);
+    // `markLives` computes the bits that hold for all ticks before `expiresAt`.
+    this.#run.backend.kernels.markLives(this.#context, expiresAt);
+    this.#expiresAt[shard] = expiresAt;
   }
 
-  #markChanged(tick: number, until: number): void {
+  #recomputeChanged(tick: number, expiresAt: number): void {
     const { kernels } = this.#run.backend;
-    this.#eachChanged(tick, () => kernels.markLives(this.#context, until));
+    this.#eachChanged(tick, () => kernels.markLives(this.#context, expiresAt));
   }
 
-  /** Calls `visit` with the context narrowed to each range of changed nodes, rounded out to multiples of 32. */
+  /**
+   * For each range of the shard whose outage begins or ends at `tick`, narrows the context to that range and calls
+   * `visit`. A range is rounded out to whole words of 32 bits.
+   */
   #eachChanged(tick: number, visit: () => void): void {
     const { words, task } = this.#run;
     const contextIndex = this.#context >>> 2;
-    if (tick !== this.#changedAt) {
-      this.#changed = changedIds(task.plan.environment.outages, tick, task.plan.nodes);
-      this.#changedAt = tick;
+    if (tick !== this.#cachedTick) {
+      this.#cachedRanges = changedRanges(task.plan.environment.outages, tick, task.plan.nodes);
+      this.#cachedTick = tick;
     }
     const shardFirst = words[contextIndex + FIRST]!;
     const shardEnd = words[contextIndex + END]!;
-    for (const ids of this.#changed) {
+    for (const ids of this.#cachedRanges) {
       const first = Math.max(shardFirst, 32 * Math.floor(ids.first / 32));
       const end = Math.min(shardEnd, 32 * Math.ceil(ids.end / 32));
       if (first >= end) continue;
@@ -90,8 +100,12 @@ export class AwakeMarks {
 }
 
 /** The node ranges of outages that begin or end at `tick`. Returns all nodes if one selects by share or role. */
-function changedIds(outages: readonly PlannedOutage[], tick: number, nodeCount: number): Ids[] {
-  const changed: Ids[] = [];
+function changedRanges(
+  outages: readonly PlannedOutage[],
+  tick: number,
+  nodeCount: number,
+): IdRange[] {
+  const changed: IdRange[] = [];
   for (const outage of outages) {
     const { nodes, turns, from, every } = outage;
     if (!has(outage, "stopsNodes")) continue;
@@ -100,9 +114,13 @@ function changedIds(outages: readonly PlannedOutage[], tick: number, nodeCount: 
       nextBeginning(outage, tick - 1) === tick || ticksLeft(outage, tick - 1) === 1;
     if (!beginsOrEnds) continue;
     if (nodes.kind !== "range") return [{ first: 0, end: nodeCount }];
-    // An outage with `turns` runs batches of a rolling restart, and only its current batch changes.
-    const batch = turns && turns.first + turns.step * Math.floor((tick - from) / every);
-    changed.push(batch === undefined ? nodes : batchOf(nodes, turns!.batches, batch));
+    const isRollingRestart = turns !== undefined;
+    if (isRollingRestart) {
+      // Only the current batch changes. The outage begins at tick `from` with batch `turns.first`, and repeats each
+      // `every` ticks, `turns.step` batches further on.
+      const repetition = Math.floor((tick - from) / every);
+      changed.push(batchOf(nodes, turns.batches, turns.first + turns.step * repetition));
+    } else changed.push(nodes);
   }
   return changed;
 }
