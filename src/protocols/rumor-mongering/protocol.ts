@@ -1,4 +1,8 @@
-/** Rumor mongering with all its variants; its steps are in steps.ts. */
+/**
+ * Declares rumor mongering with all its variants; its steps are in steps.ts. In each round nodes call random peers. A
+ * node that spreads the rumor is "infective". A call in which it sends the rumor is a "contact", which is useless if
+ * the peer already had it. After enough useless contacts the node loses interest, and stops spreading.
+ */
 import { defineProtocol } from "../define.js";
 import type { Model } from "../model.js";
 import type { Protocol, ProtocolSettings } from "../protocol.js";
@@ -10,63 +14,75 @@ import { RUMOR_ANSWERS } from "../shared/answers.js";
 /** Parameters that memory depends on. */
 type ParameterName = "connectionLimit" | "judgement";
 
-/** The most retries after a refusal in one round. A round needs two ticks per attempt, plus one for the feedback. */
+/** The index of "sequential" among the choices of the parameter `judgement`. */
+const SEQUENTIAL = 1;
+/** A caller that a busy peer refuses can "hunt": it tries other peers. This is the most that it tries in one round. */
 const HUNTS_MAX = 7;
+/** The first call and each hunt take two ticks, there and back. The feedback on a pulled rumor takes one more. */
+const ROUND_TICKS = 2 * (1 + HUNTS_MAX) + 1;
 /** The limit of `k`. A node's counter is a u8, and 255 marks a node that has stopped spreading. */
 const K_MAX = 254;
 
-/** The memory fields. Those for the connection limit and for sequential judgement are allocated only if needed. */
+/** Lists the arrays of node state to allocate: the standard ones of a rumor, and those of `model.node` below. */
 function fields(settings: ProtocolSettings<ParameterName>): ReturnType<Protocol["fields"]> {
   const { parameters, clock } = settings;
   const isLimited = parameters.connectionLimit > 0;
   const hasRounds = clock === "round";
-  const isSequential = parameters.judgement === 1;
-  const undigestedField = (name: string, isUsed: boolean) =>
-    modelField(name, { digest: false, ...(isUsed ? {} : { count: 0 }) });
+  const isSequential = parameters.judgement === SEQUENTIAL;
   return [
     ...rumorFields(settings),
     modelField("counter"),
-    undigestedField("contacts", true),
-    undigestedField("admitted", isLimited),
-    undigestedField("openCalls", isLimited && hasRounds),
-    undigestedField("bearers", isSequential && hasRounds),
+    temporaryField("contacts", { isUsed: true }),
+    temporaryField("admitted", { isUsed: isLimited }),
+    temporaryField("openCalls", { isUsed: isLimited && hasRounds }),
+    temporaryField("bearers", { isUsed: isSequential && hasRounds }),
   ];
 }
 
+/** An array that is left out of the digest (the hash of a trial), and takes no memory if it is unused. */
+function temporaryField(name: string, { isUsed }: { isUsed: boolean }) {
+  return modelField(name, isUsed ? { digest: false } : { digest: false, count: 0 });
+}
+
 const model: Model = {
-  // What the receiver of a copy reports about it.
+  // What a reply says about the copy of the rumor that it answers: there was none, it was needed, or it was known.
   enums: { Verdict: ["none", "needed", "known"] },
   types: {
-    // The outcomes of a node's contacts (calls in which it sent the rumor). `all` overlays the three flags.
+    // The outcomes of a node's contacts. In a type, ":1" is a width in bits.
     Contacts: {
       wasUseful: "bool:1",
       wasUseless: "bool:1",
+      // With removal=coin: the coin has told the node to stop.
       lostInterest: "bool:1",
+      // Lies on top of the three flags ("@0" is word 0), so that they can be tested and cleared at once.
       all: "u32:3 @0",
     },
   },
   node: {
     // Rounds with useless contacts so far; 255 = the node has stopped spreading.
     counter: "u8",
-    // Contacts and accepted connections since its last turn.
+    // The outcomes of its contacts since its last turn.
     contacts: "Contacts",
+    // The calls that it has accepted since its last turn, under a connection limit.
     admitted: "u8",
-    // Of this tick's incoming calls: those not yet admitted or refused, and those that may bring the first copy.
+    // This tick's incoming calls that it has not yet accepted or refused.
     openCalls: "u32",
+    // This tick's incoming calls that carry the rumor, while it lacks it. One of them will count as the first copy.
     bearers: "u32",
   },
   messages: {
-    // `hops` and `counter` are the sender's if it is infective (still spreads the rumor), and 0 otherwise.
-    // `attempt` counts the refusals before a call.
     call: {
+      // The hops that the rumor took to the sender, and the sender's counter. Both are 0 unless it is infective.
       hops: "u16",
       counter: "u8",
       hasRumor: "bool:1",
       verdict: "Verdict:2",
       isRefused: "bool:1",
       isInfective: "bool:1",
+      // How often the caller has been refused in this round.
       attempt: "u32:3",
     },
+    // Three replies with the same members: to a call, with the rumor or without it, and to a `rumor` reply.
     rumor: "call",
     answer: "call",
     feedback: "call",
@@ -121,8 +137,9 @@ export default defineProtocol({
     activeRounds,
     payloadBytes,
   },
+  // Nodes stop spreading by themselves, and a trial runs until all have stopped.
   dies: true,
-  roundTicks: 2 * HUNTS_MAX + 3,
+  roundTicks: ROUND_TICKS,
   fields,
   model,
 });

@@ -2,12 +2,21 @@
  * Rumor mongering (Demers et al. 1987).
  * - Infective nodes spread the rumor, and are removed when they lose interest.
  * - Removed nodes keep the rumor but no longer spread it.
- * - A `call` pushes the rumor or asks for it. The reply is a `rumor` if it carries the rumor, or else an `answer`.
- *   `feedback` replies to a `rumor`. Each reply has a verdict: whether the copy that it answers was needed.
- *   All four have the type `Call`. `hasRumor` marks a call that pushes, and is false in every reply, even a `rumor`.
- * - With feedback only useless contacts cost interest; a "blind" node counts all, as soon as it sends the rumor.
+ * - Each time that a node sends the rumor is a "contact". The receiver's verdict says whether the copy was needed.
+ * - Normally only unneeded contacts cost interest, which `node.counter` records. A "blind" node ignores verdicts: every
+ *   contact costs interest, and it notes each as soon as it sends the rumor.
  * - Under a connection limit a call can be refused, and the caller then "hunts" for another peer. A refused call is no
- *   contact, so there even a blind caller waits for the reply before it counts one.
+ *   contact, so under a limit even a blind caller waits for the reply before it notes one.
+ *
+ * A call goes like this. All four kinds of messages have the type `Call`.
+ *
+ *     caller --call-----> callee    pushes the rumor (`hasRumor`), asks for it, or both
+ *     caller <--answer--- callee    a refusal, or the verdict on the push
+ *       or
+ *     caller <--rumor---- callee    the pulled rumor, and the verdict on the push if there was one
+ *     caller --feedback-> callee    the verdict on the pulled rumor
+ *
+ * `hasRumor` only marks a call that pushes. It is false in every reply, even in a `rumor`.
  */
 import { SENT, countSent, knewAt } from "../../../assembly/internal";
 import {
@@ -18,6 +27,7 @@ import { otherPeer } from "./steps/hunt";
 import { REMOVED, comparesCounters, updateInterest, noteContact } from "./steps/interest";
 
 export function onTurn(node: Node): void {
+  // `admitted` counts the calls that the node has accepted against its connection limit.
   if (isLimited()) node.admitted = 0;
   updateInterest(node);
   const isInfective = isInfectiveIn(node, round);
@@ -26,12 +36,12 @@ export function onTurn(node: Node): void {
   for (const peer of node.choosePeers()) call(node, peer, isInfective, 0);
 }
 
-/** Under a connection limit the rumor counts as sent only once the call is accepted. */
+/** @param attempt how often the node has already been refused in this round */
 function call(node: Node, peer: Node, isInfective: bool, attempt: u32): void {
   const hasRumor = isInfective && settings.mode != Mode.pull;
+  // `isCopy` makes the engine count a sent copy of the rumor. Under a limit, onCall counts it, if it accepts the call.
   const isCopy = hasRumor && !isLimited();
-  // A blind node counts the contact at once: as not needed (false), and without the peer's counter (null).
-  if (isCopy && isBlind()) noteContact(node, peer, false, null);
+  if (isCopy && isBlind()) noteContact(node, peer, /* wasNeeded */ false, /* otherCounter */ null);
   const hops = isInfective ? node.hops : 0;
   const counter = isInfective ? node.counter : 0;
   const verdict = Verdict.none;
@@ -49,37 +59,41 @@ export function onCall(node: Node, m: Call): void {
   const isInfective = isInfectiveIn(node, arrivalRound);
   const hops = isInfective ? node.hops : 0;
   const counter = isInfective ? node.counter : 0;
-  // Take a pushed rumor. It was needed if it is the node's first copy.
+
   let verdict = Verdict.none;
   if (m.hasRumor) {
     if (isLimited()) countSent(c, SENT);
-    verdict = takeRumor(node, m, isInfective, isFirstCopy(node, m));
+    const isNeeded = isFirstCopy(node, m);
+    verdict = takeRumor(node, m, isInfective, isNeeded);
   }
-  // Reply with the rumor if the caller pulls. Otherwise, answer a push if the caller waits for the reply: all callers
-  // do, except blind ones without a connection limit.
-  if (isInfective && settings.mode != Mode.push) {
-    // As in `call`, a blind node counts the contact at once.
-    if (isBlind()) noteContact(node, m.from, false, null);
+  const repliesWithRumor = isInfective && settings.mode != Mode.push;
+  if (repliesWithRumor) {
+    if (isBlind()) noteContact(node, m.from, /* wasNeeded */ false, /* otherCounter */ null);
     m.reply.rumor({ hops, counter, hasRumor: false, verdict, isRefused: false, isInfective, attempt: 0 });
   } else if (m.hasRumor && (isLimited() || !isBlind())) {
+    // The caller waits for a reply to its push, unless it is blind and cannot be refused.
     m.reply.answer({ hops, counter, hasRumor: false, verdict, isRefused: false, isInfective, attempt: 0 });
   }
 }
 
-/** Counts the contact that a verdict reports. Without a connection limit, a blind node has done so in `call`. */
+/**
+ * Hunts after a refusal. Otherwise notes the contact that the verdict reports, as onFeedback does for a pulled rumor.
+ * A blind caller that cannot be refused has already noted it in `call`.
+ */
 export function onAnswer(node: Node, m: Call): void {
   if (m.isRefused) hunt(node, m);
   else if (m.verdict != Verdict.none && (isLimited() || !isBlind())) onFeedback(node, m);
 }
 
-/** An answer that also carries the rumor. */
+/** A `rumor` is an answer that also carries the rumor. */
 export function onRumor(node: Node, m: Call): void {
   onAnswer(node, m);
   const isInfective = isInfectiveIn(node, arrivalRound);
   const hops = isInfective ? node.hops : 0;
   const counter = isInfective ? node.counter : 0;
+  // The copy is needed if the node lacked the rumor: until now (sequential), or else at the start of this round.
   const knew = settings.judgement == Judgement.sequential ? node.isInformed : knewAt(c, node, arrivalRound);
-  const verdict = takeRumor(node, m, isInfective, !knew);
+  const verdict = takeRumor(node, m, isInfective, /* isNeeded */ !knew);
   if (!isBlind()) m.reply.feedback({ hops, counter, hasRumor: false, verdict, isRefused: false, isInfective, attempt: 0 });
 }
 
@@ -105,8 +119,9 @@ function hunt(node: Node, m: Call): void {
 function takeRumor(node: Node, m: Call, isInfective: bool, isNeeded: bool): Verdict {
   node.inform(m.hops);
   if (isNeeded) return Verdict.needed;
-  // When counters are compared, a contact of two informed nodes may count as useless (false) for the receiver too.
-  if (isInfective && comparesCounters()) noteContact(node, m.from, false, counterIn(m));
+  // In the variant "minimization", two infective nodes compare their counters to decide which of them loses interest.
+  // That can be the receiver, so it notes the contact too.
+  if (isInfective && comparesCounters()) noteContact(node, m.from, /* wasNeeded */ false, counterIn(m));
   return Verdict.known;
 }
 
@@ -115,6 +130,7 @@ function counterIn(m: Call): u32 | null {
   return m.isInfective ? m.counter : null;
 }
 
+/** Whether the node is not removed, and knew the rumor when the round began. On an event clock, it must know it now. */
 function isInfectiveIn(node: Node, roundNumber: u32): bool {
   return node.counter != REMOVED && knewAt(c, node, roundNumber);
 }
@@ -125,7 +141,10 @@ function isBlind(): bool {
 
 // --- Engine hooks and measures
 
-/** The calls of a round arrive together. A random number decides which one comes first, not their order in memory. */
+/**
+ * On a round clock, calls arrive together. These passes over the inbox let chance, and not the order in memory, decide
+ * which calls a connection limit accepts, and which copy of the rumor counts as the first.
+ */
 export function beforeMessages(): void {
   if (!hasRounds) return;
   if (isLimited()) admitCallers();

@@ -1,7 +1,9 @@
 /**
- * A reference implementation of serf-event, used to test the model's simplifications. Like Serf and memberlist, it uses
- * objects, a ring of Lamport times and sorted queues. It is slow and has its own random numbers, so only distributions
- * can be compared.
+ * A plain reference implementation of Serf's user events, used to test the simplifications of the model serf-event. It
+ * is slow and has its own random numbers, so only distributions can be compared.
+ *
+ * An event gets the Lamport time of the member that creates it. A member that receives a new event delivers it (to its
+ * application), remembers it in a buffer, and queues it for gossip. Members also periodically exchange their buffers.
  */
 import { seededStream } from "../../shared/seeded.js";
 
@@ -10,13 +12,19 @@ export interface ExactSettings {
   readonly events: number;
   readonly eventIntervalMs: number;
   readonly eventBytes: number;
+  /** A member remembers the events of this many recent Lamport times, and drops older events. */
   readonly bufferTimes: number;
+  /** How many times a member sends each event. */
   readonly transmitLimit: number;
+  /** The time between a member's turns. */
   readonly gossipMs: number;
+  /** The number of peers that get a packet in each turn. */
   readonly gossipNodes: number;
   readonly latencyMs: number;
   readonly lossRatio: number;
+  /** The length of the run. */
   readonly untilMs: number;
+  /** The time between a member's exchanges; 0 = none. */
   readonly pushPullMs: number;
 }
 
@@ -26,23 +34,33 @@ export interface ExactOutcome {
   readonly deliveredShare: number;
   /** Gossiped copies received per delivery. */
   readonly copiesPerDelivery: number;
+  /** Copies that a member dropped as too old, although it had never delivered their event. */
   readonly tooOld: number;
   readonly queueDepthMax: number;
 }
 
 interface UserEvent {
   readonly id: number;
-  /** Its Lamport time. */
-  readonly time: number;
+  readonly lamportTime: number;
+}
+/** The events that a member has seen with one Lamport time. */
+interface BufferEntry {
+  readonly lamportTime: number;
+  readonly events: UserEvent[];
 }
 interface Queued {
   readonly event: UserEvent;
+  /** Higher for an event that was queued later. */
   readonly order: number;
+  /** How many times it has been sent. */
   transmits: number;
 }
 interface Member {
+  /** The Lamport time that its next event gets. */
   clock: number;
-  readonly buffer: ({ time: number; readonly events: UserEvent[] } | undefined)[];
+  /** A ring, indexed by Lamport time modulo `bufferTimes`. */
+  readonly buffer: (BufferEntry | undefined)[];
+  /** The ids of all events that it has delivered. This serves only for measuring. */
   readonly delivered: Set<number>;
   queue: Queued[];
   /** The millisecond within a gossip interval at which the member acts. */
@@ -53,9 +71,12 @@ interface Member {
 type Arrival = () => void;
 type Stream = ReturnType<typeof seededStream>;
 
-const UDP_BYTES = 1400;
-const COMPOUND_BYTES = 2;
-const PART_BYTES = 3;
+const PACKET_BYTES_MAX = 1400;
+const PACKET_HEADER_BYTES = 2;
+/** The length and the type tag that precede each event in a packet. */
+const EVENT_HEADER_BYTES = 3;
+/** An arbitrary id that separates this file's random numbers from others with the same seed. */
+const STREAM_ID = 7;
 
 export function runExactly(settings: ExactSettings, seed: number): ExactOutcome {
   const run = new ExactRun(settings, seed);
@@ -80,7 +101,7 @@ class ExactRun {
 
   constructor(settings: ExactSettings, seed: number) {
     const { nodes, bufferTimes, gossipMs, pushPullMs } = settings;
-    const stream = seededStream(seed, 7);
+    const stream = seededStream(seed, STREAM_ID);
     this.#settings = settings;
     this.#stream = stream;
     this.#members = Array.from({ length: nodes }, () => ({
@@ -99,10 +120,11 @@ class ExactRun {
     this.#now = ms;
     for (const arrival of this.#due[ms] ?? []) arrival();
     this.#due[ms] = [];
+    // Event n is created at n * eventIntervalMs.
     const id = ms / eventIntervalMs;
     if (Number.isInteger(id) && id < events) this.#createEvent(id);
-    this.#members.forEach((member, self) => {
-      if (ms % gossipMs === member.phase) this.#takeTurn(member, self);
+    this.#members.forEach((member, memberIndex) => {
+      if (ms % gossipMs === member.phase) this.#takeTurn(member, memberIndex);
     });
   }
 
@@ -125,18 +147,20 @@ class ExactRun {
 
   #createEvent(id: number): void {
     const member = this.#members[this.#stream.below(this.#settings.nodes)]!;
-    const event = { id, time: member.clock };
+    const event = { id, lamportTime: member.clock };
     this.#createdAt[id] = this.#now;
     this.#handle(member, event);
     this.#enqueue(member, event);
   }
 
-  #takeTurn(member: Member, self: number): void {
+  #takeTurn(member: Member, memberIndex: number): void {
     const { gossipMs, pushPullMs } = this.#settings;
-    this.#gossip(member, self);
-    const every = Math.round(pushPullMs / gossipMs);
-    const beat = Math.floor(this.#now / gossipMs);
-    if (every > 0 && (beat + member.exchangePhase) % every === 0) this.#exchange(member, self);
+    this.#gossip(member, memberIndex);
+    const turnsPerExchange = Math.round(pushPullMs / gossipMs);
+    const turn = Math.floor(this.#now / gossipMs);
+    const isExchangeDue =
+      turnsPerExchange > 0 && (turn + member.exchangePhase) % turnsPerExchange === 0;
+    if (isExchangeDue) this.#exchange(member, memberIndex);
   }
 
   /**
@@ -145,18 +169,21 @@ class ExactRun {
    */
   #handle(member: Member, event: UserEvent): boolean {
     const { bufferTimes } = this.#settings;
-    member.clock = Math.max(member.clock, event.time + 1);
-    if (member.clock > bufferTimes && event.time < member.clock - bufferTimes) {
+    const { lamportTime } = event;
+    member.clock = Math.max(member.clock, lamportTime + 1);
+    const isTooOld = member.clock > bufferTimes && lamportTime < member.clock - bufferTimes;
+    if (isTooOld) {
       if (!member.delivered.has(event.id)) this.#tooOld++;
       return false;
     }
-    const place = event.time % bufferTimes;
+    const place = lamportTime % bufferTimes;
     const seen = member.buffer[place];
-    if (seen?.time === event.time) {
+    if (seen?.lamportTime === lamportTime) {
       if (seen.events.some(({ id }) => id === event.id)) return false;
       seen.events.push(event);
     } else {
-      member.buffer[place] = { time: event.time, events: [event] };
+      // The place is empty, or holds an older Lamport time, which is now forgotten.
+      member.buffer[place] = { lamportTime, events: [event] };
     }
     member.delivered.add(event.id);
     this.#lastDeliveredAt[event.id] = this.#now;
@@ -168,10 +195,15 @@ class ExactRun {
     this.#queueDepthMax = Math.max(this.#queueDepthMax, member.queue.length);
   }
 
-  /** memberlist's GetBroadcasts: fewest transmits first, and among those the newest. All events have the same size. */
-  #packet(member: Member): UserEvent[] {
+  /**
+   * Fills a packet from the queue, and dequeues the events that reach the transmit limit. Like GetBroadcasts in Serf's
+   * gossip library memberlist, it prefers the events with the fewest transmits, and among those the newest.
+   */
+  #takePacket(member: Member): UserEvent[] {
     const { eventBytes, transmitLimit } = this.#settings;
-    const capacity = Math.floor((UDP_BYTES - COMPOUND_BYTES) / (eventBytes + PART_BYTES));
+    const capacity = Math.floor(
+      (PACKET_BYTES_MAX - PACKET_HEADER_BYTES) / (eventBytes + EVENT_HEADER_BYTES),
+    );
     member.queue.sort((a, b) => a.transmits - b.transmits || b.order - a.order);
     const taken = member.queue.slice(0, capacity);
     for (const queued of taken) queued.transmits++;
@@ -179,13 +211,14 @@ class ExactRun {
     return taken.map(({ event }) => event);
   }
 
-  #gossip(member: Member, self: number): void {
+  #gossip(member: Member, memberIndex: number): void {
     const { gossipNodes, lossRatio } = this.#settings;
     if (member.queue.length === 0) return;
-    for (const other of this.#randomPeers(self, gossipNodes)) {
-      const events = this.#packet(member);
+    for (const other of this.#randomPeers(memberIndex, gossipNodes)) {
+      const events = this.#takePacket(member);
       if (events.length === 0) return;
-      if (this.#stream.below(1_000_000) < lossRatio * 1_000_000) continue;
+      const isLost = this.#stream.below(1_000_000) < lossRatio * 1_000_000;
+      if (isLost) continue;
       this.#afterLatency(() => {
         this.#copies += events.length;
         for (const event of events) if (this.#handle(other, event)) this.#enqueue(other, event);
@@ -194,8 +227,8 @@ class ExactRun {
   }
 
   /** A push-pull exchange of clock and buffer. The partner replies with its state from before the merge. */
-  #exchange(member: Member, self: number): void {
-    const [partner] = this.#randomPeers(self, 1);
+  #exchange(member: Member, memberIndex: number): void {
+    const [partner] = this.#randomPeers(memberIndex, 1);
     const clock = member.clock;
     const events = bufferedBy(member);
     this.#afterLatency(() => {
@@ -208,7 +241,7 @@ class ExactRun {
     });
   }
 
-  /** Events from an exchange are not gossiped. */
+  /** Takes in the clock and the events of an exchange. These events are delivered, but not queued for gossip. */
   #merge(member: Member, clock: number, events: readonly UserEvent[]): void {
     member.clock = Math.max(member.clock, clock);
     for (const event of events) this.#handle(member, event);
@@ -218,12 +251,12 @@ class ExactRun {
     (this.#due[this.#now + this.#settings.latencyMs] ??= []).push(onArrival);
   }
 
-  #randomPeers(self: number, wanted: number): Member[] {
+  #randomPeers(memberIndex: number, wanted: number): Member[] {
     const { nodes } = this.#settings;
     const chosen = new Set<number>();
     while (chosen.size < Math.min(wanted, nodes - 1)) {
       const other = this.#stream.below(nodes);
-      if (other !== self) chosen.add(other);
+      if (other !== memberIndex) chosen.add(other);
     }
     return [...chosen].map((other) => this.#members[other]!);
   }

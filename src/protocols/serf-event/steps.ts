@@ -5,8 +5,11 @@
  * - Pings and acks carry the events that fit.
  * - An exchange of full state carries the clock and the event buffer. Its events are delivered, but not passed on.
  *
- * The model tracks recent events in a ring of slots. `shard.born` counts the events created so far, and `shard.over`
- * those that have lost their slot. Messages carry `over`, so that the receiver can map slots back to events.
+ * Events are numbered from 0, and `shard.born` counts those created so far. The model tracks only the recent ones, each
+ * in a slot of a ring. An event is "retired" when a newer one takes its slot, and `shard.over` counts these.
+ *
+ * A message lists its events as a set of slots, which is built in `scratch.packet`. It also carries the sender's
+ * `over`, which tells the receiver what events the slots held at that time.
  */
 import { ATTEMPTS, EXCHANGE, PARTNERS, drawnMember, dueBits, isListed } from "../../../assembly/internal";
 import { wireSize } from "../shared/steps/wire-bytes";
@@ -22,8 +25,11 @@ import { bornBefore, bornUntil, measureEvents, overBy } from "./steps/spread";
 
 export { previewMessages } from "./steps/read-ahead";
 
-/** Random stream for the target of a ping. */
-const TARGETS = 0xed000000;
+/**
+ * `drawnMember(c, stream, node, attempt)` draws a random other member. This is its stream for the target of a ping.
+ * Gossip uses the stream PARTNERS, and exchanges use PARTNERS | EXCHANGE.
+ */
+const PING_TARGETS = 0xed000000;
 /** These select independent random phases for a member's ping timer and its exchange timer. */
 const PROBE_PHASE = 0;
 const EXCHANGE_PHASE = 1;
@@ -34,9 +40,10 @@ function takeTurn(node: Node, isProbeDue: bool, isExchangeDue: bool): void {
   if (depthOf(node) > 0) gossip(node);
   if (isProbeDue) {
     const bytes = sizes.pingBytes + pack(node, sizes.pingCapacity);
-    node.send.ping(drawnMember(c, TARGETS, node, 0) as Node, { over: shard.over, events: scratch.packet }, { bytes });
+    node.send.ping(drawnMember(c, PING_TARGETS, node, 0) as Node, { over: shard.over, events: scratch.packet }, { bytes });
   }
-  // A member that starts later than the others fetches the state of the group.
+  // `hasJoined` is false until a member's first turn. If that comes two periods or more into the trial, the member has
+  // started late, and fetches the state of the group at once.
   const isLate = !node.hasJoined && now >= 2 * period;
   if (!node.hasJoined) node.hasJoined = true;
   if (!isLate && !isExchangeDue) return;
@@ -45,6 +52,7 @@ function takeTurn(node: Node, isProbeDue: bool, isExchangeDue: bool): void {
   node.send.exchange(peer, { over: shard.over, latestTime: node.latestTime, events: scratch.packet }, { bytes });
 }
 
+/** Chooses up to `gossipNodes` distinct peers, and sends each a packet for as long as the queue has events. */
 function gossip(node: Node): void {
   let chosen = 0;
   for (let attempt = 0; attempt < ATTEMPTS && chosen < settings.gossipNodes; attempt++) {
@@ -60,19 +68,20 @@ function gossip(node: Node): void {
 }
 
 export function onGossip(node: Node, m: Gossip): void {
-  if (!takeCopies(node, m.over, m.events, false)) countRedundant();
+  const hadNewEvent = takeCopies(node, m.over, m.events, /* isExchange */ false);
+  if (!hadNewEvent) countRedundant();
 }
 export function onPing(node: Node, m: Gossip): void {
-  takeCopies(node, m.over, m.events, false);
+  takeCopies(node, m.over, m.events, /* isExchange */ false);
   const bytes = sizes.ackBytes + pack(node, sizes.ackCapacity);
   node.send.ack(m.from, { over: shard.over, events: scratch.packet }, { bytes });
 }
 export function onAck(node: Node, m: Gossip): void {
-  takeCopies(node, m.over, m.events, false);
+  takeCopies(node, m.over, m.events, /* isExchange */ false);
 }
 
 /**
- * Takes up to `capacity` events from the queue into `scratch.packet`.
+ * Fills `scratch.packet` with up to `capacity` queued events. Each stays queued until it has been sent often enough.
  * @returns their bytes
  */
 function pack(node: Node, capacity: u32): u32 {
@@ -83,16 +92,19 @@ function pack(node: Node, capacity: u32): u32 {
   }
   takePacket(node, capacity);
   if (depth > capacity) count.crowdedOut += depth - capacity;
-  // One event alone goes without the frame of a compound message.
   const taken = Math.min(depth, capacity);
+  // memberlist frames several events as the parts of a "compound message". One event alone needs no such frame.
   return taken <= 1 ? taken * sizes.singleBytes : sizes.compoundBytes + taken * sizes.partBytes;
 }
 
 // --- Exchanges of full state
+// In a very large cluster the state exceeds memberlist's limit, and every exchange is refused. `sizes.refusedMiB` is
+// then that limit. Otherwise it is 0.
 
-/** `sizes.refusedMiB` is 0 unless the state is too large for memberlist. It is then the limit, and exchanges fail. */
+/** Answers with the member's own state, and then merges the received one in the same way as an answer. */
 export function onExchange(node: Node, m: Exchange): void {
-  if (sizes.refusedMiB == 0) {
+  const isAccepted = sizes.refusedMiB == 0;
+  if (isAccepted) {
     const bytes = packState(node);
     node.send.exchangeAnswer(m.from, { over: shard.over, latestTime: node.latestTime, events: scratch.packet }, { bytes });
   }
@@ -103,27 +115,28 @@ export function onExchangeAnswer(node: Node, m: Exchange): void {
     count.exchangesRefused++;
     return;
   }
+  // Advance the Lamport clock to the sender's.
   witness(node, m.latestTime);
-  takeCopies(node, m.over, m.events, true);
+  takeCopies(node, m.over, m.events, /* isExchange */ true);
 }
 /**
- * Puts the event buffer into `scratch.packet`.
- * @returns its bytes and those of all members, or the limit at which the receiver refuses them
+ * Puts the member's event buffer (the recent events that it has) into `scratch.packet`.
+ * @returns the bytes of the exchange: these events, plus the member list or as much of it as the limit lets through
  */
 function packState(node: Node): u32 {
   bufferedEvents(node, scratch.packet);
-  const members = sizes.refusedMiB > 0 ? sizes.refusedMiB * MIB : 1.0 * nodes.length * sizes.memberBytes;
-  return wireSize(c, members + scratch.packet.count() * settings.eventBytes);
+  const memberListBytes = sizes.refusedMiB > 0 ? sizes.refusedMiB * MIB : 1.0 * nodes.length * sizes.memberBytes;
+  return wireSize(c, memberListBytes + scratch.packet.count() * settings.eventBytes);
 }
 
 // --- Hooks
 
 export function beforeMessages(): void {
   const over = overBy(now);
-  const before = shard.over;
+  const firstToRetire = shard.over;
   shard.over = over;
   shard.born = bornUntil(now);
-  for (let event = before; event < over; event++) retire(event);
+  for (let event = firstToRetire; event < over; event++) retire(event);
 }
 
 export function eachTick(): void {
@@ -136,21 +149,29 @@ export function eachTick(): void {
  */
 function mustContinue(): bool {
   if (count.queued > 0.0 || shard.openLeaves > 0) return true;
+  // With a limited number of event names, members drop some events as duplicates of others, so gaps can stay for ever.
   const canRepair = sizes.exchangePeriods > 0 && sizes.refusedMiB == 0 && settings.eventNames == 0;
   return shard.isFirst && (shard.born < settings.events || (shard.isIncomplete && canRepair));
 }
 
-/** Skips idle members, which are the majority. Bit i of each mask refers to member i of the batch. */
+/**
+ * Runs the turns of a batch of members, but skips the idle ones, which are the majority. Bit i of each mask refers to
+ * member i of the batch. A member is busy if it may have queued events, or has not had its first turn.
+ */
 export function handleTurns(batch: TurnBatch): void {
   const probes = dueBits(c, batch, batch.length, sizes.probePeriods, PROBE_PHASE);
   const exchanges = dueBits(c, batch, batch.length, sizes.exchangePeriods, EXCHANGE_PHASE);
-  for (let left = readBusy(batch) | probes | exchanges; left != 0; left &= left - 1) {
-    const i = lowestBit(left);
-    takeTurn(batch[i], ((probes >>> i) & 1) == 1, ((exchanges >>> i) & 1) == 1);
+  const busy = readBusy(batch);
+  for (let remaining = busy | probes | exchanges; remaining != 0; remaining &= remaining - 1) {
+    const i = lowestBit(remaining);
+    const isProbeDue = ((probes >>> i) & 1) == 1;
+    const isExchangeDue = ((exchanges >>> i) & 1) == 1;
+    takeTurn(batch[i], isProbeDue, isExchangeDue);
   }
 }
 
 export function measure(): void {
+  // With the setting `leaves`, each event announces that its sender will leave. Advance these leaves.
   if (settings.leaves) followLeaves();
   measureEvents();
 }

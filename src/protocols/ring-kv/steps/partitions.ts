@@ -1,36 +1,48 @@
 /**
- * Models long partitions: memberlist declares the other side dead, so the two sides forget each other. A node
- * rediscovers a side when it receives a message from it, but contacts a forgotten side only to rejoin (dskit's
- * rejoin_interval). The engine describes a partition as a range of node ids that is cut off from the rest. A `Split` is
- * a node's record of one: the range, the turns that it has lasted, and whether the other side is forgotten.
+ * Models long network partitions. The ring runs on memberlist, a SWIM membership library, whose probes the model does
+ * not simulate. In a long partition they would declare the other side dead, so the two sides forget each other. A node
+ * then contacts the other side only in periodic attempts to rejoin. A message from that side makes it known again.
+ *
+ * The engine describes a partition as a range of node ids, `first` to `end`, that is cut off from the rest. A `Split`
+ * is a node's record of one partition: the range, the turns that it has lasted, and whether the other side is
+ * forgotten. A node keeps the record until the partition has healed and the other side is known.
  */
 import { SEED, cutRanges, drawBelow, getU32, isDue, rangeEnd, rangeFirst } from "../../../../assembly/internal";
 import { Node, Split, c, nodes, now, settings, sizes } from "../model";
 
-/** Random streams: the phase of a node's rejoin timer, the member that it contacts, and that member's partition. */
+/** Random streams: the phase of a node's rejoin timer, the member that it contacts, and the first split to try. */
 const REJOIN_PHASE = 2;
-const REJOIN = 0xfc110000;
+const REJOIN_MEMBER = 0xfc110000;
 const REJOIN_SPLIT = 0xfc120000;
-/**
- * Timings of dskit's memberlist: the probe interval at the worst local health score, the minimum suspicion timeout with
- * up to 10 members, and how long dead members still receive gossip.
- */
+
+/** The time between a node's probes, once failed probes have made memberlist slow them down as far as it can. */
 const PROBE_MS = 40000.0;
+/** The shortest time for which a member is suspected before it is declared dead. It grows above 10 members. */
 const SUSPICION_MS = 20000.0;
+/** How long dead members still receive gossip. */
 const GOSSIP_TO_DEAD_MS = 30000.0;
+/** The fitted time to probe all others in a cluster of 2 or 3 members. */
+const TINY_CLUSTER_PROBES_MS = 15000.0;
+/** A suspicion that no other node confirms lasts this many times as long. */
+const UNCONFIRMED_FACTOR = 6.0;
+/** Nodes that probe independently probe some members twice, and so take this many times as long. */
+const OVERLAP_FACTOR = 1.4;
 const LN_10 = 2.302585092994046;
 
-/** Tracks how long each partition has lasted. A node tracks at most 8 that are active or have left forgotten members. */
+/** Updates a node's splits, once per turn. */
 export function watchPartitions(node: Node): void {
+  // `cutRanges` is the number of ranges that are cut off now.
   for (let range = 0; range < cutRanges(c); range++) addSplit(node, rangeFirst(c, range), rangeEnd(c, range));
   // Go backwards, because `removeSplit` moves the last split into the freed place.
   for (let index = node.splitCount; index > 0; index--) {
     const split = node.splits[index - 1];
     split.turns = isStillActive(split) ? split.turns + 1 : 0;
-    if (1.0 * split.turns * settings.gossipInterval > forgetMs(split.end - split.first)) split.isForgotten = true;
+    const lastedMs = 1.0 * split.turns * settings.gossipInterval;
+    if (lastedMs > forgetMs(split.end - split.first)) split.isForgotten = true;
     if (split.turns == 0 && !split.isForgotten) removeSplit(node, split);
   }
 }
+/** Records a range, unless it separates no nodes, the node's list is full, or the range is already in it. */
 function addSplit(node: Node, first: u32, end: u32): void {
   if (first == end || end - first == nodes.length || node.splitCount == node.splits.length) return;
   for (let index = 0; index < node.splitCount; index++) {
@@ -53,17 +65,17 @@ function isStillActive(split: Split): bool {
   return false;
 }
 /**
- * The time until the smaller side has declared all others dead, and sends them no more gossip. Fitted to swim-lifeguard; see
- * the README.
+ * The time until the sides forget each other. The smaller side must probe every member of the larger one, wait out its
+ * suspicions, and then stop gossiping to the dead. The formula is fitted to runs of the model swim-lifeguard.
  */
 function forgetMs(rangeSize: u32): f64 {
-  const side = Math.min(rangeSize, nodes.length - rangeSize);
+  const smallerSideSize = Math.min(rangeSize, nodes.length - rangeSize);
   const suspicionMs = SUSPICION_MS * Math.max(Math.log(nodes.length) / LN_10, 1.0);
-  // With 2 or 3 members, the fit has a constant 15 s for the probes.
-  if (nodes.length < 4) return 15000.0 + suspicionMs + GOSSIP_TO_DEAD_MS;
-  const probesMs = (PROBE_MS * (nodes.length - side)) / side;
-  // A lone node gets no confirmations, so its suspicions last six times as long. Several nodes probe some members twice.
-  return GOSSIP_TO_DEAD_MS + (side == 1 ? probesMs + 6.0 * suspicionMs : 1.4 * probesMs + suspicionMs);
+  if (nodes.length < 4) return TINY_CLUSTER_PROBES_MS + suspicionMs + GOSSIP_TO_DEAD_MS;
+  const probesMs = (PROBE_MS * (nodes.length - smallerSideSize)) / smallerSideSize;
+  const isAlone = smallerSideSize == 1;
+  const untilDeadMs = isAlone ? probesMs + UNCONFIRMED_FACTOR * suspicionMs : OVERLAP_FACTOR * probesMs + suspicionMs;
+  return GOSSIP_TO_DEAD_MS + untilDeadMs;
 }
 
 export function hasForgotten(node: Node, peer: Node): bool {
@@ -93,11 +105,12 @@ export function memberToRejoin(node: Node): Node | null {
   for (let step = 0; step < node.splitCount; step++) {
     const split = node.splits[(start + step) % node.splitCount];
     if (!split.isForgotten) continue;
-    // The other side is `others` ids from `first`. Seen from inside the range, it wraps around the last id.
-    const inside = split.end - split.first;
-    const first = isInside(split, node) ? split.end : split.first;
-    const others = isInside(split, node) ? nodes.length - inside : inside;
-    return nodes[(first + drawBelow(getU32(c, SEED), REJOIN, now, node, others)) % nodes.length];
+    // Seen from outside, the other side is the range. Seen from inside, it starts after the range and wraps around.
+    const rangeSize = split.end - split.first;
+    const otherSideFirst = isInside(split, node) ? split.end : split.first;
+    const otherSideSize = isInside(split, node) ? nodes.length - rangeSize : rangeSize;
+    const offset = drawBelow(getU32(c, SEED), REJOIN_MEMBER, now, node, otherSideSize);
+    return nodes[(otherSideFirst + offset) % nodes.length];
   }
   return null;
 }

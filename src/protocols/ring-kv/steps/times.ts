@@ -1,37 +1,52 @@
-/** The parts of a ring that depend only on the time: heartbeats, and the instance that leaves. */
+/**
+ * The schedule of a hash ring: when instances send heartbeats, and when one leaves. Each node runs one instance, but
+ * the model simulates the heartbeats of only `settings.subjects` "tracked" instances, which have the index `s`.
+ */
 import { phaseWord, ticksPerMs } from "../../../../assembly/internal";
 import { c, nodes, now, settings, sizes } from "../model";
 
 /** Random streams for phaseOf: each instance's own draw, and the common offset of the evenly spaced phases. */
 const BEAT_PHASE = 1;
 const EVEN_PHASE = 2;
+/** 2^32. A random 32-bit word divided by this is a number from 0 to 1. */
+const WORD_SPAN: f64 = 4294967296.0;
 
-/** The gossip interval is the period of the clock. */
+/** Converts milliseconds to ticks. One period of the clock lasts one gossip interval. */
 export function ticksOf(ms: f64): f64 {
   return ms * ticksPerMs(c, settings.gossipInterval);
 }
+/** The heartbeat interval in ticks. */
 export function beatTicks(): f64 {
   return ticksOf(settings.heartbeatInterval);
 }
-/** The tick of heartbeat number `beats` of tracked instance `s`. Number 2 is the first one after the start. */
-export function beatTick(s: u32, beats: u32): f64 {
-  return (phaseOf(s) + beats - 2.0) * beatTicks();
+/**
+ * The tick at which tracked instance `s` sends a heartbeat. Number 1 is the last heartbeat before the trial starts, and
+ * number 2 is the first one in the trial.
+ */
+export function beatTick(s: u32, beatNumber: u32): f64 {
+  return (phaseOf(s) + beatNumber - 2.0) * beatTicks();
 }
 /**
- * The heartbeat phase of tracked instance `s`, from 0 to 1. Each tracked instance carries the load of w instances, so
- * fully random phases would inflate the load's variance w-fold. Heartbeats in a crowded phase would then always be
- * dropped, causing false alarms. Instead, most phases are evenly spaced and only a share q is random. That scales the
- * variance by q * (2 - q), and q is chosen to make this 1 / w.
+ * The phase of tracked instance `s`: where in each heartbeat interval it sends, from 0 (start) to 1 (end).
+ *
+ * Real phases are random. But a tracked instance causes the load of w = weight() real ones, so with random phases the
+ * load would have w times the real variance. Where phases bunch up, queues would overflow in every interval, and the
+ * lost heartbeats would cause false alarms. Evenly spaced phases, on the other hand, would have no variance at all.
+ *
+ * So a share q of the instances gets a random phase, and the others are evenly spaced. This mix has q * (2 - q) times
+ * the variance of random phases. For the real variance that must be 1 / w, which gives q = 1 - sqrt(1 - 1 / w).
  */
 function phaseOf(s: u32): f64 {
-  const draw = phaseWord(c, BEAT_PHASE, s) / 4294967296.0;
+  const draw = phaseWord(c, BEAT_PHASE, s) / WORD_SPAN;
   const randomShare = 1.0 - Math.sqrt(Math.max(0.0, 1.0 - 1.0 / weight()));
+  // A draw below the share selects a random phase. Scaled back to the range 0 to 1, it also serves as that phase.
   if (draw < randomShare) return draw / randomShare;
-  // Multiplying by `phaseStride` shuffles the evenly spaced phases among the instances.
-  const even = phaseWord(c, EVEN_PHASE, 0) / 4294967296.0 + (s * sizes.phaseStride) / settings.subjects;
+  const commonOffset = phaseWord(c, EVEN_PHASE, 0) / WORD_SPAN;
+  // Even phases are 1 / subjects apart. `phaseStride` is coprime to `subjects`, and shuffles them among the instances.
+  const even = commonOffset + (s * sizes.phaseStride) / settings.subjects;
   return even - Math.floor(even);
 }
-/** w: the number of instances that each tracked instance represents. */
+/** The number of instances that each tracked instance represents. */
 export function weight(): f64 {
   return nodes.length / settings.subjects;
 }
@@ -41,7 +56,7 @@ export function beatsByNow(s: u32): u32 {
   return now < secondBeatTick ? 1 : Math.floor((now - secondBeatTick) / beatTicks()) + 2;
 }
 
-/** The index of the tracked instance that leaves at `leaveAt`. */
+/** The index of the tracked instance that leaves the ring at the time `settings.leaveAt`, unless that is 0. */
 export function leaver(): u32 {
   return settings.subjects - 1;
 }

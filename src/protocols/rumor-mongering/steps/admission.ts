@@ -1,6 +1,9 @@
 /**
- * Orders the simultaneous calls to a node at random, to decide which calls its connection limit admits and which copy
- * of the rumor arrives first.
+ * Decides two things about the calls that a node receives: which of them its connection limit admits, and which copy of
+ * the rumor counts as the one that informed it.
+ *
+ * On an event clock, the order of arrival decides. On a round clock (`hasRounds`), calls arrive in the same tick, so
+ * chance must decide. Extra passes over the shard's inbox prepare this, before the calls are handled.
  */
 import { knewAt, nextMessage, previewInbox } from "../../../../assembly/internal";
 import { Call, Judgement, Kind, Node, arrivalRound, c, hasRounds, now, seeded, settings } from "../model";
@@ -13,7 +16,10 @@ export function isLimited(): bool {
   return settings.connectionLimit > 0;
 }
 
-/** Whether a call is refused: by admitCallers, or on an event clock when the period's connections are used up. */
+/**
+ * Whether the connection limit refuses a call. On a round clock, admitCallers has already marked the call. On an event
+ * clock this function decides, and counts an admitted call in `node.admitted`, which the node resets in each turn.
+ */
 export function isRefused(node: Node, m: Call): bool {
   if (hasRounds) return m.isRefused;
   if (node.admitted >= settings.connectionLimit) return true;
@@ -21,7 +27,7 @@ export function isRefused(node: Node, m: Call): bool {
   return false;
 }
 
-/** The next call of an inbox that previewInbox has opened. */
+/** The next call in the inbox, or null at its end. previewInbox starts such a pass, which consumes no messages. */
 function nextCall(): Call | null {
   let m = nextMessage(c) as Call | null;
   while (m != null && m.kind != Kind.call) m = nextMessage(c) as Call | null;
@@ -30,9 +36,10 @@ function nextCall(): Call | null {
 
 /** Marks the calls beyond the limit as refused. The others are a uniform choice of this tick's calls. */
 export function admitCallers(): void {
+  // First pass: count in `openCalls` the calls to each node that await a decision.
   previewInbox(c);
-  // Count each node's calls. The second pass admits each with the probability free connections / calls left.
   for (let m = nextCall(); m != null; m = nextCall()) m.to.openCalls++;
+  // Second pass: admit each call with the probability free / openCalls (selection sampling).
   previewInbox(c);
   for (let m = nextCall(); m != null; m = nextCall()) {
     const node = m.to;
@@ -43,7 +50,7 @@ export function admitCallers(): void {
   }
 }
 
-/** For each node that lacks the rumor, counts in `bearers` the calls that bring it in this tick. */
+/** Counts the "bearers" of each node that lacks the rumor: the admitted calls that bring it the rumor in this tick. */
 export function countArrivingCopies(): void {
   previewInbox(c);
   for (let m = nextCall(); m != null; m = nextCall()) {
@@ -52,14 +59,19 @@ export function countArrivingCopies(): void {
 }
 
 /**
- * Whether the caller's copy is needed. With judgement=snapshot, every copy is needed whose receiver lacked the rumor at
- * the start of the round. With judgement=sequential only the first copy is needed, and each copy of a tick is equally
- * likely to be the first.
+ * Whether the copy of the rumor in a call counts as needed. Call this once for each copy. On a round clock, the setting
+ * `judgement` chooses the rule:
+ * - snapshot: every copy is needed whose receiver lacked the rumor at the start of the round;
+ * - sequential: only one copy is needed, that of a random bearer.
+ *
+ * On an event clock, a copy is needed if its receiver lacks the rumor now, which is what `knewAt` tests there.
  */
 export function isFirstCopy(node: Node, m: Call): bool {
   if (settings.judgement != Judgement.sequential || !hasRounds) {
     return !knewAt(c, node, arrivalRound);
   }
+  // `bearers` counts the copies that can still be chosen. Each is chosen with the probability 1 / bearers, which gives
+  // all the same chance. Once one is chosen, none is left.
   if (node.bearers == 0) return false;
   const isFirst = randomFor(m, FIRST_COPY, node.bearers) == 0;
   node.bearers = isFirst ? 0 : node.bearers - 1;

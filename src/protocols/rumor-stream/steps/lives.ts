@@ -1,26 +1,39 @@
-/** Rumor lifetimes and storage. Each active rumor has its own slot in a node's state, and slots are packed 32 to a cell. */
+/**
+ * When rumors are born and retired, and where nodes store them. Rumors are numbered from 0 and born at a steady rate. A
+ * rumor is retired `lifetimeRounds` after its birth.
+ *
+ * Until then it has a slot in each node's state, which a later rumor reuses. `node.rows` is a list of "cells" (the type
+ * `Slots`), and each word of a cell has a bit for each of 32 slots. With 64 slots, rumor 100 has slot 36, which is
+ * bit 4 of cell 1.
+ */
 import { bornBy } from "../../../../assembly/internal";
 import { Node, Slots, period, settings, sizes } from "../model";
 
-/** Rounds as ticks, 2^31 - 1 at most. */
+/** 2^31 - 1. */
+const TICKS_MAX: f64 = 2147483647.0;
+
+/** Converts rounds to ticks. `period` is the number of ticks in a round. */
 export function ticksOf(rounds: f64): u32 {
-  return Math.floor(Math.min(rounds * period, 2147483647.0));
+  return Math.floor(Math.min(rounds * period, TICKS_MAX));
 }
 
+/** The ticks between the births of two rumors. */
 export function birthInterval(): f64 {
   return period / settings.rumorsPerRound;
 }
 
+/** The number of rumors born before a tick. `bornBy` counts up to and including its tick. */
 export function bornBefore(tick: u32): u32 {
   return tick == 0 ? 0 : bornBy(tick - 1, birthInterval(), settings.rumors);
 }
 
-/** The number of rumors that expired before a tick. */
+/** The number of rumors retired before a tick. */
 export function retiredBefore(tick: u32): u32 {
   const lifetime = ticksOf(settings.lifetimeRounds);
   return tick < lifetime ? 0 : bornBefore(tick - lifetime);
 }
 
+/** The rumor's number modulo the number of slots, which is a power of two. */
 export function slotOf(rumor: u32): u32 {
   return rumor & (sizes.slots - 1);
 }

@@ -1,7 +1,12 @@
 /**
- * Counts which nodes have received which rumor. No decision of a node depends on these counts. A rumor is "owed" to
- * each node that is up when it retires. A node's `cell` has a bit per rumor: `given` if received, and `refused` if
- * wrongly rejected by the filter. `count` holds the shard's running totals, and `cells` the counters of this sample.
+ * Measures which nodes have received which rumor. No decision of a node depends on this. Rumors are numbered from 0,
+ * and each is "retired" at the end of its lifetime. It is then "owed" to every node that is up, and "delivered" to
+ * those of them that have it.
+ *
+ * Until it retires, a rumor has a slot in each node's state: one bit in each word of a `Slots` record. The word `given`
+ * marks the rumors that the node has, and `refused` those that its duplicate filter has wrongly rejected.
+ *
+ * `count` holds the shard's running totals. `cells` holds the results of one measurement, combined over all shards.
  */
 import { SHARDS, getU32 } from "../../../../assembly/internal";
 import { c, cells, count, now, period, popcount, shard, world } from "../model";
@@ -13,36 +18,39 @@ export function retire(rumor: u32): void {
   let owed = 0;
   let delivered = 0;
   for (const node of shard.nodes) {
-    const cell = cellOf(node, rumor);
+    const slots = cellOf(node, rumor);
     if (node.isUp) {
       owed++;
-      if ((cell.given & bit) != 0) delivered++;
-      else if ((cell.refused & bit) != 0) count.lostToFilter++;
+      if ((slots.given & bit) != 0) delivered++;
+      else if ((slots.refused & bit) != 0) count.lostToFilter++;
     }
-    cell.given &= ~bit;
-    cell.refused &= ~bit;
-    for (let digit = 0; digit < cell.turnsLeft.length; digit++) cell.turnsLeft[digit] &= ~bit;
+    // Free the slot. That includes its counter of the turns left to forward, which has a word per binary digit.
+    slots.given &= ~bit;
+    slots.refused &= ~bit;
+    for (let digit = 0; digit < slots.turnsLeft.length; digit++) slots.turnsLeft[digit] &= ~bit;
   }
   count.owed += owed;
   count.delivered += delivered;
+  // Publish this shard's result for the rumor, so that measureRetiredRumors can add up those of all shards.
   const reach = world.reached[shard.index][slotOf(rumor)];
   reach.delivered = delivered;
   reach.owed = owed;
 }
 
-/** Adds up the rumors that are over, and the deliveries of those that are alive. */
+/** Adds the shard's results to `cells`. The engine calls this after each step. */
 export function measure(): void {
   const retired = retiredBefore(now + 1);
-  const alive = Math.max(bornBefore(now), retired) - retired;
-  let up = 0.0;
-  let given = 0.0;
+  const aliveRumors = Math.max(bornBefore(now), retired) - retired;
+  let upCount = 0.0;
+  let aliveDeliveries = 0.0;
   for (const node of shard.upNodes) {
-    up++;
-    for (const cell of node.rows) given += popcount(cell.given);
+    upCount++;
+    for (const slots of node.rows) aliveDeliveries += popcount(slots.given);
   }
-  const pairs = count.owed + up * alive;
-  // Coverage is the delivered share of all (rumor, node) pairs, expressed as a number of nodes.
-  if (pairs > 0) cells.covered += (up * (count.delivered + given)) / pairs;
+  // The (rumor, node) pairs so far are those of the retired rumors, plus those of the rumors that are alive.
+  const pairs = count.owed + upCount * aliveRumors;
+  // Coverage is the delivered share of these pairs. The engine expects a number of nodes, so scale it by those up.
+  if (pairs > 0) cells.covered += (upCount * (count.delivered + aliveDeliveries)) / pairs;
   cells.pairs += pairs;
   cells.owed += count.owed;
   cells.delivered += count.delivered;
@@ -60,7 +68,10 @@ export function measure(): void {
   cells.unreached += count.unreached;
 }
 
-/** Counts the nodes reached by rumors that all shards have retired in an earlier tick. */
+/**
+ * Measures the reach of each rumor over the whole cluster, once all shards have retired it in an earlier tick.
+ * `missedMost` is the largest share of nodes that one rumor missed. `unreached` counts rumors that missed over half.
+ */
 function measureRetiredRumors(): void {
   const end = retiredBefore(now);
   // `count.judged` is the number of rumors that earlier calls have measured.
