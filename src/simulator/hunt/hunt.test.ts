@@ -98,6 +98,10 @@ describe("random cases", () => {
     );
   });
 
+  it.each([undefined, null])("refuse %s as a kind, and name it", (given) => {
+    expect(() => checkFaultKinds("faults", [given])).toThrow(`got ${given}`);
+  });
+
   it("leave a flag that no hunt writes among the settings", () => {
     const given = { nodes: 3, seed: 1, crash: ["leader@5s"], pause: ["1@2s..3s"] };
     expect(caseOf(given, "ms")).toMatchObject({
