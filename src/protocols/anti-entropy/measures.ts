@@ -165,7 +165,7 @@ const declared = counters.measures({
   exchangesPerNode: counters.perNode("exchanges", { meaning: "comparisons started per node" }),
   tripsPerExchange: counters.mean("trips", "exchanges", {
     better: "lower",
-    meaning: "sequential messages per comparison",
+    meaning: "round trips per comparison",
     population: "comparisons",
   }),
   differencePerExchange: counters.mean("differences", "exchanges", {

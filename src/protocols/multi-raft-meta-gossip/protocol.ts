@@ -269,7 +269,7 @@ export default defineProtocol({
     const leaders = Array.from({ length: ranges }, (_, range) =>
       member("infos", range, "stamp") === 0 ? "-" : member("infos", range, "content"),
     );
-    return { "leading stores": leaders.join(" ") };
+    return { "leaders' positions in their groups": leaders.join(" ") };
   },
   outsideDomain: ({ cutMs = 0 }) =>
     cutMs > 0
