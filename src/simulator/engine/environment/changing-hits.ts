@@ -1,13 +1,10 @@
 /**
  * Marks the nodes that an outage hits, where these are known only during the trial: for outages that target a role
- * (such as the leader), and for the batches of a long rolling restart. A mark is bit i of `outageHits`, for outage i.
+ * (such as the leader), and for the batches of a long rolling restart. The field `outageHits` has a u32 for each node,
+ * and a node is marked for outage i if bit i is set.
  *
- * With one shard, nodes are marked in the tick in which the outage begins. With more, thread 0 marks them before the
- * stretch (the ticks between two synchronisations) that contains that tick, so a role is read early by less than the
- * shortest latency. If connections hold messages, each crashed node's downtime is recorded at the same time.
- *
- * An outage first lasts from tick `from` to `until`, and repeats each `every` ticks. Its nodes are due to be chosen
- * `notice` ticks before it begins. It has `turns` only if it runs batches of a rolling restart.
+ * With one shard, nodes are marked in the tick in which the outage begins. With more, thread 0 marks them at the last
+ * synchronisation of the threads before that tick. A role is then read early, but by less than the shortest latency.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import type { Protocol } from "../../../protocols/protocol.js";
@@ -24,13 +21,19 @@ import type { TrialRun } from "../trial-run.js";
 type Role = Outage["nodes"] & { kind: "role" };
 export type RoleReader = Pick<Protocol, "roles" | "knows" | "parameters" | "model">;
 
+/**
+ * An outage has `turns` if it runs part of a rolling restart: of the restart's `batches`, it runs batch `first` and
+ * every `step`-th one after it. With a `step` of 2, one outage runs batches 0, 2, 4, … and the next runs 1, 3, 5, ….
+ */
+type Turns = NonNullable<PlannedOutage["turns"]>;
+
 export class ChangingHits {
   /** The next tick at which the nodes of an outage must be chosen. */
   due: number;
   readonly #run: TrialRun;
   readonly #protocol: RoleReader;
   readonly #outages: readonly PlannedOutage[];
-  /** The next start of each outage, or Infinity if it needs no further marking. */
+  /** The tick at which each outage next begins, or Infinity if this class has no more work for it. */
   readonly #begins: number[];
   /** The nodes of each role-based rolling restart, keyed by the index of the outage that runs its first batch. */
   readonly #rolling = new Map<number, readonly number[]>();
@@ -46,8 +49,8 @@ export class ChangingHits {
   }
 
   /**
-   * Predicts, before the trial, which nodes each role outage will hit, from the roles at tick 0. They are marked so
-   * that a failure detector tracks them.
+   * Predicts, before the trial, which nodes each role outage will hit, from the roles at tick 0. A model of a
+   * failure detector watches only a sample of "tracked" nodes, and these marks get the predicted nodes into the sample.
    */
   foresee(): void {
     if (this.#run.task.plan.environment.tracked === 0) return;
@@ -60,7 +63,8 @@ export class ChangingHits {
   }
 
   /**
-   * Lets time pass up to tick `until`: chooses and marks the nodes of the outages that are due before it.
+   * Lets time pass up to tick `until`: marks the nodes of the outages that are due before it. An outage is due
+   * `notice` ticks before it begins, which is when its nodes are warned.
    * @param context the address of any worker's context
    */
   pass(until: number, context: number): void {
@@ -68,33 +72,35 @@ export class ChangingHits {
       const begins = this.#begins[index]!;
       const dueAt = begins - outage.notice;
       if (dueAt >= until) return;
-      this.#mark(outage, index, begins, context);
+      const { nodes, turns } = outage;
+      if (turns !== undefined) this.#markBatch(outage, turns, index, begins, context);
+      else if (nodes.kind === "role") {
+        this.#setHits(index, this.#chooseAndWarn(nodes, index, begins, context));
+      }
       if (this.#isRecorded(outage)) this.#recordDowntime(outage, index, begins);
       this.#begins[index] = nextBeginning(outage, begins);
     });
     this.due = this.#nextDue();
   }
 
-  /** Whether the outage's downtime must be written to `downSpans`. */
+  /** Whether to record the outage in `downSpans`, from which connections learn that a crash has lost their data. */
   #isRecorded(outage: PlannedOutage): boolean {
     // After a process is killed, its operating system still sends the data buffered in its connections.
     if (outage.isKill) return false;
     return this.#run.task.plan.fields.downSpans !== undefined && has(outage, "endsProcess");
   }
 
-  /** Writes the span of an outage that begins at `tick` for its nodes; see wasDown in assembly/runtime/nodes/lives.ts. */
-  #recordDowntime(
-    { nodes, turns, from, until, every }: PlannedOutage,
-    index: number,
-    tick: number,
-  ): void {
+  /** Notes in `downSpans` that the marked nodes go down at `tick`; see wasDown in assembly/runtime/nodes/lives.ts. */
+  #recordDowntime(outage: PlannedOutage, index: number, tick: number): void {
+    const { nodes, turns, from, until } = outage;
     const hits = this.#hits;
     // Two words per node: the tick at which it went down, and the tick at which it returns.
     const spans = this.#run.words.subarray(this.#run.at("downSpans") / 4);
     const returnsAt = Math.min(NEVER, tick + until - from);
+    // If the batch is a range of ids, only that range needs to be searched for marks.
     const { first, end } =
       nodes.kind === "range" && turns !== undefined
-        ? batchOf(nodes, turns.batches, turns.first + (turns.step * (tick - from)) / every)
+        ? batchOf(nodes, turns.batches, batchAt(outage, turns, tick))
         : { first: 0, end: hits.length };
     for (let node = first; node < end; node++) {
       if ((hits[node]! & (1 << index)) === 0) continue;
@@ -114,43 +120,41 @@ export class ChangingHits {
     return this.#run.words.subarray(first, first + this.#run.task.plan.nodes);
   }
 
-  /**
-   * Marks the nodes of an outage that begins at `tick`. Several outages share the batches of a rolling restart: each
-   * runs batch `turns.first` and every `turns.step`-th one after it.
-   */
-  #mark(outage: PlannedOutage, index: number, tick: number, context: number): void {
-    const { nodes, turns, from, every } = outage;
-    if (turns === undefined) {
-      if (nodes.kind === "role")
-        this.#setHits(index, this.#chooseAndFlag(nodes, index, tick, context));
+  /** Moves the outage's marks from its previous batch of a rolling restart to the batch that begins at `tick`. */
+  #markBatch(
+    outage: PlannedOutage,
+    turns: Turns,
+    index: number,
+    tick: number,
+    context: number,
+  ): void {
+    const { nodes } = outage;
+    const batch = batchAt(outage, turns, tick);
+    if (nodes.kind === "role" && batch === 0) {
+      // The nodes of all batches are chosen at once, under the index of the outage that stands for the whole restart.
+      const chosen = this.#chooseAndWarn(nodes, turns.whole!, tick, context);
+      chosen.sort((a, b) => a - b);
+      this.#rolling.set(index, chosen);
+    }
+    const previousBatch = batch - turns.step;
+    if (previousBatch >= 0) this.#toggleMarks(outage, turns, index, previousBatch);
+    this.#toggleMarks(outage, turns, index, batch);
+  }
+
+  /** Marks the nodes of a batch for this outage, or unmarks them if they are marked. */
+  #toggleMarks({ nodes }: PlannedOutage, turns: Turns, index: number, batch: number): void {
+    const hits = this.#hits;
+    if (nodes.kind === "range") {
+      const { first, end } = batchOf(nodes, turns.batches, batch);
+      for (let node = first; node < end; node++) hits[node]! ^= 1 << index;
       return;
     }
-    const batch = turns.first + (turns.step * (tick - from)) / every;
-    if (nodes.kind === "role" && batch === 0) {
-      // The first batch chooses the nodes of all batches. It does so for `turns.whole`, the index of the placeholder
-      // outage that represents the whole restart.
-      const holders = this.#chooseAndFlag(nodes, turns.whole!, tick, context);
-      this.#rolling.set(
-        index,
-        holders.sort((a, b) => a - b),
-      );
-    }
-    const hits = this.#hits;
-    // Toggling clears the marks of this outage's previous batch, if any, and sets those of the new batch.
-    const previousBatch = batch - turns.step;
-    const toggledBatches = previousBatch < 0 ? [batch] : [previousBatch, batch];
-    for (const toggledBatch of toggledBatches) {
-      if (nodes.kind === "range") {
-        const { first, end } = batchOf(nodes, turns.batches, toggledBatch);
-        for (let node = first; node < end; node++) hits[node]! ^= 1 << index;
-        continue;
-      }
-      const outageOfFirstBatch = index - turns.first;
-      const holders = this.#rolling.get(outageOfFirstBatch)!;
-      const size = Math.max(turns.size!, Math.ceil(holders.length / turns.batches));
-      for (const node of holders.slice(toggledBatch * size, (toggledBatch + 1) * size))
-        hits[node]! ^= 1 << index;
-    }
+    // The outages of one restart have consecutive indexes.
+    const outageOfFirstBatch = index - turns.first;
+    const chosen = this.#rolling.get(outageOfFirstBatch)!;
+    // A batch has the requested size, or more nodes if the batches would otherwise leave some out.
+    const size = Math.max(turns.size!, Math.ceil(chosen.length / turns.batches));
+    for (const node of chosen.slice(batch * size, (batch + 1) * size)) hits[node]! ^= 1 << index;
   }
 
   /** Makes the outage hit these nodes and no others. */
@@ -161,10 +165,10 @@ export class ChangingHits {
   }
 
   /**
-   * Chooses the nodes for a role fault that begins now. Sets a flag in the context if too few match, or none is
-   * tracked.
+   * Chooses the nodes of a role outage that begins at `tick`. If it finds too few nodes, none, or only untracked ones,
+   * it sets the outage's bit in a context word, so that the run can warn the user.
    */
-  #chooseAndFlag(role: Role, index: number, tick: number, context: number): number[] {
+  #chooseAndWarn(role: Role, index: number, tick: number, context: number): number[] {
     const hits = this.#hits;
     const bit = 1 << index;
     const { task, backend, words } = this.#run;
@@ -194,8 +198,8 @@ export class ChangingHits {
   }
 
   /**
-   * Chooses among the holders of the role that are up, by a random rank that each node keeps for the whole trial.
-   * A failure detector sees only tracked nodes fail, so in its trials `priorityOf` takes precedence over the rank.
+   * Chooses a `share` or `count` of the role's holders that are up, or all of them if neither is given. They are taken
+   * in the order of a random rank, which each node keeps for the whole trial.
    */
   #choose(
     { role, share, count }: Role,
@@ -212,7 +216,8 @@ export class ChangingHits {
       share === undefined
         ? (count ?? Infinity)
         : Math.max(Math.ceil(share), Math.round(share * holders.length));
-    // For a detector, nodes that are already marked come first, then tracked nodes, then the rest.
+    // A failure detector sees only tracked nodes fail, so in its trials a priority comes before the rank: first the
+    // nodes that are already marked, then the tracked nodes, then the rest.
     const priorityOf = (node: number): number => {
       const isMarked = (hits[node]! & (1 << index)) !== 0;
       if (tracked.size === 0 || isMarked) return 0;
@@ -225,6 +230,7 @@ export class ChangingHits {
       .map(({ node }) => node);
   }
 
+  /** The nodes that have the role at `tick`. The protocol defines each role as a test of a node's state. */
   #holders(role: string, tick: number): number[] {
     const { task, memory } = this.#run;
     const { plan } = task;
@@ -242,4 +248,9 @@ export class ChangingHits {
       return roles![role]!({ ...state, known: () => knows?.(state) ?? {} });
     });
   }
+}
+
+/** The batch that an outage begins at `tick`. The outage first begins at `from`, and repeats each `every` ticks. */
+function batchAt({ from, every }: PlannedOutage, turns: Turns, tick: number): number {
+  return turns.first + (turns.step * (tick - from)) / every;
 }

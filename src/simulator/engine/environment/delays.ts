@@ -11,11 +11,11 @@ export interface DelayTables {
   readonly kind: number;
   /** The delay in ticks if the latency is constant; otherwise 1. */
   readonly constant: number;
-  /** Delays in ticks, indexed by quantile, by edge, or by the dot product of two nodes' positions. */
+  /** Delays in ticks: one for each quantile of a distribution, each edge of a graph, or each distance on the globe. */
   readonly table: Uint16Array;
-  /** Factors that lengthen a distance-based delay, in units of 1/256. */
+  /** Factors that lengthen the delay of a distance for the detours of a route, in units of 1/256. */
   readonly inflation: Uint16Array;
-  /** Finer-grained u16 tables for the distribution's tail, stored after the quantile table. */
+  /** Finer quantiles of the slowest delays of a distribution; see tailOf. */
   readonly tail?: Uint16Array;
   /** How many ticks a tail delay can exceed `longest` by. Such delays are too rare to matter when sizing memory. */
   readonly tailTicks?: number;
@@ -24,7 +24,7 @@ export interface DelayTables {
   readonly shortest: number;
 }
 
-/** Entries of a quantile table: 2^10, picked by the top bits of a word. */
+/** The number of quantiles stored for a distribution. The top ten bits of a random u32 pick one for each message. */
 const QUANTILES = 1024;
 /** Inflation factors are fixed-point numbers, in which this value stands for 1. */
 const INFLATION_SCALE = 256;
@@ -36,16 +36,7 @@ export function delayTables(
   clock: { readonly kind: "round" | "event"; readonly tickMs: number },
 ): DelayTables {
   const { latency } = network;
-  if (clock.kind === "round" || latency.kind === "round") {
-    return {
-      kind: LATENCY_KINDS.constant,
-      constant: 1,
-      table: EMPTY,
-      inflation: EMPTY,
-      longest: 1,
-      shortest: 1,
-    };
-  }
+  if (clock.kind === "round" || latency.kind === "round") return constantDelay(1);
   const toTicks = (ms: number): number => {
     const rounded = Math.max(1, Math.round(ms / clock.tickMs));
     if (rounded <= DELAY_TICKS_MAX) return rounded;
@@ -54,75 +45,109 @@ export function delayTables(
         `for a delay of ${ms} ms`,
     );
   };
-  if (latency.kind === "constant") {
-    const constant = toTicks(latency.ms);
-    const bounds = { longest: constant, shortest: constant };
-    return { kind: LATENCY_KINDS.constant, constant, table: EMPTY, inflation: EMPTY, ...bounds };
+  if (latency.kind === "constant") return constantDelay(toTicks(latency.ms));
+  if (latency.kind === "distance") return distanceDelays(latency, toTicks);
+  if (latency.kind === "edge") {
+    return tabulatedDelays(LATENCY_KINDS.edge, inTicks(edgeLatencies(network), toTicks));
   }
-  if (latency.kind === "distance") {
-    const table = inTicks(latency.delayMsByDot, toTicks);
-    const inflation = Uint16Array.from(latency.inflation, (factor) =>
-      Math.round(factor * INFLATION_SCALE),
-    );
-    const longest = Math.ceil((largest(table) * largest(inflation)) / INFLATION_SCALE);
-    const shortest = Math.max(
-      1,
-      Math.floor((smallest(table) * smallest(inflation)) / INFLATION_SCALE),
-    );
-    return { kind: LATENCY_KINDS.distance, constant: 1, table, inflation, longest, shortest };
-  }
-  const table = tableOf(network, latency, toTicks);
-  const kind = LATENCY_KINDS[latency.kind];
-  const bounds = { longest: largest(table), shortest: smallest(table) };
-  const tables = { kind, constant: 1, table, inflation: EMPTY, ...bounds };
-  if (latency.kind === "edge") return tables;
-  const tailMsPerDistribution =
-    latency.kind === "zones" ? (latency.tailsMs ?? []) : [latency.tailMs];
-  const tail = tailOf(table, tailMsPerDistribution, clock.tickMs);
-  return { ...tables, tail, tailTicks: largest(tail) - bounds.longest };
+  // The remaining kinds are random. "zones" has two distributions: within a data centre, and between data centres.
+  const distributionsMs =
+    latency.kind === "zones" ? [latency.withinMs, latency.acrossMs] : [latency.quantilesMs];
+  const tailsMs = latency.kind === "zones" ? (latency.tailsMs ?? []) : [latency.tailMs];
+  const quantiles = quantilesOf(distributionsMs, toTicks);
+  const delays = tabulatedDelays(LATENCY_KINDS[latency.kind], quantiles);
+  const tail = tailOf(quantiles, tailsMs, clock.tickMs);
+  return { ...delays, tail, tailTicks: largest(tail) - delays.longest };
+}
+
+function constantDelay(ticks: number): DelayTables {
+  return {
+    kind: LATENCY_KINDS.constant,
+    constant: ticks,
+    table: EMPTY,
+    inflation: EMPTY,
+    longest: ticks,
+    shortest: ticks,
+  };
+}
+
+function tabulatedDelays(kind: number, table: Uint16Array): DelayTables {
+  return {
+    kind,
+    constant: 1,
+    table,
+    inflation: EMPTY,
+    longest: largest(table),
+    shortest: smallest(table),
+  };
+}
+
+function distanceDelays(
+  latency: Extract<Latency, { kind: "distance" }>,
+  toTicks: (ms: number) => number,
+): DelayTables {
+  // The distance of two nodes is measured by the dot product of their positions on the globe.
+  const table = inTicks(latency.delayMsByDot, toTicks);
+  const inflation = Uint16Array.from(latency.inflation, (factor) =>
+    Math.round(factor * INFLATION_SCALE),
+  );
+  const longest = Math.ceil((largest(table) * largest(inflation)) / INFLATION_SCALE);
+  const shortest = Math.max(
+    1,
+    Math.floor((smallest(table) * smallest(inflation)) / INFLATION_SCALE),
+  );
+  return { kind: LATENCY_KINDS.distance, constant: 1, table, inflation, longest, shortest };
 }
 
 /**
- * Builds the tail tables: TAIL_LEVELS successively finer tables per distribution, ordered by level and then by
- * distribution. A distribution without a tail repeats its last entry. A delay beyond 16 bits is clamped, and
- * run/caveats.ts warns about it.
- * @param tables the quantile tables: one, or two for delays within and across zones
+ * Resamples each distribution to QUANTILES delays in ticks, and stores the distributions one after the other.
+ * @param distributionsMs each is a list of equally likely delays, ascending
+ */
+function quantilesOf(
+  distributionsMs: readonly Float64Array[],
+  toTicks: (ms: number) => number,
+): Uint16Array {
+  const quantiles = new Uint16Array(distributionsMs.length * QUANTILES);
+  let next = 0;
+  for (const delaysMs of distributionsMs) {
+    for (let quantile = 0; quantile < QUANTILES; quantile++) {
+      const middleOfQuantile = (quantile + 0.5) / QUANTILES;
+      quantiles[next++] = toTicks(delaysMs[Math.floor(middleOfQuantile * delaysMs.length)] ?? 0);
+    }
+  }
+  return quantiles;
+}
+
+/**
+ * Builds the tail, which refines the last quantile of each distribution. Level 0 divides that quantile into QUANTILES
+ * entries, and level 1 divides the last entry of level 0 in the same way. With zones, the layout is:
+ *
+ *     [level 0 within] [level 0 across] [level 1 within] [level 1 across]
+ *
+ * A delay beyond 16 bits is clamped, and run/caveats.ts warns about it.
+ * @param tailsMs for each distribution, its levels one after the other. One without a tail repeats its last quantile
  */
 function tailOf(
-  tables: Uint16Array,
+  quantiles: Uint16Array,
   tailsMs: readonly (Float64Array | undefined)[],
   tickMs: number,
 ): Uint16Array {
-  const tail = new Uint16Array(TAIL_LEVELS * tables.length);
-  for (let index = 0; index < tail.length; index++) {
-    const level = Math.floor(index / tables.length);
-    const distribution = Math.floor((index % tables.length) / QUANTILES);
-    const ms = tailsMs[distribution]?.[level * QUANTILES + (index % QUANTILES)];
-    const lastQuantile = (distribution + 1) * QUANTILES - 1;
-    tail[index] =
-      ms === undefined
-        ? tables[lastQuantile]!
-        : Math.min(DELAY_TICKS_MAX, Math.max(1, Math.round(ms / tickMs)));
+  const distributions = quantiles.length / QUANTILES;
+  const tail = new Uint16Array(TAIL_LEVELS * quantiles.length);
+  let next = 0;
+  for (let level = 0; level < TAIL_LEVELS; level++) {
+    for (let distribution = 0; distribution < distributions; distribution++) {
+      const lastQuantile = quantiles[(distribution + 1) * QUANTILES - 1]!;
+      for (let entry = 0; entry < QUANTILES; entry++) {
+        const ms = tailsMs[distribution]?.[level * QUANTILES + entry];
+        tail[next++] =
+          ms === undefined
+            ? lastQuantile
+            : Math.min(DELAY_TICKS_MAX, Math.max(1, Math.round(ms / tickMs)));
+      }
+    }
   }
   return tail;
-}
-
-/** The delays in ticks: one per edge, or QUANTILES per distribution (within zones first, then across them). */
-function tableOf(
-  network: Network,
-  latency: Extract<Latency, { kind: "quantiles" | "edge" | "zones" }>,
-  toTicks: (ms: number) => number,
-): Uint16Array {
-  if (latency.kind === "edge") return inTicks(edgeLatencies(network), toTicks);
-  const sources =
-    latency.kind === "quantiles" ? [latency.quantilesMs] : [latency.withinMs, latency.acrossMs];
-  const table = new Uint16Array(sources.length * QUANTILES);
-  for (let index = 0; index < table.length; index++) {
-    const source = sources[Math.floor(index / QUANTILES)]!;
-    const middleOfQuantile = ((index % QUANTILES) + 0.5) / QUANTILES;
-    table[index] = toTicks(source[Math.floor(middleOfQuantile * source.length)] ?? 0);
-  }
-  return table;
 }
 
 /**

@@ -1,20 +1,26 @@
-/** How the engine applies each effect of an outage. The effects are in src/shared/fault-kinds.ts. */
+/**
+ * How the engine applies each effect of an outage. Either the runtime (assembly/runtime) applies an effect, or the
+ * host: the TypeScript code that drives the runtime. The effects are in src/shared/fault-kinds.ts.
+ */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
-import { amount } from "../../network/duration.js";
+import { amount as numberInOwnUnit } from "../../network/duration.js";
 import type { Duration, Outage } from "../../network/network.js";
 import { EFFECTS, type Effect } from "../../settings/faults.js";
 
 interface Applied {
   /**
-   * The context word with a bit for each active outage of this effect, which the runtime reads.
-   * null if the host applies the effect.
+   * The index of the word in a worker's context that tells the runtime which outages of this effect are active, with
+   * bit i for outage i. null if the host applies the effect.
    */
   readonly activeWord: number | null;
-  /** Computes the outage's entry in the table at OUTAGE_AMOUNTS_AT: its strength as a u32. null if it has none. */
+  /** Computes the outage's amount: its strength, such as a delay or a loss ratio. null if the effect has none. */
   readonly amount: ((outage: Outage, ticksOf: (time: Duration) => number) => number) | null;
   /** Whether the amount is a delay in ticks, added once for an affected sender and once for an affected receiver. */
   readonly delaysByAmount: boolean;
-  /** The fast paths that implement the effect. A trial with this effect cannot use the others. */
+  /**
+   * Whether each fast path can run a trial with this effect. `bits` runs whole rounds on one bit per node, and
+   * `batches` sends many messages at once.
+   */
   readonly paths: { readonly bits: boolean; readonly batches: boolean };
 }
 
@@ -26,11 +32,8 @@ const OF_LINKS: Applied = {
   paths: { bits: false, batches: true },
 };
 
-/**
- * The host of nodes that run as programs applies these effects, and reads the amount from the plan. See
- * src/simulator/programs/faults.ts.
- */
-const OF_HOST: Applied = {
+/** Effects on nodes that run as real programs. src/simulator/programs/faults.ts applies them. */
+const OF_PROGRAMS: Applied = {
   activeWord: null,
   amount: null,
   delaysByAmount: false,
@@ -56,22 +59,30 @@ export const APPLIED: Readonly<Record<Effect, Applied>> = {
     delaysByAmount: true,
     paths: { bits: false, batches: true },
   },
-  skew: { ...OF_HOST, amount: ({ offsetMs }) => offsetMs! },
+  skew: { ...OF_PROGRAMS, amount: ({ offsetMs }) => offsetMs! },
   lossy: OF_LINKS,
   duplicate: OF_LINKS,
-  // Planned as a crash with `isKill` set.
-  kill: OF_HOST,
-  reset: OF_HOST,
-  split: OF_HOST,
-  slowdisk: { ...OF_HOST, amount: ({ delay }) => amount(delay!) },
+  // A trial's plan turns a kill into a crash with `isKill` set, so the runtime follows the entry for `crash`.
+  kill: OF_PROGRAMS,
+  reset: OF_PROGRAMS,
+  split: OF_PROGRAMS,
+  slowdisk: { ...OF_PROGRAMS, amount: ({ delay }) => numberInOwnUnit(delay!) },
 };
 
 /** An effect, or "cut" for a placeholder outage that only marks the nodes of a partition. */
 export type PlannedEffect = Effect | "cut";
 
-type Rule = "stopsNodes" | "endsProcess" | "holdsMessages" | "actsOnDeparture";
+type Rule =
+  /** The nodes neither act nor receive: a crash, kill or pause. */
+  | "stopsNodes"
+  /** The processes of the nodes end: a crash or kill. */
+  | "endsProcess"
+  /** Messages to the nodes wait until the outage ends: a pause. */
+  | "holdsMessages"
+  /** The effect is applied when a message is sent: a slow node. */
+  | "actsOnDeparture";
 
-/** Whether the outage's effect has this flag in EFFECTS. */
+/** Whether the rule holds for the outage's effect. */
 export function has({ effect }: { readonly effect: PlannedEffect }, rule: Rule): boolean {
   return effect !== "cut" && EFFECTS[effect][rule] === true;
 }

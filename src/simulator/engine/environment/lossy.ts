@@ -10,7 +10,9 @@ import type { PlannedOutage } from "./planned-faults.js";
 const U32_RANGE = 2 ** 32;
 /** Caps the combined ratio of overlapping faults, so that its u32 threshold cannot overflow. */
 const RATIO_MAX = 0.999;
+/** The payload of one TCP segment. */
 const SEGMENT_BYTES = 1460;
+/** The window, in bytes per round trip, of a connection that has no limit. */
 const WINDOW_MAX = 2 ** 30;
 /** At a loss rate of p, TCP sends MATHIS / sqrt(p) segments per round trip (Mathis et al. 1997). */
 const MATHIS = 1.22;
@@ -53,38 +55,38 @@ interface BaselinePlan {
   };
 }
 
+/** A fault that is active, and the tick at which it ends. */
+type ActiveFault = readonly [PlannedOutage, until: number];
+
 /**
  * Writes the loss and duplication thresholds for the current tick.
  * @param words a worker's context
- * @param active the active outages, each with its end tick
  */
 export function writeRatios(
   { lossBelow, environment }: BaselinePlan,
   words: Uint32Array,
-  active: readonly (readonly [PlannedOutage, until: number])[],
+  active: readonly ActiveFault[],
 ): void {
-  const withEffect = (wanted: PlannedOutage["effect"]) =>
-    active.filter(([{ effect }]) => effect === wanted);
-  const combinedThreshold = (baseline: number, faults: typeof active): number => {
-    // The `amount` of a loss or duplication fault is its own threshold.
-    const ratios = faults.map(([{ amount }]) => amount! / U32_RANGE);
-    return Math.round(U32_RANGE * chanceOfAny(baseline / U32_RANGE, ratios));
-  };
-  const lossy = withEffect("lossy");
-  const loss = combinedThreshold(lossBelow, lossy);
-  words[CONTEXT.DUPLICATE_BELOW] = combinedThreshold(
-    environment.duplicateBelow,
-    withEffect("duplicate"),
-  );
+  const lossFaults = active.filter(([fault]) => fault.effect === "lossy");
+  const duplicationFaults = active.filter(([fault]) => fault.effect === "duplicate");
+  const loss = combinedThreshold(lossBelow, lossFaults);
+  words[CONTEXT.DUPLICATE_BELOW] = combinedThreshold(environment.duplicateBelow, duplicationFaults);
   words[CONTEXT.LOSS_BELOW] = loss;
   words[CONTEXT.UNACKED_BELOW] = unackedBelow(loss);
   // The tick at which the last loss fault ends, and the baseline thresholds that apply from then on.
-  words[CONTEXT.LOSS_UNTIL] = Math.max(0, ...lossy.map(([, until]) => until));
+  words[CONTEXT.LOSS_UNTIL] = Math.max(0, ...lossFaults.map(([, until]) => until));
   words[CONTEXT.LATER_LOSS_BELOW] = lossBelow;
   words[CONTEXT.LATER_UNACKED_BELOW] = unackedBelow(lossBelow);
-  // Zero the cached logarithm (an f64, so two words), which makes the runtime recompute it for the new loss ratio.
+  // The runtime caches ln(1 - loss ratio) in the f64 at LOG_KEPT. Zeroing its two words makes the runtime recompute it.
   words.fill(0, 2 * CONTEXT.LOG_KEPT, 2 * CONTEXT.LOG_KEPT + 2);
   const { connections } = environment;
   if (connections !== undefined)
     words[CONTEXT.LOSS_WINDOW] = lossWindowOf(loss / U32_RANGE, connections.windowBytes);
+}
+
+/** The threshold for an event that the baseline or any of the faults may cause. */
+function combinedThreshold(baseline: number, faults: readonly ActiveFault[]): number {
+  // The `amount` of a loss or duplication fault is its own threshold.
+  const ratios = faults.map(([fault]) => fault.amount! / U32_RANGE);
+  return Math.round(U32_RANGE * chanceOfAny(baseline / U32_RANGE, ratios));
 }

@@ -41,16 +41,18 @@ type IsAvoided = (outage: Outage) => boolean;
 
 function sampleOrigin(network: Network, seed: number, isAvoided: IsAvoided): Origin | undefined {
   const { topology } = network;
-  const isDown = downAtStart(network, seed, isAvoided);
+  const isIneligible = ineligibleAtStart(network, seed, isAvoided);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+    // mulHigh scales a random u32 to the range of node ids.
     const origin = mulHigh(threefry(seed, ORIGIN_STREAM, 0, attempt), topology.nodes);
-    if (isDown(origin)) continue;
+    if (isIneligible(origin)) continue;
     // With `views`, the neighbours change during the trial, so all nodes count as reachable.
     if (topology.kind === "complete" || topology.views !== undefined) {
       return { origin, reachable: topology.nodes };
     }
-    const { offsets } = topology.csr;
-    const hasEdges = topology.csr.targets.length > 0;
+    // The neighbours of node v are targets[offsets[v] .. offsets[v + 1]).
+    const { offsets, targets } = topology.csr;
+    const hasEdges = targets.length > 0;
     const isIsolated = offsets[origin] === offsets[origin + 1];
     if (hasEdges && isIsolated) continue;
     return {
@@ -61,31 +63,32 @@ function sampleOrigin(network: Network, seed: number, isAvoided: IsAvoided): Ori
   return undefined;
 }
 
-/** Tests whether a node is down at the start, because of an outage or a trace. */
-function downAtStart(
+/** Returns a test for the nodes that an avoided outage hits at the start, or that churn keeps down then. */
+function ineligibleAtStart(
   network: Network,
   seed: number,
   isAvoided: IsAvoided,
 ): (node: number) => boolean {
   const { topology, environment, zones } = network;
   const { nodes } = topology;
-  const down = new Set<number>();
+  const hitNodes = new Set<number>();
   environment?.outages.forEach((outage, index) => {
-    const { from, nodes: targets, batches } = outage;
+    const { from, nodes: selector, batches } = outage;
     const beginsLater = amount(from) > 0;
     if (beginsLater || !isAvoided(outage)) return;
     // A rolling restart, which has `batches`, hits only its first batch at the start.
     const hitAtStart =
-      batches !== undefined && targets.kind === "range" ? batchOf(targets, batches, 0) : targets;
+      batches !== undefined && selector.kind === "range" ? batchOf(selector, batches, 0) : selector;
     eachHit({ nodes, zones: zoneSizes(nodes, zones) }, hitAtStart, index, seed, (node) =>
-      down.add(node),
+      hitNodes.add(node),
     );
   });
   const churn = environment?.churn;
   return (node) => {
-    if (down.has(node)) return true;
+    if (hitNodes.has(node)) return true;
     if (churn?.kind !== "trace") return false;
-    // A host's first change in the trace brings it up, so it starts up only if that change is at time 0.
+    // A churn trace lists the times at which a node goes up, down, up, …, beginning at timesMs[offsets[node]].
+    // So the node is up at the start only if its first time is 0.
     const firstChange = churn.offsets[node];
     return firstChange === undefined || churn.timesMs[firstChange] !== 0;
   };

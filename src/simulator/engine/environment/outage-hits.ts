@@ -12,14 +12,11 @@ export const OUTAGE_STREAM = 0xe8000000;
 
 export interface ClusterShape {
   readonly nodes: number;
+  /** The nodes per data centre (`dc`) and per rack. Each zone is a range of consecutive ids. */
   readonly zones: ZoneSizes;
 }
 
-/**
- * Calls `hit` for each node that outage `index` hits, in ascending order. A share selects an exact number of nodes,
- * racks or data centres (at least one), uniformly at random (Knuth, The Art of Computer Programming 2, algorithm 3.4.2
- * S).
- */
+/** Calls `hit` for each node that outage `index` hits, in ascending order. */
 export function eachHit(
   cluster: ClusterShape,
   selector: Outage["nodes"],
@@ -27,37 +24,57 @@ export function eachHit(
   seed: number,
   hit: (node: number) => void,
 ): void {
-  const { nodes } = cluster;
   // The holders of a role are known only when the outage begins; see changing-hits.ts.
   if (selector.kind === "role") return;
   if (selector.kind === "range") {
     for (let node = selector.first; node < selector.end; node++) hit(node);
     return;
   }
-  const starts = unitStarts(cluster, selector.of);
-  const units = starts?.length ?? nodes;
-  let wanted = Math.max(Math.ceil(selector.share), Math.round(selector.share * units));
-  for (let unit = 0; unit < units && wanted > 0; unit++) {
-    // Select this unit with the probability wanted / (units left).
-    if (mulHigh(threefry(seed, OUTAGE_STREAM | index, 0, unit), units - unit) >= wanted) continue;
+  const stream = OUTAGE_STREAM | index;
+  if (selector.of === "nodes") {
+    eachSampled(cluster.nodes, selector.share, seed, stream, hit);
+    return;
+  }
+  // The outage hits a share of the racks or data centres, with all their nodes.
+  const firstNodes = firstNodesOfZones(cluster, selector.of);
+  eachSampled(firstNodes.length, selector.share, seed, stream, (zone) => {
+    const end = firstNodes[zone + 1] ?? cluster.nodes;
+    for (let node = firstNodes[zone]!; node < end; node++) hit(node);
+  });
+}
+
+/**
+ * Visits a random `share` of the items 0 .. count - 1, in ascending order. Selecting each item with the probability
+ * wanted / itemsLeft gives a uniform sample of exactly the wanted size (Knuth, The Art of Computer Programming 2,
+ * algorithm 3.4.2 S).
+ */
+function eachSampled(
+  count: number,
+  share: number,
+  seed: number,
+  stream: number,
+  visit: (item: number) => void,
+): void {
+  const minimum = Math.ceil(share); // 1 for any share above 0.
+  let wanted = Math.max(minimum, Math.round(share * count));
+  for (let item = 0; item < count && wanted > 0; item++) {
+    const itemsLeft = count - item;
+    // A random integer from 0 to itemsLeft - 1.
+    const draw = mulHigh(threefry(seed, stream, 0, item), itemsLeft);
+    if (draw >= wanted) continue;
     wanted--;
-    const first = starts?.[unit] ?? unit;
-    const end = starts === undefined ? unit + 1 : (starts[unit + 1] ?? nodes);
-    for (let node = first; node < end; node++) hit(node);
+    visit(item);
   }
 }
 
-/** First node of each rack or data centre; undefined where every node is a unit. */
-function unitStarts(
-  { nodes, zones }: ClusterShape,
-  of: "nodes" | "racks" | "dcs",
-): number[] | undefined {
-  if (of === "nodes") return undefined;
-  const { dc, rack } = zones;
-  const starts: number[] = [];
-  for (let first = 0; first < nodes; first += dc) {
-    const end = Math.min(nodes, first + dc);
-    for (let start = first; start < end; start += of === "racks" ? rack : dc) starts.push(start);
+/** The first node of each rack, or of each data centre. */
+function firstNodesOfZones({ nodes, zones }: ClusterShape, kind: "racks" | "dcs"): number[] {
+  const zoneSize = kind === "racks" ? zones.rack : zones.dc;
+  const firstNodes: number[] = [];
+  // No rack spans two data centres, so the last rack of each may be smaller.
+  for (let dcFirst = 0; dcFirst < nodes; dcFirst += zones.dc) {
+    const dcEnd = Math.min(nodes, dcFirst + zones.dc);
+    for (let first = dcFirst; first < dcEnd; first += zoneSize) firstNodes.push(first);
   }
-  return starts;
+  return firstNodes;
 }

@@ -17,11 +17,11 @@ export interface Returning {
 
 export const NONE_RETURNING: Returning = { nodes: 0, informed: 0 };
 
-/** Whether crashed nodes come back. false for an outage that repeats forever without a gap. */
-function hasEnd(outage: PlannedOutage): boolean {
+/** Whether the outage is a crash from which the nodes come back. */
+function isTemporaryCrash(outage: PlannedOutage): boolean {
   const { from, until, every, ends } = outage;
-  const isUnbroken = every > 0 && every <= until - from && ends === undefined;
-  return has(outage, "endsProcess") && until < NEVER && !isUnbroken;
+  const repeatsForeverWithoutGap = every > 0 && every <= until - from && ends === undefined;
+  return has(outage, "endsProcess") && until < NEVER && !repeatsForeverWithoutGap;
 }
 
 export class ReturningNodes {
@@ -31,9 +31,9 @@ export class ReturningNodes {
   /** Nodes that are down neither learn nor forget, so the counts hold until the outages change at this tick. */
   #expiresAt = 0;
 
-  /** @returns undefined for a trial without such outages, and for a model that has no coverage to reach */
+  /** @returns undefined for a trial without temporary crashes, and for an `endless` one, which has no coverage goal */
   static of(plan: TrialPlan, words: Uint32Array): ReturningNodes | undefined {
-    const isNeeded = !plan.endless && plan.environment.outages.some(hasEnd);
+    const isNeeded = !plan.endless && plan.environment.outages.some(isTemporaryCrash);
     return isNeeded ? new ReturningNodes(plan, words) : undefined;
   }
 
@@ -44,17 +44,20 @@ export class ReturningNodes {
 
   /**
    * Counts the temporarily down nodes at the end of a step.
-   * @param time the end of the step, in rounds or ticks
+   * @param time the end of the step: in ticks on an event clock, and in rounds on a round clock
    */
   count(time: number): Returning {
     const { clock, roundTicks, environment } = this.#plan;
-    // The tick in which the nodes that are up are counted.
+    // Use the tick at which the engine counts the nodes that are up, so that the two counts agree.
     const tick = clock.kind === "event" ? time - 1 : time * roundTicks;
     if (tick < this.#expiresAt) return this.#counted;
     this.#expiresAt = nextChange(environment, tick);
     const isDown = (outage: PlannedOutage): boolean =>
       has(outage, "endsProcess") && ticksLeft(outage, tick) > 0;
-    const temporary = maskOf(environment.outages, (outage) => isDown(outage) && hasEnd(outage));
+    const temporary = maskOf(
+      environment.outages,
+      (outage) => isDown(outage) && isTemporaryCrash(outage),
+    );
     const permanent = maskOf(environment.outages, isDown) & ~temporary;
     this.#counted = temporary === 0 ? NONE_RETURNING : this.#scan(temporary, permanent);
     return this.#counted;
@@ -63,33 +66,41 @@ export class ReturningNodes {
   /** Counts the nodes that a temporary outage hits and no permanent one. Each mask has bit i set for outage i. */
   #scan(temporary: number, permanent: number): Returning {
     const { nodes, fields, protocolFields } = this.#plan;
+    // The first field of a single-rumor protocol is `informed`, which has one bit per node.
     const isSingleRumor = protocolFields[0] === "informed";
     const informedAt = isSingleRumor ? fields["informed"]!.at / 4 : undefined;
     const counted = { nodes: 0, informed: 0 };
-    for (let word = 0; 32 * word < nodes; word++) {
-      const returning = this.#hitBy(temporary, word) & ~this.#hitBy(permanent, word);
+    // Nodes are counted in blocks of 32, with one bit each.
+    for (let block = 0; 32 * block < nodes; block++) {
+      const returning = this.#hitBy(temporary, block) & ~this.#hitBy(permanent, block);
       counted.nodes += popcount(returning);
       if (informedAt !== undefined)
-        counted.informed += popcount(returning & this.#words[informedAt + word]!);
+        counted.informed += popcount(returning & this.#words[informedAt + block]!);
     }
     return counted;
   }
 
-  /** A mask of the nodes hit by any of the outages, among the 32 nodes starting at 32 * `word`. */
-  #hitBy(outages: number, word: number): number {
+  /** The nodes of a block that any of the outages hits. Bit i of the result stands for node 32 * `block` + i. */
+  #hitBy(outages: number, block: number): number {
     const { nodes, fields } = this.#plan;
     const { hitBits, outageHits } = fields;
     let bits = 0;
-    // The bit path stores one bit field per outage (`hitBits`). The other paths store one outage mask per node.
     if (hitBits !== undefined) {
+      // The "bits" fast path stores a bit set of nodes for each outage, one after the other.
       for (let rest = outages; rest !== 0; rest &= rest - 1) {
         const outage = 31 - Math.clz32(rest & -rest); // The index of the lowest set bit.
-        bits |= this.#words[(hitBits.at + outage * paddedBytes(nodes)) / 4 + word]!;
+        const bitSetAt = hitBits.at + outage * paddedBytes(nodes);
+        bits |= this.#words[bitSetAt / 4 + block]!;
       }
       return bits;
     }
-    for (let node = 32 * word; outages !== 0 && node < Math.min(nodes, 32 * word + 32); node++) {
-      if ((this.#words[outageHits!.at / 4 + node]! & outages) !== 0) bits |= 1 << node;
+    if (outages === 0) return 0;
+    // The other paths store a mask of outages for each node.
+    const first = 32 * block;
+    const end = Math.min(nodes, first + 32);
+    for (let node = first; node < end; node++) {
+      const outagesOfNode = this.#words[outageHits!.at / 4 + node]!;
+      if ((outagesOfNode & outages) !== 0) bits |= 1 << (node - first);
     }
     return bits;
   }

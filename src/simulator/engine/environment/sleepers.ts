@@ -1,43 +1,47 @@
 /**
- * Tracks "sleepers": nodes that are down or paused, and may act when they return. A trial cannot
- * end just because the other nodes are silent. Only the `note…` methods change state.
+ * Tracks "sleepers": nodes that are down or paused, and may act when they return.
+ *
+ * Each node that is awake gets a turn, its chance to send, about once per period. ending.ts ends a trial when the
+ * network has been silent for so long that every node has had a turn and not used it. Sleepers miss their turns, so
+ * this class tells it how much longer to wait. Only the `note…` methods change state.
  */
 import { paddedBytes } from "../bits/bit-plan.js";
 import type { TrialRun } from "../trial-run.js";
 import { has } from "./effects.js";
-import { NEVER, ticksLeft } from "./environment.js";
+import { CHURN_CODES, NEVER, ticksLeft } from "./environment.js";
 import type { PlannedOutage } from "./planned-faults.js";
 
 /** After a partition, a connection retries within the length of the partition plus this margin. */
 const RESEND_MS = 1000;
 /**
- * How long a node with randomly timed turns must be awake, in multiples of `turnTicks`, to count as having had a turn.
- * `turnTicks` is at least two periods, so the probability of no turn in that time is at most e^-16. That is the one in
- * ten million that ending.ts accepts for a Poisson wait.
+ * A node with randomly timed turns is assumed to have had one after it was awake for this many times `turnTicks`. That
+ * is at least 16 periods, so the assumption is wrong with a probability of at most e^-16, or one in ten million.
  */
 const RANDOM_TURNS = 8;
 
+/** A repeating outage begins each `every` ticks, up to the tick `ends`. */
 const repeatsForever = ({ every, ends }: PlannedOutage): boolean => every > 0 && ends === undefined;
 
 /** Whether the outage is active on either side of the step boundary at `tick`. */
 const lastsAround = (outage: PlannedOutage, tick: number): boolean =>
   ticksLeft(outage, tick - 1) > 0 || ticksLeft(outage, tick) > 0;
 
-/** Decodes a node's churn state; see LIVES_AT in assembly/runtime/layout/context.ts. */
+/** A node's `life` is its churn state. Bit 0 is set while it is up, and the rest is the tick of its next change. */
 const isUp = (life: number): boolean => (life & 1) === 1;
 const nextChangeOf = (life: number): number => life >>> 1;
 
 export class Sleepers {
   readonly #run: TrialRun;
   readonly #turnTicks: number;
-  /** Outages that stop nodes temporarily, split into finite ones and ones that repeat forever. */
+  /** The outages that stop nodes temporarily, and happen a finite number of times. */
   readonly #finite: readonly PlannedOutage[];
+  /** The outages that stop nodes temporarily, and repeat forever. */
   readonly #repeated: readonly PlannedOutage[];
-  /** Whether nodes without the rumor send messages too. */
+  /** Whether any request has been sent: a message without the rumor, such as a pull. */
   #haveRequests = false;
   /** Under churn: the nodes with no turn since the silence began; undefined until the first silent step. */
   #awaitingTurn: number[] | undefined;
-  /** The tick by which all other nodes will have had a turn. */
+  /** The tick by which the nodes that have left #awaitingTurn will have had their turn. */
   #turnsDoneAt = 0;
 
   /** @param turnTicks the number of ticks within which every awake node has a turn */
@@ -58,7 +62,7 @@ export class Sleepers {
 
   /** Whether any sleeper may come back: under churn, or from any outage with an end, repeated or not. */
   mayReturn(tick: number): boolean {
-    const hasChurn = this.#run.task.plan.environment.churn !== 0;
+    const hasChurn = this.#run.task.plan.environment.churn !== CHURN_CODES.none;
     return hasChurn || [...this.#finite, ...this.#repeated].some((each) => lastsAround(each, tick));
   }
 
@@ -94,66 +98,73 @@ export class Sleepers {
    */
   noteSilentStep(tick: number): void {
     const { churn, churnForgets } = this.#run.task.plan.environment;
-    if (churn === 0 || churnForgets) return;
+    // If churn erases the state of nodes, #areChurnedIdle needs no list.
+    if (churn === CHURN_CODES.none || churnForgets) return;
     const lives = this.#run.words.subarray(this.#run.at("lives") / 4);
     const stopping = this.#stoppingAt(tick);
     const turnEnd = tick + this.#turnTicks;
     const awaitingTurn: number[] = [];
     for (const node of this.#awaitingTurn ?? this.#nodesWithWork()) {
       const life = lives[node]!;
-      // The churn of a node is not computed while an outage keeps it down.
+      // While an outage stops a node, its `life` is not kept up to date, so the outage decides instead.
       const outage = stopping.find(({ index }) => this.#isHit(node, index));
       const staysUpForTurn = outage === undefined && isUp(life) && nextChangeOf(life) > turnEnd;
       if (staysUpForTurn) {
         this.#turnsDoneAt = turnEnd;
         continue;
       }
-      // A node that is gone for good is dropped from the list.
-      const mayHaveLaterTurn = (outage?.until ?? nextChangeOf(life)) < NEVER;
-      if (mayHaveLaterTurn) awaitingTurn.push(node);
+      const changesAt = outage?.until ?? nextChangeOf(life);
+      const isGoneForGood = changesAt >= NEVER;
+      if (!isGoneForGood) awaitingTurn.push(node);
     }
     this.#awaitingTurn = awaitingTurn;
   }
 
-  /** Whether every node that could act has had a turn since the network fell silent. */
+  /** Whether every node that could act has had a turn since the network fell silent, `quietTicks` ago. */
   areIdle(tick: number, quietTicks: number): boolean {
     return (
       this.#areChurnedIdle(tick) &&
-      this.#repeated.every((each) => tick <= each.from || quietTicks >= this.#ticksToWake(each))
+      this.#repeated.every((each) => tick <= each.from || quietTicks >= this.#ticksForTurn(each))
     );
   }
 
-  /** The time in which each node of a repeated outage has a turn, if it ever has one. */
-  #ticksToWake({ from, until, every }: PlannedOutage): number {
+  /** How long a silence must last to give a turn to the nodes of an outage that repeats forever. */
+  #ticksForTurn({ from, until, every }: PlannedOutage): number {
     const { timer, periodTicks } = this.#run.task.plan.clock;
     const awakeTicks = every - (until - from);
+    // The nodes never wake, so there is nothing to wait for.
     if (awakeTicks <= 0) return 0;
+    // Each spell awake is long enough for a turn, and the next one begins within `every` ticks.
     if (awakeTicks >= this.#turnTicks) return every + this.#turnTicks;
-    // Turns and outages repeat together after the least common multiple of their periods.
+    // A turn must happen to fall into a short spell awake. Periodic turns and the outage repeat together after the
+    // least common multiple of their periods, so a turn that has not come by then never will.
     if (timer === "periodic")
       return (every * periodTicks) / greatestCommonDivisor(every, periodTicks);
     // Randomly timed turns: wait until the node's awake spells add up to RANDOM_TURNS times `turnTicks`.
     return (RANDOM_TURNS * this.#turnTicks * every) / awakeTicks;
   }
 
+  /** Whether no node that churn takes down still needs a turn. */
   #areChurnedIdle(tick: number): boolean {
     const { churn, churnForgets } = this.#run.task.plan.environment;
-    if (churn === 0) return true;
-    // A node that returns without its state has no news to spread.
-    if (churnForgets) return !this.#actsWithoutNews;
+    if (churn === CHURN_CODES.none) return true;
+    // A node that returns without its state has no rumor to spread.
+    if (churnForgets) return !this.#actsWithoutRumor;
     return this.#awaitingTurn?.length === 0 && tick >= this.#turnsDoneAt;
   }
 
   /** Whether nodes without the rumor have work to do, such as pulling. */
-  get #actsWithoutNews(): boolean {
-    const rumorDiesOut = this.#run.task.plan.dies;
-    return !rumorDiesOut && (!this.#run.isRumor || this.#haveRequests);
+  get #actsWithoutRumor(): boolean {
+    // If the rumor dies out by itself, the trial waits only for the nodes that spread it.
+    if (this.#run.task.plan.dies) return false;
+    // In a protocol that does more than spread a single rumor, any node may have work.
+    return !this.#run.isRumor || this.#haveRequests;
   }
 
   /** The nodes that may send in their next turn: the informed ones, or all if nodes act without the rumor too. */
   #nodesWithWork(): number[] {
     const { words, task, isRumor } = this.#run;
-    const informedAt = isRumor && !this.#actsWithoutNews ? this.#run.at("informed") : undefined;
+    const informedAt = isRumor && !this.#actsWithoutRumor ? this.#run.at("informed") : undefined;
     const nodes: number[] = [];
     for (let node = 0; node < task.plan.nodes; node++) {
       if (informedAt === undefined || hasBit(words, informedAt, node)) nodes.push(node);
@@ -171,7 +182,7 @@ export class Sleepers {
       .sort((a, b) => b.until - a.until);
   }
 
-  /** The bit path stores one bit field per outage. The other paths store one outage mask per node. */
+  /** The "bits" fast path stores a bit set of nodes for each outage. Other paths store a mask of outages per node. */
   #isHit(node: number, outage: number): boolean {
     const { words, task } = this.#run;
     const { outageHits, hitBits } = task.plan.fields;

@@ -41,7 +41,10 @@ export class Surroundings {
     this.#words = run.words.subarray(context >>> 2);
   }
 
-  /** @returns a mask of the outages that begin at this tick and erase node state */
+  /**
+   * Brings the context up to date for `tick`.
+   * @returns the outages that begin at this tick and erase the state of their nodes, with bit i for outage i
+   */
   write(tick: number): number {
     if (tick < this.from || tick >= this.until) this.#rewrite(tick);
     return tick === this.from ? this.#forgetting : 0;
@@ -61,29 +64,37 @@ export class Surroundings {
         .filter(([, until]) => until > tick);
       writeRatios(this.#plan, words, activeWithEndTick);
     }
+    // The outages that are about to begin, and whose nodes have been warned.
     words[CONTEXT.LEAVING_NOW] = noticedAt(environment, tick);
     words[CONTEXT.PAUSED_UNTIL] = pausedUntil(environment, tick);
-    // CUT_… is the first id range that is cut off completely. #writeCuts describes all partitions.
+    // The id range that counts as cut off. A partition that lets connections through does not count.
     [words[CONTEXT.CUT_FIRST], words[CONTEXT.CUT_END]] = cutAt(environment, tick);
-    this.#writeCuts(partitionsAt(environment, tick));
+    this.#writeBlockedTraffic(partitionsAt(environment, tick));
     this.#forgetting = forgettingAt(environment, tick);
     this.from = tick;
     this.until = nextChange(environment, tick);
   }
 
   /**
-   * Writes the active partitions ("cuts"). The first that separates an id range from all other nodes has the words
-   * BLOCK_…, which batched sends read. The others follow in a list. See assembly/runtime/network/partitions.ts.
+   * Writes the active partitions, by which the runtime blocks messages (assembly/runtime/network/partitions.ts). The
+   * first one that separates an id range from all other nodes gets the words BLOCK_…, which batched sends read. The
+   * others go into the list of "further cuts".
    */
-  #writeCuts(cuts: readonly PlannedPartition[]): void {
+  #writeBlockedTraffic(partitions: readonly PlannedPartition[]): void {
     const words = this.#words;
-    // A partition by role has an `outage` that marks its nodes. One with `others` cuts off only from those nodes.
-    const range = cuts.find(({ outage, others }) => outage === undefined && others === undefined);
-    words[CONTEXT.BLOCK_FIRST] = range?.first ?? 0;
-    words[CONTEXT.BLOCK_END] = range?.end ?? 0;
-    words[CONTEXT.BLOCK_PASSES] = range === undefined ? 0 : passesOf(range);
-    const further = cuts.filter((cut) => cut !== range);
+    const main = partitions.find(separatesRangeFromAll);
+    words[CONTEXT.BLOCK_FIRST] = main?.first ?? 0;
+    words[CONTEXT.BLOCK_END] = main?.end ?? 0;
+    // Flags for the traffic that still passes, such as that of one direction.
+    words[CONTEXT.BLOCK_PASSES] = main === undefined ? 0 : passesOf(main);
+    const further = partitions.filter((partition) => partition !== main);
     words[CONTEXT.FURTHER_CUTS] = further.length;
     words.set(further.flatMap(cutWords), CONTEXT.FURTHER_CUT_WORDS);
   }
+}
+
+function separatesRangeFromAll({ outage, others }: PlannedPartition): boolean {
+  // A partition by role has no id range, but an `outage` that marks its nodes. One with `others` cuts only the links to
+  // those nodes.
+  return outage === undefined && others === undefined;
 }
