@@ -37,15 +37,26 @@ export class Allocator {
   allocate(bytes: number): number {
     const wanted = Math.max(1, Math.ceil(bytes / FIELD_ALIGNMENT)) * FIELD_ALIGNMENT;
     const index = this.#free.findIndex((range) => range.bytes >= wanted);
-    const range = this.#free[index] ?? { at: this.#end, bytes: wanted };
-    const { at } = range;
-    if (index === -1) this.#end += wanted;
-    else if (range.bytes === wanted) this.#free.splice(index, 1);
-    else {
-      range.at += wanted;
-      range.bytes -= wanted;
-    }
+    const at = index === -1 ? this.#extendEnd(wanted) : this.#cutFromFreeRange(index, wanted);
     this.#taken.set(at, wanted);
+    return at;
+  }
+
+  #extendEnd(bytes: number): number {
+    const at = this.#end;
+    this.#end += bytes;
+    return at;
+  }
+
+  #cutFromFreeRange(index: number, bytes: number): number {
+    const range = this.#free[index]!;
+    const { at } = range;
+    if (range.bytes === bytes) {
+      this.#free.splice(index, 1);
+    } else {
+      range.at += bytes;
+      range.bytes -= bytes;
+    }
     return at;
   }
 

@@ -8,6 +8,14 @@ export const HIDDEN_ADDRESS = "postgres://…";
 
 const URL_FORM = /^\s*(postgres(ql)?:\/\/|pg:\/\/|socket:\/)/i;
 const PAIRS_FORM = /^\s*(host|hostaddr|port|dbname|user|password|sslmode)\s*=/;
+/** A text that starts with USER:PASSWORD@. The lookahead rules out a Windows drive such as "c:\". */
+const STARTS_WITH_LOGIN = /^(?![a-z]:[/\\])[^/\\]+:.*@/is;
+
+// The keyword/value syntax of libpq, PostgreSQL's client library, as in: host=db password='it\'s mine'
+// A value is either in single quotes or has no spaces. In both, a backslash escapes the next character.
+const QUOTED_VALUE = /'(?<quoted>(?:\\.|[^'\\])*)'/.source;
+const BARE_VALUE = /(?<bare>(?:\\.|[^\s'\\])(?:\\.|[^\s\\])*)/.source;
+const PAIR = new RegExp(String.raw`\s*(?<key>\w+)\s*=\s*(?:${QUOTED_VALUE}|${BARE_VALUE})`, "gsy");
 
 /** Whether the text is a PostgreSQL URL or a keyword/value string such as "host=db user=ci". */
 export function isAddress(text: string): boolean {
@@ -16,17 +24,17 @@ export function isAddress(text: string): boolean {
 
 /** Whether the text might contain a password in a connection string, and so must never be printed. */
 export function mayHavePassword(text: string): boolean {
-  const scheme = text.indexOf("://");
-  if (scheme >= 0 && text.includes("@", scheme)) return true;
-  // `(?!…)` exempts HIDDEN_ADDRESS.
+  const schemeEnd = text.indexOf("://");
+  const hasUrlWithLogin = schemeEnd >= 0 && text.includes("@", schemeEnd);
+  if (hasUrlWithLogin) return true;
+  // Any PostgreSQL URL, socket URL or "password=". The "…" is a literal character, which exempts HIDDEN_ADDRESS.
   return /\b(postgres(ql)?|pg):\/\/(?!…)|\bsocket:\/|password\s*=/i.test(text);
 }
 
 /** Whether a --store value appears to name a server, even if it is malformed, such as "ci:word@db/app". */
 export function isServer(text: string): boolean {
-  // The pattern matches any "://", or USER:PASSWORD@ unless it starts with a Windows drive such as "c:\".
   return (
-    isAddress(text) || mayHavePassword(text) || /:\/\/|^(?![a-z]:[/\\])[^/\\]+:.*@/is.test(text)
+    isAddress(text) || mayHavePassword(text) || text.includes("://") || STARTS_WITH_LOGIN.test(text)
   );
 }
 
@@ -42,18 +50,24 @@ export function urlOf(address: string): string | undefined {
     return urlOfPairs({ host, dbname });
   }
   if (!PAIRS_FORM.test(address)) return undefined;
-  // The syntax of libpq: a value is a word or is in single quotes, and a backslash escapes the next character.
-  const pair = /\s*(\w+)\s*=\s*(?:'((?:\\.|[^'\\])*)'|((?:\\.|[^\s'\\])(?:\\.|[^\s\\])*))/gsy;
-  const found = [...address.matchAll(pair)];
-  const isFullyParsed = found.map(([text]) => text).join("") === address.trimEnd();
-  if (!isFullyParsed) return undefined;
-  const pairs = found.map(([, key, quoted, word]) => [
-    key,
-    (quoted ?? word)!.replace(/\\(.)/gs, "$1"),
-  ]);
-  return urlOfPairs(Object.fromEntries(pairs) as Record<string, string>);
+  const pairs = parsePairs(address);
+  return pairs === undefined ? undefined : urlOfPairs(pairs);
 }
 
+/** The unescaped value of each keyword; undefined unless the whole text consists of pairs. */
+function parsePairs(address: string): Record<string, string> | undefined {
+  const matches = [...address.matchAll(PAIR)];
+  const matchedText = matches.map(([text]) => text).join("");
+  if (matchedText !== address.trimEnd()) return undefined;
+  const entries = matches.map((match) => {
+    const { key, quoted, bare } = match.groups!;
+    const escapedValue = (quoted ?? bare)!;
+    return [key!, escapedValue.replace(/\\(.)/gs, "$1")] as const;
+  });
+  return Object.fromEntries(entries);
+}
+
+/** For example, postgres:///app?host=db&user=ci. `hostaddr`, a numeric address, takes the place of `host`. */
 function urlOfPairs({ dbname = "", hostaddr, ...others }: Record<string, string>): string {
   const query = new URLSearchParams({ ...others, ...(hostaddr ? { host: hostaddr } : {}) });
   return `postgres:///${encodeURI(dbname)}?${query.toString()}`;

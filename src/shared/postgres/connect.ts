@@ -6,6 +6,16 @@ import { connectionFailure, NO_PASSWORD, NO_TLS } from "./failure.js";
 import { storedPassword, type Login } from "./password-file.js";
 
 const CONNECT_MS = 10_000;
+/**
+ * The values of `sslmode`:
+ *
+ *     disable         no TLS
+ *     allow, prefer   TLS if the server supports it; the certificate is not checked
+ *     require         TLS; like verify-ca if a CA file is given, and otherwise the certificate is not checked
+ *     verify-ca       TLS with a certificate that the CA has signed
+ *     verify-full     like verify-ca, and the certificate must name the host
+ *     no-verify       TLS; the certificate is not checked
+ */
 const TLS_MODES = [
   "disable",
   "allow",
@@ -33,31 +43,38 @@ export async function connect(flag: string, address: string): Promise<Connection
   const { default: pg } = await import("pg").catch(() => {
     throw new InputError(`${flag} postgres:// requires the pg package: npm install pg`);
   });
-  const tls = withTls(flag, url);
+  const tls = planTls(flag, url);
   const config = configOf(flag, () => new pg.Client(tls.url));
-  const attempt = async (settings: ClientConfig): Promise<Connection> => {
-    const client = new pg.Client(settings);
-    // A lost connection is reported by the next statement.
-    client.on("error", () => undefined);
-    try {
-      await client.connect();
-      if (tls.unchecked !== null && settings.ssl !== false) noteUnchecked(flag, tls.unchecked);
-      return { client, config: settings };
-    } catch (error) {
-      client.connection.stream.destroy();
-      if (tls.isOptional && (error as Error).message === NO_TLS) {
-        return attempt({ ...settings, ssl: false });
-      }
-      throw new InputError(`${flag} cannot be reached: ${connectionFailure(error)}`);
+  return open(flag, pg.Client, config, tls);
+}
+
+/** Opens the connection. If TLS is optional and the server lacks it, tries again without. */
+async function open(
+  flag: string,
+  PgClient: typeof Client,
+  config: ClientConfig,
+  tls: TlsPlan,
+): Promise<Connection> {
+  const client = new PgClient(config);
+  // A lost connection is reported by the next statement.
+  client.on("error", () => undefined);
+  try {
+    await client.connect();
+    if (tls.modeToWarnOf !== null && config.ssl !== false) warnUnchecked(flag, tls.modeToWarnOf);
+    return { client, config };
+  } catch (error) {
+    client.connection.stream.destroy();
+    if (tls.isOptional && (error as Error).message === NO_TLS) {
+      return open(flag, PgClient, { ...config, ssl: false }, tls);
     }
-  };
-  return attempt(config);
+    throw new InputError(`${flag} cannot be reached: ${connectionFailure(error)}`);
+  }
 }
 
 const shownWarnings = new Set<string>();
 
-/** Warns once that the certificate is not verified. Version 0.1.0 verified it in these modes, so users may rely on that. */
-function noteUnchecked(flag: string, mode: string): void {
+/** Warns once per flag and mode that the certificate is not checked, because users may expect that it is. */
+function warnUnchecked(flag: string, mode: string): void {
   if (shownWarnings.has(`${flag} ${mode}`)) return;
   shownWarnings.add(`${flag} ${mode}`);
   process.stderr.write(
@@ -65,41 +82,52 @@ function noteUnchecked(flag: string, mode: string): void {
   );
 }
 
-interface Tls {
+interface TlsPlan {
   /** The address, with any TLS parameters that pg needs appended. */
   readonly url: string;
   /** Whether to retry without TLS if the server does not support it. */
   readonly isOptional: boolean;
-  /** The sslmode to warn about: one that skips certificate verification without its name saying so. */
-  readonly unchecked: string | null;
+  /** The sslmode, if it skips the check of the certificate without its name saying so. */
+  readonly modeToWarnOf: string | null;
 }
 
-/** Makes pg read sslmode as libpq does. By default it treats every mode as verify-full, and prints a warning. */
-function withTls(flag: string, url: string): Tls {
+/**
+ * Works out how to give sslmode the meaning that it has in libpq, the library behind psql. Left to itself, pg treats
+ * prefer, require and verify-ca as verify-full, and prints a warning.
+ */
+function planTls(flag: string, url: string): TlsPlan {
   const query = new URLSearchParams(/\?(.*)/s.exec(url)?.[1]);
   const { PGSSLMODE, PGSSLROOTCERT } = process.env;
-  const mode = query.get("sslmode") ?? (query.has("ssl") ? undefined : PGSSLMODE) ?? "";
-  if (mode === "") return { url, isOptional: false, unchecked: null };
+  // pg's own parameter `ssl` in the address overrides the environment.
+  const defaultMode = query.has("ssl") ? undefined : PGSSLMODE;
+  const mode = query.get("sslmode") ?? defaultMode;
+  if (mode === undefined || mode === "") return { url, isOptional: false, modeToWarnOf: null };
   if (!TLS_MODES.includes(mode)) {
     throw new InputError(`${flag}: sslmode must be one of ${TLS_MODES.join(", ")}`);
   }
   const caFile = query.get("sslrootcert") ?? PGSSLROOTCERT ?? "";
   const isOptional = mode === "allow" || mode === "prefer";
-  // Without a user-supplied CA, any publicly signed certificate would pass, so the host name must be verified too.
-  const needsFullVerification = mode === "verify-ca" && caFile === "";
-  const strictMode = needsFullVerification ? "verify-full" : mode;
-  // pg's "prefer" means TLS without verification. The fallback to no TLS is in `connect`.
-  const added = new URLSearchParams({
-    sslmode: isOptional || mode === "no-verify" ? "prefer" : strictMode,
+  const hasCaFile = caFile !== "";
+  // These are appended to the URL, where they override earlier parameters of the same name.
+  const overrides = new URLSearchParams({
+    sslmode: modeForPg(mode, hasCaFile),
     sslrootcert: caFile,
     uselibpqcompat: "true",
   });
-  const unchecked = isOptional || (mode === "require" && caFile === "") ? mode : null;
+  const needsWarning = isOptional || (mode === "require" && !hasCaFile);
   return {
-    url: `${url}${url.includes("?") ? "&" : "?"}${added.toString()}`,
+    url: `${url}${url.includes("?") ? "&" : "?"}${overrides.toString()}`,
     isOptional,
-    unchecked,
+    modeToWarnOf: needsWarning ? mode : null,
   };
+}
+
+function modeForPg(mode: string, hasCaFile: boolean): string {
+  // To pg, "prefer" means TLS without a check of the certificate. The fallback to no TLS is in `open`.
+  if (mode === "allow" || mode === "prefer" || mode === "no-verify") return "prefer";
+  // Without a user-supplied CA, any publicly signed certificate would pass, so the host name must be verified too.
+  if (mode === "verify-ca" && !hasCaFile) return "verify-full";
+  return mode;
 }
 
 /**
@@ -111,6 +139,7 @@ function configOf(flag: string, parse: () => Client): ClientConfig {
   try {
     parsed = (parse() as unknown as { connectionParameters: typeof parsed }).connectionParameters;
   } catch (error) {
+    // Only an error from reading a file has a `syscall`.
     const { syscall, code } = error as NodeJS.ErrnoException;
     throw new InputError(
       syscall === undefined

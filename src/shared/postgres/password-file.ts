@@ -3,6 +3,9 @@ import { readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
 
+/** The file mode's permission bits for the group and for others. */
+const SHARED_ACCESS_BITS = 0o077;
+
 export interface Login {
   readonly host: string;
   readonly port: number;
@@ -45,7 +48,8 @@ function readPasswordFile(): string {
     const file =
       PGPASSFILE ??
       (isWindows ? join(APPDATA, "postgresql", "pgpass.conf") : join(homedir(), ".pgpass"));
-    return isWindows || (statSync(file).mode & 0o077) === 0 ? readFileSync(file, "utf8") : "";
+    const isPrivate = isWindows || (statSync(file).mode & SHARED_ACCESS_BITS) === 0;
+    return isPrivate ? readFileSync(file, "utf8") : "";
   } catch {
     // Most users have no such file. A server that needs a password asks for one.
     return "";

@@ -1,4 +1,8 @@
-/** Bias-corrected and accelerated bootstrap (Efron 1987), with the caller's generator. */
+/**
+ * The bias-corrected and accelerated (BCa) bootstrap (Efron 1987). A bootstrap computes a statistic on many random
+ * resamples of the values, and takes two quantiles of those estimates as the confidence interval. BCa moves the two
+ * quantiles to allow for estimates that are off centre (the "bias") or skewed (the "acceleration").
+ */
 import { normalCdf, normalQuantile } from "./distributions.js";
 import { quantile } from "./quantile.js";
 
@@ -17,26 +21,34 @@ export function bcaInterval(
   { level, resamples, random }: BootstrapOptions,
 ): [number, number] {
   const observed = statistic(values);
-  const estimates = Array.from({ length: resamples }, () =>
-    statistic(values.map(() => values[Math.floor(random() * values.length)]!)),
-  ).sort((a, b) => a - b);
+  const resample = (): number[] => values.map(() => values[Math.floor(random() * values.length)]!);
+  const estimates = Array.from({ length: resamples }, () => statistic(resample()));
+  estimates.sort((a, b) => a - b);
   if (estimates[0] === estimates.at(-1)) return [estimates[0]!, estimates[0]!];
-  const below = estimates.filter((sample) => sample < observed).length;
-  const equal = estimates.filter((sample) => sample === observed).length;
-  // Ties count half, because a resampled median often equals the original. Clamping keeps the quantile finite.
-  const shareBelow = (below + equal / 2) / resamples;
-  const halfStep = 0.5 / resamples;
-  const bias = normalQuantile(Math.min(1 - halfStep, Math.max(halfStep, shareBelow)));
-  const acceleration = skewOfJackknife(values, statistic);
+  const bias = biasOf(estimates, observed, resamples);
+  const acceleration = accelerationOf(values, statistic);
+  // Efron's formula. If bias and acceleration are both 0, it leaves the probability as it is.
   const adjustedQuantile = (probability: number): number => {
-    const shift = bias + normalQuantile(probability);
-    return quantile(estimates, normalCdf(bias + shift / (1 - acceleration * shift)));
+    const z = bias + normalQuantile(probability);
+    const adjustedProbability = normalCdf(bias + z / (1 - acceleration * z));
+    return quantile(estimates, adjustedProbability);
   };
   return [adjustedQuantile((1 - level) / 2), adjustedQuantile((1 + level) / 2)];
 }
 
-/** The BCa acceleration, from the skewness of the leave-one-out estimates; 0 if they are all equal. */
-function skewOfJackknife(
+/** The share of the estimates that are below the observed statistic, as a z-score: 0 if half of them are. */
+function biasOf(estimates: readonly number[], observed: number, resamples: number): number {
+  const below = estimates.filter((estimate) => estimate < observed).length;
+  const equal = estimates.filter((estimate) => estimate === observed).length;
+  // Ties count half, because a resampled median often equals the original.
+  const shareBelow = (below + equal / 2) / resamples;
+  // A share of 0 or 1 would give an infinite z-score.
+  const shareMin = 0.5 / resamples;
+  return normalQuantile(Math.min(1 - shareMin, Math.max(shareMin, shareBelow)));
+}
+
+/** The acceleration, from the skewness of the estimates that each leave out one value; 0 if they are all equal. */
+function accelerationOf(
   values: readonly number[],
   statistic: (sample: readonly number[]) => number,
 ): number {

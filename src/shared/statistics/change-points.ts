@@ -1,6 +1,10 @@
 /**
- * Detects level shifts in a series of measurements. It computes the optimal piecewise-constant fit under a weighted L1
- * cost, then keeps only the breaks that pass Welch's test, reach a minimum size and have enough points on both sides.
+ * Detects level shifts in a series of measurements, in two stages:
+ *
+ * 1. A "fit" cuts the series into segments, each with its weighted median as its level. The cost of a fit is how far
+ *    the points are from their levels. More segments always cost less, so each segment also incurs a penalty.
+ * 2. Each boundary between two segments, a "break", is tested. It is a change point if it passes Welch's t-test,
+ *    reaches a minimum size and has enough points on both sides.
  */
 import { countBefore } from "../bisect.js";
 import { studentTCdf } from "./distributions.js";
@@ -27,15 +31,20 @@ export interface Fit {
   readonly cost: number;
 }
 
-/** Only recent points are fitted: older ones are irrelevant to current regressions, and the fit takes quadratic time. */
+interface Break extends ChangePoint {
+  readonly hasEnoughPoints: boolean;
+}
+
+/** Only recent points are fitted: older ones are irrelevant to current regressions, and a long fit is slow. */
 export const SERIES_POINTS_MAX = 400;
+/** A change point needs this many points in each of its two segments. */
 export const SIDE_POINTS_MIN = 3;
 /** Fewer points can neither show a change nor rule one out. */
 export const POINTS_MIN = 2 * SIDE_POINTS_MIN;
 const WELCH_P_MAX = 0.001;
-/** The number of break penalties that chosenFit tries. */
+/** The number of penalties that chosenFit tries. */
 const GRID_VALUES = 20;
-/** Smallest penalty of the grid, as a share of the cost without a break. */
+/** The smallest of those penalties, as a share of the cost without a break. The largest is that whole cost. */
 const GRID_LEAST = 1e-4;
 
 /**
@@ -53,21 +62,29 @@ export function changePoints(
   // Remove the weakest failing break and test again, because merging two segments changes the adjacent breaks.
   for (;;) {
     const breaks = breaksOf(points, starts);
-    const weak = breaks.filter(
-      (found) =>
-        !found.hasEnoughPoints || !(found.p <= WELCH_P_MAX) || Math.abs(found.size) < floor,
-    );
-    if (weak.length === 0) {
+    const failing = breaks.filter((candidate) => !isChangePoint(candidate, floor));
+    if (failing.length === 0) {
       return breaks.map(({ index, size, p }) => ({ index: index + offset, size, p }));
     }
-    const weakest = weak.reduce((a, b) =>
-      b.p > a.p || (b.p === a.p && Math.abs(b.size) < Math.abs(a.size)) ? b : a,
-    );
+    const weakest = failing.reduce((a, b) => (isWeaker(b, a) ? b : a));
     starts = starts.filter((start) => start !== weakest.index);
   }
 }
 
-/** Tries a geometric grid of penalties, and returns the fit that minimises breaks * 4 ln(n) / n + ln(cost). */
+function isChangePoint({ hasEnoughPoints, p, size }: Break, floor: number): boolean {
+  const isTooSmall = Math.abs(size) < floor;
+  return hasEnoughPoints && p <= WELCH_P_MAX && !isTooSmall;
+}
+
+function isWeaker(one: Break, other: Break): boolean {
+  if (one.p === other.p) return Math.abs(one.size) < Math.abs(other.size);
+  return one.p > other.p;
+}
+
+/**
+ * Finds the best fit for each of a geometric series of penalties, and returns the one with the lowest score. The score
+ * weighs closeness against simplicity, like an information criterion: ln(cost), plus 4 ln(n) / n per break.
+ */
 export function chosenFit(points: readonly SeriesPoint[]): Fit {
   const costs = segmentCosts(points);
   const count = points.length;
@@ -78,13 +95,16 @@ export function chosenFit(points: readonly SeriesPoint[]): Fit {
   if (costWithoutBreak <= negligibleCost) return { starts: [0], cost: costWithoutBreak };
   let best: Fit = { starts: [0], cost: costWithoutBreak };
   let bestScore = Math.log(costWithoutBreak);
+  const scorePerBreak = (4 * Math.log(count)) / count;
   for (let step = 0; step < GRID_VALUES; step++) {
-    const gamma = costWithoutBreak * GRID_LEAST ** (step / (GRID_VALUES - 1));
-    const fit = fitOf(costs, gamma);
+    const penalty = costWithoutBreak * GRID_LEAST ** (step / (GRID_VALUES - 1));
+    const fit = fitOf(costs, penalty);
     const breakCount = fit.starts.length - 1;
-    const score =
-      ((4 * Math.log(count)) / count) * breakCount + Math.log(Math.max(fit.cost, negligibleCost));
-    if (score < bestScore) [best, bestScore] = [fit, score];
+    const score = scorePerBreak * breakCount + Math.log(Math.max(fit.cost, negligibleCost));
+    if (score < bestScore) {
+      best = fit;
+      bestScore = score;
+    }
   }
   return best;
 }
@@ -94,23 +114,29 @@ export function penalisedFit(points: readonly SeriesPoint[], gamma: number): Fit
   return fitOf(segmentCosts(points), gamma);
 }
 
-function fitOf(costs: readonly Float64Array[], gamma: number): Fit {
+/** @param costs [first][last] is the cost of one segment from point `first` to point `last` */
+function fitOf(costs: readonly Float64Array[], penalty: number): Fit {
   const count = costs.length;
-  // best[n] is the lowest penalised cost of the first n points, and from[n] is where that fit's last segment starts.
+  // best[n] is the lowest penalised cost of the first n points. That fit's last segment starts at lastStart[n].
   const best = new Float64Array(count + 1);
-  const from = new Int32Array(count + 1);
-  for (let right = 1; right <= count; right++) {
-    best[right] = Infinity;
-    for (let left = 0; left < right; left++) {
-      const cost = best[left]! + gamma + costs[left]![right - 1]!;
-      if (cost < best[right]!) [best[right], from[right]] = [cost, left];
+  const lastStart = new Int32Array(count + 1);
+  for (let end = 1; end <= count; end++) {
+    best[end] = Infinity;
+    for (let start = 0; start < end; start++) {
+      const cost = best[start]! + penalty + costs[start]![end - 1]!;
+      if (cost < best[end]!) {
+        best[end] = cost;
+        lastStart[end] = start;
+      }
     }
   }
+  // Collect the segments of the best fit, from the last to the first.
   const starts: number[] = [];
   let cost = 0;
-  for (let right = count; right > 0; right = from[right]!) {
-    starts.unshift(from[right]!);
-    cost += costs[from[right]!]![right - 1]!;
+  for (let end = count; end > 0; end = lastStart[end]!) {
+    const start = lastStart[end]!;
+    starts.unshift(start);
+    cost += costs[start]![end - 1]!;
   }
   return { starts, cost };
 }
@@ -152,11 +178,8 @@ function costAround(points: readonly SeriesPoint[], level: number): number {
   return cost;
 }
 
-/** The candidate change point ("break") at the start of each segment but the first. */
-function breaksOf(
-  points: readonly SeriesPoint[],
-  starts: readonly number[],
-): readonly (ChangePoint & { readonly hasEnoughPoints: boolean })[] {
+/** The break at the start of each segment but the first. */
+function breaksOf(points: readonly SeriesPoint[], starts: readonly number[]): readonly Break[] {
   const segments = starts.map((start, at) => points.slice(start, starts[at + 1]));
   return starts.slice(1).map((index, at) => {
     const before = segments[at]!;
@@ -182,12 +205,15 @@ export function welchP(a: readonly number[], b: readonly number[]): number {
   if (a.length < 2 || b.length < 2) return 1;
   const first = momentsOf(a);
   const second = momentsOf(b);
+  // The squared standard errors of the two means.
   const u = first.variance / a.length;
   const v = second.variance / b.length;
   const difference = first.mean - second.mean;
   if (u + v === 0) return difference === 0 ? 1 : 0;
+  // The Welch-Satterthwaite degrees of freedom.
   const freedom = (u + v) ** 2 / (u ** 2 / (a.length - 1) + v ** 2 / (b.length - 1));
-  return Math.min(1, 2 * studentTCdf(-Math.abs(difference) / Math.sqrt(u + v), freedom));
+  const t = Math.abs(difference) / Math.sqrt(u + v);
+  return Math.min(1, 2 * studentTCdf(-t, freedom));
 }
 
 function momentsOf(values: readonly number[]): { mean: number; variance: number } {

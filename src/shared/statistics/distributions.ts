@@ -1,13 +1,14 @@
 /**
  * Normal and Student t distributions: relative error below 1e-12 for tails down to 1e-16.
- * Pure functions; probabilities outside their range give NaN, as Math functions do.
+ * Pure functions; probabilities outside their range give NaN, as Math functions do. The formulas and their numbers come
+ * from the sources that each function cites. DLMF is NIST's Digital Library of Mathematical Functions.
  */
 
 /** Relative change at which a series or continued fraction has converged. */
 const PRECISION = 1e-16;
-/** Bound on the terms of the beta fraction; Student's t needs fewer than 200 of them. */
+/** Bound on the iterations of betaFraction; Student's t needs fewer than 200 of them. */
 const TERMS_MAX = 1000;
-/** Replaces zero in Lentz's method, where a zero denominator would end the recurrence. */
+/** Replaces a divisor of zero in betaFraction. */
 const TINY = 1e-300;
 /** Above this many degrees of freedom, use Hill's expansion, because the continued fraction loses precision. */
 const FREEDOM_EXACT_MAX = 200;
@@ -23,15 +24,18 @@ export function normalCdf(z: number): number {
 
 /**
  * z with P(Z <= z) = `probability`; -Infinity at 0 and Infinity at 1.
- * Algorithm AS 241, routine PPND16: Wichura 1988, Applied Statistics 37(3).
+ * Algorithm AS 241, routine PPND16: Wichura 1988, Applied Statistics 37(3). It divides the probabilities into three
+ * regions, CENTRAL, MIDDLE and FAR, and approximates z in each by a ratio of two polynomials.
  */
 export function normalQuantile(probability: number): number {
   if (!(probability >= 0 && probability <= 1)) return NaN;
   if (probability === 0 || probability === 1) return probability === 0 ? -Infinity : Infinity;
   const centred = probability - 0.5;
   if (Math.abs(centred) <= 0.425) {
+    // 0.180625 is 0.425 squared, so the argument is 0 at the edge of the region.
     return centred * rational(CENTRAL, 0.180625 - centred * centred);
   }
+  // How far out in its tail the probability is. MIDDLE covers depths from about 1.6 to 5, and FAR the rest.
   const depth = Math.sqrt(-Math.log(Math.min(probability, 1 - probability)));
   const z = depth <= 5 ? rational(MIDDLE, depth - 1.6) : rational(FAR, depth - 5);
   return centred < 0 ? -z : z;
@@ -71,7 +75,8 @@ export function studentTQuantile(probability: number, freedom: number): number {
 
 /**
  * Regularised incomplete beta function I_x(a, b) for a, b > 0 and 0 <= x <= 1.
- * Continued fraction of DLMF 8.17.22, evaluated by Lentz's method (Thompson, Barnett 1986).
+ * It is P(X <= x) of the beta distribution, computed as x^a (1 - x)^b / (a B(a, b)) times a continued fraction
+ * (DLMF 8.17.22).
  * @param complement 1 - x, passed separately because it may be known without cancellation
  */
 export function regularizedBeta(x: number, a: number, b: number, complement = 1 - x): number {
@@ -86,6 +91,7 @@ export function regularizedBeta(x: number, a: number, b: number, complement = 1 
 /** Natural logarithm of the gamma function for x > 0: Lanczos 1964 with g = 7 and nine terms. */
 export function logGamma(x: number): number {
   if (!(x > 0)) return NaN;
+  // Euler's reflection formula, because the approximation is for x >= 0.5.
   if (x < 0.5) return Math.log(Math.PI / Math.sin(Math.PI * x)) - logGamma(1 - x);
   let sum = LANCZOS[0] ?? NaN;
   for (let k = 1; k < LANCZOS.length; k++) sum += (LANCZOS[k] ?? NaN) / (x - 1 + k);
@@ -98,8 +104,10 @@ function normalDensity(z: number): number {
 }
 
 /**
- * P(Z > z) for z >= 0. Near: 1/2 - phi(z) (z + z^3/3 + z^5/(3*5) + ...), Marsaglia 2004, Evaluating
- * the Normal Distribution. Far: phi(z) / (z + 1/(z + 2/(z + ...))), DLMF 7.9.2.
+ * P(Z > z) for z >= 0.
+ *
+ *     small z   1/2 - density(z) (z + z^3/3 + z^5/(3*5) + ...)   Marsaglia 2004, Evaluating the Normal Distribution
+ *     large z   density(z) / (z + 1/(z + 2/(z + ...)))           DLMF 7.9.2
  */
 function normalUpperTail(z: number): number {
   if (z === Infinity) return 0;
@@ -121,7 +129,7 @@ function normalUpperTail(z: number): number {
 function studentTUpperTail(t: number, freedom: number): number {
   if (t === Infinity) return 0;
   if (freedom > FREEDOM_EXACT_MAX) return normalUpperTail(equivalentZ(t, freedom));
-  // x is freedom / (freedom + t^2), in a form in which a huge t does not overflow.
+  // The tail is I_x(freedom / 2, 1/2) / 2, with x = freedom / (freedom + t^2). This form of x allows for a huge t.
   const ratio = (t / freedom) * t;
   const x = 1 / (1 + ratio);
   const complement = ratio === Infinity ? 1 : ratio / (1 + ratio);
@@ -145,20 +153,26 @@ function farTail(t: number, freedom: number): number {
   return Math.exp(a * (Math.log(freedom) - 2 * Math.log(t)) - logBeta(a, 0.5)) / freedom;
 }
 
-/** The continued fraction of regularizedBeta. Each iteration applies one even and one odd term by Lentz's method. */
+/**
+ * The continued fraction of regularizedBeta: 1 / (1 + d1 / (1 + d2 / (1 + ...))).
+ *
+ * Lentz's method (Thompson, Barnett 1986) evaluates it from the front. Cut off after any term, the fraction equals some
+ * A / B. Each further term multiplies it by numeratorRatio (new A / old A) and by denominatorRatio (old B / new B).
+ * The starting values include d1, and iteration m applies the terms d(2m) and d(2m + 1).
+ */
 function betaFraction(x: number, a: number, b: number): number {
-  let numerator = 1;
-  let denominator = 1 / awayFromZero(1 - ((a + b) * x) / (a + 1));
-  let value = denominator;
+  let numeratorRatio = 1;
+  let denominatorRatio = 1 / awayFromZero(1 - ((a + b) * x) / (a + 1));
+  let value = denominatorRatio;
   for (let m = 1; m < TERMS_MAX; m++) {
-    const even = (m * (b - m) * x) / ((a + 2 * m - 1) * (a + 2 * m));
-    denominator = 1 / awayFromZero(1 + even * denominator);
-    numerator = awayFromZero(1 + even / numerator);
-    value *= numerator * denominator;
-    const odd = (-(a + m) * (a + b + m) * x) / ((a + 2 * m) * (a + 2 * m + 1));
-    denominator = 1 / awayFromZero(1 + odd * denominator);
-    numerator = awayFromZero(1 + odd / numerator);
-    const factor = numerator * denominator;
+    const evenTerm = (m * (b - m) * x) / ((a + 2 * m - 1) * (a + 2 * m));
+    denominatorRatio = 1 / awayFromZero(1 + evenTerm * denominatorRatio);
+    numeratorRatio = awayFromZero(1 + evenTerm / numeratorRatio);
+    value *= numeratorRatio * denominatorRatio;
+    const oddTerm = (-(a + m) * (a + b + m) * x) / ((a + 2 * m) * (a + 2 * m + 1));
+    denominatorRatio = 1 / awayFromZero(1 + oddTerm * denominatorRatio);
+    numeratorRatio = awayFromZero(1 + oddTerm / numeratorRatio);
+    const factor = numeratorRatio * denominatorRatio;
     value *= factor;
     if (Math.abs(factor - 1) <= PRECISION) return value;
   }
@@ -198,7 +212,7 @@ const LANCZOS: readonly number[] = [
   1.5056327351493116e-7,
 ];
 
-/** Coefficients of AS 241: |p - 1/2| <= 0.425; then sqrt(-ln tail) up to 5; then beyond. */
+// The coefficients of AS 241 for the three regions of normalQuantile.
 const CENTRAL: Rational = [
   [
     3.387132872796366608, 133.14166789178437745, 1971.5909503065514427, 13731.693765509461125,

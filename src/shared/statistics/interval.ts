@@ -36,14 +36,19 @@ export function binomialInterval(seen: number, count: number, level = 0.95): [nu
   return [1 - highest(count - seen), highest(seen)];
 }
 
-/** The one-sided upper Clopper-Pearson bound. Found by bisection, it overestimates by at most `error`. */
+/**
+ * The highest chance per trial that is plausible at confidence `level`, after `seen` events in `count` trials: the
+ * one-sided upper Clopper-Pearson bound. Found by bisection, it overestimates by at most `error`.
+ */
 export function highestChance(seen: number, count: number, level: number, error: number): number {
   if (seen === count) return 1;
   let low = seen / count;
   let high = 1;
   while (high - low > error) {
     const middle = (low + high) / 2;
-    if (regularizedBeta(middle, seen + 1, count - seen) < level) low = middle;
+    // The probability of more than `seen` events, if each trial has the chance `middle`.
+    const probabilityOfMore = regularizedBeta(middle, seen + 1, count - seen);
+    if (probabilityOfMore < level) low = middle;
     else high = middle;
   }
   return high;
@@ -96,8 +101,8 @@ export interface SampleFigures {
 }
 
 /**
- * The ratio of the means of two independent samples. Its confidence interval is computed on the log scale, using the
- * delta method and Welch's degrees of freedom. Both means must be positive.
+ * The ratio of the means of two independent samples. Both means must be positive. On the log scale the ratio is a
+ * difference of two estimates, so its confidence interval is Welch's t interval on that scale.
  */
 export function ratioOfMeans(
   sample: SampleFigures,
@@ -108,26 +113,35 @@ export function ratioOfMeans(
     "a ratio of means requires both means to be positive",
   );
   const ratio = sample.mean / base.mean;
-  const logMeanErrors: { variance: number; freedom: number }[] = [];
-  for (const [current, other] of [
-    [sample, base],
-    [base, sample],
-  ] as const) {
-    const { count, mean, stddev, ci95 } = current;
-    if (stddev === null || count < 2) return { ratio, ci95: [null, null] };
-    // Only the end of the interval that faces the other mean decides whether the two differ. Convert its distance
-    // from the mean to the standard deviation that would give such a t interval.
-    const boundTowardsOther = ci95?.[other.mean < mean ? 0 : 1] ?? mean;
-    const impliedStddev =
-      (Math.abs(boundTowardsOther - mean) * Math.sqrt(count)) / studentTQuantile(0.975, count - 1);
-    // The 1 % margin allows for rounded interval bounds.
-    const spread = impliedStddev > 1.01 * stddev ? impliedStddev : stddev;
-    logMeanErrors.push({ variance: (spread / mean) ** 2 / count, freedom: count - 1 });
-  }
-  const variance = sum(logMeanErrors, (part) => part.variance);
+  const sampleVariance = varianceOfLogMean(sample, base.mean);
+  const baseVariance = varianceOfLogMean(base, sample.mean);
+  if (sampleVariance === null || baseVariance === null) return { ratio, ci95: [null, null] };
+  const variance = sampleVariance + baseVariance;
   if (variance === 0) return { ratio, ci95: [ratio, ratio] };
-  const welchTerms = logMeanErrors.map((part) => part.variance ** 2 / part.freedom);
-  const freedom = variance ** 2 / sum(welchTerms, (each) => each);
+  // The Welch-Satterthwaite degrees of freedom.
+  const freedom =
+    variance ** 2 /
+    (sampleVariance ** 2 / (sample.count - 1) + baseVariance ** 2 / (base.count - 1));
   const halfWidth = studentTQuantile(0.975, freedom) * Math.sqrt(variance);
   return { ratio, ci95: [ratio * Math.exp(-halfWidth), ratio * Math.exp(halfWidth)] };
+}
+
+/** The variance of ln(mean), approximated by the squared relative standard error. Null for a single value. */
+function varianceOfLogMean(sample: SampleFigures, otherMean: number): number | null {
+  const { count, mean, stddev } = sample;
+  if (stddev === null || count < 2) return null;
+  const impliedStddev = stddevImpliedByInterval(sample, otherMean);
+  // Use the larger of the two. The 1 % margin allows for rounded ends of the interval.
+  const spread = impliedStddev > 1.01 * stddev ? impliedStddev : stddev;
+  return (spread / mean) ** 2 / count;
+}
+
+/**
+ * The standard deviation whose t interval would reach as far towards `otherMean` as `ci95` does; 0 without `ci95`.
+ * Only that end of the interval decides whether the two means differ.
+ */
+function stddevImpliedByInterval({ count, mean, ci95 }: SampleFigures, otherMean: number): number {
+  const [low, high] = ci95 ?? [null, null];
+  const end = (otherMean < mean ? low : high) ?? mean;
+  return (Math.abs(end - mean) * Math.sqrt(count)) / studentTQuantile(0.975, count - 1);
 }

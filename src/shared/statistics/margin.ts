@@ -55,15 +55,18 @@ export function intervalOf(
 /** One-sided p-value for the null hypothesis mean <= `margin`. With zero variance it is 0, 1/2 or 1. */
 export function pAbove({ mean, standardError, count }: MeanEstimate, margin: number): number {
   const distance = mean - margin;
-  if (standardError === 0) return distance > 0 ? 0 : distance < 0 ? 1 : 0.5;
-  return studentTCdf(-distance / standardError, count - 1);
+  if (standardError !== 0) return studentTCdf(-distance / standardError, count - 1);
+  if (distance > 0) return 0;
+  if (distance < 0) return 1;
+  return 0.5;
 }
 
+/** Like pAbove, for the null hypothesis mean >= `margin`. */
 export function pBelow(estimate: MeanEstimate, margin: number): number {
   return pAbove({ ...estimate, mean: -estimate.mean }, -margin);
 }
 
-/** The p-value of the TOST equivalence test (Schuirmann 1987). It is small if the mean is within ±margin. */
+/** The p-value of two one-sided tests for equivalence (Schuirmann 1987). It is small if the mean is within ±margin. */
 export function pWithin(estimate: MeanEstimate, margin: number): number {
   return Math.max(pAbove(estimate, -margin), pBelow(estimate, margin));
 }

@@ -20,55 +20,62 @@ export function hodgesLehmann(values: readonly number[]): number {
 }
 
 /**
- * One-sided p-value of a sign-flip permutation test for a positive mean. It is exact for up to 14 values. Larger
- * samples use 20,000 random sign patterns plus the observed one (Phipson, Smyth 2010).
+ * One-sided p-value of a sign-flip test for a positive mean. If the values are symmetric around 0, each could as well
+ * have had the other sign. The p-value is the share of sign patterns whose sum is at least the observed sum. It is
+ * exact for up to 14 values. Larger samples use 20,000 random patterns plus the observed one (Phipson, Smyth 2010).
  * @param random uniform in [0, 1)
  */
 export function signFlipP(values: readonly number[], random: () => number): number {
   const observedSum = sum(values);
   // The tolerance absorbs rounding errors, so that mathematically equal sums count as ties.
   const slack = sum(values, Math.abs) * 1e-12;
-  const reachesObserved = (isFlipped: (index: number) => boolean): boolean => {
-    const flippedSum = values.reduce(
-      (acc, value, index) => acc + (isFlipped(index) ? -value : value),
-      0,
-    );
-    return flippedSum >= observedSum - slack;
-  };
+  const threshold = observedSum - slack;
   let hits = 0;
   if (values.length <= EXACT_FLIPS_MAX) {
     const patterns = 2 ** values.length;
-    for (let bits = 0; bits < patterns; bits++) {
-      if (reachesObserved((index) => ((bits >>> index) & 1) === 1)) hits++;
+    // Bit i of a pattern says whether value i is flipped.
+    for (let pattern = 0; pattern < patterns; pattern++) {
+      if (flippedSum(values, (index) => ((pattern >>> index) & 1) === 1) >= threshold) hits++;
     }
     return hits / patterns;
   }
-  for (let sample = 0; sample < SAMPLED_FLIPS; sample++)
-    if (reachesObserved(() => random() < 0.5)) hits++;
+  for (let tried = 0; tried < SAMPLED_FLIPS; tried++) {
+    if (flippedSum(values, () => random() < 0.5) >= threshold) hits++;
+  }
   return (hits + 1) / (SAMPLED_FLIPS + 1);
 }
 
-/** Signed ranks of the absolute values. A sign-flip test on them is Wilcoxon's signed-rank test (1945). */
+function flippedSum(values: readonly number[], isFlipped: (index: number) => boolean): number {
+  return values.reduce((total, value, index) => total + (isFlipped(index) ? -value : value), 0);
+}
+
+/**
+ * Replaces each value by the rank of its absolute value, and keeps its sign: [0.5, -9, 2] gives [1, -3, 2]. A sign-flip
+ * test on the result is Wilcoxon's signed-rank test (1945).
+ */
 export function signedRanks(values: readonly number[]): number[] {
   const sortedSizes = values.map(Math.abs).sort((a, b) => a - b);
-  // Ties get the mean of their first and last rank. The + 2 turns both indexes into 1-based ranks.
   return values.map((value) => {
     const size = Math.abs(value);
-    return (Math.sign(value) * (sortedSizes.indexOf(size) + sortedSizes.lastIndexOf(size) + 2)) / 2;
+    // Ties get the mean of their first and last rank.
+    const firstRank = sortedSizes.indexOf(size) + 1;
+    const lastRank = sortedSizes.lastIndexOf(size) + 1;
+    return (Math.sign(value) * (firstRank + lastRank)) / 2;
   });
 }
 
-/** The two-sample Kolmogorov-Smirnov statistic, 0 .. 1. The samples may contain Infinity. */
+/**
+ * The two-sample Kolmogorov-Smirnov (KS) statistic, 0 .. 1: the largest gap between the cumulative distributions of the
+ * samples. The samples may contain Infinity.
+ */
 export function ksDistance(first: readonly number[], second: readonly number[]): number {
-  const [a, b] = [first, second].map((values) => values.toSorted((x, y) => x - y)) as [
-    number[],
-    number[],
-  ];
+  const a = first.toSorted((x, y) => x - y);
+  const b = second.toSorted((x, y) => x - y);
   let i = 0;
   let j = 0;
   let largestGap = 0;
   while (i < a.length && j < b.length) {
-    // Advance both samples past tied values before comparing their distributions. `!(x > value)` also passes NaN.
+    // Advance i and j to the number of values up to `value` in each sample. With `<=`, a NaN would loop forever.
     const value = Math.min(a[i]!, b[j]!);
     while (i < a.length && !(a[i]! > value)) i++;
     while (j < b.length && !(b[j]! > value)) j++;

@@ -68,6 +68,7 @@ export function weightedLeastSquares(
     values[0]! + sum(values.keys(), (i) => weights[i]! * (values[i]! - values[0]!)) / totalWeight;
   const meanX = meanOf(xs);
   const meanY = meanOf(ys);
+  // The weighted sums of dx * dx and of dx * dy, where dx and dy are the deviations from the means.
   let spreadX = 0;
   let spreadXY = 0;
   for (let i = 0; i < points; i++) {
@@ -97,8 +98,10 @@ export function weightedLeastSquares(
   }
   const chiSquare = residualSquares / (points - 2);
   const t = studentTQuantile(0.975, points - 2);
-  const slopeHalfWidth = t * Math.sqrt(chiSquare / spreadX);
-  const interceptHalfWidth = t * Math.sqrt(chiSquare * (1 / totalWeight + meanX ** 2 / spreadX));
+  const slopeVariance = chiSquare / spreadX;
+  const interceptVariance = chiSquare * (1 / totalWeight + meanX ** 2 / spreadX);
+  const slopeHalfWidth = t * Math.sqrt(slopeVariance);
+  const interceptHalfWidth = t * Math.sqrt(interceptVariance);
   return {
     slope,
     intercept,
