@@ -1,4 +1,7 @@
-/** IP addresses and host names of simulated nodes. Addresses are in 198.18.0.0/15, reserved for benchmarks by RFC 2544. */
+/**
+ * IP addresses, host names and ports of simulated nodes. Addresses are in 198.18.0.0/15, which RFC 2544 reserves for
+ * benchmarks. The "running node", which `running()` returns, is the node whose code is executing now.
+ */
 import { isIP } from "node:net";
 import { coded, INSTEAD, refusal } from "./errors.js";
 import { running } from "./loop.js";
@@ -9,6 +12,8 @@ const FIRST_ADDRESS = 198 * 2 ** 24 + 18 * 2 ** 16 + 1;
 export const ADDRESSED_NODES_MAX = 2 ** 17 - 2;
 export const LOOPBACK = "127.0.0.1";
 export const ANY = "0.0.0.0";
+/** A node id that is outside every cluster. */
+const NO_NODE = -1;
 /** Linux's ephemeral port range. */
 const EPHEMERAL_PORTS = { first: 32_768, count: 28_232 } as const;
 
@@ -38,10 +43,10 @@ export function nodeOf(address: string): number | undefined {
   return node >= 0 && node < world.nodes ? node : undefined;
 }
 
-/** The node id that an IPv4 address encodes. It may be out of range, and is -1 for any other kind of address. */
+/** The node id that an IPv4 address encodes, which may be out of range. The IPv6 form ::ffff:a.b.c.d also counts. */
 function nodeIdIn(address: string): number {
   const plain = address.replace(/^::ffff:/, "");
-  if (isIP(plain) !== 4) return -1;
+  if (isIP(plain) !== 4) return NO_NODE;
   return addressWord(plain) - FIRST_ADDRESS;
 }
 
@@ -59,9 +64,11 @@ export function isLocal(address: string): boolean {
 export function resolveHost(host: string): string | undefined {
   if (nodeByAddress.has(host) || isIP(host) !== 0) return host;
   if (/^localhost$/i.test(host)) return LOOPBACK;
-  // Any name other than "node-N" gives NaN, which fails the comparison.
-  const node = Number(/^node-(\d+)$/i.exec(host)?.[1]);
-  return node < running().world.nodes ? addressOf(node) : undefined;
+  const nodeCount = running().world.nodes;
+  const digits = /^node-(\d+)$/i.exec(host)?.[1];
+  if (digits === undefined) return undefined;
+  const node = Number(digits);
+  return node < nodeCount ? addressOf(node) : undefined;
 }
 
 /** The option `lookup` of a socket. */
@@ -83,6 +90,7 @@ export function lookUp(
 ): void {
   if (!lookup || isIP(host) !== 0) return done(resolveHost(host) ?? notFound(host));
   lookup(host, options, (error, found) => {
+    // A lookup gives one address, or a list of `{ address }` objects.
     const first = Array.isArray(found)
       ? (found[0] as { address: string } | undefined)?.address
       : found;
@@ -101,7 +109,10 @@ export function blockedError(address: string): Error {
   return coded("ERR_IP_BLOCKED", `IP(${address}) is blocked by net.BlockList`);
 }
 
-/** The error for port sharing, which Linux allows on request or with different addresses, but which is not simulated. */
+/**
+ * The error for two sockets on one port. Linux allows them with `reusePort` or on different addresses, but neither
+ * case is simulated.
+ */
 export function sharedPort(port: number): Error {
   return refusal(`a second socket on port ${port}`, "give each socket its own port");
 }
@@ -130,9 +141,10 @@ export function checkPort(port: unknown, portMin: 0 | 1): number {
 
 /** A random port that is not taken; undefined when all are. */
 export function freePort(taken: { has(port: number): boolean }): number | undefined {
-  const start = running().world.random();
+  // Search upwards from a random place in the range, and wrap around at its end.
+  const randomInteger = running().world.random();
   for (let step = 0; step < EPHEMERAL_PORTS.count; step++) {
-    const port = EPHEMERAL_PORTS.first + ((start + step) % EPHEMERAL_PORTS.count);
+    const port = EPHEMERAL_PORTS.first + ((randomInteger + step) % EPHEMERAL_PORTS.count);
     if (!taken.has(port)) return port;
   }
   return undefined;

@@ -12,12 +12,9 @@ import { PatchSet } from "./patch-set.js";
 import { describeThrown } from "./stack.js";
 import type { World } from "./world.js";
 
-/**
- * A module may wait for timers as it loads. An alarm is the node's request to be woken for its next timer. Loading
- * skips ahead to each alarm, up to this many times.
- */
+/** The most times that loading skips ahead to a timer before it gives up. */
 const ALARMS_MAX = 10_000;
-/** Any size works: the copy can only connect to itself. */
+/** The size of the TCP window. Any size works, because the copy can only connect to itself. */
 const IDLE_WINDOW_BYTES = 2 ** 20;
 
 /** A stub `World` (a node's interface to the simulator), through which nothing can affect the trial. */
@@ -30,17 +27,19 @@ export function idleWorld(base: Pick<World, "nodes" | "patches" | "nowMs" | "ske
     random: () => threefry(0, 0, 0, count++),
     send: nothing,
     setAlarm: nothing,
+    // A connection's id is even, because its two endpoints are numbered id and id + 1.
     newConnection: () => 2 * count++,
     streams: {
       windowBytes: () => IDLE_WINDOW_BYTES,
-      readBytes: (waiting) => waiting,
+      // A read takes all the bytes that have arrived.
+      readBytes: (waitingBytes) => waitingBytes,
       noteWrite: nothing,
       noteBuffered: nothing,
       noteBreak: nothing,
     },
     diskOf: () => new Disk(),
     diskDelayMs: () => 0,
-    setting: (_, otherwise) => otherwise,
+    setting: (_, defaultValue) => defaultValue,
     reportInformed: nothing,
     reportMember: nothing,
     print: nothing,
@@ -49,11 +48,13 @@ export function idleWorld(base: Pick<World, "nodes" | "patches" | "nowMs" | "ske
 }
 
 /**
- * Loads the bundle in an idle world. Must be called within `inSimulation`.
+ * Loads the bundle as node 0 of an idle world. Must be called within `inSimulation`.
+ * @param patches records changes to built-in objects, which `inSimulation` undoes at its end
  * @throws InputError if the modules throw or do not export a node
  */
 export function loadAlone(bundle: NodeBundle, nodes: number, patches: PatchSet): NodeProcess {
   let nowMs = 0;
+  // An alarm is the node's request to be woken for its next timer. `alarmMs` is undefined while none is pending.
   let alarmId = 0;
   let alarmMs: number | undefined;
   const nodeProcess = new NodeProcess(bundle, 0, {
@@ -64,6 +65,7 @@ export function loadAlone(bundle: NodeBundle, nodes: number, patches: PatchSet):
     },
   });
   nodeProcess.load();
+  // A module may await timers as it loads, so skip ahead from alarm to alarm until it has finished.
   for (let alarms = 0; alarms < ALARMS_MAX; alarms++) {
     const isLoaded = nodeProcess.definition !== undefined;
     if (isLoaded || alarmMs === undefined) break;
@@ -80,7 +82,7 @@ export function loadAlone(bundle: NodeBundle, nodes: number, patches: PatchSet):
 
 /**
  * The default export of a bundle. Its functions cannot be called outside a trial.
- * @param guard calls the code of the bundle, and may stop it
+ * @param guard must call `load`, which runs the bundle's code; it may enforce a deadline
  * @throws InputError when the modules throw, or export no node
  */
 export function describeBundle(

@@ -5,7 +5,13 @@ import { pathToFileURL } from "node:url";
 import type { NodeBundle, Program } from "../../protocols/program.js";
 
 const MAP_COMMENT = "\n//# sourceMappingURL=data:application/json;base64,";
-/** Matches `debugger` statements, which esbuild prints on their own line or directly after `if` or `else`. */
+/**
+ * Matches only the `debugger;` in each kind of line on which esbuild prints that statement:
+ *
+ *     debugger;
+ *     else debugger;      } else debugger;
+ *     if (…) debugger;    } else if (…) debugger;
+ */
 const DEBUGGER = /(?<=^\s*(?:(?:\} )?else |(?:\} else )?if \(.*\) )?)debugger;$/gm;
 
 /** Adds an inline source map to the bundle. It embeds the sources, because browser debuggers cannot read local files. */
@@ -22,13 +28,19 @@ export function withBreakpoints(bundle: NodeBundle): NodeBundle {
 
 /** Undoes `withBreakpoints` and removes `debugger` statements. Programs without an inline source map are unchanged. */
 export function withoutBreakpoints(program: Program): Program {
-  const strip = <T extends Pick<Program, "module">>(part: T): T => {
-    const { module } = part;
-    // Only the bundle of a TypeScript node has `code`.
-    const mapStart = "code" in module ? module.code.lastIndexOf(MAP_COMMENT) : -1;
-    if (mapStart < 0) return part;
-    const code = (module as NodeBundle).code.slice(0, mapStart).replace(DEBUGGER, ";");
-    return { ...part, module: { ...module, code } };
-  };
-  return { ...strip(program), ...(program.mixed && { mixed: program.mixed.map(strip) }) };
+  const stripped = { ...stripOwnModule(program) };
+  // `mixed` lists the other programs that some of the cluster's nodes run.
+  if (program.mixed) stripped.mixed = program.mixed.map(stripOwnModule);
+  return stripped;
+}
+
+function stripOwnModule<T extends Pick<Program, "module">>(program: T): T {
+  const { module } = program;
+  // A module is either WebAssembly or the bundle of a TypeScript node.
+  const isBundle = "code" in module;
+  if (!isBundle) return program;
+  const mapStart = module.code.lastIndexOf(MAP_COMMENT);
+  if (mapStart < 0) return program;
+  const code = module.code.slice(0, mapStart).replace(DEBUGGER, ";");
+  return { ...program, module: { ...module, code } };
 }

@@ -11,11 +11,13 @@ const POOL_BYTES = 8192;
 const FIRST_POOL_BYTES = 256;
 const ALIGNMENT = 8;
 
+/** Returns the pool of the node whose code is running. */
 const ownPool = perNode(() => ({ memory: new ArrayBuffer(FIRST_POOL_BYTES), used: 0 }));
 
+/** Replaces the functions of `Buffer` that can expose old bytes. `patches` restores them after the trial. */
 export function replaceBuffers(patches: PatchSet): void {
-  const from = Buffer.from.bind(Buffer) as (...values: unknown[]) => Buffer;
-  const concat = Buffer.concat.bind(Buffer);
+  const realFrom = Buffer.from.bind(Buffer) as (...values: unknown[]) => Buffer;
+  const realConcat = Buffer.concat.bind(Buffer);
   function allocUnsafe(size: number): Buffer {
     const isSmall = typeof size === "number" && size > 0 && size < POOL_BYTES / 2;
     if (!isSmall || runningOrNone() === undefined) return Buffer.alloc(size);
@@ -24,13 +26,14 @@ export function replaceBuffers(patches: PatchSet): void {
       pool.memory = new ArrayBuffer(POOL_BYTES);
       pool.used = 0;
     }
-    const bytes = from(pool.memory, pool.used, size);
+    const bytes = realFrom(pool.memory, pool.used, size);
     pool.used += ALIGNMENT * Math.ceil(size / ALIGNMENT);
     return bytes;
   }
   const copyToOwnPool = (bytes: Buffer): Buffer => {
-    // Node does not pool empty or large buffers, so they need no copy.
-    if (bytes.length === 0 || bytes.length >= Buffer.poolSize >>> 1) return bytes;
+    // Node's real pool holds only non-empty buffers that are smaller than half of it.
+    const isInRealPool = bytes.length > 0 && bytes.length < Buffer.poolSize >>> 1;
+    if (!isInRealPool) return bytes;
     const copy = allocUnsafe(bytes.length);
     copy.set(bytes);
     return copy;
@@ -41,15 +44,15 @@ export function replaceBuffers(patches: PatchSet): void {
     allocUnsafeSlow: function (size: number) {
       return Buffer.alloc(size);
     },
-    from: function (value: unknown, second: unknown, third: unknown) {
-      const bytes = from(value, second, third);
+    from: function (value: unknown, encodingOrOffset: unknown, length: unknown) {
+      const bytes = realFrom(value, encodingOrOffset, length);
       // A Buffer made from an ArrayBuffer must share its memory, so it is not copied.
       return typeof value !== "string" && types.isAnyArrayBuffer(value)
         ? bytes
         : copyToOwnPool(bytes);
     },
     concat: function (list: readonly Uint8Array[], length?: number) {
-      return copyToOwnPool(concat(list, length));
+      return copyToOwnPool(realConcat(list, length));
     },
   });
 }

@@ -1,6 +1,6 @@
 /**
- * A node's simulated clocks. Except for `hrtime`, they do not advance while code runs. Only the wall clock can be
- * skewed.
+ * The simulated `Date`, `process.hrtime` and `performance` of the node whose code is running. Except for `hrtime`, the
+ * clocks do not advance while code runs. Only the wall clock can be skewed.
  */
 import { refusal, refused } from "./errors.js";
 import { parseDate } from "./locale.js";
@@ -27,6 +27,7 @@ export function readTime(): number {
   const ms = running().world.nowMs();
   last.count = ms === last.ms ? last.count + 1 : 1;
   last.ms = ms;
+  // Only every READINGS_MAX-th reading throws, so the code that handles the error can still read the clock.
   if (last.count % READINGS_MAX !== 0) return ms;
   throw refusal("polling the clock", "no time passes while a node computes, so wait with a timer");
 }
@@ -45,11 +46,13 @@ const hrtimeReadings = perNode(() => ({ count: 0 }));
 
 /**
  * The monotonic clock for `hrtime`. Each reading permanently advances it by a nanosecond, so that readings are unique
- * and a timer never appears to fire early. Readings made while the host only inspects the node do not advance it.
+ * and a timer never appears to fire early.
  */
 function uptimeNs(): number {
   const readings = hrtimeReadings();
-  const extraNs = running().isObserved ? readings.count : readings.count++;
+  const extraNs = readings.count;
+  // A node is "observed" while the simulator reads its state, which must not affect the trial.
+  if (!running().isObserved) readings.count++;
   return Math.round(uptimeMs() * NS_PER_MS) + extraNs;
 }
 
@@ -63,7 +66,7 @@ export const hrtime = Object.assign(
 );
 
 /** Reduces the arguments of `new Date` to one value that does not depend on the machine's time zone. */
-function timeOf(values: unknown[]): unknown {
+function dateArgumentOf(values: unknown[]): unknown {
   if (values.length === 0) return wallMs();
   if (values.length > 1) return Date.UTC(...(values as [number]));
   return typeof values[0] === "string" ? parseDate(values[0]) : values[0];
@@ -71,9 +74,12 @@ function timeOf(values: unknown[]): unknown {
 
 /** A `Date` on the simulated clock. It is a proxy, so `instanceof` also works for dates from Node's own modules. */
 export const SimulatedDate: DateConstructor = new Proxy(Date, {
-  apply: (real) => String(new real(wallMs())),
-  construct: (real, values, target) =>
-    Reflect.construct(real, [timeOf(values)], target === SimulatedDate ? real : target) as object,
+  // Without `new`, `Date()` returns the current time as a string.
+  apply: (RealDate) => String(new RealDate(wallMs())),
+  construct: (RealDate, values, newTarget) => {
+    const dateOrSubclass = newTarget === SimulatedDate ? RealDate : newTarget;
+    return Reflect.construct(RealDate, [dateArgumentOf(values)], dateOrSubclass) as object;
+  },
 });
 
 /** An entry of the performance timeline. */
@@ -86,6 +92,7 @@ interface Entry {
 }
 /** A time, or the name of a mark. */
 type Moment = number | string | undefined;
+/** The options of `performance.measure`. */
 interface Span {
   readonly start?: Moment;
   readonly end?: Moment;
@@ -102,7 +109,7 @@ function record(entry: Entry): Entry {
 const matching = (name?: string, type?: string) => (entry: Entry) =>
   (name ?? entry.name) === entry.name && (type ?? entry.entryType) === entry.entryType;
 /** The matching entries, in chronological order. */
-const entries = (name?: string, type?: string): Entry[] =>
+const findEntries = (name?: string, type?: string): Entry[] =>
   timeline()
     .entries.filter(matching(name, type))
     .sort((a, b) => a.startTime - b.startTime);
@@ -111,22 +118,24 @@ const clearFunction = (type: string) => (name?: string) => {
   timeline().entries = timeline().entries.filter((entry) => !matching(name, type)(entry));
 };
 
-function timeAt(moment: Moment): number | undefined {
+function timeOfMoment(moment: Moment): number | undefined {
   if (typeof moment !== "string") return moment;
   const mark = timeline().entries.findLast(matching(moment, "mark"));
   if (mark !== undefined) return mark.startTime;
   throw new DOMException(`The "${moment}" performance mark has not been set`, "SyntaxError");
 }
 
-/** Replaces `performance.measure`. A missing start or end follows from the duration, or else is 0 or now. */
+/** Replaces `performance.measure`. */
 function measure(name: string, startOrSpan?: string | Span, endMark?: string): Entry {
   const span: Span = typeof startOrSpan === "string" ? { start: startOrSpan } : (startOrSpan ?? {});
-  const start = timeAt(span.start);
+  let start = timeOfMoment(span.start);
   const { duration, detail = null } = span;
-  const hasStartAndDuration = start !== undefined && duration !== undefined;
-  const end = timeAt(endMark ?? span.end) ?? (hasStartAndDuration ? start + duration : uptimeMs());
-  const startTime = start ?? (duration === undefined ? 0 : end - duration);
-  return record({ name, entryType: "measure", startTime, duration: end - startTime, detail });
+  let end = timeOfMoment(endMark ?? span.end);
+  // A missing end or start follows from the duration if possible. Otherwise the end is now and the start is 0.
+  if (start !== undefined && duration !== undefined) end ??= start + duration;
+  end ??= uptimeMs();
+  start ??= duration === undefined ? 0 : end - duration;
+  return record({ name, entryType: "measure", startTime: start, duration: end - start, detail });
 }
 
 export const performance = {
@@ -139,9 +148,9 @@ export const performance = {
   measure,
   clearMarks: clearFunction("mark"),
   clearMeasures: clearFunction("measure"),
-  getEntries: () => entries(),
-  getEntriesByName: entries,
-  getEntriesByType: (type: string) => entries(undefined, type),
+  getEntries: () => findEntries(),
+  getEntriesByName: findEntries,
+  getEntriesByType: (type: string) => findEntries(undefined, type),
   /** A stub for undici (Node's `fetch`), which calls it for every request. */
   markResourceTiming: () => undefined,
   timerify: refused("performance.timerify", "use performance.now()"),

@@ -1,7 +1,7 @@
 /**
- * Adapts the deep comparisons of `node:assert` and `node:util` for use in properties. Each node loads its own copy of
- * every class, so equal instances from two nodes would differ by prototype. These versions treat the copies as one
- * class.
+ * Adapts the deep comparisons of `node:assert` and `node:util` for use in properties, the checks that a user writes
+ * about the state of all nodes. Each node loads the code anew and so defines its own classes. Equal instances from two
+ * nodes would therefore differ by prototype. The adapted comparisons treat classes with the same source text as one.
  */
 import assert from "node:assert";
 import { isDeepStrictEqual } from "node:util";
@@ -14,13 +14,14 @@ const STRICT_COMPARISONS = new Set<unknown>([
   isDeepStrictEqual,
 ]);
 
-/** The `require` function for the copy of the bundle that evaluates properties, which are also called conditions. */
+/** The `require` for the code that evaluates properties. It is a node's `require`, with the adapted comparisons. */
 export function requireInConditions(name: string): unknown {
   const module = requireModule(name);
   return /^(node:)?(assert|assert\/strict|util)$/.test(name)
     ? acrossNodes(module as object)
     : module;
 }
+// Bundled code expects these two members on its `require`.
 requireInConditions.noteRefusal = requireModule.noteRefusal;
 requireInConditions.resolve = requireModule.resolve;
 
@@ -42,27 +43,29 @@ function acrossNodes(module: object): object {
   });
 }
 
-/** Copies of the values, in which classes with the same source text have one prototype. */
+/** Deep copies of the values, in which classes with the same source text have one prototype. */
 function withSameClasses(values: readonly unknown[]): unknown[] {
-  const prototypes = new Map<string, object>();
-  const copies = new Map<object, object>();
+  const prototypeByClass = new Map<string, object>();
+  const copyByOriginal = new Map<object, object>();
   const sharedPrototypeOf = (value: object): object | null => {
     const prototype = Object.getPrototypeOf(value) as object | null;
     if (prototype === null || !Object.hasOwn(prototype, "constructor")) return prototype;
     // The first prototype seen with this name and source text stands for all later ones.
     const classKey = `${prototype.constructor.name} ${String(prototype.constructor)}`;
-    if (!prototypes.has(classKey)) prototypes.set(classKey, prototype);
-    return prototypes.get(classKey)!;
+    if (!prototypeByClass.has(classKey)) prototypeByClass.set(classKey, prototype);
+    return prototypeByClass.get(classKey)!;
   };
   const copyOf = (value: unknown): unknown => {
     if (typeof value !== "object" || value === null) return value;
-    if (copies.has(value)) return copies.get(value);
+    // Each object is copied once, which preserves cycles and shared references.
+    if (copyByOriginal.has(value)) return copyByOriginal.get(value);
     const copy = emptyLike(value);
     if (copy === undefined) return value;
-    copies.set(value, copy);
+    copyByOriginal.set(value, copy);
     if (copy instanceof Map)
       for (const [key, each] of value as typeof copy) copy.set(copyOf(key), copyOf(each));
     if (copy instanceof Set) for (const each of value as typeof copy) copy.add(copyOf(each));
+    // The spread selects the own enumerable members, including those with symbol keys.
     const members: Record<PropertyKey, unknown> = { ...value };
     for (const key of Reflect.ownKeys(members))
       Object.defineProperty(copy, key, { value: copyOf(members[key]), enumerable: true });

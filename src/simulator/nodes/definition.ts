@@ -22,13 +22,14 @@ interface NodeReports {
 
 /** What a node knows when it starts. */
 export interface NodeContext {
-  /** The number of this node, from 0 to `nodes - 1`. */
+  /** The id of this node, from 0 to `nodes - 1`. */
   readonly id: number;
+  /** The number of nodes in the cluster. */
   readonly nodes: number;
   /** The IPv4 address of this node. */
   readonly address: string;
   readonly addressOf: (id: number) => string;
-  /** The number of the node with this address. */
+  /** The id of the node with this address. */
   readonly nodeOf: (address: string) => number;
   readonly disk: NodeDisk;
   /** Feeds the node's `process.stdin`. */
@@ -51,7 +52,10 @@ export interface NodeContext {
 // oxlint-disable-next-line typescript/no-explicit-any -- The fields depend on the workload.
 type NodeHandlers = Readonly<Record<string, (request: any) => unknown>>;
 
-/** Properties by name. Each receives the views and ids of the running nodes, and returns a boolean or uses assertions. */
+/**
+ * Properties by name. A property is a check on the whole cluster, which returns a boolean or uses assertions. It
+ * receives the views and ids of the running nodes. A view is the state that a node exposes for these checks.
+ */
 type NodeProperties<View> = Readonly<
   Record<string, (views: View[], ids: number[]) => boolean | void>
 >;
@@ -64,7 +68,7 @@ type Started<View> = (() => View) | void;
 
 /** The default export of NAME.node.ts. */
 export interface NodeDefinition<View = unknown> {
-  /** Starts or restarts a node. May return a function that returns its view: the state that properties can inspect. */
+  /** Starts or restarts a node. May return a function that returns the node's current view. */
   start(context: NodeContext): Started<View> | Promise<Started<View>>;
   /** The arguments in `process.argv`, after the program. They are set just before `start`. */
   readonly argv?: ForEachNode<readonly (string | number)[]>;

@@ -1,4 +1,7 @@
-/** The sockets of node:dgram. udp.ts routes their datagrams. */
+/**
+ * The sockets of node:dgram. udp.ts routes their datagrams. A "group" is a multicast or broadcast address. `running()`
+ * returns the event loop of the node whose code is executing.
+ */
 import { EventEmitter } from "node:events";
 import type { BlockList } from "node:net";
 import process from "node:process";
@@ -38,7 +41,7 @@ import { DATAGRAM_FLAG, PACKET, type Packet } from "./world.js";
 
 /** The maximum UDP payload over IPv4. */
 const BYTES_MAX = 65_507;
-/** Linux's default, net.core.rmem_default. Buffers never fill here. */
+/** The reported size of a socket's buffers: Linux's default, net.core.rmem_default. Simulated buffers never fill. */
 const BUFFER_BYTES = 212_992;
 const MULTICAST_DEFAULTS = { ttl: 1, loopsBack: true, interfaceAddress: ANY };
 
@@ -76,11 +79,14 @@ function partOf(whole: Buffer, offset: number, length: number): Buffer {
   throw coded("ERR_BUFFER_OUT_OF_BOUNDS", `"${name}" is outside of buffer bounds`, RangeError);
 }
 
+/** Replaces `dgram.Socket`. `inheritable` lets old packages extend it with `util.inherits`. */
 class Socket extends inheritable(EventEmitter) {
   readonly type: "udp4" | "udp6";
   readonly #options: Options;
   #state: "unbound" | "binding" | "bound" | "closed" = "unbound";
+  /** The socket's entry in the node's table of ports, once it is bound. */
   #local: Binding | undefined;
+  /** The destination, while the socket is connected. */
   #remote: Endpoint | undefined;
   #isConnecting = false;
   #mayBroadcast = false;
@@ -105,9 +111,10 @@ class Socket extends inheritable(EventEmitter) {
     else signal?.addEventListener("abort", closeIfOpen, { once: true });
   }
 
-  /** Rejects udp6 here and not in the constructor, because packages may create an IPv6 socket and never use it. */
+  /** Takes ([port], [address], [callback]) or ({ port, address }, [callback]). */
   bind(...values: unknown[]): this {
     this.#checkOpen();
+    // The constructor accepts udp6, because packages may create an IPv6 socket and never use it.
     if (this.type === "udp6") throw refusal("a socket of type udp6", "use udp4");
     if (this.#state !== "unbound")
       throw coded("ERR_SOCKET_ALREADY_BOUND", "Socket is already bound");
@@ -138,30 +145,33 @@ class Socket extends inheritable(EventEmitter) {
     const address = resolveHost(host);
     if (address === undefined) return notFound(host);
     const port = requestedPort || freePort(bindings());
-    if (nodeOf(address) !== running().id && !isGroup(address))
+    const isOwnAddress = nodeOf(address) === running().id;
+    if (!isOwnAddress && !isGroup(address))
       return systemError("bind", "EADDRNOTAVAIL", { address, port: requestedPort });
     const { reuseAddr = false, reusePort } = this.#options;
     // Two sockets can share a port only if both set `reuseAddr`.
     const conflicting = bindings()
       .get(requestedPort)
       ?.find((other) => !(reuseAddr && other.reuseAddr));
-    // Linux would also allow these two kinds of sharing, but they are not simulated.
+    // Linux also allows sharing with `reusePort`, or between addresses that do not overlap. Neither is simulated.
     if (conflicting !== undefined && (reusePort || areApart(address, conflicting.address)))
       return sharedPort(requestedPort);
     if (port === undefined || conflicting !== undefined)
       return systemError("bind", "EADDRINUSE", { address, port: requestedPort });
+    // udp.ts calls `hear` for each datagram. `inContext` preserves the current AsyncLocalStorage context.
     const hear = inContext((packet: Packet) => this.#receive(packet));
     this.#local = { address, port, reuseAddr, memberships: this.#memberships, hear };
     addBinding(this.#local);
     return undefined;
   }
 
-  #receive({ peer, fromPort: port, body, end }: Packet): void {
+  /** Emits a datagram from node `peer`. A datagram has a flag in the field `end`, which TCP uses for an endpoint. */
+  #receive({ peer, fromPort: port, body, end: flag }: Packet): void {
     const remote = this.#remote;
     if (this.#state === "closed") return;
+    // A connected socket receives only from the endpoint that it is connected to.
     if (remote !== undefined && (remote.port !== port || nodeOf(remote.address) !== peer)) return;
-    // In a datagram, the `end` field holds a flag instead of a connection endpoint.
-    const address = end === DATAGRAM_FLAG.loopback ? LOOPBACK : addressOf(peer);
+    const address = flag === DATAGRAM_FLAG.loopback ? LOOPBACK : addressOf(peer);
     if (this.#options.receiveBlockList?.check(address) === true) return;
     this.emit("message", body, { address, family: "IPv4", port, size: body.length });
   }
@@ -177,13 +187,14 @@ class Socket extends inheritable(EventEmitter) {
     const done = takeCallback(values);
     const hasOffsetAndLength =
       values.length > 2 || (this.#remote !== undefined && typeof values[1] === "number");
-    const whole = Array.isArray(data) ? Buffer.concat(data.map(bufferOf)) : bufferOf(data);
-    // Remove any offset and length from `values`, which leaves (port, host).
-    const body = hasOffsetAndLength
-      ? partOf(whole, Number(values.shift()), Number(values.shift()))
-      : whole;
-    if (this.#remote !== undefined && hasOffsetAndLength && values.length > 0)
-      throw alreadyConnected();
+    let body = Array.isArray(data) ? Buffer.concat(data.map(bufferOf)) : bufferOf(data);
+    if (hasOffsetAndLength) {
+      const offset = Number(values.shift());
+      const length = Number(values.shift());
+      body = partOf(body, offset, length);
+      if (this.#remote !== undefined && values.length > 0) throw alreadyConnected();
+    }
+    // Only the port and the host are left in `values`.
     const port = this.#remote?.port ?? checkPort(values[0], 1);
     const host = this.#remote?.address ?? ((values[1] as string | undefined) || LOOPBACK);
     if (typeof host !== "string")
@@ -196,23 +207,29 @@ class Socket extends inheritable(EventEmitter) {
     const address = resolveHost(host);
     const peer = address === undefined ? undefined : nodeOf(address);
     if (address !== undefined && peer === undefined && !isGroup(address)) noteUnreachable(address);
-    // As in Node, the buffer is not read until after the address lookup, which takes a tick. A connected socket needs
-    // no lookup, so it sends at once.
-    const transmit = (): void => {
+    const sendAndReport = (): void => {
       if (this.#state !== "bound") return;
-      const error = address === undefined ? notFound(host) : this.#post(body, peer, address, port);
+      const error =
+        address === undefined ? notFound(host) : this.#sendDatagram(body, peer, address, port);
       if (done !== undefined)
         process.nextTick(done, error ?? null, error ? undefined : body.length);
       else if (address === undefined) this.emit("error", error);
     };
-    this.#whenBound(this.#remote ? transmit : () => process.nextTick(transmit));
+    // As in Node, the buffer is not read until after the address lookup, which takes a tick. A connected socket needs
+    // no lookup, so it sends at once.
+    this.#whenBound(this.#remote ? sendAndReport : () => process.nextTick(sendAndReport));
   }
 
   /**
    * Sends one datagram, or returns the error. A datagram to an address that is neither a node nor a group is dropped.
    * @param peer the node that has `address`, if any
    */
-  #post(body: Buffer, peer: number | undefined, address: string, port: number): Error | undefined {
+  #sendDatagram(
+    body: Buffer,
+    peer: number | undefined,
+    address: string,
+    port: number,
+  ): Error | undefined {
     if (this.#options.sendBlockList?.check(address) === true) return blockedError(address);
     if (body.length > BYTES_MAX) return systemError("send", "EMSGSIZE", { address, port });
     const loop = running();
@@ -221,7 +238,7 @@ class Socket extends inheritable(EventEmitter) {
       peer: peer ?? loop.id,
       fromPort: this.#local!.port,
       toPort: port,
-      // For datagrams, `end` holds flags, and `number` holds the address of a broadcast or multicast group.
+      // A datagram has its flag in `end` and its group address in `number`. In both fields, 0 means none.
       end: 0,
       number: 0,
       body,
@@ -229,18 +246,20 @@ class Socket extends inheritable(EventEmitter) {
     const isToOtherNode = peer !== undefined && peer !== loop.id;
     if (isToOtherNode) loop.send(packet);
     else if (isGroup(address))
-      return this.#postToGroup({ ...packet, number: addressWord(address) }, address);
+      return this.#sendToGroup({ ...packet, number: addressWord(address) }, address);
     else if (peer !== undefined) sendToSelf(packet, isLocal(address));
     return undefined;
   }
 
   /** Sends a broadcast or multicast datagram, or returns the error. */
-  #postToGroup(packet: Packet, address: string): Error | undefined {
+  #sendToGroup(packet: Packet, address: string): Error | undefined {
     if (isBroadcast(address) && !this.#mayBroadcast)
       return systemError("send", "EACCES", { address, port: packet.toPort });
+    // The socket's multicast options do not apply to a broadcast.
     const { ttl, loopsBack, interfaceAddress } = isMulticast(address)
       ? this.#multicast
       : MULTICAST_DEFAULTS;
+    // A datagram stays within the node if its destination, interface or source is a loopback address.
     const overLoopback = [address, interfaceAddress, this.#local!.address].some(isLoopback);
     if (loopsBack || overLoopback) sendToSelf(packet, overLoopback);
     if (ttl > 0 && !overLoopback) sendToOthers(packet);
@@ -297,7 +316,7 @@ class Socket extends inheritable(EventEmitter) {
   }
 
   connect(port: unknown, ...values: unknown[]): void {
-    const checked = checkPort(port, 1);
+    const remotePort = checkPort(port, 1);
     const listener = takeCallback(values);
     const host = (values[0] as string | undefined) || LOOPBACK;
     if (this.#remote !== undefined || this.#isConnecting) throw alreadyConnected();
@@ -311,7 +330,7 @@ class Socket extends inheritable(EventEmitter) {
         else listener(notFound(host));
         return;
       }
-      this.#remote = { address, port: checked };
+      this.#remote = { address, port: remotePort };
       if (listener !== undefined) this.once("connect", listener);
       process.nextTick(() => this.emit("connect"));
     };
@@ -364,30 +383,31 @@ const alreadyConnected = (): Error => coded("ERR_SOCKET_DGRAM_IS_CONNECTED", "Al
 function returnThis(this: Socket): Socket {
   return this;
 }
-/**
- * Builds the setter of a socket option that has no effect here. As in Node, it fails until the socket is bound.
- * @param name "TTL", whose range is checked, or "RecvBufferSize" or "SendBufferSize", which have their own error code
- */
-const ignoredOption = (name: string) =>
-  function (this: Socket, value: unknown): void {
-    try {
-      // Throws if the socket is closed or not bound.
-      this.address();
-    } catch (error) {
-      const isBufferSize = name.endsWith("Size");
-      if (!isBufferSize) throw error;
-      throw coded("ERR_SOCKET_BUFFER_SIZE", `Could not get or set buffer size: ${String(error)}`);
-    }
-    if (name.endsWith("TTL") && !(Number(value) >= 0 && Number(value) < 256))
-      throw systemError(`set${name}`, "EINVAL");
-  };
+
+/** The TTL has no effect in the simulation, so this only validates the call. */
+function setTTL(this: Socket, ttl: unknown): void {
+  // Throws if the socket is closed or not bound.
+  this.address();
+  if (!(Number(ttl) >= 0 && Number(ttl) < 256)) throw systemError("setTTL", "EINVAL");
+}
+
+/** Buffer sizes have no effect either. As in Node, setting one fails unless the socket is bound. */
+function setBufferSize(this: Socket, _bytes: unknown): void {
+  try {
+    this.address();
+  } catch (error) {
+    throw coded("ERR_SOCKET_BUFFER_SIZE", `Could not get or set buffer size: ${String(error)}`);
+  }
+}
+
 const sourceSpecific = refused("source-specific multicast", "use addMembership");
+// The remaining methods of Node's socket are stubs.
 Object.assign(Socket.prototype, {
   ref: returnThis,
   unref: returnThis,
-  setTTL: ignoredOption("TTL"),
-  setRecvBufferSize: ignoredOption("RecvBufferSize"),
-  setSendBufferSize: ignoredOption("SendBufferSize"),
+  setTTL,
+  setRecvBufferSize: setBufferSize,
+  setSendBufferSize: setBufferSize,
   getRecvBufferSize: () => BUFFER_BYTES,
   getSendBufferSize: () => BUFFER_BYTES,
   getSendQueueSize: () => 0,

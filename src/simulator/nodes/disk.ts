@@ -8,24 +8,29 @@ import type { NodeBundle } from "../../protocols/program.js";
 import type { NodeDisk } from "./definition.js";
 import { withCaller } from "./stack.js";
 
-/** The part of `Volume` (files/volume.ts) that the simulator uses. */
+/** What the simulator needs of a node's in-memory file system, the `Volume` of files/volume.ts. */
 export interface Files {
   readonly filesWritten: number;
+  /** Makes the next `restart` undo the changes that were not durable at this time. */
   losePower(atMs: number): void;
+  /** Closes all open files, and applies any loss of power. */
   restart(): void;
 }
 
 export class Disk implements NodeDisk {
-  /** undefined until the node calls a function of node:fs. */
+  /** The node's file system. It is undefined until the node calls a function of node:fs. */
   volume: Files | undefined;
-  /** The paths that the node tried to read but did not find, each with the stack of the first attempt. */
+  /**
+   * The paths that the node tried to read but did not find. Each has the stack of the first attempt, and the node's
+   * bundled code, to which that stack refers.
+   */
   readonly missing = new Map<string, { readonly bundle: NodeBundle; readonly stack: string }>();
   /** The files and folders that the node created. */
   readonly created = new Set<string>();
   /** The number of `set` and `delete` calls. */
   writes = 0;
   /** The `filesWritten` of earlier volumes, which `clear` has discarded. */
-  #wipedFiles = 0;
+  #filesWrittenBeforeClear = 0;
   readonly #stored = new Map<string, Buffer>();
   readonly #beforeWrite: (() => void) | undefined;
 
@@ -67,7 +72,7 @@ export class Disk implements NodeDisk {
 
   /** The number of files that the node has modified, across all restarts. */
   get filesWritten(): number {
-    return this.#wipedFiles + (this.volume?.filesWritten ?? 0);
+    return this.#filesWrittenBeforeClear + (this.volume?.filesWritten ?? 0);
   }
 
   get isEmpty(): boolean {
@@ -76,7 +81,7 @@ export class Disk implements NodeDisk {
 
   clear(): void {
     this.#stored.clear();
-    this.#wipedFiles = this.filesWritten;
+    this.#filesWrittenBeforeClear = this.filesWritten;
     this.volume = undefined;
   }
 }
@@ -98,21 +103,16 @@ export function diskUse(disks: Disks): { filesWritten?: number; diskWrites?: num
 }
 
 /**
- * Returns a note about data files that are missing from the bundle. A path is ignored if some node creates it or a
- * parent folder, because a node's own state is always missing at its first start.
+ * Warns about files that nodes tried to read, but that the user may have forgotten to give them.
+ * @returns an empty list, or one message that names the first such file and the code that tried to read it
  */
 export function missingFiles(disks: Disks): string[] {
   const existingDisks = disks.flatMap((disk) => disk ?? []);
   const created = new Set(existingDisks.flatMap((disk) => [...disk.created]));
-  const isExpectedToBeMissing = (path: string): boolean =>
-    path !== "/" &&
-    (SYSTEM_FOLDERS.includes(path) ||
-      ADD_ON_FOLDER.test(path) ||
-      created.has(path) ||
-      isExpectedToBeMissing(posix.dirname(path)));
+
   const missing = new Map(
     existingDisks.flatMap((disk) =>
-      [...disk.missing].filter(([path]) => !isExpectedToBeMissing(path)),
+      [...disk.missing].filter(([path]) => !isExpectedToBeMissing(path, created)),
     ),
   );
   const [firstMissing] = missing;
@@ -120,4 +120,14 @@ export function missingFiles(disks: Disks): string[] {
   const [path, { bundle, stack }] = firstMissing;
   const others = missing.size > 1 ? ` and ${missing.size - 1} more` : "";
   return [withCaller(`reading ${path}${others}, which no node has; ${ADVICE}`, bundle, stack)];
+}
+
+/**
+ * Whether the path, or a folder above it, is one that packages probe or that some node created. A node's own state
+ * files are always missing at its first start.
+ */
+function isExpectedToBeMissing(path: string, created: ReadonlySet<string>): boolean {
+  if (path === "/") return false;
+  if (SYSTEM_FOLDERS.includes(path) || ADD_ON_FOLDER.test(path) || created.has(path)) return true;
+  return isExpectedToBeMissing(posix.dirname(path), created);
 }
