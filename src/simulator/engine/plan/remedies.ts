@@ -11,7 +11,7 @@ import type { TrialSettings } from "../../scenario/scenario.js";
 import { has } from "../environment/effects.js";
 
 /** The maximum number of remedies to list, besides reducing the node count. */
-const NAMED_MAX = 3;
+const OTHER_REMEDIES_MAX = 3;
 /** A value is halved or doubled at most this many times. */
 const STEPS_MAX = 32;
 
@@ -38,9 +38,9 @@ export function findRemedies(
   };
   const nodes = nodesThatFit(settings, fits);
   const others: string[] = [];
-  for (const name of otherRemedies(settings, fits)) {
-    others.push(name);
-    if (others.length === NAMED_MAX) break;
+  for (const remedy of otherRemedies(settings, fits)) {
+    others.push(remedy);
+    if (others.length === OTHER_REMEDIES_MAX) break;
   }
   return [...(nodes === undefined ? [] : [`--nodes ${formatNodes(nodes)}`]), ...others];
 }
@@ -61,11 +61,13 @@ function withOneDelay(network: Network): { network: Network; tableBytes: number 
   };
 }
 
-/** The largest round node count (such as 6e6) that fits. Memory is not linear in nodes, so each candidate is planned. */
+/** The largest round node count (such as 6e6) that fits. Memory is not linear in nodes, so each count is planned. */
 function nodesThatFit(settings: TrialSettings, fits: Fits): number | undefined {
   const { nodes, network, protocol } = settings;
-  // Models without a bit path are traced by default in small runs.
-  const observe = settings.observe || protocol.bitRounds === undefined;
+  // A small run is traced (`observe`) by default, which can take more memory. So the candidates allow for tracing,
+  // except for rumors that have the one-bit-per-node fast path.
+  const hasBitPath = protocol.bitRounds !== undefined;
+  const observe = settings.observe || !hasBitPath;
   for (let power = 10 ** Math.floor(Math.log10(nodes)); power >= 1; power /= 10) {
     for (let digit = 9; digit >= 1; digit--) {
       const fewer = digit * power;
@@ -100,7 +102,7 @@ function* otherRemedies(settings: TrialSettings, fits: Fits): Generator<string> 
     "a shorter latency": { network: { ...network, latency: withoutDelay(network.latency) } },
     ...(mayRunRounds(settings) ? { "--latency round": inRounds(settings) } : {}),
   };
-  for (const [name, changed] of Object.entries(changesByRemedy)) if (fits(changed)) yield name;
+  for (const [remedy, changed] of Object.entries(changesByRemedy)) if (fits(changed)) yield remedy;
   for (const [name, spec] of Object.entries(protocol.parameters)) {
     const value = nearestFitting(spec, parameters[name]!, (tried) => {
       const changed = { ...parameters, [name]: tried };
@@ -144,11 +146,12 @@ function nearestFitting(
   value: number,
   fits: (value: number) => boolean,
 ): number | undefined {
-  // Try the ends of the range first: most parameters do not affect memory.
+  // If neither end of the range fits, the search is skipped. That is the usual case, as few parameters affect memory.
   // A parameter that counts distinct peers is only ever lowered.
   const limits = distinctPeers === true ? [min] : [min, max];
   const fittingLimit = limits.find(fits);
   if (fittingLimit === undefined || choices !== undefined || value === 0) return undefined;
+  // Move towards the end that fits, and fall back on that end itself.
   const factor = fittingLimit < value ? 0.5 : 2;
   for (let step = 1; step <= STEPS_MAX; step++) {
     const tried = value * factor ** step;

@@ -1,7 +1,15 @@
 /**
- * Collects the cells (accumulators) in which a protocol measures its own state. Each shard fills
- * its own cells, and thread 0 combines them in shard order, so the result is bit-identical for any
- * number of workers. Even and odd steps use separate sets of per-shard cells, which `parity` selects.
+ * Collects the "cells" in which a protocol measures its own state. A cell is an f64 that accumulates a sum, a minimum
+ * or a maximum over the nodes. A sample is taken at the start of a trial and after each step:
+ *
+ *   1. Each shard fills its own row of cells.
+ *   2. Thread 0 combines the rows in shard order, so the result is bit-identical for any number of workers.
+ *   3. The protocol's `derive` turns the combined cells into named values, which are appended to the trial's series.
+ *
+ * The rows lie in two fields of the trial's memory. Even and odd steps use separate rows, which `parity` selects.
+ *
+ *   "cells":     | even: shard 0 | even: shard 1 | … | odd: shard 0 | odd: shard 1 | …
+ *   "allCells":  | combined, initial sample | combined, latest sample |
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import { HISTOGRAM_DOUBLES } from "../../../../assembly/runtime/layout/measures.js";
@@ -14,208 +22,169 @@ import { ShardedHistogram } from "./histograms.js";
 import type { Column } from "./series.js";
 import type { TrialRun } from "../trial-run.js";
 
+const DOUBLE_BYTES = 8;
+
 /** The value with which a cell begins. */
 const NEUTRAL = { sum: 0, min: Infinity, max: -Infinity } as const;
 
 /** The starting values and index lists of the cells, computed once per plan. */
 const listsOf = perPlan((_, { cells, kept = [], isUsed }: Measures, settings: MeasureSettings) => {
-  const all = Int32Array.from(cells.keys());
+  const allIndexes = Int32Array.from(cells.keys());
   return {
-    neutral: Float64Array.from(cells, ({ combine }) => NEUTRAL[combine]),
-    all,
-    used: all.filter((cell) => isUsed?.(cell, settings) ?? true),
+    neutralRow: Float64Array.from(cells, ({ combine }) => NEUTRAL[combine]),
+    allIndexes,
+    usedIndexes: allIndexes.filter((cell) => isUsed?.(cell, settings) ?? true),
     kept: kept.map((name) => ({ name, index: cells.findIndex((cell) => cell.name === name) })),
   };
 });
 
 export class Cells implements Question {
-  /** How much of the protocol's question is unanswered, such as nodes unaware of a crash; from `Measures.open`. */
+  /** How much the protocol has still to achieve, such as the nodes unaware of a crash. At 0 the run is "answered". */
   unanswered = 0;
-  /** The values most recently derived from the combined cells in `last`. */
-  values: Readonly<Record<string, number>> = {};
-  readonly #histograms: readonly ShardedHistogram[];
-  /** The number of values in all histograms at the last check. */
-  #histogramValues = 0;
   readonly endsWhenAnswered: boolean;
-  /** hasReturns: some node is stopped and later restarts. */
-  readonly #faults: { readonly hasReturns: boolean };
+  /** The latest result of `derive`. */
+  values: Readonly<Record<string, number>> = {};
+
   readonly #run: TrialRun;
   readonly #measures: Measures;
   readonly #settings: MeasureSettings;
+  /** hasReturns: some node is stopped and later restarts. */
+  readonly #faults: { readonly hasReturns: boolean };
+  /** Besides cells, a protocol can fill histograms, which `derive` reads too. */
+  readonly #histograms: readonly ShardedHistogram[];
+  /** The number of entries in all histograms at the previous sample. */
+  #histogramEntries = 0;
+
   readonly #cellCount: number;
-  readonly #neutral: Float64Array;
-  /** Indexes of all cells, and of those that steps may write. */
-  readonly #all: Int32Array;
-  readonly #used: Int32Array;
-  /** Cells that are recorded as series without change. */
-  readonly #kept: readonly { readonly index: number; readonly column: Column }[];
-  /** Where the per-shard cells start in `doubles`, and views of them by step parity and shard. */
-  readonly #shardCellsAt: number;
-  readonly #shardCells: readonly (readonly Float64Array[])[];
-  /** Where the initial combined cells start in `doubles`. The latest ones follow them. */
-  readonly #initialCellsAt: number;
-  /** The latest combined cells, in the trial's memory. */
-  readonly #lastInMemory: Float64Array;
-  /** The initial and the latest combined cells as plain arrays, for the protocol's `derive`. */
-  #initial: readonly number[] = [];
-  readonly #last: number[];
-  /** The values that were derived last: their names, and their series. */
-  readonly #names: string[] = [];
-  readonly #columns: Column[] = [];
+  readonly #neutralRow: Float64Array;
+  readonly #allIndexes: Int32Array;
+  /** The cells that the protocol may write with these settings. The others are read only in the initial sample. */
+  readonly #usedIndexes: Int32Array;
+  /** "Kept" cells bypass `derive`: each one goes straight into its own series. */
+  readonly #keptCells: readonly { readonly index: number; readonly column: Column }[];
+
+  /** Where the fields "cells" and "allCells" start in `run.doubles`, the f64 view of the trial's memory. */
+  readonly #shardRowsStart: number;
+  readonly #combinedRowsStart: number;
+  /** Views of that memory: the shards' rows as [parity][shard], and the latest combined row. */
+  readonly #shardRows: readonly (readonly Float64Array[])[];
+  readonly #latestRow: Float64Array;
+  /** Copies of the two combined rows as plain arrays, for `derive`. Kept cells are not copied. */
+  #initialCells: readonly number[] = [];
+  readonly #latestCells: number[];
+
+  /** The names in `values`, in order, and the column (a series that is being written) of each. */
+  readonly #valueNames: string[] = [];
+  readonly #valueColumns: Column[] = [];
 
   constructor(run: TrialRun, measures: Measures, settings: MeasureSettings) {
+    const { plan } = run.task;
     this.#run = run;
     this.#measures = measures;
-    const doubles = run.task.plan.shards * HISTOGRAM_DOUBLES;
-    this.#histograms = Array.from({ length: measures.histograms ?? 0 }, (_, index) => {
-      const first = run.at("histograms") / 8 + index * doubles;
-      return new ShardedHistogram(run.doubles.subarray(first, first + doubles));
-    });
+    this.#histograms = histogramsOf(run, measures.histograms ?? 0);
     this.#settings = { ...settings, histograms: this.#histograms };
     this.endsWhenAnswered = measures.endsWhenAnswered === true;
-    const { outages } = run.task.plan.environment;
+    const { outages } = plan.environment;
     this.#faults = {
       hasReturns: outages.some((outage) => has(outage, "endsProcess") && outage.until < NEVER),
     };
+
     this.#cellCount = measures.cells.length;
-    const { neutral, all, used, kept } = listsOf(run.task.plan, measures, settings);
-    this.#neutral = neutral;
-    this.#all = all;
-    this.#used = used;
-    this.#kept = kept.map(({ name, index }) => ({ index, column: run.writer.measure(name) }));
-    this.#last = measures.cells.map(() => NaN);
-    this.#shardCellsAt = run.at("cells") / 8;
-    this.#initialCellsAt = run.at("allCells") / 8;
-    const { shards } = run.task.plan;
-    const row = (first: number): Float64Array =>
-      run.doubles.subarray(first, first + this.#cellCount);
-    this.#lastInMemory = row(this.#initialCellsAt + this.#cellCount);
-    this.#shardCells = [0, 1].map((parity) =>
-      Array.from({ length: shards }, (_, shard) =>
-        row(this.#shardCellsAt + (parity * shards + shard) * this.#cellCount),
-      ),
+    const { neutralRow, allIndexes, usedIndexes, kept } = listsOf(plan, measures, settings);
+    this.#neutralRow = neutralRow;
+    this.#allIndexes = allIndexes;
+    this.#usedIndexes = usedIndexes;
+    this.#keptCells = kept.map(({ name, index }) => ({ index, column: run.writer.measure(name) }));
+    this.#latestCells = measures.cells.map(() => NaN);
+
+    this.#shardRowsStart = run.at("cells") / DOUBLE_BYTES;
+    this.#combinedRowsStart = run.at("allCells") / DOUBLE_BYTES;
+    const rowAt = (start: number): Float64Array =>
+      run.doubles.subarray(start, start + this.#cellCount);
+    this.#latestRow = rowAt(this.#combinedRowsStart + this.#cellCount);
+    this.#shardRows = [0, 1].map((parity) =>
+      Array.from({ length: plan.shards }, (_, shard) => rowAt(this.#shardRowStart(parity, shard))),
     );
   }
 
+  /** The combined cells of the latest sample. */
   get last(): readonly number[] {
-    return this.#last;
+    return this.#latestCells;
+  }
+
+  /** Sets both combined rows to NaN, so that nothing counts as known before the initial sample. */
+  clear(): void {
+    this.#run.doubles.fill(
+      NaN,
+      this.#combinedRowsStart,
+      this.#combinedRowsStart + 2 * this.#cellCount,
+    );
   }
 
   /**
-   * Points the context at the cells of a shard, and resets them to their starting values.
-   * @param parity of the step that is measured
+   * Begins a shard's part of a sample: resets the shard's row, and tells the worker to accumulate there.
+   * @param context the byte address of the worker's settings, where the protocol's code looks up its row
    */
   open(context: number, shard: number, parity: number): void {
-    const first =
-      this.#shardCellsAt + (parity * this.#run.task.plan.shards + shard) * this.#cellCount;
-    this.#run.doubles.set(this.#neutral, first);
-    this.#run.words[(context >>> 2) + CONTEXT.CELLS_AT] = 8 * first;
+    const rowStart = this.#shardRowStart(parity, shard);
+    this.#run.doubles.set(this.#neutralRow, rowStart);
+    this.#run.words[(context >>> 2) + CONTEXT.CELLS_AT] = DOUBLE_BYTES * rowStart;
+  }
+
+  #shardRowStart(parity: number, shard: number): number {
+    return this.#shardRowsStart + (parity * this.#run.task.plan.shards + shard) * this.#cellCount;
   }
 
   /**
-   * Finishes a measurement: combines the cells of all shards, adds them to the trial's digest, and
-   * appends the values that the protocol derives from them to their series.
-   * @param isStart true for the state before the first tick
-   * @returns nodes that count as covered
+   * Finishes a sample: combines the rows of all shards, adds the result to the trial's digest, and appends the derived
+   * values to their series.
+   * @param isInitial true for the sample before the first tick
+   * @returns the number of "covered" nodes: those that have what the protocol spreads
    */
-  close(parity: number, isStart: boolean): number {
+  close(parity: number, isInitial: boolean): number {
     const run = this.#run;
-    const cells = this.#last;
-    this.#gather(parity);
-    const hasChanged = this.#combine(parity, isStart ? this.#all : this.#used);
-    run.addTableToDigest(
-      this.#initialCellsAt + this.#cellCount,
-      this.#cellCount - (this.#measures.undigested ?? 0),
+    this.#computeGatheredCells(parity);
+    const rows = this.#shardRows[parity]!;
+    const combinedRow = rows.length === 1 ? rows[0]! : this.#combineShards(rows);
+    this.#recordKeptCells(combinedRow);
+    const hasChanged = this.#updateLatest(
+      combinedRow,
+      isInitial ? this.#allIndexes : this.#usedIndexes,
     );
-    if (isStart) {
-      this.#initial = [...cells];
-      run.doubles.set(cells, this.#initialCellsAt);
+    // A protocol can leave its final cells out of the digest.
+    const digestedCells = this.#cellCount - (this.#measures.undigested ?? 0);
+    run.addTableToDigest(this.#combinedRowsStart + this.#cellCount, digestedCells);
+    if (isInitial) {
+      this.#initialCells = [...this.#latestCells];
+      run.doubles.set(this.#latestCells, this.#combinedRowsStart);
     }
-    const hasNewHistogramValues = this.#digestNewHistogramValues();
-    // At the start, pass the initial array itself: some protocols recognise the first sample by `cells === first`.
-    if (isStart) this.#deriveValues(this.#initial);
-    else if (hasChanged || hasNewHistogramValues) this.#deriveValues(cells);
-    else for (const column of this.#columns) column.repeat();
-    const coveredCellIndex = this.#measures.covered ?? 0;
-    return cells[coveredCellIndex] ?? 0;
-  }
+    const hasNewHistogramEntries = this.#digestNewHistogramEntries();
 
-  /** Has the protocol derive its values from the cells, records them, and updates `unanswered`. */
-  #deriveValues(cells: readonly number[]): void {
-    const values = this.#measures.derive(cells, this.#initial, this.#settings);
-    this.#addToSeries(values);
-    this.values = values;
-    // NaN, as when no node is up, counts as answered.
-    this.unanswered = this.#measures.open?.(values, this.#faults) || 0;
+    if (isInitial) {
+      // Some protocols recognise the initial sample because `derive` gets the same array twice.
+      this.#deriveValues(this.#initialCells);
+    } else if (hasChanged || hasNewHistogramEntries) {
+      this.#deriveValues(this.#latestCells);
+    } else {
+      for (const column of this.#valueColumns) column.repeat();
+    }
+    const coveredCellIndex = this.#measures.covered ?? 0;
+    return this.#latestCells[coveredCellIndex] ?? 0;
   }
 
   /**
-   * Sets the combined cells to NaN. The true value is unknown before the first measurement, so
-   * nothing may count as exact.
+   * A "gathered" cell is not accumulated, but computed from a field that has one f64 for each node. The result goes
+   * into the row of shard 0, and is then combined like any other cell.
    */
-  clear(): void {
-    this.#run.doubles.fill(NaN, this.#initialCellsAt, this.#initialCellsAt + 2 * this.#cellCount);
-  }
-
-  /** Computes the cells that need the values of all nodes, and stores them in the first shard. */
-  #gather(parity: number): void {
+  #computeGatheredCells(parity: number): void {
     const { gathered, cells } = this.#measures;
     if (gathered === undefined) return;
-    for (const { cell, field, of } of gathered) {
-      const first = this.#run.at(field) / 8;
-      const values = this.#run.doubles.subarray(first, first + this.#settings.nodes);
-      this.#shardCells[parity]![0]![cells.findIndex(({ name }) => name === cell)] = of(values);
+    const rowOfShard0 = this.#shardRows[parity]![0]!;
+    for (const { cell, field, of: compute } of gathered) {
+      const start = this.#run.at(field) / DOUBLE_BYTES;
+      const valuePerNode = this.#run.doubles.subarray(start, start + this.#settings.nodes);
+      rowOfShard0[cells.findIndex(({ name }) => name === cell)] = compute(valuePerNode);
     }
-  }
-
-  /** Adds the histograms to the digest if they have new values, and returns whether they had. */
-  #digestNewHistogramValues(): boolean {
-    let count = 0;
-    for (const histogram of this.#histograms) count += histogram.count;
-    if (count === this.#histogramValues) return false;
-    this.#histogramValues = count;
-    this.#run.addToDigest([count, ...this.#histograms.map(({ mean }) => mean)]);
-    return true;
-  }
-
-  /** Appends each value to its series. The order of names rarely changes, so the series are cached by position. */
-  #addToSeries(values: Readonly<Record<string, number>>): void {
-    let index = 0;
-    for (const name in values) {
-      if (this.#names[index] !== name) {
-        this.#names[index] = name;
-        this.#columns[index] = this.#run.writer.measure(name);
-      }
-      this.#columns[index++]!.add(values[name]!);
-    }
-    if (index < this.#names.length) this.#names.length = this.#columns.length = index;
-  }
-
-  /**
-   * Combines the cells of all shards into #last and #lastInMemory, and appends the #kept cells to their series.
-   * @returns whether any cell in `indexes` changed, apart from the #kept ones
-   */
-  #combine(parity: number, indexes: Int32Array): boolean {
-    const rows = this.#shardCells[parity]!;
-    const cells = rows.length === 1 ? rows[0]! : this.#combineShards(rows);
-    const table = this.#lastInMemory;
-    for (const { index, column } of this.#kept) {
-      const value = cells[index]!;
-      table[index] = value;
-      column.add(value);
-    }
-    let hasChanged = false;
-    for (let position = 0; position < indexes.length; position++) {
-      const index = indexes[position]!;
-      const value = cells[index]!;
-      if (value === table[index]) continue;
-      // The table is hashed into the digest, so store the canonical NaN instead of an arbitrary bit pattern.
-      if (Number.isNaN(value)) table[index] = NaN;
-      else table[index] = value;
-      this.#last[index] = value;
-      hasChanged = true;
-    }
-    return hasChanged;
   }
 
   #combineShards([first, ...others]: readonly Float64Array[]): Float64Array {
@@ -229,4 +198,72 @@ export class Cells implements Question {
       return value;
     });
   }
+
+  /** Appends the kept cells to their series. They also go into #latestRow, so #updateLatest finds them unchanged. */
+  #recordKeptCells(combinedRow: Float64Array): void {
+    for (const { index, column } of this.#keptCells) {
+      const value = combinedRow[index]!;
+      this.#latestRow[index] = value;
+      column.add(value);
+    }
+  }
+
+  /** Copies the cells at `indexes` into #latestRow and #latestCells, and returns whether any of them changed. */
+  #updateLatest(combinedRow: Float64Array, indexes: Int32Array): boolean {
+    const latestRow = this.#latestRow;
+    let hasChanged = false;
+    for (let position = 0; position < indexes.length; position++) {
+      const index = indexes[position]!;
+      const value = combinedRow[index]!;
+      if (value === latestRow[index]) continue;
+      // The row is hashed into the digest, so store the canonical NaN instead of an arbitrary bit pattern.
+      if (Number.isNaN(value)) latestRow[index] = NaN;
+      else latestRow[index] = value;
+      this.#latestCells[index] = value;
+      hasChanged = true;
+    }
+    return hasChanged;
+  }
+
+  /** Adds the histograms to the digest if they have new entries, and returns whether they had. */
+  #digestNewHistogramEntries(): boolean {
+    let count = 0;
+    for (const histogram of this.#histograms) count += histogram.count;
+    if (count === this.#histogramEntries) return false;
+    this.#histogramEntries = count;
+    this.#run.addToDigest([count, ...this.#histograms.map(({ mean }) => mean)]);
+    return true;
+  }
+
+  /** Has the protocol derive its values from the cells, records them, and updates `unanswered`. */
+  #deriveValues(cells: readonly number[]): void {
+    const values = this.#measures.derive(cells, this.#initialCells, this.#settings);
+    this.#addToSeries(values);
+    this.values = values;
+    // The protocol's `open` says how much is unanswered. NaN, as when no node is up, counts as answered.
+    this.unanswered = this.#measures.open?.(values, this.#faults) || 0;
+  }
+
+  /** Appends each value to its series. The order of names rarely changes, so the columns are cached by position. */
+  #addToSeries(values: Readonly<Record<string, number>>): void {
+    let index = 0;
+    for (const name in values) {
+      if (this.#valueNames[index] !== name) {
+        this.#valueNames[index] = name;
+        this.#valueColumns[index] = this.#run.writer.measure(name);
+      }
+      this.#valueColumns[index++]!.add(values[name]!);
+    }
+    if (index < this.#valueNames.length)
+      this.#valueNames.length = this.#valueColumns.length = index;
+  }
+}
+
+/** Views of the protocol's histograms. They lie one after another in memory, each with one table per shard. */
+function histogramsOf(run: TrialRun, count: number): ShardedHistogram[] {
+  const doublesPerHistogram = run.task.plan.shards * HISTOGRAM_DOUBLES;
+  return Array.from({ length: count }, (_, index) => {
+    const start = run.at("histograms") / DOUBLE_BYTES + index * doublesPerHistogram;
+    return new ShardedHistogram(run.doubles.subarray(start, start + doublesPerHistogram));
+  });
 }

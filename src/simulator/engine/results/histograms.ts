@@ -1,6 +1,12 @@
 /**
  * Reads the per-shard histograms that assembly/runtime/models/histograms.ts fills, as one histogram. Each bin stores a
  * count and a sum. Bins are grouped, with a count per group, so that a quantile is found in two short scans.
+ *
+ * A shard's table has HISTOGRAM_DOUBLES numbers, at these offsets:
+ *
+ *   VALUES_COUNT, VALUES_SUM   the count and the sum of all values
+ *   GROUP_COUNTS               the count of each of the GROUPS groups
+ *   VALUE_BINS                 a (count, sum) pair for each bin, in ascending order, GROUP_BINS bins per group
  */
 import {
   GROUP_BINS,
@@ -36,18 +42,20 @@ export class ShardedHistogram implements Histogram {
     let rank = Math.min(count, Math.max(1, Math.ceil(share * count * (1 - Number.EPSILON))));
     let group = 0;
     for (; group < GROUPS - 1; group++) {
-      const values = this.#sumOverShards(GROUP_COUNTS + group);
-      if (values >= rank) break;
-      rank -= values;
+      const groupCount = this.#sumOverShards(GROUP_COUNTS + group);
+      if (groupCount >= rank) break;
+      rank -= groupCount;
     }
-    // `bin` is the index of a bin's count. Its sum is at the next index.
-    let bin = VALUE_BINS + 2 * GROUP_BINS * group;
-    for (const last = bin + 2 * (GROUP_BINS - 1); bin < last; bin += 2) {
-      rank -= this.#sumOverShards(bin);
+    // `rank` now counts from the start of that group. Find the bin that holds it.
+    let bin = GROUP_BINS * group;
+    const lastBin = bin + GROUP_BINS - 1;
+    for (; bin < lastBin; bin++) {
+      rank -= this.#sumOverShards(VALUE_BINS + 2 * bin);
       if (rank <= 0) break;
     }
     // Return the bin's mean, which is exact if all its values are equal.
-    return this.#sumOverShards(bin + 1) / this.#sumOverShards(bin);
+    const pairOffset = VALUE_BINS + 2 * bin;
+    return this.#sumOverShards(pairOffset + 1) / this.#sumOverShards(pairOffset);
   }
 
   #sumOverShards(index: number): number {

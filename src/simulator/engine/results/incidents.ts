@@ -18,39 +18,58 @@ import { sum } from "../../../shared/statistics/sum.js";
 import { contextOf } from "../memory/tick-memory.js";
 import type { Incidents, TrialRun } from "../trial-run.js";
 
-/** Combines the incidents that each worker recorded in its context. */
+/**
+ * Combines the incidents that each worker recorded in its "context", a block of memory with its settings and counters.
+ * The imported constants are indexes into a context. An incident that did not occur is left out.
+ */
 export function incidentsOf(run: TrialRun): Incidents {
-  const { workers, environment } = run.task.plan;
-  const contexts = Array.from({ length: workers }, (_, worker) => contextOf(run, worker));
-  const wordPerWorker = (word: number): number[] => contexts.map((c) => run.words[c / 4 + word]!);
-  const unionOfBits = (word: number): number =>
-    wordPerWorker(word).reduce((all, bits) => all | bits);
-  const sumOfDoubles = (double: number): number =>
-    sum(contexts, (c) => run.doubles[c / 8 + double]!);
-  const queueDrops = sum(wordPerWorker(QUEUE_DROPS));
-  const busyClosed = sum(wordPerWorker(BUSY_CLOSED));
-  const largestUnderLoss = Math.max(...wordPerWorker(LARGEST_UNDER_LOSS));
-  // Each of these masks has one bit per outage.
-  const vacant = unionOfBits(VACANT_ROLES);
-  const scarce = unionOfBits(SCARCE_ROLES);
-  const untracked = unionOfBits(UNTRACKED_ROLES);
-  const departures = {
-    datagrams: sumOfDoubles(DATAGRAMS_LEFT),
-    connected: sumOfDoubles(CONNECTED_LEFT),
-    bytes: sumOfDoubles(BYTES_LEFT),
-  };
-  const rolesOf = (bits: number): string[] =>
-    environment.outages.flatMap(({ nodes }, index) =>
-      nodes.kind === "role" && (bits & (1 << index)) !== 0 ? [nodes.role] : [],
+  const { workers } = run.task.plan;
+  const contextAddresses = Array.from({ length: workers }, (_, worker) => contextOf(run, worker));
+  const wordPerWorker = (index: number): number[] =>
+    contextAddresses.map((address) => run.words[address / Uint32Array.BYTES_PER_ELEMENT + index]!);
+  const sumOfDoubles = (index: number): number =>
+    sum(
+      contextAddresses,
+      (address) => run.doubles[address / Float64Array.BYTES_PER_ELEMENT + index]!,
     );
+  const unionOfBits = (index: number): number =>
+    wordPerWorker(index).reduce((all, bits) => all | bits);
+  const incidents: { -readonly [Name in keyof Incidents]: Incidents[Name] } = {};
+
+  // The traffic that left the senders. Only some trials count it, and all workers agree on that.
   const countsDepartures = wordPerWorker(CHECKS_DEPARTURES)[0] !== 0;
-  return {
-    ...(countsDepartures && { departures }),
-    ...(queueDrops > 0 && { queueDrops }),
-    ...(busyClosed > 0 && { busyClosed }),
-    ...(largestUnderLoss > 0 && { largestUnderLoss }),
-    ...(vacant !== 0 && { vacantRoles: rolesOf(vacant) }),
-    ...(scarce !== 0 && { scarceRoles: rolesOf(scarce) }),
-    ...(untracked !== 0 && { untrackedRoles: rolesOf(untracked) }),
-  };
+  if (countsDepartures) {
+    incidents.departures = {
+      datagrams: sumOfDoubles(DATAGRAMS_LEFT),
+      connected: sumOfDoubles(CONNECTED_LEFT),
+      bytes: sumOfDoubles(BYTES_LEFT),
+    };
+  }
+  const queueDrops = sum(wordPerWorker(QUEUE_DROPS));
+  if (queueDrops > 0) incidents.queueDrops = queueDrops;
+  // Connections that a full table closed while they still had messages in flight.
+  const busyClosed = sum(wordPerWorker(BUSY_CLOSED));
+  if (busyClosed > 0) incidents.busyClosed = busyClosed;
+  // The bytes of the largest message over a lossy connection; 0 if no message was large.
+  const largestUnderLoss = Math.max(...wordPerWorker(LARGEST_UNDER_LOSS));
+  if (largestUnderLoss > 0) incidents.largestUnderLoss = largestUnderLoss;
+
+  // An outage can target the nodes that have a role, such as the leader. These masks have one bit per outage.
+  // "Vacant": no node had the role.
+  const vacant = unionOfBits(VACANT_ROLES);
+  if (vacant !== 0) incidents.vacantRoles = targetedRoles(run, vacant);
+  // "Scarce": fewer nodes had the role than the outage asked for.
+  const scarce = unionOfBits(SCARCE_ROLES);
+  if (scarce !== 0) incidents.scarceRoles = targetedRoles(run, scarce);
+  // "Untracked": the outage hit no node in the sample that the failure detector tracks.
+  const untracked = unionOfBits(UNTRACKED_ROLES);
+  if (untracked !== 0) incidents.untrackedRoles = targetedRoles(run, untracked);
+  return incidents;
+}
+
+/** @param outageMask selects outages of the plan: bit i stands for outage i */
+function targetedRoles(run: TrialRun, outageMask: number): string[] {
+  return run.task.plan.environment.outages.flatMap(({ nodes }, index) =>
+    nodes.kind === "role" && (outageMask & (1 << index)) !== 0 ? [nodes.role] : [],
+  );
 }

@@ -14,7 +14,10 @@ interface NodeCounts {
   readonly live: number;
 }
 
-/** The ticks at which outages take nodes down or bring them back. */
+/** Stands for a tick that does not exist. It is less than every real tick. */
+const NO_TICK = -1;
+
+/** Finds the "outage changes" of each step: the ticks at which outages take nodes down or bring them back. */
 export class OutageTicks {
   /** The first and the last such tick of the current step; undefined when it has none. */
   first: number | undefined;
@@ -23,12 +26,12 @@ export class OutageTicks {
   #next: number;
 
   constructor(environment: EnvironmentPlan) {
-    // nextChange must find only the ticks at which processes stop or restart, so drop all other kinds of change.
+    // nextChange also finds partitions, outages that stop no process, and the advance notice of an outage. Drop those.
     const outages = environment.outages
       .filter((outage) => has(outage, "endsProcess") && outage.from < NEVER)
       .map((outage) => ({ ...outage, notice: 0 }));
     this.#environment = { ...environment, outages, partitions: [] };
-    this.#next = nextChange(this.#environment, -1);
+    this.#next = nextChange(this.#environment, NO_TICK);
   }
 
   /** Advances to the step that ends before the tick `end`, and sets `first` and `last` for it. */
@@ -56,41 +59,48 @@ export class Spread {
   }
 
   /**
-   * Adds a step, whose counts must already be recorded in the run.
-   * @param gainedInStep nodes that the step informed
-   * @param reported for a model that does not count these nodes: the last tick at which an item arrived, or -1
+   * Adds the points of a finished step. Some models count the nodes that each tick informs, which gives a point per
+   * tick. Other models only report the last tick at which a node received something, which gives a point per step.
+   * @param before the counts at the start of the step. `run.reach` must already hold those at its end
+   * @param gainedInStep the sum of the step's counts per tick
+   * @param reportedTick the tick that the model reported in this step, or NO_TICK
    */
-  note(step: number, before: NodeCounts, gainedInStep: number, reported: number): void {
-    const { isRumor, informings } = this.#run;
+  note(step: number, before: NodeCounts, gainedInStep: number, reportedTick: number): void {
+    const { isRumor, informings: gainedInTrial } = this.#run;
     const { informed, live } = this.#run.reach;
-    this.lastInformedTick = Math.max(this.lastInformedTick, reported);
+    this.lastInformedTick = Math.max(this.lastInformedTick, reportedTick);
     const isUnchanged = gainedInStep === 0 && informed === before.informed && live === before.live;
     // The first step always gets a point.
     if (isUnchanged && step > 0) return;
-    // The counts per tick exist for a rumor, and for any model that has counted an informed node (`informings`).
-    const countsInformedPerTick = isRumor || informings > 0;
+    const countsInformedPerTick = isRumor || gainedInTrial > 0;
     const hasOutageChange = this.#outages.last !== undefined;
-    if (gainedInStep > 0 || (hasOutageChange && countsInformedPerTick))
-      return this.#noteTicks(step, before, gainedInStep);
+    if (gainedInStep > 0 || (hasOutageChange && countsInformedPerTick)) {
+      this.#addPointPerTick(step, before, gainedInStep);
+      return;
+    }
     // Otherwise the step gets a single point: at the arrival that the model reported, or else at its end.
-    const isReported = reported >= 0 && informed > before.informed;
+    const isReported = reportedTick > NO_TICK && informed > before.informed;
     const stepEndTick = (step + 1) * this.#stepTicks;
-    this.#add(isReported ? reported : stepEndTick, informed, live);
+    this.#add(isReported ? reportedTick : stepEndTick, informed, live);
   }
 
   /**
-   * Ticks before the step's first outage change are counted forwards from its start, and ticks after the last are
-   * counted backwards from its end. Ticks in between get no point, because their counts are unknown. Churn is treated
-   * as happening at the start of the step.
+   * Adds a point for each tick that informed a node, and for the step's last outage change. An outage change alters the
+   * counts by an unknown amount, so they are known only from the step's start or end up to such a change:
+   *
+   *     step start            first change          last change              step end
+   *         |-- start + gains so far --|-- no points --|-- end - gains still to come --|
+   *
+   * Without an outage change, all counts are derived from the end, so churn appears to happen at the start of the step.
    */
-  #noteTicks(step: number, before: NodeCounts, gainedInStep: number): void {
+  #addPointPerTick(step: number, before: NodeCounts, gainedInStep: number): void {
     const { doubles, task } = this.#run;
     const { informed, live } = this.#run.reach;
-    // Without an outage change, -1 makes all ticks count backwards from the end.
-    const { first = -1, last = -1 } = this.#outages;
+    const { first: firstChange = NO_TICK, last: lastChange = NO_TICK } = this.#outages;
     const ticks = this.#stepTicks;
-    // Each worker has a ring of tables, one per step, with the nodes informed in each tick. This is worker 0's table.
-    const firstTableAt = this.#run.at("gains") / 8 + (step % COUNT_RING) * ticks;
+    // The nodes informed in each tick are in the field "gains": f64[worker][step % COUNT_RING][tick within the step].
+    const firstTableAt =
+      this.#run.at("gains") / Float64Array.BYTES_PER_ELEMENT + (step % COUNT_RING) * ticks;
     let gainedSoFar = 0;
     for (let offset = 0; offset < ticks; offset++) {
       const tick = step * ticks + offset;
@@ -100,9 +110,9 @@ export class Spread {
       }
       gainedSoFar += gainedInTick;
       if (gainedInTick > 0) this.lastInformedTick = Math.max(this.lastInformedTick, tick);
-      if (gainedInTick === 0 && tick !== last) continue;
-      if (tick < first) this.#add(tick, before.informed + gainedSoFar, before.live);
-      else if (tick >= last) this.#add(tick, informed - gainedInStep + gainedSoFar, live);
+      if (gainedInTick === 0 && tick !== lastChange) continue;
+      if (tick < firstChange) this.#add(tick, before.informed + gainedSoFar, before.live);
+      else if (tick >= lastChange) this.#add(tick, informed - gainedInStep + gainedSoFar, live);
     }
   }
 

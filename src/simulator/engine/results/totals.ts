@@ -1,4 +1,7 @@
-/** Sums the counters of all workers in each step. */
+/**
+ * Sums the counters of all workers after each step: a round, or a window of ticks on the event clock. The counters are
+ * in the trial's memory as f64[worker][step % COUNT_RING][counter]. SENT, LOST and so on are indexes of counters.
+ */
 import {
   ACTIVE,
   BYTES,
@@ -41,8 +44,8 @@ export class Totals {
   readonly #stepTicks: number;
   #inFlight = 0;
   /** Copies of the rumor that were sent, and have neither arrived nor been lost. */
-  #copies = 0;
-  /** The last tick of the step at which a model reported an arrival; -1 without one. */
+  #rumorCopiesInFlight = 0;
+  /** Some models report when a node last received something. This is that tick in the current step, or -1. */
   #reportedTick = -1;
   /** The cumulative messages and bytes of each message kind, in pairs. */
   readonly #kindTotals: number[];
@@ -64,8 +67,9 @@ export class Totals {
   }
 
   /**
-   * Closes step `step`: all its messages were sent, and on a round clock received.
-   * @param covered nodes that count as covered, where the protocol measures that itself
+   * Closes a step, whose messages have all been sent, and on a round clock received. It adds the step's counts to the
+   * series and the running totals, and returns those that decide whether the trial goes on.
+   * @param covered the number of informed nodes, if the protocol measures that itself
    */
   close(step: number, covered?: number): Activity {
     const run = this.#run;
@@ -102,23 +106,24 @@ export class Totals {
     }
     this.rounds = isEventClock ? time / plan.clock.periodTicks : time;
     this.duplicates += total(DUPLICATED);
-    // On the "contacts" fast path the wheel does not count messages in flight, so they follow from sends and arrivals.
+
+    // UNDER_WAY is the change in the messages in flight. The "contacts" fast path does not count it, so there the
+    // change follows from sends and arrivals.
     const arrived = gained + redundant + total(REQUESTS_ARRIVED);
     this.#inFlight += plan.path === "contacts" ? sent + requests - arrived : total(UNDER_WAY);
-    this.#copies += sent - lost - gained - redundant;
+    this.#rumorCopiesInFlight += sent - lost - gained - redundant;
     run.writer.counts.inFlight.add(this.#inFlight);
     for (let index = 0; index < this.#kindTotals.length; index++)
       this.#kindTotals[index]! += total(FIRST_KIND_COUNTER + index);
     this.#recordKindTotals();
-    const inFlight = this.#inFlight;
-    const copies = this.#copies;
+
     return {
       sent,
       requests,
       gained,
       active: total(ACTIVE),
-      inFlight,
-      copies,
+      inFlight: this.#inFlight,
+      copies: this.#rumorCopiesInFlight,
       waiting: total(WAITING),
     };
   }
