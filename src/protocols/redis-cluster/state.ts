@@ -1,12 +1,13 @@
 /**
  * State and messages of a Redis Cluster's bus, and the sizes that follow from the settings.
- * - Each node has a table of the cluster. A *column* is its entry about one node: pong time, flags and failure reports.
- * - A full table has a column for every node. A large cluster uses a *reduced* table, which has columns only for the
- *   tracked nodes and a sample of the others (steps/table.ts).
- * - A *group* is an initial master with its replicas. A node's *seat* is `group * groupSize + position in the group`
- *   (steps/seats.ts).
+ *
+ * Each node has a table of the cluster. A "column" is its entry about one node: the last pong, the flags PFAIL
+ * (suspected) and FAIL (confirmed by a majority of masters), and the masters' reports that the node is failing.
+ *
+ * A full table has a column for every node. A large cluster uses a "reduced" table, with columns for only a sample.
+ * That sample includes the "tracked" nodes, on which failure detection is measured. `subjects` is their number.
  */
-import type { Model } from "../model.js";
+import type { Model, SizeSettings } from "../model.js";
 import { sizeOf } from "../model-layout.js";
 import type { Parameters, Protocol, ProtocolSettings } from "../protocol.js";
 import { believerField } from "../shared/detector.js";
@@ -29,10 +30,11 @@ interface Cluster {
 
 /** The 32-bit words in a cache line. Each node's row is padded to a multiple of this. */
 const LINE_WORDS = 16;
-/** The cluster-wide message budget per cron run, and the minimum budget per node. */
+/** How many messages all nodes together may send in one run of the "cron", each node's periodic task. */
 export const BURST_TOTAL = 262_144;
+/** A node's share of BURST_TOTAL is at least this. */
 const BURST_MIN = 4;
-const ENTRIES_MIN = 3;
+const GOSSIP_ENTRIES_MIN = 3;
 /** A count of reports has 16 bits. Larger clusters count in units of several reports. */
 const COUNT_MAX = 32_768;
 /**
@@ -40,60 +42,82 @@ const COUNT_MAX = 32_768;
  * of each master's report. "marks" has a bit per master for each of the last two time windows. "counts" has only the
  * number of reports in each of these windows.
  */
-const REPORT_FORMS = ["times", "marks", "counts"];
+const REPORT_FORMS = ["times", "marks", "counts"] as const;
+type ReportForm = (typeof REPORT_FORMS)[number];
+/** Running totals. An "adoption" is a node learning of a new master, and a "mention" is a received gossip entry. */
 export const TALLIES = ["falsePfails", "elections", "promotions", "adoptions", "mentions"] as const;
 
-/** The number of groups: the initial masters, each with its replicas. */
+/** The number of groups. A "group" is an initial master with its replicas. */
 export function groupsOf({ nodes, parameters }: Cluster): number {
   return Math.ceil(nodes / (1 + parameters.replicas));
 }
 
-/** Bytes of a column's failure reports, for each of REPORT_FORMS. */
-function reportBytes(cluster: Cluster): readonly [number, number, number] {
-  return [2 * groupsOf(cluster), 8 * Math.ceil(groupsOf(cluster) / 32), 4];
+/** The size of one column's failure reports in each form: that of the types Times, Marks and Counts below. */
+function reportBytesPerColumn(cluster: Cluster): Record<ReportForm, number> {
+  const masters = groupsOf(cluster);
+  const bitSetBytes = 4 * Math.ceil(masters / 32);
+  return { times: 2 * masters, marks: 2 * bitSetBytes, counts: 4 };
+}
+/** The size of all failure reports of one node. */
+function reportBytesPerNode(cluster: Cluster, form: ReportForm): number {
+  return columnsOf(cluster) * reportBytesPerColumn(cluster)[form];
 }
 /** The bytes that each node has for failure reports. */
 function reportCapacity({ nodes, parameters }: Cluster): number {
   return (parameters.reportMegabytes * 2 ** 20) / nodes;
 }
-/** The index in REPORT_FORMS of the most detailed form that fits in memory. */
-function reportForm(cluster: Cluster): 0 | 1 | 2 {
-  const [timesFit, marksFit] = reportBytes(cluster).map(
-    (bytes) => bytes * columnsOf(cluster) <= reportCapacity(cluster),
-  );
-  return timesFit ? 0 : marksFit ? 1 : 2;
+/** The most detailed form that fits in memory. */
+function reportFormOf(cluster: Cluster): ReportForm {
+  if (reportBytesPerNode(cluster, "times") <= reportCapacity(cluster)) return "times";
+  if (reportBytesPerNode(cluster, "marks") <= reportCapacity(cluster)) return "marks";
+  return "counts";
 }
 
 /**
- * The number of columns in a node's table: one per node in a small cluster. Otherwise each tracked node gets the same
- * number of columns, limited by the memory for failure reports. Fewer columns cause larger ping waves.
+ * The number of columns in a node's table: one per node, if the parameter `columns` allows that. A reduced table is
+ * also limited by the memory for reports in the "marks" form, and its size is a multiple of the tracked nodes' number.
  */
 export function columnsOf(cluster: Cluster): number {
   const { columns, subjects } = cluster.parameters;
   if (cluster.nodes <= columns) return cluster.nodes;
-  const [, marksBytes] = reportBytes(cluster);
-  const capacity = Math.floor(reportCapacity(cluster) / marksBytes);
-  return subjects * Math.max(1, Math.floor(Math.min(capacity, columns) / subjects));
+  const columnsThatFit = Math.floor(reportCapacity(cluster) / reportBytesPerColumn(cluster).marks);
+  const columnsPerTracked = Math.max(1, Math.floor(Math.min(columnsThatFit, columns) / subjects));
+  return subjects * columnsPerTracked;
 }
+const isReduced = (cluster: Cluster): boolean => columnsOf(cluster) < cluster.nodes;
 const columnWords = (cluster: Cluster): number => Math.ceil(columnsOf(cluster) / 32);
 
-/** The entries of a gossip section, besides those about PFAIL nodes. */
+/**
+ * The number of random nodes that a ping or pong gossips about, besides the PFAIL nodes. It never gossips about its
+ * sender or receiver.
+ */
 function entriesOf({ nodes, parameters }: Cluster): number {
-  const wanted = Math.max(ENTRIES_MIN, Math.floor(nodes / parameters.gossipDivisor));
+  const wanted = Math.max(GOSSIP_ENTRIES_MIN, Math.floor(nodes / parameters.gossipDivisor));
   return Math.min(wanted, Math.max(0, nodes - 2));
 }
 /** The node timeout in tenths of a second. */
 const timeoutOf = ({ parameters }: Cluster): number => Math.floor(parameters.nodeTimeout / 100);
 
-/** A node's frequently used state: its epochs, its election, its pending broadcasts, and its flags for each column. */
+/** The 32-bit words that fill up a node's row to whole cache lines. */
+function rowPadding(cluster: SizeSettings<ParameterName>): number {
+  const rowWords = sizeOf(model, "Row", cluster) / 4;
+  return (LINE_WORDS - (rowWords % LINE_WORDS)) % LINE_WORDS;
+}
+
+/**
+ * A node's frequently used state. In a type, `?` allows null, `:16` is a width in bits, and `[n]` makes a list whose
+ * length is one of the model's `sizes`.
+ */
 const row = {
+  // An epoch is Redis's logical clock. Each election starts a new one.
   currentEpoch: "u32",
   lastVoteEpoch: "u32",
   // The tick of a replica's election, the epoch that it asks votes for, and its votes.
   electionAt: "u32?",
   electionEpoch: "u32",
   votes: "u32",
-  // The broadcast that the node is sending, and its next receiver.
+  // The broadcasts in progress: that this column is FAIL, a request for votes, or a won election. They take several
+  // cron runs, and go on at `nextReceiver`.
   announcedFail: "u32?:16",
   isAsking: "bool:1",
   hasWon: "bool:1",
@@ -105,10 +129,9 @@ const row = {
   // The columns of the nodes that this node has flagged as PFAIL, and as FAIL.
   pfails: "Columns",
   fails: "Columns",
-  // Sets of columns: FAIL is still to be broadcast; a ping has no pong yet; there may be failure reports.
-  unannounced: "Columns",
-  awaited: "Columns",
-  reported: "Columns",
+  unannounced: "Columns", // FAIL is still to be broadcast.
+  awaited: "Columns", // A ping has no pong yet.
+  reported: "Columns", // There may be failure reports.
   // For each block of 32 columns, the earliest time at which a new ping can be due, in tenths of a second.
   nextWatch: "u32[columnWords]",
 };
@@ -117,15 +140,14 @@ export const model: Model<ParameterName> = {
   sizes: {
     columns: columnsOf,
     columnWords,
-    rowPadding: (cluster) =>
-      (LINE_WORDS - ((sizeOf(model, "Row", cluster) / 4) % LINE_WORDS)) % LINE_WORDS,
+    rowPadding,
     // Reduced tables only: the column count, the id distance between tracked nodes, and the columns per tracked node.
-    listedColumns: (cluster) => (columnsOf(cluster) < cluster.nodes ? columnsOf(cluster) : 0),
+    listedColumns: (cluster) => (isReduced(cluster) ? columnsOf(cluster) : 0),
     stride: ({ nodes, parameters }) => Math.floor(nodes / parameters.subjects),
     subjectColumns: (cluster) => Math.floor(columnsOf(cluster) / cluster.parameters.subjects),
     groupSize: ({ parameters }) => parameters.replicas + 1,
     groups: groupsOf,
-    seats: (cluster) => (columnsOf(cluster) < cluster.nodes ? 0 : cluster.nodes),
+    seats: (cluster) => (isReduced(cluster) ? 0 : cluster.nodes),
     quorum: (cluster) => Math.floor(groupsOf(cluster) / 2) + 1,
     // The next three are in tenths of a second.
     timeout: timeoutOf,
@@ -133,11 +155,11 @@ export const model: Model<ParameterName> = {
     validity: (cluster) => Math.floor(cluster.parameters.reportValidity * timeoutOf(cluster)),
     burst: ({ nodes }) => Math.max(BURST_MIN, Math.floor(BURST_TOTAL / nodes)),
     entries: entriesOf,
-    // Room for a gossip section. A reduced table stores only the entries that fall on its columns. One slot is spare.
+    // Room for a message's gossip entries, plus one. With a reduced table, it has only those about nodes with a column.
     entryCapacity: (cluster) =>
       Math.ceil(columnsOf(cluster) * (entriesOf(cluster) / Math.max(1, cluster.nodes - 2))) + 1,
-    reportForm,
-    reportBytes: (cluster) => columnsOf(cluster) * reportBytes(cluster)[reportForm(cluster)],
+    reportForm: (cluster) => REPORT_FORMS.indexOf(reportFormOf(cluster)),
+    reportBytes: (cluster) => reportBytesPerNode(cluster, reportFormOf(cluster)),
     countUnit: (cluster) => Math.floor(groupsOf(cluster) / COUNT_MAX) + 1,
   },
   enums: { ReportForm: REPORT_FORMS },
@@ -146,18 +168,20 @@ export const model: Model<ParameterName> = {
     Row: row,
     // A time per column, in tenths of a second.
     Stamps: "u16[columns]",
-    // Who owns a group's slots: a position in the group, and its configEpoch. Kept in the initial master's column.
+    // Who owns a group's hash slots, and so is its master: a position in the group, and the epoch in which that node
+    // won them (Redis's configEpoch). It is kept in the initial master's column.
     Owner: { member: "u32:4", epoch: "u32:12" },
+    // The failure reports of one column in each form, and then those of a whole table.
     Times: "u16[groups]",
     Marks: { recent: "bits[groups]", older: "bits[groups]" },
     Counts: { recent: "u16", older: "u16" },
     ReportTimes: "Times[columns]",
     ReportMarks: "Marks[columns]",
     ReportCounts: "Counts[columns]",
-    // A gossip entry about one node. `wellColumn` overlays `column` and `isFail`. If the node is well (not FAIL), it
-    // therefore equals `column`, and is faster to read because it needs no masking.
+    // A gossip entry about one node. `wellColumn` reads the same 16 bits as `column` and `isFail` together (`@0`).
+    // If the node is well (not FAIL), it therefore equals `column`, and is faster because it needs no masking.
     Entry: { column: "u32:15", isFail: "bool:1", pong: "u16", wellColumn: "u16 @0" },
-    // The body of a ping or pong: the sender's claim to its slots, and a gossip section.
+    // The body of a ping or pong: the sender's claim to its hash slots, its PFAIL columns, and `length` gossip entries.
     Beat: {
       isMaster: "bool:1",
       configEpoch: "u32:31",
@@ -170,45 +194,57 @@ export const model: Model<ParameterName> = {
   },
   node: {
     rows: { ...row, _padding: "u32[rowPadding]" },
+    // For each column: the last pong, the unanswered ping, the FAIL flag, and the last vote to replace that master.
     pongs: "Stamps",
     pings: "Stamps",
     failTimes: "Stamps",
     voteTimes: "Stamps",
     owners: "Owner[columns]",
+    // Raw bytes, which the steps view as ReportTimes, ReportMarks or ReportCounts.
     reports: "u8[reportBytes]",
     // When a replica lost the link to its master, in tenths of a second; 0 while it has one.
     unlinkedAt: "u32",
   },
+  // State that exists once for the whole cluster.
   world: {
     // For the "counts" form: the masters that report each column as failing, per engine shard, in the last two ticks.
     reporters: "u32[2][shards][columns] scratch",
+    // The node of each column of a reduced table.
     columnNodes: "Node[listedColumns] scratch",
-    // The seat of each node, and the node in each seat. With a reduced table both are empty, and a seat equals the id.
+    // A node's "seat" is `group * groupSize + position in the group`. These list the seat of each node, and the node
+    // in each seat. With a reduced table both are empty, and a seat equals the id.
     seats: "u32[seats] scratch",
     seated: "Node[seats] scratch",
   },
   tallies: { tallies: f64s(TALLIES) },
+  // The columns that are ruled out while a node chooses the gossip entries of one message.
   scratch: { taken: "Columns" },
   messages: {
     ping: { epoch: "u32", beat: "Beat" },
     pong: "ping",
     fail: { epoch: "u32", column: "u32" },
+    // Tells a deposed master who owns its hash slots now. `slots` is the column that holds the group's Owner.
     update: { epoch: "u32", slots: "u32", configEpoch: "u32", member: "u32" },
+    // A replica's request for a vote, and a master's vote.
     authRequest: { epoch: "u32", configEpoch: "u32" },
     authAck: { epoch: "u32" },
   },
+  // The engine counts these messages as carrying data, and the others as control messages.
   copies: ["pong", "fail", "update", "authRequest", "authAck"],
 };
 
-/** The fields of the nodes. Some of their flags depend on the settings, which a model cannot express. */
+/**
+ * Lists the arrays in memory that hold the state above, with options that `model` cannot express. `ahead` prefetches a
+ * receiver's part of an array. `digest` says whether the array enters the trial's hash.
+ */
 export function fields(settings: ProtocolSettings<ParameterName>): ReturnType<Protocol["fields"]> {
   // Prefetch only the short rows of a reduced table. A message touches little of a full table's row.
-  const ahead = columnsOf(settings) < settings.nodes;
+  const ahead = isReduced(settings);
   return [
     believerField(settings),
     ...["rows", "pongs"].map((name) => modelField(name, { ahead })),
     ...["pings", "failTimes", "voteTimes", "owners"].map((name) => modelField(name)),
-    modelField("reports", { digest: REPORT_FORMS[reportForm(settings)] === "counts" }),
+    modelField("reports", { digest: reportFormOf(settings) === "counts" }),
     modelField("unlinkedAt", { digest: false }),
   ];
 }

@@ -4,6 +4,8 @@
  * - Pings and pongs carry gossip about a tenth of all nodes (steps/bus.ts).
  * - A node that does not answer for node_timeout is PFAIL. It is FAIL when a majority of masters report PFAIL.
  * - Then a replica of the failed master asks for votes (steps/failover.ts).
+ *
+ * The engine calls the functions that this file exports, for one shard (a block of nodes) at a time.
  */
 import { NONE, nextTurn } from "../../../assembly/internal";
 import { Message, Node, Ping, ReportForm, c, deliver, nodes, now, period, seeded, shard, sizes } from "./model";
@@ -22,7 +24,10 @@ export { measure } from "./steps/measure";
 /** Random stream for the ages of the first pongs. */
 const FIRST_AGE = 0xfc000020;
 
-/** Every message is a sign of life, and begins with the sender's currentEpoch. */
+/**
+ * Receives every message, before `deliver` passes it to the handler of its kind. It is a sign of life, and carries the
+ * sender's epoch, Redis's logical clock. All kinds have `epoch` first, so any message can be read as a Ping for it.
+ */
 export function onMessage(node: Node, m: Message): void {
   hearFrom(node, m.from);
   node.currentEpoch = Math.max(node.currentEpoch, (m as Ping).epoch);
@@ -35,22 +40,31 @@ export function onMessage(node: Node, m: Message): void {
  */
 function cron(node: Node, run: u32): void {
   const time = tenths();
+  // Let old failure reports expire.
   ageReports(node, time);
+  // Send the pings that are due, and suspect the peers that do not answer.
   if (run == 0) pingOldest(node, time);
   watchPongs(node, run, time);
+  // As a replica: check the link to the master, and replace the master if it is FAIL.
   watchLink(node, time);
   failOver(node);
   broadcast(node);
 }
 
-/** The first run of a second. With random timers it is the only one. */
+/**
+ * The engine gives each node one turn per period, which serves as run 0 of its cron; `afterTurns` adds the others.
+ * If the scenario gives turns at random times instead, there are no others.
+ */
 export function onTurn(node: Node): void {
   cron(node, 0);
 }
 
 // --- The start, and the other runs of the cron
 
-/** Starts in the steady state: each last pong has a random age of up to half the timeout. */
+/**
+ * Chooses the peers in the nodes' tables ("columns"), and assigns the masters and replicas. The cluster starts in its
+ * steady state: each peer's last pong has a random age of up to half the timeout. Times are in tenths of a second.
+ */
 export function start(): void {
   listColumns();
   dealSeats();
@@ -63,31 +77,34 @@ export function start(): void {
   }
 }
 
+/** Counts the masters that report each peer as failing, and cuts the replication links of nodes that are down. */
 export function eachTick(): void {
   countReporters();
   forgetLinks();
 }
 
+/** Performs the cron runs from 1 on. `nodesAtPhase(n)` lists the nodes whose turn was exactly n ticks ago. */
 export function afterTurns(): void {
-  for (let run = 1; run < runs(); run++) for (const node of shard.nodesAtPhase(lagOf(run))) cron(node, run);
+  for (let run = 1; run < runsPerPeriod(); run++) for (const node of shard.nodesAtPhase(ticksUntilRun(run))) cron(node, run);
 }
 
 /** The next tick in which some node's cron runs. The engine skips the idle ticks before it. */
 export function nextWork(): u32 {
   // Skip nothing if failure reports are stored as counts, which need work in every tick, or if there are at least as
   // many nodes as ticks between two runs, which leaves few idle ticks.
-  if (sizes.reportForm == ReportForm.counts || nodes.length >= lagOf(1)) return now + 1;
+  if (sizes.reportForm == ReportForm.counts || nodes.length >= ticksUntilRun(1)) return now + 1;
+  // NONE is later than any tick. `nextTurn(c, n)` is the next tick that comes n ticks after some node's turn.
   let next = NONE;
-  for (let run = 0; run < runs(); run++) next = Math.min(next, nextTurn(c, lagOf(run)));
+  for (let run = 0; run < runsPerPeriod(); run++) next = Math.min(next, nextTurn(c, ticksUntilRun(run)));
   return next;
 }
 
 /** Cron runs per period: RUNS, or 1 if the period has too few ticks for that many. */
-function runs(): u32 {
+function runsPerPeriod(): u32 {
   return period < RUNS ? 1 : RUNS;
 }
 
-/** Ticks from the start of a node's period to a run of its cron. */
-function lagOf(run: u32): u32 {
-  return Math.floor(((run as f64) * period) / runs());
+/** Ticks from a node's turn to a run of its cron. `period` is in ticks. */
+function ticksUntilRun(run: u32): u32 {
+  return Math.floor(((run as f64) * period) / runsPerPeriod());
 }

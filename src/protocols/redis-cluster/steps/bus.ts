@@ -1,8 +1,15 @@
 /**
- * Pings and pongs on the cluster bus. Each carries the sender's slot claim and a gossip section, which lists random
- * nodes with their last pong time, plus all suspected (PFAIL) nodes. A master's entry about a failing node counts as a
- * failure report. This message body is called a "beat". A "column" is a node's table entry about one peer; a "reduced"
- * table has columns for only some peers (table.ts). Times are in tenths of a second, and stored as wrapping "stamps".
+ * Pings and pongs on the Redis Cluster bus. Both have the same body, a "beat":
+ * - whether the sender is a master, and the epoch in which it won its hash slots;
+ * - the peers that it suspects (PFAIL);
+ * - gossip entries about random peers: the time of the last pong, and whether the peer is confirmed as failed (FAIL).
+ * When a master says that a peer is PFAIL or FAIL, the receiver stores that as a "failure report".
+ *
+ * A node's entry about one peer is a "column" of its table. In a large cluster the table is "reduced": only a sample of
+ * the peers have a column. A node keeps these sets of columns: `pfails`, `fails`, `awaited` (a ping is unanswered), and
+ * `reported` (it may hold failure reports).
+ *
+ * Times are in tenths of a second. A "stamp" is a time cut to 16 bits, which wraps around; 0 means never.
  */
 import { firstKey, mixed, mulHigh, rejectBelow, secondKey } from "../../../../assembly/internal";
 import { Beat, Node, Ping, Pong, Update, c, count, nodes, scratch, settings, sizes } from "../model";
@@ -16,19 +23,21 @@ import {
 /** Sizes from cluster_legacy.h: one gossip entry, and the name, epoch and slots of an UPDATE. */
 const ENTRY_BYTES = 104;
 const UPDATE_BYTES = 2096;
-/** Random nodes that are tried for each entry. */
+/** A sender draws at most this many random peers per wanted gossip entry. */
 const TRIES = 3;
 /** Tenths per second. Redis gossips pong times in whole seconds, so receivers round down to a multiple of this. */
 const TENTHS_OF_SECOND = 10;
-/** Random stream that chooses the entries of a gossip section. */
+/** Random stream that chooses the gossip entries. */
 const SECTION = 0xfd000000;
 
+// --- Pings and pongs. A beat is written in place, into the message that `send` returns.
+
 export function ping(node: Node, peer: Node): void {
-  const m = node.send.ping(peer, { epoch: node.currentEpoch }, { bytes: sectionBytes(node) });
+  const m = node.send.ping(peer, { epoch: node.currentEpoch }, { bytes: gossipBytes(node) });
   if (m != null) writeBeat(m.beat, node, peer);
 }
 export function pong(node: Node, peer: Node): void {
-  const m = node.send.pong(peer, { epoch: node.currentEpoch }, { bytes: sectionBytes(node) });
+  const m = node.send.pong(peer, { epoch: node.currentEpoch }, { bytes: gossipBytes(node) });
   if (m != null) writeBeat(m.beat, node, peer);
 }
 
@@ -66,7 +75,9 @@ export function hearFrom(node: Node, peer: Node): void {
   if (silence > sizes.halfTimeout) ping(node, peer);
 }
 
-/** Handles the three parts of a ping or pong: a master's slot claim, its PFAIL reports, and the gossip entries. */
+// --- Reading a beat
+
+/** Handles the three parts of a beat. `count.mentions` measures how many peers the beats tell about. */
 function readBeat(node: Node, sender: Node, beat: Beat, time: u32): void {
   if (beat.isMaster) hearClaim(node, sender, beat.configEpoch);
   if (beat.isMaster && beat.hasPfails) {
@@ -78,12 +89,17 @@ function readBeat(node: Node, sender: Node, beat: Beat, time: u32): void {
     }
   }
   count.mentions += beat.length;
-  // The fast `takePongs` handles neither failure reports nor stamps that have wrapped.
-  if (beat.hasFails || !node.reported.isEmpty() || !areStampsOrdered(time)) readEntries(node, sender, beat, time);
-  else if (settings.trustPongs) takePongs(node, beat, time);
+  // The fast path can neither add nor withdraw failure reports, nor compare stamps once they have wrapped.
+  const needsSlowPath = beat.hasFails || !node.reported.isEmpty() || !areStampsOrdered(time);
+  if (needsSlowPath) readEntries(node, sender, beat, time);
+  else if (settings.trustPongs) adoptPongTimes(node, beat, time);
 }
 
-/** The higher epoch owns the slots. A master that claims slots which another one has won gets an UPDATE. */
+/**
+ * Handles a master's claim to the hash slots of its group, which is a master with its replicas. `owner` is the node's
+ * belief about them: which `member` (position in the group) owns them, and since which epoch. A claim with a higher
+ * epoch wins. A master whose claim is outdated gets an UPDATE message that names the real owner.
+ */
 function hearClaim(node: Node, master: Node, configEpoch: u32): void {
   const ownerColumn = slotsColumn(master);
   if (ownerColumn == null) return;
@@ -104,17 +120,20 @@ function hearReport(node: Node, column: u32, master: Node, time: u32): void {
   failIfMajority(node, column, time);
 }
 
-/** PFAIL becomes FAIL when a majority of masters reports it. Then all nodes are informed. */
+/** Turns PFAIL into FAIL if a majority of masters reports it, and queues a broadcast of that in `unannounced`. */
 export function failIfMajority(node: Node, column: u32, time: u32): void {
   if (!node.pfails.has(column)) return;
-  if (reportsOf(node, column, time) + (isMaster(node, node) ? 1 : 0) < sizes.quorum) return;
+  const othersReports = reportsOf(node, column, time);
+  // `isMaster(a, b)` says whether a believes that b is a master.
+  const ownReport = isMaster(node, node) ? 1 : 0;
+  if (othersReports + ownReport < sizes.quorum) return;
   markFail(node, column, time);
   node.unannounced.add(column);
 }
 
 /**
- * Processes a gossip section. The node adopts a newer pong time, unless it has a pending ping or a valid failure report
- * for that peer.
+ * Processes the gossip entries. A master's entry adds its failure report if it says FAIL, and otherwise withdraws it.
+ * The node adopts a newer pong time, unless it has an unanswered ping or a valid failure report for that peer.
  */
 function readEntries(node: Node, sender: Node, beat: Beat, time: u32): void {
   const stamp = stampOf(time);
@@ -134,34 +153,49 @@ function readEntries(node: Node, sender: Node, beat: Beat, time: u32): void {
     const exactAge = ageOf(stamp, entry.pong);
     const ownAge = ageOf(stamp, node.pongs[column]);
     if (exactAge >= ownAge) continue;
-    // Round the reported time down to a whole second.
-    const age = exactAge + ((time - exactAge) % TENTHS_OF_SECOND);
-    if (age < ownAge) node.pongs[column] = stampOf(time - age);
+    // Round the gossiped time down to a whole second, which makes it older.
+    const tenthsPastSecond = (time - exactAge) % TENTHS_OF_SECOND;
+    const roundedAge = exactAge + tenthsPastSecond;
+    if (roundedAge < ownAge) node.pongs[column] = stampOf(time - roundedAge);
   }
 }
 
-/** A branch-free readEntries for sections without failures, because which pong is later is unpredictable. */
-function takePongs(node: Node, beat: Beat, time: u32): void {
+/**
+ * The fast path of readEntries, when no failure is involved. For each entry it does:
+ *
+ *     if (!awaited.has(column) && gossiped > known) pongs[column] = gossiped;
+ *
+ * The CPU cannot predict that condition, so the loop uses arithmetic instead of a branch.
+ */
+function adoptPongTimes(node: Node, beat: Beat, time: u32): void {
   const entries = beat.entries;
   const length = beat.length;
   const pongs = node.pongs;
-  const awaited = node.awaited.words;
+  const awaitedWords = node.awaited.words;
+  // Adding this to a stamp gives its time.
   const stampOrigin = time - stampOf(time);
   for (let i = 0; i < length; i++) {
+    // `wellColumn` reads `column` together with the bit `isFail`. That bit is 0 here, so no masking is needed.
     const column = entries[i].wellColumn;
     const known = pongs[column];
     const stamp = entries[i].pong;
-    // Round the reported time down to a whole second.
-    const reported = stamp - ((stampOrigin + stamp) % TENTHS_OF_SECOND);
-    // Both flags are 1 or 0, and the second is the sign bit of a difference. The reported time is taken if both are 1.
-    const hasNoOpenPing = (~awaited[column >>> 5] >>> (column & 31)) & 1;
-    const isLater = (known - reported) >>> 31;
-    pongs[column] = known + (reported - known) * (isLater & hasNoOpenPing);
+    const tenthsPastSecond = (stampOrigin + stamp) % TENTHS_OF_SECOND;
+    const gossiped = stamp - tenthsPastSecond;
+    // 1 if the column's bit in the set `awaited` is clear.
+    const isNotAwaited = (~awaitedWords[column >>> 5] >>> (column & 31)) & 1;
+    // 1 if the difference is negative.
+    const isLater = (known - gossiped) >>> 31;
+    pongs[column] = known + (gossiped - known) * (isLater & isNotAwaited);
   }
 }
 
-/** In a reduced table each column that is PFAIL represents several nodes. */
-function sectionBytes(node: Node): u32 {
+// --- Writing a beat
+
+/**
+ * The size of a real message's gossip: the random entries, and one entry per PFAIL node. In a reduced table, each PFAIL
+ * column stands for nodes / columns of them.
+ */
+function gossipBytes(node: Node): u32 {
   if (node.pfails.isEmpty()) return ENTRY_BYTES * sizes.entries;
   return Math.floor(ENTRY_BYTES * (sizes.entries + node.pfails.count() * (nodes.length / sizes.columns)));
 }
@@ -170,6 +204,7 @@ function writeBeat(beat: Beat, node: Node, peer: Node): void {
   const ownerColumn = slotsColumn(node);
   const hasPfails = !node.pfails.isEmpty();
   const hasFails = !node.fails.isEmpty();
+  // If the sender's group has no column, it never fails over: its master stays member 0, with epoch 0.
   beat.isMaster = memberOf(node) == (ownerColumn == null ? 0 : node.owners[ownerColumn].member);
   beat.configEpoch = ownerColumn == null ? 0 : node.owners[ownerColumn].epoch;
   beat.hasPfails = hasPfails;
@@ -182,36 +217,39 @@ function writeBeat(beat: Beat, node: Node, peer: Node): void {
 }
 
 /**
- * Fills a gossip section with distinct random columns, excluding the sender, the receiver and PFAIL nodes. Attempts are
- * limited, as in Redis. In a reduced table the entry count is scaled by columns / nodes and rounded stochastically.
+ * Writes gossip entries about distinct random columns, other than those of the sender, the receiver and PFAIL nodes.
+ * Attempts are limited, as in Redis.
  * @returns the number of entries
  */
 function writeEntries(beat: Beat, node: Node, peer: Node): u32 {
   const columns = sizes.columns;
+  // With a reduced table, write only the share of the entries that would fall on peers with a column.
   const mean = isReduced() ? ((sizes.entries as f64) * columns) / (nodes.length - 2) : sizes.entries;
+  // All random choices below derive from this hash of the trial's seed, the tick, the sender and the receiver.
   const key = mixed(firstKey(c) ^ SECTION, secondKey(c), node, peer);
-  // A hash divided by 2^32 is a random fraction below 1, so `wanted` equals `mean` on average.
+  // Round `mean` up or down at random, by adding a hash divided by 2^32: 2.3 becomes 3 in 30 % of the messages.
   const wanted = Math.floor(mean + lowbias32(key) / 4294967296.0);
-  const taken = scratch.taken;
-  taken.copy(node.pfails);
+  const excluded = scratch.taken;
+  excluded.copy(node.pfails);
   const ownColumn = columnOf(node);
   const peerColumn = columnOf(peer);
-  if (ownColumn != null) taken.add(ownColumn);
-  if (peerColumn != null) taken.add(peerColumn);
+  if (ownColumn != null) excluded.add(ownColumn);
+  if (peerColumn != null) excluded.add(peerColumn);
   const entries = beat.entries;
   const pongs = node.pongs;
   const rejectionThreshold = rejectBelow(columns);
   let length = 0;
   for (let attempt = 1; attempt <= TRIES * wanted && length < wanted; attempt++) {
-    // Each attempt hashes another key (0x9e3779b9 is 2^32 / the golden ratio), and scales the hash to a column.
-    const word = lowbias32(key + attempt * 0x9e3779b9);
-    const column = mulHigh(word, columns);
-    // The second test is Lemire's rejection step, which keeps the choice uniform.
-    if (taken.has(column) || word * columns < rejectionThreshold) continue;
-    taken.add(column);
+    // Each attempt hashes another key (0x9e3779b9 is 2^32 / the golden ratio).
+    const hash = lowbias32(key + attempt * 0x9e3779b9);
+    // Lemire's method: the high 32 bits of hash * columns are a random column. It is exactly uniform if a draw is
+    // rejected when the low 32 bits, which are all that `*` keeps here, are below the threshold.
+    const column = mulHigh(hash, columns);
+    if (excluded.has(column) || hash * columns < rejectionThreshold) continue;
+    excluded.add(column);
     const entry = entries[length];
     entry.pong = pongs[column];
-    // `wellColumn` overlays `column` and `isFail`, so this also clears `isFail`.
+    // This sets `column` and clears `isFail` in one write.
     entry.wellColumn = column;
     length++;
   }

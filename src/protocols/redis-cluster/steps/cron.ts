@@ -1,7 +1,12 @@
 /**
- * The part of clusterCron that pings nodes and marks them as suspected (PFAIL). Each run sends at most one burst of
- * pings; the rest wait for the next run. A "column" is a node's table entry about one peer. A "reduced" table has
- * columns for only some peers, and each stands for the ids up to the next (table.ts). Times are in tenths of a second.
+ * The part of Redis's clusterCron that pings peers, and marks them as suspected (PFAIL). It runs ten times a second;
+ * `run` counts these runs from 0. A run has a budget of `sizes.burst` pings, and further pings wait for the next run.
+ *
+ * A node's entry about one peer is a "column" of its table. It has the time of the last pong in `pongs`. While a ping
+ * is unanswered, the column is in the set `awaited`, and `pings` has the time since which the peer has been silent.
+ * In a large cluster the table is "reduced": only a sample of the peers have a column.
+ *
+ * Times are in tenths of a second. They are stored as 16-bit "stamps", whose difference `ageOf` computes.
  */
 import { isDownNow } from "../../../../assembly/internal";
 import { pick, pickOther } from "../../shared/steps/coin";
@@ -12,11 +17,12 @@ import { ageOf, columnNode, columnOf, isMaster, isReduced, stampOf, suspect } fr
 
 /** Each second, a node samples this many peers and pings the one with the oldest pong. */
 const SAMPLES = 5;
-/** Random streams for the sampled peers, their borrowed columns, and the targets of pingRepresented and pingOwed. */
-const SAMPLE = 0xfc000000;
-const STAND_IN = 0xfc000010;
-const REPRESENTED = 0xfc000040;
-const OTHERS = 0xfc800000;
+// Ids of random streams. `pick` draws a number below a bound, and `pickOther` another node. A stream gives a node one
+// number per tick, so repeated draws put their index into the stream's id.
+const SAMPLE = 0xfc000000; // The peers that pingOldest samples.
+const STAND_IN = 0xfc000010; // The column that a sampled peer borrows.
+const REPRESENTED = 0xfc000040; // The first target of pingRepresented.
+const OTHERS = 0xfc800000; // The targets of pingOwed.
 
 /** Pings the sampled peer with the oldest pong. A peer without a column borrows a random column's pong time. */
 export function pingOldest(node: Node, time: u32): void {
@@ -46,28 +52,30 @@ function awaitPong(node: Node, column: u32, stamp: u32): void {
 }
 
 /**
- * Pings nodes that were silent for half of the timeout, and suspects nodes without an answer for the whole timeout. The
- * times of pongs only increase. So each block of 32 columns has a time before which only its open pings need a check.
+ * Pings the peers whose last pong is older than half the timeout, and checks the unanswered pings.
+ *
+ * To avoid reading every column in every run, the table is split into blocks of 32 columns. `nextWatch[block]` is the
+ * earliest time at which a new ping can be due in a block. Until then, only its unanswered pings are checked.
  */
 export function watchPongs(node: Node, run: u32, time: u32): void {
-  let capacity = sizes.burst;
+  let budget = sizes.burst;
   for (let block = 0; block < node.nextWatch.length; block++) {
-    if (time >= node.nextWatch[block]) capacity -= watchColumns(node, block, run, time, capacity);
+    if (time >= node.nextWatch[block]) budget -= watchBlock(node, block, run, time, budget);
     else {
-      // One word of `awaited` covers one block, with a bit for each column whose ping is unanswered.
-      for (let openBits = node.awaited.words[block]; openBits != 0; openBits &= openBits - 1) {
-        watchOpenPing(node, 32 * block + lowestBit(openBits), run, time);
+      // Visit the set bits of the block's word of `awaited`, lowest first.
+      for (let awaitedBits = node.awaited.words[block]; awaitedBits != 0; awaitedBits &= awaitedBits - 1) {
+        checkUnansweredPing(node, 32 * block + lowestBit(awaitedBits), run, time);
       }
     }
   }
-  if (isReduced()) pingOwed(node, capacity);
+  if (isReduced()) pingOwed(node, budget);
 }
 
 /**
  * Checks one block of 32 columns, and sends the pings that are due.
- * @returns the number of pings sent, at most `capacity`
+ * @returns the number of pings sent, at most `budget`
  */
-function watchColumns(node: Node, block: u32, run: u32, time: u32, capacity: u32): u32 {
+function watchBlock(node: Node, block: u32, run: u32, time: u32, budget: u32): u32 {
   const ownColumn = columnOf(node);
   const stamp = stampOf(time);
   const half = sizes.halfTimeout;
@@ -79,44 +87,49 @@ function watchColumns(node: Node, block: u32, run: u32, time: u32, capacity: u32
   for (let column = 32 * block; column < end; column++) {
     if (column == ownColumn) continue;
     const age = ageOf(stamp, pongs[column]);
-    // A column gets a new ping only if none is open, its pong is older than half the timeout, and the burst has room.
-    if (awaited.has(column)) watchOpenPing(node, column, run, time);
-    else if (age <= half || pinged >= capacity) oldestAge = Math.max(oldestAge, age);
+    // A column gets a new ping only if none is unanswered, its pong is older than half the timeout, and the budget
+    // allows it. `oldestAge` covers the columns that are left waiting for a new ping.
+    if (awaited.has(column)) checkUnansweredPing(node, column, run, time);
+    else if (age <= half || pinged >= budget) oldestAge = Math.max(oldestAge, age);
     else {
       awaitPong(node, column, stamp);
       ping(node, columnNode(column));
       pinged++;
-      if (isReduced()) pinged += pingRepresented(node, column, capacity - pinged);
+      if (isReduced()) pinged += pingRepresented(node, column, budget - pinged);
     }
   }
   // Check again once the oldest pong exceeds half the timeout. Pings that did not fit are thus due in the next run.
-  node.nextWatch[block] = time + 1 + half - Math.min(oldestAge, half);
+  const timeUntilHalf = half - Math.min(oldestAge, half);
+  node.nextWatch[block] = time + 1 + timeUntilHalf;
   return pinged;
 }
 
 /**
  * Checks an unanswered ping. After half the timeout Redis reconnects, so the ping is resent each second if the peer is
- * reachable. After the whole timeout the peer is suspected.
+ * reachable (not `isGone`). After the whole timeout the peer is suspected.
  */
-function watchOpenPing(node: Node, column: u32, run: u32, time: u32): void {
+function checkUnansweredPing(node: Node, column: u32, run: u32, time: u32): void {
   const silence = ageOf(stampOf(time), node.pings[column]);
   if (silence > sizes.halfTimeout && run == 0 && !isGone(c, node, columnNode(column))) ping(node, columnNode(column));
   if (silence <= sizes.timeout || node.pfails.has(column) || node.fails.has(column)) return;
   suspect(node, column);
-  // With a single master, no other master's report will ever trigger this check.
-  if (sizes.groups == 1 || (settings.failInCron && isMaster(node, node))) failIfMajority(node, column, time);
+  // Usually a node checks for a majority, which turns PFAIL into FAIL, only when a master's report arrives. It checks
+  // at once if the cluster has a single master, or if it is a master itself and `failInCron` (Valkey) is on.
+  const hasSingleMaster = sizes.groups == 1;
+  if (hasSingleMaster || (settings.failInCron && isMaster(node, node))) failIfMajority(node, column, time);
 }
 
 /**
- * Pings the nodes that a column represents: the ids between this column's node and the next column's. They share the
- * column's pong time. Random targets would not be equivalent, because a node learns most when all others ping it at
- * once.
- * @returns the number of pings sent, at most `capacity`; the rest are added to `owedPings`
+ * In a reduced table, a column also represents the ids up to the next column's node: with columns for 20 and 30, the
+ * first represents 21 to 29. They share its pong time, so they are pinged together with it. Pinging random nodes
+ * instead would lose the waves in which all nodes ping the same peer, and from which that peer learns most.
+ * @returns the number of pings sent, at most `budget`; the rest are added to `owedPings`
  */
-function pingRepresented(node: Node, column: u32, capacity: u32): u32 {
+function pingRepresented(node: Node, column: u32, budget: u32): u32 {
   const first = columnNode(column) + 1;
   const size = (column + 1 < sizes.columns ? columnNode(column + 1) : nodes.length) - first;
-  const pings = Math.min(size, capacity);
+  const pings = Math.min(size, budget);
+  // If the budget does not cover them all, start at a random one and wrap around.
   const offset = pings < size ? pick(c, REPRESENTED | column, node, size) : 0;
   for (let i = 0; i < pings; i++) {
     const peer = nodes[first + ((offset + i) % size)];
@@ -127,12 +140,13 @@ function pingRepresented(node: Node, column: u32, capacity: u32): u32 {
 }
 
 /** Pings that did not fit into earlier bursts go to random nodes. */
-function pingOwed(node: Node, capacity: u32): void {
-  const pings = Math.min(node.owedPings, capacity);
+function pingOwed(node: Node, budget: u32): void {
+  const pings = Math.min(node.owedPings, budget);
   node.owedPings -= pings;
   for (let i = 0; i < pings; i++) {
-    // Bits 8 to 17 of a stream id are reserved (see drawBelow), so the high bits of `i` go above them.
-    const peer = pickOther(c, OTHERS | ((i >>> 8) << 18) | (i & 255), node) as Node;
+    // The generator reserves bits 8 to 17 of a stream's id. So the low 8 bits of `i` go below them, and the rest above.
+    const stream = OTHERS | ((i >>> 8) << 18) | (i & 255);
+    const peer = pickOther(c, stream, node) as Node;
     if (isDownNow(c, peer) == 0) ping(node, peer);
   }
 }

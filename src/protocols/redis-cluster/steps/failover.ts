@@ -1,7 +1,14 @@
 /**
- * The reaction to a node that is FAIL: all nodes are informed, and a replica asks the masters for votes. With a majority
- * it takes over the hash slots in a new epoch. A "column" is a node's table entry about one peer (table.ts). A master
- * and its replicas form a group, and a "member" is a position in it. `node.owners` says which member owns the slots.
+ * Failover in a Redis Cluster. When a node is confirmed as failed (FAIL), that is broadcast. If it is a master, one of
+ * its replicas starts a new epoch, which is like a Raft term, and asks the masters for votes (AuthRequest, AuthAck).
+ * With a majority it takes over the master's hash slots.
+ *
+ * A master and its replicas form a group. `memberOf(node)` is a node's position in its group, and `mateOf(node, p)` is
+ * the node at position p of that group.
+ *
+ * A node's entry about one peer is a "column" of its table; in a large cluster, some peers have none (null). The column
+ * `slotsColumn(x)` holds the node's belief about x's group: in `node.owners[column]`, `member` is the position of the
+ * master, and `epoch` is the epoch in which it was elected.
  */
 import { pick } from "../../shared/steps/coin";
 import { AuthAck, AuthRequest, Fail, Node, c, count, nodes, now, period, settings, sizes } from "../model";
@@ -17,9 +24,11 @@ const FAIL_BYTES = 40;
 /** A replica waits 500 ms, up to 500 ms at random, and 1000 ms for each replica before it. */
 const DELAY_MS = 500;
 const DELAY_RANK_MS = 1000;
-/** Valkey 9.1 shortens the 500 ms to this part of the timeout. */
+/** Valkey 9.1 shortens the 500 ms to the node timeout divided by this. */
 const DELAY_DIVISOR = 30;
+/** An election stays open for two node timeouts, but at least this long. */
 const AUTH_TIMEOUT_MIN_MS = 2000;
+/** Random stream for the delay of an election. */
 const DELAY_STREAM = 0xfe800000;
 
 export function onFail(node: Node, m: Fail): void {
@@ -33,29 +42,36 @@ function failedMasterOf(node: Node, replica: Node, ownerColumn: u32): u32 | null
 }
 
 /**
- * Advances the election of a replica whose master is FAIL: schedules it, asks for votes, and takes over on a majority.
- * This is Redis's clusterHandleSlaveFailover, called in every run of the cron and after each vote.
+ * Advances the election of a replica whose master is FAIL. This is Redis's clusterHandleSlaveFailover, called ten times
+ * a second and after each vote. An election passes through these stages:
+ * 1. It is scheduled for the tick `electionAt`. `electionEpoch` is still 0.
+ * 2. At that tick, the replica starts a new epoch and asks for votes.
+ * 3. If a majority votes within `authTimeoutMs`, it becomes the master.
+ * 4. Otherwise it schedules another election after twice that time.
  */
 export function failOver(node: Node): void {
   const ownerColumn = slotsColumn(node);
   if (ownerColumn == null || node.owners[ownerColumn].member == memberOf(node)) return;
+  // Call the election off if the master is not FAIL, or if the replica's data is too old.
   if (failedMasterOf(node, node, ownerColumn) == null || isStale(node)) {
     node.electionAt = null;
     return;
   }
   const authTimeoutMs = Math.max(2 * settings.nodeTimeout, AUTH_TIMEOUT_MIN_MS);
   const previousStart = node.electionAt;
-  if (previousStart == null || now > previousStart + ticksOf(2 * authTimeoutMs)) {
+  const mustSchedule = previousStart == null || now > previousStart + ticksOf(2 * authTimeoutMs);
+  if (mustSchedule) {
     node.electionAt = now + electionDelay(node, node.owners[ownerColumn].member);
     node.electionEpoch = 0;
     node.votes = 0;
-    // Only a fast election can have a delay of 0, and so begin in this same call.
+    // Only Valkey's fast election can have a delay of 0, and so begin in this same call.
     if (!settings.fastElection) return;
   }
   const begins = node.electionAt!;
   if (now < begins || now > begins + ticksOf(authTimeoutMs)) return;
-  // Epoch 0 means that the replica has not asked for votes yet. `broadcast` sends the requests, and later the win.
-  if (node.electionEpoch == 0) {
+  // `isAsking` and `hasWon` make `broadcast` send the requests or the result, starting at node 0.
+  const hasNotAsked = node.electionEpoch == 0;
+  if (hasNotAsked) {
     node.currentEpoch++;
     node.electionEpoch = node.currentEpoch;
     node.isAsking = true;
@@ -79,7 +95,8 @@ function electionDelay(node: Node, masterPosition: u32): u32 {
   if (!settings.fastElection) {
     return ticksOf(DELAY_MS + rank * DELAY_RANK_MS) + pick(c, DELAY_STREAM, node, ticksOf(DELAY_MS) + 1);
   }
-  // Valkey 9.1: failed masters take turns, and the best replica of the first one does not wait.
+  // Valkey 9.1 adds two steps of `delayMs` per rank, and one for each failed master of an earlier group, so that the
+  // groups' elections do not collide. A replica without any such step does not wait at all.
   let delaySteps = 2 * rank;
   for (const column of node.fails) {
     const other = columnNode(column);
@@ -96,10 +113,13 @@ function ticksOf(ms: f64): u32 {
 
 /** A master votes at most once per epoch, and once per two node timeouts for replicas of the same master. */
 export function onAuthRequest(node: Node, m: AuthRequest): void {
+  // `isMaster(a, b)` says whether a believes that b is a master.
   if (!isMaster(node, node) || m.epoch < node.currentEpoch || node.lastVoteEpoch == node.currentEpoch) return;
   const ownerColumn = slotsColumn(m.from);
+  // The sender must be a replica that knows its group's latest master: `m.configEpoch` is the epoch that it knows.
   if (ownerColumn == null || isMaster(node, m.from) || node.owners[ownerColumn].epoch > m.configEpoch) return;
   const masterColumn = failedMasterOf(node, m.from, ownerColumn);
+  // A stamp is a time in 16 bits. Like `sizes.timeout`, it is in tenths of a second.
   const stamp = stampOf(tenths());
   if (masterColumn == null || ageOf(stamp, node.voteTimes[masterColumn]) < 2 * sizes.timeout) return;
   node.lastVoteEpoch = node.currentEpoch;
@@ -114,18 +134,20 @@ export function onAuthAck(node: Node, m: AuthAck): void {
 }
 
 /**
- * Sends the next burst of pending broadcasts, in priority order: election win, vote request, FAIL. An interrupted
- * broadcast restarts later.
+ * Sends up to `sizes.burst` messages of the pending broadcasts; the next call goes on at `nextReceiver`. The order of
+ * priority is: a won election (`hasWon`), a request for votes (`isAsking`), a FAIL (the column `announcedFail`).
+ * A broadcast that a more urgent one interrupts starts again later.
  */
 export function broadcast(node: Node): void {
-  let capacity = sizes.burst;
-  while (capacity > 0 && hasBroadcast(node)) {
-    for (; node.nextReceiver < nodes.length && capacity > 0; node.nextReceiver++) {
+  let budget = sizes.burst;
+  while (budget > 0 && selectBroadcast(node)) {
+    for (; node.nextReceiver < nodes.length && budget > 0; node.nextReceiver++) {
       if (node.nextReceiver == node) continue;
       announce(node, nodes[node.nextReceiver]);
-      capacity--;
+      budget--;
     }
     if (node.nextReceiver < nodes.length) return;
+    // This broadcast has reached all nodes.
     node.nextReceiver = 0;
     if (node.hasWon) node.hasWon = false;
     else if (node.isAsking) node.isAsking = false;
@@ -133,8 +155,11 @@ export function broadcast(node: Node): void {
   }
 }
 
-/** Whether the node has something to broadcast. If no broadcast is in progress, this starts the next pending FAIL. */
-function hasBroadcast(node: Node): bool {
+/**
+ * If no broadcast is in progress, starts that of the next FAIL in the queue `unannounced`.
+ * @returns whether a broadcast is in progress now
+ */
+function selectBroadcast(node: Node): bool {
   if (node.hasWon || node.isAsking || node.announcedFail != null) return true;
   const column = node.unannounced.next(0);
   if (column == null) return false;
@@ -145,6 +170,7 @@ function hasBroadcast(node: Node): bool {
 
 function announce(node: Node, peer: Node): void {
   const epoch = node.currentEpoch;
+  // An ordinary pong announces a win, because it carries its sender's claim to the slots.
   if (node.hasWon) pong(node, peer);
   else if (node.isAsking) node.send.authRequest(peer, { epoch, configEpoch: configEpochOf(node) });
   else node.send.fail(peer, { epoch, column: node.announcedFail! }, { bytes: FAIL_BYTES });

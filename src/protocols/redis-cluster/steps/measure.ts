@@ -1,7 +1,9 @@
 /**
- * Measures failure detection for the tracked nodes, and counts the master-replica groups without a master. FAIL counts
- * as declaring a node down; both PFAIL and FAIL count as suspecting it. A "column" is a node's table entry about one
- * peer; a "reduced" table has columns for only some peers (table.ts).
+ * Takes one sample of a Redis Cluster's measures. Each shard of the engine adds the counts for its own nodes to
+ * `cells`. Failure detection is measured on a sample of "tracked" nodes, whose number is `settings.subjects`.
+ *
+ * A node's entry about one peer is a "column" of its table. The set `pfails` has the columns that the node suspects,
+ * and `fails` those that are confirmed as failed. In a large cluster the table is "reduced": only some peers have one.
  */
 import { countBeliever, forgetBelievers, isDownNow, measureBeliefs } from "../../../../assembly/internal";
 import { addTallies, c, cells, nodes, settings, shard, sizes } from "../model";
@@ -10,43 +12,54 @@ import { groupOf, memberOf, nodeAt } from "./seats";
 import { columnNode, isReduced, trackedOfColumn } from "./table";
 
 export function measure(): void {
+  // A "believer" is a live node that has flagged a tracked node as FAIL. Count them afresh.
   forgetBelievers(c, settings.subjects);
   for (const node of shard.upNodes) {
-    for (const column of node.fails) countVerdict(column, true);
-    for (const column of node.pfails) if (!node.fails.has(column)) countVerdict(column, false);
+    for (const column of node.fails) countSuspicion(column, /* isFail */ true);
+    for (const column of node.pfails) if (!node.fails.has(column)) countSuspicion(column, /* isFail */ false);
     if (isStale(node)) cells.staleReplicas++;
   }
+  // Add the believers, and the model's running totals, to the cells.
   measureBeliefs(c, settings.subjects);
   addTallies();
-  measureMasters();
+  measureGroups();
 }
 
 /**
- * Counts the served groups: those in which a live member believes that it owns the slots. Only groups with a column can
- * fail over, so with a reduced table the result is extrapolated from the number of initial masters that are down.
- * In the counters, a "followed" group is one with a column, and a "first" is a group's initial master (member 0).
+ * Counts the groups by their state. A group is a master with its replicas. Its members have consecutive "seats", and
+ * member 0 is the initial master. The cells are:
+ * - `followedGroups`: the groups whose initial master has a column. Only these can fail over.
+ * - `followedFirstsDown`: those of them whose initial master is down.
+ * - `lostGroups`: those of them whose members are all down.
+ * - `servedGroups`: those of them in which a live member believes that it is the master.
+ * - `firstsDown`: with a reduced table, all initial masters that are down. It serves to extrapolate the other counts.
  */
-function measureMasters(): void {
+function measureGroups(): void {
   for (let column = 0; column < sizes.columns; column++) {
-    const first = columnNode(column);
-    if (memberOf(first) != 0) continue;
-    const firstSeat = groupOf(first) * sizes.groupSize;
+    const initialMaster = columnNode(column);
+    // Skip the columns of all other members.
+    if (memberOf(initialMaster) != 0) continue;
+    const firstSeat = groupOf(initialMaster) * sizes.groupSize;
+    // The last group may be incomplete.
     const members = Math.min(sizes.groupSize, nodes.length - firstSeat);
-    if (shard.has(first)) {
+    if (shard.has(initialMaster)) {
       cells.followedGroups++;
-      if (!first.isUp) cells.followedFirstsDown++;
-      if (!first.isUp && isAllDown(firstSeat, members)) cells.lostGroups++;
+      if (!initialMaster.isUp) cells.followedFirstsDown++;
+      if (!initialMaster.isUp && isAllDown(firstSeat, members)) cells.lostGroups++;
     }
     for (let member = 0; member < members; member++) {
       const node = nodeAt(firstSeat + member);
+      // `owners[column].member` is the member that the node believes to be the group's master.
       if (!shard.has(node) || !node.isUp || node.owners[column].member != member) continue;
       cells.servedGroups++;
       break;
     }
   }
   if (!isReduced()) return;
+  // With a reduced table, the initial masters are the ids that are multiples of the group size.
   const size = sizes.groupSize;
-  for (let id = size * Math.ceil(shard.first / size); id < shard.end; id += size) if (!nodes[id].isUp) cells.firstsDown++;
+  const firstMasterInShard = size * Math.ceil(shard.first / size);
+  for (let id = firstMasterInShard; id < shard.end; id += size) if (!nodes[id].isUp) cells.firstsDown++;
 }
 
 function isAllDown(firstSeat: u32, members: u32): bool {
@@ -54,8 +67,8 @@ function isAllDown(firstSeat: u32, members: u32): bool {
   return true;
 }
 
-/** Counts one node's suspicion of the column's node, if that is tracked: as `suspected` if it is down, or `wrongly`. */
-function countVerdict(column: u32, isFail: bool): void {
+/** Counts one node's PFAIL or FAIL flag on a tracked node: in `suspected` if that is really down, else in `wrongly`. */
+function countSuspicion(column: u32, isFail: bool): void {
   const tracked = trackedOfColumn(column);
   if (tracked == null) return;
   if (isFail) countBeliever(c, settings.subjects, tracked);

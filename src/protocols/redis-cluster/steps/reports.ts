@@ -1,10 +1,11 @@
 /**
- * Stores which masters have reported a node as failing, for each "column" (a node's table entry about one peer).
- * The form depends on the available memory:
- * - "times": a timestamp per master, or 0 for no report.
+ * A Redis Cluster node remembers which masters have reported a peer as failing. A report expires after
+ * `sizes.validity` tenths of a second. Each "column", a node's table entry about one peer, stores its reports in the
+ * most exact form that fits in memory:
+ * - "times": a 16-bit timestamp per master, or 0 for no report.
  * - "marks": a bit per master in each of two time windows, `recent` and `older`.
- * - "counts": only a count per window, in units of `countUnit` reports. A random draw decides whether a reporter was
- *   already counted.
+ * - "counts": only the number of reports in each window.
+ * A master's index is `groupOf(master)`, the number of the group that it forms with its replicas.
  */
 import { SEED, getU32, threefry, threefrySecond } from "../../../../assembly/internal";
 import {
@@ -58,76 +59,97 @@ export function reportsOf(node: Node, column: u32, time: u32): u32 {
 }
 
 /**
- * Rotates the report windows. A window lasts two thirds of the validity period, so that the average report expires on
- * time.
+ * When a new window begins, `recent` becomes `older`, and the old `older` expires. A report thus lives for 1.5 windows
+ * on average. So that this equals the validity, a window lasts about two thirds of it.
  */
 export function ageReports(node: Node, time: u32): void {
   if (sizes.reportForm == ReportForm.times) return;
   const window = Math.floor((3 * time) / (2 * sizes.validity + 1));
   if (window == node.window) return;
-  const isNext = window == node.window + 1;
+  // If the node has missed a whole window, all its reports have expired.
+  const isNextWindow = window == node.window + 1;
   node.window = window;
   if (sizes.reportForm == ReportForm.counts) {
     for (const counts of node.reports as u32 as ReportCounts) {
-      counts.older = isNext ? counts.recent : 0;
+      counts.older = isNextWindow ? counts.recent : 0;
       counts.recent = 0;
     }
     return;
   }
+  // `node.reported` is the set of the columns that may have reports.
   for (const column of node.reported) {
     const marks = marksOf(node, column);
-    if (isNext) marks.older.copy(marks.recent);
+    if (isNextWindow) marks.older.copy(marks.recent);
     else marks.older.clear();
     marks.recent.clear();
   }
 }
+
+// --- The "counts" form
+//
+// A count does not say who has reported. So when a master reports or withdraws, a random draw decides whether it is
+// among those already counted. The odds come from the simulator's knowledge of how many masters really suspect the
+// peer: the "reporters". To fit in 16 bits, a count is stored in units of `sizes.countUnit` reports.
 
 function reportCount(counts: Counts): u32 {
   return (counts.recent + counts.older) * sizes.countUnit;
 }
 
 /**
- * Adds a report in the "counts" form, which does not store who has reported. A random draw among all reporters decides whether
- * this one is already counted as recent (no change), counted as older (moved), or new (added).
+ * Adds a report. The draw places its sender at a random point among all reporters:
+ *
+ *     | counted as recent | counted as older | not counted yet |
+ *       nothing changes     moves to recent    is added to recent
  */
 function countReport(node: Node, column: u32, master: Node): void {
   const counts = countsOf(node, column);
-  const draw = coin(node, column, master) * Math.max(otherReporters(node, column), reportCount(counts));
+  const draw = randomFraction(node, column, master) * Math.max(otherReporters(node, column), reportCount(counts));
   if (!shouldChangeCount() || draw < counts.recent * sizes.countUnit) return;
   if (draw < reportCount(counts)) counts.older--;
   counts.recent++;
 }
 
-/** Withdraws a report in the "counts" form, with the probability that this master is still counted although it no longer reports. */
+/**
+ * Handles a master that no longer reports. The draw places it at a random point among all masters that are no
+ * reporters. Some of these are still counted, and if it is one of them, a count is lowered.
+ */
 function uncountReport(node: Node, column: u32, master: Node): void {
   const counts = countsOf(node, column);
   if (reportCount(counts) == 0) return;
-  const others = otherReporters(node, column);
-  // Of the `groups - others` masters that do not report now, `reportCount - others` are still counted.
-  const draw = coin(node, column, master) * (sizes.groups - others);
-  if (draw >= reportCount(counts) - others || !shouldChangeCount()) return;
+  const reporters = otherReporters(node, column);
+  const nonReporters = sizes.groups - reporters;
+  const draw = randomFraction(node, column, master) * nonReporters;
+  const stillCounted = reportCount(counts) - reporters;
+  if (draw >= stillCounted || !shouldChangeCount()) return;
   if (counts.older > 0) counts.older--;
   else counts.recent--;
 }
 
-/** A random number from 0 to below 1. */
-function coin(node: Node, column: u32, master: Node): f64 {
+/** A random number from 0 to below 1. The generator `threefry` hashes the seed, the tick and the three arguments. */
+function randomFraction(node: Node, column: u32, master: Node): f64 {
   return threefry(getU32(c, SEED), (now * 0x9e3779b1) ^ (COIN | column), master, node) / TWO_TO_32;
 }
-/** True with probability 1 / `countUnit`. It uses the second random word of the preceding `coin` call. */
+/**
+ * True with probability 1 / `countUnit`, because one report is only that fraction of a stored unit. `threefry` yields
+ * two random words, and this uses the second one of the preceding `randomFraction` call.
+ */
 function shouldChangeCount(): bool {
   return (threefrySecond() as f64) * sizes.countUnit < TWO_TO_32;
 }
 
-/** The other masters that believed in the last tick that the column's node is failing. */
+/** The number of masters besides `node` that had flagged the column's peer as PFAIL or FAIL in the last tick. */
 function otherReporters(node: Node, column: u32): f64 {
   let reporters = 0;
-  for (const ofShard of world.reporters[(now + 1) & 1]) reporters += ofShard[column];
+  const lastTickParity = (now + 1) & 1;
+  for (const ofShard of world.reporters[lastTickParity]) reporters += ofShard[column];
   const isReporter = (node.pfails.has(column) || node.fails.has(column)) && isMaster(node, node);
   return isReporter && reporters > 0 ? reporters - 1 : reporters;
 }
 
-/** Counts the shard's masters that report each column as failing. The counts are double-buffered by tick. */
+/**
+ * Counts the reporters of each column among this shard's nodes. `world.reporters` has one half for even ticks and one
+ * for odd ticks, so that other shards can read the last tick's counts meanwhile.
+ */
 export function countReporters(): void {
   if (sizes.reportForm != ReportForm.counts) return;
   const reporters = world.reporters[now & 1][shard.index];

@@ -1,7 +1,15 @@
 /**
- * Assigns nodes to groups, each a master and its replicas. A node's seat is `group * groupSize + position`.
- * With zones (data centres), seats are dealt to the zones in turn, so that a group's members are in different zones.
- * Without zones the seat is the id. So it is with a reduced table (table.ts), where `sizes.seats` is 0.
+ * Assigns the nodes of a Redis Cluster to groups, each a master and its replicas. Every node gets a numbered "seat",
+ * and consecutive seats form a group. The seats are chosen so that a group's members are in different zones (data
+ * centres). For example, with the nodes 0 and 1 in zone A, 2 and 3 in zone B, and groups of two:
+ *
+ *     seat     0  1 | 2  3
+ *     member   0  1 | 0  1      the position in the group; member 0 starts as master
+ *     node     0  2 | 3  1
+ *     zone     A  B | B  A
+ *
+ * `world.seats` maps nodes to seats, and `world.seated` maps them back. A large cluster has no such lists
+ * (`sizes.seats` is 0), and a node's seat is its id.
  */
 import { DC_SIZE, RACK_SIZE, getU32 } from "../../../../assembly/internal";
 import { Node, Placement, c, nodes, settings, sizes, world } from "../model";
@@ -15,7 +23,7 @@ export function nodeAt(seat: u32): Node {
 export function groupOf(node: Node): u32 {
   return Math.floor(seatOf(node) / sizes.groupSize);
 }
-/** A node's position in its group. Member 0 starts as master. */
+/** A node's position in its group. */
 export function memberOf(node: Node): u32 {
   return seatOf(node) % sizes.groupSize;
 }
@@ -25,11 +33,13 @@ export function mateOf(node: Node, member: u32): Node {
 }
 
 /**
- * Assigns seats so that consecutive seats are in different zones, or on different hosts if there is one zone. Every
- * shard writes the same values.
+ * Fills the seats in order, taking a node from each zone in turn. If there is only one zone, it takes one from each
+ * host in turn. Every shard writes the same values.
  */
 export function dealSeats(): void {
   if (sizes.seats == 0) return;
+  // DC_SIZE and RACK_SIZE are the nodes per zone and per host. If the network has neither, or if replicas are to stay
+  // next to their master, the whole cluster counts as one zone and one host.
   const isApart = settings.placement == Placement.apart && getU32(c, DC_SIZE) != 0;
   const zoneSize = isApart ? getU32(c, DC_SIZE) : nodes.length;
   const hostSize = isApart ? getU32(c, RACK_SIZE) : nodes.length;
@@ -38,7 +48,8 @@ export function dealSeats(): void {
   for (let offsetInHost = 0; offsetInHost < hostSize; offsetInHost++) {
     for (let offsetInZone = offsetInHost; offsetInZone < zoneSize; offsetInZone += hostSize) {
       for (let id = offsetInZone; id < nodes.length; id += zoneSize) {
-        const seat = rotatedSeat(dealt, zoneSize < nodes.length ? zoneSize : hostSize);
+        const domainSize = zoneSize < nodes.length ? zoneSize : hostSize;
+        const seat = rotatedSeat(dealt, domainSize);
         world.seats[id] = seat;
         world.seated[seat] = nodes[id];
         dealt++;
@@ -48,19 +59,26 @@ export function dealSeats(): void {
 }
 
 /**
- * The seat of the node that is dealt as number `dealt`. Positions are rotated from group to group; otherwise, with
- * groups of 2 in 2 zones, all masters would share a zone. An incomplete last group is not rotated.
+ * The seat of the node that is taken as number `dealt`. That would be seat `dealt`, but in the example above the groups
+ * would then be A B | A B, with all masters in zone A. So the seats within some groups are rotated.
+ * @param domainSize the nodes per failure domain, which is a zone, or a host if there is only one zone
  */
-function rotatedSeat(dealt: u32, zoneSize: u32): u32 {
+function rotatedSeat(dealt: u32, domainSize: u32): u32 {
   const size = sizes.groupSize;
   const group = Math.floor(dealt / size);
-  if ((group + 1) * size > nodes.length) return dealt;
-  // `zones` is the number of zones that still have nodes to deal. The last zone may be smaller, and runs out first.
-  const zoneCount = Math.ceil(nodes.length / zoneSize);
-  const zones = group * size < zoneCount * (nodes.length - (zoneCount - 1) * zoneSize) ? zoneCount : zoneCount - 1;
-  // With `common` = gcd(size, zones), the pattern of zones repeats every zones / common groups. Rotate at each repeat.
-  let common = size;
-  while (size % common != 0 || zones % common != 0) common--;
-  const turn = Math.floor((group * common) / zones) % common;
-  return group * size + ((dealt + size - turn) % size);
+  const isGroupIncomplete = (group + 1) * size > nodes.length;
+  if (isGroupIncomplete) return dealt;
+  // The last domain may be smaller. Once it has run out of nodes, one domain fewer takes turns.
+  const allDomains = Math.ceil(nodes.length / domainSize);
+  const lastDomainSize = nodes.length - (allDomains - 1) * domainSize;
+  const hasLastDomainNodes = group * size < allDomains * lastDomainSize;
+  const domains = hasLastDomainNodes ? allDomains : allDomains - 1;
+  // Find the greatest common divisor of the group size and the number of domains.
+  let gcd = size;
+  while (size % gcd != 0 || domains % gcd != 0) gcd--;
+  // Without rotation, masters would fall only into every gcd-th domain, in a cycle of domains / gcd groups. With
+  // 4 domains and groups of 2, they would be in A, C, A, C. Rotating by one more seat in each cycle gives A, C, B, D.
+  const cycle = Math.floor((group * gcd) / domains);
+  const rotation = cycle % gcd;
+  return group * size + ((dealt + size - rotation) % size);
 }

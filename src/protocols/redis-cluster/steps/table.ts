@@ -1,7 +1,8 @@
 /**
- * A node's view of the cluster: a table with one column per node. Large clusters use a "reduced" table, which has
- * columns only for the tracked nodes and a sample of the rest. A master and its replicas form a group (seats.ts). Times
- * are in tenths of a second, stored as 16-bit stamps.
+ * A Redis Cluster node's view of the cluster: a table with one entry, or "column", per node.
+ *
+ * A large cluster uses a "reduced" table, with columns for only a sample of the nodes. That sample always includes the
+ * "tracked" nodes, on which failure detection is measured. `settings.subjects` is their number.
  */
 import {
   SEED, TRACKED_AT, acquit, convict, getU32, isDownNow, placeIn, trackedNode, trackedIndex,
@@ -9,21 +10,25 @@ import {
 import { Node, Owner, c, count, nodes, now, period, settings, sizes, world } from "../model";
 import { mateOf, memberOf } from "./seats";
 
-/** Runs of the cron in a period, which is a second. */
+// --- Time. It is counted in tenths of a second, and stored in a table as a 16-bit "stamp".
+
+/** Redis's periodic task runs this often in a period, which is a second. One run is thus one unit of time. */
 export const RUNS = 10;
 /** Stamps repeat after this many tenths of a second. The stamp 0 means never. */
 const STAMPS = 65535;
 /**
- * Time starts at an offset, so that events before the trial have smaller stamps. Stamps first wrap after about 90
- * minutes. The offset is 10 * STAMPS + 10,000.
+ * The time at which a trial starts: 10 * STAMPS + 10,000. It is a whole second, and leaves 10,000 smaller stamps for
+ * the pongs from before the trial.
  */
 const FIRST_TIME = 665350;
-/** The time of the first wrap: 11 * STAMPS. */
+/** The time at which the stamps first wrap around, about 90 minutes into a trial: 11 * STAMPS. */
 const FIRST_REPEAT = 720885;
+/** A table stores an epoch in 12 bits. */
 const EPOCH_MAX = 4095;
 
 /** The current time in tenths of a second, offset by FIRST_TIME. */
 export function tenths(): u32 {
+  // With `randomPhase`, the seed shifts where the seconds begin. `now` and `period` are in ticks.
   const phase = settings.randomPhase ? getU32(c, SEED) % RUNS : 0;
   return FIRST_TIME + phase + Math.floor(((now as f64) * RUNS) / period);
 }
@@ -40,6 +45,9 @@ export function areStampsOrdered(time: u32): bool {
   return time < FIRST_REPEAT;
 }
 
+// --- Columns
+
+/** Only a reduced table needs the list `world.columnNodes`, whose length is `sizes.listedColumns`. */
 export function isReduced(): bool {
   return sizes.listedColumns != 0;
 }
@@ -49,63 +57,74 @@ export function columnNode(column: u32): Node {
 /** The column about `node`, or null if a reduced table has none. */
 export function columnOf(node: Node): u32 | null {
   if (!isReduced()) return node;
-  // If the run lists its tracked nodes (TRACKED_AT), search for the column. Otherwise it can be computed.
-  const column = getU32(c, TRACKED_AT) != 0 ? placeIn(world.columnNodes, sizes.columns, node) : spreadColumn(node);
+  // If the scenario chooses its own tracked nodes, the column needs a binary search. Otherwise it can be computed.
+  const hasCustomTracked = getU32(c, TRACKED_AT) != 0;
+  const column = hasCustomTracked ? placeIn(world.columnNodes, sizes.columns, node) : defaultColumnOf(node);
   return column < sizes.columns ? column : null;
 }
 /** The index of a column's node among the tracked nodes, or null if it is not tracked. */
 export function trackedOfColumn(column: u32): u32 | null {
-  const subject = trackedIndex(c, settings.subjects, columnNode(column));
-  return subject < settings.subjects ? subject : null;
+  const tracked = trackedIndex(c, settings.subjects, columnNode(column));
+  return tracked < settings.subjects ? tracked : null;
 }
 
 /**
- * The node of a column in the evenly spaced sample. By default every `stride`-th id is tracked (measured), and each
- * such stride has `subjectColumns` columns: the tracked node's, then others at even distances.
+ * The node of a column in the default sample. The ids are cut into blocks of `sizes.stride`, each of which begins with
+ * a tracked node. A block has `sizes.subjectColumns` evenly spaced columns. With 3 columns per block of 10:
+ *
+ *     column   0  1  2 |  3   4   5
+ *     node     0  3  6 | 10  13  16
  */
-function spreadNode(column: u32): u32 {
-  const perTracked = sizes.subjectColumns;
-  return Math.floor(column / perTracked) * sizes.stride + Math.floor(((column % perTracked) * sizes.stride) / perTracked);
+function defaultNodeOf(column: u32): u32 {
+  const perBlock = sizes.subjectColumns;
+  const block = Math.floor(column / perBlock);
+  const offset = Math.floor(((column % perBlock) * sizes.stride) / perBlock);
+  return block * sizes.stride + offset;
 }
-/** The inverse of spreadNode; at least `columns` for a node without a column. */
-function spreadColumn(node: u32): u32 {
+/** The inverse of `defaultNodeOf`. For a node without a column, the result is `sizes.columns` or more. */
+function defaultColumnOf(node: u32): u32 {
   const stride = sizes.stride;
-  const perTracked = sizes.subjectColumns;
-  const subject = Math.floor(node / stride);
-  const offset = node - subject * stride;
-  if (offset == 0) return subject * perTracked;
-  if (perTracked == 1) return sizes.columns;
-  // The first column of this stride whose node is at or after the offset.
-  const index = Math.floor((offset * perTracked + stride - 1) / stride);
-  // It is this node's column if it exists, and its node lies before the next offset.
-  return index < perTracked && index * stride < (offset + 1) * perTracked ? subject * perTracked + index : sizes.columns;
+  const perBlock = sizes.subjectColumns;
+  const block = Math.floor(node / stride);
+  const offset = node - block * stride;
+  if (offset == 0) return block * perBlock;
+  if (perBlock == 1) return sizes.columns;
+  // The block's first column at or after this node has the index ceil(offset * perBlock / stride).
+  const index = Math.floor((offset * perBlock + stride - 1) / stride);
+  // That column's node has the offset floor(index * stride / perBlock). It is this node if that is below offset + 1.
+  const hasColumn = index < perBlock && index * stride < (offset + 1) * perBlock;
+  return hasColumn ? block * perBlock + index : sizes.columns;
 }
 
 /**
- * Chooses the nodes of a reduced table by merging the tracked nodes into an evenly spaced sample. The number of columns
- * is fixed, so for each tracked node outside the sample, one untracked node of the sample is dropped: the next by id,
- * or an earlier one if too few follow. All shards write the same result.
+ * Chooses the nodes of a reduced table by merging the tracked nodes into the default sample. The number of columns is
+ * fixed, so for each tracked node outside the sample, one untracked node of the sample is dropped: the next by id, or
+ * an earlier one if too few follow. All shards write the same result.
+ *
+ *     sample    0  3     6  10  13  16
+ *     tracked   0     4     10
+ *     result    0  3  4     10  13  16
  */
 export function listColumns(): void {
   if (!isReduced()) return;
   const subjects = settings.subjects;
   // The drops that are still to be made: at first, one for each tracked node outside the sample.
   let dropsLeft = 0;
-  for (let i = 0; i < subjects; i++) if (spreadColumn(trackedNode(c, subjects, i)) >= sizes.columns) dropsLeft++;
+  for (let i = 0; i < subjects; i++) if (defaultColumnOf(trackedNode(c, subjects, i)) >= sizes.columns) dropsLeft++;
   // The untracked nodes of the sample that the merge has not reached yet. Only these can be dropped.
   let untrackedLeft = sizes.columns - (subjects - dropsLeft);
   // The drops that are due now, because their tracked node already has its column.
   let dropsDue = 0;
-  let subject = 0;
-  let sampleIndex = 0;
+  let trackedDone = 0;
+  let sampledDone = 0;
   let column = 0;
   // Merge the two sorted lists. A list that is used up yields nodes.length.
   while (column < sizes.columns) {
-    const nextTracked = subject < subjects ? trackedNode(c, subjects, subject) : nodes.length;
-    const nextSampled = sampleIndex < sizes.columns ? spreadNode(sampleIndex) : nodes.length;
+    const nextTracked = trackedDone < subjects ? trackedNode(c, subjects, trackedDone) : nodes.length;
+    const nextSampled = sampledDone < sizes.columns ? defaultNodeOf(sampledDone) : nodes.length;
     // Take the smaller id. A node that is both sampled and tracked advances both lists, and simply gets its column.
-    if (nextSampled <= nextTracked) sampleIndex++;
-    if (nextTracked <= nextSampled) subject++;
+    if (nextSampled <= nextTracked) sampledDone++;
+    if (nextTracked <= nextSampled) trackedDone++;
     // Tracked, but not sampled: the node gets an extra column, which makes a drop due.
     if (nextTracked < nextSampled) dropsDue++;
     if (nextSampled < nextTracked) {
@@ -123,18 +142,24 @@ export function listColumns(): void {
   }
 }
 
-/** The column that records who owns a group's slots: its first member's. A group without one never fails over. */
-export function slotsColumn(member: Node): u32 | null {
-  return columnOf(mateOf(member, 0));
+// --- Masters
+//
+// A master and its replicas form a group, whose members are numbered from 0, the initial master. A node's belief about
+// a group is an `Owner`: the `member` that owns the group's hash slots, and the `epoch` in which it was elected.
+
+/** The column with the `Owner` of the node's group: that of member 0. A group without one never fails over. */
+export function slotsColumn(node: Node): u32 | null {
+  return columnOf(mateOf(node, 0));
 }
 /** Whether `node` believes that `other` is a master with slots. */
 export function isMaster(node: Node, other: Node): bool {
-  const slots = slotsColumn(other);
-  return memberOf(other) == (slots == null ? 0 : node.owners[slots].member);
+  const ownerColumn = slotsColumn(other);
+  return memberOf(other) == (ownerColumn == null ? 0 : node.owners[ownerColumn].member);
 }
+/** The epoch in which the master of the node's own group was elected, as far as the node knows. */
 export function configEpochOf(node: Node): u32 {
-  const slots = slotsColumn(node);
-  return slots == null ? 0 : node.owners[slots].epoch;
+  const ownerColumn = slotsColumn(node);
+  return ownerColumn == null ? 0 : node.owners[ownerColumn].epoch;
 }
 /** Records `member` as the owner of a group's slots, if its epoch is higher than the known owner's. */
 export function adopt(owner: Owner, epoch: u32, member: u32): void {
@@ -144,22 +169,25 @@ export function adopt(owner: Owner, epoch: u32, member: u32): void {
   count.adoptions++;
 }
 
-/** PFAIL: the node's own verdict. */
+// --- Failure flags. For the measures, `convict` and `acquit` tell the engine when a tracked node's FAIL flag changes.
+
+/** Flags a peer as PFAIL: this node suspects it. */
 export function suspect(node: Node, column: u32): void {
   node.pfails.add(column);
   if (trackedOfColumn(column) != null && isDownNow(c, columnNode(column)) == 0) count.falsePfails++;
 }
-/** FAIL: the cluster's verdict. */
+/** Flags a peer as FAIL: a majority of masters has confirmed the suspicion. */
 export function markFail(node: Node, column: u32, time: u32): void {
   node.pfails.delete(column);
   node.fails.add(column);
   node.failTimes[column] = stampOf(time);
-  const subject = trackedOfColumn(column);
-  if (subject != null) convict(c, settings.subjects, node, subject);
+  const tracked = trackedOfColumn(column);
+  if (tracked != null) convict(c, settings.subjects, node, tracked);
 }
+/** Removes the FAIL flag, and takes the peer out of the queue of FAILs that the node is yet to broadcast. */
 export function clearFail(node: Node, column: u32): void {
   node.fails.delete(column);
   node.unannounced.delete(column);
-  const subject = trackedOfColumn(column);
-  if (subject != null) acquit(c, settings.subjects, subject);
+  const tracked = trackedOfColumn(column);
+  if (tracked != null) acquit(c, settings.subjects, tracked);
 }
