@@ -15,7 +15,7 @@ export interface SampleSummary {
   p90: number | null;
   p99: number | null;
   max: number | null;
-  /** The confidence interval of the mean, from Student's t or, for a run's measures, from intervals.ts. */
+  /** The 95 % confidence interval of the mean. `summarize` uses Student's t. */
   ci95: Interval;
 }
 
@@ -44,9 +44,14 @@ function emptySummary(): SampleSummary {
   return { count: 0, ...none, ci95: [null, null] };
 }
 
+/** The two margins of a symmetric interval may differ by this share of its width. */
+const ASYMMETRY_MAX = 0.01;
+
 /** Whether an interval is symmetric, so that it can be written as mean ± margin. */
 export function isCentred(mean: number, [low, high]: Readonly<Interval>): boolean {
-  return low === null || high === null || Math.abs(low + high - 2 * mean) <= 0.01 * (high - low);
+  if (low === null || high === null) return true;
+  const marginDifference = Math.abs(low + high - 2 * mean);
+  return marginDifference <= ASYMMETRY_MAX * (high - low);
 }
 
 /** Clamps an interval to the possible values: a share is at most 1, and a count or a time is at least 0. */
@@ -54,7 +59,8 @@ export function possibleInterval(
   { ci95: [low, high], min, max }: Pick<SampleSummary, "ci95" | "min" | "max">,
   isShare: boolean,
 ): Interval {
-  // Some measures can be negative, and a relative error can be larger than 1. The values of the trials show this.
+  // A limit applies only if no trial went beyond it, because some measures can be negative, and some shares, such as a
+  // relative error, can exceed 1.
   const least = min !== null && min >= 0 ? 0 : -Infinity;
   const most = isShare && max !== null && max <= 1 ? 1 : Infinity;
   return [low === null ? null : Math.max(least, low), high === null ? null : Math.min(most, high)];

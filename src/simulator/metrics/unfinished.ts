@@ -1,8 +1,10 @@
 /**
- * Corrects for survivorship bias. A time covers only work that finished, so it improves when the
- * slowest work never does. Each such measure names the measures that count its unfinished work
- * (`MeasureText.unfinished`). If too much is unfinished, the time is dropped or marked as a lower
- * bound.
+ * Corrects measured times for survivorship bias. A time covers only the work that finished. For example, the mean
+ * delivery time looks better if the slowest nodes are never reached at all.
+ *
+ * So the definition of a time (a `Measure`) lists, in `unfinished`, the names of other measures that give the share of
+ * unfinished work, such as the share of nodes not reached. If that share is too large, the time is dropped or marked as
+ * a lower bound.
  */
 import { STORED_TIMES, type Measure } from "./common.js";
 import type { Metrics } from "./counts.js";
@@ -12,18 +14,18 @@ export const TOLERATED_SHARE = 0.01;
 /** Tolerance for floating-point error: 1 - 0.99 is not exactly 0.01. */
 const ROUNDING = 1e-9;
 
-/** The share that is unfinished, from a measure of failures or of successes. */
+/** The unfinished share, given a measure's value. A measure for which higher is better gives the finished share. */
 export function unfinishedShare(
   value: number | null | undefined,
-  text?: Pick<Measure, "better">,
+  measure?: Pick<Measure, "better">,
 ): number {
   if (value === null || value === undefined) return 0;
-  return text?.better === "higher" ? 1 - value : value;
+  return measure?.better === "higher" ? 1 - value : value;
 }
 
 /**
- * A percentile of the nodes becomes null when too few nodes were reached. Any other time with unfinished work keeps its
- * value, as a lower bound.
+ * Corrects the times of one trial. A percentile of the nodes becomes null when too few nodes were reached. Any other
+ * time with too much unfinished work keeps its value, as a lower bound.
  * @returns the corrected metrics, and the names of the measures that are only lower bounds
  */
 export function withUnfinished(
@@ -37,22 +39,43 @@ export function withUnfinished(
       measured[name],
       measures.find((measure) => measure.name === name),
     );
-  for (const { name, from = name, population, quantile = 0, unfinished } of measures) {
+  for (const measure of measures) {
+    const { name, unfinished } = measure;
     if (unfinished === undefined || typeof measured[name] !== "number") continue;
-    const shares = unfinished.map((counter) => shareIn(counter) - ROUNDING);
-    // The 99th percentile, for example, does not exist if more than 1 % of the nodes were never reached.
-    const isQuantileUnreached = population === "nodes" && quantile > 0 && shares[0]! > 1 - quantile;
-    if (isQuantileUnreached) {
+    const shares = unfinished.map((shareName) => shareIn(shareName) - ROUNDING);
+    if (isUnreachedPercentile(measure, shares)) {
       metrics[name] = null;
-      metrics[from] = null;
-    } else if (Math.max(...shares) > Math.min(TOLERATED_SHARE, 1 - quantile))
-      lowerBounds.push(name);
+      // `from` names the raw value, such as a time in ticks, from which the measure was converted.
+      metrics[measure.from ?? name] = null;
+    } else if (Math.max(...shares) > toleratedShareOf(measure)) lowerBounds.push(name);
   }
   return { metrics, lowerBounds };
 }
 
-/** For a stream, sets `residue` as the unfinished work of a time to coverage, which omits missing deliveries. */
+/**
+ * Whether a measure is a percentile of the nodes that does not exist. For example, p99 (`quantile` 0.99) does not exist
+ * if more than 1 % of the nodes were never reached.
+ * @param unfinishedShares for such a percentile, the first one is the share of the nodes that were never reached
+ */
+function isUnreachedPercentile(
+  { population, quantile = 0 }: Measure,
+  unfinishedShares: readonly number[],
+): boolean {
+  const isPercentileOfNodes = population === "nodes" && quantile > 0;
+  return isPercentileOfNodes && unfinishedShares[0]! > 1 - quantile;
+}
+
+/** A very high percentile tolerates less unfinished work than other times: p99.9 tolerates only 0.1 %. */
+function toleratedShareOf({ quantile = 0 }: Measure): number {
+  return Math.min(TOLERATED_SHARE, 1 - quantile);
+}
+
+/**
+ * Adapts a measure to a protocol that spreads a stream of messages. There, a time to coverage, such as timeTo99, omits
+ * the deliveries that never happened. The measure "residue" gives their share.
+ */
 export function asStreamMeasure(measure: Measure): Measure {
+  // STORED_TIMES lists the aliases of the times to coverage, each with the name that it stands for.
   const isTimeToCoverage = STORED_TIMES.some(({ standsFor }) => standsFor === measure.name);
   return isTimeToCoverage ? { ...measure, unfinished: ["residue"] } : measure;
 }

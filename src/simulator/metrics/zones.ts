@@ -4,7 +4,7 @@ import { sum } from "../../shared/statistics/sum.js";
 
 /** Bytes of each step of a trial on a network with zones. */
 export interface ZoneCounts {
-  /** Bytes that the network accepted from senders. Messages that were lost before are not counted. */
+  /** All bytes that the network carried, excluding lost messages. */
   readonly carriedBytes: readonly number[];
   /** The part of them that went to another data centre, and to another rack of the same data centre. */
   readonly crossDcBytes: readonly number[];
@@ -12,9 +12,9 @@ export interface ZoneCounts {
 }
 
 /**
- * - crossDcBytes, crossRackBytes: carried into another data centre; into another rack of the same one
- * - crossDcShare, crossRackShare: of all bytes carried; null when there were none
- * @param startSteps the steps before the first news, whose traffic is left out
+ * The bytes that crossed between data centres and between racks in a trial, as totals and as shares of all carried
+ * bytes. The shares are null if nothing was carried.
+ * @param startSteps the number of steps that the protocol takes to start up. Their traffic is left out
  */
 export function zoneMetrics(counts: ZoneCounts, startSteps = 0): Metrics {
   const carried = sum(counts.carriedBytes.slice(startSteps));

@@ -1,6 +1,6 @@
 /**
  * Describes a packet of a program or TypeScript node for the microscope, the page that draws each message as an arrow:
- * a short label, its port, its size and its first bytes.
+ * a short name for the arrow (`kind`), the packet's port, its size and its first bytes.
  */
 import { CONTENT_BYTES_MAX, type SeenMessage } from "../../records/microscope/record.js";
 import { jsonIn } from "../../shared/json.js";
@@ -12,27 +12,34 @@ export type Content = Pick<
   "kind" | "port" | "connection" | "bytes" | "json" | "text" | "hex"
 >;
 
-/** The label for a packet whose content suggests no name. */
+/** The name of a packet whose content suggests none. */
 export const UNNAMED = "message";
 const NAME_CHARS_MAX = 32;
 /** The name is looked for in this many bytes. */
 const SEARCHED_BYTES = 2 ** 16;
-/** The longest binary header, such as a length prefix, that may precede text. */
-const HEAD_BYTES_MAX = 8;
+/** The longest binary prefix, such as a length, that may precede text. */
+const PREFIX_BYTES_MAX = 8;
+/** At least this much text must follow such a prefix, because a few binary bytes may be printable by chance. */
+const TEXT_BYTES_MIN = 8;
 /** Any control character but a tab or a line break. */
 const CONTROL_CHARACTER = /[^\P{Cc}\t\r\n]/u;
 /** JSON fields that commonly name a message, in order of preference. */
 const NAME_FIELDS = ["type", "kind", "method", "op", "cmd", "command", "action", "event", "t"];
 const NAME_FIELD = new RegExp(`"(?:${NAME_FIELDS.join("|")})"\\s*:\\s*"([^"\\\\]+)"`);
 
-/** @param frames the packet's WebSocket frames, if any. Their headers are shown first, and then their payloads */
+/**
+ * Describes a packet. Leading binary bytes are shown as `hex`, and the text after them as `json` or `text`.
+ * A 2-byte length followed by {"type":"vote"} gives `{ kind: "vote", bytes: 17, hex: "000f", json: { type: "vote" } }`.
+ * @param frames the packet's WebSocket frames, if any. Their headers are shown first, and then their payloads
+ */
 export function contentOf({ body, port, signal, end }: SentPacket, frames?: Frames): Content {
   const facts = {
     ...(port !== undefined && { port }),
-    // The two ends of a connection are numbered 2k and 2k + 1.
+    // `end` is the sender's end of a TCP connection. Ends 0 and 1 form connection 1, ends 2 and 3 connection 2, etc.
     ...(end !== undefined && { connection: (end >>> 1) + 1 }),
     bytes: body.length,
   };
+  // `signal` is the role of a TCP packet in its connection, such as "open".
   if (body.length === 0)
     return { kind: signal === undefined ? UNNAMED : `TCP ${signal}`, ...facts };
   const payload = frames?.payload ?? body;
@@ -45,13 +52,13 @@ export function contentOf({ body, port, signal, end }: SentPacket, frames?: Fram
   const hex = hexOf(binary.slice(0, CONTENT_BYTES_MAX.hex));
   if (start === undefined) return { kind: UNNAMED, ...facts, hex };
   const textBytes = payload.subarray(start);
-  const kind = nameOf(decodeText(textBytes, SEARCHED_BYTES, /* fatal */ false)!);
+  const name = nameOf(decodeText(textBytes, SEARCHED_BYTES, /* fatal */ false)!);
   const text = decodeText(textBytes, CONTENT_BYTES_MAX.text, /* fatal */ false)!;
   const json = textBytes.length <= CONTENT_BYTES_MAX.text ? parseJson(text) : undefined;
   // Show JSON only if it round-trips, because parsing rounds large numbers and drops duplicate keys.
   const isJson = json !== undefined && JSON.stringify(json) === text.trim();
   return {
-    kind: kind.length > NAME_CHARS_MAX ? `${kind.slice(0, NAME_CHARS_MAX - 1)}…` : kind,
+    kind: name.length > NAME_CHARS_MAX ? `${name.slice(0, NAME_CHARS_MAX - 1)}…` : name,
     ...facts,
     ...(hex !== "" && { hex }),
     ...(isJson ? { json } : { text }),
@@ -61,21 +68,21 @@ export function contentOf({ body, port, signal, end }: SentPacket, frames?: Fram
 const hexOf = (bytes: readonly number[]): string =>
   Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 
-/** The offset at which text begins, after any binary header; undefined for bytes that are not text. */
+/** The offset at which text begins, after any binary prefix; undefined for bytes that are not text. */
 function textStart(body: Uint8Array): number | undefined {
   const textFrom = (start: number): string | undefined => {
     const text = decodeText(body.subarray(start), CONTENT_BYTES_MAX.text, /* fatal */ true);
     return text === undefined || CONTROL_CHARACTER.test(text) ? undefined : text;
   };
-  // Try each possible length of a binary header, shortest first. At least HEAD_BYTES_MAX bytes of text must follow a
-  // header, because a few binary bytes may be printable by chance.
-  const headerBytesMax = Math.max(0, Math.min(HEAD_BYTES_MAX, body.length - HEAD_BYTES_MAX));
-  const starts = Array.from({ length: headerBytesMax + 1 }, (_, start) => start);
+  // Try each possible length of the prefix, shortest first.
+  const latestStart = Math.max(0, Math.min(PREFIX_BYTES_MAX, body.length - TEXT_BYTES_MIN));
+  const starts = Array.from({ length: latestStart + 1 }, (_, start) => start);
   const earliestStart = starts.find((start) => textFrom(start) !== undefined);
   if (earliestStart === undefined || earliestStart === 0) return earliestStart;
-  // The last byte of a length prefix may happen to be printable.
+  // The last byte of a prefix may happen to be printable. Skip that byte too if only then the text is valid JSON.
   const isJson = (start: number): boolean => parseJson(textFrom(start) ?? "") !== undefined;
-  return [earliestStart, earliestStart + 1].find(isJson) ?? earliestStart;
+  if (!isJson(earliestStart) && isJson(earliestStart + 1)) return earliestStart + 1;
+  return earliestStart;
 }
 
 /**
@@ -111,7 +118,10 @@ function nameOf(text: string): string {
   return firstWord ?? UNNAMED;
 }
 
-/** The message name in parsed JSON. It also looks in `body`, where Maelstrom and others put the message. */
+/**
+ * The name in parsed JSON: "vote" for ["vote", 3] or {"type":"vote"}, and "op 2" for {"op":2}. It also looks in `body`,
+ * where Maelstrom and others put the message.
+ */
 function nameIn(json: unknown): string | undefined {
   if (typeof json !== "object" || json === null) return undefined;
   if (Array.isArray(json))

@@ -42,6 +42,7 @@ interface EarlyMessage {
   readonly neededMs: number;
 }
 
+/** A message in flight: its size, the tick in which it was sent, and its minimum possible delivery time. */
 interface Sent {
   readonly bytes: number;
   readonly tick: number;
@@ -51,7 +52,11 @@ interface Sent {
 /** Thrown to end the trial once the watch has seen enough. */
 class WatchOver extends Error {}
 
-/** @param neededMs the least time for a message of this many bytes */
+/**
+ * Runs one trial in the calling thread, and watches its messages. `withCapacity` repeats the trial with more room for
+ * messages if that runs out.
+ * @param neededMs the least time for a message of this many bytes
+ */
 export function watchDeliveries(
   scenario: Scenario,
   neededMs: (bytes: number) => number,
@@ -75,7 +80,10 @@ export function watchDeliveries(
   });
 }
 
-/** In the Witness methods, `c` is the address of the worker's context, and `m` the address of the message. */
+/**
+ * The engine calls a `Witness` for each thing that happens to a message. It passes addresses in its memory: `c` is that
+ * of the worker's context (its settings and state), and `m` that of the message. Both are records of u32 fields.
+ */
 class DeliveryWatch implements Witness {
   readonly deliveries: Deliveries = { count: 0, duplicates: 0, datagrams: 0, lost: 0 };
   readonly #words: Uint32Array;
@@ -91,39 +99,37 @@ class DeliveryWatch implements Witness {
   }
 
   sent(c: number, m: number): void {
-    const context = this.#words.subarray(c >>> 2);
-    const word = this.#words[(m >>> 2) + MESSAGE_INFO]!;
-    // A timer has none of these flags.
-    if ((word & COUNTING_FLAGS) === 0) return;
-    // LEAVING_SIZE holds the size of the message being sent, and a flag for a message on a connection.
-    const isDatagram = (context[CONTEXT.LEAVING_SIZE]! & CONNECTED) === 0;
+    const flags = this.#field(m, MESSAGE_INFO);
+    const isTimer = (flags & COUNTING_FLAGS) === 0;
+    if (isTimer) return;
+    // This field holds the size of the message being sent in its low bits (the mask SIZE_MAX), and the flag CONNECTED.
+    const sizeField = this.#field(c, CONTEXT.LEAVING_SIZE);
+    const isDatagram = (sizeField & CONNECTED) === 0;
     if (isDatagram) this.deliveries.datagrams++;
-    // LEAVING_SIZE is not set for a message that bypassed the link model, so fall back to its fixed size.
-    const fixedBytes =
-      (word & COPY ? context[CONTEXT.COPY_BYTES]! : 0) +
-      (word & CONTROL ? context[CONTEXT.CONTROL_BYTES]! : 0);
-    const bytes = Math.max(fixedBytes, context[CONTEXT.LEAVING_SIZE]! & SIZE_MAX);
-    const sent = { bytes, tick: context[CONTEXT.TICK]!, neededMs: this.#neededMs(bytes) };
+    // The field is not set for a message that bypassed the link model, so fall back to its fixed size.
+    const bytes = Math.max(this.#fixedBytes(c, flags), sizeField & SIZE_MAX);
+    const sent = { bytes, tick: this.#field(c, CONTEXT.TICK), neededMs: this.#neededMs(bytes) };
     const others = this.#inFlight.get(this.#keyOf(m));
     if (others === undefined) this.#inFlight.set(this.#keyOf(m), [sent]);
     else others.push(sent);
   }
 
-  /** Matches a delivery to a send. Among indistinguishable sends, picks the one that could arrive first. */
+  /** A message is delivered: the engine takes it from the inbox. Checks that it did not arrive too soon. */
   taken(c: number, m: number): void {
     // Address 0 means that no message is left.
     if (m === 0) return;
     const { deliveries } = this;
-    const isDuplicate = m === this.#words[(c >>> 2) + CONTEXT.SECOND_COPY_AT];
-    if (isDuplicate) deliveries.duplicates++;
-    const candidates = isDuplicate ? [] : (this.#inFlight.get(this.#keyOf(m)) ?? []);
-    if (candidates.length === 0) return;
-    const earliestArrivalMs = ({ tick, neededMs }: Sent): number => tick * this.#tickMs + neededMs;
-    // Sort the earliest to the end, and remove it from the messages in flight.
-    candidates.sort((a, b) => earliestArrivalMs(b) - earliestArrivalMs(a));
-    const { bytes, tick, neededMs } = candidates.pop()!;
-    const ms = (this.#words[(c >>> 2) + CONTEXT.TICK]! - tick) * this.#tickMs;
-    // Times are rounded to ticks.
+    // The engine delivers every duplicate from one fixed address.
+    const isDuplicate = m === this.#field(c, CONTEXT.SECOND_COPY_AT);
+    if (isDuplicate) {
+      deliveries.duplicates++;
+      return;
+    }
+    const sent = this.#removeInFlight(m);
+    if (sent === undefined) return;
+    const { bytes, tick, neededMs } = sent;
+    const ms = (this.#field(c, CONTEXT.TICK) - tick) * this.#tickMs;
+    // Allow one tick of error, because times are rounded to ticks.
     if (ms + this.#tickMs < neededMs) deliveries.early = { bytes, ms, neededMs };
     if (deliveries.early !== undefined) throw new WatchOver();
     deliveries.count++;
@@ -133,16 +139,39 @@ class DeliveryWatch implements Witness {
   lost(): void {
     this.deliveries.lost++;
   }
+  /** Like `lost`, for a message that a node sends to a peer that it chose. */
   pushLost(): void {
     this.deliveries.lost++;
   }
 
+  /** The engine also reports a message that is lost at its receiver, or has to wait for it. */
   readonly gone = ignore;
   readonly waiting = ignore;
 
+  /** A message counts as a copy of the data that is spread, as a control message, or as both. Each has a fixed size. */
+  #fixedBytes(c: number, flags: number): number {
+    const copyBytes = flags & COPY ? this.#field(c, CONTEXT.COPY_BYTES) : 0;
+    const controlBytes = flags & CONTROL ? this.#field(c, CONTEXT.CONTROL_BYTES) : 0;
+    return copyBytes + controlBytes;
+  }
+
+  /** Removes and returns the send that matches a delivery. If several match, picks the one that could arrive first. */
+  #removeInFlight(m: number): Sent | undefined {
+    const candidates = this.#inFlight.get(this.#keyOf(m)) ?? [];
+    if (candidates.length === 0) return undefined;
+    const earliestArrivalMs = ({ tick, neededMs }: Sent): number => tick * this.#tickMs + neededMs;
+    candidates.sort((a, b) => earliestArrivalMs(b) - earliestArrivalMs(a));
+    return candidates.pop();
+  }
+
   #keyOf(m: number): string {
-    const word = (index: number): number => this.#words[(m >>> 2) + index]!;
-    return `${word(MESSAGE_TO)} ${word(MESSAGE_FROM)} ${word(MESSAGE_INFO) & KIND_BYTE}`;
+    const kind = this.#field(m, MESSAGE_INFO) & KIND_BYTE;
+    return `${this.#field(m, MESSAGE_TO)} ${this.#field(m, MESSAGE_FROM)} ${kind}`;
+  }
+
+  /** Reads u32 number `index` of the record at byte `address`. */
+  #field(address: number, index: number): number {
+    return this.#words[(address >>> 2) + index]!;
   }
 }
 

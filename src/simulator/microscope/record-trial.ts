@@ -1,6 +1,10 @@
 /**
- * Runs a trial on the TypeScript backend, in the calling thread, and records every message. `recordTrial` and
- * `recordEnd` start from settings. Both lead to `recordOn`, which workers also call for a trial that is prepared.
+ * Runs a trial on the TypeScript backend, in the calling thread, and records its events for the microscope, the page
+ * that draws each message. `recordTrial` and `recordEnd` start from settings. Both lead to `recordOn`, which workers
+ * also call for a trial that is already prepared.
+ *
+ * An event has a time, `at`, and a field that shows its type: `message` for a message, `is` for a node's new status
+ * (such as "down"), and `broken` for a violated invariant. The engine reports a violation by throwing `BrokenLaw`.
  */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import { BrokenLaw, InputError } from "../../shared/errors.js";
@@ -46,8 +50,8 @@ export function checkRecordable(nodes: number): void {
 
 type Settings = Omit<TrialSettings, "workers" | "observe">;
 
-interface Focus {
-  /** Omits node state and liveness. */
+interface RecordOptions {
+  /** Omits node state and liveness, so that idle ticks can be skipped. */
   readonly onlyMessages?: boolean;
   /** If set, recording stops at this time at the latest, and drops its oldest events when full. */
   readonly endAt?: number;
@@ -80,9 +84,13 @@ export async function recordEnd(
 }
 
 /** Records on one worker. `withCapacity` repeats the trial with more room for messages if that runs out. */
-function recordWithRetries(settings: Settings, seed: number, focus: Focus): Promise<RecordedTrial> {
+function recordWithRetries(
+  settings: Settings,
+  seed: number,
+  options: RecordOptions,
+): Promise<RecordedTrial> {
   return withCapacity((capacity) =>
-    prepareAndRecord({ ...settings, workers: 1, observe: true, capacity }, seed, focus),
+    prepareAndRecord({ ...settings, workers: 1, observe: true, capacity }, seed, options),
   );
 }
 
@@ -90,14 +98,14 @@ function recordWithRetries(settings: Settings, seed: number, focus: Focus): Prom
 async function prepareAndRecord(
   settings: TrialSettings,
   seed: number,
-  focus: Focus,
+  options: RecordOptions,
 ): Promise<RecordedTrial> {
   checkRecordable(settings.nodes);
   const prepared = prepareGraph(prepareTrial(settings), seed);
   const { recording, ending } = await recordOn(
     { ...prepared, protocol: settings.protocol, seed },
     (backend) => runInline({ ...prepared, backend }, seed).digest,
-    focus,
+    options,
   );
   if ("result" in ending) return { recording, digest: ending.result };
   // Keep the recording after a violation or too many messages, because its beginning is still
@@ -115,70 +123,94 @@ interface Recordable {
   readonly seed: number;
 }
 
+/** What a trial returned or threw. */
 type Ending<T> = { readonly result: T } | { readonly error: unknown };
 
 /**
  * Calls `run` with an instrumented backend, and records the trial until it ends or throws.
- *
- * `backend.host` runs programs and TypeScript nodes, and is undefined for other protocols. The recorder listens to it
- * (as `host`) for logs, packet contents and states, except with `onlyMessages`. Node states come from `knowledge`,
- * which reads the engine's memory. For TypeScript nodes, `states` wraps `knowledge` and adds their own state.
+ * The `host` runs the nodes if they are programs or TypeScript code. It is undefined for other protocols.
  */
 export async function recordOn<T>(
-  { protocol, plan, memory, seed }: Recordable,
+  trial: Recordable,
   run: (backend: Backend, host: ProgramHost | undefined) => T,
-  { onlyMessages = false, endAt }: Focus,
+  { onlyMessages = false, endAt }: RecordOptions,
 ): Promise<{ recording: Recording; ending: Ending<T>; host: ProgramHost | undefined }> {
+  const { protocol, plan, memory, seed } = trial;
   const { nodes } = plan;
+  // `bundle` is the engine's code, built so that it reports each message to a listener.
   const { backend: engine, bundle } = await watchedBackend(memory, protocol.built);
   const backend = withPrograms(engine, protocol, { plan, seed, memory });
   const clock = clockOf(protocol, plan);
-  const knowledge = new Knowledge(
-    onlyMessages ? { ...protocol, knows: () => ({}) } : protocol,
-    plan,
-    namedParameters(protocol, plan),
-    memory,
-  );
-  // Connect the recorder to the host and the engine, and run the trial.
-  const host = onlyMessages ? undefined : backend.host;
-  const states = host?.scripts && new NodeStates(host.scripts, knowledge, nodes);
+  const watchedHost = onlyMessages ? undefined : backend.host;
+  const engineStates = engineStatesOf(trial, onlyMessages);
+  // TypeScript nodes (`scripts`) have state of their own, which NodeStates adds to that in the engine's memory.
+  const scripts = watchedHost?.scripts;
+  const allStates = scripts && new NodeStates(scripts, engineStates, nodes);
   const dropsOldest = endAt !== undefined;
-  const recorder = new Recorder(memory, bundle, states ?? knowledge, clock, dropsOldest);
-  host?.watchLog((at, node, line) => recorder.printed(at, node, withNodeNames(line, nodes)));
-  const webSockets = new WebSockets();
-  host?.watchPackets((packet) =>
-    recorder.posted(contentOf(packet, webSockets.read(packet)), packet.signal !== undefined),
-  );
-  recorder.hasEnded = (node) => host?.scripts?.hasEnded(node) === true;
-  host?.watchArrivals((isRead) => recorder.delivered(isRead));
-  const look = (c: number, tick: number): void => {
+  const recorder = new Recorder(memory, bundle, allStates ?? engineStates, clock, dropsOldest);
+  if (watchedHost !== undefined) listenToHost(recorder, watchedHost, nodes);
+
+  const afterTick = (c: number, tick: number): void => {
     recorder.look(c, tick);
     if (clock.timeOf(tick) >= (endAt ?? Infinity)) throw new RecordingOver();
   };
   bundle.listen(recorder);
   const running = backend.run((): Ending<T> => {
     try {
-      return { result: run(withInspection(backend, look, memory, onlyMessages), backend.host) };
+      return { result: run(withTickHook(backend, afterTick, memory, onlyMessages), backend.host) };
     } catch (error) {
       // Read the final states now, because the nodes exist only within `backend.run`.
-      states?.readAllAgain();
-      if (states && (error instanceof BrokenLaw || error instanceof RecordingOver))
+      allStates?.readAllAgain();
+      if (allStates && (error instanceof BrokenLaw || error instanceof RecordingOver))
         recorder.askAll(nodes);
       return { error };
     }
   });
   const ending = await running.finally(() => bundle.listen(undefined));
   const error = "error" in ending ? ending.error : undefined;
-  const broken = violationEvent(error);
-  // Build the recording. It ends at the violation, if any, although the trial ran on to the end of that step.
-  const until = broken?.at ?? clock.timeOf(recorder.lastTick);
-  const recording: Recording = {
+  const recording = recordingOf(trial, recorder, clock, backend.host, error);
+  return { recording, ending, host: backend.host };
+}
+
+/** Reads the node states in the engine's memory. A protocol's `knows` says which values to show for a node. */
+function engineStatesOf({ protocol, plan, memory }: Recordable, showsNothing: boolean): Knowledge {
+  const shownProtocol = showsNothing ? { ...protocol, knows: () => ({}) } : protocol;
+  return new Knowledge(shownProtocol, plan, namedParameters(protocol, plan), memory);
+}
+
+/** Passes on to the recorder what the engine cannot see: logs, packet contents, ended processes and socket reads. */
+function listenToHost(recorder: Recorder, host: ProgramHost, nodes: number): void {
+  host.watchLog((at, node, line) => recorder.printed(at, node, withNodeNames(line, nodes)));
+  const webSockets = new WebSockets();
+  host.watchPackets((packet) => {
+    const isTcp = packet.signal !== undefined;
+    recorder.posted(contentOf(packet, webSockets.read(packet)), isTcp);
+  });
+  recorder.hasEnded = (node) => host.scripts?.hasEnded(node) === true;
+  host.watchArrivals((isRead) => recorder.delivered(isRead));
+}
+
+/**
+ * Assembles the recording of a trial that is over.
+ * @param error what the trial threw, if anything
+ */
+function recordingOf(
+  { protocol, plan, seed }: Recordable,
+  recorder: Recorder,
+  clock: Clock,
+  host: ProgramHost | undefined,
+  error: unknown,
+): Recording {
+  const violation = violationEvent(error);
+  // The recording ends at the violation, if any, although the trial ran on to the end of that step.
+  const until = violation?.at ?? clock.timeOf(recorder.lastTick);
+  return {
     heading: {
       schema: RECORD_SCHEMA,
       kind: "messages",
       title: protocol.title,
       protocol: protocol.id,
-      nodes,
+      nodes: plan.nodes,
       unit: plan.clock.kind === "event" ? "ms" : "rounds",
       until,
       isWhole: !(error instanceof RecordingFull),
@@ -187,27 +219,29 @@ export async function recordOn<T>(
       ...(protocol.kinds === undefined ? {} : { kinds: { ...protocol.kinds } }),
     },
     events: eventsUntil(
-      withDeaths(recorder.finish(), backend.host?.output().crashes ?? []),
+      withCrashes(recorder.finish(), host?.output().crashes ?? []),
       until,
-      broken,
+      violation,
     ),
   };
-  return { recording, ending, host: backend.host };
 }
 
 /** Adds events for nodes whose program crashed. Such a node stays down, even if a restart was planned. */
-function withDeaths(events: readonly SeenEvent[], crashes: readonly Crash[]): readonly SeenEvent[] {
+function withCrashes(
+  events: readonly SeenEvent[],
+  crashes: readonly Crash[],
+): readonly SeenEvent[] {
   if (crashes.length === 0) return events;
-  const deaths = crashes.map(({ node, ms, cause }): SeenEvent => ({
+  const crashEvents = crashes.map(({ node, ms, cause }): SeenEvent => ({
     at: ms,
     node,
     is: "down",
     cause,
   }));
-  const diedAt = new Map(crashes.map(({ node, ms }) => [node, ms]));
-  const isStatusAfterDeath = (event: SeenEvent): boolean =>
-    "is" in event && event.at >= (diedAt.get(event.node) ?? Infinity);
-  return [...events.filter((event) => !isStatusAfterDeath(event)), ...deaths].sort(
+  const crashedAt = new Map(crashes.map(({ node, ms }) => [node, ms]));
+  const isStatusAfterCrash = (event: SeenEvent): boolean =>
+    "is" in event && event.at >= (crashedAt.get(event.node) ?? Infinity);
+  return [...events.filter((event) => !isStatusAfterCrash(event)), ...crashEvents].sort(
     (one, other) => one.at - other.at,
   );
 }
@@ -216,32 +250,36 @@ function withDeaths(events: readonly SeenEvent[], crashes: readonly Crash[]): re
  * The events up to `until`, followed by the violation, if any. Without one, messages sent exactly at `until` are
  * dropped: on a round clock a trial ends as the next round begins, so they are never received.
  */
-function eventsUntil(events: readonly SeenEvent[], until: number, broken?: SeenEvent): SeenEvent[] {
+function eventsUntil(
+  events: readonly SeenEvent[],
+  until: number,
+  violation?: SeenEvent,
+): SeenEvent[] {
   const seen = events.filter((event) => {
     const isNeverReceived =
-      broken === undefined && "message" in event && event.at === until && until > 0;
+      violation === undefined && "message" in event && event.at === until && until > 0;
     return event.at <= until && !isNeverReceived;
   });
-  return broken === undefined ? seen : [...seen, broken];
+  return violation === undefined ? seen : [...seen, violation];
 }
 
-/**
- * The event for a violated invariant (`BrokenLaw`). A node's death, which is the case with a `stack`, is not included,
- * because it has its own event.
- */
+/** The event for a violated invariant; undefined for any other error. */
 function violationEvent(error: unknown): SeenEvent | undefined {
-  if (!(error instanceof BrokenLaw) || error.broken.stack !== undefined) return undefined;
+  if (!(error instanceof BrokenLaw)) return undefined;
+  // A program's crash is thrown as a BrokenLaw too, but `withCrashes` adds its event.
+  const isCrash = error.broken.stack !== undefined;
+  if (isCrash) return undefined;
   const { at, node, law } = error.broken;
   return { at, ...(node === undefined ? {} : { node }), broken: law };
 }
 
 /**
- * Wraps a backend so that its steps call `look` in each tick, after all nodes have acted. `c` is the address of the
- * worker's context.
+ * Wraps a backend so that it calls `afterTick` in each tick, after all nodes have acted. `c` is the address of the
+ * worker's context, a record of u32 fields in `memory`.
  */
-function withInspection(
+function withTickHook(
   backend: Backend,
-  look: (c: number, tick: number) => void,
+  afterTick: (c: number, tick: number) => void,
   memory: WebAssembly.Memory,
   skipsIdleTicks: boolean,
 ): Backend {
@@ -252,28 +290,34 @@ function withInspection(
       const steps = backend.steps(symbol);
       return {
         ...steps,
-        // Churn can take a node down in any tick, so report work as always due, which makes each tick run.
+        // The engine skips ahead to the tick that `nextWork` returns, so 0 makes it run every tick. That is needed to
+        // record liveness, because churn can take a node down in any tick.
         ...(skipsIdleTicks ? {} : { nextWork: () => 0 }),
         act: (c) => {
           steps.act(c);
-          look(c, words[(c >>> 2) + CONTEXT.TICK]!);
+          afterTick(c, words[(c >>> 2) + CONTEXT.TICK]!);
         },
       };
     },
   };
 }
 
-/** Converts ticks to times, and message kinds to names, for the recording. */
+/** Messages of kinds up to this number are called just "copy" or "request" if the protocol does not name them. */
+const LAST_UNNUMBERED_KIND = 2;
+
+/** Converts ticks to times, and the numbers of message kinds to names, for the recording. */
 function clockOf({ kinds, messages }: Protocol, { clock, roundTicks }: TrialPlan): Clock {
-  // The names by kind number, such as { 0: "", 1: "ping", 2: "ack" }. Declared kinds are numbered from 1.
+  // The names by number, such as { 0: "", 1: "ping", 2: "ack" }. A protocol either gives this table as `messages`, or
+  // declares `kinds` by name, which are numbered from 1.
   const names = kinds === undefined ? messages : { ...["", ...Object.keys(kinds)] };
   return {
     timeOf: (tick) => (clock.kind === "event" ? tick * clock.tickMs : tick / roundTicks),
     kindOf: (kind, { isCopy, isControl }) => {
-      const genericName = isCopy || !isControl ? "copy" : "request";
-      // An unnamed kind is called "copy" if it carries what is spread, and "request" if it does not. Kinds 0 to 2 share
-      // these two plain names. Any further kind gets its number, as in "request 3", to tell it from them.
-      return names?.[kind] ?? (kind <= 2 ? genericName : `${genericName} ${kind}`);
+      const name = names?.[kind];
+      if (name !== undefined) return name;
+      // A "request" is a control message that carries no copy of the data that is spread.
+      const genericName = isControl && !isCopy ? "request" : "copy";
+      return kind <= LAST_UNNUMBERED_KIND ? genericName : `${genericName} ${kind}`;
     },
   };
 }

@@ -1,11 +1,14 @@
 /**
- * Records the events that a trial's portable code reports (assembly/runtime/witness.ts): each
- * message, whether it arrived, how it changed the receiver's state, and the replies. The trial has
- * one shard and runs tick by tick. `c` is the address of the worker's context, and `m` the address of a message.
+ * Records the events of a trial for the microscope, the page that draws each message: messages and their fates, changes
+ * of node state, faults and log lines. The trial runs on one worker. In each tick, the engine first delivers the
+ * messages that are due, one at a time, and then lets the nodes act on their turn.
  *
- * An event names its cause in `after`: the number of the message that its node was handling. Stream (TCP) data is a
- * special case, because a node reads it only after all of the tick's packets have arrived. So `posted` marks such a
- * message, `taken` notes its arrival, and it counts as the cause of whatever its receiver does later in that tick.
+ * The engine calls the methods of `Witness`, from `sent` to `taken`. It passes addresses in its memory: `c` is that of
+ * the worker's context (its settings and state), and `m` that of a message. Both are records of u32 words.
+ *
+ * Messages are numbered from 1. An event names its cause in `after`: the number of the message that its node was
+ * handling. A node reads stream (TCP) data only after all of the tick's packets have arrived, so there the cause is the
+ * last stream message that reached the node in that tick.
  */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import {
@@ -34,6 +37,8 @@ import type { News } from "./node-states.js";
 
 type Mutable<T> = { -readonly [K in keyof T]: T[K] };
 
+type NodeStatus = "up" | "down" | "paused";
+
 interface InFlightMessage {
   /** The message's event, which is updated when it arrives, waits or is lost. */
   readonly seen: Mutable<SeenMessage>;
@@ -46,7 +51,7 @@ export class RecordingFull extends Error {}
 
 /** Events need their own limit, because nodes may log or change state without sending messages. */
 const EVENTS_MAX = 4 * RECORDED_MESSAGES_MAX;
-/** With `keepsEnd`, the recording is trimmed to this many events whenever it reaches twice as many. */
+/** With `dropsOldest`, the recording is trimmed to this many events whenever it reaches twice as many. */
 const LAST_EVENTS = 20_000;
 
 /** Limits the distinct message names. Each has a button on the page, and names with an id would give thousands. */
@@ -58,9 +63,11 @@ const NAMES_MAX = 40;
  */
 const UNKNOWN_KIND = "";
 
+/** Converts the engine's numbers to the times and names of a recording. */
 export interface Clock {
   /** Time of a tick in the unit of the recording. */
   readonly timeOf: (tick: number) => number;
+  /** The name of a kind of message. A copy carries the data that is spread; a control message is, say, a request. */
   readonly kindOf: (
     kind: number,
     flags: { readonly isCopy: boolean; readonly isControl: boolean },
@@ -76,10 +83,11 @@ export class Recorder implements Witness {
   /** Whether a node is down only because its process has ended, so that its machine still answers TCP. */
   hasEnded: (node: number) => boolean = () => false;
   readonly #words: Uint32Array;
+  /** The engine's functions. */
   readonly #bundle: WatchedBundle;
-  /** Reports the changes in each node's state. */
-  readonly #knowledge: News;
-  readonly #keepsEnd: boolean;
+  /** Reports the changes ("news") in each node's state. */
+  readonly #states: News;
+  readonly #dropsOldest: boolean;
   readonly #clock: Clock;
   /** Messages in flight, by the tick in which they are due. */
   readonly #inFlight = new Map<number, InFlightMessage[]>();
@@ -90,42 +98,42 @@ export class Recorder implements Witness {
   /** For each node: the number of the last stream message that reached it in this tick. */
   readonly #lastStreamMessage = new Map<number, number>();
   /** The content of the packet that the engine is about to report. */
-  #content: Content | undefined;
+  #nextContent: Content | undefined;
   /** The last recorded list of partitioned nodes, joined with commas for comparison. */
   #cutOffNodes = "";
   #messageCount = 0;
   /**
-   * The delivery that is being handled, as set by `taken`: the receiver, and the message's number unless it is a
-   * timer. Undefined while nodes act on their turn.
+   * The delivery that is being handled: the receiver, and the message's number unless it is a timer. Undefined while
+   * nodes act on their turn.
    */
-  #taken: { readonly node: number; readonly message?: number } | undefined;
+  #handling: { readonly node: number; readonly message?: number } | undefined;
   /** The event of the last message that arrived, kept for `delivered` and for a duplicate that may follow. */
-  #arrival:
+  #lastArrival:
     | { readonly seen: Mutable<SeenMessage> | undefined; readonly isDuplicate: boolean }
     | undefined;
   /** Kinds of messages that nodes send on their turn. A lost push is one of them. */
   readonly #pushedKinds = new Set<string>();
 
-  /** @param keepsEnd whether a full recording drops its oldest events and continues, instead of stopping */
+  /** @param dropsOldest whether a full recording drops its oldest events and continues, instead of stopping */
   constructor(
     memory: WebAssembly.Memory,
     bundle: WatchedBundle,
-    knowledge: News,
+    states: News,
     clock: Clock,
-    keepsEnd = false,
+    dropsOldest = false,
   ) {
-    this.#keepsEnd = keepsEnd;
+    this.#dropsOldest = dropsOldest;
     this.#words = new Uint32Array(memory.buffer);
     this.#bundle = bundle;
-    this.#knowledge = knowledge;
+    this.#states = states;
     this.#clock = clock;
   }
 
   /** A message or a timer is on its way, and due in `ticks`. */
   sent(c: number, m: number, ticks: number): void {
     const info = this.#word(m, MESSAGE_INFO);
-    // A timer has none of these flags.
-    if ((info & COUNTING_FLAGS) === 0) return;
+    const isTimer = (info & COUNTING_FLAGS) === 0;
+    if (isTimer) return;
     const tick = this.#word(c, CONTEXT.TICK);
     const kind = this.#kindOf(info);
     const seen = this.#recordMessage(
@@ -135,26 +143,28 @@ export class Recorder implements Witness {
       this.#word(m, MESSAGE_TO),
     );
     seen.arrives = this.#clock.timeOf(tick + ticks);
-    // No delivery is being handled, so the node sends on its turn.
-    if (this.#taken === undefined) this.#pushedKinds.add(kind);
+    const isPush = this.#handling === undefined;
+    if (isPush) this.#pushedKinds.add(kind);
     this.#addInFlight(tick + ticks, { seen, key: this.#keyOf(m) });
   }
 
   /** The network loses a message as it is sent. */
   lost(c: number, from: number, to: number, kind: number): void {
-    this.#recordMessage(this.#word(c, CONTEXT.TICK), this.#kindOf(kind), from, to).lost =
-      "on its way";
+    const seen = this.#recordMessage(this.#word(c, CONTEXT.TICK), this.#kindOf(kind), from, to);
+    seen.lost = "on its way";
   }
 
   /** Like `lost`, for a push, whose kind the engine does not know. `slot` is an index into the node's chosen peers. */
   pushLost(c: number, node: number, slot: number): void {
-    const to = this.#word(this.#word(c, CONTEXT.PEERS_AT), slot);
-    this.#recordMessage(this.#word(c, CONTEXT.TICK), UNKNOWN_KIND, node, to).lost = "on its way";
+    const peersAddress = this.#word(c, CONTEXT.PEERS_AT);
+    const to = this.#word(peersAddress, slot);
+    const seen = this.#recordMessage(this.#word(c, CONTEXT.TICK), UNKNOWN_KIND, node, to);
+    seen.lost = "on its way";
   }
 
   /** A message that is due is lost at its receiver. */
   gone(c: number, m: number): void {
-    const inFlight = this.#takeInFlight(this.#word(c, CONTEXT.TICK), m);
+    const inFlight = this.#removeInFlight(this.#word(c, CONTEXT.TICK), m);
     if (inFlight === undefined) return;
     const { seen } = inFlight;
     const isRefused = seen.connection !== undefined && this.hasEnded(seen.to);
@@ -164,42 +174,42 @@ export class Recorder implements Witness {
   /** A message that is due has to wait `ticks` longer for its receiver. */
   waiting(c: number, m: number, ticks: number): void {
     const tick = this.#word(c, CONTEXT.TICK);
-    const inFlight = this.#takeInFlight(tick, m);
+    const inFlight = this.#removeInFlight(tick, m);
     if (inFlight === undefined) return;
     inFlight.seen.arrives = this.#clock.timeOf(tick + ticks);
     this.#addInFlight(tick + ticks, inFlight);
   }
 
-  /** The engine has finished with the previous message and takes the next. `m` is 0 if none is left. */
+  /** The engine has finished with the previous message, and takes the next from its inbox. `m` is 0 if none is left. */
   taken(c: number, m: number): void {
+    // A preview is an extra pass over the inbox. The same messages are delivered afterwards.
     const isOnlyPreview = this.#word(c, CONTEXT.INBOX_PREVIEW) !== 0;
     if (isOnlyPreview) return;
     const tick = this.#word(c, CONTEXT.TICK);
-    this.#settle(c, tick);
+    this.#finishHandling(c, tick);
     if (m === 0) return;
-    // A message that the network delivers twice is recorded as the same message again.
+    // The engine delivers a duplicate right after its original, from one fixed address. The two share one event.
     const isDuplicate = m === this.#word(c, CONTEXT.SECOND_COPY_AT);
-    const seen = isDuplicate ? this.#arrival?.seen : this.#takeInFlight(tick, m)?.seen;
+    const seen = isDuplicate ? this.#lastArrival?.seen : this.#removeInFlight(tick, m)?.seen;
     const message = seen?.message;
-    this.#arrival = { seen, isDuplicate };
-    // `delete` returns true if the message carries stream data, which now counts as its receiver's cause.
-    if (this.#streamMessages.delete(message))
-      this.#lastStreamMessage.set(this.#word(m, MESSAGE_TO), message!);
-    this.#taken = {
-      node: this.#word(m, MESSAGE_TO),
-      ...(message === undefined ? {} : { message }),
-    };
+    this.#lastArrival = { seen, isDuplicate };
+    const node = this.#word(m, MESSAGE_TO);
+    const isStream = this.#streamMessages.delete(message);
+    if (isStream) this.#lastStreamMessage.set(node, message!);
+    this.#handling = message === undefined ? { node } : { node, message };
   }
 
-  /** Inspects all nodes. Called at the start, and when all nodes have acted in a tick. */
+  /** Records the faults and state changes of all nodes. Called at the start, and when all have acted in a tick. */
   look(c: number, tick: number): void {
-    this.#settle(c, tick);
+    this.#finishHandling(c, tick);
     this.lastTick = tick;
     this.#inFlight.delete(tick);
-    this.#recordFaults(c, tick);
+    const at = this.#clock.timeOf(tick);
+    this.#recordStatusChanges(c, at);
+    this.#recordPartitionChange(c, at);
     this.askAll(this.#word(c, CONTEXT.NODES));
     this.#lastStreamMessage.clear();
-    if (this.#keepsEnd) this.#dropOldEvents();
+    if (this.#dropsOldest) this.#dropOldEvents();
     else if (this.events.length > EVENTS_MAX) throw new RecordingFull();
   }
 
@@ -211,7 +221,7 @@ export class Recorder implements Witness {
 
   /** Records the state changes of all nodes. */
   askAll(nodes: number): void {
-    if (!this.#knowledge.hasChanged()) return;
+    if (!this.#states.hasChanged()) return;
     for (let node = 0; node < nodes; node++)
       this.#recordState(this.lastTick, node, this.#lastStreamMessage.get(node));
   }
@@ -224,14 +234,17 @@ export class Recorder implements Witness {
     const nextMessage = this.#messageCount + 1;
     if (isStream) this.#streamMessages.add(nextMessage);
     if (this.#messageNames.size < NAMES_MAX) this.#messageNames.add(content.kind);
-    this.#content = this.#messageNames.has(content.kind) ? content : { ...content, kind: UNNAMED };
+    this.#nextContent = this.#messageNames.has(content.kind)
+      ? content
+      : { ...content, kind: UNNAMED };
   }
 
-  /** Records whether a socket read the last arrival, which the engine does not know. */
+  /** Records whether a socket of the receiver read the message that arrived last, which the engine does not know. */
   delivered(isRead: boolean): void {
-    const { seen, isDuplicate } = this.#arrival!;
+    const { seen, isDuplicate } = this.#lastArrival!;
     if (seen === undefined) return;
-    if (isDuplicate && isRead && seen.connection === undefined) seen.twice = true;
+    const isDatagram = seen.connection === undefined;
+    if (isDuplicate && isRead && isDatagram) seen.twice = true;
     if (!isDuplicate && !isRead) seen.lost = "at a closed port";
   }
 
@@ -253,29 +266,29 @@ export class Recorder implements Witness {
     return this.from === undefined ? this.events : renumberMessages(this.events);
   }
 
-  /**
-   * Ends the delivery in `#taken`, and records the state change that it caused. The engine may hold the replies in its
-   * outbox, so that is flushed first (`sendPosted`), while `#taken` still names their cause.
-   */
-  #settle(c: number, tick: number): void {
+  /** Ends the current delivery, and records the state change that it caused. */
+  #finishHandling(c: number, tick: number): void {
+    // Flush the replies from the engine's outbox now, while `#handling` still names their cause.
     this.#bundle.sendPosted(c);
-    if (this.#taken !== undefined) this.#recordState(tick, this.#taken.node, this.#taken.message);
-    this.#taken = undefined;
+    if (this.#handling !== undefined)
+      this.#recordState(tick, this.#handling.node, this.#handling.message);
+    this.#handling = undefined;
   }
 
   /** @param after the number of the message that caused the change */
   #recordState(tick: number, node: number, after?: number): void {
-    const knows = this.#knowledge.newsOf(node);
+    const knows = this.#states.newsOf(node);
     if (knows === undefined) return;
     const change: SeenChange = { at: this.#clock.timeOf(tick), node, knows };
     this.events.push(after === undefined ? change : { ...change, after });
   }
 
   #recordMessage(tick: number, kind: string, from: number, to: number): Mutable<SeenMessage> {
-    if (this.#messageCount === RECORDED_MESSAGES_MAX && !this.#keepsEnd) throw new RecordingFull();
+    if (this.#messageCount === RECORDED_MESSAGES_MAX && !this.#dropsOldest)
+      throw new RecordingFull();
     // The cause is the message that the sender is handling, or else the last stream data that it got in this tick.
     const after =
-      this.#taken?.node === from ? this.#taken.message : this.#lastStreamMessage.get(from);
+      this.#handling?.node === from ? this.#handling.message : this.#lastStreamMessage.get(from);
     const seen: Mutable<SeenMessage> = {
       at: this.#clock.timeOf(tick),
       message: ++this.#messageCount,
@@ -283,9 +296,9 @@ export class Recorder implements Witness {
       from,
       to,
       ...(after === undefined ? {} : { after }),
-      ...this.#content,
+      ...this.#nextContent,
     };
-    this.#content = undefined;
+    this.#nextContent = undefined;
     this.events.push(seen);
     return seen;
   }
@@ -296,7 +309,7 @@ export class Recorder implements Witness {
     else others.push(inFlight);
   }
 
-  #takeInFlight(tick: number, m: number): InFlightMessage | undefined {
+  #removeInFlight(tick: number, m: number): InFlightMessage | undefined {
     const inFlight = this.#inFlight.get(tick) ?? [];
     const key = this.#keyOf(m);
     const index = inFlight.findIndex((each) => each.key === key);
@@ -313,28 +326,34 @@ export class Recorder implements Witness {
     ].join();
   }
 
+  /** @param info the number of a message's kind in the low bits, and any flags above it */
   #kindOf(info: number): string {
     const flags = { isCopy: (info & COPY) !== 0, isControl: (info & CONTROL) !== 0 };
     return this.#clock.kindOf(info & KIND_NUMBER, flags);
   }
 
-  /** Records which nodes are down or paused, and the partitions. */
-  #recordFaults(c: number, tick: number): void {
-    const at = this.#clock.timeOf(tick);
-    const canStatusChange =
-      this.#word(c, CONTEXT.MORTAL) !== 0 || this.#word(c, CONTEXT.PAUSING_OUTAGES) !== 0;
-    for (let node = 0; canStatusChange && node < this.#word(c, CONTEXT.NODES); node++) {
+  /** Records each node that has gone down, paused or come back. */
+  #recordStatusChanges(c: number, at: number): void {
+    const canGoDown = this.#word(c, CONTEXT.MORTAL) !== 0;
+    const canPause = this.#word(c, CONTEXT.PAUSING_OUTAGES) !== 0;
+    if (!canGoDown && !canPause) return;
+    for (let node = 0; node < this.#word(c, CONTEXT.NODES); node++) {
       const status = this.#statusOf(c, node);
       const previous = this.#nodeStatuses[node] ?? "up";
       if (status !== previous) this.events.push({ at, node, is: status });
       this.#nodeStatuses[node] = status;
     }
+  }
+
+  /** Records the list of nodes that a partition cuts off (`apart`), if it has changed. */
+  #recordPartitionChange(c: number, at: number): void {
+    // CUT_END ends the id range that one active partition cuts off, and FURTHER_CUTS counts the other active ones.
     const hasPartitions = this.#word(c, CONTEXT.CUT_END) + this.#word(c, CONTEXT.FURTHER_CUTS) > 0;
-    const nodes = Array.from(
-      { length: hasPartitions ? this.#word(c, CONTEXT.NODES) : 0 },
-      (_, id) => id,
-    );
-    const apart = nodes.filter((node) => this.#bundle.isCutOff(c, node));
+    const apart: number[] = [];
+    if (hasPartitions) {
+      for (let node = 0; node < this.#word(c, CONTEXT.NODES); node++)
+        if (this.#bundle.isCutOff(c, node)) apart.push(node);
+    }
     if (apart.join() === this.#cutOffNodes) return;
     this.#cutOffNodes = apart.join();
     this.events.push({ at, apart });
@@ -345,9 +364,8 @@ export class Recorder implements Witness {
     return this.#bundle.isPaused(c, node) === 1 ? "paused" : "up";
   }
 
-  /** Reads u32 number `index` of the structure at byte `address`. */
+  /** Reads u32 number `index` of the record at byte `address`. */
   #word(address: number, index: number): number {
     return this.#words[(address >>> 2) + index]!;
   }
 }
-type NodeStatus = "up" | "down" | "paused";

@@ -1,15 +1,21 @@
 /**
  * Follows the TCP connections that upgrade to WebSocket, and separates frame headers from unmasked payloads (RFC 6455,
- * 5.2).
+ * 5.2). A frame has this layout:
+ *
+ *     | flags and opcode | mask bit, 7-bit length | extended length | masking key  | payload |
+ *     | 1 byte           | 1 byte                 | 0, 2 or 8 bytes | 0 or 4 bytes |         |
+ *
+ * With the mask bit set, the payload is XORed with the repeated masking key.
  */
 import type { SentPacket } from "../programs/runner.js";
 
+/** A server's HTTP response that accepts the upgrade, up to and including the blank line that ends it. */
 const UPGRADE = /^HTTP\/1\.1 101 .*\r\n(?:.+\r\n)*?upgrade: *websocket\r\n(?:.+\r\n)*\r\n/i;
 /** Node's limit for HTTP headers. */
-const HEADERS_BYTES_MAX = 2 ** 14;
-const MASKED = 0x80;
+const HTTP_HEADERS_BYTES_MAX = 2 ** 14;
+const MASK_BIT = 0x80;
 const MASK_BYTES = 4;
-/** These values of the 7-bit length announce a longer field. */
+/** The size of the extended length, for the two values of the 7-bit length that announce one. */
 const EXTENDED_BYTES: Readonly<Record<number, number>> = { 126: 2, 127: 8 };
 
 /** The bytes of one packet, which may hold several frames, or a part of one. */
@@ -22,19 +28,22 @@ export interface Frames {
 class FrameReader {
   /** The bytes so far of a header that is not complete yet. */
   #header: number[] = [];
-  /** The current frame's masking key (empty if it has none), payload length, and payload bytes read so far. */
+  /** The current frame's masking key; empty if it has none. */
   #mask: number[] = [];
+  /** The length of the current frame's payload, and how much of it has been read. */
   #payloadBytes = 0;
-  #position = 0;
+  #payloadBytesRead = 0;
 
   read(bytes: Uint8Array): Frames {
     const headers: number[] = [];
     const payload = new Uint8Array(bytes.length);
     let length = 0;
     for (const byte of bytes) {
-      if (this.#position < this.#payloadBytes)
-        payload[length++] = byte ^ (this.#mask[this.#position++ % MASK_BYTES] ?? 0);
-      else {
+      if (this.#payloadBytesRead < this.#payloadBytes) {
+        const maskByte = this.#mask[this.#payloadBytesRead % MASK_BYTES] ?? 0;
+        payload[length++] = byte ^ maskByte;
+        this.#payloadBytesRead++;
+      } else {
         headers.push(byte);
         this.#addToHeader(byte);
       }
@@ -42,43 +51,56 @@ class FrameReader {
     return { headers: Uint8Array.from(headers), payload: payload.subarray(0, length) };
   }
 
-  /** Starts a frame once its header is complete: opcode byte, mask bit and length, extended length, masking key. */
+  /** Collects a byte of a frame's header. Once the header is complete, prepares to read the payload. */
   #addToHeader(byte: number): void {
     this.#header.push(byte);
-    const [, second, ...rest] = this.#header;
-    if (second === undefined) return;
-    const shortLength = second & ~MASKED;
+    const [, maskAndLength, ...rest] = this.#header;
+    if (maskAndLength === undefined) return;
+    const shortLength = maskAndLength & ~MASK_BIT;
     const extendedBytes = EXTENDED_BYTES[shortLength] ?? 0;
-    if (rest.length < extendedBytes + (second & MASKED ? MASK_BYTES : 0)) return;
-    const digits = extendedBytes === 0 ? [shortLength] : rest.slice(0, extendedBytes);
-    this.#payloadBytes = digits.reduce((sum, digit) => 256 * sum + digit);
+    const maskBytes = maskAndLength & MASK_BIT ? MASK_BYTES : 0;
+    if (rest.length < extendedBytes + maskBytes) return;
+    this.#payloadBytes =
+      extendedBytes === 0 ? shortLength : bigEndian(rest.slice(0, extendedBytes));
     this.#mask = rest.slice(extendedBytes);
-    this.#position = 0;
+    this.#payloadBytesRead = 0;
     this.#header = [];
   }
 }
 
+function bigEndian(bytes: readonly number[]): number {
+  return bytes.reduce((value, byte) => 256 * value + byte);
+}
+
 export class WebSockets {
-  /** Keyed by the sending end. The two ends of a connection are numbered 2k and 2k + 1, so `end ^ 1` is the other. */
+  /** A reader for each end of each upgraded connection. It reads what that end sends. */
   readonly #readers = new Map<number, FrameReader>();
 
   /**
-   * Splits a packet into frames. Must be called for every packet, in the order of sending.
+   * Splits a packet into frames. Must be called for every packet, in the order of sending. A packet's `end` is the
+   * number of the sender's end of its TCP connection; a datagram has none.
    * @returns undefined unless the packet's connection has upgraded. The upgrade's response counts as payload
    */
   read({ body, end }: SentPacket): Frames | undefined {
     if (end === undefined) return undefined;
     const reader = this.#readers.get(end);
     if (reader !== undefined) return reader.read(body);
-    const [response] =
-      UPGRADE.exec(new TextDecoder("latin1").decode(body.subarray(0, HEADERS_BYTES_MAX))) ?? [];
-    if (response === undefined) return undefined;
+    // In latin1 each byte is one character, so the length of the match is its size in bytes.
+    const text = new TextDecoder("latin1").decode(body.subarray(0, HTTP_HEADERS_BYTES_MAX));
+    const response = UPGRADE.exec(text)?.[0];
+    return response === undefined ? undefined : this.#upgrade(end, body, response.length);
+  }
+
+  /** Starts to follow a connection. `body` begins with the server's HTTP response, and may continue with frames. */
+  #upgrade(serverEnd: number, body: Uint8Array, responseBytes: number): Frames {
+    // The two ends of a connection are numbered 2k and 2k + 1.
+    const clientEnd = serverEnd ^ 1;
     const serverReader = new FrameReader();
-    const { headers, payload } = serverReader.read(body.subarray(response.length));
-    this.#readers.set(end, serverReader).set(end ^ 1, new FrameReader());
-    const joined = new Uint8Array(response.length + payload.length);
-    joined.set(body.subarray(0, response.length));
-    joined.set(payload, response.length);
+    const { headers, payload } = serverReader.read(body.subarray(responseBytes));
+    this.#readers.set(serverEnd, serverReader).set(clientEnd, new FrameReader());
+    const joined = new Uint8Array(responseBytes + payload.length);
+    joined.set(body.subarray(0, responseBytes));
+    joined.set(payload, responseBytes);
     return { headers, payload: joined };
   }
 }

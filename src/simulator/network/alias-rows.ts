@@ -1,18 +1,26 @@
 /**
- * Alias tables (Walker 1977) for the rows of a graph, built on the host in the format of the kernels: u32 threshold and
- * u32 alias of each column. To sample, pick a column, and take its own item if a second random word is below the
- * threshold, or else its alias.
+ * Alias tables (Walker 1977), with which a node makes a weighted random choice of a peer in constant time. A "row" is
+ * one list of items to choose from, such as the neighbours of one node. Each row has its own table.
+ *
+ * A table has one column for each item. A column holds a threshold and an alias, which is the index of another item of
+ * the row. To sample, pick a column uniformly, and draw a random u32. If that is below the threshold, take the column's
+ * own item, and otherwise its alias. For the weights 1 and 3:
+ *
+ *     column 0: threshold 2^31, alias 1     gives item 0 or item 1, equally often
+ *     column 1: threshold FULL              always gives item 1
  */
 import { invariant } from "../../shared/errors.js";
 
 /** The threshold of a column that needs no alias. */
 const FULL = 0xffffffff;
 
-/** Builds tables one after the other into `table`; scratch is kept between rows. */
+/** Builds the tables of all rows, one after the other, into one array. */
 export class AliasRows {
   /** u32[2 * items]: threshold and alias of each column, aliases counted within their row. */
   readonly table: Uint32Array;
+  /** Scratch for one row: the columns that are not written yet. */
   readonly #worklist: Uint32Array;
+  /** Scratch for one row: the weight of each item that no written column covers yet. */
   readonly #remainingWeights: Float64Array;
 
   /**
@@ -26,42 +34,48 @@ export class AliasRows {
   }
 
   /**
-   * Writes the table of one row.
+   * Writes the table of one row. The weights are scaled so that each column has room for a weight of exactly 1. An item
+   * below 1 is "light", and the others are "heavy". Each light item's column is topped up from a heavy item, its alias.
    * @param first where the row starts, in items
+   * @param count the number of items in the row
    * @param weightOf returns the positive, finite weight at an index in the row
    */
   build(first: number, count: number, weightOf: (index: number) => number): void {
     if (count === 0) return;
+    const worklist = this.#worklist;
+    const weights = this.#remainingWeights;
     let total = 0;
     for (let index = 0; index < count; index++) {
-      total += this.#remainingWeights[index] = weightOf(index);
+      const weight = weightOf(index);
+      weights[index] = weight;
+      total += weight;
     }
     invariant(total > 0 && Number.isFinite(total), "weights of a row do not add up");
-    const perWeight = count / total;
-    // One worklist holds underfull (light) columns at its front, and overfull (heavy) ones at its back.
+    const scale = count / total;
+    // The worklist holds two stacks: the light items in [0, lightEnd), and the heavy items in [heavyStart, count).
     let lightEnd = 0;
     let heavyStart = count;
     for (let index = 0; index < count; index++) {
-      this.#remainingWeights[index]! *= perWeight;
-      if (this.#remainingWeights[index]! < 1) this.#worklist[lightEnd++] = index;
-      else this.#worklist[--heavyStart] = index;
+      weights[index]! *= scale;
+      if (weights[index]! < 1) worklist[lightEnd++] = index;
+      else worklist[--heavyStart] = index;
     }
     while (lightEnd > 0 && heavyStart < count) {
-      const light = this.#worklist[--lightEnd]!;
-      const heavy = this.#worklist[heavyStart]!;
-      this.#set(first + light, Math.floor(this.#remainingWeights[light]! * 2 ** 32), heavy);
-      this.#remainingWeights[heavy]! -= 1 - this.#remainingWeights[light]!;
-      // The heavy column that has become light takes the free slot of the light column.
-      if (this.#remainingWeights[heavy]! < 1) {
+      const light = worklist[--lightEnd]!;
+      const heavy = worklist[heavyStart]!;
+      const threshold = Math.floor(weights[light]! * 2 ** 32);
+      this.#set(first + light, threshold, heavy);
+      const topUp = 1 - weights[light]!;
+      weights[heavy]! -= topUp;
+      // If the heavy item has become light, move it to the other stack.
+      if (weights[heavy]! < 1) {
         heavyStart++;
-        this.#worklist[lightEnd++] = heavy;
+        worklist[lightEnd++] = heavy;
       }
     }
-    // The remaining columns are full except for rounding errors.
-    for (let i = 0; i < lightEnd; i++)
-      this.#set(first + this.#worklist[i]!, FULL, this.#worklist[i]!);
-    for (let i = heavyStart; i < count; i++)
-      this.#set(first + this.#worklist[i]!, FULL, this.#worklist[i]!);
+    // Each remaining item has a weight of 1, except for rounding errors, so it fills its column and is its own alias.
+    for (let i = 0; i < lightEnd; i++) this.#set(first + worklist[i]!, FULL, worklist[i]!);
+    for (let i = heavyStart; i < count; i++) this.#set(first + worklist[i]!, FULL, worklist[i]!);
   }
 
   #set(column: number, threshold: number, alias: number): void {

@@ -1,43 +1,51 @@
-/** Rolling restarts: outages whose nodes fail in batches, one batch after the other. */
+/**
+ * Rolling restarts: outages whose nodes fail in batches, one batch after the other. Such an outage has `batches`, their
+ * number, and its `from` and `until` are the times of the first batch. For example, nodes 0 to 5 in 3 batches:
+ *
+ *     nodes 0, 1: from 10 s until 15 s     nodes 2, 3: from 15 s until 20 s     nodes 4, 5: from 20 s until 25 s
+ */
 import { InputError } from "../../shared/errors.js";
 import type { Field } from "../settings/read.js";
 import { amount, inUnitOf } from "./duration.js";
 import type { Duration, Ids, Outage } from "./network.js";
 
+/** When something begins and ends. `until` is null if it never ends. */
 export type Span = Pick<Outage, "from" | "until">;
 
-/** Each outage takes one bit in the state of a node. */
+/** The engine marks a node with one bit for each outage that hits it, which limits the number of outages. */
 export const OUTAGES_MAX = 31;
-/** The outage bits that a rolling restart cycles through, if it gives no advance notice. */
+/** A rolling restart that is not split needs at least this many bits. The engine reuses them from batch to batch. */
 const ROLLING_BITS = 3;
 
 /**
- * All outages of a trial. Each batch of a rolling restart is an outage of its own if the total stays within
- * OUTAGES_MAX. Otherwise, or for a restart by role, the engine reuses a few bits; see
- * src/simulator/engine/environment/changing-hits.ts.
+ * All outages of a trial. Rolling restarts are split into one outage for each batch, if there are enough bits for that.
+ * Otherwise they stay whole, and the engine runs their batches (src/simulator/engine/environment/changing-hits.ts).
  * @param described the outages in the user's settings
  * @param sleep the pauses of duty-cycled nodes
+ * @param field names a setting in an error message
  */
 export function withBatches(
   described: readonly Outage[],
   sleep: readonly Outage[],
   field: Field,
 ): Outage[] {
-  const bitsOf = ({ batches = 1, nodes }: Outage): number =>
-    nodes.kind === "role" && batches > 1 ? ROLLING_BITS : batches;
-  const bitsIfSplit = described.reduce((sum, outage) => sum + bitsOf(outage), sleep.length);
-  const outages = [
-    ...(bitsIfSplit > OUTAGES_MAX ? described : described.flatMap(inBatches)),
-    ...sleep,
-  ];
+  const bits = described.reduce((sum, outage) => sum + bitsIfSplit(outage), sleep.length);
+  const userOutages = bits > OUTAGES_MAX ? described : described.flatMap(splitIntoBatches);
+  const outages = [...userOutages, ...sleep];
   if (outages.length <= OUTAGES_MAX) return outages;
   throw new InputError(
     `${field("outages")} must contain at most ${OUTAGES_MAX}, got ${outages.length}`,
   );
 }
 
-/** One outage for each batch. Each begins when the batch before it ends. */
-function inBatches(restart: Outage): Outage[] {
+function bitsIfSplit({ batches = 1, nodes }: Outage): number {
+  // A restart by role, such as that of all followers, is never split, because its nodes are known only in the trial.
+  const staysWhole = nodes.kind === "role" && batches > 1;
+  return staysWhole ? ROLLING_BITS : batches;
+}
+
+/** Splits a rolling restart of a range of node ids into one outage for each batch. Any other outage stays as it is. */
+function splitIntoBatches(restart: Outage): Outage[] {
   const { batches, ...outage } = restart;
   const { until, nodes } = outage;
   if (batches === undefined || nodes.kind !== "range" || until === null) return [restart];
@@ -49,7 +57,7 @@ function inBatches(restart: Outage): Outage[] {
   }));
 }
 
-/** The ids of one batch. */
+/** Divides the node ids from `first` up to, but excluding, `end` evenly into `batches`, and returns those of one. */
 export function batchOf(
   { first, end }: Ids,
   batches: number,
@@ -59,15 +67,16 @@ export function batchOf(
   return { kind: "range", first: bound(batch), end: bound(batch + 1) };
 }
 
-/** When the last batch of an event begins and ends. Most events have only one. */
-export function lastSpan(event: Span & { readonly batches?: number }): Span {
-  return spanOfBatch(event, (event.batches ?? 1) - 1);
+/** When the last batch of a fault begins and ends. A fault without `batches` counts as one batch. */
+export function lastSpan(fault: Span & { readonly batches?: number }): Span {
+  return spanOfBatch(fault, (fault.batches ?? 1) - 1);
 }
 
-/** The span of the first batch, moved by a multiple of its length. Both ends have the same unit. */
+/** When batch number `batch` (from 0) begins and ends, given the span of batch 0. */
 function spanOfBatch({ from, until }: Span, batch: number): Span {
   if (until === null) return { from, until };
-  const later = (time: Duration): Duration =>
-    inUnitOf(time, amount(time) + batch * (amount(until) - amount(from)));
+  // A Duration is an amount of ms or of rounds. Both ends of a span have the same unit.
+  const shift = batch * (amount(until) - amount(from));
+  const later = (time: Duration): Duration => inUnitOf(time, amount(time) + shift);
   return { from: later(from), until: later(until) };
 }

@@ -1,6 +1,8 @@
 /**
  * Builds a network from a user's settings. It checks every field, builds topology and latency, and describes the result
- * for the record. Each builder returns a `Described`: a `part` of the network, and its `description` for the record.
+ * for the run's record. Each builder returns a `Described`: the `part` of the network that it built, and that part's
+ * `description`. A graph is stored as a `Csr` (compressed sparse rows): `targets` lists the neighbours of all nodes,
+ * and `offsets` says where each node's list begins. An undirected edge appears in two lists.
  */
 import type { BuiltOverlay, OnRound } from "../../library/views/overlay.js";
 import { basename } from "node:path";
@@ -59,7 +61,7 @@ export interface NetworkSpec extends Omit<NetworkValues, "topology" | "latency" 
 const NODES_RANGE = RUN.nodes.range;
 
 /**
- * Builds the network of `spec`; the same arguments give the same bytes. It is plain data, and all trials share its graph.
+ * Builds the network of `spec`; the same arguments give the same bytes. It is plain data. All trials share its graph.
  * @param nodes 2 .. 2^32 - 2; a topology "file" takes the file's nodes instead and ignores this, so read the count from
  * the result
  * @param seed u32, for the random topologies
@@ -78,7 +80,7 @@ export async function buildNetwork(
 /**
  * Like `buildNetwork`, but each trial gets its own random graph, unless the spec sets `graphSeed` or the network is
  * large.
- * @param label names a field by the flag or file line that set it, at the start of an error message and later in it
+ * @param label names a field in error messages, by the flag or file line that set it
  */
 export async function buildRunNetwork(
   spec: NetworkSpec,
@@ -87,6 +89,7 @@ export async function buildRunNetwork(
   label?: FieldNames["label"],
   onRound?: OnRound,
 ): Promise<Network> {
+  // A field has the same name at the start of a message and `later` in it.
   const field = fieldIn("network", { label, later: label });
   const { network, graphOfSeed } = await buildForFirstSeed(spec, nodes, seed, onRound, field);
   const { description, topology } = network;
@@ -108,6 +111,7 @@ async function buildForFirstSeed(
   field = fieldIn("network"),
 ): Promise<{ network: Network; graphOfSeed: Graphs["of"] }> {
   const reader = new SettingsReader(NETWORK, spec, field);
+  // Each read validates its field. Check the two choices first, and then refuse settings that have no effect with them.
   reader.choice("topology");
   reader.choice("latency");
   reader.refuseUnused();
@@ -119,6 +123,7 @@ async function buildForFirstSeed(
   const latency = latencyOf(spec, reader, topology.part);
   const zones = zonesOf(reader, topology.part.nodes);
   const sameForAllSeeds = { latency: latency.part, zones };
+  // The selection says how nodes choose their peers. It is undefined if they choose uniformly.
   const selection = selectionOf(spec, { ...sameForAllSeeds, topology: topology.part }, seed, field);
   const network: Network = {
     topology: topology.part,
@@ -138,13 +143,14 @@ async function buildForFirstSeed(
     },
     // For a graph from a file: its node names, and notes on how it was read.
     ...topology.given,
+    // Nodes in cities are numbered along a Hilbert curve, so that close ids are close on the map.
     order: spec.latency === "cities" ? "hilbert" : "id",
     ...(latency.cityPlaces === undefined ? {} : { cityPlaces: latency.cityPlaces }),
   };
   const graphOfSeed = (trialSeed: number): Graph => {
-    const { part } = topologyOf({ seed: trialSeed });
-    const chosen = selectionOf(spec, { ...sameForAllSeeds, topology: part }, trialSeed);
-    return { topology: part, ...(chosen === undefined ? {} : { selection: chosen.part }) };
+    const graph = { topology: topologyOf({ seed: trialSeed }).part };
+    const trialSelection = selectionOf(spec, { ...sameForAllSeeds, ...graph }, trialSeed);
+    return trialSelection === undefined ? graph : { ...graph, selection: trialSelection.part };
   };
   return { network, graphOfSeed };
 }
@@ -170,12 +176,9 @@ async function topologyBuilder(
     return () => ({ part: { kind: "complete", nodes }, description: {} });
   if (isOverlay(topology)) return overlayBuilder(spec, topology, reader, nodes);
   return ({ seed }) => {
-    const { part, description } = generateGraph(topology, spec, reader, nodes, seed);
-    return describedGraph(
-      part,
-      { ...description, edges: part.targets.length / 2 },
-      components(part),
-    );
+    const { part: csr, description } = generateGraph(topology, spec, reader, nodes, seed);
+    const edges = csr.targets.length / 2;
+    return describedGraph(csr, { ...description, edges }, components(csr));
   };
 }
 
@@ -187,7 +190,7 @@ export function isOverlay(name: TopologyName): name is OverlayTopology {
 /** The maximum size of HyParView's active view; see src/library/views/options.ts. */
 const ACTIVE_MAX = 32;
 
-/** Builds a peer-sampling overlay, whose views either keep changing during a trial or are frozen. */
+/** The builder of a peer-sampling overlay. Its graph links each node to the peers in that node's view. */
 async function overlayBuilder(
   spec: NetworkSpec,
   name: OverlayTopology,
@@ -196,12 +199,16 @@ async function overlayBuilder(
 ): Promise<(options: GraphOptions) => Described<Topology>> {
   const { buildOverlay } = await import("../../library/views/overlay.js");
   const degreeMax = name === "hyparview" ? Math.min(ACTIVE_MAX, nodes - 1) : nodes - 1;
+  // SCAMP has no degree setting, because it sizes its views itself.
   const degree = name === "scamp" ? undefined : degreeOf(spec, reader, nodes, degreeMax);
   return ({ seed, onRound }) =>
     topologyOfOverlay(spec, reader, buildOverlay(name, nodes, seed, degree, onRound), degree);
 }
 
-/** `live` holds the overlay's changing views, if it has any. They are dropped if the user freezes the overlay. */
+/**
+ * Converts an overlay to a topology. `live` is set if the overlay can keep changing its views during a trial. The user
+ * can turn that off with `frozen`.
+ */
 function topologyOfOverlay(
   spec: NetworkSpec,
   reader: Reader,
@@ -210,11 +217,13 @@ function topologyOfOverlay(
 ): Described<Topology> {
   const nodes = offsets.length - 1;
   const { frozen = false, directed = true } = spec;
-  if (!directed && !frozen && live !== undefined) {
+  const viewsChange = live !== undefined && !frozen;
+  if (viewsChange && !directed) {
     throw new InputError(
       `${reader.field("directed")} can only be false with fixed views: set ${reader.field("frozen")} to true`,
     );
   }
+  // `buildCsr` takes a list of edges, each from `sources[i]` to `targets[i]`.
   const sources = new Uint32Array(targets.length);
   for (let node = 0; node < nodes; node++) sources.fill(node, offsets[node], offsets[node + 1]);
   const csr = buildCsr({ nodes, sources, targets }, { symmetric: !directed });
@@ -225,9 +234,8 @@ function topologyOfOverlay(
     { ...viewSettings, directed, edges },
     components(csr),
   );
-  return live === undefined || frozen
-    ? { part, description }
-    : { part: { kind: "graph", nodes, csr, views: live }, description };
+  if (!viewsChange) return { part, description };
+  return { part: { kind: "graph", nodes, csr, views: live }, description };
 }
 
 async function topologyOfFile(spec: NetworkSpec, reader: Reader): Promise<Described<Topology>> {
@@ -238,11 +246,16 @@ async function topologyOfFile(spec: NetworkSpec, reader: Reader): Promise<Descri
   }
   const directed = spec.directed ?? false;
   const list = await readEdgeList(spec.file, { directed, latency: spec.latency === "edge" });
-  const { edges, notes } = list;
-  const file = { file: basename(spec.file), directed, edges };
-  const read = notes.length === 0 ? {} : { read: notes.join("; ") };
+  // `notes` are sentences about the assumptions that were made in reading the file.
+  const { edges, notes, parts, largestComponent } = list;
+  const description = {
+    file: basename(spec.file),
+    directed,
+    edges,
+    ...(notes.length === 0 ? {} : { read: notes.join("; ") }),
+  };
   return {
-    ...describedGraph(list.csr, { ...file, ...read }, list),
+    ...describedGraph(list.csr, description, { parts, largestComponent }),
     given: { names: list.ids, notes },
   };
 }
@@ -251,19 +264,22 @@ async function topologyOfFile(spec: NetworkSpec, reader: Reader): Promise<Descri
 function describedGraph(
   csr: Csr,
   description: Network["description"],
-  { parts, largestComponent }: Components,
+  { parts: componentCount, largestComponent }: Components,
 ): Described<Topology> {
   const nodes = csr.offsets.length - 1;
   const meanNeighbours = Number((csr.targets.length / nodes).toPrecision(4));
-  // `parts` counts connected components. In a directed graph, a single one need not mean that all reach all.
-  const isConnected = parts === 1 && description["directed"] !== true;
+  // In a directed graph, a single component need not mean that each node can reach all others.
+  const isConnected = componentCount === 1 && description["directed"] !== true;
   return {
     part: { kind: "graph", nodes, csr, isConnected },
-    description: { ...description, largestComponent, parts, meanNeighbours },
+    description: { ...description, largestComponent, parts: componentCount, meanNeighbours },
   };
 }
 
-/** Generates a synthetic graph, after checking that it fits in memory. */
+/**
+ * Generates an undirected graph, after checking that it fits in memory. `degree` is the number of edges that each node
+ * adds, and each edge takes two entries of the Csr.
+ */
 function generateGraph(
   topology: Exclude<TopologyName, "complete" | "file" | OverlayTopology>,
   spec: NetworkSpec,
@@ -301,7 +317,8 @@ function generateGraph(
     }
     case "reachable": {
       const degree = degreeOf(spec, reader, nodes, Math.floor((nodes - 1) / 2));
-      // At least 2 * degree + 1 nodes can be reached, so that each node finds enough peers.
+      // Only some nodes accept connections, and the setting "reachable" is their share. There must be at least
+      // 2 * degree + 1 of them, so that each node finds enough peers.
       const reachableMin = Math.min(nodes, 2 * degree + 1);
       const reachable = Math.max(reachableMin, Math.round(reader.number("reachable") * nodes));
       checkBudget(csrBytes(nodes, 2 * nodes * degree), nodes);
@@ -382,7 +399,10 @@ function uniformOf(reader: Reader): Described<Latency> {
   };
 }
 
-/** Two distributions with the same sigma. Only the median differs between data centres. */
+/**
+ * One log-normal latency within a data centre, and one across data centres. They differ only in their median. Each is
+ * stored as a table of quantiles, and a tail for the rare delays beyond the table.
+ */
 function zonesLatencyOf(reader: Reader): Described<Latency> {
   const latencyMs = reader.number("latencyMs");
   const latencyMsAcross = reader.number("latencyMsAcross");
