@@ -1,8 +1,13 @@
 /**
- * Derives latency from geographic distance. Locations are unit vectors of 16-bit integers. The dot product of two
- * locations is the index of their delay in a table. At a great-circle distance d, with routes k times as long,
- * RTT = intercept + k * 2 d / (speed of light in fibre), and one way takes half of it. Each pair of nodes multiplies
- * this by its own random factor, the route inflation. No delay is shorter than that of light in a straight fibre.
+ * Derives latency from geographic distance. At a great-circle distance d, with routes k times as long as d:
+ *
+ *     round-trip time (RTT) = intercept + k * 2 d / (speed of light in fibre)
+ *
+ * One way takes half of that. Each pair of nodes multiplies its delay by its own random factor, the route inflation.
+ *
+ * The engine needs no trigonometry per message. A place is stored as an integer vector from the centre of the Earth.
+ * The dot product of two such vectors is proportional to the cosine of their angle, which determines the distance.
+ * So the engine looks the delay up in a table by dot product.
  */
 import type { Latency } from "./network.js";
 import { normalQuantile } from "./latency.js";
@@ -28,16 +33,16 @@ interface DistanceModel {
 }
 
 /**
- * `published`: k from Bozkurt et al. 2018, Dissecting Latency in the Internet's Fiber
- * Infrastructure, which gives no spread; 5 ms of last mile at either end (fibre to the home, 2-5).
- * `cloud`: least absolute deviations over 406 pairs of 29 Azure regions, July 2026.
- * `public`: the same over 4,423 pairs of countries, RIPE Atlas, March and April 2025.
- * The sigmas are ln(p90 / p10) / 2.563 of measured RTT over modelled RTT in the same data:
- * 0.81 .. 1.50 for cloud, 0.65 .. 1.65 for public.
+ * The presets that a user can choose. The fitted sigmas are ln(p90 / p10) / 2.563, where p10 and p90 are percentiles of
+ * measured RTT / modelled RTT. In a normal distribution, these percentiles are 2.563 sigmas apart.
  */
 const MODELS = {
+  // k is from Bozkurt et al. 2018, Dissecting Latency in the Internet's Fiber Infrastructure, which gives no spread.
+  // The intercept allows 5 ms for the last mile at either end (fibre to the home takes 2 to 5 ms).
   published: { interceptMs: 10, routeFactor: 2.1, inflationSigma: 0 },
+  // Fitted by least absolute deviations to 406 pairs of 29 Azure regions, July 2026. p10 = 0.81, p90 = 1.50.
   cloud: { interceptMs: 12.4, routeFactor: 1.58, inflationSigma: 0.24 },
+  // Fitted in the same way to 4,423 pairs of countries, RIPE Atlas, March and April 2025. p10 = 0.65, p90 = 1.65.
   public: { interceptMs: 47.8, routeFactor: 1.7, inflationSigma: 0.36 },
 } as const satisfies Record<string, DistanceModel>;
 
@@ -46,8 +51,9 @@ export const CITIES_PRESETS = Object.keys(MODELS) as readonly CitiesPreset[];
 
 /** Length of a place's vector: dot products then lie in -2^28 .. 2^28. */
 export const PLACE_SCALE = 16_384;
-/** Entries of the table by dot product: one per 2^15, and one for 2^28 itself. */
+/** Each entry of the delay table covers 2^15 consecutive dot products. The last entry is for 2^28 alone. */
 export const DELAY_TABLE_LENGTH = 16_385;
+/** The number of inflation factors from which a pair of nodes gets one. */
 export const INFLATION_LENGTH = 256;
 /** Rounding moves a place by less than this (measured: 0.65 km at most over all cities). */
 const PLACE_ERROR_KM = 1;
@@ -87,17 +93,18 @@ export function placeVector({ lat, lon }: Place): readonly [number, number, numb
   return best;
 }
 
-/** Index into delayMsByDot for two vectors of placeVector; exact in 32-bit integers. */
+/** The delay table's index for the dot product of two place vectors: 0 for antipodes, and highest for equal places. */
 export function dotIndex(dot: number): number {
   return (dot + PLACE_SCALE ** 2) >>> 15;
 }
 
 /**
- * Builds the "distance" latency for `places`. Each table entry covers a range of distances, and holds the delay at its
- * midpoint. With the route factor k, the error is at most k * 0.3 ms (60 km) below 100 km and near the antipode, where
- * entries are widest, and less than k * 0.02 ms between 1,500 and 18,500 km. The inflation factors have a median of 1,
- * and a lower bound that keeps every delay above that of light in fibre.
- * @param places i16[4 * nodes], kept, not copied
+ * Builds the delay table and the inflation factors of a preset.
+ *
+ * Each table entry covers a range of distances, and holds the delay at its midpoint. The ranges are widest below 100 km
+ * and near the antipode, where the error is at most k * 0.3 ms (60 km). From 1,500 to 18,500 km it is less than
+ * k * 0.02 ms.
+ * @param places four numbers per node: its `placeVector` and a zero. The result refers to this array, not to a copy.
  */
 export function distanceLatency(
   preset: CitiesPreset,
@@ -105,6 +112,7 @@ export function distanceLatency(
 ): Extract<Latency, { kind: "distance" }> {
   const model: DistanceModel = MODELS[preset];
   const delayMsByDot = new Float64Array(DELAY_TABLE_LENGTH);
+  // A factor below 1 shortens a delay. Below this minimum, some message would outrun light in a straight fibre.
   let inflationMin = 0;
   for (let index = 0; index < DELAY_TABLE_LENGTH; index++) {
     const { nearKm, farKm } = distancesAt(index);
@@ -113,6 +121,7 @@ export function distanceLatency(
     const straightFibreMs = (farKm + 2 * PLACE_ERROR_KM) / FIBRE_KM_PER_MS;
     inflationMin = Math.max(inflationMin, straightFibreMs / delayMs);
   }
+  // The factors are evenly spaced quantiles of a log-normal distribution with a median of 1.
   const inflation = new Float64Array(INFLATION_LENGTH);
   for (let step = 0; step < INFLATION_LENGTH; step++) {
     const z = normalQuantile((step + 0.5) / INFLATION_LENGTH);

@@ -1,6 +1,9 @@
 /**
- * The network between the nodes: possible peers, delays and losses. The engine copies it into shared memory, where
- * portable code reads it.
+ * The types that describe a simulated network: possible peers, delays, losses and faults. `Network`, near the end, puts
+ * them together. The engine copies it into shared memory, where the simulation reads it.
+ *
+ * A trial runs on one of two clocks. A round clock counts only rounds, and each message takes one. An event clock
+ * counts milliseconds, and there a "round" means one period of the protocol.
  */
 import type { LiveViews } from "../../library/views/overlay.js";
 import type { Effect } from "../settings/faults.js";
@@ -13,7 +16,7 @@ export interface Csr {
   readonly targets: Uint32Array;
   /** One-way delay in ms of each entry of `targets`, where it is known. */
   readonly latencyMs?: Float32Array;
-  /** A bit for each entry of `targets`, where edges go both ways: 1 when that neighbour dialled this node. */
+  /** Only in an undirected graph. One bit per entry of `targets`: 1 if that neighbour dialled (opened) the link. */
   readonly callers?: Uint8Array;
 }
 
@@ -36,41 +39,43 @@ export interface Zones {
   readonly racks: number;
 }
 
-/**
- * One-way delay of a message.
- * `round`: no time, every message takes one tick of a round clock.
- * `quantiles`: sampled per message; quantilesMs[i] is the delay at probability (i + 0.5) / length. A distribution
- * without an upper limit also has `tailMs`: two finer tables, each of which subdivides the previous table's last entry.
- * `zones`: two such tables, for messages within a data centre and for those between two (needs zones).
- * `edge`: the delay of the edge that is used (needs csr.latencyMs).
- * `distance`: from places on the globe, see geography.ts.
- */
+/** One-way delay of a message. */
 export type Latency =
+  // Every message takes one round of a round clock.
   | { readonly kind: "round" }
   | { readonly kind: "constant"; readonly ms: number }
+  // The delay is sampled for each message.
   | {
       readonly kind: "quantiles";
+      /** Entry i is the delay at probability (i + 0.5) / length. */
       readonly quantilesMs: Float64Array;
+      /**
+       * Finer quantiles of the longest delays, for a distribution without an upper limit. The array holds two tables:
+       * the first subdivides the last entry of `quantilesMs`, and the second subdivides the last entry of the first.
+       */
       readonly tailMs?: Float64Array;
     }
+  // Like "quantiles", with one distribution within a data centre and another between two. Needs `Network.zones`.
   | {
       readonly kind: "zones";
       readonly withinMs: Float64Array;
       readonly acrossMs: Float64Array;
       readonly tailsMs?: readonly [within: Float64Array, across: Float64Array];
     }
+  // Each edge has its own delay, in `Csr.latencyMs`.
   | { readonly kind: "edge" }
+  // The delay follows from the distance between two places on the globe (geography.ts).
   | {
       readonly kind: "distance";
-      /** i16[4 * nodes]: x, y, z of the unit vector scaled by 16384, and a zero. */
+      /** Four numbers per node: x, y and z of a vector of length 16384 from the Earth's centre to it, and a zero. */
       readonly places: Int16Array;
-      /** One-way ms by (dot + 2^28) >>> 15, where dot is the integer product of two places: f64[16385]. */
+      /** The delay by the dot product of two places, which measures their distance. Index: (dot + 2^28) >>> 15. */
       readonly delayMsByDot: Float64Array;
-      /** 256 factors of route inflation, one picked per unordered pair and kept for that pair. */
+      /** 256 factors that model detours. Each pair of nodes always multiplies its delay by the same one of them. */
       readonly inflation: Float64Array;
     };
 
-/** A span of time: rounds (periods of an event clock), or milliseconds on an event clock. */
+/** A span of time. Milliseconds need an event clock. */
 export type Duration = { readonly rounds: number } | { readonly ms: number };
 
 /** The ids from `first` to `end - 1`. */
@@ -79,40 +84,42 @@ export interface Ids {
   readonly end: number;
 }
 
-/** From `from` until `until` (null: for ever), messages between [first, end) and the other ids are lost. */
+/**
+ * Cuts a group of nodes off: from `from` until `until` (null: for ever), messages between the group and the other nodes
+ * are lost. The group is the ids from `first` to `end - 1`, unless `holders` is set.
+ */
 export interface Partition {
   readonly from: Duration;
   readonly until: Duration | null;
   readonly first: number;
   readonly end: number;
-  /** Replaces the range of ids, which is then empty: the nodes that have a role when the partition begins. */
+  /** The group is the nodes that hold a role, such as leader, when the partition begins. `first` and `end` are 0. */
   readonly holders?: Outage["nodes"] & { readonly kind: "role" };
-  /** A partial partition: only the links to these ids are cut. */
+  /** A partial partition: only the links between the group and these ids are cut. */
   readonly others?: Ids;
-  /** Blocks only the messages from these nodes ("out") or to them ("in"). By default both are blocked. */
+  /** Blocks only the messages from the group ("out") or to it ("in"). By default both are blocked. */
   readonly direction?: "out" | "in";
   /** If set, only datagrams are blocked, and connections keep working. */
   readonly isOfDatagrams?: true;
 }
 
 /**
- * From `from` until `until`, and again at every multiple of `every` after that, an effect acts on some nodes. The
- * effects are in src/shared/fault-kinds.ts.
+ * A fault that affects some nodes from `from` until `until` (null: for ever). It repeats with the period `every`,
+ * unless that is null. Most optional fields apply only to certain effects.
  */
 export interface Outage {
   readonly from: Duration;
   readonly until: Duration | null;
   readonly every: Duration | null;
+  /** What happens, such as a crash, a slow node or a skewed clock. src/shared/fault-kinds.ts lists the effects. */
   readonly effect: Effect;
   /** The delay that a slow node adds to each message from it or to it, or a slow disk to each operation. */
   readonly delay?: Duration;
-  /**
-   * The probability, for loss or duplicates on all links. Such an outage has an empty node range.
-   */
+  /** The probability that a message is lost or duplicated. These effects act on all links, so `nodes` is empty. */
   readonly ratio?: number;
   /** How far skewed clocks are ahead. */
   readonly offsetMs?: number;
-  /** For a reset: only the connections to these ids break. */
+  /** For a connection reset: only the connections to these ids break. */
   readonly others?: Ids;
   /** The nodes lose their disks too. */
   readonly diskLost?: true;
@@ -120,7 +127,7 @@ export interface Outage {
   readonly batches?: number;
   /** The nodes per batch, for a restart by role. The last batches are empty if few nodes have the role. */
   readonly batchSize?: number;
-  /** The rolling restart of which this outage is one batch. */
+  /** The engine splits a rolling restart into outages of its batches. In those, this is the whole restart. */
   readonly partOf?: Outage;
   /** How long before the outage the nodes know that they will leave. */
   readonly notice: Duration | null;
@@ -139,16 +146,16 @@ export interface Outage {
       };
   /** Whether a node that comes back has forgotten everything. */
   readonly stateLost: boolean;
-  /** A failure detector's model tracks only a sample of the nodes. If true, up to half of it is drawn from `nodes`. */
+  /**
+   * A model of a failure detector tracks only a sample of the nodes. If true, up to half of that sample is drawn from
+   * the nodes that this outage affects.
+   */
   readonly tracked?: boolean;
 }
 
-/**
- * Nodes come and go. `sessions`: time up and time down alternate, sampled anew each time; the process starts in its
- * steady state. `trace`: recorded sessions, host i for node i; further nodes reuse the hosts at another time of the
- * trace.
- */
+/** Nodes come and go. */
 export type Churn =
+  // Each node is up and down in turn, for random times. The process starts in its steady state.
   | {
       readonly kind: "sessions";
       /** Mean time up, mean time down (null: a node that leaves does not return). */
@@ -158,6 +165,7 @@ export type Churn =
       readonly shape: number;
       readonly stateLost: boolean;
     }
+  // Node i replays the recorded sessions of host i. Further nodes reuse the hosts, at another time of the trace.
   | {
       readonly kind: "trace";
       /** The changes of host h are timesMs[offsets[h] .. offsets[h + 1]): up, down, up, … in ms of the trace. */
@@ -177,11 +185,18 @@ export interface Rates {
 
 /** How connections carry messages, on an event clock; see assembly/runtime/network/connections.ts. */
 export interface Connections {
+  /**
+   * The state in which a message finds its connection.
+   * - "warm": open, with a large congestion window.
+   * - "idle": open, but in slow start at first and after being idle.
+   * - "new": like "idle", but the first message waits for a handshake.
+   */
   readonly state: "warm" | "idle" | "new";
+  /** The round trips that a handshake takes. */
   readonly handshakeRtts: number;
-  /** 0 = no limit. */
+  /** The most bytes in flight on a connection; 0 = no limit. */
   readonly windowBytes: number;
-  /** Default: the window slides. */
+  /** If set, a sender with a full window waits until all of it has arrived. By default the window slides, as in TCP. */
   readonly windowUpdates?: "whole";
   /** The number of connections that a node keeps open. By default the engine chooses it. */
   readonly kept?: number;
@@ -193,7 +208,7 @@ export interface Bandwidth extends Rates {
   readonly nodeRates?: readonly Rates[];
   /** The uplink and downlink rate of nodes that accept incoming connections. */
   readonly reachableKbps?: number;
-  /** Default: large messages over connections share a link in equal parts. */
+  /** If set, large messages over connections use a link one after the other. By default they share it equally. */
   readonly sharing?: "queue";
   /** A message that would wait longer than this is lost. */
   readonly queueMs: number;
@@ -221,26 +236,28 @@ export interface Energy {
   /** Share of its time for which a node is awake. */
   readonly awakeShare: number;
   readonly awakeMilliwatts: number;
+  /** Per byte. */
   readonly sendMicrojoules: number;
 }
 
 /**
- * How nodes choose their peers, where the choice is not uniform.
- * `weighted`: neighbours by an alias table for each row, u32[2 * half-edges]; see alias-rows.ts.
- * `zones`: given shares of the peers are outside the data centre or the rack, and the rest within it; needs zones.
- * `nearest`: the nearest of `candidates` uniform samples.
- * `spatial`: peers by distance on a torus with rows of `rowNodes` (a ring has one row). All nodes share one alias table
- * of the offsets to a peer, u32[2 * (nodes - 1)].
+ * How nodes choose their peers, where the choice is not uniform. Each `table` is for Walker's alias method, which makes
+ * a weighted random choice in constant time from two numbers per item (alias-rows.ts).
  */
 export type SelectionRule =
+  // A node chooses among its neighbours by weight. The table has an item for each entry of `Csr.targets`.
   | { readonly kind: "weighted"; readonly table: Uint32Array }
+  // The given shares of the peers are outside the node's data centre or rack. Needs `Network.zones`.
   | { readonly kind: "zones"; readonly outsideDc: number; readonly outsideRack: number }
+  // A node samples `candidates` peers uniformly, and chooses the nearest.
   | { readonly kind: "nearest"; readonly candidates: number }
+  // Nodes lie on a torus with rows of `rowNodes` (a ring has one row), and choose by distance. All nodes share the
+  // table, which has an item for each of the nodes - 1 positions that a peer can have relative to a node.
   | { readonly kind: "spatial"; readonly table: Uint32Array; readonly rowNodes: number };
 
 export interface Selection {
   readonly rule: SelectionRule;
-  /** Rounds (periods on an event clock) after which peers are uniform; 0 = never. */
+  /** The rule applies for this many rounds, and then peers are chosen uniformly. 0 = the rule always applies. */
   readonly directedRounds: number;
 }
 

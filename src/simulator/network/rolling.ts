@@ -1,4 +1,7 @@
-/** Checks the settings of a rolling restart, and finds its number of batches. */
+/**
+ * Checks the settings of a rolling restart: an outage whose nodes fail in batches, one batch after another. The user
+ * sets either the number of batches or their size.
+ */
 import { checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { OUTAGE } from "../settings/environment.js";
@@ -8,46 +11,67 @@ import type { Outage } from "./network.js";
 type Rolling = Pick<Outage, "batches" | "batchSize">;
 type RollingSpec = { readonly [Name in keyof Rolling]?: number | undefined };
 
+const CONSECUTIVE_IDS = 'consecutive ids ("first", "count" or "dc")';
+
 interface ClusterSizes {
   readonly nodes: number;
+  /** The most nodes that can have each of the protocol's roles, such as leader. By default, all nodes can. */
   readonly roleSizes?: Readonly<Record<string, number>> | undefined;
 }
 
-/** @returns an empty object if all nodes of the outage fail together */
+/**
+ * The fields that make an outage a rolling restart.
+ * @param field gives a setting's name as error messages show it
+ * @returns an empty object if all nodes of the outage fail together
+ */
 export function batchesOf(
   given: RollingSpec,
   outage: Pick<Outage, "until" | "every" | "nodes">,
   field: Field,
   cluster: ClusterSizes,
 ): Rolling {
-  const { until, every, nodes } = outage;
-  // The user sets either the number of batches or their size. `name` is the setting that is used.
-  const name = given.batches === undefined ? "batchSize" : "batches";
-  if (given[name] === undefined) return {};
-  if (name === "batches" && given.batchSize !== undefined) {
+  if (given.batches !== undefined && given.batchSize !== undefined) {
     throw new InputError(
       `${field("batchSize")} cannot be used together with "batches": leave it out`,
     );
   }
-  const canFormBatches = nodes.kind === "range" || (nodes.kind === "role" && name === "batchSize");
-  if (!canFormBatches || until === null || every !== null) {
-    const who = `consecutive ids ("first", "count" or "dc")${name === "batches" ? "" : " or a role"}`;
-    throw new InputError(
-      `${field(name)} requires "until" and ${who}, and cannot be used with "every", got ${shown(given[name])}`,
-    );
+  const affected = outage.nodes;
+  const endsAndNeverRepeats = outage.until !== null && outage.every === null;
+
+  if (given.batches !== undefined) {
+    if (affected.kind !== "range" || !endsAndNeverRepeats) {
+      throw cannotFormBatches(field("batches"), given.batches, CONSECUTIVE_IDS);
+    }
+    const range = { min: 2, max: affected.end - affected.first, integer: true };
+    return { batches: checkNumber(field("batches"), given.batches, range) };
+  }
+
+  if (given.batchSize === undefined) return {};
+  const isRangeOrRole = affected.kind === "range" || affected.kind === "role";
+  if (!isRangeOrRole || !endsAndNeverRepeats) {
+    throw cannotFormBatches(field("batchSize"), given.batchSize, `${CONSECUTIVE_IDS} or a role`);
   }
   const affectedMax =
-    nodes.kind === "range" ? nodes.end - nodes.first : mostHolders(nodes, cluster);
-  const range =
-    name === "batches" ? { min: 2, max: affectedMax, integer: true } : OUTAGE.batchSize.range;
-  const value = checkNumber(field(name), given[name], range);
-  const batches = name === "batches" ? value : Math.ceil(affectedMax / value);
+    affected.kind === "range"
+      ? affected.end - affected.first
+      : mostAffectedByRole(affected, cluster);
+  const batchSize = checkNumber(field("batchSize"), given.batchSize, OUTAGE.batchSize.range);
+  const batches = Math.ceil(affectedMax / batchSize);
   if (batches <= 1) return {};
-  return nodes.kind === "role" ? { batches, batchSize: value } : { batches };
+  return affected.kind === "role" ? { batches, batchSize } : { batches };
 }
 
-/** The most nodes that an outage by role can affect. Which nodes have the role is known only during the trial. */
-function mostHolders(
+function cannotFormBatches(setting: string, value: number, allowedNodes: string): InputError {
+  return new InputError(
+    `${setting} requires "until" and ${allowedNodes}, and cannot be used with "every", got ${shown(value)}`,
+  );
+}
+
+/**
+ * The most nodes that an outage by role can affect: `share` of the nodes with the role, but at most `count`. The real
+ * number is known only during the trial.
+ */
+function mostAffectedByRole(
   { role, share = 1, count = Infinity }: Outage["nodes"] & { kind: "role" },
   { nodes, roleSizes }: ClusterSizes,
 ): number {

@@ -1,6 +1,9 @@
 /**
  * Builds the peer selection rule from a user's settings. It validates the fields and builds the
  * tables that assembly/runtime/peers/selection.ts samples from. By default, selection is uniform.
+ *
+ * Weighted rules use alias tables (Walker 1977), which allow a weighted random choice in constant time. `AliasRows`
+ * builds one or more of them in a single array.
  */
 import { InputError } from "../../shared/errors.js";
 import { checkBudget } from "../../shared/memory/layout.js";
@@ -34,6 +37,8 @@ export interface Described<T> {
 
 /** The maximum aspect ratio of a torus whose width is chosen automatically. */
 const ASPECT_MAX = 16;
+/** An alias table has two 32-bit numbers for each item that can be chosen. */
+const ALIAS_ITEM_BYTES = 8;
 
 /** The parts of a network that a selection needs. */
 export interface SelectionInput {
@@ -57,6 +62,7 @@ export function selectionOf(
   reader.refuseUnused();
   const name = reader.choice("selection");
   if (name === "uniform") return undefined;
+  // After this many rounds, selection becomes uniform. 0 means never.
   const rounds = reader.number("directedRounds");
   const { part: rule, description } = ruleOf(reader, spec, name, input, seed);
   const roundsDescription = rounds === 0 ? {} : { directedRounds: rounds };
@@ -75,14 +81,15 @@ function ruleOf(
 ): Described<SelectionRule> {
   switch (name) {
     case "degree": {
-      const { csr } = graphFor(reader, name, topology);
+      const { csr } = requireFixedGraph(reader, name, topology);
       const alpha = reader.number("alpha");
       return { part: weightedRule(csr, degrees(csr), alpha), description: { alpha } };
     }
     case "centrality":
-      return byCentrality(reader, graphFor(reader, name, topology).csr, seed);
+      return byCentrality(reader, requireFixedGraph(reader, name, topology).csr, seed);
     case "zones":
-      return byZones(reader, spec, completeFor(reader, name, topology), zones);
+      requireComplete(reader, name, topology);
+      return byZones(reader, spec, topology.nodes, zones);
     case "nearest": {
       if (latency.kind !== "edge" && latency.kind !== "distance") {
         throw new InputError(
@@ -94,12 +101,13 @@ function ruleOf(
       return { part: { kind: "nearest", candidates }, description: { candidates } };
     }
     case "spatial":
-      return byDistance(reader, spec, completeFor(reader, name, topology));
+      requireComplete(reader, name, topology);
+      return byDistance(reader, spec, topology.nodes);
   }
 }
 
-/** Checks that the topology is a graph with fixed neighbours, as this selection requires. */
-function graphFor(
+/** Checks that the topology is a graph with fixed neighbours. A graph with `views` changes during a trial. */
+function requireFixedGraph(
   reader: Reader,
   name: SelectionName,
   topology: Topology,
@@ -115,12 +123,9 @@ function graphFor(
   );
 }
 
-/**
- * Checks that the topology is complete, as this selection requires.
- * @returns the number of nodes
- */
-function completeFor(reader: Reader, name: SelectionName, topology: Topology): number {
-  if (topology.kind === "complete") return topology.nodes;
+/** Checks that every node can choose any other node. */
+function requireComplete(reader: Reader, name: SelectionName, topology: Topology): void {
+  if (topology.kind === "complete") return;
   throw new InputError(
     `${reader.field("selection")} "${name}" needs the topology "complete", got a graph`,
   );
@@ -133,30 +138,35 @@ function byCentrality(reader: Reader, csr: Csr, seed: number): Described<Selecti
     const scores = score === "coreness" ? coreness(csr) : pagerank(csr);
     return { part: weightedRule(csr, scores, alpha), description: { score, alpha } };
   }
+  // Betweenness is estimated from the shortest paths of this many source nodes.
   const sources = reader.number("sources");
   const rule = weightedRule(csr, betweenness(csr, sources, seed), alpha);
   return { part: rule, description: { score, sources, alpha } };
 }
 
-/** Alias tables of all rows: a neighbour's weight is its score to the power alpha. */
+/**
+ * The rule that picks a neighbour with weight score^alpha. Each node gets an alias table of its neighbours, which are
+ * targets[offsets[node] .. offsets[node + 1]).
+ */
 function weightedRule(
   { offsets, targets }: Csr,
   scores: Float64Array,
   alpha: number,
 ): SelectionRule {
   const nodes = scores.length;
-  checkBudget(8 * targets.length, nodes);
+  checkBudget(ALIAS_ITEM_BYTES * targets.length, nodes);
   const weights = scores.map((score) => score ** alpha);
   let degreeMax = 0;
   for (let node = 0; node < nodes; node++) {
     degreeMax = Math.max(degreeMax, offsets[node + 1]! - offsets[node]!);
   }
-  const rows = new AliasRows(targets.length, degreeMax);
+  const aliases = new AliasRows(targets.length, degreeMax);
   for (let node = 0; node < nodes; node++) {
     const first = offsets[node]!;
-    rows.build(first, offsets[node + 1]! - first, (index) => weights[targets[first + index]!]!);
+    const degree = offsets[node + 1]! - first;
+    aliases.build(first, degree, (index) => weights[targets[first + index]!]!);
   }
-  return { kind: "weighted", table: rows.table };
+  return { kind: "weighted", table: aliases.table };
 }
 
 /** The rule that picks given shares of a node's peers outside its data centre and outside its rack. */
@@ -194,22 +204,26 @@ function byDistance(reader: Reader, spec: NetworkValues, nodes: number): Describ
   const space = reader.choice("space");
   const rho = reader.number("rho");
   const rowNodes = space === "ring" ? nodes : torusWidth(reader, spec, nodes);
-  checkBudget(8 * nodes, nodes);
-  const rows = new AliasRows(nodes - 1, nodes - 1);
+  checkBudget(ALIAS_ITEM_BYTES * nodes, nodes);
+  const peers = nodes - 1;
+  const aliases = new AliasRows(peers, peers);
   const weights = weightsByDistance(nodes, rho);
   const rowCount = nodes / rowNodes;
-  // All nodes share one table. Entry `index` is the offset index + 1 to a peer, as steps right and down on the torus.
-  // Its distance takes the shorter way round in each direction.
-  rows.build(0, nodes - 1, (index) => {
-    const right = (index + 1) % rowNodes;
-    const down = (index + 1 - right) / rowNodes;
-    return weights[Math.min(right, rowNodes - right) + Math.min(down, rowCount - down)]!;
+  // A torus looks the same from every node, and a ring is a torus with one row. So all nodes share one table, whose
+  // items are the offsets from a node to its peers. With rows of 10, offset 23 is 3 steps right and 2 steps down.
+  aliases.build(0, peers, (index) => {
+    const offset = index + 1; // Offset 0 would be the node itself.
+    const right = offset % rowNodes;
+    const down = (offset - right) / rowNodes;
+    // Take the shorter way round in each direction.
+    const distance = Math.min(right, rowNodes - right) + Math.min(down, rowCount - down);
+    return weights[distance]!;
   });
-  const rule = { kind: "spatial", table: rows.table, rowNodes } as const;
+  const rule = { kind: "spatial", table: aliases.table, rowNodes } as const;
   return { part: rule, description: { space, rho, ...(space === "ring" ? {} : { rowNodes }) } };
 }
 
-/** d^-rho by distance, up to the farthest on a ring. */
+/** The weight d^-rho of each distance d. No peer on a ring or torus is more than nodes / 2 steps away. */
 function weightsByDistance(nodes: number, rho: number): Float64Array {
   return Float64Array.from({ length: Math.floor(nodes / 2) + 2 }, (_, d) => Math.max(1, d) ** -rho);
 }

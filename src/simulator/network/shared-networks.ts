@@ -1,4 +1,7 @@
-/** Caches networks, so that scenarios with the same network settings share one. */
+/**
+ * Caches networks, so that scenarios with the same network settings share one. In some networks each trial has its own
+ * random graph, which `network.graphs.of(seed)` builds. These graphs are cached too.
+ */
 import { buildRunNetwork } from "./build.js";
 import type { Graph, Network } from "./network.js";
 
@@ -17,27 +20,30 @@ const GRAPH_BYTES = 1024;
  * and set on each result.
  */
 export function networkBuilder(): BuildNetwork {
-  const built = new Map<string, Promise<Network>>();
+  const networksByKey = new Map<string, Promise<Network>>();
+  // The size of the cached graphs of all networks together.
   let cachedBytes = 0;
   const withGraphCache = (network: Network): Network => {
     const { graphs } = network;
     if (graphs === undefined) return network;
     const graphsBySeed = new Map<number, Graph>();
-    const of = (seed: number): Graph => {
-      const graph = graphsBySeed.get(seed) ?? graphs.of(seed);
-      if (graphsBySeed.has(seed) || cachedBytes > CACHE_BYTES_MAX) return graph;
+    const graphOfSeed = (seed: number): Graph => {
+      const cached = graphsBySeed.get(seed);
+      if (cached !== undefined) return cached;
+      const graph = graphs.of(seed);
+      if (cachedBytes > CACHE_BYTES_MAX) return graph;
       graphsBySeed.set(seed, graph);
       cachedBytes += bytesOf(graph);
       return graph;
     };
-    return { ...network, graphs: { ...graphs, of } };
+    return { ...network, graphs: { ...graphs, of: graphOfSeed } };
   };
   return async (spec, nodes, seed, label) => {
     const { lossRatio } = spec;
     const key = JSON.stringify([{ ...spec, lossRatio: 0 }, nodes, seed]);
     const network =
-      built.get(key) ?? buildRunNetwork(spec, nodes, seed, label).then(withGraphCache);
-    built.set(key, network);
+      networksByKey.get(key) ?? buildRunNetwork(spec, nodes, seed, label).then(withGraphCache);
+    networksByKey.set(key, network);
     const { description, ...rest } = await network;
     return { ...rest, lossRatio, description: { ...description, lossRatio } };
   };

@@ -1,18 +1,17 @@
 /**
- * Generates synthetic graphs. All are undirected: each builder lists an edge once in typed arrays, and buildCsr adds
- * the other direction. Callers have checked the arguments (build.ts). The same seed gives the same bytes.
+ * Generates synthetic graphs. All are undirected. Each builder lists every edge once, as sources[edge] and
+ * targets[edge]. buildCsr then adds the other direction, and returns the graph in compressed sparse rows (CSR).
+ * Callers have checked the arguments (build.ts). The same seed gives the same bytes.
  */
 import { buildCsr, type Edges } from "./csr.js";
 import type { Csr } from "./network.js";
-import { seededStream } from "../../shared/seeded.js";
+import { seededStream, type SeededStream } from "../../shared/seeded.js";
 
 /** Each builder has its own random stream, which these ids select. */
 const K_OUT_PURPOSE = 1;
 const SMALL_WORLD_PURPOSE = 2;
 const SCALE_FREE_PURPOSE = 3;
 const REACHABLE_PURPOSE = 4;
-/** Sampling attempts per reachable node before giving up. The chance of missing an available peer is then e^-20. */
-const ATTEMPTS_MAX = 20;
 
 /**
  * Each node picks `degree` distinct others uniformly; neighbours are those it picked and those that
@@ -26,10 +25,8 @@ export function kOut(nodes: number, degree: number, seed: number): Csr {
   for (let node = 0, edge = 0; node < nodes; node++) {
     for (const firstEdge = edge; edge < firstEdge + degree; edge++) {
       let peer: number;
-      do {
-        peer = stream.below(nodes - 1);
-        if (peer >= node) peer++;
-      } while (includesIn(targets, firstEdge, edge, peer)); // Retry if the node has already picked this peer.
+      do peer = randomOtherNode(stream, nodes, node);
+      while (includesIn(targets, firstEdge, edge, peer)); // Retry if the node has already picked this peer.
       sources[edge] = node;
       targets[edge] = peer;
     }
@@ -67,10 +64,8 @@ export function smallWorld(nodes: number, degree: number, rewire: number, seed: 
       const isLinkedToAll = degrees[node] === nodes - 1;
       if (keepsEdge || isLinkedToAll) continue;
       let peer: number;
-      do {
-        peer = stream.below(nodes - 1);
-        if (peer >= node) peer++;
-      } while (linked(node, peer));
+      do peer = randomOtherNode(stream, nodes, node);
+      while (linked(node, peer));
       const edge = node * degree + step;
       degrees[targets[edge]!]!--;
       degrees[peer]!++;
@@ -95,8 +90,10 @@ export function scaleFree(nodes: number, degree: number, seed: number): Csr {
   const ends = new Uint32Array(2 * edgeCount);
   const sources = ends.subarray(0, edgeCount);
   const targets = ends.subarray(edgeCount);
-  const picked = new Uint32Array(degree);
+  const pickedIndices = new Uint32Array(degree);
+  const pickedNodes = new Uint32Array(degree);
   let edge = 0;
+  // Link each core node to all the others.
   for (let node = 1; node < coreNodes; node++) {
     for (let other = 0; other < node; other++, edge++) {
       sources[edge] = node;
@@ -105,25 +102,48 @@ export function scaleFree(nodes: number, degree: number, seed: number): Csr {
   }
   for (let node = coreNodes; node < nodes; node++) {
     const firstEdge = edge;
+    // Pick as many peers as are missing. Duplicates are dropped, so this may take several passes.
     while (edge < firstEdge + degree) {
       const missing = firstEdge + degree - edge;
       for (let k = 0; k < missing; k++) {
-        // Pick one of the 2 * firstEdge edge ends so far. Targets start at `ends[edgeCount]`, so the index is
-        // `end < firstEdge ? end : end + edgeCount - firstEdge`, computed here without a branch.
-        const end = stream.below(2 * firstEdge);
-        picked[k] = end + ((edgeCount - firstEdge) & ((firstEdge - 1 - end) >> 31));
+        pickedIndices[k] = randomEndIndex(stream, firstEdge, edgeCount);
       }
-      // Replace each index with the node at that end. These loads miss the cache; a separate loop overlaps them.
-      for (let k = 0; k < missing; k++) picked[k] = ends[picked[k]!]!;
+      // These loads miss the cache. In a loop of their own, the processor can overlap them.
+      for (let k = 0; k < missing; k++) pickedNodes[k] = ends[pickedIndices[k]!]!;
       for (let k = 0; k < missing; k++) {
-        if (includesIn(targets, firstEdge, edge, picked[k]!)) continue;
+        if (includesIn(targets, firstEdge, edge, pickedNodes[k]!)) continue;
         sources[edge] = node;
-        targets[edge++] = picked[k]!;
+        targets[edge++] = pickedNodes[k]!;
       }
     }
   }
   return buildCsr({ nodes, sources, targets }, { symmetric: true });
 }
+
+/**
+ * Picks a random end of one of the first `edgesSoFar` edges, and returns its index in scaleFree's `ends`:
+ *
+ *     | sources so far | gap | targets so far | gap |
+ *     0                      edgeCount
+ */
+function randomEndIndex(stream: SeededStream, edgesSoFar: number, edgeCount: number): number {
+  const pick = stream.below(2 * edgesSoFar);
+  const gap = edgeCount - edgesSoFar;
+  // A pick among the targets must skip the gap. The mask avoids a branch: it is all ones if pick >= edgesSoFar, else 0.
+  const targetMask = (edgesSoFar - 1 - pick) >> 31;
+  return pick + (gap & targetMask);
+}
+
+/** The number of edges of scaleFree: those of the core, then `degree` per further node. */
+export function scaleFreeEdges(nodes: number, degree: number): number {
+  return (degree * (degree + 1)) / 2 + (nodes - degree - 1) * degree;
+}
+
+/**
+ * A node stops looking for a peer that has not dialled it after this many attempts per reachable node. If there is such
+ * a peer, the chance of missing it is e^-20.
+ */
+const ATTEMPTS_MAX = 20;
 
 /**
  * Models overlays such as Bitcoin's, where most nodes are behind NAT. Each node dials `degree` distinct reachable
@@ -142,26 +162,24 @@ export function reachableOverlay(
   const { sources, targets } = edges;
   for (let node = 0, edge = 0; node < nodes; node++) {
     for (const firstEdge = edge; edge < firstEdge + degree; edge++) {
+      // Only earlier nodes have dialled yet. A peer's edges start at index peer * degree.
       const wasDialledBy = (peer: number): boolean =>
         peer < node && includesIn(targets, peer * degree, (peer + 1) * degree, node);
       let peer: number;
-      let samples = 0;
-      do peer = Math.floor((stream.below(reachable) * nodes) / reachable);
-      while (
-        peer === node ||
-        includesIn(targets, firstEdge, edge, peer) ||
-        (samples++ < ATTEMPTS_MAX * reachable && wasDialledBy(peer))
-      );
+      let attempts = 0;
+      for (;;) {
+        peer = Math.floor((stream.below(reachable) * nodes) / reachable);
+        const isSelfOrRepeat = peer === node || includesIn(targets, firstEdge, edge, peer);
+        if (isSelfOrRepeat) continue;
+        const mayShareLink = attempts >= ATTEMPTS_MAX * reachable;
+        if (mayShareLink || !wasDialledBy(peer)) break;
+        attempts++;
+      }
       sources[edge] = node;
       targets[edge] = peer;
     }
   }
   return buildCsr(edges, { symmetric: true });
-}
-
-/** Edges of scaleFree: those of the core, then `degree` per further node. */
-export function scaleFreeEdges(nodes: number, degree: number): number {
-  return (degree * (degree + 1)) / 2 + (nodes - degree - 1) * degree;
 }
 
 /**
@@ -199,6 +217,13 @@ function ringEdges(nodes: number, degree: number): Edges {
     }
   }
   return edges;
+}
+
+/** Picks uniformly among all nodes but `node`. */
+function randomOtherNode(stream: SeededStream, nodes: number, node: number): number {
+  let other = stream.below(nodes - 1);
+  if (other >= node) other++;
+  return other;
 }
 
 function emptyEdges(nodes: number, edges: number): Edges {

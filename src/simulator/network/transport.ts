@@ -10,6 +10,7 @@ import type { Bandwidth, Connections, Environment, Rates } from "./network.js";
 type RatesSpec = ValuesOf<typeof NODE_RATES>;
 
 export interface TransportSpec extends ValuesOf<typeof ENVIRONMENT> {
+  /** Rates that differ between nodes: node i gets entry i mod length. */
   readonly nodeRates?: readonly RatesSpec[] | undefined;
 }
 
@@ -17,8 +18,13 @@ type Transport = Pick<Environment, "bandwidth" | "connections" | "breakAfter"> &
   readonly description: Readonly<Record<string, string | number>>;
 };
 
-/** A node's rate class is one byte, and one class is reserved for reachable nodes. */
+/**
+ * The engine stores in one byte which entry of `nodeRates` a node has. One of the 256 values is reserved for
+ * `reachableKbps`, the rate of the nodes that accept incoming connections.
+ */
 const NODE_RATES_MAX = 255;
+/** The value of a rate or a window size that is not limited. */
+const NO_LIMIT = 0;
 const RATE_SETTINGS = ["uplinkKbps", "downlinkKbps", "nodeRates", "reachableKbps"] as const;
 const QUEUE_SETTINGS = ["queueMs", "sharing"] as const;
 /** Settings that act only on messages over connections. */
@@ -31,51 +37,59 @@ const CONNECTION_SETTINGS = [
 
 /**
  * The bandwidth and connection settings of an environment, with a flat `description` of them for display.
+ * @param surroundings the run's network and clock, and how error messages name a setting
  * @throws InputError
  */
 export function transportOf(spec: TransportSpec, surroundings: Surroundings): Transport {
-  const { clock, hasCallers: nodesDialOthers } = surroundings;
   const field = fieldIn("environment", surroundings);
+  refuseIneffectiveSettings(spec, surroundings, field);
+  const hasRates = RATE_SETTINGS.some((name) => spec[name] !== undefined);
+  const bandwidth = hasRates ? bandwidthOf(spec, surroundings) : undefined;
+  const connections = connectionsOf(spec, field);
+  // The time without an acknowledgement after which a connection breaks.
+  const breakAfter =
+    spec.breakAfter === undefined
+      ? undefined
+      : parseDuration(field("breakAfter"), spec.breakAfter, surroundings.clock);
+  return {
+    ...(bandwidth && { bandwidth }),
+    ...(connections && { connections }),
+    ...(breakAfter && { breakAfter }),
+    description: {
+      ...(bandwidth && describeBandwidth(bandwidth)),
+      ...(connections && describeConnections(connections)),
+      ...(breakAfter && { breakAfter: durationText(breakAfter) }),
+    },
+  };
+}
+
+/** Throws for a setting that can have no effect with this clock, this network or the other settings. */
+function refuseIneffectiveSettings(
+  spec: TransportSpec,
+  surroundings: Surroundings,
+  field: Field,
+): void {
+  const { clock, hasCallers: nodesDialOthers } = surroundings;
   const isSet = (name: keyof TransportSpec): boolean => spec[name] !== undefined;
   const firstSet = [...RATE_SETTINGS, ...QUEUE_SETTINGS, ...CONNECTION_SETTINGS].find(isSet);
   if (firstSet !== undefined && clock === "round") {
     throw new InputError(`${field(firstSet)} requires an event clock: set network.latency`);
   }
-  const hasRates = RATE_SETTINGS.some(isSet);
-  const withoutEffect = hasRates ? undefined : QUEUE_SETTINGS.find(isSet);
-  if (withoutEffect !== undefined) {
-    throw new InputError(
-      `${field(withoutEffect)} has no effect without uplinkKbps or downlinkKbps`,
-    );
+  const queueSetting = QUEUE_SETTINGS.find(isSet);
+  if (queueSetting !== undefined && !RATE_SETTINGS.some(isSet)) {
+    throw new InputError(`${field(queueSetting)} has no effect without uplinkKbps or downlinkKbps`);
   }
   if (isSet("reachableKbps") && nodesDialOthers === false) {
     throw new InputError(
       `${field("reachableKbps")} needs a network in which nodes dial others, such as reachable`,
     );
   }
-  const bandwidth = hasRates ? bandwidthOf(spec, surroundings) : undefined;
-  const connections = connectionsOf(spec, field);
-  const breakAfter =
-    spec.breakAfter === undefined
-      ? undefined
-      : parseDuration(field("breakAfter"), spec.breakAfter, clock);
-  return {
-    ...(bandwidth && { bandwidth }),
-    ...(connections && { connections }),
-    ...(breakAfter && { breakAfter }),
-    description: {
-      ...(bandwidth && bandwidthText(bandwidth)),
-      ...(connections && connectionsText(connections)),
-      ...(breakAfter && { breakAfter: durationText(breakAfter) }),
-    },
-  };
 }
 
 function bandwidthOf(spec: TransportSpec, names: FieldNames): Bandwidth {
   const field = fieldIn("environment", names);
   const reader = new SettingsReader(ENVIRONMENT, spec, field);
-  // A rate of 0 means unlimited.
-  const defaults = ratesOf(spec, field, { uplinkKbps: 0, downlinkKbps: 0 });
+  const defaults = ratesOf(spec, field, { uplinkKbps: NO_LIMIT, downlinkKbps: NO_LIMIT });
   const length = spec.nodeRates?.length;
   if (length !== undefined && (length === 0 || length > NODE_RATES_MAX)) {
     throw new InputError(
@@ -102,32 +116,35 @@ function ratesOf(spec: RatesSpec, field: Field, defaults: Rates): Rates {
   return { uplinkKbps: rate("uplinkKbps"), downlinkKbps: rate("downlinkKbps") };
 }
 
-/** Returns undefined if connections are already open ("warm") and neither their window nor their number is limited. */
+/**
+ * How connections behave. They start "warm" (open and at full speed), "idle" (in slow start) or "new" (not yet open).
+ * Returns undefined for the default: warm, with no limit on a connection's window or on how many a node keeps open.
+ */
 function connectionsOf(spec: TransportSpec, field: Field): Connections | undefined {
   const reader = new SettingsReader(ENVIRONMENT, spec, field);
   const state = reader.choice("connections");
   reader.refuseUnused();
   if (spec.windowUpdates !== undefined && spec.windowBytes === undefined)
     throw new InputError(`${field("windowUpdates")} has no effect without windowBytes`);
-  const hasLimit = (spec.windowBytes ?? spec.keptConnections) !== undefined;
-  if (state === "warm" && !hasLimit) return undefined;
+  const anyLimit = spec.windowBytes ?? spec.keptConnections;
+  if (state === "warm" && anyLimit === undefined) return undefined;
   return {
     state,
     handshakeRtts: state === "new" ? reader.number("handshakeRtts") : 0,
-    windowBytes: spec.windowBytes === undefined ? 0 : reader.number("windowBytes"),
+    windowBytes: spec.windowBytes === undefined ? NO_LIMIT : reader.number("windowBytes"),
     ...(reader.choice("windowUpdates") === "whole" && { windowUpdates: "whole" }),
     ...(spec.keptConnections !== undefined && { kept: reader.number("keptConnections") }),
   };
 }
 
-function bandwidthText({ nodeRates, ...rest }: Bandwidth): Transport["description"] {
+function describeBandwidth({ nodeRates, ...rest }: Bandwidth): Transport["description"] {
   const rateTexts = nodeRates?.map(
     ({ uplinkKbps, downlinkKbps }) => `${uplinkKbps || "any"} up, ${downlinkKbps || "any"} down`,
   );
   return { ...rest, ...(rateTexts && { nodeRates: `${rateTexts.join("; ")} (kbit/s)` }) };
 }
 
-function connectionsText({
+function describeConnections({
   state,
   handshakeRtts,
   windowBytes,
@@ -137,7 +154,7 @@ function connectionsText({
   return {
     connections: state,
     ...(state === "new" ? { handshakeRtts } : {}),
-    ...(windowBytes === 0 ? {} : { windowBytes }),
+    ...(windowBytes === NO_LIMIT ? {} : { windowBytes }),
     ...(windowUpdates && { windowUpdates }),
     ...(kept === undefined ? {} : { keptConnections: kept }),
   };

@@ -1,4 +1,11 @@
-/** Data centres and racks are ranges of node ids. A division gives the zone of a node, so no list is stored. */
+/**
+ * Zones are data centres and their racks. Each is a range of node ids, so a division gives the zone of a node, and no
+ * list is stored. For example, 10 nodes in 2 data centres (`zones.dcs`) of 2 racks each (`zones.racks`):
+ *
+ *     data centre   0           | 1
+ *     rack          0     | 1   | 0     | 1
+ *     nodes         0 1 2 | 3 4 | 5 6 7 | 8 9
+ */
 import type { Zones } from "./network.js";
 
 export interface ZoneSizes {
@@ -7,11 +14,11 @@ export interface ZoneSizes {
   readonly rack: number;
 }
 
-/** The sizes from which the engine computes a node's zones: data centre = node / dc, rack = node % dc / rack. */
+/** The sizes are rounded up, so the last data centre, and the last rack of each, may have fewer nodes. */
 export function zoneSizes(nodes: number, zones: Zones | undefined): ZoneSizes {
   if (zones === undefined) return { dc: 0, rack: 0 };
-  const dc = Math.ceil(nodes / zones.dcs);
-  return { dc, rack: Math.ceil(dc / zones.racks) };
+  const dcSize = Math.ceil(nodes / zones.dcs);
+  return { dc: dcSize, rack: Math.ceil(dcSize / zones.racks) };
 }
 
 /** Range [first, end) of the nodes of data centre `dc`; empty if the earlier data centres hold all nodes. */
@@ -22,8 +29,8 @@ export function dcRange(nodes: number, zones: Zones, dc: number): [number, numbe
 
 /** Like `dcRange`, for a host, which is modelled as a rack. Hosts are numbered across all data centres. */
 export function hostRange(nodes: number, zones: Zones, host: number): [number, number] {
-  const [first, end] = dcRange(nodes, zones, Math.floor(host / zones.racks));
-  const { rack } = zoneSizes(nodes, zones);
-  const from = first + (host % zones.racks) * rack;
-  return [Math.min(end, from), Math.min(end, from + rack)];
+  const [dcFirst, dcEnd] = dcRange(nodes, zones, Math.floor(host / zones.racks));
+  const rackSize = zoneSizes(nodes, zones).rack;
+  const first = dcFirst + (host % zones.racks) * rackSize;
+  return [Math.min(dcEnd, first), Math.min(dcEnd, first + rackSize)];
 }

@@ -1,7 +1,15 @@
 /**
- * Reads adjacency lists, which have one line per node: its name and neighbours (networkx, "a: b
- * c"), or only its neighbours, after a header line with counts (METIS). They are recognised by
- * features that edge lists never have. The "owner" of a line is the node whose neighbours it lists.
+ * Reads adjacency lists. Each line lists the neighbours of one node, which is called the line's owner. There are three
+ * kinds, shown here for the path 2 - 1 - 3:
+ *
+ *     "list"     "ragged"    "metis"
+ *                            3 2       (a header: the numbers of nodes and edges)
+ *     1: 2 3     1 2 3       2 3
+ *     2: 1       2 1         1
+ *     3: 1       3 1         1
+ *
+ * A "list" has colons, or the extension .adjlist of networkx. The other two kinds can look like an edge list, which has
+ * one edge per line, so every line of them is checked. Throughout, `label` is the file's name in messages.
  */
 import { InputError } from "../../../shared/errors.js";
 import { cellsOf, separatorOf } from "../../../shared/text/cells.js";
@@ -10,9 +18,6 @@ import { EdgeStore, type FoundEdges } from "./edge-store.js";
 import { LineSplitter, LONG_LINE_BYTES } from "./lines.js";
 import { isComment } from "./table.js";
 
-/**
- * "list" is recognised by the file extension or by colons, "ragged" only by varying line lengths.
- */
 export type AdjacencyKind = "list" | "ragged" | "metis";
 
 /** The number of lines sampled to detect the separator. */
@@ -20,7 +25,12 @@ const SAMPLE_LINES = 100;
 /** The columns of a usual edge list: from, to, weight and time. */
 const EDGE_COLUMNS_MAX = 4;
 /** The maximum size of a Set in V8. */
-const NAMES_MAX = 2 ** 24 - 1;
+const SET_SIZE_MAX = 2 ** 24 - 1;
+/** Makes `cellsOf` split at any usual separator, such as spaces, a comma or a tab. */
+const ANY_SEPARATOR = "";
+/** Matches a line that starts like "a: ". */
+const OWNER_AND_COLON = /^\s*[^\s:]+\s*:(\s|$)/;
+const METIS_COMMENT = /^\s*%/;
 
 /**
  * The adjacency formats that the start of a file is consistent with, likeliest first. The parser then checks the whole
@@ -35,7 +45,7 @@ export function adjacencyKinds(label: string, head: string, isWhole: boolean): A
   const metis = new MetisCheck();
   const kinds: AdjacencyKind[] = lines.every((line) => metis.accepts(line)) ? ["metis"] : [];
   const data = lines.filter((line) => !isComment(line));
-  const hasColons = data.length > 0 && data.every((line) => /^\s*[^\s:]+\s*:(\s|$)/.test(line));
+  const hasColons = data.length > 0 && data.every((line) => OWNER_AND_COLON.test(line));
   if (hasColons || /\.adjlist\b/.test(label)) return [...kinds, "list"];
   return isRagged(data) ? [...kinds, "ragged"] : kinds;
 }
@@ -43,7 +53,8 @@ export function adjacencyKinds(label: string, head: string, isWhole: boolean): A
 /** Whether lines vary in length, each starts with a different node, and some list two or more neighbours. */
 function isRagged(data: readonly string[]): boolean {
   const separator = separatorOf(data.slice(0, SAMPLE_LINES));
-  if (endsByWord(cellsOf(data[0] ?? "", separator)) !== undefined) return false;
+  const hasFromToHeader = endsByWord(cellsOf(data[0] ?? "", separator)) !== undefined;
+  if (hasFromToHeader) return false;
   const owners = new Set<string>();
   const lengths = new Set<number>();
   for (const line of data) {
@@ -73,7 +84,7 @@ class MetisCheck implements FormatCheck {
   #row = -1;
 
   accepts(line: string): boolean {
-    if (/^\s*%/.test(line)) return true;
+    if (METIS_COMMENT.test(line)) return true;
     const cells = line.trim() === "" ? [] : line.trim().split(/\s+/).map(Number);
     this.#row++;
     if (this.#row === 0) {
@@ -101,8 +112,9 @@ class RaggedCheck implements FormatCheck {
   readonly #owners = new Set<string>();
   readonly #withoutOwnLine = new Set<string>();
   /**
-   * The links that only one of their two ends has listed so far, as "owner neighbour". If any remain at the end, the
-   * file may be an edge list. Once a line cannot be an edge, that is ruled out, and the set is dropped.
+   * The links that only one of their two ends has listed so far, as "owner neighbour". A file that lists every link at
+   * both ends is an adjacency list. If links remain here at the end, the file may be an edge list instead.
+   * The set becomes undefined once a line is too short or too long for an edge, which settles the question.
    */
   #oneWay: Set<string> | undefined = new Set();
 
@@ -112,23 +124,25 @@ class RaggedCheck implements FormatCheck {
 
   accepts(line: string): boolean {
     if (isComment(line)) return true;
-    const [owner = "", ...others] = cellsOf(line, "");
+    const [owner = "", ...neighbourNames] = cellsOf(line, ANY_SEPARATOR);
     if (this.#owners.has(owner)) return false;
     const largestSetSize = Math.max(
       this.#owners.size + this.#withoutOwnLine.size,
       this.#oneWay?.size ?? 0,
     );
-    if (largestSetSize + others.length >= NAMES_MAX) throw ambiguousFormat(this.#label);
-    const cannotBeEdge = others.length === 0 || others.length >= EDGE_COLUMNS_MAX;
+    if (largestSetSize + neighbourNames.length >= SET_SIZE_MAX) throw ambiguousFormat(this.#label);
+    const cannotBeEdge = neighbourNames.length === 0 || neighbourNames.length >= EDGE_COLUMNS_MAX;
     if (cannotBeEdge) this.#oneWay = undefined;
-    for (const other of others) {
-      // Undefined if the set was dropped.
-      const wasListedInReverse = this.#oneWay?.delete(`${other} ${owner}`);
-      if (wasListedInReverse === false) this.#oneWay!.add(`${owner} ${other}`);
+    if (this.#oneWay !== undefined) {
+      for (const neighbour of neighbourNames) {
+        const wasListedInReverse = this.#oneWay.delete(`${neighbour} ${owner}`);
+        if (!wasListedInReverse) this.#oneWay.add(`${owner} ${neighbour}`);
+      }
     }
     this.#owners.add(owner);
     this.#withoutOwnLine.delete(owner);
-    for (const other of others) if (!this.#owners.has(other)) this.#withoutOwnLine.add(other);
+    for (const neighbour of neighbourNames)
+      if (!this.#owners.has(neighbour)) this.#withoutOwnLine.add(neighbour);
     return true;
   }
 
@@ -149,6 +163,14 @@ function ambiguousFormat(label: string): InputError {
   );
 }
 
+/** A "list" needs no check, because its extension or colons identify it. */
+function formatCheckFor(kind: AdjacencyKind, label: string): FormatCheck | undefined {
+  if (kind === "ragged") return new RaggedCheck(label);
+  if (kind === "metis") return new MetisCheck();
+  return undefined;
+}
+
+/** Tries to read a file as one kind of adjacency list. Call `push` with each chunk of the file, and then `finish`. */
 export class AdjacencyParser {
   readonly #label: string;
   readonly #kind: AdjacencyKind;
@@ -166,12 +188,11 @@ export class AdjacencyParser {
     this.#label = label;
     this.#kind = kind;
     this.#wantsLatency = wantsLatency;
-    // Pick the check of this kind. A "list" needs none, because its extension or colons identify it.
-    this.#check = { list: undefined, ragged: new RaggedCheck(label), metis: new MetisCheck() }[
-      kind
-    ];
-    this.#store = new EdgeStore(label, false);
+    this.#check = formatCheckFor(kind, label);
+    const hasLatency = false;
+    this.#store = new EdgeStore(label, hasLatency);
     this.#lines = new LineSplitter(label, LONG_LINE_BYTES, (text, start, end) => {
+      // Skip an empty line, except in METIS, where it is a node without neighbours.
       if (start === end && kind !== "metis") return;
       const line = this.#lines.decode(text.subarray(start, end));
       this.#fits &&= this.#check?.accepts(line) ?? true;
@@ -199,20 +220,22 @@ export class AdjacencyParser {
 
   #readLine(line: string): void {
     if (this.#kind === "metis") {
-      if (/^\s*%/.test(line)) return;
-      // The first line counts nodes and edges.
+      if (METIS_COMMENT.test(line)) return;
+      // After the header, the lines belong to the nodes 1, 2, 3 and so on.
       if (this.#isPastMetisHeader) this.#readNeighbours(`${this.#nodes + 1}`, line);
       this.#isPastMetisHeader = true;
     } else if (!isComment(line)) {
-      const [owner = ""] = cellsOf(line, "");
+      const [owner = ""] = cellsOf(line, ANY_SEPARATOR);
       this.#readNeighbours(owner.replace(/:$/, ""), line.trim().slice(owner.length));
     }
   }
 
-  #readNeighbours(owner: string, line: string): void {
+  #readNeighbours(owner: string, neighboursText: string): void {
     this.#nodes++;
-    for (const other of cellsOf(line, "")) {
-      if (other !== "" && other !== ":") this.#store.addNamed(owner, other, 0);
+    const unusedLatencyMs = 0;
+    for (const neighbour of cellsOf(neighboursText, ANY_SEPARATOR)) {
+      if (neighbour !== "" && neighbour !== ":")
+        this.#store.addNamed(owner, neighbour, unusedLatencyMs);
     }
   }
 }

@@ -18,6 +18,7 @@ export interface LatencyColumn {
   readonly unit: string;
   /** Whether the values are round-trip times. They are then halved, even if they carry their own unit. */
   readonly isRoundTrip?: boolean;
+  /** The decimal mark of the values. The default is a point. */
   readonly decimals?: Decimals;
 }
 
@@ -43,14 +44,20 @@ export function endsByWord(names: readonly string[]): readonly [number, number] 
 
 /** Indices of the columns that name the two ends of an edge; undefined where the names do not identify them. */
 export function endColumns(names: readonly string[]): readonly [number, number] | undefined {
+  return endsByWord(names) ?? endsBySuffix(names);
+}
+
+/** Indices of two columns whose names differ only by one of the `PAIRS` of suffixes. */
+function endsBySuffix(names: readonly string[]): readonly [number, number] | undefined {
   const words = names.map(plainWord);
-  const pairsBySuffix = PAIRS.flatMap(([one, other]) =>
-    words.flatMap((word, index) => {
-      const partner = word.endsWith(one) ? words.indexOf(word.slice(0, -1) + other) : -1;
-      return partner < 0 ? [] : [[index, partner] as const];
-    }),
-  );
-  return endsByWord(names) ?? pairsBySuffix[0];
+  for (const [fromSuffix, toSuffix] of PAIRS) {
+    for (const [from, word] of words.entries()) {
+      if (!word.endsWith(fromSuffix)) continue;
+      const to = words.indexOf(word.slice(0, -1) + toSuffix);
+      if (to >= 0) return [from, to];
+    }
+  }
+  return undefined;
 }
 
 /** "Node_A" -> "nodea". */
@@ -67,39 +74,49 @@ export function wordsOf(name: string): string[] {
     .filter((word) => word !== "");
 }
 
+/** Matches a word that means a delay, such as "latencies" or "rtt". */
+const DELAY_WORD = /^(latenc|delay|rtt|ping|lag$)|roundtrip/;
+/** Matches a word such as "latencyms", and captures its unit. A lone "s" does not count, because of "delays". */
+const DELAY_WITH_UNIT = /^(?:latency|delay|rtt|ping)(ns|us|µs|ms|sec)$/;
+/** Matches ns, us and ms. Microseconds may also be written with the micro sign or the Greek mu. */
+const SUBSECOND_UNIT = /^([nuµμ]s|ms)$/;
+const TIMESTAMP_NAME = /time|date|epoch/;
+const ROUND_TRIP_NAME = /rtt|ping|round.?trip/i;
+
 /** Interprets a name such as "latency_s", "delayMs" or "rtt (us)". Returns undefined for others, such as "weight". */
 function latencyColumn(name: string): LatencyColumn | undefined {
   const words = wordsOf(name);
-  // "latencyms" is one word with a unit. The s of "delays" is not a unit.
-  const attachedUnit = /^(?:latency|delay|rtt|ping)(ns|us|µs|ms|sec)$/.exec(
-    words.at(-1) ?? "",
-  )?.[1];
-  const unit = attachedUnit ?? words.findLast((word) => shortUnitMs(word) !== undefined);
-  const isDelay = words.some((word) => /^(latenc|delay|rtt|ping|lag$)|roundtrip/.test(word));
-  const endsInSmallUnit =
-    /^([nuµμ]s|ms)$/.test(words.at(-1) ?? "") && !/time|date|epoch/.test(name);
-  if (!isDelay && !endsInSmallUnit) return undefined;
-  const isRoundTrip = /rtt|ping|round.?trip/i.test(name);
-  const msPerUnit = unitMs(unit ?? "ms")! / (isRoundTrip ? 2 : 1);
+  const lastWord = words.at(-1) ?? "";
+  const hasDelayWord = words.some((word) => DELAY_WORD.test(word));
+  // The unit alone makes "cost_ms" a latency, but not "timestamp_ms".
+  const unitImpliesDelay = SUBSECOND_UNIT.test(lastWord) && !TIMESTAMP_NAME.test(name);
+  if (!hasDelayWord && !unitImpliesDelay) return undefined;
+
+  const attachedUnit = DELAY_WITH_UNIT.exec(lastWord)?.[1];
+  // `shortUnitMs` knows only units up to a second, so the "min" of "rtt_min" is not taken for minutes.
+  const statedUnit = attachedUnit ?? words.findLast((word) => shortUnitMs(word) !== undefined);
+  const timeUnit = statedUnit ?? "ms";
+  const isRoundTrip = ROUND_TRIP_NAME.test(name);
+  const msPerUnit = unitMs(timeUnit)! / (isRoundTrip ? 2 : 1);
   return {
     name,
     msPerUnit,
     isRoundTrip,
-    isExact: unit !== undefined && !isRoundTrip,
+    isExact: statedUnit !== undefined && !isRoundTrip,
     unit: isRoundTrip
-      ? `round-trip times in ${unit ?? "ms"}, which are halved`
-      : `latencies in ${unit ?? "ms"}`,
+      ? `round-trip times in ${timeUnit}, which are halved`
+      : `latencies in ${timeUnit}`,
   };
 }
 
 /** Matches names such as "rtt_count" or "latency_std", which describe latencies but do not hold them. */
-const NO_LATENCY =
+const OTHER_STATISTIC =
   /(^|[^a-z])(cnt|count|num|n|samples|std|stdev|sd|var|variance|loss|jitter)([^a-z]|$)/i;
 
 /** The best of several names that mean latencies: one-way before round trips, means before extremes. */
 export function findLatency(names: readonly string[]): LatencyColumn | undefined {
   const found = names
-    .filter((name) => !NO_LATENCY.test(name))
+    .filter((name) => !OTHER_STATISTIC.test(name))
     .map(latencyColumn)
     .filter((column) => column !== undefined);
   const penalty = ({ name, isRoundTrip }: LatencyColumn): number => {
@@ -119,7 +136,9 @@ export function latencyMs(
   place: () => string,
 ): number {
   const text = String(value).trim();
+  // Refuse a number such as "1,250" if it could mean either 1.25 or 1250.
   checkOneReading(text, decimals, () => `${place()}: latency`);
+  // An unreadable number or an unknown unit gives NaN, which fails the range check.
   const { number = NaN, unit = "" } = quantityOf(text) ?? {};
   const cellUnitMs = shortUnitMs(unit) ?? NaN;
   const factor = unit === "" ? msPerUnit : cellUnitMs / (isRoundTrip ? 2 : 1);

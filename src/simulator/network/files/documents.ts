@@ -13,18 +13,32 @@ export type DocumentKind = "xml" | "gml" | "json";
 /** V8's maximum string length. */
 const TEXT_BYTES_MAX = 2 ** 29 - 24;
 
-/** Detects the format from the start of a file. Returns undefined for line-based formats. */
+/** Lines at the start of a file that begin with # or //. */
+const LEADING_COMMENTS = /^(\s*(#|\/\/).*\n)+/;
+const JSON_START = /^(\[|\{)/;
+/** Matches `graph {` or `strict digraph name {`. */
+const DOT_START = /^\s*(strict\s+)?(di)?graph\b[^[\n]*\{/i;
+/** Matches `graph [`, after any key-value pairs such as `Creator "yEd"` or `Version 2.2`. */
+const GML_START = /^\s*(\w+\s+("[^"]*"|[-\d.]+)\s+)*graph\s*\[/i;
+
+/**
+ * Detects the format from the start of a file. Returns undefined for line-based formats.
+ * @param label the file's name in messages
+ */
 export function documentKind(head: string, label: string): DocumentKind | undefined {
-  const withoutComments = head.replace(/^(\s*(#|\/\/).*\n)+/, "").trimStart();
+  const withoutComments = head.replace(LEADING_COMMENTS, "").trimStart();
   if (withoutComments.startsWith("<")) return "xml";
-  if (/^(\[|\{)/.test(withoutComments)) return "json";
-  if (/^\s*(strict\s+)?(di)?graph\b[^[\n]*\{/i.test(withoutComments)) {
+  if (JSON_START.test(withoutComments)) return "json";
+  if (DOT_START.test(withoutComments)) {
     throw new InputError(`${label} is a Graphviz DOT file; convert it to GML with gv2gml`);
   }
-  return /^\s*(\w+\s+("[^"]*"|[-\d.]+)\s+)*graph\s*\[/i.test(withoutComments) ? "gml" : undefined;
+  return GML_START.test(withoutComments) ? "gml" : undefined;
 }
 
-/** @throws InputError in one line when the document is broken, too long or without an edge */
+/**
+ * Reads the whole file into memory, and returns its edges.
+ * @throws InputError if the document is malformed, is too long or has no edges
+ */
 export async function readDocument(
   kind: DocumentKind,
   chunks: AsyncIterable<Buffer>,
