@@ -23,43 +23,51 @@ export class Schedule {
 
   /** Whether any timer keeps its process alive. */
   hasRef(): boolean {
-    return this.#heap.some((entry) => entry.hasRef());
+    return this.#heap.some((timer) => timer.hasRef());
   }
 
-  /** Schedules the entry, or reschedules it if it is already in the heap. */
-  add(entry: Scheduled, dueMs: number): void {
-    entry.dueMs = dueMs;
-    entry.order = this.#nextOrder++;
-    this.#settle(entry, entry.index < 0 ? this.#heap.push(entry) - 1 : entry.index);
+  /** Schedules the timer, or reschedules it if it is already in the heap. */
+  add(timer: Scheduled, dueMs: number): void {
+    timer.dueMs = dueMs;
+    timer.order = this.#nextOrder++;
+    if (timer.index < 0) {
+      timer.index = this.#heap.length;
+      this.#heap.push(timer);
+    }
+    this.#settle(timer, timer.index);
   }
 
-  remove(entry: Scheduled): void {
-    if (entry.index < 0) return;
+  remove(timer: Scheduled): void {
+    if (timer.index < 0) return;
     const last = this.#heap.pop()!;
-    if (last !== entry) this.#settle(last, entry.index);
-    entry.index = -1;
+    if (last !== timer) this.#settle(last, timer.index);
+    timer.index = -1;
   }
 
-  /** Sifts an entry up or down, starting from the vacant index `from`. */
-  #settle(entry: Scheduled, from: number): void {
+  /** Puts the timer into the heap's one vacant index, `from`, and sifts it up or down to where it belongs. */
+  #settle(timer: Scheduled, from: number): void {
     const heap = this.#heap;
     let vacant = from;
-    while (vacant > 0 && isBefore(entry, heap[(vacant - 1) >> 1]!))
-      vacant = this.#move((vacant - 1) >> 1, vacant);
-    for (let child = 2 * vacant + 1; child < heap.length; child = 2 * vacant + 1) {
-      if (child + 1 < heap.length && isBefore(heap[child + 1]!, heap[child]!)) child++;
-      if (!isBefore(heap[child]!, entry)) break;
-      vacant = this.#move(child, vacant);
+    while (vacant > 0) {
+      const parent = (vacant - 1) >> 1;
+      if (!isBefore(timer, heap[parent]!)) break;
+      this.#place(heap[parent]!, vacant);
+      vacant = parent;
     }
-    heap[vacant] = entry;
-    entry.index = vacant;
+    while (2 * vacant + 1 < heap.length) {
+      const left = 2 * vacant + 1;
+      const right = left + 1;
+      const earlierChild =
+        right < heap.length && isBefore(heap[right]!, heap[left]!) ? right : left;
+      if (!isBefore(heap[earlierChild]!, timer)) break;
+      this.#place(heap[earlierChild]!, vacant);
+      vacant = earlierChild;
+    }
+    this.#place(timer, vacant);
   }
 
-  /** @returns the vacated index */
-  #move(from: number, to: number): number {
-    const entry = this.#heap[from]!;
-    this.#heap[to] = entry;
-    entry.index = to;
-    return from;
+  #place(timer: Scheduled, index: number): void {
+    this.#heap[index] = timer;
+    timer.index = index;
   }
 }

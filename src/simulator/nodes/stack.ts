@@ -1,4 +1,7 @@
-/** Maps positions in a bundle back to the user's source files. */
+/**
+ * A node's code runs as one bundled script. This module maps a position in that bundle ("hearsay-node.js:840:17") back
+ * to a place in the user's source files ("src/swim.node.ts:12:5").
+ */
 import { SourceMap, type SourceMapPayload } from "node:module";
 import { inspect, types } from "node:util";
 import type { NodeBundle } from "../../protocols/program.js";
@@ -7,7 +10,11 @@ import type { NodeBundle } from "../../protocols/program.js";
 export const BUNDLE_URL = "hearsay-node.js";
 const BUNDLE_POSITION = /hearsay-node\.js:(\d+):(\d+)/g;
 const MISSING_FILE_ADVICE = "if it is a project file, add it to `files` in the node's definition";
-const FRAME = /^\s+at /;
+const FRAME_START = /^\s+at /;
+/** How a stack frame ends, unlike prose that begins with "at": ":12:5)" or "<anonymous>", then maybe " {" or ",". */
+const FRAME_END = /(:\d+:\d+|<anonymous>)\)?( \{|,)?$/;
+/** What util.inspect prints after an error's last frame: " {" before its properties, or "," before the next item. */
+const INSPECT_PUNCTUATION = /( \{|,)$/;
 /** Splits a path in node_modules into the innermost package's name and the file within that package. */
 const PACKAGE_AND_FILE = /^.*node_modules\/((?:@[^/]+\/)?[^/]+)\/(.*)/;
 const COLUMN_SUFFIX = /:\d+$/;
@@ -16,11 +23,11 @@ const GENERATED = /(^|\/)(host:|native:|<stdin>)/;
 /** Enough to get past the frames of node:http and undici. */
 const CALLER_FRAMES_MAX = 40;
 
-/** Caches recent source maps, because parsing one takes up to a second. */
+/** Caches recent source maps by the bundle's `key`, because parsing one takes up to a second. */
 const maps = new Map<string, SourceMap>();
 const MAPS_MAX = 4;
 
-/** Maps a one-based bundle position to a source location such as "src/swim.node.ts:12:5". */
+/** Maps a one-based bundle position to its place in the sources, or to undefined if the source map has none. */
 export function placeIn(
   { key, map }: NodeBundle,
   line: number,
@@ -31,6 +38,7 @@ export function placeIn(
     if (maps.size === MAPS_MAX) maps.clear();
     maps.set(key, new SourceMap(JSON.parse(map) as SourceMapPayload));
   }
+  // Source maps count from zero. `findEntry` returns the closest earlier entry, which may belong to another line.
   const entry = maps.get(key)!.findEntry(line - 1, column - 1);
   if (!("originalSource" in entry) || entry.generatedLine !== line - 1) return undefined;
   return `${entry.originalSource}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
@@ -39,24 +47,22 @@ export function placeIn(
 /** Maps the stack traces in a text to the user's files, and drops the frames of Node and hearsay. */
 export function withSources(bundle: NodeBundle, text: string): string {
   if (!text.includes("  at ")) return text;
-  // A frame outside the bundle. It ends with a position or <anonymous>, unlike other lines that begin with "at".
-  const isForeign = (line: string): boolean =>
-    FRAME.test(line) &&
-    /(:\d+:\d+|<anonymous>)\)?( \{|,)?$/.test(line) &&
-    !line.includes(BUNDLE_URL);
-  // Each kept line brings its own leading newline. A foreign frame leaves only the punctuation that util.inspect
-  // prints after an error's last frame, which thus joins the previous line.
-  const keptText = (line: string): string =>
-    isForeign(line) ? (/( \{|,)$/.exec(line)?.[0] ?? "") : `\n${line}`;
-  return text
-    .split("\n")
-    .map(keptText)
-    .join("")
-    .replace(/^\n/, "")
-    .replace(
-      BUNDLE_POSITION,
-      (all, line, column) => placeIn(bundle, Number(line), Number(column)) ?? all,
-    );
+  return withoutForeignFrames(text).replace(
+    BUNDLE_POSITION,
+    (position, line, column) => placeIn(bundle, Number(line), Number(column)) ?? position,
+  );
+}
+
+/** Drops the frames outside the bundle. Punctuation after a dropped frame moves to the end of the previous line. */
+function withoutForeignFrames(text: string): string {
+  let kept = "";
+  for (const line of text.split("\n")) {
+    const isForeignFrame =
+      FRAME_START.test(line) && FRAME_END.test(line) && !line.includes(BUNDLE_URL);
+    if (isForeignFrame) kept += INSPECT_PUNCTUATION.exec(line)?.[0] ?? "";
+    else kept += `\n${line}`;
+  }
+  return kept.replace(/^\n/, "");
 }
 
 /** The current stack trace, even if a library has changed `Error.prepareStackTrace` or `Error.stackTraceLimit`. */
@@ -75,19 +81,20 @@ export function withCaller(message: string, bundle: NodeBundle, stack: string): 
     const place = placeIn(bundle, Number(line), Number(column))?.replace(COLUMN_SUFFIX, "");
     if (place === undefined || GENERATED.test(place)) continue;
     const [, name, file] = PACKAGE_AND_FILE.exec(place) ?? [];
-    return `${message} (called ${name === undefined ? `at ${place}` : `by package ${name}, ${file}`})`;
+    if (name === undefined) return `${message} (called at ${place})`;
+    return `${message} (called by package ${name}, ${file})`;
   }
   return message;
 }
 
 export interface Thrown {
-  /** The error and its location, preferably outside node_modules: "TypeError: … at swim.node.ts:12:5". */
+  /** The error and its place, preferably outside node_modules: "TypeError: … at swim.node.ts:12:5". */
   readonly cause: string;
   /** Stack frames such as "onMessage (swim.node.ts:12:5)", innermost first. */
   readonly stack: readonly string[];
 }
 
-/** The location in a frame, which has the form "name (location)", "async location" or just "location". */
+/** The place in a frame, which has the form "name (place)", "async place" or just "place". */
 function placeOfFrame(frame: string): string {
   return /\((.*)\)$/.exec(frame)?.[1] ?? frame.replace(/^async /, "");
 }
@@ -97,8 +104,9 @@ export function describeThrown(bundle: NodeBundle, error: unknown): Thrown {
     return { cause: `it threw ${inspect(error, { breakLength: Infinity })}`, stack: [] };
   const stack = withSources(bundle, String(error.stack))
     .split("\n")
-    .filter((line) => FRAME.test(line) && !line.includes(BUNDLE_URL))
-    .map((line) => line.replace(FRAME, ""));
+    // A frame that still names the bundle could not be mapped to a source file.
+    .filter((line) => FRAME_START.test(line) && !line.includes(BUNDLE_URL))
+    .map((line) => line.replace(FRAME_START, ""));
   const frame = stack.find((each) => !each.includes("node_modules")) ?? stack[0];
   const place = frame && placeOfFrame(frame);
   const text = `${error.name}: ${error.message}`.replace(/\s*\n\s*/g, " ");

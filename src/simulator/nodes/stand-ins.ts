@@ -7,13 +7,21 @@ import { perNode, type Callback } from "./loop.js";
 type Members = Record<string, unknown>;
 type Class = new (...values: never[]) => object;
 
+/** Marks the result of `inheritable`. Subclasses inherit the mark as a static member. */
 const IS_INHERITABLE = Symbol("inheritable");
-/** During an ES5-style super call such as `Server.call(this)`, the existing object that must be initialised. */
+/** During an ES5-style super call, the existing object that the simulated class must initialise. */
 let pendingThis: object | undefined;
 
 /**
- * Wraps a base class so that its subclasses also support ES5-style inheritance (`util.inherits`). The wrapper returns
- * `pendingThis` from `super()`, so the subclass's fields, including private ones, are added to that existing object.
+ * Wraps a base class so that libraries can extend its subclasses in ES5 style (`util.inherits`). For example:
+ *
+ *     class Server extends inheritable(EventEmitter) {}   // in the simulator
+ *     function MyServer() { Server.call(this); }          // in a library
+ *
+ * A class cannot be called like that, so the library gets a function from `copyOfClass` as its `Server`:
+ * 1. That function stores its `this` in `pendingThis`, and constructs the actual class.
+ * 2. The constructor's `super()` calls `Inheritable` below, which returns `pendingThis`.
+ * 3. JavaScript makes that result the constructor's `this`, so the library's object gets all fields, even private ones.
  */
 export function inheritable<Base extends Class>(base: Base): Base {
   function Inheritable(this: object, ...values: unknown[]): object {
@@ -34,7 +42,6 @@ function copyOfClass(original: Class): object {
       // `target` is the class after `new`: `copy` itself or a subclass of it. It is undefined in a plain call.
       const target: unknown = new.target;
       const isEs5SuperCall = target === undefined && this instanceof original;
-      // The base class from `inheritable` takes `pendingThis` when the constructor below calls `super()`.
       pendingThis = isEs5SuperCall ? this : undefined;
       try {
         const isSubclass = target !== undefined && target !== copy;
@@ -56,30 +63,35 @@ function copyOfFunction(original: Callback): object {
   return Object.assign(copy, original);
 }
 
-/** A capitalised name, or "constants", marks one of Node's own classes or constants, which all nodes share. */
-const SHARED_NAME = /^[A-Z]|^constants$/;
+/** Matches the names of classes and constants, such as `Buffer`, `STATUS_CODES` and `constants`. */
+const CLASS_OR_CONSTANT_NAME = /^[A-Z]|^constants$/;
 
 /** Maps each original to the running node's copy. */
 const copies = perNode(() => new Map<unknown, unknown>());
 
 /**
- * The running node's copy of a simulated function or object.
- * @param name the value's name. If it matches `SHARED_NAME`, the value is copied only if it is an `inheritable` class.
+ * The running node's copy of a simulated function or object, or the value itself if it is of a kind that is not copied.
+ * @param name the name under which the node sees the value, such as "setTimeout"
  */
 export function ownCopy(name: string, value: unknown): unknown {
   if (!(value instanceof Object)) return value;
   const known = copies().get(value);
   if (known !== undefined) return known;
-  let copy: object | undefined;
-  if (typeof value === "function" && IS_INHERITABLE in value)
-    copy = copyOfClass(value as unknown as Class);
-  else if (SHARED_NAME.test(name)) return value;
-  else if (typeof value === "function") copy = copyOfFunction(value as Callback);
-  else if (value.constructor === Object) copy = withOwnCopies(value);
+  const copy = newCopy(name, value);
   if (copy === undefined) return value;
   // Map the copy to itself too, so that it is never copied again.
   copies().set(value, copy).set(copy, copy);
   return copy;
+}
+
+/** Copies an `inheritable` class, a function or a plain object. Returns undefined if all nodes use the original. */
+function newCopy(name: string, value: object): object | undefined {
+  if (typeof value === "function" && IS_INHERITABLE in value)
+    return copyOfClass(value as unknown as Class);
+  if (CLASS_OR_CONSTANT_NAME.test(name)) return undefined;
+  if (typeof value === "function") return copyOfFunction(value as Callback);
+  if (value.constructor === Object) return withOwnCopies(value);
+  return undefined;
 }
 
 /**

@@ -3,17 +3,22 @@ import { Readable, Writable } from "node:stream";
 import { StringDecoder } from "node:string_decoder";
 import { guarded, perNode, running, type Callback } from "./loop.js";
 
-/** Adds text to the log of the running node. */
+/** Adds text to the log of the running node, unless its process has already exited or crashed. */
 export function print(text: string): void {
   const { failure, world } = running();
   if (failure === undefined) world.print(text);
 }
 
+const STDOUT = 1;
+const STDERR = 2;
+type OutputFd = typeof STDOUT | typeof STDERR;
+
 /** Each stream is made when it is first used. */
 class Stdio {
   #stdin: Readable | undefined;
-  /** These two arrays are indexed by file descriptor: 1 for stdout, 2 for stderr. */
+  /** The output streams that exist so far, by file descriptor. */
   readonly #outputs: Writable[] = [];
+  /** By file descriptor. A decoder holds back the bytes of an incomplete UTF-8 character until the next write. */
   readonly #decoders: StringDecoder[] = [];
   #onLine: Callback | undefined;
   #unfinishedLine = "";
@@ -29,20 +34,23 @@ class Stdio {
   }
 
   get stdout(): Writable {
-    return this.#output(1);
+    return this.#output(STDOUT);
   }
 
   get stderr(): Writable {
-    return this.#output(2);
-  }
-
-  /** Whether an output stream exists or raw bytes were written, which may have ended in the middle of a character. */
-  get hasOutputStream(): boolean {
-    return this.#outputs.length + this.#decoders.length > 0;
+    return this.#output(STDERR);
   }
 
   /**
-   * Queues data for stdin, to be delivered later in this turn.
+   * Whether the node has used stdout or stderr as a stream, or has written raw bytes. Until then, `console.log` can
+   * call `writeText` directly, because no stream can have been patched and no decoder is holding back bytes.
+   */
+  get hasOutputStream(): boolean {
+    return this.#outputs.length > 0 || this.#decoders.length > 0;
+  }
+
+  /**
+   * Queues data for stdin, to be delivered in the next input phase of the node's event loop.
    * @param data null closes stdin
    */
   feed(data: string | Uint8Array | null): void {
@@ -55,18 +63,20 @@ class Stdio {
     this.#onLine = listener as Callback;
   }
 
-  write(fd: 1 | 2, bytes: Uint8Array): void {
-    this.writeText(fd, (this.#decoders[fd] ??= new StringDecoder()).write(bytes));
+  write(fd: OutputFd, bytes: Uint8Array): void {
+    const decoder = (this.#decoders[fd] ??= new StringDecoder());
+    this.writeText(fd, decoder.write(bytes));
   }
 
-  writeText(fd: 1 | 2, text: string): void {
-    if (fd === 2 || this.#onLine === undefined) return print(text);
+  writeText(fd: OutputFd, text: string): void {
+    if (fd === STDERR || this.#onLine === undefined) return print(text);
     const lines = (this.#unfinishedLine + text).split(/\r?\n/);
     this.#unfinishedLine = lines.pop()!;
+    // `guarded` calls the listener, and treats an error as an uncaught exception of the node.
     for (const line of lines) guarded(this.#onLine, [line]);
   }
 
-  #output(fd: 1 | 2): Writable {
+  #output(fd: OutputFd): Writable {
     const write = (bytes: Buffer, _: unknown, done: () => void): void => {
       this.write(fd, bytes);
       done();
@@ -75,4 +85,5 @@ class Stdio {
   }
 }
 
+/** Returns the running node's `Stdio`. */
 export const ownStdio = perNode(() => new Stdio());

@@ -1,6 +1,6 @@
 /** node:timers and node:timers/promises in simulated time. */
 import { promisify } from "node:util";
-import { abortError, checkFunction, checkInteger } from "./errors.js";
+import { abortError, checkFunction, checkInteger, coded } from "./errors.js";
 import { guarded, inContext, perNode, running, type Callback, type Loop } from "./loop.js";
 import { emitWarning } from "./process.js";
 import type { Scheduled } from "./schedule.js";
@@ -8,10 +8,10 @@ import type { Scheduled } from "./schedule.js";
 /** Node treats longer delays as 1 ms. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
-const numbering = perNode(() => ({
-  /** Timers that were converted to a number, which `clearTimeout` also accepts. */
-  numbered: new Map<number, Timeout>(),
-  lastNumber: 0,
+/** As in Node, converting a timer to a number gives it an id, which `clearTimeout` accepts in place of the timer. */
+const timerIds = perNode(() => ({
+  byId: new Map<number, Timeout>(),
+  lastId: 0,
 }));
 
 /** The `ref` and `unref` methods that timeouts and immediates share. */
@@ -44,14 +44,15 @@ export class Timeout extends Referenced implements Scheduled {
   readonly #repeats: boolean;
   /** undefined once the timer is cleared. */
   #callback: Callback | undefined;
-  /** The timer's numeric id, assigned when it is first converted to a number. */
-  #number: number | undefined;
+  /** undefined until the timer is first converted to a number. */
+  #id: number | undefined;
   #isRunning = false;
 
   constructor(callback: Callback, delay: unknown, values: unknown[], repeats: boolean) {
     super();
     const ms = Number(delay);
     checkFunction(callback);
+    // `inContext` binds the callback to the current AsyncLocalStorage context.
     this.#callback = inContext(callback);
     this.#delayMs = ms >= 1 && ms <= DELAY_MS_MAX ? Math.trunc(ms) : 1;
     if (ms > DELAY_MS_MAX)
@@ -70,17 +71,20 @@ export class Timeout extends Referenced implements Scheduled {
     return this;
   }
 
+  /** The loop calls this when the timer is due, after taking it off the heap. */
   run(): void {
     this.#isRunning = true;
+    // `guarded` calls the callback, and treats an error as an uncaught exception of the node.
     guarded(this.#callback!, this.#callbackArguments, this);
     this.#isRunning = false;
     const wasRescheduled = this.index >= 0;
     if (this.#repeats) this.refresh();
-    else if (this.#number !== undefined && !wasRescheduled)
-      numbering().numbered.delete(this.#number);
+    else if (this.#id !== undefined && !wasRescheduled) timerIds().byId.delete(this.#id);
   }
 
-  /** Packages read these fields of Node's timers. */
+  // The next three getters imitate internal fields of Node's timers, because packages read them.
+
+  /** Whether the timer is over: it has been cleared, or it has finished its last run. */
   get _destroyed(): boolean {
     const isScheduled = this.index >= 0;
     if (isScheduled) return false;
@@ -99,7 +103,7 @@ export class Timeout extends Referenced implements Scheduled {
   close(): this {
     this.#loop.timers.remove(this);
     this.#callback = undefined;
-    if (this.#number !== undefined) numbering().numbered.delete(this.#number);
+    if (this.#id !== undefined) timerIds().byId.delete(this.#id);
     return this;
   }
 
@@ -108,9 +112,9 @@ export class Timeout extends Referenced implements Scheduled {
   }
 
   [Symbol.toPrimitive](): number {
-    this.#number ??= ++numbering().lastNumber;
-    if (!this._destroyed) numbering().numbered.set(this.#number, this);
-    return this.#number;
+    this.#id ??= ++timerIds().lastId;
+    if (!this._destroyed) timerIds().byId.set(this.#id, this);
+    return this.#id;
   }
 }
 
@@ -120,7 +124,9 @@ class Immediate extends Referenced {
   constructor(callback: Callback, values: unknown[]) {
     super();
     checkFunction(callback);
-    running().onImmediate(() => this.#isCleared || callback.apply(this, values));
+    running().onImmediate(() => {
+      if (!this.#isCleared) callback.apply(this, values);
+    });
   }
 
   [Symbol.dispose](): void {
@@ -131,7 +137,7 @@ class Immediate extends Referenced {
 function clearTimer(timer: unknown): void {
   if (timer instanceof Timeout) timer.close();
   else if (typeof timer === "number" || typeof timer === "string")
-    numbering().numbered.get(Number(timer))?.close();
+    timerIds().byId.get(Number(timer))?.close();
 }
 
 interface Options {
@@ -158,22 +164,30 @@ function timerPromise<T>(
   });
 }
 
+/** The promise form of `setTimeout`. */
 const wait = <T>(delay?: number, value?: T, options?: Options): Promise<T | undefined> =>
   timerPromise(
     (done) => {
-      // The range does not matter: this only throws Node's error for a wrong type.
-      if (typeof (delay ?? 0) !== "number") checkInteger(delay, "delay", 0, 0);
+      if (typeof (delay ?? 0) !== "number")
+        throw coded(
+          "ERR_INVALID_ARG_TYPE",
+          'The "delay" argument must be of type number',
+          TypeError,
+        );
       return new Timeout(done, delay, [], false);
     },
     value,
     options,
   );
+
+/** The promise form of `setImmediate`. */
 const waitImmediate = <T>(value?: T, options?: Options): Promise<T | undefined> =>
   timerPromise((done) => new Immediate(done, []), value, options);
 
 /** The promise form of `setInterval`. As in Node, periods that pass while the consumer is busy are yielded later. */
 async function* every<T>(delay?: number, value?: T, { signal }: Options = {}) {
   let unyieldedPeriods = 0;
+  // Resumes the loop below if it is waiting for the next period.
   let wake = (): void => undefined;
   const endPeriod = (): void => {
     unyieldedPeriods++;

@@ -1,12 +1,19 @@
 /**
  * Simulates the kernel's routing of UDP datagrams to sockets. All nodes are on one network segment. A broadcast or
  * multicast is sent as one copy per receiving node, so each copy is subject to the faults on its own link.
- * In a datagram's `Packet`, `end` holds a `DATAGRAM_FLAG` or 0, and `number` holds the group address or 0.
+ *
+ * Datagrams share the type `Packet` with TCP, and give two of its fields their own meaning:
+ * - `end` holds a flag: a `DATAGRAM_FLAG`, or `NO_FLAG`.
+ * - `number` holds the broadcast or multicast address as a 32-bit number (see `addressWord`), or `NO_GROUP`.
  */
 import { addressOf, addressWord, ANY, isLocal, isReachable, LOOPBACK } from "./addresses.js";
 import { perNode, running } from "./loop.js";
 import { DATAGRAM_FLAG, type Packet } from "./world.js";
 
+const NO_FLAG = 0;
+const NO_GROUP = 0;
+
+/** The general broadcast address, and those of the nodes' subnet (198.18.0.0/15) and of the loopback interface. */
 const BROADCASTS = ["255.255.255.255", "198.19.255.255", "127.255.255.255"];
 /** Every interface receives these without joining. 224.0.0.1 is the group of all hosts (RFC 1112). */
 const ALWAYS_JOINED = new Set([...BROADCASTS, "224.0.0.1"].map(addressWord));
@@ -21,8 +28,9 @@ export interface Binding {
   readonly address: string;
   readonly port: number;
   readonly reuseAddr: boolean;
-  /** The multicast groups that it has joined; see `membership`. */
+  /** The multicast groups that it has joined, as keys made by `membership` below. */
   readonly memberships: ReadonlySet<string>;
+  /** Delivers a datagram to the socket. */
   hear(packet: Packet): void;
 }
 
@@ -41,6 +49,7 @@ export function removeBinding(binding: Binding): void {
   else bindings().set(binding.port, others);
 }
 
+/** `isLocal` accepts every address that means this machine, including the wildcard `ANY` (0.0.0.0). */
 export const isLoopback = (address: string): boolean => address !== ANY && isLocal(address);
 
 /** The key for a multicast group on the loopback or Ethernet interface. */
@@ -54,7 +63,10 @@ function hasJoined(group: number, onLoopback: boolean): boolean {
   return [...bindings().values()].flat().some(({ memberships }) => memberships.has(key));
 }
 
-/** Picks the newest socket that is bound to the destination address, or else the newest wildcard socket. */
+/**
+ * Picks the newest socket that is bound to the destination address. Failing that, it picks the newest that is bound to
+ * the wildcard, or to another unicast address that the sender can reach. Only the node itself can reach a loopback one.
+ */
 function unicastReceiver({ toPort, peer, end: flag }: Packet): Binding | undefined {
   const destination = flag === DATAGRAM_FLAG.loopback ? LOOPBACK : addressOf(running().id);
   let fallback: Binding | undefined;
@@ -73,8 +85,7 @@ function groupReceivers({ toPort, number: group, end: flag }: Packet): Binding[]
   return all.filter(({ address }) => address === ANY || addressWord(address) === group);
 }
 
-/** A datagram's `number` is its group address, or 0 if it has a single receiver. */
-const isUnicast = (packet: Packet): boolean => packet.number === 0;
+const isUnicast = (packet: Packet): boolean => packet.number === NO_GROUP;
 
 /** Whether a socket of the running node would get this datagram. */
 export function hasReceiver(packet: Packet): boolean {
@@ -87,6 +98,7 @@ export function hasReceiver(packet: Packet): boolean {
 export function receiveDatagram(packet: Packet): void {
   if (isUnicast(packet)) return unicastReceiver(packet)?.hear(packet);
   for (const binding of groupReceivers(packet)) {
+    // Each socket gets its own copy of the bytes, in its own callback of the node's event loop.
     const body = Buffer.from(new Uint8Array(packet.body).buffer);
     running().onInput(() => binding.hear({ ...packet, body }));
   }
@@ -94,18 +106,21 @@ export function receiveDatagram(packet: Packet): void {
 
 /** A datagram to the node itself does not enter the network. */
 export function sendToSelf(packet: Packet, overLoopback: boolean): void {
-  const end = overLoopback ? DATAGRAM_FLAG.loopback : 0;
-  const copy = { ...packet, end, body: Buffer.from(packet.body) };
+  const flag = overLoopback ? DATAGRAM_FLAG.loopback : NO_FLAG;
+  const copy = { ...packet, end: flag, body: Buffer.from(packet.body) };
   running().onInput(() => receiveDatagram(copy));
 }
 
-/** Sends a broadcast or multicast datagram to every other node. All but the first are flagged as copies. */
+/**
+ * Sends a broadcast or multicast datagram to every other node. All but the first are flagged as copies, so that the
+ * statistics count one write.
+ */
 export function sendToOthers(packet: Packet): void {
   const loop = running();
-  let end = 0;
+  let flag = NO_FLAG;
   for (let peer = 0; peer < loop.world.nodes; peer++) {
     if (peer === loop.id) continue;
-    loop.send({ ...packet, peer, end });
-    end = DATAGRAM_FLAG.copy;
+    loop.send({ ...packet, peer, end: flag });
+    flag = DATAGRAM_FLAG.copy;
   }
 }

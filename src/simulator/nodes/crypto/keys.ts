@@ -67,7 +67,8 @@ export const numberOf = (bytes: Buffer): bigint => BigInt(`0x0${bytes.toString("
  */
 export function bytesOf(number: bigint, length = 0): Buffer {
   const hex = number.toString(16);
-  return Buffer.from(hex.padStart(Math.max(2 * length, hex.length + (hex.length % 2)), "0"), "hex");
+  const byteCount = Math.max(length, Math.ceil(hex.length / 2));
+  return Buffer.from(hex.padStart(2 * byteCount, "0"), "hex");
 }
 
 /** The modular inverse, by the extended Euclidean algorithm. */
@@ -84,12 +85,12 @@ export function inverse(number: bigint, modulus: bigint): bigint {
   return (factor + modulus) % modulus;
 }
 
-/** A random private key of the curve, in 1 .. order - 1. Drawing 8 extra bytes makes the modulo bias negligible. */
+/** A random private key: a scalar in 1 .. order - 1. Drawing 8 extra bytes makes the modulo bias negligible. */
 export function randomScalar({ bytes, order }: Curve): Buffer {
   return bytesOf(1n + (numberOf(randomBuffer(bytes + 8)) % (order - 1n)), bytes);
 }
 
-/** The two coordinates of the public key. */
+/** The x and y coordinates of the public key that belongs to the private key `scalar`. */
 export function pointOf({ names, bytes }: Curve, scalar: Buffer): readonly [Buffer, Buffer] {
   const [opensslName] = names;
   const pair = createECDH(opensslName);
@@ -109,19 +110,26 @@ export function seededEcdh(name: string): ECDH {
   return Object.assign(pair, { generateKeys });
 }
 
-/** Builds a private key from the text fields (`head`) and the binary fields (`parts`) of a JSON Web Key. */
-function fromJwkFields(head: Record<string, string>, parts: Record<string, Buffer>): KeyObject {
-  const texts = Object.entries(parts).map(
+/** Builds a private key from the fields of a JSON Web Key. */
+function fromJwkFields(
+  textFields: Record<string, string>,
+  binaryFields: Record<string, Buffer>,
+): KeyObject {
+  const encoded = Object.entries(binaryFields).map(
     ([name, bytes]) => [name, bytes.toString("base64url")] as const,
   );
-  return createPrivateKey({ format: "jwk", key: { ...head, ...Object.fromEntries(texts) } });
+  return createPrivateKey({
+    format: "jwk",
+    key: { ...textFields, ...Object.fromEntries(encoded) },
+  });
 }
 
-/** A random RSA prime. Its top two bits are set, so that the product of two such primes has the full length. */
+/** A random odd prime for RSA. Its top two bits are set, so that the product of two such primes has the full length. */
 function randomPrime(bits: number, exponent: bigint): bigint {
   for (;;) {
     const random = BigInt.asUintN(bits, numberOf(randomBuffer(Math.ceil(bits / 8))));
-    const candidate = random | (3n << BigInt(bits - 2)) | 1n;
+    const topTwoBits = 0b11n << BigInt(bits - 2);
+    const candidate = random | topTwoBits | 1n;
     // The exponent must not divide candidate - 1, or it would have no inverse.
     if (candidate % exponent !== 1n && checkPrimeSync(candidate)) return candidate;
   }

@@ -16,6 +16,7 @@ const PURE =
     /\s+/,
   );
 
+/** As in Node, `offset` and `size` count the elements of a typed array, or the bytes of any other target. */
 function randomFillSync<T extends ArrayBufferView | ArrayBuffer>(
   target: T,
   offset = 0,
@@ -23,10 +24,11 @@ function randomFillSync<T extends ArrayBufferView | ArrayBuffer>(
 ): T {
   const elementBytes = (target as { BYTES_PER_ELEMENT?: number }).BYTES_PER_ELEMENT ?? 1;
   const bytes = viewOf(target);
-  const end = size === undefined ? bytes.length : elementBytes * (offset + size);
-  if (end > bytes.length || elementBytes * offset > end)
+  const startByte = elementBytes * offset;
+  const endByte = size === undefined ? bytes.length : elementBytes * (offset + size);
+  if (endByte > bytes.length || startByte > endByte)
     throw coded("ERR_OUT_OF_RANGE", 'The value of "size + offset" is out of range', RangeError);
-  fillRandom(bytes.subarray(elementBytes * offset, end));
+  fillRandom(bytes.subarray(startByte, endByte));
   return target;
 }
 
@@ -55,6 +57,7 @@ function generateKeyPairSync(type: string, options: PairOptions = {}) {
   };
 }
 
+// `withCallback` gives a synchronous function an optional last argument, a callback that later gets (error, result).
 const generatePairWithCallback = withCallback(generateKeyPairSync);
 
 /** As in Node, the callback receives the keys as separate arguments: (error, publicKey, privateKey). */
@@ -72,8 +75,9 @@ const generateKeySync = (_: string, { length }: { length: number }): KeyObject =
 let privateKeyPrototype: KeyObject | undefined;
 
 /**
- * Returns the arguments for `PatchSet.replace` that make private keys refuse to be exported with a passphrase, because
- * the salt would not be reproducible.
+ * Builds a patch that makes private keys refuse to be exported with a passphrase, because the salt would not be
+ * reproducible. The caller applies the patch for the length of a trial.
+ * @returns the prototype of private keys, and the methods to replace on it
  */
 export function privateKeys(): readonly [object, object] {
   // Get the prototype from a dummy key: an all-zero Ed25519 key in PKCS #8.

@@ -29,7 +29,7 @@ function keyOf(keyArgument: unknown): KeyObject {
 /**
  * Decides whether a signature needs the seeded ECDSA below.
  * @returns the key if it is an ECDSA key, or undefined if Node's own signing is deterministic
- * @throws a refusal for other randomised signature schemes
+ * @throws a "not simulated" error for other randomised signature schemes
  */
 function ecdsaKey(keyArgument: unknown): KeyObject | undefined {
   const key = keyOf(keyArgument);
@@ -54,16 +54,26 @@ function derInteger(number: bigint): Buffer {
   return derValue(DER_TAG.integer, bytes[0]! < 128 ? bytes : Buffer.concat([Buffer.of(0), bytes]));
 }
 
-/** Signs a digest with ECDSA and a seeded nonce (SEC 1, version 2, section 4.1.3). */
+/**
+ * Signs a digest with ECDSA and a seeded nonce (SEC 1, version 2, section 4.1.3). The signature is two numbers, both
+ * modulo the curve's order:
+ *
+ *     r = the x coordinate of (nonce * base point)
+ *     s = (digest + r * secret) / nonce
+ */
 function ecdsa(digest: Buffer, key: KeyObject, { dsaEncoding }: KeyWithOptions): Buffer {
   const curve = curveOf(key.asymmetricKeyDetails!.namedCurve);
   const { order, bytes } = curve;
   const secret = numberOf(Buffer.from(key.export({ format: "jwk" }).d!, "base64url"));
-  const excessBits = Math.max(0, 8 * digest.length - order.toString(2).length);
-  const hashed = numberOf(digest) >> BigInt(excessBits);
+  // A digest with more bits than the order keeps only its leading bits.
+  const orderBits = order.toString(2).length;
+  const excessBits = Math.max(0, 8 * digest.length - orderBits);
+  const truncatedDigest = numberOf(digest) >> BigInt(excessBits);
   const nonce = randomScalar(curve);
-  const r = numberOf(pointOf(curve, nonce)[0]) % order;
-  const s = (inverse(numberOf(nonce), order) * (hashed + r * secret)) % order;
+  const [x] = pointOf(curve, nonce);
+  const r = numberOf(x) % order;
+  const s = (inverse(numberOf(nonce), order) * (truncatedDigest + r * secret)) % order;
+  // IEEE P1363 puts r and s side by side at a fixed width. Node's default is DER.
   if (dsaEncoding === "ieee-p1363") return Buffer.concat([bytesOf(r, bytes), bytesOf(s, bytes)]);
   return derValue(DER_TAG.sequence, Buffer.concat([derInteger(r), derInteger(s)]));
 }

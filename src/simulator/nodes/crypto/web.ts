@@ -32,7 +32,11 @@ interface Algorithm {
 type AlgorithmArgument = string | Algorithm;
 
 const RANDOM_BYTES_MAX = 65_536;
-const PUBLIC_USES: readonly KeyUsage[] = ["verify", "encrypt", "wrapKey"];
+/** The first byte of an uncompressed elliptic curve point (SEC 1, section 2.3.3). */
+const UNCOMPRESSED_POINT = 4;
+const SIGNATURE_ALGORITHM = /^(HMAC|ECDSA|ED\d+|RSA(SSA-.*|-PSS))$/;
+/** The usages that belong to the public key of a pair. All others belong to the private key. */
+const PUBLIC_USAGES: readonly KeyUsage[] = ["verify", "encrypt", "wrapKey"];
 const subtleOfNode = real.webcrypto.subtle as SubtleCrypto;
 
 /** Normalises an algorithm. Names are case-insensitive. */
@@ -48,6 +52,7 @@ function hashOf(given: AlgorithmArgument | undefined): string {
   throw new DOMException("Unrecognized algorithm name", "NotSupportedError");
 }
 
+/** A Buffer over the same memory as `data`. */
 export function viewOf(data: BufferSource | ArrayBufferView): Buffer {
   if (ArrayBuffer.isView(data)) return Buffer.from(data.buffer, data.byteOffset, data.byteLength);
   if (types.isAnyArrayBuffer(data)) return Buffer.from(data);
@@ -57,6 +62,7 @@ export function viewOf(data: BufferSource | ArrayBufferView): Buffer {
 
 const toArrayBuffer = (bytes: Uint8Array): ArrayBuffer => new Uint8Array(bytes).buffer;
 
+/** A refusal is the error for an API that is not simulated. It tells the user what to use instead. */
 function unsupported(call: string, { name }: Algorithm): Error {
   const instead = "use Ed25519, X25519, ECDSA, ECDH, RSASSA-PKCS1-v1_5, HMAC, AES, HKDF or PBKDF2";
   return refusal(`crypto.subtle.${call} with ${name}`, instead);
@@ -66,18 +72,17 @@ function unsupported(call: string, { name }: Algorithm): Error {
  * Unwraps a CryptoKey.
  * @throws DOMException if the key does not allow this algorithm or usage
  */
-function keyObjectFor(key: CryptoKey, { name }: Algorithm, use: KeyUsage): real.KeyObject {
-  if (key.algorithm.name.toUpperCase() === name && key.usages.includes(use))
+function keyObjectFor(key: CryptoKey, { name }: Algorithm, usage: KeyUsage): real.KeyObject {
+  if (key.algorithm.name.toUpperCase() === name && key.usages.includes(usage))
     return real.KeyObject.from(key);
-  throw new DOMException(`Unable to use this key to ${use}`, "InvalidAccessError");
+  throw new DOMException(`Unable to use this key to ${usage}`, "InvalidAccessError");
 }
 
-/**
- * The length of a new secret key in bits. Without `length`, it is the block size of HMAC's hash: 1024 for SHA-384 and
- * SHA-512, and otherwise 512.
- */
+/** The length of a new secret key in bits. If no length is given, an HMAC key is as long as a block of its hash. */
 function secretBits({ name, length, hash }: Algorithm): number {
-  return length ?? (name === "HMAC" && /384|512/.test(hashOf(hash)) ? 1024 : 512);
+  if (length !== undefined && length !== null) return length;
+  const hasLargeBlocks = name === "HMAC" && /384|512/.test(hashOf(hash));
+  return hasLargeBlocks ? 1024 : 512;
 }
 
 /** The key type in node:crypto for an asymmetric WebCrypto algorithm. "ECD" covers ECDSA and ECDH. */
@@ -90,13 +95,13 @@ function keyTypeOf(algorithmName: string): string {
 async function generateKey(
   given: AlgorithmArgument,
   extractable: boolean,
-  uses: KeyUsage[],
+  usages: KeyUsage[],
 ): Promise<unknown> {
   const algorithm = algorithmOf(given);
   const { name, publicExponent } = algorithm;
   if (name === "HMAC" || name.startsWith("AES-")) {
     const bytes = toArrayBuffer(randomBuffer(secretBits(algorithm) / 8));
-    return subtleOfNode.importKey("raw", bytes, given, extractable, uses);
+    return subtleOfNode.importKey("raw", bytes, given, extractable, usages);
   }
   const type = keyTypeOf(name);
   const exponent = publicExponent && Number(numberOf(viewOf(publicExponent)));
@@ -105,57 +110,60 @@ async function generateKey(
   const publicBytes = toArrayBuffer(
     real.createPublicKey(key).export({ format: "der", type: "spki" }),
   );
-  const usesOf = (isPublic: boolean): KeyUsage[] =>
-    uses.filter((use) => PUBLIC_USES.includes(use) === isPublic);
-  return {
-    publicKey: await subtleOfNode.importKey("spki", publicBytes, given, true, usesOf(true)),
-    privateKey: await subtleOfNode.importKey(
-      "pkcs8",
-      privateBytes,
-      given,
-      extractable,
-      usesOf(false),
-    ),
-  };
+  const publicUsages = usages.filter((usage) => PUBLIC_USAGES.includes(usage));
+  const publicKey = await subtleOfNode.importKey("spki", publicBytes, given, true, publicUsages);
+  const privateUsages = usages.filter((usage) => !PUBLIC_USAGES.includes(usage));
+  const privateKey = await subtleOfNode.importKey(
+    "pkcs8",
+    privateBytes,
+    given,
+    extractable,
+    privateUsages,
+  );
+  return { publicKey, privateKey };
 }
 
 function exportKey(format: KeyFormat, key: CryptoKey): unknown {
   if (!key.extractable) throw new DOMException("key is not extractable", "InvalidAccessError");
-  const object = real.KeyObject.from(key);
+  const keyObject = real.KeyObject.from(key);
   if (format === "jwk") return subtleOfNode.exportKey(format, key);
-  if (format !== "raw")
-    return toArrayBuffer(object.export({ format: "der", type: format as "spki" }));
-  if (key.type === "secret") return toArrayBuffer(object.export());
-  // In a JSON Web Key, x and y are the public point (Ed25519 and X25519 have only x), and d is the private key.
-  const { x, y, d } = object.export({ format: "jwk" });
-  if (x === undefined || d !== undefined)
-    throw new DOMException("Unable to export this key in the raw format", "NotSupportedError");
-  const parts = [x, y].flatMap((part) =>
-    part === undefined ? [] : Buffer.from(part, "base64url"),
-  );
-  // The byte 4 marks an uncompressed point (SEC 1, section 2.3.3).
-  return toArrayBuffer(Buffer.concat(y === undefined ? parts : [Buffer.of(4), ...parts]));
+  if (format === "raw")
+    return toArrayBuffer(key.type === "secret" ? keyObject.export() : rawPublicKey(keyObject));
+  return toArrayBuffer(keyObject.export({ format: "der", type: format as "spki" }));
 }
 
-/** The hash and the key, as crypto.sign and crypto.verify take them. */
-function signatureArguments(algorithm: Algorithm, key: CryptoKey, use: "sign" | "verify") {
+/** The "raw" form of a public key on an elliptic curve: the coordinates of its point. Other keys throw. */
+function rawPublicKey(key: real.KeyObject): Buffer {
+  // In a JSON Web Key, x and y are the public point (Ed25519 and X25519 have only x), and d is the private key.
+  const { x, y, d } = key.export({ format: "jwk" });
+  if (x === undefined || d !== undefined)
+    throw new DOMException("Unable to export this key in the raw format", "NotSupportedError");
+  const xBytes = Buffer.from(x, "base64url");
+  if (y === undefined) return xBytes;
+  return Buffer.concat([Buffer.of(UNCOMPRESSED_POINT), xBytes, Buffer.from(y, "base64url")]);
+}
+
+/** Translates a WebCrypto algorithm and key into the hash name and the key options of crypto.sign and crypto.verify. */
+function signatureArguments(algorithm: Algorithm, key: CryptoKey, usage: "sign" | "verify") {
   const { name, saltLength } = algorithm;
-  const hash = algorithm.name === "ECDSA" ? algorithm.hash : (key.algorithm as Algorithm).hash;
-  if (!/^(HMAC|ECDSA|ED\d+|RSA(SSA-.*|-PSS))$/.test(name)) throw unsupported(use, algorithm);
-  const pss = name === "RSA-PSS" && {
-    padding: real.constants.RSA_PKCS1_PSS_PADDING,
-    saltLength: saltLength!,
-  };
+  // ECDSA names its hash in each call. HMAC and RSA store it in the key, and Ed25519 and Ed448 have none.
+  const hash = name === "ECDSA" ? algorithm.hash : (key.algorithm as Algorithm).hash;
+  if (!SIGNATURE_ALGORITHM.test(name)) throw unsupported(usage, algorithm);
+  const pssOptions =
+    name === "RSA-PSS"
+      ? { padding: real.constants.RSA_PKCS1_PSS_PADDING, saltLength: saltLength! }
+      : {};
   const options = {
-    key: keyObjectFor(key, algorithm, use),
+    key: keyObjectFor(key, algorithm, usage),
+    // In WebCrypto, an ECDSA signature is its two numbers side by side. Node's default is DER.
     dsaEncoding: "ieee-p1363",
-    ...pss,
+    ...pssOptions,
   } as const;
-  return [hash === undefined ? null : hashOf(hash), options] as const;
+  return { hash: hash === undefined ? null : hashOf(hash), options };
 }
 
 function sign(given: AlgorithmArgument, key: CryptoKey, data: BufferSource): ArrayBuffer {
-  const [hash, options] = signatureArguments(algorithmOf(given), key, "sign");
+  const { hash, options } = signatureArguments(algorithmOf(given), key, "sign");
   const isHmac = key.type === "secret";
   if (!isHmac) return toArrayBuffer(seededSign(hash, viewOf(data), options));
   return toArrayBuffer(real.createHmac(hash!, options.key).update(viewOf(data)).digest());
@@ -167,7 +175,7 @@ function verify(
   signature: BufferSource,
   data: BufferSource,
 ): boolean {
-  const [hash, options] = signatureArguments(algorithmOf(given), key, "verify");
+  const { hash, options } = signatureArguments(algorithmOf(given), key, "verify");
   const isHmac = key.type === "secret";
   if (!isHmac) return real.verify(hash, viewOf(data), options, viewOf(signature));
   return real
@@ -177,40 +185,28 @@ function verify(
     .equals(viewOf(signature));
 }
 
-/** Encrypts or decrypts with AES. In GCM mode, the authentication tag follows the ciphertext. */
-function cipher(
-  use: "encrypt" | "decrypt",
+/** The settings of one AES operation, in the terms of node:crypto. */
+interface AesSettings {
+  /** A name such as "aes-256-cbc". The declared type only selects the overloads that have GCM's tag methods. */
+  readonly cipherName: real.CipherGCMTypes;
+  readonly secret: real.KeyObject;
+  /** The initialisation vector, or the initial counter in CTR mode. */
+  readonly iv: BufferSource;
+  readonly additionalData: BufferSource | undefined;
+  /** The size of the authentication tag that follows the ciphertext. Only GCM has a tag; other modes have 0 here. */
+  readonly tagBytes: number;
+}
+
+function encryptOrDecrypt(
+  usage: "encrypt" | "decrypt",
   given: AlgorithmArgument,
   key: CryptoKey,
   data: BufferSource,
 ): ArrayBuffer {
-  const algorithm = algorithmOf(given);
-  const { name, iv, counter, additionalData, tagLength = 128 } = algorithm;
-  if (!/^AES-(GCM|CBC|CTR)$/.test(name)) throw unsupported(use, algorithm);
-  const secret = keyObjectFor(key, algorithm, use);
-  // Node's name for the cipher, such as "aes-256-cbc". The cast selects the overloads that have GCM's tag methods.
-  const cipherName =
-    `aes-${8 * secret.symmetricKeySize!}-${name.slice(4).toLowerCase()}` as "aes-128-gcm";
-  const tagBytes = name === "AES-GCM" ? tagLength / 8 : 0;
+  const settings = aesSettings(algorithmOf(given), key, usage);
   const bytes = viewOf(data);
   try {
-    const cipherArguments = [
-      cipherName,
-      secret,
-      viewOf(iv ?? counter!),
-      tagBytes ? { authTagLength: tagBytes } : {},
-    ] as const;
-    if (use === "encrypt") {
-      const writer = real.createCipheriv(...cipherArguments);
-      if (additionalData !== undefined) writer.setAAD(viewOf(additionalData));
-      const parts = [writer.update(bytes), writer.final()];
-      return toArrayBuffer(Buffer.concat(tagBytes > 0 ? [...parts, writer.getAuthTag()] : parts));
-    }
-    const reader = real.createDecipheriv(...cipherArguments);
-    const end = bytes.length - tagBytes;
-    if (tagBytes > 0) reader.setAuthTag(bytes.subarray(end));
-    if (additionalData !== undefined) reader.setAAD(viewOf(additionalData));
-    return toArrayBuffer(Buffer.concat([reader.update(bytes.subarray(0, end)), reader.final()]));
+    return toArrayBuffer(usage === "encrypt" ? encrypt(settings, bytes) : decrypt(settings, bytes));
   } catch {
     throw new DOMException(
       "The operation failed for an operation-specific reason",
@@ -219,23 +215,58 @@ function cipher(
   }
 }
 
+function aesSettings(algorithm: Algorithm, key: CryptoKey, usage: KeyUsage): AesSettings {
+  const { name, iv, counter, additionalData, tagLength = 128 } = algorithm;
+  if (!/^AES-(GCM|CBC|CTR)$/.test(name)) throw unsupported(usage, algorithm);
+  const secret = keyObjectFor(key, algorithm, usage);
+  const keyBits = 8 * secret.symmetricKeySize!;
+  const mode = name.slice("AES-".length).toLowerCase();
+  return {
+    cipherName: `aes-${keyBits}-${mode}` as real.CipherGCMTypes,
+    secret,
+    iv: iv ?? counter!,
+    additionalData,
+    tagBytes: mode === "gcm" ? tagLength / 8 : 0,
+  };
+}
+
+function encrypt(settings: AesSettings, plaintext: Buffer): Buffer {
+  const { cipherName, secret, iv, additionalData, tagBytes } = settings;
+  const options = tagBytes ? { authTagLength: tagBytes } : {};
+  const cipher = real.createCipheriv(cipherName, secret, viewOf(iv), options);
+  if (additionalData !== undefined) cipher.setAAD(viewOf(additionalData));
+  const parts = [cipher.update(plaintext), cipher.final()];
+  if (tagBytes > 0) parts.push(cipher.getAuthTag());
+  return Buffer.concat(parts);
+}
+
+function decrypt(settings: AesSettings, ciphertextAndTag: Buffer): Buffer {
+  const { cipherName, secret, iv, additionalData, tagBytes } = settings;
+  const options = tagBytes ? { authTagLength: tagBytes } : {};
+  const decipher = real.createDecipheriv(cipherName, secret, viewOf(iv), options);
+  const tagStart = ciphertextAndTag.length - tagBytes;
+  if (tagBytes > 0) decipher.setAuthTag(ciphertextAndTag.subarray(tagStart));
+  if (additionalData !== undefined) decipher.setAAD(viewOf(additionalData));
+  return Buffer.concat([decipher.update(ciphertextAndTag.subarray(0, tagStart)), decipher.final()]);
+}
+
 /** Derives bits with HKDF, PBKDF2 or Diffie-Hellman. Without `bits`, Diffie-Hellman returns the whole shared secret. */
 function derive(
-  use: KeyUsage,
+  usage: KeyUsage,
   given: AlgorithmArgument,
   key: CryptoKey,
   bits?: number | null,
 ): ArrayBuffer {
   const algorithm = algorithmOf(given);
   const { name, hash, salt, info, iterations } = algorithm;
-  const secret = keyObjectFor(key, algorithm, use);
+  const secret = keyObjectFor(key, algorithm, usage);
   if (name === "HKDF")
     return real.hkdfSync(hashOf(hash), secret, viewOf(salt!), viewOf(info!), bits! / 8);
   if (name === "PBKDF2")
     return toArrayBuffer(
       real.pbkdf2Sync(secret.export(), viewOf(salt!), iterations!, bits! / 8, hashOf(hash)),
     );
-  if (algorithm.public === undefined) throw unsupported(use, algorithm);
+  if (algorithm.public === undefined) throw unsupported(usage, algorithm);
   const shared = real.diffieHellman({
     privateKey: secret,
     publicKey: real.KeyObject.from(algorithm.public),
@@ -243,6 +274,20 @@ function derive(
   if (8 * shared.length < (bits ?? 0))
     throw new DOMException("derived bit length is too small", "OperationError");
   return toArrayBuffer(shared.subarray(0, typeof bits === "number" ? bits / 8 : undefined));
+}
+
+function deriveKey(
+  given: AlgorithmArgument,
+  key: CryptoKey,
+  derivedAlgorithm: AlgorithmArgument,
+  extractable: boolean,
+  usages: KeyUsage[],
+): Promise<CryptoKey> {
+  // A key for HKDF or PBKDF2 has no length of its own, so it takes the whole shared secret.
+  const takesWholeSecret = /^(HKDF|PBKDF2)$/.test(algorithmOf(derivedAlgorithm).name);
+  const bits = takesWholeSecret ? null : secretBits(algorithmOf(derivedAlgorithm));
+  const bytes = derive("deriveKey", given, key, bits);
+  return subtleOfNode.importKey("raw", bytes, derivedAlgorithm, extractable, usages);
 }
 
 /** Computes immediately, but resolves after the pending ticks and microtasks, as a thread pool job would. */
@@ -272,24 +317,10 @@ const subtle = {
   exportKey: asPoolJob(exportKey),
   sign: asPoolJob(sign),
   verify: asPoolJob(verify),
-  encrypt: asPoolJob(cipher.bind(undefined, "encrypt")),
-  decrypt: asPoolJob(cipher.bind(undefined, "decrypt")),
+  encrypt: asPoolJob(encryptOrDecrypt.bind(undefined, "encrypt")),
+  decrypt: asPoolJob(encryptOrDecrypt.bind(undefined, "decrypt")),
   deriveBits: asPoolJob(derive.bind(undefined, "deriveBits")),
-  deriveKey: asPoolJob(
-    (
-      given: AlgorithmArgument,
-      key: CryptoKey,
-      derivedAlgorithm: AlgorithmArgument,
-      extractable: boolean,
-      uses: KeyUsage[],
-    ) => {
-      // A key for HKDF or PBKDF2 has no length of its own, so it takes the whole shared secret.
-      const takesWholeSecret = /^(HKDF|PBKDF2)$/.test(algorithmOf(derivedAlgorithm).name);
-      const bits = takesWholeSecret ? null : secretBits(algorithmOf(derivedAlgorithm));
-      const bytes = derive("deriveKey", given, key, bits);
-      return subtleOfNode.importKey("raw", bytes, derivedAlgorithm, extractable, uses);
-    },
-  ),
+  deriveKey: asPoolJob(deriveKey),
   wrapKey: asPoolJob(refused("crypto.subtle.wrapKey", "use exportKey and encrypt")),
   unwrapKey: asPoolJob(refused("crypto.subtle.unwrapKey", "use decrypt and importKey")),
 };
