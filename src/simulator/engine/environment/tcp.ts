@@ -1,7 +1,9 @@
 /**
- * Plans how loss and partitions affect connections. A connection resends a lost message, and "holds" (delays) one that
- * a partition (a "cut") blocks. It "breaks" when no acknowledgement arrives before its timeout. The rules are in
- * resends.ts, stalls.ts and breaks.ts of assembly/runtime/network.
+ * Plans how loss and partitions affect TCP connections. A connection resends a message that is lost, or that a
+ * partition blocks. Until a resend gets through, the message is "held". A connection "breaks" when no acknowledgement
+ * arrives before its timeout. In names, "cut" is short for partition.
+ *
+ * The rules are in resends.ts, stalls.ts and breaks.ts of assembly/runtime/network.
  */
 import * as CONTEXT from "../../../../assembly/runtime/layout/context.js";
 import { PACKET } from "../../../../assembly/runtime/layout/message.js";
@@ -33,21 +35,24 @@ const DEFAULT_BREAK_AFTER = { ms: 30_000, rounds: 30 };
 const BREAK_TICKS_MAX = 2 ** 28;
 /** The message pool is initially sized for holds of this many ticks, and grows if necessary. */
 const PLANNED_HOLD_MAX = { event: 8192, round: 4 };
+/** Messages and timers have a number, their kind, from 1 on. This value stands for no kind. */
+const NO_KIND = 0;
 
-/** Retransmission delays in ticks; all 0 if nothing is retransmitted. */
+/** The delays that resends add to a message, in ticks; all 0 if nothing is resent. */
 export interface Resends {
   /** The wait before the first resend. Each further wait is twice as long. */
   readonly first: number;
   /** The sum of all waits, for a message that needs every resend. */
   readonly longest: number;
+  /** The expected sum of the waits of a message. */
   readonly mean: number;
 }
 
-/** Estimates the delay that retransmissions add, to size the message pool. */
-export function planResends({ protocol, parameters, network, clock }: TrialSettings): Resends {
+/** Estimates the delay that resends add, to size the message pool. */
+export function planResends(settings: TrialSettings): Resends {
+  const { network, clock } = settings;
   const lossRatio = highestRatio(network, "lossy");
-  const usesConnections = connectedKinds(protocol, parameters) !== false;
-  if (!usesConnections || clock.kind === "round" || lossRatio === 0) {
+  if (!usesConnections(settings) || clock.kind === "round" || lossRatio === 0) {
     return { first: 0, longest: 0, mean: 0 };
   }
   const first = Math.max(1, Math.round(FIRST_RESEND_MS / clock.tickMs));
@@ -55,21 +60,27 @@ export function planResends({ protocol, parameters, network, clock }: TrialSetti
   return {
     first,
     longest: waits.reduce((sum, wait) => sum + wait),
+    // A message needs the n-th wait only if its first n transmissions are all lost.
     mean: waits.reduce((sum, wait, resend) => sum + wait * lossRatio ** (resend + 1), 0),
   };
+}
+
+/** Whether the protocol sends any kind of message over a connection, and not only datagrams. */
+export function usesConnections({ protocol, parameters }: TrialSettings): boolean {
+  return connectedKinds(protocol, parameters) !== false;
 }
 
 /** When connections break, and what the runtime must track for that. Plain data, to be sent between threads. */
 export interface BreakPlan {
   /** Ticks without an acknowledgement after which a connection breaks. */
   readonly ticks: number;
-  /** The kind of the timer that reports a break; 0 = none. */
+  /** The kind of the timer or message that tells a node of a break, or NO_KIND. */
   readonly kind: number;
   /** Whether partitions cut connections. */
   readonly hasCuts: boolean;
   /** Whether a held message may be lost before it arrives. */
   readonly checksHeld: boolean;
-  /** Whether the host records when each node was down. */
+  /** Whether the engine records when each node was last down, because a crash loses the messages in its connections. */
   readonly recordsOutages: boolean;
 }
 
@@ -82,9 +93,8 @@ interface CutPlan {
 
 /** @returns undefined when no connection can hold a message or report a break */
 export function planBreaks(settings: TrialSettings): BreakPlan | undefined {
-  const { protocol, parameters, network, clock } = settings;
-  const usesConnections = connectedKinds(protocol, parameters) !== false;
-  if (!usesConnections) return undefined;
+  const { protocol, network, clock } = settings;
+  if (!usesConnections(settings)) return undefined;
   const {
     partitions = [],
     outages = [],
@@ -96,32 +106,30 @@ export function planBreaks(settings: TrialSettings): BreakPlan | undefined {
   const kind = breakKind(protocol);
   const hasCuts = partitions.some(cutsConnections);
   const hasResends = planResends(settings).first > 0;
-  const reportsBreaks = kind !== 0;
+  const reportsBreaks = kind !== NO_KIND;
   if (!hasCuts && !hasResends && !reportsBreaks && !stopsTransfers(settings)) return undefined;
   const hasCrashes = outages.some((each) => has(each, "endsProcess"));
-  const isMortal = hasCrashes || churn !== undefined;
-  // A message that is held up by one fault may be lost to another.
+  const nodesMayGoDown = hasCrashes || churn !== undefined;
+  // With two or more faults, a message that one of them holds may be lost to another.
   const faultCount =
-    partitions.filter(cutsConnections).length + Number(hasResends) + Number(isMortal);
-  // With bandwidth or window limits, a partition may begin in the middle of a transmission.
-  const leavesSlowly = (bandwidth ?? connections) !== undefined;
-  const checksHeld = faultCount > 1 || (hasCuts && (clock.kind === "round" || leavesSlowly));
+    partitions.filter(cutsConnections).length + Number(hasResends) + Number(nodesMayGoDown);
+  // A single partition needs the check too on a round clock, or if limits on bandwidth or windows make a message leave
+  // so slowly that the partition may begin in the middle of it.
+  const leavesSlowly = bandwidth !== undefined || connections !== undefined;
+  const singleCutNeedsCheck = hasCuts && (clock.kind === "round" || leavesSlowly);
+  const checksHeld = faultCount > 1 || singleCutNeedsCheck;
   return { ticks, kind, hasCuts, checksHeld, recordsOutages: hasCrashes };
 }
 
 /** true when a node may crash while a message over a connection waits for a link, a window or a handshake. */
-export function stopsTransfers({ protocol, parameters, network, clock }: TrialSettings): boolean {
+export function stopsTransfers(settings: TrialSettings): boolean {
+  const { network, clock } = settings;
   const { outages = [], churn, bandwidth, connections } = network.environment ?? {};
   const { state = "warm", windowBytes = 0 } = connections ?? {};
   // A "warm" connection is already open, so it needs no handshake.
   const messagesMayWait = bandwidth !== undefined || state !== "warm" || windowBytes > 0;
   const nodesMayCrash = churn !== undefined || outages.some((each) => has(each, "endsProcess"));
-  return (
-    messagesMayWait &&
-    nodesMayCrash &&
-    clock.kind === "event" &&
-    connectedKinds(protocol, parameters) !== false
-  );
+  return messagesMayWait && nodesMayCrash && clock.kind === "event" && usesConnections(settings);
 }
 
 /** The longest time for which a connection can hold a message, after which it breaks. 0 if none is ever held. */
@@ -130,11 +138,12 @@ export function heldTicksMax(settings: TrialSettings): number {
   return holds ? breakTicks(settings) : 0;
 }
 
+/** A partition blocks connections unless it is limited to datagrams. */
 export function cutsConnections({ isOfDatagrams }: Pick<Partition, "isOfDatagrams">): boolean {
   return isOfDatagrams !== true;
 }
 
-/** Ticks without an acknowledgement after which a connection breaks. */
+/** Ticks without an acknowledgement after which a connection breaks. The scenario's value overrides the protocol's. */
 export function breakTicks({ protocol, parameters, network, clock }: TrialSettings): number {
   const { breakAfterMs = DEFAULT_BREAK_AFTER.ms } = protocol;
   const declared = typeof breakAfterMs === "function" ? breakAfterMs(parameters) : breakAfterMs;
@@ -145,14 +154,15 @@ export function breakTicks({ protocol, parameters, network, clock }: TrialSettin
 }
 
 /**
- * The message kind that tells a node of a broken connection; 0 = none. A program gets the news as a packet.
+ * The kind that tells a node of a broken connection: the protocol's timer `onBreak`, whose only member is the peer.
+ * A node that runs as a real program gets a packet instead.
  * @throws InputError when `onBreak` names no timer with one node
  */
 function breakKind({ id, onBreak, model, program }: Protocol): number {
   if (program !== undefined) return PACKET;
-  if (onBreak === undefined) return 0;
-  const letters = model === undefined ? [] : lettersOf(model);
-  const timer = letters.find(({ name, isTimer }) => isTimer && name === onBreak);
+  if (onBreak === undefined) return NO_KIND;
+  const messagesAndTimers = model === undefined ? [] : lettersOf(model);
+  const timer = messagesAndTimers.find(({ name, isTimer }) => isTimer && name === onBreak);
   const memberTypes = Object.values(timer?.members ?? {}).join();
   if (timer !== undefined && memberTypes === "Node") return timer.kind;
   throw new InputError(
@@ -167,9 +177,11 @@ export function plannedHolds(settings: TrialSettings): { share: number; ticks: n
   const breaks = planBreaks(settings);
   if (breaks?.hasCuts !== true) return [];
   return network.environment!.partitions.filter(cutsConnections).flatMap((cut) => {
+    // A permanent partition delivers nothing later.
     if (cut.until === null) return [];
     const length = Math.max(0, inTicks(cut.until, clock) - inTicks(cut.from, clock));
-    // The share of nodes that are cut off. For the holders of a role it is not known yet, so assume the worst case.
+    // The share of nodes that are cut off. If they are the `holders` of a role, it is not known yet, so assume the
+    // worst case.
     const inside = cut.holders === undefined ? (cut.end - cut.first) / nodes : 0.5;
     // With exponential backoff, the successful retry may come after twice the partition's length.
     const ticks = Math.min(Math.ceil(2 * length), breaks.ticks, PLANNED_HOLD_MAX[clock.kind]);
@@ -179,7 +191,7 @@ export function plannedHolds(settings: TrialSettings): { share: number; ticks: n
   });
 }
 
-/** Flags for the traffic that a partition lets through: one direction, or connections. */
+/** Flags for the traffic that a partition lets through. `direction` names the only direction that it blocks, if any. */
 export function passesOf({ direction, isOfDatagrams }: PlannedPartition): number {
   return (
     (direction === "in" ? PASSES_OUT : 0) |
@@ -196,10 +208,12 @@ export function cutTable({ breaks, partitions }: CutPlan): number[] {
     .flatMap((cut) => [...cutWords(cut), cut.from, Math.max(cut.from, cut.until)]);
 }
 
-/** Encodes a partition as the CUT_WORDS words that the runtime reads. */
+/**
+ * Encodes a partition for the runtime. The nodes inside are the ids [first, end). For a partition by role, they are
+ * those that outage number `outage` hits. They are cut off from the id range `others`, or without it from all the rest.
+ */
 export function cutWords(cut: PlannedPartition): number[] {
   const { first, end, outage, others } = cut;
-  // A partition by role has an `outage` that marks its nodes.
   const outageMask = outage === undefined ? 0 : 2 ** outage;
   return [first, end, outageMask, passesOf(cut), others?.first ?? 0, others?.end ?? 0];
 }
@@ -221,7 +235,7 @@ export function breakContext(
   lossBelow: number,
   address: (name: string) => number,
 ): (readonly [number, number])[] {
-  const { ticks = 0, kind = 0, checksHeld = false } = plan.breaks ?? {};
+  const { ticks = 0, kind = NO_KIND, checksHeld = false } = plan.breaks ?? {};
   return [
     [CONTEXT.BREAK_TICKS, ticks],
     [CONTEXT.BREAK_KIND, kind],

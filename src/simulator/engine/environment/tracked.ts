@@ -1,7 +1,7 @@
 /**
- * Chooses the nodes that a failure detector model tracks, and how many nodes each one represents.
- * By default they are spread evenly over the ids. With outages or partitions, each trial builds a
- * table instead: every affected group gets tracked nodes, which represent only that group.
+ * Chooses the "tracked" nodes. A model of a failure detector does not follow the health of all nodes, but only of this
+ * sample. Without faults, the sample is spread evenly over the ids. With outages or partitions, it must include nodes
+ * that the faults hit. That biases the sample, so each tracked node also gets a weight.
  */
 import type { Outage } from "../../network/network.js";
 
@@ -9,48 +9,59 @@ import type { Outage } from "../../network/network.js";
 export interface Hits {
   /** u32[nodes]: bit i is set for a node that outage i hits. */
   readonly byNode: Uint32Array;
+  /** An outage with `tracked` set asks for as many tracked nodes as a fault may have. */
   readonly outages: readonly Pick<Outage, "tracked">[];
   /** Each cuts the nodes [first, end) off from the others. */
   readonly partitions: readonly { readonly first: number; readonly end: number }[];
 }
 
+/** The nodes that one fault hits. */
 interface Group {
   readonly has: (node: number) => boolean;
-  /** Whether the group gets its full quota of tracked nodes even if it is too large to track completely. */
+  /** Whether the group gets as many tracked nodes as a fault may have, however large it is. */
   readonly getsFullQuota: boolean;
 }
 
-/** The most partitions used for weighting. Their bits and the 32 outage bits must fit exactly in a double. */
+/** The most partitions used for weighting, so that the key of a stratum (see trackedWeights) is a safe integer. */
 const PARTITIONS_MAX = 20;
 
-/** The nodes that assembly/runtime/models/tracked.ts tracks when it has no table. */
+/** The tracked nodes of a trial without faults. assembly/runtime/models/tracked.ts computes the same ids. */
 export function spreadNodes(nodes: number, trackedCount: number): number[] {
   const stride = Math.floor(nodes / trackedCount);
   return Array.from({ length: trackedCount }, (_, index) => index * stride);
 }
 
 /**
- * Up to half of the tracked nodes come from groups that a fault affects: all of a small group, and at least one node of
- * a larger one. The rest remain evenly spaced by id, so that false alarms are still observed.
+ * The tracked nodes of a trial with faults. Up to half of them are nodes that the faults hit. The rest remain evenly
+ * spread, so that false alarms about healthy nodes are still observed.
  * @returns ids in ascending order, `trackedCount` of them
  */
 export function trackedNodes(hits: Hits, trackedCount: number): number[] {
   const nodes = hits.byNode.length;
   const spread = spreadNodes(nodes, trackedCount);
   const faultCount = hits.outages.length + hits.partitions.length;
+  // The most tracked nodes that one fault may have.
   const quota = Math.max(1, Math.floor(trackedCount / 2 / faultCount));
   const affected = new Set(
-    groupsOf(hits).flatMap(({ has, getsFullQuota }) => {
-      const members: number[] = [];
-      for (let node = 0; node < nodes; node++) if (has(node)) members.push(node);
-      if (getsFullQuota || members.length <= quota) return pickEvenly(members, quota);
-      // A large group gets one tracked node, preferably one of the evenly spaced ones.
-      return [spread.find(has) ?? members[0]!];
-    }),
+    groupsOf(hits).flatMap((group) => sampleOf(group, quota, nodes, spread)),
   );
   const others = spread.filter((node) => !affected.has(node));
-  const evenlySpaced = pickEvenly(others, Math.max(0, trackedCount - affected.size));
-  return [...affected, ...evenlySpaced].slice(0, trackedCount).sort((a, b) => a - b);
+  const spreadPart = pickEvenly(others, Math.max(0, trackedCount - affected.size));
+  return [...affected, ...spreadPart].slice(0, trackedCount).sort((a, b) => a - b);
+}
+
+/** The nodes of a group to track. */
+function sampleOf(
+  { has, getsFullQuota }: Group,
+  quota: number,
+  nodes: number,
+  spread: readonly number[],
+): number[] {
+  const members: number[] = [];
+  for (let node = 0; node < nodes; node++) if (has(node)) members.push(node);
+  if (getsFullQuota || members.length <= quota) return pickEvenly(members, quota);
+  // A group that is too large to track completely gets one node, preferably one of the evenly spread ones.
+  return [spread.find(has) ?? members[0]!];
 }
 
 /** The nodes of each outage, and the smaller side of each partition. */
@@ -76,25 +87,29 @@ function groupsOf({ byNode, outages, partitions }: Hits): Group[] {
  */
 export function trackedWeights({ byNode, partitions }: Hits, ids: readonly number[]): number[] {
   const weightedPartitions = partitions.slice(0, PARTITIONS_MAX);
-  // A stratum's key has a bit per fault: 32 for the outages, then one for each partition.
-  const stratumOf = (node: number): number =>
-    weightedPartitions.reduce(
-      (stratum, { first, end }, index) =>
-        node >= first && node < end ? stratum + 2 ** (32 + index) : stratum,
-      byNode[node]!,
-    );
-  const strata = new Map(ids.map((node) => [stratumOf(node), { nodes: 0, tracked: 0 }]));
-  for (const node of ids) strata.get(stratumOf(node))!.tracked++;
-  let represented = 0;
+  // A stratum's key has a bit for each fault that hits its nodes: bit i for outage i, and bit 32 + i for partition i.
+  const keyOf = (node: number): number => {
+    let key = byNode[node]!;
+    for (let index = 0; index < weightedPartitions.length; index++) {
+      const { first, end } = weightedPartitions[index]!;
+      if (node >= first && node < end) key += 2 ** (32 + index);
+    }
+    return key;
+  };
+  // Only strata with a tracked node are represented.
+  const strata = new Map(ids.map((node) => [keyOf(node), { size: 0, trackedCount: 0 }]));
+  for (const node of ids) strata.get(keyOf(node))!.trackedCount++;
+  let representedNodes = 0;
   for (let node = 0; node < byNode.length; node++) {
-    const stratum = strata.get(stratumOf(node));
+    const stratum = strata.get(keyOf(node));
     if (stratum === undefined) continue;
-    stratum.nodes++;
-    represented++;
+    stratum.size++;
+    representedNodes++;
   }
   return ids.map((node) => {
-    const { nodes, tracked } = strata.get(stratumOf(node))!;
-    return (nodes * ids.length) / (tracked * represented);
+    const { size, trackedCount } = strata.get(keyOf(node))!;
+    // This node stands for size / trackedCount nodes, and the average one for representedNodes / ids.length.
+    return (size * ids.length) / (trackedCount * representedNodes);
   });
 }
 

@@ -64,12 +64,13 @@ export class Knowledge {
     return isChanged;
   }
 
-  /** The nodes that a failure detector tracks, as in assembly/runtime/models/tracked.ts. */
+  /** The sample of nodes whose state the others follow, such as those that a failure detector watches. */
   get tracked(): readonly number[] {
     const { nodes, environment, fields } = this.#plan;
     const { subjects, writers } = this.#parameters;
     // Depending on the model, one of these parameters gives the number of tracked nodes.
     const count = subjects ?? writers ?? 0;
+    // Only a trial with faults stores the ids. Otherwise they are spread evenly; see environment/tracked.ts.
     const hasTable = environment.tracked > 0;
     if (!hasTable) return spreadNodes(nodes, count);
     return [...new Uint32Array(this.#memory.buffer, fields.tracked!.at, count)];
@@ -105,6 +106,7 @@ export class Knowledge {
     for (const name of protocolFields) {
       const { type, count, shared } = fields[name]!;
       const isPerNode = shared === undefined && count === nodes;
+      // The other fields of a rumor, such as `hops` and `load`, exist for the measures and are not what a node knows.
       const isRumorBookkeeping = name !== "informed" && RUMOR_FIELDS.includes(name);
       if (!isPerNode || isRumorBookkeeping) continue;
       const values = this.#readAndWatch(name);

@@ -1,4 +1,8 @@
-/** Gives a protocol's `knows` and `roles` functions access to node state in a trial's memory. */
+/**
+ * Lets a protocol's own functions read the state of a node: `knows`, which describes it, and `roles`. The state is in
+ * fields, which are named arrays in a trial's memory. A protocol may also have a `model`, which lays out named members,
+ * such as lists and records, in those fields.
+ */
 import type { Model } from "../../../protocols/model.js";
 import { NULL, memberNames, readMembers } from "../../../protocols/model-values.js";
 import type { MemberPath, NodeState, Protocol } from "../../../protocols/protocol.js";
@@ -15,36 +19,29 @@ const TYPED_ARRAYS = {
   f64: Float64Array,
 } as const;
 
+type StatePlan = Pick<TrialPlan, "fields" | "nodes" | "protocolId" | "protocolFields" | "sizes">;
+
 /**
- * Creates the functions `member`, `row` and `value`, which read one node's state by name.
- * @param values all values of a field, as `valuesOf` returns them
+ * Creates the three functions by which a protocol reads one node's state:
+ *
+ *     member("peers", 2, "age")   one number, here `node.peers[2].age`; NULL if the node has no such state
+ *     row("peers", 2)             all numbers of a list or record, or the node's part of a field
+ *     value("table", 5)           an entry of a field that all nodes share
+ *
+ * @param valuesOfField gives all values of a field
  */
 export function readersOf(
   model: Model | undefined,
-  {
-    fields,
-    nodes,
-    protocolId,
-    protocolFields,
-    sizes,
-  }: Pick<TrialPlan, "fields" | "nodes" | "protocolId" | "protocolFields" | "sizes">,
+  plan: StatePlan,
   node: number,
-  values: (name: string) => ArrayLike<number>,
+  valuesOfField: (name: string) => ArrayLike<number>,
 ): Pick<NodeState, "member" | "row" | "value"> {
+  // This reader returns undefined for a name that the model does not have.
   const readFromModel =
-    model && readMembers(model, sizes, node, (name) => values(name) as Uint32Array);
+    model && readMembers(model, plan.sizes, node, (name) => valuesOfField(name) as Uint32Array);
   const readFromField = (name: string, path: MemberPath): ArrayLike<number> => {
-    if (!protocolFields.includes(name)) {
-      const hint = meantName(name, [...(model ? memberNames(model) : []), ...protocolFields]);
-      throw new Error(`is not part of a node's state${hint}`);
-    }
-    if (path.length > 0) throw new Error("names a field, which has no members");
-    const { type, count } = fields[name]!;
-    const length = count / nodes; // The number of values per node.
-    const valuesOfAllNodes = values(name);
-    if (type !== "bits")
-      return (valuesOfAllNodes as Uint32Array).subarray(node * length, (node + 1) * length);
-    return Array.from({ length }, (_, index) => bitAt(valuesOfAllNodes, node * length + index));
+    checkField(name, path, plan.protocolFields, model);
+    return partOfNode(plan.fields[name]!, valuesOfField(name), node, plan.nodes);
   };
   const read = (reader: "row" | "member", name: string, path: MemberPath): ArrayLike<number> => {
     try {
@@ -53,19 +50,47 @@ export function readersOf(
         throw new Error("refers to several numbers; use row()");
       return numbers;
     } catch (error) {
+      // The message is the end of a sentence about the call, as in: member("peers") refers to several numbers.
       const argumentsText = JSON.stringify([name, ...path]).slice(1, -1); // Without the array's brackets.
       const call = `${reader}(${argumentsText})`;
-      throw new InputError(`${protocolId}: ${call} ${(error as Error).message}`);
+      throw new InputError(`${plan.protocolId}: ${call} ${(error as Error).message}`);
     }
   };
   return {
     member: (name, ...path) => read("member", name, path)[0] ?? NULL,
     row: (name, ...path) => read("row", name, path),
-    value: (name, index) => values(name)[index] ?? 0,
+    value: (name, index) => valuesOfField(name)[index] ?? 0,
   };
 }
 
-/** Returns all values of a field. For a bit field it returns the words. */
+/** @throws Error, for `read` to complete, unless the name is one of the protocol's fields and the path is empty */
+function checkField(
+  name: string,
+  path: MemberPath,
+  protocolFields: readonly string[],
+  model: Model | undefined,
+): void {
+  if (!protocolFields.includes(name)) {
+    // Suggests a similar name, in case of a typo.
+    const hint = meantName(name, [...(model ? memberNames(model) : []), ...protocolFields]);
+    throw new Error(`is not part of a node's state${hint}`);
+  }
+  if (path.length > 0) throw new Error("names a field, which has no members");
+}
+
+/** One node's values in a field, which has an equal number for each node. A bit becomes the number 0 or 1. */
+function partOfNode(
+  { type, count }: PlacedField,
+  values: ArrayLike<number>,
+  node: number,
+  nodes: number,
+): ArrayLike<number> {
+  const length = count / nodes;
+  if (type !== "bits") return (values as Uint32Array).subarray(node * length, (node + 1) * length);
+  return Array.from({ length }, (_, index) => bitAt(values, node * length + index));
+}
+
+/** Returns all values of a field. For a field of bits, it returns u32 words with 32 bits each. */
 export function valuesOf(
   { type, at, count }: PlacedField,
   buffer: ArrayBufferLike,

@@ -6,31 +6,51 @@ import { isCalm, suitsBits, type EnvironmentPlan } from "../environment/environm
 export type Path = "bits" | "contacts" | "mailbox";
 
 /**
- * A plain rumor, whose nodes call uniformly random peers, can run for whole blocks of nodes at once: on the "bits" path
- * with a round clock, and on the "contacts" path (assembly/runtime/rumor/contacts.ts) with an event clock. This is
- * possible only when no measure needs the sender of a message or the load of a node.
+ * Both fast paths run a plain rumor for whole blocks of nodes at once: "bits" on a round clock, and "contacts" on an
+ * event clock.
+ * @param latencyKind one of LATENCY_KINDS
  */
 export function pathOf(
   settings: TrialSettings,
   environment: EnvironmentPlan,
   latencyKind: number,
 ): Path {
-  const { protocol, parameters, network, clock, observe } = settings;
-  const isPlain =
-    protocol.bitRounds !== undefined &&
-    !observe &&
-    network.selection === undefined &&
-    (parameters.activeRounds ?? 0) === 0 &&
-    (parameters.fanoutMean ?? 0) === 0;
-  if (!isPlain) return "mailbox";
-  if (clock.kind === "round") return suitsBits(environment, protocol) ? "bits" : "mailbox";
-  if (network.topology.kind !== "complete" || network.zones !== undefined || !isCalm(environment))
-    return "mailbox";
-  const isSingleLosslessCall =
-    (parameters.fanout ?? 1) === 1 && network.lossRatio === 0 && protocol.measures === undefined;
-  const hasSimpleLatency =
+  if (!isPlainRumor(settings)) return "mailbox";
+  if (settings.clock.kind === "round") {
+    return suitsBits(environment, settings.protocol) ? "bits" : "mailbox";
+  }
+  return suitsContacts(settings, environment, latencyKind) ? "contacts" : "mailbox";
+}
+
+function isPlainRumor({ protocol, parameters, network, observe }: TrialSettings): boolean {
+  // A protocol declares `bitRounds` if a node's only state is whether it is informed.
+  const hasOneBitOfState = protocol.bitRounds !== undefined;
+  const hasUniformPeers = network.selection === undefined;
+  // Above 0, `activeRounds` limits how long an informed node sends, and `fanoutMean` makes its number of peers random.
+  const sendsForever = (parameters.activeRounds ?? 0) === 0;
+  const hasFixedFanout = (parameters.fanoutMean ?? 0) === 0;
+  // `observe` asks for the sender of each message and the load of each node, which the fast paths do not keep.
+  return hasOneBitOfState && !observe && hasUniformPeers && sendsForever && hasFixedFanout;
+}
+
+/** Whether the contacts path (assembly/runtime/rumor/contacts.ts) can run this plain rumor. */
+function suitsContacts(
+  { protocol, parameters, network, clock }: TrialSettings,
+  environment: EnvironmentPlan,
+  latencyKind: number,
+): boolean {
+  const areAllNodesAlike = network.topology.kind === "complete" && network.zones === undefined;
+  // In a "calm" environment, nothing but delay and loss acts on messages.
+  const hasOnlyDelay = isCalm(environment) && network.lossRatio === 0;
+  const isDelayIndependentOfNodes =
     latencyKind === LATENCY_KINDS.constant || latencyKind === LATENCY_KINDS.quantiles;
-  return isSingleLosslessCall && clock.timer === "periodic" && hasSimpleLatency
-    ? "contacts"
-    : "mailbox";
+  const callsOnePeerPerPeriod = (parameters.fanout ?? 1) === 1 && clock.timer === "periodic";
+  const hasOwnMeasures = protocol.measures !== undefined;
+  return (
+    areAllNodesAlike &&
+    hasOnlyDelay &&
+    isDelayIndependentOfNodes &&
+    callsOnePeerPerPeriod &&
+    !hasOwnMeasures
+  );
 }
