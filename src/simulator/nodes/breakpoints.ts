@@ -14,7 +14,7 @@ const MAP_COMMENT = "\n//# sourceMappingURL=data:application/json;base64,";
  */
 const DEBUGGER = /(?<=^\s*(?:(?:\} )?else |(?:\} else )?if \(.*\) )?)debugger;$/gm;
 
-/** Adds an inline source map to the bundle. It embeds the sources, because browser debuggers cannot read local files. */
+/** Adds an inline source map. It embeds the sources, because browser debuggers cannot read local files. */
 export function withBreakpoints(bundle: NodeBundle): NodeBundle {
   if (bundle.map === undefined) return bundle;
   const map = JSON.parse(bundle.map) as { sources: string[] };

@@ -1,6 +1,9 @@
 /**
  * Replaces the thread's globals with simulated ones during a trial, which is safe because a trial is synchronous. Even
  * code that reaches them indirectly, as with `Function("return this")()`, gets simulated time and randomness.
+ *
+ * A `PatchSet` undoes the changes after the trial. Its `replace` overwrites properties of an object. Its `snapshot`
+ * only records an object, so that any changes that the nodes make to it are undone too.
  */
 import { EventEmitter } from "node:events";
 import process from "node:process";
@@ -38,8 +41,56 @@ const UNNAMED_PROTOTYPES: readonly unknown[] = [[].values(), async function* () 
 );
 /** The events of the real `process` that are intercepted during a trial. */
 const FAILURE_EVENTS = ["uncaughtException", "unhandledRejection", "rejectionHandled"] as const;
-/** Kinds of `process.getActiveResourcesInfo()` that only a node can have started during a trial. */
+/**
+ * "Real work" is a timer, socket or request on the thread's real event loop, which no node may start. This matches its
+ * names in `process.getActiveResourcesInfo()`.
+ */
 const REAL_WORK = /^(Timeout|Immediate|TCP|UDP|FSReq|Process|GetAddrInfo|Connect)/;
+
+/**
+ * Runs a trial of nodes. `run` must be synchronous.
+ * @param patches the same set as in the nodes' `World`; it is restored at the end
+ * @throws InputError when this Node cannot run nodes; TrialFailure when a node reached the real event loop
+ */
+export async function inSimulation<T>(patches: PatchSet, run: () => T): Promise<T> {
+  await loadMemfs();
+  checkInternals(new PatchSet());
+  // A trial empties Node's promise queue on demand, which is not possible from within a microtask.
+  return outsideMicrotask(() => {
+    // Work that is already active is not a node's. Nor is the Immediate that Node starts for each uncaught exception.
+    const allowedWork = realWork();
+    const restoreListeners = redirectFailureEvents(() => allowedWork.push("Immediate"));
+    const restoreMethods = redirectProcessMethods();
+    try {
+      // This check rejects a promise on purpose, so it must precede the listener for rejections.
+      checkQueues();
+      process.on("unhandledRejection", (error, promise) =>
+        runningOrNone()?.uncaught(error, promise),
+      );
+      // `realm` is the thread's global object.
+      for (const name of OFTEN_PATCHED_GLOBALS) patches.snapshot(realm[name]);
+      for (const prototype of UNNAMED_PROTOTYPES) patches.snapshot(prototype);
+      snapshotSettings(patches);
+      replaceMembers(patches);
+      replaceGlobals(patches);
+      const result = run();
+      checkNoRealWork(allowedWork);
+      const frozenName = patches.restore();
+      if (frozenName !== undefined)
+        throw new TrialFailure(
+          `a node froze ${frozenName}, a built-in object that all nodes and trials share`,
+        );
+      return result;
+    } finally {
+      // This call is for a trial that threw. Restoring a second time does nothing.
+      patches.restore();
+      // Forget which globals the nodes defined.
+      resetForwarding();
+      restoreMethods();
+      restoreListeners();
+    }
+  });
+}
 
 /** Replaces WeakRef. Garbage collection is not deterministic, so targets are held strongly and finalisers never run. */
 class StrongRef {
@@ -77,6 +128,7 @@ class LoneChannel extends EventTarget {
   }
 }
 
+/** For each of the space-separated names, a stub that throws a "not simulated" error with the advice `instead`. */
 const refuseAll = (names: string, instead: string): object =>
   Object.fromEntries(names.split(" ").map((name) => [name, refused(name, instead)]));
 
@@ -91,7 +143,6 @@ function datedFile(): typeof File {
 
 function replaceGlobals(patches: PatchSet): void {
   const { queueMicrotask, console } = globalThis;
-  // `realm` is the thread's global object.
   patches.replace(realm, {
     ...refuseAll("MessageChannel Worker", INSTEAD.threads),
     ...refuseAll("PerformanceObserver PerformanceMark", "use performance.now()"),
@@ -99,14 +150,16 @@ function replaceGlobals(patches: PatchSet): void {
     localStorage: undefined,
     sessionStorage: undefined,
     File: datedFile(),
-    // esbuild's keepNames helper must be global for functions that libraries rebuild from `toString()`.
+    // esbuild inserts calls of its helper `__name` into bundled code. A function that a library rebuilds from its
+    // `toString()` runs outside the bundle, so it needs the helper as a global.
     __name: (target: object, value: string) =>
       Object.defineProperty(target, "name", { value, configurable: true }),
     WeakRef: StrongRef,
     FinalizationRegistry: IdleRegistry,
     BroadcastChannel: LoneChannel,
   });
-  const standIns = {
+  // Each node gets its own copy of these globals when it first reads them.
+  const copiedPerNode = {
     ...timers,
     performance,
     crypto: webcrypto,
@@ -118,13 +171,16 @@ function replaceGlobals(patches: PatchSet): void {
     },
     queueMicrotask: (callback: Callback) => {
       checkFunction(callback);
+      // `guarded` treats an error as an uncaught exception of the running node.
       queueMicrotask(() => guarded(callback));
     },
   };
-  // The nodes' copies share members with these objects, so record three levels of them, to undo a node's changes.
-  patches.snapshot([standIns, ...SHARED_BY_NODES], 3);
-  for (const [name, value] of Object.entries(standIns))
+  // A copy shares some nested members with its original, so a node can still change those. Record them too.
+  const snapshotDepth = 3;
+  patches.snapshot([copiedPerNode, ...SHARED_BY_NODES], snapshotDepth);
+  for (const [name, value] of Object.entries(copiedPerNode))
     defineForEachNode(name, () => ownCopy(name, value));
+  // `fetch`, `WebSocket` and the like come from the node's own copy of undici, the library that implements them.
   for (const name of WEB_NAMES.filter((each) => each in realm))
     defineForEachNode(name, () => ofUndici(name, requireModule, ownGlobal()));
   Object.defineProperties(realm, {
@@ -136,7 +192,8 @@ function replaceGlobals(patches: PatchSet): void {
 /** Replaces the sources of time and randomness in built-in objects. */
 function replaceMembers(patches: PatchSet): void {
   const { defineProperty } = Object;
-  // Force polyfills to be configurable, so that they can be removed before the next trial.
+  // A polyfill may add a non-configurable property to a recorded object, which could then not be restored. So make
+  // such a property configurable, unless it is already locked.
   patches.replace(Object, {
     defineProperty: (object: object, key: PropertyKey, given: PropertyDescriptor) => {
       const isRemovable =
@@ -167,7 +224,7 @@ function replaceMembers(patches: PatchSet): void {
   });
   patches.replace(URL, { createObjectURL: refused("URL.createObjectURL", "pass the blob itself") });
   patches.replace(Blob.prototype, { stream: streamOfBlob });
-  replaceZlibWork(patches, (answer) => running().onInput(answer));
+  replaceZlibWork(patches, (completion) => running().onInput(completion));
   patches.replace(process.getBuiltinModule("node:buffer"), { File: datedFile() });
   replaceCalendars(patches);
   replaceLocale(patches);
@@ -233,35 +290,39 @@ async function instantiateAtOnce(
 }
 
 /**
- * Redirects uncaught errors, and the calls that Node's modules make on the real `process`, to the running node.
- * @param allowed the real resources that do not count as a node's work; Node adds an Immediate per uncaught error
- * @returns a function that undoes the redirection
+ * Removes the real `process`'s listeners for `FAILURE_EVENTS`, and passes two of those events to the running node.
+ * `inSimulation` adds the listener for the third, "unhandledRejection".
+ * @returns a function that restores the original listeners
  */
-function redirectProcess(allowed: string[]): () => void {
-  const events: EventEmitter = process;
-  const listeners = FAILURE_EVENTS.map((name) => events.rawListeners(name) as Callback[]);
-  const originals = Object.getOwnPropertyDescriptors(process);
-  const nextTick = process.nextTick.bind(process);
-  const undoRedirection = (): void => {
-    Object.defineProperties(process, {
-      nextTick: originals.nextTick,
-      emitWarning: originals.emitWarning,
-      cwd: originals.cwd,
-    });
-    for (const [index, name] of FAILURE_EVENTS.entries()) {
-      events.removeAllListeners(name);
-      for (const listener of listeners[index]!) events.on(name, listener);
-    }
-  };
-  for (const name of FAILURE_EVENTS) events.removeAllListeners(name);
+function redirectFailureEvents(onUncaughtException: () => void): () => void {
+  const realProcess: EventEmitter = process;
+  const originalListeners = new Map(
+    FAILURE_EVENTS.map((name) => [name, realProcess.rawListeners(name) as Callback[]]),
+  );
+  for (const name of FAILURE_EVENTS) realProcess.removeAllListeners(name);
   // With --unhandled-rejections=strict, unhandled rejections also arrive here first.
   process.on("uncaughtException", (error) => {
-    allowed.push("Immediate");
+    onUncaughtException();
     runningOrNone()?.uncaught(error);
   });
   process.on("rejectionHandled", (promise) =>
     runningOrNone()?.events?.emit("rejectionHandled", promise),
   );
+  return () => {
+    for (const [name, listeners] of originalListeners) {
+      realProcess.removeAllListeners(name);
+      for (const listener of listeners) realProcess.on(name, listener);
+    }
+  };
+}
+
+/**
+ * Node's own modules call methods of the real `process`. This makes those calls apply to the running node.
+ * @returns a function that restores the original methods
+ */
+function redirectProcessMethods(): () => void {
+  const originals = Object.getOwnPropertyDescriptors(process);
+  const nextTick = process.nextTick.bind(process);
   process.cwd = () => (runningOrNone() ? "/" : originals.cwd.value!.call(process));
   // Guard callbacks, including those from streams and EventTarget: a throw would corrupt Node's async id stack.
   process.nextTick = (callback: Callback, ...values: unknown[]) => {
@@ -271,49 +332,17 @@ function redirectProcess(allowed: string[]): () => void {
   };
   process.emitWarning = (...values: unknown[]) =>
     runningOrNone() && emitWarning(...(values as [string]));
-  return undoRedirection;
+  return () => {
+    Object.defineProperties(process, {
+      nextTick: originals.nextTick,
+      emitWarning: originals.emitWarning,
+      cwd: originals.cwd,
+    });
+  };
 }
 
 const realWork = (): string[] =>
   process.getActiveResourcesInfo().filter((kind) => REAL_WORK.test(kind));
-
-/**
- * Runs a trial of nodes. `run` must be synchronous.
- * @param patches the same set as in the nodes' `World`; it is restored at the end
- * @throws InputError when this Node cannot run nodes; TrialFailure when a node reached the real event loop
- */
-export async function inSimulation<T>(patches: PatchSet, run: () => T): Promise<T> {
-  await loadMemfs();
-  checkInternals(new PatchSet());
-  return outsideMicrotask(() => {
-    // Work that is already active is not a node's. `redirectProcess` adds to this list during the trial.
-    const allowedWork = realWork();
-    const undoRedirection = redirectProcess(allowedWork);
-    try {
-      checkQueues();
-      process.on("unhandledRejection", (error, promise) =>
-        runningOrNone()?.uncaught(error, promise),
-      );
-      for (const name of OFTEN_PATCHED_GLOBALS) patches.snapshot(realm[name]);
-      for (const prototype of UNNAMED_PROTOTYPES) patches.snapshot(prototype);
-      snapshotSettings(patches);
-      replaceMembers(patches);
-      replaceGlobals(patches);
-      const result = run();
-      checkNoRealWork(allowedWork);
-      const frozenName = patches.restore();
-      if (frozenName !== undefined)
-        throw new TrialFailure(
-          `a node froze ${frozenName}, a built-in object that all nodes and trials share`,
-        );
-      return result;
-    } finally {
-      patches.restore();
-      resetForwarding();
-      undoRedirection();
-    }
-  });
-}
 
 /** Fails the trial if more real timers, sockets or requests of some kind are active than `allowedWork` lists. */
 function checkNoRealWork(allowedWork: readonly string[]): void {

@@ -11,11 +11,14 @@ import type { PatchSet } from "./patch-set.js";
 
 type Method<This> = (this: This, ...values: unknown[]) => unknown;
 
+/** The native HTTP parser. Node keeps a pool of them, and attaches one to each socket. */
 interface Parser {
   socket: Served | null;
+  /** Called when the headers of a request are complete. */
   onIncoming: (request: Http.IncomingMessage, ...values: unknown[]) => unknown;
   initialize: Method<Parser>;
   close(): void;
+  /** A parser stores its callbacks under numeric keys. `kOnMessageBegin` is the key for the start of a request. */
   constructor: { kOnMessageBegin: number };
   [hook: number]: unknown;
 }
@@ -27,10 +30,12 @@ interface Served extends Duplex {
 }
 
 interface Response extends Http.ServerResponse {
+  /** The status line and the headers as one text, which `_storeHeader` builds. */
   _header: string;
   _storeHeader: Method<Response>;
 }
 
+/** The native part of a zlib stream. `write` works in the thread pool, and `writeSync` in this thread. */
 interface ZlibHandle {
   init: Method<ZlibHandle>;
   write: Method<ZlibHandle>;
@@ -46,7 +51,7 @@ const privateProcess = process as {
 const http = () =>
   process.getBuiltinModule("node:http") as typeof Http & { _connectionListener: Method<object> };
 
-/** Runs all ticks and promise jobs. It is deprecated as DEP0134, and does nothing inside a microtask. See `checkQueues`. */
+/** Runs all ticks and promise jobs. It is deprecated (DEP0134), and does nothing inside a microtask. */
 export const tickCallback = privateProcess._tickCallback;
 
 /** Lets a destroyed stream be used again. */
@@ -79,7 +84,7 @@ export interface Progress {
 }
 
 const progressOf = new WeakMap<object, Progress>();
-/** Set by `servesHttp`, when `checkInternals` runs before the first trial. */
+/** Set by `httpInternalsWork`, when `checkInternals` runs before the first trial. */
 let parserPrototype: Parser | undefined;
 
 /** Looks up the socket on each call, because Node reuses parsers and this hook stays attached. */
@@ -87,7 +92,7 @@ function onMessageBegin(this: Parser): void {
   if (this.socket) progressOf.get(this.socket)?.begin();
 }
 
-/** Lets Node's parser read requests from a socket, and emit them on `server`, which has the fields of `serverFields`. */
+/** Lets Node's parser read requests from a socket, and emit them on `server`, which needs the `serverFields`. */
 export function serveHttp(server: EventEmitter, socket: Served, progress: Progress): void {
   http()._connectionListener.call(server, socket);
   const parser = socket.parser!;
@@ -102,6 +107,7 @@ export function serveHttp(server: EventEmitter, socket: Served, progress: Progre
 
 /** Whether the HTTP server still owns the socket, which is no longer the case after an upgrade. */
 export const isServed = (socket: Served): boolean => Boolean(socket.parser);
+/** Whether the server has an unfinished response on the socket. */
 export const isAnswering = (socket: Served): boolean =>
   socket._httpMessage?.writableEnded === false;
 
@@ -110,13 +116,16 @@ export const isAnswering = (socket: Served): boolean =>
  * @throws the same errors as Node for invalid options
  */
 export function serverFields(options: Http.ServerOptions): object {
-  const model = new (http().Server)(options);
-  const plain = new (process.getBuiltinModule("node:net").Server)();
-  const keys = Reflect.ownKeys(model).filter((key) => !Object.hasOwn(plain, key));
-  return Object.fromEntries(keys.map((key) => [key, Reflect.get(model, key) as unknown]));
+  const httpServer = new (http().Server)(options);
+  const netServer = new (process.getBuiltinModule("node:net").Server)();
+  const keys = Reflect.ownKeys(httpServer).filter((key) => !Object.hasOwn(netServer, key));
+  return Object.fromEntries(keys.map((key) => [key, Reflect.get(httpServer, key) as unknown]));
 }
 
-/** Writes the Date header itself, because Node caches it for a second with a real timer. */
+/** The line break at which Node would put the Date header: before the Connection header, or after the last header. */
+const DATE_POSITION = /\r\n(?=Connection: |\r\n$)/;
+
+/** Wraps `_storeHeader` to take the Date header from `date`, because Node caches its own with a real timer. */
 function withDateHeader(storeHeader: Method<Response>, date: () => string): Method<Response> {
   return function (...values) {
     const { sendDate } = this;
@@ -124,7 +133,7 @@ function withDateHeader(storeHeader: Method<Response>, date: () => string): Meth
     storeHeader.apply(this, values);
     this.sendDate = sendDate;
     if (!sendDate || /\r\ndate:/i.test(this._header)) return;
-    this._header = this._header.replace(/\r\n(?=Connection: |\r\n$)/, `\r\nDate: ${date()}\r\n`);
+    this._header = this._header.replace(DATE_POSITION, `\r\nDate: ${date()}\r\n`);
   };
 }
 
@@ -133,26 +142,28 @@ function withDateHeader(storeHeader: Method<Response>, date: () => string): Meth
  * node.
  */
 export function replaceHttpInternals(patches: PatchSet, date: () => string): void {
-  const responses = http().ServerResponse.prototype as Response;
+  const responsePrototype = http().ServerResponse.prototype as Response;
   const { initialize } = parserPrototype!;
-  const used = new Set<Parser>();
-  patches.replace(responses, { _storeHeader: withDateHeader(responses._storeHeader, date) });
+  const usedParsers = new Set<Parser>();
+  patches.replace(responsePrototype, {
+    _storeHeader: withDateHeader(responsePrototype._storeHeader, date),
+  });
   patches.replace(parserPrototype!, {
     initialize(this: Parser, ...values: unknown[]) {
-      used.add(this);
+      usedParsers.add(this);
       return initialize.apply(this, values);
     },
   });
-  patches.atRestore(() => used.forEach((parser) => parser.socket && parser.close()));
+  patches.atRestore(() => usedParsers.forEach((parser) => parser.socket && parser.close()));
 }
 
-let zlibHandles: ZlibHandle[] | undefined;
+let cachedZlibPrototypes: ZlibHandle[] | undefined;
 
 /** The prototypes of the native parts of zlib's streams. */
 function zlibHandlePrototypes(): ZlibHandle[] {
   const zlib = process.getBuiltinModule("node:zlib");
   const { createGzip, createBrotliCompress, createBrotliDecompress } = zlib;
-  return (zlibHandles ??= [createGzip, createBrotliCompress, createBrotliDecompress]
+  return (cachedZlibPrototypes ??= [createGzip, createBrotliCompress, createBrotliDecompress]
     .concat(zlib.createZstdCompress ?? [], zlib.createZstdDecompress ?? [])
     .map((create) => Object.getPrototypeOf(Reflect.get(create(), "_handle")) as ZlibHandle));
 }
@@ -164,31 +175,34 @@ function zlibHandlePrototypes(): ZlibHandle[] {
 export function replaceZlibWork(patches: PatchSet, later: (completion: () => void) => void): void {
   // Each stream passes a callback to `init`, which the thread pool would call after every write.
   const writeCallbacks = new WeakMap<ZlibHandle, Method<ZlibHandle>>();
-  for (const handle of zlibHandlePrototypes()) {
-    const { init, writeSync } = handle;
-    patches.replace(handle, {
+  for (const prototype of zlibHandlePrototypes()) {
+    const { init, writeSync } = prototype;
+    patches.replace(prototype, {
       init(this: ZlibHandle, ...values: unknown[]) {
-        writeCallbacks.set(
-          this,
-          values.find((each) => typeof each === "function") as Method<ZlibHandle>,
-        );
+        const callback = values.find((each) => typeof each === "function") as Method<ZlibHandle>;
+        writeCallbacks.set(this, callback);
         return init.apply(this, values);
       },
       write(this: ZlibHandle, ...values: unknown[]) {
         const { onerror } = this;
-        // `writeSync` reports a failure by calling `onerror`. Catch that call, and defer it in place of the callback.
-        let completion = (): unknown => writeCallbacks.get(this)!.call(this);
-        this.onerror = (...error) => (completion = () => onerror.apply(this, error));
+        // `writeSync` reports a failure by calling `onerror` at once. Intercept that call, to repeat it later.
+        let errorArguments: unknown[] | undefined;
+        this.onerror = (...given) => {
+          errorArguments = given;
+        };
         writeSync.apply(this, values);
         this.onerror = onerror;
-        later(completion);
+        later(() => {
+          if (errorArguments === undefined) writeCallbacks.get(this)!.call(this);
+          else onerror.apply(this, errorArguments);
+        });
       },
     });
   }
 }
 
 /** Tests the HTTP internals by serving one request from an in-memory stream. Also sets `parserPrototype`. */
-function servesHttp(): boolean {
+function httpInternalsWork(): boolean {
   const seen: string[] = [];
   const write = (bytes: Buffer, _: unknown, done: () => void) => {
     seen.push(String(bytes));
@@ -218,21 +232,27 @@ function servesHttp(): boolean {
 }
 
 /** Tests that patched zlib streams complete a write without the thread pool. */
-function compressesAtOnce(patches: PatchSet): boolean {
+function zlibInternalsWork(patches: PatchSet): boolean {
   const zlib = process.getBuiltinModule("node:zlib");
   const completions: (() => void)[] = [];
   replaceZlibWork(patches, (completion) => completions.push(completion));
-  const streams = [zlib.createGunzip(), zlib.createBrotliDecompress(), zlib.createInflate()];
-  streams[0]!.write(zlib.gzipSync("a"));
-  streams[1]!.write(zlib.brotliCompressSync("b"));
-  streams[2]!.on("error", () => undefined).write("no deflate");
+  const gunzip = zlib.createGunzip();
+  const brotli = zlib.createBrotliDecompress();
+  const failing = zlib.createInflate();
+  gunzip.write(zlib.gzipSync("a"));
+  brotli.write(zlib.brotliCompressSync("b"));
+  failing.on("error", () => undefined).write("no deflate");
   for (const completion of completions) completion();
-  return streams.map((each) => String(each.errored ? "error" : each.read())).join() === "a,b,error";
+  const results = [gunzip, brotli, failing].map((each) =>
+    String(each.errored ? "error" : each.read()),
+  );
+  return results.join() === "a,b,error";
 }
 
+/** For each part of Node, a test that returns whether it works as this file expects. */
 export const CHECKS: Readonly<Record<string, (patches: PatchSet) => boolean>> = {
-  "the parser of node:http": servesHttp,
-  "the handles of node:zlib": compressesAtOnce,
+  "the parser of node:http": httpInternalsWork,
+  "the handles of node:zlib": zlibInternalsWork,
 };
 let isChecked = false;
 
@@ -252,11 +272,12 @@ export function checkInternals(patches: PatchSet, checks = isChecked ? {} : CHEC
     } finally {
       patches.restore();
     }
+    // The test returned false or threw.
     const problem = `Node ${process.versions.node} cannot run TypeScript nodes`;
     const advice = "use Node 22, 24 or 26";
     throw Object.assign(new InputError(`${problem}: ${part} changed in this version; ${advice}`), {
       cause,
     });
   }
-  isChecked ||= checks === CHECKS;
+  if (checks === CHECKS) isChecked = true;
 }

@@ -1,6 +1,9 @@
 /**
  * The event loop of one node process. A turn handles one event and everything that follows from it, in zero simulated
- * time. The phases are in Node's order: timers or input, immediates, close callbacks.
+ * time. After the event itself, the turn runs rounds until nothing is queued. A round has three phases, in Node's
+ * order: input, immediates, close callbacks.
+ *
+ * After each callback, `drain()` runs the pending `process.nextTick` callbacks and promise jobs.
  */
 import { AsyncResource } from "node:async_hooks";
 import type { EventEmitter } from "node:events";
@@ -9,7 +12,7 @@ import { drain } from "./queues.js";
 import { Schedule } from "./schedule.js";
 import type { Packet, World } from "./world.js";
 
-/** After this many rounds of immediates in one turn, the loop waits `WAIT_MS`, so that polling code lets time advance. */
+/** After this many rounds in one turn, the loop waits `WAIT_MS`, so that polling code lets time advance. */
 const ROUNDS_MAX = 100;
 const WAIT_MS = 1;
 
@@ -29,7 +32,10 @@ export function running(): Loop {
   return runningLoop;
 }
 
-/** Rethrows the error that simulates `process.exit`, so that code which caught it cannot go on to modify the disk. */
+/**
+ * Throws if the running node has ended. The simulated `process.exit` stops a node's code by throwing, but that code
+ * may catch the error. This check keeps it from going on to modify the disk.
+ */
 export function checkNotExited(): void {
   if (runningLoop?.failure !== undefined) throw runningLoop.failure.error;
 }
@@ -72,6 +78,9 @@ export function inContext<T extends (...values: never[]) => unknown>(callback: T
   return runningLoop?.keepsContext === true ? AsyncResource.bind(callback as never) : callback;
 }
 
+/** The number of `perNode` calls so far. Each call reserves one index in every loop's `slots`. */
+let slotCount = 0;
+
 /**
  * Declares state that is private to each node process.
  * @returns a getter for the running node's state
@@ -83,17 +92,17 @@ export function perNode<T>(make: (loop: Loop) => T): () => T {
     return (loop.slots[slot] ??= make(loop)) as T;
   };
 }
-let slotCount = 0;
 
 export class Loop {
+  /** The id of the node. */
   readonly id: number;
-  /** Temporarily replaced while the host observes the node. */
+  /** The node's interface to the simulator: time, randomness and network. `observe` replaces it temporarily. */
   world: World;
   readonly startMs: number;
   readonly timers = new Schedule();
   /** The values of `perNode`. */
   readonly slots: unknown[] = [];
-  /** What ended the node. */
+  /** Set once the process has ended, whether by an uncaught error or by exiting. */
   failure: { readonly error: unknown } | undefined;
   /** The node's `process`, once it has one. */
   events: (EventEmitter & { exitCode?: number }) | undefined;
@@ -104,7 +113,7 @@ export class Loop {
   readonly #immediates: Callback[] = [];
   readonly #closing: Callback[] = [];
   readonly #endOfTurn: (() => void)[] = [];
-  /** The id of the latest alarm set in the engine. Older alarms are ignored. */
+  /** An alarm is a request that the engine call `fireTimers` at a given time. Only the latest, with this id, counts. */
   #alarmId = 0;
   /** When that alarm is due, or Infinity if none is pending. */
   #alarmMs = Infinity;
@@ -118,7 +127,7 @@ export class Loop {
     this.startMs = world.nowMs();
   }
 
-  /** True while the host only reads the node's state, which must not affect the trial. */
+  /** True during an `observe` with a substitute world. The node's code must then not affect the trial. */
   get isObserved(): boolean {
     return this.world !== this.#ownWorld;
   }
@@ -139,19 +148,20 @@ export class Loop {
     }
   }
 
-  /** Runs the timers that are due. Called when an alarm, a wake-up that this loop requested from the engine, fires. */
-  fireTimers(alarm: number): void {
-    if (alarm !== this.#alarmId) return;
+  /** Runs a turn for the timers that are due. The engine calls this when an alarm fires. */
+  fireTimers(alarmId: number): void {
+    if (alarmId !== this.#alarmId) return;
     // Rounding may leave the engine's time just before the alarm's, which would skip the timer that is due.
     const nowMs = Math.max(this.world.nowMs(), this.#alarmMs);
     this.#alarmMs = Infinity;
     setRunningLoop(this);
     try {
       let timer = this.timers.first;
-      for (; timer && timer.dueMs <= nowMs && !this.failure; timer = this.timers.first) {
+      while (timer && timer.dueMs <= nowMs && !this.failure) {
         this.timers.remove(timer);
         timer.run();
         drain();
+        timer = this.timers.first;
       }
       this.#finish();
     } finally {
@@ -159,7 +169,10 @@ export class Loop {
     }
   }
 
-  /** Calls a function that only reads the node's state. Any work that it schedules waits for the next turn. */
+  /**
+   * Calls `read` as this node, with `world` in place of its own, but does not run a turn. Any callbacks that `read`
+   * queues on the loop wait for the next turn.
+   */
   observe<T>(world: World, read: () => T): T {
     const previousWorld = this.world;
     this.world = world;
@@ -203,16 +216,19 @@ export class Loop {
   uncaught(error: unknown, promise?: Promise<unknown>): void {
     if (this.failure !== undefined) return;
     const origin = promise === undefined ? "uncaughtException" : "unhandledRejection";
+    // A rejection goes to the "unhandledRejection" listeners first. `emit` returns true if there are any.
     try {
       if (promise !== undefined && this.events?.emit(origin, error, promise) === true) return;
     } catch (rethrown) {
       this.uncaught(rethrown);
       return;
     }
+    // Exceptions, and rejections that had no listener, go to the "uncaughtException" listeners.
     try {
       const reported = promise === undefined ? error : rejectionError(error);
       this.events?.emit("uncaughtExceptionMonitor", reported, origin);
-      if (this.events?.emit("uncaughtException", reported, origin) !== true) this.exit(error, 1);
+      const isHandled = this.events?.emit("uncaughtException", reported, origin) === true;
+      if (!isHandled) this.exit(error, 1);
     } catch (listenerError) {
       this.fail(listenerError);
     }
@@ -232,6 +248,7 @@ export class Loop {
     this.fail(error);
   }
 
+  /** Ends the process at once. Only the first error is kept. */
   fail(error: unknown): void {
     this.failure ??= { error };
   }
@@ -245,7 +262,7 @@ export class Loop {
     return this.#input.length + this.#immediates.length + this.#closing.length > 0;
   }
 
-  /** Ends a turn: runs the queued callbacks, then sets an alarm for the next timer or for any work that is left. */
+  /** Completes a turn by running the queued callbacks. */
   #finish(): void {
     let rounds = 0;
     // The end-of-turn callbacks may queue more work, hence the outer loop.
@@ -253,11 +270,17 @@ export class Loop {
       for (; this.#needsRound(rounds); rounds++) this.#round();
       while (this.#endOfTurn.length > 0) this.#endOfTurn.shift()!();
     } while (this.#needsRound(rounds));
-    if (this.failure !== undefined) return;
+    if (this.failure === undefined) this.#setNextAlarm();
+  }
+
+  /** Sets an alarm for the next timer, or for work that `ROUNDS_MAX` left in the queues, whichever is due first. */
+  #setNextAlarm(): void {
     const leftoverWorkDueMs = this.#hasWork() ? this.world.nowMs() + WAIT_MS : Infinity;
     const dueMs = Math.min(leftoverWorkDueMs, this.timers.first?.dueMs ?? Infinity);
+    // Stop if nothing is due, or if the pending alarm fires soon enough.
     if (dueMs >= this.#alarmMs) return;
     this.#alarmMs = dueMs;
+    // Alarm ids wrap around at 32 bits.
     this.#alarmId = (this.#alarmId + 1) >>> 0;
     this.world.setAlarm(this.#alarmId, dueMs);
   }
@@ -275,7 +298,7 @@ export class Loop {
   }
 }
 
-/** What Node passes to "uncaughtException" listeners for a rejection: a reason without a stack is wrapped in an error. */
+/** What "uncaughtException" listeners get for a rejection. Node wraps a reason without a stack in an error. */
 function rejectionError(reason: unknown): unknown {
   const isObject = typeof reason === "object" && reason !== null;
   if (isObject && Object.hasOwn(reason, "stack")) return reason;

@@ -14,6 +14,7 @@ import { fs, fsPromises } from "./files/module.js";
 import { perNode, running, withCallback, type Callback } from "./loop.js";
 import { net } from "./net/module.js";
 import { ownGlobal } from "./own-global.js";
+import type { PatchSet } from "./patch-set.js";
 import { newProcess, os, ownConsole } from "./process.js";
 import { ownCopy, withOwnCopies } from "./stand-ins.js";
 import { timerPromises, timers } from "./timers.js";
@@ -30,6 +31,7 @@ const PURE =
 const NEVER_LOADED =
   /^(_|cluster|domain|inspector|quic|repl|sea|sqlite|sys|test|trace_events|wasi)/;
 
+/** What the error of a refused function recommends instead, by module name. */
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/^(http2|tls|quic)$/, INSTEAD.network],
   [/^sqlite/, INSTEAD.files],
@@ -41,6 +43,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
 ];
 
 const real = (name: string): Members => process.getBuiltinModule(`node:${name}`) as Members;
+/** The members of a real module whose names match `test`. */
 const pick = (name: string, test: RegExp): Members =>
   Object.fromEntries(
     Object.keys(real(name))
@@ -49,7 +52,7 @@ const pick = (name: string, test: RegExp): Members =>
   );
 const nothing = (): void => undefined;
 
-/** The members of modules that work in a node. All others are refused. */
+/** For each module, a function that returns the members that work in a node. Its other members are refused. */
 const SIMULATED: Readonly<Record<string, () => object>> = {
   crypto: () => crypto,
   dgram: () => dgram,
@@ -99,10 +102,12 @@ class Storage<T> extends AsyncLocalStorage<T> {
   }
 }
 
-function lookUpHost(
-  host: string,
-  options: unknown,
-): { address: string; family: number }[] | object {
+interface HostEntry {
+  readonly address: string;
+  readonly family: number;
+}
+
+function lookUpHost(host: string, options: unknown): HostEntry | HostEntry[] {
   const address = resolveHost(host);
   if (address === undefined) throw notFound(host);
   const entry = { address, family: address.includes(":") ? 6 : 4 };
@@ -116,15 +121,20 @@ function promisedLookup(host: string, options?: unknown): Promise<object> {
 /** Replaces `dns.lookup`. The callback receives (error, address, family), or (error, entries) with `all: true`. */
 function lookup(host: string, ...values: unknown[]): void {
   const done = values.pop() as Callback;
-  withCallback(lookUpHost)(host, values[0], (error: unknown, entry: Members) => {
-    if (error !== null || Array.isArray(entry)) done(error, entry);
-    else done(null, ...Object.values(entry));
+  const options = values[0];
+  // `withCallback` turns a synchronous function into one that reports its result later, to a callback.
+  withCallback(lookUpHost)(host, options, (error: unknown, found: HostEntry | HostEntry[]) => {
+    if (error !== null || Array.isArray(found)) done(error, found);
+    else done(null, found.address, found.family);
   });
 }
 
 Object.assign(lookup, { [Symbol.for("nodejs.util.promisify.custom")]: promisedLookup });
 
-/** Channel names are global to the thread, so each node maps them to its own symbols. */
+/**
+ * Builds one node's node:diagnostics_channel. Channel names are global to the thread, so nodes would hear each other.
+ * These functions call the real ones with a symbol, private to the node, in place of each name.
+ */
 function ownChannels(): Members {
   const channels = real("diagnostics_channel") as Record<string, Callback>;
   const symbols = new Map<unknown, symbol>();
@@ -132,10 +142,9 @@ function ownChannels(): Members {
     if (!symbols.has(name)) symbols.set(name, Symbol(String(name)));
     return symbols.get(name)!;
   };
-  const functionsByName = ["channel", "subscribe", "unsubscribe", "hasSubscribers"].map((key) => [
-    key,
-    (name: unknown, listener: unknown) => channels[key]!(symbolOf(name), listener),
-  ]);
+  const withOwnSymbol = (functionName: string) => (name: unknown, listener: unknown) =>
+    channels[functionName]!(symbolOf(name), listener);
+  // A tracing channel is a set of five channels. Node accepts either the set's name or the channels themselves.
   const tracingChannels = (name: string): object =>
     Object.fromEntries(
       ["start", "end", "asyncStart", "asyncEnd", "error"].map((event) => [
@@ -144,7 +153,10 @@ function ownChannels(): Members {
       ]),
     );
   return {
-    ...(Object.fromEntries(functionsByName) as Members),
+    channel: withOwnSymbol("channel"),
+    subscribe: withOwnSymbol("subscribe"),
+    unsubscribe: withOwnSymbol("unsubscribe"),
+    hasSubscribers: withOwnSymbol("hasSubscribers"),
     tracingChannel: (name: unknown) =>
       channels["tracingChannel"]!(typeof name === "string" ? tracingChannels(name) : name),
   };
@@ -161,6 +173,7 @@ function refusedModule(name: string): Members {
     // The real members are unknown, so every name gets a stub, except those that `import` and `await` look for.
     const get = (_: object, key: PropertyKey): unknown =>
       typeof key === "string" && !/^(__esModule|then|default)$/.test(key) ? refuse(key) : undefined;
+    // The proxy is the prototype, so it answers only for names that are not added to the module later.
     return Object.create(new Proxy({}, { get })) as Members;
   }
   const members: Members = {};
@@ -182,42 +195,54 @@ function withWebClasses(module: object): object {
   return module;
 }
 
-/** A patch that makes readline always treat CR LF as one line break, because `crlfDelay` is measured in real time. */
-function crlfDelayPatch(): readonly [object, object] {
+/** Makes readline always treat CR LF as one line break, because `crlfDelay` is measured in real time. */
+function replaceCrlfDelay(patches: PatchSet): void {
   const { prototype } = process.getBuiltinModule("node:readline").Interface;
-  const members = {
+  patches.replace(Object.getPrototypeOf(prototype) as object, {
     get crlfDelay() {
       return Infinity;
     },
     set crlfDelay(_) {},
-  };
-  return [Object.getPrototypeOf(prototype) as object, members];
+  });
 }
 
-/** Builds the running node's version of a built-in module, and applies the patches that it needs in this trial. */
+/**
+ * Builds the running node's version of a built-in module. Parts of it are shared by all nodes and trials, so they are
+ * recorded in the trial's `patches`, which undoes any changes to them after the trial.
+ */
 function load(name: string): unknown {
   if (name === "process") return ownProcess();
   if (name === "console") return ownConsole();
   if (name === "path") return load("path/posix");
   const { patches } = running().world;
-  // Patch private keys once per trial: after the first load, the snapshot of `simulated` below includes `crypto`.
+  return PURE.test(name) ? loadPure(name, patches) : loadSimulated(name, patches);
+}
+
+function loadPure(name: string, patches: PatchSet): Members {
+  // Record the module and one level of its members.
+  patches.snapshot(real(name), 1);
+  if (name.startsWith("readline")) replaceCrlfDelay(patches);
+  return real(name);
+}
+
+/** Combines the module's simulated members, if it has any, with stubs for all the others. */
+function loadSimulated(name: string, patches: PatchSet): object {
+  // On a trial's first load, before `crypto` is recorded, make private keys refuse an export with a random salt.
   if (name === "crypto" && !patches.has(crypto)) patches.replace(...privateKeys());
   if (name === "http" || name === "https") replaceHttp(patches, name);
-  if (PURE.test(name)) {
-    patches.snapshot(real(name), 1);
-    if (name.startsWith("readline")) patches.replace(...crlfDelayPatch());
-    return real(name);
-  }
   if (!refusedModules.has(name)) refusedModules.set(name, refusedModule(name));
-  const refusals = refusedModules.get(name)!;
+  const stubs = refusedModules.get(name)!;
   const simulated = SIMULATED[name]?.() ?? {};
-  // Class prototypes are shared between nodes, so snapshot them on the first load in a trial.
-  // The cached `refusals` object is in the snapshot only as a marker that this has been done.
-  if (!patches.has(refusals)) patches.snapshot([refusals, simulated], 2);
-  const module = withOwnCopies(simulated, refusals);
+  // Nodes share the prototypes of simulated classes, so record them once per trial. `simulated` may be a new object on
+  // each load, but `stubs` is always the same, so recording `stubs` too marks the module as done.
+  const isRecorded = patches.has(stubs);
+  if (!isRecorded) patches.snapshot([stubs, simulated], 2);
+  // The node gets its own copy of a simulated member when it first reads it.
+  const module = withOwnCopies(simulated, stubs);
   return name === "http" ? withWebClasses(module) : module;
 }
 
+/** The modules that the running node has loaded, by name. */
 const loaded = perNode(() => new Map<string, unknown>());
 
 /** The `require` of all nodes. */

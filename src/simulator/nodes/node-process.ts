@@ -1,4 +1,7 @@
-/** One process of a node, from its start to its end: its own copy of the bundle's modules, on its own event loop. */
+/**
+ * One process of a node, from its start to its end: its own copy of the bundle's modules, on its own event loop.
+ * The node's code runs in turns: `loop.turn(event)` calls `event`, and then all the callbacks that follow from it.
+ */
 import { Script } from "node:vm";
 import type { NodeBundle } from "../../protocols/program.js";
 import { checkTime } from "../../shared/check.js";
@@ -23,10 +26,13 @@ import {
 import { ownConsole, unsetVariables } from "./process.js";
 import { BUNDLE_URL } from "./stack.js";
 import { ownStdio } from "./stdio.js";
-import { bindings, hasReceiver, receiveDatagram } from "./udp.js";
+import { bindings as udpBindings, hasReceiver, receiveDatagram } from "./udp.js";
 import { PACKET, type Packet, type World } from "./world.js";
 
-/** The names through which a bundle's code reaches the node's own module loader and globals. */
+/**
+ * The names through which a bundle's code reaches the node's own module loader and globals. The bundler turns imports
+ * of built-in modules into calls of `__need`, and makes the bundle pass its default export to `__loaded`.
+ */
 const PARAMETERS = "require, __need, __loaded, globalThis, global, process, console";
 /** The size of the per-thread cache of compiled bundles. A mixed cluster needs several. */
 const COMPILED_MAX = 8;
@@ -67,10 +73,11 @@ export class NodeProcess {
   readonly loop: Loop;
   /** undefined until the modules are loaded. */
   definition: NodeDefinition | undefined;
-  /** undefined until `start` has finished. */
+  /** Returns the node's view: the state that properties inspect. It is undefined until `start` has finished. */
   view: (() => unknown) | undefined;
   readonly #rumorListeners: (() => unknown)[] = [];
   #hasRumor = false;
+  /** Whether the node has called `serve`, to answer the requests of a workload. */
   #isServing = false;
 
   constructor(bundle: NodeBundle, id: number, world: World) {
@@ -80,12 +87,12 @@ export class NodeProcess {
 
   /** Evaluates the modules without calling `start`, for checking properties. */
   load(): void {
-    this.#begin(() => this.#load(requireInConditions));
+    this.#runFirstTurn(() => this.#evaluateBundle(requireInConditions));
   }
 
   start(): void {
-    this.#begin(async () => {
-      await this.#load(requireModule);
+    this.#runFirstTurn(async () => {
+      await this.#evaluateBundle(requireModule);
       const context = this.#context();
       setArguments(this.definition!, context);
       const view: unknown = await this.definition!.start(context);
@@ -105,8 +112,9 @@ export class NodeProcess {
 
   /** Delivers a packet and runs an event loop turn for it. */
   receive(packet: Packet): void {
-    const take = packet.kind === PACKET.datagram ? receiveDatagram : receiveSegment;
-    this.loop.turn(() => take(packet));
+    // Every packet that is not a UDP datagram is a TCP segment.
+    const deliver = packet.kind === PACKET.datagram ? receiveDatagram : receiveSegment;
+    this.loop.turn(() => deliver(packet));
   }
 
   /** Whether the node has a socket that would receive this packet. */
@@ -115,19 +123,26 @@ export class NodeProcess {
     return this.#inKernel(() => test(packet));
   }
 
-  /** Queues a packet for the node's next turn. */
+  /** Accepts a packet without running a turn. The node's code sees it in the next turn. */
   buffer(packet: Packet): void {
     if (packet.kind === PACKET.datagram) this.loop.onInput(() => receiveDatagram(packet));
     else this.#inKernel(() => receiveSegment(packet));
   }
 
-  /** One pass of the event loop, in Node's order: the timers that are due, all input, and only then the immediates. */
+  /**
+   * Lets the node catch up, in Node's order: the timers that are due, all input, and only then the immediates.
+   * @param alarms the ids of the wake-ups that the node requested for its timers, and whose time has come
+   */
   wake(alarms: readonly number[] = []): void {
     for (const alarm of alarms) this.loop.fireTimers(alarm);
+    // A turn without an event runs whatever is queued.
     this.loop.turn(() => undefined);
   }
 
-  /** Returns an undeliverable stream packet to this node, which notices in its next turn. */
+  /**
+   * Returns an undeliverable TCP segment to this node, its sender, which notices in its next turn.
+   * @param fate what happened to the receiver, such as "down" or "restarted"
+   */
   takeBack(packet: Packet, fate: PeerFate): void {
     this.#inKernel(() => takeBackSegment(packet, fate));
   }
@@ -180,32 +195,36 @@ export class NodeProcess {
   }
 
   #isIdle(): boolean {
-    const isRunning = this.view !== undefined && this.loop.failure === undefined;
-    const awaitsHost = this.#isServing || this.#rumorListeners.length > 0;
-    if (!isRunning || awaitsHost || !this.loop.isIdle) return false;
-    return this.#inKernel(() => bindings().size === 0 && !hasStreamSockets());
+    const hasStarted = this.view !== undefined;
+    if (!hasStarted || this.loop.failure !== undefined) return false;
+    const awaitsRequestsOrRumor = this.#isServing || this.#rumorListeners.length > 0;
+    if (awaitsRequestsOrRumor || !this.loop.isIdle) return false;
+    return this.#inKernel(() => udpBindings().size === 0 && !hasStreamSockets());
   }
 
-  /** Runs simulated kernel work in this node's context, without running any of its code. */
+  /** Does work on this node's sockets, as its kernel would. `observe` makes it the running node without a turn. */
   #inKernel<T>(work: () => T): T {
     return this.loop.observe(this.loop.world, work);
   }
 
   /** Runs the first turn. A start-up error is fatal even if the node has an error listener. */
-  #begin(run: () => Promise<void>): void {
+  #runFirstTurn(run: () => Promise<void>): void {
     this.loop.turn(() => run().catch((error: unknown) => this.loop.exit(error, 1)));
   }
 
-  async #load(require: typeof requireModule): Promise<void> {
+  /** Runs the bundle's modules, and sets `definition` to their default export. */
+  async #evaluateBundle(require: typeof requireModule): Promise<void> {
     let exported: unknown;
-    const loaded = (value: unknown): unknown => (exported = value);
+    const onLoaded = (value: unknown): unknown => (exported = value);
     attachDisk(this.loop.world.diskOf(this.loop.id), this.bundle);
+    // Tell the user about the parts of the project's own build that the bundler could not reproduce.
     for (const message of this.bundle.refusals ?? []) this.loop.world.noteRefusal(message);
     const global = ownGlobal();
-    const globals = [global, global, ownProcess(), ownConsole()];
-    // The arguments fill `PARAMETERS`: `require` also serves as `__need`, and `global` as `globalThis`.
-    // The bundle passes its default export to `loaded`.
-    await compile(this.bundle)(require, require, loaded, ...globals);
+    const process = ownProcess();
+    const console = ownConsole();
+    const runBundle = compile(this.bundle);
+    // The arguments match `PARAMETERS`: `require` also serves as `__need`, and `global` as `globalThis`.
+    await runBundle(require, require, onLoaded, global, global, process, console);
     this.definition = checkDefinition(exported);
   }
 

@@ -1,15 +1,22 @@
-/** Gives each node its own `globalThis`, and forwards bare global names to it while the node runs. */
+/**
+ * Gives each node its own `globalThis`. A bare name is still looked up on the thread's real global object, so after
+ * `globalThis.x = 1`, reading `x` would fail. Each name that a node defines is therefore "forwarded": the real global
+ * object gets an accessor for it, which uses the value of whichever node is running.
+ */
 import { perNode, runningOrNone } from "./loop.js";
 
 /** The real global object of this thread. */
 export const realm = globalThis as unknown as Record<PropertyKey, unknown>;
 
-/** The keys under which undici stores its connection pool. They cannot be redefined on the real global object. */
-const DISPATCHERS: readonly PropertyKey[] = [1, 2].map((version) =>
+/**
+ * The global keys under which undici (Node's `fetch`) stores its connection pool. They are never forwarded, because
+ * they cannot be redefined on the real global object.
+ */
+const CONNECTION_POOL_KEYS: readonly PropertyKey[] = [1, 2].map((version) =>
   Symbol.for(`undici.globalDispatcher.${version}`),
 );
 
-/** A global whose value depends on the running node, which may also replace it. */
+/** Defines a global whose value `get` supplies for the running node. A node that assigns to it affects only itself. */
 export function defineForEachNode(name: string, get: () => unknown): void {
   Object.defineProperty(realm, name, {
     get: () => runningOrNone() && get(),
@@ -25,51 +32,63 @@ const dataDescriptor = (value: unknown): PropertyDescriptor => ({
   configurable: true,
 });
 
-/** The globals that are forwarded to the running node, and whether each existed before. */
-const forwarded = new Map<PropertyKey, boolean>();
+/** The names that have been forwarded in this trial. */
+const forwarded = new Map<PropertyKey, { readonly existedBefore: boolean }>();
+
+/** Whether the real global object has this name, other than only as an accessor that `forward` added. */
+function isRealGlobal(name: PropertyKey): boolean {
+  return forwarded.get(name)?.existedBefore ?? name in realm;
+}
 
 /** Makes a bare identifier resolve to the value in the running node's `globalThis`. */
 function forward(name: PropertyKey): void {
   if (forwarded.has(name)) return;
-  const before = Reflect.getOwnPropertyDescriptor(realm, name);
-  forwarded.set(name, name in realm);
+  const original = Reflect.getOwnPropertyDescriptor(realm, name);
+  forwarded.set(name, { existedBefore: name in realm });
   Reflect.defineProperty(realm, name, {
     configurable: true,
     get: (): unknown => {
-      const own = runningOrNone() && ownGlobals().values;
-      if (own !== undefined && Object.hasOwn(own, name)) return own[name];
-      return before?.get === undefined ? before?.value : before.get.call(realm);
+      if (runningOrNone() !== undefined) {
+        const { values } = nodeScope();
+        if (Object.hasOwn(values, name)) return values[name];
+      }
+      // No node is running, or the running node has not defined this name.
+      if (original?.get !== undefined) return original.get.call(realm);
+      return original?.value;
     },
     set: (value: unknown) =>
-      void Object.defineProperty(ownGlobals().values, name, dataDescriptor(value)),
+      void Object.defineProperty(nodeScope().values, name, dataDescriptor(value)),
   });
 }
 
 /**
- * `values` holds the node's own globals, and inherits the real ones. `global` is the node's `globalThis`: a proxy of
- * `values` that starts forwarding each name that the node defines.
+ * Returns two objects of the running node, which are created on first use:
+ * - `values` holds the globals that the node has defined, and inherits the real ones;
+ * - `global` is the node's `globalThis`, a proxy of `values` that forwards each name that the node defines.
  */
-const ownGlobals = perNode(() => {
+const nodeScope = perNode(() => {
   const values = Object.create(realm) as typeof realm;
   const global = new Proxy(values, {
     defineProperty: (target, name, descriptor) => {
-      if (!DISPATCHERS.includes(name)) forward(name);
+      if (!CONNECTION_POOL_KEYS.includes(name)) forward(name);
       return Reflect.defineProperty(target, name, descriptor);
     },
     // A name that is on the real global object only because another node defined it must stay invisible.
-    has: (target, name) => Object.hasOwn(target, name) || (forwarded.get(name) ?? name in realm),
+    has: (target, name) => Object.hasOwn(target, name) || isRealGlobal(name),
+    // This trap keeps the proxy from being the `this` of inherited getters.
     get: (target, name): unknown => target[name],
   });
   const itself = { value: global, writable: true, configurable: true };
   Object.defineProperties(values, { globalThis: itself, global: itself });
-  for (const name of DISPATCHERS)
-    Object.defineProperty(values, name, { ...itself, value: undefined });
+  // Hide the thread's connection pool, so that the node creates its own.
+  for (const name of CONNECTION_POOL_KEYS)
+    Object.defineProperty(values, name, { value: undefined, writable: true, configurable: true });
   return { values, global };
 });
 
 /** The running node's `globalThis`, which no other node can see. */
 export function ownGlobal(): object {
-  return ownGlobals().global;
+  return nodeScope().global;
 }
 
 /** Call this after a trial, once the real global object has been restored. */

@@ -11,7 +11,7 @@ const NODEJS_SYMBOLS = /^Symbol\((undici|nodejs)\./;
 const isObject = (value: unknown): value is object =>
   typeof value === "function" || (typeof value === "object" && value !== null);
 
-/** Caches each object's first snapshot. undefined if other code in this thread may change objects between trials. */
+/** Caches each object's first snapshot for later trials. It is undefined until `rememberOriginals` enables it. */
 let originals: WeakMap<object, Descriptors> | undefined;
 
 /** Enables the snapshot cache. Call it only in a thread where nothing but trials changes these objects. */
@@ -30,23 +30,28 @@ function descriptorsOf(object: object): Descriptors {
 }
 
 export class PatchSet {
+  /** The recorded objects, each with the properties that `restore` gives back to it. */
   readonly #objects = new Map<object, Descriptors>();
   readonly #undos: (() => void)[] = [];
 
   /**
    * Records an object's current properties, including inherited ones and, for a class, those of its `prototype`.
-   * @param depth how many levels of its members to record too
+   * @param depth how many levels of its members to record too: 1 adds `object.a`, and 2 also adds `object.a.b`
    */
   snapshot(object: unknown, depth = 0): void {
     if (!isObject(object) || this.#objects.has(object)) return;
     const descriptors = descriptorsOf(object);
     this.#objects.set(object, descriptors);
     this.snapshot(Object.getPrototypeOf(object));
-    // A class's `prototype` is always recorded, and always with depth 0, so properties of its methods are not.
-    if (depth === 0) return this.snapshot(descriptors.get("prototype")?.value);
-    descriptors.forEach(({ value }, key) =>
-      this.snapshot(value, key === "prototype" ? 0 : depth - 1),
-    );
+    if (depth === 0) {
+      this.snapshot(descriptors.get("prototype")?.value);
+      return;
+    }
+    descriptors.forEach(({ value }, key) => {
+      // Do not descend into the methods of a class.
+      const memberDepth = key === "prototype" ? 0 : depth - 1;
+      this.snapshot(value, memberDepth);
+    });
   }
 
   /** Registers a cleanup for state that is not a property. */
@@ -58,7 +63,7 @@ export class PatchSet {
     return this.#objects.has(object);
   }
 
-  /** Replaces properties until `restore`. */
+  /** Copies the properties of `values`, including accessors, onto `object` until `restore`. */
   replace(object: object, values: object): void {
     this.snapshot(object);
     for (const [key, descriptor] of Object.entries(Object.getOwnPropertyDescriptors(values))) {
@@ -93,11 +98,11 @@ export class PatchSet {
 
 /** Names a property for a message, such as "the property map of Array.prototype". */
 function propertyName(object: object, key: PropertyKey): string {
+  // "[object Math]" gives "Math".
   const tag = Object.prototype.toString.call(object).slice("[object ".length, -1);
   const name = typeof object === "function" ? object.name : tag;
-  const owner = Object.hasOwn(object, "constructor")
-    ? `${object.constructor.name}.prototype`
-    : name;
+  const isPrototype = Object.hasOwn(object, "constructor");
+  const owner = isPrototype ? `${object.constructor.name}.prototype` : name;
   return `the property ${String(key)} of ${owner}`;
 }
 

@@ -1,9 +1,12 @@
-/** A node's simulated `process`, `console` and node:os. They hide the real machine, so trials are the same everywhere. */
+/**
+ * A node's simulated `process`, `console` and node:os. They hide the real machine, so trials are the same everywhere.
+ * `running()` is the event loop of the node whose code is executing, and `running().events` is that node's `process`.
+ */
 import { Console } from "node:console";
 import { EventEmitter } from "node:events";
 import type * as Fs from "node:fs";
 import { constants } from "node:os";
-import real from "node:process";
+import realProcess from "node:process";
 import { format, parseEnv } from "node:util";
 import { MS_PER_S } from "../../shared/units.js";
 import { addressOf, hostnameOf, LOOPBACK } from "./addresses.js";
@@ -26,9 +29,10 @@ export function emitWarning(warning: string | Error, kind?: string | { type?: st
   if (name === "DeprecationWarning" || name === "ExperimentalWarning") return;
   const error = typeof warning === "string" ? Object.assign(new Error(warning), { name }) : warning;
   print(`${name}: ${error.message}\n`);
-  real.nextTick(() => running().events?.emit("warning", error));
+  realProcess.nextTick(() => running().events?.emit("warning", error));
 }
 
+/** Replaces `process.exit`. It ends the node, and then throws to stop the code that called it. */
 function exit(requestedCode?: number): never {
   const code = requestedCode ?? running().events?.exitCode ?? 0;
   const error = new Error(`the node called process.exit(${code})`);
@@ -48,9 +52,9 @@ const userId = (): number => USER;
 
 /** The members of `process` of which each node gets its own copy on first use. */
 const COPIED_PER_NODE = {
-  versions: real.versions,
-  release: real.release,
-  features: real.features,
+  versions: realProcess.versions,
+  release: realProcess.release,
+  features: realProcess.features,
   config: { target_defaults: {}, variables: {} },
   hrtime,
 };
@@ -63,10 +67,10 @@ const SHARED_PROCESS_MEMBERS = {
   pid: 1,
   ppid: 0,
   execPath: "/usr/bin/node",
-  version: real.version,
+  version: realProcess.version,
   cwd: () => "/",
   umask: () => 0o22,
-  nextTick: (callback: Callback, ...values: unknown[]) => real.nextTick(callback, ...values),
+  nextTick: (callback: Callback, ...values: unknown[]) => realProcess.nextTick(callback, ...values),
   uptime: () => uptimeMs() / MS_PER_S,
   memoryUsage: Object.assign(() => ({ ...MEMORY_USAGE }), { rss: () => MEMORY_USAGE.rss }),
   constrainedMemory: () => 0,
@@ -96,23 +100,22 @@ const SHARED_PROCESS_MEMBERS = {
   [Symbol.toStringTag]: "process",
 };
 
-/** Defines a lazy property that the node may overwrite. */
-const onDemand = (name: string, get: () => unknown): [string, PropertyDescriptor] => {
+/** Describes a property that `get` computes when it is read, until the node overwrites it. */
+function lazyProperty(name: string, get: () => unknown): PropertyDescriptor {
   function set(this: object, value: unknown): void {
     Object.defineProperty(this, name, { value, writable: true });
   }
-  return [name, { get, set, enumerable: true, configurable: true }];
-};
+  return { get, set, enumerable: true, configurable: true };
+}
 
 /** Lazily created members of `process`. The getters are own properties, so that `import { stdout }` finds them. */
-const ON_DEMAND = Object.fromEntries([
-  ...(["stdin", "stdout", "stderr"] as const).map((name) => onDemand(name, () => ownStdio()[name])),
-  ...Object.entries(COPIED_PER_NODE).map(([name, value]) =>
-    onDemand(name, () => ownCopy(name, value)),
-  ),
-]);
+const LAZY_MEMBERS: PropertyDescriptorMap = {};
+for (const name of ["stdin", "stdout", "stderr"] as const)
+  LAZY_MEMBERS[name] = lazyProperty(name, () => ownStdio()[name]);
+for (const [name, value] of Object.entries(COPIED_PER_NODE))
+  LAZY_MEMBERS[name] = lazyProperty(name, () => ownCopy(name, value));
 
-/** The environment variables that the node read while they were unset. */
+/** The environment variables that the node read while they were unset, for a warning if they are set too late. */
 export const unsetVariables = perNode(() => new Set<PropertyKey>());
 
 /** The handler behind `process.env`. It records reads of unset variables and, as Node does, stores only strings. */
@@ -128,23 +131,25 @@ const ENV: ProxyHandler<Record<PropertyKey, unknown>> = {
 
 /** A new `process` for the running node. */
 export function newProcess(getBuiltinModule: (name: string) => unknown): object {
-  const events = new EventEmitter();
-  running().events = events;
+  const process = new EventEmitter();
+  running().events = process;
   const argv = [SHARED_PROCESS_MEMBERS.execPath, "/node.js"];
   const env = new Proxy({}, ENV);
   const loadEnvFile = (path = ".env"): void => {
     const text = (getBuiltinModule("fs") as typeof Fs).readFileSync(path, "utf8");
+    // As in Node, variables that are already set take precedence over the file.
     Object.assign(env, { ...parseEnv(text), ...env });
   };
   const perProcess = { env, argv, execArgv: [], getBuiltinModule, loadEnvFile };
-  return Object.defineProperties(
-    Object.assign(events, SHARED_PROCESS_MEMBERS, perProcess),
-    ON_DEMAND,
-  );
+  Object.assign(process, SHARED_PROCESS_MEMBERS, perProcess);
+  return Object.defineProperties(process, LAZY_MEMBERS);
 }
 
-/** Created on demand: a Console and its streams cost 10 kB and make logging much slower, and most nodes need neither. */
-const realConsole = perNode(() => {
+/**
+ * An instance of Node's `Console` on the running node's streams. It is created only when needed, because it and its
+ * streams cost 10 kB and make logging much slower.
+ */
+const fullConsole = perNode(() => {
   const { stdout, stderr } = ownStdio();
   return new Console({ stdout, stderr, colorMode: false });
 });
@@ -155,37 +160,48 @@ function printTime(label = "default"): void {
   if (startMs !== undefined) print(`${label}: ${uptimeMs() - startMs}ms\n`);
 }
 
-/** Methods that always go to the real Console. They are typed as "log" so that they accept any arguments. */
-const DELEGATED_METHODS =
-  "dir dirxml table assert count countReset group groupCollapsed groupEnd clear".split(
-    " ",
-  ) as "log"[];
+/** The methods that print one line, each with its file descriptor: 1 for stdout, 2 for stderr. */
 const FD_BY_METHOD = { log: 1, info: 1, warn: 2, error: 2, debug: 1 } as const;
+type LineMethodName = keyof typeof FD_BY_METHOD;
 
 /**
  * Prints a line, bypassing the slow Console until the node has an output stream. Until then, the node cannot have
  * patched `write` or started a console group.
  */
-function printLine(name: keyof typeof FD_BY_METHOD, values: unknown[]): void {
+function printLine(name: LineMethodName, values: unknown[]): void {
   const stdio = ownStdio();
-  if (stdio.hasOutputStream) realConsole()[name](...values);
+  if (stdio.hasOutputStream) fullConsole()[name](...values);
   else stdio.writeText(FD_BY_METHOD[name], `${format(...values).toWellFormed()}\n`);
 }
 
+type ConsoleMethod = (...values: unknown[]) => void;
+
+function lineMethod(name: LineMethodName): ConsoleMethod {
+  return (...values) => printLine(name, values);
+}
+
+/** A method that always uses the node's `Console`. */
+function delegatedMethod(name: keyof Console): ConsoleMethod {
+  return (...values) => (fullConsole()[name] as ConsoleMethod)(...values);
+}
+
 const CONSOLE = {
-  ...Object.fromEntries(
-    (Object.keys(FD_BY_METHOD) as "log"[]).map((name) => [
-      name,
-      (...values: unknown[]) => printLine(name, values),
-    ]),
-  ),
-  ...Object.fromEntries(
-    DELEGATED_METHODS.map((name) => [
-      name,
-      (...values: unknown[]) => realConsole()[name](...values),
-    ]),
-  ),
-  trace: (...values: unknown[]) => realConsole().error(new Error(values.join(" "))),
+  log: lineMethod("log"),
+  info: lineMethod("info"),
+  warn: lineMethod("warn"),
+  error: lineMethod("error"),
+  debug: lineMethod("debug"),
+  dir: delegatedMethod("dir"),
+  dirxml: delegatedMethod("dirxml"),
+  table: delegatedMethod("table"),
+  assert: delegatedMethod("assert"),
+  count: delegatedMethod("count"),
+  countReset: delegatedMethod("countReset"),
+  group: delegatedMethod("group"),
+  groupCollapsed: delegatedMethod("groupCollapsed"),
+  groupEnd: delegatedMethod("groupEnd"),
+  clear: delegatedMethod("clear"),
+  trace: (...values: unknown[]) => fullConsole().error(new Error(values.join(" "))),
   time: (label = "default") => void consoleTimers().set(label, uptimeMs()),
   timeLog: printTime,
   timeEnd: (label = "default") => {
