@@ -17,13 +17,17 @@ export interface Examiner {
 }
 
 interface Lane {
-  /** Created for the lane's first case. */
+  /** The lane's worker threads and the memory that its cases reuse. A case that finds none creates them. */
   station?: Station | undefined;
 }
+
+/** A hunt numbers its cases from 0, so a case without an `order` runs before all that are waiting with one. */
+const BEFORE_NUMBERED_CASES = -1;
 
 export class Lanes implements Examiner {
   readonly width: number;
   readonly #threads: number;
+  /** Lends each lane to one case at a time, and queues the other cases. */
   readonly #lanes: Slots<Lane>;
   #isClosed = false;
 
@@ -34,27 +38,31 @@ export class Lanes implements Examiner {
     this.#lanes = new Slots(Array.from({ length: width }, () => ({})));
   }
 
-  examine(examination: Examination, order = -1): Promise<Outcome> {
+  examine(examination: Examination, order = BEFORE_NUMBERED_CASES): Promise<Outcome> {
     return this.#lanes.use(async (lane) => {
       // After `close`, a waiting case never runs and its promise never settles.
       if (this.#isClosed) return new Promise<never>(() => undefined);
-      lane.station ??= { pool: new WorkerPool(this.#threads, true) };
+      // Cases are not timed, so they may use threads that have already run a program.
+      const mayBeWarm = true;
+      lane.station ??= { pool: new WorkerPool(this.#threads, mayBeWarm) };
       const outcome = await examine(examination, lane.station);
-      const mayBeUnresponsive = outcome.findings.some(
-        ({ kind }) => kind === "hangs" || kind === "error",
-      );
-      if (mayBeUnresponsive || outcome.limit !== undefined) await closeLane(lane);
+      if (mayLeaveThreadsUnresponsive(outcome)) await closeStation(lane);
       return outcome;
     }, order);
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all(this.#lanes.all.map(closeLane));
+    await Promise.all(this.#lanes.all.map(closeStation));
   }
 }
 
-async function closeLane(lane: Lane): Promise<void> {
+/** Whether the case was cut short: by an endless loop, an error, or one of hearsay's own limits. */
+function mayLeaveThreadsUnresponsive({ findings, limit }: Outcome): boolean {
+  return findings.some(({ kind }) => kind === "hangs" || kind === "error") || limit !== undefined;
+}
+
+async function closeStation(lane: Lane): Promise<void> {
   const { station } = lane;
   lane.station = undefined;
   await station?.pool.close();

@@ -1,9 +1,12 @@
 /** Evaluates liveness properties from the time spans in which they held. */
 
-/** A property that becomes false this many times counts as flapping. */
+/** A relapse is a change of a property from true to false. A property with this many relapses counts as flapping. */
 export const RELAPSES = 3;
 
-/** The spans in which a property held. The last one has no end if it held to the end of the trial. */
+/**
+ * The spans in which a property held, in order. `until` is null if it held to the end of the trial.
+ * For example, [[2, 5], [9, null]] is a property that was false before 2 and from 5 to 9.
+ */
 export type Spans = readonly (readonly [from: number, until: number | null])[];
 
 /** A span in which a property was false. */
@@ -18,21 +21,22 @@ export interface Gap {
  * @param faultsEnd when the faults ended; the gap's start is clamped to this time
  */
 export function gapAt(spans: Spans, time: number, faultsEnd: number): Gap | undefined {
-  const last = spans.findLast(([from]) => from <= time);
-  const lostAt = last === undefined ? 0 : last[1];
-  if (lostAt === null || lostAt > time) return undefined;
-  return {
-    from: Math.max(faultsEnd, lostAt),
-    until: spans.find(([from]) => from > time)?.[0] ?? null,
-  };
+  const latestSpan = spans.findLast(([from]) => from <= time);
+  // A property that has not held yet has been false since time 0.
+  const [, heldUntil] = latestSpan ?? [0, 0];
+  if (heldUntil === null || heldUntil > time) return undefined;
+  const [holdsAgainAt = null] = spans.find(([from]) => from > time) ?? [];
+  return { from: Math.max(faultsEnd, heldUntil), until: holdsAgainAt };
 }
 
 /** The times at which a property went from true to false. */
 export const lossesOf = (spans: Spans): number[] => spans.flatMap(([, until]) => until ?? []);
 
-/** When a property last became false, provided that it was false at `due` or later. */
+/** The time of the last relapse. Undefined if there was none, or if the property held from `due` to the trial's end. */
 export function relapseOf(spans: Spans, due: number): number | undefined {
-  const [from = 0, until = null] = spans.at(-1) ?? [];
+  const lastSpan = spans.at(-1);
+  if (lastSpan === undefined) return undefined;
+  const [from, until] = lastSpan;
   const wasFalseSinceDue = until !== null || from > due;
   return wasFalseSinceDue ? lossesOf(spans).at(-1) : undefined;
 }

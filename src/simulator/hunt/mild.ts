@@ -1,9 +1,11 @@
 /**
- * Plain `hearsay check`: a short hunt with mild faults, and with random settings and sizes. Each case compares backends
- * and workers. Metamorphic tests come last: they compare runs whose settings differ in ways that should not matter.
+ * Runs `hearsay check` on a protocol, in three steps:
+ * 1. Random cases with mild faults. Each must keep the invariants, and give one result on all backends and workers.
+ * 2. Tests that network settings and faults (the protocol's "surroundings") have the effect that they should.
+ * 3. Advice, which includes metamorphic tests: they compare runs whose settings differ in ways that should not matter.
  */
 import type { Protocol } from "../../protocols/protocol.js";
-import type { Case } from "../../records/hunt/record.js";
+import type { Case, Finding } from "../../records/hunt/record.js";
 import { BrokenLaw, InputError, TrialFailure } from "../../shared/errors.js";
 import type { NodeNotes } from "../../shared/node-notes.js";
 import { seededStream } from "../../shared/seeded.js";
@@ -20,7 +22,7 @@ import type { ScenarioSettings } from "../scenario/schema.js";
 import type { FinishedTrial } from "../workers/jobs.js";
 import { WorkerPool } from "../workers/pool.js";
 import { settingsOf } from "./faults.js";
-import { checkWithinLimits } from "./examine.js";
+import { checkWithinLimits, type Outcome } from "./examine.js";
 import { Lanes } from "./lanes.js";
 import { fewerSettings, randomSettings } from "./mild-cases.js";
 import { needsComparison, replayArguments, trialArguments } from "./repeat.js";
@@ -31,6 +33,10 @@ import { keyOf, shrink, type Broken } from "./shrink.js";
 const TRIES_MAX = 60;
 /** Threads that share one trial. */
 const WORKERS = 2;
+/**
+ * How a case is checked. `compares` runs it on both backends. With `laws: "given"`, it lasts as long as its settings
+ * say, and only invariants are checked, not liveness.
+ */
 const DEPTH = { compares: true, laws: "given" } as const;
 
 type Settings = Partial<ScenarioSettings>;
@@ -38,7 +44,7 @@ type Settings = Partial<ScenarioSettings>;
 interface CheckOptions {
   readonly seed: number;
   readonly cases: number;
-  /** Called after each case, whether it passes or fails. */
+  /** Receives the notes for the user about the nodes of a case. It is called whether the case passes or fails. */
   readonly onNotes?: (notes: NodeNotes) => void;
 }
 
@@ -46,7 +52,7 @@ export interface ChecksDone {
   readonly cases: number;
   /** The number of cases with losses, outages, churn or duplicates. */
   readonly faulty: number;
-  /** The built-in rumor model whose `bitRounds` fast path this protocol could use, if any. */
+  /** A built-in rumor model that behaves like this protocol, which could therefore use that model's fast path. */
   readonly faster?: Protocol;
   /** Measures that were affected by changes that should not matter, if any. */
   readonly warnings?: readonly MetamorphicWarning[];
@@ -58,49 +64,62 @@ export async function checkProtocol(
   options: CheckOptions,
 ): Promise<ChecksDone> {
   const { seed, cases } = options;
-  // First the random cases. The checks after them run their own trials on one thread, through the two functions below.
   const faulty = await checkCases(protocol, options);
   const pool = new WorkerPool(1);
+  const runAllTrials: RunAll = (scenario) => runTrials(scenario, pool);
+  const runFirstTrial = async (scenario: Scenario): Promise<FinishedTrial> =>
+    (await runAllTrials({ ...scenario, trials: 1, observe: false }))[0]!;
   try {
-    const runAllTrials: RunAll = async (scenario) => {
-      const { observe, seed: firstSeed, trials } = scenario;
-      const executor = new TrialExecutor(scenario, pool, { observe });
-      const results: FinishedTrial[] = [];
-      for (let trial = 0; trial < trials; trial++)
-        results.push(await runWithWatchdog(executor, "wasm", firstSeed + trial));
-      return results;
-    };
-    const runFirstTrial = async (scenario: Scenario): Promise<FinishedTrial> =>
-      (await runAllTrials({ ...scenario, trials: 1, observe: false }))[0]!;
-    // Test that the protocol respects its surroundings, such as partitions and bandwidth limits.
-    const broken = await brokenSurrounding(protocol, seed, runFirstTrial, (scenario, neededMs) =>
-      watchDeliveries(scenario, neededMs).catch((error: unknown) => {
-        throw tagFailedTrial(error, scenario, scenario.seed);
-      }),
-    );
-    if (broken !== undefined) throw new FailedCase(broken.difference, seed, broken.settings);
-    // The last two checks only give advice: a fast path that the protocol could use, and the metamorphic warnings.
+    await checkSurroundings(protocol, seed, runFirstTrial);
     const faster = await fasterBuiltIn(protocol, runFirstTrial);
     const warnings = await metamorphicWarnings(protocol, seed, runAllTrials);
     return { cases, faulty, ...(faster && { faster }), ...(warnings.length > 0 && { warnings }) };
   } catch (error) {
-    // Turn the error into a FailedCase. If it names the trial that failed, add the arguments that replay that trial.
-    const trial = failedTrialOf(error);
-    if (trial !== undefined) {
-      const { scenario, at } = trial;
-      const settings = { ...scenario.settings, seed: trial.seed } as Settings;
-      const replay = trialArguments(scenario, trial.seed, at);
-      // Only an invariant violation has a time.
-      const isError = at === undefined;
-      throw new FailedCase((error as Error).message, seed, settings, isError, replay);
-    }
-    // A FailedRun has only the settings of a whole run, so it gets no replay.
-    if (!(error instanceof FailedRun)) throw error;
-    const isError = !(error.cause instanceof BrokenLaw);
-    throw new FailedCase(error.message, seed, error.settings, isError);
+    throw failedCaseOfError(error, seed) ?? error;
   } finally {
     await pool.close();
   }
+}
+
+async function runTrials(scenario: Scenario, pool: WorkerPool): Promise<FinishedTrial[]> {
+  const { observe, seed: firstSeed, trials } = scenario;
+  const executor = new TrialExecutor(scenario, pool, { observe });
+  const results: FinishedTrial[] = [];
+  for (let trial = 0; trial < trials; trial++)
+    results.push(await runWithWatchdog(executor, "wasm", firstSeed + trial));
+  return results;
+}
+
+/** @throws FailedCase if the protocol ignores a network setting or fault, such as a bandwidth limit or a partition */
+async function checkSurroundings(
+  protocol: Protocol,
+  seed: number,
+  runTrial: (scenario: Scenario) => Promise<FinishedTrial>,
+): Promise<void> {
+  // One test watches that no message arrives sooner than the bandwidth allows. If that trial throws, the error is
+  // tagged with its scenario and seed, so that it can be replayed.
+  const broken = await brokenSurrounding(protocol, seed, runTrial, (scenario, neededMs) =>
+    watchDeliveries(scenario, neededMs).catch((error: unknown) => {
+      throw tagFailedTrial(error, scenario, scenario.seed);
+    }),
+  );
+  if (broken !== undefined) throw new FailedCase(broken.difference, seed, broken.settings);
+}
+
+/** Converts the error of a failed trial or run. Returns undefined for any other error. */
+function failedCaseOfError(error: unknown, seed: number): FailedCase | undefined {
+  const trial = failedTrialOf(error);
+  if (trial !== undefined) {
+    const { scenario, at: violationTime } = trial;
+    const settings = { ...scenario.settings, seed: trial.seed } as Settings;
+    const replay = trialArguments(scenario, trial.seed, violationTime);
+    const isError = violationTime === undefined;
+    return new FailedCase((error as Error).message, seed, settings, isError, replay);
+  }
+  if (!(error instanceof FailedRun)) return undefined;
+  // A FailedRun has only the settings of a whole run, so it gets no replay.
+  const isViolation = error.cause instanceof BrokenLaw;
+  return new FailedCase(error.message, seed, error.settings, !isViolation);
 }
 
 /**
@@ -124,7 +143,8 @@ async function checkCases(
   };
   let faulty = 0;
   try {
-    for await (const each of search({ cases, chainLength: 1, ahead: 1, caseAt, examine })) {
+    const oneCaseAtATime = { chainLength: 1, ahead: 1 };
+    for await (const each of search({ cases, ...oneCaseAtATime, caseAt, examine })) {
       onNotes?.(each.outcome);
       const { environment, network } = settingsOf(each.case);
       if (environment !== undefined || network?.lossRatio !== undefined) faulty++;
@@ -133,19 +153,8 @@ async function checkCases(
       if (refused !== undefined) throw new InputError(refused);
       const [finding] = findings;
       if (finding === undefined) continue;
-      const simplest = await shrink(
-        { case: each.case, finding },
-        {
-          stages: [fewerSettings],
-          isAllowed: () => true,
-          test: async (testCase) =>
-            (await examine(testCase)).findings.find((f) => keyOf(f) === keyOf(finding)),
-          width: 1,
-          triesMax: TRIES_MAX,
-          isOver: () => false,
-        },
-      );
-      throw failedCase(protocol, simplest, seed + each.index);
+      const simplest = await simplify({ case: each.case, finding }, examine);
+      throw failedCaseOfFinding(protocol, simplest, seed + each.index);
     }
     return faulty;
   } finally {
@@ -153,7 +162,20 @@ async function checkCases(
   }
 }
 
-function failedCase(
+/** Removes settings and nodes from a failing case for as long as it fails in the same way. */
+function simplify(broken: Broken, examine: (testCase: Case) => Promise<Outcome>): Promise<Broken> {
+  const isSameFailure = (finding: Finding): boolean => keyOf(finding) === keyOf(broken.finding);
+  return shrink(broken, {
+    stages: [fewerSettings],
+    isAllowed: () => true,
+    test: async (testCase) => (await examine(testCase)).findings.find(isSameFailure),
+    width: 1,
+    triesMax: TRIES_MAX,
+    isOver: () => false,
+  });
+}
+
+function failedCaseOfFinding(
   protocol: Protocol,
   { case: testCase, finding }: Broken,
   seed: number,
@@ -169,8 +191,9 @@ function failedCase(
   return new FailedCase(message, seed, settings as Settings, isError, replay);
 }
 
-/** A violated invariant, and the settings that reproduce it. */
+/** A failed check, and the settings that reproduce it. */
 export class FailedCase extends TrialFailure {
+  /** What went wrong, in words: the violated invariant, or the message of an error. */
   readonly law: string;
   readonly seed: number;
   readonly settings: Settings;

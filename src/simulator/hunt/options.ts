@@ -1,4 +1,7 @@
-/** The options of a hunt. Its result is defined in src/records/hunt/record.ts. */
+/**
+ * The options of a hunt, and its progress events. A hunt runs the code under test (the "subject") in many cases. A case
+ * is a cluster size, a seed and a schedule of faults. The result is defined in src/records/hunt/record.ts.
+ */
 import type { Case, Failure, Finding } from "../../records/hunt/record.js";
 import type { FaultKind, FaultName } from "../../shared/fault-kinds.js";
 import type { Examiner } from "./lanes.js";
@@ -8,14 +11,14 @@ export interface HuntOptions {
   readonly seed: number;
   /** The maximum number of random cases. With this and no `budgetMs`, the result is the same on every machine. */
   readonly cases?: number | undefined;
-  /** The wall-clock budget of the search. If `cases` is unset too: one minute, or less after a failure. */
+  /** The wall-clock budget. Without this and `cases`, the search lasts one minute, or less if it finds a failure. */
   readonly budgetMs?: number | undefined;
   /**
-   * The fault kinds to inject. "all": every kind that the subject supports and does not exclude. Default: all but
-   * `stop`.
+   * The fault kinds to inject. "all" is every kind that the subject supports and does not exclude. The default is the
+   * same without `stop`, the crash from which a node never returns.
    */
   readonly faults?: readonly (FaultKind | FaultName)[] | "all" | undefined;
-  /** The sizes to choose from. A failure shrinks only to these. */
+  /** The cluster sizes to choose from. A failure shrinks only to these. */
   readonly nodes?: readonly number[] | undefined;
   /** Settings of every random case, such as parameters and network. */
   readonly settings?: PlainSettings | undefined;
@@ -23,7 +26,10 @@ export interface HuntOptions {
   readonly label?: ((field: string) => string) | undefined;
   /** Fixed cases that run before the random ones. They are not shrunk if they fail. */
   readonly first?: readonly Case[] | undefined;
-  /** For each case of `first` that has its own workload, the id of the subject under that workload. */
+  /**
+   * The protocol id with which each case of `first` runs, by index. Undefined stands for the hunt's own subject. A case
+   * that was saved with its own client workload needs another id, because each pair of subject and workload has one.
+   */
   readonly firstProtocols?: readonly (string | undefined)[] | undefined;
   /** A case of `first` that passes also runs with this many other seeds. Default: 0. */
   readonly otherSeeds?: number | undefined;
@@ -38,14 +44,36 @@ export interface HuntOptions {
   readonly onEvent?: ((event: HuntEvent) => void) | undefined;
 }
 
-/** `found` reports every late liveness property as stuck. `shrunk` shows whether it is merely slow. */
-type HuntEvent =
-  | { readonly kind: "case"; readonly cases: number }
-  | { readonly kind: "warning"; readonly message: string }
-  | { readonly kind: "found"; readonly finding: Finding; readonly number: number }
-  | {
-      readonly kind: "shrunk";
-      readonly failure: Failure;
-      /** The larger case that an earlier event reported for this failure. */
-      readonly replaces?: Case;
-    };
+type HuntEvent = CaseDone | Warning | FailureFound | FailureShrunk;
+
+/** A random case has ended. */
+interface CaseDone {
+  readonly kind: "case";
+  /** How many random cases have ended so far. */
+  readonly cases: number;
+}
+
+interface Warning {
+  readonly kind: "warning";
+  readonly message: string;
+}
+
+/** A case has failed in a new way, and has not been shrunk yet. */
+interface FailureFound {
+  readonly kind: "found";
+  /**
+   * A liveness property that missed its deadline is reported here as "stuck" (it never becomes true). The "shrunk"
+   * event may correct that to "slow" (it becomes true too late).
+   */
+  readonly finding: Finding;
+  /** The number of the case, from 1. */
+  readonly number: number;
+}
+
+/** A failure has been reduced to the smallest case that the hunt could find. */
+interface FailureShrunk {
+  readonly kind: "shrunk";
+  readonly failure: Failure;
+  /** The larger case that an earlier event reported for this failure. */
+  readonly replaces?: Case;
+}

@@ -1,7 +1,7 @@
 /**
- * Finds liveness properties that keep flapping long after the last fault, but never without faults. `eventually` does
- * not require them to stay true, so this is not a failure. It does suggest a reconnect loop or a flapping member, so it
- * makes the hunt inconclusive.
+ * Finds liveness properties ("laws") that keep relapsing long after the last fault, but never without faults. A relapse
+ * (in an outcome, a "loss") is a change from true to false. A liveness property need not stay true, so this is not a
+ * failure. It does suggest a reconnect loop or a flapping member, so it makes the hunt inconclusive.
  */
 import type { Case, Doubt } from "../../records/hunt/record.js";
 import { unlessAborted } from "../../shared/aborted.js";
@@ -11,56 +11,75 @@ import { settingsOf } from "./faults.js";
 import { RELAPSES } from "./lateness.js";
 import { replayArguments } from "./repeat.js";
 
-/** How long a long trial runs after the last fault, as a multiple of the deadline. */
-const PATIENCE = 10;
-/** Long trials are expensive, so each property gets `first` of them, and then one more per `cases` cases. */
-const TRIES = { first: 3, cases: 25 } as const;
+/** How long a rerun lasts after the last fault, as a multiple of the deadline of liveness properties. */
+const RERUN_DEADLINES = 10;
+/** Reruns are expensive, so a property gets only a few at first, and earns more as the hunt goes on. */
+const INITIAL_RERUNS = 3;
+const CASES_PER_EXTRA_RERUN = 25;
 
 export class Relapses {
+  /** The reasons found so far why the hunt is inconclusive, at most one per property. */
   readonly doubts: Doubt[] = [];
   readonly #setup: HuntSetup;
   /** Properties that have already been reported, or that also flap without faults. */
   readonly #decided = new Set<string>();
-  readonly #tries = new Map<string, number>();
+  /** How often each property has caused a rerun. */
+  readonly #reruns = new Map<string, number>();
   #cases = 0;
 
   constructor(setup: HuntSetup) {
     this.#setup = setup;
   }
 
-  /** Tests each property that became false well after the faults of this passing case had ended (`settled`). */
-  async add(testCase: Case, { findings, losses = [], settled = 0 }: Outcome): Promise<void> {
-    const triesMax = TRIES.first + ++this.#cases / TRIES.cases;
+  /** Looks at a finished case. If it passed, this investigates each property that relapsed well after the faults. */
+  async add(testCase: Case, outcome: Outcome): Promise<void> {
+    const { findings, losses = [], settled: faultsEnd = 0 } = outcome;
+    this.#cases++;
+    const rerunsMax = INITIAL_RERUNS + Math.floor(this.#cases / CASES_PER_EXTRA_RERUN);
     if (findings.length > 0 || testCase.faults.length === 0) return;
     for (const { law, times } of losses) {
-      const tries = this.#tries.get(law) ?? 0;
-      const isSuspect = times.some((at) => at > settled + BRIEF * this.#setup.space.within);
-      if (!isSuspect || this.#decided.has(law) || tries + 1 > triesMax) continue;
-      this.#tries.set(law, tries + 1);
-      await this.#test(testCase, law, settled);
+      // A relapse is normal for a short time after the faults: the fraction BRIEF of the deadline.
+      const graceEnd = faultsEnd + BRIEF * this.#setup.space.within;
+      const isSuspect = times.some((at) => at > graceEnd);
+      const reruns = this.#reruns.get(law) ?? 0;
+      if (!isSuspect || this.#decided.has(law) || reruns >= rerunsMax) continue;
+      this.#reruns.set(law, reruns + 1);
+      await this.#investigate(testCase, law, faultsEnd);
     }
   }
 
   /** Reruns the case for much longer, and records a doubt if the property keeps flapping only when there are faults. */
-  async #test(testCase: Case, law: string, settled: number): Promise<void> {
-    const { subject, protocol, space, examiner, signal } = this.#setup;
-    const { within } = space;
-    const length = settled + PATIENCE * within;
-    const lossesIn = async (each: Case): Promise<readonly number[] | undefined> => {
-      const outcome = examiner.examine({ protocol, case: each, depth: { laws: "all", length } });
-      return (await unlessAborted(outcome, signal))?.losses?.find((lost) => lost.law === law)
-        ?.times;
-    };
-    const times = (await lossesIn(testCase))?.filter((at) => at > settled + within) ?? [];
-    const last = times.at(-1) ?? 0;
-    const midpoint = (settled + length) / 2;
-    // A property that was stable for the second half of the wait has calmed down.
-    if (times.length < RELAPSES || last < midpoint) return;
-    const lossesWithoutFaults = await lossesIn({ ...testCase, faults: [] });
-    if (lossesWithoutFaults === undefined) return;
+  async #investigate(testCase: Case, law: string, faultsEnd: number): Promise<void> {
+    const { subject, protocol, space } = this.#setup;
+    const deadline = space.within;
+    const rerunEnd = faultsEnd + RERUN_DEADLINES * deadline;
+
+    const relapses = (await this.#relapseTimes(testCase, law, rerunEnd)) ?? [];
+    const lateRelapses = relapses.filter((at) => at > faultsEnd + deadline);
+    if (lateRelapses.length < RELAPSES) return;
+    const last = lateRelapses.at(-1)!;
+    const isStableInSecondHalf = last < (faultsEnd + rerunEnd) / 2;
+    if (isStableInSecondHalf) return;
+
+    const withoutFaults = await this.#relapseTimes({ ...testCase, faults: [] }, law, rerunEnd);
+    if (withoutFaults === undefined) return;
     this.#decided.add(law);
-    if (lossesWithoutFaults.some((at) => at > within)) return;
+    const flapsWithoutFaults = withoutFaults.some((at) => at > deadline);
+    if (flapsWithoutFaults) return;
+
     const repeat = replayArguments(subject, { ...settingsOf(testCase), protocol });
-    this.doubts.push({ kind: "lost again", law, case: testCase, settled, last, repeat });
+    this.doubts.push({ kind: "lost again", law, case: testCase, settled: faultsEnd, last, repeat });
+  }
+
+  /** Runs a case for `length`, and returns when the property last relapsed. Undefined if the trial did not finish. */
+  async #relapseTimes(
+    testCase: Case,
+    law: string,
+    length: number,
+  ): Promise<readonly number[] | undefined> {
+    const { protocol, examiner, signal } = this.#setup;
+    const running = examiner.examine({ protocol, case: testCase, depth: { laws: "all", length } });
+    const outcome = await unlessAborted(running, signal);
+    return outcome?.losses?.find((each) => each.law === law)?.times;
   }
 }

@@ -15,46 +15,55 @@ import { lastFault } from "./examine.js";
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** Whether a replay must run both backends: for a mismatch, or an error in a model's steps that only one may raise. */
+/** A group of settings, divided by how a command line can express them. */
+interface SplitSettings {
+  readonly flags: readonly string[];
+  /** The settings that have no flag of their own. */
+  readonly withoutFlag: Values;
+}
+
+/**
+ * Whether a replay needs `--compare`, which runs the case on both backends. It does if two runs differed, and for an
+ * error in a model, because only the TypeScript backend reports an index out of range.
+ */
 export function needsComparison({ kind }: Pick<Finding, "kind">, protocol: string): boolean {
   return kind === "differs" || (kind === "error" && findProtocol(protocol)?.program === undefined);
 }
 
 /**
  * Converts a trial's settings to `hearsay` arguments. Settings without a flag go into `--with`, and those that do not
- * affect the trial are omitted. If there is a `stop`, the replay lasts its `maxRounds`.
+ * affect the trial are omitted. For example:
+ *
+ *     replay swim --nodes 5 --seed 7 --set fanout=2 --with {"environment":{"duplicateRatio":0.2}} --rounds 40
+ *
+ * @param subject the name or path of the code under test
  */
 export function replayArguments(subject: string, all: PlainSettings, compares = false): string[] {
   const { nodes, seed, preset, parameters = {}, network = {}, clock = {}, environment, stop } = all;
-  const [networkArguments, networkWithoutFlag] = networkFlags(network);
-  const [clockArguments, clockWithoutFlag] = tableFlags(CLOCK, clock);
+  const splitNetwork = splitNetworkSettings(network);
+  const splitClock = splitSettings(CLOCK, clock);
   const withoutFlag = Object.entries({
     environment,
-    network: networkWithoutFlag,
-    clock: clockWithoutFlag,
+    network: splitNetwork.withoutFlag,
+    clock: splitClock.withoutFlag,
   }).filter(([, value]) => !isEmpty(value));
-  const choice = findProtocol(String(all.protocol))?.program?.choice;
-  return [
-    "replay",
-    subject.startsWith("-") ? `./${subject}` : subject,
-    ...(choice === undefined ? [] : flagsOf(choice)),
-    ...Object.entries({ "--nodes": nodes, "--seed": seed }).flat().map(String),
-    ...faultFlags(all),
-    ...(preset === undefined ? [] : ["--preset", preset]),
-    ...Object.entries(parameters).flatMap(([name, value]) => ["--set", `${name}=${value}`]),
-    ...networkArguments,
-    ...clockArguments,
-    ...(withoutFlag.length === 0
-      ? []
-      : ["--with", JSON.stringify(Object.fromEntries(withoutFlag))]),
-    ...(stop?.maxRounds === undefined ? [] : ["--rounds", String(stop.maxRounds)]),
-    ...(compares ? ["--compare"] : []),
-  ];
+  const chosenWorkload = findProtocol(String(all.protocol))?.program?.choice;
+
+  const args = ["replay", subject.startsWith("-") ? `./${subject}` : subject];
+  if (chosenWorkload !== undefined) args.push(...flagsOf(chosenWorkload));
+  args.push("--nodes", String(nodes), "--seed", String(seed), ...faultFlags(all));
+  if (preset !== undefined) args.push("--preset", preset);
+  for (const [name, value] of Object.entries(parameters)) args.push("--set", `${name}=${value}`);
+  args.push(...splitNetwork.flags, ...splitClock.flags);
+  if (withoutFlag.length > 0) args.push("--with", JSON.stringify(Object.fromEntries(withoutFlag)));
+  if (stop?.maxRounds !== undefined) args.push("--rounds", String(stop.maxRounds));
+  if (compares) args.push("--compare");
+  return args;
 }
 
 /**
  * The arguments that replay one trial of a run.
- * @param at the time of the failure, if known
+ * @param at when an invariant was violated; undefined if the trial ended with an error, which has no time
  * @returns undefined if a replay would generate a different random graph
  */
 export function trialArguments(
@@ -62,33 +71,38 @@ export function trialArguments(
   seed: number,
   at?: number,
 ): string[] | undefined {
-  const { settings, protocol, nodes, network, clock } = scenario;
+  const { settings, protocol, nodes, network } = scenario;
+  // The trials of a run may share one random graph, which comes from the run's seed. A replay has only the trial's.
   const isOtherGraph =
     seed !== scenario.seed && isOneRandomGraph({ nodes, network: network.description });
   if (settings === undefined || isOtherGraph) return undefined;
-  const { within, from } = lawsOf(scenario);
-  // A workload ends its trial by itself.
-  const livenessDeadline = protocol.program?.declared?.workload
-    ? Infinity
-    : Math.max(from, lastFault(scenario)) + within;
-  // A replay runs until that deadline, so only a later failure, or one at an unknown time, needs its own length.
-  const isWithinDefaultLength = at !== undefined && at <= livenessDeadline;
-  const maxRounds =
-    at === undefined ? scenario.stop.maxRounds : Math.ceil(at / roundLength(clock)) + 1;
-  // The preset's values are already merged into the settings.
+
   const trialSettings = {
     ...settings,
     protocol: protocol.id,
     nodes,
     seed,
+    // The preset's values are already merged into the settings.
     preset: undefined,
-    stop: isWithinDefaultLength ? undefined : { maxRounds },
+    stop: stopOfReplay(scenario, at),
   };
   const compares = at === undefined && needsComparison({ kind: "error" }, protocol.id);
-  return [
-    ...replayArguments(subjectOf(protocol), trialSettings, compares),
-    ...(protocol.program?.mixed ?? []).flatMap(({ file, when }) => ["--mix", file + when]),
-  ];
+  const args = replayArguments(subjectOf(protocol), trialSettings, compares);
+  // `mixed` lists the other programs that some of the nodes run. `when` is the text that followed the file in `--mix`.
+  for (const { file, when } of protocol.program?.mixed ?? []) args.push("--mix", file + when);
+  return args;
+}
+
+/** The length that a replay needs to reach the failure, or undefined if its default length is enough. */
+function stopOfReplay(scenario: Scenario, failedAt: number | undefined) {
+  const { within: timeAllowed, from: earliestStart } = lawsOf(scenario);
+  // By default, a replay runs until the liveness properties are due. With a client workload, it runs until that ends.
+  const defaultEnd = scenario.protocol.program?.declared?.workload
+    ? Infinity
+    : Math.max(earliestStart, lastFault(scenario)) + timeAllowed;
+  if (failedAt === undefined) return { maxRounds: scenario.stop.maxRounds };
+  if (failedAt <= defaultEnd) return undefined;
+  return { maxRounds: Math.ceil(failedAt / roundLength(scenario.clock)) + 1 };
 }
 
 const isEmpty = (value: unknown): boolean =>
@@ -97,8 +111,8 @@ const isEmpty = (value: unknown): boolean =>
 const faultFlags = (settings: PlainSettings): string[] =>
   FAULT_NAMES.flatMap((name) => (settings[name] ?? []).flatMap((text) => [`--${name}`, text]));
 
-/** @returns the flags, and the remaining values that have no flag */
-function tableFlags(table: Settings, values: Values): [string[], Values] {
+/** @param table the definitions of the settings, by name */
+function splitSettings(table: Settings, values: Values): SplitSettings {
   const flags: string[] = [];
   const withoutFlag: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(values)) {
@@ -107,35 +121,34 @@ function tableFlags(table: Settings, values: Values): [string[], Values] {
     if (placeholder === undefined) withoutFlag[name] = value;
     else flags.push(flag!, String(value));
   }
-  return [flags, withoutFlag];
+  return { flags, withoutFlag };
 }
 
-/** `--latency` and `--network` each hold several settings. */
-function networkFlags({ latency, topology, ...details }: NetworkValues): [string[], Values] {
-  const values: Record<string, unknown> = { ...details };
-  const removeAsText = (name: string): string => {
-    const value = String(values[name]);
-    delete values[name];
-    return value;
-  };
+/** Like `splitSettings`, but two flags hold several settings each: `--network ring:frozen --latency uniform:5:50`. */
+function splitNetworkSettings({ latency, topology, ...details }: NetworkValues): SplitSettings {
+  // The settings that no flag has expressed yet.
+  const remaining: Record<string, unknown> = { ...details };
   const compoundFlags: string[] = [];
-  if (topology !== undefined) {
-    const isFrozen = topology !== "file" && details.frozen === true;
-    if (isFrozen) removeAsText("frozen");
-    compoundFlags.push(
-      "--network",
-      topology === "file" ? removeAsText("file") : topology + (isFrozen ? ":frozen" : ""),
-    );
+  if (topology === "file") {
+    compoundFlags.push("--network", String(details.file));
+    delete remaining["file"];
+  } else if (topology !== undefined) {
+    const isFrozen = details.frozen === true;
+    compoundFlags.push("--network", isFrozen ? `${topology}:frozen` : topology);
+    if (isFrozen) delete remaining["frozen"];
   }
   if (latency !== undefined) {
-    // The settings of this latency kind follow it in order, as in uniform:5:50, up to the first that is unset.
-    const fields = readersOf(NETWORK, "latency", latency);
-    const firstUnsetIndex = fields.findIndex((name) => values[name] === undefined);
-    const parts = fields
-      .slice(0, firstUnsetIndex < 0 ? fields.length : firstUnsetIndex)
-      .map(removeAsText);
-    compoundFlags.push("--latency", [latency, ...parts].join(":"));
+    // The settings of this kind of latency follow it in order, up to the first that is unset.
+    const settingNames = readersOf(NETWORK, "latency", latency);
+    const parts: string[] = [latency];
+    for (const name of settingNames) {
+      const value = remaining[name] as string | number | undefined;
+      if (value === undefined) break;
+      parts.push(String(value));
+      delete remaining[name];
+    }
+    compoundFlags.push("--latency", parts.join(":"));
   }
-  const [flags, withoutFlag] = tableFlags(NETWORK, values);
-  return [[...compoundFlags, ...flags], withoutFlag];
+  const { flags, withoutFlag } = splitSettings(NETWORK, remaining);
+  return { flags: [...compoundFlags, ...flags], withoutFlag };
 }

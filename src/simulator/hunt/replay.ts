@@ -1,6 +1,7 @@
 /**
- * Runs one given case, and judges it as a hunt does. One trial gives the verdict, the log and the recording. Under a
- * debugger it runs in this thread. Further trials, which compare backends or tell slow from stuck, have no breakpoints.
+ * Runs one given case, and judges it as a hunt does. Judging may take several trials. The main trial is the first one
+ * on the WebAssembly backend: it gives the log and the recording, and a debugger stops only in it. The other trials
+ * compare backends, or wait longer for a liveness property that missed its deadline.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { Case, HuntResult } from "../../records/hunt/record.js";
@@ -46,7 +47,7 @@ export async function replay(
     width: 1,
     examine: ({ depth, ...others }) => {
       const hasOwnLength = "stop" in testCase.settings;
-      // "given" keeps that length, and checks only invariants.
+      // `depth.laws` selects the properties to check. "given" checks only invariants, and keeps the case's length.
       const laws = hasOwnLength ? "given" : depth.laws;
       return examine({ ...others, depth: { ...depth, laws, compares } }, station);
     },
@@ -61,42 +62,46 @@ export async function replay(
     faults: [],
   };
   const result = await huntIn(subject, protocol, { ...options, ...singleCase, examiner });
-  const [kept] = result.kept;
-  if (kept?.outcome === "refused") throw new InputError(kept.reason);
-  return { result, log: pool.seen?.log ?? [], recording: pool.seen?.recording };
+  // `kept` has an entry for each fixed case. A case is "refused" if the subject cannot run with its settings.
+  const [ourCase] = result.kept;
+  if (ourCase?.outcome === "refused") throw new InputError(ourCase.reason);
+  return { result, log: pool.mainTrial?.log ?? [], recording: pool.mainTrial?.recording };
 }
 
-/** A worker pool that captures the log and recording of the case, and runs it in this thread under a debugger. */
+/** A worker pool that captures the log and recording of the main trial. Under a debugger, it runs it in this thread. */
 class ReplayPool extends WorkerPool {
-  /** The log and recording of the first trial, which is the case itself. */
-  seen: Omit<Replay, "result"> | undefined;
+  /** Undefined until the main trial has ended. */
+  mainTrial: Omit<Replay, "result"> | undefined;
   readonly #records: boolean;
 
   constructor(threads: number, records: boolean) {
-    super(threads, true);
+    // A replay is not timed, so it may use threads that have already run a program.
+    const mayBeWarm = true;
+    super(threads, mayBeWarm);
     this.#records = records;
   }
 
   protected override async send(job: SentJob): Promise<TrialOutcome> {
-    // Only the first WASM trial is recorded and debugged. The TypeScript run just checks array bounds.
-    const isMainTrial = this.seen === undefined && job.backend !== "ts";
-    if (!isMainTrial) {
-      const { setup } = job;
-      if (setup?.program === undefined) return super.send(job);
-      return super.send({
-        ...job,
-        setup: { ...setup, program: withoutBreakpoints(setup.program) },
-      });
-    }
+    const isMainTrial = this.mainTrial === undefined && job.backend !== "ts";
+    if (!isMainTrial) return super.send(jobWithoutBreakpoints(job));
     const recordedJob = { ...job, records: this.#records };
     const outcome = isDebugged()
       ? await (await import("../workers/worker.js")).work(recordedJob)
       : await super.send(recordedJob);
-    if ("result" in outcome)
-      this.seen = { log: outcome.result?.output?.log ?? [], recording: outcome.recording };
-    // A trial whose mailboxes are full runs again with larger ones.
-    else if ("failure" in outcome && outcome.failure.name !== "MailboxesFull")
-      this.seen = { log: outcome.failure.log ?? [], recording: outcome.recording };
+    if ("result" in outcome) {
+      this.mainTrial = { log: outcome.result?.output?.log ?? [], recording: outcome.recording };
+    } else if ("failure" in outcome) {
+      // A trial that ran out of room for messages is retried with more, and the retry is then the main trial.
+      const willBeRetried = outcome.failure.name === "MailboxesFull";
+      if (!willBeRetried)
+        this.mainTrial = { log: outcome.failure.log ?? [], recording: outcome.recording };
+    }
     return outcome;
   }
+}
+
+function jobWithoutBreakpoints(job: SentJob): SentJob {
+  const { setup } = job;
+  if (setup?.program === undefined) return job;
+  return { ...job, setup: { ...setup, program: withoutBreakpoints(setup.program) } };
 }

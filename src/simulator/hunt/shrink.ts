@@ -9,15 +9,23 @@ export interface Broken {
 }
 
 export interface Shrinking {
+  /** Each stage proposes candidates: variants of a case, such as the case with fewer faults or with fewer nodes. */
   readonly stages: readonly ShrinkStage[];
   readonly isAllowed: (candidate: Case) => boolean;
   /** @returns the finding of a case, if it is the same failure */
   readonly test: (candidate: Case) => Promise<Finding | undefined>;
   /** How many candidates are tested concurrently. */
   readonly width: number;
+  /** How many candidates may be tried in all. */
   readonly triesMax: number;
   /** Returns true once no more cases may start. */
   readonly isOver: () => boolean;
+}
+
+interface Candidate {
+  readonly case: Case;
+  /** The case as JSON, which identifies it. */
+  readonly json: string;
 }
 
 /**
@@ -30,40 +38,56 @@ export async function shrink(
 ): Promise<Broken & { readonly isSmallest: boolean }> {
   let simplest = first;
   const tried = new Set<string>();
-  for (let stage = 0, stagesWithoutProgress = 0; stagesWithoutProgress < stages.length;) {
-    const proposed = [...stages[stage]!(simplest.case, simplest.finding)];
-    // (JSON key, case) pairs. The Map removes duplicates.
-    const untried = [...new Map(proposed.map((each) => [JSON.stringify(each), each]))].filter(
-      ([key, each]) => !tried.has(key) && isSimpler(each, simplest.case) && isAllowed(each),
+  let stage = 0;
+  let stagesWithoutProgress = 0;
+  while (stagesWithoutProgress < stages.length) {
+    const untried = distinctCandidates(stages[stage]!, simplest).filter(
+      (each) =>
+        !tried.has(each.json) && isSimpler(each.case, simplest.case) && isAllowed(each.case),
     );
-    const before = simplest;
-    while (untried.length > 0 && simplest === before) {
+    let simpler: Broken | undefined;
+    while (untried.length > 0 && simpler === undefined) {
       if (tried.size === triesMax || isOver()) return { ...simplest, isSmallest: false };
       const batch = untried.splice(0, Math.min(width, triesMax - tried.size));
-      const findings = await Promise.all(batch.map(([, each]) => test(each)));
+      const findings = await Promise.all(batch.map((each) => test(each.case)));
       // Ignore the cases after the first one that reproduces, because a single worker would not have run them.
-      for (const [index, [key, each]] of batch.entries()) {
+      for (const [index, candidate] of batch.entries()) {
         const finding = findings[index];
-        tried.add(key);
+        tried.add(candidate.json);
         if (finding === undefined) continue;
-        simplest = { case: each, finding };
+        simpler = { case: candidate.case, finding };
         break;
       }
     }
-    if (simplest === before) {
+    if (simpler === undefined) {
       stage = (stage + 1) % stages.length;
       stagesWithoutProgress++;
-    } else stagesWithoutProgress = 0;
+    } else {
+      // The same stage runs again, on the simpler case.
+      simplest = simpler;
+      stagesWithoutProgress = 0;
+    }
   }
   return { ...simplest, isSmallest: !isOver() };
 }
 
-/**
- * Findings with the same key are the same failure. Errors are keyed by location, because messages may contain ids and
- * times. Without a location, the key is the message without the words that contain digits.
- */
+function distinctCandidates(stage: ShrinkStage, broken: Broken): Candidate[] {
+  const byJson = new Map<string, Candidate>();
+  for (const proposed of stage(broken.case, broken.finding)) {
+    const json = JSON.stringify(proposed);
+    byJson.set(json, { case: proposed, json });
+  }
+  return [...byJson.values()];
+}
+
+/** The kinds of finding whose `law` is the name of a violated property. For the other kinds, it is an error message. */
+const PROPERTY_KINDS: readonly string[] = ["always", "slow", "stuck", "unstable"];
+
+/** Findings with the same key are the same failure. */
 export function keyOf({ kind, law, stack }: Finding): string {
-  if (["always", "slow", "stuck", "unstable"].includes(kind)) return `${kind} ${law}`;
-  const [place] = stack ?? [];
-  return `${kind} ${place ?? law.replace(/\w*\d\w*/g, "")}`;
+  if (PROPERTY_KINDS.includes(kind)) return `${kind} ${law}`;
+  // A message may contain ids and times, which differ between cases. So an error is identified by where it was thrown,
+  // or else by its message without the words that contain digits.
+  const [innermostFrame] = stack ?? [];
+  return `${kind} ${innermostFrame ?? law.replace(/\w*\d\w*/g, "")}`;
 }

@@ -1,4 +1,10 @@
-/** Proposes smaller cases for shrinking, in stages. The stages that make a case easiest to understand come first. */
+/**
+ * Proposes smaller cases for shrinking, in stages. The stages that make a case easiest to understand come first.
+ *
+ * A case has a list of faults, sorted by start. The fault { kind: "crash", first: 2, count: 3, from: 100, until: 900 }
+ * crashes the nodes 2, 3 and 4 from time 100 to 900. Some kinds have no `until`. Some have an `amount`, such as a
+ * delay, or `others`, a second range of nodes at the far end of the affected links.
+ */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { Case, Fault, Finding } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
@@ -8,9 +14,12 @@ import { hitsAllLinks, inOrder } from "./faults.js";
 /** Proposes candidates. The caller skips those that are invalid or not simpler. */
 export type ShrinkStage = (current: Case, finding: Finding) => Iterable<Case>;
 
+/** `count` nodes with consecutive ids. */
+type NodeRange = Pick<Fault, "first" | "count">;
+
 /** Seeds per candidate. A new size or schedule changes the random latencies, which a failure may depend on. */
 const SEEDS = 3;
-/** Times are rounded to multiples of these values, the coarsest first. */
+/** Times are rounded to multiples of these values, the coarsest first. A case counts time in ms or in rounds. */
 const GRAINS = { ms: [1000, 100, 10], rounds: [1] } as const;
 /** For some fault kinds, a simpler kind to try instead. */
 const MILDER: Readonly<Partial<Record<FaultKind, FaultKind>>> = {
@@ -39,6 +48,7 @@ export function stagesFor({ program, parameters }: Protocol): readonly ShrinkSta
   return [...SCHEDULE_STAGES, withSeeds((current) => lessLoad(current, defaults))];
 }
 
+/** The parameters of a client workload: how many requests it sends per second, and for how long. */
 type Load = Readonly<Record<"rate" | "timeLimit", number>>;
 const loadOf = ({ parameters }: Case["settings"]): Partial<Load> => parameters ?? {};
 
@@ -60,9 +70,9 @@ function* lessLoad(current: Case, defaults: Load): Generator<Case> {
 /** Whether the first case is simpler. The order is well-founded, so shrinking terminates. */
 export function isSimpler(one: Case, other: Case): boolean {
   const costs = costsOf(one);
-  const others = costsOf(other);
-  const firstDifference = costs.findIndex((cost, index) => cost !== others[index]);
-  return firstDifference >= 0 && costs[firstDifference]! < others[firstDifference]!;
+  const otherCosts = costsOf(other);
+  const firstDifference = costs.findIndex((cost, index) => cost !== otherCosts[index]);
+  return firstDifference >= 0 && costs[firstDifference]! < otherCosts[firstDifference]!;
 }
 
 /** The measures of a case's complexity, the most important first. They are compared in this order. */
@@ -71,20 +81,27 @@ function costsOf({ nodes, faults, unit, settings }: Case): number[] {
   const roughness = (time: number): number => GRAINS[unit].filter((g) => time % g !== 0).length;
   const digits = (amount: number): number => String(Math.abs(amount)).replace(/0+$/, "").length;
   const { rate = Infinity, timeLimit = Infinity } = loadOf(settings);
+  // A load that is still unset counts as infinite, so setting it is progress. `|| 0` turns Infinity × 0 (NaN) into 0.
+  const clientRequests = rate * timeLimit || 0;
+  const settingsLength = JSON.stringify(settings).length;
+  const nodesHit = sum(faults, ({ count, others }) => count + (others?.count ?? 0));
+  const faultsWithMilderKind = faults.filter(({ kind }) => kind in MILDER).length;
+  const totalRoughness = sum(
+    faults,
+    ({ from, until = 0, amount = 0 }) => roughness(from) + roughness(until) + digits(amount),
+  );
+  const totalDuration = sum(faults, ({ from, until = from }) => until - from);
+  const sumOfStarts = sum(faults, ({ from }) => from);
   return [
     faults.length,
-    // `|| 0` handles Infinity × 0, which is NaN.
-    rate * timeLimit || 0,
-    JSON.stringify(settings).length,
+    clientRequests,
+    settingsLength,
     nodes,
-    sum(faults, ({ count, others }) => count + (others?.count ?? 0)),
-    faults.filter(({ kind }) => kind in MILDER).length,
-    sum(
-      faults,
-      ({ from, until = 0, amount = 0 }) => roughness(from) + roughness(until) + digits(amount),
-    ),
-    sum(faults, ({ from, until = from }) => until - from),
-    sum(faults, ({ from }) => from),
+    nodesHit,
+    faultsWithMilderKind,
+    totalRoughness,
+    totalDuration,
+    sumOfStarts,
   ];
 }
 
@@ -109,18 +126,21 @@ function* eachChanged(current: Case, changes: (fault: Fault) => Iterable<Fault>)
 }
 
 /** Tries only the faults up to the failure, no faults, each fault alone, ever smaller deletions, and then merges. */
-function* fewerFaults(current: Case, { at = Infinity }: Finding): Generator<Case> {
+function* fewerFaults(current: Case, { at: failedAt = Infinity }: Finding): Generator<Case> {
   const { faults } = current;
-  yield withFaults(
-    current,
-    faults.filter(({ from }) => from <= at),
-  );
+  const beforeFailure = faults.filter(({ from }) => from <= failedAt);
+  yield withFaults(current, beforeFailure);
   yield withFaults(current, []);
   for (const fault of faults.toReversed()) yield withFaults(current, [fault]);
   for (let size = faults.length >> 1; size >= 1; size >>= 1)
-    for (let first = 0; first < faults.length; first += size)
-      yield withFaults(current, faults.toSpliced(first, size));
-  // Two faults of one kind at the same nodes may act as one long fault.
+    for (let start = 0; start < faults.length; start += size)
+      yield withFaults(current, faults.toSpliced(start, size));
+  yield* mergedFaults(current);
+}
+
+/** Merges a fault with the next one of the same kind and first node, because the two may act as one long fault. */
+function* mergedFaults(current: Case): Generator<Case> {
+  const { faults } = current;
   for (const [index, one] of faults.entries()) {
     const next = faults.findIndex(
       ({ kind, first }, later) => later > index && kind === one.kind && first === one.first,
@@ -142,25 +162,29 @@ function* fewerNodes(current: Case): Generator<Case> {
     // When removing one node from a small cluster, try each node. Otherwise remove from either end.
     const firstRemovedIds =
       removed === 1 && nodes <= 8 ? [...Array(nodes).keys()].toReversed() : [remaining, 0];
-    for (const first of firstRemovedIds) {
-      const newIdOf = (node: number): number => node - Math.min(removed, Math.max(0, node - first));
-      const renumbered = (ids: Pick<Fault, "first" | "count">) => {
-        const start = newIdOf(ids.first);
-        const end = newIdOf(ids.first + ids.count);
-        // A fault whose nodes are gone moves to a neighbour.
-        return { first: Math.min(start, remaining - 1), count: Math.max(1, end - start) };
-      };
-      const faults = current.faults.map((fault) => {
-        if (hitsAllLinks(fault)) return fault;
-        return {
-          ...fault,
-          ...renumbered(fault),
-          ...(fault.others && { others: renumbered(fault.others) }),
-        };
-      });
-      yield { ...current, nodes: remaining, faults };
-    }
+    for (const first of firstRemovedIds) yield withoutNodes(current, { first, count: removed });
   }
+}
+
+/** Removes nodes, and renumbers the faults. For example, without the nodes 1 and 2, a fault at 2-4 hits 1-2. */
+function withoutNodes(current: Case, removed: NodeRange): Case {
+  const remaining = current.nodes - removed.count;
+  const newIdOf = (node: number): number => {
+    const removedBelow = Math.min(removed.count, Math.max(0, node - removed.first));
+    return node - removedBelow;
+  };
+  const renumbered = (range: NodeRange): NodeRange => {
+    const start = newIdOf(range.first);
+    const end = newIdOf(range.first + range.count);
+    // A fault whose nodes are gone moves to a neighbour.
+    return { first: Math.min(start, remaining - 1), count: Math.max(1, end - start) };
+  };
+  const faults = current.faults.map((fault) => {
+    if (hitsAllLinks(fault)) return fault;
+    const moved = { ...fault, ...renumbered(fault) };
+    return fault.others ? { ...moved, others: renumbered(fault.others) } : moved;
+  });
+  return { ...current, nodes: remaining, faults };
 }
 
 /** Gives one fault a milder kind, or fewer nodes. */
@@ -173,7 +197,7 @@ function narrowerFaults(current: Case): Generator<Case> {
     for (const part of subrangesOf(fault)) yield { ...fault, ...part };
     for (const part of others === undefined ? [] : subrangesOf(others))
       yield { ...fault, others: part };
-    // The other side of a partition is the same partition.
+    // A partition can name either of its sides, so try the other one, which may have fewer nodes.
     if (kind === "partition" && first === 0)
       yield { ...fault, first: count, count: current.nodes - count };
     if (kind === "partition" && first + count === current.nodes)
@@ -182,7 +206,7 @@ function narrowerFaults(current: Case): Generator<Case> {
 }
 
 /** Smaller ranges of nodes, taken from either end of a group. */
-const subrangesOf = ({ first, count }: Pick<Fault, "first" | "count">) =>
+const subrangesOf = ({ first, count }: NodeRange): NodeRange[] =>
   [...new Set([1, count >> 1, count - 1])].flatMap((fewer) => [
     { first, count: fewer },
     { first: first + count - fewer, count: fewer },
@@ -201,13 +225,10 @@ function* earlierFaults(current: Case): Generator<Case> {
   for (const [index, { from }] of faults.entries()) {
     const ends = faults.slice(0, index).map((fault) => fault.until ?? fault.from);
     const previousEnd = Math.max(0, ...ends.filter((end) => end <= from));
-    const starts = [
-      previousEnd + grain,
-      previousEnd + 2 * grain,
-      (previousEnd + from) / 2,
-      from,
-      from + grain,
-    ];
+    const soonAfterPrevious = [previousEnd + grain, previousEnd + 2 * grain];
+    const halfway = (previousEnd + from) / 2;
+    // Each start is then rounded down to a multiple of the grain. The last two thus round `from` down and up.
+    const starts = [...soonAfterPrevious, halfway, from, from + grain];
     for (const start of starts.map((each) => grain * Math.floor(each / grain))) {
       yield withFaults(
         current,
@@ -219,6 +240,7 @@ function* earlierFaults(current: Case): Generator<Case> {
   }
 }
 
+/** Cuts one fault to a few short lengths, then to its first half, and then to its second half. */
 function shorterFaults(current: Case): Generator<Case> {
   const [grain] = GRAINS[current.unit];
   return eachChanged(current, function* (fault) {
@@ -242,6 +264,7 @@ function rounderFaults(current: Case): Generator<Case> {
       for (const start of nearestMultiples(from, grain)) yield shiftFault(fault, start - from);
     }
     if (amount === undefined) return;
+    // Keep one significant digit: 347 becomes 300 or 400.
     const grain = 10 ** Math.floor(Math.log10(Math.abs(amount)));
     for (const rounded of nearestMultiples(amount, grain)) yield { ...fault, amount: rounded };
   });

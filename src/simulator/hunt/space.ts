@@ -1,4 +1,7 @@
-/** The search space of a hunt: the cluster sizes, fault kinds and time scale that the subject and the options allow. */
+/**
+ * The search space of a hunt: the cluster sizes, fault kinds and time scale that the options and the code under test
+ * (the "subject") allow.
+ */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { Case, Fault, TimeUnit } from "../../records/hunt/record.js";
 import { InputError } from "../../shared/errors.js";
@@ -9,7 +12,7 @@ import {
   type FaultKind,
 } from "../../shared/fault-kinds.js";
 import { sum } from "../../shared/statistics/sum.js";
-import { lackedBy, lawsOf } from "../scenario/laws.js";
+import { lackedBy, lawsOf, type DeclaredLaws } from "../scenario/laws.js";
 import type { Scenario } from "../scenario/scenario.js";
 import type { PlainSettings } from "../scenario/schema.js";
 import { scenarioOf } from "../scenario/resolve.js";
@@ -29,24 +32,25 @@ export interface Space {
   readonly within: number;
   /** The first fault of a case begins before this time. */
   readonly opening: number;
-  /** The maximum number of simultaneous partitions and cuts. */
+  /** The maximum number of simultaneous partitions, of any kind. */
   readonly cutsMax: number;
   readonly settings: Case["settings"];
-  readonly laws: ReturnType<typeof lawsOf>;
+  /** The invariants and liveness properties that the subject declares. */
+  readonly laws: DeclaredLaws;
 }
 
 /** Most bugs show with three nodes (Yuan et al., Simple Testing Can Prevent Most Critical Failures, OSDI 2014). */
 const SMALL_SIZES = [3, 3, 3, 3, 4, 4, 5, 5, 5, 6, 7];
 /** Models are cheap to run, and some only work if the cluster is larger than a node's neighbour set. */
 const MODEL_SIZES = [9, 12, 16, 24, 40];
-/** The larger sizes for a program that declares no size, and the cap on a size that a program declares. */
+/** The larger sizes for a program that declares no size. */
 const PROGRAM_SIZES = [9, 12];
 const DECLARED_SIZE_MAX = 16;
 /** Variable latency reorders messages. */
 const LATENCY = { latency: "uniform", latencyMsMin: 5, latencyMsMax: 50 } as const;
 /** Programs take a few seconds to join, whatever their deadline is. */
 const OPENING_MS = { min: 5000, max: 20_000 } as const;
-/** The maximum per case. It leaves some of the engine's outage slots for the user's preset and for nodes that die. */
+/** Faults per case. The engine holds a limited number, and needs room for those of a preset and for nodes that die. */
 const FAULTS_MAX = 20;
 
 /** @throws InputError for settings or options that the subject cannot have */
@@ -56,25 +60,32 @@ export async function spaceOf(protocol: Protocol, options: HuntOptions): Promise
   const scenario = built.at(-1)!;
   const sizes = built.map(({ nodes }) => nodes);
   const laws = lawsOf(scenario);
-  const { within, from } = laws;
   const { topology } = scenario.network;
-  const opening =
-    protocol.program === undefined
-      ? Math.max(from, within / 3)
-      : from + Math.min(OPENING_MS.max, Math.max(OPENING_MS.min, within / 3));
+  // An overlay in which nodes change their neighbours during the trial supports only one partition at a time.
+  const hasDynamicOverlay = topology.kind === "graph" && topology.views !== undefined;
   return {
     sizes,
     allowsSize: (nodes) => options.nodes?.includes(nodes) ?? true,
     kinds: kindsOf(scenario, laws.excludedFaults, options.faults),
     unit: unitOf(scenario),
-    within,
-    opening: Math.ceil(opening),
-    cutsMax: topology.kind === "graph" && topology.views !== undefined ? 1 : 2,
+    within: laws.within,
+    opening: Math.ceil(openingOf(protocol, laws)),
+    cutsMax: hasDynamicOverlay ? 1 : 2,
     settings: { ...settings },
     laws,
   };
 }
 
+/** The time before which the first fault begins. It is about a third of the liveness deadline. */
+function openingOf({ program }: Protocol, laws: DeclaredLaws): number {
+  // When the subject's planned work begins, such as the spread of its rumor.
+  const workStart = laws.from;
+  const thirdOfDeadline = laws.within / 3;
+  if (program === undefined) return Math.max(workStart, thirdOfDeadline);
+  return workStart + Math.min(OPENING_MS.max, Math.max(OPENING_MS.min, thirdOfDeadline));
+}
+
+/** Adds LATENCY, unless the user chose a latency, a preset or the round clock, or the subject has no event clock. */
 function withLatency({ clocks }: Protocol, settings: PlainSettings): PlainSettings {
   const { network, clock, preset } = settings;
   const hasOwnLatency = (network?.latency ?? preset) !== undefined || clock?.kind === "round";
@@ -91,6 +102,7 @@ async function scenariosBySize(
   const build = (nodes?: number): Promise<Scenario> =>
     scenarioOf({ ...settings, protocol: id, ...(nodes !== undefined && { nodes }) }, label);
   if (userChoice?.length === 0) throw new InputError("nodes must list at least one cluster size");
+  // A graph from a file has its own size.
   if (userChoice === undefined && settings.network?.topology === "file") return [await build()];
   const sizes = userChoice ?? defaultSizes(program);
   const built = new Map<number, Scenario>();
@@ -116,7 +128,7 @@ function defaultSizes(program: Protocol["program"]): number[] {
   return [...smaller, Math.min(declaredNodes, DECLARED_SIZE_MAX)];
 }
 
-/** The fault kinds to inject. `stop` is opt-in, because a property that counts all nodes cannot hold after it. */
+/** The fault kinds to inject. `stop`, a permanent crash, is opt-in: it breaks properties that count all nodes. */
 function kindsOf(
   scenario: Scenario,
   excluded: readonly string[],
@@ -141,34 +153,38 @@ export function isAllowed({ kinds, cutsMax, allowsSize }: Space, { nodes, faults
   const stopped = sum(faults, ({ kind, count }) => (kind === "stop" ? count : 0));
   const stopsHalfOrMore = 2 * stopped >= nodes;
   if (!allowsSize(nodes) || faults.length > FAULTS_MAX || stopsHalfOrMore) return false;
-  const cuts = faults.filter(isPartition);
+  const partitions = faults.filter(isPartition);
+  const partitionsAt = (time: number): number =>
+    partitions.filter(({ from, until }) => from <= time && time < until!).length;
   return faults.every((fault, index) => {
-    const { kind, first, count, from, until = Infinity, amount = 1 } = fault;
-    const isValid =
-      kinds.includes(kind) &&
-      first >= 0 &&
-      count >= 1 &&
-      first + count <= nodes &&
-      from >= 1 &&
-      until > from &&
-      amount !== 0 &&
-      hasFittingOthers(fault, nodes) &&
-      // The amount of a fault that hits all links is a percentage.
-      (!hitsAllLinks(fault) || amount < 100);
-    if (!isValid) return false;
-    if (!isPartition(fault)) return !faults.slice(0, index).some((other) => collide(fault, other));
-    const isActiveAtStart = (cut: Fault): boolean => cut.from <= from && from < cut.until!;
-    return count < nodes && cuts.filter(isActiveAtStart).length <= cutsMax;
+    if (!kinds.includes(fault.kind) || !isWellFormed(fault, nodes)) return false;
+    if (isPartition(fault)) return fault.count < nodes && partitionsAt(fault.from) <= cutsMax;
+    const earlierFaults = faults.slice(0, index);
+    return !earlierFaults.some((other) => collide(fault, other));
   });
 }
 
-/** Whether a fault is any kind of partition, not just the one-way kind "cut". */
+/** Checks a fault by itself. It hits `count` consecutive nodes, starting with the node `first`. */
+function isWellFormed(fault: Fault, nodes: number): boolean {
+  const { first, count, from, until = Infinity, amount = 1 } = fault;
+  const hitsExistingNodes = first >= 0 && count >= 1 && first + count <= nodes;
+  const hasValidTimes = from >= 1 && until > from;
+  // The amount is a delay or a clock offset. For a fault that hits all links, such as loss, it is a percentage.
+  const hasValidAmount = amount !== 0 && (!hitsAllLinks(fault) || amount < 100);
+  return hitsExistingNodes && hasValidTimes && hasValidAmount && hasValidSecondGroup(fault, nodes);
+}
+
+// `rowOf` returns the definition of a fault's kind. Its `adds` is the basic fault of which that kind is a variant: a
+// one-way cut, for example, adds a "partition".
 const isPartition = (fault: Fault): boolean => rowOf(fault).adds === "partition";
 const stopsNodes = (fault: Fault): boolean =>
   rowOf(fault).adds === "crash" || rowOf(fault).effect?.stopsNodes === true;
 
-/** Whether a fault's second group is valid: disjoint from the first, with at least one node in neither group. */
-function hasFittingOthers(fault: Fault, nodes: number): boolean {
+/**
+ * Some faults hit only the links between their nodes and a second group, `others`. The two groups must be disjoint, and
+ * at least one node must be in neither.
+ */
+function hasValidSecondGroup(fault: Fault, nodes: number): boolean {
   if (fault.others === undefined) return rowOf(fault).others !== "needed";
   const { first, count } = fault.others;
   const isApart = first + count <= fault.first || fault.first + fault.count <= first;

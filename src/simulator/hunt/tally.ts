@@ -1,11 +1,15 @@
-/** Counts what a hunt has tried, and lists the reasons why it may be inconclusive. */
+/**
+ * Counts what a hunt has tried, and lists its "doubts": the reasons why it may be inconclusive although nothing failed.
+ * A "law" is a property under test: `always` (an invariant), `eventually` (liveness), or `sometimes` (it should come
+ * true in at least one case).
+ */
 import type { Case, Doubt, HuntResult, Tried, Untested } from "../../records/hunt/record.js";
 import type { FaultKind } from "../../shared/fault-kinds.js";
 import { mergeNotes, type NodeNotes } from "../../shared/node-notes.js";
 import type { Outcome } from "./examine.js";
 import type { Space } from "./space.js";
 
-/** Models have limits, so a few rejected cases are normal. A larger share makes the hunt inconclusive. */
+/** A model refuses a case that exceeds its limits, and a few are normal. A larger share makes the hunt inconclusive. */
 const REFUSED_SHARE_MAX = 0.25;
 
 /** The note for each untested feature, and the fault kinds whose lack of effect it explains. */
@@ -29,27 +33,33 @@ const UNTESTED: Readonly<Record<Untested, { reason: string; kinds: readonly Faul
   },
 };
 
+/** Why a case with a client workload has no verdict. `isIdle` means only that some type of request never succeeded. */
+type NoVerdict = NonNullable<NonNullable<Outcome["clients"]>["undecided"]>;
+
 export class Tally {
   readonly #space: Space;
+  /** How many faults of each kind were injected. */
   readonly #faults: Map<FaultKind, number>;
-  /** For each injected fault kind: why it had no effect, or null once it has had one. */
-  readonly #noEffectReasons = new Map<FaultKind, string | null>();
+  readonly #kindsWithEffect = new Set<FaultKind>();
+  /** The kinds that were injected but have had no effect in any case so far, each with the latest reason. */
+  readonly #noEffectReasons = new Map<FaultKind, string>();
   readonly #eventually: Set<string>;
   /** For each `sometimes` property, the number of cases in which it came true. */
   readonly #sometimes: Map<string, number>;
   readonly #sizes = new Set<number>();
-  /** The reason for each random case that the subject rejected. */
+  /** The reason for each random case that was refused. */
   readonly #refusedCases: string[] = [];
-  /** What no case has exercised so far. */
+  /** What no case has exercised so far. Undefined until a case reports it, which only TypeScript nodes do. */
   #untested: Outcome["untested"];
-  /** For each case with a workload: why it has no verdict, or undefined if it has one. */
-  readonly #workloadDoubts: NonNullable<Outcome["clients"]>["undecided"][] = [];
-  /** Whether any case wrote to `disk`. Unlike the other untested features, one such case is enough for its note. */
+  /** Whether any case wrote to `disk`, the simple store of a node. One such case is enough for the note about it. */
   #usesDisk = false;
+  /** The cases with a client workload in which nothing failed. Those with a verdict are only counted. */
+  readonly #workloadsWithoutVerdict: NoVerdict[] = [];
+  #workloadsWithVerdict = 0;
+  #successfulRequests = 0;
   #notes: NodeNotes = {};
-  #successes = 0;
-  #cases = 0;
-  #simulated = 0;
+  #randomCases = 0;
+  #simulatedTime = 0;
   #messages = 0;
 
   constructor(space: Space) {
@@ -59,30 +69,21 @@ export class Tally {
     this.#sometimes = new Map(space.laws.sometimes.map((law) => [law, 0]));
   }
 
-  /** @param isKept true for a given case, such as a saved failure, which does not count among the random cases */
+  /** @param isKept true for a fixed case, such as a saved failure, and false for a random one */
   add({ nodes, faults }: Case, outcome: Outcome, isKept: boolean): void {
     if (outcome.refused !== undefined) {
       if (!isKept) this.#refusedCases.push(outcome.refused);
       return;
     }
-    if (!isKept) this.#cases++;
+    if (!isKept) this.#randomCases++;
     this.#sizes.add(nodes);
     this.#notes = mergeNotes([this.#notes, outcome]);
-    this.#simulated += outcome.simulated;
+    this.#simulatedTime += outcome.simulated;
     this.#messages += outcome.messages;
-    const { untested } = outcome;
-    if (untested !== undefined)
-      this.#untested = (this.#untested ?? untested).filter((what) => untested.includes(what));
-    this.#usesDisk ||= untested?.includes("disk") === true;
-    this.#successes += outcome.clients?.successes ?? 0;
-    if (outcome.clients && outcome.findings.length === 0)
-      this.#workloadDoubts.push(outcome.clients.undecided);
-    for (const { kind } of faults.filter(({ from }) => from <= outcome.simulated)) {
-      this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1);
-      const note = outcome.idle?.find((each) => each.kind === kind)?.note ?? null;
-      const hasHadEffect = this.#noEffectReasons.get(kind) === null;
-      if (!hasHadEffect) this.#noEffectReasons.set(kind, note);
-    }
+    this.#addUntested(outcome);
+    this.#addWorkload(outcome);
+    const begunFaults = faults.filter(({ from }) => from <= outcome.simulated);
+    for (const { kind } of begunFaults) this.#addFault(kind, outcome);
     for (const law of outcome.eventually) this.#eventually.add(law);
     for (const { law, at } of outcome.sometimes) {
       const cameTrue = at !== null;
@@ -90,31 +91,55 @@ export class Tally {
     }
   }
 
+  #addUntested({ untested }: Outcome): void {
+    if (untested === undefined) return;
+    this.#untested = (this.#untested ?? untested).filter((what) => untested.includes(what));
+    if (untested.includes("disk")) this.#usesDisk = true;
+  }
+
+  #addWorkload({ clients, findings }: Outcome): void {
+    if (!clients) return;
+    this.#successfulRequests += clients.successes;
+    if (findings.length > 0) return;
+    if (clients.undecided === undefined) this.#workloadsWithVerdict++;
+    else this.#workloadsWithoutVerdict.push(clients.undecided);
+  }
+
+  #addFault(kind: FaultKind, { idle: kindsWithoutEffect }: Outcome): void {
+    this.#faults.set(kind, (this.#faults.get(kind) ?? 0) + 1);
+    const noEffectReason = kindsWithoutEffect?.find((each) => each.kind === kind)?.note;
+    if (noEffectReason === undefined) {
+      this.#kindsWithEffect.add(kind);
+      this.#noEffectReasons.delete(kind);
+    } else if (!this.#kindsWithEffect.has(kind)) {
+      this.#noEffectReasons.set(kind, noEffectReason);
+    }
+  }
+
+  #untestedFeatures(): Untested[] {
+    const features = new Set<Untested>(this.#untested);
+    if (this.#usesDisk) features.add("disk");
+    // If no connection was opened, there is no need to add that none broke.
+    if (features.has("connection")) features.delete("broken connection");
+    return [...features];
+  }
+
   get tried(): Tried {
     const sizes = this.#sizes.size === 0 ? [0] : [...this.#sizes];
-    const all = [
-      ...new Set([...(this.#untested ?? []), ...(this.#usesDisk ? ["disk" as const] : [])]),
-    ];
-    // If no connection was opened, there is no need to add that none broke.
-    const untested = all.filter(
-      (what) => what !== "broken connection" || !all.includes("connection"),
-    );
-    const causeOf = (kind: FaultKind) =>
-      untested.find((what) => UNTESTED[what].kinds.includes(kind));
+    const untested = this.#untestedFeatures();
+    const kindsWithoutEffect = [...this.#noEffectReasons].map(([kind, reason]) => {
+      const cause = untested.find((what) => UNTESTED[what].kinds.includes(kind));
+      return { kind, reason: cause === undefined ? reason : UNTESTED[cause].reason };
+    });
     return {
-      cases: this.#cases,
+      cases: this.#randomCases,
       refused: this.#refusedCases.length,
       nodes: { min: Math.min(...sizes), max: Math.max(...sizes) },
       messages: this.#messages,
-      simulated: this.#simulated,
+      simulated: this.#simulatedTime,
       unit: this.#space.unit,
       faults: Object.fromEntries(this.#faults),
-      idle: [...this.#noEffectReasons].flatMap(([kind, reason]) => {
-        const cause = causeOf(kind);
-        return reason === null
-          ? []
-          : [{ kind, reason: cause === undefined ? reason : UNTESTED[cause].reason }];
-      }),
+      idle: kindsWithoutEffect,
       ...this.#notes,
       ...(this.#untested && {
         untested: untested.map((what) => ({ what, reason: UNTESTED[what].reason })),
@@ -132,38 +157,43 @@ export class Tally {
 
   /**
    * The reasons why a hunt without failures is inconclusive.
-   * @param isSearch false if only given cases ran, which need not cover anything
+   * @param isSearch false if only fixed cases ran, which need not cover anything
    */
   doubts(isSearch: boolean): Doubt[] {
-    const { always, eventually, sometimes } = this.laws;
-    const [reason] = this.#refusedCases;
-    const cases = this.#refusedCases.length;
-    const doubts: Doubt[] = [];
-    if (reason !== undefined && cases > REFUSED_SHARE_MAX * (cases + this.#cases))
-      doubts.push({ kind: "refused", cases, reason });
-    if (this.#sizes.size === 0 || (isSearch && this.#cases === 0))
-      return [{ kind: "no case" }, ...doubts];
-    // In a search, at least one case must have had successes of every request type. A saved case may have been shrunk
+    const hasRunCase = isSearch ? this.#randomCases > 0 : this.#sizes.size > 0;
+    if (!hasRunCase) return [{ kind: "no case" }, ...this.#refusalDoubts()];
+    const doubts = [...this.#refusalDoubts(), ...this.#workloadDoubts(isSearch)];
+    return isSearch ? [...doubts, ...this.#coverageDoubts()] : doubts;
+  }
+
+  #refusalDoubts(): Doubt[] {
+    const refused = this.#refusedCases.length;
+    if (refused <= REFUSED_SHARE_MAX * (refused + this.#randomCases)) return [];
+    return [{ kind: "refused", cases: refused, reason: this.#refusedCases[0]! }];
+  }
+
+  #workloadDoubts(isSearch: boolean): Doubt[] {
+    // A search needs a case with a verdict, in which every type of request succeeded. A fixed case may have been shrunk
     // to very few requests, so any success is enough there.
-    const hasCaseWithVerdict = this.#workloadDoubts.includes(undefined);
-    const lacksSuccesses = isSearch ? !hasCaseWithVerdict : this.#successes === 0;
-    // A case that only lacked successes (`isIdle`) is excused if the hunt as a whole had them.
-    const withoutVerdict = this.#workloadDoubts.filter(
-      (each) => each !== undefined && (lacksSuccesses || !each.isIdle),
-    );
-    if (withoutVerdict.length > 0)
-      doubts.push({
-        kind: "unjudged",
-        cases: withoutVerdict.length,
-        reason: withoutVerdict[0]!.reason,
-      });
-    if (!isSearch) return doubts;
+    const hasEnoughSuccesses = isSearch
+      ? this.#workloadsWithVerdict > 0
+      : this.#successfulRequests > 0;
+    const isExcused = ({ isIdle }: NoVerdict): boolean => hasEnoughSuccesses && isIdle === true;
+    const unjudged = this.#workloadsWithoutVerdict.filter((each) => !isExcused(each));
+    if (unjudged.length === 0) return [];
+    return [{ kind: "unjudged", cases: unjudged.length, reason: unjudged[0]!.reason }];
+  }
+
+  /** Reports what a search should have exercised, but did not. */
+  #coverageDoubts(): Doubt[] {
+    const { always, eventually, sometimes } = this.laws;
+    const doubts: Doubt[] = [];
     if (always.length + eventually.length + sometimes.length === 0) doubts.push({ kind: "no law" });
-    const hasInjectedFault = this.#noEffectReasons.size > 0;
-    const hasAnyFaultHadEffect = [...this.#noEffectReasons.values()].includes(null);
-    if (!hasInjectedFault) doubts.push({ kind: "no fault" });
-    else if (!hasAnyFaultHadEffect) doubts.push({ kind: "no effect" });
-    const hasRunWorkload = this.#workloadDoubts.length > 0;
+    if (this.#kindsWithEffect.size === 0) {
+      const hasInjectedFault = this.#noEffectReasons.size > 0;
+      doubts.push({ kind: hasInjectedFault ? "no effect" : "no fault" });
+    }
+    const hasRunWorkload = this.#workloadsWithVerdict + this.#workloadsWithoutVerdict.length > 0;
     if (this.#messages === 0 && !hasRunWorkload) doubts.push({ kind: "no message" });
     for (const { law, cases: count } of sometimes)
       if (count === 0) doubts.push({ kind: "never happened", law });

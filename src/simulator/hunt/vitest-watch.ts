@@ -12,12 +12,14 @@ interface VitestWorker {
   readonly rpc: { ensureModuleGraphEntry(file: string, importer: string): Promise<void> };
 }
 
-/** Does nothing outside Vitest, or if the subject is not a TypeScript node. */
+/** Does nothing outside Vitest's watch mode, or if the protocol is not a TypeScript node. */
 export async function watchSources({ program }: Protocol): Promise<void> {
   const worker = (globalThis as { __vitest_worker__?: VitestWorker }).__vitest_worker__;
-  const map = program !== undefined && "map" in program.module ? program.module.map : undefined;
-  if (worker?.config.watch !== true || map === undefined) return;
-  const files = (JSON.parse(map) as { sources: string[] }).sources
+  // A TypeScript node is bundled into one module, whose source map lists the files that went into it.
+  const sourceMap =
+    program !== undefined && "map" in program.module ? program.module.map : undefined;
+  if (worker?.config.watch !== true || sourceMap === undefined) return;
+  const files = (JSON.parse(sourceMap) as { sources: string[] }).sources
     .map((file) => resolve(file).replaceAll("\\", "/"))
     .filter((file) => !file.includes("/node_modules/") && existsSync(file));
   try {

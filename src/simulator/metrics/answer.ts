@@ -1,6 +1,7 @@
 /**
  * Chooses the headline measures of a run (its "answer"), and the measures that do not apply to it.
- * Both depend on the model and its faults.
+ * Both depend on the model and its faults. A model declares `Answers`: the names of its headline measures for each kind
+ * of fault. For example, { calm: ["bytesPerNodeSecond"], crash: ["allKnow"] }, where `calm` applies without faults.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { Answers } from "../../protocols/measure-text.js";
@@ -13,12 +14,16 @@ import { COMMON_MEASURES, modelMeasures, whyAbsent } from "./measures.js";
 
 /** The kinds of fault in a run, which may have several or none. */
 interface Faults {
+  /** Nodes stop for good. Other nodes cannot distinguish a pause without an end from a crash, so that counts too. */
   readonly crash: boolean;
+  /** The processes of nodes end, and start again later. */
   readonly restart: boolean;
   readonly churn: boolean;
   /** Any other fault, such as a pause, a slow node or a partition. */
-  readonly pause: boolean;
+  readonly other: boolean;
 }
+
+const NO_FAULTS: Faults = { crash: false, restart: false, churn: false, other: false };
 
 /** The settings that decide the answer. A Scenario fits this type. */
 export interface AnsweredRun extends MeasuredRun {
@@ -32,6 +37,7 @@ export interface AnsweredRun extends MeasuredRun {
 
 function faultsOf({ network }: Pick<AnsweredRun, "network">): Faults {
   const { outages = [], partitions = [], churn } = network.environment ?? {};
+  // An outage is a fault of nodes. A pause `stopsNodes`, a crash also `endsProcess`, and slowness does neither.
   const effects = outages.map(({ effect, until }) => ({
     ...EFFECTS[effect],
     isPermanent: until === null,
@@ -41,25 +47,24 @@ function faultsOf({ network }: Pick<AnsweredRun, "network">): Faults {
     ({ endsProcess, isPermanent }) => !endsProcess && !isPermanent,
   );
   return {
-    // Other nodes cannot distinguish a pause without an end from a crash.
     crash: effects.some(({ stopsNodes, isPermanent }) => stopsNodes && isPermanent),
     restart: effects.some(({ endsProcess, isPermanent }) => endsProcess && !isPermanent),
     churn: churn !== undefined,
-    pause: partitions.length > 0 || leavesNodesRunning || endsWithoutRestart,
+    other: partitions.length > 0 || leavesNodesRunning || endsWithoutRestart,
   };
 }
 
 /** The headline measures for these faults. With several kinds of fault, the most severe one decides. */
 function answerFor(answers: Answers, faults: Faults): readonly string[] {
-  // `calm` is the answer without faults. A missing answer falls back to that of a milder fault.
+  // A missing answer falls back to that of a milder fault. The answer for `pause` serves all other faults.
   const { calm, crash = calm, pause = calm, restart = pause, churn = pause } = answers;
   if (faults.churn) return churn;
   if (faults.crash) return crash;
   if (faults.restart) return restart;
-  return faults.pause ? pause : calm;
+  return faults.other ? pause : calm;
 }
 
-/** Whether the run has the kind of fault that a measure needs, such as a crash for a detection time. */
+/** Whether the run has the fault that a measure needs: a crash or a restart. Churn provides both. */
 function isPossible({ needs }: Pick<Measure, "needs">, faults: Faults): boolean {
   if (needs === undefined || faults.churn) return true;
   return needs === "crash" ? faults.crash : faults.restart;
@@ -70,8 +75,9 @@ const HEADLINE_MEASURES_MAX = 2;
 
 /**
  * Default headline measures for a protocol that declares none, and for old records of such protocols. A protocol
- * without its own measures counts as a rumor protocol, and one with a detector's measures as a detector. Otherwise the
- * answer is its first measures, then its traffic.
+ * without its own measures counts as a rumor protocol, and one with a failure detector's measures as a detector.
+ * Otherwise the answer is its first measures, then its traffic.
+ * @param isEndless true if the protocol keeps running, as membership does, instead of spreading something and ending
  */
 export function undeclaredAnswers(ownMeasures: readonly Measure[], isEndless: boolean): Answers {
   const names = ownMeasures.map(({ name }) => name);
@@ -80,7 +86,7 @@ export function undeclaredAnswers(ownMeasures: readonly Measure[], isEndless: bo
   if (ownMeasures.length === 0) return RUMOR_ANSWERS;
   const headlineFor = (faults: Partial<Faults>): string[] => [
     ...ownMeasures
-      .filter((measure) => isPossible(measure, { ...CALM, ...faults }))
+      .filter((measure) => isPossible(measure, { ...NO_FAULTS, ...faults }))
       .slice(0, HEADLINE_MEASURES_MAX)
       .map(({ name }) => name),
     isEndless ? "bytesPerNodeSecond" : "bytesPerNode",
@@ -93,8 +99,6 @@ export function undeclaredAnswers(ownMeasures: readonly Measure[], isEndless: bo
   };
 }
 
-const CALM: Faults = { crash: false, restart: false, churn: false, pause: false };
-
 function answersOf({ protocol, parameters, clock }: AnsweredRun): Answers {
   const { answer, measures, endless = false } = protocol;
   if (typeof answer === "function") return answer(parameters, clock.kind);
@@ -104,8 +108,8 @@ function answersOf({ protocol, parameters, clock }: AnsweredRun): Answers {
 
 /** The main measures of the run, the most important first: the user's, or else the model's. */
 export function answerOfRun(run: AnsweredRun): string[] {
-  // The answer of a suite may name measures that only some of its runs have.
-  const requested = (run.answer ?? []).filter((name) => whyAbsent(name, run) === undefined);
+  // The user may ask once for several runs, and name measures that only some of them have.
+  const requested = (run.answer ?? []).filter((name) => hasMeasure(run, name));
   if (requested.length > 0) return requested;
   const runsToFullCoverage = (run.stop?.coverage ?? 1) === 1;
   const declared = answerFor(answersOf(run), faultsOf(run))
@@ -118,8 +122,10 @@ export function answerOfRun(run: AnsweredRun): string[] {
   // Programs also report dead nodes, except under a workload, where a node's death fails the run anyway.
   const { program } = run.protocol;
   const deathMeasures = program === undefined || program.declared?.workload ? [] : ["diedNodes"];
-  return [...declared, ...deathMeasures].filter((name) => whyAbsent(name, run) === undefined);
+  return [...declared, ...deathMeasures].filter((name) => hasMeasure(run, name));
 }
+
+const hasMeasure = (run: AnsweredRun, name: string): boolean => whyAbsent(name, run) === undefined;
 
 /** Counts that apply only to rumor models, which separate rumor messages from control messages. */
 const RUMOR_ONLY_MEASURES = ["messagesPerNode", "redundancy", "messages", "requests", "lost"];
@@ -130,21 +136,9 @@ const RUMOR_ONLY_MEASURES = ["messagesPerNode", "redundancy", "messages", "reque
  */
 export function hiddenMeasures(run: AnsweredRun): string[] {
   const answers = answersOf(run);
-  const { protocol } = run;
-  const ownMeasures = modelMeasures(protocol);
+  const ownMeasures = modelMeasures(run.protocol);
   const requested = [...answerOfRun(run), ...(run.goals ?? []).map(({ measure }) => measure)];
-  // Whether the model spreads news at all, and whether that news is a single rumor.
-  const spreads = answers.spreads ?? answers.calm.some((name) => name.startsWith("timeTo"));
-  const hasRumor =
-    spreads && protocol.program === undefined && protocol.measures?.reached === undefined;
-  const canDieOut =
-    typeof protocol.dies === "function" ? protocol.dies(run.parameters) : protocol.dies;
-  const isOwnMeasure = (name: string): boolean => ownMeasures.some((each) => each.name === name);
-  const unrelated: string[] = [];
-  const hasNeedlessDiedOut = canDieOut !== true && whyAbsent("diedOut", run) === undefined;
-  if (hasNeedlessDiedOut) unrelated.push("diedOut");
-  if (!spreads) unrelated.push(...spreadMeasures().map(({ name }) => name));
-  if (!hasRumor) unrelated.push(...RUMOR_ONLY_MEASURES.filter((name) => !isOwnMeasure(name)));
+  const unrelated = unrelatedMeasures(run, answers, ownMeasures);
   const faults = faultsOf(run);
   const impossible = ownMeasures
     .filter((measure) => !isPossible(measure, faults))
@@ -152,9 +146,34 @@ export function hiddenMeasures(run: AnsweredRun): string[] {
   return [...unrelated.filter((name) => !requested.includes(name)), ...impossible];
 }
 
+/** The measures that all models share, but that say nothing about this one. */
+function unrelatedMeasures(
+  run: AnsweredRun,
+  answers: Answers,
+  ownMeasures: readonly Measure[],
+): string[] {
+  const { program, measures, dies } = run.protocol;
+  const unrelated: string[] = [];
+
+  // A rumor dies out if the nodes stop passing it on by themselves.
+  const canDieOut = typeof dies === "function" ? dies(run.parameters) : dies;
+  if (canDieOut !== true && hasMeasure(run, "diedOut")) unrelated.push("diedOut");
+
+  // Unless the model says so, it spreads something if its headline has a time to reach a share of the nodes.
+  const spreads = answers.spreads ?? answers.calm.some((name) => name.startsWith("timeTo"));
+  if (!spreads) unrelated.push(...spreadMeasures().map(({ name }) => name));
+
+  // A model that spreads more than one rumor has its own words for a node that is reached, such as "have all entries".
+  const spreadsOneRumor = spreads && program === undefined && measures?.reached === undefined;
+  const isOwnMeasure = (name: string): boolean => ownMeasures.some((each) => each.name === name);
+  if (!spreadsOneRumor)
+    unrelated.push(...RUMOR_ONLY_MEASURES.filter((name) => !isOwnMeasure(name)));
+  return unrelated;
+}
+
 /**
- * Values of the parameters that describe the workload. `bytes` is the size of the spread item, under one name for all
- * models.
+ * The values of the parameters that describe the work to be done, such as sizes and rates. The size of the spread item
+ * is repeated as `bytes`, so that it has one name for all models.
  */
 export function workloadOf({
   protocol,
@@ -200,7 +219,8 @@ export function checkAnswer(protocol: Protocol, file: string): void {
   const names = [...modelMeasures(protocol), ...COMMON_MEASURES].map(({ name }) => name);
   checkNameList("answer.calm", answers.calm, names);
   for (const [entry, list] of Object.entries(answers)) {
-    if (checkChoice(`${file}: answer`, entry, ANSWER_FIELDS) !== "spreads")
-      checkNameList(`answer.${entry}`, list, names);
+    const field = checkChoice(`${file}: answer`, entry, ANSWER_FIELDS);
+    // `spreads` is a boolean. Every other field is a list of measures.
+    if (field !== "spreads") checkNameList(`answer.${entry}`, list, names);
   }
 }

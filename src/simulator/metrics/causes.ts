@@ -1,11 +1,12 @@
 /**
- * Counts the causes that a model reports for missing or late failovers, over all trials of a run.
+ * Counts why failovers were late or missing, over all trials of a run. A failover replaces a leader that has failed.
+ * A model that has failovers gives the cause for one trial with its function `measures.cause`.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import { mean } from "../../shared/statistics/sum.js";
 
 export interface CountedCause {
-  /** A clause without a full stop. */
+  /** A clause without a full stop: "only 1 of 3 masters is up, which is not a majority". */
   readonly text: string;
   readonly trials: number;
   /** The mean failover time in these trials, or null if no failover happened. */
@@ -24,15 +25,19 @@ interface Trial {
 
 /** Groups the trials by cause, most frequent first. */
 export function causesOf(run: Run, trials: readonly Trial[]): CountedCause[] {
-  const found = trials.flatMap(({ metrics }) => {
+  const causes = trials.flatMap(({ metrics }) => {
     const cause = run.protocol?.measures?.cause?.(metrics, run);
-    return cause === undefined ? [] : [{ ...cause, ms: metrics[cause.late ?? ""] ?? 0 }];
+    if (cause === undefined) return [];
+    // If a failover happened, the cause names the measure that holds its time.
+    const { text, late: timeMeasure } = cause;
+    if (timeMeasure === undefined) return [{ text, hasFailover: false, failoverMs: 0 }];
+    return [{ text, hasFailover: true, failoverMs: metrics[timeMeasure] ?? 0 }];
   });
-  return [...Map.groupBy(found, ({ text }) => text)]
-    .map(([text, same]) => ({
+  return [...Map.groupBy(causes, ({ text }) => text)]
+    .map(([text, group]) => ({
       text,
-      trials: same.length,
-      lateMs: same[0]!.late === undefined ? null : mean(same, ({ ms }) => ms),
+      trials: group.length,
+      lateMs: group[0]!.hasFailover ? mean(group, ({ failoverMs }) => failoverMs) : null,
     }))
     .sort((a, b) => b.trials - a.trials);
 }
