@@ -2,6 +2,7 @@
  * Recognises and parses PostgreSQL connection strings. A password can appear in many forms, and a typo can make part of
  * it parse as the host or database. Records, reports and messages therefore never include any part of an address.
  */
+import { InputError } from "../errors.js";
 
 /** Replaces an address in messages and commands. */
 export const HIDDEN_ADDRESS = "postgres://…";
@@ -42,6 +43,7 @@ export function isServer(text: string): boolean {
  * Converts a connection string to a URL for the pg package.
  * @param address a URL, keyword/value pairs, or a socket folder and database such as "/run/postgresql app"
  * @returns undefined for any other text
+ * @throws InputError for a database name that a URL cannot hold
  */
 export function urlOf(address: string): string | undefined {
   if (URL_FORM.test(address)) return address.trim();
@@ -69,6 +71,8 @@ function parsePairs(address: string): Record<string, string> | undefined {
 
 /** For example, postgres:///app?host=db&user=ci. `hostaddr`, a numeric address, takes the place of `host`. */
 function urlOfPairs({ dbname = "", hostaddr, ...others }: Record<string, string>): string {
+  // These characters would end the URL's path, and pg does not decode their escapes.
+  if (/[#?]/.test(dbname)) throw new InputError("a database name must not contain # or ?");
   const query = new URLSearchParams({ ...others, ...(hostaddr ? { host: hostaddr } : {}) });
   return `postgres:///${encodeURI(dbname)}?${query.toString()}`;
 }
