@@ -62,3 +62,8 @@ it("the allocator joins only ranges that touch, and fills a gap exactly", () => 
     896, 0, 384, 640, 1536,
   ]);
 });
+
+it("suggests a number of nodes that fits, also when the limit lies just above a power of ten", () => {
+  // At 42.5 bytes per node, 4 GiB hold 1.0106e8 nodes, and 0.99e8 with the margin.
+  expect(() => checkBudget(42.5e9, 1e9)).toThrow("try --nodes 9e7");
+});
