@@ -1,18 +1,24 @@
 /**
- * Centrality scores for the nodes of a graph: f64[nodes], all positive. They are computed once per
- * network on the host, from the edges alone (and the seed, where sources are sampled).
+ * Centrality scores, one for each node of a graph. They serve as weights when nodes choose peers, so all are positive.
+ *
+ * A graph is a `Csr` (compressed sparse rows): the neighbours of node v are `targets[offsets[v] .. offsets[v + 1])`.
  */
 import { invariant } from "../../shared/errors.js";
 import type { Csr } from "./network.js";
 import { seededStream } from "../../shared/seeded.js";
 
-/** The random stream that samples source nodes. The "reachable" graph of topology.ts uses the same number. */
+/**
+ * A seed gives many independent random streams, which are told apart by a "purpose" number. This one samples the
+ * sources of `betweenness`. The "reachable" graph of topology.ts uses the same number.
+ */
 const SOURCES_PURPOSE = 4;
 /** Damping of Brin and Page 1998. */
 const DAMPING = 0.85;
 /** The passes end when all ranks together change by less than this share, or after PAGERANK_PASSES. */
 const PAGERANK_CHANGE = 1e-6;
 const PAGERANK_PASSES = 60;
+/** The level of a node that a breadth-first search has not reached. */
+const UNREACHED = 0;
 
 /** Number of neighbours, at least 1. */
 export function degrees({ offsets }: Csr): Float64Array {
@@ -23,7 +29,8 @@ export function degrees({ offsets }: Csr): Float64Array {
 
 /**
  * Coreness: the largest k such that the node belongs to a subgraph in which every node has at least k neighbours; at
- * least 1. O(edges) by bins: Batagelj, Zaversnik 2003, An O(m) Algorithm for Cores Decomposition.
+ * least 1. The nodes are removed one by one, lowest remaining degree first. A node's remaining degree at its removal is
+ * its coreness. Takes O(edges): Batagelj, Zaversnik 2003, An O(m) Algorithm for Cores Decomposition.
  * @param csr with every edge in both directions
  */
 export function coreness({ offsets, targets }: Csr): Float64Array {
@@ -32,38 +39,58 @@ export function coreness({ offsets, targets }: Csr): Float64Array {
     { length: nodes },
     (_, v) => offsets[v + 1]! - offsets[v]!,
   );
-  const degreeMax = remainingDegrees.reduce((max, degree) => Math.max(max, degree), 0);
-  // `order` sorts nodes by remaining degree, starts[d] is where degree d begins, and `places` inverts `order`.
-  const starts = new Uint32Array(degreeMax + 2);
-  for (const degree of remainingDegrees) starts[degree + 1]!++;
-  for (let d = 0; d <= degreeMax; d++) starts[d + 1]! += starts[d]!;
-  const next = starts.slice();
-  const order = new Uint32Array(nodes);
-  const places = new Uint32Array(nodes);
-  for (let node = 0; node < nodes; node++) {
-    const place = next[remainingDegrees[node]!]!++;
-    places[node] = place;
-    order[place] = node;
-  }
-  // Remove the nodes, lowest remaining degree first. A node's remaining degree at its removal is its coreness.
+  const bins = sortByDegree(remainingDegrees);
   for (let place = 0; place < nodes; place++) {
-    const node = order[place]!;
+    const node = bins.order[place]!;
     for (let edge = offsets[node]!; edge < offsets[node + 1]!; edge++) {
       const peer = targets[edge]!;
       const degree = remainingDegrees[peer]!;
+      // The peer loses a neighbour, but its coreness cannot fall below that of a node that is removed before it.
       if (degree <= remainingDegrees[node]!) continue;
-      // The peer loses a neighbour. Swap it to the front of its bin, and move the bin's start past it.
-      const start = starts[degree]!;
-      const other = order[start]!;
-      order[places[peer]!] = other;
-      places[other] = places[peer]!;
-      order[start] = peer;
-      places[peer] = start;
-      starts[degree] = start + 1;
+      moveToLowerBin(bins, peer, degree);
       remainingDegrees[peer] = degree - 1;
     }
   }
   return Float64Array.from(remainingDegrees, (core) => Math.max(1, core));
+}
+
+/** Nodes in order of degree. The nodes with the same degree form a "bin". */
+interface DegreeBins {
+  readonly order: Uint32Array;
+  /** For each node, its index in `order`. */
+  readonly places: Uint32Array;
+  /** For each degree, the index in `order` at which its bin begins. */
+  readonly starts: Uint32Array;
+}
+
+/** A counting sort. */
+function sortByDegree(degreeByNode: Uint32Array): DegreeBins {
+  const nodes = degreeByNode.length;
+  const degreeMax = degreeByNode.reduce((max, degree) => Math.max(max, degree), 0);
+  // Count the nodes of each degree, and then add up the counts to get the starts.
+  const starts = new Uint32Array(degreeMax + 2);
+  for (const degree of degreeByNode) starts[degree + 1]!++;
+  for (let degree = 0; degree <= degreeMax; degree++) starts[degree + 1]! += starts[degree]!;
+  const nextFree = starts.slice();
+  const order = new Uint32Array(nodes);
+  const places = new Uint32Array(nodes);
+  for (let node = 0; node < nodes; node++) {
+    const place = nextFree[degreeByNode[node]!]!++;
+    places[node] = place;
+    order[place] = node;
+  }
+  return { order, places, starts };
+}
+
+/** Moves a node from the bin of `degree` to the one before: swaps it to the front, and lets the bin start after it. */
+function moveToLowerBin({ order, places, starts }: DegreeBins, node: number, degree: number): void {
+  const front = starts[degree]!;
+  const frontNode = order[front]!;
+  order[places[node]!] = frontNode;
+  places[frontNode] = places[node]!;
+  order[front] = node;
+  places[node] = front;
+  starts[degree] = front + 1;
 }
 
 /** PageRank with a mean of 1. A node without neighbours gives its rank to all nodes equally. */
@@ -81,6 +108,7 @@ export function pagerank({ offsets, targets }: Csr): Float64Array {
       for (let edge = offsets[node]!; edge < offsets[node + 1]!; edge++)
         next[targets[edge]!]! += share;
     }
+    // Every node gets the rank of random jumps, and its part of the rank of the nodes without neighbours.
     const base = 1 - DAMPING + (DAMPING * danglingRank) / nodes;
     let change = 0;
     for (let node = 0; node < nodes; node++) {
@@ -94,13 +122,16 @@ export function pagerank({ offsets, targets }: Csr): Float64Array {
 }
 
 /**
- * 1 + betweenness, estimated from shortest paths that start at `sources` nodes sampled without repetition and scaled to
- * all: Brandes 2001, A Faster Algorithm for Betweenness Centrality; Brandes, Pich 2007, Centrality Estimation in Large
- * Networks. O(sources * edges). Adding 1 lets leaf nodes, whose betweenness is 0, be chosen too.
+ * Betweenness: how many shortest paths between other nodes pass through a node. It is estimated from the paths that
+ * start at a random sample of source nodes, and scaled up to all nodes. The score is 1 higher, so that leaf nodes,
+ * whose betweenness is 0, can be chosen too.
+ *
+ * Takes O(sourceCount * edges): Brandes 2001, A Faster Algorithm for Betweenness Centrality; Brandes, Pich 2007,
+ * Centrality Estimation in Large Networks.
  */
-export function betweenness(csr: Csr, sources: number, seed: number): Float64Array {
+export function betweenness(csr: Csr, sourceCount: number, seed: number): Float64Array {
   const nodes = csr.offsets.length - 1;
-  const count = Math.min(sources, nodes);
+  const count = Math.min(sourceCount, nodes);
   const scores = new Float64Array(nodes);
   const paths = new ShortestPaths(csr);
   const stream = seededStream(seed, SOURCES_PURPOSE);
@@ -113,13 +144,13 @@ export function betweenness(csr: Csr, sources: number, seed: number): Float64Arr
 /** Breadth-first searches that add up how many shortest paths lead through each node. */
 class ShortestPaths {
   readonly #csr: Csr;
-  /** Nodes in order of distance. */
+  /** The reached nodes in order of their distance from the source. This is also the queue of the search. */
   readonly #order: Uint32Array;
-  /** Distance + 1, 0 = not reached. */
+  /** For each node, its level in the search: 1 for the source, 2 for its neighbours, and so on, or UNREACHED. */
   readonly #levels: Uint32Array;
   /** For each node, the number of shortest paths from the source to it. */
   readonly #pathCounts: Float64Array;
-  /** Brandes' dependency: the share of shortest paths that pass through a node, summed over all targets. */
+  /** For each node, the share of the source's shortest paths that pass through it, summed over all destinations. */
   readonly #dependencies: Float64Array;
 
   constructor(csr: Csr) {
@@ -131,6 +162,7 @@ class ShortestPaths {
     this.#dependencies = new Float64Array(nodes);
   }
 
+  /** Adds to each node's score its dependency for this source. */
   addFrom(source: number, scores: Float64Array): void {
     const reached = this.#search(source);
     const { offsets, targets } = this.#csr;
@@ -140,9 +172,11 @@ class ShortestPaths {
       let dependency = 0;
       for (let edge = offsets[node]!; edge < offsets[node + 1]!; edge++) {
         const peer = targets[edge]!;
-        if (this.#levels[peer] !== this.#levels[node]! + 1) continue;
-        dependency +=
-          (this.#pathCounts[node]! / this.#pathCounts[peer]!) * (1 + this.#dependencies[peer]!);
+        const isOneHopFarther = this.#levels[peer] === this.#levels[node]! + 1;
+        if (!isOneHopFarther) continue;
+        // The node carries this share of the paths to the peer itself (the 1), and of those that lead on through it.
+        const shareViaNode = this.#pathCounts[node]! / this.#pathCounts[peer]!;
+        dependency += shareViaNode * (1 + this.#dependencies[peer]!);
       }
       this.#dependencies[node] = dependency;
       if (node !== source) scores[node]! += dependency;
@@ -152,7 +186,7 @@ class ShortestPaths {
   /** Fills in the order, levels and path counts for one source, and returns the number of nodes reached. */
   #search(source: number): number {
     const { offsets, targets } = this.#csr;
-    this.#levels.fill(0);
+    this.#levels.fill(UNREACHED);
     this.#levels[source] = 1;
     this.#pathCounts[source] = 1;
     this.#order[0] = source;
@@ -162,7 +196,7 @@ class ShortestPaths {
       const nextLevel = this.#levels[node]! + 1;
       for (let edge = offsets[node]!; edge < offsets[node + 1]!; edge++) {
         const peer = targets[edge]!;
-        if (this.#levels[peer] === 0) {
+        if (this.#levels[peer] === UNREACHED) {
           this.#levels[peer] = nextLevel;
           this.#pathCounts[peer] = 0;
           this.#order[end++] = peer;

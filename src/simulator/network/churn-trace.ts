@@ -1,6 +1,10 @@
 /**
- * Reads a churn trace: recorded sessions of real hosts, from a table with the columns node, up_s and down_s: the times
- * at which a host came up and went down. docs/faults-and-links.md has the other names and units.
+ * Reads a churn trace: a table of the recorded sessions of real hosts. Each row gives a host (in the column "node"),
+ * and the times at which it came up and went down. docs/faults-and-links.md has the other column names and units.
+ *
+ *     node,up_s,down_s
+ *     alpha,0,3600
+ *     alpha,5400,-1
  */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -36,6 +40,12 @@ const COLUMN_NAMES = {
   up: ["up", "start", "begin", "join", "joined", "online"],
   down: ["down", "end", "stop", "leave", "left", "offline"],
 } as const;
+/** Words that may follow such a name, as in "start_time" or "host id". */
+const NAME_SUFFIX = /^(time|at|in|id|name)$/;
+/** The unit of a cell or column that does not state one. */
+const NO_UNIT = "";
+
+/** Matches a date with the year first and an optional time, such as 2026-01-31 10:00Z. Captures the time zone. */
 const DATE = /^\d{4}[-/]\d\d[-/]\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(Z|[-+]\d\d:?\d\d)?)?$/;
 
 /** Matches dates in other formats, which are rejected as ambiguous. */
@@ -46,20 +56,29 @@ const TOTALS_LABEL = /^(?:(?:grand |sub)?totals?|sum|summe|gesamt|average|mean):
 interface Column {
   readonly index: number;
   readonly name: string;
-  /** The unit in the column's name, or "" without one. */
+  /** The unit in the column's name, such as "s" in "up_s", or NO_UNIT. */
   readonly unit: string;
 }
 
-interface Layout extends Readonly<Record<keyof typeof COLUMN_NAMES, Column>> {
+/** How to read the rows of one file. */
+interface Layout {
+  readonly node: Column;
+  readonly up: Column;
+  readonly down: Column;
+  /** The file's name in error messages. */
   readonly label: string;
+  /** The names of all columns. */
   readonly names: readonly string[];
+  /** The number of the line after the header. */
   readonly firstLine: number;
+  /** Whether the decimal mark is a point or a comma. */
   readonly decimals: Decimals;
 }
 
 interface Session {
   readonly host: string;
   readonly upS: number;
+  /** In seconds, like `upS`, or STILL_UP. */
   readonly downS: number;
   readonly line: number;
 }
@@ -75,6 +94,7 @@ export function readChurnTrace(file: string): ChurnTrace {
   const sample = sampleOf(text.slice(0, HEAD_CHARS), {
     rowsMax: SAMPLE_ROWS,
     isWhole,
+    // Keep empty cells at the ends of a line, so that all cells stay in their columns.
     isExact: true,
   });
   const layout = layoutOf(label, sample);
@@ -93,21 +113,17 @@ export function readChurnTrace(file: string): ChurnTrace {
 
 /** The header is the first row that names all three columns, or the comment above the first row. */
 function layoutOf(label: string, { rows, decimals, commentAbove }: Sample): Layout {
-  const [first = { cells: [], line: 1 }] = rows;
-  // A data row has at least two numbers.
-  const firstDataRow = rows.findIndex(
-    ({ cells }) => cells.filter((cell) => quantityOf(cell)).length > 1,
-  );
-  const comment = { cells: cellsOf(commentAbove(first) ?? "", ""), line: first.line - 1 };
+  const first = rows[0] ?? { cells: [], line: 1 };
+  const firstDataRow = rows.findIndex(isDataRow);
+  const commentText = commentAbove(first) ?? "";
+  const comment = { cells: cellsOf(commentText, /* separator */ ""), line: first.line - 1 };
   const rowsAboveData = firstDataRow < 0 ? rows : rows.slice(0, firstDataRow);
   for (const header of [...rowsAboveData, comment]) {
-    const next = rows.find(({ line }) => line > header.line);
-    // R writes no header cell for the column of row names.
-    const hasRowNames = next?.cells.length === header.cells.length + 1 && next.cells.at(-1) !== "";
-    const names = hasRowNames ? ["", ...header.cells] : header.cells;
-    const [node, up, down] = Object.values(COLUMN_NAMES).map((words) =>
-      columnOf(names, words, `${label}:${header.line}`),
-    );
+    const names = columnNamesOf(header, rows);
+    const place = `${label}:${header.line}`;
+    const node = columnOf(names, COLUMN_NAMES.node, place);
+    const up = columnOf(names, COLUMN_NAMES.up, place);
+    const down = columnOf(names, COLUMN_NAMES.down, place);
     if (node === undefined || up === undefined || down === undefined) continue;
     return { label, names, node, up, down, decimals, firstLine: header.line + 1 };
   }
@@ -116,20 +132,29 @@ function layoutOf(label: string, { rows, decimals, commentAbove }: Sample): Layo
   );
 }
 
-/** Finds the column named by one of the words, ignoring a unit or a suffix such as "time", "at" or "id". */
+/** A data row has at least two numbers. */
+function isDataRow({ cells }: Row): boolean {
+  return cells.filter((cell) => quantityOf(cell) !== undefined).length > 1;
+}
+
+/** The name of each column. The language R writes a first column of row names that has no cell in the header. */
+function columnNamesOf(header: Row, rows: readonly Row[]): readonly string[] {
+  const next = rows.find(({ line }) => line > header.line);
+  const hasRowNames = next?.cells.length === header.cells.length + 1 && next.cells.at(-1) !== "";
+  return hasRowNames ? ["", ...header.cells] : header.cells;
+}
+
+/**
+ * Finds the column whose name is one of `accepted`, ignoring units and suffixes.
+ * @param place the file and line, for an error message
+ */
 function columnOf(
   names: readonly string[],
-  words: readonly string[],
+  accepted: readonly string[],
   place: string,
 ): Column | undefined {
-  const isUnit = (word: string): boolean => unitMs(word) !== undefined;
-  const isSuffix = (word: string): boolean => isUnit(word) || /^(time|at|in|id|name)$/.test(word);
-  const stems = names.map((name) =>
-    wordsOf(name)
-      .filter((word, at) => at === 0 || !isSuffix(word))
-      .join(" "),
-  );
-  const word = words.find((each) => stems.includes(each));
+  const stems = names.map(stemOf);
+  const word = accepted.find((each) => stems.includes(each));
   if (word === undefined) return undefined;
   const index = stems.indexOf(word);
   const last = stems.lastIndexOf(word);
@@ -139,7 +164,18 @@ function columnOf(
     );
   }
   const name = names[index]!;
-  return { index, name, unit: wordsOf(name).findLast(isUnit) ?? "" };
+  return { index, name, unit: wordsOf(name).findLast(isUnit) ?? NO_UNIT };
+}
+
+/** A column's name without units and suffixes: "start" for "Start time (ms)". The first word always stays. */
+function stemOf(name: string): string {
+  return wordsOf(name)
+    .filter((word, index) => index === 0 || !(isUnit(word) || NAME_SUFFIX.test(word)))
+    .join(" ");
+}
+
+function isUnit(word: string): boolean {
+  return unitMs(word) !== undefined;
 }
 
 function sessionOf(row: Row, layout: Layout): Session {
@@ -154,6 +190,7 @@ function sessionOf(row: Row, layout: Layout): Session {
       `${label}:${line}: expected ${names.length} columns as in the header, got ${cells.length}`,
     );
   }
+  // `nodeName` gives "" for a missing value, such as NaN.
   const host = normalName(nodeName(cell(node), () => place(node)));
   if (host === "")
     throw new InputError(`${place(node)} must name a node, got ${shown(cell(node))}`);
@@ -175,12 +212,13 @@ function sessionOf(row: Row, layout: Layout): Session {
   );
 }
 
-/** NaN for a cell that is not a time. */
+/** Converts a date, or a number with a unit, to seconds. Returns NaN for a cell that is not a time. */
 function secondsOf(cell: string, column: Column, decimals: Decimals, place: () => string): number {
   const date = DATE.exec(cell);
   if (date !== null) {
     // A time without a zone is read as UTC, not as this machine's local time.
-    const zone = date[1] === undefined && cell.includes(":") ? "Z" : "";
+    const isTimeWithoutZone = date[1] === undefined && cell.includes(":");
+    const zone = isTimeWithoutZone ? "Z" : "";
     return Date.parse(cell.replaceAll("/", "-") + zone) / 1000;
   }
   // 05.01.2026 is in January in some countries, and 05/01/2026 is in May in others.
@@ -189,11 +227,12 @@ function secondsOf(cell: string, column: Column, decimals: Decimals, place: () =
       `${place()} must have the year first, as in 2026-01-31 10:00, got ${shown(cell)}`,
     );
   }
+  // Rejects a number such as 1,250, if its comma could be either a decimal mark or a thousands separator.
   checkOneReading(cell, decimals, () => `${place()}:`);
-  const { number = NaN, unit: cellUnit = "" } = quantityOf(cell) ?? {};
-  const unit = cellUnit === "" ? column.unit : cellUnit;
+  const { number = NaN, unit: cellUnit = NO_UNIT } = quantityOf(cell) ?? {};
+  const unit = cellUnit === NO_UNIT ? column.unit : cellUnit;
   if (!Number.isFinite(number)) return NaN;
-  if (unit === "") {
+  if (unit === NO_UNIT) {
     throw new InputError(
       `${place()} has no unit; add _s, _ms, _min or _h to its name in the header`,
     );
@@ -203,7 +242,10 @@ function secondsOf(cell: string, column: Column, decimals: Decimals, place: () =
   return ms >= 1000 ? number * (ms / 1000) : number / (1000 / ms);
 }
 
-/** Numbers the hosts: in numeric order if all names are integers, and lexicographically otherwise. */
+/**
+ * Gives each host name its rank among the hosts: in numeric order if all names are integers, and lexicographically
+ * otherwise. Names for the same integer, such as 7 and 007, get the same rank, and so count as one host.
+ */
 function hostRanks(sessions: readonly Session[]): Map<string, number> {
   const hosts = [...new Set(sessions.map(({ host }) => host))];
   const areNumbers = hosts.every((host) => /^[-+]?\d+$/.test(host));
@@ -221,25 +263,31 @@ function traceOf(sessions: readonly Session[], label: string): ChurnTrace {
     .sort((one, other) => one.rank - other.rank || one.session.upS - other.session.upS);
   const firstS = sessions.reduce((first, { upS }) => Math.min(first, upS), Infinity);
   const lastS = sessions.reduce((last, { upS, downS }) => Math.max(last, upS, downS), 0);
-  const startS = firstS < UNIX_SECONDS_MIN ? 0 : firstS;
+  const hasUnixTimes = firstS >= UNIX_SECONDS_MIN;
+  const startS = hasUnixTimes ? firstS : 0;
   // A host that is still up goes down one second after the end of the trace.
   const endS = lastS + 1;
   const offsets: number[] = [];
   const times: number[] = [];
-  sorted.forEach(({ session: { host, upS, downS, line }, rank }, index) => {
+  sorted.forEach(({ session, rank }, index) => {
+    const { host, upS, line } = session;
+    const downS = session.downS === STILL_UP ? endS : session.downS;
     const before = sorted[index - 1];
     const isNewHost = before?.rank !== rank;
+    if (isNewHost) {
+      offsets.push(times.length);
+      times.push(upS, downS);
+      return;
+    }
     const previousDownS = times.at(-1)!;
-    if (isNewHost) offsets.push(times.length);
-    else if (upS < previousDownS) {
+    if (upS < previousDownS) {
       throw new InputError(
         `${label}:${line}: sessions of node ${shown(host)} must not overlap, but this one overlaps the session on line ${before.session.line}`,
       );
     }
     // A session that begins as the previous one ends extends it.
-    if (!isNewHost && upS === previousDownS) times.pop();
-    else times.push(upS);
-    times.push(downS === STILL_UP ? endS : downS);
+    if (upS === previousDownS) times[times.length - 1] = downS;
+    else times.push(upS, downS);
   });
   return {
     hosts: offsets.length,

@@ -20,7 +20,7 @@ export interface City extends Place {
 
 /** The location of each node of a network. */
 export interface Placement {
-  /** i16[4 * nodes]: x, y, z by placeVector, and a zero. */
+  /** Four numbers for each node: x, y and z of the vector from the Earth's centre to its city, and an unused zero. */
   readonly places: Int16Array;
   /** All cities in the order of the curve. */
   readonly cities: readonly City[];
@@ -60,7 +60,7 @@ function readCities(): City[] {
 export function placesFromCities(nodes: number): Placement {
   checkBudget(nodes * PLACE_BYTES, nodes);
   const cities = loadCities();
-  const shares = apportion(
+  const nodeCounts = apportion(
     nodes,
     cities.map((city) => city.population),
   );
@@ -68,7 +68,7 @@ export function placesFromCities(nodes: number): Placement {
   const firstNodes = new Uint32Array(cities.length + 1);
   cities.forEach((city, index) => {
     const firstNode = firstNodes[index]!;
-    const endNode = firstNode + shares[index]!;
+    const endNode = firstNode + nodeCounts[index]!;
     firstNodes[index + 1] = endNode;
     if (endNode === firstNode) return;
     const [x, y, z] = placeVector(city);
@@ -98,16 +98,16 @@ export function apportion(seats: number, weights: readonly number[]): number[] {
   // Seats times weight can be larger than 2^53, so quota and remainder are computed with BigInt.
   const total = weights.reduce((sum, weight) => sum + BigInt(weight), 0n);
   const products = weights.map((weight) => BigInt(seats) * BigInt(weight));
-  const shares = products.map((product) => Number(product / total));
-  const seatsLeft = seats - shares.reduce((sum, share) => sum + share, 0);
+  const seatCounts = products.map((product) => Number(product / total));
+  const seatsLeft = seats - seatCounts.reduce((sum, count) => sum + count, 0);
   const byRemainder = products
     .map((product, index) => ({ index, remainder: Number(product % total) }))
     .sort(
       (one, other) =>
         other.remainder - one.remainder || weights[other.index]! - weights[one.index]!,
     );
-  for (const { index } of byRemainder.slice(0, seatsLeft)) shares[index]!++;
-  return shares;
+  for (const { index } of byRemainder.slice(0, seatsLeft)) seatCounts[index]!++;
+  return seatCounts;
 }
 
 function parseCity(line: string): City {
@@ -122,8 +122,10 @@ function parseCity(line: string): City {
   };
 }
 
+/** How far along the Hilbert curve the map cell of a place lies. */
 function curveIndex({ lat, lon }: Place): number {
-  const cells = 2 ** MAP_ORDER - 1;
-  const column = Math.round(((lon + 180) / 360) * cells);
-  return hilbertIndex(MAP_ORDER, column, Math.round(((lat + 90) / 180) * cells));
+  const lastCell = 2 ** MAP_ORDER - 1;
+  const column = Math.round(((lon + 180) / 360) * lastCell);
+  const row = Math.round(((lat + 90) / 180) * lastCell);
+  return hilbertIndex(MAP_ORDER, column, row);
 }

@@ -1,14 +1,20 @@
 /**
- * Builds graphs in compressed sparse row (CSR) form from edge arrays, without allocating an object per edge. A node's
- * row lists its neighbours in ascending order. A "listed" edge is one from the input, and a "mirrored" edge is its
- * reverse. `callers` has a bit per entry, which is set if that neighbour dialled (opened the link to) the row's node.
+ * Builds graphs in compressed sparse row (CSR) form from edge arrays, without allocating an object per edge. The "row"
+ * of node v is `targets[offsets[v] .. offsets[v + 1])`. Its entries are v's neighbours, in ascending order.
+ *
+ * A graph also records which end opened each link. `callers` has a bit for each entry, which is set if that neighbour
+ * called the row's node. For the edges 0 -> 1 and 2 -> 0, made symmetric:
+ *
+ *     node      0      1   2
+ *     targets   1  2 | 0 | 0      offsets: 0, 2, 3, 4
+ *     callers   0  1 | 1 | 0
  */
 import { componentsOf } from "../../library/views/components.js";
 import type { Csr } from "./network.js";
 
 /** Edges as parallel arrays: edge e goes from sources[e] to targets[e]. */
 export interface Edges {
-  /** Nodes 0 .. nodes - 1; 1 .. 2^32 - 2. */
+  /** The number of nodes, from 1 to 2^32 - 2. Their ids begin at 0. */
   readonly nodes: number;
   readonly sources: Uint32Array;
   readonly targets: Uint32Array;
@@ -16,8 +22,15 @@ export interface Edges {
   readonly latencyMs?: Float32Array | undefined;
 }
 
-/** Rows under construction. Each holds the node's listed edges, then the mirrored edges from `middles[node]` on. */
-interface Rows extends Required<Omit<Csr, "latencyMs">> {
+/**
+ * Rows under construction. Each has two parts. The "listed" part holds the edges of the input that start at the node.
+ * The "mirrored" part holds the reverses of those that end at it, and is empty unless the graph is made symmetric.
+ */
+interface Rows {
+  readonly offsets: Uint32Array;
+  readonly targets: Uint32Array;
+  readonly callers: Uint8Array;
+  /** For each node, the entry at which its mirrored part begins. */
   readonly middles: Uint32Array;
 }
 
@@ -32,26 +45,18 @@ const FITTED_SHARE = 15 / 16;
  * Builds the graph, dropping self-loops and keeping the first of any duplicate edges. With `symmetric`, missing reverse
  * edges are added with the same latency.
  *
- * An edge's source counts as having dialled its target. If both directions are listed, `dialsFirst` decides.
+ * An edge's source counts as its caller. If the input has both directions, `callsFirst` decides.
  * @param edges not modified; all node ids must be below `nodes`
  */
 export function buildCsr(edges: Edges, options: { readonly symmetric: boolean }): Csr {
-  const { nodes, sources, targets } = edges;
-  const offsets = rowOffsets(nodes, options.symmetric ? [sources, targets] : [sources]);
-  const entries = offsets[nodes]!;
-  const rows: Rows = {
-    offsets,
-    targets: new Uint32Array(entries),
-    callers: new Uint8Array(Math.ceil(entries / 8)),
-    middles: offsets.slice(),
-  };
-  distribute(rows.targets, rows.middles, sources, targets);
-  if (options.symmetric) distribute(rows.targets, rows.middles.slice(), targets, sources);
+  const { sources, targets } = edges;
+  const rows = unsortedRows(edges, options.symmetric);
+  const entries = rows.targets.length;
   const kept = mergeRows(rows);
   // The rows stay in memory as long as the network, so they are copied when many entries were removed.
   const isWorthCopying = kept < entries * FITTED_SHARE;
   const fitted = isWorthCopying ? rows.targets.slice(0, kept) : rows.targets.subarray(0, kept);
-  const csr = { offsets, targets: fitted, callers: rows.callers };
+  const csr = { offsets: rows.offsets, targets: fitted, callers: rows.callers };
   if (edges.latencyMs === undefined) return csr;
   const latencyMs = new Float32Array(kept);
   // Mirrored edges are written first, so that a listed edge's own latency overwrites theirs.
@@ -60,25 +65,44 @@ export function buildCsr(edges: Edges, options: { readonly symmetric: boolean })
   return { ...csr, latencyMs };
 }
 
+/** Groups the edges into rows, which may still hold self-loops and duplicates. */
+function unsortedRows({ nodes, sources, targets }: Edges, symmetric: boolean): Rows {
+  const offsets = rowOffsets(nodes, symmetric ? [sources, targets] : [sources]);
+  const entries = new Uint32Array(offsets[nodes]!);
+  const callers = new Uint8Array(Math.ceil(entries.length / 8));
+  const nextFree = offsets.slice();
+  appendEdges(entries, nextFree, sources, targets);
+  // Each row is now filled up to the end of its listed part.
+  const middles = nextFree;
+  if (symmetric) appendEdges(entries, middles.slice(), targets, sources);
+  return { offsets, targets: entries, callers, middles };
+}
+
 /**
  * Appends each target to the row of its source.
- * @param next the first free entry of each row; it is advanced
+ * @param nextFree the first free entry of each row; it is advanced
  */
-function distribute(
-  rows: Uint32Array,
-  next: Uint32Array,
+function appendEdges(
+  entries: Uint32Array,
+  nextFree: Uint32Array,
   sources: Uint32Array,
   targets: Uint32Array,
 ): void {
-  for (let edge = 0; edge < sources.length; edge++) rows[next[sources[edge]!]!++] = targets[edge]!;
+  for (let edge = 0; edge < sources.length; edge++) {
+    const entry = nextFree[sources[edge]!]!++;
+    entries[entry] = targets[edge]!;
+  }
 }
 
-/** Sorts a part of a row. Mirrored edges are nearly always in order already. */
+/** Sorts a part of a row. A part that is in order already, as mirrored ones nearly always are, is only scanned. */
 function sortRange(list: Uint32Array, first: number, end: number): void {
   for (let entry = first + 1; entry < end; entry++) {
     const key = list[entry]!;
     if (list[entry - 1]! <= key) continue;
-    if (end - first > INSERTED_MAX) return void list.subarray(first, end).sort();
+    if (end - first > INSERTED_MAX) {
+      list.subarray(first, end).sort();
+      return;
+    }
     let place = entry;
     for (; place > first && list[place - 1]! > key; place--) list[place] = list[place - 1]!;
     list[place] = key;
@@ -86,42 +110,28 @@ function sortRange(list: Uint32Array, first: number, end: number): void {
 }
 
 /**
- * Merges the listed and the mirrored entries of each row in place, without loops and repeats, and marks the callers.
+ * Sorts each row in place, drops self-loops and duplicates, and marks the callers. The rows move towards the front of
+ * `targets` as entries are dropped, and `offsets` is updated.
  * @returns the number of entries that are kept
  */
-function mergeRows({ offsets, targets, callers, middles }: Rows): number {
+function mergeRows(rows: Rows): number {
+  const { offsets, targets, middles } = rows;
   let listed = new Int32Array(INSERTED_MAX);
   let kept = 0;
-  for (let node = 0, first = 0; node + 1 < offsets.length; node++) {
+  // The row's listed part is [first, middle), and its mirrored part is [middle, end).
+  let first = 0;
+  for (let node = 0; node + 1 < offsets.length; node++) {
     // `| 0` keeps values in 32-bit signed integer arithmetic.
     const middle = middles[node]! | 0;
     const end = offsets[node + 1]! | 0;
     sortRange(targets, first, middle);
     sortRange(targets, middle, end);
-    // Copy the listed entries, because the merge may overwrite them. NO_NODE marks their end.
-    if (listed.length <= middle - first) listed = new Int32Array(2 * (middle - first));
+    // Copy the listed part, because the merge may overwrite it.
+    const listedCount = middle - first;
+    if (listed.length <= listedCount) listed = new Int32Array(2 * listedCount);
     for (let entry = first; entry < middle; entry++) listed[entry - first] = targets[entry]!;
-    listed[middle - first] = NO_NODE;
-    let lastPeer = -1;
-    // Merge the two sorted lists. Each step takes the smaller of the next listed peer, which this node dialled, and the
-    // next mirrored peer, which called it. Bit operations replace a branch that the CPU could not predict.
-    for (let nextListed = 0, nextMirrored = middle, left = end - first; left > 0; left--) {
-      const dialled = listed[nextListed]!;
-      const caller = nextMirrored < end ? targets[nextMirrored]! | 0 : NO_NODE;
-      const isCaller = (caller - dialled) >>> 31; // caller < dialled ? 1 : 0
-      const peer = dialled ^ ((dialled ^ caller) & -isCaller); // isCaller ? caller : dialled
-      nextMirrored += isCaller;
-      nextListed += isCaller ^ 1;
-      if (peer === lastPeer) {
-        // Drop the repeat. If it is mirrored and this node is not the one to dial, mark the kept entry as a caller.
-        if (isCaller === 1 && !dialsFirst(node, peer))
-          callers[(kept - 1) >> 3]! |= 1 << ((kept - 1) & 7);
-      } else if (peer !== node) {
-        // Keep the peer as entry number `kept`, with the bit of the same number in `callers`.
-        callers[kept >> 3]! |= isCaller << (kept & 7);
-        targets[kept++] = lastPeer = peer;
-      }
-    }
+    listed[listedCount] = NO_NODE;
+    kept = mergeParts(rows, node, listed, listedCount, kept);
     offsets[node + 1] = kept;
     first = end;
   }
@@ -129,13 +139,60 @@ function mergeRows({ offsets, targets, callers, middles }: Rows): number {
 }
 
 /**
- * Whether `node` dialled `peer`, for an edge that is listed in both directions. The lower id dials if the sum of the ids
- * is even, so that each node dials about half of such peers.
+ * Merges the two sorted parts of one row, and writes the result to `targets` from the entry `writeFrom` on.
+ * @param listed a copy of the listed part, followed by NO_NODE
+ * @returns the entry after the last one written
  */
-function dialsFirst(node: number, peer: number): boolean {
-  const lowerIdDials = ((node + peer) & 1) === 0;
+function mergeParts(
+  { offsets, targets, callers, middles }: Rows,
+  node: number,
+  listed: Int32Array,
+  listedCount: number,
+  writeFrom: number,
+): number {
+  const middle = middles[node]! | 0;
+  const end = offsets[node + 1]! | 0;
+  let nextListed = 0;
+  let nextMirrored = middle;
+  let nextWritten = writeFrom;
+  let lastPeer = -1;
+  for (let remaining = listedCount + (end - middle); remaining > 0; remaining--) {
+    // Take the smaller of the next two peers. Bit operations replace a branch that the CPU could not predict.
+    const listedPeer = listed[nextListed]!;
+    const mirroredPeer = nextMirrored < end ? targets[nextMirrored]! | 0 : NO_NODE;
+    // mirroredPeer < listedPeer ? 1 : 0
+    const isMirrored = (mirroredPeer - listedPeer) >>> 31;
+    // isMirrored ? mirroredPeer : listedPeer
+    const peer = listedPeer ^ ((listedPeer ^ mirroredPeer) & -isMirrored);
+    nextMirrored += isMirrored;
+    nextListed += isMirrored ^ 1;
+    if (peer === lastPeer) {
+      // Drop the duplicate. If the input has the edge in both directions, the listed one came first and was kept as if
+      // this node had called. Correct that if the peer is the one to call.
+      if (isMirrored === 1 && !callsFirst(node, peer)) addBit(callers, nextWritten - 1, 1);
+    } else if (peer !== node) {
+      // The peer of a mirrored edge is that edge's source in the input, so it is a caller.
+      addBit(callers, nextWritten, isMirrored);
+      targets[nextWritten++] = peer;
+      lastPeer = peer;
+    }
+  }
+  return nextWritten;
+}
+
+/** Sets bit number `index` of a bit set if `bit` is 1. */
+function addBit(bits: Uint8Array, index: number, bit: number): void {
+  bits[index >> 3]! |= bit << (index & 7);
+}
+
+/**
+ * Whether `node` called `peer`, for an edge that is listed in both directions. The lower id calls if the sum of the ids
+ * is even, so that each node calls about half of such peers.
+ */
+function callsFirst(node: number, peer: number): boolean {
+  const lowerIdCalls = ((node + peer) & 1) === 0;
   const hasLowerId = node < peer;
-  return hasLowerId === lowerIdDials;
+  return hasLowerId === lowerIdCalls;
 }
 
 /** Copies each edge's latency to its CSR entry. Iterates backwards, so that the first of any duplicates wins. */
@@ -150,13 +207,21 @@ function writeLatencies(
     const source = sources[edge]!;
     const target = targets[edge]!;
     if (source === target) continue;
-    // Binary search for the target in the source's row.
-    let entry = csr.offsets[source]!;
-    for (let count = csr.offsets[source + 1]! - entry; count > 1; count -= count >>> 1) {
-      if (csr.targets[entry + (count >>> 1)]! <= target) entry += count >>> 1;
-    }
-    byEntry[entry] = byEdge[edge]!;
+    byEntry[entryOf(csr, source, target)] = byEdge[edge]!;
   }
+}
+
+/** Finds the entry of an existing edge, by binary search in its source's row. */
+function entryOf({ offsets, targets }: Csr, source: number, target: number): number {
+  // The target is always among the `count` entries from `first` on.
+  let first = offsets[source]!;
+  let count = offsets[source + 1]! - first;
+  while (count > 1) {
+    const half = count >>> 1;
+    if (targets[first + half]! <= target) first += half;
+    count -= half;
+  }
+  return first;
 }
 
 /** Bytes of a graph's rows, which a builder checks before it allocates them. */
@@ -174,6 +239,7 @@ export function firstDeadEnd({ offsets }: Csr): number | undefined {
 
 /** The connected components of a graph, with directions ignored. */
 export interface Components {
+  /** The number of components. */
   readonly parts: number;
   /** Number of nodes in the largest component. A rumor that starts there cannot reach more. */
   readonly largestComponent: number;
@@ -185,8 +251,8 @@ export function components({ offsets, targets }: Csr): Components {
 }
 
 /**
- * The graph without nodes that no edge touches.
- * @returns kept: u8[nodes], 1 where a node stays; undefined when all stay
+ * Removes the nodes that no edge touches, and renumbers the others in the same order.
+ * @returns the new graph, and `kept`, which holds 1 for each old id that stays. It is undefined if no row is empty
  */
 export function withoutIsolated(csr: Csr): { csr: Csr; kept: Uint8Array | undefined } {
   const { offsets, targets } = csr;
@@ -195,6 +261,7 @@ export function withoutIsolated(csr: Csr): { csr: Csr; kept: Uint8Array | undefi
   const kept = new Uint8Array(nodes);
   for (let entry = 0; entry < targets.length; entry++) kept[targets[entry]!] = 1;
   for (let node = 0; node < nodes; node++) if (offsets[node] !== offsets[node + 1]) kept[node] = 1;
+  // A removed node has no entries, so all entries stay where they are. Only the offsets and the ids change.
   const newIds = new Uint32Array(nodes);
   let count = 0;
   const keptOffsets = new Uint32Array(nodes + 1);
@@ -214,7 +281,7 @@ export function withoutIsolated(csr: Csr): { csr: Csr; kept: Uint8Array | undefi
   };
 }
 
-/** u32[nodes + 1]: where each node's entries begin when those of `lists` are grouped by node. */
+/** The offsets of rows in which each node has one entry for each time that it occurs in `lists`. */
 function rowOffsets(nodes: number, lists: readonly Uint32Array[]): Uint32Array {
   const result = new Uint32Array(nodes + 1);
   for (const list of lists) {

@@ -1,4 +1,8 @@
-/** Spans of time as users write them: a number of rounds, or text such as "250 ms" or "30 min". */
+/**
+ * Spans of time as users write them: a number of rounds, or text such as "250 ms" or "30 min". A parsed `Duration` is
+ * either `{ rounds }` or `{ ms }`. A round clock counts only rounds. An event clock counts simulated milliseconds, and
+ * there a round is one period of the protocol.
+ */
 import { checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { quantityIn, UNITS } from "../../shared/units.js";
@@ -9,6 +13,9 @@ export type DurationText = number | string;
 /** A trial's tick counter cannot represent longer durations. */
 const ROUNDS_RANGE = { min: 0, max: 1e9, unit: "rounds" } as const;
 const MS_MAX = 1e12;
+
+/** The units of time with their lengths in ms, shortest first: { ms: 1, s: 1000, … }. */
+const TIME_UNITS = UNITS["ms"]!;
 
 /**
  * @param clock a round clock has no milliseconds
@@ -24,7 +31,7 @@ export function parseDuration(
   if (rounds !== undefined) return { rounds: checkNumber(field, rounds, ROUNDS_RANGE) };
   const ms = quantityIn("ms", value) ?? NaN;
   if (!(ms >= 0 && ms <= MS_MAX)) {
-    const units = Object.keys(UNITS["ms"]!).join(", ");
+    const units = Object.keys(TIME_UNITS).join(", ");
     throw new InputError(
       `${field} must be a number of rounds, or a time with a unit (${units}), got ${shown(value)}`,
     );
@@ -38,13 +45,12 @@ export function parseDuration(
   return { ms };
 }
 
-/** The text for a record: "5 rounds", "250 ms". */
+/** The text for a record: "5 rounds", "250 ms", "1.5 min". A time is given in the largest unit that fits into it. */
 export function durationText(duration: Duration): string {
   if ("rounds" in duration) return `${duration.rounds} rounds`;
-  const [unit, unitMs] = Object.entries(UNITS["ms"]!).findLast(([, ms]) => duration.ms >= ms) ?? [
-    "ms",
-    1,
-  ];
+  const largestUnit = Object.entries(TIME_UNITS).findLast(([, ms]) => duration.ms >= ms);
+  if (largestUnit === undefined) return `${duration.ms} ms`;
+  const [unit, unitMs] = largestUnit;
   return `${duration.ms / unitMs} ${unit}`;
 }
 
@@ -64,7 +70,7 @@ export function isLater(a: Duration, b: Duration): boolean {
   return "ms" in a && "ms" in b && a.ms > b.ms;
 }
 
-/** What a clock needs to convert a duration. */
+/** A clock advances in ticks of `tickMs` milliseconds, and a round lasts `periodTicks` of them. */
 export interface Ticks {
   readonly tickMs: number;
   readonly periodTicks: number;

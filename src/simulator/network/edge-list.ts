@@ -2,6 +2,9 @@
  * Reads a user's network from a file, such as the links of a real overlay. It reads edge lists with any usual
  * separator, header and order of columns, adjacency lists and matrices, Matrix Market, GraphML, GEXF, GML and JSON;
  * plain or compressed, in any usual encoding. docs/networks.md has the formats.
+ *
+ * The file identifies nodes by any numbers or names, here called "ids". The simulator numbers its nodes from 0 without
+ * gaps, so the ids are "compacted": 10, 500 and 42 become the nodes 0, 2 and 1.
  */
 import { basename } from "node:path";
 import { InputError } from "../../shared/errors.js";
@@ -19,6 +22,7 @@ import { tableLayout } from "./files/table-layout.js";
 import type { Csr } from "./network.js";
 
 export interface EdgeList extends Components {
+  /** The graph, in compressed sparse rows: `targets` lists all neighbours, and `offsets` where each node's begin. */
   readonly csr: Csr;
   /** The number of nodes that have an edge. */
   readonly nodes: number;
@@ -46,11 +50,7 @@ export interface EdgeListOptions {
  */
 export async function readEdgeList(file: string, options: EdgeListOptions = {}): Promise<EdgeList> {
   const label = pathLabel(file);
-  let found: FoundEdges | undefined;
-  // A format that fits the start of the file may fail further on. The file is then read again in the next format.
-  for (let attempt = 0; found === undefined; attempt++) {
-    found = await readText(file, label, (text) => readEdges(text, label, options, attempt));
-  }
+  const found = await findEdges(file, label, options);
   const { sources, targets, latencyMs } = found;
   const compacted = compactIds(found);
   if (compacted.ids.length < 2) {
@@ -59,10 +59,11 @@ export async function readEdgeList(file: string, options: EdgeListOptions = {}):
   const symmetric = options.directed !== true;
   const edges = {
     nodes: compacted.ids.length,
-    sources: sources.map(compacted.ranks),
-    targets: targets.map(compacted.ranks),
+    sources: sources.map(compacted.nodeOf),
+    targets: targets.map(compacted.nodeOf),
     latencyMs,
   };
+  // Dropping self-loops can leave a node without edges. `kept` holds 1 for each node that stays; undefined means all.
   const { csr, kept } = withoutIsolated(buildCsr(edges, { symmetric }));
   const nodes = csr.offsets.length - 1;
   if (nodes === 0) throw new InputError(`${label} has no edge between two nodes`);
@@ -75,15 +76,14 @@ export async function readEdgeList(file: string, options: EdgeListOptions = {}):
   // Some formats declare their nodes, and may then have more than the edges mention.
   const nodesInFile = Math.max(found.nodes ?? 0, compacted.ids.length);
   const isolated = nodesInFile - nodes;
+  const notes = isolated === 0 ? found.notes : [...found.notes, isolatedNote(isolated)];
   return {
     csr,
     nodes,
     ids,
     lines: sources.length,
     edges: symmetric ? csr.targets.length / 2 : csr.targets.length,
-    notes: [...found.notes, ...(isolated === 0 ? [] : [isolatedNote(isolated)])].map(
-      (note) => `${basename(label)}: ${note}`,
-    ),
+    notes: notes.map((note) => `${basename(label)}: ${note}`),
     ...components(csr),
   };
 }
@@ -100,9 +100,25 @@ function deadEndFailure(label: string, id: number | string): InputError {
 }
 
 /**
- * Chooses a reader from the first bytes of the file.
- * @param attempt how many candidate readers have already failed on the whole file
- * @returns undefined if this reader fails too
+ * Reads the edges as the file has them. The start of a file may look like a kind of adjacency list that the rest does
+ * not fit. The file is then read again in the next possible format. The last format returns its edges or throws.
+ * @param label the file's name in messages
+ */
+async function findEdges(
+  file: string,
+  label: string,
+  options: EdgeListOptions,
+): Promise<FoundEdges> {
+  for (let attempt = 0; ; attempt++) {
+    const found = await readText(file, label, (text) => readEdges(text, label, options, attempt));
+    if (found !== undefined) return found;
+  }
+}
+
+/**
+ * Chooses a format from the first bytes of the file (`head`), and reads the whole file (`chunks`) in it.
+ * @param attempt how many kinds of adjacency list have been ruled out
+ * @returns undefined if this attempt rules out another
  */
 async function readEdges(
   { head, isWhole, chunks }: FileText,
@@ -111,16 +127,21 @@ async function readEdges(
   attempt: number,
 ): Promise<FoundEdges | undefined> {
   const start = textOf(head);
+  // A document is a format that is not read line by line, such as GraphML or JSON.
   const document = documentKind(start, label);
   if (document !== undefined) return readDocument(document, chunks, label, latency);
   const matrix = matrixLayout(start, isWhole);
-  // Each attempt tries the next possible kind of adjacency list. When none is left, the file is read as an edge table.
-  const adjacencyKind =
-    matrix === undefined ? adjacencyKinds(label, start, isWhole)[attempt] : undefined;
-  let parser: MatrixParser | AdjacencyParser | EdgeLineParser;
-  if (matrix !== undefined) parser = new MatrixParser(label, matrix, latency);
-  else if (adjacencyKind !== undefined) parser = new AdjacencyParser(label, adjacencyKind, latency);
-  else parser = new EdgeLineParser(label, tableLayout(label, start, latency));
+  if (matrix !== undefined) return parseAll(new MatrixParser(label, matrix, latency), chunks);
+  const adjacencyKind = adjacencyKinds(label, start, isWhole)[attempt];
+  if (adjacencyKind !== undefined)
+    return parseAll(new AdjacencyParser(label, adjacencyKind, latency), chunks);
+  return parseAll(new EdgeLineParser(label, tableLayout(label, start, latency)), chunks);
+}
+
+async function parseAll(
+  parser: MatrixParser | AdjacencyParser | EdgeLineParser,
+  chunks: FileText["chunks"],
+): Promise<FoundEdges | undefined> {
   for await (const chunk of chunks) parser.push(chunk);
   return parser.finish();
 }
@@ -128,8 +149,8 @@ async function readEdges(
 interface Compacted {
   /** Each node's id or name in the file. */
   readonly ids: Uint32Array | readonly string[];
-  /** Maps an end of an edge in the file to its node. */
-  readonly ranks: (end: number) => number;
+  /** The node for a value in `FoundEdges.sources` or `targets`: a numeric id, or the index of a name. */
+  readonly nodeOf: (endpoint: number) => number;
 }
 
 /** Use a lookup table if the largest id is below this multiple of the endpoint count, and binary search otherwise. */
@@ -138,49 +159,54 @@ const LOOK_UP_RATIO = 4;
 /** Sorts the distinct ids or names, and maps each to its index. */
 function compactIds({ sources, targets, names }: FoundEdges): Compacted {
   if (names !== undefined) return compactNames(sources, targets, names);
-  const ends = sources.length + targets.length;
+  const endpoints = sources.length + targets.length;
   let largest = 0;
   for (const list of [sources, targets]) {
     for (let edge = 0; edge < list.length; edge++) largest = Math.max(largest, list[edge]!);
   }
-  return largest < LOOK_UP_RATIO * ends
+  return largest < LOOK_UP_RATIO * endpoints
     ? compactByLookUp(sources, targets, largest)
     : compactBySearch(sources, targets);
 }
 
-/** For a file with node names: each end of an edge is an index into `names`. */
+/** For a file with node names: each endpoint is an index into `names`. Names without an edge are left out. */
 function compactNames(
   sources: Uint32Array,
   targets: Uint32Array,
   names: readonly string[],
 ): Compacted {
-  const used = compactByLookUp(sources, targets, names.length - 1);
-  const order = [...(used.ids as Uint32Array)].sort((one, other) =>
+  const usedIndexes = distinctValues(sources, targets, names.length - 1);
+  const sortedByName = [...usedIndexes].sort((one, other) =>
     names[one]! < names[other]! ? -1 : 1,
   );
-  const ranks = new Uint32Array(names.length);
-  for (const [rank, nameIndex] of order.entries()) ranks[nameIndex] = rank;
+  const nodeByIndex = new Uint32Array(names.length);
+  for (const [node, nameIndex] of sortedByName.entries()) nodeByIndex[nameIndex] = node;
   return {
-    ids: order.map((nameIndex) => names[nameIndex]!),
-    ranks: (nameIndex) => ranks[nameIndex]!,
+    ids: sortedByName.map((nameIndex) => names[nameIndex]!),
+    nodeOf: (nameIndex) => nodeByIndex[nameIndex]!,
   };
 }
 
 function compactByLookUp(sources: Uint32Array, targets: Uint32Array, largest: number): Compacted {
-  // First holds 1 for each id that occurs, and then that id's node.
-  const ranks = new Uint32Array(largest + 1);
+  const ids = distinctValues(sources, targets, largest);
+  const nodeById = new Uint32Array(largest + 1);
+  for (let node = 0; node < ids.length; node++) nodeById[ids[node]!] = node;
+  return { ids, nodeOf: (id) => nodeById[id]! };
+}
+
+/** The values that occur in either list, in ascending order. None may be above `largest`. */
+function distinctValues(sources: Uint32Array, targets: Uint32Array, largest: number): Uint32Array {
+  const occurs = new Uint8Array(largest + 1);
   for (const list of [sources, targets]) {
-    for (let edge = 0; edge < list.length; edge++) ranks[list[edge]!] = 1;
+    for (let edge = 0; edge < list.length; edge++) occurs[list[edge]!] = 1;
   }
-  let nodes = 0;
-  for (let id = 0; id <= largest; id++) nodes += ranks[id]!;
-  const ids = new Uint32Array(nodes);
-  for (let id = 0, node = 0; id <= largest; id++) {
-    if (ranks[id] === 0) continue;
-    ids[node] = id;
-    ranks[id] = node++;
+  let count = 0;
+  for (let value = 0; value <= largest; value++) count += occurs[value]!;
+  const values = new Uint32Array(count);
+  for (let value = 0, next = 0; value <= largest; value++) {
+    if (occurs[value] === 1) values[next++] = value;
   }
-  return { ids, ranks: (id) => ranks[id]! };
+  return values;
 }
 
 function compactBySearch(sources: Uint32Array, targets: Uint32Array): Compacted {
@@ -188,12 +214,13 @@ function compactBySearch(sources: Uint32Array, targets: Uint32Array): Compacted 
   sorted.set(sources);
   sorted.set(targets, sources.length);
   sorted.sort();
+  // Remove duplicates in place: the first `nodes` entries are the distinct ids so far.
   let nodes = 0;
   for (let index = 0; index < sorted.length; index++) {
     if (index === 0 || sorted[index] !== sorted[nodes - 1]) sorted[nodes++] = sorted[index]!;
   }
   const ids = sorted.slice(0, nodes);
-  return { ids, ranks: (id) => binarySearch(ids, id) };
+  return { ids, nodeOf: (id) => binarySearch(ids, id) };
 }
 
 /** Index of `value` in an ascending list that holds it. */

@@ -1,6 +1,8 @@
 /**
- * Builds the environment from settings: duplicates, partitions, outages, churn and bandwidth. It checks them and adds
- * defaults. Times are rounds or, on an event clock, spans with a unit; see duration.ts.
+ * Builds the environment from a user's settings (a "spec"): duplicates, partitions, outages, sleep, churn and the
+ * transport's limits, such as bandwidth. Times are rounds or, on an event clock, spans with a unit; see duration.ts.
+ *
+ * A `SettingsReader` returns a setting's checked value or its default. Its `field` names a setting in an error message.
  */
 import { basename } from "node:path";
 import { InputError } from "../../shared/errors.js";
@@ -33,66 +35,88 @@ export interface EnvironmentSpec extends TransportSpec {
 
 type ChurnSpec = ValuesOf<typeof CHURN>;
 
+/** The settings that are in effect, as the run's record shows them. */
+type Description = Record<string, string | number>;
+
 export interface DescribedEnvironment {
   readonly environment: Environment;
-  readonly description: Readonly<Record<string, string | number>>;
+  readonly description: Readonly<Description>;
 }
 
-/** @throws InputError "environment.FIELD must be …, got …" */
+/**
+ * @param surroundings the network and clock for which the environment is built
+ * @throws InputError "environment.FIELD must be …, got …"
+ */
 export function buildEnvironment(
   spec: EnvironmentSpec,
   surroundings: Surroundings,
 ): DescribedEnvironment {
   const reader = new SettingsReader(ENVIRONMENT, spec, fieldIn("environment", surroundings));
-  const duplicateRatio = reader.number("duplicateRatio");
-  const duplicatesAll = reader.choice("duplicated") === "all";
-  const hasDuplicateFaults = spec.outages?.some((each) => effectOf(each) === "duplicate") === true;
-  if (spec.duplicated !== undefined && spec.duplicateRatio === undefined && !hasDuplicateFaults) {
-    throw new InputError(`${reader.field("duplicated")} has no effect without duplicateRatio`);
-  }
+  const duplicates = duplicatesOf(spec, reader);
   const partitions = (spec.partitions ?? []).map((partition, index) =>
     partitionOf(partition, fieldIn(`environment.partitions[${index}]`, surroundings), surroundings),
   );
   const userOutages = (spec.outages ?? []).map((outage, index) =>
     outageOf(outage, fieldIn(`environment.outages[${index}]`, surroundings), surroundings),
   );
-  const sleep = sleepOf(spec, surroundings);
+  const sleep = sleepAndEnergyOf(spec, reader, surroundings);
+  // `withBatches` splits rolling restarts into one outage for each batch of nodes, and appends the pauses of sleep.
   const outages = withBatches(userOutages, sleep.outages, reader.field);
   const churn = spec.churn === undefined ? undefined : churnOf(spec.churn, surroundings);
   const { description: transportDescription, ...transport } = transportOf(spec, surroundings);
-  const hasDuplicates = duplicateRatio > 0 || hasDuplicateFaults;
+
+  const description: Description = { ...duplicates.description };
+  if (partitions.length > 0) description["partitions"] = partitions.map(partitionText).join("; ");
+  if (userOutages.length > 0)
+    description["outages"] = userOutages.map((each) => outageText(each, surroundings)).join("; ");
+  if (churn !== undefined) description["churn"] = churnText(churn, spec.churn!);
   return {
     environment: {
-      duplicateRatio,
-      ...(duplicatesAll && { duplicatesAll }),
+      ...duplicates.settings,
       partitions,
       outages,
       ...(churn === undefined ? {} : { churn }),
       ...transport,
       ...(sleep.energy === undefined ? {} : { energy: sleep.energy }),
     },
-    description: {
-      ...(duplicateRatio > 0 ? { duplicateRatio } : {}),
-      ...(hasDuplicates && duplicatesAll ? { duplicated: "all" } : {}),
-      ...(partitions.length > 0 ? { partitions: partitions.map(partitionText).join("; ") } : {}),
-      ...(userOutages.length > 0
-        ? { outages: userOutages.map((each) => outageText(each, surroundings)).join("; ") }
-        : {}),
-      ...(churn === undefined ? {} : { churn: churnText(churn, spec.churn!) }),
-      ...transportDescription,
-      ...sleep.description,
-    },
+    description: { ...description, ...transportDescription, ...sleep.description },
   };
 }
 
-/** Duty cycles and the energy that they save. */
-function sleepOf(
+type Reader = SettingsReader<typeof ENVIRONMENT>;
+
+/** The network duplicates messages with the probability `duplicateRatio`, and also during "duplicate" outages. */
+function duplicatesOf(
   spec: EnvironmentSpec,
-  surroundings: Surroundings,
-): { outages: Outage[]; energy?: Energy; description: Record<string, string | number> } {
-  const { nodes, clock } = surroundings;
+  reader: Reader,
+): { settings: Pick<Environment, "duplicateRatio" | "duplicatesAll">; description: Description } {
+  const duplicateRatio = reader.number("duplicateRatio");
+  // By default only datagrams are duplicated. "all" includes the messages on connections.
+  const duplicatesAll = reader.choice("duplicated") === "all";
+  const hasDuplicateFaults = spec.outages?.some((each) => effectOf(each) === "duplicate") === true;
+  if (spec.duplicated !== undefined && spec.duplicateRatio === undefined && !hasDuplicateFaults) {
+    throw new InputError(`${reader.field("duplicated")} has no effect without duplicateRatio`);
+  }
+  const hasDuplicates = duplicateRatio > 0 || hasDuplicateFaults;
+  const description: Description = {};
+  if (duplicateRatio > 0) description["duplicateRatio"] = duplicateRatio;
+  if (hasDuplicates && duplicatesAll) description["duplicated"] = "all";
+  return {
+    settings: duplicatesAll ? { duplicateRatio, duplicatesAll } : { duplicateRatio },
+    description,
+  };
+}
+
+/**
+ * Nodes may sleep: they wake up once in each period `wakeEvery`, and stay awake for `awakeShare` of it. Their sleep
+ * becomes outages that pause them. Energy use is modelled if `awakeMilliwatts` is set, with or without sleep.
+ */
+function sleepAndEnergyOf(
+  spec: EnvironmentSpec,
+  reader: Reader,
+  { nodes, clock }: Surroundings,
+): { outages: Outage[]; energy: Energy | undefined; description: Description } {
   const { wakeEvery, awakeMilliwatts, sendMicrojoules } = spec;
-  const reader = new SettingsReader(ENVIRONMENT, spec, fieldIn("environment", surroundings));
   const awakeShare = reader.number("awakeShare");
   const sleeps = awakeShare < 1;
   const hasWakePeriod = wakeEvery !== undefined;
@@ -110,32 +134,28 @@ function sleepOf(
     const name = sleeps ? "awakeShare" : "awakeMilliwatts";
     throw new InputError(`${reader.field(name)} requires an event clock: set network.latency`);
   }
-  const wakePeriod = sleeps
-    ? parseDuration(reader.field("wakeEvery"), wakeEvery!, clock)
-    : undefined;
-  const energy =
-    awakeMilliwatts === undefined
-      ? undefined
-      : {
-          awakeShare,
-          awakeMilliwatts: reader.number("awakeMilliwatts"),
-          sendMicrojoules: reader.number("sendMicrojoules"),
-        };
-  return {
-    outages: wakePeriod === undefined ? [] : dutyCycle(nodes, awakeShare, wakePeriod),
-    ...(energy === undefined ? {} : { energy }),
-    description: {
-      ...(wakePeriod === undefined ? {} : { awakeShare, wakeEvery: durationText(wakePeriod) }),
-      ...(energy === undefined
-        ? {}
-        : { awakeMilliwatts: energy.awakeMilliwatts, sendMicrojoules: energy.sendMicrojoules }),
-    },
+
+  const description: Description = {};
+  let outages: Outage[] = [];
+  if (hasWakePeriod) {
+    const wakePeriod = parseDuration(reader.field("wakeEvery"), wakeEvery, clock);
+    outages = dutyCycle(nodes, awakeShare, wakePeriod);
+    description["awakeShare"] = awakeShare;
+    description["wakeEvery"] = durationText(wakePeriod);
+  }
+  if (awakeMilliwatts === undefined) return { outages, energy: undefined, description };
+  const costs = {
+    awakeMilliwatts: reader.number("awakeMilliwatts"),
+    sendMicrojoules: reader.number("sendMicrojoules"),
   };
+  return { outages, energy: { awakeShare, ...costs }, description: { ...description, ...costs } };
 }
 
+/** Churn: nodes leave and return. The `law` of their times up is a distribution, or a recorded trace of real hosts. */
 function churnOf(spec: ChurnSpec, surroundings: Surroundings): Churn {
   const reader = new SettingsReader(CHURN, spec, fieldIn("environment.churn", surroundings));
   const law = reader.choice("law");
+  // Whether a node that returns has forgotten everything.
   const stateLost = reader.choice("state") === "lost";
   const requiredDuration = (name: "session" | "downtime" | "hour"): Duration => {
     const value = spec[name];

@@ -1,6 +1,11 @@
 /**
  * Checks the settings of partitions and outages, adds their defaults, and describes them in words for the record. An
- * outage is any other fault with a time span, such as a crash, a pause or a slow node.
+ * outage is any other fault with a time span. Its `effect` says what it does, such as "crash", "pause" or "slow". The
+ * tables FAULTS and EFFECTS hold the facts about each effect.
+ *
+ * A `spec` is one fault as the user wrote it, such as `{ effect: "pause", first: 3, count: 2, from: "10 s" }`.
+ * `field("count")` gives the name of one of its settings for an error message, and `field()` the name of the fault.
+ * A range of node ids (`Ids`) goes from `first` up to, but excluding, `end`.
  */
 import { checkChoice, checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -39,7 +44,7 @@ export interface Surroundings extends FieldNames {
   readonly clock: "round" | "event";
   /** The name of each node in a user's file. */
   readonly names?: Uint32Array | readonly string[] | undefined;
-  /** False if the network does not record which node dialled which. */
+  /** False if the network does not record which end opened each link. */
   readonly hasCallers?: boolean;
   /** Names of the protocol's roles. */
   readonly roles?: readonly string[];
@@ -79,7 +84,8 @@ function partitionSide(
   if (spec.first === undefined && spec.count !== undefined) {
     throw new InputError(`${field("count")} has no effect without "first": leave it out`);
   }
-  if (spec.first === undefined) return rangeOf(spec, field, surroundings);
+  if (spec.share !== undefined) return lowestIds(spec.share, field, surroundings);
+  if (spec.first === undefined) return dcIds(spec.dc, field, surroundings);
   const { first, end } = consecutiveIds(spec, field, surroundings);
   if (end - first < surroundings.nodes) return { first, end };
   throw new InputError(
@@ -88,7 +94,7 @@ function partitionSide(
 }
 
 /**
- * The second group of a fault between two groups.
+ * A fault may affect only the links between its nodes and a second group, `others`. This reads that group, if any.
  * @param firstGroup the ids of the first group, where they are known
  */
 function othersOf(
@@ -101,14 +107,8 @@ function othersOf(
     if (otherCount === undefined) return {};
     throw new InputError(`${field("otherCount")} has no effect without "otherFirst": leave it out`);
   }
-  const names = ["otherFirst", "otherCount"] as const;
-  const { first, end } = consecutiveIds(
-    { first: otherFirst, count: otherCount },
-    field,
-    surroundings,
-    names,
-  );
-
+  const range = { first: otherFirst, count: otherCount };
+  const { first, end } = consecutiveIds(range, field, surroundings, "otherFirst", "otherCount");
   const laterStart = Math.max(first, firstGroup.first ?? 0);
   const earlierEnd = Math.min(end, firstGroup.end ?? 0);
   const areDisjoint = laterStart >= earlierEnd;
@@ -135,13 +135,15 @@ function spanOf(spec: PartitionSpec | OutageSpec, field: Field, { clock }: Surro
   return { from, until };
 }
 
-/** The id range selected by `share` or `dc`. */
-function rangeOf({ share, dc }: PartitionSpec, field: Field, { nodes, zones }: Surroundings): Ids {
-  if (share !== undefined) {
-    const end = Math.round(checkNumber(field("share"), share, PARTITION.share.range) * nodes);
-    // Keep at least one node on each side, even in a tiny network.
-    return { first: 0, end: share > 0 && share < 1 ? Math.min(nodes - 1, Math.max(1, end)) : end };
-  }
+/** The lowest ids that make up a share of all nodes. */
+function lowestIds(share: number, field: Field, { nodes }: Surroundings): Ids {
+  const end = Math.round(checkNumber(field("share"), share, PARTITION.share.range) * nodes);
+  // Keep at least one node on each side, even in a tiny network.
+  return { first: 0, end: share > 0 && share < 1 ? Math.min(nodes - 1, Math.max(1, end)) : end };
+}
+
+/** The ids of the nodes in data centre number `dc`. */
+function dcIds(dc: number | undefined, field: Field, { nodes, zones }: Surroundings): Ids {
   const dcs = zones?.dcs ?? 1;
   const range = {
     min: 0,
@@ -149,33 +151,18 @@ function rangeOf({ share, dc }: PartitionSpec, field: Field, { nodes, zones }: S
     integer: true,
     unit: "(set the number of data centres with --dcs or network.dcs)",
   };
-  const [first, end] = dcRange(
-    nodes,
-    zones ?? { dcs: 1, racks: 1 },
-    checkNumber(field("dc"), dc, range),
-  );
+  const checkedDc = checkNumber(field("dc"), dc, range);
+  const [first, end] = dcRange(nodes, zones ?? { dcs: 1, racks: 1 }, checkedDc);
   return { first, end };
 }
 
 export function outageOf(spec: OutageSpec, field: Field, surroundings: Surroundings): Outage {
   const reader = new SettingsReader(OUTAGE, { ...spec, effect: effectOf(spec) }, field);
+  // A node that restarts has either "kept" its state, "lost" its memory, or had its disk "wiped" too.
   const state = reader.choice("state");
-  const stateLost = state !== "kept";
   const effect = reader.choice("effect") as Effect;
-  if (stateLost && !EFFECTS[effect].endsProcess) {
-    throw new InputError(`${field("effect")} ${effect} requires state kept, got ${state}`);
-  }
-  if (state === "wiped" && spec.until === undefined) {
-    throw new InputError(
-      `${field("until")} must be set, because a wiped disk only affects a node that restarts`,
-    );
-  }
-  const needsEventClock = FAULTS[effect].needs !== undefined;
-  if (surroundings.clock === "round" && needsEventClock) {
-    throw new InputError(
-      `${field("effect")} ${effect} requires an event clock, got a round clock: set a latency`,
-    );
-  }
+  checkState(spec, state, effect, field);
+  checkClock(effect, field, surroundings);
   reader.refuseUnused();
   const userSpan = spanOf(spec, field, surroundings);
   const { isInstant } = EFFECTS[effect];
@@ -189,14 +176,16 @@ export function outageOf(spec: OutageSpec, field: Field, surroundings: Surroundi
   const nodes = isOfLinks(effect)
     ? noNodes(spec, effect, field)
     : affectedNodes(spec, field, surroundings);
+  // In a rolling restart, the nodes fail in batches, one batch after the other.
   const batches = batchesOf(spec, { ...userSpan, every, nodes }, field, surroundings);
+  // A failure detector's model tracks only a sample of the nodes. With `tracked`, it prefers those of this outage.
   const tracked = spec.tracked ?? OUTAGE.tracked.default;
   return {
     ...span,
     every,
     effect,
     notice,
-    stateLost,
+    stateLost: state !== "kept",
     ...(state === "wiped" && { diskLost: true }),
     nodes,
     tracked,
@@ -206,7 +195,26 @@ export function outageOf(spec: OutageSpec, field: Field, surroundings: Surroundi
   };
 }
 
-/** How strong an effect is. */
+function checkState({ until }: OutageSpec, state: string, effect: Effect, field: Field): void {
+  if (state !== "kept" && !EFFECTS[effect].endsProcess) {
+    throw new InputError(`${field("effect")} ${effect} requires state kept, got ${state}`);
+  }
+  if (state === "wiped" && until === undefined) {
+    throw new InputError(
+      `${field("until")} must be set, because a wiped disk only affects a node that restarts`,
+    );
+  }
+}
+
+function checkClock(effect: Effect, field: Field, { clock }: Surroundings): void {
+  // `needs` is what a fault requires of the system under test. Every such requirement implies an event clock.
+  if (clock !== "round" || FAULTS[effect].needs === undefined) return;
+  throw new InputError(
+    `${field("effect")} ${effect} requires an event clock, got a round clock: set a latency`,
+  );
+}
+
+/** How strong an effect is, such as a slow node's `delay`, a skewed clock's `offset`, or the `ratio` of losses. */
 interface Strength {
   /** Checks the settings of the effect. */
   readonly read: (spec: OutageSpec, field: Field) => Partial<Outage>;
@@ -238,10 +246,12 @@ function strengthOf(effect: Effect): Strength | undefined {
 /** A year. */
 const OFFSET_MS_MAX = 365 * 86_400_000;
 
+/** Parses the offset of a skewed clock, such as "+5s" or "-500ms", to milliseconds. */
 function offsetOf({ offset }: OutageSpec, field: Field): number {
   const [, sign, time = ""] = /^([+-]?)(\d.*)$/.exec(String(offset)) ?? [];
   const ms = quantityIn("ms", time) ?? NaN;
-  if (/[a-z]$/.test(time) && ms > 0 && ms <= OFFSET_MS_MAX) return sign === "-" ? -ms : ms;
+  const hasUnit = /[a-z]$/.test(time);
+  if (hasUnit && ms > 0 && ms <= OFFSET_MS_MAX) return sign === "-" ? -ms : ms;
   throw new InputError(
     `${field("offset")} must be a non-zero time of at most 365 d, such as +5s or -500ms, got ${shown(offset)}`,
   );
@@ -270,6 +280,7 @@ function delayOf({ delay, effect }: OutageSpec, field: Field): Duration {
   );
 }
 
+/** How long before the outage its nodes learn that they will stop; null if they get no warning. */
 function noticeOf(
   { notice, role }: OutageSpec,
   effect: Effect,
@@ -322,8 +333,7 @@ function affectedNodes(
   if (spec.of !== undefined && share === undefined) {
     throw new InputError(`${field("of")} has no effect without "share": leave it out`);
   }
-  if (dc !== undefined)
-    return { kind: "range", ...rangeOf({ from: spec.from, dc }, field, surroundings) };
+  if (dc !== undefined) return { kind: "range", ...dcIds(dc, field, surroundings) };
   if (first !== undefined) return { kind: "range", ...consecutiveIds(spec, field, surroundings) };
   const reader = new SettingsReader(OUTAGE, spec, field);
   const of = reader.choice("of");
@@ -345,16 +355,24 @@ function withRole(
     throw new InputError(`${field("role")} is ${shown(name)}, but the protocol declares no roles`);
   }
   const role = checkChoice(field("role"), name, roles);
-  const conflictsWithShare = spec.share === undefined ? [] : (["count"] as const);
-  for (const other of ["dc", "first", "of", ...conflictsWithShare] as const) {
-    if (spec[other] === undefined) continue;
-    const given = other === "count" ? "role and share" : "role";
-    throw new InputError(`${field(other)} cannot be used together with ${given}: leave it out`);
-  }
+  refuseTogether(spec, ["dc", "first", "of"], "role", field);
+  if (spec.share !== undefined) refuseTogether(spec, ["count"], "role and share", field);
   const reader = new SettingsReader(OUTAGE, spec, field);
   if (spec.share !== undefined) return { kind: "role", role, share: reader.number("share") };
   if (spec.count === undefined) return { kind: "role", role };
   return { kind: "role", role, count: reader.number("count", { max: nodes }) };
+}
+
+/** Throws if the spec has any of the `refused` settings. `given` names the settings that rule them out. */
+function refuseTogether<Spec>(
+  spec: Spec,
+  refused: readonly (keyof Spec & string)[],
+  given: string,
+  field: Field,
+): void {
+  const setting = refused.find((name) => spec[name] !== undefined);
+  if (setting === undefined) return;
+  throw new InputError(`${field(setting)} cannot be used together with ${given}: leave it out`);
 }
 
 /** A range of consecutive ids, at least one, whose length is a share of the nodes. */
@@ -363,12 +381,7 @@ function consecutiveShare(
   field: Field,
   surroundings: Surroundings,
 ): Outage["nodes"] {
-  for (const name of ["count", "of"] as const) {
-    if (spec[name] === undefined) continue;
-    throw new InputError(
-      `${field(name)} cannot be used together with "first" and "share": leave it out`,
-    );
-  }
+  refuseTogether(spec, ["count", "of"], '"first" and "share"', field);
   const first = firstId(spec, field, surroundings);
   const share = new SettingsReader(OUTAGE, spec, field).number("share");
   const count = Math.max(1, Math.round(share * surroundings.nodes));
@@ -380,30 +393,33 @@ function firstId(
   { first }: Pick<OutageSpec, "first">,
   field: Field,
   { nodes, names }: Surroundings,
-  name = "first",
+  setting = "first",
 ): number {
   if (typeof first === "string") {
     const node = names?.findIndex((each) => String(each) === normalName(first)) ?? -1;
     if (node >= 0) return node;
     const where = names === undefined ? "name from a network file" : "name from the file";
-    throw new InputError(`${field(name)} must be a number or a node ${where}, got ${shown(first)}`);
+    throw new InputError(
+      `${field(setting)} must be a number or a node ${where}, got ${shown(first)}`,
+    );
   }
   if (first !== undefined && first > 0 && first < 1) {
     return Math.min(nodes - 1, Math.round(first * nodes));
   }
-  return checkNumber(field(name), first, { min: 0, max: nodes - 1, integer: true });
+  return checkNumber(field(setting), first, { min: 0, max: nodes - 1, integer: true });
 }
 
-/** @param names the field names to show in error messages */
+/** The `count` ids from `first` on. The last two parameters name those settings in error messages. */
 function consecutiveIds(
   spec: Pick<OutageSpec, "first" | "count">,
   field: Field,
   surroundings: Surroundings,
-  names: readonly [first: string, count: string] = ["first", "count"],
+  firstSetting = "first",
+  countSetting = "count",
 ): Ids {
-  const first = firstId(spec, field, surroundings, names[0]);
+  const first = firstId(spec, field, surroundings, firstSetting);
   const range = { min: 1, max: surroundings.nodes - first, integer: true };
-  return { first, end: first + checkNumber(field(names[1]), spec.count ?? 1, range) };
+  return { first, end: first + checkNumber(field(countSetting), spec.count ?? 1, range) };
 }
 
 function spanText({ from, until }: Span): string {
@@ -424,12 +440,11 @@ function roleText({ role, count, share }: Outage["nodes"] & { kind: "role" }): s
 
 /** What a partition does to its nodes, as words that follow their names. */
 export function cutText({ direction, isOfDatagrams, others }: Partition): string {
-  if (direction === undefined)
-    return isOfDatagrams === true
-      ? `unable to use datagrams${othersText("with", others)}`
-      : `cut off${othersText("from", others)}`;
-  const [verb, way] = direction === "out" ? ["send", "to"] : ["receive", "from"];
-  return `unable to ${verb}${isOfDatagrams === true ? " datagrams" : ""}${othersText(way, others)}`;
+  const datagrams = isOfDatagrams === true ? " datagrams" : "";
+  if (direction === "out") return `unable to send${datagrams}${othersText("to", others)}`;
+  if (direction === "in") return `unable to receive${datagrams}${othersText("from", others)}`;
+  if (isOfDatagrams === true) return `unable to use datagrams${othersText("with", others)}`;
+  return `cut off${othersText("from", others)}`;
 }
 
 function othersText(preposition: string, others: Ids | undefined): string {
