@@ -6,6 +6,7 @@ import type { Scenario } from "../scenario/scenario.js";
 
 /** Whether a partition is active in this round. It may then hold back messages that were sent over a connection. */
 export function isHolding(network: Network, round: number): boolean {
+  // Round n lasts from time n to n + 1. `amount` is a duration's number of rounds, and a null `until` means forever.
   return (network.environment?.partitions ?? []).some(
     ({ from, until }) => round + 1 > amount(from) && (until === null || round < amount(until)),
   );
@@ -16,14 +17,18 @@ export function brokenCounts(
   { clock, network, protocol }: Scenario,
   { series }: TrialResult,
 ): string | undefined {
-  // On a round clock all messages arrive within their round, unless a partition holds them.
-  const unbalancedStep = series.inFlight.findIndex((count, round) =>
-    clock.kind === "round" && !isHolding(network, round) ? count !== 0 : count < 0,
-  );
+  // A series has one count per step. On a round clock, a step is a round.
+  const unbalancedStep = series.inFlight.findIndex((inFlight, step) => {
+    // On a round clock all messages arrive within their round, unless a partition holds them.
+    const mustAllHaveArrived = clock.kind === "round" && !isHolding(network, step);
+    return mustAllHaveArrived ? inFlight !== 0 : inFlight < 0;
+  });
   if (unbalancedStep >= 0)
     return `some sent messages were neither delivered nor counted as lost in round ${unbalancedStep + 1}`;
-  // Only a plain rumor without faults must never lose an informed node. It starts with one, the origin.
-  if (network.environment !== undefined || protocol.measures !== undefined) return undefined;
+  const isPlainRumorWithoutFaults =
+    network.environment === undefined && protocol.measures === undefined;
+  if (!isPlainRumorWithoutFaults) return undefined;
+  // Such a rumor never loses an informed node. It starts with one, the origin.
   const shrinkingStep = series.informed.findIndex(
     (count, step) => count < (series.informed[step - 1] ?? 1),
   );

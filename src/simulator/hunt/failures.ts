@@ -1,9 +1,12 @@
 /**
- * Collects the distinct failures of a hunt: classifies them as slow or stuck, shrinks them, and checks that they
- * reproduce.
+ * Collects the distinct failures of a hunt. A "finding" is what went wrong in one case. Findings with the same `keyOf`
+ * (such as the same kind and property) are one "failure". A new failure is shrunk to a small case, which is then rerun
+ * to confirm that it fails again (`repeats`).
  *
  * A liveness property (a "law") that misses its deadline is "late". Only a long trial shows whether it is "slow" (it
- * holds in the end) or "stuck"; a short trial reports every late property as stuck.
+ * holds in the end) or "stuck". A `Depth` says how a case is checked:
+ * - `laws: "all"` runs short trials, which report every late property as stuck;
+ * - `laws: "waiting"` adds the long trial.
  */
 import { findProtocol } from "../../protocols/registry.js";
 import type { Case, Failure, Finding } from "../../records/hunt/record.js";
@@ -33,8 +36,11 @@ export const FULL: Depth = { laws: "waiting", compares: true };
 export interface HuntSetup {
   /** The model or file under test, as the user named it. */
   readonly subject: string;
+  /** The id under which the subject is registered. */
   readonly protocol: string;
+  /** The cluster sizes, faults and deadline (`within`) of the hunt. */
   readonly space: Space;
+  /** Runs cases. */
   readonly examiner: Examiner;
   /** Ends the shrinking. */
   readonly signal: AbortSignal;
@@ -42,6 +48,7 @@ export interface HuntSetup {
   readonly onEvent: HuntOptions["onEvent"];
 }
 
+/** A failure, without the record of where and how often the hunt met it. */
 type Shrunk = Omit<Failure, "found" | "count">;
 
 const isLate = ({ kind }: Finding): boolean => kind === "slow" || kind === "stuck";
@@ -64,8 +71,8 @@ export class Failures {
   }
 
   /**
-   * Records the findings of a "kept" case (one saved by an earlier hunt), which ran at full depth.
-   * @returns the index of its first failure
+   * Records the findings of a "kept" case (one saved by an earlier hunt), which ran at full depth and is not shrunk.
+   * @returns the index in `all` of its first failure
    */
   addKept({ index, case: testCase, outcome }: Examined, protocol: string): number {
     const found = {
@@ -88,26 +95,31 @@ export class Failures {
   }
 
   /** Records a finding of a random case, and shrinks it if it is new. */
-  async add({ index, case: testCase, outcome }: Examined, original: Finding): Promise<void> {
+  async add({ index, case: testCase, outcome }: Examined, finding: Finding): Promise<void> {
     const { onEvent, elapsedMs } = this.#setup;
     const found = { case: testCase, number: index + 1, isKept: false, elapsedMs: elapsedMs() };
+
     // The first time that a property is late, announce it at once and try a shortcut: assume that it is stuck, so that
     // only the shrunk case needs a long trial.
-    const isNewLate =
-      isLate(original) && !this.all.some((each) => isLate(each) && each.law === original.law);
-    if (isNewLate) onEvent?.({ kind: "found", finding: original, number: found.number });
-    let shrunk = isNewLate
-      ? await this.#shrinkIfStuck({ case: testCase, finding: original })
-      : undefined;
-    // The general way, also taken if the shortcut failed: classify the finding, then count it if known, or shrink it.
-    if (shrunk === undefined) {
-      const finding = isLate(original) ? await this.#slowOrStuck(testCase, original) : original;
-      const key = keyOf(finding);
-      if (this.#countIfKnown(key))
-        return this.#shrinkAgain(key, { case: testCase, finding }, outcome);
-      if (!isNewLate) onEvent?.({ kind: "found", finding, number: found.number });
-      shrunk = await this.#shrinkAndConfirm({ case: testCase, finding }, outcome);
+    const isLateForFirstTime =
+      isLate(finding) && !this.all.some((each) => isLate(each) && each.law === finding.law);
+    if (isLateForFirstTime) {
+      onEvent?.({ kind: "found", finding, number: found.number });
+      const stuck = await this.#shrinkIfStuck({ case: testCase, finding });
+      if (stuck !== undefined) return this.#addNew(stuck, found);
     }
+
+    const classified = isLate(finding) ? await this.#slowOrStuck(testCase, finding) : finding;
+    const broken = { case: testCase, finding: classified };
+    const key = keyOf(classified);
+    if (this.#countIfKnown(key)) return this.#shrinkAgain(key, broken, outcome);
+    if (!isLateForFirstTime)
+      onEvent?.({ kind: "found", finding: classified, number: found.number });
+    this.#addNew(await this.#shrinkAndConfirm(broken, outcome), found);
+  }
+
+  #addNew(shrunk: Shrunk, found: Failure["found"]): void {
+    const { onEvent } = this.#setup;
     const failure = { ...shrunk, found, count: 1 };
     this.#all.set(keyOf(failure), failure);
     onEvent?.({ kind: "shrunk", failure });
@@ -115,7 +127,8 @@ export class Failures {
 
   /**
    * Shrinks a late property with short trials, and uses one long trial to confirm that the result is stuck.
-   * @returns undefined if it is not
+   * @param original a case and its finding
+   * @returns undefined if it is not stuck
    */
   async #shrinkIfStuck(original: Broken): Promise<Shrunk | undefined> {
     const { case: testCase, isSmallest } = await this.#shrink(original, {
@@ -124,13 +137,8 @@ export class Failures {
     });
     const rerun = await this.#examine(testCase, FULL);
     const finding = rerun?.findings.find((each) => keyOf(each) === keyOf(original.finding));
-    return (
-      finding && {
-        ...this.#describe({ case: testCase, finding }, rerun!),
-        isSmallest,
-        repeats: true,
-      }
-    );
+    if (rerun === undefined || finding === undefined) return undefined;
+    return { ...this.#describe({ case: testCase, finding }, rerun), isSmallest, repeats: true };
   }
 
   /** Counts another occurrence of a known failure. Returns false for a new one. */
@@ -147,12 +155,13 @@ export class Failures {
   async #slowOrStuck(testCase: Case, finding: Finding): Promise<Finding> {
     const { law } = finding;
     const longTrials = this.#longTrials.get(law) ?? 0;
-    // A short trial calls every late property stuck, so this looks for a failure in which it was confirmed as stuck.
-    const isVerdictKnown = this.#all.has(keyOf(finding));
-    if (isVerdictKnown) return finding;
+    // The finding comes from a short trial, so its key says "stuck".
+    const isKnownToBeStuck = this.#all.has(keyOf(finding));
+    if (isKnownToBeStuck) return finding;
     if (longTrials === LONG_TRIALS_MAX) return { ...finding, kind: "slow" };
     this.#longTrials.set(law, longTrials + 1);
     const outcome = await this.#examine(testCase, { laws: "waiting" });
+    // The long trial may instead fail in another way, or the time budget may run out.
     return outcome?.findings.find((each) => each.law === law) ?? outcome?.findings[0] ?? finding;
   }
 
@@ -176,53 +185,62 @@ export class Failures {
     this.#setup.onEvent?.({ kind: "shrunk", failure, replaces: known.case });
   }
 
-  /** Shrinks with cheap trials first, and falls back to expensive ones if the result fails differently at full depth. */
+  /**
+   * Reports the first of the `#candidates` that fails in the same way when it is rerun at full depth.
+   *
+   * If that stays open, because time runs out or one of hearsay's limits ends the rerun, the failure counts as
+   * repeating. `repeats: false` would blame the nodes for depending on something outside the simulation.
+   */
   async #shrinkAndConfirm(original: Broken, outcome: Outcome): Promise<Shrunk> {
-    const { finding } = original;
-    const key = keyOf(finding);
-    const compares = finding.kind === "differs" || finding.kind === "error";
-    const isHurried = finding.kind === "hangs";
-    const isLivenessFailure = isLate(finding) || finding.kind === "unstable";
-    // The depth of the cheap trials. For any other failure with a known time (`at`), they can end soon after it.
-    const cheap: Depth =
-      isLivenessFailure || finding.at === undefined
-        ? { laws: "all", compares, isBrief: isLate(finding) }
-        : { laws: "all", until: finding.at + BRIEF * this.#setup.space.within, isHurried };
-    const { signal } = this.#setup;
-    const unshrunk = { ...original, isSmallest: false };
-    // Cheap trials cannot tell slow from stuck, so a late property may need to be shrunk again with long ones.
-    const depths: Depth[] = isLate(finding) ? [cheap, { laws: "waiting" }] : [cheap];
-    // Each attempt produces a case: the original shrunk at one of the depths or, as a last resort, unshrunk. The first
-    // case that fails in the same way in a full trial is reported, and the remaining attempts never run.
-    const attempts = [
-      ...depths.map((depth) => () => this.#shrink(original, depth)),
-      () => Promise.resolve(unshrunk),
-    ];
-    // The case to report if time runs out, or one of hearsay's limits ends the full trial. It then counts as repeating,
-    // because `repeats: false` would blame the nodes for depending on something outside the simulation.
-    let lastOfSameKind = unshrunk;
-    for (const attempt of attempts) {
-      const simplest = await attempt();
-      // The kind can differ, because a slow property looks stuck in a cheap trial.
-      if (simplest.finding.kind === finding.kind) lastOfSameKind = simplest;
-      const rerun = await this.#examine(simplest.case, FULL);
-      const isInconclusive = rerun === undefined || rerun.limit !== undefined;
-      if (isInconclusive)
-        return { ...this.#describe(lastOfSameKind, outcome), isSmallest: false, repeats: true };
+    const key = keyOf(original.finding);
+    let unconfirmed = original;
+    for await (const candidate of this.#candidates(original)) {
+      // The kind can differ, because a slow property looks stuck in a short trial.
+      if (candidate.finding.kind === original.finding.kind) unconfirmed = candidate;
+      const rerun = await this.#examine(candidate.case, FULL);
+      if (rerun === undefined || rerun.limit !== undefined) {
+        return { ...this.#describe(unconfirmed, outcome), isSmallest: false, repeats: true };
+      }
       const sameFinding = rerun.findings.find((each) => keyOf(each) === key);
       if (sameFinding === undefined) continue;
-      const { isSmallest } = simplest;
+      const confirmed = { case: candidate.case, finding: sameFinding };
       return {
-        ...this.#describe({ case: simplest.case, finding: sameFinding }, rerun),
-        isSmallest,
+        ...this.#describe(confirmed, rerun),
+        isSmallest: candidate.isSmallest,
         repeats: true,
       };
     }
-    // No case failed again. If time ran out, that proves nothing. Otherwise the original case does not repeat.
-    const fallback = signal.aborted ? lastOfSameKind : original;
-    return { ...this.#describe(fallback, outcome), isSmallest: false, repeats: signal.aborted };
+    const isOutOfTime = this.#setup.signal.aborted;
+    if (isOutOfTime)
+      return { ...this.#describe(unconfirmed, outcome), isSmallest: false, repeats: true };
+    // Not even the original case failed again.
+    return { ...this.#describe(original, outcome), isSmallest: false, repeats: false };
   }
 
+  /** Yields the cases that could be reported for a failure. Each is computed only if the previous one is rejected. */
+  async *#candidates(original: Broken): AsyncGenerator<Broken & { readonly isSmallest: boolean }> {
+    yield await this.#shrink(original, this.#cheapestDepth(original.finding));
+    // Short trials cannot tell slow from stuck, so a late property may need to be shrunk again with long ones.
+    if (isLate(original.finding)) yield await this.#shrink(original, { laws: "waiting" });
+    yield { ...original, isSmallest: false };
+  }
+
+  /** The cheapest checks that still show this finding. */
+  #cheapestDepth(finding: Finding): Depth {
+    const { kind, at: failedAt } = finding;
+    // "unstable" means that a liveness property became false again.
+    const isLivenessFailure = isLate(finding) || kind === "unstable";
+    if (!isLivenessFailure && failedAt !== undefined) {
+      // The trial can end soon after the failure.
+      const until = failedAt + BRIEF * this.#setup.space.within;
+      return { laws: "all", until, isHurried: kind === "hangs" };
+    }
+    // These two kinds may show only if the case runs twice and the results are compared.
+    const compares = kind === "differs" || kind === "error";
+    return { laws: "all", compares, isBrief: isLate(finding) };
+  }
+
+  /** Finds the simplest case that has the same failure at this depth. */
   async #shrink(original: Broken, depth: Depth): ReturnType<typeof shrink> {
     const { space, examiner, signal } = this.#setup;
     const { finding } = original;
@@ -232,7 +250,8 @@ export class Failures {
       (await this.#examine(testCase, depth))?.findings.find((each) => keyOf(each) === key);
     const failsWithoutFaults = async (nodes: number): Promise<boolean> =>
       (await test({ ...original.case, nodes, faults: [] })) !== undefined;
-    // Do not shrink to a cluster that is too small to work at all, because that is a different failure.
+    // Shrinking may go below the hunt's smallest cluster size. But if two nodes fail even without faults, and that size
+    // does not, then such clusters are too small to work at all. That is a different failure, so they are ruled out.
     const smallestSize = Math.min(...space.sizes);
     const areTwoNodesTooFew =
       smallestSize > 2 &&
@@ -266,6 +285,7 @@ export class Failures {
     const { subject } = this.#setup;
     const settings = { ...settingsOf(testCase), protocol, stop };
     const { excludedFaults } = this.#setup.space.laws;
+    // The report points out the faults that the subject does not claim to survive.
     const excluded = [...new Set(testCase.faults.map(({ kind }) => kind))].filter((kind) =>
       excludedFaults.includes(kind),
     );

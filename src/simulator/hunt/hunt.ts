@@ -1,6 +1,9 @@
 /**
- * Runs a hunt: checks the properties of a model, protocol, program or TypeScript node under random faults. Prints
- * nothing. The "kept" cases (`options.first`, such as failures saved by earlier hunts) run first, then random cases.
+ * Runs a hunt: checks the properties of a "subject" (a model, protocol, program or TypeScript node) under random
+ * faults. It prints nothing. A "case" is a cluster size, a seed and a fault schedule. The "kept" cases, such as
+ * failures saved by earlier hunts, run first. Random cases follow, and each new failure is shrunk to a small case.
+ *
+ * An `Examiner` runs cases, `width` of them at once. `search` feeds it cases, and yields their outcomes in order.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { HuntResult, KeptOutcome } from "../../records/hunt/record.js";
@@ -27,11 +30,11 @@ const SHRINK_MS = 60_000;
  * failure, and has grown by at least this many.
  */
 const MORE_CASES_MIN = 24;
-/** Every 25th case also runs on the other backend. This is deliberately not a multiple of the chain length. */
+/** Every 25th case runs twice, to compare the results. This is deliberately not a multiple of CHAIN_LENGTH. */
 const COMPARED_EVERY = 25;
 /** Every fifth case runs until the deadline, even if its properties hold early. */
 const FULL_LENGTH_EVERY = 5;
-/** Later failures are mostly effects of the first ones. */
+/** The hunt ends at this many distinct failures. Later ones are mostly effects of the first. */
 const FAILURES_MAX = 10;
 
 /**
@@ -54,44 +57,49 @@ export async function huntIn(
   options: HuntOptions,
   remote?: Examiner,
 ): Promise<HuntResult> {
+  // The "space" is what random cases choose from: cluster sizes, fault kinds and time scale.
   const space = await spaceOf(protocol, options);
   const bytes = memoryOfNodes(protocol.program, Math.max(...space.sizes));
-  const lanes = options.examiner ?? new Lanes(options.workers ?? trialsAtOnce({ bytes }));
+  const local = options.examiner ?? new Lanes(options.workers ?? trialsAtOnce({ bytes }));
   try {
-    return await new Hunt(subject, protocol.id, space, options, lanes).run(remote ?? lanes);
+    return await new Hunt(subject, protocol.id, space, options, local).run(remote ?? local);
   } finally {
-    await lanes.close();
+    await local.close();
   }
 }
 
 // oxlint-disable-next-line no-restricted-properties -- It says how long the hunt took, and has no effect on a case.
 const realMs = (): number => performance.now();
 
-/** Most cases get only the cheap checks. */
+/** How a random case is checked. Most get only the cheap checks. */
 function depthOf(index: number): Depth {
   return {
     laws: "all",
     isBrief: index % FULL_LENGTH_EVERY !== 0,
     compares: index % COMPARED_EVERY === 1,
+    // The next case may aim its faults at the state changes of this one.
     watchesStates: isContinued(index),
   };
 }
 
 class Hunt {
   readonly #subject: string;
+  /** The id under which the subject is registered. */
   readonly #protocol: string;
   readonly #space: Space;
   readonly #options: HuntOptions;
   /** Runs the kept cases and the shrinking. Random cases use the examiner passed to `run`, which may be remote. */
   readonly #localExaminer: Examiner;
+  /** Counts the cases, and what they exercised. */
   readonly #tally: Tally;
   readonly #failures: Failures;
   /** Looks into liveness properties that became false again in cases that passed. */
   readonly #relapses: Relapses;
-  readonly #kept: KeptOutcome[] = [];
+  readonly #keptOutcomes: KeptOutcome[] = [];
   #hasWarned = false;
   readonly #start = realMs();
   readonly #elapsedMs = (): number => Math.round(realMs() - this.#start);
+  /** Aborted when the time for random cases is over, and when the time for shrinking is over. */
   readonly #searchEnd = new AbortController();
   readonly #shrinkEnd = new AbortController();
 
@@ -100,13 +108,13 @@ class Hunt {
     protocol: string,
     space: Space,
     options: HuntOptions,
-    lanes: Examiner,
+    localExaminer: Examiner,
   ) {
     this.#subject = subject;
     this.#protocol = protocol;
     this.#space = space;
     this.#options = options;
-    this.#localExaminer = lanes;
+    this.#localExaminer = localExaminer;
     this.#tally = new Tally(space);
     const signal = this.#orInterrupt(this.#shrinkEnd);
     const { onEvent } = options;
@@ -114,7 +122,7 @@ class Hunt {
       subject,
       protocol,
       space,
-      examiner: lanes,
+      examiner: localExaminer,
       signal,
       onEvent,
       elapsedMs: this.#elapsedMs,
@@ -140,7 +148,7 @@ class Hunt {
       verdict: hasFailed ? "failed" : verdictWithoutFailures,
       failures,
       doubts,
-      kept: this.#kept,
+      kept: this.#keptOutcomes,
       laws: this.#tally.laws,
       tried: this.#tally.tried,
       ended: signal?.aborted === true ? "interrupt" : reason,
@@ -148,12 +156,15 @@ class Hunt {
     };
   }
 
-  /** @throws LimitReached, unless there is already a failure to report */
+  /**
+   * @returns why the hunt ended
+   * @throws LimitReached if a case exceeds one of hearsay's own limits, unless there is already a failure to report
+   */
   async #runAll(examiner: Examiner): Promise<HuntResult["ended"]> {
     try {
       await this.#runKept();
       if (this.#options.failFast === true && this.#failures.all.length > 0) return "failure";
-      return await this.#inBudget(() => this.#search(examiner));
+      return await this.#inBudget(() => this.#runRandom(examiner));
     } catch (error) {
       if (!(error instanceof LimitReached) || this.#failures.all.length === 0) throw error;
       this.#options.onEvent?.({ kind: "warning", message: error.message });
@@ -165,7 +176,7 @@ class Hunt {
    * Adds a case to the tally, and reports the first warning from a workload's clients.
    * @throws LimitReached
    */
-  #count({ case: testCase, outcome }: Examined, isKept: boolean): void {
+  #count({ case: testCase, outcome }: Examined, { isKept }: { isKept: boolean }): void {
     checkWithinLimits(outcome);
     this.#tally.add(testCase, outcome, isKept);
     const message = outcome.clients?.warning;
@@ -176,10 +187,11 @@ class Hunt {
 
   async #runKept(): Promise<void> {
     const { first: keptCases = [], firstProtocols: keptProtocols = [], signal } = this.#options;
+    // A kept case can have its own workload. The subject then has another id, under that workload.
     const protocolAt = (index: number): string => keptProtocols[index] ?? this.#protocol;
-    const kept = this.#kept;
-    for await (const each of search({
+    const examinedCases = search({
       cases: keptCases.length,
+      // The cases do not build on each other, and `ahead` of them may be in progress at once.
       chainLength: 1,
       ahead: 2 * this.#localExaminer.width,
       caseAt: (index) => keptCases[index]!,
@@ -189,35 +201,35 @@ class Hunt {
           index,
         ),
       signal,
-    })) {
-      const { refused, findings } = each.outcome;
-      this.#count(each, true);
-      if (refused !== undefined) {
-        kept.push({ outcome: "refused", reason: refused });
-        continue;
-      }
-      const protocol = protocolAt(each.index);
-      const failing = findings.length > 0 ? each : await this.#withOtherSeeds(each, protocol);
-      if (failing === undefined && protocol === this.#protocol)
-        await this.#relapses.add(each.case, each.outcome);
-      kept.push(
-        failing === undefined
-          ? { outcome: "passes" }
-          : { outcome: "fails", failure: this.#failures.addKept(failing, protocol) },
-      );
+    });
+    for await (const examined of examinedCases) {
+      this.#count(examined, { isKept: true });
+      this.#keptOutcomes.push(await this.#judgeKept(examined, protocolAt(examined.index)));
     }
+  }
+
+  /** A kept case passes only if it also passes with other seeds. If it fails, its failures are recorded. */
+  async #judgeKept(examined: Examined, protocol: string): Promise<KeptOutcome> {
+    const { refused, findings } = examined.outcome;
+    if (refused !== undefined) return { outcome: "refused", reason: refused };
+    const failing =
+      findings.length > 0 ? examined : await this.#failureWithOtherSeed(examined, protocol);
+    if (failing !== undefined)
+      return { outcome: "fails", failure: this.#failures.addKept(failing, protocol) };
+    if (protocol === this.#protocol) await this.#relapses.add(examined.case, examined.outcome);
+    return { outcome: "passes" };
   }
 
   /**
    * Reruns a kept case with other seeds, because a harmless edit shifts the random latencies and may hide the bug.
    * @returns the first case that fails
    */
-  async #withOtherSeeds(
+  async #failureWithOtherSeed(
     { index, case: kept }: Examined,
     protocol: string,
   ): Promise<Examined | undefined> {
     const { otherSeeds = 0, signal } = this.#options;
-    for await (const each of search({
+    const examinedCases = search({
       cases: otherSeeds,
       chainLength: 1,
       ahead: this.#localExaminer.width,
@@ -225,13 +237,15 @@ class Hunt {
       examine: (testCase) =>
         this.#localExaminer.examine({ protocol, case: testCase, depth: { laws: "waiting" } }),
       signal,
-    })) {
-      this.#count(each, true);
-      if (each.outcome.findings.length > 0) return { ...each, index };
+    });
+    for await (const examined of examinedCases) {
+      this.#count(examined, { isKept: true });
+      if (examined.outcome.findings.length > 0) return { ...examined, index };
     }
     return undefined;
   }
 
+  /** Runs `work` under the time budget. A hunt that is given a number of cases has no budget by default. */
   async #inBudget<T>(work: () => Promise<T>): Promise<T> {
     const { cases, budgetMs = cases === undefined ? BUDGET_MS : undefined } = this.#options;
     if (budgetMs === undefined) return work();
@@ -246,40 +260,20 @@ class Hunt {
     }
   }
 
-  async #search(examiner: Examiner): Promise<HuntResult["ended"]> {
-    const { seed, cases, budgetMs, failFast, faults, onEvent } = this.#options;
-    const protocol = this.#protocol;
+  /** Runs random cases and collects their failures. Returns why it stopped. */
+  async #runRandom(examiner: Examiner): Promise<HuntResult["ended"]> {
+    const { cases, budgetMs, failFast, onEvent } = this.#options;
     const failures = this.#failures;
     const hasExplicitLimit = cases !== undefined || budgetMs !== undefined;
-    // Case 0 has no faults. What its nodes leave unused decides the weights of the fault kinds in later cases.
-    const firstOutcome = Promise.withResolvers<Outcome>();
-    const spaceAt = async (index: number): Promise<Space> =>
-      faults === undefined && isWeighted(index)
-        ? withWeightedKinds(this.#space, (await firstOutcome.promise).untested)
-        : this.#space;
     let done = 0;
     let casesAtLastNewFailure = 0;
-    for await (const each of search({
-      cases: cases ?? Infinity,
-      chainLength: CHAIN_LENGTH,
-      ahead: 3 * examiner.width,
-      caseAt: async (index, earlier) => randomCase(await spaceAt(index), seed, index, earlier),
-      examine: async (testCase, index) => {
-        const outcome = await examiner.examine(
-          { protocol, case: testCase, depth: depthOf(index) },
-          index,
-        );
-        if (index === 0) firstOutcome.resolve(outcome);
-        return outcome;
-      },
-      signal: this.#orInterrupt(this.#searchEnd),
-    })) {
-      this.#count(each, false);
+    for await (const examined of this.#examineRandomCases(examiner)) {
+      this.#count(examined, { isKept: false });
       onEvent?.({ kind: "case", cases: ++done });
-      if (failures.all.length === 0) await this.#relapses.add(each.case, each.outcome);
-      for (const finding of each.outcome.findings) {
+      if (failures.all.length === 0) await this.#relapses.add(examined.case, examined.outcome);
+      for (const finding of examined.outcome.findings) {
         const failuresBefore = failures.all.length;
-        await failures.add(each, finding);
+        await failures.add(examined, finding);
         if (failures.all.length > failuresBefore) casesAtLastNewFailure = done;
         // Each further case that hangs would take many seconds.
         if (failFast === true || finding.kind === "hangs" || failures.all.length >= FAILURES_MAX)
@@ -293,6 +287,36 @@ class Hunt {
     return done === cases ? "cases" : "budget";
   }
 
+  /** Generates and examines the random cases. They come in chains, in which a case can build on the previous one. */
+  #examineRandomCases(examiner: Examiner): AsyncGenerator<Examined> {
+    const { seed, cases, faults: chosenFaults } = this.#options;
+    const protocol = this.#protocol;
+    // Case 0 has no faults. It shows whether the nodes use connections and files. Unless the user chose the fault
+    // kinds, most later cases wait for its outcome, and then favour the kinds that can affect the nodes.
+    const firstOutcome = Promise.withResolvers<Outcome>();
+    const spaceAt = async (index: number): Promise<Space> => {
+      if (chosenFaults !== undefined || !isWeighted(index)) return this.#space;
+      const { untested } = await firstOutcome.promise;
+      return withWeightedKinds(this.#space, untested);
+    };
+    return search({
+      cases: cases ?? Infinity,
+      chainLength: CHAIN_LENGTH,
+      ahead: 3 * examiner.width,
+      caseAt: async (index, earlier) => randomCase(await spaceAt(index), seed, index, earlier),
+      examine: async (testCase, index) => {
+        const outcome = await examiner.examine(
+          { protocol, case: testCase, depth: depthOf(index) },
+          index,
+        );
+        if (index === 0) firstOutcome.resolve(outcome);
+        return outcome;
+      },
+      signal: this.#orInterrupt(this.#searchEnd),
+    });
+  }
+
+  /** A signal that aborts with the controller, or when the user interrupts the hunt. */
   #orInterrupt({ signal }: AbortController): AbortSignal {
     const interrupt = this.#options.signal;
     return interrupt === undefined ? signal : AbortSignal.any([signal, interrupt]);

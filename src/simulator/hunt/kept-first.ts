@@ -1,4 +1,7 @@
-/** Reruns the failures saved by earlier hunts ("kept" cases) first, and saves each new failure as soon as it is shrunk. */
+/**
+ * Reruns the failures that earlier hunts saved in a file (the "kept" cases) before any random case, and saves each new
+ * failure as soon as it is shrunk. The "subject" is the code under test.
+ */
 import { caseOf, keepFailures, readKept } from "../../records/hunt/kept.js";
 import type { Case, Doubt, Failure, HuntResult } from "../../records/hunt/record.js";
 import { InputError } from "../../shared/errors.js";
@@ -24,17 +27,19 @@ export async function withKeptFirst(
   ) => Promise<HuntResult>,
   onEvent?: HuntOptions["onEvent"],
 ): Promise<HuntResult> {
+  // New failures go into the current file. A project can also have an older file in another place, which is only read.
   const current = readKept(subject);
   const { older } = current;
   const files = older === undefined ? [current] : [current, older];
-  // For each kept case, the id of the subject under the case's own workload, if it has one.
+  // A kept case can have its own workload, and the subject has a separate protocol id under each workload. This lists
+  // the id for each kept case, or undefined if the case names no workload.
   const firstProtocols: (string | undefined)[] = [];
-  for (const kept of files) {
-    for (const [index, { settings }] of kept.failures.entries())
-      checkSettings(settings, `${kept.file}: failures[${index}].settings`);
-    firstProtocols.push(...(await openKeptWorkloads(subject, kept)));
+  for (const keptFile of files) {
+    for (const [index, { settings }] of keptFile.failures.entries())
+      checkSettings(settings, `${keptFile.file}: failures[${index}].settings`);
+    firstProtocols.push(...(await openKeptWorkloads(subject, keptFile)));
   }
-  const failures = files.flatMap((kept) => kept.failures);
+  const failures = files.flatMap((keptFile) => keptFile.failures);
   const keeper = new Keeper(current.file);
   const result = await hunt({
     first: failures.map(caseOf),
@@ -47,6 +52,7 @@ export async function withKeptFirst(
   });
   // Retry any failed writes: a full disk may have room by now.
   keeper.write();
+  // A kept case that the subject refused to run is a "doubt": a reason why the hunt cannot count as passed.
   const refused = result.kept.flatMap((kept, index): Doubt[] => {
     if (kept.outcome !== "refused") return [];
     return [
@@ -64,9 +70,11 @@ export async function withKeptFirst(
 /** Saves new failures. A write error does not end the hunt, because its failures must still be shown. */
 class Keeper {
   readonly #file: string;
+  /** The cases that this hunt has added to the file. */
   readonly #added = new Set<Case>();
   /** The failures that are not in the file yet, each with the case that it replaces there. */
   readonly #unwritten = new Map<Failure, Case | undefined>();
+  /** Why the latest write failed, if it did. */
   #error: string | undefined;
 
   constructor(file: string) {
@@ -78,21 +86,20 @@ class Keeper {
     return { file: this.#file, added: this.#added.size, ...(error !== undefined && { error }) };
   }
 
+  /**
+   * Saves a failure, unless it did not repeat when its case was rerun.
+   * @param replaces a larger case that the hunt reported earlier for the same failure
+   */
   add(failure: Failure, replaces: Case | undefined): void {
     if (failure.repeats) this.#unwritten.set(failure, replaces);
     this.write();
   }
 
+  /** Writes all failures that are not in the file yet. */
   write(): void {
     try {
       for (const [failure, replaces] of this.#unwritten) {
-        // Only replace a case that this hunt added.
-        const outdated = replaces !== undefined && this.#added.has(replaces) ? replaces : undefined;
-        const workload = workloadToKeep(failure, this.#file);
-        const outdatedAsSaved = outdated && { ...outdated, ...workload };
-        const addedCount = keepFailures(this.#file, [{ ...failure, ...workload }], outdatedAsSaved);
-        if (addedCount > 0) this.#added.add(failure.case);
-        if (outdated !== undefined) this.#added.delete(outdated);
+        this.#writeOne(failure, replaces);
         this.#unwritten.delete(failure);
       }
       this.#error = undefined;
@@ -100,6 +107,17 @@ class Keeper {
       if (!(error instanceof InputError)) throw error;
       this.#error = error.message;
     }
+  }
+
+  #writeOne(failure: Failure, replaces: Case | undefined): void {
+    // Only replace a case that this hunt added.
+    const outdated = replaces !== undefined && this.#added.has(replaces) ? replaces : undefined;
+    // The file stores each case together with its workload, so the outdated case needs those fields to be found there.
+    const workload = workloadToKeep(failure, this.#file);
+    const outdatedAsSaved = outdated && { ...outdated, ...workload };
+    const addedCount = keepFailures(this.#file, [{ ...failure, ...workload }], outdatedAsSaved);
+    if (addedCount > 0) this.#added.add(failure.case);
+    if (outdated !== undefined) this.#added.delete(outdated);
   }
 }
 
