@@ -21,19 +21,21 @@ export class Beliefs {
     this.#downs = engine.words.subarray(at, at + WORDS * engine.plan.nodes);
   }
 
-  /** Records that the running node considers `peer` down or up. */
+  /** Records that the node whose code is running (`self`) believes `peer` to be down or up. */
   note(peer: number, isDown: boolean): void {
     const { kernels, context, self } = this.#engine;
     // The peer's index among the tracked nodes, or their count if it is not one of them.
-    const tracked = kernels.trackedIndex(context, this.#trackedCount, peer);
-    const isUntracked = tracked === this.#trackedCount;
+    const peerIndex = kernels.trackedIndex(context, this.#trackedCount, peer);
+    const isUntracked = peerIndex === this.#trackedCount;
     if (isUntracked || peer === self) return;
-    const word = WORDS * self + Math.floor(tracked / WORD_BITS);
-    const bit = 1 << (tracked % WORD_BITS);
-    if (((this.#downs[word]! & bit) !== 0) === isDown) return;
-    this.#downs[word]! ^= bit;
-    if (isDown) kernels.convict(context, this.#trackedCount, self, tracked);
-    else kernels.acquit(context, this.#trackedCount, tracked);
+    const word = WORDS * self + Math.floor(peerIndex / WORD_BITS);
+    const mask = 1 << (peerIndex % WORD_BITS);
+    const wasDown = (this.#downs[word]! & mask) !== 0;
+    if (wasDown === isDown) return;
+    this.#downs[word]! ^= mask;
+    // The engine counts each new belief that a peer is down (`convict`), and each retraction of one (`acquit`).
+    if (isDown) kernels.convict(context, this.#trackedCount, self, peerIndex);
+    else kernels.acquit(context, this.#trackedCount, peerIndex);
   }
 
   /** Clears the beliefs of a node that stopped. */
@@ -41,19 +43,20 @@ export class Beliefs {
     this.#downs.fill(0, WORDS * node, WORDS * (node + 1));
   }
 
-  /** For each tracked node, counts how many of the nodes in [first, end) believe that it is down. */
+  /**
+   * For each tracked node, counts its believers: the nodes in [first, end) that believe that it is down. The engine's
+   * counts are reset, rebuilt from the bitset, and then added to the trial's measurements.
+   */
   measure(first: number, end: number): void {
     const { kernels, context } = this.#engine;
     kernels.forgetBelievers(context, this.#trackedCount);
     for (let word = WORDS * first; word < WORDS * end; word++) {
-      const base = (word % WORDS) * WORD_BITS;
-      for (
-        let remainingBits = this.#downs[word]!;
-        remainingBits !== 0;
-        remainingBits &= remainingBits - 1
-      ) {
-        const bit = 31 - Math.clz32(remainingBits & -remainingBits); // The index of the lowest set bit.
-        kernels.countBeliever(context, this.#trackedCount, base + bit);
+      const firstPeerIndex = (word % WORDS) * WORD_BITS;
+      let remainingBits = this.#downs[word]!;
+      while (remainingBits !== 0) {
+        const lowestSetBit = 31 - Math.clz32(remainingBits & -remainingBits);
+        kernels.countBeliever(context, this.#trackedCount, firstPeerIndex + lowestSetBit);
+        remainingBits &= remainingBits - 1; // Clears that bit.
       }
     }
     kernels.measureBeliefs(context, this.#trackedCount);

@@ -1,4 +1,8 @@
-/** The host functions that a program imports: sending, timers, the clock, random numbers, settings, reports and logging. */
+/**
+ * The host functions, which the simulator offers to a node's program: sending, timers, the clock, random numbers,
+ * settings, reports and logging. A WebAssembly node reaches them through `imports`. For a TypeScript node, the
+ * simulator calls the public methods directly. They all act for the running node, which is `engine.self`.
+ */
 import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import { BrokenLaw } from "../../shared/errors.js";
 import { threefry } from "../../shared/kernels/random.js";
@@ -21,7 +25,7 @@ import { Skews } from "./skews.js";
 import type { EngineState } from "./engine-state.js";
 import { ALARM } from "../../../assembly/runtime/layout/message.js";
 
-/** The id of the programs' random stream. It lies in the range reserved for the running protocol. */
+/** The id of the programs' sequence of random numbers. It lies in the range reserved for the running protocol. */
 export const OWN_STREAM = 0x80000000;
 const TIMER_TICKS_MAX = 2 ** 30;
 const LOG_LINES_MAX = 1000;
@@ -30,26 +34,30 @@ const US_PER_MS = 1000;
 
 /** The trial state that the host functions use. */
 export interface Parts {
+  /** Stores the bytes of the packets in flight. A payload's offset in this store is called its `place`. */
   readonly payloads: Payloads;
-  /** undefined if the trial spreads a rumor. */
+  /** Which peers each node believes to be down. undefined if the trial spreads a rumor instead. */
   readonly beliefs: Beliefs | undefined;
   /** A generation counter per node, incremented on each start and stop, used to drop stale timers and stream data. */
   readonly lives: Uint32Array;
 }
 
 export class Calls {
-  /** The defaults that the program has passed to `setting` in this trial, by name. */
+  /** The defaults that the program has passed to `setting` so far in this trial, by name. */
   readonly settings: Record<string, number> = {};
   readonly log: string[] = [];
   /** Receives every log line, whereas `log` keeps only the most recent ones. */
   onLog: ((atMs: number, node: number, text: string) => void) | undefined;
-  /** Called just before a packet is handed to the engine. `place` is the offset of its payload in `Payloads`. */
+  /** Called just before a packet is handed to the engine. */
   onPost: ((place: number, length: number) => void) | undefined;
+  /** Gives each node's wall clock, which a clock skew fault can shift. */
   readonly skews: Skews;
   usesDatagrams = false;
+  /** Whether any node has reported a peer as up or down. */
   reportedMember = false;
   /** Tracks the bytes that TCP has not delivered yet when the last fault ends. */
   readonly held: HeldBytes;
+  /** The state of the laws: the properties, such as "eventually X", that a program checks and reports by number. */
   readonly laws = new ReportedLaws();
   /** Assigned after construction, because the instances need `imports` first. */
   instances!: Instances;
@@ -59,9 +67,9 @@ export class Calls {
   readonly #settingValues: ReadonlyMap<string, number>;
   /** Random words that each node has used. */
   readonly #randomCount: Uint32Array;
-  /** For each stream, the tick at which its last bytes arrive. */
+  /** For each stream (one direction of a TCP connection), the tick at which its last bytes arrive. */
   readonly #lastArrivalByStream = new Map<number, number>();
-  /** Nodes that reported that they are informed. */
+  /** For each node, 1 if it is informed, which means that it has the rumor. */
   readonly #informed: Uint8Array;
   readonly #decoder = new TextDecoder();
   /** Printed text whose line is not complete yet. */
@@ -160,12 +168,14 @@ export class Calls {
     payloads.mark(place, length, this.#parts.lives[to]!);
     // These bytes must not arrive before the stream's earlier ones, which take this many more ticks.
     const minTicks = Math.max(0, (this.#lastArrivalByStream.get(stream) ?? 0) - tick);
-    // Payload offsets are aligned, so the low bit can carry the STREAM flag.
-    const ticks = kernels.sendOnStream(context, self, to, place + STREAM, length, minTicks);
+    // The engine delivers this handle to the receiver. A place is always even, so adding STREAM (1) marks the mode.
+    const handle = place + STREAM;
+    const ticks = kernels.sendOnStream(context, self, to, handle, length, minTicks);
     this.#lastArrivalByStream.set(stream, tick + ticks);
     this.held.noteSent(to, place, length, stream, tick + ticks);
   }
 
+  /** Sets a timer, which the engine delivers as a message of the kind ALARM, tagged with the node's generation. */
   setTimer(id: number, ticks: number): void {
     const { kernels, context, self } = this.#engine;
     if (Number.isNaN(ticks)) throw new NodeFault("set_timer() delay is not a number");
@@ -183,7 +193,7 @@ export class Calls {
   setting(name: string, otherwise: number): number {
     const { program } = this.#engine;
     const discoveredDefaults = program.settings;
-    // A TypeScript node's defaults are discovered once, in a small trial, so they must not vary.
+    // A TypeScript node's defaults are discovered once, in a small trial before the run, so they must not vary.
     const knownDefault = Object.hasOwn(discoveredDefaults, name)
       ? discoveredDefaults[name]
       : this.settings[name];
@@ -198,15 +208,16 @@ export class Calls {
 
   /**
    * Handles a report of the running node.
-   * @param about a node for `up` and `down`, or the number of a property
+   * @param about a node for `up` and `down`, unused for `informed`, and the number of a law for all other events
    */
   report(event: number, about: number): void {
     if (event === REPORT.informed) return this.#reportInformed();
     if (event === REPORT.up || event === REPORT.down)
       return this.#reportMember(about, event === REPORT.down);
     if (event === REPORT.broken) return this.#reportViolation(about);
-    const isPropertyEvent = this.laws.take(this.#engine.self, event, about);
-    if (!isPropertyEvent) throw new NodeFault(`report() received unknown event ${event}`);
+    // `laws` records the remaining events, such as "law 3 holds", and returns false for one that it does not know.
+    const isKnownEvent = this.laws.take(this.#engine.self, event, about);
+    if (!isKnownEvent) throw new NodeFault(`report() received unknown event ${event}`);
   }
 
   #reportInformed(): void {
@@ -221,7 +232,7 @@ export class Calls {
 
   #reportMember(about: number, isDown: boolean): void {
     const { plan, program } = this.#engine;
-    // `declared` holds the default export's declarations, so this check applies only to TypeScript nodes.
+    // Only a TypeScript node has `declared`: what the default export of its file says about it.
     if (program.declared?.reportsMembers === false)
       throw new NodeFault(
         "report.up() and report.down() require reportsMembers: true in the default export",
@@ -234,15 +245,15 @@ export class Calls {
     this.#parts.beliefs?.note(about, isDown);
   }
 
-  /** Throws, because the running node found the invariant with the number `about` violated. */
-  #reportViolation(about: number): void {
+  /** Throws, because the running node found an invariant (a law that must always hold) violated. */
+  #reportViolation(lawNumber: number): void {
     const { self } = this.#engine;
     this.endLine();
     const last = this.log.at(-1);
     throw new BrokenLaw(
-      `node ${self} reports that invariant ${about} was violated after ${this.#engine.now / US_PER_MS} ms ` +
+      `node ${self} reports that invariant ${lawNumber} was violated after ${this.#engine.now / US_PER_MS} ms ` +
         `(seed ${this.#engine.seed})${last === undefined ? "" : `; last log: ${last}`}`,
-      { law: lawName(about), node: self, at: this.#engine.now / US_PER_MS },
+      { law: lawName(lawNumber), node: self, at: this.#engine.now / US_PER_MS },
     );
   }
 
@@ -268,6 +279,7 @@ export class Calls {
     if (this.#unfinishedLine !== "") this.print("\n");
   }
 
+  /** Reads UTF-8 text from the running node's memory, and cuts it off at `LOG_BYTES_MAX`. */
   #text(at: number, length: number): string {
     const { bytes } = this.instances.memoryOf(this.#engine.self);
     const start = at >>> 0;

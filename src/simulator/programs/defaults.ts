@@ -12,11 +12,20 @@ import { callSeconds, returnsInTime } from "./deadline.js";
 import { checkMemory, INSTANCES_MAX, touchedBytes } from "./instances.js";
 import { isBundle } from "./interface.js";
 
-/** @throws TrialFailure if the program's `start` hangs */
+/**
+ * Returns the default of each setting, by name. A program may derive a default from the number of nodes.
+ * @throws TrialFailure if the program's `start` hangs
+ */
 export function defaultsAt(program: Program, nodes: number): Readonly<Record<string, number>> {
   const defaults: Record<string, number> = { ...program.settings };
-  for (const { module } of [...(program.mixed ?? []), program])
-    if (!isBundle(module)) startOne(module, program.file, nodes, defaults);
+  const recordDefault = (name: string, value: number): void => {
+    defaults[name] = value;
+  };
+  // `mixed` lists other programs that some of the nodes run. The main program comes last, so that its defaults win.
+  for (const { module } of [...(program.mixed ?? []), program]) {
+    // A bundle is the code of a TypeScript node, whose defaults are constant. Any other module is WebAssembly.
+    if (!isBundle(module)) startAndMeasure(module, program.file, nodes, recordDefault);
+  }
   return defaults;
 }
 
@@ -27,25 +36,35 @@ export function defaultsAt(program: Program, nodes: number): Readonly<Record<str
  */
 export function checkNodes(program: Program, nodes: number, trials: number): void {
   const { file, state, module } = program;
-  if (isBundle(module)) return checkScripts(program, nodes);
-  // With `state` (an address range), all nodes share one instance, and each needs only a copy of that range.
-  const bytes = state === undefined ? startOne(module, file, nodes, {}) : state[1] - state[0];
-  const instances = state === undefined ? INSTANCES_MAX : Infinity;
-  checkMemory({ nodes, file, trials }, { bytes, instances, free: freeBytes() });
+  if (isBundle(module)) return checkTypeScriptNodes(program, nodes);
+  const run = { nodes, file, trials };
+  if (state === undefined) {
+    // Each node needs an instance of its own, and the number of instances is limited.
+    const bytes = startAndMeasure(module, file, nodes);
+    checkMemory(run, { bytes, instances: INSTANCES_MAX, free: freeBytes() });
+    return;
+  }
+  // The program keeps a node's whole state in one range of memory. All nodes then share one instance, and each needs
+  // only a copy of that range.
+  const [start, end] = state;
+  checkMemory(run, { bytes: end - start, instances: Infinity, free: freeBytes() });
 }
 
-/** TypeScript nodes are limited by the address range. Their memory is checked at run time, in memory-limit.ts. */
-function checkScripts({ file }: Program, nodes: number): void {
+/** Each TypeScript node needs a simulated IP address. Their memory is checked at run time, in memory-limit.ts. */
+function checkTypeScriptNodes({ file }: Program, nodes: number): void {
   if (nodes <= ADDRESSED_NODES_MAX) return;
   throw new InputError(`${file} supports at most ${ADDRESSED_NODES_MAX} nodes, got ${nodes}`);
 }
 
-/** Starts node 0, records its settings in `defaults`, and returns its memory use in bytes. */
-function startOne(
+/**
+ * Starts node 0, and returns its memory use in bytes.
+ * @param onDefault receives the default of each setting that the node reads
+ */
+function startAndMeasure(
   module: WebAssembly.Module,
   file: string,
   nodes: number,
-  defaults: Record<string, number>,
+  onDefault?: (name: string, value: number) => void,
 ): number {
   let randomCount = 0;
   const node = nodeAlone(module, {
@@ -53,7 +72,10 @@ function startOne(
     node: 0,
     now: () => 0,
     random: () => threefry(0, 0, 0, randomCount++),
-    setting: (name, otherwise) => (defaults[name] = otherwise),
+    setting: (name, defaultValue) => {
+      onDefault?.(name, defaultValue);
+      return defaultValue;
+    },
     send: () => undefined,
   });
   const hasReturned = returnsInTime(() => {

@@ -1,4 +1,7 @@
-/** Implements the `World` of TypeScript nodes on top of the engine's packets, timers and counters. */
+/**
+ * Implements `World`: everything outside the simulated process of a TypeScript node, such as time, the network and the
+ * log. Most of it is passed on to `calls`, the functions that the engine also offers to WebAssembly nodes.
+ */
 import type { NodeBundle } from "../../protocols/program.js";
 import { NOTES_MAX } from "../../shared/node-notes.js";
 import type { NodeProcess } from "../nodes/node-process.js";
@@ -15,7 +18,7 @@ import type { Streams } from "./streams.js";
 const ROUNDING = 1e-6;
 
 /** What the bridge needs from the runner that owns the processes. */
-interface BridgeHost extends Required<Pick<World, "diskOf" | "diskDelayMs" | "serve">> {
+interface Runner extends Required<Pick<World, "diskOf" | "diskDelayMs" | "serve">> {
   readonly streams: Streams;
   processOf(node: number): NodeProcess;
   runningBundle(): NodeBundle;
@@ -23,17 +26,20 @@ interface BridgeHost extends Required<Pick<World, "diskOf" | "diskDelayMs" | "se
 
 export class EngineBridge {
   readonly world: World;
-  /** Maps each "not simulated" message to a note that names its first caller. */
+  /**
+   * A refusal is the error that a node gets from an API that is not simulated. This maps each refusal's message to a
+   * note for the user, which adds the place in the node's code that first caused it.
+   */
   readonly refusals = new Map<string, string>();
   readonly #parts: RunnerParts;
-  readonly #host: BridgeHost;
+  readonly #runner: Runner;
   #connections = 0;
-  /** An engine error raised during a turn. It is deferred, because the node's code could catch it. */
+  /** An error that the engine raised while a node's code ran. If it were thrown at once, that code could catch it. */
   #deferred: { readonly error: unknown } | undefined;
 
-  constructor(parts: RunnerParts, host: BridgeHost) {
+  constructor(parts: RunnerParts, runner: Runner) {
     this.#parts = parts;
-    this.#host = host;
+    this.#runner = runner;
     this.world = this.#newWorld();
   }
 
@@ -60,9 +66,9 @@ export class EngineBridge {
       },
       // A connection takes two ids, one for each end.
       newConnection: () => 2 * this.#connections++,
-      streams: this.#host.streams,
-      diskOf: (node) => this.#host.diskOf(node),
-      diskDelayMs: (node) => this.#host.diskDelayMs(node),
+      streams: this.#runner.streams,
+      diskOf: (node) => this.#runner.diskOf(node),
+      diskDelayMs: (node) => this.#runner.diskDelayMs(node),
       setting: (name, otherwise) => {
         if (typeof name === "string" && Number.isFinite(otherwise))
           return calls.setting(name, otherwise);
@@ -74,7 +80,7 @@ export class EngineBridge {
           throw new TypeError(`report.up() and report.down() require a node id, got ${node}`);
         this.#report(isUp ? REPORT.up : REPORT.down, node);
       },
-      serve: (server) => this.#host.serve(server),
+      serve: (server) => this.#runner.serve(server),
       print: (text) => this.#print(text),
       noteRefusal: (message) => this.#noteRefusal(message),
     };
@@ -82,49 +88,50 @@ export class EngineBridge {
 
   #noteRefusal(message: string): void {
     if (this.refusals.has(message) || this.refusals.size === NOTES_MAX) return;
-    const note = withCaller(message, this.#host.runningBundle(), currentStack());
+    const note = withCaller(message, this.#runner.runningBundle(), currentStack());
     this.refusals.set(message, note);
     this.#parts.calls.note(note);
   }
 
   #print(text: string): void {
-    this.#parts.calls.print(withSources(this.#host.runningBundle(), text));
+    this.#parts.calls.print(withSources(this.#runner.runningBundle(), text));
   }
 
-  /** @param about the node that is reported up or down; unused for `REPORT.informed` */
+  /**
+   * Passes on a report of the running node, unless that node's event loop has already failed.
+   * @param about the node that is reported up or down; unused for `REPORT.informed`
+   */
   #report(event: number, about: number): void {
     const { engine, calls } = this.#parts;
-    const { loop } = this.#host.processOf(engine.self);
+    const { loop } = this.#runner.processOf(engine.self);
     if (loop.failure !== undefined) return;
     try {
       calls.report(event, about);
     } catch (error) {
+      // A NodeFault means that the node misused the API, so it fails the node. Any other error is the engine's.
       if (error instanceof NodeFault) loop.fail(error);
       else this.#deferred ??= { error };
     }
   }
 
   #send(packet: Packet): void {
-    const { kind, peer, end: endpointId, number, body } = packet;
+    const { kind, peer, end: endpointId, body } = packet;
     const { payloads, calls, engine } = this.#parts;
     if (this.#deferred !== undefined) return;
-    this.#host.streams.notePacket(packet);
-    const place = storePacket(payloads, packet);
-    // A new socket must not inherit the retransmission backoff of an old one.
-    // In an `open` packet (SYN), `number` counts the earlier attempts.
-    const isFirstAttempt = kind === PACKET.open && number === 0;
-    if (isFirstAttempt || kind === PACKET.accept)
-      engine.kernels.reconnect(engine.context, engine.self, peer);
+    this.#runner.streams.notePacket(packet);
+    const payloadOffset = storePacket(payloads, packet);
+    // The engine keeps TCP's retransmission backoff per pair of nodes. `reconnect` clears it for a new socket.
+    if (startsSocket(packet)) engine.kernels.reconnect(engine.context, engine.self, peer);
+    const mode = kind === PACKET.datagram ? DATAGRAM : STREAM;
     try {
-      calls.post(
-        peer,
-        place,
-        body.length,
-        kind === PACKET.datagram ? DATAGRAM : STREAM,
-        endpointId,
-      );
+      calls.post(peer, payloadOffset, body.length, mode, endpointId);
     } catch (error) {
       this.#deferred = { error };
     }
   }
+}
+
+/** Whether this is the first packet of a TCP socket: a client's first SYN (`open`), or a server's SYN-ACK (`accept`). */
+function startsSocket({ kind, number: earlierAttempts }: Packet): boolean {
+  return (kind === PACKET.open && earlierAttempts === 0) || kind === PACKET.accept;
 }

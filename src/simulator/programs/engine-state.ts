@@ -1,28 +1,38 @@
-/** The engine state that the parts of a program host share: the plan, the memory, and the current tick and node. */
+/**
+ * The state of the engine, as the code that runs the nodes' programs sees it: the trial's plan and memory, and the
+ * current tick and node. The plan divides the memory into named arrays, called fields.
+ */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import type { TrialPlan } from "../engine/plan/plan.js";
 import type { Kernels } from "../../shared/kernels/functions.js";
 import type { Program } from "../../protocols/program.js";
 
 const US_PER_MS = 1000;
+const WORD_BYTES = 4;
+
+// The words of the field `calls`, which describes the latest call into a node. The watchdog in deadline.ts reads them
+// from another thread, to detect a call that never returns.
+const CALL_NODE = 0;
+const CALL_KIND = 1;
+const CALL_COUNT = 2;
+const CALL_IS_RUNNING = 3;
 
 export class EngineState {
   readonly program: Program;
   readonly plan: TrialPlan;
   readonly seed: number;
+  /** The engine's WebAssembly functions. */
   readonly kernels: Kernels;
   /** The trial's memory. */
   readonly words: Uint32Array;
-  /** The address of the engine's context block, which holds the current tick and shard. */
+  /** The byte address of the engine's context block, which holds the current tick and shard. The host sets it. */
   context = 0;
-  /**
-   * The node whose program runs, and the sender of its message. Without a message, `from` is the
-   * node itself.
-   */
+  /** The node whose program is running. */
   self = 0;
+  /** The sender of the message that `self` is handling. Without a message, it is `self`. */
   from = 0;
-  /** The word index of the `calls` field, which the watchdog in deadline.ts reads. */
-  readonly #callAt: number;
+  /** The index in `words` at which the field `calls` starts. */
+  readonly #callsStart: number;
 
   constructor(
     program: Program,
@@ -36,30 +46,30 @@ export class EngineState {
     this.seed = seed;
     this.kernels = kernels;
     this.words = new Uint32Array(memory.buffer);
-    this.#callAt = this.fieldAt("calls")!;
+    this.#callsStart = this.fieldAt("calls")!;
   }
 
   /**
    * Records the start of a call into a node, for the watchdog.
-   * @param kind one of CALL
+   * @param kind a value of `CALL` in deadline.ts, such as `CALL.timer`
    */
   openCall(node: number, kind: number): void {
     const { words } = this;
-    const at = this.#callAt;
-    // See CALL_WORDS: node, kind of call, call count, and 1 while the call runs.
-    words[at] = node;
-    words[at + 1] = kind;
-    words[at + 2]!++;
-    words[at + 3] = 1;
+    const start = this.#callsStart;
+    words[start + CALL_NODE] = node;
+    words[start + CALL_KIND] = kind;
+    words[start + CALL_COUNT]!++;
+    words[start + CALL_IS_RUNNING] = 1;
   }
 
   closeCall(): void {
-    this.words[this.#callAt + 3] = 0;
+    this.words[this.#callsStart + CALL_IS_RUNNING] = 0;
   }
 
-  /** A word of the context. */
+  /** Reads a word of the context block. `index` is one of the `CONTEXT` constants. */
   at(index: number): number {
-    return this.words[(this.context >>> 2) + index]!;
+    const firstWord = this.context >>> 2;
+    return this.words[firstWord + index]!;
   }
 
   get tick(): number {
@@ -76,9 +86,9 @@ export class EngineState {
     return Math.max(1, Math.round(microseconds / (US_PER_MS * this.plan.clock.tickMs)));
   }
 
-  /** Index of a field's first word in `words`; undefined where this trial has none. */
+  /** The index in `words` at which a field starts. undefined if the field is missing or empty in this trial. */
   fieldAt(name: string): number | undefined {
     const field = this.plan.fields[name];
-    return field === undefined || field.count === 0 ? undefined : field.at / 4;
+    return field === undefined || field.count === 0 ? undefined : field.at / WORD_BYTES;
   }
 }

@@ -1,13 +1,14 @@
 /**
  * Runs nodes written in Go and built with GOOS=js. The simulation implements the imports of Go's runtime, and so
- * controls `time`, `math/rand` and goroutines. A node can reach only its own JavaScript objects. Offsets are relative
- * to Go's stack pointer, and follow the declarations in its runtime and syscall/js.
+ * controls `time`, `math/rand` and goroutines. This file takes the place of wasm_exec.js, the glue code that ships with
+ * Go. Each node gets a small global object of its own, and can reach no other JavaScript objects.
  */
 import { threefry } from "../../shared/kernels/random.js";
 import { NodeFault } from "./fault.js";
+import { GoMemory } from "./go-memory.js";
 import { GO_MODULES, HOST_MODULE, type NodeExports } from "./interface.js";
 
-/** The random stream of Go's runtime. The two ids before it belong to calls.ts and mix.ts. */
+/** The id of the random stream of Go's runtime. The two ids before it belong to calls.ts and mix.ts. */
 const GO_STREAM = 0x80000002;
 /** The linker leaves these addresses free for arguments. */
 const ARGUMENTS_AT = 4096;
@@ -17,32 +18,31 @@ const US_PER_MS = 1000;
 /** Clock offsets, because Go's clocks must not start at 0. */
 const UPTIME_US = US_PER_S;
 const EPOCH_S = 1_700_000_000;
-/** Go NaN-boxes JavaScript values: the high word is this pattern plus a type tag, and the low word is the value's id. */
-const NAN_HEAD = 0x7ff80000;
-const TYPE_TAGS: Readonly<Record<string, number>> = {
-  object: 1,
-  string: 2,
-  symbol: 3,
-  function: 4,
-};
-const WORD = 2 ** 32;
-const DECODER = new TextDecoder();
 const PANIC_START = /^(panic|fatal error): /;
 /** A line of a Go stack trace that names a function outside the runtime, such as "main.(*Node).run(0x1)". */
 const PROGRAM_FRAME = /^((?!panic\(|runtime\.|created by)[\w./*()]+\.[\w*().]+)\(.*\)$/;
 
 interface GoExports {
   readonly mem: WebAssembly.Memory;
-  run(count: number, at: number): void;
+  run(argc: number, argvAt: number): void;
+  /** Runs the goroutines until all of them wait. */
   resume(): void;
   getsp(): number;
 }
 
 type Call = (...values: unknown[]) => unknown;
-/** The handlers that the program registers with `host.Set`. */
+/** The functions that the Go program registers, by setting them as properties of the global `HOST_MODULE` object. */
 type Handlers = Partial<Record<"buffer" | "start" | "message" | "inform", Call>>;
 
-/** A JavaScript constructor that Go may call. */
+/** Where Go's stack holds the arguments and the result of a call to a JavaScript function. */
+interface CallLayout {
+  /** The address of the slice of arguments. */
+  readonly argsAt: number;
+  /** The distance of the result from the stack pointer. */
+  readonly resultOffset: number;
+}
+
+/** A JavaScript constructor that Go may call. Go can construct nothing else. */
 class Constructor {
   readonly make: (size: number) => unknown;
   constructor(make: (size: number) => unknown) {
@@ -63,7 +63,7 @@ interface Host {
   note(text: string): void;
   /** The monotonic clock in microseconds. Default: `now` of the imports, which is the wall clock. */
   readonly steadyNow?: () => number;
-  /** For a program that runs as a process. */
+  /** Present if the program runs as a simulated process, with a command line and system calls. */
   readonly system?: System;
 }
 
@@ -89,7 +89,7 @@ export function goNode(
   const runtimeImports: Record<string, Call> = {};
   for (const { module: from, name } of WebAssembly.Module.imports(module)) {
     if (!GO_MODULES.includes(from)) continue;
-    const call = runtime.calls[name];
+    const call = runtime.imports[name];
     runtimeImports[name] = (sp) => {
       if (call === undefined) throw new NodeFault(`this version of Go needs ${name}`);
       call((sp as number) >>> 0);
@@ -105,7 +105,7 @@ export function goNode(
 }
 
 class GoRuntime {
-  /** The host functions of the node interface, by name. */
+  /** The functions that the simulator offers to every WebAssembly node, such as `now` and `set_timer`, by name. */
   readonly #hostCalls: Readonly<Record<string, Call>>;
   readonly #now: () => number;
   readonly #note: (text: string) => void;
@@ -115,25 +115,20 @@ class GoRuntime {
   #randomCount = 0;
   readonly #handlers: Handlers = {};
   #exports!: GoExports;
-  #view!: DataView;
-  /** The JavaScript values that Go refers to by index. The first seven are predefined. */
-  readonly #values: unknown[];
-  readonly #ids: Map<unknown, number>;
-  readonly #referenceCounts: number[];
-  readonly #freeIds: number[] = [];
+  readonly #memory: GoMemory;
   /** The counterpart of the `Go` object of wasm_exec.js, through which Go receives calls from JavaScript. */
-  readonly #go: Record<string, unknown>;
+  readonly #goObject: Record<string, unknown>;
   /** Go's `fs` object. Without a `System`, it can only print. */
-  readonly #files: Record<string, unknown>;
+  readonly #fs: Record<string, unknown>;
   readonly #system: System | undefined;
   /** Printed text that has no line break yet. */
   #partialLine = "";
-  /** The first line of a panic, followed by the function that panicked. */
+  /** The first line of a panic and the function that panicked, as in "panic: oops in main.run". Empty until then. */
   #panic = "";
   /** The due time of each pending Go timeout, by id. */
   readonly #timeouts = new Map<number, number>();
   #lastTimeoutId = 0;
-  /** When the timer that was requested from the host fires next. */
+  /** When the next alarm (a timer requested from the host) fires. Infinity if none is set. */
   #alarmUs = Infinity;
 
   constructor(host: Host, seed: number, node: number) {
@@ -144,10 +139,13 @@ class GoRuntime {
     };
     this.#seed = seed;
     this.#node = node;
-    this.#go = { _pendingEvent: null, _makeFuncWrapper: (id: unknown) => this.#callback(id) };
+    this.#goObject = {
+      _pendingEvent: null,
+      _makeFuncWrapper: (id: unknown) => this.#wrapGoFunction(id),
+    };
     const flags = ["O_WRONLY", "O_RDWR", "O_CREAT", "O_TRUNC", "O_APPEND", "O_EXCL", "O_DIRECTORY"];
     this.#system = host.system;
-    this.#files = this.#system?.fs ?? {
+    this.#fs = this.#system?.fs ?? {
       constants: Object.fromEntries(flags.map((name) => [name, -1])),
       write: (_file: unknown, bytes: Uint8Array, ...rest: unknown[]) => {
         this.#print(bytes);
@@ -161,19 +159,17 @@ class GoRuntime {
       Uint8Array: new Constructor((size) => new Uint8Array(size)),
       Date: new Constructor(() => ({ getTimezoneOffset: () => 0 })),
       crypto: { getRandomValues: (to: Uint8Array) => this.#fillRandom(to) },
-      fs: this.#files,
+      fs: this.#fs,
       process: this.#system?.process ?? { pid: 1, ppid: 1 },
       path: this.#system?.path ?? { resolve: (name: string) => name },
     };
-    this.#values = [NaN, 0, null, true, false, global, this.#go];
-    this.#ids = new Map(this.#values.map((value, id) => [value, id]));
-    this.#referenceCounts = this.#values.map(() => Infinity);
+    this.#memory = new GoMemory(global, this.#goObject);
   }
 
-  /** Returns the node's exports. `_initialize` runs `main` until it blocks. */
+  /** Connects the runtime to the instantiated module, and returns the node's exports. */
   open(go: GoExports): NodeExports {
     this.#exports = go;
-    this.#view = new DataView(go.mem.buffer);
+    this.#memory.attach(go.mem);
     const call = (name: keyof Handlers, ...values: number[]): unknown => {
       const handler = this.#handlers[name];
       if (handler === undefined) throw new NodeFault("main() does not call hearsay.Run");
@@ -181,24 +177,7 @@ class GoRuntime {
     };
     return {
       memory: go.mem,
-      _initialize: () => {
-        // Write the NUL-terminated argv and env strings, and then the pointers to them: argv, a null pointer, and env.
-        // The null pointer after env needs no write, because new memory is zeroed.
-        let at = ARGUMENTS_AT;
-        const { args = [], env = [] } = this.#system ?? {};
-        const writeString = (text: string): number => {
-          const place = at;
-          const bytes = new TextEncoder().encode(text);
-          new Uint8Array(go.mem.buffer).set(bytes, place);
-          at += (bytes.length + 8) & ~7; // With its NUL, rounded up to 8 bytes.
-          return place;
-        };
-        const argvPointers = ["go", ...args].map(writeString);
-        const nullPointer = 0;
-        const pointers = [...argvPointers, nullPointer, ...env.map(writeString)];
-        for (const [index, place] of pointers.entries()) this.#writeInt64(at + 8 * index, place);
-        go.run(1 + args.length, at);
-      },
+      _initialize: () => this.#runMain(),
       buffer: (length) => call("buffer", length) as number,
       start: (self, nodes) => void call("start", self, nodes),
       message: (from, at, length, how) => void call("message", from, at, length, how),
@@ -210,104 +189,162 @@ class GoRuntime {
     };
   }
 
-  /** The imports of Go's runtime and syscall/js, by name. */
-  readonly calls: Readonly<Record<string, (sp: number) => void>> = {
+  /** Passes the command line and the environment to Go, and runs `main` until it blocks. */
+  #runMain(): void {
+    // Go expects the NUL-terminated strings, and a table of 8-byte pointers to them: argv, null, env, null.
+    let freeAt = ARGUMENTS_AT;
+    const { args = [], env = [] } = this.#system ?? {};
+    const writeString = (text: string): number => {
+      const address = freeAt;
+      const bytes = new TextEncoder().encode(text);
+      new Uint8Array(this.#exports.mem.buffer).set(bytes, address);
+      freeAt += (bytes.length + 8) & ~7; // The length with its NUL, rounded up to a multiple of 8.
+      return address;
+    };
+    const argvPointers = ["go", ...args].map(writeString);
+    const envPointers = env.map(writeString);
+    const nullPointer = 0;
+    // The last null pointer needs no write, because new memory is zeroed.
+    const table = [...argvPointers, nullPointer, ...envPointers];
+    const tableAt = freeAt;
+    for (const [index, pointer] of table.entries())
+      this.#memory.writeInt64(tableAt + 8 * index, pointer);
+    this.#exports.run(argvPointers.length, tableAt);
+  }
+
+  /**
+   * The imports of Go's runtime and syscall/js, by name, each below its Go signature. An import receives only Go's
+   * stack pointer, `sp`. Its arguments start at `sp + 8`, and its results follow them. A number or a `ref` (a
+   * JavaScript value) takes 8 bytes, a string 16 and a slice 24. For example:
+   *
+   *     valueGet(object ref, name string) ref
+   *              sp + 8      sp + 16      sp + 32
+   */
+  readonly imports: Readonly<Record<string, (sp: number) => void>> = {
+    // wasmExit(code int32)
     "runtime.wasmExit": (sp) => {
-      const code = this.#view.getInt32(sp + 8, true);
+      const code = this.#memory.view.getInt32(sp + 8, true);
       const cause = this.#panic || `main() exited with code ${code}`;
       const fault = this.#system?.exit(cause, this.#panic !== "") ?? new NodeFault(cause);
       // Drop the stack, which would point at the exit rather than the panic.
       fault.stack = "";
       throw fault;
     },
+    // wasmWrite(fd uintptr, bytes unsafe.Pointer, length int32)
     "runtime.wasmWrite": (sp) => {
-      const at = this.#readInt64(sp + 16);
-      const length = this.#view.getInt32(sp + 24, true);
+      const at = this.#memory.readInt64(sp + 16);
+      const length = this.#memory.view.getInt32(sp + 24, true);
       this.#print(new Uint8Array(this.#exports.mem.buffer, at, length));
     },
+    // resetMemoryDataView(), which Go calls after its memory has grown
     "runtime.resetMemoryDataView": () => {
-      this.#view = new DataView(this.#exports.mem.buffer);
+      this.#memory.attach(this.#exports.mem);
     },
+    // nanotime1() int64
     "runtime.nanotime1": (sp) => {
-      this.#writeInt64(sp + 8, (this.#now() + UPTIME_US) * NS_PER_US);
+      this.#memory.writeInt64(sp + 8, (this.#now() + UPTIME_US) * NS_PER_US);
     },
+    // walltime() (seconds int64, nanoseconds int32)
     "runtime.walltime": (sp) => {
       const now = this.#hostCalls["now"]!() as number;
-      this.#writeInt64(sp + 8, EPOCH_S + Math.floor(now / US_PER_S));
+      this.#memory.writeInt64(sp + 8, EPOCH_S + Math.floor(now / US_PER_S));
       // Offset each node by a few nanoseconds, because programs seed random generators from the clock.
-      this.#view.setInt32(sp + 16, (now % US_PER_S) * NS_PER_US + (this.#node % NS_PER_US), true);
+      const nanoseconds = (now % US_PER_S) * NS_PER_US + (this.#node % NS_PER_US);
+      this.#memory.view.setInt32(sp + 16, nanoseconds, true);
     },
+    // scheduleTimeoutEvent(delayMs int64) (id int32)
     "runtime.scheduleTimeoutEvent": (sp) => {
-      this.#timeouts.set(++this.#lastTimeoutId, this.#now() + this.#readInt64(sp + 8) * US_PER_MS);
-      this.#view.setInt32(sp + 16, this.#lastTimeoutId, true);
+      this.#timeouts.set(
+        ++this.#lastTimeoutId,
+        this.#now() + this.#memory.readInt64(sp + 8) * US_PER_MS,
+      );
+      this.#memory.view.setInt32(sp + 16, this.#lastTimeoutId, true);
       this.#setAlarm();
     },
+    // clearTimeoutEvent(id int32)
     "runtime.clearTimeoutEvent": (sp) => {
-      this.#timeouts.delete(this.#view.getInt32(sp + 8, true));
+      this.#timeouts.delete(this.#memory.view.getInt32(sp + 8, true));
     },
+    // getRandomData(to []byte)
     "runtime.getRandomData": (sp) => {
-      this.#fillRandom(this.#slice(sp + 8));
+      this.#fillRandom(this.#memory.sliceAt(sp + 8));
     },
+    // finalizeRef(value ref)
     "syscall/js.finalizeRef": (sp) => {
-      const id = this.#view.getUint32(sp + 8, true);
-      if (--this.#referenceCounts[id]! > 0) return;
-      this.#ids.delete(this.#values[id]);
-      this.#values[id] = null;
-      this.#freeIds.push(id);
+      this.#memory.releaseRef(sp + 8);
     },
+    // stringVal(text string) ref
     "syscall/js.stringVal": (sp) => {
-      this.#store(sp + 24, this.#text(sp + 8));
+      this.#memory.writeRef(sp + 24, this.#memory.readString(sp + 8));
     },
+    // valueGet(object ref, name string) ref
     "syscall/js.valueGet": (sp) => {
-      this.#store(sp + 32, this.#get(this.#load(sp + 8), this.#text(sp + 16)));
+      const object = this.#memory.readRef(sp + 8);
+      const name = this.#memory.readString(sp + 16);
+      this.#memory.writeRef(sp + 32, this.#getProperty(object, name));
     },
+    // valueSet(object ref, name string, value ref)
     "syscall/js.valueSet": (sp) => {
-      const object = this.#load(sp + 8) as Record<string, unknown>;
-      object[this.#text(sp + 16)] = this.#load(sp + 32);
+      const object = this.#memory.readRef(sp + 8) as Record<string, unknown>;
+      object[this.#memory.readString(sp + 16)] = this.#memory.readRef(sp + 32);
     },
+    // valueDelete(object ref, name string)
     "syscall/js.valueDelete": (sp) => {
-      const object = this.#load(sp + 8) as object;
-      Reflect.deleteProperty(object, this.#text(sp + 16));
+      const object = this.#memory.readRef(sp + 8) as object;
+      Reflect.deleteProperty(object, this.#memory.readString(sp + 16));
     },
+    // valueIndex(array ref, index int) ref
     "syscall/js.valueIndex": (sp) => {
-      this.#store(sp + 24, (this.#load(sp + 8) as unknown[])[this.#readInt64(sp + 16)]);
+      const array = this.#memory.readRef(sp + 8) as unknown[];
+      this.#memory.writeRef(sp + 24, array[this.#memory.readInt64(sp + 16)]);
     },
+    // valueSetIndex(array ref, index int, value ref)
     "syscall/js.valueSetIndex": (sp) => {
-      (this.#load(sp + 8) as unknown[])[this.#readInt64(sp + 16)] = this.#load(sp + 24);
+      const array = this.#memory.readRef(sp + 8) as unknown[];
+      array[this.#memory.readInt64(sp + 16)] = this.#memory.readRef(sp + 24);
     },
+    // valueCall(object ref, method string, args []ref) (result ref, ok bool)
     "syscall/js.valueCall": (sp) => {
-      const name = this.#text(sp + 16);
-      this.#apply(this.#get(this.#load(sp + 8), name), name, { args: sp + 32, result: 56 });
+      const name = this.#memory.readString(sp + 16);
+      const method = this.#getProperty(this.#memory.readRef(sp + 8), name);
+      this.#apply(method, name, { argsAt: sp + 32, resultOffset: 56 });
     },
+    // valueInvoke(callee ref, args []ref) (result ref, ok bool)
     "syscall/js.valueInvoke": (sp) => {
-      this.#apply(this.#load(sp + 8), "function", { args: sp + 16, result: 40 });
+      this.#apply(this.#memory.readRef(sp + 8), "function", { argsAt: sp + 16, resultOffset: 40 });
     },
+    // valueNew(class ref, args []ref) (result ref, ok bool)
     "syscall/js.valueNew": (sp) => {
-      const maker = this.#load(sp + 8);
-      // Go may construct only a `Constructor`. Otherwise pass 0, for which `#apply` gives Go "not implemented".
+      const maker = this.#memory.readRef(sp + 8);
       const make =
-        maker instanceof Constructor ? (size: unknown) => maker.make(Number(size ?? 0)) : 0;
-      this.#apply(make, "class", { args: sp + 16, result: 40 });
+        maker instanceof Constructor ? (size: unknown) => maker.make(Number(size ?? 0)) : undefined;
+      this.#apply(make, "class", { argsAt: sp + 16, resultOffset: 40 });
     },
+    // valueLength(array ref) int
     "syscall/js.valueLength": (sp) => {
-      this.#writeInt64(sp + 16, (this.#load(sp + 8) as unknown[]).length);
+      this.#memory.writeInt64(sp + 16, (this.#memory.readRef(sp + 8) as unknown[]).length);
     },
+    // valuePrepareString(value ref) (utf8 ref, length int)
     "syscall/js.valuePrepareString": (sp) => {
-      const bytes = new TextEncoder().encode(String(this.#load(sp + 8)));
-      this.#store(sp + 16, bytes);
-      this.#writeInt64(sp + 24, bytes.length);
+      const bytes = new TextEncoder().encode(String(this.#memory.readRef(sp + 8)));
+      this.#memory.writeRef(sp + 16, bytes);
+      this.#memory.writeInt64(sp + 24, bytes.length);
     },
+    // valueLoadString(utf8 ref, to []byte)
     "syscall/js.valueLoadString": (sp) => {
-      this.#slice(sp + 16).set(this.#load(sp + 8) as Uint8Array);
+      this.#memory.sliceAt(sp + 16).set(this.#memory.readRef(sp + 8) as Uint8Array);
     },
+    // valueInstanceOf(value ref, class ref) bool, which is always false here
     "syscall/js.valueInstanceOf": (sp) => {
-      this.#view.setUint8(sp + 24, 0);
+      this.#memory.view.setUint8(sp + 24, 0);
     },
+    // copyBytesToGo(to []byte, from ref) (count int, ok bool)
     "syscall/js.copyBytesToGo": (sp) => {
-      this.#copy(sp, this.#slice(sp + 8), this.#load(sp + 32));
+      this.#copy(sp, this.#memory.sliceAt(sp + 8), this.#memory.readRef(sp + 32));
     },
+    // copyBytesToJS(to ref, from []byte) (count int, ok bool)
     "syscall/js.copyBytesToJS": (sp) => {
-      this.#copy(sp, this.#load(sp + 8), this.#slice(sp + 16));
+      this.#copy(sp, this.#memory.readRef(sp + 8), this.#memory.sliceAt(sp + 16));
     },
   };
 
@@ -334,99 +371,50 @@ class GoRuntime {
   }
 
   /** Wraps a Go function as a JavaScript function. It returns when all goroutines wait. */
-  #callback(id: unknown): Call {
+  #wrapGoFunction(id: unknown): Call {
     return (...args) => {
       const event: Record<string, unknown> = { id, this: undefined, args };
-      this.#go["_pendingEvent"] = event;
+      this.#goObject["_pendingEvent"] = event;
       this.#exports.resume();
       return event["result"];
     };
   }
 
   /** Reads an own property. A missing method of `fs` becomes one that passes "not implemented" to its callback. */
-  #get(object: unknown, name: string): unknown {
+  #getProperty(object: unknown, name: string): unknown {
     if (Object.hasOwn(Object(object) as object, name)) {
       return (object as Record<string, unknown>)[name];
     }
-    if (object !== this.#files) return undefined;
+    if (object !== this.#fs) return undefined;
     return (...args: unknown[]) => (args.at(-1) as Call)(notImplemented(name));
   }
 
   /**
-   * Calls a function, and writes its value and a success flag. If `call` is no function, Go gets "not implemented".
-   * @param at `args` is the address of the argument slice, and `result` is an offset from the stack pointer
+   * Calls a function for Go, and writes Go's two results: the returned value, and whether the call succeeded. If
+   * `callee` is not a function, the value is a "not implemented" error that mentions `name`.
    */
-  #apply(
-    call: unknown,
-    name: string,
-    at: { readonly args: number; readonly result: number },
-  ): void {
-    const isCallable = typeof call === "function";
-    const from = this.#readInt64(at.args);
-    const count = this.#readInt64(at.args + 8);
-    const args = Array.from({ length: count }, (_, i) => this.#load(from + 8 * i));
-    const value = isCallable ? (call as Call)(...args) : notImplemented(name);
+  #apply(callee: unknown, name: string, { argsAt, resultOffset }: CallLayout): void {
+    const memory = this.#memory;
+    const isCallable = typeof callee === "function";
+    const args = memory.readRefs(argsAt);
+    const value = isCallable ? (callee as Call)(...args) : notImplemented(name);
     // Reload the stack pointer: the call may have re-entered Go and moved its stack.
-    const result = (this.#exports.getsp() >>> 0) + at.result;
-    this.#store(result, value);
-    this.#view.setUint8(result + 8, Number(isCallable));
+    const resultAt = (this.#exports.getsp() >>> 0) + resultOffset;
+    memory.writeRef(resultAt, value);
+    memory.view.setUint8(resultAt + 8, Number(isCallable));
   }
 
   /** Copies as many bytes as fit, and writes Go's two results: the count, and whether both sides are byte arrays. */
   #copy(sp: number, to: unknown, from: unknown): void {
     const isBytes = to instanceof Uint8Array && from instanceof Uint8Array;
-    this.#view.setUint8(sp + 48, Number(isBytes));
+    this.#memory.view.setUint8(sp + 48, Number(isBytes));
     if (!isBytes) return;
     const part = from.subarray(0, to.length);
     to.set(part);
-    this.#writeInt64(sp + 40, part.length);
+    this.#memory.writeInt64(sp + 40, part.length);
   }
 
-  #readInt64(at: number): number {
-    return this.#view.getUint32(at, true) + this.#view.getInt32(at + 4, true) * WORD;
-  }
-
-  #writeInt64(at: number, value: number): void {
-    this.#view.setUint32(at, value % WORD, true);
-    this.#view.setUint32(at + 4, Math.floor(value / WORD), true);
-  }
-
-  #slice(at: number): Uint8Array {
-    return new Uint8Array(this.#exports.mem.buffer, this.#readInt64(at), this.#readInt64(at + 8));
-  }
-
-  #text(at: number): string {
-    return DECODER.decode(this.#slice(at));
-  }
-
-  /** Reads a JavaScript value from Go's memory: 0 for undefined, a plain number, or a NaN-boxed id. */
-  #load(at: number): unknown {
-    const value = this.#view.getFloat64(at, true);
-    if (value === 0) return undefined;
-    return Number.isNaN(value) ? this.#values[this.#view.getUint32(at, true)] : value;
-  }
-
-  #store(at: number, value: unknown): void {
-    // The bits of 0 mean undefined, so 0 and NaN are boxed like objects.
-    const isPlainNumber = typeof value === "number" && value !== 0 && !Number.isNaN(value);
-    if (value === undefined || isPlainNumber) {
-      this.#view.setFloat64(at, value ?? 0, true);
-      return;
-    }
-    let id = this.#ids.get(value);
-    if (id === undefined) {
-      id = this.#freeIds.pop() ?? this.#values.length;
-      this.#values[id] = value;
-      this.#referenceCounts[id] = 0;
-      this.#ids.set(value, id);
-    }
-    this.#referenceCounts[id]!++;
-    this.#view.setUint32(at, id, true);
-    const typeTag = value === null ? 0 : (TYPE_TAGS[typeof value] ?? 0);
-    this.#view.setUint32(at + 4, NAN_HEAD | typeTag, true);
-  }
-
-  /** What a program prints becomes lines of its log. */
+  /** Adds printed text to the log, line by line. Go reports a panic only by printing it, so this also fills `#panic`. */
   #print(bytes: Uint8Array): void {
     const lines = (this.#partialLine + new TextDecoder().decode(bytes)).split("\n");
     this.#partialLine = lines.pop()!;

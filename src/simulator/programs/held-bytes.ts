@@ -1,7 +1,10 @@
 /**
- * Tracks the bytes that TCP still holds, in flight or in send buffers, when the last fault ends. Liveness deadlines
- * start once they have arrived. Link queues and later partitions make the arrival time unpredictable, so each packet is
- * tracked until it arrives.
+ * Finds the tick at which TCP has caught up after the last fault. A protocol's time to recover (its liveness deadline)
+ * only starts then. TCP has caught up when:
+ * - the held bytes have arrived: those that were in flight or in a send buffer when the last fault ended; and
+ * - their connections are no longer stalled, that is, waiting for a retransmission timer.
+ *
+ * Link queues and later partitions make arrival times unpredictable, so each packet is tracked until it arrives.
  */
 import { NEVER } from "../engine/environment/environment.js";
 import type { EngineState } from "./engine-state.js";
@@ -9,21 +12,22 @@ import type { EngineState } from "./engine-state.js";
 interface HeldPacket {
   readonly from: number;
   readonly to: number;
-  /** The sum of both nodes' start and stop counts. It changes if either goes down, which may lose the packet. */
-  readonly lives: number;
+  /** Both nodes' starts and stops up to the sending. The sum changes if either goes down, which may lose the packet. */
+  readonly startsAndStops: number;
 }
 
 export class HeldBytes {
   readonly #engine: EngineState;
+  /** For each node, how often it has started or stopped. */
   readonly #lives: Uint32Array;
   /** The last tick at which a fault begins or ends. */
   readonly #faultsEndTick: number;
-  /** Packets in flight, by their offset in `Payloads`. */
+  /** The tracked packets in flight. A packet is identified by its `place`: the offset at which its bytes are stored. */
   readonly #inFlight = new Map<number, HeldPacket>();
   /** The bytes of each stream that have not left its send buffer yet. */
   readonly #buffered = new Map<number, number>();
-  /** The latest arrival or end of backoff recorded so far, as a tick. The getter `until` adds the packets in flight. */
-  #until = 0;
+  /** The latest tick, among those known so far, at which a tracked packet arrives or its connection's stall ends. */
+  #caughtUpTick = 0;
 
   constructor(engine: EngineState, lives: Uint32Array) {
     this.#engine = engine;
@@ -38,22 +42,23 @@ export class HeldBytes {
   }
 
   /**
-   * The tick by which the held bytes have arrived and backoff has ended. While some are in flight, it is a lower bound.
+   * The tick at which TCP has caught up. While held bytes are still in flight, it is a lower bound.
    * Reading it also forgets packets that can no longer arrive.
    */
   get until(): number {
     const { kernels, context, tick } = this.#engine;
-    if (tick < this.#faultsEndTick) return this.#until;
+    if (tick < this.#faultsEndTick) return this.#caughtUpTick;
     // The faults are over. A single packet that can still arrive means that the wait lasts at least until now.
-    for (const [place, { from, to, lives }] of this.#inFlight) {
+    for (const [place, { from, to, startsAndStops }] of this.#inFlight) {
       // A node that is still paused now will never resume.
       const isEitherPaused =
         kernels.isPaused(context, from) === 1 || kernels.isPaused(context, to) === 1;
-      const canArrive = lives === this.#livesOf(from, to) && !isEitherPaused;
-      if (canArrive) return Math.max(this.#until, tick);
+      const haveBothStayedUp = startsAndStops === this.#startsAndStopsOf(from, to);
+      const canArrive = haveBothStayedUp && !isEitherPaused;
+      if (canArrive) return Math.max(this.#caughtUpTick, tick);
       this.#inFlight.delete(place);
     }
-    return this.#until;
+    return this.#caughtUpTick;
   }
 
   /** Records how many bytes are waiting in a stream's send buffer because its window is full. */
@@ -64,30 +69,33 @@ export class HeldBytes {
   /**
    * Tracks a packet that the running node has sent, in two cases: the last fault has not ended yet, or the packet
    * carries bytes that were buffered before it ended.
-   * @param due the earliest tick at which it arrives
+   * @param stream identifies the sending side of the connection
+   * @param due the earliest tick at which the packet arrives
    */
   noteSent(to: number, place: number, length: number, stream: number, due: number): void {
     const { kernels, context, self, tick } = this.#engine;
     const buffered = this.#buffered.get(stream) ?? 0;
     const comesFromBuffer = buffered > 0 && length > 0;
+    const areFaultsOver = tick >= this.#faultsEndTick;
+    if (areFaultsOver && !comesFromBuffer) return;
     if (comesFromBuffer) this.#buffered.set(stream, buffered - length);
-    else if (tick >= this.#faultsEndTick) return; // Neither case applies.
-    this.#until = Math.max(this.#until, due, kernels.stalledUntil(context, self, to));
+    this.#caughtUpTick = Math.max(this.#caughtUpTick, due, kernels.stalledUntil(context, self, to));
+    // There is no arrival to wait for if the receiver is down.
     if (kernels.isUp(context, to) === 0) return;
-    this.#inFlight.set(place, { from: self, to, lives: this.#livesOf(self, to) });
+    this.#inFlight.set(place, { from: self, to, startsAndStops: this.#startsAndStopsOf(self, to) });
   }
 
-  /** Stops tracking a packet that the host has taken from the network, because it arrived or bounced. */
+  /** Stops tracking a packet that has left the network, because it arrived or bounced back to its sender. */
   noteTaken(place: number): void {
     if (this.#inFlight.size === 0) return;
     const sent = this.#inFlight.get(place);
     if (sent === undefined) return;
     this.#inFlight.delete(place);
-    if (sent.lives === this.#livesOf(sent.from, sent.to))
-      this.#until = Math.max(this.#until, this.#engine.tick);
+    const haveBothStayedUp = sent.startsAndStops === this.#startsAndStopsOf(sent.from, sent.to);
+    if (haveBothStayedUp) this.#caughtUpTick = Math.max(this.#caughtUpTick, this.#engine.tick);
   }
 
-  #livesOf(from: number, to: number): number {
+  #startsAndStopsOf(from: number, to: number): number {
     return this.#lives[from]! + this.#lives[to]!;
   }
 }

@@ -1,6 +1,7 @@
 /**
- * node:http and node:https. The parser, messages, client and agents are Node's own, because they only need a duplex
- * stream. The server is rebuilt on the simulated net.Server, because Node's would use real ports and real time.
+ * node:http and node:https for simulated nodes. The parser, messages, client and agents are the real ones of Node.js,
+ * because they only need a duplex stream. The server is rebuilt on the simulated net.Server, because the real one would
+ * use real ports and real time.
  */
 import type * as Http from "node:http";
 import process from "node:process";
@@ -28,8 +29,12 @@ const IDLE_PARSERS = 1000;
 const REAL_EXPORTS =
   "Agent IncomingMessage OutgoingMessage ServerResponse validateHeaderName validateHeaderValue maxHeaderSize";
 
-/** The progress of the current request on one connection to the server, for its timeouts. */
+/**
+ * The progress of the latest request on one connection to the server, for its timeouts. `serveHttp` keeps it up to
+ * date: it calls `begin` when a request starts to arrive, and then sets `request`.
+ */
 class RequestProgress implements Progress {
+  /** When the request began to arrive. Before the first request, when the connection opened. */
   sinceMs = uptimeMs();
   /** undefined until the request's headers have arrived. */
   request: Http.IncomingMessage | undefined;
@@ -46,6 +51,7 @@ class RequestProgress implements Progress {
  */
 function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
   return class Server extends Base {
+    // The constructor copies these fields from a real http.Server, through `serverFields`.
     declare timeout: number;
     declare headersTimeout: number;
     declare requestTimeout: number;
@@ -73,17 +79,20 @@ function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
       this.on("tlsClientError", (error, socket) => this.emit("clientError", error, socket));
       this.on("listening", () => {
         this.#timeoutChecks?.close();
+        const repeats = true;
         this.#timeoutChecks = new Timeout(
           () => this.#expireRequests(),
           this.connectionsCheckingInterval,
           [],
-          true,
+          repeats,
         );
       });
     }
 
+    /** Fails the connections on which a request takes too long to arrive. A timeout of 0 means no limit. */
     #expireRequests(): void {
       for (const [socket, { sinceMs, request }] of this.#progressBySocket) {
+        // A socket is no longer served once it has been upgraded to another protocol, such as WebSocket.
         if (!isServed(socket) || request?.complete === true) continue;
         const hasExceeded = (ms: number): boolean => ms > 0 && uptimeMs() - sinceMs > ms;
         const awaitsHeaders = request === undefined;
@@ -102,6 +111,7 @@ function serverOn(Base: typeof net.Server, event: string): typeof net.Server {
       for (const socket of this.#progressBySocket.keys()) if (isServed(socket)) socket.destroy();
     }
 
+    /** Closes the connections whose latest request has both arrived in full and been answered. */
     closeIdleConnections(): void {
       for (const [socket, { request }] of this.#progressBySocket)
         if (isServed(socket) && request?.complete === true && !isAnswering(socket))
@@ -123,10 +133,15 @@ type Name = "http" | "https";
 
 const realOf = (name: Name) => process.getBuiltinModule(`node:${name}`) as typeof Http;
 
-/** Patches the real node:net and node:tls for one trial, so that Node's agents open only simulated connections. */
+/**
+ * Patches the real node:net and node:tls for one trial, so that the real agents open only simulated connections.
+ * @param patches records the original state of objects, and restores it after the trial
+ */
 export function replaceHttp(patches: PatchSet, name: Name): void {
   const real = realOf(name);
-  if (patches.has(real)) return;
+  const isAlreadyPatched = patches.has(real);
+  if (isAlreadyPatched) return;
+  // Record the module and, one level down, its exports, because nodes share them and may modify them.
   patches.snapshot(real, 1);
   if (name === "https") {
     patches.replace(process.getBuiltinModule("node:tls"), { connect: tls.connect });
@@ -137,7 +152,8 @@ export function replaceHttp(patches: PatchSet, name: Name): void {
   // Early Node 22 releases keep a direct reference to the real `net.connect` here.
   if (Reflect.get(real.Agent.prototype, "createConnection").name === "connect")
     patches.replace(real.Agent.prototype, { createConnection: connect });
-  replaceHttpInternals(patches, () => new Date(wallMs()).toUTCString());
+  const dateHeader = (): string => new Date(wallMs()).toUTCString();
+  replaceHttpInternals(patches, dateHeader);
   real.setMaxIdleHTTPParsers(Number.MAX_SAFE_INTEGER);
   patches.atRestore(() => real.setMaxIdleHTTPParsers(IDLE_PARSERS));
 }
@@ -148,12 +164,12 @@ export function replaceHttp(patches: PatchSet, name: Name): void {
  */
 export function httpModule(name: Name, ownModule: () => unknown): object {
   const real = realOf(name);
-  // Node's client reads the real module's `globalAgent`, so swap in this node's agent during the call.
-  const withOwnAgent = <T>(request: () => T): T => {
+  // The real client reads the real module's `globalAgent`, so swap in this node's agent during the call.
+  const withOwnAgent = <T>(call: () => T): T => {
     const realAgent = real.globalAgent;
     real.globalAgent = (ownModule() as typeof Http).globalAgent;
     try {
-      return request();
+      return call();
     } finally {
       real.globalAgent = realAgent;
     }
@@ -161,19 +177,21 @@ export function httpModule(name: Name, ownModule: () => unknown): object {
   const request = (...values: unknown[]) =>
     withOwnAgent(() => real.request(...(values as [string])));
   const realKeys = REAL_EXPORTS.split(" ").filter((key) => key in real);
-  return {
+  const commonExports = {
     ...Object.fromEntries(realKeys.map((key) => [key, Reflect.get(real, key) as unknown])),
     Server: SERVERS[name],
     createServer: (...values: unknown[]) => new SERVERS[name](...values),
     globalAgent: new real.Agent({ keepAlive: true, scheduling: "lifo", timeout: 5000 }),
     request,
     get: (...values: unknown[]) => request(...values).end(),
-    ...(name === "http" && {
-      setMaxIdleHTTPParsers: () => undefined,
-      ClientRequest: new Proxy(real.ClientRequest, {
-        apply: (...values) => withOwnAgent((): unknown => Reflect.apply(...values)),
-        construct: (...values) => withOwnAgent(() => Reflect.construct(...values) as object),
-      }),
+  };
+  if (name === "https") return commonExports;
+  return {
+    ...commonExports,
+    setMaxIdleHTTPParsers: () => undefined,
+    ClientRequest: new Proxy(real.ClientRequest, {
+      apply: (...values) => withOwnAgent((): unknown => Reflect.apply(...values)),
+      construct: (...values) => withOwnAgent(() => Reflect.construct(...values) as object),
     }),
   };
 }

@@ -1,6 +1,12 @@
 /**
  * A simulated node:tls with no encryption. Both ends exchange a greeting, which takes one round trip like a TLS 1.3
  * handshake, and then send plaintext. Keys and certificates are ignored.
+ *
+ * The client's greeting holds the server name and the application protocols (ALPN) that it offers. The server's holds
+ * an empty name and the protocol that it has chosen. The fields are URI-encoded and separated by spaces:
+ *
+ *     client:  "\x16TLS" + "example.org h2 http%2F1.1" + "\r\n\r\n"
+ *     server:  "\x16TLS" + " h2" + "\r\n\r\n"
  */
 import { takeCallback } from "../dgram.js";
 import { coded, refusal, refused } from "../errors.js";
@@ -8,7 +14,7 @@ import type { Callback } from "../loop.js";
 import { Server as NetServer } from "../net/server.js";
 import { optionsOf, Socket, type SocketOptions } from "../net/socket.js";
 
-/** The delimiters around the server name and ALPN protocols. The blank line makes a plain HTTP server reply immediately. */
+/** The delimiters of a greeting. The blank line makes a plain HTTP server reply immediately. */
 const GREETING = { start: "\x16TLS", end: "\r\n\r\n" } as const;
 const IS_SERVER = Symbol("isServer");
 const NO_CERTIFICATE = "a simulated connection has no keys and no certificates";
@@ -21,6 +27,7 @@ interface Options extends SocketOptions {
   readonly socket?: unknown;
 }
 
+/** A refusal is the error for an API that is not simulated. This one is for adding TLS to an existing socket. */
 const upgradeRefusal = (): Error =>
   refusal("TLS over an open socket", "use tls.connect with a port, and tls.createServer");
 
@@ -62,26 +69,29 @@ class TLSSocket extends Socket {
     this.#protocols = protocolsOf(options);
     this.#isServer = options[IS_SERVER] === true;
     this.servername = servername;
-    if (!this.#isServer)
-      this.on("connect", () => this.#greet([servername || "", ...this.#protocols]));
+    if (!this.#isServer) this.on("connect", () => this.#greet(servername || "", this.#protocols));
   }
 
-  /** Sends a greeting. `names` is the server name, which is empty in the server's reply, then the ALPN protocols. */
-  #greet(names: readonly string[]): void {
-    const text = GREETING.start + names.map(encodeURIComponent).join(" ") + GREETING.end;
+  #greet(servername: string, protocols: readonly string[]): void {
+    const fields = [servername, ...protocols].map(encodeURIComponent);
+    const text = GREETING.start + fields.join(" ") + GREETING.end;
     super._write(Buffer.from(text), "binary", (error) => error && this.destroy(error));
   }
 
-  /** The server takes the first of its own protocols that the client offers. */
-  #finishHandshake([servername, ...offered]: readonly string[]): void {
-    const agreed = this.#protocols.filter((name) => offered.includes(name)).slice(0, 1);
+  /**
+   * Handles the peer's greeting. Each end takes the first of its own protocols that the peer offers.
+   * @param greeting the text between the delimiters
+   */
+  #finishHandshake(greeting: string): void {
+    const [servername, ...offered] = greeting.split(" ").map(decodeURIComponent);
+    const agreed = this.#protocols.find((name) => offered.includes(name));
     const bothUseAlpn = offered.length > 0 && this.#protocols.length > 0;
-    if (bothUseAlpn && agreed.length === 0)
+    if (bothUseAlpn && agreed === undefined)
       return void this.destroy(coded("ERR_SSL_NO_APPLICATION_PROTOCOL", "no application protocol"));
-    this.alpnProtocol = agreed[0] ?? false;
+    this.alpnProtocol = agreed ?? false;
     if (this.#isServer) {
       this.servername = servername || false;
-      this.#greet(["", ...agreed]);
+      this.#greet("", agreed === undefined ? [] : [agreed]);
     }
     this.secureConnecting = false;
     this.emit("secure");
@@ -91,24 +101,26 @@ class TLSSocket extends Socket {
   /** Intercepts incoming bytes until the peer's greeting is complete. Any bytes after it are application data. */
   override push(bytes: Buffer | null): boolean {
     if (!this.secureConnecting) return super.push(bytes);
-    const text = (this.#greeting += bytes?.toString("latin1") ?? "");
-    const end = text.indexOf(GREETING.end);
-    // The text so far may be shorter than the opening delimiter.
-    const couldBeGreeting = GREETING.start.startsWith(text.slice(0, GREETING.start.length));
     if (bytes === null) {
       const message = "socket disconnected before secure TLS connection was established";
       this.destroy(coded("ECONNRESET", `Client network ${message}`));
-    } else if (!couldBeGreeting)
-      this.destroy(coded("ERR_SSL_WRONG_VERSION_NUMBER", "the peer does not speak TLS"));
-    else if (end >= 0) {
-      this.#greeting = "";
-      this.#finishHandshake(
-        text.slice(GREETING.start.length, end).split(" ").map(decodeURIComponent),
-      );
-      const bytesAfterGreeting = text.length - end - GREETING.end.length;
-      if (bytesAfterGreeting > 0 && !this.destroyed)
-        return super.push(bytes.subarray(-bytesAfterGreeting));
+      return true;
     }
+    this.#greeting += bytes.toString("latin1");
+    const text = this.#greeting;
+    // The text so far may be shorter than the opening delimiter.
+    const couldBeGreeting = GREETING.start.startsWith(text.slice(0, GREETING.start.length));
+    if (!couldBeGreeting) {
+      this.destroy(coded("ERR_SSL_WRONG_VERSION_NUMBER", "the peer does not speak TLS"));
+      return true;
+    }
+    const end = text.indexOf(GREETING.end);
+    if (end < 0) return true;
+    this.#greeting = "";
+    this.#finishHandshake(text.slice(GREETING.start.length, end));
+    const bytesAfterGreeting = text.length - end - GREETING.end.length;
+    if (bytesAfterGreeting > 0 && !this.destroyed)
+      return super.push(bytes.subarray(-bytesAfterGreeting));
     return true;
   }
 
@@ -123,9 +135,18 @@ class TLSSocket extends Socket {
   getSession(): undefined {}
 }
 
-for (const name of "getPeerCertificate getPeerX509Certificate getCertificate getCipher exportKeyingMaterial getFinished getPeerFinished renegotiate".split(
-  " ",
-))
+/** These methods throw a refusal when they are called. */
+const REFUSED_METHODS = [
+  "getPeerCertificate",
+  "getPeerX509Certificate",
+  "getCertificate",
+  "getCipher",
+  "exportKeyingMaterial",
+  "getFinished",
+  "getPeerFinished",
+  "renegotiate",
+];
+for (const name of REFUSED_METHODS)
   Object.assign(TLSSocket.prototype, {
     [name]: refused(`TLSSocket.${name}`, NO_CERTIFICATE),
   });
@@ -139,7 +160,8 @@ class Server extends NetServer {
       if (!(socket instanceof TLSSocket)) throw upgradeRefusal();
       const failed = (error: Error) => this.emit("tlsClientError", error, socket);
       socket.on("error", failed).once("secure", () => {
-        this.emit("secureConnection", socket.off("error", failed));
+        socket.off("error", failed);
+        this.emit("secureConnection", socket);
       });
     });
   }
