@@ -1,4 +1,4 @@
-/** Collects the nodes and edges that the XML, GML and JSON readers find, and extracts latencies from edge attributes. */
+/** Collects the nodes and edges that the XML, GML and JSON readers find, and reads latencies from edge attributes. */
 import { InputError } from "../../../shared/errors.js";
 import { normalName } from "../../../shared/text/decode.js";
 import { findLatency, latencyMs, noLatency, type LatencyColumn } from "./columns.js";
@@ -10,11 +10,14 @@ export class EdgeCollector {
   readonly #label: string;
   readonly #store: EdgeStore;
   readonly #wantsLatency: boolean;
+  /** The attribute that holds latencies. It is chosen by its name among those of the first edge. */
   #latencyAttribute: LatencyColumn | undefined;
+  /** The nodes that the file declares. They are only counted, because some may have no edge. */
   readonly #nodes = new Set<string>();
-  /** Set by a reader if the file declares its graph directed. It only adds a note. */
+  /** Set by a reader if the file declares its graph directed. Its only effect is a note to the user. */
   isDirected = false;
 
+  /** @param label the file's name in messages */
   constructor(label: string, wantsLatency: boolean) {
     this.#label = label;
     this.#wantsLatency = wantsLatency;
@@ -37,10 +40,10 @@ export class EdgeCollector {
 
   finish(): FoundEdges {
     const notes: string[] = [];
-    if (this.#latencyAttribute?.isExact === false) {
-      notes.push(
-        `attribute ${this.#latencyAttribute.name} is assumed to hold ${this.#latencyAttribute.unit}`,
-      );
+    const attribute = this.#latencyAttribute;
+    // A name such as "delay_ms" is exact. "delay" has no unit, and "rtt_ms" is not one-way.
+    if (attribute !== undefined && !attribute.isExact) {
+      notes.push(`attribute ${attribute.name} is assumed to hold ${attribute.unit}`);
     }
     if (this.isDirected) {
       notes.push(

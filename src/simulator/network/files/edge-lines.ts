@@ -1,6 +1,12 @@
 /**
- * Parses the lines of an edge list. The fast path reads two leading integers directly from the
- * bytes. Any other line is split into cells, which is a few times slower.
+ * Parses an edge list: a table with one edge per line, such as "1 2" or "oslo,paris,12.5". The caller has already
+ * inferred its `TableLayout` from the first lines: the separator, the columns of the two endpoints (`ends`), and so on.
+ *
+ * The fast path reads two leading integers directly from the bytes. Any other line is split into cells, which is a few
+ * times slower.
+ *
+ * A first line such as "5 6" or "user friend" may be an edge, or the counts of nodes and edges, or a header. It is
+ * stored as an edge, and `finish` removes it if the rest of the file shows that it is not one.
  */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
@@ -24,6 +30,7 @@ const SEMICOLON = 59;
 const BAR = 124;
 /** Result of reading a column that is not a number. */
 const NOT_A_NUMBER = -1;
+const DECIMAL = /^(\d+\.?\d*|\.\d+)(e[-+]?\d+)?$/i;
 
 /** Receives the text of one file with push(), and returns its edges from finish(). */
 export class EdgeLineParser {
@@ -38,7 +45,7 @@ export class EdgeLineParser {
   /** The number of lines with a missing endpoint, and the line number of the first. */
   #incompleteLines = 0;
   #firstIncompleteLine = 0;
-  /** Pajek: the current section contains edges. */
+  /** In a Pajek file, whether the current section lists edges. */
   #isInEdgeSection = false;
 
   /** @param label the file's name in messages */
@@ -73,31 +80,21 @@ export class EdgeLineParser {
     const notes = this.#incompleteLines === 0 ? [] : [skippedNote];
     const found = this.#store.finish([...this.#layout.notes, ...notes]);
     const { counts, hasHeader } = this.#layout;
-    if (counts !== undefined) return this.#withoutCounts(found, counts);
-    const wasHeaderReadAsEdge = !hasHeader && isHeader(found);
+    if (counts !== undefined) {
+      // The first line looks like counts. If it has as many cells as an edge, it was stored as one.
+      if (counts.isEdge) return dropFirstEdgeIfCounts(found, counts);
+      this.#checkEdgeCount(counts, found.sources.length);
+      return { ...found, nodes: counts.nodes };
+    }
+    const wasHeaderReadAsEdge = !hasHeader && isFirstEdgeAHeader(found);
     return wasHeaderReadAsEdge ? withoutHeader(found) : found;
   }
 
-  /**
-   * Decides whether a first line such as "5 6" means 5 nodes and 6 edges, now that all edges are read.
-   * `isEdge` means that the line has as many cells as an edge, and so was stored as the first one.
-   */
-  #withoutCounts(found: FoundEdges, { nodes, edges, line, isEdge }: Counts): FoundEdges {
-    const size = found.sources.length;
-    // A line that cannot be an edge must have the right count.
-    if (!isEdge) {
-      if (edges === size) return { ...found, nodes };
-      const expected = `${this.#layout.columns} columns, or a header with the number of nodes and of edges (${size})`;
-      throw new InputError(`${this.#label}:${line}: expected ${expected}, got "${nodes} ${edges}"`);
-    }
-    // Any other line stays an edge, unless both of its counts fit the edges after it.
-    const edgesAfterFirst = size - 1;
-    if (edges !== edgesAfterFirst) return found;
-    const hasNumericIds = found.names === undefined;
-    if (hasNumericIds && !areIdsWithin(found, nodes)) return found;
-    const meaning = `line ${line} (${nodes} ${edges}) is read as the node and edge counts`;
-    const note = `${meaning}, because it matches the line count; if it is an edge, put a header "from to" above it`;
-    return { ...withoutFirst(found, note), nodes };
+  /** Checks a line of counts that cannot be an edge against the number of edges that were read. */
+  #checkEdgeCount({ nodes, edges, line }: Counts, size: number): void {
+    if (edges === size) return;
+    const expected = `${this.#layout.columns} columns, or a header with the number of nodes and of edges (${size})`;
+    throw new InputError(`${this.#label}:${line}: expected ${expected}, got "${nodes} ${edges}"`);
   }
 
   #readLine(text: Buffer, from: number, to: number): void {
@@ -106,13 +103,17 @@ export class EdgeLineParser {
     while (end > start && isBlank(text[end - 1]!)) end--;
     while (start < end && isBlank(text[start]!)) start++;
     if (start === end) return;
-    if (this.#layout.sections !== undefined && !this.#isInSection(text, start, end)) return;
+    if (this.#layout.sections !== undefined && !this.#isEdgeLine(text, start, end)) return;
+    // Once a node has had a name instead of a number, the store treats all nodes as names, so the fast path is off.
     if (this.#suitsFastPath && !this.#store.isNamed && this.#readNumbers(text, start, end)) return;
     this.#readCells(text.subarray(start, end));
   }
 
-  /** Whether a line of a DIMACS or Pajek file is an edge. These formats also have other kinds of lines. */
-  #isInSection(text: Buffer, start: number, end: number): boolean {
+  /**
+   * Whether a line of a DIMACS or Pajek file (`layout.sections`) is an edge. In DIMACS, edges look like "e 1 2" or
+   * "a 1 2". Pajek has sections with titles such as "*Vertices" and "*Edges", and this method tracks the current one.
+   */
+  #isEdgeLine(text: Buffer, start: number, end: number): boolean {
     const first = String.fromCharCode(text[start]!);
     if (this.#layout.sections === "dimacs") return first === "e" || first === "a";
     if (first !== "*") return this.#isInEdgeSection;
@@ -170,13 +171,15 @@ export class EdgeLineParser {
     return this.#at > start && marks <= 1;
   }
 
+  /** The general parser. */
   #readCells(bytes: Buffer): void {
     const line = this.#lines.decode(bytes);
     const { separator, columns, ends, latency, sections, header, hasIds = false } = this.#layout;
     const { place } = this.#lines;
     const cells = rowCells(line, separator, place);
+    // Skip comments, empty rows, and repeats of the header, which occur where files were joined.
     if (cells === undefined || repeats(header, cells)) return;
-    // Where nodes have numeric ids, "NA" is a missing value and not a name.
+    // Where nodes have numeric ids, "NA" is a missing value and not a name. A missing endpoint gives "".
     const nameIn = (column: number): string =>
       hasIds && cells[column] === "NA" ? "" : nodeName(cells[column] ?? "", place);
     const source = nameIn(ends[0]);
@@ -190,6 +193,7 @@ export class EdgeLineParser {
       return;
     }
     const delay = latency === undefined ? 0 : latencyMs(cells[latency.column], latency, place);
+    // Record the line of the first name. If most nodes are numbers, a note points the user to this likely typing error.
     const wasNamed = this.#store.isNamed;
     this.#store.addNamed(source, target, delay);
     if (!wasNamed && this.#store.isNamed) this.#store.namedLine = this.#lines.line;
@@ -202,7 +206,19 @@ export class EdgeLineParser {
   }
 }
 
-/** Drops the first entry, which turned out to be a header or a line of counts. */
+/** Reads a first edge such as "5 6" as 5 nodes and 6 edges, if both counts fit the edges after it. */
+function dropFirstEdgeIfCounts(found: FoundEdges, { nodes, edges, line }: Counts): FoundEdges {
+  const edgesAfterFirst = found.sources.length - 1;
+  if (edges !== edgesAfterFirst) return found;
+  const hasNumericIds = found.names === undefined;
+  // Ids may be counted from 0 or from 1.
+  if (hasNumericIds && !everyLaterEndpoint(found, (id) => id <= nodes)) return found;
+  const meaning = `line ${line} (${nodes} ${edges}) is read as the node and edge counts`;
+  const note = `${meaning}, because it matches the line count; if it is an edge, put a header "from to" above it`;
+  return { ...withoutFirst(found, note), nodes };
+}
+
+/** Drops the first edge, which turned out to be a header or a line of counts. */
 function withoutFirst(found: FoundEdges, note: string): FoundEdges {
   const { sources, targets, latencyMs, notes } = found;
   return {
@@ -214,19 +230,24 @@ function withoutFirst(found: FoundEdges, note: string): FoundEdges {
   };
 }
 
-/** true when the first line consists of two words that no other line contains: "user friend", "host1 host2". */
-function isHeader({ sources, targets, names }: FoundEdges): boolean {
-  if (names === undefined || sources.length < 3 || sources[0] !== 0 || targets[0] !== 1) {
-    return false;
-  }
-  const [from = "", to = "", ...others] = names;
-  // Words with digits look like node names, except a pair such as "host1 host2" whose stem no other name has.
-  // The pattern is a stem and "1", then the same stem (\1) and "2".
-  const stem = /^(\D+)1 \1[2]$/.exec(`${from} ${to}`)?.[1];
-  const looksLikeNodeNames = stem === undefined || others.some((name) => name.startsWith(stem));
-  if (/\d/.test(from + to) && looksLikeNodeNames) return false;
-  // Names are numbered in order of appearance, so the first line's names are 0 and 1.
-  return [sources, targets].every((ends) => ends.subarray(1).every((end) => end > 1));
+/** Whether the first edge consists of two column titles that no other edge contains, such as "user friend". */
+function isFirstEdgeAHeader(found: FoundEdges): boolean {
+  const { sources, targets, names } = found;
+  if (names === undefined || sources.length < 3) return false;
+  // Endpoints are indices into `names`, which is in order of appearance. So a header's two words are 0 and 1.
+  if (sources[0] !== 0 || targets[0] !== 1) return false;
+  const [from = "", to = "", ...otherNames] = names;
+  return mayBeColumnTitles(from, to, otherNames) && everyLaterEndpoint(found, (index) => index > 1);
+}
+
+/** Matches a pair such as "host1 host2", and captures the stem "host". */
+const NUMBERED_PAIR = /^(\D+)1 \1[2]$/;
+
+/** Words with digits are taken for nodes. The exception is a pair such as "host1 host2", if there is no "host3". */
+function mayBeColumnTitles(from: string, to: string, otherNames: readonly string[]): boolean {
+  if (!/\d/.test(from + to)) return true;
+  const stem = NUMBERED_PAIR.exec(`${from} ${to}`)?.[1];
+  return stem !== undefined && !otherNames.some((name) => name.startsWith(stem));
 }
 
 function withoutHeader(found: FoundEdges): FoundEdges {
@@ -235,12 +256,13 @@ function withoutHeader(found: FoundEdges): FoundEdges {
   return withoutFirst(found, `${note}; if it is an edge, put a header "from to" above it`);
 }
 
-/** false when an edge after the first has an id that is impossible with `nodes` nodes, counted from 0 or 1. */
-function areIdsWithin({ sources, targets }: FoundEdges, nodes: number): boolean {
-  return [sources, targets].every((ends) => ends.subarray(1).every((id) => id <= nodes));
+/** Whether `test` holds for both endpoints of every edge but the first. */
+function everyLaterEndpoint(
+  { sources, targets }: FoundEdges,
+  test: (endpoint: number) => boolean,
+): boolean {
+  return sources.subarray(1).every(test) && targets.subarray(1).every(test);
 }
-
-const DECIMAL = /^(\d+\.?\d*|\.\d+)(e[-+]?\d+)?$/i;
 
 function isBlank(byte: number): boolean {
   return byte === SPACE || byte === TAB || byte === RETURN;

@@ -1,6 +1,7 @@
 /**
- * Stores edges in growing typed arrays. Endpoints are numeric ids until the first name appears.
- * From then on, all endpoints are treated as names, and each name is stored once.
+ * Stores edges in growing typed arrays. While all nodes are whole numbers, the arrays hold these ids. When the first
+ * other name appears, the store switches: it keeps a list of names, and the arrays hold indexes into that list.
+ * Earlier ids become names too, so the edges (7, 9) and (9, "x") are stored as (0, 1) and (1, 2) with ["7", "9", "x"].
  */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
@@ -39,7 +40,7 @@ export class EdgeStore {
   #indexByName: Map<string, number> | undefined;
   /** The number of edges. */
   size = 0;
-  /** The line on which the first non-numeric name appeared, or 0 if unknown. */
+  /** The line of the first non-numeric name, for a note to the user. A parser may set it; 0 means unknown. */
   namedLine = 0;
 
   /** @param label the file's name in messages */
@@ -52,7 +53,7 @@ export class EdgeStore {
     return this.#indexByName !== undefined;
   }
 
-  /** Adds an edge between two numeric ids. Use `addNamed` once `isNamed` is true. */
+  /** Stores two numbers as they are. Once `isNamed` is true they would be read as indexes, so use `addNamed` then. */
   add(source: number, target: number, latencyMs: number): void {
     const edge = this.size;
     if (edge === this.#sources.length) this.#grow();
@@ -109,6 +110,7 @@ export class EdgeStore {
     const indexes = this.#indexByName!;
     const exact = indexes.get(spelling);
     if (exact !== undefined) return exact;
+    // Unicode can spell "ü" in two ways, so names are stored in normal form. The lookup above mostly saves this step.
     const name = normalName(spelling);
     const known = indexes.get(name);
     if (known !== undefined) return known;

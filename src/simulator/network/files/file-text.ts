@@ -22,6 +22,9 @@ export interface FileText {
 }
 
 const READ_BYTES = 1 << 20;
+const UTF8_BOM = Buffer.from([0xef, 0xbb, 0xbf]);
+const NEWLINE = 10;
+const RETURN = 13;
 
 /**
  * Passes the text of `file` to `consume` and returns its result.
@@ -78,15 +81,16 @@ async function readPacked<T>(
 ): Promise<T> {
   const { buffer: first } = await handle.read(Buffer.alloc(8), 0, 8, 0);
   const packing = packingOf(first);
-  const reading = (chunks: AsyncIterable<Buffer>): Promise<T> => readPlain(chunks, label, consume);
-  if (packing === undefined) return pipeline(bytesOf(handle, size), reading);
+  const readUnpacked = (chunks: AsyncIterable<Buffer>): Promise<T> =>
+    readPlain(chunks, label, consume);
+  if (packing === undefined) return pipeline(bytesOf(handle, size), readUnpacked);
   if (packing === "zip") {
     const { openZipped } = await import("./zip.js");
-    return pipeline(await openZipped(handle.fd, label), reading);
+    return pipeline(await openZipped(handle.fd, label), readUnpacked);
   }
   const unpack = packing === "gzip" ? createGunzip : createZstdDecompress;
   await checkExpansion(bytesOf(handle, size), unpack({ chunkSize: READ_BYTES }), label);
-  return pipeline(bytesOf(handle, size), unpack({ chunkSize: READ_BYTES }), reading);
+  return pipeline(bytesOf(handle, size), unpack({ chunkSize: READ_BYTES }), readUnpacked);
 }
 
 /**
@@ -108,7 +112,10 @@ async function checkExpansion(
   await pipeline(packed, unpacker, counter);
 }
 
-/** Reads in chunks, because a read stream would close the file on an error. Stops at `size`, even if the file grows. */
+/**
+ * Yields the first `size` bytes of the file in chunks, even if the file grows meanwhile. A read stream would not do,
+ * because it closes the file on an error, and `readUnchanged` still needs the file then.
+ */
 async function* bytesOf(handle: FileHandle, size: number): AsyncGenerator<Buffer> {
   for (let at = 0; at < size;) {
     const length = Math.min(READ_BYTES, size - at);
@@ -119,56 +126,57 @@ async function* bytesOf(handle: FileHandle, size: number): AsyncGenerator<Buffer
   }
 }
 
-/** Collects the head, detects the encoding, and passes the text on. */
+/** Converts uncompressed bytes to a `FileText`, and passes it to `consume`. */
 async function readPlain<T>(
   chunks: AsyncIterable<Buffer>,
   label: string,
   consume: (text: FileText) => Promise<T>,
 ): Promise<T> {
   const source = chunks[Symbol.asyncIterator]();
-  const first: Buffer[] = [];
-  let bytes = 0;
-  let isWhole = false;
-  while (bytes < READ_BYTES && !isWhole) {
-    const next = await source.next();
-    if (next.done === true) {
-      isWhole = true;
-    } else {
-      bytes += next.value.length;
-      first.push(next.value);
-    }
-  }
-  if (bytes === 0)
+  const { start, isWhole } = await readStart(source);
+  if (start.length === 0)
     throw new InputError(`${label} is empty after decompression, expected an edge list`);
-  const raw = first.length === 1 ? first[0]! : Buffer.concat(first);
-  const convert = converterOf(raw, label);
-  const text = convert(raw, isWhole);
+  const convert = converterOf(start, label);
+  const text = convert(start, isWhole);
   const head = UTF8_BOM.equals(text.subarray(0, 3)) ? text.subarray(3) : text;
-  async function* all(): AsyncGenerator<Buffer> {
+  async function* headAndRest(): AsyncGenerator<Buffer> {
     yield head;
-    while (!isWhole) {
-      const next = await source.next();
-      if (next.done === true) {
-        yield convert(Buffer.alloc(0), true);
-        return;
-      }
+    if (isWhole) return;
+    for (let next = await source.next(); next.done !== true; next = await source.next()) {
       yield convert(next.value, false);
     }
+    // Flush the bytes that the converter has held back.
+    yield convert(Buffer.alloc(0), true);
   }
-  return consume({ head, isWhole, chunks: all() });
+  return consume({ head, isWhole, chunks: headAndRest() });
 }
 
-const UTF8_BOM = Buffer.from([0xef, 0xbb, 0xbf]);
+/** Takes chunks from `source` until it has READ_BYTES or more. `isWhole` is true if the source ended before that. */
+async function readStart(
+  source: AsyncIterator<Buffer>,
+): Promise<{ start: Buffer; isWhole: boolean }> {
+  const parts: Buffer[] = [];
+  let bytes = 0;
+  while (bytes < READ_BYTES) {
+    const next = await source.next();
+    if (next.done === true) break;
+    bytes += next.value.length;
+    parts.push(next.value);
+  }
+  const start = parts.length === 1 ? parts[0]! : Buffer.concat(parts);
+  return { start, isWhole: bytes < READ_BYTES };
+}
 
+/** Converts the next chunk of a file to UTF-8 in which each line ends in "\n". */
 type Converter = (chunk: Buffer, isLast: boolean) => Buffer;
 
-/** Converter for the text of a file that begins with `head`: to UTF-8, with "\n" at the end of each line. */
-function converterOf(head: Buffer, label: string): Converter {
-  const binary = binaryKind(head);
+/** Chooses the converter by the first bytes of the file, and refuses a file that is not text. */
+function converterOf(start: Buffer, label: string): Converter {
+  const binary = binaryKind(start);
   if (binary !== undefined) {
     throw new InputError(`${label} ${binary}; expected an edge list, GraphML, GML or JSON`);
   }
-  const encoding = utf16Of(head);
+  const encoding = utf16Of(start);
   const decoder = encoding === undefined ? undefined : new TextDecoder(encoding);
   /** Carriage returns at the end of a chunk. The next chunk shows whether a "\n" follows. */
   let pendingReturns: Buffer = Buffer.alloc(0);
@@ -177,19 +185,25 @@ function converterOf(head: Buffer, label: string): Converter {
       decoder === undefined ? chunk : Buffer.from(decoder.decode(chunk, { stream: !isLast }));
     if (pendingReturns.length === 0 && !bytes.includes(RETURN)) return bytes;
     const text = Buffer.concat([pendingReturns, bytes]);
-    // "\r\n" and "\r\r\n" stay as they are, so up to two final "\r" wait for the next chunk.
-    let end = text.length;
-    while (!isLast && end > text.length - 2 && text[end - 1] === RETURN) end--;
+    const end = isLast ? text.length : text.length - undecidedReturns(text);
     pendingReturns = text.subarray(end);
-    for (let at = 0; at < end; at++) {
-      if (text[at] !== RETURN) continue;
-      const leadsToNewline =
-        text[at + 1] === NEWLINE || (text[at + 1] === RETURN && text[at + 2] === NEWLINE);
-      if (!leadsToNewline) text[at] = NEWLINE;
-    }
+    replaceLoneReturns(text, end);
     return text.subarray(0, end);
   };
 }
 
-const NEWLINE = 10;
-const RETURN = 13;
+/** Turns each "\r" before index `end` into "\n", unless it is part of the line ending "\r\n" or "\r\r\n". */
+function replaceLoneReturns(text: Buffer, end: number): void {
+  for (let at = 0; at < end; at++) {
+    if (text[at] !== RETURN) continue;
+    const leadsToNewline =
+      text[at + 1] === NEWLINE || (text[at + 1] === RETURN && text[at + 2] === NEWLINE);
+    if (!leadsToNewline) text[at] = NEWLINE;
+  }
+}
+
+/** The number of final "\r" that the next chunk could complete to "\r\n" or "\r\r\n". */
+function undecidedReturns(text: Buffer): number {
+  if (text.at(-1) !== RETURN) return 0;
+  return text.at(-2) === RETURN ? 2 : 1;
+}

@@ -1,12 +1,19 @@
 /**
  * Reads GML (Himsolt 1997): keys whose values are numbers, strings or bracketed lists. Nodes and edges are lists within
- * "graph".
+ * "graph":
+ *
+ *     graph [
+ *       node [ id 1 label "Oslo" ]
+ *       node [ id 2 ]
+ *       edge [ source 1 target 2 latency 12.5 ]
+ *     ]
  */
 import type { EdgeCollector } from "./edge-collector.js";
 
 /** Matches a bracket, a quoted string or a bare word, skipping # comments. */
 const TOKEN = /\s*(?:#[^\n]*\n\s*)*(?:(\[)|(\])|"([^"]*)"|([^\s[\]"]+))/y;
-/** The capture groups of TOKEN. */
+/** A match of TOKEN. Exactly one of the four capture groups below is set. */
+type Token = RegExpExecArray;
 const OPENING = 1;
 const CLOSING = 2;
 const QUOTED = 3;
@@ -15,29 +22,31 @@ const WORD = 4;
 const DEPTH_MAX = 32;
 
 export function readGml(text: string, collector: EdgeCollector): void {
-  const token = new RegExp(TOKEN);
-  const next = (): RegExpExecArray | null => token.exec(text);
+  // The scanner's `lastIndex` is the position in the text. When no token is left, `exec` resets it to 0.
+  const scanner = new RegExp(TOKEN);
+  const nextToken = (): Token | null => scanner.exec(text);
+  const syntaxError = (): Error =>
+    collector.failure(`is not valid GML near character ${scanner.lastIndex}`);
 
-  /** Returns a list's scalar values; the last of duplicate keys wins. Nested lists are passed to `collect`. */
+  /**
+   * Reads pairs of a key and a value, up to a "]" or the last token. Nested lists are passed to `collect`.
+   * @returns the other values; the last of duplicate keys wins
+   */
   function readList(depth: number): Record<string, string> {
     const values: Record<string, string> = {};
-    for (let key = next(); key !== null && key[CLOSING] === undefined; key = next()) {
+    for (;;) {
+      const key = nextToken();
+      if (key === null || closesList(key)) return values;
       const name = key[WORD]?.toLowerCase();
-      const value = next();
-      if (
-        name === undefined ||
-        value === null ||
-        value[CLOSING] !== undefined ||
-        depth > DEPTH_MAX
-      ) {
-        throw collector.failure(`is not valid GML near character ${token.lastIndex}`);
-      }
-      if (value[OPENING] === undefined) values[name] = value[QUOTED] ?? value[WORD]!;
-      else collect(name, readList(depth + 1));
+      const value = nextToken();
+      const isValueMissing = value === null || closesList(value);
+      if (name === undefined || isValueMissing || depth > DEPTH_MAX) throw syntaxError();
+      if (opensList(value)) collect(name, readList(depth + 1));
+      else values[name] = value[QUOTED] ?? value[WORD]!;
     }
-    return values;
   }
 
+  /** Passes on what a finished list says about the graph. `name` is the key before the list. */
   function collect(name: string, values: Readonly<Record<string, string>>): void {
     if (name === "node") collector.node(values["id"] ?? "");
     if (name === "graph" && values["directed"] === "1") collector.isDirected = true;
@@ -47,8 +56,14 @@ export function readGml(text: string, collector: EdgeCollector): void {
   }
 
   readList(0);
-  // Text remains if a stray "]" ended the top level. At the end of the text, the failed match resets lastIndex to 0.
-  if (text.slice(token.lastIndex).trim() !== "" && token.lastIndex > 0) {
-    throw collector.failure(`is not valid GML near character ${token.lastIndex}`);
-  }
+  const stoppedAtStrayBracket = scanner.lastIndex > 0;
+  if (stoppedAtStrayBracket && text.slice(scanner.lastIndex).trim() !== "") throw syntaxError();
+}
+
+function opensList(token: Token): boolean {
+  return token[OPENING] !== undefined;
+}
+
+function closesList(token: Token): boolean {
+  return token[CLOSING] !== undefined;
 }

@@ -1,10 +1,23 @@
 /**
- * Reads networks in JSON: nodes and links (networkx, D3, Cytoscape, vis.js, JSON Graph), a list of
- * pairs or objects, a matrix, neighbour lists by name, and JSON Lines.
+ * Reads networks in JSON or JSON Lines. These forms are accepted:
+ *
+ *     nodes and edges         { "nodes": [{ "id": "a" }, ...], "links": [{ "source": "a", "target": "b" }] }
+ *     edges alone             [["a", "b", 12.5]] or [{ "from": "a", "to": "b" }]
+ *     nodes with neighbours   [{ "id": "a", "peers": ["b", "c"] }]
+ *     adjacency map           { "a": ["b", "c"], "b": ["c"] }
+ *     matrix of latencies     [[0, 5, 7], [5, 0, 0], [7, 0, 0]]
+ *
+ * networkx, D3, Cytoscape, vis.js and JSON Graph write variants of the first form. A `Mapping` is a JSON object.
  */
 import { isMapping, type Mapping } from "../../../shared/json.js";
 import { endColumns } from "./columns.js";
 import type { Attributes, EdgeCollector } from "./edge-collector.js";
+
+/** What `nameOf` returns for a value that cannot name a node. The collector refuses an edge with such an endpoint. */
+const NO_NAME = "";
+
+/** A node's name, and its neighbours as the file gives them. */
+type Adjacency = readonly [name: string, neighbours: unknown];
 
 export function readJson(text: string, collector: EdgeCollector): void {
   const content = parseDocument(text, collector);
@@ -15,26 +28,34 @@ export function readJson(text: string, collector: EdgeCollector): void {
   const graph = graphIn(content);
   if (graph["directed"] === true) collector.isDirected = true;
   const nodes = graph["nodes"] ?? graph["vertices"];
-  if (Array.isArray(nodes) || isMapping(nodes)) {
-    for (const [key, node] of Object.entries<unknown>(nodes)) {
-      const attributes = isMapping(node) ? dataOf(node) : { id: node };
-      collector.node(nameOf(attributes["id"] ?? attributes["name"] ?? key));
-    }
+  readNodes(nodes, collector);
+  if (Array.isArray(nodes) && nodes.some(hasNeighbours)) {
+    readNodesWithNeighbours(nodes, collector);
+    return;
   }
-  const edges = graph["links"] ?? graph["edges"] ?? (Array.isArray(content) ? content : undefined);
-  // Edges come in three forms: nodes that list their neighbours, a list of edges, or a map of names to neighbours.
-  const nodesWithNeighbours = [nodes, edges].find(
-    (list) => Array.isArray(list) && list.some(hasNeighbours),
-  );
-  if (nodesWithNeighbours !== undefined)
-    readNodesWithNeighbours(nodesWithNeighbours as readonly unknown[], collector);
-  else if (Array.isArray(edges)) for (const edge of edges) readEdge(edge, collector);
-  else readNeighbours(adjacencyRows(graph, collector), collector);
+  const list = graph["links"] ?? graph["edges"] ?? content;
+  if (!Array.isArray(list)) {
+    checkIsAdjacencyMap(graph, collector);
+    readNeighbours(Object.entries(graph), collector);
+  } else if (list.some(hasNeighbours)) {
+    readNodesWithNeighbours(list, collector);
+  } else {
+    for (const edge of list) readEdge(edge, collector);
+  }
+}
+
+/** Reads an array or a mapping of nodes, if there is one. A node without an id or name is named by its index or key. */
+function readNodes(nodes: unknown, collector: EdgeCollector): void {
+  if (!Array.isArray(nodes) && !isMapping(nodes)) return;
+  for (const [key, node] of Object.entries<unknown>(nodes)) {
+    const attributes = isMapping(node) ? dataOf(node) : { id: node };
+    collector.node(nameOf(attributes["id"] ?? attributes["name"] ?? key));
+  }
 }
 
 type Matrix = readonly (readonly (number | null)[])[];
 
-/** Whether this is a square matrix. 3 × 3 could be three weighted edges, so it must be symmetric with an empty diagonal. */
+/** Whether this is a square matrix of numbers and nulls. */
 function isMatrix(content: unknown): content is Matrix {
   if (!Array.isArray(content) || content.length < 3) return false;
   const isRow = (row: unknown): boolean =>
@@ -44,6 +65,7 @@ function isMatrix(content: unknown): content is Matrix {
   if (!content.every(isRow)) return false;
   const rows = content as Matrix;
   if (rows.length > 3) return true;
+  // Three rows of three numbers could also be three edges with latencies, so they need more evidence.
   const hasEmptyDiagonal = rows.every((row, node) => !row[node]);
   const isSymmetric = rows.every((row, node) =>
     row.every((cell, other) => cell === rows[other]![node]),
@@ -60,22 +82,16 @@ function readMatrix(rows: Matrix, collector: EdgeCollector): void {
   });
 }
 
-/** Checks for an adjacency map such as { "a": ["b", "c"], "b": ["c"] }. At least half the neighbours must be keys. */
-function adjacencyRows(
-  graph: Mapping,
-  collector: EdgeCollector,
-): readonly (readonly [string, unknown])[] {
-  const rows = Object.entries(graph);
-  // The neighbours of all rows. "" marks a value that cannot name a neighbour.
-  const neighbours = rows.flatMap(([, value]) => {
+/** Tells an adjacency map from other JSON: its values list names, and at least half of those are also its keys. */
+function checkIsAdjacencyMap(graph: Mapping, collector: EdgeCollector): void {
+  const neighbours = Object.values(graph).flatMap((value) => {
     if (Array.isArray(value)) return value.map(nameOf);
-    return isMapping(value) ? Object.keys(value) : [""];
+    return isMapping(value) ? Object.keys(value) : [NO_NAME];
   });
-  const neighboursWithRow = neighbours.filter((name) => Object.hasOwn(graph, name)).length;
-  if (neighbours.includes("") || 2 * neighboursWithRow < neighbours.length) {
+  const neighboursThatAreKeys = neighbours.filter((name) => Object.hasOwn(graph, name)).length;
+  if (neighbours.includes(NO_NAME) || 2 * neighboursThatAreKeys < neighbours.length) {
     throw collector.failure('has neither "links" nor "edges"');
   }
-  return rows;
 }
 
 function parseDocument(text: string, collector: EdgeCollector): unknown {
@@ -100,6 +116,7 @@ function graphIn(content: unknown): Mapping {
   return inner.filter(isMapping).find((each) => "links" in each || "edges" in each) ?? content;
 }
 
+/** Reads an object such as { "from": "a", "to": "b" }, or an array [source, target, attributes or latency]. */
 function readEdge(edge: unknown, collector: EdgeCollector): void {
   if (Array.isArray(edge)) {
     const [source, target, attributes] = edge as readonly unknown[];
@@ -112,11 +129,12 @@ function readEdge(edge: unknown, collector: EdgeCollector): void {
   }
   const attributes = isMapping(edge) ? dataOf(edge) : {};
   const keys = Object.keys(attributes);
+  // The indices of the two keys that name the endpoints, such as "source" and "target".
   const ends = endColumns(keys);
-  // Cytoscape may list nodes among the edges.
+  // Skip a node, which Cytoscape may list among the edges. The collector refuses anything else without endpoints.
   if (ends === undefined && "id" in attributes) return;
-  const [from = "", to = ""] = (ends ?? []).map((end) => keys[end]!);
-  const { [from]: source, [to]: target, ...rest } = attributes;
+  const [sourceKey = "", targetKey = ""] = (ends ?? []).map((index) => keys[index]!);
+  const { [sourceKey]: source, [targetKey]: target, ...rest } = attributes;
   collector.edge(nameOf(source), nameOf(target), rest);
 }
 
@@ -132,28 +150,28 @@ function isNeighbours(key: string, value: unknown): boolean {
 }
 
 function readNodesWithNeighbours(nodes: readonly unknown[], collector: EdgeCollector): void {
-  const rows = nodes.filter(isMapping).map((node): [string, unknown] => {
+  const adjacencies = nodes.filter(isMapping).map((node): Adjacency => {
     const neighbours = Object.entries(node).find(([key, value]) => isNeighbours(key, value))?.[1];
     return [nameOf(node), neighbours ?? []];
   });
-  readNeighbours(rows, collector);
+  readNeighbours(adjacencies, collector);
 }
 
-/** Names with their neighbours: "a": ["b", "c"], or with attributes of each edge: "a": { "b": 12.5 }. */
-function readNeighbours(
-  rows: readonly (readonly [string, unknown])[],
-  collector: EdgeCollector,
-): void {
-  for (const [owner, neighbours] of rows) {
-    const names = Array.isArray(neighbours) ? neighbours.map(nameOf) : [];
-    if ((!Array.isArray(neighbours) && !isMapping(neighbours)) || names.includes("")) {
-      throw collector.failure('has neither "links" nor "edges"');
-    }
-    collector.node(owner);
-    for (const other of names) collector.edge(owner, other, {});
-    if (!isMapping(neighbours)) continue;
-    for (const [other, edge] of Object.entries(neighbours)) {
-      collector.edge(owner, other, isMapping(edge) ? edge : { latency: edge });
+/** A node's neighbours are an array, ["b", "c"], or a mapping to each edge's latency or attributes, { "b": 12.5 }. */
+function readNeighbours(adjacencies: readonly Adjacency[], collector: EdgeCollector): void {
+  for (const [node, neighbours] of adjacencies) {
+    if (isMapping(neighbours)) {
+      collector.node(node);
+      for (const [neighbour, edge] of Object.entries(neighbours)) {
+        collector.edge(node, neighbour, isMapping(edge) ? edge : { latency: edge });
+      }
+    } else {
+      const names = Array.isArray(neighbours) ? neighbours.map(nameOf) : undefined;
+      if (names === undefined || names.includes(NO_NAME)) {
+        throw collector.failure('has neither "links" nor "edges"');
+      }
+      collector.node(node);
+      for (const neighbour of names) collector.edge(node, neighbour, {});
     }
   }
 }
@@ -163,8 +181,8 @@ function dataOf(element: Mapping): Attributes {
   return isMapping(element["data"]) ? element["data"] : element;
 }
 
-/** The name of an endpoint. D3 stores the whole node object in its place. */
-function nameOf(end: unknown): string {
-  if (isMapping(end)) return nameOf(end["id"] ?? end["name"]);
-  return typeof end === "string" || typeof end === "number" ? String(end) : "";
+/** The name of a node that is given as a string, a number or a whole node object, as in D3's edges. */
+function nameOf(node: unknown): string {
+  if (isMapping(node)) return nameOf(node["id"] ?? node["name"]);
+  return typeof node === "string" || typeof node === "number" ? String(node) : NO_NAME;
 }

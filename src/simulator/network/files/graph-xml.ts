@@ -1,20 +1,31 @@
-/** Reads GraphML (graphdrawing.org, 2007) and GEXF (gexf.net, 1.3), which differ mainly in tag and attribute names. */
+/**
+ * Reads GraphML (graphdrawing.org, 2007) and GEXF (gexf.net, 1.3). Both declare each property of edges once, and then
+ * refer to it by its id:
+ *
+ *     GraphML   <key id="d0" attr.name="latency"/>
+ *               <edge source="a" target="b"> <data key="d0">12.5</data> </edge>
+ *
+ *     GEXF      <attribute id="d0" title="latency"/>
+ *               <edge source="a" target="b"> <attvalue for="d0" value="12.5"/> </edge>
+ */
 import sax from "sax";
 import type { EdgeCollector } from "./edge-collector.js";
 
+/** An edge whose closing tag has not been read yet. */
 interface OpenEdge {
   readonly source: string;
   readonly target: string;
-  readonly attributes: Record<string, string>;
+  /** The values by property name. The other XML attributes of <edge> count as properties too. */
+  readonly properties: Record<string, string>;
 }
 
 export function readXml(text: string, collector: EdgeCollector): void {
   const parser = sax.parser(true, { position: false });
-  /** Names of attributes by their ids. */
-  const names: Record<string, string> = {};
+  const propertyNamesById: Record<string, string> = {};
+  const propertyName = (id: string): string => propertyNamesById[id] ?? id;
   let openEdge: OpenEdge | undefined;
-  /** The attribute whose value is the text of the open <data> element. GEXF uses <attvalue> instead. */
-  let openDataName: string | undefined;
+  /** The name of the property whose <data> element is open. */
+  let openProperty: string | undefined;
 
   parser.onerror = ({ message }) => {
     throw collector.failure(`is not valid XML: ${message.split("\n", 1)[0]!}`);
@@ -22,10 +33,11 @@ export function readXml(text: string, collector: EdgeCollector): void {
   parser.onopentag = ({ name, attributes }) => {
     const attribute = (key: string): string =>
       String((attributes as Record<string, string>)[key] ?? "");
-    switch (name.replace(/^.*:/, "")) {
+    const tagWithoutNamespace = name.replace(/^.*:/, "");
+    switch (tagWithoutNamespace) {
       case "key":
       case "attribute":
-        names[attribute("id")] = attribute("attr.name") || attribute("title");
+        propertyNamesById[attribute("id")] = attribute("attr.name") || attribute("title");
         break;
       case "graph":
         if ([attribute("edgedefault"), attribute("defaultedgetype")].includes("directed")) {
@@ -37,26 +49,27 @@ export function readXml(text: string, collector: EdgeCollector): void {
         break;
       case "edge": {
         const { source = "", target = "", ...rest } = attributes as Record<string, string>;
-        openEdge = { source, target, attributes: rest };
+        openEdge = { source, target, properties: rest };
         break;
       }
       case "data":
-        openDataName = names[attribute("key")] ?? attribute("key");
+        openProperty = propertyName(attribute("key"));
         break;
       case "attvalue":
         if (openEdge !== undefined)
-          openEdge.attributes[names[attribute("for")] ?? attribute("for")] = attribute("value");
+          openEdge.properties[propertyName(attribute("for"))] = attribute("value");
         break;
     }
   };
   parser.ontext = (value) => {
-    if (openEdge !== undefined && openDataName !== undefined)
-      openEdge.attributes[openDataName] = value.trim();
+    if (openEdge !== undefined && openProperty !== undefined)
+      openEdge.properties[openProperty] = value.trim();
   };
   parser.onclosetag = (name) => {
-    if (name.endsWith("data")) openDataName = undefined;
-    if (!/^(.*:)?edge$/.test(name) || openEdge === undefined) return;
-    collector.edge(openEdge.source, openEdge.target, openEdge.attributes);
+    if (name.endsWith("data")) openProperty = undefined;
+    const closesEdge = /^(.*:)?edge$/.test(name);
+    if (!closesEdge || openEdge === undefined) return;
+    collector.edge(openEdge.source, openEdge.target, openEdge.properties);
     openEdge = undefined;
   };
   parser.write(text).close();

@@ -18,11 +18,14 @@ export class LineSplitter {
   #pending: Buffer = Buffer.alloc(0);
   /** Number of the line that is being read, from 1. */
   line = 0;
-  /** The first line in UTF-8 and the first in another encoding; 0 while there is none. */
+  /** The numbers of the first non-ASCII line in UTF-8, and of the first in another encoding; 0 while there is none. */
   #utf8Line = 0;
   #otherLine = 0;
 
-  /** @param bytesMax a longer line is refused, because such a file is not a table */
+  /**
+   * @param label the file's name in messages
+   * @param bytesMax a longer line is refused, because such a file is not a table
+   */
   constructor(label: string, bytesMax: number, read: LineReader) {
     this.#label = label;
     this.#bytesMax = bytesMax;
@@ -36,7 +39,7 @@ export class LineSplitter {
       // Skip the indexOf call for an empty line, where it would dominate the cost.
       const end = text[start] === NEWLINE ? start : text.indexOf(NEWLINE, start);
       if (end < 0) break;
-      this.#take(text, start, end);
+      this.#readLine(text, start, end);
       start = end + 1;
     }
     this.#pending = text.subarray(start);
@@ -46,17 +49,18 @@ export class LineSplitter {
   /** Reads a last line without a line end. */
   finish(): void {
     const text = this.#pending;
-    if (text.length > 0) this.#take(text, 0, text.length);
+    if (text.length > 0) this.#readLine(text, 0, text.length);
   }
 
   /** "FILE:LINE" of the line that is being read. */
   readonly place = (): string => `${this.#label}:${this.line}`;
 
-  /** Decodes a line. Mixed encodings are rejected, because they could turn one name into two. */
+  /** Decodes a line as UTF-8, or else as Windows-1252. A file with both is refused, as one name could become two. */
   decode(bytes: Buffer): string {
     const text = bytes.toString("utf8");
-    // Pure ASCII is the same in either encoding.
-    if (text.length === bytes.length && !text.includes("\ufffd")) return text;
+    // ASCII has one character per byte, and no invalid bytes, which decode to U+FFFD. It fits either encoding.
+    const isAscii = text.length === bytes.length && !text.includes("\ufffd");
+    if (isAscii) return text;
     if (isUtf8(bytes)) this.#utf8Line ||= this.line;
     else this.#otherLine ||= this.line;
     if (this.#utf8Line > 0 && this.#otherLine > 0) {
@@ -66,7 +70,7 @@ export class LineSplitter {
     return lineText(bytes);
   }
 
-  #take(text: Buffer, start: number, end: number): void {
+  #readLine(text: Buffer, start: number, end: number): void {
     this.line++;
     if (end - start > this.#bytesMax) this.#failTooLong(this.line);
     this.#read(text, start, end);

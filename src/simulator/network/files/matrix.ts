@@ -1,6 +1,15 @@
 /**
- * Reads a network from a square matrix, with or without row and column names. A positive cell is an
- * edge. A matrix is distinguished from an edge list by its names, diagonal or symmetry.
+ * Reads a network from a square matrix. A positive cell is an edge from the row's node to the column's node. The header
+ * and the column of row names are both optional:
+ *
+ *     corner   oslo   rome   bern     <- header, with the column names
+ *     oslo     0      31     0
+ *     rome     31     0      12
+ *     bern     0      12     0
+ *     ^ name column, with the row names
+ *
+ * `matrixLayout` examines the start of a file. It must tell a matrix from an edge list (one edge per line), and does so
+ * by matching row and column names, or else by the values. `MatrixParser` then reads the whole file.
  */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
@@ -37,11 +46,14 @@ interface Shape {
 }
 
 export interface MatrixLayout extends Shape, Dialect {
+  /** The line number of the first row of values. */
   readonly firstLine: number;
 }
 
-/** Rows that are examined in a file above a megabyte. */
+/** The number of rows that are examined in a file above a megabyte, of which only the start is known. */
 const SAMPLE_ROWS = 200;
+/** A smaller file is examined in full. This many rows suffice, as a matrix of a megabyte has fewer than 1,024. */
+const WHOLE_FILE_ROWS = 1100;
 /** An edge list is assumed to have at most this many columns of numbers. */
 const EDGE_COLUMNS_MAX = 16;
 /** A table with a larger share of non-numeric cells is not a matrix, not even one with typing errors. */
@@ -49,16 +61,18 @@ const NON_NUMERIC_SHARE_MAX = 0.25;
 /** How cells are read as latencies: in ms, unless a cell has its own unit. */
 const CELLS: LatencyColumn = { name: "cells", msPerUnit: 1, isExact: false, unit: "ms" };
 
-/** Parses a cell as a number, latency or boolean. Text such as "3a" is a name, and gives undefined. */
+/** Parses a cell such as "12", "12 ms" or "yes" (1). Text such as "3a" is a name, and gives undefined. */
 function numberIn(cell: string): number | undefined {
   const { number, unit = "" } = quantityOf(cell) ?? {};
   if (number === undefined) {
     if (/^(true|yes)$/i.test(cell)) return 1;
     return /^(false|no)$/i.test(cell) ? 0 : undefined;
   }
-  return unit === "" || shortUnitMs(unit) !== undefined ? number : undefined;
+  const isPlainOrTime = unit === "" || shortUnitMs(unit) !== undefined;
+  return isPlainOrTime ? number : undefined;
 }
 
+/** Whether a cell can be a value of a matrix: a number, or a missing value such as "" or "n/a". */
 function isValue(cell: string): boolean {
   return numberIn(cell) !== undefined || isMissing(cell);
 }
@@ -69,8 +83,9 @@ function isValue(cell: string): boolean {
  * @returns undefined for a file that is not a matrix
  */
 export function matrixLayout(head: string, isWhole: boolean): MatrixLayout | undefined {
-  // A matrix of a megabyte has fewer than 1,024 rows.
-  const sample = sampleOf(head, { rowsMax: isWhole ? 1100 : SAMPLE_ROWS, isWhole, isExact: true });
+  const rowsMax = isWhole ? WHOLE_FILE_ROWS : SAMPLE_ROWS;
+  // `isExact` keeps empty cells at the ends of a line, such as the corner, so that cells stay in their columns.
+  const sample = sampleOf(head, { rowsMax, isWhole, isExact: true });
   const { separator, decimals, rows } = sample;
   const width = rows.reduce((most, { cells }) => Math.max(most, filledWidth(cells)), 0);
   const firstFilled = ({ cells }: Row): number => cells.findIndex((cell) => cell !== "");
@@ -86,6 +101,7 @@ export function matrixLayout(head: string, isWhole: boolean): MatrixLayout | und
   return { ...shape, separator, decimals, firstLine };
 }
 
+/** The number of cells up to and including the last one that is not empty. */
 function filledWidth(cells: readonly string[]): number {
   return cells.findLastIndex((cell) => cell !== "") + 1;
 }
@@ -95,70 +111,99 @@ function keyOf(name: string): string {
   return normalName(name).toLowerCase();
 }
 
+/** A table whose first row is assumed to be a header. */
+interface HeadedTable {
+  readonly header: Row;
+  /** The header's cells, each at the index of the column that it names. */
+  readonly columnNames: readonly string[];
+  /** The rows below the header. */
+  readonly rows: readonly Row[];
+  /** The number of empty columns on the left. */
+  readonly margin: number;
+}
+
 /**
- * Recognises a matrix by row labels, in the first or last column, that match the column names in the header. Both are
- * compared as keys (`keyOf`).
+ * Recognises a matrix by row names, in the first or last column, that match the column names in the header.
  * @param margin the number of empty columns on the left
  */
 function shapeByNames([header, ...rows]: readonly Row[], margin: number): Shape | undefined {
   if (header === undefined || rows.length < 2) return undefined;
   const headerCells = header.cells.slice(0, filledWidth(header.cells));
-  // R writes no header cell above the row labels. Insert an empty one, so that each name is above its column.
+  // R omits the corner cell. Insert an empty one, so that each name is above its column.
   const lacksCornerCell =
     headerCells.length > 2 &&
     rows[0]!.cells.length === headerCells.length + 1 &&
     rows.some(({ cells }) => cells[margin] === headerCells[margin]);
   const columnNames = lacksCornerCell ? headerCells.toSpliced(margin, 0, "") : headerCells;
   for (const nameColumn of new Set([margin, columnNames.length - 1])) {
-    // 1. Can this column hold the row labels? A number above it, or many repeated labels, indicates an edge list.
-    const rowKeys = rows.map(({ cells }) => keyOf(cells[nameColumn] ?? ""));
-    const rowKeySet = new Set(rowKeys);
-    const hasNumberInCorner = quantityOf(columnNames[nameColumn] ?? "") !== undefined;
-    const areMostLabelsDistinct = rowKeySet.size * 2 > rows.length;
-    if (hasNumberInCorner || !areMostLabelsDistinct) continue;
-
-    // 2. Do the labels match the names of the value columns? A column without a row of its own and without numbers
-    // holds remarks, and is left out.
-    const isRemark = (column: number): boolean =>
-      !rowKeySet.has(keyOf(columnNames[column]!)) &&
-      rows.every(({ cells }) => quantityOf(cells[column] ?? "") === undefined);
-    const columns = [...columnNames.keys()].filter(
-      (column) => column >= margin && column !== nameColumn && !isRemark(column),
-    );
-    const columnKeys = columns.map((column) => keyOf(columnNames[column]!));
-    const columnKeySet = new Set(columnKeys);
-    const matchedLabels = rowKeys.filter((label) => columnKeySet.has(label)).length;
-    const doMostLabelsMatch = matchedLabels * 2 > rows.length;
-    if (matchedLabels < 2 || !doMostLabelsMatch) continue;
-
-    // 3. Are the cells the values of a matrix?
-    const values = rows.flatMap(({ cells }) => columns.map((column) => cells[column] ?? ""));
-    const hasNumbers =
-      nonNumericShare(values) <= NON_NUMERIC_SHARE_MAX &&
-      values.some((cell) => numberIn(cell) !== undefined);
-    // Accept a square table of marks such as "x", so that the error can name the cell. Cells with
-    // node names indicate an adjacency list instead.
-    const isSquare =
-      columnKeys.length > 2 &&
-      matchedLabels === columnKeys.length &&
-      !values.some((cell) => columnKeySet.has(keyOf(cell)));
-    if (!hasNumbers && !isSquare) continue;
-
-    // 4. If some labels match no column, such as abbreviations, but the others are in column order, a row's position
-    // identifies its node.
-    const isInOrder = rowKeys.every(
-      (label, row) => !columnKeySet.has(label) || label === columnKeys[row],
-    );
-    const matchesRowsByPosition = isInOrder && matchedLabels < rows.length;
-    return {
-      names: columns.map((column) => normalName(columnNames[column]!)),
-      header,
-      columns,
-      nameColumn: matchesRowsByPosition ? undefined : nameColumn,
-      isTriangle: rows.every(({ cells }, row) => cells.length === columns[row]! + 1),
-    };
+    const shape = shapeWithNameColumn({ header, columnNames, rows, margin }, nameColumn);
+    if (shape !== undefined) return shape;
   }
   return undefined;
+}
+
+/** Tests whether the table is a matrix with its row names in `nameColumn`. Names are compared as keys (`keyOf`). */
+function shapeWithNameColumn(table: HeadedTable, nameColumn: number): Shape | undefined {
+  const { header, columnNames, rows } = table;
+  const rowKeys = rows.map(({ cells }) => keyOf(cells[nameColumn] ?? ""));
+  const rowKeySet = new Set(rowKeys);
+  // A number in the corner, or many repeated row names, indicates an edge list.
+  const hasNumberInCorner = quantityOf(columnNames[nameColumn] ?? "") !== undefined;
+  if (hasNumberInCorner || !isMajority(rowKeySet.size, rows.length)) return undefined;
+
+  // Most row names must also be column names.
+  const columns = valueColumns(table, nameColumn, rowKeySet);
+  const columnKeys = columns.map((column) => keyOf(columnNames[column]!));
+  const columnKeySet = new Set(columnKeys);
+  const matchedRows = rowKeys.filter((key) => columnKeySet.has(key)).length;
+  if (matchedRows < 2 || !isMajority(matchedRows, rows.length)) return undefined;
+
+  const values = rows.flatMap(({ cells }) => columns.map((column) => cells[column] ?? ""));
+  if (!areMostlyNumbers(values)) {
+    // A square table of marks such as "x" still counts as a matrix, so that the parser's error can name the cell.
+    const isSquare = columnKeys.length > 2 && matchedRows === columnKeys.length;
+    if (!isSquare) return undefined;
+    const listsNeighboursByName = values.some((cell) => columnKeySet.has(keyOf(cell)));
+    if (listsNeighboursByName) return undefined;
+  }
+
+  // Some row names may match no column, such as abbreviations. If the others are in column order, the parser
+  // ignores the name column, and identifies each row by its position.
+  const isInOrder = rowKeys.every((key, row) => !columnKeySet.has(key) || key === columnKeys[row]);
+  const matchesRowsByPosition = isInOrder && matchedRows < rows.length;
+  return {
+    names: columns.map((column) => normalName(columnNames[column]!)),
+    header,
+    columns,
+    nameColumn: matchesRowsByPosition ? undefined : nameColumn,
+    isTriangle: rows.every(({ cells }, row) => cells.length === columns[row]! + 1),
+  };
+}
+
+/** All columns but the margin, the name column and columns of remarks, which match no row and have no numbers. */
+function valueColumns(
+  { columnNames, rows, margin }: HeadedTable,
+  nameColumn: number,
+  rowKeys: ReadonlySet<string>,
+): number[] {
+  const holdsRemarks = (column: number): boolean =>
+    !rowKeys.has(keyOf(columnNames[column]!)) &&
+    rows.every(({ cells }) => quantityOf(cells[column] ?? "") === undefined);
+  return [...columnNames.keys()].filter(
+    (column) => column >= margin && column !== nameColumn && !holdsRemarks(column),
+  );
+}
+
+function isMajority(count: number, total: number): boolean {
+  return count * 2 > total;
+}
+
+/** Missing values do not count against the cells, but there must be at least one number. */
+function areMostlyNumbers(cells: readonly string[]): boolean {
+  return (
+    nonNumericShare(cells) <= NON_NUMERIC_SHARE_MAX &&
+    cells.some((cell) => numberIn(cell) !== undefined)
+  );
 }
 
 function nonNumericShare(cells: readonly string[]): number {
@@ -166,8 +211,8 @@ function nonNumericShare(cells: readonly string[]): number {
 }
 
 /**
- * A matrix that is recognised by its values, with or without names. It is square. If it is as narrow as an edge list,
- * it must also have an empty diagonal or be symmetric. Only the columns `left` to `right - 1` are examined.
+ * Recognises a matrix by its square block of values, with or without names. Only the columns `left` to `right - 1` are
+ * examined.
  */
 function shapeByValues(
   sample: Sample,
@@ -176,53 +221,63 @@ function shapeByValues(
 ): Shape | undefined {
   const [firstRow] = sample.rows;
   if (firstRow === undefined) return undefined;
-  // 1. Is the first row a header? Missing values do not count either way, because "NA" may be a name.
+  // The first row is a header if it is mostly words. Missing values are left out, because "NA" may also be a name.
   const possibleNames = firstRow.cells.slice(left + 1, right).filter((cell) => !isMissing(cell));
   const header = nonNumericShare(possibleNames) > 0.5 ? firstRow : undefined;
-  if (header !== undefined && endsByWord(header.cells) !== undefined) return undefined;
+  const hasFromToHeader = header !== undefined && endsByWord(header.cells) !== undefined;
+  if (hasFromToHeader) return undefined;
   const rows = header === undefined ? sample.rows : sample.rows.slice(1);
 
-  // 2. Does the leftmost column hold labels: names, row numbers or blanks? If so, `right - left - 1` columns of values
-  // remain.
-  const hasRowLabels =
-    rows.filter(({ cells }) => !isValue(cells[left] ?? "")).length * 2 > rows.length;
-  // pandas and R number the rows, and leave the cell above the numbers empty or omit it.
-  const hasRowNumbers = header !== undefined && filledCount(header.cells) === right - left - 1;
-  const hasBlankRowLabels =
-    header !== undefined &&
-    rows.every(({ cells }) => cells[left] === "") &&
-    rows.length === right - left - 1;
-  const hasLabelColumn = hasRowLabels || hasRowNumbers || hasBlankRowLabels;
-  const firstColumn = hasLabelColumn ? left + 1 : left;
+  const firstColumn = startsWithNameColumn(header, rows, [left, right]) ? left + 1 : left;
   const size = right - firstColumn;
-
-  // 3. Is the table square? If only the start of the file is known, its rows cannot be counted, so its width must rule
-  // out an edge list.
+  // If only the start of the file is known, its rows cannot be counted, so its width must rule out an edge list.
   const mayBeSquare = isWhole ? rows.length === size : size > EDGE_COLUMNS_MAX;
   if (size < 3 || rows.length === 0 || !mayBeSquare) return undefined;
   if (rows.some(({ cells }) => cells.length < right)) return undefined;
 
-  // 4. Are the cells the values of a matrix?
   const grid = rows.map(({ cells }) => cells.slice(firstColumn, right));
-  // Three columns with a name among them are an edge list.
-  const toleratedShare = size > 3 ? NON_NUMERIC_SHARE_MAX / 2 : 0;
-  if (nonNumericShare(grid.flat()) > toleratedShare) return undefined;
-  const numberAt = (row: number, column: number): number =>
-    quantityOf(grid[row]![column]!)?.number ?? 0;
-  const hasEmptyDiagonal = (): boolean => grid.every((_, row) => !(numberAt(row, row) > 0));
-  const isSymmetric = (): boolean =>
-    grid.every((cells, row) =>
-      cells.every((_, column) => numberAt(row, column) === numberAt(column, row)),
-    );
-  if (size <= EDGE_COLUMNS_MAX && !hasEmptyDiagonal() && !isSymmetric()) return undefined;
+  if (!holdsMatrixValues(grid, size)) return undefined;
 
-  // 5. Name the nodes by the header, by a comment above the table, or by their numbers.
+  // Name the nodes by the header, by a comment above the table, or by their numbers.
   const names =
     header?.cells.slice(0, filledWidth(header.cells)).slice(-size) ??
     commentNames(sample.commentAbove(firstRow), size) ??
     Array.from({ length: size }, (_, column) => `${column}`);
   const columns = names.map((_, node) => firstColumn + node);
   return names.length === size ? { names: names.map(normalName), header, columns } : undefined;
+}
+
+/** Whether column `left` is a name column: one of row names, of row numbers, or of blanks in their place. */
+function startsWithNameColumn(
+  header: Row | undefined,
+  rows: readonly Row[],
+  [left, right]: readonly [number, number],
+): boolean {
+  const namedRows = rows.filter(({ cells }) => !isValue(cells[left] ?? "")).length;
+  if (isMajority(namedRows, rows.length)) return true;
+  if (header === undefined) return false;
+  const otherColumns = right - left - 1;
+  // pandas and R number the rows, and leave the corner cell empty or omit it.
+  const hasRowNumbers = filledCount(header.cells) === otherColumns;
+  if (hasRowNumbers) return true;
+  return rows.every(({ cells }) => cells[left] === "") && rows.length === otherColumns;
+}
+
+/** Whether a block of cells, `size` columns wide, looks like the values of a matrix rather than an edge list. */
+function holdsMatrixValues(grid: readonly (readonly string[])[], size: number): boolean {
+  // Without matching names as evidence, fewer words are tolerated. With three columns, any word means an edge list.
+  const toleratedShare = size > 3 ? NON_NUMERIC_SHARE_MAX / 2 : 0;
+  if (nonNumericShare(grid.flat()) > toleratedShare) return false;
+  if (size > EDGE_COLUMNS_MAX) return true;
+  // A block as narrow as an edge list needs more evidence.
+  const numberAt = (row: number, column: number): number =>
+    quantityOf(grid[row]![column]!)?.number ?? 0;
+  const hasEmptyDiagonal = grid.every((_, row) => !(numberAt(row, row) > 0));
+  if (hasEmptyDiagonal) return true;
+  const isSymmetric = grid.every((cells, row) =>
+    cells.every((_, column) => numberAt(row, column) === numberAt(column, row)),
+  );
+  return isSymmetric;
 }
 
 /** Reads column names from a comment such as "# a, b, c". It must have a different name for each column. */
@@ -244,6 +299,7 @@ export class MatrixParser {
   readonly #unreadRows: Set<string>;
   readonly #notes: string[] = [];
 
+  /** @param label the file's name in messages */
   constructor(label: string, layout: MatrixLayout, wantsLatency: boolean) {
     const { names, header, decimals } = layout;
     this.#label = label;
@@ -283,18 +339,21 @@ export class MatrixParser {
 
   #readRow({ cells, line }: Row): void {
     const { names, header, columns, isTriangle = false } = this.#layout;
-    if (repeats(header?.cells, cells)) return;
+    const isRepeatedHeader = repeats(header?.cells, cells);
+    if (isRepeatedHeader) return;
     if (this.#unreadRows.size === 0 && filledCount(cells) === 1) {
+      // Only the first such line gets a note.
       this.#notes[0] ??= `line ${line} (${shown(cells.join(""))}) is skipped as a comment below the matrix`;
       return;
     }
-    const owner = this.#claimRow({ cells, line });
-    // Row k of a triangle has k values, and k is the number of rows claimed so far.
-    const valueCount = isTriangle ? names.length - this.#unreadRows.size : names.length;
+    const rowNode = this.#claimRow({ cells, line });
+    // In a triangle, the first row has one value, the second has two, and so on.
+    const rowNumber = names.length - this.#unreadRows.size;
+    const valueCount = isTriangle ? rowNumber : names.length;
     const cellsMin = columns[valueCount - 1]! + 1;
     const cellsMax = Math.max(cellsMin, header?.cells.length ?? 0);
-    if (owner === undefined || cells.length < cellsMin || filledWidth(cells) > cellsMax) {
-      const got = owner === undefined ? "one more row" : `a row of ${cells.length - columns[0]!}`;
+    if (rowNode === undefined || cells.length < cellsMin || filledWidth(cells) > cellsMax) {
+      const got = rowNode === undefined ? "one more row" : `a row of ${cells.length - columns[0]!}`;
       throw new InputError(
         `${this.#label}:${line}: expected a square matrix of ${names.length} nodes, got ${got}`,
       );
@@ -312,7 +371,7 @@ export class MatrixParser {
       }
       if (!(quantity > 0)) continue;
       const delay = this.#latency === undefined ? 0 : latencyMs(cell, this.#latency, place);
-      this.#store.addNamed(owner, names[node]!, delay);
+      this.#store.addNamed(rowNode, names[node]!, delay);
     }
   }
 
@@ -320,16 +379,18 @@ export class MatrixParser {
   #claimRow({ cells, line }: Row): string | undefined {
     const { names, nameColumn } = this.#layout;
     if (nameColumn === undefined) {
-      const owner = names[names.length - this.#unreadRows.size];
-      this.#unreadRows.delete(owner ?? "");
-      return owner;
+      // Without row names, the rows are in the order of the columns.
+      const rowsRead = names.length - this.#unreadRows.size;
+      const rowNode = names[rowsRead];
+      this.#unreadRows.delete(rowNode ?? "");
+      return rowNode;
     }
     const name = normalName(cells[nameColumn] ?? "");
-    const owner = this.#unreadRows.has(name)
+    const rowNode = this.#unreadRows.has(name)
       ? name
       : names.find((each) => keyOf(each) === keyOf(name));
-    if (owner !== undefined && this.#unreadRows.delete(owner)) return owner;
-    const problem = owner === undefined ? "is not the name of a column" : "has a second row";
+    if (rowNode !== undefined && this.#unreadRows.delete(rowNode)) return rowNode;
+    const problem = rowNode === undefined ? "is not the name of a column" : "has a second row";
     throw new InputError(`${cellPlace(this.#label, line, nameColumn)}: ${shown(name)} ${problem}`);
   }
 }

@@ -1,6 +1,15 @@
 /**
- * Infers the layout of an edge list from its first lines: the separator, where the edges start, and the endpoint and
- * latency columns. Any assumptions are reported as notes.
+ * Infers the layout of an edge list from its first lines: the separator, where the edges start, and which columns hold
+ * the latency and the two ends (the nodes) of an edge. Each guess is reported to the user as a note. Everything above
+ * the edges is optional:
+ *
+ *     Exported on Monday       titles
+ *     5 6                      counts: 5 nodes and 6 edges
+ *     from to latency_ms       header, which may also be a comment
+ *     1 2 12.5                 edges
+ *
+ * Two imported functions find the ends by their names in a header. `endsByWord` knows words such as "from" and "to".
+ * `endColumns` also accepts pairs such as "host1 host2" or "a b", which are weaker evidence, as they may be nodes.
  */
 import { shown } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
@@ -41,8 +50,14 @@ export interface Counts {
 
 interface Header {
   readonly names: readonly string[];
-  /** The number of rows that the header occupies: 0 if it is a comment. */
-  readonly rows: 0 | 1;
+  /** A header in a comment is not one of the table's rows. */
+  readonly isComment: boolean;
+}
+
+/** A choice of columns, and the notes that tell the user what was guessed. */
+interface Choice<T> {
+  readonly chosen: T;
+  readonly notes: readonly string[];
 }
 
 /** Number of rows that are examined. */
@@ -50,10 +65,19 @@ const SAMPLE_ROWS = 100;
 const WHOLE_NUMBER = /^\d+$/;
 /** Matches a Unix timestamp or a date, so that a leading time column is not mistaken for node ids. */
 const TIME = /^(1\d{9}(\d{3})?(\.\d+)?|\d{4}-\d\d-\d\d.*)$/;
+/** Matches a number with a fractional part, such as 0.5 or 0,5, but not 2.0. */
+const FRACTION = /^-?\d*[.,]\d*[1-9]\d*$/;
+/** Matches a line such as "p edge 5 6", below any "c" comments. */
+const DIMACS_START = /^(c\b.*\n)*p\s+[a-z]+\s+\d+\s+\d+/;
+/** Matches "*Vertices" or "*Network", below any "%" comments. */
+const PAJEK_START = /^(\s*%.*\n)*\s*\*(vertices|network)\b/i;
+/** Makes `cellsOf` split at any usual separator, such as spaces, a comma or a tab. */
+const ANY_SEPARATOR = "";
 /** Names of columns that are not an end of an edge. */
 const NON_ENDPOINT_NAME = /^(|id|index|no|nr|time.*|date|weight|label|type|kind|key|unnamed.*)$/i;
 
 /**
+ * @param label the file's name in messages
  * @param head text from the start of the file
  * @param wantsLatency the user asked for latencies
  */
@@ -62,25 +86,25 @@ export function tableLayout(label: string, head: string, wantsLatency: boolean):
   if (fixedLayout !== undefined) return fixedLayout;
   const sample = sampleOf(head, { rowsMax: SAMPLE_ROWS, isWhole: true });
   const { separator, decimals } = sample;
-  const titleRowCount = rowsAboveHeader(sample.rows);
-  const rows = sample.rows.slice(titleRowCount);
-  const notes = titleNotes([...sample.titles, ...sample.rows.slice(0, titleRowCount)]);
-  // Up to two rows may precede the edges: a line of counts, and then a header.
-  let rowsBeforeEdges = 0;
-  const counts = countsOf(rows);
-  if (counts?.isEdge === false) rowsBeforeEdges++;
-  const header =
-    headerOf(rows.slice(rowsBeforeEdges)) ?? commentHeader(sample, rows[rowsBeforeEdges]);
-  rowsBeforeEdges += header?.rows ?? 0;
-  const edges = rows.slice(rowsBeforeEdges);
+
+  // Take the titles, the counts and the header off the top. The sample has set aside only titles of a single cell.
+  const wideTitleCount = rowsAboveHeader(sample.rows);
+  const titles = [...sample.titles, ...sample.rows.slice(0, wideTitleCount)];
+  const belowTitles = sample.rows.slice(wideTitleCount);
+  const counts = countsOf(belowTitles);
+  const hasCountsRow = counts !== undefined && !counts.isEdge;
+  const belowCounts = hasCountsRow ? belowTitles.slice(1) : belowTitles;
+  const header = headerOf(belowCounts) ?? commentHeader(sample, belowCounts[0]);
+  const hasHeaderRow = header !== undefined && !header.isComment;
+  const edges = hasHeaderRow ? belowCounts.slice(1) : belowCounts;
+
   const columns = edges[0]?.cells.length ?? 0;
   // R writes no header cell for the column of row names.
   const hasRowNames = header?.names.length === columns - 1;
   const names = hasRowNames ? ["", ...header.names] : header?.names;
-  const ends = endsOf(label, edges, names, wantsLatency, notes);
-  const latency = wantsLatency
-    ? { ...latencyOf(label, columns, names, notes), decimals }
-    : undefined;
+  const { chosen: ends, notes: endNotes } = chooseEnds(label, edges, names, wantsLatency);
+  const latencyChoice = wantsLatency ? chooseLatency(label, columns, names) : undefined;
+  const latency = latencyChoice && { ...latencyChoice.chosen, decimals };
   if (latency !== undefined && ends.includes(latency.column)) {
     throw new InputError(
       `${label}: expected two node columns in addition to ${shown(latency.name)}`,
@@ -91,15 +115,15 @@ export function tableLayout(label: string, head: string, wantsLatency: boolean):
   );
   return {
     separator,
-    skippedLines: edges[0] === undefined ? (rows.at(-1)?.line ?? 0) : edges[0].line - 1,
+    skippedLines: edges[0] === undefined ? (belowTitles.at(-1)?.line ?? 0) : edges[0].line - 1,
     columns,
     ends,
     latency,
     counts,
     hasHeader: header !== undefined,
-    header: header?.rows === 1 ? header.names : undefined,
+    header: hasHeaderRow ? header.names : undefined,
     hasIds,
-    notes,
+    notes: [...titleNotes(titles), ...endNotes, ...(latencyChoice?.notes ?? [])],
   };
 }
 
@@ -109,13 +133,11 @@ function sectionLayout(
   head: string,
   wantsLatency: boolean,
 ): TableLayout | undefined {
-  // Below any comments, a DIMACS file begins with a line such as "p edge 5 6", and a Pajek file with "*Vertices" or
-  // "*Network".
-  const isDimacs = /^(c\b.*\n)*p\s+[a-z]+\s+\d+\s+\d+/.test(head);
-  if (!isDimacs && !/^(\s*%.*\n)*\s*\*(vertices|network)\b/i.test(head)) return undefined;
+  const isDimacs = DIMACS_START.test(head);
+  if (!isDimacs && !PAJEK_START.test(head)) return undefined;
   if (wantsLatency) throw noLatency(label, ["columns without a name"]);
   const rest = {
-    separator: "",
+    separator: ANY_SEPARATOR,
     skippedLines: 0,
     latency: undefined,
     counts: undefined,
@@ -133,7 +155,7 @@ function rowsAboveHeader(rows: readonly Row[]): number {
     endsByWord(cells) !== undefined && !cells.some((cell) => /^\d/.test(cell));
   const index = rows.slice(0, ROWS_ABOVE_HEADER_MAX + 1).findIndex(isHeader);
   if (index <= 0) return 0;
-  // If other rows contain these words too, they are node names and not a header.
+  // If rows other than repeats of the header contain these words too, they are node names and not a header.
   const { cells: names } = rows[index]!;
   const ends = endsByWord(names)!.map((column) => names[column]!);
   const others = rows.filter(({ cells }) => !repeats(names, cells));
@@ -143,6 +165,7 @@ function rowsAboveHeader(rows: readonly Row[]): number {
 
 function titleNotes([first, ...others]: readonly Row[]): string[] {
   const text = first?.cells.join(" ").trim() ?? "";
+  // A line such as "sep=;" is a hint for Excel, and needs no note.
   if (first === undefined || text.startsWith("sep=")) return [];
   const more = others.length === 0 ? "" : `, down to line ${others.at(-1)!.line}`;
   return [`line ${first.line} (${shown(text)}) is skipped as a title${more}`];
@@ -174,55 +197,45 @@ function headerOf([first, ...rest]: readonly Row[]): Header | undefined {
   const othersHaveIds = others.every(
     ({ cells }) => cells.filter((cell) => WHOLE_NUMBER.test(cell)).length > 1,
   );
-  if (othersHaveIds && others.length > 0) return { names, rows: 1 };
-  // Otherwise the nodes may have names too. If a word in the likely endpoint columns appears again, it names a node.
+  if (othersHaveIds && others.length > 0) return { names, isComment: false };
+  // Otherwise the nodes may have names too. If the word above a likely end appears again, it names a node.
   const laterCells = new Set(others.flatMap(({ cells }) => cells));
   const [from, to] = endColumns(names) ?? [0, 1];
   if (laterCells.has(names[from]!) || laterCells.has(names[to] ?? "")) return undefined;
-  // Finally, the words must be known names of endpoint columns. `endsByWord` accepts words such as "from to".
-  // `endColumns` also accepts pairs such as "host1 host2", which may be nodes unless there is a third column.
+  // Finally, the words must be known names of ends. "host1 host2" counts only if there is a third column.
   const ends = names.length > 2 ? endColumns(names) : endsByWord(names);
   // Single letters, as in "a b c", may be node names too.
-  const namesEndpoints = ends !== undefined && names[from]!.length > 1;
-  return namesEndpoints ? { names, rows: 1 } : undefined;
+  const namesEnds = ends !== undefined && names[from]!.length > 1;
+  return namesEnds ? { names, isComment: false } : undefined;
 }
 
 /** Reads a header from the last comment before the edges, such as "# from to latency_s". */
 function commentHeader({ commentAbove }: Sample, first: Row | undefined): Header | undefined {
   const comment = first === undefined ? undefined : commentAbove(first);
   if (comment === undefined) return undefined;
-  const names = cellsOf(comment, "");
+  const names = cellsOf(comment, ANY_SEPARATOR);
   const isHeader = names.length === first?.cells.length && endColumns(names) !== undefined;
-  return isHeader ? { names, rows: 0 } : undefined;
+  return isHeader ? { names, isComment: true } : undefined;
 }
 
-/** Finds the two endpoint columns. If they have to be guessed, it may add a note to `notes`. */
-function endsOf(
+/**
+ * Chooses the columns of the two ends.
+ * @param names the header's cells, if there is a header
+ */
+function chooseEnds(
   label: string,
   edges: readonly Row[],
   names: readonly string[] | undefined,
   wantsLatency: boolean,
-  notes: string[],
-): readonly [number, number] {
+): Choice<readonly [number, number]> {
   const named = endColumns(names ?? []);
   const columns = edges[0]?.cells.length ?? 0;
-  // Trust the header, unless it has three or more columns and names the first endpoint by a single letter, as "a b c"
-  // does. Those may be node names, so they count only as a guess, below.
-  if (named !== undefined && (columns < 3 || names![named[0]]!.length > 1)) return named;
-  if (columns < 3) return [0, 1];
-  // Guess: take the columns with single letters, or else the first two columns that may hold nodes.
-  const isTime = (column: number): boolean =>
-    edges.every(({ cells }) => TIME.test(cells[column] ?? ""));
-  const isFraction = (column: number): boolean =>
-    edges.some(({ cells }) => /^-?\d*[.,]\d*[1-9]\d*$/.test(cells[column] ?? ""));
-  const mayBeEnd = (column: number): boolean => {
-    if (names !== undefined)
-      return !NON_ENDPOINT_NAME.test(names[column] ?? "") && !isFraction(column);
-    const isLeadingTime = column === 0 && isTime(0) && !isTime(1);
-    return !isLeadingTime;
-  };
-  const candidates = Array.from({ length: columns }, (_, column) => column).filter(mayBeEnd);
-  const [from, to] = named ?? candidates;
+  if (columns < 3) return { chosen: named ?? [0, 1], notes: [] };
+  // Trust names such as "from" or "host1". Single letters, as in "a b c", count only as a guess.
+  const isNamedByWords = named !== undefined && names![named[0]]!.length > 1;
+  if (isNamedByWords) return { chosen: named, notes: [] };
+
+  const [from, to] = named ?? possibleEnds(edges, columns, names);
   if (from === undefined || to === undefined) {
     const header = `only ${(names ?? []).join(", ")}`;
     throw new InputError(
@@ -233,30 +246,52 @@ function endsOf(
   // that networkx writes in braces.
   const isThirdLatency = wantsLatency && columns === 3;
   const isThirdAttributes = edges[0]!.cells[2]!.startsWith("{");
-  if (!isThirdLatency && !isThirdAttributes) {
-    notes.push(
-      `columns ${from + 1} and ${to + 1} are assumed to be the endpoints; to use others, name them "from" and "to" in a header`,
-    );
-  }
-  return [from, to];
+  if (isThirdLatency || isThirdAttributes) return { chosen: [from, to], notes: [] };
+  const note = `columns ${from + 1} and ${to + 1} are assumed to be the endpoints; to use others, name them "from" and "to" in a header`;
+  return { chosen: [from, to], notes: [note] };
 }
 
-function latencyOf(
+/** The columns that may hold nodes, from left to right. */
+function possibleEnds(
+  edges: readonly Row[],
+  columns: number,
+  names: readonly string[] | undefined,
+): number[] {
+  const allColumns = Array.from({ length: columns }, (_, column) => column);
+  if (names === undefined) {
+    const holdsTimes = (column: number): boolean =>
+      edges.every(({ cells }) => TIME.test(cells[column] ?? ""));
+    // If the first two columns both look like times, they are more likely large ids.
+    const startsWithTime = holdsTimes(0) && !holdsTimes(1);
+    return startsWithTime ? allColumns.slice(1) : allColumns;
+  }
+  const hasFraction = (column: number): boolean =>
+    edges.some(({ cells }) => FRACTION.test(cells[column] ?? ""));
+  return allColumns.filter(
+    (column) => !NON_ENDPOINT_NAME.test(names[column] ?? "") && !hasFraction(column),
+  );
+}
+
+/** Chooses the column of latencies by its name. Without a header, it is the third of exactly three columns. */
+function chooseLatency(
   label: string,
   columns: number,
   names: readonly string[] | undefined,
-  notes: string[],
-): NonNullable<TableLayout["latency"]> {
+): Choice<NonNullable<TableLayout["latency"]>> {
   const found = findLatency(names ?? []);
   if (names !== undefined && found !== undefined) {
-    if (!found.isExact) notes.push(`column ${shown(found.name)} is assumed to hold ${found.unit}`);
-    return { ...found, column: names.indexOf(found.name) };
+    const chosen = { ...found, column: names.indexOf(found.name) };
+    // A name such as "delay_ms" is exact. "delay" has no unit, and "rtt_ms" is not one-way.
+    if (found.isExact) return { chosen, notes: [] };
+    return { chosen, notes: [`column ${shown(found.name)} is assumed to hold ${found.unit}`] };
   }
   if (names !== undefined || columns !== 3) {
     throw noLatency(label, names ?? [`${columns} columns without a header`]);
   }
-  notes.push(
-    'column 3 is assumed to hold latencies in ms; for another unit, add a header such as "from to latency_s"',
-  );
-  return { name: "column 3", msPerUnit: 1, isExact: false, unit: "ms", column: 2 };
+  return {
+    chosen: { name: "column 3", msPerUnit: 1, isExact: false, unit: "ms", column: 2 },
+    notes: [
+      'column 3 is assumed to hold latencies in ms; for another unit, add a header such as "from to latency_s"',
+    ],
+  };
 }

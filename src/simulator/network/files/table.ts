@@ -36,35 +36,51 @@ export interface SampleOptions {
   readonly rowsMax: number;
   /** False if the text is only the start of the file, so that its last line may be cut off. */
   readonly isWhole: boolean;
-  /** Whether leading or trailing tabs, and a separator after a final quote, produce empty cells. */
+  /**
+   * Whether to keep all empty cells at the ends of a line, so that cells stay in their columns. By default, tabs at
+   * either end are ignored, and so is a final separator in a line with quotes.
+   */
   readonly isExact?: boolean;
 }
 
 /** The maximum number of rows, such as export metadata, that may precede the header. */
 export const ROWS_ABOVE_HEADER_MAX = 8;
 
-/**
- * Whether a line is a comment, blank, or the rule below a Markdown or psql header. Spreadsheet errors such as #N/A are
- * not comments.
- */
+/** The separator of a table that has no fixed one. `cellsOf` then splits at spaces, commas, arrows and the like. */
+const ANY_SEPARATOR = "";
+
+/** What may follow the indentation of a line without data. */
+const NON_DATA_STARTS = [
+  /#(?!N\/A|DIV\/0!|REF!|VALUE!|NUM!)/, // A comment, but not a spreadsheet's error value such as #N/A.
+  /%|\/\//, // Other comment marks.
+  /```/, // A Markdown code fence.
+  /[|+: ]*---[-|+: ]*\r?$/, // The rule below a Markdown or psql header, such as |---|---|.
+  /$/, // Nothing: the line is blank.
+];
+const NON_DATA_LINE = new RegExp(`^\\s*(${NON_DATA_STARTS.map(({ source }) => source).join("|")})`);
+
+/** Whether a line holds no data: it is a comment, blank, or a table's decoration. */
 export function isComment(line: string): boolean {
-  return /^\s*(#(?!N\/A|DIV\/0!|REF!|VALUE!|NUM!)|%|\/\/|```|[|+: ]*---[-|+: ]*\r?$|$)/.test(line);
+  return NON_DATA_LINE.test(line);
 }
 
-/** @param head text from the start of the file */
+/**
+ * Splits the first `rowsMax` lines of data into cells, and detects how they are written.
+ * @param head text from the start of the file
+ */
 export function sampleOf(
   head: string,
-  { rowsMax, isWhole, isExact = false }: SampleOptions,
+  { rowsMax, isWhole, isExact: keepsOuterCells = false }: SampleOptions,
 ): Sample {
   const lines = head.split("\n");
   if (!isWhole && lines.length > 1) lines.pop();
-  const data: (readonly [text: string, line: number])[] = [];
+  const data: { text: string; line: number }[] = [];
   for (let index = 0; index < lines.length && data.length < rowsMax; index++) {
-    if (!isComment(lines[index]!)) data.push([lines[index]!, index + 1]);
+    if (!isComment(lines[index]!)) data.push({ text: lines[index]!, line: index + 1 });
   }
-  const separator = separatorIn(data.map(([text]) => text));
+  const separator = separatorIn(data.map(({ text }) => text));
   const all = data
-    .map(([text, line]) => ({ cells: cellsOf(text, separator, isExact), line }))
+    .map(({ text, line }) => ({ cells: cellsOf(text, separator, keepsOuterCells), line }))
     .filter(({ cells }) => filledCount(cells) > 0);
   // The rows above the first one with several cells are titles. Without such a row, there are no titles.
   const firstWideRow = all.findIndex(({ cells }) => filledCount(cells) > 1);
@@ -76,26 +92,26 @@ export function sampleOf(
     titles: all.slice(0, titleCount),
     rows,
     commentAbove: ({ line }) => {
-      // Line numbers start at 1, so this is the line above.
-      const text = lines[line - 2];
-      return text === undefined || !isComment(text) ? undefined : text.replace(/^[\s#%/]+/, "");
+      const rowIndex = line - 1;
+      const above = lines[rowIndex - 1];
+      if (above === undefined || !isComment(above)) return undefined;
+      return above.replace(/^[\s#%/]+/, "");
     },
   };
 }
 
-/**
- * Detects the separator from the later lines, because titles at the top may contain anything. If they show none (""),
- * it tries again without the last line, which may be a footnote below a wide table.
- */
+/** Detects the separator from the second half of the lines, because titles at the top may contain anything. */
 function separatorIn(lines: readonly string[]): Separator {
   const later = lines.length > 3 ? lines.slice(Math.floor(lines.length / 2)) : lines;
   const found = separatorOf(later);
-  if (found !== "" || later.length < 3) return found;
+  if (found !== ANY_SEPARATOR || later.length < 3) return found;
+  // The lines have no separator in common. The last one may be a footnote below a wide table, so try without it.
   const withoutLast = separatorOf(later.slice(0, -1));
   const isWideTable = cellsOf(later[0]!, withoutLast).length > 3;
-  return isWideTable ? withoutLast : "";
+  return isWideTable ? withoutLast : ANY_SEPARATOR;
 }
 
+/** The number of cells that are not empty. */
 export function filledCount(cells: readonly string[]): number {
   return sum(cells, (cell) => Number(cell !== ""));
 }
@@ -107,17 +123,18 @@ export function repeats(header: readonly string[] | undefined, cells: readonly s
 
 /**
  * The cells of a line; undefined for a comment or an empty row.
- * @param isExact as in `SampleOptions`
+ * @param place names the file and line, for the error message
+ * @param keepsOuterCells like `SampleOptions.isExact`
  * @throws InputError for a quote that does not end
  */
 export function rowCells(
   line: string,
   separator: Separator,
   place: () => string,
-  isExact = false,
+  keepsOuterCells = false,
 ): string[] | undefined {
   if (isComment(line)) return undefined;
-  const cells = cellsOf(line, separator, isExact);
+  const cells = cellsOf(line, separator, keepsOuterCells);
   // Spreadsheets write empty rows as separators alone.
   if (cells.every((cell) => cell === "")) return undefined;
   // An odd number of quotes splits the line into an even number of pieces.
@@ -145,7 +162,9 @@ export function rowReader(
   const lines: LineSplitter = new LineSplitter(label, lineBytesMax, (bytes, start, end) => {
     const { line } = lines;
     if (line < firstLine || start === end) return;
-    const cells = rowCells(lines.decode(bytes.subarray(start, end)), separator, lines.place, true);
+    const text = lines.decode(bytes.subarray(start, end));
+    const keepsOuterCells = true;
+    const cells = rowCells(text, separator, lines.place, keepsOuterCells);
     if (cells !== undefined) read({ cells, line });
   });
   return lines;
