@@ -1,7 +1,10 @@
 /**
- * Simulates node:fs on the node's in-memory volume, using only the synchronous functions of memfs. An asynchronous call
- * first waits for a seeded random delay, so it can interleave with messages, timers and crashes. The promise and stream
- * APIs are built on top of these calls.
+ * Simulates node:fs on the node's volume, an in-memory file system from the package memfs. There are four layers:
+ * 1. `systemCall` performs one operation at once, with a `Sync` function of memfs.
+ * 2. `stepsOf` describes an fs function as a generator that makes one or more of those calls.
+ * 3. `syncFunction` runs that generator to its end. `callbackFunction` waits for a seeded random delay before each
+ *    call, so that the calls can interleave with messages, timers and crashes.
+ * 4. The promise and stream APIs are built on the callback functions.
  */
 import real from "node:fs";
 import { posix } from "node:path";
@@ -33,7 +36,7 @@ interface Options {
 
 /** Minimum durations. A call takes up to three times as long, as on an SSD behind Node's thread pool. */
 const CALL_MS = 1;
-const FSYNC_MS = 5;
+const SLOW_CALL_MS = 5;
 /** The simulated fs functions. Each has a callback form and a `Sync` form. */
 const NAMES =
   `access appendFile chmod chown close copyFile cp exists fchmod fchown fdatasync fstat fsync ftruncate futimes glob lchown
@@ -51,10 +54,15 @@ const DEVICES: Readonly<Record<string, number>> = {
   "/dev/stdout": STDOUT,
   "/dev/stderr": STDERR,
 };
-/** The key for the asynchronous `cp` of memfs, which unlike `cpSync` awaits its filter. */
+/** The name for the asynchronous `cp` of memfs. The callback form needs it, as `cpSync` does not await `filter`. */
 const CP_ASYNC = "cpAsync";
+/** The calls that take `SLOW_CALL_MS`. So does any write to a descriptor opened with O_SYNC or O_DSYNC. */
+const SLOW_CALLS = new Set(["fsync", "fdatasync", CP_ASYNC]);
+/** The size of the buffer that `read` allocates if it is given none. */
+const DEFAULT_READ_BYTES = 2 ** 14;
 const NO_WATCH = "a node is the only writer of its files";
 
+/** The running node's disk, and its bundle: the node's code, with the data files that the user gave it. */
 const attachment = perNode((): { disk?: Disk; bundle?: NodeBundle } => ({}));
 
 /** Connects the running node's `fs` to its disk. Call this as the node starts. The volume is created on first use. */
@@ -75,52 +83,58 @@ const bytesOf = (data: string | ArrayBufferView, encoding?: string): Buffer =>
     : Buffer.from(data.buffer, data.byteOffset, data.byteLength);
 
 /**
- * The running node's memfs; `plain` holds its synchronous functions by name. The promise API of memfs calls its
- * callback API, so replacing the callback API with the delayed one delays both.
+ * The running node's file system. `immediate` holds the undelayed functions of memfs, such as `mkdirSync` as "mkdir".
+ * The promise API of memfs calls its callback API, so replacing the callback API with the delayed one delays both.
  */
 const ownFs = perNode(() => {
   const { disk, bundle } = attachment();
   const volume = (disk!.volume ??= new Volume(disk!.created)) as Volume;
   const memfs = volume.mount(bundle!);
-  const plain = Object.fromEntries(
+  const immediate = Object.fromEntries(
     NAMES.map((name) => [name, (Reflect.get(memfs, `${name}Sync`) as Callback).bind(memfs)]),
   );
-  plain["fsync"] = plain["fdatasync"] = (fd) => volume.sync(fd as number);
-  plain[CP_ASYNC] = promisify(memfs.cp) as Callback;
+  immediate["fsync"] = immediate["fdatasync"] = (fd) => volume.sync(fd as number);
+  immediate[CP_ASYNC] = promisify(memfs.cp) as Callback;
   Object.assign(memfs, WITH_CALLBACKS, { createReadStream, createWriteStream });
-  return { volume, plain, promises: memfs.promises as unknown as Functions };
+  return { volume, immediate, promises: memfs.promises as unknown as Functions };
 });
 
 /** Performs one system call immediately: adapts the arguments, calls memfs, and records any file that is missing. */
-function call(name: string, ...values: unknown[]): unknown {
+function systemCall(name: string, ...values: unknown[]): unknown {
   checkNotExited();
   const file = (values[0] = fileOf(values[0]));
   if (file === STDIN && name.startsWith("read"))
     throw refusal(`${name} on stdin`, "listen to process.stdin");
-  // `fileOf` has turned a path such as /dev/stdout into its descriptor, which is already open.
-  if (name === "open" && typeof file === "number") return file;
-  if (name === "open") values[1] ??= "r";
-  if (name === "open" && /^(as|sa)\+?$/.test(String(values[1]))) {
-    // memfs does not know the flags for synchronous appending ("as", "as+"), so pass them as a number.
-    const { O_APPEND, O_CREAT, O_RDWR, O_SYNC, O_WRONLY } = fileClasses().constants;
-    values[1] = O_APPEND | O_CREAT | O_SYNC | (String(values[1]).endsWith("+") ? O_RDWR : O_WRONLY);
+  if (name === "open") {
+    // `fileOf` has turned a path such as /dev/stdout into its descriptor, which is already open.
+    if (typeof file === "number") return file;
+    values[1] = flagsForMemfs(values[1] ?? "r");
   }
   // The standard descriptors are not in the volume, so there is nothing to close.
   if (name === "close" && (file === STDIN || file === STDOUT || file === STDERR)) return undefined;
   try {
-    const result = ownFs().plain[name]!(...values);
+    const result = ownFs().immediate[name]!(...values);
     if (name === "exists" && result === false) noteMissing(file);
     // Copy the result of `readFile`, because small buffers share pooled memory.
-    if (name !== "readFile" || !Buffer.isBuffer(result)) return result;
-    return Buffer.from(new Uint8Array(result).buffer);
+    if (name === "readFile" && Buffer.isBuffer(result))
+      return Buffer.from(new Uint8Array(result).buffer);
+    return result;
   } catch (error) {
-    const isRead =
-      name === "readFile" || name === "readdir" || (name === "open" && values[1] === "r");
+    const isOpenForReading = name === "open" && values[1] === "r";
+    const isRead = name === "readFile" || name === "readdir" || isOpenForReading;
     if (isRead && (error as { code?: string }).code === "ENOENT") noteMissing(file);
     throw error;
   }
 }
 
+/** memfs does not know the `open` flags for appending with O_SYNC ("as", "as+"), so it gets those as a number. */
+function flagsForMemfs(flags: unknown): unknown {
+  if (!/^(as|sa)\+?$/.test(String(flags))) return flags;
+  const { O_APPEND, O_CREAT, O_RDWR, O_SYNC, O_WRONLY } = fileClasses().constants;
+  return O_APPEND | O_CREAT | O_SYNC | (String(flags).endsWith("+") ? O_RDWR : O_WRONLY);
+}
+
+/** Records a file that the node did not find, for a warning that the user may have forgotten to provide it. */
 function noteMissing(file: unknown): void {
   const path = file instanceof URL ? decodeURI(file.pathname) : String(file);
   const { disk, bundle } = attachment();
@@ -129,7 +143,7 @@ function noteMissing(file: unknown): void {
     disk!.missing.set(absolute, { bundle: bundle!, stack: currentStack() });
 }
 
-/** Writes a file as Node does, with separate open, write and close calls. A read or crash in between may find it empty. */
+/** Writes a file as Node does, with separate open, write and close calls. In between, the file may be empty. */
 const writeFileSteps = (defaultFlag: string): Steps =>
   function* (target, data, given) {
     const { flag = defaultFlag, mode, encoding, flush, signal } = optionsOf(given);
@@ -140,10 +154,11 @@ const writeFileSteps = (defaultFlag: string): Steps =>
     const isOpen = typeof fileOf(target) === "number";
     if (!isOpen) yield CALL_MS;
     if (signal?.aborted === true) throw abortError(signal);
-    const fd = isOpen ? fileOf(target) : call("open", target, flag, mode);
+    const fd = isOpen ? fileOf(target) : systemCall("open", target, flag, mode);
     try {
-      yield ownFs().volume.isSynchronous(fd) ? FSYNC_MS : CALL_MS;
-      call("writeFile", fd, bytesOf(data, encoding));
+      const isDurableWrite = ownFs().volume.isSynchronous(fd);
+      yield isDurableWrite ? SLOW_CALL_MS : CALL_MS;
+      systemCall("writeFile", fd, bytesOf(data, encoding));
       if (flush === true) yield* stepsOf("fsync")(fd);
     } finally {
       if (!isOpen) yield* stepsOf("close")(fd);
@@ -155,13 +170,11 @@ function stepsOf(name: string): Steps {
   if (name === "writeFile") return writeFileSteps("w");
   if (name === "appendFile") return writeFileSteps("a");
   return function* (...values) {
-    const isSynchronousWrite = name.startsWith("write") && ownFs().volume.isSynchronous(values[0]);
-    // The slow calls are writes with O_SYNC or O_DSYNC, and the three names that end in "sync": "fsync", "fdatasync"
-    // and "cpAsync", the asynchronous `cp`.
-    yield isSynchronousWrite || name.endsWith("sync") ? FSYNC_MS : CALL_MS;
+    const isDurableWrite = name.startsWith("write") && ownFs().volume.isSynchronous(values[0]);
+    yield isDurableWrite || SLOW_CALLS.has(name) ? SLOW_CALL_MS : CALL_MS;
     const { signal } = name === "readFile" ? optionsOf(values[1]) : {};
     if (signal?.aborted === true) throw abortError(signal);
-    return call(name, ...values);
+    return systemCall(name, ...values);
   };
 }
 
@@ -177,10 +190,7 @@ function syncFunction(name: string): Callback {
   };
 }
 
-/**
- * Builds the callback form of an fs function. `wait` and `advance` take turns: `wait` lets the duration of the next
- * system call pass, and `advance` performs that call. After the last one, `advance` passes the result to the callback.
- */
+/** Builds the callback form of an fs function. */
 function callbackFunction(name: string): Callback {
   const steps = stepsOf(name === "cp" ? CP_ASYNC : name);
   return (...values) => {
@@ -194,49 +204,61 @@ function callbackFunction(name: string): Callback {
     if (name === "read" && file === STDIN) return readStdin(values, done);
     if (name === "readFile" && file === STDIN) return readAllStdin(optionsOf(values[1]), done);
     const run = steps(...values);
-    const wait = (leastMs: number): void => {
-      const loop = running();
-      // Output does not go to the disk, so it takes no simulated time.
-      if (file === STDOUT || file === STDERR) return loop.onInput(advance);
-      // Calls that overlap end in any order, as in the thread pool.
-      const ms = leastMs + Math.floor(randomUnit() * (2 * leastMs + 1));
-      new Timeout(advance, ms + loop.world.diskDelayMs(loop.id), [], false);
-    };
-    const advance = (): unknown => {
+    const performNextCall = (): unknown => {
       let step;
       try {
         step = run.next();
       } catch (error) {
         return done(error);
       }
-      if (step.done !== true) return wait(step.value);
-      // The last step has returned the result. Only `cp` returns a promise.
-      if (step.value instanceof Promise) {
-        const answer = (error: unknown): void => running().onInput(() => done(error));
-        return step.value.then(() => answer(null), answer);
-      }
-      // As in Node, `exists` calls back with only a boolean, and reads and writes with (error, byte count, buffer).
-      if (name === "exists") return done(step.value);
-      if (name in BYTE_COUNT_FIELDS) return done(null, step.value, values[1]);
-      return step.value === undefined ? done(null) : done(null, step.value);
+      if (step.done === true) return passResult(name, values, step.value, done);
+      return afterDelay(file, step.value, performNextCall);
     };
-    // Take the first step outside `advance`, so that invalid arguments throw synchronously, as in Node.
-    return wait(run.next().value as number);
+    // The first `next` makes no system call. It runs here so that invalid arguments throw synchronously, as in Node.
+    const firstCallMinMs = run.next().value as number;
+    return afterDelay(file, firstCallMinMs, performNextCall);
   };
+}
+
+/** Runs `callback` once the duration of a system call on `file` has passed. */
+function afterDelay(file: unknown, minMs: number, callback: Callback): void {
+  const loop = running();
+  // Output does not go to the disk, so it takes no simulated time.
+  if (file === STDOUT || file === STDERR) return loop.onInput(callback);
+  // The duration is random, from `minMs` to three times that, so overlapping calls may end in any order.
+  const ms = minMs + Math.floor(randomUnit() * (2 * minMs + 1));
+  new Timeout(callback, ms + loop.world.diskDelayMs(loop.id), [], false);
+}
+
+/** Passes the result of the fs function `name` to its callback `done`, in the form that Node uses for that function. */
+function passResult(name: string, values: unknown[], result: unknown, done: Callback): unknown {
+  // Only `cp` returns a promise.
+  if (result instanceof Promise) {
+    const answer = (error: unknown): void => running().onInput(() => done(error));
+    return result.then(() => answer(null), answer);
+  }
+  if (name === "exists") return done(result);
+  // A read or write gets (error, byte count, buffer). The buffer was its second argument.
+  if (name in BYTE_COUNT_FIELDS) return done(null, result, values[1]);
+  return result === undefined ? done(null) : done(null, result);
 }
 
 /** Normalises the overloads of `read` to (fd, buffer, offset, length, position). */
 function readArguments([fd, ...rest]: unknown[]): unknown[] {
+  // The overloads (fd) and (fd, options) have no buffer argument, so insert one.
   if (!ArrayBuffer.isView(rest[0])) {
-    const { buffer = Buffer.alloc(2 ** 14) } = (rest[0] ?? {}) as { buffer?: unknown };
+    const { buffer = Buffer.alloc(DEFAULT_READ_BYTES) } = (rest[0] ?? {}) as { buffer?: unknown };
     rest.unshift(buffer);
   }
-  // `rest` is now (buffer, offset, length, position) or (buffer, options).
   const isPositional = rest.length > 2;
-  if (isPositional) return [fd, rest[0], rest[1] ?? 0, rest[2], rest[3] ?? null];
-  const given = (rest[1] ?? {}) as { offset?: number; length?: number; position?: number };
-  const { offset = 0, length = (rest[0] as Buffer).byteLength - offset, position } = given;
-  return [fd, rest[0], offset, length, position ?? null];
+  if (isPositional) {
+    const [buffer, offset, length, position] = rest;
+    return [fd, buffer, offset ?? 0, length, position ?? null];
+  }
+  const [buffer, given] = rest as [Buffer, unknown];
+  const options = (given ?? {}) as { offset?: number; length?: number; position?: number };
+  const { offset = 0, length = buffer.byteLength - offset, position } = options;
+  return [fd, buffer, offset, length, position ?? null];
 }
 
 /** `read` on stdin: waits until there is data or the input ends. */
@@ -245,7 +267,9 @@ function readStdin(values: unknown[], done: Callback): void {
   const { stdin } = ownStdio();
   const attempt = (): void => {
     stdin.off("readable", attempt).off("end", attempt);
-    const bytes = stdin.read(Math.min(length, stdin.readableLength || 1)) as Buffer | null;
+    // `stdin.read(n)` returns null if fewer than n bytes are buffered, so ask for no more, but for at least one.
+    const availableBytes = stdin.readableLength || 1;
+    const bytes = stdin.read(Math.min(length, availableBytes)) as Buffer | null;
     if (bytes === null && !stdin.readableEnded)
       return void stdin.on("readable", attempt).on("end", attempt);
     if (bytes !== null) target.set(bytes, offset);
@@ -265,6 +289,7 @@ function readAllStdin({ encoding }: Options, done: Callback): void {
   });
 }
 
+/** The callback form of each fs function, by name. */
 const WITH_CALLBACKS: Functions = Object.fromEntries(
   NAMES.map((name) => [name, callbackFunction(name)]),
 );
@@ -285,7 +310,7 @@ Object.assign(WITH_CALLBACKS["exists"]!, {
     new Promise((done) => WITH_CALLBACKS["exists"]!(path, done)),
 });
 
-/** Node's file stream on top of the simulated fs. It is not a class, because graceful-fs calls it with its own `this`. */
+/** Node's file stream on the simulated fs. It is not a class, because graceful-fs calls it with its own `this`. */
 function streamOf(name: "ReadStream" | "WriteStream") {
   function Stream(this: unknown, path?: unknown, given?: unknown): unknown {
     const self: unknown = this instanceof Stream ? this : Object.create(Stream.prototype as object);
@@ -327,19 +352,21 @@ const withIterableData =
     return promiseFunction(name)(file, isIterable ? Buffer.concat(parts) : data, options);
   };
 
-const HANDLE_CALLS =
+const HANDLE_METHODS =
   "appendFile chmod chown datasync read readFile readv stat sync truncate utimes write writeFile writev";
 
 /** Opens a FileHandle. As in Node, its `close` waits for pending operations. */
 async function openHandle(...values: unknown[]): Promise<object> {
   const handle = (await promiseFunction("open")(...values)) as real.promises.FileHandle;
   const pending = new Set<Promise<unknown>>();
-  for (const name of HANDLE_CALLS.split(" ")) {
+  // Wrap each method, so that its operation is in `pending` while it runs.
+  for (const name of HANDLE_METHODS.split(" ")) {
     const method = /^(append|write)File$/.test(name)
       ? withIterableData(name).bind(undefined, handle)
       : (Reflect.get(handle, name) as Callback).bind(handle);
     Reflect.set(handle, name, async (...given: unknown[]) => {
-      if (handle.fd === -1) throw coded("EBADF", "file closed");
+      const isClosed = handle.fd === -1;
+      if (isClosed) throw coded("EBADF", "file closed");
       const result = method(...given) as Promise<unknown>;
       pending.add(result);
       return result.finally(() => pending.delete(result));
@@ -380,5 +407,6 @@ const MEMBERS: Functions = {
 for (const name of ["realpath", "realpathSync"])
   Object.assign(MEMBERS[name]!, { native: MEMBERS[name] });
 
+// These build the exports of node:fs/promises and node:fs. They are functions because memfs is loaded on demand.
 export const fsPromises = (): object => ({ ...PROMISES, constants: fileClasses().constants });
 export const fs = (): object => ({ ...MEMBERS, ...fileClasses() });

@@ -1,7 +1,7 @@
 /**
- * A node's file system, which survives restarts. memfs provides paths, flags and errors. This module adds an ext4-like
- * page cache and journal: it keeps an undo log of changes that are not yet durable, and rolls some back after a power
- * failure. It relies on memfs internals (inodes and links), so the memfs version is pinned.
+ * A node's file system, which survives restarts. The package memfs provides paths, flags and errors. This module adds
+ * the effect of a power failure on ext4: it keeps undo logs of the changes that are not yet durable, and rolls some of
+ * them back. It does so by patching memfs internals, so the memfs version is pinned.
  */
 import { posix } from "node:path";
 import type * as Memfs from "memfs";
@@ -14,7 +14,9 @@ import { randomUnit } from "../random.js";
 import { ownStdio } from "../stdio.js";
 import { behaveAsLinux, type Core } from "./linux.js";
 
+/** A directory entry. It has a name, an inode (the field `node`) and, if it is a folder, children. */
 type Link = Core["root"];
+/** A file's metadata and content. The content is the first `size` bytes of `buf`. */
 type Inode = Link["node"];
 
 /** Linux writes dirty pages back after this time, vm.dirty_expire_centisecs. */
@@ -29,16 +31,18 @@ const FIRST_FD = 17;
 const O_CREAT = 0o100;
 const O_DSYNC = 0o10000;
 
-/** An undo record for a write or a truncation at the file offset `at`. */
+/** An undo record for a write to a file, or for a truncation. */
 interface DataChange {
   readonly atMs: number;
   readonly inode: Inode;
-  readonly at: number;
-  /** The number of bytes written; 0 for a truncation. */
-  readonly length: number;
+  /** The file offset at which the write starts, or the new size after a truncation. */
+  readonly position: number;
+  /** 0 for a truncation. */
+  readonly writtenBytes: number;
   readonly oldSize: number;
-  /** The bytes from `at` on that were overwritten or cut off. */
+  /** The bytes from `position` on that were overwritten or cut off. */
   readonly oldBytes: Buffer;
+  /** Whether an fsync has made the change durable. */
   isSynced: boolean;
 }
 
@@ -63,11 +67,15 @@ export function fileClasses() {
   return { constants, Stats, Dirent, Dir };
 }
 
-/** The data files of each bundle. All volumes share these bytes until they write. */
+/**
+ * A bundle is a node's code together with its data files. This caches the path and bytes of each bundle's data files.
+ * All volumes share these bytes until they write.
+ */
 const decodedFiles = new WeakMap<NodeBundle, (readonly [string, Buffer])[]>();
 
 const isStdoutOrStderr = (fd: number): fd is 1 | 2 => fd === STDOUT || fd === STDERR;
 const nowMs = (): number => running().world.nowMs();
+/** A random integer from 0 to `most`, inclusive. */
 const randomUpTo = (most: number): number => Math.floor(randomUnit() * (most + 1));
 
 export class Volume implements Files {
@@ -84,6 +92,7 @@ export class Volume implements Files {
   readonly #shared = new WeakSet<Inode>();
   /** Whether changes go into the undo logs. False during an installation or a rollback, and until the next `mount`. */
   #isRecording = false;
+  /** When the power failed, if the next `restart` still has to apply that failure. */
   #powerLostMs: number | undefined;
   /** The bundle whose data files were last added to the volume. */
   #installed: NodeBundle | undefined;
@@ -95,36 +104,15 @@ export class Volume implements Files {
     const process = { cwd: () => "/", platform: "linux", env: {}, emitWarning: () => undefined };
     Object.assign(core, { process: { ...process, getuid: () => USER, getgid: () => USER } });
     behaveAsLinux(core);
-    const createNode = core.createNode.bind(core);
-    const write = core.write.bind(core);
-    core.createNode = (mode) => this.#watchInode(createNode(mode));
-    // Never reuse inode numbers, because a rollback may restore a deleted file.
-    core.deleteNode = () => undefined;
-    // memfs counts descriptors in a static field, which would outlive the trial.
-    core["newFdNumber"] = () => {
-      let fd = FIRST_FD;
-      while (fd in core.fds) fd++;
-      // memfs adds each closed descriptor to this list. Nothing reads it now, so keep it from growing.
-      core.releasedFds.length = 0;
-      return fd;
-    };
-    core.write = (fd, bytes, offset = 0, length = bytes.length - offset, position) => {
-      if (isStdoutOrStderr(fd)) {
-        ownStdio().write(fd, bytes.subarray(offset, offset + length));
-        return length;
-      }
-      const written = write(fd, bytes, offset, length, position);
-      if (this.isSynchronous(fd)) this.sync(fd);
-      return written;
-    };
+    this.#patchInodeAllocation();
+    this.#patchDescriptorAllocation();
+    this.#patchDescriptorWrites();
     this.#watchInode(core.root.node);
     this.#watchFolder(core.root);
-    for (const folder of ["/tmp", "/dev"]) core.mkdirp(folder, 0o777);
-    core.close(core.open("/dev/null", O_CREAT, 0o666));
-    core.getLinkOrThrow("/dev/null").node.write = (bytes, _, length = bytes.length) => length;
+    this.#createSystemFiles();
   }
 
-  /** Returns the memfs API for these files, for one process. */
+  /** Returns the memfs API for these files, for one process. A new bundle's data files are installed first. */
   mount(bundle: NodeBundle): Memfs.Volume {
     if (bundle.key !== this.#installed?.key) this.#install(bundle);
     this.#isRecording = true;
@@ -143,14 +131,8 @@ export class Volume implements Files {
     if (lostMs === undefined) return;
     this.#powerLostMs = undefined;
     this.#isRecording = false;
-    // A random prefix of the uncommitted directory changes survives. Undo the others, newest first.
-    const uncommitted = this.#nameChanges.filter(({ atMs }) => atMs + COMMIT_MS > lostMs);
-    const survivorCount = randomUpTo(uncommitted.length);
-    for (const change of uncommitted.slice(survivorCount).reverse()) change.undo();
-    const dirty = this.#dataChanges.filter(
-      (each) => !each.isSynced && each.atMs + WRITE_BACK_MS > lostMs,
-    );
-    for (const changes of Map.groupBy(dirty, ({ inode }) => inode).values()) tear(changes);
+    this.#rollBackNames(lostMs);
+    this.#rollBackData(lostMs);
     this.#nameChanges = [];
     this.#dataChanges = [];
   }
@@ -168,6 +150,64 @@ export class Volume implements Files {
     return typeof fd === "number" && ((this.#core.fds[fd]?.flags ?? 0) & O_DSYNC) !== 0;
   }
 
+  /** Of the directory changes that the journal had not committed, a random number of the oldest survive. */
+  #rollBackNames(powerLostMs: number): void {
+    const uncommitted = this.#nameChanges.filter(({ atMs }) => atMs + COMMIT_MS > powerLostMs);
+    const survivorCount = randomUpTo(uncommitted.length);
+    for (const change of uncommitted.slice(survivorCount).reverse()) change.undo();
+  }
+
+  /** Each file loses some of its changes that were neither synced nor written back, independently of other files. */
+  #rollBackData(powerLostMs: number): void {
+    const dirty = this.#dataChanges.filter(
+      (change) => !change.isSynced && change.atMs + WRITE_BACK_MS > powerLostMs,
+    );
+    for (const changes of Map.groupBy(dirty, ({ inode }) => inode).values()) rollBackFile(changes);
+  }
+
+  #patchInodeAllocation(): void {
+    const core = this.#core;
+    const createNode = core.createNode.bind(core);
+    core.createNode = (mode) => this.#watchInode(createNode(mode));
+    // Never reuse inode numbers, because a rollback may restore a deleted file.
+    core.deleteNode = () => undefined;
+  }
+
+  /** Hands out the lowest free descriptor. memfs would count in a static field, which outlives the trial. */
+  #patchDescriptorAllocation(): void {
+    const core = this.#core;
+    core["newFdNumber"] = () => {
+      let fd = FIRST_FD;
+      while (fd in core.fds) fd++;
+      // memfs adds each closed descriptor to this list. Nothing reads it now, so keep it from growing.
+      core.releasedFds.length = 0;
+      return fd;
+    };
+  }
+
+  /** Redirects writes to stdout and stderr, and syncs after each write to a descriptor with O_SYNC or O_DSYNC. */
+  #patchDescriptorWrites(): void {
+    const core = this.#core;
+    const write = core.write.bind(core);
+    core.write = (fd, bytes, offset = 0, length = bytes.length - offset, position) => {
+      if (isStdoutOrStderr(fd)) {
+        ownStdio().write(fd, bytes.subarray(offset, offset + length));
+        return length;
+      }
+      const written = write(fd, bytes, offset, length, position);
+      if (this.isSynchronous(fd)) this.sync(fd);
+      return written;
+    };
+  }
+
+  /** Creates /tmp, and a /dev/null that discards what is written to it. */
+  #createSystemFiles(): void {
+    const core = this.#core;
+    for (const folder of ["/tmp", "/dev"]) core.mkdirp(folder, 0o777);
+    core.close(core.open("/dev/null", O_CREAT, 0o666));
+    core.getLinkOrThrow("/dev/null").node.write = (bytes, _, length = bytes.length) => length;
+  }
+
   /** Adds the bundle's data files to the volume. */
   #install(bundle: NodeBundle): void {
     const files = Object.entries(bundle.files ?? {});
@@ -180,7 +220,7 @@ export class Volume implements Files {
     this.#installed = bundle;
     this.#isRecording = false;
     for (const [path, bytes] of decodedFiles.get(bundle)!) {
-      // An upgrade must not undo what the node wrote to a file that is the same in both versions.
+      // An upgrade to a new bundle must not undo what the node wrote to a file that is the same in both versions.
       if (previous?.[path] === bundle.files![path]) continue;
       const isFolder = path.endsWith("/");
       this.#core.mkdirp(isFolder ? path : posix.dirname(path), 0o777);
@@ -199,9 +239,9 @@ export class Volume implements Files {
     const truncate = inode.truncate.bind(inode);
     // Nothing reads memfs's inode table, and it would keep replaced files in memory.
     delete this.#core.inodes[inode.ino];
-    inode.write = (bytes, offset = 0, length = bytes.length, at = 0) => {
-      if (length > 0) this.#noteData(inode, at, length);
-      return write(bytes, offset, length, at);
+    inode.write = (bytes, offset = 0, length = bytes.length, position = 0) => {
+      if (length > 0) this.#noteData(inode, position, length);
+      return write(bytes, offset, length, position);
     };
     inode.truncate = (size = 0) => {
       if (size !== inode.getSize()) this.#noteData(inode, size, 0);
@@ -214,15 +254,17 @@ export class Volume implements Files {
     return inode;
   }
 
-  /** Logs a write of `length` bytes at offset `at`, or a truncation to `at` if `length` is 0, before it happens. */
-  #noteData(inode: Inode, at: number, length: number): void {
+  /** Logs a write or a truncation. Call this before the change, while the inode still has the old content. */
+  #noteData(inode: Inode, position: number, writtenBytes: number): void {
     if (!this.#isRecording) return;
-    if (this.#shared.delete(inode)) inode.buf = copyOf(inode.buf);
+    const wasShared = this.#shared.delete(inode);
+    if (wasShared) inode.buf = copyOf(inode.buf);
     const atMs = nowMs();
     const oldSize = inode.getSize();
-    const end = length === 0 ? oldSize : Math.min(oldSize, at + length);
-    const oldBytes = copyOf(inode.buf.subarray(at, end));
-    const change = { atMs, inode, at, length, oldSize, oldBytes, isSynced: false };
+    const isTruncation = writtenBytes === 0;
+    const oldBytesEnd = isTruncation ? oldSize : Math.min(oldSize, position + writtenBytes);
+    const oldBytes = copyOf(inode.buf.subarray(position, oldBytesEnd));
+    const change = { atMs, inode, position, writtenBytes, oldSize, oldBytes, isSynced: false };
     if (!this.#unsynced.has(inode)) {
       this.#unsynced.set(inode, []);
       this.filesWritten++;
@@ -231,12 +273,18 @@ export class Volume implements Files {
     this.#unsynced.set(inode, withRecent(this.#unsynced.get(inode)!, change, WRITE_BACK_MS));
   }
 
-  /** Patches a folder so that changes to its entries are logged. New subfolders are patched in turn. */
+  /**
+   * Patches a folder so that changes to its entries are logged. New subfolders are patched in turn. memfs renames by
+   * calling `deleteChild` and then `setChild` with the same link. The log joins those two into one atomic change.
+   */
   #watchFolder(folder: Link): void {
+    // These are the original methods, which log nothing.
     const add = folder.setChild.bind(folder);
     const remove = folder.deleteChild.bind(folder);
     const putBack = (name: string, link: Link): void => {
+      // A rename may have changed the link's name and `steps`, the segments of its path.
       Object.assign(link, { name, steps: [...folder.steps, name] });
+      // A deletion may have reduced the inode's count of hard links to 0.
       link.node.nlink ||= 1;
       add(name, link);
     };
@@ -249,14 +297,14 @@ export class Volume implements Files {
       const link = given!;
       const replaced = folder.children.get(name);
       if (replaced !== undefined) remove(replaced);
-      if (link.node.isDirectory() && !Object.hasOwn(link, "setChild")) this.#watchFolder(link);
-      // Merge the two halves of a rename into one atomic change.
-      const renameRemoval =
-        this.#nameChanges.at(-1)?.removed === link ? this.#nameChanges.pop() : undefined;
+      const isUnwatchedFolder = link.node.isDirectory() && !Object.hasOwn(link, "setChild");
+      if (isUnwatchedFolder) this.#watchFolder(link);
+      const isRename = this.#nameChanges.at(-1)?.removed === link;
+      const removalOfOldName = isRename ? this.#nameChanges.pop() : undefined;
       const undo = (): void => {
         remove(link);
         if (replaced !== undefined) putBack(name, replaced);
-        renameRemoval?.undo();
+        removalOfOldName?.undo();
       };
       this.#noteName({ atMs: nowMs(), undo });
       if (this.#isRecording) this.#created.add(link.getPath());
@@ -285,19 +333,31 @@ function withRecent<T extends { atMs: number }>(
 
 /**
  * Simulates a power failure for one file. Its oldest changes survive, a random number of them, and the others are
- * undone. The first write that is lost may be torn: the start of its bytes survives.
+ * undone. If the oldest lost change is a write, it is torn: a random part at the start of its bytes survives.
  */
-function tear(changes: readonly DataChange[]): void {
-  const lostNewestFirst = changes.slice(randomUpTo(changes.length)).reverse();
-  for (const change of lostNewestFirst) {
-    const { inode, at, length, oldSize, oldBytes } = change;
-    // The oldest lost write may keep its bytes up to `end`. Within the old content, only whole sectors are kept.
-    const isTorn = change === lostNewestFirst.at(-1) && length > 0;
-    let end = isTorn ? at + randomUpTo(length - 1) : at;
-    if (end < oldSize) end = Math.max(at, end - (end % SECTOR_BYTES));
-    const keptBytes = end - at;
-    // Restore the old size, unless the kept bytes extend the file, and then the old content after them.
-    inode.truncate(keptBytes > 0 ? Math.max(oldSize, end) : oldSize);
-    inode.write(oldBytes, keptBytes, oldBytes.length - keptBytes, end);
+function rollBackFile(changes: readonly DataChange[]): void {
+  const survivorCount = randomUpTo(changes.length);
+  const oldestLost = changes[survivorCount];
+  for (const change of changes.slice(survivorCount).reverse()) {
+    const isTorn = change === oldestLost && change.writtenBytes > 0;
+    undoDataChange(change, isTorn ? randomUpTo(change.writtenBytes - 1) : 0);
   }
+}
+
+/**
+ * Undoes a change, except for up to `keptBytesMax` bytes at its start. A write is torn at a sector boundary where it
+ * overwrites old content, and at any byte where it extends the file.
+ */
+function undoDataChange(change: DataChange, keptBytesMax: number): void {
+  const { inode, position, oldSize, oldBytes } = change;
+  let keptEnd = position + keptBytesMax;
+  if (keptEnd < oldSize) {
+    const sectorStart = keptEnd - (keptEnd % SECTOR_BYTES);
+    keptEnd = Math.max(position, sectorStart);
+  }
+  const keptBytes = keptEnd - position;
+  // Restore the old size, unless the kept bytes extend the file.
+  inode.truncate(keptBytes > 0 ? Math.max(oldSize, keptEnd) : oldSize);
+  // Restore the old content after the kept bytes. The arguments are (source, source offset, length, file offset).
+  inode.write(oldBytes, keptBytes, oldBytes.length - keptBytes, keptEnd);
 }

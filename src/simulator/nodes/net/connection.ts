@@ -4,8 +4,9 @@
  * packet only updates the connection's state. The socket sees the change when the node next polls for input, and then
  * reads everything that has accumulated.
  *
- * Flow control: a few times per window, the sender marks a data packet as `push`. The receiver answers with a `window`
- * update once its socket has read that far, which lets the sender send as many bytes again.
+ * A "turn" of a node's event loop handles one event and all that follows from it, in zero simulated time.
+ * `PACKET.open`, `accept` and `end` are SYN, SYN-ACK and FIN. The client's first data packet, even if empty, completes
+ * the handshake. `PACKET.push` is data that asks for a `PACKET.window` update, which lets the sender send more.
  */
 import { freePort, isReachable } from "../addresses.js";
 import { guarded, perNode, running } from "../loop.js";
@@ -13,24 +14,30 @@ import { drain } from "../queues.js";
 import { Timeout } from "../timers.js";
 import { PACKET, type Packet } from "../world.js";
 import { ByteQueue } from "./byte-queue.js";
+import { NO_BYTES, otherEndpointId, resetFor } from "./segments.js";
+import { SendBuffer, UPDATES_PER_WINDOW } from "./send-buffer.js";
+
+export { resetFor };
 
 /** The most that Node reads at a time, and also the largest packet body. */
 const READ_BYTES_MAX = 2 ** 16;
 /** libuv reads a socket again while the reads are full, up to this many times in one poll. */
 const READS_MAX = 32;
-/** What the kernel buffers beyond a full window. With the minimum window, the total is about Linux's initial 87 kB. */
-const SPARE_BYTES = 2 ** 16;
-/** Window updates that the sender requests per window. Using several keeps the link busy while one is pending. */
-const UPDATES_PER_WINDOW = 4;
 /** Linux retransmits a SYN six times (net.ipv4.tcp_syn_retries), doubling the wait each time: 127 s in total. */
-const SYN_RETRY = { firstMs: 1000, repeats: 6, ms: 127_000 } as const;
+const SYN_RETRY = { firstMs: 1000, repeats: 6, totalMs: 127_000 } as const;
 /** Node configures ten keep-alive probes, one per second. */
 const PROBING_MS = 10_000;
-const NOTHING = Buffer.alloc(0);
 
+/** The error with which a connection breaks. */
 export type Break = "ECONNREFUSED" | "ECONNRESET" | "ETIMEDOUT";
 
-/** Why a packet bounced. A peer is "down" while TCP retries, then "silent". "killed" means only its process ended. */
+/**
+ * What has happened to a peer to which the engine could not deliver a packet.
+ * - "down": its machine is down, and TCP is still retrying.
+ * - "silent": it has not answered for so long that TCP gives up.
+ * - "restarted": it is up again, with a new process that does not know the connection.
+ * - "killed": its process has ended, but its machine is up.
+ */
 export type PeerFate = "silent" | "down" | "restarted" | "killed";
 
 /** The callbacks through which a connection notifies its socket. */
@@ -45,24 +52,26 @@ export interface Owner {
   broke(code: Break): void;
 }
 
+/** A listening server. */
 export interface Listener {
   readonly address: string;
   accept(connection: Connection): void;
 }
 
 const tables = perNode(() => ({
+  /** By endpoint id. */
   connections: new Map<number, Connection>(),
   listeners: new Map<number, Listener>(),
   /** The ports of the connections that this node opened. */
-  dialling: new Set<number>(),
+  clientPorts: new Set<number>(),
 }));
 
 /** The servers of the running node, by port. */
 export const listeners = (): Map<number, Listener> => tables().listeners;
 
 export function freeStreamPort(): number | undefined {
-  const { listeners, dialling } = tables();
-  return freePort({ has: (port) => listeners.has(port) || dialling.has(port) });
+  const { listeners, clientPorts } = tables();
+  return freePort({ has: (port) => listeners.has(port) || clientPorts.has(port) });
 }
 
 function transmit(packet: Packet): void {
@@ -75,58 +84,56 @@ export class Connection {
   readonly peer: number;
   readonly localPort: number;
   readonly remotePort: number;
-  /** undefined before the server has accepted, and after the socket was closed. */
+  /** The connection's socket. It is undefined before the server has accepted, and after the socket was closed. */
   owner: Owner | undefined;
   /** TCP_NODELAY. It only affects the estimated header overhead; writes are never delayed. */
   hasNoDelay = false;
   /** What broke the connection. */
   error: Break | undefined;
-  /** The id of this endpoint of the connection, as in `Packet.end`. */
+  /** The id of this side of the connection. Each packet carries its sender's id in the field `end`. */
   readonly #endpointId: number;
-  #state: "opening" | "accepting" | "open" | "gone";
+  /** "connecting" and "accepting" are the client's and the server's handshake. "gone" means removed from `tables`. */
+  #state: "connecting" | "accepting" | "open" | "gone";
   /** Whether the connection has opened but the node has not been notified yet. */
   #isUnannounced = false;
   /** Whether the node has closed its socket. The kernel may still send buffered data, until the state is "gone". */
   #isClosed = false;
   #isPollQueued = false;
-  /** The timeout for a reply to the opening packet or to a probe. */
+  /** The timeout for a reply during the handshake, or to a keep-alive probe. */
   #replyTimeout: Timeout | undefined;
   #keepAlive: Timeout | undefined;
 
-  readonly #unsent = new ByteQueue();
-  /** For each window update that was requested but has not arrived, the number of sent bytes that it will free. */
-  readonly #pendingUpdates: number[] = [];
-  /** The used part of the window: the sum of `#pendingUpdates`. */
-  #pendingBytes = 0;
-  #bytesSinceRequest = 0;
-  /** The size of the write that waits for room, or 0. */
+  readonly #sendBuffer = new SendBuffer();
+  /** The size of the blocked write, the one that waits for room in the send buffer, or 0 if there is none. */
   #blockedBytes = 0;
-  #writesInTurn = 0;
+  #writesSinceFlush = 0;
   #isFlushQueued = false;
   #sentPackets = 0;
   /** The state of this side's FIN, which waits until all data has been sent. `#peerFin` tracks the peer's FIN. */
   #ownFin: "none" | "waiting" | "sent" = "none";
 
   readonly #unread = new ByteQueue();
-  /** The values of `#readBytes` at which the peer expects an update of its window. */
+  /** The peer expects a window update whenever `#totalReadBytes` reaches one of these offsets. */
   readonly #updateOffsets: number[] = [];
-  #readBytes = 0;
+  #totalReadBytes = 0;
   #isReading = true;
   #receivedPackets = 0;
   #peerFin: "none" | "arrived" | "read" = "none";
 
-  /** @param end the endpoint's id, which is an even number on the connecting side */
-  constructor(peer: number, end: number, localPort: number, remotePort: number) {
+  /** An even `endpointId` makes this the client, which sends a SYN. An odd one makes it the server, which answers. */
+  constructor(peer: number, endpointId: number, localPort: number, remotePort: number) {
     this.peer = peer;
     this.localPort = localPort;
     this.remotePort = remotePort;
-    this.#endpointId = end;
-    tables().connections.set(end, this);
-    if (this.#isDialler) tables().dialling.add(localPort);
-    this.#state = this.#isDialler ? "opening" : "accepting";
-    if (this.#isDialler) this.#dial(0);
-    else {
-      this.#timeOutAfter(SYN_RETRY.ms);
+    this.#endpointId = endpointId;
+    tables().connections.set(endpointId, this);
+    if (this.#isClient) {
+      tables().clientPorts.add(localPort);
+      this.#state = "connecting";
+      this.#sendSyn(0);
+    } else {
+      this.#state = "accepting";
+      this.#timeOutAfter(SYN_RETRY.totalMs);
       this.#send(PACKET.accept);
     }
   }
@@ -150,11 +157,12 @@ export class Connection {
   write(bytes: Buffer): boolean {
     // Code that catches the `process.exit` error keeps running, but must have no effect.
     if (bytes.length === 0 || running().failure !== undefined) return true;
-    // With Nagle's algorithm, the first write is sent on its own and later ones are coalesced.
-    const addsSegment = this.hasNoDelay ? this.#writesInTurn > 0 : this.#writesInTurn === 1;
+    // For the header statistics only. The first write's TCP segment is counted when it is flushed. With TCP_NODELAY,
+    // each later write adds a segment. With Nagle's algorithm, all later writes share one more segment.
+    const addsSegment = this.hasNoDelay ? this.#writesSinceFlush > 0 : this.#writesSinceFlush === 1;
     running().world.streams.noteWrite(this.peer, addsSegment);
-    this.#writesInTurn++;
-    this.#unsent.push(bytes);
+    this.#writesSinceFlush++;
+    this.#sendBuffer.unsent.push(bytes);
     this.#flushLater();
     if (this.#excessBytes() > 0) this.#blockedBytes = bytes.length;
     return this.#blockedBytes === 0;
@@ -179,11 +187,8 @@ export class Connection {
     this.#isClosed = true;
     this.keepAlive(undefined);
     // Drop the part of a blocked write that never fitted into the send buffer.
-    const cancelled = Math.min(this.#blockedBytes, this.#excessBytes());
-    if (cancelled > 0) {
-      const all = this.#unsent.take(Infinity);
-      this.#unsent.push(all.subarray(0, Math.max(0, all.length - cancelled)));
-    }
+    const cancelledBytes = Math.min(this.#blockedBytes, this.#excessBytes());
+    if (cancelledBytes > 0) this.#sendBuffer.dropNewest(cancelledBytes);
     if (this.#unread.length > 0) this.reset();
     else if (this.#state === "open") this.finish();
     else this.#forget();
@@ -194,7 +199,7 @@ export class Connection {
    * never accepted. No process remains to handle window updates, so the whole send buffer is flushed immediately.
    */
   closeAtExit(): void {
-    if (this.#isUnannounced && !this.#isDialler) return this.reset();
+    if (this.#isUnannounced && !this.#isClient) return this.reset();
     this.#noteBreak();
     if (!this.#isClosed) this.close();
     this.#flush(Infinity);
@@ -223,70 +228,68 @@ export class Connection {
   /** Handles a packet from the peer. */
   take(packet: Packet): void {
     const { kind } = packet;
-    if (kind === PACKET.reset) return this.#takeReset();
-    const isRepeated =
-      kind === PACKET.open || (kind === PACKET.accept && this.#state !== "opening");
-    if (isRepeated) return;
+    if (kind === PACKET.reset) return this.#receiveReset();
+    const isRepeatedHandshake =
+      kind === PACKET.open || (kind === PACKET.accept && this.#state !== "connecting");
+    if (isRepeatedHandshake) return;
     this.#replyTimeout?.close();
     this.#replyTimeout = undefined;
     this.#keepAlive?.refresh();
     if (kind === PACKET.probe) this.#send(PACKET.alive);
     else if (kind === PACKET.accept) this.#open();
-    else if (kind === PACKET.window) this.#takeUpdate();
-    else if (kind !== PACKET.alive) this.#takeInOrder(packet);
+    else if (kind === PACKET.window) this.#receiveWindowUpdate();
+    else if (kind !== PACKET.alive) this.#receiveDataOrFin(packet);
     this.#pollLater();
   }
 
-  /**
-   * Handles a packet that the engine could not deliver. A SYN (`open`) is resent if the peer is down or has restarted.
-   * A peer that is down has lost the connection, so for any other packet an empty probe serves as the retransmission.
-   * Otherwise a restarted or killed peer resets, except for a window update: its kernel may still be flushing data.
-   */
+  /** Handles one of this connection's own packets, which the engine has returned as undeliverable. */
   takeBack({ kind }: Packet, fate: PeerFate): void {
-    if (fate === "silent") this.#break("ETIMEDOUT");
-    else if (fate === "down") this.#send(kind === PACKET.open ? kind : PACKET.probe);
-    else if (kind === PACKET.open && fate === "restarted") this.#send(kind);
-    else if (kind !== PACKET.window) this.#takeReset();
+    if (fate === "silent") return this.#break("ETIMEDOUT");
+    if (kind === PACKET.open && fate !== "killed") return this.#send(PACKET.open);
+    // A peer that is down has lost the connection and can never use the data, so retransmit only an empty probe.
+    if (fate === "down") return this.#send(PACKET.probe);
+    // A restarted or killed peer answers with a reset. It ignores a window update, as its data may still be on the way.
+    if (kind !== PACKET.window) this.#receiveReset();
   }
 
-  /** Applies the `reset` fault, unless the connection is still opening. Returns whether it was in use. */
+  /** Breaks the connection for a `reset` fault, unless it is still connecting. Returns whether it was in use. */
   sever(): boolean {
-    if (this.#state === "opening") return false;
+    if (this.#state === "connecting") return false;
     const wasUsed = this.#state === "open" && !this.#isClosed;
     this.#break("ECONNRESET");
     return wasUsed;
   }
 
-  get #isDialler(): boolean {
+  get #isClient(): boolean {
     return (this.#endpointId & 1) === 0;
   }
 
   /** Sends a SYN, with retries. The engine retransmits lost packets, but not the reply of a peer that crashes. */
-  #dial(attempt: number): void {
+  #sendSyn(attempt: number): void {
     const ms = SYN_RETRY.firstMs * 2 ** attempt;
     this.#send(PACKET.open, attempt);
     if (attempt === SYN_RETRY.repeats) this.#timeOutAfter(ms);
-    else this.#replyTimeout = new Timeout(() => this.#dial(attempt + 1), ms, [], false);
+    else this.#replyTimeout = new Timeout(() => this.#sendSyn(attempt + 1), ms, [], false);
   }
 
   #open(): void {
     this.#state = "open";
     this.#isUnannounced = true;
     // Complete the handshake: the server needs one more packet, even if there is no data.
-    if (this.#isDialler) this.#flushLater();
+    if (this.#isClient) this.#flushLater();
   }
 
-  #takeReset(): void {
-    this.#break(this.#state === "opening" ? "ECONNREFUSED" : "ECONNRESET");
+  #receiveReset(): void {
+    this.#break(this.#state === "connecting" ? "ECONNREFUSED" : "ECONNRESET");
   }
 
-  #takeUpdate(): void {
-    this.#pendingBytes -= this.#pendingUpdates.shift()!;
+  #receiveWindowUpdate(): void {
+    this.#sendBuffer.noteUpdateArrived();
     if (this.#blockedBytes > 0) this.owner?.progressed();
     this.#flushLater();
   }
 
-  #takeInOrder({ number, kind, body }: Packet): void {
+  #receiveDataOrFin({ number, kind, body }: Packet): void {
     // A gap in the sequence: the engine gave up on an earlier packet.
     if (number !== this.#receivedPackets++) {
       this.#send(PACKET.reset);
@@ -295,7 +298,7 @@ export class Connection {
     if (this.#state === "accepting") this.#open();
     if (this.#isClosed && body.length > 0) return this.reset();
     this.#unread.push(body);
-    if (kind === PACKET.push) this.#updateOffsets.push(this.#readBytes + this.#unread.length);
+    if (kind === PACKET.push) this.#updateOffsets.push(this.#totalReadBytes + this.#unread.length);
     if (kind !== PACKET.end) return;
     this.#peerFin = "arrived";
     if (this.#ownFin === "sent") this.#forget();
@@ -314,11 +317,13 @@ export class Connection {
     this.#pollLater();
   }
 
+  /** If the socket has something to learn, tells it in the event loop's next input phase. */
   #pollLater(): void {
     if (this.#isPollQueued) return;
     if (!this.#isUnannounced && !this.#isReadable() && !this.#isWritable()) return;
     this.#isPollQueued = true;
     running().onInput(() => {
+      // `guarded` treats an error as an uncaught exception of the node.
       guarded(() => (this.#isUnannounced ? this.#announce() : this.#poll()));
       this.#isPollQueued = false;
       this.#pollLater();
@@ -331,14 +336,16 @@ export class Connection {
     return this.#unread.length > 0 || this.#peerFin === "arrived" || this.error !== undefined;
   }
 
+  /** Whether the blocked write can now complete or fail. */
   #isWritable(): boolean {
     if (this.owner === undefined || this.#blockedBytes === 0) return false;
     return this.isGone || this.#excessBytes() <= 0;
   }
 
+  /** Tells the client's socket, or the listening server, that the connection has opened. */
   #announce(): void {
     this.#isUnannounced = false;
-    if (this.#isDialler) return this.owner?.opened();
+    if (this.#isClient) return this.owner?.opened();
     const listener = listeners().get(this.localPort);
     if (listener === undefined) this.reset();
     else listener.accept(this);
@@ -363,9 +370,10 @@ export class Connection {
     const { world, failure } = running();
     if (failure !== undefined) return 0;
     if (this.#unread.length > 0) {
+      // The engine may shorten a read, to test that the node copes with split messages.
       const length = world.streams.readBytes(Math.min(READ_BYTES_MAX, this.#unread.length));
-      this.#readBytes += length;
-      while (this.#updateOffsets.length > 0 && this.#readBytes >= this.#updateOffsets[0]!) {
+      this.#totalReadBytes += length;
+      while (this.#updateOffsets.length > 0 && this.#totalReadBytes >= this.#updateOffsets[0]!) {
         if (!this.isGone) this.#send(PACKET.window);
         this.#updateOffsets.shift();
       }
@@ -381,12 +389,12 @@ export class Connection {
     return 0;
   }
 
-  /** The number of outstanding bytes that do not fit in the send buffer; negative if there is room. */
+  /** The number of written bytes that do not fit in the send buffer; negative if there is room. */
   #excessBytes(): number {
-    const windowBytes = running().world.streams.windowBytes(this.peer);
-    return this.#pendingBytes + this.#unsent.length - windowBytes - SPARE_BYTES;
+    return this.#sendBuffer.excessBytes(running().world.streams.windowBytes(this.peer));
   }
 
+  /** Flushes at the end of the turn. */
   #flushLater(): void {
     if (this.#isFlushQueued) return;
     this.#isFlushQueued = true;
@@ -397,31 +405,17 @@ export class Connection {
     });
   }
 
-  /**
-   * Sends as much as the window allows. Bytes use up the window only once an update has been requested for them, so a
-   * full window always has an update pending that will reopen it.
-   */
-  #flush(limitBytes?: number): void {
-    this.#writesInTurn = 0;
+  /** Sends as much data as the window allows. If none is left, it also sends a FIN that was waiting. */
+  #flush(windowBytesOverride?: number): void {
+    this.#writesSinceFlush = 0;
     if (this.#state !== "open") return;
-    const windowBytes = limitBytes ?? running().world.streams.windowBytes(this.peer);
-    const bytesPerUpdate = Math.ceil(windowBytes / UPDATES_PER_WINDOW);
-    const unsent = this.#unsent;
-    const needsHandshakePacket = (): boolean => this.#isDialler && this.#sentPackets === 0;
-    while ((unsent.length > 0 && this.#pendingBytes < windowBytes) || needsHandshakePacket()) {
-      const body = unsent.take(Math.min(READ_BYTES_MAX, bytesPerUpdate));
-      this.#bytesSinceRequest += body.length;
-      const requestsUpdate = this.#bytesSinceRequest >= bytesPerUpdate;
-      this.#send(requestsUpdate ? PACKET.push : PACKET.data, this.#sentPackets++, body);
-      this.#keepAlive?.refresh();
-      if (!requestsUpdate) continue;
-      this.#pendingUpdates.push(this.#bytesSinceRequest);
-      this.#pendingBytes += this.#bytesSinceRequest;
-      this.#bytesSinceRequest = 0;
-    }
-    if (unsent.length > 0) {
-      const buffered = unsent.length - Math.max(0, this.#excessBytes());
-      return running().world.streams.noteBuffered(this.#endpointId, buffered);
+    const windowBytes = windowBytesOverride ?? running().world.streams.windowBytes(this.peer);
+    while (this.#sendBuffer.canSend(windowBytes) || this.#owesHandshakePacket)
+      this.#sendDataPacket(windowBytes);
+    const unsentBytes = this.#sendBuffer.unsent.length;
+    if (unsentBytes > 0) {
+      const bufferedBytes = unsentBytes - Math.max(0, this.#excessBytes());
+      return running().world.streams.noteBuffered(this.#endpointId, bufferedBytes);
     }
     if (this.#ownFin !== "waiting") return;
     this.#ownFin = "sent";
@@ -429,7 +423,22 @@ export class Connection {
     if (this.hasPeerEnded) this.#forget();
   }
 
-  #send(kind: number, number = 0, body: Buffer = NOTHING): void {
+  get #owesHandshakePacket(): boolean {
+    return this.#isClient && this.#sentPackets === 0;
+  }
+
+  #sendDataPacket(windowBytes: number): void {
+    const buffer = this.#sendBuffer;
+    const bytesPerUpdate = Math.ceil(windowBytes / UPDATES_PER_WINDOW);
+    const body = buffer.unsent.take(Math.min(READ_BYTES_MAX, bytesPerUpdate));
+    buffer.bytesSinceRequest += body.length;
+    const requestsUpdate = buffer.bytesSinceRequest >= bytesPerUpdate;
+    this.#send(requestsUpdate ? PACKET.push : PACKET.data, this.#sentPackets++, body);
+    this.#keepAlive?.refresh();
+    if (requestsUpdate) buffer.noteUpdateRequested();
+  }
+
+  #send(kind: number, number = 0, body: Buffer = NO_BYTES): void {
     const { peer, localPort: fromPort, remotePort: toPort } = this;
     transmit({ kind, peer, fromPort, toPort, end: this.#endpointId, number, body });
   }
@@ -444,43 +453,26 @@ export class Connection {
     this.#replyTimeout?.close();
     this.#keepAlive?.close();
     tables().connections.delete(this.#endpointId);
-    if (this.#isDialler) tables().dialling.delete(this.localPort);
+    if (this.#isClient) tables().clientPorts.delete(this.localPort);
   }
 }
-
-/** The id of a connection's other endpoint. The two ids differ only in their lowest bit. */
-const otherEnd = (end: number): number => (end ^ 1) >>> 0;
 
 /** Delivers a TCP packet to the running node. */
 export function receiveSegment(packet: Packet): void {
   const { kind, peer, fromPort, toPort } = packet;
-  const end = otherEnd(packet.end);
-  const connection = tables().connections.get(end);
+  const endpointId = otherEndpointId(packet.end);
+  const connection = tables().connections.get(endpointId);
   if (connection !== undefined) return connection.take(packet);
   const listener = kind === PACKET.open ? listeners().get(toPort) : undefined;
   if (listener !== undefined && isReachable(listener.address, peer))
-    return void new Connection(peer, end, toPort, fromPort);
+    return void new Connection(peer, endpointId, toPort, fromPort);
   const reset = resetFor(packet);
   if (reset !== undefined) transmit(reset);
 }
 
-/** The kernel's answer to a packet that has no socket. It ignores a late window update for a finished connection. */
-export function resetFor({ kind, peer, fromPort, toPort, end }: Packet): Packet | undefined {
-  if (kind === PACKET.reset || kind === PACKET.window) return undefined;
-  return {
-    kind: PACKET.reset,
-    peer,
-    fromPort: toPort,
-    toPort: fromPort,
-    end: otherEnd(end),
-    number: 0,
-    body: NOTHING,
-  };
-}
-
 /** Whether the running node still has an open socket for a packet that arrives. */
 export function hasConnection({ end }: Packet): boolean {
-  return tables().connections.get(otherEnd(end))?.isClosed === false;
+  return tables().connections.get(otherEndpointId(end))?.isClosed === false;
 }
 
 /** Whether the running node has a listening server or an open socket. */
@@ -489,6 +481,7 @@ export function hasStreamSockets(): boolean {
   return listeners.size > 0 || connections.values().some(({ isClosed }) => !isClosed);
 }
 
+/** Gives an undeliverable packet back to the connection that sent it. */
 export function takeBackSegment(packet: Packet, fate: PeerFate): void {
   tables().connections.get(packet.end)?.takeBack(packet, fate);
 }

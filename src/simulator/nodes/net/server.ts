@@ -1,4 +1,7 @@
-/** A simulated net.Server. Only IPv4 is supported. */
+/**
+ * A simulated net.Server. Only IPv4 is supported. The server registers in `listeners()`, the running node's table of
+ * listening ports. The simulated kernel then hands it each new TCP `Connection`, which a new `Socket` adopts.
+ */
 import { EventEmitter } from "node:events";
 import process from "node:process";
 import {
@@ -19,20 +22,29 @@ import { inheritable } from "../stand-ins.js";
 import { freeStreamPort, listeners, type Connection } from "./connection.js";
 import { adopt, optionsOf, Socket, type SocketOptions } from "./socket.js";
 
+const PORT_MIN = 0;
 const REASONS = { EADDRINUSE: "address already in use", EADDRNOTAVAIL: "address not available" };
 
+function listenError(code: keyof typeof REASONS, address: string, port: number): Error {
+  const error = systemError("listen", code, { address, port });
+  error.message = `listen ${code}: ${REASONS[code]} ${address}:${port}`;
+  return error;
+}
+
+/** `inheritable` lets libraries extend this class in ES5 style, with `Server.call(this)`. */
 export class Server extends inheritable(EventEmitter) {
   maxConnections: number | undefined;
   readonly #options: SocketOptions & { readonly pauseOnConnect?: boolean };
   #local: { readonly address: string; readonly port: number } | undefined;
   #connectionCount = 0;
   /** Counts `listen` and `close` calls, so that a later call cancels a `listen` that is still resolving its host. */
-  #calls = 0;
+  #listenAndCloseCalls = 0;
 
   constructor(...values: unknown[]) {
     super();
     const listener = takeCallback(values);
     if (listener !== undefined) this.on("connection", listener);
+    // Accepted sockets are created with these options. A `signal` among them must not abort those sockets.
     this.#options = { ...(values[0] as object), signal: undefined };
   }
 
@@ -48,40 +60,47 @@ export class Server extends inheritable(EventEmitter) {
       );
     const listener = takeCallback(values);
     const { port, host, signal, reusePort = false } = optionsOf(values);
-    const checkedPort = checkPort(port ?? 0, 0);
+    const checkedPort = checkPort(port ?? 0, PORT_MIN);
     if (listener !== undefined) this.once("listening", listener);
     if (signal?.aborted === true) process.nextTick(() => this.close());
     else signal?.addEventListener("abort", () => this.close(), { once: true });
-    const call = ++this.#calls;
-    if (host)
-      process.nextTick(() => call === this.#calls && this.#bind(host, checkedPort, reusePort));
-    else this.#bind(ANY, checkedPort, reusePort);
+    const callNumber = ++this.#listenAndCloseCalls;
+    if (host) {
+      // As in Node, resolving the host is asynchronous.
+      process.nextTick(() => {
+        const isCancelled = callNumber !== this.#listenAndCloseCalls;
+        if (!isCancelled) this.#bind(host, checkedPort, reusePort);
+      });
+    } else this.#bind(ANY, checkedPort, reusePort);
     return this;
   }
 
   /** Starts listening, or emits an error. Port 0 requests any free port. */
-  #bind(host: string, requestedPort: number, mayShare: boolean): void {
+  #bind(host: string, requestedPort: number, reusePort: boolean): void {
     const address = resolveHost(host);
     if (address === undefined) return void this.emit("error", notFound(host));
     const port = requestedPort || freeStreamPort();
     const isOwnAddress = nodeOf(address) === running().id;
+    if (!isOwnAddress) return this.#failLater(listenError("EADDRNOTAVAIL", address, requestedPort));
+    // Linux lets two servers share a port on request, or if their addresses do not overlap. That is not simulated, so
+    // `sharedPort` builds an error that says so.
     const other = listeners().get(requestedPort);
-    if (isOwnAddress && other !== undefined && (mayShare || areApart(address, other.address))) {
-      const error = sharedPort(requestedPort);
-      return process.nextTick(() => this.emit("error", error));
-    }
-    if (!isOwnAddress || port === undefined || listeners().has(port)) {
-      const code = isOwnAddress ? "EADDRINUSE" : "EADDRNOTAVAIL";
-      const error = systemError("listen", code, { address, port: requestedPort });
-      error.message = `listen ${code}: ${REASONS[code]} ${address}:${requestedPort}`;
-      return process.nextTick(() => this.emit("error", error));
-    }
+    if (other !== undefined && (reusePort || areApart(address, other.address)))
+      return this.#failLater(sharedPort(requestedPort));
+    if (port === undefined || listeners().has(port))
+      return this.#failLater(listenError("EADDRINUSE", address, requestedPort));
     this.#local = { address, port };
+    // `inContext` binds the callback to the current AsyncLocalStorage context.
     const accept = inContext((connection: Connection) => this.#accept(connection));
     listeners().set(port, { address, accept });
     process.nextTick(() => this.listening && this.emit("listening"));
   }
 
+  #failLater(error: Error): void {
+    process.nextTick(() => this.emit("error", error));
+  }
+
+  /** The TLS server overrides this. */
   protected newSocket(options: SocketOptions): Socket {
     return new Socket(options);
   }
@@ -90,33 +109,36 @@ export class Server extends inheritable(EventEmitter) {
     const from = connection.peer === running().id ? LOOPBACK : addressOf(connection.peer);
     if (this.#options.blockList?.check(from) === true) return connection.close();
     const socket = this.newSocket(this.#options);
-    adopt(socket, connection, () => {
+    const onSocketDestroyed = (): void => {
       this.#connectionCount--;
       this.#closeWhenDrained();
-    });
+    };
+    adopt(socket, connection, onSocketDestroyed);
     const wasFull = this.#connectionCount >= (this.maxConnections ?? Infinity);
     this.#connectionCount++;
-    if (wasFull) {
-      const { localAddress, localPort, localFamily, remoteAddress, remotePort, remoteFamily } =
-        socket;
-      this.emit("drop", {
-        localAddress,
-        localPort,
-        localFamily,
-        remoteAddress,
-        remotePort,
-        remoteFamily,
-      });
-      socket.destroy();
-      return;
-    }
+    if (wasFull) return this.#drop(socket);
     if (this.#options.pauseOnConnect === true) socket.pause();
     this.emit("connection", Object.assign(socket, { server: this }));
   }
 
+  /** Rejects a connection that exceeds `maxConnections`. */
+  #drop(socket: Socket): void {
+    const { localAddress, localPort, localFamily, remoteAddress, remotePort, remoteFamily } =
+      socket;
+    this.emit("drop", {
+      localAddress,
+      localPort,
+      localFamily,
+      remoteAddress,
+      remotePort,
+      remoteFamily,
+    });
+    socket.destroy();
+  }
+
   /** Stops listening. The "close" event is emitted once all connections have ended. */
   close(listener?: Callback): this {
-    this.#calls++;
+    this.#listenAndCloseCalls++;
     const listenerArguments = this.listening
       ? []
       : [coded("ERR_SERVER_NOT_RUNNING", "Server is not running.")];

@@ -1,4 +1,7 @@
-/** A simulated net.Socket. sockets.test.ts checks that it emits events in the same order as a real loopback socket. */
+/**
+ * A simulated net.Socket: the stream on top of a `Connection`, which plays the kernel's part of TCP. sockets.test.ts
+ * checks that it emits events in the same order as a real loopback socket.
+ */
 import { isIP, type BlockList } from "node:net";
 import process from "node:process";
 import { Duplex } from "node:stream";
@@ -76,14 +79,15 @@ function writeError({ error, hasPeerEnded }: Connection): Error {
  */
 export let adopt: (socket: Socket, connection: Connection, closed: () => void) => void;
 
+/** `inheritable` lets libraries extend this class in ES5 style, with `Socket.call(this)`. */
 export class Socket extends inheritable(Duplex) {
   connecting = false;
   bytesRead = 0;
   timeout: number | undefined;
   #connection: Connection | undefined;
   #remote: { readonly address: string; readonly port: number } | undefined;
-  /** Whether the peer's address is cached. Node fetches it from the kernel on first access. */
-  #knowsRemote = false;
+  /** Whether the node has read the peer's address or port while the socket was open. */
+  #isRemoteCached = false;
   #onDestroyed: (() => void) | undefined;
   #sentBytes = 0;
   /** The write that waits for room in the send buffer. */
@@ -92,7 +96,9 @@ export class Socket extends inheritable(Duplex) {
   readonly #blockList: BlockList | undefined;
   readonly #startsPaused: boolean;
   #resetsOnDestroy = false;
+  /** The timer of `setTimeout`. Any activity restarts it. */
   #idleTimeout: Timeout | undefined;
+  /** The idle time before a keep-alive probe, or undefined if keep-alive is off. */
   #keepAliveMs: number | undefined;
 
   static {
@@ -127,7 +133,7 @@ export class Socket extends inheritable(Duplex) {
       );
     const port = checkPort(options.port, 0);
     const { host = "" } = options;
-    // Report an unreachable address before the asynchronous lookup, while the caller is still on the stack.
+    // Warn the user about an IP address that is no node's. Do so now, while the calling code is still on the stack.
     if (isIP(host) !== 0 && nodeOf(host) === undefined) noteUnreachable(host);
     if (this.destroyed) this.#reuse();
     if (listener !== undefined) this.once("connect", listener);
@@ -141,25 +147,30 @@ export class Socket extends inheritable(Duplex) {
   #reuse(): void {
     undestroy(this);
     this.#connection = this.#remote = undefined;
-    this.#knowsRemote = this.#resetsOnDestroy = false;
+    this.#isRemoteCached = this.#resetsOnDestroy = false;
     this.bytesRead = this.#sentBytes = 0;
   }
 
   #lookUp(port: number, options: ConnectOptions): void {
     const host = options.host || "localhost";
-    lookUp(host, options.lookup, { all: true }, (found) => {
-      const isFound = typeof found === "string";
+    lookUp(host, options.lookup, { all: true }, (addressOrError) => {
       const isHostName = isIP(host) === 0;
-      // `found` is an address or an error. The event's arguments are (error, address, family, host).
-      if (isHostName)
-        this.emit("lookup", ...(isFound ? [null, found, 4] : [found, undefined, undefined]), host);
+      if (isHostName) this.#emitLookup(addressOrError, host);
       if (!this.connecting) return;
-      if (!isFound) this.destroy(found);
-      else if (this.#blockList?.check(found) === true) this.destroy(blockedError(found));
-      else this.#dial(found, port, options);
+      if (typeof addressOrError !== "string") return void this.destroy(addressOrError);
+      const address = addressOrError;
+      if (this.#blockList?.check(address) === true) this.destroy(blockedError(address));
+      else this.#dial(address, port, options);
     });
   }
 
+  /** The event's arguments are (error, address, family, host). */
+  #emitLookup(addressOrError: string | Error, host: string): void {
+    if (typeof addressOrError === "string") this.emit("lookup", null, addressOrError, 4, host);
+    else this.emit("lookup", addressOrError, undefined, undefined, host);
+  }
+
+  /** Opens a connection to the node with this address, or destroys the socket with the error that Linux would give. */
   #dial(
     address: string,
     port: number,
@@ -181,6 +192,10 @@ export class Socket extends inheritable(Duplex) {
     this.#attach(new Connection(peer, world.newConnection(), localPort, port));
   }
 
+  /**
+   * Gives the connection the callbacks through which it notifies this socket. `inContext` binds a callback to the
+   * current AsyncLocalStorage context.
+   */
   #attach(connection: Connection): void {
     this.#connection = connection;
     connection.keepAlive(this.#keepAliveMs);
@@ -195,9 +210,12 @@ export class Socket extends inheritable(Duplex) {
       read: inContext((bytes: Buffer | null) => {
         this.#idleTimeout?.refresh();
         this.bytesRead += bytes?.length ?? 0;
-        if (!this.push(bytes)) connection.setReading(false);
+        const wantsMore = this.push(bytes);
+        if (!wantsMore) connection.setReading(false);
+        // null is the peer's FIN. As in Node, an empty read lets the stream emit "end" even if nobody is reading it.
         if (bytes === null) this.read(0);
       }),
+      // These two concern the blocked write: a part of it has been sent, or it has finished.
       progressed: () => this.#idleTimeout?.refresh(),
       written: () => this.#unblock(connection.isGone ? writeError(connection) : undefined),
       broke: inContext((code: Break) => this.#destroyBroken(code)),
@@ -215,7 +233,7 @@ export class Socket extends inheritable(Duplex) {
     done(error);
   }
 
-  /** As in Node, a write fails with EPIPE once the peer's FIN has ended a socket that may not be half open. */
+  /** Without `allowHalfOpen`, the peer's FIN also ends this side. As in Node, a write then fails with EPIPE. */
   override write(chunk: unknown, ...values: unknown[]): boolean {
     const isEndedByPeer = !this.allowHalfOpen && this.readableEnded && this.writableEnded;
     if (!isEndedByPeer) return super.write(chunk, ...(values as [BufferEncoding]));
@@ -248,17 +266,20 @@ export class Socket extends inheritable(Duplex) {
     this.#idleTimeout?.refresh();
     const bytes = Buffer.concat(chunks);
     this.#sentBytes += bytes.length;
-    if (connection.write(bytes)) done();
+    const fitsInSendBuffer = connection.write(bytes);
+    if (fitsInSendBuffer) done();
     else this.#blocked = { done: inContext(done), bytes: bytes.length };
   }
 
   override _final(done: Done): void {
     if (this.connecting) return void this.once("connect", () => this._final(done));
     if (this.#connection === undefined) return done();
+    // Send the FIN, and call back in the next input phase of the event loop.
     this.#connection.finish();
     running().onInput(() => done());
   }
 
+  /** Postpones a write until the socket connects, or fails it if the socket closes first. */
   #afterConnect(write: () => void, done: Done): void {
     const closed = (): void =>
       done(
@@ -277,9 +298,11 @@ export class Socket extends inheritable(Duplex) {
     const hadHandle = this.connecting || this.#connection !== undefined;
     this.connecting = false;
     this.#idleTimeout?.close();
+    // `failure` is set once the node's process has exited or crashed.
     if (this.#resetsOnDestroy && running().failure === undefined) this.#connection?.reset();
     this.#connection?.close();
     done(error);
+    // As in Node, a socket that had a kernel handle emits "close" in the event loop's close phase.
     if (hadHandle) running().onClosing(() => this.emit("close", error !== null));
     else process.nextTick(() => this.emit("close"));
     // Close callbacks run in reverse order, so this runs before the "close" event.
@@ -361,18 +384,22 @@ export class Socket extends inheritable(Duplex) {
     return this.#connection && "IPv4";
   }
 
-  /** The peer's address and port. As in Node, they outlive the connection only if they were read while it was open. */
-  get #peerName() {
-    this.#knowsRemote ||= !this.pending;
-    return this.#knowsRemote ? this.#remote : undefined;
+  /**
+   * The peer's address and port. Node asks the kernel for them on first access, and caches the answer. So a closed
+   * socket knows them only if they were read while it was open.
+   */
+  get #visibleRemote() {
+    const isOpen = !this.pending;
+    if (isOpen) this.#isRemoteCached = true;
+    return this.#isRemoteCached ? this.#remote : undefined;
   }
 
   get remoteAddress(): string | undefined {
-    return this.#peerName?.address;
+    return this.#visibleRemote?.address;
   }
 
   get remotePort(): number | undefined {
-    return this.#peerName?.port;
+    return this.#visibleRemote?.port;
   }
 
   get remoteFamily(): string | undefined {
