@@ -81,7 +81,8 @@ const DELAY_WITH_UNIT = /^(?:latency|delay|rtt|ping)(ns|us|µs|ms|sec)$/;
 /** Matches ns, us and ms. Microseconds may also be written with the micro sign or the Greek mu. */
 const SUBSECOND_UNIT = /^([nuµμ]s|ms)$/;
 const TIMESTAMP_NAME = /time|date|epoch/;
-const ROUND_TRIP_NAME = /rtt|ping|round.?trip/i;
+/** Matches the words of a name such as "srtt", "avg ping" or "round trip", but not "shipping". */
+const ROUND_TRIP_WORDS = /rtt|round ?trip|\b(avg|mean|median|min|max)?ping/;
 
 /** Interprets a name such as "latency_s", "delayMs" or "rtt (us)". Returns undefined for others, such as "weight". */
 function latencyColumn(name: string): LatencyColumn | undefined {
@@ -96,7 +97,7 @@ function latencyColumn(name: string): LatencyColumn | undefined {
   // `shortUnitMs` knows only units up to a second, so the "min" of "rtt_min" is not taken for minutes.
   const statedUnit = attachedUnit ?? words.findLast((word) => shortUnitMs(word) !== undefined);
   const timeUnit = statedUnit ?? "ms";
-  const isRoundTrip = ROUND_TRIP_NAME.test(name);
+  const isRoundTrip = ROUND_TRIP_WORDS.test(words.join(" "));
   const msPerUnit = unitMs(timeUnit)! / (isRoundTrip ? 2 : 1);
   return {
     name,

@@ -149,3 +149,18 @@ describe("a network of five nodes and six edges", () => {
     expect(list).toMatchObject({ nodes: 5, edges: 6, parts: 1 });
   });
 });
+
+it.each(["graph [ node [ id 1 ]", "graph [ edge [ source 1 target 2 ]\n"])(
+  "refuses a GML file that lacks its last bracket: %s",
+  (text) => expect(read("cut.gml", text)).rejects.toThrow('a "]" is missing'),
+);
+
+it.each([
+  ["ping_ms", 5],
+  ["avgPing_ms", 5],
+  ["round-trip ms", 5],
+  ["shipping_delay_ms", 10],
+])("halves only round-trip times: 10 in the column %s is %d ms", async (column, ms) => {
+  const { csr } = await read("links.csv", `source,target,${column}\n1,2,10\n`, true);
+  expect(csr.latencyMs?.[0]).toBe(ms);
+});

@@ -36,6 +36,7 @@ export function readGml(text: string, collector: EdgeCollector): void {
     const values: Record<string, string> = {};
     for (;;) {
       const key = nextToken();
+      if (key === null && depth > 0) throw collector.failure('is not valid GML: a "]" is missing');
       if (key === null || closesList(key)) return values;
       const name = key[WORD]?.toLowerCase();
       const value = nextToken();
