@@ -1,7 +1,9 @@
 /**
- * The `Runner` for TypeScript nodes: starts and ends their processes, and delivers their packets and timers.
- * An alarm is an engine timer that a node's event loop has set. A turn is one run of that loop.
- * In the methods, `place` and `length` locate a packet in the payload store.
+ * Runs TypeScript nodes for the simulator's host: starts and ends their processes, and delivers their packets and
+ * timers. Each delivery is a "turn": one run of the node's event loop.
+ *
+ * Packets in flight are kept in a store, `payloads`. In the methods, `place` is a packet's offset in that store,
+ * `length` is the size of its body, and `from` is the node that sent it.
  */
 import { performance } from "node:perf_hooks";
 import process from "node:process";
@@ -29,8 +31,10 @@ const US_PER_MS = 1000;
 const MEMORY_CHECK_MS = 10;
 /** Estimates a node's memory from its code size, to decide how many trials can run at once (see bench/nodes). */
 const NODE_BYTES = { least: 16_384, perChar: 2 } as const;
-/** A reserved timer id that only wakes the node's event loop. Regular alarm ids start at 1. */
+/** A reserved timer id that only wakes the node's event loop. The loop's own timer ids start at 1. */
 const WAKE = 0;
+/** The body length with which `loadPacket` reads only a packet's header. */
+const HEADER_ONLY = 0;
 
 /** The real cost of a trial's nodes. It is measured, so it is not reproducible. */
 export interface ScriptWork {
@@ -57,24 +61,27 @@ class ScriptDeath extends Error {
 }
 
 export class ScriptHost implements Runner {
+  /** The model of the nodes' TCP connections. */
   readonly streams: Streams;
+  /** Reads and caches the nodes' views: the state that they expose to properties. */
   readonly inspector: ScriptInspector;
-  /**
-   * The nodes that are buffering input, with their fired alarms. Each needs `wake` once the tick's messages are
-   * delivered.
-   */
+  /** The nodes that buffer their input between `hold` and `wake`, each with the ids of the timers that have fired. */
   readonly held = new Map<number, number[]>();
   /** The delay that a slow disk currently adds to a node's file operations. */
   diskDelayMs: (node: number) => number = () => 0;
   /** Gets what a node passes to `context.serve`. */
   onServe: ((server: unknown) => void) | undefined;
   readonly #parts: RunnerParts;
+  /**
+   * Connects the processes to the engine. It defers engine errors, which a node's code could otherwise catch, until
+   * `throwDeferred` is called.
+   */
   readonly #bridge: EngineBridge;
   readonly #processes: (NodeProcess | undefined)[];
   readonly #disks: (Disk | undefined)[] = [];
-  /** Stream packets that arrived before their node started, by node. */
+  /** TCP packets that arrived before their node started, by node. */
   readonly #earlyPackets = new Map<number, Packet[]>();
-  /** The nodes whose process has ended, and whose machine answers with resets. */
+  /** The nodes whose process has ended, and whose machine answers with TCP resets. */
   readonly #withoutProcess = new Set<number>();
   readonly #restartCauses = new Set<string>();
   readonly #memory = new HeldMemory();
@@ -85,8 +92,8 @@ export class ScriptHost implements Runner {
   constructor(parts: RunnerParts) {
     const { nodes } = parts.engine.plan;
     this.#parts = parts;
-    // `calls.held` tracks the bytes that TCP holds during faults, whereas `this.held` lists nodes.
-    this.streams = new Streams(parts.engine, parts.calls.held);
+    const bytesDelayedByFaults = parts.calls.held;
+    this.streams = new Streams(parts.engine, bytesDelayedByFaults);
     this.#processes = new Array<NodeProcess | undefined>(nodes).fill(undefined);
     this.#bridge = new EngineBridge(parts, {
       streams: this.streams,
@@ -118,6 +125,7 @@ export class ScriptHost implements Runner {
     this.#listener = listener;
   }
 
+  /** Describes an outgoing packet. For TCP, `signal` names its kind, such as "open", and `end` its endpoint. */
   sentPacket(place: number, length: number): SentPacket {
     const { kind, toPort: port, body, end } = loadPacket(this.#parts.payloads, place, length);
     if (kind === PACKET.datagram) return { body, port };
@@ -125,9 +133,10 @@ export class ScriptHost implements Runner {
     return { body, port, signal, end };
   }
 
-  /** Datagrams for a node in `held` count as received, because it may still bind a socket before reading them. */
+  /** Whether the node has a socket for this packet. */
   hasSocket(node: number, from: number, place: number): boolean {
-    const packet = loadPacket(this.#parts.payloads, place, 0, from);
+    const packet = loadPacket(this.#parts.payloads, place, HEADER_ONLY, from);
+    // A node that is buffering its input may still bind a socket before it reads the datagram.
     if (packet.kind === PACKET.datagram && this.held.has(node)) return true;
     return this.#processes[node]!.hasSocket(packet);
   }
@@ -148,6 +157,7 @@ export class ScriptHost implements Runner {
 
   start(node: number): void {
     const { program, seed, now } = this.#parts.engine;
+    // In a trial that mixes programs, the code to run depends on the node and on the time at which it starts.
     const bundle = moduleOf(program, seed, node, now / US_PER_MS) as NodeBundle;
     const nodeProcess = new NodeProcess(bundle, node, this.#bridge.world);
     this.#processes[node] = nodeProcess;
@@ -164,23 +174,24 @@ export class ScriptHost implements Runner {
     const nodeProcess = this.#processes[node]!;
     const packet = loadPacket(this.#parts.payloads, place, length, from);
     if (this.held.has(node)) {
-      // Restore the sender when the buffered packet is finally read.
+      // `engine.from` is the sender of the message being handled, so set it when the buffered packet is finally read.
       nodeProcess.loop.onInput(() => (this.#parts.engine.from = from));
       nodeProcess.buffer(packet);
     } else nodeProcess.receive(packet);
     this.#finishTurn(nodeProcess);
   }
 
-  /** Buffers this tick's packets and alarms, so that the node handles its backlog in one turn. */
+  /** Buffers this tick's packets and timers, so that the node handles its backlog in one turn. */
   hold(node: number): void {
     if (!this.held.has(node)) this.held.set(node, []);
   }
 
+  /** Ends a `hold`: the node handles everything that was buffered. */
   wake(node: number): void {
     const nodeProcess = this.#processes[node]!;
-    const alarms = this.held.get(node);
+    const firedTimers = this.held.get(node);
     this.held.delete(node);
-    nodeProcess.wake(alarms);
+    nodeProcess.wake(firedTimers);
     this.#finishTurn(nodeProcess);
   }
 
@@ -190,23 +201,23 @@ export class ScriptHost implements Runner {
    * @returns the number of broken connections
    */
   reset(node: number, isPeer: (peer: number) => boolean): number {
-    const { calls } = this.#parts;
-    calls.open(node, node);
+    this.#actAs(node);
     const count = this.#processes[node]?.sever(isPeer) ?? 0;
     // Wake the node with a timer, which is deferred if the node is paused.
-    if (count > 0) calls.setTimer(WAKE, 1);
+    const delayTicks = 1;
+    if (count > 0) this.#parts.calls.setTimer(WAKE, delayTicks);
     return count;
   }
 
-  /** Answers a packet for a closed port with a reset, if its kind calls for one. */
+  /** Answers a packet for a closed port with a TCP reset, if its kind calls for one. */
   refuse(node: number, from: number, place: number): void {
-    const reset = resetFor(loadPacket(this.#parts.payloads, place, 0, from));
-    this.#parts.calls.open(node, from);
+    const reset = resetFor(loadPacket(this.#parts.payloads, place, HEADER_ONLY, from));
+    this.#actAs(node, from);
     if (reset !== undefined) this.#bridge.world.send(reset);
     this.#bridge.throwDeferred();
   }
 
-  /** Keeps a packet until the node starts, because TCP would retransmit it. */
+  /** Keeps a TCP packet that arrives before the node has started, because TCP would retransmit it. */
   early(node: number, from: number, place: number, length: number): void {
     const packets = this.#earlyPackets.get(node) ?? [];
     packets.push(loadPacket(this.#parts.payloads, place, length, from));
@@ -215,35 +226,36 @@ export class ScriptHost implements Runner {
 
   /**
    * Gives an undeliverable packet back to its sender, with what happened to the peer.
-   * @param isEarly true if the packet bounced because the peer is down; false if the connection has timed out
+   * @param isBeforeTimeout true if the packet bounced because the peer is down; false if the connection has timed out
    */
-  returned(node: number, place: number, length: number, isEarly: boolean): void {
+  returned(node: number, place: number, length: number, isBeforeTimeout: boolean): void {
     const { payloads, lives, engine } = this.#parts;
     const nodeProcess = this.#processes[node]!;
-    const packet = loadPacket(payloads, place, 0);
+    const packet = loadPacket(payloads, place, HEADER_ONLY);
     const { peer } = packet;
     // A peer that has just come back up has no process until later in this tick.
     const hasNoProcess = this.#processes[peer] === undefined;
-    // `lives` changes when a node restarts, and a packet's mark is the peer's `lives` at the time of sending.
+    // `lives` counts each node's starts and stops. A packet is marked with the peer's count at the time of sending.
     const hasNewProcess = hasNoProcess || payloads.markOf(place, length) !== lives[peer];
     const hasRestarted = hasNewProcess && engine.kernels.isUp(engine.context, peer) === 1;
 
     if (hasRestarted) nodeProcess.takeBack(packet, "restarted");
     else if (this.#withoutProcess.has(peer)) nodeProcess.takeBack(packet, "killed");
-    else nodeProcess.takeBack(packet, isEarly ? "down" : "silent");
+    else nodeProcess.takeBack(packet, isBeforeTimeout ? "down" : "silent");
     if (!this.held.has(node)) nodeProcess.wake();
     this.#finishTurn(nodeProcess);
   }
 
   timer(node: number, id: number): void {
     const nodeProcess = this.#processes[node]!;
-    const heldAlarms = this.held.get(node);
-    if (heldAlarms !== undefined) heldAlarms.push(id);
+    const bufferedTimers = this.held.get(node);
+    if (bufferedTimers !== undefined) bufferedTimers.push(id);
     else if (id === WAKE) nodeProcess.wake();
     else nodeProcess.loop.fireTimers(id);
     this.#finishTurn(nodeProcess);
   }
 
+  /** Tells the node that the rumor begins there. */
   inform(node: number): void {
     const nodeProcess = this.#processes[node]!;
     nodeProcess.inform();
@@ -257,10 +269,13 @@ export class ScriptHost implements Runner {
     this.#finishTurn(nodeProcess);
   }
 
-  /** A kill, an upgrade, `process.exit` and an uncaught error all end the process in the same way. */
+  /**
+   * Stops a node. If only its process ends (by a kill, an upgrade, `process.exit` or an uncaught error), the machine
+   * closes its sockets. Otherwise the whole machine loses power.
+   */
   end(node: number, ending: Ending): void {
     if (ending === "process") {
-      this.#parts.calls.open(node, node);
+      this.#actAs(node);
       this.#withoutProcess.add(node);
       this.#processes[node]?.closeSockets();
     } else {
@@ -273,6 +288,7 @@ export class ScriptHost implements Runner {
     this.#bridge.throwDeferred();
   }
 
+  /** Empties the node's disk, and returns whether it had any data. */
   wipe(node: number): boolean {
     const disk = this.diskOf(node);
     const hadData = !disk.isEmpty;
@@ -280,7 +296,7 @@ export class ScriptHost implements Runner {
     return hadData;
   }
 
-  /** Always true: a restarted node receives packets for its old connections too, and answers them with resets. */
+  /** Whether to deliver a packet. Even a restarted node gets those for its old connections, and answers with resets. */
   hears(): boolean {
     return true;
   }
@@ -304,6 +320,11 @@ export class ScriptHost implements Runner {
     };
   }
 
+  /** Makes `node` the engine's running node, to which the packets sent and timers set from now on belong. */
+  #actAs(node: number, from = node): void {
+    this.#parts.calls.open(node, from);
+  }
+
   /**
    * Ends a turn: lets an idle process exit, drops the cached views, and checks the memory and for failures.
    * @throws the error that ended the node or the trial
@@ -325,6 +346,7 @@ export class ScriptHost implements Runner {
     const { calls } = this.#parts;
     calls.endLine();
     calls.print([death.cause, ...death.stack].join("\n    at "));
+    // A NodeFault is raised by the simulator, not by the node's code. No supervisor restarts the node after one.
     const restartMs = error instanceof NodeFault ? undefined : nodeProcess.restartMs();
     if (restartMs === undefined) throw new ScriptDeath(death);
     if (this.#restartCauses.size < NOTES_MAX) this.#restartCauses.add(death.cause);

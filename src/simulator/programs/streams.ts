@@ -1,4 +1,7 @@
-/** Models the TCP connections of TypeScript nodes on the engine's side: window sizes, read sizes and traffic. */
+/**
+ * Models the TCP connections of TypeScript nodes on the engine's side: window sizes, read sizes and traffic.
+ * The methods act for the node that is running, `engine.self`. `engine.kernels` are the engine's WebAssembly functions.
+ */
 import { threefry } from "../../shared/kernels/random.js";
 import { DATAGRAM_FLAG, PACKET, type Packet, type StreamRules } from "../nodes/world.js";
 import { OWN_STREAM } from "./calls.js";
@@ -13,9 +16,12 @@ const HEADER_BYTES = { tcp: 52, countedByEngine: 28 } as const;
 const SEGMENT_BYTES = 1448;
 /** A receiver acknowledges every second full segment (RFC 5681, 4.2). */
 const SEGMENTS_PER_ACK = 2;
-/** Splits favour the edges of a read, where length prefixes and delimiters usually are. */
+/**
+ * The `split` fault cuts reads short, to test how a node reassembles messages. It favours cuts within this many bytes
+ * of either end of the data, where length prefixes and delimiters usually are.
+ */
 const EDGE_BYTES = 8;
-/** A separate random stream, so that splitting reads does not consume a node's own random numbers. */
+/** The id of a separate sequence of random numbers, so that splitting reads does not consume a node's own. */
 const SPLIT_STREAM = OWN_STREAM + 1;
 const US_PER_MS = 1000;
 
@@ -32,21 +38,24 @@ export class Streams implements StreamRules {
   /** Whether a `split` fault is active on this node. */
   splitsReads: (node: number) => boolean = () => false;
   readonly #engine: EngineState;
+  /** Tracks the bytes that TCP has yet to deliver when the last fault ends. */
   readonly #held: HeldBytes;
   readonly #sent = { payloadBytes: 0, writes: 0 };
   readonly #broken = new Set<number>();
   #hasConnections = false;
   #splitReads = 0;
-  #draws = 0;
+  #randomDraws = 0;
 
   constructor(engine: EngineState, held: HeldBytes) {
     this.#engine = engine;
     this.#held = held;
   }
 
+  /** How many bytes a connection to `peer` may have in flight. */
   windowBytes(peer: number): number {
     const { kernels, context, self, plan } = this.#engine;
     const { uplink, downlink } = plan.environment;
+    // A link without a limit has the value 0.
     const hasBandwidthLimit = uplink + downlink !== 0;
     if (peer === self || !hasBandwidthLimit) return WINDOW_BYTES.max;
     const bytes = Math.floor(kernels.streamWindow(context, self, peer));
@@ -58,14 +67,20 @@ export class Streams implements StreamRules {
     const { seed, self } = this.#engine;
     if (waitingBytes < 2 || !this.splitsReads(self)) return waitingBytes;
     const randomBelow = (limit: number): number =>
-      threefry(seed, SPLIT_STREAM, self, this.#draws++) % limit;
+      threefry(seed, SPLIT_STREAM, self, this.#randomDraws++) % limit;
     if (randomBelow(2) === 0) return waitingBytes;
     this.#splitReads++;
-    const nearEdge = 1 + randomBelow(Math.min(EDGE_BYTES, waitingBytes - 1));
+    const nearStart = 1 + randomBelow(Math.min(EDGE_BYTES, waitingBytes - 1));
+    const nearEnd = waitingBytes - nearStart;
     const anywhere = 1 + randomBelow(waitingBytes - 1);
-    return [nearEdge, waitingBytes - nearEdge, anywhere][randomBelow(3)]!;
+    const cuts = [nearStart, nearEnd, anywhere];
+    return cuts[randomBelow(cuts.length)]!;
   }
 
+  /**
+   * Counts a write system call on a connection.
+   * @param addsSegment whether the write needs a further TCP segment, instead of sharing that of an earlier write
+   */
   noteWrite(peer: number, addsSegment: boolean): void {
     const { kernels, context, self } = this.#engine;
     if (peer === self) return;
@@ -73,19 +88,21 @@ export class Streams implements StreamRules {
     if (addsSegment) kernels.countHeaders(context, self, peer, HEADER_BYTES.tcp);
   }
 
+  /** Records how many bytes wait in the send buffer of one end of a connection, because its window is full. */
   noteBuffered(endpoint: number, bytes: number): void {
     this.#held.noteBuffered(endpoint, bytes);
   }
 
   noteBreak(endpoint: number): void {
-    // The two endpoint ids of a connection differ only in their lowest bit, so this counts it once.
-    this.#broken.add(endpoint >>> 1);
+    // The two endpoint ids of a connection differ only in their lowest bit.
+    const connectionId = endpoint >>> 1;
+    this.#broken.add(connectionId);
   }
 
   /** Counts an outgoing packet and its TCP overhead, excluding retransmissions. */
-  notePacket({ kind, peer, end, body }: Packet): void {
-    // A broadcast is one write, however many nodes get it. In a datagram, `end` holds a flag instead of an endpoint id.
-    const isBroadcastCopy = kind === PACKET.datagram && end === DATAGRAM_FLAG.copy;
+  notePacket({ kind, peer, end: datagramFlag, body }: Packet): void {
+    // A broadcast is one write, however many nodes get it, so only its first datagram counts.
+    const isBroadcastCopy = kind === PACKET.datagram && datagramFlag === DATAGRAM_FLAG.copy;
     if (isBroadcastCopy) return;
     const { kernels, context, self } = this.#engine;
     if (this.#isCounting) {
@@ -98,8 +115,8 @@ export class Streams implements StreamRules {
     const isFin = kind === PACKET.end;
     const isAcknowledged = body.length > 0 || isFin;
     const acks = isAcknowledged ? Math.ceil(segments / SEGMENTS_PER_ACK) : 0;
-    const bytes = (segments + acks) * HEADER_BYTES.tcp - HEADER_BYTES.countedByEngine;
-    kernels.countHeaders(context, self, peer, bytes);
+    const extraHeaderBytes = (segments + acks) * HEADER_BYTES.tcp - HEADER_BYTES.countedByEngine;
+    kernels.countHeaders(context, self, peer, extraHeaderBytes);
   }
 
   output(): StreamOutput {

@@ -1,6 +1,12 @@
 /**
- * Records the calls to one node in a trial, and replays them without the trial to time the node's own code. The node
- * repeats its work exactly, because its clock, random numbers and settings are the same.
+ * Records the calls to one WebAssembly node in a trial, and replays them without the trial to time the node's own code.
+ * The node repeats its work exactly, because its clock, random numbers and settings are the same.
+ *
+ * These exports of the node are recorded:
+ * - `start(self, nodes)` gives it its id and the number of nodes.
+ * - `message(from, at, length, how)` delivers the bytes at the address `at`. `how` means datagram or stream.
+ * - `timer(id)` fires a timer.
+ * - `inform()` tells it that the rumor begins there.
  */
 import { threefry } from "../../shared/kernels/random.js";
 import { nodeAlone } from "./alone.js";
@@ -14,14 +20,15 @@ type Instantiate = (imports: WebAssembly.Imports) => { readonly exports: object 
 
 /** One recorded call into the node. */
 interface TapedCall {
-  /** One of CALL. */
+  /** The export that was called, such as CALL.start. */
   readonly kind: number;
   /** Simulated time in microseconds. */
   readonly us: number;
   /** The arguments, padded with 0: `self` and `nodes` for a start, `from` and `how` for a message, `id` for a timer. */
   readonly values: readonly [number, number];
-  /** A message's payload: its length, and its bytes padded to whole words. */
+  /** The length of a message's payload. It is 0 for other calls. */
   readonly length: number;
+  /** The payload, padded to whole words. `Bytes` views one buffer both as `bytes` and as `words`. */
   readonly bytes: Bytes;
 }
 
@@ -56,8 +63,8 @@ export class Tape {
       this.#sentInCall++;
       host.send(...args);
     };
-    const exports = instantiate({ ...imports, [HOST_MODULE]: { ...host, send } })
-      .exports as NodeExports;
+    const countingImports = { ...imports, [HOST_MODULE]: { ...host, send } };
+    const exports = instantiate(countingImports).exports as NodeExports;
     // Runs after each call, so a call that crashes the node is not replayed.
     const record = (
       kind: number,
@@ -77,10 +84,9 @@ export class Tape {
           record(CALL.start, [self, nodes]);
         },
         message: (from: number, at: number, length: number, how: number) => {
-          const bytes = bytesOf(new ArrayBuffer(Math.ceil(length / WORD_BYTES) * WORD_BYTES));
-          bytes.bytes.set(new Uint8Array(exports.memory.buffer, at, length));
+          const payload = copyPayload(exports.memory, at, length);
           exports.message(from, at, length, how);
-          record(CALL.message, [from, how], length, bytes);
+          record(CALL.message, [from, how], length, payload);
         },
         timer: (id: number) => {
           exports.timer(id);
@@ -95,6 +101,13 @@ export class Tape {
   }
 }
 
+function copyPayload(memory: WebAssembly.Memory, at: number, length: number): Bytes {
+  const paddedLength = Math.ceil(length / WORD_BYTES) * WORD_BYTES;
+  const payload = bytesOf(new ArrayBuffer(paddedLength));
+  payload.bytes.set(new Uint8Array(memory.buffer, at, length));
+  return payload;
+}
+
 export interface ReplayOptions {
   readonly seed: number;
   /** The program's settings, by name. */
@@ -107,6 +120,7 @@ export interface ReplayOptions {
 export class Replay {
   /** Milliseconds spent starting the node so far, which are excluded from the time per message. */
   startMs = 0;
+  /** The number of packets that the node sent in the latest replay. */
   sent = 0;
   readonly #tape: Tape;
   readonly #newInstance: () => NodeExports;
@@ -123,6 +137,7 @@ export class Replay {
         seed,
         node,
         now: () => this.#nowUs,
+        // These are the same random numbers that the node drew in the trial.
         random: () => threefry(seed, OWN_STREAM, node, this.#randomCount++),
         setting: (name, otherwise) => settings[name] ?? otherwise,
         send: () => {
@@ -135,26 +150,28 @@ export class Replay {
   runTrial(): void {
     this.#randomCount = 0;
     this.sent = 0;
-    let node!: NodeExports;
+    // The first call on a tape is a start, which sets `instance`.
+    let instance!: NodeExports;
     let memory = NO_BYTES;
     for (const { kind, us, values, length, bytes } of this.#tape.calls) {
       this.#nowUs = us;
       if (kind === CALL.message) {
         const [from, how] = values;
-        const at = node.buffer(length) >>> 0;
+        // The node says at which address it wants the payload. `>>> 0` reads that address as unsigned.
+        const at = instance.buffer(length) >>> 0;
         // `memory` needs renewing after a start, and after the node's memory has grown, which empties the old view.
-        if (memory.bytes.length === 0) memory = bytesOf(node.memory.buffer);
+        if (memory.bytes.length === 0) memory = bytesOf(instance.memory.buffer);
         copy(memory, at, bytes, 0, length);
-        node.message(from, at, length, how);
-      } else if (kind === CALL.timer) node.timer(values[0]);
-      else if (kind === CALL.inform) node.inform!();
+        instance.message(from, at, length, how);
+      } else if (kind === CALL.timer) instance.timer(values[0]);
+      else if (kind === CALL.inform) instance.inform!();
       else {
         // CALL.start: each start gets a new instance.
         const [self, nodes] = values;
         const beginMs = this.#clock();
-        node = this.#newInstance();
-        node._initialize?.();
-        node.start(self, nodes);
+        instance = this.#newInstance();
+        instance._initialize?.();
+        instance.start(self, nodes);
         memory = NO_BYTES;
         this.startMs += this.#clock() - beginMs;
       }

@@ -19,7 +19,7 @@ const US_PER_MS = 1000;
 const FILE_CALLS =
   "open close fstat stat lstat mkdir readdir unlink rmdir rename truncate ftruncate fsync chmod fchmod";
 
-/** All nodes of a thread share the compiled code. */
+/** Compiled code by the key of its bundle. All nodes of a thread share it. */
 const modules = new Map<string, WebAssembly.Module>();
 const MODULES_MAX = 4;
 
@@ -32,80 +32,111 @@ function compiledModule({ key, files }: NodeBundle, path: string): WebAssembly.M
 }
 
 /**
- * Starts the program. Must be called within one of the node's turns.
+ * Starts the program. Must be called while the node's event loop is running.
  * @param path the path of the WebAssembly module in the bundle's files
+ * @param isQuiet whether to leave stderr out of the trial's log
  */
 export function startGo(bundle: NodeBundle, path: string, isQuiet: boolean): Stdin {
   const loop = running();
   const files = new Files(isQuiet);
-  const { argv, pid } = ownProcess() as NodeJS.Process;
-  const micros = (ms: number): number => Math.round(ms * US_PER_MS);
-  let lastUs = 0;
-  /** How often the clock has been read again at `lastUs`. It is capped, so that it adds less than a millisecond. */
-  let repeatedReadings = 0;
-  const clock = {
-    /** Computing takes no simulated time, but programs derive ids from the clock, so each reading adds a microsecond. */
-    now() {
-      const us = micros(readTime() + loop.world.skewMs(loop.id));
-      repeatedReadings = us === lastUs ? Math.min(repeatedReadings + 1, US_PER_MS - 1) : 0;
-      lastUs = us;
-      return us + repeatedReadings;
-    },
-    set_timer: (_: number, us: number) =>
-      timers.setTimeout(() => exports.timer(0), Math.ceil(us / US_PER_MS)),
-  };
-  const memory = (at: number, length: number) =>
-    Buffer.from(exports.memory.buffer, at >>> 0, length);
-  // Direct I/O imports, used by modules that hearsay builds itself; see compile/go-build.ts.
-  let isWoken = false;
-  const wake = (): void => {
-    isWoken = true;
-    resume();
-  };
-  const direct = {
-    /** 1 if input is the reason why Go was resumed. */
-    woken() {
-      const was = isWoken;
-      isWoken = false;
-      return Number(was);
-    },
-    /** A read of length 0 requests a `wake` call when input arrives. */
-    read: (at: number, length: number) =>
-      length === 0 ? files.whenReadable(wake) : files.take(memory(at, length)),
-    /** Returns 0 on failure. Go then retries with its normal system call, which reports the error. */
-    write: (fd: number, at: number, length: number) => Number(files.put(fd, memory(at, length))),
-  };
+  // These imports refer to the instance that is created below. Go calls them only once it exists.
+  const clock = clockImports(loop, () => exports.timer(0));
+  const io = ioImports(files, {
+    bytesAt: (at, length) => Buffer.from(exports.memory.buffer, at >>> 0, length),
+    resume: () => resume(),
+  });
   const { exports, resume } = goNode(
     compiledModule(bundle, path),
     {
-      imports: { [HOST_MODULE]: clock, hearsay_process: direct },
-      steadyNow: () => micros(readTime()),
+      imports: { [HOST_MODULE]: clock, hearsay_process: io },
+      steadyNow: () => toMicroseconds(readTime()),
       note: (line) => loop.world.print(`${line}\n`),
-      system: {
-        args: argv.slice(2),
-        // Matches os.homedir() in JavaScript nodes. Go's os.UserHomeDir fails without it.
-        env: ["HOME=/"],
-        fs: files.calls(),
-        process: { pid, ppid: 0, cwd: () => "/", getuid: () => 1000, getgid: () => 1000 },
-        path: { resolve: (name: string) => posix.resolve("/", name) },
-        exit: (cause, isPanic) => {
-          // log.Fatal prints its reason just before exiting.
-          const reason = isPanic ? "" : shortened(files.lastLogged.trim());
-          const message = reason === "" ? cause : `${cause} after: ${reason}`;
-          return Object.assign(new Error(message), { name: "Go" });
-        },
-      },
+      system: systemOf(files),
     },
     // A program that restarts must not repeat its random numbers.
     { seed: loop.world.random(), node: loop.id },
   );
   exports._initialize!();
-  return (line) => files.feed(line);
+  return (line) => files.feedStdin(line);
+}
+
+const toMicroseconds = (ms: number): number => Math.round(ms * US_PER_MS);
+
+/** The imports behind Go's wall clock and timers, in microseconds. `loop` is the node's event loop. */
+function clockImports(loop: ReturnType<typeof running>, onTimer: () => void) {
+  let lastUs = 0;
+  /** How often the clock has been read again at `lastUs`. It is capped, so that it adds less than a millisecond. */
+  let repeatedReadings = 0;
+  return {
+    /** Computing takes no simulated time, but programs derive ids from the clock, so each reading adds a microsecond. */
+    now() {
+      const us = toMicroseconds(readTime() + loop.world.skewMs(loop.id));
+      repeatedReadings = us === lastUs ? Math.min(repeatedReadings + 1, US_PER_MS - 1) : 0;
+      lastUs = us;
+      return us + repeatedReadings;
+    },
+    set_timer: (_id: number, us: number) => timers.setTimeout(onTimer, Math.ceil(us / US_PER_MS)),
+  };
+}
+
+interface GoInstance {
+  /** A view of the instance's memory, from the address `at`. */
+  readonly bytesAt: (at: number, length: number) => Buffer;
+  /** Runs Go's scheduler, which returns to JavaScript whenever all goroutines are blocked. */
+  readonly resume: () => void;
+}
+
+/**
+ * The imports through which modules that hearsay builds itself (see compile/go-build.ts) read stdin and write. They
+ * are cheaper than Go's normal route, which goes through the JavaScript object of `Files.fsForGo`.
+ */
+function ioImports(files: Files, { bytesAt, resume }: GoInstance) {
+  let isResumedForInput = false;
+  const resumeForInput = (): void => {
+    isResumedForInput = true;
+    resume();
+  };
+  return {
+    /** Returns 1, once, if input is the reason why Go was resumed. */
+    woken() {
+      const answer = Number(isResumedForInput);
+      isResumedForInput = false;
+      return answer;
+    },
+    /** Reads stdin. With a length of 0, Go instead asks to be resumed when there is input. */
+    read(at: number, length: number) {
+      if (length === 0) return files.whenReadable(resumeForInput);
+      return files.readStdin(bytesAt(at, length));
+    },
+    /** Returns 0 on failure. Go then retries with its normal system call, which reports the error. */
+    write: (fd: number, at: number, length: number) => Number(files.write(fd, bytesAt(at, length))),
+  };
+}
+
+/** The operating system as Go sees it: arguments, environment, and stand-ins for Node's `fs`, `process` and `path`. */
+function systemOf(files: Files) {
+  const { argv, pid } = ownProcess() as NodeJS.Process;
+  return {
+    // As in Node, `argv` starts with the executable and the script.
+    args: argv.slice(2),
+    // Matches os.homedir() in JavaScript nodes. Go's os.UserHomeDir fails without it.
+    env: ["HOME=/"],
+    fs: files.fsForGo(),
+    process: { pid, ppid: 0, cwd: () => "/", getuid: () => 1000, getgid: () => 1000 },
+    path: { resolve: (name: string) => posix.resolve("/", name) },
+    /** Creates the error that ends the process. */
+    exit: (cause: string, isPanic: boolean): Error => {
+      // log.Fatal prints its reason just before exiting.
+      const reason = isPanic ? "" : shortened(files.lastLogged.trim());
+      const message = reason === "" ? cause : `${cause} after: ${reason}`;
+      return Object.assign(new Error(message), { name: "Go" });
+    },
+  };
 }
 
 /** The arguments of `fs.read` and `fs.write`. */
 type Transfer = [
-  file: number,
+  fd: number,
   bytes: Uint8Array,
   offset: number,
   length: number,
@@ -127,7 +158,7 @@ class Files {
     this.#isQuiet = isQuiet;
   }
 
-  feed(line: Buffer): void {
+  feedStdin(line: Buffer): void {
     this.#stdinLines.push(line);
     if (this.#reader !== undefined) this.whenReadable(this.#reader);
   }
@@ -142,7 +173,7 @@ class Files {
   }
 
   /** Copies the next line of stdin, or as much of it as fits, and returns the number of bytes. */
-  take(into: Uint8Array): number {
+  readStdin(into: Uint8Array): number {
     const line = this.#stdinLines.shift()!;
     const count = line.copy(into);
     if (count < line.length) this.#stdinLines.unshift(line.subarray(count));
@@ -153,7 +184,7 @@ class Files {
    * Writes to stdout, stderr or a regular file.
    * @returns false after an error
    */
-  put(fd: number, bytes: Buffer): boolean {
+  write(fd: number, bytes: Buffer): boolean {
     if (fd > STDERR) {
       const [error] = callFsSync("write", [fd, bytes]);
       return error === null;
@@ -163,46 +194,46 @@ class Files {
     return true;
   }
 
-  /** The functions of node:fs, as Go calls them. */
-  calls(): Record<string, unknown> {
-    const call =
+  /** A stand-in for node:fs. Go calls its functions in Node's style, with a callback as the last argument. */
+  fsForGo(): Record<string, unknown> {
+    const withCallback =
       (name: string) =>
       (...values: unknown[]): void => {
         const done = values.pop() as Callback;
         done(...callFsSync(name, values));
       };
     return {
-      ...Object.fromEntries(FILE_CALLS.split(" ").map((name) => [name, call(name)])),
+      ...Object.fromEntries(FILE_CALLS.split(" ").map((name) => [name, withCallback(name)])),
       constants: {
+        // Go takes -1 to mean that a flag is not supported.
         O_DIRECTORY: -1,
         ...(requireModule("node:fs") as { constants: object }).constants,
       },
       read: (...values: Transfer) => {
-        const [fd, bytes, , , , done] = values;
-        if (fd === STDIN) this.whenReadable(() => done(null, this.take(bytes)));
-        else call("read")(...values);
+        const [fd, bytes, /* offset */, /* length */, /* position */, done] = values;
+        if (fd === STDIN) this.whenReadable(() => done(null, this.readStdin(bytes)));
+        else withCallback("read")(...values);
       },
       write: (...values: Transfer) => {
-        const [fd, bytes, , length, , done] = values;
-        if (fd > STDERR) return call("write")(...values);
-        this.put(fd, Buffer.from(bytes));
+        const [fd, bytes, /* offset */, length, /* position */, done] = values;
+        if (fd > STDERR) return withCallback("write")(...values);
+        this.write(fd, Buffer.from(bytes));
         done(null, length);
       },
     };
   }
 }
 
-/** Calls a synchronous function of the node's file system. Go sees only the own properties of a result. */
+/** Calls a function of the node's file system, such as `statSync` for "stat". Returns the arguments for a callback. */
 function callFsSync(name: string, values: unknown[]): [error: object | null, result?: unknown] {
   try {
     const result = (requireModule("node:fs") as Record<string, Callback>)[`${name}Sync`]!(
       ...values,
     );
     const { isDirectory } = Object(result) as { isDirectory?: () => boolean };
-    return [
-      null,
-      isDirectory ? { ...Object(result), isDirectory: isDirectory.bind(result) } : result,
-    ];
+    if (!isDirectory) return [null, result];
+    // The result is a Stats object. Go sees only own properties, so the method that it needs must become one.
+    return [null, { ...Object(result), isDirectory: isDirectory.bind(result) }];
   } catch (error) {
     // Go panics if the code is not an errno name.
     const { code = "" } = error as { code?: string };

@@ -1,16 +1,19 @@
 /**
- * Schedules probe reads, which measure when a value has reached every node. To save reads, only the first node that
- * lacks the value is polled; once it has the value, polling moves on to the next node. Probes are not part of the
- * history. run/probed-trial.ts checks that they do not affect what they measure.
+ * Schedules probe reads for workloads whose clients add the values 0, 1, 2, … to a replicated set. A probe reads one
+ * node's copy of the set, to measure when each value has reached every node.
+ *
+ * To save reads, only the first node that lacks a value is probed repeatedly. Once it has the value, probing moves on
+ * to the next node. Probes are not part of the clients' history, and run/probed-trial.ts checks that they do not affect
+ * what they measure.
  */
 import type { SetLog } from "../../workloads/set-log.js";
 
 /**
- * The polling interval as a fraction of the value's age, which bounds the relative error. A node that has not run since
- * its last probe can only answer differently if its reads depend on the clock, so it is polled less often.
+ * The time between two probes of a node, as a fraction of the awaited value's age. This bounds the relative error.
+ * An idle node can only answer differently if its reads depend on the clock, so it is probed less often.
  */
-const POLL_INTERVAL = { active: 0.02, idle: 0.08, idleMsMin: 5 } as const;
-/** Cost is counted in values returned, so that it does not depend on the machine. */
+const PROBE_INTERVAL = { active: 0.02, idle: 0.08, idleMsMin: 5 } as const;
+/** The fixed cost of a probe, and the budget of a trial. The unit is one returned value, the same on every machine. */
 const COST = { perProbe: 100, max: 1e8 } as const;
 export const TOO_COSTLY = "probe reads would cost too much with this many nodes and values";
 
@@ -19,10 +22,12 @@ const REPEATS = 20;
 
 /** Estimates whether probing fits the budget. On average, a probe returns half of the values. */
 export function canAffordProbes(nodes: number, values: number): boolean {
-  return (nodes + REPEATS) * values * (COST.perProbe + values / 2) <= COST.max;
+  const probes = (nodes + REPEATS) * values;
+  const meanProbeCost = COST.perProbe + values / 2;
+  return probes * meanProbeCost <= COST.max;
 }
 
-/** Reads a node at once; undefined while it is down, paused or starting. */
+/** Returns the values in a node's set at once, or undefined while the node is down, paused or starting. */
 type ReadNode = (node: number) => readonly unknown[] | undefined;
 
 interface ProbedNode {
@@ -30,18 +35,19 @@ interface ProbedNode {
   /** Indexed by value: 1 if the node's last reply contained that value. */
   has: Uint8Array;
   probedMs: number;
-  /** Whether the node has run since its last probe. */
-  hasRun: boolean;
+  /** True if the node answered its last probe, and has not run since. */
+  isIdle: boolean;
   /** The node's generation, which changes with each restart. */
   life: number;
 }
 
 export class Probes {
+  /** Lists the clients' values in `values`. Gets the results in `everywhereMs`: when each value was on all nodes. */
   readonly #log: SetLog;
   readonly #read: ReadNode;
   readonly #nodes: readonly ProbedNode[];
   readonly #byId: ReadonlyMap<number, ProbedNode>;
-  /** For each value that has not reached every node, the index of the first node that may lack it. */
+  /** For each value that has not reached every node, the index in `#nodes` of the first node that may lack it. */
   readonly #spreading = new Map<number, number>();
   /** Nodes that have restarted since their last probe, and so may have lost values. */
   readonly #restarted = new Set<ProbedNode>();
@@ -54,7 +60,7 @@ export class Probes {
       id,
       has: new Uint8Array(),
       probedMs: 0,
-      hasRun: true,
+      isIdle: false,
       life: 0,
     }));
     this.#byId = new Map(this.#nodes.map((node) => [node.id, node]));
@@ -64,43 +70,46 @@ export class Probes {
     return this.#cost > COST.max;
   }
 
-  /** @param life changes with each restart */
+  /** Records that a node has run, in its generation `life`. */
   noteTurn(id: number, life: number): void {
     const node = this.#byId.get(id);
     if (node === undefined) return;
-    if (life !== node.life && node.has.length > 0) this.#restarted.add(node);
-    node.hasRun = true;
+    const hasRestarted = life !== node.life;
+    const mayHaveHadValues = node.has.length > 0;
+    if (hasRestarted && mayHaveHadValues) this.#restarted.add(node);
+    node.isIdle = false;
     node.life = life;
   }
 
   /**
    * Runs the probes that are due, and updates the log's `everywhereMs`. Call this at the end of each tick.
-   * @param isLast whether to probe now even if no probe is due
+   * @param isLast true for the trial's last step, which probes even if no probe is due
    */
   step(nowMs: number, isLast = false): void {
     const { values, everywhereMs } = this.#log;
-    while (everywhereMs.length < values.length) this.#follow(everywhereMs.length);
+    // The values that were added since the last step have no entry in `everywhereMs` yet.
+    for (let value = everywhereMs.length; value < values.length; value++) this.#track(value);
     for (const node of this.#restarted) this.#probe(node, nowMs);
-    for (const [value, index] of this.#spreading) {
+    for (const [value, nodeIndex] of this.#spreading) {
       // `add` is the client's operation that added the value to the set.
       const { outcome, start } = values[value]!.add;
       if (outcome === "failed") this.#spreading.delete(value);
-      else if (isLast || isDue(this.#nodes[index]!, value, start, nowMs))
-        this.#advance(value, index, nowMs);
+      else if (isLast || isDue(this.#nodes[nodeIndex]!, value, start, nowMs))
+        this.#probeUntilMissing(value, nodeIndex, nowMs);
     }
   }
 
   /** Starts tracking a value from the first node. A value is also its own index in the log's arrays. */
-  #follow(value: number): void {
+  #track(value: number): void {
     this.#log.everywhereMs[value] = Infinity;
     this.#spreading.set(value, 0);
   }
 
   /** Probes the nodes from index `from` on, until one lacks the value. If none does, the value is everywhere. */
-  #advance(value: number, from: number, nowMs: number): void {
+  #probeUntilMissing(value: number, from: number, nowMs: number): void {
     for (let index = from; index < this.#nodes.length; index++) {
       const node = this.#nodes[index]!;
-      const mayHaveChanged = node.probedMs < nowMs || node.hasRun;
+      const mayHaveChanged = node.probedMs < nowMs || !node.isIdle;
       if (node.has[value] !== 1 && mayHaveChanged) this.#probe(node, nowMs);
       if (node.has[value] === 1) continue;
       this.#spreading.set(value, index);
@@ -111,17 +120,20 @@ export class Probes {
   }
 
   #probe(node: ProbedNode, nowMs: number): void {
-    const values = this.#read(node.id);
+    const reply = this.#read(node.id);
     node.probedMs = nowMs;
-    // A failed read costs nothing, so keep an unreadable node on the faster polling interval.
-    node.hasRun = values === undefined;
-    if (values === undefined) return;
+    if (reply === undefined) {
+      // A failed read costs nothing, so the node stays on the shorter interval.
+      node.isIdle = false;
+      return;
+    }
+    node.isIdle = true;
     const has = new Uint8Array(this.#log.values.length);
-    for (const value of values) if (typeof value === "number") has[value] = 1;
+    for (const value of reply) if (typeof value === "number") has[value] = 1;
     // A value that the node has lost must be tracked again.
     for (let value = 0; value < node.has.length; value++) {
       const isLost = node.has[value] === 1 && has[value] === 0;
-      if (isLost) this.#follow(value);
+      if (isLost) this.#track(value);
     }
     node.has = has;
     this.#restarted.delete(node);
@@ -133,9 +145,11 @@ export class Probes {
 function isDue(node: ProbedNode, value: number, startMs: number, nowMs: number): boolean {
   const ageAtLastProbeMs = node.probedMs - startMs;
   const isProbeOlderThanValue = ageAtLastProbeMs < 0;
-  if (node.has[value] === 1 || isProbeOlderThanValue) return true;
-  const intervalMs = node.hasRun
-    ? POLL_INTERVAL.active * ageAtLastProbeMs
-    : Math.max(POLL_INTERVAL.idleMsMin, POLL_INTERVAL.idle * ageAtLastProbeMs);
+  if (isProbeOlderThanValue) return true;
+  // A probe for another value may have found this one too. Then it is time to move on to the next node.
+  if (node.has[value] === 1) return true;
+  const intervalMs = node.isIdle
+    ? Math.max(PROBE_INTERVAL.idleMsMin, PROBE_INTERVAL.idle * ageAtLastProbeMs)
+    : PROBE_INTERVAL.active * ageAtLastProbeMs;
   return nowMs >= node.probedMs + intervalMs;
 }

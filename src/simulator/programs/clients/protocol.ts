@@ -1,4 +1,9 @@
-/** Defines the parameters, measures and trial length that a workload adds to a run of TypeScript nodes. */
+/**
+ * Defines the parameters, measures and trial length that a workload adds to a run of TypeScript nodes.
+ * As in Maelstrom, clients first send requests for a fixed time (the load). After a recovery time, they send final
+ * requests, and then the history of all operations is checked.
+ * In a set workload (`isSet`), such as `broadcast`, the clients add values to a replicated set and read it back.
+ */
 import type { MeasureText } from "../../../protocols/measure-text.js";
 import type { DeclaredWorkload, Program } from "../../../protocols/program.js";
 import type { Measures, Parameters, ParameterSpec, Protocol } from "../../../protocols/protocol.js";
@@ -14,7 +19,10 @@ const SET_OPERATIONS_MAX = 100_000;
 export const SETUP_MS = 10_000;
 /** Final requests are retried, because random packet loss continues after the faults end. */
 export const FINAL_TRIES = 10;
-/** Twice Linux's maximum retransmission timeout (TCP_RTO_MAX): once for the data and once for its acknowledgement. */
+/**
+ * How long TCP may take to recover from a fault. It is twice Linux's maximum retransmission timeout (TCP_RTO_MAX): once
+ * for the data and once for its acknowledgement.
+ */
 const BACKOFF_SECONDS = 240;
 
 /** The parameters of every workload. Each list of three numbers is [default, min, max]. */
@@ -39,9 +47,10 @@ const LOAD = {
 const topology = choice("topology suggested to the nodes", TOPOLOGIES);
 const probeReads = onOff("repeat each trial with probe reads, to measure spreading", 1);
 
+/** The values of the parameters in `LOAD`, by name. `Parameters` is hearsay's type, not TypeScript's. */
 export type Load = Parameters<keyof typeof LOAD>;
 
-/** `isSet` marks a workload whose clients add values to a set and read it back, such as `broadcast`. */
+/** The parameters that a user can set for this workload. */
 export function loadParameters({
   hasTopology,
   isSet,
@@ -49,7 +58,11 @@ export function loadParameters({
   return { ...LOAD, ...(hasTopology && { topology }), ...(isSet && { probeReads }) };
 }
 
-/** Parameters that a node's own setting of the same name may hide. Nodes written for 1.2.0 may use these names. */
+/**
+ * A node's program can declare settings of its own, normally not under the name of a workload parameter. These names
+ * are allowed, because programs written for hearsay 1.2.0 may use them. The setting then hides the parameter: a value
+ * that the user gives goes to the program, and the workload uses the default.
+ */
 export const HIDEABLE = {
   firstNodeName: LOAD.firstNodeName,
   strictReplies: LOAD.strictReplies,
@@ -66,81 +79,105 @@ export function loadOf({ settings }: Program, parameters: Parameters): Parameter
 }
 
 /**
- * The engine's counters for a workload. `covered` counts the live nodes. The clients write `unjudged`, which is 1 until
- * the history has been checked, and `successes`, which makes the trial's digest depend on the replies.
+ * The counters ("cells") that the engine samples during a trial:
+ * - `covered` is the number of live nodes.
+ * - `unjudged` is 1 until the history has been checked, and then 0.
+ * - `successes` counts the operations that succeeded, so that the trial's digest (its hash) depends on the replies.
  */
 export const CELLS = ["covered", "unjudged", "successes"];
 
-/** The measures of a workload. `times` maps the name of each time that it measures to a description. */
-export function workloadMeasures({ times, isSet }: DeclaredWorkload): Measures {
-  const timeMeasures = Object.entries(times).flatMap(([name, meaning]) => {
-    // One measure per statistic, such as `stableMsP50`. In `says`, "#" stands for the value.
-    const time = (suffix: string, statistic: string, more?: Partial<MeasureText>) => {
-      const isStable = isSet && name === "stable";
-      const label = isStable ? `${statistic} stable latency` : `${statistic} time ${meaning}`;
-      const says = isStable ? `a ${label} of #` : `a ${statistic} time of # ${meaning}`;
-      const text = { label, says, ...more };
-      return [
-        `${name}Ms${suffix}`,
-        measure("ms", `${meaning}, ${statistic}`, "lower", text),
-      ] as const;
-    };
-    return [
-      time("P50", "median"),
-      time("P95", "95th percentile"),
-      time("P99", "99th percentile"),
-      time("Max", "longest", { hasCurve: true }),
-    ];
-  });
+/** Tells the engine what a trial of this workload measures, and when the trial is over. */
+export function workloadMeasures(workload: DeclaredWorkload): Measures {
   return {
-    named: {
-      messagesPerOperation: measure("number", "messages between nodes per operation", "lower", {
-        label: "messages per operation",
-        says: "# messages per operation",
-      }),
-      allMessagesPerOperation: measure(
-        "number",
-        "messages per operation, including those of clients",
-        "lower",
-        {
-          label: "node and client messages per operation",
-          says: "# node and client messages per operation",
-        },
-      ),
-      bytesPerOperation: measure("bytes", "sent between nodes per operation", "lower", {
-        label: "bytes per operation",
-        says: "# per operation",
-      }),
-      ...Object.fromEntries(timeMeasures),
-      availability: measure("share", "operations that succeed", "higher", {
-        label: "operations that succeed",
-        says: "# of the operations succeed",
-        hasCurve: true,
-      }),
-      withoutVerdict: measure("share", "trials whose history has no verdict", "lower", {
-        label: "trials without a verdict",
-        says: "# of the trials have no verdict",
-        none: "with a verdict in every trial",
-      }),
-      ...(isSet && {
-        withoutProbes: measure(
-          "share",
-          "trials whose spreading times are lower bounds",
-          undefined,
-          {
-            label: "trials without probe reads",
-          },
-        ),
-      }),
-      operations: measure("number", "total client requests", undefined, { label: "operations" }),
-    },
+    named: describeMeasures(workload),
     cells: sums(CELLS),
-    derive: ([, unjudged = 0]) => ({ unjudged }), // The counters are in the order of `CELLS`.
-    open: (values) => values["unjudged"] ?? 0, // The trial goes on until this is 0.
+    // Picks the values to store from each sample of the counters, which are in the order of `CELLS`.
+    derive: ([_covered, unjudged = 0]) => ({ unjudged }),
+    // The trial ends once `open` returns 0, that is, once the history has been checked.
+    open: (values) => values["unjudged"] ?? 0,
     endsWhenAnswered: true,
+    // There is no rumor whose coverage could be reported.
     spreadsNothing: true,
+    // The clients compute the measures from their history, so none comes from the samples.
     summary: () => ({}),
   };
+}
+
+/**
+ * The description of each measure, by name. `measure` takes the unit, the meaning, the better direction if there is
+ * one, and options for reports:
+ * - `label` heads a column.
+ * - `says` is a phrase for the headline, with "#" for the value. `none` replaces it if the value is 0.
+ * - `hasCurve` draws the measure over time.
+ */
+function describeMeasures(workload: DeclaredWorkload): Record<string, MeasureText> {
+  return {
+    messagesPerOperation: measure("number", "messages between nodes per operation", "lower", {
+      label: "messages per operation",
+      says: "# messages per operation",
+    }),
+    allMessagesPerOperation: measure(
+      "number",
+      "messages per operation, including those of clients",
+      "lower",
+      {
+        label: "node and client messages per operation",
+        says: "# node and client messages per operation",
+      },
+    ),
+    bytesPerOperation: measure("bytes", "sent between nodes per operation", "lower", {
+      label: "bytes per operation",
+      says: "# per operation",
+    }),
+    ...timeMeasures(workload),
+    availability: measure("share", "operations that succeed", "higher", {
+      label: "operations that succeed",
+      says: "# of the operations succeed",
+      hasCurve: true,
+    }),
+    withoutVerdict: measure("share", "trials whose history has no verdict", "lower", {
+      label: "trials without a verdict",
+      says: "# of the trials have no verdict",
+      none: "with a verdict in every trial",
+    }),
+    ...(workload.isSet && {
+      withoutProbes: measure("share", "trials whose spreading times are lower bounds", undefined, {
+        label: "trials without probe reads",
+      }),
+    }),
+    operations: measure("number", "total client requests", undefined, { label: "operations" }),
+  };
+}
+
+/** The statistics that are reported for each duration that a workload measures. */
+const TIME_STATISTICS: readonly {
+  suffix: string;
+  statistic: string;
+  options?: Partial<MeasureText>;
+}[] = [
+  { suffix: "P50", statistic: "median" },
+  { suffix: "P95", statistic: "95th percentile" },
+  { suffix: "P99", statistic: "99th percentile" },
+  { suffix: "Max", statistic: "longest", options: { hasCurve: true } },
+];
+
+/**
+ * One measure for each duration and statistic, such as `stableMsP50`. `times` maps the name of each duration to its
+ * meaning, a phrase that can follow "median time".
+ */
+function timeMeasures({ times, isSet }: DeclaredWorkload): Record<string, MeasureText> {
+  const measures: Record<string, MeasureText> = {};
+  for (const [name, meaning] of Object.entries(times)) {
+    // "Stable latency" is Jepsen's term for the time until all reads of a set return a new value.
+    const isStable = isSet && name === "stable";
+    for (const { suffix, statistic, options } of TIME_STATISTICS) {
+      const label = isStable ? `${statistic} stable latency` : `${statistic} time ${meaning}`;
+      const says = isStable ? `a ${label} of #` : `a ${statistic} time of # ${meaning}`;
+      const text = { label, says, ...options };
+      measures[`${name}Ms${suffix}`] = measure("ms", `${meaning}, ${statistic}`, "lower", text);
+    }
+  }
+  return measures;
 }
 
 /** The headline measures: traffic, the first entry of the workload's `times`, and availability. */
@@ -157,6 +194,7 @@ export function workloadSeconds(load: Parameters): number {
   return warmup + timeLimit + timeoutSeconds + recovery + SETUP_MS / 1000 + BACKOFF_SECONDS;
 }
 
+/** Returns a check of a run's parameters. The check gives an error message, or undefined if they are valid. */
 export function refusesLoad({ isSet }: DeclaredWorkload): NonNullable<Protocol["refuses"]> {
   const operationsMax = isSet ? SET_OPERATIONS_MAX : OPERATIONS_MAX;
   return ({ nodes, parameters }) => {
