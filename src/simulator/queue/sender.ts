@@ -1,6 +1,7 @@
 /**
- * The sender's side of the queue: add trials, poll for results, remove trials. The input files of the trials travel
- * with them as "parcels"; see parcels.ts.
+ * The sender's side of the queue: add trials, poll for results, remove trials. Each trial is a job of pg-boss, a job
+ * queue in PostgreSQL, from which other processes ("runners") take it. The input files of the trials are stored in the
+ * same database, packed into "parcels", and a job names the parcels that it needs by their ids.
  */
 import type { PgBoss } from "pg-boss";
 import type { MixedProgram, Program } from "../../protocols/program.js";
@@ -13,7 +14,7 @@ import { packFiles, packFolder, type Parcel } from "./parcels.js";
 import { SCHEMA } from "./schema.js";
 import { connectedRunners } from "./state.js";
 
-const INSERT_MAX = 1000;
+const JOBS_PER_INSERT_MAX = 1000;
 
 /** A trial in the queue. */
 export interface Queued {
@@ -22,17 +23,22 @@ export interface Queued {
   readonly data: TrialJob;
 }
 
+/** A job that has ended. */
 export interface Finished {
   readonly id: string;
   readonly state: "completed" | "cancelled" | "failed";
   readonly output: {
+    /** The record of the trial, not yet validated. */
     readonly trial?: unknown;
+    /** For a trial of `hearsay hunt`, its outcome as JSON text. */
     readonly examined?: string;
+    /** Why the trial cannot succeed. Its job is still "completed", so that pg-boss does not retry it. */
     readonly failure?: string;
   } | null;
 }
 
 export class Sender {
+  /** The version of this build of hearsay. Only runners of the same version take its jobs. */
   readonly engine: string;
   readonly #database: QueueDatabase;
   readonly #note: (line: string) => void;
@@ -50,22 +56,24 @@ export class Sender {
     };
   }
 
-  /** Packs a file, or a folder of files, once. It goes into the queue with the first trials. */
+  /**
+   * Packs a network file, a churn trace or the folder of a compiled protocol. The next `put` uploads the parcel.
+   * @returns the parcel's id under the key `kind`, such as `{ network: id }`
+   */
   parcel(kind: Exclude<keyof Parcels, "program" | "mixed">, path: string | undefined): Parcels {
     if (path === undefined) return {};
     const pack = (): Parcel => (kind === "protocol" ? packFolder(path) : packFiles([path]));
     return { [kind]: this.#packOnce(path, pack) };
   }
 
-  /** Like `parcel`, for a program and any programs mixed with it. A TypeScript node is sent as its bundle. */
+  /**
+   * Like `parcel`, for the program that the nodes run. With `--mix old.wasm:30%`, some nodes run another program, which
+   * is listed under `mixed` as `{ id, when: ":30%" }`.
+   */
   program(program: Program | undefined): Parcels {
     if (program === undefined) return {};
-    const idOf = ({ file, module }: Program | MixedProgram): string =>
-      this.#packOnce(file, () =>
-        isBundle(module)
-          ? packFiles([`${file}${PACKED_NODE_ENDING}`], () => JSON.stringify(module))
-          : packFiles([file]),
-      );
+    const idOf = (each: Program | MixedProgram): string =>
+      this.#packOnce(each.file, () => packProgram(each));
     const mixed = (program.mixed ?? []).map((each) => ({ id: idOf(each), when: each.when }));
     return { program: idOf(program), ...(mixed.length > 0 && { mixed }) };
   }
@@ -90,8 +98,8 @@ export class Sender {
   /** Enqueues trials. Completed trials keep their results; cancelled and failed ones are rerun. */
   async put(jobs: readonly Queued[]): Promise<void> {
     for (const [queue, queueJobs] of byQueue(jobs)) {
-      for (let from = 0; from < queueJobs.length; from += INSERT_MAX) {
-        await this.#putBatch(queue, queueJobs.slice(from, from + INSERT_MAX));
+      for (let from = 0; from < queueJobs.length; from += JOBS_PER_INSERT_MAX) {
+        await this.#putBatch(queue, queueJobs.slice(from, from + JOBS_PER_INSERT_MAX));
       }
     }
   }
@@ -144,9 +152,7 @@ export class Sender {
   async checkStalled(jobs: readonly Queued[]): Promise<void> {
     // A database that was restored from an older copy may lack some trials.
     await this.put(jobs);
-    // A queue's name is "ENGINE/MIB"; see `queueName`.
-    const sizes = [...byQueue(jobs).keys()].map((name) => Number(name.split("/")[1]));
-    const neededMib = Math.max(...sizes);
+    const neededMib = Math.max(...[...byQueue(jobs).keys()].map(memoryMibOfQueue));
     const runners = await connectedRunners(this.#database);
     const sameVersion = runners.filter(({ engine }) => engine === this.engine);
     const largestMib = Math.max(0, ...sameVersion.map(({ memoryMib }) => memoryMib));
@@ -163,6 +169,17 @@ export class Sender {
       );
     }
   }
+}
+
+/** Packs a WebAssembly module as its file, and a TypeScript node as its bundle in JSON. */
+function packProgram({ file, module }: Program | MixedProgram): Parcel {
+  if (!isBundle(module)) return packFiles([file]);
+  return packFiles([`${file}${PACKED_NODE_ENDING}`], () => JSON.stringify(module));
+}
+
+/** The memory that a runner needs for the jobs of a queue, which is named "VERSION/MIB". */
+function memoryMibOfQueue(queue: string): number {
+  return Number(queue.split("/")[1]);
 }
 
 function byQueue(jobs: readonly Queued[]): Map<string, Queued[]> {

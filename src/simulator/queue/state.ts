@@ -1,4 +1,8 @@
-/** Lists, cancels and retries the trials in the queue. */
+/**
+ * Lists, cancels and retries the trials in the queue. Each trial is a row in the `job` table of pg-boss, a job queue in
+ * PostgreSQL. The row's `name` is that of its queue, "VERSION/MIB": the version of hearsay and the memory that a runner
+ * (a process that runs trials) must have to take the job.
+ */
 import type { QueueAccess } from "./database.js";
 import { runnerOf, type RunnerName, type TrialJob } from "./jobs.js";
 import { SCHEMA } from "./schema.js";
@@ -28,14 +32,14 @@ const STATE_SQL = `CASE
   WHEN state = 'cancelled' THEN 'cancelled'
   WHEN state = 'failed' OR output ? 'failure' THEN 'failed'
   ELSE 'done' END`;
-/** SQL that selects trial jobs. Only trial queues have a slash in their name; see `queueName`. */
-const JOB_WHERE_TRIAL_SQL = `${SCHEMA}.job WHERE name LIKE '%/%'`;
+/** An SQL condition that is true for trials. The table also holds input files, in a queue whose name has no slash. */
+const IS_TRIAL_SQL = "name LIKE '%/%'";
 
 export async function versionStates(database: QueueAccess): Promise<readonly VersionState[]> {
   const rows = await read<{ version: string; state: QueueState; count: number }>(
     database,
     `SELECT split_part(name, '/', 1) AS version, ${STATE_SQL} AS state, count(*)::int AS count
-     FROM ${JOB_WHERE_TRIAL_SQL} GROUP BY 1, 2 ORDER BY 1`,
+     FROM ${SCHEMA}.job WHERE ${IS_TRIAL_SQL} GROUP BY 1, 2 ORDER BY 1`,
   );
   return [...Map.groupBy(rows, ({ version }) => version)].map(([version, found]) => {
     const countOf = (state: QueueState): number =>
@@ -45,16 +49,19 @@ export async function versionStates(database: QueueAccess): Promise<readonly Ver
   });
 }
 
-/** The titles and failure reasons of up to REASONS_MAX failed trials. */
+/**
+ * The titles and failure reasons of up to REASONS_MAX failed trials. A job without a `failure` was failed by pg-boss,
+ * which gives up after too many runners have disappeared while running it.
+ */
 export async function failedTrials(database: QueueAccess): Promise<readonly FailedTrial[]> {
   return read<FailedTrial>(
     database,
     `SELECT DISTINCT data->>'title' AS title, coalesce(output->>'failure', 'its runners were lost') AS reason
-     FROM ${JOB_WHERE_TRIAL_SQL} AND ${STATE_SQL} = 'failed' LIMIT ${REASONS_MAX}`,
+     FROM ${SCHEMA}.job WHERE ${IS_TRIAL_SQL} AND ${STATE_SQL} = 'failed' LIMIT ${REASONS_MAX}`,
   );
 }
 
-/** The runners that are connected now. */
+/** The runners that are connected now. pg-boss lists all its client processes, and a runner is known by its name. */
 export async function connectedRunners(
   database: QueueAccess,
 ): Promise<readonly (RunnerName & { readonly host: string })[]> {
@@ -70,9 +77,9 @@ export async function connectedRunners(
  * @returns the number of trials cancelled
  */
 export async function cancelAll(database: QueueAccess): Promise<number> {
-  return forEachQueue(database, ["waiting", "running"], async (name, jobs) => {
+  return forEachQueue(database, ["waiting", "running"], async (queue, jobs) => {
     const ids = jobs.map(({ id }) => id);
-    await database.use((boss) => boss.cancel(name, ids));
+    await database.use((boss) => boss.cancel(queue, ids));
   });
 }
 
@@ -81,10 +88,10 @@ export async function cancelAll(database: QueueAccess): Promise<number> {
  * @returns the number of trials requeued
  */
 export async function retryAll(database: QueueAccess): Promise<number> {
-  return forEachQueue(database, ["failed", "cancelled"], async (name, jobs) => {
+  return forEachQueue(database, ["failed", "cancelled"], async (queue, jobs) => {
     const ids = jobs.map(({ id }) => id);
-    await database.use((boss) => boss.deleteJob(name, ids));
-    await database.use((boss) => boss.insert(name, [...jobs]));
+    await database.use((boss) => boss.deleteJob(queue, ids));
+    await database.use((boss) => boss.insert(queue, [...jobs]));
   });
 }
 
@@ -99,15 +106,14 @@ async function forEachQueue(
   states: readonly QueueState[],
   work: (queue: string, jobs: readonly StoredJob[]) => Promise<void>,
 ): Promise<number> {
+  const quotedStates = states.map((state) => `'${state}'`).join();
   const rows = await read<StoredJob & { readonly name: string }>(
     database,
-    `SELECT id, name, data FROM ${JOB_WHERE_TRIAL_SQL} AND ${STATE_SQL} IN (${states.map((state) => `'${state}'`).join()})`,
+    `SELECT id, name, data FROM ${SCHEMA}.job WHERE ${IS_TRIAL_SQL} AND ${STATE_SQL} IN (${quotedStates})`,
   );
-  for (const [name, found] of Map.groupBy(rows, (row) => row.name)) {
-    await work(
-      name,
-      found.map(({ id, data }) => ({ id, data })),
-    );
+  for (const [queue, queueRows] of Map.groupBy(rows, (row) => row.name)) {
+    const jobs = queueRows.map(({ id, data }) => ({ id, data }));
+    await work(queue, jobs);
   }
   return rows.length;
 }

@@ -1,4 +1,7 @@
-/** Runs the trials of a sweep or a search on runners: adds them to the queue and collects the results. */
+/**
+ * Runs the trials of a sweep or a search on runners, which are other processes that take jobs from a queue in a
+ * database. Adds one job per trial to the queue, and polls for the results.
+ */
 import { setTimeout as delay } from "node:timers/promises";
 import { planTrial } from "../engine/plan/plan.js";
 import { InputError, Interrupted, LimitReached, TrialFailure } from "../../shared/errors.js";
@@ -19,29 +22,38 @@ import {
 } from "./jobs.js";
 import { Sender, type Finished, type Queued } from "./sender.js";
 
-/** Trials in the queue at once: enough for any number of runners. */
+/** The default limit on pending trials, which are queued but not yet collected. It keeps any number of runners busy. */
 const AHEAD_MAX = 10_000;
 export const POLL_MS = 200;
 /** After this number of polls without a result, print the reason and check that the trials still exist. */
 export const SILENT_POLLS = 25;
 
 export interface Submission {
+  /** One task for each combination of settings. */
   readonly tasks: readonly SweepTask[];
+  /** The hash of hearsay's WebAssembly module. It is part of the version that a runner must have. */
   readonly wasmHash: string;
-  /** Returns a human-readable title for a combination. */
+  /** Returns a human-readable title for a task. */
   readonly titleOf: (task: SweepTask) => string;
   readonly note: (line: string) => void;
 }
 
-/** @throws InputError when a run needs files or memory that no runner can have */
+/**
+ * Returns a function that runs trials through the queue. Its caller supplies:
+ * - `next`, which is given the trial that it returned last, and returns the next trial to run, if there is one for now;
+ * - `keep`, which receives the result of each trial;
+ * - `ahead`, the limit on pending trials.
+ * @throws InputError when a run needs files or memory that no runner can have
+ */
 export function submitTo(database: QueueDatabase, submission: Submission): RunTrials {
   const engine = engineName(submission.wasmHash);
   const sender = new Sender(database, engine, submission.note);
   const jobMakers = jobMakersOf(submission, sender);
   return async (_workers, { next, keep, ahead = AHEAD_MAX, signal }) => {
-    // `next` yields the next trial that the sweep wants, and `keep` takes its result. At most `ahead` are pending.
     type Wanted = NonNullable<ReturnType<typeof next>>;
+    /** The pending trials, by job id. */
     const pending = new Map<string, { readonly wanted: Wanted; readonly job: Queued }>();
+    const pendingJobs = (): Queued[] => [...pending.values()].map(({ job }) => job);
     let previousWanted: Wanted | undefined;
     /** Queues further trials until `ahead` are pending, or the sweep wants no more for now. */
     const fill = async (): Promise<void> => {
@@ -50,7 +62,8 @@ export function submitTo(database: QueueDatabase, submission: Submission): RunTr
         const wanted = next(previousWanted);
         if (wanted === undefined) break;
         previousWanted = wanted;
-        const job = jobMakers.get(wanted.scenario)!(wanted.trial);
+        const makeJob = jobMakers.get(wanted.scenario)!;
+        const job = makeJob(wanted.trial);
         pending.set(job.id, { wanted, job });
         fresh.push(job);
       }
@@ -64,9 +77,10 @@ export function submitTo(database: QueueDatabase, submission: Submission): RunTr
         const finished = await sender.finished([...pending.keys()]);
         for (const each of finished) {
           const { wanted, job } = pending.get(each.id)!;
-          // Sending the job again also restores its files.
-          if (each.output?.failure === FILES_MISSING) await sender.put([job]);
-          else {
+          if (each.output?.failure === FILES_MISSING) {
+            // The database has lost the job's input files. Sending the job again also restores them.
+            await sender.put([job]);
+          } else {
             pending.delete(each.id);
             keep(wanted, trialOf(each, wanted.scenario.name));
           }
@@ -76,12 +90,12 @@ export function submitTo(database: QueueDatabase, submission: Submission): RunTr
           await fill();
         } else if (++pollsWithoutResult === SILENT_POLLS) {
           pollsWithoutResult = 0;
-          await sender.checkStalled([...pending.values()].map(({ job }) => job));
+          await sender.checkStalled(pendingJobs());
         } else await delay(POLL_MS);
       }
     } finally {
       // Withdraw the trials that are still pending. Collected results stay in the queue.
-      await sender.withdraw([...pending.values()].map(({ job }) => job));
+      await sender.withdraw(pendingJobs());
     }
   };
 }
@@ -105,7 +119,10 @@ function jobMakersOf(
   return jobMakers;
 }
 
-/** The queue whose runners have enough memory for a scenario, and the files that they need. */
+/**
+ * Chooses the queue for a scenario's trials, and packs their input files into "parcels" that runners can download.
+ * There is one queue for each of a few memory sizes, and the smallest size that fits is chosen.
+ */
 export function placeOf(
   scenario: SweepTask["scenario"],
   settings: SweepTask["settings"],
@@ -114,13 +131,13 @@ export function placeOf(
   const { program, built: compiledFolder } = scenario.protocol;
   const plan = planTrial({ ...scenario, workers: 1, observe: false });
   const memoryBytes = plan.memoryBytes + memoryOfNodes(program, scenario.nodes);
-  const size = sizeOf(memoryBytes);
-  if (size === undefined) {
+  const queueSizeMib = sizeOf(memoryBytes);
+  if (queueSizeMib === undefined) {
     throw new InputError(
       `${scenario.name} needs ${formatBytes(memoryBytes)}, more than a runner can have`,
     );
   }
-  const queue = queueName(sender.engine, size);
+  const queue = queueName(sender.engine, queueSizeMib);
   const parcels: Parcels = {
     ...sender.parcel("network", settings.network?.file),
     ...sender.parcel("churn", settings.environment?.churn?.file),
@@ -138,6 +155,7 @@ export function checkFinished({ state, output }: Finished, name: string): void {
     throw new TrialFailure(`${name}: ${RUNNERS_LOST_MAX} runners were lost while running it`);
   }
   if (output?.failure === undefined) return;
+  // A runner sets `isLimit` if the error that it caught was a `LimitReached`.
   throw "isLimit" in output ? new LimitReached(output.failure) : new TrialFailure(output.failure);
 }
 

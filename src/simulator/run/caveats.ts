@@ -18,22 +18,30 @@ export function caveatsOf(scenario: Scenario): string[] {
   return [...latencyCapNotes(scenario), ...changingCoverageNotes(scenario)];
 }
 
-/** Notes for the two caps on latency: one for connections, and the engine's longest delay for any message. */
+/**
+ * Notes for the two caps on a latency distribution without an upper limit. Such a distribution is stored as a main
+ * table of quantiles, plus a finer table for its "tail", the rare longest latencies.
+ */
 function latencyCapNotes(scenario: Scenario): string[] {
   const { network, clock, hasShippedTimes } = scenario;
   const { latency } = network;
   if (latency.kind !== "quantiles" && latency.kind !== "zones") return [];
-  // The tables of the latency distribution's tail. Zones have two (within and across); plain quantiles have one.
-  const tails = latency.kind === "zones" ? latency.tailsMs : latency.tailMs && [latency.tailMs];
+  const tails = tailTablesOf(latency);
   if (tails === undefined || clock.kind === "round") return [];
   const notes: string[] = [];
-  const usesPresetTimes = hasShippedTimes === true;
-  if (hasDriftingLatency(scenario) && !usesPresetTimes) {
-    const longest = (latency.kind === "zones" ? latency.acrossMs : latency.quantilesMs).at(-1)!;
+
+  // First cap: a drifting latency uses only the main table. Built-in scenarios and presets are known to suit their
+  // model, so only latencies that the user chose get this note.
+  const isUsersLatency = hasShippedTimes !== true;
+  if (hasDriftingLatency(scenario) && isUsersLatency) {
+    const mainTable = latency.kind === "zones" ? latency.acrossMs : latency.quantilesMs;
+    const longest = mainTable.at(-1)!;
     notes.push(
       `connection latencies omit the extreme tail: they are capped at ${msText(longest)}, their 99.95th percentile`,
     );
   }
+
+  // Second cap: the engine cannot delay any message by more than DELAY_TICKS_MAX.
   const delayMaxMs = DELAY_TICKS_MAX * clock.tickMs;
   const cutShare = Math.max(...tails.map((tailMs) => shareAbove(tailMs, delayMaxMs)));
   if (cutShare > CUT_SHARE_MAX) {
@@ -47,24 +55,43 @@ function latencyCapNotes(scenario: Scenario): string[] {
 
 const msText = (ms: number): string => `${trimmed(Number(ms.toPrecision(3)))} ms`;
 
-/** Whether any messages use driftingDelay (assembly/runtime/network/delay.ts). Messages over links never do. */
+/** "zones" has one distribution within a data centre and one across data centres. "quantiles" has one for all. */
+type TabulatedLatency = Extract<Scenario["network"]["latency"], { kind: "quantiles" | "zones" }>;
+
+/** The tail table of each distribution; undefined if the latency has an upper limit, and so no tail. */
+function tailTablesOf(latency: TabulatedLatency): readonly Float64Array[] | undefined {
+  if (latency.kind === "zones") return latency.tailsMs;
+  return latency.tailMs === undefined ? undefined : [latency.tailMs];
+}
+
+/**
+ * Whether any connection has a drifting latency, which varies over time without reordering messages. That is the
+ * default for connections (`driftingDelay` in assembly/runtime/network/delay.ts). There are two exceptions: a protocol
+ * that chooses another latency rule with `inOrder`, and messages over "links", the edges of a protocol's overlay.
+ */
 function hasDriftingLatency({ protocol, parameters }: Scenario): boolean {
   const { inOrder, linkWords, model } = protocol;
-  if (inOrder !== undefined || connectedKinds(protocol, parameters) === false) return false;
+  if (inOrder !== undefined) return false;
+  const hasNoConnections = connectedKinds(protocol, parameters) === false;
+  if (hasNoConnections) return false;
   const usesLinks = linkWords !== undefined;
   if (model === undefined) return !usesLinks;
-  // A model's "letters" are its kinds of messages and timers.
+  // `lettersOf` lists the model's kinds of messages and timers. Look for a message that does not go over a link.
   return lettersOf(model).some(({ isTimer, isOverLink }) => !isTimer && !isOverLink);
 }
 
-/** Churn and repeating faults never end, so coverage depends on when the trial stops. */
+/**
+ * A note if the coverage (the share of nodes that know the rumor) depends on when the trial stops. That is so under
+ * churn and repeating faults, because they never end.
+ */
 function changingCoverageNotes(scenario: Scenario): string[] {
   const { churn, outages = [] } = scenario.network.environment ?? {};
   // `down` is the time until a node returns, and `every` is the period of an outage. Null means never.
   const churnedNodesReturn = churn !== undefined && (churn.kind === "trace" || churn.down !== null);
   const losesStateRepeatedly = outages.some(({ stateLost, every }) => stateLost && every !== null);
   const keepsChanging = churnedNodesReturn || losesStateRepeatedly;
-  if (scenario.protocol.endless === true || !keepsChanging) return [];
+  const alwaysRunsToRoundLimit = scenario.protocol.endless === true;
+  if (alwaysRunsToRoundLimit || !keepsChanging) return [];
   const showsCoverage =
     whyAbsent("coverage", scenario) === undefined && !hiddenMeasures(scenario).includes("coverage");
   if (!showsCoverage) return [];

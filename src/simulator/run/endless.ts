@@ -10,9 +10,9 @@ import type { BackendName } from "../scenario/scenario.js";
 /** A round that uses more CPU time than this counts as an infinite loop. Wall time is unreliable on a busy machine. */
 const ENDLESS_MS = 5000;
 /** A round that takes this much wall time without reaching the CPU limit counts as a deadlock. */
-const STUCK_MS = 120_000;
+const DEADLOCK_MS = 120_000;
 
-/** @throws Hangs for an endless loop; its thread runs until the pool is closed */
+/** @throws Hangs for an infinite loop or a deadlock. The trial's thread then runs on until its pool is closed. */
 export async function runWithWatchdog(
   executor: Pick<TrialExecutor, "runTrial">,
   backend: BackendName,
@@ -20,19 +20,20 @@ export async function runWithWatchdog(
   endlessMs = ENDLESS_MS,
 ): Promise<FinishedTrial> {
   const hang = Promise.withResolvers<never>();
-  const workMs = workClock(1);
-  let lastRound = -1;
-  let since = { cpu: 0, clock: 0 };
+  const oneThreadCpuMs = workClock(1);
+  let lastRound: number | undefined;
+  let since = { cpu: 0, wall: 0 };
+  // The executor reports the trial's progress to `watch` from a timer, so the calls go on while a round is stuck.
   const watch = (round: number, _coverage: number, isChecking = false): void => {
-    const now = { cpu: workMs(), clock: performance.now() };
-    // Restart the timing at each new round, and while a built-in checker or a debugger is active.
+    const now = { cpu: oneThreadCpuMs(), wall: performance.now() };
+    // Restart the timing at each new round. Time in a debugger, or in one of hearsay's own checkers, does not count.
     if (round !== lastRound || isChecking || isDebugged()) {
       lastRound = round;
       since = now;
     } else if (now.cpu - since.cpu > endlessMs) {
       const seconds = endlessMs / 1000;
       hang.reject(new Hangs(`infinite loop: a round took over ${seconds} s`));
-    } else if (now.clock - since.clock > STUCK_MS) {
+    } else if (now.wall - since.wall > DEADLOCK_MS) {
       hang.reject(new Hangs("deadlock: the threads are waiting for each other"));
     }
   };

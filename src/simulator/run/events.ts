@@ -1,5 +1,6 @@
 /**
- * Converts a scenario's outages and partitions to labelled spans on the time axis of its charts.
+ * Converts a scenario's outages and partitions to "events": labelled spans on the time axis of its charts. The axis is
+ * in rounds or milliseconds, depending on the scenario's clock.
  */
 import { onAxis } from "../network/duration.js";
 import type { ScenarioRecord } from "../../records/run/record.js";
@@ -10,6 +11,7 @@ import type { Duration, Outage, Partition } from "../network/network.js";
 import type { Scenario } from "../scenario/scenario.js";
 import { isOfLinks } from "../settings/faults.js";
 
+/** For example `{ name: "node 3 cut off", from: 10, until: 20 }`. `until` is null if the event never ends. */
 type Event = NonNullable<ScenarioRecord["events"]>[number];
 
 /** More outages than this are merged into one span, because a chart has no room for their labels. */
@@ -22,29 +24,34 @@ export function eventsOf({ nodes, network, clock }: Scenario): Event[] {
   // A rolling restart is split into one outage per batch. List the whole restart once.
   const outages = [...new Set(splitOutages.map((outage) => outage.partOf ?? outage))];
   const toAxis = (time: Duration): number => onAxis(time, clock);
-  const partitionSpans = partitions.map((partition) =>
-    spanOf(partitionName(partition, nodes), partition, toAxis),
+  const partitionEvents = partitions.map((partition) =>
+    eventOf(partitionName(partition, nodes), partition, toAxis),
   );
-  const outageSpans = outages.flatMap((outage) => {
-    // An outage in batches lasts until its last batch ends.
-    const wholeOutage = { from: outage.from, until: lastSpan(outage).until };
-    const first = spanOf(outageName(outage, nodes), wholeOutage, toAxis);
-    const { every: period } = outage;
-    if (period === null || first.until === null) return [first];
-    // The outage repeats. Only its first span gets a label.
-    return Array.from({ length: REPEATS_MAX }, (_, index) => ({
-      name: index === 0 ? first.name : "",
-      from: first.from + index * toAxis(period),
-      until: first.until! + index * toAxis(period),
-    }));
-  });
-  return [
-    ...partitionSpans,
-    ...(outages.length > OUTAGES_MAX ? [mergeSpans(outageSpans)] : outageSpans),
-  ];
+  const outageEvents = outages.flatMap((outage) => eventsOfOutage(outage, nodes, toAxis));
+  if (outages.length > OUTAGES_MAX) return [...partitionEvents, mergeEvents(outageEvents)];
+  return [...partitionEvents, ...outageEvents];
 }
 
-function spanOf(
+/** One event for each time that the outage occurs. Only the first has a label; the repetitions have an empty name. */
+function eventsOfOutage(
+  outage: Outage,
+  nodes: number,
+  toAxis: (time: Duration) => number,
+): Event[] {
+  // An outage in batches lasts until its last batch ends.
+  const wholeOutage = { from: outage.from, until: lastSpan(outage).until };
+  const first = eventOf(outageName(outage, nodes), wholeOutage, toAxis);
+  const { every: period } = outage;
+  const occursOnce = period === null || first.until === null;
+  if (occursOnce) return [first];
+  return Array.from({ length: REPEATS_MAX }, (_, index) => ({
+    name: index === 0 ? first.name : "",
+    from: first.from + index * toAxis(period),
+    until: first.until! + index * toAxis(period),
+  }));
+}
+
+function eventOf(
   name: string,
   { from, until }: { readonly from: Duration; readonly until: Duration | null },
   toAxis: (time: Duration) => number,
@@ -52,7 +59,7 @@ function spanOf(
   return { name, from: toAxis(from), until: until === null ? null : toAxis(until) };
 }
 
-function mergeSpans(events: readonly Event[]): Event {
+function mergeEvents(events: readonly Event[]): Event {
   const ends = events.map(({ until }) => until ?? Infinity);
   const lastEnd = Math.max(...ends);
   const from = Math.min(...events.map((event) => event.from));
@@ -65,26 +72,28 @@ function partitionName(partition: Partition, nodes: number): string {
   return `${holders ? roleName(holders) : idsName(partition, nodes)} ${cutText(partition)}`;
 }
 
+/** For a role named "seeds": "the seeds", "2 of the seeds" or "30 % of the seeds". */
 function roleName({ role, share, count }: NonNullable<Partition["holders"]>): string {
   const amount = share === undefined ? count : formatShare(share);
   return `${amount === undefined ? "" : `${amount} of `}the ${role}`;
 }
 
+/** Names the nodes with ids from `first` up to, but not including, `end`: "node 3", or their share, "30 %". */
 function idsName({ first, end }: Pick<Partition, "first" | "end">, nodes: number): string {
   return end - first === 1 ? `node ${first}` : formatShare((end - first) / nodes);
 }
 
+/** Says who is affected and how, such as "node 3 wiped". "in turn" marks an outage that hits its nodes in batches. */
 function outageName(outage: Outage, nodes: number): string {
   const who = outage.nodes;
+  const isInBatches = outage.batches !== undefined;
   const effect = outage.diskLost === true ? "wiped" : effectText(outage);
   if (isOfLinks(outage.effect)) return `all links ${effect}`;
   if (who.kind === "share") {
     const population = { nodes: "", racks: " of the racks", dcs: " of the data centres" }[who.of];
     return `${formatShare(who.share)}${population} ${effect}`;
   }
-  if (who.kind === "role")
-    return `${roleName(who)} ${effect}${outage.batches === undefined ? "" : " in turn"}`;
-  return outage.batches === undefined
-    ? `${idsName(who, nodes)} ${effect}`
-    : `${formatCount(who.end - who.first)} nodes ${effect} in turn`;
+  if (who.kind === "role") return `${roleName(who)} ${effect}${isInBatches ? " in turn" : ""}`;
+  if (isInBatches) return `${formatCount(who.end - who.first)} nodes ${effect} in turn`;
+  return `${idsName(who, nodes)} ${effect}`;
 }

@@ -25,13 +25,18 @@ export function hoursOf({ clock }: Pick<Scenario, "clock">, { series }: TrialRec
   return clock.kind === "event" ? (series.time.at(-1) ?? 0) / MS_PER_HOUR : 0;
 }
 
-/** true when the model cannot predict the goal's measure for this trial. */
+/** Whether the trial lists the goal's measure among those that its model cannot predict. */
 function cannotTell({ unsure }: TrialRecord, { measure }: Goal): boolean {
   return unsure?.measures.includes(measure) === true;
 }
 
 /** Measures that grow with the length of a trial, although they are not declared as totals. */
 const GROWING = ["rounds", "redundancy", "elapsedMs"];
+
+/** `eventsOf` lists the planned faults as spans of time. It names each once, and leaves its repetitions unnamed. */
+function isRepetition({ name }: { readonly name: string }): boolean {
+  return name === "";
+}
 
 /**
  * Whether a longer trial might have missed the goal. That is so if the round limit ended the trial before a planned
@@ -40,47 +45,56 @@ const GROWING = ["rounds", "redundancy", "elapsedMs"];
 function isUnfinished(scenario: Scenario, trial: TrialRecord, goal: Goal): boolean {
   if (trial.stopped !== "round-limit") return false;
   const { protocol, stop } = scenario;
-  const events = eventsOf(scenario);
+  const faults = eventsOf(scenario);
   const trialEnd = trial.series.time.at(-1) ?? 0;
-  // Unnamed events are the endless repetitions of an outage, and are ignored.
-  const hasFaultAhead = events.some(({ name, from }) => name !== "" && from >= trialEnd);
+  // Repetitions are ignored, because they go on for ever.
+  const hasFaultAhead = faults.some((fault) => !isRepetition(fault) && fault.from >= trialEnd);
   if (hasFaultAhead) return true;
   const measure = measuresOf(scenario).find(({ name }) => name === goal.measure);
-  const mayGrowPastLimit =
-    isUpper(goal) && (measure?.total === true || GROWING.includes(goal.measure));
+  const growsWithTime = measure?.total === true || GROWING.includes(goal.measure);
+  const mayGrowPastLimit = isUpper(goal) && growsWithTime;
   if (protocol.endless !== true) return mayGrowPastLimit;
 
-  // An endless model always hits the limit. It is cut short only if it is still reacting to a fault.
-  const isStillReacting = events.length > 0 && stop.maxRounds < (stop.neededRounds ?? 0);
+  // An endless protocol, such as a failure detector, always runs to the round limit. It is cut short only if it is
+  // still reacting to a fault. By `neededRounds`, all faults have happened and the protocol's timers have expired.
+  const isStillReacting = faults.length > 0 && stop.maxRounds < (stop.neededRounds ?? 0);
   // Only a measure of bad events has a `none` text, which describes a run without any: "without a false alarm".
   const countsBadEvents = measure?.none !== undefined;
   return isStillReacting && (mayGrowPastLimit || countsBadEvents);
 }
 
 /**
- * A lower bound on a measure that has no value because the trial hit the round limit. It exists only if the trial
- * is inconclusive: it was shorter than usual, or it ended before the time that the goal allows had passed.
- * Otherwise, the missing value is itself the result.
+ * A lower bound on a measure that has no value because the trial hit the round limit. For example, if a rumor has not
+ * reached all nodes after 8 s, the time to reach them is at least 8 s.
+ * @returns undefined if the measure has a value, or if the trial was long enough for its absence to be the result
  */
-function atLeastOf(scenario: Scenario, trial: TrialRecord, goal: Goal): number | undefined {
+function boundOnMissingValue(
+  scenario: Scenario,
+  trial: TrialRecord,
+  goal: Goal,
+): number | undefined {
   if (trial.stopped !== "round-limit" || measured(trial, goal.measure) !== null) return undefined;
-  const { protocol, parameters, clock } = scenario;
   const trialEnd = trial.series.time.at(-1) ?? 0;
-  // The starts and ends of the faults, without the unnamed repetitions of an outage.
-  const eventTimes = eventsOf(scenario).flatMap(({ name, from, until }) =>
-    name === "" ? [] : [from, until ?? from],
-  );
-  // Coverage times are measured from when spreading starts, which is `leadMs` into the trial. Other times may start as
-  // late as the last event.
-  const isCoverageTime = goal.measure.startsWith("timeTo");
-  const start = isCoverageTime
-    ? (protocol.leadMs?.(parameters, clock.tickMs * clock.periodTicks) ?? 0)
-    : Math.max(0, ...eventTimes);
+  const start = latestStartOf(goal.measure, scenario);
   // A time is at least as long as the trial has waited for it. The wait says nothing of other measures, so they get 0.
-  const isTime = goal.unit === (clock.kind === "event" ? "ms" : "rounds");
+  const isTime = goal.unit === (scenario.clock.kind === "event" ? "ms" : "rounds");
   const bound = isTime ? Math.max(0, trialEnd - start) : 0;
-  const isInconclusive = trial.rounds < fullRounds(scenario) || (isTime && bound < goal.limit);
-  return isInconclusive ? bound : undefined;
+  const isShorterThanUsual = trial.rounds < fullRounds(scenario);
+  const couldStillBeInTime = isTime && bound < goal.limit;
+  return isShorterThanUsual || couldStillBeInTime ? bound : undefined;
+}
+
+/** The latest moment of a trial from which a measure of time may be counted. */
+function latestStartOf(measure: string, scenario: Scenario): number {
+  const { protocol, parameters, clock } = scenario;
+  // The time to inform a share of the nodes is counted from the end of the protocol's warm-up, `leadMs`.
+  if (measure.startsWith("timeTo")) {
+    const periodMs = clock.tickMs * clock.periodTicks;
+    return protocol.leadMs?.(parameters, periodMs) ?? 0;
+  }
+  // Any other time may be counted from the start or the end of a fault.
+  const faults = eventsOf(scenario).filter((fault) => !isRepetition(fault));
+  return Math.max(0, ...faults.flatMap(({ from, until }) => [from, until ?? from]));
 }
 
 /**
@@ -96,19 +110,24 @@ export function evidenceOf(
   return {
     values: goals.map((goal) => measured(trial, goal.measure)),
     hours: hoursOf(scenario, trial),
+    // Whether a node died on its own, rather than from an injected fault.
     hasDeath: trial.death !== undefined,
+    // In a trial that spreads one rumor: whether the rumor died out, and how much of the network it missed.
     fate: fatesOf([trial])?.[0],
     unsure: goals.map((goal) => cannotTell(trial, goal)),
     // `lowerBound` flags a value that exists but may be too low. `atLeast` is a bound for a value that is missing.
     lowerBound: goals.map(({ measure }) => trial.lowerBounds?.includes(measure) === true),
     ...(!isLongEnough && {
       unfinished: goals.map((goal) => isUnfinished(scenario, trial, goal)),
-      atLeast: goals.map((goal) => atLeastOf(scenario, trial, goal)),
+      atLeast: goals.map((goal) => boundOnMissingValue(scenario, trial, goal)),
     }),
   };
 }
 
-/** @param trials the trials of one backend; both give the same values */
+/**
+ * Judges each of the scenario's goals.
+ * @param trials the trials of one backend; both backends give the same values
+ */
 export function goalResults(
   scenario: Scenario,
   trials: readonly TrialRecord[],

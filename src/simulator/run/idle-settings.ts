@@ -1,6 +1,9 @@
 /**
  * Finds network and fault settings that had no effect on a trial ("idle" settings), or only a partial one. Also notes
  * settings outside the range that was validated against real TCP, and features that TypeScript nodes did not exercise.
+ *
+ * A trial runs either a model of a protocol, or a user's program as its nodes. Only a trial of a program has an
+ * `output`, in which the simulator records what the nodes did with their clocks, sockets and disks.
  */
 import { connectedKinds } from "../../protocols/protocol.js";
 import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
@@ -15,12 +18,45 @@ import { inTicks } from "../network/duration.js";
 import type { TrialSettings } from "../scenario/scenario.js";
 import type { FinishedTrial } from "../workers/jobs.js";
 
+type ProgramOutput = NonNullable<FinishedTrial["output"]>;
+
 /** A run gets a note if its bandwidth limits apply to less than this share of the bytes that the model counts. */
 const CARRIED_MIN = 0.8;
 /** Up to this loss rate, even the tail latencies of connections match measurements on Linux. */
 const MEASURED_LOSS_MAX = 0.05;
 /** Up to this message size, TCP's initial window, the mean delay under loss agrees with that of Linux. */
 const MEASURED_BYTES_MAX = 14_600;
+
+/** Faults that affect a program only if it does a certain thing while the fault is active. */
+const PROGRAM_FAULTS: readonly {
+  readonly kind: FaultKind;
+  /** The field of the trial's `output` that shows that the fault had an effect. */
+  readonly evidence: keyof ProgramOutput;
+  readonly noteIfIdle: string;
+}[] = [
+  {
+    kind: "skew",
+    evidence: "sawSkew",
+    noteIfIdle: "the skew has no effect: no node read its wall clock while it was skewed",
+  },
+  {
+    kind: "reset",
+    evidence: "resetConnection",
+    noteIfIdle: "the reset has no effect: its nodes had no open connection",
+  },
+  {
+    kind: "split",
+    evidence: "splitReads",
+    noteIfIdle:
+      "the split fault has no effect: its nodes read too little stream data while it was active",
+  },
+  {
+    kind: "slowdisk",
+    evidence: "waitedForDisk",
+    noteIfIdle:
+      "the slow disk has no effect: no node began an asynchronous file operation while its disk was slow",
+  },
+];
 
 /** Returns a one-sentence note for each setting that had no effect, or only a partial one. */
 export function idleSettings(settings: TrialSettings, result: FinishedTrial): string[] {
@@ -33,7 +69,9 @@ export function idleSettings(settings: TrialSettings, result: FinishedTrial): st
         `the fault on role ${role} hit fewer nodes than requested: too few live nodes had that role`,
     ),
     ...unfinishedRestarts(settings, result),
-    ...idleLinks(settings, result),
+    ...idleConnectionSettings(settings, result),
+    ...idleDatagramPartition(settings, result),
+    ...partlyIdleBandwidth(settings, result),
   ];
 }
 
@@ -69,27 +107,11 @@ export function idleSpans(
   const isAllOverConnections = connectedKinds(protocol, parameters) === true;
   const idle: ReturnType<typeof idleSpans> = [];
   const add = (kind: FaultKind, note: string): number => idle.push({ kind, note });
-  // Each entry: the fault, what the nodes' host recorded if it had an effect, and the note if it had none.
-  const hostFaults = [
-    [
-      "skew",
-      output?.sawSkew,
-      "the skew has no effect: no node read its wall clock while it was skewed",
-    ],
-    ["reset", output?.resetConnection, "the reset has no effect: its nodes had no open connection"],
-    [
-      "split",
-      output?.splitReads,
-      "the split fault has no effect: its nodes read too little stream data while it was active",
-    ],
-    [
-      "slowdisk",
-      output?.waitedForDisk,
-      "the slow disk has no effect: no node began an asynchronous file operation while its disk was slow",
-    ],
-  ] as const;
-  for (const [kind, hasActed, note] of hostFaults)
-    if (output && !hasActed && outages.some(({ effect }) => effect === kind)) add(kind, note);
+  for (const { kind, evidence, noteIfIdle } of PROGRAM_FAULTS) {
+    const isPlanned = outages.some(({ effect }) => effect === kind);
+    if (isPlanned && output && !output[evidence]) add(kind, noteIfIdle);
+  }
+  // `highestRatio` is the share of messages that are duplicated, or lost, if all faults are active at once.
   if (highestRatio(network, "duplicate") > 0) {
     const isModel = protocol.program === undefined;
     if (isModel && isAllOverConnections && !duplicatesAll) {
@@ -114,7 +136,7 @@ export function idleSpans(
   return idle;
 }
 
-/** Features that the TypeScript nodes did not exercise in a trial; undefined for other subjects. */
+/** Features that the TypeScript nodes did not exercise in a trial; undefined if the trial ran anything else. */
 export function untestedIn(
   { protocol }: TrialSettings,
   { output }: FinishedTrial,
@@ -122,15 +144,17 @@ export function untestedIn(
   if (!isTypeScriptNode(protocol.program) || output === undefined) return undefined;
   const { brokenConnections, filesWritten, diskWrites } = output;
   const untested: Untested[] = [];
-  // The count of broken connections is absent if no connection was opened.
+  // The count of broken connections is absent if no connection was opened, and 0 if none of them broke.
   if (brokenConnections === undefined) untested.push("connection");
   if (!brokenConnections) untested.push("broken connection");
   if (!filesWritten) untested.push("file");
-  // Writes to `disk` are instant, so a node that uses it meets no write races, and no lost or torn writes.
+  // This entry is added when the feature is used. A node can store data through hearsay's `disk` API instead of files.
+  // Those writes are instant, so write races and lost or torn writes remain untested.
   if (diskWrites) untested.push("disk");
   return untested;
 }
 
+/** A note if a wipe, which is a restart that erases the node's disk, found nothing to erase. */
 function idleWipe({ network }: TrialSettings, { output }: FinishedTrial): string[] {
   const { outages = [] } = network.environment ?? {};
   const hasWipe = outages.some(({ diskLost }) => diskLost === true);
@@ -142,6 +166,7 @@ function idleWipe({ network }: TrialSettings, { output }: FinishedTrial): string
 
 /** A note if the loss exceeds the range validated against real TCP; see docs/real-system-validation.md. */
 export function heavyLoss(settings: TrialSettings): string[] {
+  // The wait before the first resend is given as 0 if the trial simulates no resends.
   const neverResends = planResends(settings).first === 0;
   if (neverResends || settings.network.lossRatio <= MEASURED_LOSS_MAX) return [];
   const seconds = Number(((breakTicks(settings) * settings.clock.tickMs) / 1000).toPrecision(3));
@@ -174,36 +199,50 @@ function unfinishedRestarts({ network, clock }: TrialSettings, { rounds }: Trial
     : [];
 }
 
-/** Notes for connection, partition and bandwidth settings. `departures` counts the messages that were really sent. */
-function idleLinks(settings: TrialSettings, { departures, series }: TrialResult): string[] {
-  const { protocol, network, parameters } = settings;
-  const { connections, bandwidth, partitions = [] } = network.environment ?? {};
-  // The names of the settings that are in use and affect only connections. "warm" and a window of 0 count as unset.
-  const connectionSettings = [
-    ...(connections === undefined || connections.state === "warm" ? [] : ["connections"]),
-    ...((connections?.windowBytes ?? 0) === 0 ? [] : ["windowBytes"]),
-    ...(connections?.kept === undefined ? [] : ["keptConnections"]),
-    ...(bandwidth?.sharing === undefined ? [] : ["sharing"]),
-  ];
+/**
+ * Notes for settings that affect only connections, if the trial used none. `departures` counts the traffic that really
+ * entered the simulated network: datagrams, messages over connections, and bytes.
+ */
+function idleConnectionSettings({ network }: TrialSettings, { departures }: TrialResult): string[] {
   const usedConnections = (departures?.connected ?? 0) > 0;
-  const notes = (usedConnections ? [] : connectionSettings).map(
+  if (usedConnections) return [];
+  const { connections, bandwidth } = network.environment ?? {};
+  // Collect the settings that the user has set. "warm" connections and a window of 0 count as unset.
+  const names: string[] = [];
+  if (connections !== undefined && connections.state !== "warm") names.push("connections");
+  if ((connections?.windowBytes ?? 0) !== 0) names.push("windowBytes");
+  if (connections?.kept !== undefined) names.push("keptConnections");
+  if (bandwidth?.sharing !== undefined) names.push("sharing");
+  return names.map(
     (name) => `environment.${name} has no effect: no message went over a connection`,
   );
-  if (
-    departures?.datagrams === 0 &&
-    partitions.some(({ isOfDatagrams }) => isOfDatagrams === true)
-  ) {
-    notes.push("the datagram partition has no effect: all messages went over connections");
-  }
-  if (bandwidth === undefined || departures === undefined) return notes;
+}
+
+function idleDatagramPartition({ network }: TrialSettings, { departures }: TrialResult): string[] {
+  const { partitions = [] } = network.environment ?? {};
+  const hasDatagramPartition = partitions.some(({ isOfDatagrams }) => isOfDatagrams === true);
+  return hasDatagramPartition && departures?.datagrams === 0
+    ? ["the datagram partition has no effect: all messages went over connections"]
+    : [];
+}
+
+/** A note if the model only counts much of its traffic, without sending it, so that it escapes the bandwidth limits. */
+function partlyIdleBandwidth(
+  settings: TrialSettings,
+  { departures, series }: TrialResult,
+): string[] {
+  const { protocol, network, parameters } = settings;
+  if (network.environment?.bandwidth === undefined || departures === undefined) return [];
+  // The model counts a fixed size for each message with the rumor, another for each without it, and any extra bytes.
   const { rumor, control } = protocol.wireBytes(parameters);
   const modelBytes = rumor * sum(series.sent) + control * sum(series.requests) + sum(series.bytes);
+  // Lost datagrams are not among the departures.
   const shareNotLost = 1 - highestRatio(network, "lossy");
   if (departures.bytes < CARRIED_MIN * shareNotLost * modelBytes) {
     const percent = Math.round((100 * departures.bytes) / modelBytes);
-    notes.push(
+    return [
       `bandwidth limits apply to only ${percent} % of the bytes: the model counts the others without sending them`,
-    );
+    ];
   }
-  return notes;
+  return [];
 }

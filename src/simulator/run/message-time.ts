@@ -25,14 +25,17 @@ const SCENARIO = {
   clock: { tickMs: 10 },
 };
 /**
- * Enough periods to amortise a node's start-up costs, such as new memory pages. Go gets fewer
+ * The length of the trial: enough to amortise a node's start-up costs, such as new memory pages. Go gets fewer rounds
  * because its messages are slow.
  */
-const PERIODS = { go: 60, others: 600 } as const;
+const ROUNDS = { go: 60, others: 600 } as const;
 /** Not node 0, which may be atypical because other nodes join through it. */
 const RECORDED_NODE = 1;
 
-/** One bench, in the form that src/gate/processes/child.ts takes. */
+/**
+ * A benchmark, in the form that src/gate/processes/child.ts takes. That form allows several input sizes and several
+ * variants (`arms`) to compare. This benchmark has one size, the number of nodes, and one variant.
+ */
 export interface MessageBench {
   readonly id: string;
   readonly sizes: readonly [number];
@@ -44,7 +47,7 @@ interface MessageVariant {
   readonly name: string;
   /** Replays all inputs of the node. */
   run(): void;
-  /** The clock that times `run`. It omits node starts and is divided by the message count, to give ms per message. */
+  /** A clock that the gate reads before and after `run`. The difference is the time per message, in ms. */
   ownMs(): number;
 }
 
@@ -67,32 +70,46 @@ async function loadVariant(file: string): Promise<MessageVariant> {
     run: () => {
       replay.runTrial();
     },
-    ownMs: () => (performance.now() - replay.startMs) / messages,
+    ownMs: () => {
+      const msSpentStartingNode = replay.startMs;
+      return (performance.now() - msSpentStartingNode) / messages;
+    },
   };
 }
 
-/** @throws Error when a node behaves differently in the replay, or gets no message */
+/**
+ * Runs one trial of the program, and records the inputs of RECORDED_NODE on a `Tape`.
+ * @returns a replay of the tape, and the number of messages that the node received
+ * @throws Error when a node behaves differently in the replay, or gets no message
+ */
 export async function recordReplay(
   file: string,
 ): Promise<{ readonly replay: Replay; readonly messages: number }> {
   const loaded = await loadProgram(file);
-  // Without `state`, each node gets its own instance, which the tape needs in order to record a single node.
+  // A program with a `state` address range runs all its nodes in one WebAssembly instance. Drop the range, because the
+  // tape can record a node only if it has an instance of its own.
   const { state: _, ...program } = loaded.program!;
   const { module } = program;
   if (isBundle(module)) throw new Error(`${file} is not a WebAssembly module`);
-  const stop = { maxRounds: isGo(module) ? PERIODS.go : PERIODS.others };
+
+  // Set up the trial.
+  const stop = { maxRounds: isGo(module) ? ROUNDS.go : ROUNDS.others };
   const scenario = await scenarioOf({ ...SCENARIO, stop, protocol: loaded.id });
   // Always run to the round limit, whatever the coverage.
   const stopAtLimit = { ...scenario.stop, coverage: Infinity };
   const settings = { ...scenario, stop: stopAtLimit, workers: 1, observe: false };
   const protocol = { ...settings.protocol, program };
   const { plan, memory } = prepareTrial(settings);
+
+  // Run it on this thread. An infinite `reachable` count keeps it from ending once all nodes are informed.
   const tape = new Tape(RECORDED_NODE);
   const engine = wasmBackend(compileWasm(), memory);
   const backend = withPrograms(engine, protocol, { plan, seed: SEED, memory }, tape);
   runInline({ settings, plan, backend, memory }, SEED, { reachable: Infinity });
   const { messages, sent } = tape;
   if (messages === 0) throw new Error(`node ${RECORDED_NODE} of ${NODES} received no messages`);
+
+  // Replay the tape once, to check that the node repeats what it did in the trial.
   const replay = new Replay(module, tape, {
     seed: SEED,
     settings: settings.parameters,

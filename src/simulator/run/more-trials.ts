@@ -10,24 +10,35 @@ import { fewestTrials } from "../metrics/goal-statistics.js";
 import { isOverlay, type TopologyName } from "../network/build.js";
 import type { Scenario } from "../scenario/scenario.js";
 
-/** With 30 trials, 95 % intervals have at least 90 % coverage, even for skewed times (bench/intervals.ts). */
+/**
+ * The preferred number of trials, and a cheaper second choice. With 30 trials, a 95 % confidence interval contains the
+ * true value at least 90 % of the time, even for skewed distributions (bench/intervals.ts).
+ */
 const TRIALS = [30, 15] as const;
 /** A rumor dying out early is a rare event, which takes more trials to observe. */
 const TRIALS_IF_DYING = 100;
 
-/** Rough costs in ms on both backends together, fitted to all built-in models with 50 nodes, and to rumors up to 1e5. */
+/**
+ * Rough costs in ms, on both backends together. They are fitted to runs of all built-in models with 50 nodes, and of
+ * plain rumors with up to 1e5 nodes. A "plain rumor" is a model that spreads one rumor and has no measures of its own.
+ */
 const COST_MS = {
   trial: 3,
-  /** Per message: on the bit-level fast path, in any other plain rumor model, and in a model with its own measures. */
+  /** Per message of a plain rumor on the engine's fast path, which stores one bit per node. */
   messageOfBits: 0.000_05,
+  /** Per message of any other plain rumor. */
   messageOfRumor: 0.000_5,
+  /** Per message of any other model. */
   message: 0.002,
-  /** Per tick of a trial with one shard. That is cheaper than `tickOfShard`, because idle ticks are skipped. */
+  /** Per tick of a trial with one shard (block of nodes). Such a trial skips idle ticks, so it is cheaper. */
   tickAlone: 0.000_2,
+  /** Per tick and shard, in a trial with several shards. */
   tickOfShard: 0.000_4,
+  /** Per round and byte of the nodes' state. */
   stateByteInRound: 0.000_005,
-  /** Each seed builds its own random graph or overlay. */
+  /** Per edge of a graph that is built anew for each trial. */
   builtEdge: 0.000_5,
+  /** Per round and node of an overlay, which is a topology that the nodes maintain by gossip. */
   overlayNodeInRound: 0.005,
 } as const;
 /** An overlay gossips for about this many rounds before its trial begins. */
@@ -44,13 +55,18 @@ export function trialsInAll(scenario: Scenario, firstTrials: readonly TrialRecor
   // Plan for one worker, so that the estimate does not depend on the worker count.
   const plan = planTrial({ ...scenario, workers: 1, observe: false });
   const msPerTrial = sum(firstTrials, (trial) => costMs(scenario, plan, trial)) / trials;
-  const measuresDyingOut = firstTrials[0]!.metrics["diedOut"] !== undefined;
-  const canRumorDieOut = plan.dies || firstTrials.some(({ stopped }) => stopped === "quiescent");
-  const rumorMayDieOut = measuresDyingOut && canRumorDieOut;
-  const wanted = wantedCounts(scenario, rumorMayDieOut);
-  return (
-    wanted.find((count) => count > trials && (count - trials) * msPerTrial <= spareMs) ?? trials
+  const wanted = wantedCounts(scenario, mayRumorDieOut(plan, firstTrials));
+  const largestAffordable = wanted.find(
+    (count) => count > trials && (count - trials) * msPerTrial <= spareMs,
   );
+  return largestAffordable ?? trials;
+}
+
+/** A rumor may die out if its nodes stop spreading it by design (`dies`), or if a trial has ended in silence. */
+function mayRumorDieOut(plan: TrialPlan, firstTrials: readonly TrialRecord[]): boolean {
+  const isDyingOutMeasured = firstTrials[0]!.metrics["diedOut"] !== undefined;
+  if (!isDyingOutMeasured) return false;
+  return plan.dies || firstTrials.some(({ stopped }) => stopped === "quiescent");
 }
 
 /** An upper bound on `trialsInAll`, known before any trial has run. */
@@ -62,7 +78,10 @@ export function trialsAtMost(scenario: Scenario): number {
   return Math.max(trials, ...wantedCounts(scenario, rumorMayDieOut));
 }
 
-/** Candidate trial counts, largest first. They ignore the verdict, because stopping at a good one would bias it. */
+/**
+ * Candidate trial counts, largest first. A goal, such as a limit on the 99th percentile, adds the fewest trials that
+ * can show it to be met. Whether it is met so far is ignored, because stopping at a good result would bias the verdict.
+ */
 function wantedCounts({ goals = [] }: Scenario, rumorMayDieOut: boolean): number[] {
   const forGoals = goals.map((goal) => fewestTrials(goal));
   return [...forGoals, ...(rumorMayDieOut ? [TRIALS_IF_DYING] : []), ...TRIALS].sort(
@@ -70,26 +89,27 @@ function wantedCounts({ goals = [] }: Scenario, rumorMayDieOut: boolean): number
   );
 }
 
+/** Estimates how long a trial took to run, from its counts. */
 function costMs(
   { protocol, network, nodes, clock }: Scenario,
   plan: TrialPlan,
   trial: TrialRecord,
 ): number {
   const { metrics, rounds } = trial;
-  const rumorMessageMs = plan.path === "bits" ? COST_MS.messageOfBits : COST_MS.messageOfRumor;
+  const rumorMessageCostMs = plan.path === "bits" ? COST_MS.messageOfBits : COST_MS.messageOfRumor;
   const isPlainRumor = protocol.measures === undefined;
-  const messageMs = isPlainRumor ? rumorMessageMs : COST_MS.message;
-  const tickMs = plan.shards === 1 ? COST_MS.tickAlone : COST_MS.tickOfShard * plan.shards;
+  const messageCostMs = isPlainRumor ? rumorMessageCostMs : COST_MS.message;
+  const tickCostMs = plan.shards === 1 ? COST_MS.tickAlone : COST_MS.tickOfShard * plan.shards;
   const buildsGraphPerSeed = network.graphs !== undefined;
   const edges = network.topology.kind === "graph" ? network.topology.csr.targets.length : 0;
   const hasOverlay = isOverlay(network.description["topology"] as TopologyName);
-  const overlayRounds = hasOverlay ? rounds + (buildsGraphPerSeed ? OVERLAY_ROUNDS : 0) : 0;
-  return (
-    COST_MS.trial +
-    ((metrics["messages"] ?? 0) + (metrics["requests"] ?? 0)) * messageMs +
-    rounds * clock.periodTicks * tickMs +
-    rounds * nodes * plan.bytesPerNode * COST_MS.stateByteInRound +
-    (buildsGraphPerSeed ? edges * COST_MS.builtEdge : 0) +
-    overlayRounds * nodes * COST_MS.overlayNodeInRound
-  );
+  const warmUpRounds = buildsGraphPerSeed ? OVERLAY_ROUNDS : 0;
+  const overlayRounds = hasOverlay ? rounds + warmUpRounds : 0;
+
+  const messagesMs = ((metrics["messages"] ?? 0) + (metrics["requests"] ?? 0)) * messageCostMs;
+  const ticksMs = rounds * clock.periodTicks * tickCostMs;
+  const stateMs = rounds * nodes * plan.bytesPerNode * COST_MS.stateByteInRound;
+  const graphMs = buildsGraphPerSeed ? edges * COST_MS.builtEdge : 0;
+  const overlayMs = overlayRounds * nodes * COST_MS.overlayNodeInRound;
+  return COST_MS.trial + messagesMs + ticksMs + stateMs + graphMs + overlayMs;
 }
