@@ -1,6 +1,7 @@
 /**
- * Metamorphic relations that require the means of two runs to agree. More trials are run if the
- * first few differ.
+ * Statistical metamorphic relations. Each makes a change that should hardly matter, and requires a "base" run and a
+ * "changed" run of the protocol under test (the "subject") to have similar means. More trials are run if the first few
+ * differ.
  */
 import { meanInterval } from "../../../shared/statistics/interval.js";
 import { answerOfRun } from "../../metrics/answer.js";
@@ -20,35 +21,38 @@ import {
   type Subject,
 } from "./subject.js";
 
-/** The relative tolerance within which two means agree. */
-const SHARE_MAX = 0.1;
+/** Two means agree if they differ by at most this share of the larger one. */
+const RELATIVE_TOLERANCE = 0.1;
 /** The trial counts to try in turn. A few trials can show that means agree, but only many can show that they differ. */
-const TRIALS = [2, 8, 32] as const;
+const TRIAL_COUNTS = [2, 8, 32] as const;
 /** A difference must exceed the tolerance by this many standard errors, for a false alarm rate below 1 in 10,000. */
 const STANDARD_ERRORS = 4;
 
-/** The names of a run's headline measures and of its traffic measure. */
+/** The names of a run's main measures: its headline results (its "answer") and its traffic. */
 export function mainNames({ scenario, trials }: Run): string[] {
   const names = new Set([...answerOfRun(scenario), "bytesPerNode"]);
   return [...names].filter((name) => name in trials[0]!.metrics);
 }
 
+/** The measure's value in each trial that has one. */
 export function valuesOf({ trials }: Run, name: string): number[] {
   return trials.flatMap(({ metrics }) => metrics[name] ?? []);
 }
 
-function meanOf(values: readonly number[]): { mean: number; error: number } {
+function estimateMean(values: readonly number[]): { mean: number; standardError: number } {
   const { mean, stddev } = meanInterval(values);
-  return { mean, error: (stddev ?? Infinity) / Math.sqrt(values.length) };
+  return { mean, standardError: (stddev ?? Infinity) / Math.sqrt(values.length) };
 }
 
 /** The resolution of a time measure. Even a tiny change can shift it by a whole tick or step. */
 function resolutionOf({ scenario }: Run, name: string): number {
   const { kind, tickMs, periodTicks } = scenario.clock;
-  const { unit, from = "" } = measuresOf(scenario).find((each) => each.name === name)!;
+  const { unit, from: rawName = "" } = measuresOf(scenario).find((each) => each.name === name)!;
   if (kind === "round" || unit !== "ms") return 0;
-  // `from` names the source of the measure. One that is counted in sampling steps is as coarse as a step.
-  return from.includes("Steps") ? (tickMs * periodTicks) / stepsPerRound(kind) : tickMs;
+  // A time is converted from a raw value whose name contains its unit: "firstDetectionSteps" or "decisionTicksP99".
+  // A step is the interval at which a trial is sampled.
+  const isCountedInSteps = rawName.includes("Steps");
+  return isCountedInSteps ? (tickMs * periodTicks) / stepsPerRound(kind) : tickMs;
 }
 
 /**
@@ -64,15 +68,15 @@ function differingMean(baseRun: Run, changedRun: Run, standardErrors: number): s
     if (Math.abs(baseValues.length - changedValues.length) > countNoise)
       return `${changedValues.length} of ${changedRun.trials.length} trials have a ${name}, not ${baseValues.length}`;
     if (baseValues.length === 0 || changedValues.length === 0) continue;
-    const baseEstimate = meanOf(baseValues);
-    const changedEstimate = meanOf(changedValues);
+    const baseEstimate = estimateMean(baseValues);
+    const changedEstimate = estimateMean(changedValues);
     // A single value has an infinite error, and 0 × Infinity would be NaN.
     const noise =
       standardErrors === 0
         ? 0
-        : standardErrors * Math.hypot(baseEstimate.error, changedEstimate.error);
+        : standardErrors * Math.hypot(baseEstimate.standardError, changedEstimate.standardError);
     const tolerance =
-      SHARE_MAX * Math.max(Math.abs(baseEstimate.mean), Math.abs(changedEstimate.mean));
+      RELATIVE_TOLERANCE * Math.max(Math.abs(baseEstimate.mean), Math.abs(changedEstimate.mean));
     const allowedGap = tolerance + resolutionOf(baseRun, name) + noise;
     if (Math.abs(baseEstimate.mean - changedEstimate.mean) > allowedGap)
       return `the mean ${name} is ${Number(changedEstimate.mean.toPrecision(3))}, not ${Number(baseEstimate.mean.toPrecision(3))}`;
@@ -80,7 +84,10 @@ function differingMean(baseRun: Run, changedRun: Run, standardErrors: number): s
   return undefined;
 }
 
-/** Runs each of the `bases` settings with and without `change`, and compares the means of their main measures. */
+/**
+ * Runs each of the `bases` settings with and without `change`, and compares the means of their main measures.
+ * @returns REFUSED if the protocol accepts none of these settings
+ */
 export async function sameMeans(
   subject: Subject,
   bases: readonly Settings[],
@@ -88,17 +95,17 @@ export async function sameMeans(
 ): Promise<Finding> {
   let finding = REFUSED;
   for (const settings of bases) {
-    for (const trials of TRIALS) {
+    for (const trials of TRIAL_COUNTS) {
       const base = await subject.run({ ...settings, trials });
       const changed = base && (await subject.runLike(base, change));
-      if (base === undefined || changed === undefined) break;
-      // Only the largest trial count can break the relation, and it allows for noise.
-      const isLast = trials === TRIALS.at(-1);
-      const difference = differingMean(base, changed, isLast ? STANDARD_ERRORS : 0);
-      if (difference !== undefined && isLast) return brokenBy(changed, difference);
+      const isRefused = base === undefined || changed === undefined;
+      if (isRefused) break;
       finding = HELD;
-      const meansAgree = difference === undefined;
-      if (meansAgree) break; // Otherwise, try again with more trials.
+      // Only the largest trial count can break the relation, and it allows for noise.
+      const isLargestCount = trials === TRIAL_COUNTS.at(-1);
+      const difference = differingMean(base, changed, isLargestCount ? STANDARD_ERRORS : 0);
+      if (difference === undefined) break; // The means agree, so no more trials are needed.
+      if (isLargestCount) return brokenBy(changed, difference);
     }
   }
   return finding;
@@ -123,15 +130,15 @@ export const slightJitter: Relation = {
   },
 };
 
+/** A failure detector tracks only a sample of the nodes. Its parameter `subjects` is the size of that sample. */
 export const fewTracked: Relation = {
   claim: "tracking few nodes agrees with tracking all",
   appliesTo: ({ parameters }) => "subjects" in parameters,
   test(subject) {
-    // The `subjects` parameter is the number of nodes that a failure detector tracks.
-    const subjects = subject.protocol.parameters["subjects"]!;
+    const sampleSizeRange = subject.protocol.parameters["subjects"]!;
     const bases = [{ network: { lossRatio: 0.1 } }, { environment: EARLY_CRASH }];
     return sameMeans(subject, bases, {
-      parameters: { subjects: Math.max(subjects.min, NODES / 4) },
+      parameters: { subjects: Math.max(sampleSizeRange.min, NODES / 4) },
     });
   },
 };

@@ -1,6 +1,6 @@
 /**
  * Metamorphic tests of network conditions and faults (a protocol's "surroundings"). They check that:
- * - each network or fault setting changes the result, is rejected, or is noted as having no effect
+ * - each network or fault setting changes the result, is refused, or gets a note that says it has no effect
  * - the share of lost datagrams matches the configured loss
  * - duplicated messages reach the protocol's code
  * - no message arrives sooner than its size and bandwidth allow
@@ -38,29 +38,27 @@ const LATENCY_MS = 20;
 const LOSS = 0.3;
 const DUPLICATES = 0.5;
 /** With this many messages, at least one duplicate is virtually certain. */
-const DUPLICATED_MIN = 40;
+const MESSAGES_FOR_DUPLICATE = 40;
 /** A result may stay the same by chance, but not with this many seeds. */
 const SEEDS = 3;
 /** Standard errors by which the share of lost datagrams may differ from the loss that was set. */
-const ERRORS_MAX = 5;
+const STANDARD_ERRORS_MAX = 5;
 /** The transmission time of a typical message on the slow link in `fastMessage`. */
-const NARROW_MS = 200;
+const SLOW_TRANSMISSION_MS = 200;
 
+/** A fault that hits half of the nodes from the start of the trial. */
 const HALF_OF_NODES = { from: 0, share: 0.5 };
+/** Lets messages wait for a slow link instead of being dropped. */
 const LONG_QUEUE = { queueMs: 60_000 };
-/** Network conditions that are severe enough to affect any protocol that sends messages. */
-const SURROUNDINGS: Readonly<Record<string, Pick<Settings, "network" | "environment">>> = {
+/** Blocks nothing, but makes the engine count `departures`: the messages that got past loss to their sender's link. */
+const EMPTY_PARTITION = { from: 0, share: 0 };
+
+type Surrounding = Pick<Settings, "network" | "environment">;
+
+/** Surroundings that are severe enough to affect any protocol that sends messages, by their name in a report. */
+const SURROUNDINGS: Readonly<Record<string, Surrounding>> = {
   loss: { network: { lossRatio: LOSS } },
-  // One outage for each effect that has example settings, under the fault's name.
-  ...Object.fromEntries(
-    EFFECT_NAMES.filter((effect) => EFFECTS[effect].example !== undefined).map((effect) => {
-      const { example } = EFFECTS[effect];
-      return [
-        `a ${FAULTS[effect].words[0]}`,
-        { environment: { outages: [{ ...HALF_OF_NODES, effect, ...example }] } },
-      ];
-    }),
-  ),
+  ...exampleOutages(),
   churn: { environment: { churn: { law: "exponential", session: 5, downtime: 5 } } },
   "a partition": { environment: { partitions: [HALF_OF_NODES] } },
   "a one-way partition": {
@@ -74,6 +72,20 @@ const SURROUNDINGS: Readonly<Record<string, Pick<Settings, "network" | "environm
   "a handshake": { environment: { connections: "new", handshakeRtts: 20 } },
 };
 
+/** An outage can have various effects on its nodes. Builds one outage for each effect that has example settings. */
+function exampleOutages(): Record<string, Surrounding> {
+  const outages: Record<string, Surrounding> = {};
+  for (const effect of EFFECT_NAMES) {
+    const { example } = EFFECTS[effect];
+    if (example === undefined) continue;
+    const [singularName] = FAULTS[effect].words;
+    outages[`a ${singularName}`] = {
+      environment: { outages: [{ ...HALF_OF_NODES, effect, ...example }] },
+    };
+  }
+  return outages;
+}
+
 /** @returns the first test that the protocol fails with its default parameters */
 export async function brokenSurrounding(
   protocol: Protocol,
@@ -84,7 +96,7 @@ export async function brokenSurrounding(
   for (const clock of protocol.clocks) {
     const latency =
       clock === "event" ? ({ latency: "constant", latencyMs: LATENCY_MS } as const) : {};
-    const plain: Settings = {
+    const base: Settings = {
       protocol: protocol.id,
       nodes: NODES,
       seed,
@@ -94,16 +106,14 @@ export async function brokenSurrounding(
       clock: { kind: clock },
       stop: { maxRounds: ROUNDS },
     };
-    const trials = new Trials(plain, run);
-    // `calm` is a trial of the plain settings with an empty partition. That blocks nothing, but makes the engine count
-    // departing messages.
-    const calm = await trials.with({ environment: { partitions: [{ from: 0, share: 0 }] } });
-    if (calm === undefined || messagesOf(calm.result) === 0) continue;
+    const trials = new Trials(base, run);
+    const faultless = await trials.with({ environment: { partitions: [EMPTY_PARTITION] } });
+    if (faultless === undefined || messagesOf(faultless.result) === 0) continue;
     const broken =
       (await idleSurrounding(trials)) ??
-      (await wrongLoss(trials, calm, watch)) ??
+      (await wrongLoss(trials, faultless, watch)) ??
       (await missingDuplicates(trials, watch)) ??
-      (await fastMessage(trials, calm, watch));
+      (await fastMessage(trials, faultless, watch));
     if (broken !== undefined) return broken;
   }
   return undefined;
@@ -117,16 +127,17 @@ interface Trial {
 
 /** Runs variations of one base scenario. */
 class Trials {
-  readonly #plain: Settings;
+  readonly #base: Settings;
   readonly #run: RunFirst;
   readonly #digests: (string | undefined)[] = [];
 
-  constructor(plain: Settings, run: RunFirst) {
-    this.#plain = plain;
+  constructor(base: Settings, run: RunFirst) {
+    this.#base = base;
     this.#run = run;
   }
 
   /**
+   * Runs the base scenario with added settings.
    * @param seedOffset added to the seed
    * @returns undefined when the settings are refused
    */
@@ -137,10 +148,11 @@ class Trials {
     );
   }
 
+  /** Like `with`, but only builds the scenario. */
   scenarioWith(added: Settings, seedOffset = 0): Promise<Omit<Trial, "result"> | undefined> {
-    const { network, seed = 0 } = this.#plain;
+    const { network, seed = 0 } = this.#base;
     const settings = {
-      ...this.#plain,
+      ...this.#base,
       ...added,
       network: { ...network, ...added.network },
       seed: seed + seedOffset,
@@ -152,25 +164,26 @@ class Trials {
   }
 
   /** The cached digest (a hash of the final state) of the unchanged base scenario. */
-  async plainDigest(seedOffset: number): Promise<string | undefined> {
+  async baseDigest(seedOffset: number): Promise<string | undefined> {
     return (this.#digests[seedOffset] ??= (await this.with({}, seedOffset))?.result.digest);
   }
 }
 
+/** All messages that were sent: those with data (`sent`), and those that ask for it. */
 function messagesOf({ series }: TrialResult): number {
   return sum(series.sent) + sum(series.requests);
 }
 
-/** Finds a condition that changes the result for none of the seeds, although no note says that it has no effect. */
+/** Finds a surrounding that changes the result for none of the seeds, although no note says that it has no effect. */
 async function idleSurrounding(trials: Trials): Promise<BrokenSurrounding | undefined> {
   for (const [name, added] of Object.entries(SURROUNDINGS)) {
-    // One seed with a refusal, a note or an effect is enough: each `break` passes this condition.
+    // One seed with a refusal, a note or an effect is enough: each `break` passes this surrounding.
     for (let seedOffset = 0; seedOffset < SEEDS; seedOffset++) {
       const trial = await trials.with(added, seedOffset);
-      if (trial === undefined) break; // The protocol refuses this condition.
+      if (trial === undefined) break; // The protocol refuses this surrounding.
       const hasNote = idleSettings(trial.scenario, trial.result).length > 0;
       if (hasNote) break;
-      const hasEffect = trial.result.digest !== (await trials.plainDigest(seedOffset));
+      const hasEffect = trial.result.digest !== (await trials.baseDigest(seedOffset));
       if (hasEffect) break;
       const hasTriedAllSeeds = seedOffset === SEEDS - 1;
       if (hasTriedAllSeeds)
@@ -183,19 +196,19 @@ async function idleSurrounding(trials: Trials): Promise<BrokenSurrounding | unde
   return undefined;
 }
 
-/** Checks that the share of lost datagrams matches LOSS. `calm` is a trial without loss that counted its messages. */
+/** Checks that the share of lost datagrams matches LOSS. `faultless` is a trial that counted its departures. */
 async function wrongLoss(
   trials: Trials,
-  calm: Trial,
+  faultless: Trial,
   watch: Watch,
 ): Promise<BrokenSurrounding | undefined> {
-  const lossy = { environment: calm.settings.environment, network: { lossRatio: LOSS } };
+  const lossy = { environment: faultless.settings.environment, network: { lossRatio: LOSS } };
   const trial = await trials.scenarioWith(lossy);
   if (trial === undefined) return undefined;
-  // `departures` counts the messages that left their sender, as datagrams or over connections.
-  const { datagrams, connected } = calm.result.departures!;
-  // Prefer the counters, which also catch silent drops. Watch messages instead if the counters do not add up.
-  const countersAddUp = datagrams + connected === messagesOf(calm.result);
+  // There are two ways to count lost datagrams. The engine's counters are better, because they also catch silent drops.
+  // They are usable only if, without loss, every sent message departs, as a datagram or over a connection.
+  const { datagrams, connected } = faultless.result.departures!;
+  const countersAddUp = datagrams + connected === messagesOf(faultless.result);
   const { sent, survived } = countersAddUp
     ? countedDatagrams((await trials.with(lossy))?.result)
     : watchedDatagrams(await watch(trial.scenario, noMinimumDelay));
@@ -203,7 +216,7 @@ async function wrongLoss(
   const lostShare = 1 - survived / sent;
   // A message with both the rumor and a request is counted twice but lost as one, which may double the variance.
   const standardError = Math.sqrt((2 * LOSS * (1 - LOSS)) / sent);
-  if (Math.abs(lostShare - LOSS) <= ERRORS_MAX * standardError) return undefined;
+  if (Math.abs(lostShare - LOSS) <= STANDARD_ERRORS_MAX * standardError) return undefined;
   return {
     difference: `${Math.round(100 * lostShare)} % of the datagrams are lost, not ${100 * LOSS} %`,
     settings: trial.settings,
@@ -213,14 +226,15 @@ async function wrongLoss(
 /** The number of datagrams sent, and the number that survived loss. */
 type Datagrams = Readonly<Record<"sent" | "survived", number>>;
 
+/** Messages over connections are exempt from datagram loss, so all other sent messages are datagrams. */
 function countedDatagrams(result: TrialResult | undefined): Datagrams {
   if (result === undefined) return { sent: 0, survived: 0 };
-  const { datagrams, connected } = result.departures!;
-  return { sent: messagesOf(result) - connected, survived: datagrams };
+  const { datagrams: survived, connected } = result.departures!;
+  return { sent: messagesOf(result) - connected, survived };
 }
 
-function watchedDatagrams({ datagrams, lost }: Deliveries): Datagrams {
-  return { sent: datagrams + lost, survived: datagrams };
+function watchedDatagrams({ datagrams: survived, lost }: Deliveries): Datagrams {
+  return { sent: survived + lost, survived };
 }
 
 /** Checks that duplicates are delivered. A protocol may ignore them, so comparing results would not show this. */
@@ -233,7 +247,7 @@ async function missingDuplicates(
   });
   if (trial === undefined) return undefined;
   const { count, duplicates } = await watch(trial.scenario, noMinimumDelay);
-  if (duplicates > 0 || count < DUPLICATED_MIN) return undefined;
+  if (duplicates > 0 || count < MESSAGES_FOR_DUPLICATE) return undefined;
   const difference = `none of ${count} messages arrives twice, but ${100 * DUPLICATES} % should`;
   return { difference, settings: trial.settings };
 }
@@ -244,19 +258,19 @@ async function fastMessage(
   { scenario, result }: Trial,
   watch: Watch,
 ): Promise<BrokenSurrounding | undefined> {
-  const { rumor } = scenario.protocol.wireBytes(scenario.parameters);
+  const { rumor: rumorBytes } = scenario.protocol.wireBytes(scenario.parameters);
   const { datagrams, connected, bytes } = result.departures!;
   const meanBytes = bytes / (datagrams + connected) || 0; // 0 if no message departed.
-  const typicalBytes = Math.max(1, rumor, meanBytes);
-  const kbps = (8 * typicalBytes) / NARROW_MS;
+  const typicalBytes = Math.max(1, rumorBytes, meanBytes);
+  const kbps = (8 * typicalBytes) / SLOW_TRANSMISSION_MS; // One kbit/s is one bit per ms.
   for (const link of ["uplinkKbps", "downlinkKbps"]) {
-    const narrowed = await trials.scenarioWith({ environment: { ...LONG_QUEUE, [link]: kbps } });
-    if (narrowed === undefined) continue;
-    const { early } = await watch(narrowed.scenario, (size) => LATENCY_MS + (8 * size) / kbps);
+    const slowed = await trials.scenarioWith({ environment: { ...LONG_QUEUE, [link]: kbps } });
+    if (slowed === undefined) continue;
+    const { early } = await watch(slowed.scenario, (size) => LATENCY_MS + (8 * size) / kbps);
     if (early === undefined) continue;
     return {
       difference: `a message of ${early.bytes} bytes arrives after ${early.ms} ms, but its link needs ${Math.round(early.neededMs)} ms`,
-      settings: narrowed.settings,
+      settings: slowed.settings,
     };
   }
   return undefined;

@@ -1,7 +1,9 @@
 /**
  * Outages, partitions and lost messages of each node in a traced trial, packed for the run's JSON record.
- * Times come in three units. The plan has ticks. The trial's memory has stamps: the round (on an event clock, the tick)
- * plus 1, so that 0 can mean "never". The record has steps, which are the time slices of the trial's picture.
+ *
+ * Times are converted from the plan's ticks to stamps, and from stamps to steps:
+ * - A stamp is a time in the trial's memory: the round (on an event clock, the tick) plus 1, so that 0 means "never".
+ * - A step is a time in the record: one of the time slices in the picture that shows when each node was informed.
  */
 import { deflateRawSync } from "node:zlib";
 import { CHANGES_MAX, type EnvironmentPlan } from "../../engine/environment/environment.js";
@@ -10,7 +12,7 @@ import type { PictureTime } from "./raster.js";
 
 /** Largest number of lost messages that a byte can represent. */
 const LOST_MAX = 255;
-/** The most id ranges stored for a partition by role. Each takes about 50 bytes in a record. */
+/** The most ranges of node ids stored for one partition. Each takes about 50 bytes in a record. */
 const RANGES_MAX = 10_000;
 
 /** Fields from the traced trial's memory. `changes` exists only if nodes can go down. */
@@ -19,7 +21,7 @@ export interface KeptLosses {
   readonly changes?: Uint32Array;
   /** u32[nodes]: messages that the node could not send or receive. */
   readonly lostAt: Uint32Array;
-  /** u32[nodes]: bit i is set if outage i targets the node. A partition that selects nodes by role has a bit too. */
+  /** u32[nodes]: bit i is set if outage i of the plan targets the node. */
   readonly hits?: Uint32Array;
 }
 
@@ -34,15 +36,8 @@ export function packLosses(
   const stampOfTickZero = time.isEvent ? 1 : 2;
   const stampOf = (tick: number): number => Math.floor(tick / ticksPerStamp) + stampOfTickZero;
   const stepAt = (tick: number): number => time.stepOf(stampOf(tick));
-  // A partial partition blocks only the links to some `others`, so it cuts no node off.
-  const fullPartitions = partitions.filter(({ others }) => others === undefined);
-  // A partition by role has no id range of its own. Its nodes are those with the bit of its `outage` in `hits`.
-  const ranges = fullPartitions.flatMap((partition) =>
-    partition.outage === undefined
-      ? [partition]
-      : rangesOf(hits!, partition.outage).map((ids) => ({ ...partition, ...ids })),
-  );
-  const cuts = ranges.map(({ first, end, from, until }) => ({
+  // A cut says that the nodes [first, end) were cut off from all others during the steps [from, until).
+  const cuts = isolatedRanges(partitions, hits).map(({ first, end, from, until }) => ({
     first,
     end,
     from: stepAt(from),
@@ -55,6 +50,18 @@ export function packLosses(
     lost: pack(Uint8Array.from(lostAt, (count) => Math.min(count, LOST_MAX))),
     lostMax,
   };
+}
+
+/** The partitions that cut nodes off, with one entry for each range of node ids [first, end). */
+function isolatedRanges(partitions: EnvironmentPlan["partitions"], hits: KeptLosses["hits"]) {
+  return partitions.flatMap((partition) => {
+    // A partial partition blocks only the links to some `others`, so it cuts no node off.
+    if (partition.others !== undefined) return [];
+    if (partition.outage === undefined) return [partition];
+    // This partition selects its nodes by role, such as "the leader", so their ids were not known in advance. The plan
+    // has an extra outage that marks them in `hits`, and `partition.outage` is its index.
+    return rangesOf(hits!, partition.outage).map((ids) => ({ ...partition, ...ids }));
+  });
 }
 
 /** The nodes that an outage has marked, as ranges of ids. None when they would make the record too large. */
@@ -70,8 +77,9 @@ function rangesOf(hits: Uint32Array, outage: number): { first: number; end: numb
 }
 
 /**
- * Encodes each node's up/down changes as a zero-terminated list of steps. Two changes in one step cancel out.
- * @returns the packed lists, and as `cutNodes` the number of lists that are full, and so may be truncated
+ * Encodes each node's up/down changes as a zero-terminated list of steps. Two changes in one step cancel out. For
+ * example, 3 7 0 0 says that node 0 went down in step 3 and came back in step 7, and that node 1 stayed up.
+ * @returns the packed lists, and as `cutNodes` (unrelated to cuts) the number of full lists, which may be truncated
  */
 function packChanges(
   changes: Uint32Array,

@@ -12,43 +12,50 @@ import type { Scenario } from "../../scenario/scenario.js";
 /** Pictures of more nodes would not fit into a page. */
 export const PICTURE_NODES_MAX = 4_194_304;
 
+/**
+ * A "stamp" is a time in the trial's memory: the round (on an event clock, the tick) plus 1, so that 0 means "never".
+ * This is the stamp of the trial's start.
+ */
+const FIRST_STAMP = 1;
+
 type Observable = Pick<Scenario, "nodes" | "clock" | "network">;
 type Traced = Pick<TrialExecutor, "plan" | "field">;
 
 export function observe(scenario: Observable, executor: Traced, result: TrialResult): Observed {
-  // For each node, the time at which it was informed, or 0 if it never was.
+  // For each node, the stamp at which it was informed, or 0 if it never was.
   const informedAt = executor.field("since") as Uint32Array;
   const hops = executor.field("hops") as Uint16Array;
   const observed: Observed = {
     seed: result.seed,
     digest: result.digest,
     hopHistogram: hopHistogram(informedAt, hops),
-    load: loadDistribution(
-      loadOfNodes(
-        executor.field("load") as Uint32Array,
-        hasEventClock(scenario) ? Infinity : result.rounds,
-      ),
-    ),
+    load: loadOf(scenario, executor, result),
     ...linksOf(scenario, informedAt),
   };
   if (scenario.nodes > PICTURE_NODES_MAX) return observed;
   const losses = keptLosses(executor);
 
-  // The picture continues after the last node was informed, because nodes may still go down and come back.
+  // A picture lasts until the last node was informed, or until `endStamp` if that is later. With losses it covers the
+  // whole trial, because nodes may still go down and come back.
   const endStamp = losses === undefined ? FIRST_STAMP : lastStamp(scenario, result);
   const { shape, pixels, time } = rasterize(scenario, informedAt, endStamp);
   const data = deflateRawSync(pixels, { level: 9 }).toString("base64");
   const picture = { ...shape, data, ...packPlaces(scenario.network.cityPlaces) };
   if (losses === undefined) return { ...observed, picture };
   const { environment, roundTicks } = executor.plan;
-  const ticks = hasEventClock(scenario) ? 1 : roundTicks;
-  return { ...observed, picture, losses: packLosses(losses, environment, time, ticks) };
+  const ticksPerStamp = hasEventClock(scenario) ? 1 : roundTicks;
+  return { ...observed, picture, losses: packLosses(losses, environment, time, ticksPerStamp) };
 }
 
-/** A stamp is a time, counted from 1 so that 0 can mean "never". The first stamp does not extend a picture. */
-const FIRST_STAMP = 1;
+/** The distribution of the number of messages that each node sent and received. */
+function loadOf(scenario: Observable, executor: Traced, result: TrialResult): Observed["load"] {
+  const counters = executor.field("load") as Uint32Array;
+  // On a round clock, messages sent in an unfinished round are left out. On an event clock, every message counts.
+  const countedRounds = hasEventClock(scenario) ? Infinity : result.rounds;
+  return loadDistribution(loadOfNodes(counters, countedRounds));
+}
 
-/** The stamp of the trial's end. On a round clock, stamps are one ahead of the times in the series. */
+/** The stamp of the trial's last round or tick. Rounds count from 1 and ticks from 0, so only rounds need the + 1. */
 function lastStamp(scenario: Observable, { series }: TrialResult): number {
   const endTime = series.time.at(-1) ?? 0;
   return hasEventClock(scenario) ? endTime : endTime + 1;
@@ -67,34 +74,46 @@ function linksOf(
 ): Pick<Observed, "degreeHistogram" | "graph"> {
   const { topology } = scenario.network;
   if (topology.kind === "complete") return {};
-  // A node's neighbours are `targets` from `offsets[node]` up to `offsets[node + 1]`. Degrees count incoming links.
-  const { offsets, targets } = topology.csr;
-  const degrees = new Uint32Array(topology.nodes);
+  const histogram = inDegreeHistogram(topology.nodes, topology.csr);
+  const degreeMax = histogram.length - 1;
+  const histogramField = degreeMax < DEGREES_MAX ? { degreeHistogram: histogram } : {};
+  const linkCount = topology.csr.targets.length;
+  if (topology.nodes > SHOWN_NODES_MAX || linkCount > SHOWN_LINKS_MAX) return histogramField;
+  const links = linkPairs(topology.nodes, topology.csr);
+  const informedInStep = [...rasterize(scenario, informedAt).pixels];
+  return { ...histogramField, graph: { links, informed: informedInStep } };
+}
+
+/** A graph in compressed sparse rows: a node links to the `targets` from `offsets[node]` up to `offsets[node + 1]`. */
+type Adjacency = Readonly<Record<"offsets" | "targets", Uint32Array>>;
+
+/** Entry i is the number of nodes with i incoming links. */
+function inDegreeHistogram(nodes: number, { targets }: Adjacency): number[] {
+  const degrees = new Uint32Array(nodes);
   for (let link = 0; link < targets.length; link++) degrees[targets[link]!]!++;
   const degreeMax = degrees.reduce((max, degree) => Math.max(max, degree), 0);
   const histogram = new Array<number>(degreeMax + 1).fill(0);
   for (const degree of degrees) histogram[degree]!++;
-  const degreeHistogram = degreeMax < DEGREES_MAX ? { degreeHistogram: histogram } : {};
-  if (topology.nodes > SHOWN_NODES_MAX || targets.length > SHOWN_LINKS_MAX) return degreeHistogram;
+  return histogram;
+}
+
+/** The links as a flat list: node, peer, node, peer, … A two-way link is listed only once. */
+function linkPairs(nodes: number, { offsets, targets }: Adjacency): number[] {
   const links: number[] = [];
-  for (let node = 0; node < topology.nodes; node++) {
+  for (let node = 0; node < nodes; node++) {
     for (const peer of targets.subarray(offsets[node], offsets[node + 1])) {
       const isTwoWay = targets.subarray(offsets[peer], offsets[peer + 1]).includes(node);
-      // List a two-way link only once.
       if (!isTwoWay || node < peer) links.push(node, peer);
     }
   }
-  return {
-    ...degreeHistogram,
-    graph: { links, informed: [...rasterize(scenario, informedAt).pixels] },
-  };
+  return links;
 }
 
 function hasEventClock({ clock }: Observable): boolean {
   return clock.kind === "event";
 }
 
-/** Returns undefined if the trial did not record per-node losses. */
+/** Each node's lost messages (`lostAt`), downtimes and outages. Undefined if the trial did not record them. */
 function keptLosses(executor: Traced): KeptLosses | undefined {
   const { fields } = executor.plan;
   if (fields["lostAt"] === undefined) return undefined;

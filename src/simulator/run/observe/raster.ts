@@ -1,4 +1,13 @@
-/** Renders a traced trial as a picture with one pixel per node, whose value tells when the node was informed. */
+/**
+ * Renders a traced trial as a picture with one pixel per node, whose value tells when the node was informed.
+ *
+ * The trial stores times as "stamps": the round (on an event clock, the tick) plus 1, so that 0 means never. A pixel
+ * has only one byte, so the picture groups the stamps into equal "steps". With three stamps per step:
+ *
+ *     stamp   0       1            2 3 4   5 6 7
+ *     step    0       1            2       3
+ *             never   the origin
+ */
 import type { Picture } from "../../../records/run/record.js";
 import type { Scenario } from "../../scenario/scenario.js";
 
@@ -12,7 +21,7 @@ export interface Raster {
   readonly time: PictureTime;
 }
 
-/** Maps timestamps to the picture's steps. A timestamp ("stamp") is the round or tick plus one, and 0 means never. */
+/** Maps stamps to the picture's steps. */
 export interface PictureTime {
   readonly isEvent: boolean;
   readonly steps: number;
@@ -20,31 +29,35 @@ export interface PictureTime {
 }
 
 /**
- * Makes a nearly square picture. On an event clock, time is divided into equal steps.
- * @param since u32[nodes]: rounds or ticks at which the node was informed plus one; 0 = never
- * @param end the last stamp to show, if the picture continues after the last node was informed
+ * Makes a nearly square picture.
+ * @param informedAt u32[nodes]: the stamp at which each node was informed
+ * @param endStamp the picture lasts at least until this stamp, even if the last node was informed earlier
  */
 export function rasterize(
   { nodes, clock, network }: Pick<Scenario, "nodes" | "clock" | "network">,
-  since: Uint32Array,
-  end = 1,
+  informedAt: Uint32Array,
+  endStamp = 1,
 ): Raster {
-  const lastStamp = since.reduce((max, value) => Math.max(max, value), end);
-  // Stamp 1 (the origin) is step 1. Each later step covers `stepSize` stamps, so that a step fits in a byte.
-  const stepSize = Math.max(1, Math.ceil((lastStamp - 1) / PICTURE_STEPS_MAX));
+  const lastStamp = informedAt.reduce((max, stamp) => Math.max(max, stamp), endStamp);
+  const stampsPerStep = Math.max(1, Math.ceil((lastStamp - 1) / PICTURE_STEPS_MAX));
   const stepOf = (stamp: number): number =>
-    stamp === 0 ? 0 : 1 + Math.ceil((stamp - 1) / stepSize);
+    stamp === 0 ? 0 : 1 + Math.ceil((stamp - 1) / stampsPerStep);
   const isEvent = clock.kind === "event";
   const width = Math.ceil(Math.sqrt(nodes));
-  const unit = isEvent ? `${stepSize * clock.tickMs} ms` : "round";
-  const steps = Math.max(1, 1 + Math.ceil((lastStamp - 1) / stepSize));
+  const steps = Math.max(1, stepOf(lastStamp));
   const shape = {
     width,
     height: Math.ceil(nodes / width),
-    order: network.order,
+    order: network.order, // How node ids map to pixels: row by row, or along a Hilbert curve.
     nodes,
     steps,
-    stepUnit: stepSize === 1 || isEvent ? unit : `${stepSize} rounds`,
+    stepUnit: stepLabel(clock, stampsPerStep),
   };
-  return { shape, pixels: Uint8Array.from(since, stepOf), time: { isEvent, steps, stepOf } };
+  return { shape, pixels: Uint8Array.from(informedAt, stepOf), time: { isEvent, steps, stepOf } };
+}
+
+/** The length of one step as text, such as "40 ms" or "3 rounds". */
+function stepLabel(clock: Scenario["clock"], stampsPerStep: number): string {
+  if (clock.kind === "event") return `${stampsPerStep * clock.tickMs} ms`;
+  return stampsPerStep === 1 ? "round" : `${stampsPerStep} rounds`;
 }
