@@ -1,19 +1,21 @@
 /**
- * Keeps the threads of closed pools for the next pool, because starting a thread takes 0.2 s. There are two stores:
- * "spares" are whole pools that never ran a program, and the "warm" thread is a single one that has loaded a program.
+ * Keeps the threads of closed pools for the next pool, because starting a thread takes 0.2 s. Two kinds are kept:
+ * - A spare is a whole pool whose trials all succeeded, and that never ran a user's program.
+ * - The warm thread is a pool of one thread that has loaded a user's program. hearsay inspects a program by running one
+ *   small trial of it, and a hunt (a search for failing trials) that starts right afterwards can reuse that thread.
  */
 import type { Piscina } from "piscina";
 
-/** A thread pool, and the total size of the memories sent to it, which its threads may retain until they exit. */
+/** A thread pool, and the total size of the WebAssembly memories sent to it, which it may retain until it exits. */
 export interface Threads {
   readonly piscina: Piscina;
   bytes: number;
 }
 
-/** Larger sets of spare threads are not kept. */
+/** A pool with more threads or bytes than this is not kept as a spare. */
 const SPARE_THREADS_MAX = 4;
 const SPARE_BYTES_MAX = 2 ** 28;
-/** How long the thread that ran a program's test trial is kept for reuse by a hunt. */
+/** How long the warm thread is kept. */
 const WARM_MS = 2000;
 
 export class IdleThreads {
@@ -22,12 +24,14 @@ export class IdleThreads {
    * runs.
    */
   keepsSpares = false;
-  /** Reusable pools by thread count. All their trials succeeded, and none ran a program. */
+  /** At most one spare for each thread count. */
   readonly #spares = new Map<number, Threads>();
-  /** A thread that has loaded a program. */
   #warm: { readonly threads: Threads; readonly timer: NodeJS.Timeout } | undefined;
 
-  /** @param mayBeWarm true if the caller does not time its trials, so a thread that has run a program will do */
+  /**
+   * Hands over an idle pool of `count` threads, if there is one.
+   * @param mayBeWarm true if the caller does not time its trials, so the warm thread will do
+   */
   take(count: number, mayBeWarm: boolean): Threads | undefined {
     if (mayBeWarm && count === 1 && this.#warm !== undefined) return this.#takeWarm();
     const spare = this.#spares.get(count);
@@ -45,9 +49,12 @@ export class IdleThreads {
 
   /** Keeps a warm thread for WARM_MS, destroying the previous one. */
   keepWarm(threads: Threads): void {
-    const end = (): void => void this.#takeWarm()?.piscina.destroy();
-    end();
-    this.#warm = { threads, timer: setTimeout(end, WARM_MS).unref() };
+    this.#destroyWarm();
+    this.#warm = { threads, timer: setTimeout(() => this.#destroyWarm(), WARM_MS).unref() };
+  }
+
+  #destroyWarm(): void {
+    void this.#takeWarm()?.piscina.destroy();
   }
 
   #takeWarm(): Threads | undefined {

@@ -57,16 +57,17 @@ function startThreads(count: number): Threads {
  * other commits, so its signature must not change.
  */
 export class WorkerPool {
+  /** Tells the performance gate that `runTrial` accepts `pacing` in this build. */
   static readonly supportsPacing = true;
+  /** The number of threads. */
   readonly threads: number;
   /** The piscina instance that owns the threads, and the total size of the memories that were sent to them. */
   readonly #pool: Threads;
+  /** The latest setup of each memory. A setup is the part of a job that threads cache, because it is costly to send. */
   readonly #setups = new WeakMap<WebAssembly.Memory, SharedSetup & { readonly id: number }>();
-  /**
-   * The threads are passed on to another pool only if this is 0. Each trial adds 1 when it starts, and takes it back
-   * only if it succeeds without running a program. Shutting the threads down also adds 1.
-   */
-  #reasonsNotToReuse = 0;
+  /** The number of trials that are still running, have failed, or ran a user's program. Any of them rules out reuse. */
+  #uncleanTrials = 0;
+  #isDestroyed = false;
   /** Whether the threads were handed to `idleThreads`, so that this pool may no longer use them. */
   #isPassedOn = false;
 
@@ -78,6 +79,7 @@ export class WorkerPool {
 
   /**
    * Runs one trial with `plan.workers` threads, which share the job's memory.
+   * @param pacing pauses the trial every few rounds, so that the performance gate can let two builds take turns
    * @throws TrialFailure within a second after a worker died; TrialAborted within a second after an abort. Workers that
    * are still in a long step are left alone until the pool is closed.
    */
@@ -87,16 +89,18 @@ export class WorkerPool {
     pacing?: Pacing,
   ): Promise<FinishedTrial> {
     if (this.#isPassedOn) throw new TrialAborted();
-    this.#reasonsNotToReuse++;
+    this.#uncleanTrials++;
     const { memory, module, built, program, ...rest } = job;
     const { plan } = job;
-    const controlAt = plan.fields.control?.at ?? 0;
-    resetControl(memory.buffer, controlAt);
+    // The control block is the region of the memory through which this thread pauses or aborts the workers.
+    const controlBlockOffset = plan.fields.control?.at ?? 0;
+    resetControl(memory.buffer, controlBlockOffset);
     const abort = (): void => {
-      abortTrial(memory.buffer, controlAt);
+      abortTrial(memory.buffer, controlBlockOffset);
     };
     signal?.addEventListener("abort", abort, { once: true });
-    const stopServing = pacing && servePauses(memory.buffer, controlAt, pacing.onPause);
+    const stopServingPauses =
+      pacing && servePauses(memory.buffer, controlBlockOffset, pacing.onPause);
     const roundsPerTurn = pacing?.roundsPerTurn;
     const setup = { memory, module, built, program };
     const setupId = this.#idOf(setup);
@@ -110,11 +114,10 @@ export class WorkerPool {
     });
     try {
       const result = await this.#awaitWorkers(tasks, signal);
-      // The trial has succeeded, so the threads are clean again, unless they ran a program.
-      if (program === undefined) this.#reasonsNotToReuse--;
+      if (program === undefined) this.#uncleanTrials--;
       return result;
     } finally {
-      stopServing?.();
+      stopServingPauses?.();
       signal?.removeEventListener("abort", abort);
     }
   }
@@ -122,12 +125,13 @@ export class WorkerPool {
   async close(): Promise<void> {
     if (this.#isPassedOn) return;
     const { piscina } = this.#pool;
-    if (this.#reasonsNotToReuse === 0 && idleThreads.offerSpare(this.threads, this.#pool)) {
+    const isReusable = this.#uncleanTrials === 0 && !this.#isDestroyed;
+    if (isReusable && idleThreads.offerSpare(this.threads, this.#pool)) {
       this.#isPassedOn = true;
       return;
     }
-    this.#reasonsNotToReuse++;
-    // A thread may still run out of memory while it is stopped. Its trial has failed already.
+    this.#isDestroyed = true;
+    // Ignore errors from here on. A thread may run out of memory while being stopped, but its trial has failed already.
     piscina.on("error", () => undefined);
     await piscina.destroy();
   }
@@ -170,8 +174,8 @@ export class WorkerPool {
   }
 
   /**
-   * Waits for all tasks. The first failure is the cause, because the other workers are stopped only after it. They are
-   * abandoned if they do not stop within ABORT_GRACE_MS.
+   * Waits for all workers, and returns the result of worker 0. If some fail, it throws the earliest error, because the
+   * later ones come from aborting the trial. Workers that do not stop within ABORT_GRACE_MS are abandoned.
    */
   async #awaitWorkers(
     tasks: readonly Promise<FinishedTrial | undefined>[],

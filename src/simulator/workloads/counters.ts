@@ -8,7 +8,7 @@ const DELTAS = { least: -5, count: 10 } as const;
 export const pnCounter = counter(DELTAS.least);
 export const gCounter = counter(0);
 
-function counter(least: number): Workload {
+function counter(leastAllowedDelta: number): Workload {
   return {
     replies: { add: {}, read: { value: "integer" } },
     generator:
@@ -17,7 +17,7 @@ function counter(least: number): Workload {
         for (;;) {
           if (random(2) === 0) return { type: "read" };
           const delta = DELTAS.least + random(DELTAS.count);
-          if (delta >= least) return { type: "add", delta };
+          if (delta >= leastAllowedDelta) return { type: "add", delta };
         }
       },
     final: { type: "read" },
@@ -30,14 +30,9 @@ function wrongSum(history: readonly Operation[]): Violation | undefined {
     history.flatMap((op) =>
       op.request.type === "add" && op.outcome === outcome ? (op.request["delta"] as number) : [],
     );
-  const certain = deltas("ok");
+  const acknowledged = deltas("ok");
   const unknown = deltas("unknown");
-  // Subset sum: bit k of `sums` is set if the additions with unknown outcomes can produce `lowest + k`.
-  // `lowest` applies all negative ones, so each unknown addition can then only raise the sum, by its absolute value.
-  const lowest = sum(certain) + sum(unknown, (delta) => Math.min(0, delta));
-  const sums = unknown.reduce((bits, delta) => bits | (bits << BigInt(Math.abs(delta))), 1n);
-  const isPossible = (value: number): boolean =>
-    value >= lowest && ((sums >> BigInt(value - lowest)) & 1n) === 1n;
+  const isPossible = possibleSumTest(acknowledged, unknown);
   const read = history.find(
     (op) => op.isFinal && op.outcome === "ok" && !isPossible(op.reply!["value"] as number),
   );
@@ -47,7 +42,22 @@ function wrongSum(history: readonly Operation[]): Violation | undefined {
       ? ""
       : `, and no subset of the ${unknown.length} with an unknown outcome makes up the difference`;
   return {
-    message: `node ${read.node} reads ${String(read.reply!["value"])} at the end, but the ${certain.length} acknowledged additions sum to ${sum(certain)}${unknownNote}`,
+    message: `node ${read.node} reads ${String(read.reply!["value"])} at the end, but the ${acknowledged.length} acknowledged additions sum to ${sum(acknowledged)}${unknownNote}`,
     proof: [read],
   };
+}
+
+/**
+ * Returns a test of whether a value is the sum of all acknowledged deltas and of any subset of the unknown ones.
+ *
+ * The lowest such sum includes the negative unknown deltas, and no positive one. From there, each unknown delta can
+ * raise the sum by its absolute value: by leaving a negative one out, or by putting a positive one in. For example,
+ * with acknowledged [10] and unknown [-1, 3], the lowest sum is 9, and it can rise by 0, 1, 3 or 4.
+ */
+function possibleSumTest(acknowledged: number[], unknown: number[]): (value: number) => boolean {
+  const lowest = sum(acknowledged) + sum(unknown, (delta) => Math.min(0, delta));
+  // Bit k is set if the sum can rise by k. In the example, this ends as 0b11011.
+  let rises = 1n;
+  for (const delta of unknown) rises |= rises << BigInt(Math.abs(delta));
+  return (value) => value >= lowest && ((rises >> BigInt(value - lowest)) & 1n) === 1n;
 }

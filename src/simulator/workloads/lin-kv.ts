@@ -8,7 +8,7 @@ import type { Operation, Violation, Workload } from "./workload.js";
 const VALUES = 5;
 /** Clients switch keys regularly, because checking a key is exponential in its operations with unknown outcomes. */
 const OPERATIONS_PER_KEY = 100;
-/** The search budget for all keys together: about 3 s. */
+/** The checker searches for a valid order of the operations. This many search steps, for all keys, take about 3 s. */
 const STEPS_MAX = 2e6;
 /** Extra budget per operation, so that length alone does not leave a history undecided. */
 const STEPS_PER_OPERATION = 4;
@@ -31,6 +31,7 @@ export const linKv: Workload = {
   always: { "each key is linearizable": (history) => checkKeys(history) },
 };
 
+/** Returns the first violation of any key, or else an undecided result if the search ran out of `steps` on some key. */
 export function checkKeys(
   history: readonly Operation[],
   steps = STEPS_MAX + STEPS_PER_OPERATION * history.length,
@@ -58,12 +59,17 @@ export function checkKeys(
   return undecided;
 }
 
-/** Converts an operation to a register access, or to none if it says nothing about the register's value. */
+/**
+ * Converts an operation to an access of its key, or to none if it says nothing about the key's value. An access `needs`
+ * the key to hold a value, `excludes` a value that the key cannot have held, or `sets` a new one.
+ */
 function accessOf(operation: Operation): (Access & { operation: Operation })[] {
   const { request, reply, outcome, start } = operation;
+  // An operation with an unknown outcome may still take effect at any later time.
   const span = { operation, start, end: outcome === "unknown" ? Infinity : operation.end };
   if (outcome === "failed") {
-    // These two errors reveal something about the value. Maelstrom ignores them, and so misses stale rejections.
+    // Errors 20 (key does not exist) and 22 (precondition failed) reveal something about the value. Maelstrom ignores
+    // them, so it does not notice a node that refuses a request because of an outdated value.
     const code = reply?.["code"];
     if (code === ERROR.keyDoesNotExist && request.type !== "write")
       return [{ ...span, needs: ABSENT }];

@@ -3,17 +3,30 @@ import type { Operation, Workload } from "./workload.js";
 
 export type Body = Readonly<Record<string, unknown>>;
 
+/** The fields that a workload requires of a reply, with their types, such as `{ value: "integer" }`. */
+type RequiredFields = Workload["replies"][string];
+
 export const ERROR = {
   notSupported: 10,
   keyDoesNotExist: 20,
   preconditionFailed: 22,
 } as const;
 /** Error codes which guarantee that the operation had no effect. */
-const DEFINITE_ERROR_CODES = new Set<unknown>([1, 10, 11, 12, 14, 20, 21, 22, 30]);
+const DEFINITE_ERROR_CODES = new Set<unknown>([
+  1, // node-not-found
+  ERROR.notSupported,
+  11, // temporarily-unavailable
+  12, // malformed-request
+  14, // abort
+  ERROR.keyDoesNotExist,
+  21, // key-already-exists
+  ERROR.preconditionFailed,
+  30, // txn-conflict
+]);
 
 const HEADER_FIELDS = ["type", "msg_id", "in_reply_to"];
 
-/** For each field type: how a message describes it, and its test. */
+/** For each field type: how an error message describes it, and its test. */
 const TYPES = {
   any: ["present", (value: unknown) => value !== undefined],
   integer: ["an integer", Number.isInteger],
@@ -25,7 +38,7 @@ const TYPES = {
 export function mistakeIn(
   reply: Body,
   type: string,
-  fields: Workload["replies"][string] = {},
+  fields: RequiredFields = {},
 ): string | undefined {
   if (reply["type"] === "error")
     return Number.isInteger(reply["code"]) ? undefined : '"code" of an error must be an integer';
@@ -37,11 +50,8 @@ export function mistakeIn(
   return undefined;
 }
 
-/** Maelstrom's schemas allow no other fields in a reply, except in an error. */
-export function extraFieldIn(
-  reply: Body,
-  fields: Workload["replies"][string] = {},
-): string | undefined {
+/** Describes the first field that is neither a header nor in `fields`. Maelstrom allows those only in an error. */
+export function extraFieldIn(reply: Body, fields: RequiredFields = {}): string | undefined {
   if (reply["type"] === "error") return undefined;
   const extra = Object.keys(reply).find(
     (name) => !HEADER_FIELDS.includes(name) && !Object.hasOwn(fields, name),
@@ -51,7 +61,7 @@ export function extraFieldIn(
 }
 
 /** Replaces null with an empty array in the fields that must be arrays. */
-export function withArrays(reply: Body, fields: Workload["replies"][string]): Body {
+export function withArrays(reply: Body, fields: RequiredFields): Body {
   const empty = Object.keys(fields).filter((name) => fields[name] === "array" && !reply[name]);
   if (empty.length === 0 || reply["type"] === "error") return reply;
   return { ...reply, ...Object.fromEntries(empty.map((name) => [name, []])) };
@@ -62,7 +72,7 @@ export function outcomeOf(reply: Body): Operation["outcome"] {
   return DEFINITE_ERROR_CODES.has(reply["code"]) ? "failed" : "unknown";
 }
 
-/** A read of a large set would fill the screen. */
+/** Printed replies are cut to this length, because a read of a large set would fill the screen. */
 const CHARS_MAX = 120;
 
 export const shortened = (text: string, most = CHARS_MAX): string =>
@@ -72,12 +82,12 @@ export const secondsText = (ms: number): string => `${Number((ms / 1000).toFixed
 
 /** `2.5 s to 2.6 s, node 1: read key=0 → ok value=3` */
 export function operationText({ node, request, start, end, outcome, reply }: Operation): string {
-  const fields = (body: Body): string =>
+  const fieldsText = (body: Body): string =>
     Object.entries(body)
       .filter(([name]) => !HEADER_FIELDS.includes(name))
       .map(([name, value]) => ` ${name}=${shortened(JSON.stringify(value), CHARS_MAX / 3)}`)
       .join("");
-  const span = [...new Set([start, end])].map(secondsText).join(" to ");
-  const result = reply === undefined ? ", no reply" : shortened(fields(reply));
-  return `${span}, node ${node}: ${request.type}${fields(request)} → ${outcome}${result}`;
+  const span = start === end ? secondsText(start) : `${secondsText(start)} to ${secondsText(end)}`;
+  const result = reply === undefined ? ", no reply" : shortened(fieldsText(reply));
+  return `${span}, node ${node}: ${request.type}${fieldsText(request)} → ${outcome}${result}`;
 }

@@ -6,10 +6,11 @@ import { ERROR, type Body } from "./replies.js";
 export type Service = (client: string, request: Body) => Body;
 type Random = (below: number) => number;
 
-/** `seq-kv` may serve any of this many recent states, as in Maelstrom. */
+/** `seq-kv` may answer from any of this many recent states of the whole store, as in Maelstrom. */
 const OLD_STATES = 32;
 
 export const SERVICES: Readonly<Record<string, (random: Random) => Service>> = {
+  // A sequential store that only serves its newest state is linearizable, and has nothing to draw at random.
   "lin-kv": () => sequential(1, () => 0),
   "seq-kv": (random) => sequential(OLD_STATES, random),
   "lww-kv": lastWriteWins,
@@ -40,16 +41,19 @@ function apply(stored: Version | undefined, request: Body): { reply: Body; writt
 }
 
 /**
- * A sequentially consistent store. Read-only requests see a random recent state, but never one older than their client
- * last saw. Other requests act on the newest state. With `states` = 1, the store is linearizable.
+ * A sequentially consistent store. Each change gets the next stamp, so a stamp identifies a state of the whole store.
+ * In that state, each key has its last version up to that stamp.
+ *
+ * A request is first tried on a random one of the last `states` states, but never on one older than its client last
+ * saw. If it changes nothing there, that reply stands. Otherwise it is applied to the newest state instead.
  */
 function sequential(states: number, random: Random): Service {
-  const keys = new Map<string, Version[]>();
+  const versionsByKey = new Map<string, Version[]>();
   const lastSeenStampByClient = new Map<string, number>();
   let newestStamp = 0;
   return (client, request) => {
     const key = canonical(request["key"]);
-    const versions = keys.get(key) ?? [];
+    const versions = versionsByKey.get(key) ?? [];
     const oldestStamp = Math.max(lastSeenStampByClient.get(client) ?? 0, newestStamp - states + 1);
     const chosenStamp = oldestStamp + random(newestStamp - oldestStamp + 1);
     const stored = versions.findLast(({ stamp }) => stamp <= chosenStamp);
@@ -60,29 +64,41 @@ function sequential(states: number, random: Random): Service {
       lastSeenStampByClient.set(client, chosenStamp);
       return reply;
     }
-    // The request would change the value, so apply it again, to the newest state.
-    const last = versions.at(-1);
-    const onNewest = apply(last, request);
+    const onNewest = apply(versions.at(-1), request);
     lastSeenStampByClient.set(client, ++newestStamp);
-    if (onNewest.written !== undefined)
-      keys.set(key, [...versions.slice(-states), { stamp: newestStamp, value: onNewest.written }]);
+    if (onNewest.written !== undefined) {
+      const newVersion = { stamp: newestStamp, value: onNewest.written };
+      versionsByKey.set(key, [...versions.slice(-states), newVersion]);
+    }
     return onNewest.reply;
   };
 }
 
-/** Two replicas with Lamport clocks. Each request goes to a random one, sometimes after merging one into the other. */
+interface Replica {
+  /** A Lamport clock, which stamps the replica's writes. */
+  clock: number;
+  readonly keys: Map<string, Version>;
+}
+
+/** A store of two replicas. Each request goes to a random one, sometimes after merging one into the other. */
 function lastWriteWins(random: Random): Service {
   const replicas = [0, 1].map(() => ({ clock: 0, keys: new Map<string, Version>() }));
   return (_, request) => {
     const key = canonical(request["key"]);
+    // Half of the time, both draws give the same replica, and the merge changes nothing.
     const from = replicas[random(2)]!;
     const to = replicas[random(2)]!;
-    to.clock = Math.max(to.clock, from.clock);
-    for (const [name, version] of from.keys)
-      if (version.stamp >= (to.keys.get(name)?.stamp ?? 0)) to.keys.set(name, version);
+    merge(from, to);
     const replica = replicas[random(2)]!;
     const { reply, written } = apply(replica.keys.get(key), request);
     if (written !== undefined) replica.keys.set(key, { stamp: replica.clock++, value: written });
     return reply;
   };
+}
+
+/** Copies each version of `from` to `to`, unless `to` has a later one. */
+function merge(from: Replica, to: Replica): void {
+  to.clock = Math.max(to.clock, from.clock);
+  for (const [key, version] of from.keys)
+    if (version.stamp >= (to.keys.get(key)?.stamp ?? 0)) to.keys.set(key, version);
 }

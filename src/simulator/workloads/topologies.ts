@@ -1,28 +1,32 @@
 /** The neighbours that a `topology` request suggests, as Maelstrom arranges them. The network itself connects all nodes. */
 
-type Neighbours = (node: number, nodes: number) => number[];
+/** Lists the ids of a node's neighbours. It may include ids out of range, which `topologyOf` drops. */
+type Neighbours = (node: number, nodeCount: number) => number[];
 
-const tree =
-  (width: number): Neighbours =>
-  (node) => [
-    Math.floor((node - 1) / width),
-    ...Array.from({ length: width }, (_, child) => width * node + child + 1),
-  ];
+/** A tree that is numbered level by level. With 2 children each, node 0 has 1 and 2, node 1 has 3 and 4, and so on. */
+function tree(childCount: number): Neighbours {
+  return (node) => {
+    const parent = Math.floor((node - 1) / childCount);
+    const firstChild = childCount * node + 1;
+    const children = Array.from({ length: childCount }, (_, index) => firstChild + index);
+    return [parent, ...children];
+  };
+}
 
-/** These may return ids out of range, which `topologyOf` drops. */
 const SHAPES: Readonly<Record<string, Neighbours>> = {
-  grid(node, nodes) {
-    const side = Math.ceil(Math.sqrt(nodes));
+  // A square that is filled row by row.
+  grid(node, nodeCount) {
+    const side = Math.ceil(Math.sqrt(nodeCount));
     const column = node % side;
-    return [
-      node + side,
-      node - side,
-      column + 1 < side ? node + 1 : -1,
-      column > 0 ? node - 1 : -1,
-    ];
+    const below = node + side;
+    const above = node - side;
+    const neighbours = [below, above];
+    if (column + 1 < side) neighbours.push(node + 1);
+    if (column > 0) neighbours.push(node - 1);
+    return neighbours;
   },
   line: (node) => [node - 1, node + 1],
-  total: (node, nodes) => [...Array(nodes).keys()].filter((other) => other !== node),
+  total: (node, nodeCount) => [...Array(nodeCount).keys()].filter((other) => other !== node),
   tree: tree(2),
   tree2: tree(2),
   tree3: tree(3),
@@ -31,16 +35,19 @@ const SHAPES: Readonly<Record<string, Neighbours>> = {
 
 export const TOPOLOGIES = Object.keys(SHAPES);
 
-/** @param shape an index of TOPOLOGIES */
+/**
+ * Maps the name of each node to the names of its neighbours.
+ * @param shape an index of TOPOLOGIES
+ */
 export function topologyOf(shape: number, names: readonly string[]): Record<string, string[]> {
-  const nodes = names.length;
+  const nodeCount = names.length;
   const nameOf = (node: number): string => names[node]!;
   const neighbours = SHAPES[TOPOLOGIES[shape]!]!;
-  const exists = (node: number): boolean => node >= 0 && node < nodes;
+  const exists = (node: number): boolean => node >= 0 && node < nodeCount;
   return Object.fromEntries(
-    Array.from({ length: nodes }, (_, node) => [
+    Array.from({ length: nodeCount }, (_, node) => [
       nameOf(node),
-      neighbours(node, nodes).filter(exists).map(nameOf),
+      neighbours(node, nodeCount).filter(exists).map(nameOf),
     ]),
   );
 }
