@@ -1,6 +1,12 @@
-/** Declares the measures that all models share, and the names under which records store them. */
+/**
+ * Declares the measures that all models share, and the names under which records store them. Each measure has texts for
+ * reports, in which # stands for its value:
+ * - `meaning` explains it. For a time, bytes or joules it continues the unit's word: "bytes" + "that a node sends".
+ * - `label` is the head of its column.
+ * - `says` states it in a headline. `one` replaces that for the value 1, `none` for 0, and `never` for no value.
+ */
 import type { Protocol } from "../../protocols/protocol.js";
-import type { MeasureText, MeasureUnit } from "../../protocols/measure-text.js";
+import type { MeasureText } from "../../protocols/measure-text.js";
 import { isRumorModel } from "../../protocols/shared/kinds.js";
 import { COVERAGE_PERCENTS, timeToName } from "./coverage.js";
 import type { Effect } from "../settings/faults.js";
@@ -9,7 +15,7 @@ export interface Measure extends MeasureText {
   readonly name: string;
   /** Replaces `says` at the start of a sentence. */
   readonly leads?: string;
-  /** The total that this rate is made from; see rates.ts. */
+  /** For a rate: the name of the measure that is divided by the trial's length to give it. */
   readonly rateOf?: string;
 }
 
@@ -19,8 +25,11 @@ export type FaultTime = { readonly ms: number } | { readonly rounds: number };
 export interface Fault {
   readonly from?: FaultTime;
   readonly until?: unknown;
+  /** The interval at which the fault repeats. */
   readonly every?: FaultTime | null;
+  /** For a rolling restart: how many groups of nodes go down in turn. */
   readonly batches?: number;
+  /** For the outage of one such group: the whole rolling restart. */
   readonly partOf?: Fault;
 }
 
@@ -44,31 +53,29 @@ export interface MeasuredRun {
   };
 }
 
-/**
- * Returns the reason why a run lacks a measure, or undefined if it has it. Each check below is named for the runs that
- * have the measure: `inZones` gives a reason for a run without zones.
- */
+/** Checks one requirement of a measure. Returns why the run does not meet it, or undefined if it does. */
 type Absence = (run: MeasuredRun) => string | undefined;
 
 export const onEventClock: Absence = ({ clock }) =>
   clock.kind === "event" ? undefined : "requires an event clock (--clock event, or a latency)";
-const inZones: Absence = ({ network }) =>
+const needsZones: Absence = ({ network }) =>
   network.zones === undefined ? "requires a network with data centres (dcs)" : undefined;
-const withBattery: Absence = ({ network }) =>
+const needsPowerDraw: Absence = ({ network }) =>
   network.environment?.energy === undefined
     ? "requires the nodes' power draw (environment.awakeMilliwatts)"
     : undefined;
-const amongViews: Absence = ({ network }) =>
+const needsViews: Absence = ({ network }) =>
   network.topology?.views === undefined
     ? "requires a network whose nodes exchange views (--network cyclon)"
     : undefined;
 /** A rumor model is one that is not a program and declares no measures of its own. */
-const ofRumors: Absence = ({ protocol }) =>
+const needsRumor: Absence = ({ protocol }) =>
   isRumorModel(protocol) ? undefined : `does not apply: ${protocol.id} spreads no single rumor`;
 /** Coverage needs a model that spreads something. One that only monitors nodes counts all as covered from the start. */
-const ofSpread: Absence = ({ protocol }) => {
+const needsSpread: Absence = ({ protocol }) => {
   if (protocol.measures?.spreadsNothing === true) return `is not a measure of ${protocol.id}`;
-  // `covered` is the index of the cell (accumulator) that counts the covered nodes.
+  // A model counts nodes in named accumulators ("cells"), and `covered` is the index of the one that gives coverage.
+  // In a failure detector, that cell is "observers": it counts the nodes that monitor others.
   const coverageCell = protocol.measures?.cells[protocol.measures.covered ?? 0]?.name;
   const onlyMonitorsNodes = coverageCell === "observers";
   if (!onlyMonitorsNodes) return undefined;
@@ -76,8 +83,8 @@ const ofSpread: Absence = ({ protocol }) => {
     ? `does not apply: ${protocol.id} monitors nodes and spreads no news`
     : `is not a measure of ${protocol.id}; use agreement, the time until a change reaches all nodes`;
 };
-const ofSpreadWithEnd: Absence = (run) =>
-  ofSpread(run) ??
+const needsSpreadWithEnd: Absence = (run) =>
+  needsSpread(run) ??
   (run.protocol.endless === true
     ? `does not apply: ${run.protocol.id} runs continuously`
     : undefined);
@@ -87,26 +94,21 @@ function timeToMeasure(percent: number): string {
   return `timeTo${String(percent).replace(".", "_")}`;
 }
 
+/** What the covered nodes of a rumor model do. Measures with this verb get shorter texts. */
+const RUMOR_VERB = "know";
+
 /**
- * The measures of coverage.
+ * The measures of coverage: the time to each share of the nodes, and the shares reached and not reached at the end.
  * @param reached what covered nodes do: "know", "have all entries"
  */
-export function spreadMeasures(reached = "know"): Measure[] {
-  // Rumor models keep the default verb, and get shorter texts.
-  const isRumor = reached === "know";
-  const times = COVERAGE_PERCENTS.toReversed().map((percent): Measure => {
-    const share = percent === 100 ? "all" : `${percent} %`;
-    const nodes = percent === 100 ? "all nodes" : `${percent} % of the nodes`;
-    return {
-      name: timeToMeasure(percent),
-      unit: "time",
-      better: "lower",
-      meaning: `until ${nodes} ${reached}`,
-      label: `time until ${share} ${reached}`,
-      says: `${isRumor && percent < 100 ? share : nodes} ${reached} after #`,
-      never: `${percent === 100 ? "not" : "fewer than"} ${nodes} ${isRumor ? "are reached" : reached}`,
-    };
-  });
+export function spreadMeasures(reached: string = RUMOR_VERB): Measure[] {
+  const isRumor = reached === RUMOR_VERB;
+  const times = COVERAGE_PERCENTS.toReversed().map((percent): Measure => ({
+    name: timeToMeasure(percent),
+    unit: "time",
+    better: "lower",
+    ...timeTexts(percent, reached),
+  }));
   const coverage: Measure = {
     name: "coverage",
     unit: "share",
@@ -127,6 +129,27 @@ export function spreadMeasures(reached = "know"): Measure[] {
   return [...times, coverage, residue];
 }
 
+function timeTexts(percent: number, reached: string) {
+  const isRumor = reached === RUMOR_VERB;
+  const areReached = isRumor ? "are reached" : reached;
+  if (percent === 100) {
+    return {
+      meaning: `until all nodes ${reached}`,
+      label: `time until all ${reached}`,
+      says: `all nodes ${reached} after #`,
+      never: `not all nodes ${areReached}`,
+    };
+  }
+  const share = `${percent} %`;
+  const nodes = `${percent} % of the nodes`;
+  return {
+    meaning: `until ${nodes} ${reached}`,
+    label: `time until ${share} ${reached}`,
+    says: `${isRumor ? share : nodes} ${reached} after #`,
+    never: `fewer than ${nodes} ${areReached}`,
+  };
+}
+
 interface CommonMeasure extends Measure {
   /** Default: every run has the measure. */
   readonly absence?: Absence;
@@ -135,11 +158,11 @@ interface CommonMeasure extends Measure {
 /** A cost: it accumulates over a trial, and lower is better. */
 const COST = { better: "lower", total: true } as const;
 
-/** In the texts, `#` stands for the value. The fields are described in MeasureText. */
+/** The shared measures, the most important first. */
 export const COMMON: readonly CommonMeasure[] = [
   ...spreadMeasures().map((measure) => ({
     ...measure,
-    absence: measure.unit === "time" ? ofSpreadWithEnd : ofSpread,
+    absence: measure.unit === "time" ? needsSpreadWithEnd : needsSpread,
   })),
   {
     name: "diedOut",
@@ -148,7 +171,7 @@ export const COMMON: readonly CommonMeasure[] = [
     meaning: "trials in which the rumor stops before half of the nodes know it",
     label: "share of trials in which the rumor dies out",
     says: "the rumor dies out in # of the trials",
-    absence: ofRumors,
+    absence: needsRumor,
   },
   {
     name: "messagesPerNode",
@@ -167,7 +190,7 @@ export const COMMON: readonly CommonMeasure[] = [
     meaning: "rumor messages that a node receives beyond the first",
     label: "redundant messages per node",
     says: "a node receives # redundant messages",
-    absence: ofRumors,
+    absence: needsRumor,
   },
   {
     name: "bytesPerNode",
@@ -195,7 +218,7 @@ export const COMMON: readonly CommonMeasure[] = [
     meaning: "between data centres",
     label: "traffic between data centres",
     says: "# cross between data centres",
-    absence: inZones,
+    absence: needsZones,
   },
   {
     name: "crossDcShare",
@@ -204,7 +227,7 @@ export const COMMON: readonly CommonMeasure[] = [
     meaning: "bytes between data centres, as a share of all bytes",
     label: "share of traffic between data centres",
     says: "# of the bytes cross between data centres",
-    absence: inZones,
+    absence: needsZones,
   },
   {
     name: "crossRackBytes",
@@ -212,7 +235,7 @@ export const COMMON: readonly CommonMeasure[] = [
     ...COST,
     meaning: "between racks of a data centre",
     label: "traffic between racks",
-    absence: inZones,
+    absence: needsZones,
   },
   {
     name: "crossRackShare",
@@ -220,7 +243,7 @@ export const COMMON: readonly CommonMeasure[] = [
     better: "lower",
     meaning: "bytes between racks of a data centre, as a share of all bytes",
     label: "share of traffic between racks",
-    absence: inZones,
+    absence: needsZones,
   },
   {
     name: "joulesPerNode",
@@ -230,7 +253,7 @@ export const COMMON: readonly CommonMeasure[] = [
     label: "energy per node",
     says: "# per node",
     leads: "a node uses #",
-    absence: withBattery,
+    absence: needsPowerDraw,
   },
   {
     name: "joulesPerReached",
@@ -239,7 +262,7 @@ export const COMMON: readonly CommonMeasure[] = [
     meaning: "consumed by all nodes, per informed node",
     label: "energy per node that knows",
     says: "# per informed node",
-    absence: withBattery,
+    absence: needsPowerDraw,
   },
   {
     name: "viewBytesPerNode",
@@ -248,14 +271,14 @@ export const COMMON: readonly CommonMeasure[] = [
     meaning: "that a node sends for peer discovery, on top of the protocol's traffic",
     label: "traffic for views per node",
     says: "# per node for views",
-    absence: amongViews,
+    absence: needsViews,
   },
   {
     name: "viewMessagesPerNode",
     unit: "number",
     total: true,
     meaning: "messages in which a node exchanges views",
-    absence: amongViews,
+    absence: needsViews,
   },
   { name: "messages", unit: "number", total: true, meaning: "total rumor messages sent" },
   {
@@ -287,19 +310,22 @@ export const COMMON: readonly CommonMeasure[] = [
   },
 ];
 
-/** Records store each time such as timeTo99 also under a name with its unit: roundsTo99 or latencyMsTo99. */
-export const STORED_TIMES: readonly (Measure & { readonly standsFor: string })[] = (
-  [
-    ["round", "rounds"],
-    ["event", "ms"],
-  ] as const satisfies [string, MeasureUnit][]
-).flatMap(([clock, unit]) =>
-  COVERAGE_PERCENTS.map((percent) => {
+/**
+ * Records store each time to coverage also under a name with its unit. For example, the entries roundsTo99 and
+ * latencyMsTo99 both have `standsFor: "timeTo99"`.
+ */
+export const STORED_TIMES: readonly (Measure & { readonly standsFor: string })[] = [
+  ...storedTimesOn("round", "rounds"),
+  ...storedTimesOn("event", "ms"),
+];
+
+function storedTimesOn(clock: "round" | "event", unit: "rounds" | "ms") {
+  return COVERAGE_PERCENTS.map((percent) => {
     const standsFor = timeToMeasure(percent);
     const measure = spreadMeasures().find(({ name }) => name === standsFor)!;
     return { ...measure, name: timeToName(clock, percent), unit, standsFor };
-  }),
-);
+  });
+}
 
 /** The measures of how long the machine took. Only these differ between backends and between numbers of workers. */
 export const MACHINE_TIMES: readonly string[] = ["elapsedMs", "nsPerNodeRound"];

@@ -1,6 +1,13 @@
 /**
- * Computes the time measures of a named condition (src/protocols/shared/conditions.ts) from the
- * steps at which it held. A time is null if the trial ended before the event.
+ * Computes the measures of a model's conditions. A condition is a named state of the cluster that the model waits for,
+ * such as "all nodes have one colour". A trial records at each step whether it holds. One named `done` yields:
+ * - done: the time at which it first holds
+ * - doneLasting: the time from which it holds to the end
+ * - doneLost: how often it became false again
+ * - doneAfterFault: the longest time that it took to recover from a fault
+ * - doneAfterFault1, doneAfterFault2, …: the recovery time for each fault, if there are several
+ *
+ * A time is null if the trial ended before the event.
  */
 import { countBefore } from "../../shared/bisect.js";
 import type { Protocol } from "../../protocols/protocol.js";
@@ -8,7 +15,7 @@ import type { MeasureText } from "../../protocols/measure-text.js";
 import { conditionNames } from "../../shared/condition-names.js";
 import { formatDuration } from "../../shared/units.js";
 import { amount, inUnitOf, onAxis } from "../network/duration.js";
-import type { FaultTime as Time, MeasuredRun } from "./common.js";
+import type { Fault, FaultTime as Time, MeasuredRun } from "./common.js";
 import type { Metrics } from "./counts.js";
 
 /** When a fault begins, when it ends (null: never), and its repeat interval (null: it happens once). */
@@ -18,40 +25,38 @@ interface Span {
   readonly every: Time | null;
 }
 
-/**
- * Up to this many faults get a recovery measure each. Above it, only the longest time is reported.
- */
+/** Up to this many faults get a recovery measure each. Above it, only the longest time is reported. */
 const NUMBERED_MAX = 8;
 
-/**
- * The faults that a condition can recover from, the earliest first. A rolling restart is one fault. A fault that lasts
- * for the whole trial is a setting, not an event.
- */
+/** The faults that a condition can recover from, the earliest first. */
 function spansOf({ network, clock }: MeasuredRun): Span[] {
   const { outages = [], partitions = [] } = network.environment ?? {};
+  // A rolling restart is listed as one outage per batch of nodes. `partOf` is the whole restart, which counts once.
   const faults = new Set([...partitions, ...outages].map((fault) => fault.partOf ?? fault));
-  const spans = [...faults].flatMap<Span>(
-    ({ from = { ms: 0 }, until: given, every = null, batches = 1 }) => {
-      const firstEnd = (given ?? null) as Time | null;
-      if (firstEnd === null) {
-        const lastsWholeTrial = amount(from) === 0;
-        return lastsWholeTrial ? [] : { from, until: null, every };
-      }
-      // The batches of a rolling restart follow each other, and each lasts as long as the first.
-      const endTime = amount(firstEnd) + (batches - 1) * (amount(firstEnd) - amount(from));
-      return { from, until: inUnitOf(firstEnd, endTime), every };
-    },
-  );
+  const lastsWholeTrial = ({ from, until }: Span): boolean => until === null && amount(from) === 0;
+  const spans = [...faults].map(spanOf).filter((span) => !lastsWholeTrial(span));
   // Faults with the same times are one event.
   const distinct = new Map(spans.map((span) => [JSON.stringify(span), span]));
   return [...distinct.values()].sort((a, b) => onAxis(a.from, clock) - onAxis(b.from, clock));
+}
+
+function spanOf({ from = { ms: 0 }, until, every = null, batches = 1 }: Fault): Span {
+  const firstEnd = (until ?? null) as Time | null;
+  if (firstEnd === null) return { from, until: null, every };
+  // The batches of a rolling restart follow each other, and each lasts as long as the first.
+  const batchLength = amount(firstEnd) - amount(from);
+  const lastEnd = amount(firstEnd) + (batches - 1) * batchLength;
+  return { from, until: inUnitOf(firstEnd, lastEnd), every };
 }
 
 export function hasFaults(run: MeasuredRun): boolean {
   return spansOf(run).length > 0;
 }
 
-/** The protocol's conditions. Each has several measures; `measure` names the time until it first holds. */
+/**
+ * The protocol's conditions. `measure` is the name under which the time until it first holds is reported. That is the
+ * condition's own `name`. A condition that also reports this time under an alias has a second entry for the alias.
+ */
 function conditionsOf({ measures }: Pick<Protocol, "measures">) {
   return Object.entries(measures?.named ?? {}).flatMap(([name, { condition }]) =>
     condition?.part === "first" ? { measure: name, ...condition } : [],
@@ -63,27 +68,29 @@ export function faultTexts(run: MeasuredRun): Record<string, MeasureText> {
   const conditions = conditionsOf(run.protocol).filter(({ measure, name }) => measure === name);
   const spans = conditions.length === 0 ? [] : spansOf(run);
   if (spans.length < 2 || spans.length > NUMBERED_MAX) return {};
-  const text = (time: Time): string =>
-    "ms" in time ? formatDuration(time.ms) : `round ${time.rounds}`;
-  const entries = conditions.flatMap(({ name, meaning }) =>
-    spans.map(({ from, until }, index) => {
-      const { afterFault } = conditionNames(name);
-      const fault =
-        until === null || text(until) === text(from)
-          ? `the fault at ${text(from)}`
-          : `the fault from ${text(from)} to ${text(until)}`;
+  const texts: Record<string, MeasureText> = {};
+  for (const { name, meaning } of conditions) {
+    const { afterFault } = conditionNames(name);
+    for (const [index, span] of spans.entries()) {
+      const fault = describeFault(span);
       const words = `after ${fault} until ${meaning}`;
-      const measureText = {
+      texts[`${afterFault}${index + 1}`] = {
         ...run.protocol.measures!.named![afterFault]!,
         meaning: words,
         label: `time ${words}`,
         says: `${meaning} # after ${fault}`,
         never: `after ${fault}, “${meaning}” is not reached`,
       };
-      return [`${afterFault}${index + 1}`, measureText] as const;
-    }),
-  );
-  return Object.fromEntries(entries);
+    }
+  }
+  return texts;
+}
+
+function describeFault({ from, until }: Span): string {
+  const text = (time: Time): string =>
+    "ms" in time ? formatDuration(time.ms) : `round ${time.rounds}`;
+  if (until === null || text(until) === text(from)) return `the fault at ${text(from)}`;
+  return `the fault from ${text(from)} to ${text(until)}`;
 }
 
 /** All steps of a trial. Index 0 is the start. */
@@ -120,53 +127,91 @@ function longest(times: readonly (number | null)[]): number | null {
   return times.includes(null) ? null : times.reduce((most, each) => Math.max(most!, each!), 0);
 }
 
-/**
- * For each fault, the time from its end (or from its start, if it has no end) until the condition holds. A fault may
- * break a condition late. So recovery counts only once the condition holds continuously up to the next fault or the end
- * of the trial.
- */
+/** One occurrence of a fault, in the unit of the series. */
+interface Occurrence {
+  readonly start: number;
+  /** Recovery is counted from here. For a fault that never ends, it equals `start`. */
+  readonly end: number;
+  /** When the same fault begins again, which may be after the trial. Infinity if it does not repeat. */
+  readonly nextStart: number;
+}
+
+/** The course of one condition in a trial. The arrays have an entry per step. */
+interface Course {
+  readonly clockKind: "round" | "event";
+  readonly time: readonly number[];
+  readonly holds: readonly number[];
+  readonly heldSinceStep: readonly number[];
+}
+
+/** The recovery time of each fault. For a fault that repeats, it is the longest among its occurrences. */
 function recoveries(run: MeasuredRun, time: readonly number[], holds: readonly number[]) {
-  const { kind } = run.clock;
-  const toSeriesTime = (given: Time): number => onAxis(given, run.clock);
-  const endTime = time.at(-1)!;
-  // A round is measured in the first tick of the next one. A step of an event clock is measured in its own last tick.
-  const firstStepAfter = (moment: number): number =>
-    countBefore(time, (each) => (kind === "round" ? each < moment : each <= moment));
-  // Each fault becomes the list of its repetitions within the trial. A repetition's `moment` is the time from which
-  // recovery is counted: its end, or its start if it has no end.
-  const faults = spansOf(run).map(({ from, until, every }) => {
-    // The time between repetitions is at least one step of the series.
-    const period = every === null ? Infinity : Math.max(toSeriesTime(every), time[1] ?? 1);
-    const count = 1 + Math.max(0, Math.floor((endTime - toSeriesTime(until ?? from)) / period));
-    return Array.from({ length: count }, (_, repetition) => {
-      const shift = repetition === 0 ? 0 : repetition * period;
-      return {
-        start: toSeriesTime(from) + shift,
-        moment: toSeriesTime(until ?? from) + shift,
-        period,
-      };
-    });
-  });
-  // The starts of all faults, including each one's next repetition, which may lie beyond the end of the trial.
-  const starts = faults.flat().flatMap(({ start, period }) => [start, start + period]);
+  const course = { clockKind: run.clock.kind, time, holds, heldSinceStep: heldSince(holds) };
+  const trialEnd = time.at(-1)!;
+  const faults = spansOf(run).map((span) => occurrencesOf(span, run, time));
+  const starts = faults.flat().flatMap(({ start, nextStart }) => [start, nextStart]);
   starts.sort((a, b) => a - b);
-  const heldSinceStep = heldSince(holds);
-  // A fault's recovery time is the longest among its repetitions.
-  return faults.map((repetitions) => {
-    const times = repetitions.flatMap(({ moment }, repetition) => {
-      const firstStep = firstStepAfter(moment);
-      const nextFaultStart = starts[countBefore(starts, (start) => start <= moment)] ?? Infinity;
-      const lastStepBeforeNextFault = Math.max(firstStep, firstStepAfter(nextFaultStart) - 1);
-      const heldStep = holds.indexOf(1, lastStepBeforeNextFault);
-      // Without a recovery the time is null. A final repetition is left out instead ([]), as the trial cut it short.
-      const isFinalRepetition = repetition > 0 && nextFaultStart > endTime;
-      if (heldStep < 0) return isFinalRepetition ? [] : null;
-      const recoveredAt = time[heldSinceStep[heldStep]!]!;
-      // Rounding to 12 digits removes floating-point noise.
-      return Number(Math.max(0, recoveredAt - moment).toPrecision(12));
-    });
+  return faults.map((occurrences) => {
+    const times: (number | null)[] = [];
+    for (const [index, { end }] of occurrences.entries()) {
+      const nextFaultStart = starts[countBefore(starts, (start) => start <= end)] ?? Infinity;
+      const recovery = recoveryTime(course, end, nextFaultStart);
+      // The last repetition is left out if the trial ended before the condition recovered from it.
+      const isCutShort = recovery === null && index > 0 && nextFaultStart > trialEnd;
+      if (!isCutShort) times.push(recovery);
+    }
     return longest(times);
   });
+}
+
+/** The first occurrence of a fault, and all repetitions that end within the trial. */
+function occurrencesOf(
+  { from, until, every }: Span,
+  { clock }: MeasuredRun,
+  time: readonly number[],
+): Occurrence[] {
+  const firstStart = onAxis(from, clock);
+  const firstEnd = onAxis(until ?? from, clock);
+  const stepLength = time[1] ?? 1;
+  const period = every === null ? Infinity : Math.max(onAxis(every, clock), stepLength);
+  const repetitions = Math.max(0, Math.floor((time.at(-1)! - firstEnd) / period));
+  return Array.from({ length: 1 + repetitions }, (_, index) => {
+    // 0 × Infinity would be NaN.
+    const shift = index === 0 ? 0 : index * period;
+    const start = firstStart + shift;
+    return { start, end: firstEnd + shift, nextStart: start + period };
+  });
+}
+
+/**
+ * The time from the end of a fault until the condition holds; null if it never does. A fault may break a condition
+ * late, so the run of 1s that counts is the one at the last step before the next fault, or else the first one after it:
+ *
+ *     holds   1 1 0 0 1 1 1 1
+ *             ^       ^       ^
+ *     fault ends  recovered   next fault
+ *
+ * If no fault follows, the condition must hold at the end of the trial.
+ */
+function recoveryTime(course: Course, faultEnd: number, nextFaultStart: number): number | null {
+  const { time, holds, heldSinceStep } = course;
+  const lastStepBeforeNextFault = Math.max(
+    firstStepAfter(course, faultEnd),
+    firstStepAfter(course, nextFaultStart) - 1,
+  );
+  const heldStep = holds.indexOf(1, lastStepBeforeNextFault);
+  if (heldStep < 0) return null;
+  const recoveredAt = time[heldSinceStep[heldStep]!]!;
+  // Rounding to 12 digits removes floating-point noise.
+  return Number(Math.max(0, recoveredAt - faultEnd).toPrecision(12));
+}
+
+/**
+ * The first step that shows what happened at `moment`. A step at exactly that time shows it only on a round clock,
+ * where a round is measured once the next has begun. On an event clock, a step is measured just before its time.
+ */
+function firstStepAfter({ clockKind, time }: Course, moment: number): number {
+  return countBefore(time, (each) => (clockKind === "round" ? each < moment : each <= moment));
 }
 
 /** For each step at which a condition holds, the step since which it has held. */

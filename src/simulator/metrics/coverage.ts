@@ -4,29 +4,27 @@ import type { ClockKind, Metrics, TrialCounts } from "./counts.js";
 /** Shares of nodes, in percent, whose times are reported. */
 export const COVERAGE_PERCENTS: readonly number[] = [50, 90, 99, 99.9, 100];
 
-/** Percentages are compared in tenths, so that 99.9 becomes a whole number. */
-const TENTHS = 10;
-
 /** Name of the measure "time to `percent` % of nodes": roundsTo99, latencyMsTo99_9. */
 export function timeToName(clock: ClockKind, percent: number): string {
   return `${clock === "round" ? "roundsTo" : "latencyMsTo"}${String(percent).replace(".", "_")}`;
 }
 
 /**
- * First time at which at least `percent` % of the nodes in `live` are informed; null when this never happened. When
- * the origin alone is such a share, the time is 0.
+ * The first time at which at least `percent` % of the live nodes (those that are up or will return) are informed; null
+ * if this never happened. If the rumor's origin alone is such a share, the time is 0.
  * @param percent 0 .. 100, in whole tenths
  */
 export function timeTo(counts: TrialCounts, percent: number): number | null {
-  // Both sides are whole numbers, so no rounding error can miss a share.
-  const whole = 100 * TENTHS;
-  const tenths = Math.round(percent * TENTHS);
-  if (tenths * counts.nodes <= whole) return 0;
+  // Shares are compared as whole numbers (99.9 % is 999 per mille), so that no rounding error can miss one.
+  const perMille = Math.round(percent * 10);
+  const isEnough = (count: number, total: number): boolean => count * 1000 >= perMille * total;
+  if (isEnough(1, counts.nodes)) return 0;
+  // On an event clock, `spread` has the exact time of each change, not only the end of each step.
   const { time, informed, live } = counts.spread ?? counts;
-  const point = informed.findIndex(
-    (count, index) => count > 0 && count * whole >= tenths * (live?.[index] ?? counts.nodes),
+  const firstIndex = informed.findIndex(
+    (count, index) => count > 0 && isEnough(count, live?.[index] ?? counts.nodes),
   );
-  return time[point] ?? null;
+  return time[firstIndex] ?? null;
 }
 
 /**

@@ -1,6 +1,7 @@
 /**
- * The statistical test behind each kind of goal, for trials that all have a value. When a test cannot decide, it
- * estimates how many trials would, assuming that further trials resemble these.
+ * The statistical tests of goals, for trials that all have a value. A goal sets a limit on a statistic of a measure
+ * over the trials, as in "p90(allKnow) <= 10 s". When a test cannot decide, it estimates how many trials would,
+ * assuming that further trials resemble these. Throughout, `level` is the confidence level, such as 0.95.
  */
 import { regularizedBeta, studentTQuantile } from "../../shared/statistics/distributions.js";
 import { binomialInterval, type Interval } from "../../shared/statistics/interval.js";
@@ -33,7 +34,7 @@ interface Observations {
   readonly values: readonly number[];
   /** Simulated hours of all trials together. */
   readonly hours: number;
-  /** For a single rumor: how it ended in each trial. */
+  /** If each trial spreads a single rumor: whether it died out. The chance of that widens the interval of the mean. */
   readonly fates?: readonly Fate[] | undefined;
 }
 
@@ -77,7 +78,6 @@ export function stateWithin(
 /**
  * Tests a goal on a mean by its confidence interval, and a goal on a quantile by counting the trials that miss it.
  * @param observed at least one trial
- * @param level the confidence level, such as 0.95
  */
 export function decide(goal: Goal, observed: Observations, level: number): Decision {
   if (goal.of === "mean") return decideMean(goal, observed, level);
@@ -87,10 +87,7 @@ export function decide(goal: Goal, observed: Observations, level: number): Decis
   const allowedMissShare = isUpper(goal) ? 1 - PROBABILITIES[goal.of] : PROBABILITIES[goal.of];
   // The verdict after `count` trials, if the same share of them misses the limit.
   const stateAfter = (count: number) =>
-    binomialTest(
-      { trials: count, misses: (misses * count) / trials, allowed: allowedMissShare },
-      level,
-    );
+    binomialTest({ trials: count, misses: (misses * count) / trials, allowedMissShare }, level);
   const state = stateAfter(trials);
   if (state !== "undecided") return { state };
   return undecided(trials, (count) => stateAfter(count) !== "undecided");
@@ -104,25 +101,39 @@ export function fewestTrials(goal: Goal, level = 0.95): number {
   return decide(goal, { values, hours: 0 }, level).trialsNeeded ?? 1;
 }
 
-/** A quantile goal holds if a trial misses its limit with probability at most `allowedMissShare`. One-sided, exact. */
+interface MissCount {
+  readonly trials: number;
+  readonly misses: number;
+  readonly allowedMissShare: number;
+}
+
+/** An exact one-sided test of whether a trial misses the limit with a probability of at most `allowedMissShare`. */
 function binomialTest(
-  {
-    trials,
-    misses,
-    allowed: allowedMissShare,
-  }: Readonly<Record<"trials" | "misses" | "allowed", number>>,
+  { trials, misses, allowedMissShare }: MissCount,
   level: number,
 ): Decision["state"] {
   const hits = trials - misses;
   // One counterexample settles a goal on a minimum or maximum. Its absence can never be proven, so
   // we accept a fixed number of unanimous trials.
   const isEnough = trials >= UNANIMOUS_TRIALS_MIN;
-  if (allowedMissShare === 0) return misses > 0 ? "missed" : isEnough ? "met" : "undecided";
-  if (allowedMissShare === 1) return hits > 0 ? "met" : isEnough ? "missed" : "undecided";
-  if (hits > 0 && regularizedBeta(allowedMissShare, misses + 1, hits) >= level) return "met";
-  if (misses > 0 && regularizedBeta(1 - allowedMissShare, hits + 1, misses) >= level)
-    return "missed";
+  if (allowedMissShare === 0) {
+    if (misses > 0) return "missed";
+    return isEnough ? "met" : "undecided";
+  }
+  if (allowedMissShare === 1) {
+    if (hits > 0) return "met";
+    return isEnough ? "missed" : "undecided";
+  }
+  // Suppose that trials miss at exactly the allowed rate. If they would then almost surely have shown more misses than
+  // they did, the true rate is lower. If they would almost surely have shown more hits, it is higher.
+  if (hits > 0 && chanceOfMore(misses, hits, allowedMissShare) >= level) return "met";
+  if (misses > 0 && chanceOfMore(hits, misses, 1 - allowedMissShare) >= level) return "missed";
   return "undecided";
+}
+
+/** The binomial tail: the chance that an outcome of this `probability` occurs more than `seen` times in all trials. */
+function chanceOfMore(seen: number, otherTrials: number, probability: number): number {
+  return regularizedBeta(probability, seen + 1, otherTrials);
 }
 
 function decideMean(goal: Goal, observed: Observations, level: number): Decision {
@@ -132,7 +143,9 @@ function decideMean(goal: Goal, observed: Observations, level: number): Decision
   const state = stateWithin(goal, interval);
   if (state === "missed") return { state };
   if (low === high) return decideWithoutSpread(goal, values, state, level);
-  if (state === "met" || low === null || high === null) return { state };
+  if (state === "met") return { state };
+  // Without both ends of the interval, there is no estimate of the trials needed.
+  if (low === null || high === null) return { state };
   const mean = summarize(values).mean!;
   if (allowsNoException(goal, low, high) && !holds(goal, mean)) return { state: "missed" };
   // The goal is decided once the interval has shrunk so far that it excludes the limit.
@@ -152,6 +165,7 @@ function decideWithoutSpread(
   level: number,
 ): Decision {
   const mean = summarize(values).mean!;
+  // `unseenChance` is how likely an outcome may still be that none of `count` trials had: about 3 / count.
   const isProven = (count: number): boolean =>
     count >= UNANIMOUS_TRIALS_MIN || holdsDespiteOutliers(goal, mean, unseenChance(count, level));
   return state === "met" && isProven(values.length)
@@ -175,17 +189,19 @@ function projectedMargin(
   level: number,
 ): (trials: number) => number {
   const { mean, stddev } = summarize(values);
-  // The bound on an unseen outcome shrinks as 1/n, but a standard error only as 1/sqrt(n).
+  // After n trials, the margin is scale × shrinkage(n). Normally that is stddev × t / sqrt(n). If all values
+  // are equal, the margin only allows for an outcome that no trial had, and the chance of that shrinks as 1 / n.
   const isConstant = values.every((value) => value === mean);
   const shrinkage = (trials: number): number =>
     isConstant ? 1 / trials : studentTQuantile((1 + level) / 2, trials - 1) / Math.sqrt(trials);
-  // The interval may have been cut off at the end of the possible values.
+  // The present margin gives the scale. It is too small if the interval was clamped, as at 0, so stddev is the minimum.
   const scale = Math.max(margin / shrinkage(values.length), stddev ?? 0);
   return (trials) => scale * shrinkage(trials);
 }
 
 /** Whether the mean meets the goal even if a share of the trials has the worst possible value instead of `usual`. */
 function holdsDespiteOutliers(goal: Goal, usual: number, share: number): boolean {
+  // Clamping an infinite interval gives the range of possible values: 0 to 1 for a share, 0 to Infinity for a time.
   const [least, most] = possibleInterval(
     { ci95: [-Infinity, Infinity], min: usual, max: usual },
     goal.unit === "share",
@@ -195,9 +211,8 @@ function holdsDespiteOutliers(goal: Goal, usual: number, share: number): boolean
 }
 
 /**
- * The interval of the mean. When no event was seen, the true rate may still be up to 3 events in the total simulated
- * time (the rule of three). These hours are not multiplied by the number of nodes, because one wrong verdict can reach
- * every node.
+ * The confidence interval of the mean. It covers both the usual interval and the one for rare exceptions, and is
+ * clamped to the values that the measure can have.
  */
 export function intervalOfMean(
   { measure, unit }: Goal,
@@ -205,11 +220,7 @@ export function intervalOfMean(
   level: number,
 ): Interval {
   const summary = summarize(values);
-  if (unit === "per hour" && summary.max === 0) {
-    // The expected count at which the chance to see no event is 1 - level: about 3, at 95 %.
-    const plausibleEventsMax = -Math.log(1 - level);
-    return [0, hours > 0 ? plausibleEventsMax / hours : null];
-  }
+  if (unit === "per hour" && summary.max === 0) return intervalOfUnseenEvent(hours, level);
   const [low, high] = trialInterval({ name: measure, unit }, values, fates, level);
   if (low === null || high === null) return [null, null];
   const ends = [low, high, ...meansByExceptions(values, summary.p50!, level)];
@@ -220,8 +231,19 @@ export function intervalOfMean(
 }
 
 /**
- * Student's t is too narrow when most trials have one value and a few differ. The probability of such an exception has
- * an exact interval, and these are the means at its ends.
+ * The hourly rate of an event that never happened, such as a false alarm. It may still be up to 3 events in the total
+ * simulated time (the rule of three). The hours are not multiplied by the number of nodes, because nodes are not
+ * independent: one false alarm can reach them all.
+ */
+function intervalOfUnseenEvent(hours: number, level: number): Interval {
+  // The expected count at which the chance to see no event is 1 - level: about 3, at 95 %.
+  const plausibleEventsMax = -Math.log(1 - level);
+  return [0, hours > 0 ? plausibleEventsMax / hours : null];
+}
+
+/**
+ * Student's t is too narrow when most trials have one value and a few, the exceptions, differ. This returns the mean at
+ * the lowest and at the highest plausible probability of an exception, or nothing if the values are not of that form.
  */
 function meansByExceptions(values: readonly number[], median: number, level: number): number[] {
   const exceptions = values.filter((value) => value !== median);

@@ -42,20 +42,35 @@ export interface GoalResult extends Goal, Decision {
   readonly lowerBound?: true | undefined;
 }
 
-/** Limits on these measures require a unit, because a bare "10" is ambiguous. */
+/** A limit on a measure in one of these units must state its own unit, because a bare "10" is ambiguous. */
 const UNIT_NEEDED = ["ms", "ns"];
 
-/** Captures a statistic and its measure, or else a bare measure, followed by the comparison, number and unit. */
-const FORM =
-  /^\s*(?:(\w+)\s*\(\s*(\w+)\s*\)|(\w+))\s*(<=|>=|<|>|≤|≥)\s*([-+\d._e]+)\s*((?!,)\S*(?:\s+[\d.]+\s*[a-zµ]+)*)\s*$/;
+/** The parts of a goal, in order. Spaces may stand between them. */
+const GOAL_PARTS = [
+  // "p90(allKnow)" or "allKnow"
+  /(?:(?<statistic>\w+)\s*\(\s*(?<wrappedMeasure>\w+)\s*\)|(?<bareMeasure>\w+))/,
+  /(?<sign><=|>=|<|>|≤|≥)/,
+  // "99.9", "1e6" or "10_000"
+  /(?<digits>[-+\d._e]+)/,
+  // "", "%", "s", or the rest of "1 min 30 s". It does not begin with a comma, so "1,5" is rejected.
+  /(?<unit>(?!,)\S*(?:\s+[\d.]+\s*[a-zµ]+)*)/,
+];
+const GOAL = new RegExp(`^\\s*${GOAL_PARTS.map(({ source }) => source).join("\\s*")}\\s*$`);
 
 /**
  * @param field the name of the setting in messages: "--goal"
  * @throws InputError for an invalid goal, and for a measure that such a run cannot have
  */
 export function parseGoal(field: string, text: string, run: MeasuredRun): Goal {
-  const [, statistic = "mean", wrappedMeasure, bareMeasure, sign = "", digits = "", unit = ""] =
-    FORM.exec(text) ?? [];
+  const parts: Partial<Record<string, string>> = GOAL.exec(text)?.groups ?? {};
+  const {
+    statistic = "mean",
+    wrappedMeasure,
+    bareMeasure,
+    sign = "",
+    digits = "",
+    unit = "",
+  } = parts;
   const name = wrappedMeasure ?? bareMeasure;
   const limit = Number(digits.replace(/(?<=\d)_(?=\d)/g, ""));
   if (name === undefined || !Number.isFinite(limit)) {
@@ -81,28 +96,26 @@ export function parseGoal(field: string, text: string, run: MeasuredRun): Goal {
     throw new InputError(`${field}: ${name} ${why} (hearsay list measures)${hint}`);
   }
   const comparison = sign.replace("≤", "<=").replace("≥", ">=") as Goal["comparison"];
-  const value = convertLimit(field, text, { unit, measured: measure.unit, limit });
+  const value = convertLimit(field, text, { limit, unit }, measure.unit);
   return { text, measure: name, of, comparison, limit: value, unit: measure.unit };
 }
 
-/** Converts `limit` from the `unit` that the user wrote ("" for none) to `measured`, the unit of the measure. */
+/** Converts a limit from the unit that the user wrote, if any, to the unit of the measure. */
 function convertLimit(
   field: string,
   text: string,
-  {
-    unit,
-    measured,
-    limit,
-  }: { readonly unit: string; readonly measured: string; readonly limit: number },
+  { limit, unit }: { readonly limit: number; readonly unit: string },
+  measureUnit: string,
 ): number {
-  const names = Object.keys(UNITS[measured] ?? {});
-  if (unit === "" && measured === "share" && Math.abs(limit) > 1) {
+  const names = Object.keys(UNITS[measureUnit] ?? {});
+  const isBareNumber = unit === "";
+  if (isBareNumber && measureUnit === "share" && Math.abs(limit) > 1) {
     throw new InputError(
       `${field}: a share must be between 0 and 1 or end in %, got ${shown(text)}`,
     );
   }
-  if (unit === "" && (limit === 0 || !UNIT_NEEDED.includes(measured))) return limit;
-  const value = quantityIn(measured, `${limit} ${unit}`);
+  if (isBareNumber && (limit === 0 || !UNIT_NEEDED.includes(measureUnit))) return limit;
+  const value = quantityIn(measureUnit, `${limit} ${unit}`);
   if (value !== undefined) return value;
   const allowed = names.length === 0 ? "no unit" : `one of the units ${names.join(", ")}`;
   throw new InputError(`${field}: the limit must have ${allowed}, got ${shown(text)}`);
@@ -114,7 +127,7 @@ export interface GoalSample {
   readonly values: readonly (number | null)[];
   /** Simulated hours of all trials, in which the event could have happened. */
   readonly hours: number;
-  /** For a single rumor: how it ended in each trial. */
+  /** If each trial spreads a single rumor: whether it died out. */
   readonly fates?: readonly Fate[] | undefined;
   /** Whether a trial ended before it had a chance to miss the goal. */
   readonly isUnfinished?: boolean;
@@ -122,7 +135,10 @@ export interface GoalSample {
   readonly isUnsure?: boolean;
   /** Whether the true value may be higher than the measured one in some trial. */
   readonly isLowerBound?: boolean;
-  /** For each trial that hit the round limit before it had a value: a lower bound on that value. */
+  /**
+   * An entry per trial. If the round limit cut the trial short before it had a value, this is the least that the value
+   * could be: an event that has not happened after 60 s takes at least 60 s. Otherwise undefined.
+   */
   readonly atLeast?: readonly (number | undefined)[];
 }
 
@@ -146,15 +162,7 @@ export function judgeGoals(
   level = 0.95,
 ): GoalResult[] {
   return goals.map((goal, index) => {
-    const sample: GoalSample = {
-      values: trials.map(({ values }) => values[index] ?? null),
-      hours: sum(trials, ({ hours }) => hours),
-      fates: trials.flatMap(({ fate }) => fate ?? []),
-      isUnfinished: trials.some(({ unfinished }) => unfinished?.[index] === true),
-      isUnsure: trials.some(({ unsure }) => unsure?.[index] === true),
-      isLowerBound: trials.some(({ lowerBound }) => lowerBound?.[index] === true),
-      atLeast: trials.map(({ atLeast }) => atLeast?.[index]),
-    };
+    const sample = sampleOf(trials, index);
     const result = judgeGoal(goal, sample, level);
     const hasAnyNodeDied = trials.some(({ hasDeath }) => hasDeath);
     if (!hasAnyNodeDied) return result;
@@ -175,12 +183,25 @@ export function judgeGoals(
   });
 }
 
+function sampleOf(trials: readonly TrialEvidence[], goalIndex: number): GoalSample {
+  return {
+    values: trials.map(({ values }) => values[goalIndex] ?? null),
+    hours: sum(trials, ({ hours }) => hours),
+    fates: trials.flatMap(({ fate }) => fate ?? []),
+    isUnfinished: trials.some(({ unfinished }) => unfinished?.[goalIndex] === true),
+    isUnsure: trials.some(({ unsure }) => unsure?.[goalIndex] === true),
+    isLowerBound: trials.some(({ lowerBound }) => lowerBound?.[goalIndex] === true),
+    atLeast: trials.map(({ atLeast }) => atLeast?.[goalIndex]),
+  };
+}
+
+/** The verdict of the statistical tests, changed to "undecided" where the values cannot be trusted. */
 export function judgeGoal(goal: Goal, sample: GoalSample, level = 0.95): GoalResult {
   const statistical = judgeByValues(goal, sample, level);
-  // More trials do not help in any of the following cases.
+  // More trials would not make the values trustworthy, so those verdicts have no `trialsNeeded`.
   const { trialsNeeded: _, ...result } = statistical;
   if (sample.isUnsure === true) return { ...result, state: "undecided", unsure: true };
-  // A lower bound can only prove that the true value is high.
+  // A lower bound can only prove that the true value is high: that "<= limit" is missed, or that ">= limit" is met.
   const isProvenHigh = result.state === (isUpper(goal) ? "missed" : "met");
   if (sample.isLowerBound === true && result.value !== null && !isProvenHigh)
     return { ...result, state: "undecided", lowerBound: true };
@@ -190,20 +211,21 @@ export function judgeGoal(goal: Goal, sample: GoalSample, level = 0.95): GoalRes
     sample.values.includes(null) && result.state !== "met" && !isSurelyMissed(goal, sample, level);
   const mayStillMiss = sample.isUnfinished === true && result.state !== "missed";
   if (!mayStillMeet && !mayStillMiss) return statistical;
-  // The goal is undecided. Recount the misses: a trial that was cut short counts only if it cannot meet the goal.
-  const valuesOrBounds = sample.values.map(
-    (value, trial) => value ?? sample.atLeast?.[trial] ?? null,
-  );
-  const trialsMissed = valuesOrBounds.filter((value, trial) => {
-    const missesLimit = !holds(goal, value ?? Infinity);
-    // The true value of a trial without one may be arbitrarily high, so it may still meet a lower limit.
-    const isConclusive = sample.values[trial] !== null || isUpper(goal);
-    return missesLimit && isConclusive;
-  }).length;
+  const trialsMissed = countSureMisses(goal, sample);
   return { ...result, trialsMissed, state: "undecided", cutShort: true };
 }
 
-/** Whether the trials without a value would miss the goal even if they had run longer. */
+/** The number of trials that would miss the goal even if they had run longer. */
+function countSureMisses(goal: Goal, { values, atLeast }: GoalSample): number {
+  return values.filter((value, trial) => {
+    if (value !== null) return !holds(goal, value);
+    // The missing value may be arbitrarily high, so it may still meet ">= limit".
+    if (!isUpper(goal)) return false;
+    return !holds(goal, atLeast?.[trial] ?? Infinity);
+  }).length;
+}
+
+/** Whether the run would miss the goal even if its trials without a value had run longer. */
 function isSurelyMissed(
   goal: Goal,
   { values, hours, atLeast = [] }: GoalSample,
@@ -212,6 +234,7 @@ function isSurelyMissed(
   const lowerBounds = values.map((value, trial) => value ?? atLeast[trial] ?? null);
   // A trial with neither a value nor a lower bound was not cut short: the event never happened in it.
   if (lowerBounds.includes(null)) return true;
+  // Running longer only raises these values. That may help ">= limit", but "<= limit" can be judged by them already.
   if (!isUpper(goal)) return false;
   const missesAlways = lowerBounds.every((value) => !holds(goal, value!));
   return (
@@ -229,20 +252,32 @@ function judgeByValues(goal: Goal, sample: GoalSample, level: number): GoalResul
     const result = { ...goal, value: null, ci95: [null, null], trials, trialsMissed } as const;
     if (trials === 0) return { ...result, state: "undecided" };
     if (goal.of === "mean") return { ...result, state: "missed" };
-    // A trial without a value misses the limit. A quantile allows some such trials.
-    const worst = isUpper(goal) ? Infinity : -Infinity;
-    const filled = (missing: number): number[] => sample.values.map((each) => each ?? missing);
-    const decision = decide(goal, { ...sample, values: filled(worst) }, level);
-    // For the reported quantile, an event that never happened is later than any other, whichever way the goal points.
-    const isTime = goal.unit === "ms" || goal.unit === "rounds";
-    const sorted = filled(isTime ? Infinity : worst).sort((a, b) => a - b);
-    const value = quantile(sorted, PROBABILITIES[goal.of]);
+    // A trial without a value counts as a miss, but a goal on a quantile allows some misses.
+    const decision = decide(
+      goal,
+      { ...sample, values: filledWith(worstValue(goal), sample) },
+      level,
+    );
+    const value = reportedQuantile(goal, sample, PROBABILITIES[goal.of]);
     return { ...result, ...(Number.isFinite(value) && { value }), ...decision };
   }
   const observed = { ...sample, values };
   const value = summarize(values)[goal.of];
   const ci95 = intervalOfMean(goal, observed, 0.95);
   return { ...goal, value, ci95, trials, trialsMissed, ...decide(goal, observed, level) };
+}
+
+const worstValue = (goal: Goal): number => (isUpper(goal) ? Infinity : -Infinity);
+
+const filledWith = (substitute: number, { values }: GoalSample): number[] =>
+  values.map((each) => each ?? substitute);
+
+/** A quantile of a sample in which values are missing. It is not finite if it depends on one of them. */
+function reportedQuantile(goal: Goal, sample: GoalSample, probability: number): number {
+  // An event that never happened is later than any other, whichever way the goal points.
+  const isTime = goal.unit === "ms" || goal.unit === "rounds";
+  const sorted = filledWith(isTime ? Infinity : worstValue(goal), sample).sort((a, b) => a - b);
+  return quantile(sorted, probability);
 }
 
 /** true when all trials support an undecided goal, but they are too few to rule out a rare miss. */
@@ -261,5 +296,6 @@ export function isBeyondTrials(
 /** "met", "missed" or "undecided" for all goals of a run together. */
 export function worstState(results: readonly Pick<GoalResult, "state">[]): GoalResult["state"] {
   const states = results.map(({ state }) => state);
-  return states.includes("missed") ? "missed" : states.includes("undecided") ? "undecided" : "met";
+  if (states.includes("missed")) return "missed";
+  return states.includes("undecided") ? "undecided" : "met";
 }

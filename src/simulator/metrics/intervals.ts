@@ -23,8 +23,8 @@ interface EndedTrial {
 /** A rumor has died out when it stops before this share of the nodes knows it. */
 const DIED_OUT_BELOW = 0.5;
 /**
- * If a rumor misses a smaller share of nodes, it dies out too rarely to justify a wider interval.
- * The run still gets a note.
+ * On a random graph, a rumor dies out about as often as it misses a given node. So if it misses a smaller share of the
+ * nodes than this, it dies out too rarely to justify a wider interval.
  */
 const MISSED_MIN = 0.01;
 
@@ -86,7 +86,8 @@ export function trialInterval(
   }
   // A rumor that dies out gives a very different value, so widen the interval by the uncertain chance of that.
   const dependsOnFate = Object.hasOwn(IF_DEAD, name) && fates?.length === known.length;
-  const shifts = dependsOnFate ? shiftsByDeaths(IF_DEAD[name]!, known, fates, level) : [];
+  const shifts = dependsOnFate ? shiftsByDyingOut(IF_DEAD[name]!, known, fates, level) : [];
+  // Each end is the farther of Student's margin and the shift in that direction.
   return [mean + Math.min(-margin, ...shifts), mean + Math.max(margin, ...shifts)];
 }
 
@@ -97,11 +98,16 @@ function meanAndMargin(values: readonly number[], level: number): { mean: number
 }
 
 /**
- * How far the true mean may lie from the sample mean, in each direction. The mean is a mixture of
- * trials that died out and trials that did not, and the mixing probability has a binomial interval.
- * The two errors are combined as in Zou and Donner 2008 (MOVER).
+ * How far the true mean may lie from the sample mean if the rumor can die out. Returns a signed shift for each
+ * direction, or none if no widening is needed. Call a trial "dead" if its rumor died out, and "alive" if not. Then
+ *
+ *     mean = deadShare × (mean of dead trials) + (1 - deadShare) × (mean of alive trials)
+ *
+ * Both `deadShare` and the mean of the alive trials are uncertain. The two errors are added in quadrature, as in Zou
+ * and Donner 2008 (MOVER).
+ * @param ifDead the value to assume for a dead trial if the sample has none
  */
-function shiftsByDeaths(
+function shiftsByDyingOut(
   ifDead: number,
   values: readonly number[],
   fates: readonly Fate[],
@@ -109,18 +115,21 @@ function shiftsByDeaths(
 ): number[] {
   const alive = values.filter((_, trial) => !fates[trial]!.hasDiedOut);
   const dead = values.filter((_, trial) => fates[trial]!.hasDiedOut);
-  const meanUnreached = sum(fates, (fate) => fate.missed) / fates.length;
-  if (alive.length < 2 || meanUnreached < MISSED_MIN) return [];
+  const meanMissed = sum(fates, (fate) => fate.missed) / fates.length;
+  if (alive.length < 2 || meanMissed < MISSED_MIN) return [];
+
   const deadShare = dead.length / values.length;
-  const [chanceLow, chanceHigh] = binomialInterval(dead.length, values.length, level);
-  // On a random graph, a rumor fails to start about as often as it fails to reach a given node.
-  const deathChanceMax = dead.length > 0 ? chanceHigh : Math.min(chanceHigh, meanUnreached);
-  const { mean, margin } = meanAndMargin(alive, level);
+  const [deadShareMin, binomialMax] = binomialInterval(dead.length, values.length, level);
+  // If no trial died out, the share of missed nodes is a second estimate of that chance (see MISSED_MIN).
+  const deadShareMax = dead.length > 0 ? binomialMax : Math.min(binomialMax, meanMissed);
+
+  const { mean: meanOfAlive, margin: marginOfAlive } = meanAndMargin(alive, level);
   const meanOfDead = dead.length > 0 ? sum(dead) / dead.length : ifDead;
-  const gap = meanOfDead - mean;
-  const shift = (chance: number): number => Math.hypot(gap * chance, margin * (1 - deadShare));
+  const gap = meanOfDead - meanOfAlive;
+  const errorFromAlive = marginOfAlive * (1 - deadShare);
+  const totalError = (shareError: number): number => Math.hypot(gap * shareError, errorFromAlive);
   const towardsDead = gap < 0 ? -1 : 1;
-  const ifMoreDie = towardsDead * shift(deathChanceMax - deadShare);
-  const ifFewerDie = -towardsDead * shift(deadShare - chanceLow);
+  const ifMoreDie = towardsDead * totalError(deadShareMax - deadShare);
+  const ifFewerDie = -towardsDead * totalError(deadShare - deadShareMin);
   return [ifMoreDie, ifFewerDie];
 }

@@ -6,12 +6,15 @@ import type { Metrics } from "./counts.js";
 /** The meaning of each message kind, by the kind's name. */
 type Kinds = Readonly<Record<string, string>>;
 
-/** Kinds with these names need a different label, to avoid a clash with the common rumor measures. */
-const COMMON = ["rumor", "redundant"];
+/** These kinds need a longer label, because other measures are already labelled "rumor messages per node" and so on. */
+const KINDS_WITH_TAKEN_LABEL = ["rumor", "redundant"];
 
 const measureName = (what: "messages" | "bytes", kind: string): string => what + capitalised(kind);
 
-/** The measures of these kinds: `messagesInv`, `bytesInv`. */
+/**
+ * Describes two measures for each kind. For the kind "ping", they are `messagesPing` and `bytesPing`. Reports put the
+ * word "bytes" before the `meaning` of the second.
+ */
 export function kindTexts(kinds: Kinds): Readonly<Record<string, MeasureText>> {
   const entries = Object.entries(kinds).flatMap(([kind, meaning]): [string, MeasureText][] => [
     [
@@ -19,7 +22,7 @@ export function kindTexts(kinds: Kinds): Readonly<Record<string, MeasureText>> {
       {
         unit: "number",
         total: true,
-        label: COMMON.includes(kind)
+        label: KINDS_WITH_TAKEN_LABEL.includes(kind)
           ? `messages of the kind ${kind} per node`
           : `${kind} messages per node`,
         meaning: `${kind} that a node sends: ${meaning}`,
@@ -44,17 +47,20 @@ export function kindMeasures(kinds: readonly string[]): string[] {
 }
 
 /**
- * Totals of a trial.
+ * The value of each of these measures in one trial; null if the trial did not record it.
  * @param series the running total of each measure at each step; index 0 is the start of the trial
- * @param startSteps the steps before the first news, whose traffic is left out
+ * @param startSteps the number of start-up steps before there is anything to spread; their traffic is left out
  */
 export function kindTotals(
   kinds: Kinds = {},
   series: Readonly<Record<string, readonly number[]>>,
   startSteps = 0,
 ): Metrics {
-  const total = (sums: readonly number[] = []): number | null =>
-    sums.length === 0 ? null : sums.at(-1)! - (startSteps === 0 ? 0 : sums[startSteps]!);
+  const total = (runningTotals: readonly number[] = []): number | null => {
+    if (runningTotals.length === 0) return null;
+    const startUpTraffic = startSteps === 0 ? 0 : runningTotals[startSteps]!;
+    return runningTotals.at(-1)! - startUpTraffic;
+  };
   return Object.fromEntries(
     Object.keys(kindTexts(kinds)).map((name) => [name, total(series[name])]),
   );

@@ -1,6 +1,6 @@
 /**
- * How evenly the nodes share the work: the distribution of a u32 count for each node. It works at 1e8 nodes, because
- * nothing is sorted or copied: two counting passes over 16 bits each find the ranks.
+ * How evenly the nodes share the work: the distribution of a u32 count for each node, such as its messages. It works at
+ * 1e8 nodes, because the quantiles are found without sorting or copying the counts.
  */
 import { invariant } from "../../shared/errors.js";
 import { quantileByRank } from "../../shared/statistics/quantile.js";
@@ -21,6 +21,9 @@ export interface LoadDistribution {
 const EDGES_PER_DOUBLING = 4;
 /** topShare is the load of this share of the nodes. */
 const BUSIEST_SHARE = 0.01;
+/** The number of different values that half of a u32 can have. */
+const HALF_WORD_VALUES = 65_536;
+const WORDS_PER_NODE = 3;
 
 /**
  * Messages that each node sent and received in the finished rounds.
@@ -29,10 +32,13 @@ const BUSIEST_SHARE = 0.01;
  * @param rounds the number of finished rounds; Infinity on an event clock, where every message counts
  */
 export function loadOfNodes(rows: Uint32Array, rounds: number): Uint32Array {
-  return Uint32Array.from({ length: rows.length / 3 }, (_, node) => {
-    const [all, lastRound, lastSent] = rows.subarray(node * 3, node * 3 + 3) as unknown as number[];
-    // Leave out what the node sent in a round that did not finish.
-    return lastRound! >= rounds ? all! - lastSent! : all!;
+  return Uint32Array.from({ length: rows.length / WORDS_PER_NODE }, (_, node) => {
+    const row = node * WORDS_PER_NODE;
+    const allMessages = rows[row]!;
+    const lastRound = rows[row + 1]!;
+    const sentInLastRound = rows[row + 2]!;
+    const isLastRoundUnfinished = lastRound >= rounds;
+    return isLastRoundUnfinished ? allMessages - sentInLastRound : allMessages;
   });
 }
 
@@ -41,7 +47,8 @@ export function loadDistribution(counts: Uint32Array): LoadDistribution {
   invariant(counts.length > 0, "load of no nodes");
   let sum = 0;
   let max = 0;
-  const upperHistogram = new Uint32Array(65_536);
+  // How many counts have each value of the upper 16 bits. `countAtRank` needs this for every quantile.
+  const upperHistogram = new Uint32Array(HALF_WORD_VALUES);
   for (const count of counts) {
     sum += count;
     if (count > max) max = count;
@@ -74,13 +81,15 @@ function sumOfTop(counts: Uint32Array, top: number, valueAt: (rank: number) => n
   return sum + (top - above) * least;
 }
 
-/** 0, 1, 2, … spaced by a factor of 2^(1/4) once that is more than one; the last exceeds `max`. */
+/** 0, then the distinct rounded powers of 2^(1/4), up to the first above `max`: 0, 1, 2, …, 8, 10, 11, 13, 16, … */
 function logEdges(max: number): number[] {
   const edges = [0];
   let last = 0;
   for (let step = 0; last <= max; step++) {
     const edge = Math.round(2 ** (step / EDGES_PER_DOUBLING));
-    if (edge > last) edges.push((last = edge));
+    if (edge <= last) continue;
+    edges.push(edge);
+    last = edge;
   }
   return edges;
 }
@@ -88,6 +97,7 @@ function logEdges(max: number): number[] {
 function countByBin(counts: Uint32Array, edges: readonly number[]): number[] {
   const bins = new Array<number>(edges.length - 1).fill(0);
   for (const count of counts) {
+    // Binary search for the last edge that is at most `count`.
     let bin = 0;
     let end = bins.length;
     while (end - bin > 1) {
@@ -101,20 +111,25 @@ function countByBin(counts: Uint32Array, edges: readonly number[]): number[] {
 }
 
 /**
- * The count at zero-based `rank` of the ascending order.
- * @param upperHistogram u32[65536], a histogram of the counts' upper 16 bits
+ * The count that would be at index `rank` if the counts were sorted. This is a radix selection: the histogram of the
+ * upper 16 bits gives the upper half of that count. Among the counts with that upper half, a second histogram gives the
+ * lower half.
  */
 function countAtRank(counts: Uint32Array, upperHistogram: Uint32Array, rank: number): number {
-  const upper = cellOfRank(upperHistogram, rank);
-  const lowerHistogram = new Uint32Array(65_536);
-  for (const count of counts) if (count >>> 16 === upper.cell) lowerHistogram[count & 0xffff]!++;
-  return upper.cell * 65_536 + cellOfRank(lowerHistogram, upper.rest).cell;
+  const upper = findRank(upperHistogram, rank);
+  const lowerHistogram = new Uint32Array(HALF_WORD_VALUES);
+  for (const count of counts) if (count >>> 16 === upper.value) lowerHistogram[count & 0xffff]!++;
+  const lower = findRank(lowerHistogram, upper.rankAmongEqual);
+  return upper.value * HALF_WORD_VALUES + lower.value;
 }
 
-/** The cell of a histogram in which `rank` falls, and the rank within it. */
-function cellOfRank(histogram: Uint32Array, rank: number): { cell: number; rest: number } {
-  let rest = rank;
-  let cell = 0;
-  while (rest >= histogram[cell]!) rest -= histogram[cell++]!;
-  return { cell, rest };
+/** Finds the value at `rank`. The histogram [2, 0, 3] stands for 0, 0, 2, 2, 2, so rank 3 is the second 2. */
+function findRank(histogram: Uint32Array, rank: number): { value: number; rankAmongEqual: number } {
+  let rankAmongEqual = rank;
+  let value = 0;
+  while (rankAmongEqual >= histogram[value]!) {
+    rankAmongEqual -= histogram[value]!;
+    value++;
+  }
+  return { value, rankAmongEqual };
 }

@@ -1,7 +1,9 @@
 /**
- * The measures of a run, each with one name, its unit and its meaning. `hearsay list measures`, goals, answers and
- * pages use them. Measures of every run are declared in common.ts; those of a model are declared in its folder
- * (Measures.named).
+ * Lists the measures of a run, and reads their values from its trials. The common measures are declared in common.ts,
+ * and a model declares its own in `measures.named`.
+ *
+ * A "measure" is what the user sees: a name, a unit and texts, in which # stands for the value. A "metric" is a number
+ * that a trial stores. A measure is either stored as it is, or converted from the metric that its `from` names.
  */
 import type { Protocol } from "../../protocols/protocol.js";
 import type { MeasureText, MeasureUnit } from "../../protocols/measure-text.js";
@@ -53,7 +55,7 @@ export const PROGRAM_TEXTS: Readonly<Record<string, MeasureText>> = {
   },
 };
 
-/** CPU time varies between runs, so a trial stores it outside its metrics, like `elapsedMs`. */
+/** What a node's code costs to run. CPU time varies between runs, so a trial stores it outside its metrics. */
 export const NODE_TEXTS = {
   cpuMsPerNode: {
     label: "processor time per node",
@@ -95,16 +97,17 @@ const SOCKET_TEXTS = {
   },
 } as const satisfies Record<string, MeasureText>;
 
-/** The measures of a program. `declared` is set only for a TypeScript node, and `watch` only in a profiled run. */
-function programTexts({ declared, watch }: Program): Readonly<Record<string, MeasureText>> {
-  const { cpuMsPerNode, workPerNode } = NODE_TEXTS;
-  return {
-    ...PROGRAM_TEXTS,
-    ...(declared !== undefined && SOCKET_TEXTS),
-    // CPU time is not reported in a profiled run, because counting and sampling slow the code down.
-    ...(declared !== undefined && watch === undefined && { cpuMsPerNode }),
-    ...(watch === "count" && { workPerNode }),
-  };
+function programTexts({
+  declared,
+  watch: profiling,
+}: Program): Readonly<Record<string, MeasureText>> {
+  const isTypeScriptNode = declared !== undefined;
+  const texts = { ...PROGRAM_TEXTS };
+  if (isTypeScriptNode) Object.assign(texts, SOCKET_TEXTS);
+  // CPU time is not reported in a profiled run, because counting and sampling slow the code down.
+  if (isTypeScriptNode && profiling === undefined) texts["cpuMsPerNode"] = NODE_TEXTS.cpuMsPerNode;
+  if (profiling === "count") texts["workPerNode"] = NODE_TEXTS.workPerNode;
+  return texts;
 }
 
 /** The texts of all measures that belong to this model rather than to every run. */
@@ -118,30 +121,29 @@ function ownTexts({
 }
 
 /** For each unit: the words that come before a measure's meaning, and the unit in which values are given. */
-const UNIT_WORDS: Readonly<Record<MeasureUnit, readonly [thing: string, unit: string]>> = {
-  time: ["time ", "ms or rounds"],
-  ms: ["time ", "ms"],
-  ns: ["time ", "ns"],
-  rounds: ["rounds ", "rounds"],
-  share: ["", "share"],
-  bytes: ["bytes ", "bytes"],
-  "bytes/s": ["bytes a second ", "bytes/s"],
-  "per hour": ["times an hour ", "per hour"],
-  "per second": ["", "per second"],
-  joules: ["joules ", "J"],
-  number: ["", "number"],
+const UNIT_WORDS: Readonly<Record<MeasureUnit, { prefix: string; shownUnit: string }>> = {
+  time: { prefix: "time ", shownUnit: "ms or rounds" },
+  ms: { prefix: "time ", shownUnit: "ms" },
+  ns: { prefix: "time ", shownUnit: "ns" },
+  rounds: { prefix: "rounds ", shownUnit: "rounds" },
+  share: { prefix: "", shownUnit: "share" },
+  bytes: { prefix: "bytes ", shownUnit: "bytes" },
+  "bytes/s": { prefix: "bytes a second ", shownUnit: "bytes/s" },
+  "per hour": { prefix: "times an hour ", shownUnit: "per hour" },
+  "per second": { prefix: "", shownUnit: "per second" },
+  joules: { prefix: "joules ", shownUnit: "J" },
+  number: { prefix: "", shownUnit: "number" },
 };
 
 /** Describes a measure, as in "time from a crash until all nodes know of it". */
 export function measurePhrase({ unit, meaning }: Pick<Measure, "unit" | "meaning">): string {
-  const [leadingWords] = UNIT_WORDS[unit];
-  return `${leadingWords}${meaning}`;
+  return `${UNIT_WORDS[unit].prefix}${meaning}`;
 }
 
 /** Like `measurePhrase`, followed by the unit and direction: "… (ms or rounds, lower is better)". */
 export function measureLine(measure: Measure): string {
   const direction = measure.better === undefined ? "" : `, ${measure.better} is better`;
-  return `${measurePhrase(measure)} (${UNIT_WORDS[measure.unit][1]}${direction})`;
+  return `${measurePhrase(measure)} (${UNIT_WORDS[measure.unit].shownUnit}${direction})`;
 }
 
 /**
@@ -149,7 +151,7 @@ export function measureLine(measure: Measure): string {
  * its wording for coverage.
  */
 export function recordedMeasures(run: MeasuredRun): Measure[] {
-  // The model's own wording for coverage, if it has one.
+  // A model may say that covered nodes "have all entries", for example, instead of "know".
   const reached = run.protocol.measures?.reached;
   return [
     ...modelMeasures(run.protocol),
@@ -160,11 +162,10 @@ export function recordedMeasures(run: MeasuredRun): Measure[] {
 
 /** A measure with the unit that it has on a clock: a time is in ms or in rounds. */
 export function onClock(measure: Measure, clock: "round" | "event"): Measure {
-  // On a round clock, ticks and steps cannot be converted to milliseconds.
+  // A measure in ms may come from a metric that counts the clock's ticks or steps. On a round clock, those are rounds.
   const isFromTicksOrSteps = measure.unit === "ms" && countedIn(measure.from ?? "") !== undefined;
-  return measure.unit === "time" || isFromTicksOrSteps
-    ? { ...measure, unit: clock === "event" ? "ms" : "rounds" }
-    : measure;
+  if (measure.unit !== "time" && !isFromTicksOrSteps) return measure;
+  return { ...measure, unit: clock === "event" ? "ms" : "rounds" };
 }
 
 /** A run's measures, with the model's own first, each in the unit of the run's clock. */
@@ -172,12 +173,11 @@ export function measuresOf(run: MeasuredRun): Measure[] {
   // `own` may include common measures in the model's wording. Each replaces the common one, at its place in the list.
   const own = recordedMeasures(run);
   const isCommon = ({ name }: Measure): boolean => COMMON.some((measure) => measure.name === name);
-  const common = COMMON_MEASURES.filter(({ name }) => whyAbsent(name, run) === undefined).map(
-    (measure) => own.find(({ name }) => name === measure.name) ?? measure,
-  );
-  return [...own.filter((measure) => !isCommon(measure)), ...common].map((measure) =>
-    onClock(measure, run.clock.kind),
-  );
+  const inOwnWording = (measure: Measure): Measure =>
+    own.find(({ name }) => name === measure.name) ?? measure;
+  const common = COMMON_MEASURES.filter(({ name }) => whyAbsent(name, run) === undefined);
+  const all = [...own.filter((measure) => !isCommon(measure)), ...common.map(inOwnWording)];
+  return all.map((measure) => onClock(measure, run.clock.kind));
 }
 
 /**
@@ -193,7 +193,8 @@ export function whyAbsent(name: string, run: MeasuredRun): string | undefined {
     return common === undefined ? `is not a measure of ${protocol.id}` : common.absence?.(run);
   }
   if (own.unit === "per hour" && clock.kind !== "event") return onEventClock(run);
-  if (own.condition?.part === "afterFault" && !hasFaults(run))
+  const isRecoveryTime = own.condition?.part === "afterFault";
+  if (isRecoveryTime && !hasFaults(run))
     return "requires a fault that begins or ends during the trial (--crash 10%@5s, --partition)";
   const { outages = [], churn } = network.environment ?? {};
   const hasNoCrashes = outages.length === 0 && churn === undefined;
@@ -205,8 +206,8 @@ export function whyAbsent(name: string, run: MeasuredRun): string | undefined {
 /** Data of a finished or stored trial. */
 export interface MeasuredTrial {
   /**
-   * Whether each alarm is weighted by the number of nodes that its tracked node represents. Old records have no
-   * weights.
+   * To save memory, a failure detector's model follows only a sample of the nodes, the "tracked" nodes. This is true if
+   * an alarm about one of them is weighted by the number of nodes that it represents. Old records have no weights.
    */
   readonly isWeighted?: boolean;
   readonly rounds: number;
@@ -233,34 +234,39 @@ export function namedMetrics(
   trial: MeasuredTrial,
   setting: TrialSetting,
 ): Metrics {
-  const entries = measures.flatMap((measure) =>
-    Object.hasOwn(trial, measure.name) || Object.hasOwn(trial.metrics, measure.name)
-      ? []
-      : [[measure.name, valueOf(measure, trial, setting)] as const],
-  );
-  return Object.fromEntries(entries);
+  const isStored = (name: string): boolean =>
+    Object.hasOwn(trial, name) || Object.hasOwn(trial.metrics, name);
+  const missing = measures.filter(({ name }) => !isStored(name));
+  return Object.fromEntries(missing.map((each) => [each.name, valueOf(each, trial, setting)]));
 }
 
-/**
- * One measure of one trial; null where the trial does not have it. It is either stored directly, or derived from the
- * metric `from` by converting ticks or steps to ms, or a count to an hourly rate.
- */
+/** One measure of one trial; null where the trial does not have it. */
 export function valueOf(
   { name, unit, from = name }: Measure,
   trial: MeasuredTrial,
-  { clock, parameters }: TrialSetting,
+  setting: TrialSetting,
 ): number | null {
-  const { metrics, series } = trial;
+  const { metrics } = trial;
   if (Object.hasOwn(metrics, name)) return metrics[name]!;
   if (name === "rounds" || name === "elapsedMs" || name === "nsPerNodeRound") return trial[name];
   if (name === "cpuMsPerNode") return trial[name] ?? null;
-  const storedName = storedTime(name, clock.kind);
+  const storedName = storedTime(name, setting.clock.kind);
   if (storedName !== undefined) return metrics[storedName] ?? null;
-  const value = metrics[from] ?? null;
+  return convertMetric(from, unit, trial, setting);
+}
+
+/** Converts the metric `from` to the unit of a measure: ticks or steps to ms, and a count to an hourly rate. */
+function convertMetric(
+  from: string,
+  unit: MeasureUnit,
+  trial: MeasuredTrial,
+  { clock, parameters }: TrialSetting,
+): number | null {
+  const value = trial.metrics[from] ?? null;
   if (value === null) return null;
   if (clock.kind === "event" && (unit === "time" || unit === "ms")) {
     if (countedIn(from) === "ticks") return value * clock.tickMs;
-    if (countedIn(from) === "steps") return value * stepMs(series.time);
+    if (countedIn(from) === "steps") return value * stepMs(trial.series.time);
   }
   if (unit === "per hour") {
     // Depending on the model, either parameter gives the number of tracked nodes.
@@ -280,7 +286,10 @@ export function storedTime(name: string, clock: "round" | "event"): string | und
   return STORED_TIMES.find((each) => each.standsFor === name && each.unit === unit)?.name;
 }
 
-/** Infers from a source metric's name whether it counts ticks or steps; see `MeasureText.from`. */
+/**
+ * Reads the unit of a metric from a word in its name, as in "decisionTicksP99". A tick is the clock's smallest unit,
+ * and a step is the interval at which a trial samples its series.
+ */
 export function countedIn(from: string): "ticks" | "steps" | undefined {
   if (/Ticks(?=$|[A-Z])/.test(from)) return "ticks";
   return /Steps(?=$|[A-Z])/.test(from) ? "steps" : undefined;
@@ -291,21 +300,19 @@ function stepMs([firstMs = 0, secondMs = firstMs]: readonly number[]): number {
   return secondMs - firstMs;
 }
 
-/**
- * The total uptime of the tracked nodes, in hours. It is the denominator of hourly rates such as false alarms.
- * @param subjects the number of tracked nodes: the sample of nodes whose state the model follows
- */
+/** The total uptime of the tracked nodes, in hours. It is the denominator of hourly rates such as false alarms. */
 function trackedUptimeHours(
   { series: { time, measures }, isWeighted }: MeasuredTrial,
-  subjects: number,
+  tracked: number,
 ): number {
+  // For each step: how many tracked nodes are down, and how many nodes of the whole cluster are live.
   const down = measures?.["subjectsDown"] ?? [];
   const live = isWeighted === true ? measures?.["live"] : undefined;
   let ms = 0;
   for (let step = 1; step < time.length; step++) {
     // Weighted tracked nodes have the same share of uptime as the whole cluster.
     const up =
-      live === undefined ? subjects - (down[step] ?? 0) : (subjects * live[step]!) / live[0]!;
+      live === undefined ? tracked - (down[step] ?? 0) : (tracked * live[step]!) / live[0]!;
     ms += (time[step]! - time[step - 1]!) * up;
   }
   return ms / MS_PER_HOUR;

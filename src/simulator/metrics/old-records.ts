@@ -2,6 +2,7 @@
  * Fills in what stored records lack, from the built-in model's declaration: the headline measures of old records, the
  * measure descriptions of old sweeps, and the causes of missing failovers, which no record stores.
  */
+import type { Protocol } from "../../protocols/protocol.js";
 import { findProtocol } from "../../protocols/registry.js";
 import type { RunRecord } from "../../records/run/record.js";
 import { answerOfRun, hiddenMeasures, workloadOf, type AnsweredRun } from "./answer.js";
@@ -13,9 +14,10 @@ type Declared = Pick<RunRecord, "scenario" | "measures">;
 /** Fills in an old record from the model's current declaration. New records and custom protocols are unchanged. */
 export function withDeclarations<T extends Declared>(record: T): T {
   const { scenario } = record;
-  // Only a custom protocol has `steps`, and only a new record has `omitted`.
-  const protocol = scenario.steps === undefined ? findProtocol(scenario.protocol) : undefined;
-  if (scenario.omitted !== undefined || protocol === undefined) return record;
+  const protocol = builtInModelOf(scenario);
+  // `omitted` lists the measures that tables hide. Every new record has it.
+  const isNewRecord = scenario.omitted !== undefined;
+  if (isNewRecord || protocol === undefined) return record;
   const parameters = Object.fromEntries(
     Object.entries(protocol.parameters).map(([name, spec]) => {
       const value = scenario.parameters[name];
@@ -42,17 +44,28 @@ export function withDeclarations<T extends Declared>(record: T): T {
   };
 }
 
-/** Reads the faults from their description: "nodes 5 to 5 down from 2 s until 9 s, state lost; …". */
+/** Undefined for a user's protocol, which a record marks with the field `steps`. */
+function builtInModelOf({ protocol, steps }: RunRecord["scenario"]): Protocol | undefined {
+  return steps === undefined ? findProtocol(protocol) : undefined;
+}
+
+/**
+ * Rebuilds just enough of the network to choose the measures. A record describes its faults only as text, such as
+ * "nodes 5 to 5 down from 2 s until 9 s, state lost; …". The choice depends only on which kinds of fault exist and on
+ * whether they end, so the other values are placeholders.
+ */
 function networkOf({ scenario: { network } }: Declared): AnsweredRun["network"] {
   const parts = (name: string): string[] =>
     name in network ? String(network[name]).split("; ") : [];
   const outages = parts("outages").map((text) => ({
     effect: text.includes(" paused") ? ("pause" as const) : ("crash" as const),
+    // Null means that the outage never ends. Any other value means that it does.
     until: text.includes(" until ") ? text : null,
   }));
   return {
+    // The data centres.
     zones: network["dcs"],
-    // Assuming views and energy is harmless: measures without a value are not shown.
+    // Assume that the run measured peer sampling (`views`) and `energy`. Measures without a value are not shown.
     topology: { views: true },
     environment: {
       outages,
@@ -64,17 +77,18 @@ function networkOf({ scenario: { network } }: Declared): AnsweredRun["network"] 
 }
 
 /**
- * The causes of missing or late failovers in a stored run. Choice parameters, which are stored by name, become NaN;
- * causes read only numeric ones.
+ * The causes of missing or late failovers in a stored run. A parameter that is stored as a word becomes NaN, which is
+ * harmless, because the models find causes only from numeric parameters.
  */
 export function storedCauses(
-  { protocol, nodes, parameters, steps }: RunRecord["scenario"],
+  scenario: RunRecord["scenario"],
   trials: Parameters<typeof causesOf>[1],
 ): CountedCause[] {
+  const { nodes, parameters } = scenario;
   const numbers = Object.entries(parameters).map(([name, value]) => [name, Number(value)] as const);
   return causesOf(
     {
-      protocol: steps === undefined ? findProtocol(protocol) : undefined,
+      protocol: builtInModelOf(scenario),
       nodes,
       parameters: Object.fromEntries(numbers),
     },

@@ -1,17 +1,18 @@
 /**
- * Converts totals to rates. Trials with a fixed number of periods differ in length when a setting
- * changes the period, so their totals are not comparable.
+ * Converts totals to rates. An `endless` protocol, such as a failure detector, runs for a fixed number of rounds. A
+ * setting that changes the length of a round changes that of the trial too, so its totals are not comparable.
  */
 import type { MeasuredRun, Measure } from "./common.js";
 import { measurePhrase, SHARED_MEASURES, type MeasuredTrial } from "./measures.js";
 
-/** The measure to rank runs by: its rate if it is a total over a fixed-length trial, otherwise the measure itself. */
+/** The measure to rank runs by: its rate if it is a total of an endless protocol, otherwise the measure itself. */
 export function comparable(measure: Measure, { protocol, clock }: MeasuredRun): Measure {
   if (measure.total !== true || protocol.endless !== true) return measure;
   const isEventClock = clock.kind === "event";
   if (isEventClock && measure.name === "bytesPerNode")
     return SHARED_MEASURES.get("bytesPerNodeSecond")!;
-  const [suffix, span] = isEventClock ? ["PerSecond", "second"] : ["PerRound", "round"];
+  const suffix = isEventClock ? "PerSecond" : "PerRound";
+  const span = isEventClock ? "second" : "round";
   const perSecondUnit = measure.unit === "bytes" ? "bytes/s" : "per second";
   return {
     name: `${measure.name}${suffix}`,
@@ -30,7 +31,8 @@ export function withRate<T extends MeasuredTrial>(
   clock: "round" | "event",
 ): T {
   if (rateOf === undefined) return trial;
-  const secondsOrRounds = (trial.series.time.at(-1) ?? 0) / (clock === "event" ? 1000 : 1);
+  const msOrRounds = trial.series.time.at(-1) ?? 0;
+  const secondsOrRounds = clock === "event" ? msOrRounds / 1000 : msOrRounds;
   const total = trial.metrics[rateOf] ?? null;
   return {
     ...trial,

@@ -8,6 +8,7 @@ import { countedIn, onClock, SHARED_MEASURES } from "./measures.js";
 /** The part of a record that explains its names. */
 export interface Described {
   readonly scenario: { readonly clock: { readonly kind: "round" | "event" } };
+  /** The descriptions of the model's own measures, by name. */
   readonly measures?: Readonly<Record<string, object>> | undefined;
 }
 
@@ -23,11 +24,16 @@ export function measureIn(
 
 /** The unit of any stored trial value, for machine-readable output; "" if it is unknown. */
 export function unitIn(record: Described, name: string): string {
+  // A time to coverage is also stored under a name with its unit, such as roundsTo99.
   const measure = measureIn(record, name) ?? STORED_TIMES.find((each) => each.name === name);
   if (measure !== undefined) return measure.unit;
-  const texts = [
+  // Otherwise it may be a raw value from which a measure is converted. That measure then names it in `from`.
+  const allMeasures = [
     ...Object.values(record.measures ?? {}),
     ...SHARED_MEASURES.values(),
   ] as Partial<Measure>[];
-  return texts.some(({ from }) => from === name) ? (countedIn(name) ?? "number") : "";
+  const isRawValue = allMeasures.some(({ from }) => from === name);
+  if (!isRawValue) return "";
+  // A raw time has "Ticks" or "Steps" in its name. Any other raw value is a plain number.
+  return countedIn(name) ?? "number";
 }
