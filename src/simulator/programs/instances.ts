@@ -16,7 +16,7 @@ const INSTANCE_BYTES = 8192;
 const PAGE_BYTES = 4096;
 const NO_NODE = -1;
 
-/** Bytes that an instance needs. Pages of its memory that were never written do not count. */
+/** The bytes that an instance needs. A page that holds only zeros is taken as never written, and does not count. */
 export function touchedBytes(memory: ArrayBufferLike): number {
   const words = new Uint32Array(memory);
   const pageWords = PAGE_BYTES / WORD_BYTES;
@@ -42,39 +42,43 @@ export interface Instances {
   readonly state: readonly [number, number] | undefined;
   /** Makes the instance in which a node starts. */
   create(node: number): NodeExports;
+  /** Discards the instance of a node that has stopped. */
   end(node: number): void;
   /** The exports of a running node, ready for a call. */
   exportsOf(node: number): NodeExports;
-  /** The memory of the node that is being called. When it grows, older views become empty. */
+  /** The memory of the node that is being called. When a WebAssembly memory grows, its older views become empty. */
   memoryOf(node: number): Bytes;
-  /** Memory of an instance, once a node has started. */
+  /** The bytes that one node's own instance needs. It is 0 if no node is running, or if the nodes share an instance. */
   readonly instanceBytes: number;
 }
 
 /**
- * Checks that nodes of `bytes` bytes each fit in `free` bytes of memory.
- * @param trials the number of concurrent trials
+ * Checks that the nodes of all concurrent trials fit in memory, and within the limit on instances.
+ * @param trials the number of concurrent trials, each of which has `nodes` nodes
+ * @param bytes the memory that one node needs
  * @param instances the maximum number of instances per process
+ * @param free the machine's free memory, in bytes
  * @throws InputError if the nodes do not fit
  */
 export function checkMemory(
-  { nodes, file, trials }: Record<"nodes" | "trials", number> & { readonly file: string },
-  { bytes, instances, free }: Record<"bytes" | "instances" | "free", number>,
+  { nodes, file, trials }: { nodes: number; readonly file: string; trials: number },
+  { bytes, instances, free }: { bytes: number; instances: number; free: number },
 ): void {
-  const fitting = Math.floor(Math.min(instances, free / bytes) / trials);
-  if (nodes <= fitting) return;
+  const nodesThatFitInMemory = free / bytes;
+  const nodesMax = Math.floor(Math.min(instances, nodesThatFitInMemory) / trials);
+  if (nodes <= nodesMax) return;
   const why =
-    free / bytes < instances
+    nodesThatFitInMemory < instances
       ? `each takes ${formatBytes(bytes)}, and ${formatBytes(free)} are free`
       : `a process can hold only ${instances} instances`;
   const sharing = trials === 1 ? "" : ` for ${trials} trials at once`;
   throw new InputError(
-    `${nodes} nodes of ${file} do not fit: ${why}${sharing}; try --nodes ${fitting}`,
+    `${nodes} nodes of ${file} do not fit: ${why}${sharing}; try --nodes ${nodesMax}`,
   );
 }
 
 /** Creates the instance of a node. A shared instance is created as that of node 0. */
-type Make = (node: number) => { readonly exports: object };
+type MakeInstance = (node: number) => { readonly exports: object };
 
 /** Runs the instance's `_initialize`, if it has one, and returns its exports. */
 function initialize(instance: { readonly exports: object }): NodeExports {
@@ -85,14 +89,14 @@ function initialize(instance: { readonly exports: object }): NodeExports {
 
 export class SeparateInstances implements Instances {
   state: readonly [number, number] | undefined;
-  readonly #make: Make;
-  readonly #nodes: (NodeExports | undefined)[];
-  readonly #memories: (Bytes | undefined)[];
+  readonly #make: MakeInstance;
+  readonly #exportsByNode: (NodeExports | undefined)[];
+  readonly #memoryByNode: (Bytes | undefined)[];
 
-  constructor(make: Make, nodes: number) {
+  constructor(make: MakeInstance, nodes: number) {
     this.#make = make;
-    this.#nodes = new Array<NodeExports | undefined>(nodes).fill(undefined);
-    this.#memories = new Array<Bytes | undefined>(nodes).fill(undefined);
+    this.#exportsByNode = new Array<NodeExports | undefined>(nodes).fill(undefined);
+    this.#memoryByNode = new Array<Bytes | undefined>(nodes).fill(undefined);
   }
 
   create(node: number): NodeExports {
@@ -100,29 +104,29 @@ export class SeparateInstances implements Instances {
     const exports = instance.exports as NodeExports;
     this.state ??= stateRange(instance);
     // Register the instance first, because it may call the host during initialisation.
-    this.#nodes[node] = exports;
-    this.#memories[node] = bytesOf(exports.memory.buffer);
+    this.#exportsByNode[node] = exports;
+    this.#memoryByNode[node] = bytesOf(exports.memory.buffer);
     return initialize(instance);
   }
 
   end(node: number): void {
-    this.#nodes[node] = undefined;
-    this.#memories[node] = undefined;
+    this.#exportsByNode[node] = undefined;
+    this.#memoryByNode[node] = undefined;
   }
 
   exportsOf(node: number): NodeExports {
-    return this.#nodes[node]!;
+    return this.#exportsByNode[node]!;
   }
 
   memoryOf(node: number): Bytes {
-    const memory = this.#memories[node]!;
+    const memory = this.#memoryByNode[node]!;
     const hasGrown = memory.bytes.length === 0;
     if (!hasGrown) return memory;
-    return (this.#memories[node] = bytesOf(this.#nodes[node]!.memory.buffer));
+    return (this.#memoryByNode[node] = bytesOf(this.#exportsByNode[node]!.memory.buffer));
   }
 
   get instanceBytes(): number {
-    const runningNode = this.#nodes.findIndex((exports) => exports !== undefined);
+    const runningNode = this.#exportsByNode.findIndex((exports) => exports !== undefined);
     if (runningNode < 0) return 0;
     return touchedBytes(this.memoryOf(runningNode).words.buffer);
   }
@@ -130,7 +134,7 @@ export class SeparateInstances implements Instances {
 
 export class SharedInstance implements Instances {
   readonly state: readonly [number, number];
-  readonly #make: Make;
+  readonly #make: MakeInstance;
   /** Start and length of the state, extended to whole words. */
   readonly #stateAt: number;
   readonly #stateBytes: number;
@@ -143,7 +147,7 @@ export class SharedInstance implements Instances {
   /** The node whose state is in the instance, or `NO_NODE`. */
   #current = NO_NODE;
 
-  constructor(make: Make, nodes: number, state: readonly [number, number]) {
+  constructor(make: MakeInstance, nodes: number, state: readonly [number, number]) {
     const [low, high] = state;
     this.state = state;
     this.#make = make;
@@ -162,7 +166,10 @@ export class SharedInstance implements Instances {
     return this.#exports;
   }
 
-  /** Replaces the shared instance, because a node that dies during a call does not unwind the stack pointer. */
+  /**
+   * Replaces the shared instance if this node was the last to use it. The node may have died during a call, which
+   * leaves the module's stack pointer, a global outside the saved state, in the middle of that call.
+   */
   end(node: number): void {
     if (node !== this.#current) return;
     this.#exports = initialize(this.#make(0));
@@ -193,6 +200,7 @@ export class SharedInstance implements Instances {
 
   readonly instanceBytes = 0;
 
+  /** Copies the state that is in the instance to its node's slot in `#savedStates`. */
   #saveCurrent(): void {
     if (this.#current === NO_NODE) return;
     copy(

@@ -14,23 +14,20 @@ export interface NodeHost {
   readonly steadyNow?: () => number;
 }
 
-const usesWasi = new WeakMap<WebAssembly.Module, boolean>();
+const usesWasiCache = new WeakMap<WebAssembly.Module, boolean>();
 
+/** @param identity selects the random numbers of Go's runtime */
 export function instantiate(
   module: WebAssembly.Module,
-  { imports, note, print, ...host }: NodeHost,
+  host: NodeHost,
   identity: { readonly seed: number; readonly node: number },
 ): { readonly exports: object } {
+  const { imports, note, print } = host;
   const { now, random } = imports[HOST_MODULE] as Record<"now" | "random", () => number>;
   const { steadyNow = now } = host;
   if (isGo(module)) return goNode(module, { imports, note, steadyNow }, identity);
-  if (!usesWasi.has(module)) {
-    usesWasi.set(
-      module,
-      WebAssembly.Module.imports(module).some((each) => each.module === WASI_MODULE),
-    );
-  }
-  if (usesWasi.get(module) !== true) return new WebAssembly.Instance(module, imports);
+  if (!usesWasi(module)) return new WebAssembly.Instance(module, imports);
+  // The WASI functions must exist before the instance does, so they look up its memory only when they are called.
   const memory = (): WebAssembly.Memory => (instance.exports as unknown as NodeExports).memory;
   const wasi = wasiCalls({ memory, print, now, steadyNow, random });
   const instance: WebAssembly.Instance = new WebAssembly.Instance(module, {
@@ -38,4 +35,12 @@ export function instantiate(
     [WASI_MODULE]: wasi,
   });
   return instance;
+}
+
+function usesWasi(module: WebAssembly.Module): boolean {
+  const cached = usesWasiCache.get(module);
+  if (cached !== undefined) return cached;
+  const result = WebAssembly.Module.imports(module).some((each) => each.module === WASI_MODULE);
+  usesWasiCache.set(module, result);
+  return result;
 }

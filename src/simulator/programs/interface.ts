@@ -12,14 +12,19 @@ export const HOST_MODULE = `hearsay_${INTERFACE_VERSION}`;
 /** The import module of Go's runtime: "go" up to Go 1.20, and "gojs" since. */
 export const GO_MODULES: readonly string[] = ["go", "gojs"];
 
-/** Events of `report`. `informed` is about the rumor, `up` and `down` about another node, the rest about a property. */
+/** The events that a node can pass to `report`. Its other argument is a peer for `up` and `down`, or a property. */
 export const REPORT = {
+  /** The node has the rumor. */
   informed: 1,
+  /** The node believes that the peer is up, or down. */
   up: 2,
   down: 3,
+  /** An invariant was violated. */
   broken: 4,
+  /** A liveness property is now false (`pending`) or true (`holds`) at this node. */
   pending: 5,
   holds: 6,
+  /** A situation must occur in at least one trial (`expected`), or has just occurred (`reached`). */
   expected: 7,
   reached: 8,
 } as const;

@@ -1,4 +1,11 @@
-/** Manages the lifecycle of node processes: starts, calls, crashes, pauses, supervisor restarts and rolling upgrades. */
+/**
+ * Manages the lifecycle of node processes: starts, calls, crashes, pauses, supervisor restarts and rolling upgrades.
+ * The engine decides when a node is down: during an outage (a scheduled fault), or under churn (nodes leave and return
+ * at random). This class follows those decisions, and has the `Runner` execute the node's code.
+ *
+ * An alarm is a message that the engine delivers to a node after a delay. An alarm of the kind CHANGE marks the node's
+ * next change under churn. One of the kind ALARM is a timer of the node's program, a supervisor restart or an upgrade.
+ */
 import * as CONTEXT from "../../../assembly/runtime/layout/context.js";
 import {
   ALARM,
@@ -21,8 +28,8 @@ const US_PER_MS = 1000;
 /** A change under churn that is this many ticks away counts as "never", and gets no alarm. */
 const TICKS_MAX = 2 ** 30;
 
-/** Marks a rolling upgrade timer. Other timers store the node's generation (`lives`) in this slot. */
-const UPGRADE = 0xffffffff;
+/** An ALARM is tagged with the generation of the node that set it. The alarm of an upgrade has this tag instead. */
+const UPGRADE_TAG = 0xffffffff;
 
 const STATE = {
   /** Its machine is up, but the process has not started yet. */
@@ -39,15 +46,16 @@ const STATE = {
 export class NodeLifecycle {
   /** The nodes that have died by themselves. */
   readonly crashes: Crash[] = [];
-  /** True once a wipe has destroyed data. */
+  /** True once a fault has wiped a disk that held data. */
   hasLostDisk = false;
   readonly #engine: EngineState;
   readonly #calls: Calls;
   /** Each node's generation: the count of its starts and stops. Timers of an earlier generation are ignored. */
-  readonly #lives: Uint32Array;
+  readonly #generations: Uint32Array;
   readonly #runner: Runner;
   readonly #faults: NodeFaults | undefined;
   readonly #beliefs: Beliefs | undefined;
+  /** A value of `STATE` for each node. */
   readonly #states: Uint8Array;
   /** For each shard, bitmasks of the outages and pauses that were active at the last check. */
   readonly #lastOutageMasks: Uint32Array;
@@ -61,7 +69,7 @@ export class NodeLifecycle {
   ) {
     this.#engine = engine;
     this.#calls = calls;
-    this.#lives = lives;
+    this.#generations = lives;
     this.#runner = runner;
     this.#faults = faults;
     this.#beliefs = beliefs;
@@ -111,23 +119,27 @@ export class NodeLifecycle {
       this.#followSchedule(node);
   }
 
-  /** Stops or starts a node under churn, and sets a timer for its next change. */
+  /** Stops or starts a node under churn, and sets an alarm for its next change. */
   followChurn(node: number): void {
-    const { kernels, context, words, tick } = this.#engine;
+    const { kernels, context, tick } = this.#engine;
     this.#followSchedule(node);
-    // LIVES_AT is the address of the engine's churn table (not of `#lives`). A node's word there is
-    // (tick of the next change << 1) | up-or-down bit. It is not updated during an outage of the node, so that tick may
-    // be in the past. In that case, check again in the next tick.
-    const churnWordsAt = this.#engine.at(CONTEXT.LIVES_AT) / Uint32Array.BYTES_PER_ELEMENT;
-    const nextChange = words[churnWordsAt + node]! >>> 1;
+    const nextChange = this.#nextChurnTick(node);
+    // The engine does not update that tick during an outage of the node. If it is in the past, check again next tick.
     const ticks = nextChange > tick ? nextChange - tick : 1;
     // A CHANGE alarm has no timer id and no generation, so both are 0.
     if (ticks < TICKS_MAX) kernels.setAlarm(context, node, CHANGE, 0, ticks, 0);
   }
 
+  /** The tick at which churn next takes a node down or brings it back. */
+  #nextChurnTick(node: number): number {
+    // LIVES_AT is the address of the engine's churn table. A node's word there is (that tick << 1) | up-or-down bit.
+    const churnWordsAt = this.#engine.at(CONTEXT.LIVES_AT) / Uint32Array.BYTES_PER_ELEMENT;
+    return this.#engine.words[churnWordsAt + node]! >>> 1;
+  }
+
   /**
    * Resumes the nodes whose pause has ended. A node that missed its start is started before it receives its queued
-   * messages. A node that was already running receives its whole backlog in one turn.
+   * messages. `hold` then buffers the backlog of messages and timers until `wakeHeld`.
    */
   endPauses(): void {
     const engine = this.#engine;
@@ -136,17 +148,17 @@ export class NodeLifecycle {
     const endedPauses = this.#lastPauseMasks[shard]! & ~pauses;
     this.#lastPauseMasks[shard] = pauses;
     if (endedPauses === 0) return;
-    // This field holds, for each node, a bitmask of the faults that target it.
-    const faultMasksAt = engine.fieldAt("outageHits")!;
+    // This field holds, for each node, a bitmask of the outages that target it. A pause is a kind of outage.
+    const outageMasksAt = engine.fieldAt("outageHits")!;
     for (let node = engine.at(CONTEXT.FIRST); node < engine.at(CONTEXT.END); node++) {
-      const wasPaused = (engine.words[faultMasksAt + node]! & endedPauses) !== 0;
+      const wasPaused = (engine.words[outageMasksAt + node]! & endedPauses) !== 0;
       if (!wasPaused || engine.kernels.isUp(engine.context, node) === 0) continue;
       this.startIfWaiting(node);
       if (this.isRunning(node) && !this.isPaused(node)) this.#runner.hold?.(node);
     }
   }
 
-  /** Gives one turn to each node whose events were queued by `Runner.hold`, to handle this tick's backlog. */
+  /** Lets each node for which `hold` has buffered a backlog handle all of it in one call. */
   wakeHeld(): void {
     const runner = this.#runner;
     if (!runner.held?.size) return;
@@ -154,24 +166,28 @@ export class NodeLifecycle {
   }
 
   /**
-   * Handles an engine alarm: a node's timer, a supervisor restart or an upgrade.
+   * Handles an ALARM: a node's timer, a supervisor restart or an upgrade.
    * @param at the word index of the alarm's message
    */
   fireTimer(node: number, at: number): void {
     const { kernels, context, words } = this.#engine;
     const id = words[at + MESSAGE_PAYLOAD]!;
     const ticksLeft = words[at + ALARM_LEFT]!;
-    const life = words[at + ALARM_LIFE]!;
-    const isFromEarlierGeneration = life !== this.#lives[node] && life !== UPGRADE;
+    const tag = words[at + ALARM_LIFE]!;
+    const isUpgrade = tag === UPGRADE_TAG;
+    const isFromEarlierGeneration = !isUpgrade && tag !== this.#generations[node];
     if (isFromEarlierGeneration) return;
     // A delay that is too long for one alarm takes several in a row.
-    if (ticksLeft > 0) kernels.setAlarm(context, node, ALARM, id, ticksLeft, life);
-    else if (life === UPGRADE) this.#upgrade(node);
+    if (ticksLeft > 0) kernels.setAlarm(context, node, ALARM, id, ticksLeft, tag);
+    else if (isUpgrade) this.#upgrade(node);
     else if (this.isRunning(node)) this.call(node, CALL.timer, () => this.#runner.timer(node, id));
     else if (this.#states[node] === STATE.restarting) this.#restart(node);
   }
 
-  /** Passes a packet to a node whose machine is up. This is the hot path, so it does what `call` does without a closure. */
+  /**
+   * Passes a packet to a node whose machine is up. This is the hot path, so it does what `call` does without a closure.
+   * @param place the offset at which the packet's bytes are stored
+   */
   deliver(node: number, from: number, place: number, length: number, mode: number): void {
     const state = this.#states[node];
     if (state === STATE.running) {
@@ -183,18 +199,22 @@ export class NodeLifecycle {
       }
       this.#closeCall(node);
     } else if (mode === STREAM) {
-      // Without a process, a datagram is lost. A stream packet is refused, unless the process has yet to start.
+      // Without a process, a datagram is lost. A stream packet is refused if the process has exited. If the process has
+      // yet to start, the packet has come early, and the runner keeps it for that process.
       const hasExited = state === STATE.dead || state === STATE.restarting;
       if (hasExited) this.#runner.refuse?.(node, from, place);
       else this.#runner.early?.(node, from, place, length);
     }
   }
 
-  /** Returns an undeliverable stream packet to its sender. */
-  returnPacket(node: number, place: number, length: number, isEarly: boolean): void {
+  /**
+   * Returns an undeliverable stream packet to its sender, `node`.
+   * @param isReset true if it bounced because the peer is down, and false if its connection timed out
+   */
+  returnPacket(node: number, place: number, length: number, isReset: boolean): void {
     const runner = this.#runner;
     if (runner.returned === undefined || !this.isRunning(node)) return;
-    this.call(node, CALL.returned, () => runner.returned!(node, place, length, isEarly));
+    this.call(node, CALL.returned, () => runner.returned!(node, place, length, isReset));
   }
 
   /**
@@ -211,6 +231,7 @@ export class NodeLifecycle {
     this.#closeCall(node);
   }
 
+  /** Records the call for the watchdog that detects hangs, and makes the host functions act for this node. */
   #openCall(node: number, kind: number, from: number): void {
     this.#engine.openCall(node, kind);
     this.#calls.open(node, from);
@@ -228,7 +249,7 @@ export class NodeLifecycle {
     for (const ms of restartsMs(program, seed, node)) {
       // The first tick at which the new program runs.
       const ticks = Math.ceil(ms / this.#engine.plan.clock.tickMs);
-      kernels.setAlarm(context, node, ALARM, 0, Math.max(1, ticks), UPGRADE);
+      kernels.setAlarm(context, node, ALARM, 0, Math.max(1, ticks), UPGRADE_TAG);
     }
   }
 
@@ -239,12 +260,13 @@ export class NodeLifecycle {
     this.#restart(node);
   }
 
+  /** Clears the state that the engine keeps for a node, and starts the node again. */
   #restart(node: number): void {
     this.#engine.kernels.forgetNode(this.#engine.context, node);
     this.#start(node);
   }
 
-  /** Stops or starts a node when the fault schedule requires it. */
+  /** Stops or starts a node's process, to match whether the engine now has the node down or up. */
   #followSchedule(node: number): void {
     const { kernels, context } = this.#engine;
     const state = this.#states[node];
@@ -265,13 +287,13 @@ export class NodeLifecycle {
       return;
     }
     this.#states[node] = STATE.running;
-    this.#lives[node]!++;
+    this.#generations[node]!++;
     this.call(node, CALL.start, () => this.#runner.start(node));
   }
 
   #end(node: number, state: number, ending: Ending): void {
     this.#states[node] = state;
-    this.#lives[node]!++;
+    this.#generations[node]!++;
     this.#runner.end(node, ending);
     this.#calls.setInformed(node, false);
     this.#calls.laws.forget(node);
@@ -291,9 +313,18 @@ export class NodeLifecycle {
     }
     this.crashes.push({ node, ms: engine.tick * engine.plan.clock.tickMs, ...death });
     this.#end(node, STATE.dead, "process");
-    const faultMasksAt = engine.fieldAt("outageHits");
-    // The last outage marks the nodes that crash by themselves; see planEnvironment.
-    if (this.#beliefs !== undefined && faultMasksAt !== undefined)
-      engine.words[faultMasksAt + node]! |= 1 << (engine.plan.environment.outages.length - 1);
+    if (this.#beliefs !== undefined) this.#markDownInEngine(node);
+  }
+
+  /**
+   * Tells the engine that a node has died by itself, so that peers which believe it down are not counted as wrong. The
+   * plan's last outage exists for this purpose: it never ends, and at first it targets no node.
+   */
+  #markDownInEngine(node: number): void {
+    const engine = this.#engine;
+    const outageMasksAt = engine.fieldAt("outageHits");
+    if (outageMasksAt === undefined) return;
+    const lastOutageBit = 1 << (engine.plan.environment.outages.length - 1);
+    engine.words[outageMasksAt + node]! |= lastOutageBit;
   }
 }

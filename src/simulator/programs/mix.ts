@@ -1,4 +1,11 @@
-/** Mixed-version clusters: decides which program each node runs, and when it restarts to upgrade. */
+/**
+ * Mixed-version clusters: decides which version of a program each node runs, and when it restarts to upgrade. A
+ * program's `module` is its main version, and `mixed` lists the others. Each of those has one of three forms:
+ *
+ *     { module, share: 0.3 }                    A random 30% of the nodes run it from the beginning.
+ *     { module, fromMs: 5000 }                  A rollout: nodes that start or restart from 5 s on run it.
+ *     { module, fromMs: 5000, untilMs: 9000 }   A rolling upgrade: each node restarts into it between 5 s and 9 s.
+ */
 import { threefry } from "../../shared/kernels/random.js";
 import type { MixedProgram, Program } from "../../protocols/program.js";
 
@@ -8,16 +15,13 @@ const VERSION_STREAM = 0x80000001;
 const DRAW = { version: 0, restartTime: 1 } as const;
 const U32_RANGE = 2 ** 32;
 
-/**
- * From `fromMs` on, nodes that start run this program. With `untilMs`, each node restarts once between the two times.
- */
 interface Rollout {
   readonly fromMs: number;
   readonly untilMs?: number;
 }
 
-/** The time from which a node runs the new version. */
-function startMs(rollout: Rollout, seed: number, node: number): number {
+/** The time from which a rollout applies to a node. In a rolling upgrade, each node draws its own time. */
+function rolloutMsOf(rollout: Rollout, seed: number, node: number): number {
   if (rollout.untilMs === undefined) return rollout.fromMs;
   const fraction = threefry(seed, VERSION_STREAM, DRAW.restartTime, node) / U32_RANGE;
   return rollout.fromMs + fraction * (rollout.untilMs - rollout.fromMs);
@@ -28,9 +32,9 @@ function rollingUpgrades({ mixed = [] }: Program): readonly Rollout[] {
   return mixed.flatMap((each) => ("untilMs" in each && each.untilMs !== undefined ? [each] : []));
 }
 
-/** Times at which a node restarts to run another program. */
+/** Times at which a node restarts to run another version. */
 export function restartsMs(program: Program, seed: number, node: number): number[] {
-  return rollingUpgrades(program).map((rollout) => startMs(rollout, seed, node));
+  return rollingUpgrades(program).map((rollout) => rolloutMsOf(rollout, seed, node));
 }
 
 /** Whether the mix includes a rolling upgrade. */
@@ -51,10 +55,11 @@ export function moduleOf(
 ): Program["module"] {
   const { module, mixed = [] } = program;
   const isRolledOut = (each: MixedProgram): boolean =>
-    "fromMs" in each && ms >= startMs(each, seed, node);
+    "fromMs" in each && ms >= rolloutMsOf(each, seed, node);
   const latest = mixed.findLast(isRolledOut);
   if (latest !== undefined) return latest.module;
   const fraction = threefry(seed, VERSION_STREAM, DRAW.version, node) / U32_RANGE;
+  // The shares lie side by side in [0, 1), and the node's fraction falls into one. The rest is the main version's.
   let cumulativeShare = 0;
   for (const each of mixed) {
     if (!("share" in each)) continue;

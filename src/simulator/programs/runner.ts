@@ -1,6 +1,6 @@
 /**
- * The `Runner` interface, which executes node code, and its WebAssembly implementation. The host decides when to call
- * it.
+ * A `Runner` executes the code of nodes, at the times that `ProgramHost` decides. This file has the interface and its
+ * implementation for WebAssembly nodes. The one for TypeScript nodes is in scripts.ts.
  */
 import type { Program } from "../../protocols/program.js";
 import type { Calls } from "./calls.js";
@@ -17,7 +17,7 @@ const US_PER_MS = 1000;
 
 /** Why a node stopped by itself. */
 export interface Death {
-  /** "unreachable in handle_ack" */
+  /** A description for the user, such as "unreachable in handle_ack". */
   readonly cause: string;
   /** For a TypeScript node, the stack frames in the user's files, innermost first. */
   readonly stack?: readonly string[];
@@ -37,7 +37,7 @@ export interface SentPacket {
   readonly port?: number;
   /** The packet's role in its connection, such as "open". */
   readonly signal?: string | undefined;
-  /** The sender's end of its connection. `end ^ 1` is the other end. */
+  /** The id of the sender's end of the connection. The two ends have consecutive ids, so the other is `end ^ 1`. */
   readonly end?: number;
 }
 
@@ -45,14 +45,14 @@ export interface SentPacket {
 export interface RunnerOutput {
   /** The address range that holds all of the module's state. */
   readonly state?: readonly [number, number];
-  /** True when the nodes reported at run time that they spread a rumor. */
+  /** True if the nodes revealed at run time that they spread a rumor. The exports of a Go module do not show that. */
   readonly spreads?: boolean;
   /** Bytes of an instance; 0 when one instance serves all nodes. */
   readonly instanceBytes: number;
 }
 
 /**
- * A packet in `Payloads`, at the offset `place`.
+ * The arguments that describe a packet. Its `length` bytes are stored in `Payloads`, at the offset `place`.
  * @param how DATAGRAM or STREAM
  */
 type Packet = [place: number, length: number, how: number];
@@ -66,14 +66,15 @@ export interface Runner {
   message(node: number, from: number, ...packet: Packet): void;
   /**
    * Handles a stream packet that bounced back to its sender.
-   * @param isEarly whether it bounced before the connection timed out
+   * @param isReset true if it bounced because the peer is down, and false if its connection timed out
    */
-  returned?(node: number, place: number, length: number, isEarly: boolean): void;
+  returned?(node: number, place: number, length: number, isReset: boolean): void;
   /** Handles a stream packet for a node whose machine is up, but whose process has not started yet. */
   early?(node: number, from: number, place: number, length: number): void;
   /** Handles a stream packet for a node whose machine is up, but whose process has exited. */
   refuse?(node: number, from: number, place: number): void;
   timer(node: number, id: number): void;
+  /** Gives the rumor to the node at which it begins. */
   inform(node: number): void;
   /** Stops a node. May be called again if the node's faults change while it is down. */
   end(node: number, ending: Ending): void;
@@ -84,9 +85,11 @@ export interface Runner {
   /** Its keys are the nodes that need `wake`. */
   readonly held?: ReadonlyMap<number, unknown>;
   wake?(node: number): void;
+  /** Runs after each call into a node, even one in which the node crashed. */
   afterCall?(node: number): void;
   /** false when a running node has no socket for this packet. */
   hasSocket?(node: number, from: number, place: number): boolean;
+  /** Decodes a stored packet, for a listener that watches the traffic. */
   sentPacket(place: number, length: number): SentPacket;
   /** Whether this packet should be delivered, provided that the node is running. */
   hears(node: number, ...packet: Packet): boolean;
@@ -101,6 +104,7 @@ export interface Runner {
 /** The parts of a trial that a runner uses. */
 export interface RunnerParts {
   readonly engine: EngineState;
+  /** The host functions, which nodes call to send, set timers and so on. */
   readonly calls: Calls;
   readonly payloads: Payloads;
   /** Counts the starts and stops of each node. */
@@ -116,37 +120,25 @@ export class ModuleRunner implements Runner {
   #spreads = false;
 
   constructor(parts: RunnerParts, tape: Tape | undefined) {
-    const { engine, calls } = parts;
-    const { program, seed, plan } = engine;
-    const makeInstance = (node: number): { readonly exports: object } => {
-      const module = moduleOf(program, seed, node, engine.now / US_PER_MS);
-      const { imports, note, print } = calls;
-      const instantiateWith = (nodeImports: WebAssembly.Imports): { readonly exports: object } =>
-        instantiate(
-          module,
-          { imports: nodeImports, note, print, steadyNow: () => engine.now },
-          { seed, node },
-        );
-      // A tape records the calls into one node, so it wraps that node's imports and exports.
-      return tape === undefined
-        ? instantiateWith(imports)
-        : tape.make(node, imports, instantiateWith);
-    };
+    const { program, plan } = parts.engine;
     this.#parts = parts;
-    this.#instances = instancesOf(program, makeInstance, plan.nodes);
-    calls.instances = this.#instances;
+    this.#instances = instancesOf(program, (node) => newInstance(parts, node, tape), plan.nodes);
+    // The host functions need the instances, to reach the memory of the node that calls them.
+    parts.calls.instances = this.#instances;
   }
 
   start(node: number): void {
     this.#instances.create(node).start(node, this.#parts.engine.plan.nodes);
-    // The rest is needed only from the first node that starts.
-    if (this.#instanceBytes !== undefined) return;
+    const isFirstStart = this.#instanceBytes === undefined;
+    if (!isFirstStart) return;
+    // The first node that starts stands for all of them in `output`.
     this.#spreads = this.#instances.exportsOf(node).spreads?.() ?? false;
     this.#instanceBytes = this.#instances.instanceBytes;
   }
 
   message(node: number, from: number, place: number, length: number, how: number): void {
     const exports = this.#instances.exportsOf(node);
+    // Ask the node for the address at which it wants the bytes.
     const at = exports.buffer(length) >>> 0;
     if (at === 0) throw new NodeFault(`buffer() has no space for a message of ${length} bytes`);
     this.#parts.payloads.copyTo(this.#instances.memoryOf(node), at, place, length);
@@ -186,6 +178,25 @@ export class ModuleRunner implements Runner {
     const output = { spreads: this.#spreads, instanceBytes: this.#instanceBytes ?? 0 };
     return state === undefined ? output : { ...output, state };
   }
+}
+
+/**
+ * Instantiates the module that a node runs if it starts now, which may change during an upgrade.
+ * @param tape records the calls into one node, by wrapping that node's imports and exports
+ */
+function newInstance(
+  { engine, calls }: RunnerParts,
+  node: number,
+  tape: Tape | undefined,
+): { readonly exports: object } {
+  const { program, seed } = engine;
+  const module = moduleOf(program, seed, node, engine.now / US_PER_MS);
+  const { note, print } = calls;
+  const steadyNow = (): number => engine.now;
+  const instantiateWith = (imports: WebAssembly.Imports): { readonly exports: object } =>
+    instantiate(module, { imports, note, print, steadyNow }, { seed, node });
+  if (tape === undefined) return instantiateWith(calls.imports);
+  return tape.make(node, calls.imports, instantiateWith);
 }
 
 /** All nodes share one instance if the module declares the address range of its state. Otherwise each has its own. */

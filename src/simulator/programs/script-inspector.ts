@@ -1,4 +1,8 @@
-/** Reads the state that TypeScript nodes expose (their views) and evaluates properties, without affecting the trial. */
+/**
+ * Looks into TypeScript nodes without affecting the trial. It runs two kinds of the user's code:
+ * - A view function, which a node's `start` returns. Its result, the view, is the state that the node exposes.
+ * - A property (also called a law): a condition on the views, which the node's definition (its default export) lists.
+ */
 import type { NodeBundle } from "../../protocols/program.js";
 import { TrialFailure } from "../../shared/errors.js";
 import { idleWorld, loadAlone } from "../nodes/alone.js";
@@ -16,8 +20,9 @@ const US_PER_MS = 1000;
 export class ScriptInspector {
   readonly #parts: RunnerParts;
   readonly #processes: readonly (NodeProcess | undefined)[];
-  /** Replaces a node's world while its view is read, so that reading has no side effects. */
+  /** A `World` is a process's link to the simulator. Inspected code gets this one, which drops packets and timers. */
   readonly #idleWorld: World;
+  /** The nodes that have started at least once. */
   readonly #started = new Set<number>();
   /** Cached views, shared by all properties in a step unless a node runs or ends in between. */
   #cached: { readonly tick: number; readonly views: readonly unknown[] } | undefined;
@@ -28,6 +33,7 @@ export class ScriptInspector {
   constructor(parts: RunnerParts, world: World, processes: readonly (NodeProcess | undefined)[]) {
     this.#parts = parts;
     this.#processes = processes;
+    // `running()` is the event loop whose code is running now.
     const isInProperty = (): boolean => running() === this.#propertyProcess?.loop;
     this.#idleWorld = {
       ...idleWorld(world),
@@ -62,7 +68,7 @@ export class ScriptInspector {
     return views;
   }
 
-  /** True while a node is up, and its `start` has not returned. */
+  /** True while some node is up, but has no view function yet because its `start` has not returned. */
   isAnyStarting(): boolean {
     return this.#processes.some(
       (nodeProcess) => nodeProcess !== undefined && nodeProcess.view === undefined,
@@ -72,18 +78,19 @@ export class ScriptInspector {
   /** Each node's view as text; null for a node that is down. */
   stateTexts(): (string | null)[] {
     return this.#processes.map((nodeProcess, node) => {
-      if (nodeProcess !== undefined) return this.readState(node, stateText) ?? "(still in start)";
-      return this.#started.has(node) ? null : "(not started yet)";
+      const isUp = nodeProcess !== undefined;
+      if (isUp) return this.readState(node, stateText) ?? "(still in start)";
+      if (!this.#started.has(node)) return "(not started yet)";
+      return null;
     });
   }
 
   /** Passes a node's view to `read`, without affecting the trial. Returns undefined while the node is down or starting. */
   readState<T>(node: number, read: (view: unknown) => T): T | undefined {
     const nodeProcess = this.#processes[node];
-    const view = nodeProcess?.view;
-    return view === undefined
-      ? undefined
-      : this.#observe(nodeProcess!, () => read(rejectPromise(view())), node);
+    const viewFunction = nodeProcess?.view;
+    if (viewFunction === undefined) return undefined;
+    return this.#observe(nodeProcess!, () => read(rejectPromise(viewFunction())), node);
   }
 
   /** Runs code of the definition, such as a property. It sees the simulated time, and has no effect on the trial. */
@@ -91,9 +98,10 @@ export class ScriptInspector {
     return this.#observe(this.#loadPropertyProcess(), read, undefined, propertyName);
   }
 
-  /** The bundle whose code is running, either as a node or to evaluate a property. */
+  /** The bundle (the compiled script) whose code is running, either as a node or to evaluate a property. */
   runningBundle(): NodeBundle {
     const nodeProcess = this.#processes[running().id];
+    // The process for properties has the id 0 too, so the id alone does not identify a node.
     if (nodeProcess?.loop === running()) return nodeProcess.bundle;
     return this.#propertyProcess!.bundle;
   }
@@ -101,7 +109,7 @@ export class ScriptInspector {
   #loadPropertyProcess(): NodeProcess {
     const { engine } = this.#parts;
     if (this.#propertyProcess !== undefined) return this.#propertyProcess;
-    // "Law" is the engine's word for a property. Properties run as node 0.
+    // Loading runs the user's code, so record a call for the watchdog that detects hangs. Properties run as node 0.
     engine.openCall(0, CALL.law);
     this.#propertyProcess = loadAlone(
       engine.program.module as NodeBundle,
@@ -125,13 +133,14 @@ export class ScriptInspector {
     propertyName?: () => string,
   ): T {
     const { engine, calls } = this.#parts;
+    const isProperty = node === undefined;
+    // Attribute any output to this node. No message is being delivered, so the node is also the sender.
     calls.open(loop.id, loop.id);
-    engine.openCall(loop.id, node === undefined ? CALL.law : CALL.view);
+    engine.openCall(loop.id, isProperty ? CALL.law : CALL.view);
     try {
       return loop.observe(this.#idleWorld, read);
     } catch (error) {
-      const what =
-        node === undefined ? (propertyName?.() ?? "a property") : `the view of node ${node}`;
+      const what = isProperty ? (propertyName?.() ?? "a property") : `the view of node ${node}`;
       const when = `after ${engine.now / US_PER_MS} ms (seed ${engine.seed})`;
       throw new TrialFailure(`${what} throws ${when}: ${describeThrown(bundle, error).cause}`);
     } finally {
