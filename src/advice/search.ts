@@ -1,8 +1,12 @@
 /**
- * Searches for the smallest change that meets the goals: one key if possible, otherwise two. Each adjustable key (a
- * "dial") has a list of values, from the fastest crash detection to the slowest. Along that list, detection times and
- * tolerated pauses rise while traffic and alarms fall, so bisection finds the nearest sufficient value. That value must
- * meet the goals with a margin, and is then confirmed on fresh seeds.
+ * Searches for the smallest change to the user's configuration that meets the goals: one key if possible, else two.
+ *
+ * A "dial" is a key that the search may change. Its "positions" are the numbers to try, ordered from the fastest crash
+ * detection to the slowest. Along them, detection times and tolerated pauses rise while traffic and false alarms fall,
+ * so bisection finds the nearest position that is sufficient.
+ *
+ * A candidate is a `Values` object, which has a number for every key. Its `Study` simulates it. A candidate should meet
+ * the goals with a safety margin, and is then confirmed on fresh seeds.
  */
 import type { GoalRecord } from "../records/run/record.js";
 import { lacksOnlyTrials } from "../simulator/metrics/goals.js";
@@ -13,14 +17,17 @@ import { valueText } from "./read/values.js";
 import { isNeedlessGoal } from "./stalls/needless.js";
 import type { Question, Study } from "./study.js";
 
-/** This many trials are enough to drop values that clearly miss a goal. */
+/** This many trials are enough to drop a candidate that clearly misses a goal. */
 const QUICK_TRIALS = 6;
 /** Traffic that differs by less than this fraction counts as equal. */
 const BYTES_NOISE = 0.03;
 
-/** The safety margin added to pauses, stalls and detection times. If no value passes, the search is repeated without it. */
+/**
+ * The fraction by which detection times, the pause to survive and the user's measured freezes ("stalls") are
+ * lengthened for safety, since real nodes also wait for disks. If no candidate passes, the search is repeated without.
+ */
 const MARGIN = 0.1;
-/** The search gives up after this many values have failed on fresh seeds. */
+/** The search gives up after this many candidates have failed on fresh seeds. */
 const CONFIRMATIONS_MAX = 4;
 
 export interface Advised {
@@ -39,7 +46,7 @@ interface Studies {
 const DIRECTIONS = ["faster", "slower"] as const;
 type Direction = (typeof DIRECTIONS)[number];
 
-/** Whether a set of values must detect a crash sooner, later, both, or needs no change. */
+/** Whether a candidate must detect a crash sooner, later, both, or needs no change. */
 type NeededChange = "faster" | "slower" | "both" | "nothing";
 
 export class Search {
@@ -52,7 +59,7 @@ export class Search {
   /** The safety margin of the current pass of `best`. */
   #margin = 0;
   readonly #dials: readonly Dial[];
-  /** Full names of the keys, by their names without a block. */
+  /** Maps a dial's short key, "probe_interval", to the full key in `Values`, "gossip_lan.probe_interval". */
   readonly #fullKeys: ReadonlyMap<string, string>;
 
   constructor(question: Question, base: Study, studies: Studies) {
@@ -72,8 +79,9 @@ export class Search {
   }
 
   /**
-   * A "ladder": one set of values for each valid value of a dial, with the other dials unchanged.
+   * Lists the candidates along one dial, with the other dials unchanged.
    * @param changed selects the first dial that differs from the user's values (default: the first dial)
+   * @returns the dial's full `key`, a `ladder` of one candidate per valid position, and a formatter for positions
    */
   ladder(changed: Values = this.#base.values): {
     key: string;
@@ -87,7 +95,7 @@ export class Search {
     return {
       key: this.#fullKeys.get(dial.key)!,
       ladder: dial.values
-        .map((value) => this.#withValue(values, dial, value))
+        .map((position) => this.#withPosition(values, dial, position))
         .filter((each) => each !== undefined),
       textOf: (value) => this.#text(dial.key, value),
     };
@@ -118,11 +126,12 @@ export class Search {
     return this.#failed.size > 0 ? "unconfirmed" : undefined;
   }
 
-  #text(key: string, value: number): string {
+  /** A dial's position as it is written in the configuration. */
+  #text(key: string, position: number): string {
     const { spec } = this.#question.configuration.settings.find(
       (each) => each.key === this.#fullKeys.get(key),
     )!;
-    return valueText(spec.form ?? "whole", value);
+    return valueText(spec.form ?? "whole", position);
   }
 
   #studyOf(values: Values): Study {
@@ -132,87 +141,91 @@ export class Search {
 
   async #smallestChange(): Promise<Study | undefined> {
     const { values } = this.#base;
-    // Try each dial alone. A result may change no key, if none is needed, or two, if a dependent key must follow.
     const bestPerDial = await Promise.all(this.#dials.map((dial) => this.#nearest(values, dial)));
     const found = bestPerDial.filter((study) => study !== undefined);
+    // Turning one dial can also change no key, if none needs it, or two keys, if a dependent key must follow.
     if (found.some((study) => this.#changedKeyCount(study) === 1)) return this.#cheapest(found);
-    // No result changes exactly one key. So pair the first dial with each other one, and choose from all results.
     const [first, ...others] = this.#dials as [Dial, ...Dial[]];
-    const pairs = others.flatMap((second) => this.#searchPairs(first, second));
+    const pairs = others.flatMap((second) =>
+      DIRECTIONS.map((direction) => this.#searchPair(first, direction, second)),
+    );
     const twoKeyChanges = (await Promise.all(pairs)).filter((study) => study !== undefined);
     return this.#cheapest([...found, ...twoKeyChanges]);
   }
 
-  /** Searches two dials, once per direction: steps `first` that way until some value of `second` meets the goals. */
-  #searchPairs(first: Dial, second: Dial): Promise<Study | undefined>[] {
+  /** Turns `first` in `direction`, one position at a time, until some position of `second` meets the goals. */
+  async #searchPair(first: Dial, direction: Direction, second: Dial): Promise<Study | undefined> {
     const { values } = this.#base;
-    return DIRECTIONS.map(async (direction) => {
-      const need = await this.#neededChange(values);
-      const fastest = second.values[0]!;
-      const slowest = second.values.at(-1)!;
-      // Stepping `first` in a direction that no goal needs is tried with only one partner: the dial at index 1.
-      const isNeeded = need === "both" || need === direction;
-      if (!isNeeded && second !== this.#dials[1]) return undefined;
-      for (const value of this.#valuesBeyond(values, first, direction)) {
-        const stepped = this.#withValue(values, first, value);
-        if (stepped === undefined) continue;
-        const found = await this.#nearest(stepped, second);
-        if (found !== undefined) return found;
-        // Turn `second` fully the other way. If even that cannot compensate for `first`, further steps are useless.
-        const extreme = this.#withValue(
-          stepped,
-          second,
-          direction === "slower" ? fastest : slowest,
-        );
-        if (extreme === undefined || (await this.#needsChange(extreme, opposite(direction))))
-          return undefined;
-      }
-      return undefined;
-    });
+    const need = await this.#neededChange(values);
+    const isNeededDirection = need === "both" || need === direction;
+    // A direction that no goal asks for is tried with only one partner: the next dial in the list.
+    const isMainPartner = second === this.#dials[1];
+    if (!isNeededDirection && !isMainPartner) return undefined;
+    const oppositeEnd = direction === "slower" ? second.values[0]! : second.values.at(-1)!;
+    for (const position of this.#positionsBeyond(values, first, direction)) {
+      const turned = this.#withPosition(values, first, position);
+      if (turned === undefined) continue;
+      const found = await this.#nearest(turned, second);
+      if (found !== undefined) return found;
+      // Turn `second` fully the other way. If even that cannot compensate for `first`, further steps are useless.
+      const compensated = this.#withPosition(turned, second, oppositeEnd);
+      if (compensated === undefined) return undefined;
+      if (await this.#needsChange(compensated, opposite(direction))) return undefined;
+    }
+    return undefined;
   }
 
-  /** The values of a key beyond the present one, the nearest first. */
-  #valuesBeyond(from: Values, { key, values }: Dial, direction: Direction): number[] {
+  /** The dial's positions beyond its position in `from`, the nearest first. */
+  #positionsBeyond(from: Values, { key, values: positions }: Dial, direction: Direction): number[] {
     const current = from[this.#fullKeys.get(key)!]!;
-    // 1 if the key's value rises in this direction, -1 if it falls. `values` is ordered from fastest to slowest.
-    const sign = Math.sign(values[1]! - values[0]!) * (direction === "slower" ? 1 : -1);
-    return values.filter((value) => sign * (value - current) > 0).sort((a, b) => sign * (a - b));
+    // A sign is 1 if the numbers rise in its direction, and -1 if they fall.
+    const slowerSign = Math.sign(positions[1]! - positions[0]!);
+    const sign = direction === "slower" ? slowerSign : -slowerSign;
+    return positions.filter((each) => sign * (each - current) > 0).sort((a, b) => sign * (a - b));
   }
 
-  /** The values with one key changed; undefined when the system or the model refuses them. */
-  #withValue(from: Values, { key, along }: Dial, value: number): Values | undefined {
-    const byShortName = Object.fromEntries(
-      [...this.#fullKeys].map(([name, fullName]) => [name, from[fullName]!]),
+  /** `from` with the dial set to `position`, or undefined if the real system or its model would refuse the result. */
+  #withPosition(
+    from: Values,
+    { key, along: dependentChanges }: Dial,
+    position: number,
+  ): Values | undefined {
+    const byShortKey = Object.fromEntries(
+      [...this.#fullKeys].map(([shortKey, fullKey]) => [shortKey, from[fullKey]!]),
     );
-    const changed = { ...byShortName, [key]: value };
-    // `along` adds dependent changes: another key that must follow, or this key as the system rounds it.
-    const all = Object.entries({ ...changed, ...along?.(changed) });
-    const values = Object.fromEntries(all.map(([name, each]) => [this.#fullKeys.get(name)!, each]));
-    return refusal(this.#question.configuration, values) === undefined ? values : undefined;
+    const turned = { ...byShortKey, [key]: position };
+    // Another key may have to follow, or the system may round this one.
+    const adjusted = { ...turned, ...dependentChanges?.(turned) };
+    const candidate = Object.fromEntries(
+      Object.entries(adjusted).map(([shortKey, value]) => [this.#fullKeys.get(shortKey)!, value]),
+    );
+    return refusal(this.#question.configuration, candidate) === undefined ? candidate : undefined;
   }
 
-  /** The study of the dial's nearest value that meets all goals. That is `from` itself if it needs no change. */
+  /** The study of the dial's nearest position that meets all goals. That is `from` itself if it needs no change. */
   async #nearest(from: Values, dial: Dial): Promise<Study | undefined> {
     const need = await this.#neededChange(from);
     if (need === "nothing") return this.#studyOf(from);
     if (need === "both") return undefined;
-    const ladder = this.#valuesBeyond(from, dial, need)
-      .map((value) => this.#withValue(from, dial, value))
-      .filter((values) => values !== undefined);
-    // Distant values are slow to simulate, so search exponentially from the near end, then bisect.
-    // Invariant: `ladder[low]` is not enough and `ladder[high]` is. Both start just outside the list.
-    let low = -1;
-    let high = ladder.length;
-    for (let step = 2; high - low > 1; step *= 3) {
-      const hasUpperBound = high < ladder.length;
-      const next = hasUpperBound ? Math.floor((low + high) / 2) : Math.min(low + step, high - 1);
-      if (await this.#needsChange(ladder[next]!, need)) low = next;
-      else high = next;
+    const candidates = this.#positionsBeyond(from, dial, need)
+      .map((position) => this.#withPosition(from, dial, position))
+      .filter((candidate) => candidate !== undefined);
+    // Distant positions are slow to simulate, so take growing steps from the near end until one is far enough, then
+    // bisect. Both indexes start just outside the list.
+    let tooNear = -1;
+    let farEnough = candidates.length;
+    for (let step = 2; farEnough - tooNear > 1; step *= 3) {
+      const isBisecting = farEnough < candidates.length;
+      const next = isBisecting
+        ? Math.floor((tooNear + farEnough) / 2)
+        : Math.min(tooNear + step, farEnough - 1);
+      if (await this.#needsChange(candidates[next]!, need)) tooNear = next;
+      else farEnough = next;
     }
-    const found = ladder[high];
-    return found && (await this.#neededChange(found)) === "nothing"
-      ? this.#studyOf(found)
-      : undefined;
+    const found = candidates[farEnough];
+    if (found === undefined) return undefined;
+    // Moving this far may have broken a goal that needs the opposite direction.
+    return (await this.#neededChange(found)) === "nothing" ? this.#studyOf(found) : undefined;
   }
 
   /** Which way these values must move. It combines the yes-or-no answers of `#needsChange` for both directions. */
@@ -239,18 +252,18 @@ export class Search {
       (await study.goals(count)).filter((goal) => directionOf(goal) === direction);
     const quick = await goalsInDirection(QUICK_TRIALS);
     if (quick.some(({ state }) => state === "missed")) return true;
-    // Accept a goal that only lacks trials, since no value could do better. It is reported as undecided.
+    // A goal can stay undecided merely because there are too few trials. Accept it: no candidate could do better.
     const isPromising = (goal: GoalRecord): boolean =>
       goal.state === "met" || lacksOnlyTrials(goal);
     return (await goalsInDirection()).some((goal) => !isPromising(goal) || isTight(goal, margin));
   }
 
-  /** Whether the pause and the stalls are survived, when they are longer by the margin. */
+  /** Whether the goals on false alarms hold for the requested pause and the stalls, both lengthened by the margin. */
   async #survives(study: Study, margin: number): Promise<boolean> {
     const pauseMs = Math.round((this.#question.pauseMs ?? 0) * (1 + margin));
     // `safeMs` is the longest pause that the timeouts guarantee to be safe. A longer one must be simulated.
     if (pauseMs > study.safeMs) {
-      // If alarms begin soon after `safeMs`, the pass with a margin accepts only pauses that the timeouts guarantee.
+      // `isProofTight` marks a system whose false alarms begin soon after `safeMs`, which leaves no room for a margin.
       if (margin > 0 && profileOf(this.#question.configuration).pauses.isProofTight) return false;
       if ((await study.pauseOf(pauseMs))!.alarms > 0) return false;
     }
@@ -286,11 +299,12 @@ export class Search {
   }
 }
 
+/** Whether the user asks that a pause is survived, or limits the needless failovers that stalls cause. */
 function hasPauseGoal({ pauseMs, goals }: Question): boolean {
   return pauseMs !== undefined || goals.some(isNeedlessGoal);
 }
 
-/** Whether a limit on a time would be missed if the time were longer by the margin. Real nodes also wait for disks. */
+/** Whether an upper limit on a time would be missed if the time were longer by the margin. */
 function isTight(
   { unit, comparison, of, value, ci95, limit }: GoalRecord,
   margin: number,
@@ -304,7 +318,7 @@ function opposite(direction: Direction): Direction {
   return direction === "faster" ? "slower" : "faster";
 }
 
-/** A time limit needs faster settings. A limit on bytes or alarms needs slower ones. */
+/** The direction that helps a goal: faster for an upper limit on time, slower for one on bytes or false alarms. */
 function directionOf({ unit, comparison }: GoalRecord): Direction {
   const ofUpperLimit = unit === "ms" ? "faster" : "slower";
   return comparison.startsWith("<") ? ofUpperLimit : opposite(ofUpperLimit);

@@ -1,31 +1,27 @@
 /**
- * A study simulates crashes, pauses and zone losses for one cluster size and one set of key values. Each simulation
- * runs when its result is first needed. A "loss" is the outage of a zone or host, unless it is called packet loss.
+ * A study answers the user's question for one cluster size and one set of configuration values. It simulates a crash,
+ * pauses (temporary freezes) of one node, and outages of a zone or host. Each simulation runs when first needed.
+ *
+ * An "alarm" is the system's reaction to a node that it believes has crashed, such as an election. A long pause causes
+ * a false one. The "risk curve" gives the probability of that by pause length: it starts where the first alarms occur,
+ * and then rises until every pause causes one.
  */
-import type {
-  Answers,
-  Hosts,
-  Loss,
-  Needless,
-  PauseCurve,
-  PausePoint,
-} from "../records/advice/record.js";
+import type { Answers, Hosts, Needless, PauseCurve, PausePoint } from "../records/advice/record.js";
 import type { GoalRecord, TrialRecord } from "../records/run/record.js";
 import { formatDuration } from "../shared/units.js";
 import { causesOf } from "../simulator/metrics/causes.js";
-import { summarize } from "../simulator/metrics/summary.js";
-import { OUTAGES_MAX } from "../simulator/network/batches.js";
-import { hostRange } from "../simulator/network/zones.js";
 import { goalResults, hoursOf, measured } from "../simulator/run/goals.js";
 import { effortOf, type Effort, type Purpose } from "./effort.js";
-import { balanceMasters, lossesOf, type Layout } from "./layout.js";
+import { Outages, type Machines } from "./outages.js";
 import { clearMs, firstAlarms, testPause, withRise, type PauseTrials } from "./pauses.js";
 import { profileOf, type Cluster, type Profile } from "./profiles.js";
 import type { Configuration } from "./read/configuration.js";
 import type { Values } from "./read/rules.js";
 import { isNeedlessGoal, judgeNeedless, needlessOf } from "./stalls/needless.js";
 import type { Stalls } from "./stalls/stalls.js";
-import { Once, type Setup, type Trials } from "./trials.js";
+import { Once, summaryOf, timeText, type Setup, type Trials } from "./trials.js";
+
+export type { Machines };
 
 /** What the user asks of `advise`: the configuration, the goals and the options. */
 export interface Question {
@@ -33,33 +29,24 @@ export interface Question {
   readonly goals: readonly string[];
   /** A pause that must be survived. */
   readonly pauseMs?: number | undefined;
+  /** The real freezes that the user measured on their nodes. */
   readonly stalls?: Stalls | undefined;
   readonly machines?: Machines | undefined;
   readonly trials?: number | undefined;
   readonly seed: number;
 }
 
-/** How the nodes are placed. Node ids are consecutive within each zone and host. */
-export interface Machines {
-  readonly zones: number;
-  /** Default: one host per node. */
-  readonly hosts?: number | undefined;
-  readonly placement?: "apart" | "together" | undefined;
-  /** The real hosts. The fields above describe an assumed layout. */
-  readonly layout?: Layout | undefined;
-}
-
 /** --longest-pause is met only if the risk is shown to be below this, which takes 59 alarm-free trials. */
 const RISK_MAX = 0.05;
 /** The packet loss ratios at which the false alarm rate is measured. */
 const PACKET_LOSS_RATIOS = [0, 0.01, 0.05];
-/** The cost of a zone loss trial relative to a crash trial: it runs longer and spreads more updates. */
-const LOSS_COST = 6;
-/** Up to this size every zone is tried, because one extra master in a zone can cost the majority. */
-const UNEVEN_NODES_MAX = 24;
+/** The cost of an outage trial relative to a crash trial: it runs longer and spreads more updates. */
+const OUTAGE_COST = 6;
 
 /** Processor time to start a trial and to read its result. */
 const TRIAL_MS = 3;
+/** The warm-up is rounded up to a multiple of this. */
+const WARM_UP_STEP_MS = 50;
 
 interface Crashes {
   readonly setup: Setup;
@@ -69,14 +56,20 @@ interface Crashes {
 export class Study {
   readonly cluster: Cluster;
   readonly values: Values;
-  /** Trial counts: `crashes`, `losses`, and per pause length `start` and `rise` (parts of the curve) and `goal`. */
+  /**
+   * How many trials to run: `crashes` with a crash and `losses` per outage. Per pause length, it is `start` at the
+   * start of the risk curve, `rise` on its rising part, and `goal` for the pause that must be survived.
+   */
   readonly effort: Effort;
   /** The longest pause that the timers prove to be safe. */
   readonly safeMs: number;
   readonly #trials: Trials;
   readonly #question: Question;
+  /** What `advise` knows about the system, such as etcd or Consul. */
   readonly #profile: Profile;
+  /** The simulated time before the crash, pause or outage begins. */
   readonly #warmUpMs: number;
+  readonly #outages: Outages;
   readonly #once = new Once();
 
   /** @param values the key values from which `trials.cluster` was built */
@@ -88,18 +81,25 @@ export class Study {
     this.#profile = profile;
     this.values = values;
     this.cluster = cluster;
-    this.#warmUpMs = Math.ceil(profile.warmUpMs(cluster) / 50) * 50;
+    this.#warmUpMs = Math.ceil(profile.warmUpMs(cluster) / WARM_UP_STEP_MS) * WARM_UP_STEP_MS;
     this.safeMs = Math.max(0, Math.floor(profile.pauses.safeMs(cluster)));
-    const costOf = (ms: number): number =>
-      TRIAL_MS + (profile.costMs(cluster) * (this.#warmUpMs + ms)) / 1000;
+    // A trial's processor time. `costMs` is per simulated second, and `reactionMs` is the time to recover from a crash.
+    const costOf = (afterWarmUpMs: number): number =>
+      TRIAL_MS + (profile.costMs(cluster) * (this.#warmUpMs + afterWarmUpMs)) / 1000;
     const cost = {
       nodes: question.configuration.size?.nodes ?? cluster.nodes,
       trialMs: costOf(profile.reactionMs(cluster)),
-      lossMs: costOf(LOSS_COST * profile.reactionMs(cluster)),
+      lossMs: costOf(OUTAGE_COST * profile.reactionMs(cluster)),
       isDecidedByCrash: crashesPredictPauses(profile),
       searchesPauses: (question.pauseMs ?? question.stalls) !== undefined,
     };
     this.effort = effortOf(cost, purpose, question.trials);
+    this.#outages = new Outages(trials, {
+      profile,
+      machines: question.machines,
+      startMs: this.#warmUpMs,
+      trialCount: this.effort.losses,
+    });
   }
 
   async answers(): Promise<Answers> {
@@ -108,15 +108,15 @@ export class Study {
       this.times(),
       this.curve(),
       this.bytes(),
-      Promise.all(PACKET_LOSS_RATIOS.map((loss) => this.#alarms(loss))),
+      Promise.all(PACKET_LOSS_RATIOS.map((loss) => this.#falseAlarmRate(loss))),
       this.goals(),
-      this.#losses(),
+      this.#outages.simulateAll(),
       this.needless(),
     ]);
     const { setup, trials } = await this.#crashes();
     const longestPauseMs = await this.longestPause();
+    // `pauseCommand` repeats the trials of one pause: the one that the user `asked` for, or else the longest survived.
     const shownMs = pauseMs ?? longestPauseMs;
-    // `asked` is the point of the curve for --longest-pause.
     const shown = pause.asked ?? pause.points.find(({ ms }) => ms === shownMs);
     return {
       trials: trials.length,
@@ -137,6 +137,7 @@ export class Study {
     };
   }
 
+  /** How long the system takes to react to a crash, by each of its measures. */
   async times(): Promise<Answers["times"]> {
     const { trials } = await this.#crashes();
     return Object.entries(this.#profile.times).map(([measure, label]) => ({
@@ -155,6 +156,7 @@ export class Study {
     return goalResults(await this.#trials.scenario(setup), trials, { isLongEnough: true });
   }
 
+  /** The bytes per node and second, in a trial without faults. */
   async bytes(): Promise<number> {
     return measured(await this.#trials.one({}, 0), "bytesPerNodeSecond") ?? 0;
   }
@@ -181,8 +183,9 @@ export class Study {
       const asked = await this.pauseOf(this.#question.pauseMs ?? 0);
       if (start === undefined) return { safeMs, points: [], asked };
       const detectionTimes = await this.#detectionTimes();
-      const lastMs = Math.max(...detectionTimes) + 2 * (await this.#blurMs());
-      const points = await withRise(this.#pauseTrials(this.effort.start), start, lastMs, untilMs);
+      // The curve ends at a pause that clearly outlasts the slowest detection of a crash.
+      const endMs = Math.max(...detectionTimes) + 2 * (await this.#blurMs());
+      const points = await withRise(this.#pauseTrials(this.effort.start), start, endMs, untilMs);
       return { safeMs, points, asked: points.find(({ ms }) => ms === asked?.ms) ?? asked };
     });
   }
@@ -204,6 +207,7 @@ export class Study {
     return this.#profile.pauses.exposed?.(this.cluster) ?? this.cluster.nodes;
   }
 
+  /** Evaluates the goals that limit needless failovers. `stretch` is as in `needless`. */
   async stallGoals(stretch = 1): Promise<GoalRecord[]> {
     const texts = this.#question.goals.filter(isNeedlessGoal);
     const needless = texts.length === 0 ? undefined : await this.needless(stretch);
@@ -212,7 +216,8 @@ export class Study {
       : texts.map((text) => judgeNeedless(text, needless, this.effort.start));
   }
 
-  #pauseGoal({ asked }: PauseCurve, value: number | null): GoalRecord[] {
+  /** Evaluates --longest-pause as a goal. The list is empty without that flag. */
+  #pauseGoal({ asked }: PauseCurve, longestPauseMs: number | null): GoalRecord[] {
     const limit = this.#question.pauseMs;
     if (limit === undefined) return [];
     // `asked` is the tested point for this pause, or null if the timeouts guarantee that it is safe.
@@ -227,7 +232,17 @@ export class Study {
       unit: "ms",
     } as const;
     const text = `a pause of ${formatDuration(limit)} is survived`;
-    return [{ ...goal, text, state, value, ci95: [null, null], trials, trialsMissed: alarms }];
+    return [
+      {
+        ...goal,
+        text,
+        state,
+        value: longestPauseMs,
+        ci95: [null, null],
+        trials,
+        trialsMissed: alarms,
+      },
+    ];
   }
 
   /** The first points of the risk curve, or undefined if neither a crash nor the requested pause was detected. */
@@ -241,20 +256,32 @@ export class Study {
       );
       if (alarmMs === Infinity) return undefined;
       const found = await firstAlarms(this.#pauseTrials(this.effort.start), alarmMs);
-      const firstAlarmMs = found.find(({ alarms }) => alarms > 0)?.ms ?? alarmMs;
-      const alarmFreeMs = clearMs({ safeMs: this.safeMs, points: found });
-      // Add the requested pause (`asked`) if it caused alarms, or is the longest alarm-free one before they begin.
-      const addsAsked =
-        asked !== null && (asked.alarms > 0 || (asked.ms > alarmFreeMs && asked.ms < firstAlarmMs));
-      if (!addsAsked) return found;
-      // `asked` replaces a point of its length. If it had no alarm, it also replaces the shorter alarm-free point.
-      const others = found.filter(
-        ({ ms, alarms }) => ms !== asked.ms && (alarms > 0 || asked.alarms > 0),
-      );
-      return [...others, asked].sort((a, b) => a.ms - b.ms);
+      return asked === null ? found : this.#withAskedPause(found, asked, alarmMs);
     });
   }
 
+  /**
+   * Merges the point of the pause that the user asked for into the first points of the risk curve.
+   * @param points sorted by pause length; only the first can be free of alarms
+   * @param alarmMs a pause length that is known to cause an alarm
+   */
+  #withAskedPause(points: PausePoint[], asked: PausePoint, alarmMs: number): PausePoint[] {
+    if (asked.alarms > 0) {
+      const others = points.filter(({ ms }) => ms !== asked.ms);
+      return [...others, asked].sort((a, b) => a.ms - b.ms);
+    }
+    // The curve keeps one alarm-free point: the longest before the alarms begin.
+    const withAlarms = points.filter(({ alarms }) => alarms > 0);
+    const firstAlarmMs = withAlarms[0]?.ms ?? alarmMs;
+    const alarmFreeMs = clearMs({ safeMs: this.safeMs, points });
+    const isLongestAlarmFree = asked.ms > alarmFreeMs && asked.ms < firstAlarmMs;
+    return isLongestAlarmFree ? [asked, ...withAlarms] : points;
+  }
+
+  /**
+   * The means for the functions of pauses.ts to run pause trials.
+   * @param most the number of trials after which a pause length counts as alarm-free
+   */
   #pauseTrials(most: number): PauseTrials {
     const { crashes, rise } = this.effort;
     return {
@@ -285,8 +312,9 @@ export class Study {
       if (isDecidedByCrash && overrunMs < -blurMs) return false;
     }
     const paused = await this.#trials.one(await this.#pauseSetup(ms), trial);
-    const [alarmCount] = alarms;
-    const alarmMeasures = [alarmCount, ...(pauses.signs ?? [])];
+    // One measure counts the alarms. `signs` lists other measures that are 0 unless there was an alarm.
+    const [countMeasure] = alarms;
+    const alarmMeasures = [countMeasure, ...(pauses.signs ?? [])];
     return alarmMeasures.some((name) => measured(paused, name) !== 0);
   }
 
@@ -313,144 +341,45 @@ export class Study {
   async #detectionTimes(): Promise<number[]> {
     const { setup, trials } = await this.#crashes();
     const isDecidedByCrash = crashesPredictPauses(this.#profile);
+    // Where crash trials stand in for pause trials, the curve needs as many as it has trials per pause length.
     const used = isDecidedByCrash ? await this.#trials.first(setup, this.effort.start) : trials;
-    return used.flatMap((trial) => measured(trial, this.#profile.verdict) ?? []);
+    const { verdict: detectionMeasure } = this.#profile;
+    return used.flatMap((trial) => measured(trial, detectionMeasure) ?? []);
   }
 
   /** @param loss the packet loss ratio, in a trial with no other fault */
-  async #alarms(loss: number): Promise<Answers["alarms"][number]> {
+  async #falseAlarmRate(loss: number): Promise<Answers["alarms"][number]> {
     const setup = loss === 0 ? {} : { loss };
     const trial = await this.#trials.one(setup, 0);
     const hours = hoursOf(await this.#trials.scenario(setup), trial);
-    const [count, rate] = this.#profile.alarms;
-    const perHour = rate === undefined ? measured(trial, count)! / hours : measured(trial, rate);
+    // Some systems have a measure of alarms per node and hour. For the others, the rate is that of the whole cluster.
+    const [countMeasure, nodeRateMeasure] = this.#profile.alarms;
+    const perHour =
+      nodeRateMeasure === undefined
+        ? measured(trial, countMeasure)! / hours
+        : measured(trial, nodeRateMeasure);
     return {
       loss,
       perHour: perHour ?? 0,
       hours,
-      ...(rate && { nodeHours: hours * this.cluster.nodes }),
+      ...(nodeRateMeasure && { nodeHours: hours * this.cluster.nodes }),
     };
   }
 
-  /** The hosts whose loss is fatal, and the manual failovers that would reduce their number. */
-  async hosts(): Promise<{ hosts?: Hosts }> {
-    const { layout } = this.#question.machines ?? {};
-    if (layout === undefined) return {};
-    const rebalanced = balanceMasters(layout);
-    const losses = lossesOf(layout);
-    const stillFatal = lossesOf(rebalanced).filter(({ isFatal }) => isFatal);
-    const fatal = losses.filter(({ isFatal }) => isFatal);
-    // Find a host whose loss is no longer fatal after rebalancing, and simulate that loss in the new layout.
-    const fixedHost = fatal.find(({ host }) => stillFatal.every((each) => each.host !== host));
-    const [loss] =
-      fixedHost === undefined ? [] : await this.#realHostLoss(rebalanced, fixedHost.host);
-    // The input lines of the replicas that the plan promotes.
-    const replicas = rebalanced.flatMap(([master], index) =>
-      master === layout[index]![0] ? [] : [master!.at],
-    );
-    // Offer the fix unless the simulation refutes it. `ms.count` is the number of trials that recovered, and `loss`
-    // is undefined if none ran.
-    const isUnrefuted = loss?.ms.count !== 0;
-    const fix = fixedHost && isUnrefuted && { replicas, risksLeft: stillFatal.length, loss };
-    const risks = fatal.map(({ risk }) => risk);
-    return { hosts: { count: losses.length, masters: layout.length, risks, ...(fix && { fix }) } };
+  /** The hosts whose outage would take the cluster down, and the manual failovers that would reduce their number. */
+  hosts(): Promise<{ hosts?: Hosts }> {
+    return this.#outages.fatalHosts();
   }
 
-  async #losses(): Promise<Loss[]> {
-    const { zones = 1, hosts = 1, layout } = this.#question.machines ?? {};
-    if (this.effort.losses === 0) return [];
-    const real = layout === undefined ? [] : await this.#realHostLoss(layout);
-    // A unit whose count is 1 is skipped. So skip the assumed hosts if the real layout has as many hosts (`of`).
-    const assumedHosts = hosts === real[0]?.of ? 1 : hosts;
-    const units = [["zone", zones] as const, ["host", assumedHosts] as const];
-    const assumed = units
-      .filter(([, unitCount]) => unitCount > 1)
-      .map(([unit, unitCount]) => this.#assumedLoss(unit, unitCount));
-    return [...real, ...(await Promise.all(assumed))];
-  }
-
-  /**
-   * Simulates losing a real host: `lost`, or by default the one whose loss is worst. The model's shards are equal in
-   * size, so each affected shard loses enough replicas to leave as many as would really survive.
-   */
-  async #realHostLoss(layout: Layout, lost?: string): Promise<Loss[]> {
-    const losses = lossesOf(layout);
-    // `spare` has the number of surviving nodes of each affected shard.
-    const { nodes, spare } = losses.find(({ host }) => host === lost) ?? losses[0]!;
-    if (this.effort.losses === 0 || spare.length > OUTAGES_MAX) return [];
-    const size = 1 + Math.max(...spare, this.cluster.parameters.replicas!);
-    const time = timeText(this.#warmUpMs);
-    // Each affected shard has `size` consecutive nodes. All but its `survivors` crash, starting with the master.
-    const crash = spare.map(
-      (survivors, at) => `${at * size}..${(at + 1) * size - 1 - survivors}@${time}`,
-    );
-    const setup = { nodes: size * layout.length, set: { replicas: size - 1 }, crash };
-    return [
-      {
-        unit: "host",
-        of: losses.length,
-        nodes,
-        isRead: true,
-        ...(await this.#simulateLoss(setup)),
-      },
-    ];
-  }
-
-  /**
-   * Simulates losing a zone or host. Normally this is the first, which is the largest and contains the leader. In a
-   * small cluster another may contain more masters, so all are tried.
-   */
-  async #assumedLoss(unit: Loss["unit"], unitCount: number): Promise<Loss> {
-    const { zones = 1, hosts, placement } = this.#question.machines ?? {};
-    const { nodes } = this.cluster;
-    const placementSetup = {
-      dcs: zones,
-      ...(hosts && { hosts }),
-      ...(placement && { set: { placement } }),
-    };
-    const layout = { dcs: zones, racks: unit === "zone" ? 1 : unitCount / zones };
-    const choiceCount =
-      this.#profile.placesRoles === true && nodes <= UNEVEN_NODES_MAX ? unitCount : 1;
-    const choices = Array.from({ length: choiceCount }, (_, index) => {
-      const [first, end] = hostRange(nodes, layout, index);
-      const crash = `${unit}:${index}@${timeText(this.#warmUpMs)}`;
-      return { size: end - first, setup: { ...placementSetup, crash } };
-    }).filter(({ size }) => size > 0);
-    const failed = await Promise.all(choices.map(({ setup }) => this.#hasFailed(setup, 0)));
-    // Use the first choice whose first trial did not recover, or else the first choice.
-    const { size, setup } = choices[Math.max(0, failed.indexOf(true))]!;
-    return { unit, of: unitCount, nodes: size, ...(await this.#simulateLoss(setup)) };
-  }
-
-  /** Whether some failover never happened. If so, the cluster did not recover, however fast the others were. */
-  async #hasFailed(setup: Setup, trial: number): Promise<boolean> {
-    const record = await this.#trials.one(setup, trial);
-    const [cause] = causesOf(await this.#trials.scenario(setup), [record]);
-    // `lateMs` is the time of a late failover, or null if there was no failover.
-    return cause?.lateMs === null;
-  }
-
-  async #simulateLoss(setup: Setup): Promise<Omit<Loss, "unit" | "of" | "nodes">> {
-    const trials = await this.#trials.first(setup, this.effort.losses);
-    const [measure, label] = this.#profile.recovery ?? Object.entries(this.#profile.times)[0]!;
-    const ms = trials.map(async (trial, index) =>
-      (await this.#hasFailed(setup, index)) ? null : measured(trial, measure),
-    );
-    return {
-      measure,
-      label,
-      trials: trials.length,
-      ms: summaryOf(await Promise.all(ms)),
-      causes: causesOf(await this.#trials.scenario(setup), trials),
-      command: this.#trials.command(setup, trials.length),
-    };
-  }
-
+  /** The node that crashes or pauses, by its role or else its id, in the syntax of --crash. */
   get #victim(): string {
     return this.#profile.role ?? this.#profile.victim;
   }
 
-  /** Runs the crash trials. If a shortened trial ends without a result, all are rerun at the model's default length. */
+  /**
+   * Runs the crash trials. If the profile sets `endsEarly`, they first run only until the cluster should have
+   * recovered. If one of them then lacks a result, all are rerun at the model's default length.
+   */
   #crashes(count = this.effort.crashes): Promise<Crashes> {
     return this.#once.of(`crashes ${count}`, async () => {
       const { endsEarly, reactionMs, times } = this.#profile;
@@ -477,13 +406,4 @@ export class Study {
 /** Whether a pause causes an alarm only if it outlasts the crash detection time. Only such profiles set `blurMs`. */
 function crashesPredictPauses({ pauses }: Profile): boolean {
   return pauses.blurMs !== undefined;
-}
-
-function summaryOf(values: readonly (number | null)[]): Loss["ms"] {
-  const { ci95, ...summary } = summarize(values);
-  return { ...summary, ci95: [ci95[0], ci95[1]] };
-}
-
-function timeText(ms: number): string {
-  return `${Math.round(ms) / 1000}s`;
 }

@@ -1,11 +1,14 @@
-/** Computes the trade-off between needless failovers and failover time across the values of one key. */
+/**
+ * Charts a trade-off across the values of one configuration key. Faster crash detection shortens a failover, but causes
+ * more needless ones, in which the node had only stalled.
+ */
 import type { TradeOff } from "../records/advice/record.js";
 import type { Values } from "./read/rules.js";
 import type { Search } from "./search.js";
 import type { Study } from "./study.js";
 
 /** The number of extra values to plot, besides the current and the advised one. */
-const POINTS = 5;
+const EXTRA_POINTS = 5;
 /** The factor by which the extra values extend below and above those two. It is squared if no value is advised. */
 const RANGE_FACTOR = 1.6;
 
@@ -19,34 +22,43 @@ export async function tradeOffOf(
   { base, advised }: { readonly base: Study; readonly advised: Study | undefined },
   studyOf: (values: Values) => Study,
 ): Promise<TradeOff> {
-  // `ladder` has one set of values for each candidate value of `key`.
+  // `ladder` has one whole configuration for each candidate value of `key`.
   const { key, ladder, textOf } = search.ladder(advised?.values);
-  const marked = [base, ...(advised === undefined ? [] : [advised])];
-  const markedValues = marked.map(({ values }) => values[key]!);
+  const valueIn = (configuration: Values): number => configuration[key]!;
+
+  const mainStudies = advised === undefined ? [base] : [base, advised];
+  const mainValues = mainStudies.map((study) => valueIn(study.values));
   const rangeFactor = advised === undefined ? RANGE_FACTOR ** 2 : RANGE_FACTOR;
-  const inRange = ladder.filter(({ [key]: value }) => {
-    return (
-      value! >= Math.min(...markedValues) / rangeFactor &&
-      value! <= Math.max(...markedValues) * rangeFactor &&
-      !markedValues.includes(value!)
-    );
+  const min = Math.min(...mainValues) / rangeFactor;
+  const max = Math.max(...mainValues) * rangeFactor;
+  const inRange = ladder.filter((configuration) => {
+    const value = valueIn(configuration);
+    return value >= min && value <= max && !mainValues.includes(value);
   });
-  const evenlySpaced = Array.from(
-    { length: POINTS },
-    (_, index) => inRange[Math.round((index * (inRange.length - 1)) / (POINTS - 1))],
+  const extraStudies = evenlySpaced(inRange, EXTRA_POINTS).map(studyOf);
+
+  const studies = [...mainStudies, ...extraStudies].sort(
+    (a, b) => valueIn(a.values) - valueIn(b.values),
   );
-  const extraStudies = [...new Set(evenlySpaced)]
-    .filter((values) => values !== undefined)
-    .map(studyOf);
-  const studies = [...marked, ...extraStudies].sort((a, b) => a.values[key]! - b.values[key]!);
   const points = studies.map(async (study) => {
-    // The first of the times after a crash is the headline result.
-    const { mean, count } = (await study.times())[0]!.ms;
+    // A study measures several times after a crash. The first is the failover time that the chart shows.
+    const { mean, count: timedTrials } = (await study.times())[0]!.ms;
+    // The needless failovers per week, with their lower and upper bounds.
     const { perWeek, low, high } = (await study.needless())!;
     const role = study === base ? "today" : study === advised ? "advised" : "other";
     // A mean would mislead if some crash trials gave no time.
-    const ms = count < study.effort.crashes ? null : mean;
-    return { value: textOf(study.values[key]!), role, ms, perWeek, low, high } as const;
+    const ms = timedTrials < study.effort.crashes ? null : mean;
+    return { value: textOf(valueIn(study.values)), role, ms, perWeek, low, high } as const;
   });
   return { key, points: await Promise.all(points) };
+}
+
+/** Picks up to `count` different items at even distances, from the first item to the last. */
+function evenlySpaced<T>(items: readonly T[], count: number): T[] {
+  const lastIndex = items.length - 1;
+  const picked = Array.from(
+    { length: count },
+    (_, step) => items[Math.round((step * lastIndex) / (count - 1))],
+  );
+  return [...new Set(picked)].filter((item) => item !== undefined);
 }

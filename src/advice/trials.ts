@@ -1,7 +1,9 @@
 /** Runs and caches the trials for one cluster configuration, and builds the commands that reproduce them. */
 import { findProtocol } from "../protocols/registry.js";
+import type { Loss } from "../records/advice/record.js";
 import type { TrialRecord } from "../records/run/record.js";
 import { shellWord } from "../shared/shell.js";
+import { summarize } from "../simulator/metrics/summary.js";
 import { PRESETS } from "../simulator/scenario/presets.js";
 import { resolveScenario } from "../simulator/scenario/resolve.js";
 import type { Scenario } from "../simulator/scenario/scenario.js";
@@ -10,16 +12,19 @@ import { profileOf, type Cluster } from "./profiles.js";
 import { defaultsOf, parametersOf, type Configuration } from "./read/configuration.js";
 import type { Values } from "./read/rules.js";
 
-/** The faults and settings of a trial. Each field corresponds to a `hearsay run` flag. */
+/** The faults and settings of a trial. Each field is named after a `hearsay run` flag, and uses its syntax. */
 export interface Setup {
   readonly nodes?: number;
   readonly crash?: string | readonly string[];
   readonly pause?: string;
+  /** The packet loss ratio. */
   readonly loss?: number;
+  /** The number of data centres. */
   readonly dcs?: number;
   readonly hosts?: number;
   readonly maxRounds?: number;
   readonly goals?: readonly string[];
+  /** Overrides of the protocol model's parameters. */
   readonly set?: Readonly<Record<string, string | number>>;
 }
 
@@ -28,7 +33,10 @@ const DELAY_FACTOR = 7.5;
 /** The bound covers at least one clock tick, which is up to 10 ms. */
 const DELAY_MS_MIN = 10;
 
-/** The cluster to simulate: the configuration's defaults overridden by `values`, and a bound on message delay. */
+/**
+ * The cluster to simulate: its size, the parameters of the protocol model, and an upper bound on message delay.
+ * @param values the values of the real system's configuration keys, which are converted to model parameters
+ */
 export function clusterOf(configuration: Configuration, nodes: number, values: Values): Cluster {
   const medianMs = Number(PRESETS[configuration.preset]!.network?.latencyMs ?? 0);
   return {
@@ -62,13 +70,19 @@ export class Trials {
     this.seed = seed;
   }
 
-  /** @throws InputError for a goal that does not fit */
+  /**
+   * The simulator's scenario for this cluster and setup.
+   * @throws InputError if a goal is not valid for the scenario
+   */
   scenario(setup: Setup): Promise<Scenario> {
     return this.#once.of(JSON.stringify(setup), () => {
       const { preset, protocol } = this.#configuration;
       const { crash, pause, loss, dcs, hosts, maxRounds, goals = [] } = setup;
       const settings = {
-        ...({ backend: "wasm", workers: 1, observe: false, seed: this.seed } as const),
+        backend: "wasm" as const,
+        workers: 1,
+        observe: false,
+        seed: this.seed,
         preset,
         protocol,
         nodes: setup.nodes ?? this.cluster.nodes,
@@ -79,6 +93,7 @@ export class Trials {
         ...(maxRounds && { stop: { maxRounds } }),
         goals: [...goals],
       };
+      // `label` names a setting in error messages. The user gave the goals with --goal.
       const label = (field: string): string => (field.startsWith("goals") ? "--goal" : field);
       return resolveScenario([{ settings, label }]).build();
     });
@@ -124,19 +139,36 @@ export class Trials {
     return ["hearsay", "run", protocol, ...words].map((word) => shellWord(word)).join(" ");
   }
 
-  /** The parameters to set on top of the preset. As in the real systems, a fan-out is at most `nodes - 1`. */
+  /** The model parameters to set on top of the preset. */
   #parameters({ crash, pause, set }: Setup): Record<string, number | string> {
+    const configured = this.#nonDefaultParameters();
+    const isFaultFree = (crash ?? pause) === undefined;
+    // Each system's profile may add parameters that no configuration key sets. It calls them its workload.
+    const workload = profileOf(this.#configuration).workload?.(this.cluster, isFaultFree);
+    return { ...configured, ...workload, ...set };
+  }
+
+  #nonDefaultParameters(): Record<string, number> {
     const { nodes, parameters } = this.cluster;
     const specs = findProtocol(this.#configuration.protocol)!.parameters;
     const defaults = defaultsOf(this.#configuration);
-    const changed = Object.entries(parameters)
-      .filter(([name, value]) => value !== defaults[name])
-      .map(
-        ([name, value]) =>
-          [name, specs[name]!.distinctPeers ? Math.min(value, nodes - 1) : value] as const,
-      );
-    const isFaultFree = (crash ?? pause) === undefined;
-    const workload = profileOf(this.#configuration).workload?.(this.cluster, isFaultFree);
-    return { ...Object.fromEntries(changed), ...workload, ...set };
+    const changed: Record<string, number> = {};
+    for (const [name, value] of Object.entries(parameters)) {
+      if (value === defaults[name]) continue;
+      // As in the real systems, a count of distinct peers, such as a fan-out, is capped at the number of other nodes.
+      changed[name] = specs[name]!.distinctPeers ? Math.min(value, nodes - 1) : value;
+    }
+    return changed;
   }
+}
+
+/** A time in the syntax of --crash and --pause: 1500 gives "1.5s". */
+export function timeText(ms: number): string {
+  return `${Math.round(ms) / 1000}s`;
+}
+
+/** Statistics of one measure across trials, in the form that records store. A trial without a result is null. */
+export function summaryOf(values: readonly (number | null)[]): Loss["ms"] {
+  const { ci95, ...summary } = summarize(values);
+  return { ...summary, ci95: [ci95[0], ci95[1]] };
 }
