@@ -65,13 +65,14 @@ export function checkTime(field: string, text: string): number {
 /** Returns `value` if it is allowed. Otherwise throws, listing the choices and suggesting the closest. */
 export function checkChoice<T extends string>(
   field: string,
-  value: string,
+  value: unknown,
   allowed: readonly T[],
 ): T {
   const found = allowed.find((choice) => choice === value);
   if (found !== undefined) return found;
+  const suggestion = typeof value === "string" ? meantName(value, allowed) : "";
   throw new InputError(
-    `${field} must be one of ${firstNames(allowed)}, got ${shown(value)}${meantName(value, allowed)}`,
+    `${field} must be one of ${firstNames(allowed)}, got ${shown(value)}${suggestion}`,
   );
 }
 
