@@ -132,7 +132,7 @@ describe("one decision for each height", () => {
     expect(trial.stopped).toBe("coverage");
     const runBroken = await withBrokenRule({
       file: "cometbft-reactor/steps/rounds.ts",
-      rule: "if (node.locked != 0) castVote",
+      rule: "if (node.locked != NO_BLOCK) castVote",
       instead: "if (false) castVote",
     });
     expect(runBroken(setting, 1)).toBe(true);

@@ -77,10 +77,7 @@ describe("one leader in a term, and no lost write", () => {
 
   it.each([
     ["vote twice", "if (replica.vote != null && replica.vote != m.sender) return;"],
-    [
-      "vote for any log",
-      "if (m.lastTerm < replica.lastTerm || (m.lastTerm == replica.lastTerm && m.last < replica.last)) return;",
-    ],
+    ["vote for any log", "if (isCandidateBehind) return;"],
   ])("are broken by stores that %s", async (_, rule) => {
     const setting = await faulty();
     const file = "multi-raft-meta-gossip/steps/elections.ts";

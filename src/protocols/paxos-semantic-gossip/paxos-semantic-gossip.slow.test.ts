@@ -95,7 +95,7 @@ describe("one value for each entry under crashes, restarts, partitions, pauses a
       "a leader that ignores what was accepted",
       {
         file: `${PROTOCOL}/steps/proposals.ts`,
-        rule: "carried == 0 ? ballot : carried",
+        rule: "earlierValue == NO_VALUE ? ballot : earlierValue",
         instead: "ballot",
       },
     ],
