@@ -1,7 +1,10 @@
 /**
- * Measures how long the values of a set workload take to spread, by probing nodes with extra reads. A read can have
- * side effects, so probe reads go to a second copy of the trial. Verdict, digest, traffic, log and counted work come
- * from the original trial. The copy's times are used only if it behaved the same.
+ * Measures how long a value takes to spread to all nodes in a "set workload", where clients add values to a replicated
+ * set and read it. The clients read too rarely to see when a value arrives, so their times are only lower bounds.
+ * Frequent extra reads, the "probes", give better times.
+ *
+ * A read can have side effects, so the probes go to a second copy of the trial. The copy's times are used only if it
+ * behaved like the original. Verdict, digest, traffic, log and counted work always come from the original.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Program } from "../../protocols/program.js";
@@ -26,7 +29,7 @@ export async function withSpreadTimes(
   repeat: Repeat,
 ): Promise<FinishedTrial> {
   const clients = trial.output?.clients;
-  // `set` exists only for a set workload, in which clients add values to a replicated set and read it.
+  // `set` exists only for a set workload.
   if (clients?.set === undefined) return trial;
   const withClients = (changes: Partial<ClientsOutput>): FinishedTrial => ({
     ...trial,
@@ -35,10 +38,12 @@ export async function withSpreadTimes(
   const probed = await probedCopy(scenario, trial, repeat);
   if ("reason" in probed) {
     const why = `propagation times are lower bounds from the clients' reads, because ${probed.reason}`;
-    // `measures` stays empty: the spread times are already listed in `lowerBounds`, where they can still fail a goal.
+    // `unsure` holds a note for the user, and the measures that goals must treat as unknown. The spread times are not
+    // listed there, because a lower bound is enough to fail a goal.
     return withClients({ unsure: { measures: [], why } });
   }
-  // The copy's spread times come from probes, so they are no longer lower bounds.
+  // The copy's spread times come from probes, so they are no longer lower bounds. The metric `withoutProbes` is a flag
+  // that says so: it is 1 for lower bounds, and 0 otherwise.
   const { metrics, curves } = probed.output!.clients!;
   return withClients({
     metrics: { ...metrics, withoutProbes: 0 },
@@ -71,18 +76,22 @@ async function probedCopy(
       throw new LimitReached(
         `${error.message}; this was during probe reads, which --set probeReads=off skips`,
       );
-    // The original trial passed, so any failure that the probes do not explain themselves is a side effect of theirs.
+    // The probes stop a trial themselves if they are TOO_COSTLY, or if a node does not answer at once (NOT_LOCAL). Any
+    // other failure must be a side effect of theirs, because the original trial passed.
     const isKnownReason = [TOO_COSTLY, NOT_LOCAL].includes(error.message);
     return { reason: isKnownReason ? error.message : SIDE_EFFECTS };
   }
 }
 
 /**
- * What must be equal in the original and the copy: the message count per step, and what the clients saw. Byte counts
- * may differ, because replies to probes use up message ids.
+ * What must be equal in the original and the copy: the message counts over time, and what the clients saw. Byte
+ * counts may differ, because replies to probes use up message ids.
  */
 function behaviourOf({ series, output }: FinishedTrial) {
   const { metrics, set } = output!.clients!;
-  const names = ["operations", "availability", ...["stable", "answer"].flatMap(measuresOfTime)];
+  // The clients measure the time until reads no longer miss a value ("stable"), and until a request's "answer".
+  // `measuresOfTime` expands such a name to the names of its quantiles, such as stableMsP50.
+  const clientTimes = ["stable", "answer"].flatMap(measuresOfTime);
+  const names = ["operations", "availability", ...clientTimes];
   return { sent: series.sent, set, seen: names.map((name) => metrics[name]) };
 }

@@ -1,4 +1,8 @@
-/** Limits the size of a record, so that `hearsay report` can still read it. */
+/**
+ * Limits the size of a record, so that `hearsay report` can still read it. Most of a record is time series. The engine
+ * samples each series once per "step", which is a round, or a fixed part of one on the event clock. The record keeps
+ * every sample, or every n-th, as a "point".
+ */
 import { stepsPerRound } from "../engine/plan/plan.js";
 import { InputError } from "../../shared/errors.js";
 import { formatCount } from "../../shared/units.js";
@@ -19,18 +23,19 @@ export function stepsPerPoint({
   clock,
   stop,
 }: Pick<Scenario, "protocol" | "clock" | "stop">): number {
-  // An extended trial is downsampled to its original number of points, so the record does not grow.
+  // An extended trial runs on from `neededRounds` to `maxRounds`, only to find rare false alarms. If that makes it five
+  // times as long, it keeps every fifth sample, so the record does not grow.
   if (stop.isExtended === true) return Math.ceil(stop.maxRounds / (stop.neededRounds ?? 1));
-  // Only the rounds that are certain to run count.
-  const rounds =
+  // An endless model always runs to the round limit. Any other may stop as soon as it has run `minRounds`.
+  const certainRounds =
     protocol.endless === true ? stop.maxRounds : Math.min(stop.maxRounds, stop.minRounds ?? 0);
-  const steps = rounds * stepsPerRound(clock.kind);
+  const steps = certainRounds * stepsPerRound(clock.kind);
   return steps <= STEPS_MAX ? 1 : Math.ceil(steps / POINTS);
 }
 
 /**
- * Rejects a run whose record would be too large. Only endless models are checked: they always run to the round limit,
- * so their record's size is known in advance.
+ * Rejects a run whose record would be too large. Only endless models are checked, because only their record's size is
+ * known in advance.
  * @throws InputError with the number of trials that would fit
  */
 export function checkRecordSize({
@@ -44,7 +49,7 @@ export function checkRecordSize({
 }: Scenario): void {
   if (protocol.endless !== true || protocol.measures === undefined) return;
   const { measures } = protocol;
-  // Derive the model's series from dummy values, only to count them.
+  // A model derives its own series from its counters (`cells`). Derive them from zeros, only to count them.
   const zeros = measures.cells.map(() => 0);
   const modelSeries = measures.derive(zeros, zeros, {
     nodes,

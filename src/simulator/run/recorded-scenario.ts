@@ -22,7 +22,24 @@ export async function scenarioFrom(
   networkFields: readonly string[],
   build: (settings: object) => Promise<Scenario>,
 ): Promise<Scenario> {
-  // Turn the record back into settings. The names with an underscore drop the fields that are not settings.
+  const { settings, maxRounds } = settingsOf(recorded, networkFields);
+  // Prefer the default round limit if it equals the recorded one. A trial that is still making progress may run past a
+  // default limit, but not past one that is given as a setting.
+  let scenario = await build(settings).catch(() => undefined);
+  const recordedLimit = maxRounds ?? scenario?.stop.maxRounds;
+  if (scenario === undefined || scenario.stop.maxRounds !== recordedLimit) {
+    scenario = await build({ ...settings, stop: { ...settings.stop, maxRounds } });
+  }
+  const unreproducible = unreproducedFields(recorded, scenarioRecord(scenario), networkFields);
+  if (unreproducible.length === 0) return scenario;
+  throw new InputError(
+    `the scenario of this record cannot be run again: it describes ${unreproducible.join(", ")}, but not the underlying settings; pass the original settings instead`,
+  );
+}
+
+/** Turns a record back into settings. The round limit is left out of them, and returned separately. */
+function settingsOf(recorded: ScenarioRecord, networkFields: readonly string[]) {
+  // The names with an underscore drop the fields that are not settings.
   const {
     steps: _,
     omitted: _o,
@@ -33,33 +50,31 @@ export async function scenarioFrom(
   } = recorded;
   const { periodTicks, tickMs, ...clock } = recordedSettings.clock;
   const { neededRounds: _n, maxRounds, ...stop } = recordedSettings.stop ?? {};
-  const network = Object.entries(recordedSettings.network);
+  const networkEntries = Object.entries(recordedSettings.network);
   const settings = {
     ...recordedSettings,
-    network: Object.fromEntries(network.filter(([name]) => networkFields.includes(name))),
+    network: Object.fromEntries(networkEntries.filter(([name]) => networkFields.includes(name))),
     clock: clock.kind === "round" ? clock : { ...clock, tickMs, periodMs: tickMs * periodTicks },
     stop,
   };
-  // Prefer the default round limit if it matches, because only a default limit can extend a trial.
-  const withDefaultLimit = await build(settings).catch(() => undefined);
-  const scenario =
-    withDefaultLimit !== undefined &&
-    withDefaultLimit.stop.maxRounds === (maxRounds ?? withDefaultLimit.stop.maxRounds)
-      ? withDefaultLimit
-      : await build({ ...settings, stop: { ...stop, maxRounds } });
-  // Record the new scenario too, and list what it fails to reproduce.
-  const rebuilt = scenarioRecord(scenario);
-  const unreproducible = [
-    ...network.flatMap(([name]) =>
-      name in rebuilt.network || networkFields.includes(name) ? [] : `network.${name}`,
-    ),
-    // A custom period scales the model's parameters, so the recorded values may get scaled twice.
-    ...Object.entries(recordedSettings.parameters).flatMap(([name, value]) =>
-      typeof value === "number" && rebuilt.parameters[name] !== value ? `parameters.${name}` : [],
-    ),
-  ];
-  if (unreproducible.length === 0) return scenario;
-  throw new InputError(
-    `the scenario of this record cannot be run again: it describes ${unreproducible.join(", ")}, but not the underlying settings; pass the original settings instead`,
-  );
+  return { settings, maxRounds };
+}
+
+/** The paths of the recorded fields that the rebuilt scenario lacks, or for which it has another value. */
+function unreproducedFields(
+  recorded: ScenarioRecord,
+  rebuilt: ScenarioRecord,
+  networkFields: readonly string[],
+): string[] {
+  const paths: string[] = [];
+  for (const name of Object.keys(recorded.network)) {
+    const isSetting = networkFields.includes(name);
+    if (!isSetting && !(name in rebuilt.network)) paths.push(`network.${name}`);
+  }
+  // A custom period scales the model's parameters. The record has the scaled values, which rebuilding may scale again.
+  for (const [name, value] of Object.entries(recorded.parameters)) {
+    if (typeof value === "number" && rebuilt.parameters[name] !== value)
+      paths.push(`parameters.${name}`);
+  }
+  return paths;
 }

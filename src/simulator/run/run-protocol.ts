@@ -16,28 +16,35 @@ import type { Scenario } from "../scenario/scenario.js";
 /** A scenario from settings, in the form of a scenario file. Other settings have the defaults of `hearsay run`. */
 export type ShortScenario = Partial<ScenarioSettings> & { readonly protocol: string };
 
-/** @param scenario partial settings (only `protocol` is required), a record's scenario, or a complete scenario */
+/**
+ * Runs a scenario, which is given in one of three forms:
+ * - `Scenario`: already resolved, so that `protocol` is the loaded protocol instead of its name;
+ * - `ShortScenario`: settings, of which only `protocol` is required;
+ * - `ScenarioRecord`: the scenario in the record of an earlier run.
+ */
 export async function runScenario(
   scenario: Scenario | ShortScenario | ScenarioRecord,
   hooks: RunHooks = {},
 ): Promise<RunRecord> {
-  if (isComplete(scenario)) {
-    // A complete scenario may omit parameters too.
-    const plainLabel = (field: string): string => field;
-    const defaults = resolveParameters(scenario.protocol, {}, plainLabel);
-    return runResolved(
-      { ...scenario, parameters: { ...defaults, ...withoutUndefined(scenario.parameters) } },
-      hooks,
-    );
-  }
-  if (!isRecorded(scenario)) return runProtocol(scenario.protocol, scenario, hooks);
-  // The scenario comes from a record, which names a user's protocol by its id.
-  // That id is known once its folder is loaded.
+  if (isResolved(scenario)) return runResolved(withDefaultParameters(scenario), hooks);
+  if (isRecorded(scenario)) return runResolved(await resolveRecorded(scenario), hooks);
+  return runProtocol(scenario.protocol, scenario, hooks);
+}
+
+/** Fills in the protocol's parameters that the caller has omitted. */
+function withDefaultParameters(scenario: Scenario): Scenario {
+  const nameInErrors = (field: string): string => field;
+  const defaults = resolveParameters(scenario.protocol, {}, nameInErrors);
+  return { ...scenario, parameters: { ...defaults, ...withoutUndefined(scenario.parameters) } };
+}
+
+async function resolveRecorded(recorded: ScenarioRecord): Promise<Scenario> {
+  // A record names its protocol by id. A user's protocol is found by its id only if its folder has been loaded before.
   const { id } =
-    findProtocol(scenario.protocol) ?? (await openProtocol(scenario.protocol, loadSteps));
-  const build = (settings: object): Promise<Scenario> => checkedScenario(id, settings);
+    findProtocol(recorded.protocol) ?? (await openProtocol(recorded.protocol, loadSteps));
+  const build = (settings: object): Promise<Scenario> => resolveSettings(id, settings);
   const { networkFields } = await import("../scenario/schema.js");
-  return runResolved(await scenarioFrom(scenario, networkFields, build), hooks);
+  return scenarioFrom(recorded, networkFields, build);
 }
 
 /** Drops undefined entries, which callers expect to be treated as omitted. */
@@ -52,6 +59,7 @@ function withoutUndefined<T extends object>(entries: T | undefined): T {
  * `onFailure` gets the partial record instead.
  */
 async function runResolved(scenario: Scenario, hooks: RunHooks): Promise<RunRecord> {
+  // `loadSteps` may have compiled a user's protocol only for TypeScript. Add the WebAssembly module if it is needed.
   await addModuleFor(scenario);
   const unhandledCauses: string[] = [];
   const collectCause = (cause: string): void => void unhandledCauses.push(cause);
@@ -61,7 +69,7 @@ async function runResolved(scenario: Scenario, hooks: RunHooks): Promise<RunReco
   return record;
 }
 
-function isComplete(scenario: Scenario | ShortScenario | ScenarioRecord): scenario is Scenario {
+function isResolved(scenario: Scenario | ShortScenario | ScenarioRecord): scenario is Scenario {
   return typeof scenario.protocol !== "string";
 }
 
@@ -78,18 +86,19 @@ export async function runProtocol(
   hooks: RunHooks = {},
 ): Promise<RunRecord> {
   const { id } = await openProtocol(name, loadSteps);
-  return runResolved(await checkedScenario(id, settings), hooks);
+  return runResolved(await resolveSettings(id, settings), hooks);
 }
 
 /** Validates the settings as if they came from a scenario file, and builds the scenario of protocol `id`. */
-async function checkedScenario(id: string, given: Partial<ScenarioSettings>): Promise<Scenario> {
+async function resolveSettings(id: string, given: Partial<ScenarioSettings>): Promise<Scenario> {
   const { parameters } = given;
   const settings = withoutUndefined(
     isMapping(parameters) ? { ...given, parameters: withoutUndefined(parameters) } : given,
   );
   const { parseSettings, pathText } = await import("../scenario/schema.js");
+  // The schema requires a `name` that is a valid file name, but here the name is optional and may be any text. So
+  // validate with the placeholder "run", and then put the caller's name back.
   const { scenarios } = parseSettings({ ...settings, name: "run", protocol: id }, pathText);
-  // "run" was a placeholder: the schema requires a valid file name, but here the name is optional and may be any text.
   const { name: _, ...checked } = scenarios[0]!;
   return scenarioOf(settings.name === undefined ? checked : { ...checked, name: settings.name });
 }

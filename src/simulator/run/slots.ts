@@ -35,7 +35,8 @@ export class Slots<Slot> {
       return await job(slot);
     } finally {
       this.#free.push(slot);
-      // Wait one event loop turn, because a follow-up job may be queued with a lower order.
+      // Wait one event loop turn before reusing the slot. The caller may react to this result by queueing another job,
+      // which must be able to go ahead of waiting jobs with a higher `order`.
       setImmediate(() => this.#startNext());
     }
   }
@@ -45,24 +46,23 @@ export class Slots<Slot> {
    * @throws the failure of the job that started first, which is the one that a single slot would report
    */
   async drain<Job>({ next, run }: Work<Job, Slot>): Promise<void> {
-    // Here `order` is not a priority: it numbers the jobs as they start.
-    const failures: { readonly order: number; readonly error: unknown }[] = [];
+    const failures: { readonly jobNumber: number; readonly error: unknown }[] = [];
     let started = 0;
     const keepSlotBusy = async (slot: Slot): Promise<void> => {
       let job: Job | undefined;
       while (failures.length === 0) {
-        const order = started++;
+        const jobNumber = started++;
         try {
           job = next(job);
           if (job === undefined) return;
           await run(job, slot);
         } catch (error) {
-          failures.push({ order, error });
+          failures.push({ jobNumber, error });
         }
       }
     };
     await Promise.all(this.all.map(() => this.use(keepSlotBusy)));
-    const [first] = failures.sort((a, b) => a.order - b.order);
+    const [first] = failures.sort((a, b) => a.jobNumber - b.jobNumber);
     if (first !== undefined) throw first.error;
   }
 

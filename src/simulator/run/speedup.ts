@@ -14,7 +14,8 @@ export interface BackendTimes {
 }
 
 /**
- * The speed-up with its confidence interval. On a busy machine the interval is widened, and `waitedShare` is added.
+ * The speed-up, which is TypeScript's time divided by WASM's, with its confidence interval. It is null if no seed has
+ * a time on both. On a busy machine the interval is widened, and `waitedShare` is added.
  * @param isInLockstep whether the backends took turns within each trial; it is only noted in the result
  */
 export function compareTimes(
@@ -27,7 +28,8 @@ export function compareTimes(
   const speedup = paired && { ...paired, ...(isInLockstep && { inLockstep: true as const }) };
   const waitedShare = Math.max(waitedShareOf(wasm), waitedShareOf(ts));
   if (waitedShare <= WAITED_SHARE_MAX) return { speedup };
-  return { speedup: speedup && { ...speedup, ci95: widen(speedup.ci95, wasm, ts) }, waitedShare };
+  if (speedup === null) return { speedup, waitedShare };
+  return { speedup: { ...speedup, ci95: widen(speedup.ci95, wasm, ts) }, waitedShare };
 }
 
 function waitedShareOf({ elapsedMs, waitedMs }: BackendTimes): number {
@@ -41,6 +43,11 @@ function waitedShareOf({ elapsedMs, waitedMs }: BackendTimes): number {
  */
 function widen([low, high]: Interval, wasm: BackendTimes, ts: BackendTimes): Interval {
   if (low === null || high === null) return [low, high];
+  const tsRunningShare = 1 - waitedShareOf(ts);
   const wasmRunningShare = 1 - waitedShareOf(wasm);
-  return [low * (1 - waitedShareOf(ts)), wasmRunningShare > 0 ? high / wasmRunningShare : null];
+  // The ratio is lowest if only TypeScript's time, the numerator, shrinks to the part that it spent running. It is
+  // highest if only WASM's time, the denominator, does. A null end is unknown.
+  const widenedLow = low * tsRunningShare;
+  const widenedHigh = wasmRunningShare > 0 ? high / wasmRunningShare : null;
+  return [widenedLow, widenedHigh];
 }
