@@ -1,6 +1,7 @@
 /**
- * Tracks the trials that a runner has claimed: fetches them from the queue, sends heartbeats, and
- * completes them.
+ * Tracks the trials that a runner (a process that works for the queue) has claimed: fetches them, sends heartbeats, and
+ * completes them. The trials are jobs of pg-boss, a job queue on PostgreSQL. There is one queue for each build of
+ * hearsay and each memory size in `SIZES_MIB`, so a runner can ask for a trial that fits into its free memory.
  */
 import type { Job } from "pg-boss";
 import type { QueueDatabase } from "./database.js";
@@ -13,12 +14,13 @@ const BEAT_MS = (TRIAL_QUEUE.heartbeatSeconds * 1000) / 6;
 
 export class Claims {
   readonly #database: QueueDatabase;
+  /** The name of this build of hearsay. */
   readonly #engine: string;
   readonly #claims = new Set<Claim>();
   readonly #timer: NodeJS.Timeout;
   #freeMib: number;
   /** The queue of the previous trial. It is tried first, as it probably holds more trials with the same settings. */
-  #lastQueue = "";
+  #lastQueue: string | undefined;
   /** The latest call of `take`, for which the next one waits. */
   #taking: Promise<unknown> = Promise.resolve();
 
@@ -38,10 +40,7 @@ export class Claims {
   }
 
   async #takeFitting(): Promise<Claim | undefined> {
-    const names = SIZES_MIB.filter((size) => size <= this.#freeMib)
-      .map((size) => queueName(this.#engine, size))
-      .sort((a, b) => Number(b === this.#lastQueue) - Number(a === this.#lastQueue));
-    for (const name of names) {
+    for (const name of this.#queuesToTry()) {
       const [claim] = await this.#database.use((boss) => boss.fetch<TrialJob>(name));
       if (claim === undefined) continue;
       this.#lastQueue = name;
@@ -52,7 +51,19 @@ export class Claims {
     return undefined;
   }
 
-  /** Completes a trial. Results are deterministic, so it does not matter which runner completes it first. */
+  /** The queues whose trials fit into the free memory: first `#lastQueue`, then the others by ascending size. */
+  #queuesToTry(): string[] {
+    const fittingSizes = SIZES_MIB.filter((size) => size <= this.#freeMib);
+    const names = fittingSizes.map((size) => queueName(this.#engine, size));
+    const last = this.#lastQueue;
+    if (last === undefined || !names.includes(last)) return names;
+    return [last, ...names.filter((name) => name !== last)];
+  }
+
+  /**
+   * Completes a trial, even if the claim has expired and the trial is queued again (`includeQueued`). Results are
+   * deterministic, so it does not matter which runner completes it first.
+   */
   async end(claim: Claim, outcome: TrialOutcome): Promise<void> {
     await this.#database.use((boss) =>
       boss.complete(claim.name, claim.id, outcome, { includeQueued: true }),
@@ -60,7 +71,7 @@ export class Claims {
     this.#drop(claim);
   }
 
-  /** Returns a trial to the queue, so that another runner can take it immediately. */
+  /** Returns a trial to the queue, by failing its job. pg-boss then offers it to other runners at once, as a retry. */
   async giveBack(claim: Claim): Promise<void> {
     await this.#database.use((boss) =>
       boss.fail(claim.name, claim, { message: "the runner stopped" }),
@@ -85,7 +96,7 @@ export class Claims {
   }
 }
 
-/** The memory of a claim in MiB, which is the second part of its queue's name; see `queueName`. */
+/** The memory of a claim in MiB. A job's `name` is that of its queue, which has the form "ENGINE/MIB". */
 function sizeOfClaim({ name }: Claim): number {
   return Number(name.split("/")[1]);
 }

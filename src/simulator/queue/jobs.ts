@@ -1,6 +1,7 @@
 /**
- * The jobs of the queue. A job is a trial with all its inputs, and later its result. The id of a job is a hash of its
- * content, so the same trial is never run twice.
+ * The jobs through which trials run on other machines. A "sender" adds jobs to queues in PostgreSQL (with pg-boss), and
+ * a "runner" takes them and stores their results. A job is either one trial of a run, or one case of a hunt (a
+ * randomised search for bugs).
  */
 import { packageVersion } from "../../shared/artifacts.js";
 import type { TrialRecord } from "../../records/run/record.js";
@@ -23,36 +24,38 @@ export interface Parcels {
 }
 
 export interface TrialJob {
-  /** The key of the combination of settings. */
+  /** Identifies the combination of settings. All trials of one run have the same key. */
   readonly key: string;
   /** The label that `hearsay queue` shows: the scenario's name, or settings such as "fanout 3, 5 % loss". */
   readonly title: string;
   readonly settings: PlainSettings;
+  /** The index of the trial in its run. */
   readonly trial: number;
   readonly parcels: Parcels;
-  /** Set for a case of a hunt. `settings` then replace those of the case. */
+  /** Set for a case of a hunt. The runner uses the job's `settings`, and ignores those inside the case. */
   readonly hunt?: Omit<Examination, "protocol">;
 }
 
-/**
- * The result of a job: a trial's record, the outcome of a hunt case (`examined`), or the reason why the trial can never
- * succeed (`failure`). `examined` is JSON text, because PostgreSQL would reorder an object's keys and reject some
- * characters that a node's view may contain.
- */
+/** The result of a job. */
 export type TrialOutcome =
+  // The record of a run's trial.
   | { readonly trial: TrialRecord }
+  // The outcome of a hunt's case, as JSON text. As an object, PostgreSQL would reorder its keys, and reject some
+  // characters that the nodes' states in it may contain.
   | { readonly seed: number; readonly examined: string }
+  // Why the job can never succeed. `isLimit` is set if it reached a limit, such as that on memory.
   | { readonly failure: string; readonly isLimit?: true };
 
-/** The failure of a trial whose files are not in the queue. A sender that waits for it adds the trial and its files again. */
+/** The failure of a job whose parcels are missing. A sender that is still waiting adds the job and its parcels anew. */
 export const FILES_MISSING = "the queue no longer has the files of this run: rerun the command";
 
-/** Memory in MiB that a runner must have. Each size has its own queue. */
+/** The sizes of trials, as MiB of memory. Each size has its own queue, so that a runner takes only what fits. */
 export const SIZES_MIB = [256, 1024, 4096] as const;
 /** The retry limit. A trial is requeued when its runner is lost, and fails after this many retries. */
 export const RUNNERS_LOST_MAX = 20;
 
 const DAY_S = 86_400;
+/** The pg-boss options of each queue of trials. */
 export const TRIAL_QUEUE = {
   retryLimit: RUNNERS_LOST_MAX,
   heartbeatSeconds: 30,
@@ -60,11 +63,13 @@ export const TRIAL_QUEUE = {
   retentionSeconds: 30 * DAY_S,
   deleteAfterSeconds: 30 * DAY_S,
 } as const;
+/** The name of a queue that serves only as storage: each of its jobs holds one parcel, and is never run. */
 export const PARCEL_QUEUE = "parcels";
 export const PARCEL_QUEUE_OPTIONS = { retentionSeconds: 60 * DAY_S } as const;
 
 /** What a runner advertises to other processes connected to the queue. */
 export interface RunnerName {
+  /** The runner's build of hearsay, from `engineName`. */
   readonly engine: string;
   /** The memory limit for the trials that it accepts. */
   readonly memoryMib: number;
@@ -74,7 +79,7 @@ export function runnerName({ engine, memoryMib }: RunnerName): string {
   return `runner ${engine} ${memoryMib}`;
 }
 
-/** @returns undefined when the name is not that of a runner */
+/** Parses a text from `runnerName`. Returns undefined for the name of any other process. */
 export function runnerOf(name: string): RunnerName | undefined {
   const [kind, engine = "", memory] = name.split(" ");
   return kind === "runner" ? { engine, memoryMib: Number(memory) } : undefined;
@@ -94,11 +99,12 @@ export function sizeOf(bytes: number): number | undefined {
   return SIZES_MIB.find((size) => bytes <= size * 2 ** 20);
 }
 
+/** The id of a run's trial. It is a hash, so a trial that is sent twice runs only once. */
 export function jobId(key: string, trial: number): string {
   return uuidOf(sha256(`${key} ${trial}`));
 }
 
-/** The first 32 hex digits in the form of a UUID. */
+/** The first 32 hex digits in the form of a UUID, which pg-boss requires of a job's id. */
 export function uuidOf(hex: string): string {
   return [
     hex.slice(0, 8),

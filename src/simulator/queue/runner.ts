@@ -30,9 +30,11 @@ import {
 import { unpack, type Parcel } from "./parcels.js";
 import type { Scenario } from "../scenario/scenario.js";
 
+/** How long a slot waits before it asks an empty queue again. */
 const IDLE_MS = 250;
 
 export interface RunnerOptions {
+  /** The name of this build of hearsay. A runner takes only jobs that the same build has sent. */
   readonly engine: string;
   /** The number of trials that run at the same time, each on its own thread. */
   readonly slots: number;
@@ -45,35 +47,20 @@ export interface RunnerOptions {
 
 /** Returns when the signal aborts or, with `untilEmpty`, when the queue is empty. */
 export async function serveQueue(database: QueueDatabase, options: RunnerOptions): Promise<void> {
-  const { engine, slots, memoryMib, untilEmpty, signal, onEnd } = options;
+  const { engine, slots, memoryMib, signal } = options;
   const claims = new Claims(database, engine, memoryMib);
   // An error in one slot stops all others.
   const stop = new AbortController();
-  const stopSignal = AbortSignal.any([signal, stop.signal]);
+  const slotOptions = { ...options, signal: AbortSignal.any([signal, stop.signal]) };
   const serveSlot = async (): Promise<void> => {
-    const jobs = new JobExecutor(database);
+    const executor = new JobExecutor(database);
     try {
-      while (!stopSignal.aborted) {
-        const claim = await claims.take();
-        const isQueueEmpty = claim === undefined;
-        if (isQueueEmpty) {
-          if (untilEmpty) return;
-          await delay(IDLE_MS, undefined, { signal: stopSignal }).catch(() => undefined);
-          continue;
-        }
-        const outcome = await jobs.runTrial(claim, stopSignal);
-        const wasAborted = outcome === undefined;
-        if (wasAborted) await claims.giveBack(claim);
-        else {
-          await claims.end(claim, outcome);
-          onEnd(claim.data.title, outcome);
-        }
-      }
+      await runJobs(claims, executor, slotOptions);
     } catch (error) {
       stop.abort();
       if (!signal.aborted) throw error;
     } finally {
-      await jobs.close();
+      await executor.close();
     }
   };
   try {
@@ -83,37 +70,64 @@ export async function serveQueue(database: QueueDatabase, options: RunnerOptions
   }
 }
 
-/** Runs one slot's jobs in turn. Consecutive trials with the same settings share a network and a `TrialExecutor`. */
+/** The loop of one slot: claims a job, runs it, and stores its outcome. */
+async function runJobs(
+  claims: Claims,
+  executor: JobExecutor,
+  { untilEmpty, signal, onEnd }: RunnerOptions,
+): Promise<void> {
+  while (!signal.aborted) {
+    const claim = await claims.take();
+    const isQueueEmpty = claim === undefined;
+    if (isQueueEmpty) {
+      if (untilEmpty) return;
+      await delay(IDLE_MS, undefined, { signal }).catch(() => undefined);
+      continue;
+    }
+    const outcome = await executor.run(claim, signal);
+    const wasAborted = outcome === undefined;
+    if (wasAborted) await claims.giveBack(claim);
+    else {
+      await claims.end(claim, outcome);
+      onEnd(claim.data.title, outcome);
+    }
+  }
+}
+
+/** What consecutive trials share if their jobs have the same `key`, that is, the same settings. */
+interface PreparedRun {
+  readonly key: string;
+  readonly scenario: Scenario;
+  readonly executor: TrialExecutor;
+}
+
+/** Runs one slot's jobs in turn. A job is a trial of a run, or a case of a hunt (a randomised search for bugs). */
 class JobExecutor {
   readonly #database: QueueDatabase;
+  /** The thread for trials. */
   #pool = new WorkerPool(1);
-  /** The protocol ids of loaded programs, keyed by their parcel ids. */
-  readonly #programs = new Map<string, string>();
-  /** Runs the cases of hunts. */
+  /** The thread for the cases of hunts, once there has been one. */
   #lanes: Lanes | undefined;
-  /** The key of the settings for which `#scenario` and `#executor` were made, or "" if they must be made anew. */
-  #key = "";
-  #scenario: Scenario | undefined;
-  #executor: TrialExecutor | undefined;
+  /** The protocol ids of the programs that have been loaded, by the JSON text of their parcels. */
+  readonly #programs = new Map<string, string>();
+  #prepared: PreparedRun | undefined;
 
   constructor(database: QueueDatabase) {
     this.#database = database;
   }
 
-  /**
-   * Runs a job of either kind: a hunt's case in `#examine`, or an ordinary trial in `#runTrial`.
-   * @returns undefined when the signal aborted
-   */
-  async runTrial({ data }: Claim, signal: AbortSignal): Promise<TrialOutcome | undefined> {
+  /** @returns undefined when the signal aborted */
+  async run({ data }: Claim, signal: AbortSignal): Promise<TrialOutcome | undefined> {
     try {
-      if (data.hunt !== undefined) return await this.#examine(data, data.hunt, signal);
+      if (data.hunt !== undefined) return await this.#runHuntCase(data, data.hunt, signal);
+      // The series of samples are left out, because summaries do not need them.
       return { trial: withoutSeries(await this.#runTrial(data, signal)) };
     } catch (error) {
       if (signal.aborted) return undefined;
       // Replace the pool, because a thread of the failed trial may still be running.
       await this.#pool.close();
       this.#pool = new WorkerPool(1);
-      this.#key = "";
+      this.#prepared = undefined;
       if (!(error instanceof InputError || error instanceof TrialFailure)) throw error;
       return { failure: error.message, ...(error instanceof LimitReached && { isLimit: true }) };
     }
@@ -124,7 +138,7 @@ class JobExecutor {
     await this.#lanes?.close();
   }
 
-  async #examine(
+  async #runHuntCase(
     job: TrialJob,
     { case: huntCase, depth }: NonNullable<TrialJob["hunt"]>,
     signal: AbortSignal,
@@ -142,19 +156,23 @@ class JobExecutor {
   }
 
   async #runTrial(job: TrialJob, signal: AbortSignal): Promise<TrialRecord> {
-    if (job.key !== this.#key) {
-      const scenario = { ...(await scenarioOf(await this.#localSettings(job))), workers: 1 };
-      this.#executor = new TrialExecutor(scenario, this.#pool);
-      this.#scenario = scenario;
-      this.#key = job.key;
+    if (this.#prepared?.key !== job.key) {
+      const settings = await this.#localSettings(job);
+      const scenario = { ...(await scenarioOf(settings)), workers: 1 };
+      this.#prepared = {
+        key: job.key,
+        scenario,
+        executor: new TrialExecutor(scenario, this.#pool),
+      };
     }
-    return runOneTrial(this.#executor!, this.#scenario!, job.trial, signal);
+    const { executor, scenario } = this.#prepared;
+    return runOneTrial(executor, scenario, job.trial, signal);
   }
 
   /** Downloads a job's files and protocol, and returns its settings with local paths. */
   async #localSettings({ settings, parcels }: TrialJob): Promise<PlainSettings> {
     const { network, churn, protocol } = parcels;
-    let local: PlainSettings = { ...settings, ...(await this.#programOf(parcels)) };
+    let local: PlainSettings = { ...settings, ...(await this.#programSettings(parcels)) };
     if (network !== undefined) {
       local = { ...local, network: { ...settings.network, file: await this.#fileOf(network) } };
     }
@@ -162,20 +180,24 @@ class JobExecutor {
       const localChurn = { ...settings.environment?.churn, file: await this.#fileOf(churn) };
       local = { ...local, environment: { ...settings.environment, churn: localChurn } };
     }
-    const custom =
-      protocol === undefined ? undefined : await readBuilt(await this.#folderOf(protocol));
-    // Register the protocol again, because another sweep may use the same name for a different one.
-    if (custom !== undefined) addProtocol(custom);
+    if (protocol !== undefined) {
+      const userProtocol = await readBuilt(await this.#folderOf(protocol));
+      // Register it for every job, because another sweep may use the same name for a different protocol.
+      addProtocol(userProtocol);
+    }
     return local;
   }
 
-  /** A program is loaded once for all jobs, because loading runs a small trial. */
-  async #programOf({ program, mixed = [] }: Parcels): Promise<PlainSettings> {
+  /**
+   * If the nodes run a user's program, loads it as a protocol, and returns the setting that selects that protocol. Each
+   * program is loaded only once, because loading runs a small trial.
+   */
+  async #programSettings({ program, mixed = [] }: Parcels): Promise<PlainSettings> {
     if (program === undefined) return {};
     const key = JSON.stringify([program, mixed]);
     let protocol = this.#programs.get(key);
     if (protocol === undefined) {
-      // The values of --mix: a file, followed by the text that selects its nodes and the time.
+      // Some nodes may run other programs. As in --mix, each is a file followed by which nodes run it, and when.
       const mix: string[] = [];
       for (const { id, when } of mixed) mix.push(`${await this.#fileOf(id)}${when}`);
       protocol = (await loadProgram(await this.#fileOf(program), mix)).id;
@@ -190,6 +212,7 @@ class JobExecutor {
     return join(folder, readdirSync(folder)[0]!);
   }
 
+  /** Downloads a parcel, which is stored as a job of its own, and returns the folder with its files. */
   async #folderOf(id: string): Promise<string> {
     const [job] = await this.#database.use((boss) =>
       boss.findJobs<Parcel>(PARCEL_QUEUE, { id: uuidOf(id) }),

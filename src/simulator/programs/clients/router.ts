@@ -1,7 +1,11 @@
 /**
- * Routes the JSON lines of Maelstrom programs. A line to a node is sent as a datagram of unlimited size. A line to a
- * service loops back to its sender, so it has network latency and is counted, but partitions do not affect it.
- * A service is a server that Maelstrom provides, such as a key-value store. A line to a client goes to the `ReplySink`.
+ * Routes the JSON messages that Maelstrom programs print, one per line. `dest` names one of three kinds of receiver:
+ * - Another node ("n3"). The line is sent as a datagram of unlimited size.
+ * - A service, which is a server that Maelstrom provides, such as a key-value store. All nodes share its state. The
+ *   sender sends the line to its own service port, so it has network latency and is counted, but no partition stops it.
+ * - A client ("c1"). The line goes straight to the `ReplySink`.
+ *
+ * One router serves all nodes. `running()` is the event loop of the node whose code is running now.
  */
 import { isMapping } from "../../../shared/json.js";
 import { dgram } from "../../nodes/dgram.js";
@@ -11,16 +15,17 @@ import { parseExact } from "../../workloads/json.js";
 import { SERVICES, type Service } from "../../workloads/services.js";
 import type { ReplySink, Message } from "./server.js";
 
+/** The UDP ports on which each node receives lines: for its program, and for services. */
 const PORT = { node: 1, service: 2 } as const;
-const CLIENT = /^c\d+$/;
+const CLIENT_NAME = /^c\d+$/;
 
 export class Router {
-  readonly #nodes: ReadonlyMap<string, number>;
+  readonly #nodeIdsByName: ReadonlyMap<string, number>;
   readonly #services: ReadonlyMap<string, Service>;
   readonly #sink: ReplySink;
 
   constructor(names: readonly string[], sink: ReplySink, random: (below: number) => number) {
-    this.#nodes = new Map(names.map((name, node) => [name, node]));
+    this.#nodeIdsByName = new Map(names.map((name, node) => [name, node]));
     this.#services = new Map(Object.entries(SERVICES).map(([name, make]) => [name, make(random)]));
     this.#sink = sink;
   }
@@ -28,28 +33,33 @@ export class Router {
   /** From now on, `onLine` gets the lines for the running node. */
   listen(onLine: (line: Buffer) => void): void {
     dgram.createSocket("udp4").on("message", onLine).bind(PORT.node);
-    // The service runs here, on the node that asked. Its reply is routed like any other line.
-    const serve = (line: Buffer): void => {
-      const { src, dest, body } = parseExact(line.toString()) as Message;
-      const reply = { ...this.#services.get(dest)!(src, body), in_reply_to: body["msg_id"] };
-      this.take(JSON.stringify({ src: dest, dest: src, body: reply }));
-    };
-    dgram.createSocket("udp4").on("message", serve).bind(PORT.service);
+    dgram.createSocket("udp4").on("message", this.#callService).bind(PORT.service);
   }
+
+  /** Runs a service's request on the node that sent it. The reply is routed like any other line. */
+  readonly #callService = (line: Buffer): void => {
+    const { src, dest, body } = parseExact(line.toString()) as Message;
+    const service = this.#services.get(dest)!;
+    const reply = { ...service(src, body), in_reply_to: body["msg_id"] };
+    this.take(JSON.stringify({ src: dest, dest: src, body: reply }));
+  };
 
   /** Routes a line that the running node has printed. */
   readonly take = (line: string): void => {
     const loop = running();
-    if (loop.failure !== undefined) return;
-    const message = this.#read(line);
-    if (typeof message === "string") return this.#sink.mistake(loop.id, message, line);
-    const peer = this.#nodes.get(message.dest);
+    const hasDied = loop.failure !== undefined;
+    if (hasDied) return;
+    const messageOrMistake = this.#parse(line);
+    if (typeof messageOrMistake === "string")
+      return this.#sink.mistake(loop.id, messageOrMistake, line);
+    const message = messageOrMistake;
+    const peer = this.#nodeIdsByName.get(message.dest);
     const isForClient = peer === undefined && !this.#services.has(message.dest);
     if (isForClient) return this.#sink.reply(loop.id, message, line);
     const isForService = peer === undefined;
     loop.send({
       kind: PACKET.datagram,
-      peer: peer ?? loop.id,
+      peer: isForService ? loop.id : peer,
       fromPort: PORT.node,
       toPort: isForService ? PORT.service : PORT.node,
       // An ordinary unicast datagram has no flag (`end`) and no group address (`number`).
@@ -59,8 +69,8 @@ export class Router {
     });
   };
 
-  /** @returns a message, or what is wrong with the line */
-  #read(line: string): Message | string {
+  /** Returns the message in a line, or else a text that says what the node did wrong. */
+  #parse(line: string): Message | string {
     let message: unknown;
     try {
       message = parseExact(line);
@@ -73,8 +83,9 @@ export class Router {
     for (const field of ["src", "dest"]) {
       const name = message[field];
       if (typeof name !== "string") return `printed a message whose "${field}" is not a string`;
-      if (this.#nodes.has(name) || this.#services.has(name) || CLIENT.test(name)) continue;
-      const nodes = [...this.#nodes.keys()];
+      if (this.#nodeIdsByName.has(name) || this.#services.has(name) || CLIENT_NAME.test(name))
+        continue;
+      const nodes = [...this.#nodeIdsByName.keys()];
       const known = `${nodes[0]} to ${nodes.at(-1)}, a client, or ${[...this.#services.keys()].join(", ")}`;
       return `printed a message whose "${field}" is unknown; it must be ${known}`;
     }

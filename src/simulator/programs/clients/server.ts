@@ -1,4 +1,7 @@
-/** The interfaces between clients and nodes, and the server for nodes that pass handlers to `context.serve`. */
+/**
+ * The interfaces between a workload's clients and the nodes. A node becomes a server, which answers requests, by
+ * calling `context.serve`. This file also implements the server for a node that passes handler functions to it.
+ */
 import { isMapping } from "../../../shared/json.js";
 import { parseExact } from "../../workloads/json.js";
 import type { Body } from "../../workloads/replies.js";
@@ -6,9 +9,10 @@ import type { Death } from "../runner.js";
 import type { ScriptHost } from "../scripts.js";
 import type { EngineState } from "../engine-state.js";
 
-/** What the clients need from the program host. */
+/** What the clients need from the host, the part of the simulator that runs the nodes' programs. */
 export interface ClientHost {
   readonly engine: EngineState;
+  /** Runs the processes of the TypeScript nodes. */
   readonly scripts: ScriptHost;
   /** Counts the starts and stops of each node. */
   readonly lives: Uint32Array;
@@ -18,7 +22,10 @@ export interface ClientHost {
   heldUntil(): number;
   /** Whether the programs' stderr can be discarded. */
   isQuiet(): boolean;
-  /** Runs `Clients.event` on the event loop of a node in the current shard. */
+  /**
+   * Runs the node's event loop once, and hands it the clients' request that is due. The node must be in the current
+   * shard: the range of nodes that the engine is stepping.
+   */
   turn(node: number): void;
 }
 
@@ -29,7 +36,7 @@ export interface Message {
   readonly body: Body;
 }
 
-/** Hands a request to a node. Must be called within one of that node's turns. */
+/** Hands a request to a node. Must be called while that node's event loop is running. */
 export type Deliver = (request: Message) => void;
 
 /** Receives the replies and protocol errors of servers. */
@@ -55,22 +62,10 @@ export function handlerServer(node: number, handlers: Handlers, sink: ReplySink)
   return ({ src, dest, body }) => {
     const type = body["type"] as string;
     const { msg_id: id, ...request } = body;
-    // Copy in both directions, so that the history and the node share no mutable objects.
-    const copy = (value: object): Body => parseExact(JSON.stringify(value)) as Body;
     const reply = (fields: object): void =>
       sink.reply(node, { src: dest, dest: src, body: { ...copy(fields), in_reply_to: id } });
-    const succeed = (fields: unknown): void => {
-      // Only a plain object supplies reply fields. Any other result, such as the Set that `add` returns, is ignored.
-      const isPlainObject = isMapping(fields) && !(Symbol.iterator in fields);
-      const replyFields = isPlainObject ? fields : {};
-      reply({ ...replyFields, type: `${type}_ok` });
-    };
-    // Only an error with one of Maelstrom's codes is a reply. Any other is a bug, and ends the node.
-    const fail = (error: unknown): void => {
-      const { code, message: text } = Object(error) as { code?: unknown; message?: unknown };
-      if (!Number.isInteger(code) || error instanceof DOMException) throw error;
-      reply({ type: "error", code, text });
-    };
+    const succeed = (result: unknown): void => reply(successBody(type, result));
+    const fail = (error: unknown): void => reply(errorBodyOrRethrow(error));
     let result: unknown;
     try {
       result = handlers[type]?.(copy(request));
@@ -81,4 +76,24 @@ export function handlerServer(node: number, handlers: Handlers, sink: ReplySink)
     if (isPromise) void Promise.resolve(result).then(succeed, fail);
     else succeed(result);
   };
+}
+
+/** Requests and replies are copied, so that the clients and the node share no mutable objects. */
+function copy(value: object): Body {
+  return parseExact(JSON.stringify(value)) as Body;
+}
+
+/** Only a plain object supplies reply fields. So a handler such as `({ value }) => set.add(value)` supplies none. */
+function successBody(requestType: string, result: unknown): object {
+  const isPlainObject = isMapping(result) && !(Symbol.iterator in result);
+  const fields = isPlainObject ? result : {};
+  return { ...fields, type: `${requestType}_ok` };
+}
+
+/** An error becomes a reply if it has an integer `code`, as Maelstrom's do. Any other is a bug, and ends the node. */
+function errorBodyOrRethrow(error: unknown): object {
+  const { code, message: text } = Object(error) as { code?: unknown; message?: unknown };
+  // A DOMException has an integer code too, but not one of Maelstrom's.
+  if (!Number.isInteger(code) || error instanceof DOMException) throw error;
+  return { type: "error", code, text };
 }

@@ -1,5 +1,10 @@
-/** Derives the measures, headline results and trial length from a TypeScript node's definition. */
-import type { Measures, Protocol } from "../../../protocols/protocol.js";
+/**
+ * Derives the measures, headline results and trial length from a TypeScript node's definition. They depend on what the
+ * nodes do: serve a workload of client requests, spread a rumor (`spreads`), detect failures (`reportsMembers`), or
+ * none of these. The definition may add invariants (`always`), liveness properties (`eventually`), and numbers to plot
+ * (`gauges`).
+ */
+import type { Measures, Parameters, Protocol } from "../../../protocols/protocol.js";
 import type { Answers } from "../../../protocols/measure-text.js";
 import type { DeclaredNode, Program } from "../../../protocols/program.js";
 import { DETECTOR_ANSWERS, RUMOR_ANSWERS } from "../../../protocols/shared/answers.js";
@@ -25,16 +30,15 @@ const BREAK_MS = 924_600;
 const RUMOR_MEASURES: Measures = {
   ...COVERAGE_MEASURES,
   cells: [...COVERAGE_MEASURES.cells, ...sums([UNINFORMED])],
-  // The cells are "covered", then UNINFORMED.
-  derive: ([, uninformed = 0]) => ({ [UNINFORMED]: uninformed }),
-  // The trial has its answer, and ends, once no live node is uninformed.
+  // `cells` are the counters that the engine samples. `derive` picks the values to store from each sample.
+  derive: ([_covered, uninformed = 0]) => ({ [UNINFORMED]: uninformed }),
+  // The trial ends once `open` returns 0, that is, once no live node is uninformed.
   open: (values) => values[UNINFORMED] ?? 0,
   endsWhenAnswered: true,
 };
 
 /**
- * The protocol fields that follow from the node's definition. If the program `spreads` a rumor, that rumor starts
- * `rumorAtMs` into the trial.
+ * The protocol fields that follow from the node's definition. A rumor, if any, starts `rumorAtMs` into the trial.
  * @param periodMs the unit of a trial's length
  */
 export function declaredProtocol(
@@ -42,25 +46,37 @@ export function declaredProtocol(
   declared: DeclaredNode,
   periodMs: number,
 ): Partial<Protocol> {
-  const { always, eventually, gauges, withinMs, nodes } = declared;
-  const conditions = Object.fromEntries(eventually.map(({ name, meaning }) => [name, { meaning }]));
-  // Without properties, the engine's own counts measure a rumor.
+  const { always, eventually, gauges, withinMs: livenessDeadlineMs, nodes, workload } = declared;
+  // Without properties or gauges, the engine's own counts measure a rumor.
   const isPlainRumor = spreads && always.length + eventually.length + gauges.length === 0;
-  const measures = withGauges(baseMeasures(spreads, declared), gauges);
+  const trialMs = (parameters: Parameters): number => {
+    if (workload === undefined) return rumorAtMs + livenessDeadlineMs;
+    return Math.max(livenessDeadlineMs, 1000 * workloadSeconds(parameters));
+  };
   return {
-    ...(!isPlainRumor && { measures: ofWholeCluster(withConditions(measures, conditions)) }),
+    ...(!isPlainRumor && { measures: measuresOf(spreads, declared) }),
     // Measure a rumor from its start. Without a rumor, coverage is no reason to stop, so run to the round limit.
     ...(spreads ? { leadMs: () => rumorAtMs } : { endless: true }),
-    answer: answersOf(spreads, declared),
-    length: () => Math.ceil((rumorAtMs + withinMs) / periodMs),
+    answer: headlineMeasures(spreads, declared),
+    length: (parameters) => Math.ceil(trialMs(parameters) / periodMs),
     usualNodes: nodes,
     breakAfterMs: BREAK_MS,
-    ...(declared.workload && {
-      length: (load) => Math.ceil(Math.max(withinMs, 1000 * workloadSeconds(load)) / periodMs),
+    ...(workload && {
+      // These parameters set the amount of work, so runs that differ in them are not ranked against each other.
       workload: ["rate", "timeLimit"],
-      refuses: refusesLoad(declared.workload),
+      // Rejects parameter values with which the workload cannot run.
+      refuses: refusesLoad(workload),
     }),
   };
+}
+
+/** The measures for what the nodes do, plus those of the gauges and of the liveness properties ("conditions"). */
+function measuresOf(spreads: boolean, declared: DeclaredNode): Measures {
+  const { eventually, gauges } = declared;
+  const conditions = Object.fromEntries(eventually.map(({ name, meaning }) => [name, { meaning }]));
+  const measures = withGauges(baseMeasures(spreads, declared), gauges);
+  // Each condition is one test of the whole cluster, not a test of each node.
+  return ofWholeCluster(withConditions(measures, conditions));
 }
 
 function baseMeasures(spreads: boolean, { reportsMembers, workload }: DeclaredNode): Measures {
@@ -71,28 +87,34 @@ function baseMeasures(spreads: boolean, { reportsMembers, workload }: DeclaredNo
 }
 
 /**
- * The headline measures, per kind of fault (`calm` means no faults). For a property, they use the time from which it
- * stays true, not the time when it first held.
+ * The names of the measures that a report's headline shows ("answers"). There is one list for each kind of fault, and
+ * `calm` is the list for a run without faults. The result's `spreads` says whether reports plot a rumor's coverage.
  */
-function answersOf(
+function headlineMeasures(
   spreads: boolean,
   { eventually, reportsMembers, workload }: DeclaredNode,
 ): Answers {
-  const names = eventually.map(({ name }) => conditionNames(name));
-  const propertyAnswers = [
-    ...names.map(({ afterFault }) => afterFault),
-    ...names.map(({ lasting }) => lasting),
-  ];
+  const ofProperties = livenessMeasures(eventually);
   if (workload !== undefined)
-    return { calm: [...workloadAnswer(workload), ...propertyAnswers], spreads: false };
+    return { calm: [...workloadAnswer(workload), ...ofProperties], spreads: false };
   if (!spreads && !reportsMembers)
-    return { calm: [...propertyAnswers, "bytesPerNodeSecond"], spreads: false };
-  // Both of these have only lists of measures, one per kind of fault.
+    return { calm: [...ofProperties, "bytesPerNodeSecond"], spreads: false };
+  // Every entry of these two objects is a list of measures.
   const standardAnswers: Answers = spreads ? RUMOR_ANSWERS : DETECTOR_ANSWERS;
   // Insert the properties after the first measure, because that one decides which models a run can be compared with.
   const entries = Object.entries(standardAnswers).map(([fault, list]) => {
     const [first, ...others] = list as readonly string[];
-    return [fault, [first!, ...propertyAnswers, ...others]] as const;
+    return [fault, [first!, ...ofProperties, ...others]] as const;
   });
   return { ...standardAnswers, ...Object.fromEntries(entries), spreads };
+}
+
+/**
+ * The names of two measures for each liveness property:
+ * - `afterFault` is the longest time from the start or end of a fault until the property holds.
+ * - `lasting` is the time from which it stays true.
+ */
+function livenessMeasures(properties: DeclaredNode["eventually"]): string[] {
+  const names = properties.map(({ name }) => conditionNames(name));
+  return [...names.map(({ afterFault }) => afterFault), ...names.map(({ lasting }) => lasting)];
 }

@@ -1,4 +1,7 @@
-/** Uses V8's inspector to profile TypeScript nodes during a trial, or to count the code blocks that they execute. */
+/**
+ * Uses V8's inspector to profile TypeScript nodes during a trial, or to count the code blocks that they execute.
+ * The nodes' code is one script, the "bundle", which V8 knows as BUNDLE_URL.
+ */
 import type { Profiler, Session } from "node:inspector";
 import { setFlagsFromString } from "node:v8";
 import type { NodeBundle, Program } from "../../../protocols/program.js";
@@ -6,10 +9,13 @@ import { sum } from "../../../shared/statistics/sum.js";
 import { BUNDLE_URL, placeIn } from "../../nodes/stack.js";
 import { isBundle } from "../interface.js";
 
+/** The `place` of time that is spent outside the nodes' code, such as in the garbage collector. */
+const NO_PLACE = "";
+
 /** A function in the nodes' code. Its time includes the built-ins that it calls. */
 interface HotFunction {
   readonly name: string;
-  /** "node_modules/swim/lib/net.js:12"; "" for time outside the code of the nodes. */
+  /** Its source location, such as "node_modules/swim/lib/net.js:12", or NO_PLACE. */
   readonly place: string;
   /** Its share of all samples in the trial. */
   readonly share: number;
@@ -17,7 +23,7 @@ interface HotFunction {
 
 export interface WatchedWork {
   readonly profile?: readonly HotFunction[];
-  /** How often the blocks of the bundle ran. */
+  /** The total number of times that the bundle's code blocks ran. */
   readonly blocks?: number;
 }
 
@@ -83,51 +89,62 @@ function startCounting(): void {
 function takeBlocks(): number {
   const { result } = post<Profiler.TakePreciseCoverageReturnType>("Profiler.takePreciseCoverage");
   const functions = result.flatMap((script) => (script.url === BUNDLE_URL ? script.functions : []));
-  // Skip the script's top-level function, which runs once per thread rather than once per trial.
+  // V8 reports ranges of source text with a count each. A function's first range spans the whole function.
+  // Skip the top-level function, which starts at offset 0, because it runs once per thread and not once per trial.
   const inner = functions.filter(({ ranges }) => ranges[0]!.startOffset > 0);
   return sum(inner, ({ ranges }) => sum(ranges, ({ count }) => count));
 }
 
+/** What samples are attributed to: a function of the bundle, or a label such as "(simulator)". */
 type Owner = Pick<HotFunction, "name" | "place">;
+type OwnerSamples = Owner & { readonly count: number };
 
-/**
- * The function to which a frame's samples are attributed: the innermost function of the bundle on its stack.
- * @param outer the result for the calling frame
- */
+/** The owners with the most samples, in descending order. */
+function hotFunctions(profile: Profiler.Profile, bundle: NodeBundle): HotFunction[] {
+  const sampled = samplesByOwner(profile, bundle).filter(({ count }) => count > 0);
+  const total = sum(sampled, ({ count }) => count);
+  return sampled
+    .sort((a, b) => b.count - a.count)
+    .slice(0, FUNCTIONS_MAX)
+    .map(({ count, ...owner }) => ({ ...owner, share: count / total }));
+}
+
+/** Adds up the samples in V8's call tree, except for idle time. The tree is a list of calls, with the root first. */
+function samplesByOwner({ nodes: calls }: Profiler.Profile, bundle: NodeBundle): OwnerSamples[] {
+  const callsById = new Map(calls.map((call) => [call.id, call]));
+  const totals = new Map<string, OwnerSamples>();
+  // Walk the tree breadth first. The loop also visits the entries that it appends.
+  const queue = [{ call: calls[0]!, callerOwner: { name: "(simulator)", place: NO_PLACE } }];
+  for (const { call, callerOwner } of queue) {
+    if (call.callFrame.functionName === "(idle)") continue;
+    const owner = ownerOf(call.callFrame, callerOwner, bundle);
+    const key = `${owner.name} ${owner.place}`;
+    const countSoFar = totals.get(key)?.count ?? 0;
+    totals.set(key, { ...owner, count: countSoFar + (call.hitCount ?? 0) });
+    for (const id of call.children ?? [])
+      queue.push({ call: callsById.get(id)!, callerOwner: owner });
+  }
+  return [...totals.values()];
+}
+
+/** A function of the nodes' code owns its samples. Other code, such as a built-in, counts for its caller's owner. */
 function ownerOf(
   frame: Profiler.ProfileNode["callFrame"],
-  outer: Owner,
+  callerOwner: Owner,
   bundle: NodeBundle,
 ): Owner {
   const { functionName, url, lineNumber, columnNumber } = frame;
   if (url === BUNDLE_URL) {
-    // V8 counts lines and columns from 0. The column is then dropped from the place.
-    const place = placeIn(bundle, lineNumber + 1, columnNumber + 1);
-    if (place !== undefined)
-      return { name: functionName || "(anonymous)", place: place.replace(/:\d+$/, "") };
+    // `placeIn` maps a position in the bundle to "file:line:column". It counts from 1, but V8 counts from 0.
+    const position = placeIn(bundle, lineNumber + 1, columnNumber + 1);
+    if (position !== undefined) {
+      const fileAndLine = position.replace(/:\d+$/, "");
+      return { name: functionName || "(anonymous)", place: fileAndLine };
+    }
     // The frame has no source position, so it is code that the bundler generated.
-    const hasCallerInNodeCode = outer.place !== "";
-    if (!hasCallerInNodeCode) return { name: "(loading of modules)", place: "" };
+    const hasCallerInNodeCode = callerOwner.place !== NO_PLACE;
+    if (!hasCallerInNodeCode) return { name: "(loading of modules)", place: NO_PLACE };
   }
-  return functionName === "(garbage collector)" ? { name: functionName, place: "" } : outer;
-}
-
-function hotFunctions({ nodes }: Profiler.Profile, bundle: NodeBundle): HotFunction[] {
-  const byId = new Map(nodes.map((node) => [node.id, node]));
-  const hits = new Map<string, { name: string; place: string; count: number }>();
-  // Walk the call tree from its root. The loop also visits the entries that it appends.
-  const queue = [{ node: nodes[0]!, outer: { name: "(simulator)", place: "" } }];
-  for (const { node, outer } of queue) {
-    if (node.callFrame.functionName === "(idle)") continue;
-    const owner = ownerOf(node.callFrame, outer, bundle);
-    const key = `${owner.name} ${owner.place}`;
-    hits.set(key, { ...owner, count: (hits.get(key)?.count ?? 0) + (node.hitCount ?? 0) });
-    for (const id of node.children ?? []) queue.push({ node: byId.get(id)!, outer: owner });
-  }
-  const all = [...hits.values()].filter(({ count }) => count > 0);
-  const total = sum(all, ({ count }) => count);
-  return all
-    .sort((a, b) => b.count - a.count)
-    .slice(0, FUNCTIONS_MAX)
-    .map(({ count, ...owner }) => ({ ...owner, share: count / total }));
+  if (functionName === "(garbage collector)") return { name: functionName, place: NO_PLACE };
+  return callerOwner;
 }
