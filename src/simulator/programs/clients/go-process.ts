@@ -1,4 +1,4 @@
-/** Runs a Go Maelstrom program (built with GOOS=js) inside a node, connected to the node's simulated stdio and files. */
+/** Runs a Go Maelstrom program (built with GOOS=js) inside a node, connected to its simulated stdio and files. */
 import { posix } from "node:path";
 import type { NodeBundle } from "../../../protocols/program.js";
 import { readTime } from "../../nodes/clock.js";
@@ -68,7 +68,7 @@ function clockImports(loop: ReturnType<typeof running>, onTimer: () => void) {
   /** How often the clock has been read again at `lastUs`. It is capped, so that it adds less than a millisecond. */
   let repeatedReadings = 0;
   return {
-    /** Computing takes no simulated time, but programs derive ids from the clock, so each reading adds a microsecond. */
+    /** Computing takes no simulated time, but programs derive ids from the clock, so each reading adds 1 µs. */
     now() {
       const us = toMicroseconds(readTime() + loop.world.skewMs(loop.id));
       repeatedReadings = us === lastUs ? Math.min(repeatedReadings + 1, US_PER_MS - 1) : 0;
