@@ -19,7 +19,7 @@ function measuresOfAll(models: readonly Protocol[]): Measure[] {
  */
 export function checkAnswerName(field: string, name: string, protocol: Protocol): void {
   const all = measuresOfAll([protocol, ...addedProtocols(), ...protocols]);
-  // A trailing digit selects one fault of an "after fault" measure.
+  // An "after fault" measure is the time from a fault until a condition holds. A trailing digit selects one fault.
   const isOfOneFault = (measure: Measure): boolean =>
     measure.condition?.part === "afterFault" && name.replace(/\d$/, "") === measure.name;
   if (all.some((measure) => measure.name === name || isOfOneFault(measure))) return;
@@ -33,6 +33,7 @@ export function checkAnswerName(field: string, name: string, protocol: Protocol)
 /** The engine stores its own values under these names, which would overwrite a model's measure of the same name. */
 const OVERWRITTEN = ["rounds", "elapsedMs", "nsPerNodeRound", "live"];
 
+/** The names of the measures that the protocol declares itself, in its `gauges` and `counts`. */
 function declaredNames({ measures }: Protocol): string[] {
   return Object.entries(measures?.named ?? {}).flatMap(([name, { isDeclared }]) =>
     isDeclared ? name : [],
@@ -41,6 +42,7 @@ function declaredNames({ measures }: Protocol): string[] {
 
 /** @throws InputError for a gauge or a count whose value would be lost */
 export function checkGaugeNames(protocol: Protocol, file: string): void {
+  // The engine also adds traffic measures for each kind of message.
   const messageKindMeasureNames = modelMeasures({ kinds: protocol.kinds ?? {} }).map(
     ({ name }) => name,
   );
@@ -59,7 +61,7 @@ export function checkGaugeNames(protocol: Protocol, file: string): void {
  */
 export function hiddenMeasureNotes(protocol: Protocol): string[] {
   return declaredNames(protocol)
-    .filter((name) => COMMON_MEASURES.some((measure) => measure.name === name))
+    .filter(isCommonMeasure)
     .map(
       (name) =>
         `${protocol.id}: your ${name} hides the built-in measure of the same name; rename it to get both`,
@@ -67,12 +69,11 @@ export function hiddenMeasureNotes(protocol: Protocol): string[] {
 }
 
 /**
- * Checks a protocol's `until` conditions. None may shadow a common built-in measure, and `sameAs` must name a time
- * that a built-in protocol measures.
+ * Checks a protocol's `until` conditions, such as "all nodes have one colour". The time at which a condition first
+ * holds becomes a measure. It has the condition's name, unless `sameAs` gives it the name of a built-in time.
  * @throws InputError
  */
 export function checkConditionNames(protocol: Protocol, file: string): void {
-  // Each condition has one measure for the time at which it first holds.
   const firstTimeMeasures = modelMeasures(protocol).filter(
     ({ condition }) => condition?.part === "first",
   );
@@ -82,21 +83,37 @@ export function checkConditionNames(protocol: Protocol, file: string): void {
   );
   for (const { name, condition } of firstTimeMeasures) {
     const field = `${file}: until.${condition!.name}`;
-    const isCommon = COMMON_MEASURES.some((measure) => measure.name === name);
-    // A measure has the name of its condition, unless `sameAs` gives it another.
     const hasSameAs = name !== condition!.name;
-    if (!hasSameAs) {
-      // The condition's own name must be free. "live" is taken by the engine's series of live nodes.
-      if (isCommon || name === "live")
-        throw new InputError(`${field}: this name is taken by a built-in measure; choose another`);
-    } else if (!builtinTimeNames.includes(name) || name === "elapsedMs") {
-      // `sameAs` must name a simulated time. "elapsedMs" is the real run time.
-      throw new InputError(
-        `${field}.sameAs must be a time that a built-in protocol measures, such as timeTo99, got ${shown(name)}${meantName(name, builtinTimeNames)}`,
-      );
-    } else if (isCommon && protocol.measures!.spreadsNothing !== true) {
-      // A protocol that spreads something gets the common spreading times from the engine.
-      throw new InputError(`${field}.sameAs: the protocol already has ${name}`);
-    }
+    if (hasSameAs) checkSameAs(field, name, protocol, builtinTimeNames);
+    else checkNameIsFree(field, name);
   }
+}
+
+function checkNameIsFree(field: string, name: string): void {
+  // "live" is taken by the engine's series of live nodes.
+  if (isCommonMeasure(name) || name === "live")
+    throw new InputError(`${field}: this name is taken by a built-in measure; choose another`);
+}
+
+function checkSameAs(
+  field: string,
+  name: string,
+  protocol: Protocol,
+  builtinTimeNames: readonly string[],
+): void {
+  // "elapsedMs" is the real run time.
+  const isSimulatedTime = builtinTimeNames.includes(name) && name !== "elapsedMs";
+  if (!isSimulatedTime) {
+    throw new InputError(
+      `${field}.sameAs must be a time that a built-in protocol measures, such as timeTo99, got ${shown(name)}${meantName(name, builtinTimeNames)}`,
+    );
+  }
+  // A protocol that spreads something gets the common spreading times from the engine.
+  if (isCommonMeasure(name) && protocol.measures!.spreadsNothing !== true)
+    throw new InputError(`${field}.sameAs: the protocol already has ${name}`);
+}
+
+/** Whether this is a built-in measure that belongs to no particular model. */
+function isCommonMeasure(name: string): boolean {
+  return COMMON_MEASURES.some((measure) => measure.name === name);
 }

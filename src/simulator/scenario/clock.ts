@@ -1,4 +1,9 @@
-/** Resolves a scenario's clock: its kind, tick and gossip period. A custom period may scale all of a model's times. */
+/**
+ * Resolves a scenario's clock: its kind, tick and gossip period.
+ *
+ * A model may have its own period, which the user can override. By default that scales all of the model's times: half
+ * the period also halves its timeouts. A model with `timesInMs` keeps its other times, so only its period is replaced.
+ */
 import { FAULT_NAMES, type ShortFaults } from "../settings/faults.js";
 import { checkChoice } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -19,7 +24,10 @@ interface UserInput {
   readonly parameters: Parameters;
 }
 
-/** Chooses the event clock if messages take time, otherwise the protocol's first clock. */
+/**
+ * Unless the user chose a clock, takes the event clock if messages take time, and otherwise the protocol's first clock.
+ * @param label names a field in a message as the user set it: by its flag, or by its place in a file
+ */
 export function resolveClock(
   protocol: Protocol,
   input: UserInput,
@@ -27,8 +35,9 @@ export function resolveClock(
   label: Label,
 ): { readonly clock: ClockSettings; readonly notes: readonly string[] } {
   const { clock = {} } = input.settings;
-  const hasLatency = spec.latency !== "round";
+  const hasLatency = spec.latency !== "round"; // "round" means that messages arrive within their round.
   const kind = clock.kind ?? (hasLatency ? "event" : protocol.clocks[0]!);
+  // `checkChoice` throws an error that lists the supported clocks.
   if (!protocol.clocks.includes(kind)) checkChoice(label("clock.kind"), kind, protocol.clocks);
   if (kind === "round") {
     if (hasLatency) {
@@ -59,12 +68,13 @@ export function resolveClock(
 /** Rejects an inapplicable period if it comes from a flag. In a file it is accepted, so that older files still run. */
 function rejectPeriodFlag(periodMs: number | undefined, label: Label, why: string): void {
   const field = label("clock.periodMs");
-  if (periodMs !== undefined && field.startsWith("--")) throw new InputError(`${field} ${why}`);
+  const isFromFlag = field.startsWith("--");
+  if (periodMs !== undefined && isFromFlag) throw new InputError(`${field} ${why}`);
 }
 
 /**
- * Notes on what the user's period does to a model that has its own period. By default it scales all of the model's
- * times. A model with `timesInMs` keeps its times in ms, so only its period is replaced.
+ * Notes on what the user's period does to a model that has its own period.
+ * @throws InputError if a flag sets the period, although the model has a parameter for it
  */
 function scalingNotes(
   protocol: Protocol,
@@ -120,16 +130,15 @@ export function ranParameters({
   const modelPeriodMs = protocol.periodMs?.(parameters);
   if (modelPeriodMs === undefined || clock.kind === "round") return { ...parameters };
   const scale = (clock.tickMs * clock.periodTicks) / modelPeriodMs;
-  const name = periodParameter(protocol, parameters);
+  const periodName = periodParameter(protocol, parameters);
   const isModelPeriod = Math.abs(scale - 1) < RELATIVE_TOLERANCE;
-  if (isModelPeriod || name === undefined) return { ...parameters };
-  // A model with `timesInMs` is not scaled: only its period is replaced.
-  if (protocol.timesInMs === true) return { ...parameters, [name]: modelPeriodMs * scale };
-  const entries = Object.entries(parameters).map(([each, value]) => {
-    const unit = protocol.parameters[each]?.unit ?? "";
-    if (unit === "ms") return [each, value * scale];
+  if (isModelPeriod || periodName === undefined) return { ...parameters };
+  if (protocol.timesInMs === true) return { ...parameters, [periodName]: modelPeriodMs * scale };
+  const entries = Object.entries(parameters).map(([name, value]) => {
+    const unit = protocol.parameters[name]?.unit ?? "";
+    if (unit === "ms") return [name, value * scale];
     const isRate = unit.endsWith("/s");
-    return [each, isRate ? value / scale : value];
+    return [name, isRate ? value / scale : value];
   });
   return Object.fromEntries(entries) as Record<string, number>;
 }

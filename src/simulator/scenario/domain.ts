@@ -9,45 +9,64 @@ export function outsideDomain(scenario: Scenario): string | undefined {
   return scenario.protocol.outsideDomain?.({ ...scenario, ...faultsOf(scenario) });
 }
 
+/** The time that a fault lasts. `endMs` is Infinity if it never ends. */
+interface SpanMs {
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
 /** Summarises the scenario's faults. Each duration is that of the longest fault of its kind, or 0 if there is none. */
-function faultsOf({ network, clock, nodes, protocol, parameters }: Scenario) {
-  const { partitions = [], outages = [], churn } = network.environment ?? {};
-  // A round has no length in ms, so use the period that the model would have on an event clock.
-  const roundMs =
-    clock.kind === "round"
-      ? (protocol.periodMs?.(parameters) ?? CLOCK.periodMs.default)
-      : clock.tickMs * clock.periodTicks;
-  const ms = (time: Duration): number => ("ms" in time ? time.ms : time.rounds * roundMs);
-  const longestMs = (spans: readonly Pick<Outage, "from" | "until">[]): number =>
-    Math.max(
-      0,
-      ...spans.map(({ from, until }) => (until === null ? Infinity : ms(until) - ms(from))),
-    );
+function faultsOf(scenario: Scenario) {
+  const { partitions = [], outages = [], churn } = scenario.network.environment ?? {};
   const crashes = outages.filter(({ effect }) => effect === "crash");
+  const restarts = crashes.filter(({ until }) => until !== null);
   const pauses = outages.filter(({ effect }) => effect === "pause");
-  // The number of nodes that an outage hits: a range of nodes, a count of nodes in a role, or else a share of all.
-  const sizeOf = ({ nodes: hit }: Outage): number => {
-    if (hit.kind === "range") return hit.end - hit.first;
-    return (hit.kind === "role" ? hit.count : undefined) ?? Math.ceil((hit.share ?? 1) * nodes);
-  };
-  const crashesAndPartitions = [...crashes, ...partitions];
-  // A repeating crash may overlap any other fault.
-  const mayOverlap = crashesAndPartitions.length > 1 && crashes.some(({ every }) => every !== null);
-  const isWithin = (time: number, { from, until }: Pick<Outage, "from" | "until">): boolean =>
-    ms(from) < time && (until === null || time < ms(until));
+
+  const roundMs = roundMsOf(scenario);
+  const partitionSpans = spansInMs(partitions, roundMs);
+  const crashSpans = spansInMs(crashes, roundMs);
+  const restartSpans = spansInMs(restarts, roundMs);
+
+  // A node may restart while another crash or a partition is in effect. A repeating crash may overlap any other fault.
+  const faultSpans = [...crashSpans, ...partitionSpans];
+  const hasRepeatingCrash = crashes.some(({ every: repeatInterval }) => repeatInterval !== null);
+  const mayAlwaysOverlap = hasRepeatingCrash && faultSpans.length > 1;
+  const isDuringFault = (ms: number): boolean =>
+    faultSpans.some(({ startMs, endMs }) => startMs < ms && ms < endMs);
+
   return {
-    cutMs: longestMs(partitions),
-    crashMs: longestMs(crashes),
-    restartMs: longestMs(crashes.filter(({ until }) => until !== null)),
-    // Whether a crashed node may restart while another crash or a partition is in effect.
-    restartsInFault: crashes.some(
-      ({ until }) =>
-        until !== null &&
-        crashesAndPartitions.some((other) => mayOverlap || isWithin(ms(until), other)),
-    ),
-    pauseMs: longestMs(pauses),
-    nodesHit: sum([...crashes, ...pauses], sizeOf),
+    cutMs: longestMs(partitionSpans),
+    crashMs: longestMs(crashSpans),
+    restartMs: longestMs(restartSpans),
+    restartsInFault: restartSpans.some(({ endMs }) => mayAlwaysOverlap || isDuringFault(endMs)),
+    pauseMs: longestMs(spansInMs(pauses, roundMs)),
+    nodesHit: sum([...crashes, ...pauses], (outage) => nodesHitBy(outage, scenario.nodes)),
     hasChurn: churn !== undefined,
     losesDisk: crashes.some(({ diskLost }) => diskLost === true),
   };
+}
+
+/** On a round clock a round has no length in ms, so it counts as the period that the model has on an event clock. */
+function roundMsOf({ clock, protocol, parameters }: Scenario): number {
+  if (clock.kind === "round") return protocol.periodMs?.(parameters) ?? CLOCK.periodMs.default;
+  return clock.tickMs * clock.periodTicks;
+}
+
+function spansInMs(faults: readonly Pick<Outage, "from" | "until">[], roundMs: number): SpanMs[] {
+  const inMs = (time: Duration): number => ("ms" in time ? time.ms : time.rounds * roundMs);
+  return faults.map(({ from, until }) => ({
+    startMs: inMs(from),
+    endMs: until === null ? Infinity : inMs(until),
+  }));
+}
+
+function longestMs(spans: readonly SpanMs[]): number {
+  return Math.max(0, ...spans.map(({ startMs, endMs }) => endMs - startMs));
+}
+
+/** An outage targets a range of node ids, a number of nodes with some role, or a share of the cluster. */
+function nodesHitBy({ nodes: target }: Outage, clusterSize: number): number {
+  if (target.kind === "range") return target.end - target.first;
+  if (target.kind === "role" && target.count !== undefined) return target.count;
+  return Math.ceil((target.share ?? 1) * clusterSize);
 }

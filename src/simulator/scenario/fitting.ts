@@ -1,7 +1,10 @@
 /**
- * Scales down settings that were written for a larger cluster, as when a preset runs with a small --nodes. Settings
- * come in layers: preset, file, flags. Only values from layers before the one that sets the node count are reduced.
- * Others stay as given, and are validated later. Also drops network settings that a sweep's variant does not use.
+ * Scales down settings that were written for a larger cluster, as when a preset runs with a small --nodes.
+ *
+ * Settings come in layers: preset, file, flags. A field is "loose" if its value comes from an earlier layer than the
+ * number of nodes. Only loose fields are reduced. Others stay as given, and are validated later.
+ *
+ * This file also drops the network settings that one variant of a sweep does not use.
  */
 import { findProtocol } from "../../protocols/registry.js";
 import type { Settings } from "../settings/setting.js";
@@ -15,15 +18,15 @@ interface Layer {
 
 type Group = "network" | "parameters" | "environment";
 
-/** Whether a field may be scaled down ("loose"), because it is set in an earlier layer than the number of nodes. */
+/** Whether a field may be scaled down. */
 export type IsLoose = (group: Group, name: string) => boolean;
 
 export function looseFields(layers: readonly Layer[]): IsLoose {
   const nodesLayerIndex = layers.findLastIndex(({ settings }) => settings.nodes !== undefined);
   return (group, name) => {
-    const sets = ({ settings }: Layer): boolean =>
+    const setsField = ({ settings }: Layer): boolean =>
       (settings[group] as Record<string, unknown> | undefined)?.[name] !== undefined;
-    return layers.findLastIndex(sets) < nodesLayerIndex;
+    return layers.findLastIndex(setsField) < nodesLayerIndex;
   };
 }
 
@@ -39,20 +42,23 @@ export function fitToCluster(
   const { nodes, network = {}, environment } = settings;
   if (nodes === undefined || network.topology === "file") return settings;
   const smallerNetwork = fittedNetwork(network, nodes, isLoose);
-  const { outages, partitions } = environment ?? {};
   const moveIntoNetwork = <Event extends AnyEvent>(event: Event): Event =>
     isBuiltin ? withinNetwork(event, nodes, smallerNetwork.dcs ?? 1) : event;
-  const fitOutage = (outage: Outage): Outage => fittedBatches(moveIntoNetwork(outage), nodes);
-  const events = {
-    ...(outages && isLoose("environment", "outages") && { outages: outages.map(fitOutage) }),
-    ...(partitions &&
-      isLoose("environment", "partitions") && { partitions: partitions.map(moveIntoNetwork) }),
-  };
+  const smallerEnvironment = { ...environment };
+  const { outages, partitions } = smallerEnvironment;
+  if (outages && isLoose("environment", "outages")) {
+    smallerEnvironment.outages = outages.map((outage) =>
+      fittedBatches(moveIntoNetwork(outage), nodes),
+    );
+  }
+  if (partitions && isLoose("environment", "partitions")) {
+    smallerEnvironment.partitions = partitions.map(moveIntoNetwork);
+  }
   return {
     ...settings,
     network: smallerNetwork,
     parameters: fittedParameters(settings, nodes, isLoose),
-    ...(environment && { environment: { ...environment, ...events } }),
+    ...(environment && { environment: smallerEnvironment }),
   };
 }
 
@@ -68,49 +74,58 @@ export function withoutUnread(
   sweep: Pick<Partial<ScenarioSettings>, "network">,
 ): PlainSettings {
   if (variant.network === undefined) return variant;
-  const table: Settings = NETWORK;
-  const values: Readonly<Record<string, unknown>> = { ...variant.network };
-  const swept: Readonly<Record<string, unknown>> = sweep.network ?? {};
-  // A setting's `of` maps a "chooser", such as topology, to the choices under which the setting is read.
-  const isForOtherVariants = (name: string): boolean =>
-    Object.entries(table[name]?.of ?? {}).some(([chooser, readingChoices]) => {
-      const reads = (choice: unknown): boolean => readingChoices.some((each) => each === choice);
-      return !reads(values[chooser]) && [swept[chooser]].flat().some(reads);
-    });
-  return {
-    ...variant,
-    network: Object.fromEntries(
-      Object.entries(values).filter(([name]) => !isForOtherVariants(name)),
-    ),
-  };
+  const values: Values = { ...variant.network };
+  const sweptValues: Values = sweep.network ?? {};
+  const kept = Object.entries(values).filter(
+    ([name]) => !isForOtherVariants(name, values, sweptValues),
+  );
+  return { ...variant, network: Object.fromEntries(kept) };
 }
 
-/** Reduces `dcs` and `racks` so that each has at least one node, and `degree` so that there are enough peers. */
+type Values = Readonly<Record<string, unknown>>;
+
+/**
+ * Whether this variant does not read the network setting `name`, but another variant does.
+ * @param values the network settings of this variant
+ * @param sweptValues those of the whole sweep, in which a swept setting has a list of values
+ */
+function isForOtherVariants(name: string, values: Values, sweptValues: Values): boolean {
+  const table: Settings = NETWORK;
+  // `of` says when a setting is read. For `degree`, it is like { topology: ["k-out", "scale-free", …] }.
+  const conditions = Object.entries(table[name]?.of ?? {});
+  return conditions.some(([decidingSetting, choicesThatRead]) => {
+    const reads = (choice: unknown): boolean => choicesThatRead.some((each) => each === choice);
+    const allChoices = [sweptValues[decidingSetting]].flat();
+    return !reads(values[decidingSetting]) && allChoices.some(reads);
+  });
+}
+
+/**
+ * Reduces `dcs` (data centres) and `racks` (per data centre) so that each has at least one node, and `degree` so that
+ * there are enough peers.
+ */
 function fittedNetwork(network: Network, nodes: number, isLoose: IsLoose): Network {
-  // Returns the capped setting as an override to spread, or no override if the setting must stay.
-  const atMost = (name: "dcs" | "racks" | "degree", most: number): Partial<Network> => {
-    const value = network[name];
-    if (value === undefined || !isLoose("network", name)) return {};
-    return { [name]: Math.max(1, Math.min(value, Math.floor(most))) };
-  };
   if (network.topology === "reachable" && nodes === 2 && isLoose("network", "topology")) {
     // Two nodes are too few for this topology, so use k-out, in which one dials the other.
     const { reachable: _, ...others } = network;
     return fittedNetwork({ ...others, topology: "k-out" }, nodes, isLoose);
   }
-  // The number of data centres after capping, which limits the racks in each.
-  const { dcs: fittedDcs = 1 } = { ...network, ...atMost("dcs", nodes) };
-  const { topology = "k-out" } = network;
-  // These two need `degree` other nodes. The rest get room for twice that, as a ring has `degree` on either side.
-  const isOneSided = topology === "k-out" || topology === "scale-free";
-  return {
-    ...network,
-    ...atMost("dcs", nodes),
-    ...atMost("racks", nodes / fittedDcs),
-    ...atMost("degree", isOneSided ? nodes - 1 : (nodes - 1) / 2),
+  const fitted = { ...network };
+  const capIfLoose = (name: "dcs" | "racks" | "degree", most: number): void => {
+    const value = network[name];
+    if (value === undefined || !isLoose("network", name)) return;
+    fitted[name] = Math.max(1, Math.min(value, Math.floor(most)));
   };
+  capIfLoose("dcs", nodes);
+  const { dcs = 1, topology = "k-out" } = fitted;
+  capIfLoose("racks", nodes / dcs);
+  // These two topologies need `degree` other nodes. The rest get twice that, as a ring has `degree` on either side.
+  const isOneSided = topology === "k-out" || topology === "scale-free";
+  capIfLoose("degree", isOneSided ? nodes - 1 : (nodes - 1) / 2);
+  return fitted;
 }
 
+/** Reduces each parameter that counts distinct peers to the most that the cluster has. */
 function fittedParameters(
   { protocol = "", parameters = {} }: PlainSettings,
   nodes: number,
@@ -128,7 +143,7 @@ function fittedParameters(
 }
 
 type Outage = NonNullable<NonNullable<PlainSettings["environment"]>["outages"]>[number];
-/** An outage or a partition, reduced to its start and the node or data centre that it names. */
+/** An outage or a partition, reduced to its start time, the id of its first node, and its data centre. */
 type AnyEvent = Pick<Outage, "from" | "first" | "dc">;
 
 /** Moves an event to the last node or data centre if it names one that does not exist. */
@@ -141,7 +156,7 @@ function withinNetwork<Event extends AnyEvent>(event: Event, nodes: number, dcs:
   };
 }
 
-/** Reduces the number of batches so that each has at least one node. */
+/** A rolling restart takes its nodes down in batches. Reduces their number so that each has at least one node. */
 function fittedBatches(outage: Outage, nodes: number): Outage {
   const { batches, ...unbatched } = outage;
   if (batches === undefined || outage.share === undefined) return outage;

@@ -32,10 +32,7 @@ export interface DeclaredLaws {
   readonly sometimes: readonly string[];
   /** The time after the last fault in which each `eventually` must come true. */
   readonly within: number;
-  /**
-   * The earliest start of that deadline: the start of a rumor, or of the last work that a model
-   * plans.
-   */
+  /** The `within` period begins no earlier than this: when the rumor starts, or the model's last write or block. */
   readonly from: number;
   /** Kinds of faults that the protocol does not claim to survive, or that cannot affect it. */
   readonly excludedFaults: readonly string[];
@@ -47,37 +44,55 @@ export function lawsOf(
   const { protocol, parameters, clock } = scenario;
   const { program, excludedFaults = [] } = protocol;
   // Of all programs, only a TypeScript node declares its properties in advance.
-  const declared = program?.declared;
-  const isWasmProgram = program !== undefined && declared === undefined;
-  const usesConnections = program === undefined && connectedKinds(protocol, parameters) === true;
+  const nodeDeclaration = program?.declared;
+  const isWasmProgram = program !== undefined && nodeDeclaration === undefined;
   const timePerRound = roundLength(clock);
   const { within: withinRounds, from: fromRound } = lawRounds(scenario);
-  const excluded = checkFaultKinds("excludedFaults", declared?.excludedFaults ?? excludedFaults);
-  // A WebAssembly program lists none here: its membership properties apply only if it reports its view of the members.
+  const excluded = checkFaultKinds(
+    "excludedFaults",
+    nodeDeclaration?.excludedFaults ?? excludedFaults,
+  );
+  // For a WebAssembly program, only the running trial shows which properties apply.
   const laws = isWasmProgram ? [] : declaredLaws(protocol, parameters);
   const namesOfKind = (wanted: LawKind): string[] =>
     laws.flatMap(({ kind, name }) => (kind === wanted ? name : []));
+  // A client workload has its own invariants, on the replies that the clients get.
+  const workloadInvariants = nodeDeclaration?.workload?.laws ?? [];
   return {
-    always: [...namesOfKind("always"), ...(declared?.workload?.laws ?? [])],
+    always: [...namesOfKind("always"), ...workloadInvariants],
     eventually: [...namesOfKind("eventually"), ...namesOfKind("eventuallyAlways")],
     staying: namesOfKind("eventuallyAlways"),
     sometimes: namesOfKind("sometimes"),
-    within: declared?.withinMs ?? ceilIgnoringFloatError(withinRounds * timePerRound),
+    within: nodeDeclaration?.withinMs ?? ceilIgnoringFloatError(withinRounds * timePerRound),
     from: program?.rumorAtMs ?? Math.ceil(fromRound * timePerRound),
     excludedFaults: [
-      ...new Set([
-        ...excluded,
-        // Excluding one kind also excludes the kinds that name it in `excludedWith`.
-        ...FAULT_KINDS.filter((kind) =>
-          excluded.some((each) => each === FAULTS[faultName(kind)].excludedWith),
-        ),
-        ...FAULT_KINDS.filter((kind) => lackedBy(scenario, kind) !== undefined),
-        // Connections hide duplicates. On a round clock they also hide loss, by resending within the round.
-        ...(usesConnections ? ["duplicates"] : []),
-        ...(usesConnections && clock.kind === "round" ? ["loss"] : []),
-      ]),
+      ...new Set([...excluded, ...variantsOf(excluded), ...ineffectiveFaults(scenario)]),
     ],
   };
+}
+
+/** Some kinds of fault are variants of a crash or a partition, and so are excluded together with it. */
+function variantsOf(excluded: readonly string[]): FaultKind[] {
+  return FAULT_KINDS.filter((kind) => {
+    const { excludedWith } = FAULTS[faultName(kind)];
+    return excluded.some((each) => each === excludedWith);
+  });
+}
+
+/** The kinds of fault that cannot affect this protocol on this clock. */
+function ineffectiveFaults(
+  scenario: Pick<Scenario, "protocol" | "parameters" | "clock">,
+): string[] {
+  const { protocol, parameters, clock } = scenario;
+  const kinds: string[] = FAULT_KINDS.filter((kind) => lackedBy(scenario, kind) !== undefined);
+  const usesOnlyConnections =
+    protocol.program === undefined && connectedKinds(protocol, parameters) === true;
+  if (usesOnlyConnections) {
+    // Connections hide duplicates. On a round clock they also hide loss, by resending within the round.
+    kinds.push("duplicates");
+    if (clock.kind === "round") kinds.push("loss");
+  }
+  return kinds;
 }
 
 function ceilIgnoringFloatError(value: number): number {

@@ -1,7 +1,9 @@
 /**
  * Plans how long a scenario's trials last: until every event (outage or partition) has happened, the model's work (such
- * as writes or blocks) is done, and its timers have expired. A model declares its needs in `length` and `timing`.
- * engine/ending.ts decides when each trial actually ends.
+ * as writes or blocks) is done, and its timers have expired. engine/ending.ts decides when each trial actually ends.
+ *
+ * A model that spreads a rumor ends when it has covered the nodes. An `endless` model, such as a failure detector, runs
+ * to its round limit, and declares in `length` how many rounds it usually needs.
  */
 import { checkTime } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -15,14 +17,15 @@ import { ranParameters } from "./clock.js";
 import { TICKS_MAX, type Scenario, type StopRule } from "./scenario.js";
 import type { PlainSettings } from "./schema.js";
 
+/** The parts of a scenario that are resolved before its length. */
 type Planned = Pick<Scenario, "protocol" | "parameters" | "nodes" | "network" | "clock">;
 
-/** The longest time to which a trial without events is extended, to find false alarms. */
+/** A trial without events is extended up to this time, so that a failure detector's rare false alarms show. */
 const FALSE_ALARM_SEARCH_MS_MAX = 3_600_000;
 /** A trial whose result is still changing may run up to this many times its usual length. */
 const OVERRUN_FACTOR_MAX = 10;
 /** The shortest default deadline for a liveness property. */
-const WITHIN_ROUNDS = 60;
+const DEADLINE_ROUNDS_MIN = 60;
 /** The length of one measurement step on an event clock. An event's effect is counted only at the end of its step. */
 const STEP_ROUNDS = 0.1;
 
@@ -43,20 +46,23 @@ function inRounds(time: Duration, { tickMs, periodTicks }: Planned["clock"]): nu
 
 function eventsOf({ network, clock }: Planned): Events | undefined {
   const { outages = [], partitions = [] } = network.environment ?? {};
+  // A rolling restart takes its nodes down in batches. `lastSpan` gives the start and end of the last batch.
   const events = [...outages, ...partitions].map(lastSpan);
   if (events.length === 0) return undefined;
+  const permanentOutages = outages.filter(({ until }) => until === null);
   return {
     lastStart: Math.max(...events.map(({ from }) => inRounds(from, clock))),
     last: Math.max(...events.map(({ from, until }) => inRounds(until ?? from, clock))),
     hasReturns: events.some(({ until }) => until !== null),
-    hasManyDown: sum(outages, ({ until, nodes }) => (until === null ? mostHit(nodes) : 0)) > 1,
+    hasManyDown: sum(permanentOutages, ({ nodes }) => mostHit(nodes)) > 1,
   };
 }
 
 /** The most nodes that an outage can hit. */
 function mostHit(target: Outage["nodes"]): number {
   if (target.kind === "range") return target.end - target.first;
-  return (target.kind === "role" ? target.count : undefined) ?? Infinity;
+  if (target.kind === "role" && target.count !== undefined) return target.count;
+  return Infinity;
 }
 
 /**
@@ -82,9 +88,9 @@ function timedRun(planned: Planned, events: Events | undefined): TimedRun {
  */
 export function withEnoughWork(planned: Planned, chosen: object): Planned["parameters"] {
   const { protocol, parameters } = planned;
-  const { work, settles } = protocol.timing ?? {};
+  const { work, settles: settlingRounds } = protocol.timing ?? {};
   const events = eventsOf(planned);
-  if (events === undefined || work === undefined || settles === undefined) return parameters;
+  if (events === undefined || work === undefined || settlingRounds === undefined) return parameters;
   const { count: countName, lasts: lastWorkRound } = work;
   const run = timedRun(planned, events);
   if (countName in chosen || events.lastStart <= lastWorkRound(run)) return parameters;
@@ -92,7 +98,8 @@ export function withEnoughWork(planned: Planned, chosen: object): Planned["param
   const itemCount = parameters[countName]!;
   const oneMore = { ...run.parameters, [countName]: itemCount + 1 };
   const roundsPerItem = lastWorkRound({ ...run, parameters: oneMore }) - lastWorkRound(run);
-  const roundsWithoutWork = events.last + settles(run) - lastWorkRound(run);
+  // The work must go on until the model's timers have reacted to the last event.
+  const roundsWithoutWork = events.last + settlingRounds(run) - lastWorkRound(run);
   const extraItems = Math.ceil(roundsWithoutWork / roundsPerItem);
   const countMax = protocol.parameters[countName]!.max;
   return { ...parameters, [countName]: Math.min(countMax, itemCount + extraItems) };
@@ -129,12 +136,11 @@ function timelineOf(planned: Planned): Timeline {
  * @throws InputError if the limits contradict each other, or the model refuses the run
  */
 export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}): StopRule {
+  // `coverage` is the share of informed nodes at which a trial ends.
   const { coverage = STOP.coverage.default, minRounds: givenMin = 0 } = given;
   const hasDefaultLimit = given.maxRounds === undefined;
   const timeline = timelineOf(planned);
 
-  // The latest end. The default limit covers the rounds that events and work need. A failure detector without events
-  // may get more rounds, so that its rare false alarms show.
   const neededRounds = clampRounds(planned, timelineEnd(timeline));
   const falseAlarmRounds = timeline.events === undefined ? falseAlarmSearchRounds(planned) : 0;
   const defaultLimit = Math.max(
@@ -144,17 +150,15 @@ export function stopRuleOf(planned: Planned, given: PlainSettings["stop"] = {}):
   const maxRounds = given.maxRounds ?? clampRounds(planned, defaultLimit);
   checkLimits(planned, givenMin, maxRounds);
 
-  // `goesOn` is the allowed overrun. `isExtended` marks a trial that is longer than needed only to find false alarms.
-  const goesOn = hasDefaultLimit ? allowedOverrun(planned, maxRounds, timeline) : undefined;
-  const isExtended = hasDefaultLimit && falseAlarmRounds > neededRounds;
-  // The earliest end.
+  const overrun = hasDefaultLimit ? allowedOverrun(planned, maxRounds, timeline) : undefined;
+  const isExtendedForFalseAlarms = hasDefaultLimit && falseAlarmRounds > neededRounds;
   const minRounds = Math.max(givenMin, earliestEnd(planned, timeline, { coverage, maxRounds }));
   return {
     coverage,
     maxRounds,
-    ...(goesOn && { goesOn }),
+    ...(overrun && { goesOn: overrun }),
     neededRounds,
-    ...(isExtended && { isExtended }),
+    ...(isExtendedForFalseAlarms && { isExtended: true }),
     ...(minRounds > 0 && { minRounds }),
   };
 }
@@ -193,7 +197,7 @@ function earliestEnd(
   const justAfterEvents = events.last + STEP_ROUNDS;
   const monitorsAfterWork = timing?.waits; // Nodes still watch each other once all work is done.
   if (monitorsAfterWork) {
-    // Work that an event delays keeps the trial running by itself.
+    // If work starts after the last event began, the trial waits for that work anyway, and needs no settling time.
     const hasPendingWork = events.lastStart < lastWork;
     return hasPendingWork ? justAfterEvents : clampRounds(planned, events.last + settling);
   }
@@ -221,30 +225,40 @@ function afterLastErasure({ protocol, network, clock }: Planned, maxRounds: numb
  * is when the model's last work starts.
  */
 export function lawRounds(planned: Planned): { within: number; from: number } {
-  const { protocol, parameters, clock } = planned;
-  const { within: declared, timing, length, model } = protocol;
-  // The deadline must not depend on the faults, or shrinking a case would change it.
+  // The deadline must stay the same when `hearsay hunt` removes faults from a failing case. So it ignores the actual
+  // faults, and assumes the worst.
   const run = { ...timedRun(planned, undefined), hasReturns: true, hasManyDown: true };
-  const hasEndCondition = model?.until !== undefined;
-  const modelLength = length?.(parameters) ?? (hasEndCondition ? STOP.maxRounds.default : 0);
-  const defaultDeadline = Math.max(WITHIN_ROUNDS, modelLength, timing?.settles?.(run) ?? 0);
-  const deadline = typeof declared === "function" ? declared(run) : (declared ?? defaultDeadline);
-  // The deadline is now a number of rounds, or text such as "30 s", which `roundMs` converts. On a round clock a round
-  // has no length in ms, so it counts as the period that the protocol has on an event clock.
-  const roundMs =
-    clock.kind === "event"
-      ? roundLength(clock)
-      : (protocol.periodMs?.(parameters) ?? CLOCK.periodMs.default);
   return {
-    within:
-      typeof deadline === "number"
-        ? deadline
-        : checkTime(`within of ${protocol.id}`, deadline) / roundMs,
-    from: timing?.work?.lasts(run) ?? 0,
+    within: deadlineRounds(planned, run),
+    from: planned.protocol.timing?.work?.lasts(run) ?? 0,
   };
 }
 
-/** How far a trial may run past the default limit while its result is still changing. */
+/** The deadline that the protocol declares, or else the longest time that it is known to need. */
+function deadlineRounds(planned: Planned, run: TimedRun): number {
+  const { protocol, parameters } = planned;
+  const { within: declared, timing, length, model } = protocol;
+  const hasEndCondition = model?.until !== undefined;
+  const modelLength = length?.(parameters) ?? (hasEndCondition ? STOP.maxRounds.default : 0);
+  const defaultDeadline = Math.max(DEADLINE_ROUNDS_MIN, modelLength, timing?.settles?.(run) ?? 0);
+  const deadline = typeof declared === "function" ? declared(run) : (declared ?? defaultDeadline);
+  if (typeof deadline === "number") return deadline;
+  // The deadline is text, such as "30 s".
+  const deadlineMs = checkTime(`within of ${protocol.id}`, deadline);
+  return deadlineMs / roundMsOf(planned);
+}
+
+/** On a round clock a round has no length in ms, so it counts as the period that the model has on an event clock. */
+function roundMsOf({ clock, protocol, parameters }: Planned): number {
+  if (clock.kind === "event") return roundLength(clock);
+  return protocol.periodMs?.(parameters) ?? CLOCK.periodMs.default;
+}
+
+/**
+ * How far a trial may run past the default limit while its result is still changing. It then ends after
+ * `patienceRounds` without progress, and at `mostRounds` in any case.
+ * @returns undefined if the trial must end at the limit
+ */
 function allowedOverrun(
   planned: Planned,
   maxRounds: number,
@@ -252,12 +266,12 @@ function allowedOverrun(
 ): StopRule["goesOn"] {
   const { protocol, nodes, parameters, network } = planned;
   const { churn, outages = [] } = network.environment ?? {};
-  const isEndless = protocol.endless === true; // The model does not end at full coverage.
+  const isEndless = protocol.endless === true;
   // With recurring faults the result never settles, so running longer does not help.
   const hasRecurringFaults = churn !== undefined || outages.some(({ every }) => every !== null);
   const reportsUnfinishedResult = protocol.measures?.open !== undefined;
   if (isEndless && (hasRecurringFaults || !reportsUnfinishedResult)) return undefined;
-  // Both the overrun and the patience (how long a trial waits for progress) scale with the model's normal length.
+  // Both limits scale with the usual length of the model's trials.
   const usualRounds = isEndless && afterEvent > 0 ? afterEvent : STOP.maxRounds.default;
   const mostRounds = clampRounds(planned, maxRounds + (OVERRUN_FACTOR_MAX - 1) * usualRounds);
   if (protocol.refuses?.({ nodes, parameters, rounds: mostRounds }) !== undefined) return undefined;

@@ -1,7 +1,7 @@
 /**
- * Runs a race (see race.ts) speculatively on many threads, with the same outcome as on one. The race requests one trial
- * at a time, and receives results in that order. Idle threads run the trials that it is likely to request next; unused
- * results are discarded.
+ * Runs a race speculatively on many threads, with the same outcome as on one. A race (race.ts) searches for the
+ * cheapest setting that meets all goals. It requests one trial at a time, and receives results in that order. Idle
+ * threads run the trials that it is likely to request next; unused results are discarded.
  */
 import type { Race } from "./race.js";
 
@@ -11,8 +11,8 @@ export interface RaceStep {
   readonly trial: number;
 }
 
-/** How many trials a setting may run ahead of the race at first. The allowance grows as its results are used. */
-const INITIAL_TRIALS_AHEAD = 8;
+/** A setting may run ahead of the race by as many trials as the race has used of it, but at least by this many. */
+const TRIALS_AHEAD_MIN = 8;
 
 export class RaceAhead<Result> {
   readonly #race: Race;
@@ -67,17 +67,25 @@ export class RaceAhead<Result> {
   }
 
   /** Chooses the setting to run next. The awaited trial comes first, if it has not started; all others are guesses. */
-  #chooseSetting({ setting, trial }: RaceStep): number | undefined {
-    if (this.#results[setting]!.length <= trial) return setting;
-    // Every setting gets one trial.
+  #chooseSetting(awaited: RaceStep): number | undefined {
+    const hasAwaitedStarted = awaited.trial < this.#startedCount(awaited.setting);
+    if (!hasAwaitedStarted) return awaited.setting;
+    // The race gives every setting at least one trial.
     const untried = this.#results.findIndex(({ length }) => length === 0);
     if (untried >= 0) return untried;
-    const canRunAhead = (candidate: number): boolean => {
-      const used = this.#used[candidate]!;
-      const startedMax = Math.min(this.#trialsMax, used + Math.max(INITIAL_TRIALS_AHEAD, used));
-      return this.#results[candidate]!.length < startedMax;
-    };
-    if (canRunAhead(setting)) return setting;
-    return this.#race.rivals().find((rival) => canRunAhead(rival.setting))?.setting;
+    if (this.#canRunAhead(awaited.setting)) return awaited.setting;
+    // Rivals are the undecided settings that may still turn out to be the cheapest.
+    return this.#race.rivals().find((rival) => this.#canRunAhead(rival.setting))?.setting;
+  }
+
+  #canRunAhead(setting: number): boolean {
+    const used = this.#used[setting]!;
+    const allowedAhead = Math.max(TRIALS_AHEAD_MIN, used);
+    return this.#startedCount(setting) < Math.min(this.#trialsMax, used + allowedAhead);
+  }
+
+  /** The number of trials of the setting that are running or finished. */
+  #startedCount(setting: number): number {
+    return this.#results[setting]!.length;
   }
 }

@@ -1,8 +1,9 @@
 /**
- * A "race" chooses the next trial in the search for the cheapest setting that meets all goals. Every setting gets one
- * trial, which shows its cost. After that, a setting gets more trials only if it may meet the goals, and costs less
- * than the cheapest setting that is known to meet them. Expensive settings get no second trial.
- * A "setting" here is one combination of the swept values.
+ * A "race" chooses the next trial in the search for the cheapest setting that meets all goals. A "setting" here is one
+ * combination of the swept values, and a goal is a limit on a measure.
+ *
+ * Every setting gets one trial, which shows its cost. The cheapest setting that is known to meet the goals is the
+ * "choice". Further trials go to its "rivals": settings that may meet the goals too, and may cost less.
  */
 import type { Goal } from "../../metrics/goal-statistics.js";
 import {
@@ -46,7 +47,7 @@ export interface Standing {
 
 /** A setting stays in the race while its cost is within this many standard errors of the best (one-sided, 2.5 %). */
 const STANDARD_ERRORS = 2;
-/** Assumed relative error of a cost until a setting has two trials. */
+/** The assumed standard deviation of a cost, as a share of its mean, until some setting has two trials. */
 const INITIAL_RELATIVE_STDDEV = 0.05;
 /** The confidence level of each decision. It is high because settings are judged many times. */
 export const LOOK_LEVEL = 0.99;
@@ -74,6 +75,7 @@ export class Race {
     return setting === undefined ? undefined : { setting, trial: this.#trialsBegun[setting]!++ };
   }
 
+  /** Records a finished trial, and judges its setting again. */
   keep(setting: number, trial: RaceTrial): void {
     this.#trials[setting]!.push(trial);
     this.#standings[setting] = this.#judge(setting);
@@ -84,21 +86,22 @@ export class Race {
   }
 
   /**
-   * For the strictest upper limit on an hourly rate: the number of trials in which its event must stay unseen to prove
-   * the goal. At 99 % confidence, they must last long enough that the limit rate would give 4.6 events. Undefined if
-   * there is no such goal, or no trial has finished.
+   * Estimates how many trials without an event it takes to prove a goal such as "under 1 false alarm per hour". Of
+   * several such goals, the strictest counts.
+   * @returns undefined if there is no such goal, or no trial has finished
    */
   unseenTrials(): { readonly goal: Goal; readonly trials: number } | undefined {
-    const [goal] = this.#options.goals
-      .filter(({ unit, limit, comparison }) => {
-        return unit === "per hour" && limit > 0 && comparison.startsWith("<");
-      })
-      .sort((a, b) => a.limit - b.limit);
-    const hours = this.#trials.flat().map((trial) => trial.hours);
-    const totalHours = sum(hours);
+    const hourlyLimits = this.#options.goals.filter(({ unit, limit, comparison }) => {
+      return unit === "per hour" && limit > 0 && comparison.startsWith("<");
+    });
+    const [goal] = hourlyLimits.sort((a, b) => a.limit - b.limit);
+    const hoursOfTrials = this.#trials.flat().map((trial) => trial.hours);
+    const totalHours = sum(hoursOfTrials);
     if (goal === undefined || totalHours === 0) return undefined;
+    // If events occurred at the limit rate, the chance of seeing none would be exp(-limit × hours). The goal is proved
+    // once that chance has fallen to 1 - the confidence level.
     const hoursNeeded = -Math.log(1 - LOOK_LEVEL) / goal.limit;
-    return { goal, trials: Math.ceil((hoursNeeded * hours.length) / totalHours) };
+    return { goal, trials: Math.ceil((hoursNeeded * hoursOfTrials.length) / totalHours) };
   }
 
   /** All settings, cheapest first. Settings without a cost come last. */
@@ -122,31 +125,38 @@ export class Race {
 
   /** Once every setting has had a trial: the cheapest rival goes first, then the current choice, then its ties. */
   #nextSetting(): number | undefined {
-    const { trialsMin, trialsMax } = this.#options;
     const choice = this.choice();
+    const rival = this.#nextRival();
+    if (rival !== undefined) return rival.setting;
+    if (choice === undefined) return undefined;
+    const hasTooFewTrials = ({ setting }: Standing): boolean =>
+      this.#trialsBegun[setting]! < this.#options.trialsMin;
+    if (hasTooFewTrials(choice)) return choice.setting;
+    return this.#tiesOf(choice).find(hasTooFewTrials)?.setting;
+  }
+
+  /** The cheapest rival that may have another trial. Of two with the same cost, the one with fewer trials. */
+  #nextRival(): Standing | undefined {
+    const { trialsMin, trialsMax } = this.#options;
     const mayRunAgain = ({ setting, goals }: Standing): boolean => {
+      // Some goals stay undecided however many trials run, as when their measure is only a lower bound.
       const hasUndecidableGoal = goals.some(isBeyondTrials);
       return this.#trialsBegun[setting]! < (hasUndecidableGoal ? trialsMin : trialsMax);
     };
-    const [rival] = this.rivals()
-      .filter(mayRunAgain)
-      .sort(
-        (a, b) =>
-          this.#signedCost(a) - this.#signedCost(b) ||
-          this.#trialsBegun[a.setting]! - this.#trialsBegun[b.setting]!,
-      );
-    if (rival !== undefined) return rival.setting;
-    if (choice === undefined) return undefined;
-    if (this.#trialsBegun[choice.setting]! < trialsMin) return choice.setting;
-    // Otherwise try another passing setting whose cost is statistically tied with the choice.
-    return this.standings()
-      .filter(
-        (each) =>
-          each.state === "met" &&
-          each !== choice &&
-          this.#lowestPlausibleCost(each) < this.#signedCost(choice),
-      )
-      .find(({ setting }) => this.#trialsBegun[setting]! < trialsMin)?.setting;
+    const byCostThenTrials = (a: Standing, b: Standing): number =>
+      this.#signedCost(a) - this.#signedCost(b) ||
+      this.#trialsBegun[a.setting]! - this.#trialsBegun[b.setting]!;
+    return this.rivals().filter(mayRunAgain).sort(byCostThenTrials)[0];
+  }
+
+  /** The other settings that meet every goal, and whose cost is within noise of the choice's. */
+  #tiesOf(choice: Standing): Standing[] {
+    return this.standings().filter(
+      (each) =>
+        each.state === "met" &&
+        each !== choice &&
+        this.#lowestPlausibleCost(each) < this.#signedCost(choice),
+    );
   }
 
   /** The cost, signed so that lower is always better. */
@@ -158,23 +168,25 @@ export class Race {
   #lowestPlausibleCost(standing: Standing): number {
     const { setting, cost } = standing;
     if (cost === null) return this.#trials[setting]!.length === 0 ? -Infinity : Infinity;
-    const error =
+    const standardError =
       (this.#relativeStddev() * Math.abs(cost)) / Math.sqrt(this.#trials[setting]!.length);
-    return this.#signedCost(standing) - STANDARD_ERRORS * error;
+    return this.#signedCost(standing) - STANDARD_ERRORS * standardError;
   }
 
   /** Standard deviation of the cost divided by its mean, pooled over all settings with two trials or more. */
   #relativeStddev(): number {
-    let squares = 0;
+    let weightedVariances = 0;
     let degreesOfFreedom = 0;
     for (const trials of this.#trials) {
       if (trials.length < 2) continue;
       const { mean, stddev } = meanInterval(trials.map(({ cost }) => cost ?? 0));
       if (mean === 0 || stddev === null) continue;
-      squares += (trials.length - 1) * (stddev / mean) ** 2;
+      weightedVariances += (trials.length - 1) * (stddev / mean) ** 2;
       degreesOfFreedom += trials.length - 1;
     }
-    return degreesOfFreedom === 0 ? INITIAL_RELATIVE_STDDEV : Math.sqrt(squares / degreesOfFreedom);
+    return degreesOfFreedom === 0
+      ? INITIAL_RELATIVE_STDDEV
+      : Math.sqrt(weightedVariances / degreesOfFreedom);
   }
 
   #judge(setting: number): Standing {
@@ -185,14 +197,15 @@ export class Race {
     const goals = judgeGoals(this.#options.goals, trials, LOOK_LEVEL).map((result) =>
       this.#withMinimumTrials(result),
     );
-    // A setting is undecided until its first trial. After that, one without a cost cannot be chosen, so it counts as
-    // missing its goals.
-    const stateAfterTrials = (): Standing["state"] => (hasAllCosts ? worstState(goals) : "missed");
+    let state: Standing["state"];
+    if (trials.length === 0) state = "undecided";
+    else if (hasAllCosts) state = worstState(goals);
+    else state = "missed"; // A setting without a cost cannot be chosen.
     return {
       setting,
       trials: trials.length,
       cost: hasAllCosts ? meanInterval(known).mean : null,
-      state: trials.length === 0 ? "undecided" : stateAfterTrials(),
+      state,
       goals,
     };
   }
@@ -200,16 +213,17 @@ export class Race {
   /** Keeps a goal undecided until the setting has had `trialsMin` trials, unless its verdict is already final. */
   #withMinimumTrials(result: GoalResult): GoalResult {
     if (result.trials >= this.#options.trialsMin || result.value === null) return result;
-    // An early miss is final if a node died, or if the goal is on the mean or on the worst trial.
-    const { of: statistic } = result;
-    const worst = result.comparison.startsWith("<") ? "max" : "min";
-    const isMissFinal = result.nodeDied === true || statistic === "mean" || statistic === worst;
-    if (result.state === "missed" && isMissFinal) return result;
-    // More trials cannot decide this goal.
-    if (isBeyondTrials(result)) return result;
+    if (isFinalMiss(result) || isBeyondTrials(result)) return result;
     // It is already undecided, and has no estimate of the trials needed that could be raised.
     if (result.state === "undecided" && result.trialsNeeded === undefined) return result;
     const trialsNeeded = Math.max(this.#options.trialsMin, result.trialsNeeded ?? 0);
     return { ...result, state: "undecided", trialsNeeded };
   }
+}
+
+/** A miss is final after few trials if a node died, or if the goal limits the mean or the worst of the trials. */
+function isFinalMiss({ state, nodeDied, of: statistic, comparison }: GoalResult): boolean {
+  if (state !== "missed") return false;
+  const worst = comparison.startsWith("<") ? "max" : "min";
+  return nodeDied === true || statistic === "mean" || statistic === worst;
 }

@@ -21,53 +21,75 @@ export interface SweepTask {
   readonly scenario: Scenario;
 }
 
-/** @param onRunDone receives each run when its last trial has finished, in any order */
+/** The state of a task while its trials run. */
+interface TaskProgress {
+  readonly task: SweepTask;
+  /** The numbers of trials that are to run in all, that have begun, and that have finished. */
+  planned: number;
+  begun: number;
+  finished: number;
+  readonly trials: TrialRecord[];
+}
+
+/** One trial to run. `trial` is its index within its task. */
+interface TaskTrial {
+  readonly scenario: Scenario;
+  readonly trial: number;
+  readonly progress: TaskProgress;
+}
+
+/**
+ * @param onRunDone receives the summary of each task when its last trial has finished, in any order
+ * @param runTrials runs several trials at once, one in each of its "slots". It calls `next` when a slot is free, and
+ *   `keep` with each result
+ */
 export async function runSweepTasks(
   tasks: readonly SweepTask[],
   onRunDone: (run: SweptRun) => void,
   signal?: AbortSignal,
   runTrials: RunTrials = runSideBySide,
 ): Promise<void> {
-  const pending = tasks.map((task) => ({
+  const allProgress = tasks.map((task): TaskProgress => ({
     task,
     planned: task.scenario.trials,
     begun: 0,
     finished: 0,
-    trials: [] as TrialRecord[],
+    trials: [],
   }));
-  type PendingTask = (typeof pending)[number];
-  interface TaskTrial {
-    readonly scenario: Scenario;
-    readonly trial: number;
-    readonly owner: PendingTask;
-  }
   const trialCount = sum(tasks, ({ scenario }) => scenario.trials);
   const trialCountMax = sum(tasks, ({ scenario }) => trialsAtMost(scenario));
   let nextUnstarted = 0;
-  const hasTrialsLeft = (each: PendingTask): boolean => each.begun < each.planned;
-  const next = (last: TaskTrial | undefined): TaskTrial | undefined => {
-    // Prefer the slot's previous scenario, to reuse its memory. Otherwise start a new scenario, and when none are left,
-    // help with an unfinished one.
-    const previous = last !== undefined && hasTrialsLeft(last.owner) ? last.owner : undefined;
-    const owner = previous ?? pending[nextUnstarted++] ?? pending.find(hasTrialsLeft);
-    if (owner === undefined) return undefined;
-    return { scenario: owner.task.scenario, trial: owner.begun++, owner };
+  const chooseTask = (previous: TaskProgress | undefined): TaskProgress | undefined => {
+    // Prefer the slot's previous task, to reuse its memory.
+    if (previous !== undefined && hasTrialsLeft(previous)) return previous;
+    if (nextUnstarted < allProgress.length) return allProgress[nextUnstarted++];
+    // All tasks have started, so help with an unfinished one.
+    return allProgress.find(hasTrialsLeft);
   };
   await runTrials<TaskTrial>(tasks[0]?.scenario.workers ?? 1, {
     nodesMax: Math.max(...tasks.map(({ scenario }) => scenario.nodes)),
-    next,
-    keep({ trial, owner }, record) {
-      owner.trials[trial] = record;
-      const { scenario } = owner.task;
-      // After its initial trials, a combination gets the same extra trials as in a single run, and so the same verdict.
-      owner.finished++;
-      if (owner.finished === scenario.trials) owner.planned = trialsInAll(scenario, owner.trials);
-      if (owner.finished < owner.planned) return;
-      onRunDone(sweptRun(owner.task, owner.trials, trialCount, trialCountMax));
-      owner.trials.length = 0; // Frees the records.
+    next(previousTrial) {
+      const progress = chooseTask(previousTrial?.progress);
+      if (progress === undefined) return undefined;
+      return { scenario: progress.task.scenario, trial: progress.begun++, progress };
+    },
+    keep({ trial, progress }, record) {
+      const { task, trials } = progress;
+      trials[trial] = record;
+      progress.finished++;
+      // The initial trials decide whether extra trials are added. A single run follows the same rule, so both agree.
+      const areInitialTrialsDone = progress.finished === task.scenario.trials;
+      if (areInitialTrialsDone) progress.planned = trialsInAll(task.scenario, trials);
+      if (progress.finished < progress.planned) return;
+      onRunDone(sweptRun(task, trials, trialCount, trialCountMax));
+      trials.length = 0; // Frees the records.
     },
     signal,
   });
+}
+
+function hasTrialsLeft({ begun, planned }: TaskProgress): boolean {
+  return begun < planned;
 }
 
 /**
@@ -81,18 +103,9 @@ export function sweptRun(
   trialCount: number,
   trialCountMax = trialCount,
 ): SweptRun {
-  const metricsPerTrial = trials.map((trial) => ({
-    ...trial.metrics,
-    rounds: trial.rounds,
-    elapsedMs: trial.elapsedMs,
-    cpuMsPerNode: trial.cpuMsPerNode ?? null,
-  }));
-  const names = Object.keys(metricsPerTrial[0] ?? {}) as (keyof (typeof metricsPerTrial)[number])[];
+  const columns = measureColumns(trials);
   const summaryOf = summariesOf(scenario, trials);
-  // One column per measure, with its value in each trial. Measures without any value are dropped.
-  const columns = names
-    .map((name) => [String(name), metricsPerTrial.map((metrics) => metrics[name] ?? null)] as const)
-    .filter(([, column]) => column.some((value) => value !== null));
+  // The first unexpected crash of a node's own code, if any.
   const death = trials.find((trial) => trial.death !== undefined)?.death;
   return {
     key,
@@ -111,10 +124,24 @@ export function sweptRun(
   };
 }
 
+/** The name of each measure, with its value in each trial. Measures without any value are dropped. */
+function measureColumns(trials: readonly TrialRecord[]) {
+  const metricsPerTrial = trials.map((trial): TrialRecord["metrics"] => ({
+    ...trial.metrics,
+    rounds: trial.rounds,
+    elapsedMs: trial.elapsedMs,
+    cpuMsPerNode: trial.cpuMsPerNode ?? null,
+  }));
+  return Object.keys(metricsPerTrial[0] ?? {})
+    .map((name) => [name, metricsPerTrial.map((metrics) => metrics[name] ?? null)] as const)
+    .filter(([, column]) => column.some((value) => value !== null));
+}
+
 /** A larger sweep keeps no curves, because they would fill its record. */
 const CURVE_TRIALS_MAX = 2000;
 const CURVE_POINTS = 200;
 
+/** The values over time of each measure for which the model declares a curve. */
 function curvesOf(
   { protocol }: Scenario,
   trials: readonly TrialRecord[],

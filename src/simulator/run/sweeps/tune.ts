@@ -1,16 +1,20 @@
-/** The search for the cheapest combination that meets all goals: runs the trials of a race (see race.ts) in parallel. */
+/**
+ * Searches for the cheapest combination of values that meets all goals. A `Race` decides from the results so far which
+ * combination needs another trial. This file runs those trials in parallel.
+ */
 import type { TrialRecord } from "../../../records/run/record.js";
 import type { SweptRun } from "../../../records/sweep/record.js";
 import type { Measure } from "../../metrics/common.js";
 import { withRate } from "../../metrics/rates.js";
 import { evidenceOf, goalRecord, measured } from "../goals.js";
-import { RaceAhead } from "./race-ahead.js";
+import { RaceAhead, type RaceStep } from "./race-ahead.js";
 import { Race, type RaceTrial } from "./race.js";
 import { runSideBySide, type RunTrials, type WantedTrial } from "../side-by-side.js";
 import { sweptRun, type SweepTask } from "./sweep.js";
 import type { Scenario } from "../../scenario/scenario.js";
 
 export interface TuneOptions {
+  /** One task for each combination. */
   readonly tasks: readonly SweepTask[];
   /** The cost to optimise. It is minimised, unless higher values of this measure are better. */
   readonly least: Measure;
@@ -19,7 +23,10 @@ export interface TuneOptions {
   /** Aborted when the time budget runs out. */
   readonly signal: AbortSignal;
   readonly onTrial: (race: Race) => void;
-  /** Runs the trials, on the cores of this machine or on runners. */
+  /**
+   * Runs the trials, on the cores of this machine or on remote runners. It calls `next` for a trial to start, and
+   * `keep` with each result.
+   */
   readonly runTrials?: RunTrials;
 }
 
@@ -32,7 +39,7 @@ export interface Tuned {
   readonly runs: ReadonlyMap<string, SweptRun>;
 }
 
-interface Wanted extends WantedTrial {
+interface SettingTrial extends WantedTrial {
   /** The index into `tasks`. The race calls each combination a "setting". */
   readonly setting: number;
 }
@@ -50,28 +57,30 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
   const { goals = [], workers } = scenarios[0]!;
   const direction = costMeasure.better === "higher" ? -1 : 1;
   const race = new Race({ settings: tasks.length, goals, direction, trialsMin, trialsMax });
-  const trials: TrialRecord[][] = tasks.map(() => []);
-  const raceSize = { settings: tasks.length, trialsMax };
-  // `RaceAhead` hands out trials before earlier results are known, and calls back with those that the race asks for.
-  const speculativeRace = new RaceAhead<TrialRecord>(race, raceSize, ({ setting }, result) => {
+  const trialsBySetting: TrialRecord[][] = tasks.map(() => []);
+  const passToRace = ({ setting }: RaceStep, result: TrialRecord): void => {
     const scenario = scenarios[setting]!;
+    // The cost may be a rate, such as a total per second, which the record does not have yet.
     const record = withRate(result, costMeasure, scenario.clock.kind);
-    trials[setting]!.push(record);
+    trialsBySetting[setting]!.push(record);
     race.keep(setting, raceTrial(scenario, costMeasure.name, record));
     options.onTrial(race);
-  });
+  };
+  // `RaceAhead` hands out trials before earlier results are known, and passes on only those that the race asks for.
+  const speculativeRace = new RaceAhead(race, { settings: tasks.length, trialsMax }, passToRace);
   const raceFinished = new AbortController();
   const stopSignal = AbortSignal.any([signal, raceFinished.signal]);
   try {
-    await runTrials<Wanted>(workers, {
+    await runTrials<SettingTrial>(workers, {
       ahead: TRIALS_AHEAD_MAX,
       nodesMax: Math.max(...scenarios.map(({ nodes }) => nodes)),
       next() {
-        const next = stopSignal.aborted ? undefined : speculativeRace.next();
-        return next && { ...next, scenario: scenarios[next.setting]! };
+        if (stopSignal.aborted) return undefined;
+        const trial = speculativeRace.next();
+        return trial && { ...trial, scenario: scenarios[trial.setting]! };
       },
-      keep(step, record) {
-        speculativeRace.keep(step, record);
+      keep(trial, record) {
+        speculativeRace.keep(trial, record);
         if (speculativeRace.isOver) raceFinished.abort();
       },
       signal: stopSignal,
@@ -80,17 +89,27 @@ export async function runSearch(options: TuneOptions): Promise<Tuned> {
     // The race has finished or its time is over, so the result uses the trials so far.
     if (!stopSignal.aborted) throw error;
   }
-  // Use the race's stricter verdicts, because a few passing trials do not prove that a goal is met.
+  return { race, runs: runsByKey(tasks, trialsBySetting, race) };
+}
+
+/** Summarises the trials of each combination that has any. */
+function runsByKey(
+  tasks: readonly SweepTask[],
+  trialsBySetting: readonly (readonly TrialRecord[])[],
+  race: Race,
+): Map<string, SweptRun> {
   const verdictsBySetting = new Map(race.standings().map((each) => [each.setting, each.goals]));
-  const trialCount = trials.flat().length;
-  const runs = tasks.flatMap((task, setting) => {
-    const finished = trials[setting]!;
-    if (finished.length === 0) return [];
+  const trialCount = trialsBySetting.flat().length;
+  const runs = new Map<string, SweptRun>();
+  for (const [setting, task] of tasks.entries()) {
+    const trials = trialsBySetting[setting]!;
+    if (trials.length === 0) continue;
+    // The race's stricter verdicts replace the run's own, because a few passing trials do not prove that a goal is met.
     const verdicts = verdictsBySetting.get(setting)!.map(goalRecord);
-    const run = sweptRun(task, finished, trialCount);
-    return [[task.key, run.goals === undefined ? run : { ...run, goals: verdicts }] as const];
-  });
-  return { race, runs: new Map(runs) };
+    const run = sweptRun(task, trials, trialCount);
+    runs.set(task.key, run.goals === undefined ? run : { ...run, goals: verdicts });
+  }
+  return runs;
 }
 
 /** @param costName the name of the measure that is the trial's cost */
