@@ -1,6 +1,7 @@
 /**
- * Reads a scenario or a suite from YAML, JSON, TypeScript or JavaScript. Each error is one line with the file, the line
- * number where it is known, the field, the allowed values and the value that was found.
+ * Reads a scenario file in YAML, JSON, TypeScript or JavaScript. The file holds one scenario, or a suite, which lists
+ * several under `scenarios`. Each error is one line with the file, the line number where it is known, the field, the
+ * allowed values and the value that was found.
  */
 import { statSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, relative, resolve } from "node:path";
@@ -9,25 +10,25 @@ import { checkChoice } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { isMapping } from "../../shared/json.js";
 import { pathLabel, readTextFile, reading } from "../../shared/text/file.js";
-import type { OrList } from "../settings/setting.js";
 import type { SettingsLayer } from "./layer.js";
 import type { FieldPath, ScenarioSettings } from "./schema.js";
 
-/** A scenario file, checked against the schema but not yet resolved. */
+/** The scenarios of a file, checked against the schema. Defaults, presets and flags are not yet applied. */
 export interface LoadedSuite {
   readonly name: string;
   readonly title: string;
-  /** For a preset: its title without the values that follow it. */
+  /** Set for a preset, whose title has the form "System: its main values". This is the part before the colon. */
   readonly shortTitle?: string;
+  /** Each scenario has its `settings`, and a `label` function that names a field in messages: "a.yaml:3: nodes". */
   readonly scenarios: readonly SettingsLayer[];
   /** true for a scenario of the package. A user's file may have the same name. */
   readonly isBuiltin?: true;
 }
 
-/** Content of a file, and a function that gives the line of a field as a suffix such as ":12", or "" if unknown. */
-interface Content {
+interface ParsedFile {
   readonly value: unknown;
-  readonly lineOf: (path: FieldPath) => string;
+  /** The line number of a field, if it is known. Only YAML files have this function. */
+  readonly lineOf?: (path: FieldPath) => number | undefined;
 }
 
 export const SCENARIO_EXTENSIONS = [
@@ -62,11 +63,13 @@ const FILE_BYTES_MAX = 16 * 1024 * 1024;
  * @throws InputError when it cannot be read, parsed, or contains something the schema does not allow
  */
 export async function loadSuite(file: string): Promise<LoadedSuite> {
-  const { value, lineOf } = await readContent(file);
+  const { value, lineOf } = await parseFile(file);
   const { parseSettings, pathText } = await import("./schema.js");
   const locationOf = (path: FieldPath): string => {
     const text = pathText(path);
-    return `${file}${lineOf(path)}: ${text === "" ? "the file" : text}`;
+    const line = lineOf?.(path);
+    const place = line === undefined ? file : `${file}:${line}`;
+    return `${place}: ${text === "" ? "the file" : text}`;
   };
   const suite = parseSettings(value, locationOf);
   const isSuite = typeof value === "object" && value !== null && "scenarios" in value;
@@ -90,7 +93,7 @@ function withAnswer(
   return { ...settings, answer: [...answer] };
 }
 
-/** Checks that `against` names another scenario of the same file. */
+/** A scenario's `against` names the scenario that it is compared with. Checks that this is another one of the file. */
 function checkAgainst(scenarios: readonly SettingsLayer[]): void {
   const names = scenarios.map(({ settings }) => settings.name ?? "");
   for (const { settings, label } of scenarios) {
@@ -106,12 +109,12 @@ function fieldPath(field: string): FieldPath {
   return parts.map((part) => (/^\d+$/.test(part) ? Number(part) : part));
 }
 
-async function readContent(file: string): Promise<Content> {
+async function parseFile(file: string): Promise<ParsedFile> {
   const extension = extname(file).toLowerCase();
   if (isScript(file)) return readModule(file);
   const text = readTextFile(file, { bytesMax: FILE_BYTES_MAX });
   if (extension === ".json") {
-    return { value: withoutKeys(parseJson(file, text), ["$schema"]), lineOf: () => "" };
+    return { value: withoutKeys(parseJson(file, text), ["$schema"]) };
   }
   if (extension === ".yaml" || extension === ".yml") return readYaml(file, text);
   throw new InputError(
@@ -128,20 +131,14 @@ function parseJson(file: string, text: string): unknown {
 }
 
 /** Parses a YAML scenario. Unknown top-level keys that hold anchors, as in `defaults: &defaults`, are dropped. */
-async function readYaml(file: string, text: string): Promise<Content> {
+async function readYaml(file: string, text: string): Promise<ParsedFile> {
   const { parseYaml } = await import("../../shared/text/yaml.js");
   const { scenarioSettingsSchema } = await import("./schema.js");
   const { value, lineOf, templates: anchorKeys } = parseYaml(pathLabel(file), text);
   const isField = (key: string): boolean =>
     key === "scenarios" || Object.hasOwn(scenarioSettingsSchema.shape, key);
   const anchorOnlyKeys = anchorKeys.filter((key) => !isField(key));
-  return {
-    value: withoutKeys(value, anchorOnlyKeys),
-    lineOf: (path) => {
-      const line = lineOf(path);
-      return line === undefined ? "" : `:${line}`;
-    },
-  };
+  return { value: withoutKeys(value, anchorOnlyKeys), lineOf };
 }
 
 function withoutKeys(value: unknown, keys: readonly string[]): unknown {
@@ -150,7 +147,7 @@ function withoutKeys(value: unknown, keys: readonly string[]): unknown {
   return Object.fromEntries(Object.entries(value).filter(([key]) => !unwanted.has(key)));
 }
 
-async function readModule(file: string): Promise<Content> {
+async function readModule(file: string): Promise<ParsedFile> {
   // Report a missing file in the usual words, rather than as a failed import.
   reading(pathLabel(file), () => statSync(file));
   let module: { readonly default?: unknown };
@@ -176,7 +173,7 @@ async function readModule(file: string): Promise<Content> {
       `${file} must have a default export: a scenario or { scenarios: [...] }. ${SCRIPT_IS_NO_NODE}`,
     );
   }
-  return { value: content, lineOf: () => "" };
+  return { value: content };
 }
 
 /**
@@ -184,29 +181,33 @@ async function readModule(file: string): Promise<Content> {
  * be relative to the working directory.
  */
 function withResolvedPaths(folder: string, settings: ScenarioSettings): ScenarioSettings {
-  const { network, environment } = settings;
   const resolveFile = (file: string): string => relative(process.cwd(), resolve(folder, file));
-  const churn = environment?.churn;
-  const { protocol, mix, workload } = settings;
-  const resolveIfPath = (name: string): string => {
-    if (!isPath(name) && !isScript(name) && !/\.wasm$/i.test(name)) return name;
+  // A protocol or a workload is either a built-in name, which stays, or a file. The prefix "./" marks it as a file.
+  const resolveIfFile = (name: string): string => {
+    const isFile = isPath(name) || isScript(name) || /\.wasm$/i.test(name);
+    if (!isFile) return name;
+    const path = resolveFile(name);
     // On Windows a path on another drive stays absolute.
-    return isAbsolute(resolveFile(name)) ? resolveFile(name) : `./${resolveFile(name)}`;
+    return isAbsolute(path) ? path : `./${path}`;
   };
-  const resolveEachIfPath = (name: OrList<string>): OrList<string> =>
-    typeof name === "string" ? resolveIfPath(name) : name.map(resolveIfPath);
-  return {
-    ...settings,
-    ...(protocol === undefined ? {} : { protocol: resolveEachIfPath(protocol) }),
-    ...(workload === undefined ? {} : { workload: resolveIfPath(workload) }),
-    ...(mix === undefined ? {} : { mix: mix.map(resolveFile) }),
-    ...(network?.file === undefined
-      ? {}
-      : { network: { ...network, file: resolveFile(network.file) } }),
-    ...(churn?.file === undefined
-      ? {}
-      : { environment: { ...environment, churn: { ...churn, file: resolveFile(churn.file) } } }),
-  };
+
+  const { protocol, workload, mix, network, environment } = settings;
+  const resolved = { ...settings };
+  if (protocol !== undefined) {
+    resolved.protocol =
+      typeof protocol === "string" ? resolveIfFile(protocol) : protocol.map(resolveIfFile);
+  }
+  if (workload !== undefined) resolved.workload = resolveIfFile(workload);
+  // Each entry of `mix` is the file of a program with a suffix, such as "old.wasm:30%". The suffix is kept.
+  if (mix !== undefined) resolved.mix = mix.map(resolveFile);
+  if (network?.file !== undefined) {
+    resolved.network = { ...network, file: resolveFile(network.file) };
+  }
+  const churn = environment?.churn;
+  if (churn?.file !== undefined) {
+    resolved.environment = { ...environment, churn: { ...churn, file: resolveFile(churn.file) } };
+  }
+  return resolved;
 }
 
 function checkNamesDiffer(scenarios: readonly SettingsLayer[]): void {

@@ -1,7 +1,9 @@
 /**
- * Parses the programs that some nodes run. "old.wasm:30%" is for a share of the nodes. "new.wasm@60s" is for all nodes
- * that start from that time on. "new.wasm@60s..10min" is a rolling upgrade: each node restarts once in that span, at its
- * own time.
+ * Parses the `mix` setting, which makes some nodes run another program than the rest. An entry has one of three forms:
+ *
+ *     old.wasm:30%           30 % of the nodes run old.wasm
+ *     new.wasm@60s           every node that starts from that time on runs new.wasm
+ *     new.wasm@60s..10min    a rolling upgrade: each node also restarts once in that period, at its own time
  */
 import { checkNumber, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -11,29 +13,44 @@ import { parseDuration } from "../network/duration.js";
 import { sum } from "../../shared/statistics/sum.js";
 
 const PERCENT = { min: 0, max: 100, unit: "%" } as const;
+/** The file of a program: NAME.wasm, a node such as NAME.node.ts, or its bundle NAME.node.ts.bundle. */
 const FILE = String.raw`.+(?:\.wasm|${NODE_ENDING}(?:${PACKED_NODE_ENDING})?)`;
-/** FILE:PERCENT% or FILE@FROM[..UNTIL]. */
+/** FILE:PERCENT% or FILE@FROM[..UNTIL]. The four capture groups are FILE, PERCENT, FROM and UNTIL. */
 const FORM = new RegExp(String.raw`^(${FILE})(?::([\d.]+)%|@(.+?)(?:\.\.(.+))?)$`, "i");
 
-/** @param field name of the setting in messages: "--mix" */
+/**
+ * Splits an entry into the program's file and the part of the cluster that runs it.
+ * @param field name of the setting in messages: "--mix"
+ */
 export function parseMix(field: string, text: string): readonly [file: string, part: MixPart] {
   const [, file = "", percent, from, until] = FORM.exec(text) ?? [];
   if (percent !== undefined) {
     return [file, { share: checkNumber(`${field} ${file}`, percent, PERCENT) / 100 }];
   }
-  // NaN marks a time that is missing or not in ms. It fails both comparisons below, and so leads to the error.
-  const msOf = (time: string): number => {
-    const span = parseDuration(`${field} ${file}`, time, "event");
-    return "ms" in span ? span.ms : NaN;
-  };
-  const fromMs = from === undefined ? NaN : msOf(from);
-  if (until === undefined && fromMs >= 0) return [file, { fromMs }];
-  const untilMs = until === undefined ? NaN : msOf(until);
-  if (untilMs > fromMs) return [file, { fromMs, untilMs }];
+  if (from !== undefined) {
+    const part = parseTimes(`${field} ${file}`, from, until);
+    if (part !== undefined) return [file, part];
+  }
   throw new InputError(
     `${field} must be a program with a share of the nodes (old.wasm:30%), a start time (new.wasm@60s), ` +
       `or a rolling-upgrade period (new.wasm@60s..10min), got ${shown(text)}`,
   );
+}
+
+/** Parses FROM and UNTIL. Returns undefined if a time is in rounds, or if UNTIL is not after FROM. */
+function parseTimes(field: string, from: string, until: string | undefined): MixPart | undefined {
+  const fromMs = parseMs(field, from);
+  if (until === undefined) return fromMs === undefined ? undefined : { fromMs };
+  const untilMs = parseMs(field, until);
+  if (fromMs === undefined || untilMs === undefined) return undefined;
+  return untilMs > fromMs ? { fromMs, untilMs } : undefined;
+}
+
+/** Converts a time such as "60s" to milliseconds. Returns undefined for a number of rounds. */
+function parseMs(field: string, time: string): number | undefined {
+  // For an "event" clock, which counts simulated time, the parser accepts both times and rounds.
+  const duration = parseDuration(field, time, "event");
+  return "ms" in duration ? duration.ms : undefined;
 }
 
 /** @throws InputError when the shares are more than 100 % together */

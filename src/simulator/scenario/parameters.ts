@@ -1,6 +1,9 @@
 /**
  * The parameters of a protocol: checks names and ranges, and adds the defaults, some of which depend on the number of
  * nodes.
+ *
+ * Every parameter ends up as a number. One with `choices`, such as ["off", "on"], is stored as the index of its choice.
+ * A "note" is a line that tells the user about an adjustment. `label` turns a field into its name in messages.
  */
 import { checkChoice, checkNumber, meantName, shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -9,35 +12,26 @@ import { quantityIn } from "../../shared/units.js";
 import type { OrList } from "../settings/setting.js";
 import type { Label } from "./layer.js";
 
-/** `parameters` has every value and is updated in place. `asked` has the explicitly set ones. */
-interface Resolving {
+/** The parameters of a scenario while they are being adjusted. */
+interface ParameterDraft {
+  /** The value of every parameter. Adjustments change it in place. */
   readonly parameters: Record<string, number>;
+  /** The values that a preset, a file or a flag has given. The other parameters have their defaults. */
   readonly asked: Readonly<Record<string, unknown>>;
 }
 
-/** Checks the given values, and returns a number for every parameter. A choice becomes its index. */
+/** Checks the values that were asked for, and returns a number for every parameter. */
 export function resolveParameters(
   protocol: Protocol,
-  given: Readonly<Record<string, number | string>>,
+  asked: Readonly<Record<string, number | string>>,
   label: Label,
 ): Record<string, number> {
-  const names = Object.keys(protocol.parameters);
-  for (const name of Object.keys(given)) {
-    if (Object.hasOwn(protocol.parameters, name)) continue;
-    // The hint may also suggest a configuration key of a real system, without its dotted prefix.
-    const keys = (protocol.systems ?? []).flatMap((system) => Object.keys(system.keys));
-    const hint = meantName(name, [
-      ...new Set([...names, ...keys.map((key) => key.replace(/.*\./, ""))]),
-    ]);
-    const allowed = names.length === 0 ? "none" : names.join(", ");
-    const field = label(`parameters.${name}`);
-    throw new InputError(
-      `${field} is not a parameter of ${protocol.id}; allowed: ${allowed}${hint}`,
-    );
+  for (const name of Object.keys(asked)) {
+    if (!Object.hasOwn(protocol.parameters, name)) throw unknownParameter(protocol, name, label);
   }
   return Object.fromEntries(
     Object.entries(protocol.parameters).map(([name, spec]) => {
-      const value = given[name];
+      const value = asked[name];
       const resolved =
         value === undefined
           ? spec.default
@@ -47,68 +41,18 @@ export function resolveParameters(
   );
 }
 
-/** Converts values with a unit, such as "1.5 s", to numbers in the unit of the parameter. Names of choices are unchanged. */
-export function withoutUnits(
-  protocol: Protocol,
-  given: Readonly<Record<string, OrList<number | string>>>,
-): Record<string, OrList<number | string>> {
-  const entries = Object.entries(given).map(([name, value]) => {
-    const plain = (each: number | string): number | string =>
-      plainValue(protocol.parameters[name], each);
-    return [name, Array.isArray(value) ? value.map(plain) : plain(value as number | string)];
-  });
-  return Object.fromEntries(entries) as Record<string, OrList<number | string>>;
-}
-
-/** Configuration files often write an on/off parameter as true or false. */
-const SWITCHES: Readonly<Record<string, string>> = { true: "on", false: "off" };
-
-/** A value in the unit of its parameter. A switch also takes true and false. */
-export function plainValue(
-  spec: (Pick<ParameterSpec, "unit" | "choices"> & { readonly max?: number }) | undefined,
-  value: number | string,
-): number | string {
-  const onOrOff = spec?.choices?.find((each) => each === SWITCHES[value]);
-  if (onOrOff !== undefined) return onOrOff;
-  if (typeof value !== "string") return value;
-  const isShare = spec?.unit === "" && spec.choices === undefined && (spec.max ?? Infinity) <= 1;
-  const unit = isShare ? "share" : (spec?.unit ?? "");
-  // Text that is not a quantity, such as the name of a choice, stays as it is.
-  return quantityIn(unit, value) ?? value;
-}
-
-/**
- * If a group of nodes crashes, raises `subjects` (how many nodes a failure detector's measures track) to its maximum,
- * unless the user has set it. Modifies `parameters`.
- * @returns a note if some nodes are still not tracked
- */
-export function trackingNotes(
-  { parameters: { subjects } }: Protocol,
-  { parameters, asked }: Resolving,
-  crashes: readonly string[],
-  nodes: number,
-): string[] {
-  // A data centre, zone or host, a percentage, or a role in the plural such as "masters@5s".
-  const isGroup = crashes.some((text) => /^(dc:|zone:|host:|.*%|[a-z]+s@)/.test(text));
-  if (!isGroup || subjects === undefined || asked["subjects"] !== undefined) return [];
-  parameters["subjects"] = subjects.max;
-  if (nodes <= subjects.max) return [];
-  return [
-    `${subjects.max} nodes are tracked (the "subjects" parameter), and up to half of them crash`,
-  ];
-}
-
-/** A choice may be given by its number. Then a note names which choice it is. */
-export function choiceNotes(
-  { parameters }: Protocol,
-  given: Readonly<Record<string, number | string>>,
-  label: Label,
-): string[] {
-  return Object.entries(given).flatMap(([name, value]) => {
-    const choices = parameters[name]?.choices;
-    if (choices === undefined || typeof value === "string") return [];
-    return [`${label(`parameters.${name}`)} ${value} selects ${choices[value]}`];
-  });
+function unknownParameter(protocol: Protocol, name: string, label: Label): InputError {
+  const names = Object.keys(protocol.parameters);
+  // A protocol may model real `systems`, such as Redis. The hint also offers their configuration keys, each without
+  // its dotted prefix.
+  const systemKeys = (protocol.systems ?? []).flatMap((system) => Object.keys(system.keys));
+  const shortKeys = systemKeys.map((key) => key.replace(/.*\./, ""));
+  const spellingHint = meantName(name, [...new Set([...names, ...shortKeys])]);
+  const allowed = names.length === 0 ? "none" : names.join(", ");
+  const field = label(`parameters.${name}`);
+  return new InputError(
+    `${field} is not a parameter of ${protocol.id}; allowed: ${allowed}${spellingHint}`,
+  );
 }
 
 function parameterValue(spec: ParameterSpec, value: number | string, field: string): number {
@@ -122,26 +66,100 @@ function parameterValue(spec: ParameterSpec, value: number | string, field: stri
   return checkNumber(field, value, { min, max, integer, unit });
 }
 
-/** The largest value of a parameter that this many nodes allow. */
+/** Converts values with a unit, such as "1.5 s", to numbers in their parameter's unit. A sweep gives a list of them. */
+export function withoutUnits(
+  protocol: Protocol,
+  asked: Readonly<Record<string, OrList<number | string>>>,
+): Record<string, OrList<number | string>> {
+  const entries = Object.entries(asked).map(([name, value]) => {
+    const plain = (each: number | string): number | string =>
+      plainValue(protocol.parameters[name], each);
+    return [name, Array.isArray(value) ? value.map(plain) : plain(value as number | string)];
+  });
+  return Object.fromEntries(entries) as Record<string, OrList<number | string>>;
+}
+
+/** Configuration files often write an on/off parameter as true or false. */
+const SWITCHES: Readonly<Record<string, string>> = { true: "on", false: "off" };
+
+/**
+ * Converts text with a unit to a number in the parameter's own unit: "1.5 s" becomes 1500 for a parameter in ms. For an
+ * on/off parameter, "true" and "false" become "on" and "off". Any other value stays as it is.
+ */
+export function plainValue(
+  spec: (Pick<ParameterSpec, "unit" | "choices"> & { readonly max?: number }) | undefined,
+  value: number | string,
+): number | string {
+  const onOrOff = spec?.choices?.find((each) => each === SWITCHES[value]);
+  if (onOrOff !== undefined) return onOrOff;
+  if (typeof value !== "string") return value;
+  // A number that has no unit and is at most 1 is a share, which may be written as a percentage.
+  const isShare = spec?.unit === "" && spec.choices === undefined && (spec.max ?? Infinity) <= 1;
+  const unit = isShare ? "share" : (spec?.unit ?? "");
+  return quantityIn(unit, value) ?? value;
+}
+
+/**
+ * A model of a failure detector tracks only a sample of the nodes, and its parameter `subjects` is the size of that
+ * sample. If a group of nodes crashes, this raises `subjects` to its maximum, unless a value was asked for. Modifies
+ * `parameters`.
+ * @param crashes the values of --crash, in the form WHO@WHEN
+ * @returns a note if some nodes are still not tracked
+ */
+export function trackingNotes(
+  protocol: Protocol,
+  { parameters, asked }: ParameterDraft,
+  crashes: readonly string[],
+  nodes: number,
+): string[] {
+  const { subjects } = protocol.parameters;
+  // WHO is a group if it is a data centre, zone or host, a percentage, or a role in the plural such as "masters".
+  const hitsGroup = crashes.some((text) => /^(dc:|zone:|host:|.*%|[a-z]+s@)/.test(text));
+  if (!hitsGroup || subjects === undefined || asked["subjects"] !== undefined) return [];
+  parameters["subjects"] = subjects.max;
+  if (nodes <= subjects.max) return [];
+  return [
+    `${subjects.max} nodes are tracked (the "subjects" parameter), and up to half of them crash`,
+  ];
+}
+
+/** Returns a note with the name of each choice that was asked for by its index. */
+export function choiceNotes(
+  { parameters }: Protocol,
+  asked: Readonly<Record<string, number | string>>,
+  label: Label,
+): string[] {
+  return Object.entries(asked).flatMap(([name, value]) => {
+    const choices = parameters[name]?.choices;
+    if (choices === undefined || typeof value === "string") return [];
+    return [`${label(`parameters.${name}`)} ${value} selects ${choices[value]}`];
+  });
+}
+
+/**
+ * The largest value of a parameter that this many nodes allow. Only a parameter that counts `distinctPeers`, such as a
+ * fanout, has a limit: the number of other nodes, or of all nodes if the node `countsSelf`.
+ */
 export function mostFor(spec: ParameterSpec, nodes: number): number {
   if (spec.distinctPeers !== true) return Infinity;
   return Math.max(spec.min, spec.countsSelf === true ? nodes : nodes - 1);
 }
 
 /**
- * Adapts parameters to the number of nodes. A node cannot contact more distinct peers than exist, so a default is
- * reduced. A user's value is reduced too for a model of a real system, and refused for other protocols.
- * Modifies `parameters`.
+ * Adapts parameters to the number of nodes. It applies the defaults that depend on that number, and then caps each
+ * parameter that counts more peers than exist. A default is capped silently. A value that was asked for is capped with
+ * a note in a model of a real system, and is refused in other protocols. Modifies `parameters`.
  * @returns notes for the user
  */
 export function fitToNodes(
   protocol: Protocol,
-  { parameters, asked }: Resolving,
+  { parameters, asked }: ParameterDraft,
   nodes: number,
   label: Label,
 ): string[] {
   const notes: string[] = [];
-  for (const [name, value] of Object.entries(protocol.defaultsAt?.(nodes, parameters) ?? {})) {
+  const defaultsForSize = protocol.defaultsAt?.(nodes, parameters) ?? {};
+  for (const [name, value] of Object.entries(defaultsForSize)) {
     if (asked[name] === undefined) parameters[name] = value;
   }
   for (const [name, spec] of Object.entries(protocol.parameters)) {
@@ -164,29 +182,33 @@ export function fitToNodes(
 }
 
 /**
- * Keeps min/max parameter pairs in order. If the user sets one bound past the other, the other
- * moves so that the ratio of their defaults is preserved. If the user sets both, the model refuses
- * them. Modifies `parameters`.
- * @param chosen the names of the parameters that the user has set
+ * Keeps minimum and maximum in order, for each such pair of parameters in `protocol.ranges`. If the user sets one bound
+ * past the other, the other moves so that the ratio of their defaults is preserved. If the user sets both, nothing
+ * moves, and the model refuses them later. Modifies `parameters`.
+ * @param setByUser the names of the parameters that the user has set, without those that only a preset has set
  * @returns notes for the user
  */
 export function fitRanges(
   protocol: Protocol,
   parameters: Record<string, number>,
-  chosen: readonly string[],
+  setByUser: readonly string[],
 ): string[] {
-  return (protocol.ranges ?? []).flatMap(([minName, maxName]) => {
+  const notes: string[] = [];
+  for (const [minName, maxName] of protocol.ranges ?? []) {
     const isInverted = parameters[minName]! > parameters[maxName]!;
-    const isExactlyOneSet = chosen.includes(minName) !== chosen.includes(maxName);
-    if (!isInverted || !isExactlyOneSet) return [];
-    const [given, other] = chosen.includes(minName) ? [minName, maxName] : [maxName, minName];
-    const givenSpec = protocol.parameters[given]!;
-    const otherSpec = protocol.parameters[other]!;
-    const before = parameters[other]!;
-    const proportional = (parameters[given]! * otherSpec.default) / givenSpec.default;
-    parameters[other] = Math.min(otherSpec.max, Math.max(otherSpec.min, Math.round(proportional)));
-    return [
-      `${given} ${parameters[given]} conflicts with ${other} ${before}, so ${other} is set to ${parameters[other]}`,
-    ];
-  });
+    const isMinSet = setByUser.includes(minName);
+    const isExactlyOneSet = isMinSet !== setByUser.includes(maxName);
+    if (!isInverted || !isExactlyOneSet) continue;
+    const fixed = isMinSet ? minName : maxName;
+    const moved = isMinSet ? maxName : minName;
+    const fixedSpec = protocol.parameters[fixed]!;
+    const movedSpec = protocol.parameters[moved]!;
+    const before = parameters[moved]!;
+    const proportional = (parameters[fixed]! * movedSpec.default) / fixedSpec.default;
+    parameters[moved] = Math.min(movedSpec.max, Math.max(movedSpec.min, Math.round(proportional)));
+    notes.push(
+      `${fixed} ${parameters[fixed]} conflicts with ${moved} ${before}, so ${moved} is set to ${parameters[moved]}`,
+    );
+  }
+  return notes;
 }

@@ -1,4 +1,12 @@
-/** Checks and adjusts settings for scenarios whose nodes are programs. */
+/**
+ * Checks and adjusts the settings that depend on what the nodes run. There are three cases:
+ * - A model: the simulator runs the protocol's steps, and `protocol.program` is undefined.
+ * - A WebAssembly program: each node is a process with its own timers and a wall clock.
+ * - A TypeScript node: a program that also has simulated sockets and a disk.
+ *
+ * An "outage" is a fault that hits nodes, and its `effect` is the kind of fault, such as "crash". Its `state` says what
+ * a node remembers when it returns: everything ("kept"), only its disk ("lost"), or nothing at all ("wiped").
+ */
 import { isTypeScriptNode } from "../../protocols/shared/kinds.js";
 import { InputError } from "../../shared/errors.js";
 import { FAULTS } from "../../shared/fault-kinds.js";
@@ -9,7 +17,11 @@ import type { Label } from "./layer.js";
 import type { PlainSettings } from "./schema.js";
 import { effectOf, EFFECTS } from "../settings/faults.js";
 
-/** @throws InputError for a setting that has no effect on programs */
+/**
+ * Checks the two settings that only a model follows: `clock.timer` and `workers`.
+ * @returns a note for the user if a program is given several workers
+ * @throws InputError if a program is given a timer other than the default
+ */
 export function programNotes(
   { id, program }: Protocol,
   { workers = 1, clock }: PlainSettings,
@@ -27,7 +39,11 @@ export function programNotes(
   ];
 }
 
-/** @throws InputError if a fault needs a disk, sockets or a wall clock, and the nodes have none */
+/**
+ * Checks that the nodes have what each outage acts on: a disk, sockets or a wall clock.
+ * @param names how messages name a field, which may have come from a flag or from a file
+ * @throws InputError if they do not
+ */
 export function checkFaultsFit(
   { id, program }: Protocol,
   { outages = [] }: EnvironmentSpec,
@@ -57,24 +73,28 @@ export function checkFaultsFit(
   }
 }
 
-/** Sets `state: "lost"` on crashes and churn, because a program restarts like a process, without its memory. */
+/**
+ * Makes "lost" the default `state` of churn and of outages that end a process, because a program restarts without its
+ * memory.
+ * @throws InputError if one of them asks for "kept"
+ */
 export function withRestarts(spec: EnvironmentSpec, names?: FieldNames): EnvironmentSpec {
   const { outages = [], churn } = spec;
-  const withStateLost = <T extends { readonly state?: unknown }>(each: T, group: string): T => {
-    if (each.state === "wiped") return each;
-    if (each.state !== "kept") return { ...each, state: "lost" };
-    throw new InputError(
-      `${fieldIn(group, names)("state")} must be "lost" when nodes are programs, got "kept"`,
-    );
+  const withMemoryLost = <T extends { readonly state?: unknown }>(fault: T, path: string): T => {
+    if (fault.state === "kept") {
+      throw new InputError(
+        `${fieldIn(path, names)("state")} must be "lost" when nodes are programs, got "kept"`,
+      );
+    }
+    return fault.state === "wiped" ? fault : { ...fault, state: "lost" };
   };
   return {
     ...spec,
-    outages: outages.map((outage, index) =>
-      // An effect with a wrong name is refused later.
-      EFFECTS[effectOf(outage)]?.endsProcess
-        ? withStateLost(outage, `environment.outages[${index}]`)
-        : outage,
-    ),
-    ...(churn === undefined ? {} : { churn: withStateLost(churn, "environment.churn") }),
+    outages: outages.map((outage, index) => {
+      // An unknown effect has no entry here. It is refused later, when the environment is built.
+      const endsProcess = EFFECTS[effectOf(outage)]?.endsProcess;
+      return endsProcess ? withMemoryLost(outage, `environment.outages[${index}]`) : outage;
+    }),
+    ...(churn === undefined ? {} : { churn: withMemoryLost(churn, "environment.churn") }),
   };
 }

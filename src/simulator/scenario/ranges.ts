@@ -1,10 +1,13 @@
-/** Expands a sweep. A setting with several values is a "range", and each combination of values is a "variant". */
+/**
+ * Expands a sweep. A setting with several values is a "range", and each combination of values is a "variant". For
+ * example, { nodes: [10, 100], parameters: { fanout: [2, 3] } } has two ranges and four variants.
+ */
 import { InputError } from "../../shared/errors.js";
 import type { ParameterSpec } from "../../protocols/protocol.js";
 import { shown } from "../../shared/check.js";
 import { FAULT_NAMES, type FaultFlag } from "../settings/faults.js";
 import type { Settings } from "../settings/setting.js";
-import { GROUPS as TABLES, RUN } from "../settings/table.js";
+import { GROUPS as SETTINGS_BY_GROUP, RUN as TOP_LEVEL_SETTINGS } from "../settings/table.js";
 import { formatCount } from "../../shared/units.js";
 import type { PlainSettings, ScenarioSettings } from "./schema.js";
 import { listInWords } from "../../shared/words.js";
@@ -26,45 +29,50 @@ export interface Variant {
 /** A table of more combinations is too long to read, and the results of all trials no longer fit into one file. */
 const VARIANTS_MAX = 10_000;
 
-/** Mappings whose fields may be lists; a list of mappings, such as outages, is one value. */
-const GROUPS = ["parameters", "network", "environment", "clock", "stop"] as const;
+/** The top-level fields that hold a group of settings. Each setting in a group may be a range. */
+const GROUP_FIELDS = ["parameters", "network", "environment", "clock", "stop"] as const;
 
 /** Fields whose single value is itself a list, so they are never swept. */
-const LISTS = ["mix", "goals", "answer"] as const;
+const LIST_FIELDS = ["mix", "goals", "answer"] as const;
 
 export function rangesOf(settings: Partial<ScenarioSettings>): Range[] {
   return Object.entries(settings).flatMap(([name, value]): Range[] => {
-    if (LISTS.some((list) => list === name)) return [];
+    if (LIST_FIELDS.some((field) => field === name)) return [];
     if (isFault(name)) return faultRange(name, settings[name] ?? []);
-    if (!GROUPS.some((group) => group === name)) return rangeOf(name, value);
+    if (!GROUP_FIELDS.some((field) => field === name)) return rangeOf(name, value);
     return Object.entries(value as object).flatMap(([key, inner]: [string, unknown]) =>
       rangeOf(`${name}.${key}`, inner),
     );
   });
 }
 
+/** Whether the field lists faults of one kind, each as WHO@WHEN. An example is crash: ["leader@5s", "17@60s"]. */
 function isFault(name: string): name is FaultFlag {
   return FAULT_NAMES.some((each) => each === name);
 }
 
-/** "leader@5s,followers:1@5s" has two variants. */
-function hasVariants(text: string): boolean {
-  return /@.*,.*@/.test(text);
+/** Whether one entry of a fault field has several faults, separated by commas: "leader@5s,followers:1@5s". */
+function hasAlternatives(entry: string): boolean {
+  return /@.*,.*@/.test(entry);
 }
 
-function faultRange(field: FaultFlag, texts: readonly string[]): Range[] {
-  const [firstList, secondList] = texts.filter(hasVariants);
-  if (secondList !== undefined) {
+/**
+ * All entries of a fault field happen in the same trial, so their list is not a range. Instead, one entry may have
+ * alternatives, and these are the values of the range.
+ */
+function faultRange(field: FaultFlag, entries: readonly string[]): Range[] {
+  const [sweptEntry, secondSweptEntry] = entries.filter(hasAlternatives);
+  if (sweptEntry === undefined) return [];
+  if (secondSweptEntry !== undefined) {
     throw new InputError(
-      `only one ${field} may list variants, got ${shown(firstList)} and ${shown(secondList)}`,
+      `only one ${field} may list variants, got ${shown(sweptEntry)} and ${shown(secondSweptEntry)}`,
     );
   }
-  return rangeOf(
-    field,
-    firstList?.split(",").map((text) => text.trim()),
-  );
+  const alternatives = sweptEntry.split(",").map((text) => text.trim());
+  return rangeOf(field, alternatives);
 }
 
+/** Returns one range if `value` is a list of values, and otherwise none. */
 function rangeOf(field: string, value: unknown): Range[] {
   // An empty list, such as `outages: []`, or a list of mappings is a single value, not a range.
   if (!Array.isArray(value) || value.length === 0) return [];
@@ -79,10 +87,10 @@ function rangeOf(field: string, value: unknown): Range[] {
 export function variantsOf(settings: Partial<ScenarioSettings>): Variant[] {
   const ranges = rangesOf(settings);
   checkVariants(ranges.reduce((product, { values }) => product * values.length, 1));
-  const combinations = ranges.reduce<Value[][]>(
-    (before, { values }) => before.flatMap((head) => values.map((value) => [...head, value])),
-    [[]],
-  );
+  let combinations: Value[][] = [[]];
+  for (const { values } of ranges) {
+    combinations = combinations.flatMap((earlier) => values.map((value) => [...earlier, value]));
+  }
   return combinations.map((values) => ({ values, settings: withValues(settings, ranges, values) }));
 }
 
@@ -100,17 +108,24 @@ function withValues(
   ranges: readonly Range[],
   values: readonly Value[],
 ): PlainSettings {
-  const plain: Record<string, unknown> = { ...settings };
-  ranges.forEach(({ field }, index) => {
+  const result: Record<string, unknown> = { ...settings };
+  for (const [index, { field }] of ranges.entries()) {
+    const value = values[index];
     if (isFault(field)) {
-      plain[field] = settings[field]!.map((text) => (hasVariants(text) ? values[index] : text));
-      return;
+      result[field] = settings[field]!.map((entry) => (hasAlternatives(entry) ? value : entry));
+      continue;
     }
-    const [outer = "", inner] = field.split(".");
-    plain[outer] =
-      inner === undefined ? values[index] : { ...(plain[outer] as object), [inner]: values[index] };
-  });
-  return plain;
+    const { group, key } = splitField(field);
+    if (group === undefined) result[key] = value;
+    else result[group] = { ...(result[group] as object), [key]: value };
+  }
+  return result;
+}
+
+/** "network.degree" has the group "network" and the key "degree". A top-level field, such as "nodes", has no group. */
+function splitField(field: string): { readonly group?: string; readonly key: string } {
+  const [first = "", second] = field.split(".");
+  return second === undefined ? { key: first } : { group: first, key: second };
 }
 
 /** The values as text: "1 to 8", "0, 0.05 and 0.2", "1,000 and 100,000". */
@@ -133,11 +148,14 @@ export function rangeTitle(
 ): { readonly name: string; readonly unit: string } {
   const name = field.replace(/.*\./, "");
   if (field.startsWith("parameters.")) return { name, unit: parameters[name]?.unit ?? "" };
-  // A top-level field, such as "nodes", has no group.
-  const [group, key = ""] = field.includes(".") ? field.split(".") : ["", field];
-  const table: Settings = group === "" ? RUN : (TABLES[group as keyof typeof TABLES] ?? {});
-  const setting = table[key];
-  // The flag's name, without its dashes and its argument.
+  const { group, key } = splitField(field);
+  const declarations: Settings =
+    group === undefined
+      ? TOP_LEVEL_SETTINGS
+      : (SETTINGS_BY_GROUP[group as keyof typeof SETTINGS_BY_GROUP] ?? {});
+  const setting = declarations[key];
+  // "--coverage <share>" -> "coverage".
   const flag = /^--([\w-]+)/.exec(setting?.flag ?? "")?.[1];
-  return { name: flag ?? name, unit: setting?.kind === "number" ? (setting.range.unit ?? "") : "" };
+  const unit = setting?.kind === "number" ? setting.range.unit : undefined;
+  return { name: flag ?? name, unit: unit ?? "" };
 }
