@@ -5,15 +5,18 @@ import type { Format } from "./format.js";
 /** Values further apart than this factor need a log scale. */
 export const LINEAR_FACTOR_MAX = 20;
 
+/** The smallest ratio that counts as "about double". */
+const DOUBLING_FACTOR_MIN = 1.8;
+
 /** Whether there are at least three values, each about double the previous one or more. These suit a log scale. */
 export function isDoubling(values: readonly number[]): boolean {
-  const [first = 0, ...others] = [...new Set(values)].sort((a, b) => a - b);
-  const doubles = (value: number, index: number): boolean =>
-    value >= 1.8 * (others[index - 1] ?? first);
-  return first > 0 && others.length >= 2 && others.every(doubles);
+  const sorted = [...new Set(values)].sort((a, b) => a - b);
+  const doublesPrevious = (value: number, index: number): boolean =>
+    index === 0 || value >= DOUBLING_FACTOR_MIN * sorted[index - 1]!;
+  return sorted.length >= 3 && sorted[0]! > 0 && sorted.every(doublesPrevious);
 }
 
-/** The nearest 1, 2 or 5 times a power of ten below and above, with a small margin. */
+/** Bounds for a log axis: the range of the values plus a small margin, rounded outwards. 3 to 70 gives 2 to 100. */
 export function logBounds(values: readonly number[]): { min: number; max: number } {
   const low = Math.min(...values) / AXIS_MARGIN;
   const high = Math.max(...values) * AXIS_MARGIN;
@@ -31,7 +34,7 @@ export function roundLog(value: number, direction: "down" | "up"): number {
   return Number((step * power).toPrecision(3));
 }
 
-/** Bounds for a linear axis of about twelve ticks, with margins. The tick size is 1, 2 or 5 times a power of ten. */
+/** Bounds for a linear axis of about twelve steps, with margins. A step is 1, 2 or 5 times a power of ten. */
 export function roundEnds(low: number, high: number): [number, number] {
   const range = high > low ? high - low : Math.max(Math.abs(low), 1e-9);
   const roughStep = range / 10;
@@ -58,6 +61,7 @@ export function spanAxis(label: string, format: Format, values: readonly number[
   return { label, format, scale: "log", min, max } as const;
 }
 
+/** A linear axis that starts at 0. */
 export function zeroAxis(label: string, format: Format): Axis {
   return { label, format, scale: "linear", min: 0 };
 }

@@ -1,4 +1,7 @@
-/** The markup around a chart: heading, summary, canvas, key (legend), and a table of the same data. */
+/**
+ * The markup around a chart: heading, summary, canvas, key, and a table of the same data. The key is the chart's
+ * legend. Each of its items has a label and a swatch: a small sample of the line, marker or colour.
+ */
 import { heightClass } from "./chart-heights.js";
 import {
   type ScatterModel,
@@ -19,11 +22,14 @@ import { asSentence } from "./format.js";
 import { raceMarkup } from "./race.js";
 import { htmlTable } from "./table.js";
 
-/** A longer legend scrolls on narrow pages, so it must be keyboard-focusable. */
+/** A longer key scrolls on narrow pages, so it must be keyboard-focusable. */
 const KEY_ITEMS_MAX = 12;
+/** A thin dashed line, for a line that was not measured. */
 const REFERENCE_SWATCH =
   '<svg class="swatch-line" viewBox="0 0 30 12" width="30" height="12" aria-hidden="true"><path d="M0 6H30" stroke="currentColor" stroke-width="1" stroke-dasharray="3 3"/></svg>';
-/** SVG attributes that crop a 30 pixel wide swatch to the marker in its middle. */
+/** SVG attributes that show the whole width of a swatch. */
+const LINE_BOX = 'viewBox="0 0 30 12" width="30"';
+/** SVG attributes that crop a swatch to the marker in its middle. */
 const MARKER_BOX = 'viewBox="9 0 12 12" width="12"';
 const HOLLOW = 'fill="none" stroke="currentColor" stroke-width="1.5"';
 
@@ -35,14 +41,11 @@ export function renderChart({ model, table }: ChartWithTable, heading: "h2" | "h
 <p class="summary" id="${id}-summary">${escape(asSentence(summary))}</p>`;
   // A "race" shows ratios as large bars, and has its own markup instead of the canvas and key.
   const isRace = model.kind === "dots" && model.look === "race";
-  const shown = isRace
+  const body = isRace
     ? `<div class="stage">${top}\n${raceMarkup(model)}</div>`
-    : `${top}
-${plotMarkup(model)}
-<ul class="key" id="${id}-key"${isLongKey(model) ? ' tabindex="0"' : ""}>${keyItems(model)}</ul>${nameList(model)}
-<p class="reading" id="${id}-reading" aria-live="polite"></p>`;
+    : `${top}\n${plotWithKey(model)}`;
   return `<figure class="${isRace ? "stage-figure" : "chart-figure"}" id="${id}">
-${shown}
+${body}
 <details class="data" id="${id}-data"><summary>Chart data<span class="unseen">: ${escape(title)}</span></summary>
 ${htmlTable(table)}
 </details>
@@ -50,7 +53,16 @@ ${htmlTable(table)}
 </figure>`;
 }
 
-/** A canvas, or one for each panel. */
+/** The page's script fills the empty "reading" paragraph with the values of the point selected by keyboard. */
+function plotWithKey(model: ChartModel): string {
+  const id = escape(model.id);
+  const focusable = isLongKey(model) ? ' tabindex="0"' : "";
+  return `${plotMarkup(model)}
+<ul class="key" id="${id}-key"${focusable}>${keyItems(model)}</ul>${nameList(model)}
+<p class="reading" id="${id}-reading" aria-live="polite"></p>`;
+}
+
+/** One canvas, or one for each panel if the chart consists of several plots side by side. */
 function plotMarkup(model: ChartModel): string {
   const id = escape(model.id);
   const height =
@@ -72,7 +84,7 @@ function isLongKey(model: ChartModel): boolean {
   return keySeries(model).length > KEY_ITEMS_MAX;
 }
 
-/** The legend entries. The page's script hides the legend when it can label the lines directly. */
+/** The items of the key. The page's script hides the key when it can label the lines directly. */
 function keyItems(model: ChartModel): string {
   if (model.kind === "bars") {
     if (model.parts.length === 1) return "";
@@ -88,7 +100,7 @@ function keyItems(model: ChartModel): string {
     .join("");
 }
 
-/** The states that occur, each with its mark. */
+/** The key of a forest plot: the marker of each state that occurs, such as "regressed", and the band around zero. */
 function forestKey({ rows }: ForestModel): string {
   const states = Object.keys(FOREST_LOOKS).filter((name) =>
     rows.some(({ state }) => state === name),
@@ -105,6 +117,7 @@ function forestKey({ rows }: ForestModel): string {
   ].join("");
 }
 
+/** The key of a scatter plot: its series of points, its measured lines, and its first reference line. */
 function scatterKey({ series, lines }: ScatterModel): string {
   const named = lines.filter(({ label, isReference }) => label !== "" && isReference !== true);
   const reference = lines.find(({ isReference }) => isReference === true);
@@ -118,7 +131,7 @@ function scatterKey({ series, lines }: ScatterModel): string {
   return swatches.join("");
 }
 
-/** The numbered list of names, shown when the names do not fit in the plot. */
+/** The numbered list of the names of scatter points. It is shown when the names do not fit in the plot. */
 function nameList(model: ChartModel): string {
   if (model.kind !== "scatter") return "";
   const names = model.series.flatMap(({ points }) => points.flatMap(({ name }) => name ?? []));
@@ -131,17 +144,16 @@ function item(mark: string, label: string): string {
   return `<li>${mark} ${escape(label)}</li>`;
 }
 
+/** The swatch of a series. `look.style` is the number that selects its colour, dash and marker. */
 function swatch(look: Look, shows: "line" | "marker" | "both"): string {
-  const dash = dashOf(look).join(" ");
-  const line =
-    shows === "marker"
-      ? ""
-      : `<path d="M0 6H30" stroke="currentColor" stroke-width="2" stroke-dasharray="${dash || "none"}"/>`;
   const marker = MARKER_PATHS[MARKERS[look.style % MARKERS.length]!];
-  const box = shows === "marker" ? MARKER_BOX : 'viewBox="0 0 30 12" width="30"';
-  return svgSwatch(look, box, `${line}${shows === "line" ? "" : marker}`);
+  if (shows === "marker") return svgSwatch(look, MARKER_BOX, marker);
+  const dash = dashOf(look).join(" ");
+  const line = `<path d="M0 6H30" stroke="currentColor" stroke-width="2" stroke-dasharray="${dash || "none"}"/>`;
+  return svgSwatch(look, LINE_BOX, shows === "line" ? line : `${line}${marker}`);
 }
 
+/** Wraps SVG shapes in the series' colour. An ordered series has a `level`, its place in a sequential colour scale. */
 function svgSwatch({ style, level }: Look, box: string, parts: string): string {
   const colour = level === undefined ? `series-${style % COLOURS}` : `level-${level}`;
   return `<svg class="swatch-line" color="var(--${colour})" ${box} height="12" aria-hidden="true">${parts}</svg>`;

@@ -12,11 +12,14 @@ import { formatValue } from "./format.js";
 import { figureColumns, type Table } from "./table.js";
 
 /** A long curve is sampled at this many evenly spaced points. */
-const TABLE_ROWS = 24;
+const SAMPLED_ROWS = 24;
 /** A curve with at most this many points is listed in full. */
 const WHOLE_ROWS_MAX = 60;
 
+/** The kinds of chart whose table can be derived. */
 type Tabled = LinesModel | BarsModel | DotsModel;
+/** A dot with its interval, or null if the series has none in that row. */
+type Dot = DotsModel["series"][number]["values"][number];
 
 /**
  * Pairs a chart with its data table. Rows that do not fit in the chart appear only in the table.
@@ -32,14 +35,13 @@ function limitRows(model: Tabled): Tabled {
   if (model.kind === "lines" || model.rows.length <= CHART_ROWS_MAX) return model;
   const top = <T>(all: readonly T[]): T[] => all.slice(0, CHART_ROWS_MAX);
   const summary = `${model.summary} The chart shows the first ${CHART_ROWS_MAX} rows.`.trim();
-  const cut = { summary, rows: top(model.rows) };
-  return model.kind === "bars"
-    ? { ...model, ...cut, parts: model.parts.map((one) => ({ ...one, values: top(one.values) })) }
-    : {
-        ...model,
-        ...cut,
-        series: model.series.map((one) => ({ ...one, values: top(one.values) })),
-      };
+  const rows = top(model.rows);
+  if (model.kind === "bars") {
+    const parts = model.parts.map((part) => ({ ...part, values: top(part.values) }));
+    return { ...model, summary, rows, parts };
+  }
+  const series = model.series.map((one) => ({ ...one, values: top(one.values) }));
+  return { ...model, summary, rows, series };
 }
 
 function cellsOf(model: Tabled, firstTitle: string): Omit<Table, "caption"> {
@@ -49,9 +51,10 @@ function cellsOf(model: Tabled, firstTitle: string): Omit<Table, "caption"> {
 
 function dotCells(model: DotsModel, firstTitle: string): Omit<Table, "caption"> {
   const text = (value: number | null | undefined): string => formatValue(value, model.x.format);
-  const cell = (found: DotsModel["series"][number]["values"][number] | undefined): string => {
-    const [value, low, high] = [0, 1, 2].map((at) => text(found?.[at]));
-    return low === high ? value! : `${value} (${low} to ${high})`;
+  const cell = (dot: Dot | undefined): string => {
+    const [value, low, high] = dot ?? [];
+    const hasInterval = text(low) !== text(high);
+    return hasInterval ? `${text(value)} (${text(low)} to ${text(high)})` : text(value);
   };
   return {
     columns: figureColumns(firstTitle, ...model.series.map(({ label }) => capitalised(label))),
@@ -62,51 +65,60 @@ function dotCells(model: DotsModel, firstTitle: string): Omit<Table, "caption"> 
 function barCells(model: BarsModel, firstTitle: string): Omit<Table, "caption"> {
   const text = (value: number | null | undefined): string => formatValue(value, model.x.format);
   // Stacked bars get a column for their total. An axis with a `max` shows shares of it, whose total is always the same.
-  const totalColumn = model.parts.length > 1 && model.x.max === undefined ? ["All"] : [];
+  const hasTotal = model.parts.length > 1 && model.x.max === undefined;
+  const titles = model.parts.map(({ label }) => capitalised(label));
+  if (hasTotal) titles.push("All");
   return {
-    columns: figureColumns(
-      firstTitle,
-      ...model.parts.map(({ label }) => capitalised(label)),
-      ...totalColumn,
-    ),
+    columns: figureColumns(firstTitle, ...titles),
     rows: model.rows.map((row, at) => {
       const parts = model.parts.map(({ values }) => values[at]);
-      return [
-        row,
-        ...parts.map(text),
-        ...totalColumn.map(() => text(sum(parts, (part) => part ?? 0))),
-      ];
+      const cells = [row, ...parts.map(text)];
+      if (hasTotal) cells.push(text(sum(parts, (part) => part ?? 0)));
+      return cells;
     }),
   };
 }
 
-function lineCells({ x, y, series }: LinesModel): Omit<Table, "caption"> {
-  const xValues = [...new Set(series.flatMap(({ points }) => points.map(([at]) => at)))];
+/** One row per x value, and one column per curve. */
+function lineCells({ x: xAxis, y: yAxis, series }: LinesModel): Omit<Table, "caption"> {
+  const xValues = [...new Set(series.flatMap(({ points }) => points.map(([x]) => x)))];
   xValues.sort((a, b) => a - b);
   const showsEveryPoint = xValues.length <= WHOLE_ROWS_MAX;
-  // With an event clock, each series is sampled at different times, so values must be interpolated.
-  const isExact = showsEveryPoint && x.format !== "duration";
-  const sampleEvenly = (_: unknown, row: number): number =>
-    xValues[Math.round((row * (xValues.length - 1)) / (TABLE_ROWS - 1))]!;
+  // A row's x value may fall between two points of a curve: if the rows are a sample, or if x is a time, because each
+  // curve may have been measured at different times.
+  const interpolates = !showsEveryPoint || xAxis.format === "duration";
+  const yAt = interpolates ? interpolatedY : measuredY;
+  const listed = showsEveryPoint ? xValues : sampleEvenly(xValues);
   return {
-    columns: figureColumns(capitalised(x.label), ...series.map(({ label }) => label)),
-    rows: (showsEveryPoint ? xValues : Array.from({ length: TABLE_ROWS }, sampleEvenly)).map(
-      (at) => [
-        formatValue(at, x.format),
-        ...series.map(({ points }) => formatValue(readAt(points, at, isExact), y.format)),
-      ],
-    ),
+    columns: figureColumns(capitalised(xAxis.label), ...series.map(({ label }) => label)),
+    rows: listed.map((x) => [
+      formatValue(x, xAxis.format),
+      ...series.map(({ points }) => formatValue(yAt(points, x), yAxis.format)),
+    ]),
   };
 }
 
-/**
- * The y value of a curve at `x`, interpolated linearly. Undefined outside the curve.
- * @param isExact return only measured values, without interpolating
- */
-function readAt(points: LineSeries["points"], x: number, isExact: boolean): number | undefined {
-  const after = points.findIndex(([at]) => at >= x);
-  const [x0, y0] = points[after - 1] ?? [];
-  const [x1, y1] = points[after] ?? [];
+/** SAMPLED_ROWS of the values, at evenly spaced indexes from the first to the last. */
+function sampleEvenly(values: readonly number[]): number[] {
+  return Array.from(
+    { length: SAMPLED_ROWS },
+    (_, row) => values[Math.round((row * (values.length - 1)) / (SAMPLED_ROWS - 1))]!,
+  );
+}
+
+/** The y value of a curve's point at `x`. Undefined if the curve has no point there. */
+function measuredY(points: LineSeries["points"], x: number): number | undefined {
+  const [nextX, nextY] = points.find(([pointX]) => pointX >= x) ?? [];
+  return nextX === x ? nextY : undefined;
+}
+
+/** The y value of a curve at `x`, interpolated linearly. Undefined outside the curve. */
+function interpolatedY(points: LineSeries["points"], x: number): number | undefined {
+  const next = points.findIndex(([pointX]) => pointX >= x);
+  if (next < 0) return undefined;
+  const [x1, y1] = points[next]!;
   if (x1 === x) return y1;
-  return isExact || x0 === undefined ? undefined : y0! + ((y1! - y0!) * (x - x0)) / (x1! - x0);
+  if (next === 0) return undefined;
+  const [x0, y0] = points[next - 1]!;
+  return y0 + ((y1 - y0) * (x - x0)) / (x1 - x0);
 }

@@ -1,4 +1,7 @@
-/** A chart as plain data: documents make it from records, the page embeds it as JSON, and the client draws it. */
+/**
+ * A chart as plain data. A report builds it from records and embeds it in the page as JSON, and the page's script draws
+ * it. A "mark" is anything drawn for one value: a point, dot or bar.
+ */
 import type { Format } from "./format.js";
 import type { Table } from "./table.js";
 
@@ -14,7 +17,7 @@ export interface Axis {
   readonly max?: number;
   /** Labels that replace the numbers 1, 2, 3 ... */
   readonly names?: readonly string[];
-  /** An extra position beyond the scale, for points without a value. `max` extends past it. */
+  /** An extra labelled position past the largest value, where points without a value are drawn. `max` lies beyond it. */
   readonly gutter?: { readonly at: number; readonly label: string };
 }
 
@@ -25,35 +28,36 @@ export interface GoalLine {
   readonly label: string;
 }
 
-interface ChartMarks {
+interface Annotations {
   readonly goals?: readonly GoalLine[];
   /** The points that the report's headline refers to. They are circled. */
   readonly answers?: readonly (readonly [x: number, y: number])[];
 }
 
-interface ChartText extends ChartMarks {
+interface ChartBase extends Annotations {
   /** Unique within a page; the element's id. */
   readonly id: string;
   readonly title: string;
-  /** What the chart shows, in one sentence made from the figures. */
+  /** What the chart shows, in one sentence made from its numbers. */
   readonly summary: string;
 }
 
 /** Curves over a common x axis; the label is beside the line where there is room. */
-export interface LinesModel extends ChartText {
+export interface LinesModel extends ChartBase {
   readonly kind: "lines";
   readonly x: Axis;
   readonly y: Axis;
   readonly series: readonly LineSeries[];
-  /** Faults, such as an outage. */
+  /** Shaded ranges of the x axis, which show faults such as an outage. */
   readonly shades?: readonly Shade[];
 }
 
 export interface LineSeries {
   readonly label: string;
-  /** Decides colour, dash and marker. */
+  /** A number from 0 that selects the colour, dash and marker. `style` means this in every kind of chart. */
   readonly style: number;
   readonly points: readonly (readonly [x: number, y: number])[];
+  /** A shaded interval around the line. */
   readonly band?: readonly (readonly [x: number, low: number, high: number])[];
   /** Draws the line thin, grey and unlabelled, as background for the highlighted lines. */
   readonly isFaint?: boolean;
@@ -64,15 +68,16 @@ export interface LineSeries {
 }
 
 /** A horizontal stacked bar per row, labelled with its total. */
-export interface BarsModel extends ChartText {
+export interface BarsModel extends ChartBase {
   readonly kind: "bars";
   readonly x: Axis;
   readonly rows: readonly string[];
+  /** The segments of the bars. Each has one value per row. */
   readonly parts: readonly { label: string; values: readonly (number | null)[] }[];
 }
 
 /** A dot plot: in each row, one dot per series, with its interval. */
-export interface DotsModel extends ChartText {
+export interface DotsModel extends ChartBase {
   readonly kind: "dots";
   readonly x: Axis;
   readonly rows: readonly string[];
@@ -88,7 +93,7 @@ export interface DotsModel extends ChartText {
 }
 
 /** A scatter plot, with optional error bars, point labels and lines. */
-export interface ScatterModel extends ChartText {
+export interface ScatterModel extends ChartBase {
   readonly kind: "scatter";
   readonly x: Axis;
   readonly y: Axis;
@@ -100,7 +105,7 @@ export interface ScatterModel extends ChartText {
     readonly isLarge?: boolean;
   }[];
   readonly lines: readonly ScatterLine[];
-  /** Marks of a few pixels, for hundreds of points. */
+  /** Draws marks only a few pixels wide, for a chart with hundreds of points. */
   readonly isFine?: boolean;
   /** Shaded ranges of the x axis. */
   readonly shades?: readonly Shade[];
@@ -116,10 +121,10 @@ export interface Shade {
 export interface ScatterPoint {
   readonly x: number;
   readonly y: number;
-  /** Ends of the whisker, along y. */
+  /** The ends of the vertical error bar. */
   readonly low?: number;
   readonly high?: number;
-  /** Shown beside the point. If not all names fit, points get numbers, and the key explains them. */
+  /** Shown beside the point. If not all names fit, points get numbers, and the legend explains them. */
   readonly name?: string;
   /** From 0 to 1: draws a ring instead of a filled mark. A larger value gives a wider ring. */
   readonly ring?: number;
@@ -137,7 +142,7 @@ export interface ScatterLine {
 }
 
 /** A forest plot: each benchmark's change and confidence interval, over a band of changes too small to count. */
-export interface ForestModel extends ChartText {
+export interface ForestModel extends ChartBase {
   readonly kind: "forest";
   /** Always includes zero. Marks that are out of range are clamped to the edge. */
   readonly x: Axis & { readonly min: number; readonly max: number };
@@ -146,11 +151,12 @@ export interface ForestModel extends ChartText {
 
 export interface ForestRow {
   readonly name: string;
-  /** Decides shape and colour, see FOREST_LOOKS. */
+  /** The verdict, such as "regressed": a key of FOREST_LOOKS. */
   readonly state: string;
   readonly value: number;
   readonly low: number;
   readonly high: number;
+  /** The range of changes that are too small to count. */
   readonly band: readonly [low: number, high: number];
   /** The row's description: a title, followed by detail lines. */
   readonly words: readonly string[];
@@ -174,23 +180,33 @@ export interface ChartWithTable {
   readonly table: Table;
 }
 
-/** The marks of a row are this far below its middle, in rows. */
+/** A dot plot draws its dots this fraction of a row's height below the middle of their row. */
 export const ROW_SHIFT = 0.08;
 
-/** Adds goal lines to a chart, and extends the axes to show them. A goal of 0 on a log axis is left out. */
+/** Adds goal lines to a chart, and extends the axes to show them. Goals that an axis cannot show are left out. */
 export function withGoals<T extends ChartModel>(model: T, given: readonly GoalLine[]): T {
-  return given.reduce((marked, goal) => {
-    const axis = (marked as unknown as Record<GoalLine["axis"], Axis>)[goal.axis];
-    if (axis.scale === "log" && goal.at <= 0) return marked;
-    // A value beyond the gutter cannot be shown.
-    if (axis.gutter !== undefined && goal.at >= axis.gutter.at) return marked;
-    const grown = {
-      ...axis,
-      ...(axis.min !== undefined && axis.min > goal.at ? { min: goal.at / AXIS_MARGIN } : {}),
-      ...(axis.max !== undefined && axis.max < goal.at ? { max: goal.at * AXIS_MARGIN } : {}),
-    };
-    return { ...marked, [goal.axis]: grown, goals: [...(marked.goals ?? []), goal] };
-  }, model);
+  let chart = model;
+  for (const goal of given) {
+    const axis = (chart as unknown as Record<GoalLine["axis"], Axis>)[goal.axis];
+    if (!canShow(axis, goal.at)) continue;
+    const goals = [...(chart.goals ?? []), goal];
+    chart = { ...chart, [goal.axis]: extendedTo(axis, goal.at), goals };
+  }
+  return chart;
+}
+
+function canShow({ scale, gutter }: Axis, value: number): boolean {
+  const isOffLogScale = scale === "log" && value <= 0;
+  const reachesGutter = gutter !== undefined && value >= gutter.at;
+  return !isOffLogScale && !reachesGutter;
+}
+
+/** A copy of the axis whose `min` and `max`, if it has them, include the value. */
+function extendedTo(axis: Axis, value: number): Axis {
+  const extended = { ...axis };
+  if (axis.min !== undefined && axis.min > value) extended.min = value / AXIS_MARGIN;
+  if (axis.max !== undefined && axis.max < value) extended.max = value * AXIS_MARGIN;
+  return extended;
 }
 
 /** The most rows that a chart shows and stays readable. Further rows are only in its table. */
@@ -212,15 +228,17 @@ export function keySeries(
   return [...new Map(named.map((each) => [each.label, each])).values()];
 }
 
-/**
- * The style of a series follows from its number. Seven colours, four dashes and five markers cycle
- * at different lengths, so the combinations differ.
- */
+// A series' `style` selects a colour, a dash and a marker, each modulo the number available. These numbers differ
+// (7, 4 and 5), so two series with the same colour still look different.
+
+/** The number of series colours. */
 export const COLOURS = 7;
+/** Alternating lengths of dashes and gaps. The empty pattern is a solid line. */
 export const DASHES: readonly (readonly number[])[] = [[], [7, 3], [2, 3], [9, 3, 2, 3]];
+/** Point styles of Chart.js. "Rot" means rotated by 45 degrees. */
 export const MARKERS = ["circle", "rect", "triangle", "rectRot", "crossRot"] as const;
 
-/** The number of colours in the ordered scale. */
+/** The number of colours in the sequential scale, which ordered series use. */
 export const LEVELS = 7;
 
 export type Look = Pick<LineSeries, "style" | "level">;

@@ -16,33 +16,42 @@ import type { Table } from "./table.js";
 
 /** What a page shows. */
 export interface PageContent {
-  /** The kind of report in the index, such as "run" or "sweep". */
+  /** The kind of report, such as "run" or "sweep", as the index page of all reports shows it. */
   readonly kind: string;
   readonly question: string;
   /** The headline: one fact, in about 15 words. */
   readonly answer: string;
   /** Two to four facts, shown as tiles below the headline. */
   readonly facts?: readonly Fact[];
+  /** Sentences that qualify the answer. The page shows the first below the tiles, and the rest beside the chart. */
   readonly notes: readonly string[];
   /** Explanations beside the first chart. Only the page shows them. */
   readonly aside?: readonly string[];
   readonly goals: readonly Goal[];
   /**
-   * The overall state, ignoring goals. "wrong": the result must not be used. "missed": slower than allowed.
-   * "partial": trials are missing.
+   * The overall state, ignoring `goals`:
+   * - "fine": nothing is amiss.
+   * - "wrong": the result must not be used.
+   * - "missed": slower than allowed.
+   * - "partial": trials are missing.
+   * - "undecided": the measurements prove nothing.
    */
   readonly state: Exclude<PageAbout["state"], "met">;
   /** How complete the run is, and how it was measured. A list is shown one entry per line. */
   readonly status: string | readonly string[];
+  /** The command and the machine that produced each record. */
   readonly origins: readonly Origin[];
-  /** Markup right below the headline, in place of the chart. The command then comes last. */
+  /** Markup to show right below the headline. The chart and the commands, which are usually there, move to the end. */
   readonly opening?: string | undefined;
   /** The chart that supports the answer. */
   readonly chart?: ChartWithTable | undefined;
   /** Markup for an animation, shown next to the chart at the top of the page. */
   readonly picture?: string | undefined;
   readonly sections: readonly Section[];
-  /** The tables and text that the terminal prints above the answer. Default: the tables that declare short columns. */
+  /**
+   * The tables and text that the terminal prints above the answer. By default, it prints those tables of the sections
+   * that mark a column for the terminal (`Column.short`).
+   */
   readonly terminal?: () => readonly Block[];
   /** Data that the page's scripts read, by the id of their element. */
   readonly data: Readonly<Record<string, unknown>>;
@@ -71,6 +80,7 @@ export interface Section {
   readonly blocks: readonly Block[];
 }
 
+/** How a paragraph is styled. */
 export type TextLook = "lead" | "note" | "wrong" | "command" | "patch";
 
 export type Block =
@@ -116,7 +126,7 @@ export function charts(layout: string, given: readonly (ChartWithTable | undefin
 }
 
 /**
- * Builds a section, unless it would contain only text.
+ * A section, in a list to spread. The list is empty if the section would contain only text.
  * @param names the name in the menu, and the title if that differs
  */
 export function section(
@@ -125,8 +135,8 @@ export function section(
   blocks: readonly Block[],
 ): Section[] {
   const [name, title] = typeof names === "string" ? [names, names] : names;
-  const isEmpty = blocks.every(({ kind }) => kind === "text");
-  return isEmpty ? [] : [{ id, name, title, blocks }];
+  const isOnlyText = blocks.every(({ kind }) => kind === "text");
+  return isOnlyText ? [] : [{ id, name, title, blocks }];
 }
 
 /** The tables of all sections, for formats without charts. */

@@ -18,11 +18,11 @@ export interface PageParts {
   readonly look?: "microscope" | "playground" | undefined;
   /** Allows the script to compile embedded WebAssembly and start workers. */
   readonly runsWasm?: boolean;
-  /** What an index shows for the page. */
+  /** What the index page of all reports shows for this page. */
   readonly about?: PageAbout;
 }
 
-/** Stored in the page as data, so that no code has to parse sentences. */
+/** A page's summary. It is stored as JSON in a meta tag, so that the index does not have to parse the page's text. */
 export interface PageAbout {
   readonly kind: string;
   readonly question: string;
@@ -31,6 +31,14 @@ export interface PageAbout {
   readonly values?: readonly (number | string | null)[] | undefined;
   /** ISO 8601. */
   readonly createdAt: string;
+  /**
+   * - "wrong": the result must not be used.
+   * - "partial": trials are missing.
+   * - "fine": nothing is amiss, and there are no goals.
+   * - "met": all goals are met.
+   * - "missed": a goal or limit is missed.
+   * - "undecided": the measurements prove nothing.
+   */
   readonly state: "wrong" | "partial" | "fine" | "met" | "missed" | "undecided";
 }
 
@@ -79,7 +87,10 @@ ${script === undefined ? "" : `<script>${script}</script>\n`}</body>
 `;
 }
 
-/** The policy's hash must match the text as parsed, and HTML parsers turn CR into LF and stop at a closing tag. */
+/**
+ * Prepares a script or style sheet for inlining. The policy's hash must match the text as the browser parses it, so the
+ * text must contain nothing that an HTML parser changes or stops at, such as a CR or a closing tag.
+ */
 function inlinable(text: string): string {
   const normal = text.replaceAll("\r\n", "\n");
   invariant(!/<\/(?:script|style)|<!--|\r|\0/i.test(normal), "a built file cannot be inlined");

@@ -13,22 +13,37 @@ import { wordsIn } from "./shell.js";
 import { DEPTH_MAX, Path, Text, type RawEntry, type Sink } from "./text.js";
 import { documentsOf, type Node } from "./yaml-tree.js";
 
-// Findings go to a `Sink`: `add` reports an entry, `refer` something outside the text that can set keys, and `excuse`
-// a text whose keys have no effect. `within` opens a nested scope, and `fresh` allocates an id for it. A scope has:
+// A `Node` is a mapping or list (`Collection`), or a scalar (`Text`: a string that knows its position in the file).
+//
+// The reader reports what it finds to a `Sink`:
+// - `add`: a key with its value.
+// - `refer`: something outside the text that can set keys, such as an env file.
+// - `excuse`: a text whose keys have no effect, such as a description.
+// - `embedded`: a text that may be a configuration of its own, such as an entry of a ConfigMap.
+//
+// Each sink has a scope, which says where the keys apply. `within` returns a sink for a nested scope, and `fresh`
+// allocates an id for one of the scope's fields:
 // - `document`: the id of the YAML document or Kubernetes object.
 // - `member`: the id of the container or Compose service.
 // - `unit`: the id of a group of entries in which a later one overrides an earlier one, such as a file or a command.
-// - `branch`: the span of the enclosing text, if that text applies only under a condition.
 
-const COMMANDS = ["entrypoint", "command", "args"];
-/** Limits alias expansion. Without aliases, a file has at most one node per two characters. */
+/** The fields that together make up the command line of a container. */
+const COMMAND_FIELDS = ["entrypoint", "command", "args"];
+/** The most nodes that aliases may add. Without aliases, a file has at most one node per two characters. */
 const NODES_MAX = 500_000;
 /** Fields in which Kubernetes keeps an older copy of the object. Keys in them have no effect. */
-const COPY = /last-applied-configuration$|^managedFields$/;
+const OLD_COPY_FIELD = /last-applied-configuration$|^managedFields$/;
 /** Kubernetes fields that yield no entries. */
-const SKIPPED = ["annotations", "status"];
+const METADATA_FIELDS = ["annotations", "status"];
 /** Fields in Ansible tasks and Helm charts that contain a description or a search pattern. */
-const PROSE = ["description", "regexp", "search_string", "insertafter", "insertbefore", "msg"];
+const PROSE_FIELDS = [
+  "description",
+  "regexp",
+  "search_string",
+  "insertafter",
+  "insertbefore",
+  "msg",
+];
 /** Tags with which a later Compose file removes settings from an earlier one. */
 const MERGE_TAG = /^[^#\n]*?:[ \t]+(!(?:reset|override))(?!\S)/dm;
 const VARIABLE = /^[A-Z][A-Z\d_]*$/;
@@ -53,16 +68,28 @@ const itemsOf = (node: Node | undefined): readonly Node[] =>
 const wordsOf = (node: Node | undefined): Text[] =>
   itemsOf(node).filter((item) => item instanceof Text);
 
-/** A mapping as a flat list: each key is at an even index, and its value at the next. */
-type Pairs = readonly Node[];
+/** A key of a mapping, with its value. */
+interface Pair {
+  readonly key: Node;
+  readonly value: Node;
+}
+type Pairs = readonly Pair[];
+
+/** The pairs as they are written. In a mapping's `items`, each key is followed by its value. */
+function writtenPairs({ items }: Collection<Text>): Pairs {
+  const pairs: Pair[] = [];
+  for (let at = 0; at < items.length; at += 2)
+    pairs.push({ key: items[at]!, value: items[at + 1]! });
+  return pairs;
+}
+
+/** The text of a pair's key, or undefined if the key is not a scalar. */
+const nameOf = ({ key }: Pair): string | undefined => (key instanceof Text ? key.text : undefined);
+const isMergePair = (pair: Pair): boolean => nameOf(pair) === "<<";
 
 /** The last value of a key. */
 function fieldOf(pairs: Pairs, name: string): Node | undefined {
-  for (let at = pairs.length - 2; at >= 0; at -= 2) {
-    const key = pairs[at];
-    if (key instanceof Text && key.text === name) return pairs[at + 1];
-  }
-  return undefined;
+  return pairs.findLast((pair) => nameOf(pair) === name)?.value;
 }
 
 /**
@@ -97,15 +124,7 @@ class YamlReader {
   read(node: Collection<Text>, path: Path, sink: Sink): void {
     this.#enter(node);
     if (node.isMap) this.#readMap(node, path, sink);
-    else {
-      for (const item of node.items) {
-        if (item instanceof Text || item.items.length === 0) continue;
-        // kubectl prints several objects as one list.
-        const isObject = path.length === 1 && path.name === "items";
-        const document = isObject ? sink.fresh() : sink.scope.document;
-        this.read(item, path, sink.within({ unit: sink.fresh(), document }));
-      }
-    }
+    else this.#readList(node, path, sink);
     this.#depth--;
   }
 
@@ -120,128 +139,152 @@ class YamlReader {
   /** A mapping's pairs, with merge keys ("<<") expanded. Merged pairs come first, so that its own keys win. */
   #pairs(map: Node | undefined): Pairs {
     if (!isMap(map)) return [];
-    const { items } = map;
-    if (fieldOf(items, "<<") === undefined) return items;
-    // The key of the pair to which index `at` belongs: `at` itself if it is even, otherwise the index before it.
-    // A filter on `keyAt` therefore keeps or drops a key together with its value.
-    const keyAt = (pairs: Pairs, at: number): string | undefined =>
-      (pairs[at - (at % 2)] as Partial<Text>).text;
+    const written = writtenPairs(map);
+    if (!written.some(isMergePair)) return written;
     // The value of "<<" is a mapping or a list of mappings. In a list the first one wins, so the list is reversed.
-    const merged = items
-      .filter((_, at) => at % 2 === 1 && keyAt(items, at) === "<<")
-      .flatMap((value) => itemsOf(value).filter(isMap).reverse())
+    const merged = written
+      .filter(isMergePair)
+      .flatMap(({ value }) => itemsOf(value).filter(isMap).reverse())
       .flatMap((base) => {
         this.#enter(base);
         const pairs = this.#pairs(base);
         this.#depth--;
         return pairs;
       });
-    const ownPairs = items.filter((_, at) => keyAt(items, at) !== "<<");
+    const own = written.filter((pair) => !isMergePair(pair));
+    const ownNames = new Set(own.map(nameOf));
     // Drop a merged list or mapping if an own key replaces it, or else its inner keys would still be read as in effect.
     // A merged scalar can stay: the own entry comes later and overrides it, like any repeated key.
-    const names = new Set(ownPairs.map((_, at) => keyAt(ownPairs, at)));
-    const survivesOwnKeys = (at: number): boolean => {
-      // The value of the pair to which index `at` belongs.
-      const value = merged[at % 2 === 0 ? at + 1 : at];
-      return value instanceof Text || !names.has(keyAt(merged, at));
-    };
-    return [...merged.filter((_, at) => survivesOwnKeys(at)), ...ownPairs];
+    const kept = merged.filter((pair) => pair.value instanceof Text || !ownNames.has(nameOf(pair)));
+    return [...kept, ...own];
+  }
+
+  #readList(list: Collection<Text>, path: Path, sink: Sink): void {
+    for (const item of list.items) {
+      if (item instanceof Text || item.items.length === 0) continue;
+      // kubectl prints several objects as one top-level list named "items".
+      const isObject = path.length === 1 && path.name === "items";
+      const document = isObject ? sink.fresh() : sink.scope.document;
+      this.read(item, path, sink.within({ unit: sink.fresh(), document }));
+    }
   }
 
   #readMap(map: Collection<Text>, path: Path, outer: Sink): void {
     const pairs = this.#pairs(map);
     const has = (name: string): boolean => fieldOf(pairs, name) !== undefined;
     const isService = path.length === 2 && path.at(0) === "services";
-    const hasCommand = COMMANDS.some(has);
-    let sink = outer;
+    const hasCommand = COMMAND_FIELDS.some(has);
     const isContainer = isService || (path.length > 0 && (hasCommand || has("image")));
+
+    let sink = outer;
     if (isContainer) {
-      // Compose merges services with the same name across files, so they share an id.
+      // Compose merges services with the same name across files. `fresh` returns the same id for the same name.
       const member = outer.fresh(isService ? `service ${path.name}` : undefined);
-      sink = outer.within({ member, isHelper: path.name === "initContainers" });
+      const isInitContainer = path.name === "initContainers";
+      sink = outer.within({ member, isHelper: isInitContainer });
     }
     // An Ansible task may be conditional, or may remove the line instead of adding it.
+    // A scope's `branch` is the span of such text, whose keys are not certain to apply.
     if (has("when") || this.#scalarOf(map, "state")?.text === "absent") {
       const { file, start, end } = this.#spanOf(map);
       sink = sink.within({ branch: { file, start, end } });
     }
+
     const isCompose = path.length === 0 && isMap(fieldOf(pairs, "services"));
     if (isCompose) this.#readCompose(pairs, sink);
     if (isService) this.#readService(map, path, sink);
     if (has("value") || has("valueFrom")) this.#readNamed(pairs, sink);
+
     const syntax = map.isFlow ? "json" : "yaml";
-    for (let at = 0; at < pairs.length; at += 2) {
-      const key = pairs[at];
+    for (const { key, value } of pairs) {
       if (!(key instanceof Text)) continue;
-      if (COMMANDS.includes(key.text) || (isCompose && key.text.startsWith("x-"))) continue;
-      this.#readPair(path.below(key.text), syntax, key, pairs[at + 1]!, sink);
+      const isComposeExtension = isCompose && key.text.startsWith("x-");
+      if (COMMAND_FIELDS.includes(key.text) || isComposeExtension) continue;
+      this.#readPair(path.below(key.text), syntax, key, value, sink);
     }
-    if (!hasCommand || isService) return;
-    readStart(
-      COMMANDS.flatMap((name) => wordsOf(fieldOf(pairs, name))),
-      sink,
-    );
+    // `#readService` has already read the command of a Compose service.
+    if (hasCommand && !isService) {
+      const commandLine = COMMAND_FIELDS.flatMap((name) => wordsOf(fieldOf(pairs, name)));
+      readStart(commandLine, sink);
+    }
   }
 
   #readPair(path: Path, syntax: RawEntry["syntax"], key: Text, node: Node, sink: Sink): void {
     const name = key.text;
-    const origin = VARIABLE.test(name) ? "env" : "file";
     // k3s and RKE2 pass the items of etcd-arg to their embedded etcd as flags, so the items form a unit like a command.
-    // The plain key replaces earlier lists, and is passed on to mark that. With the suffix "+", it appends to them.
+    // "etcd-arg" replaces earlier lists, and "etcd-arg+" appends to them.
     if (name === "etcd-arg" || name === "etcd-arg+") {
-      readEtcdArgs(
-        wordsOf(node),
-        name.endsWith("+") ? undefined : key,
-        sink.within({ unit: sink.fresh() }),
-      );
+      const replacingKey = name.endsWith("+") ? undefined : key;
+      readEtcdArgs(wordsOf(node), replacingKey, sink.within({ unit: sink.fresh() }));
     }
-    // First come the fields that set nothing: Consul's free text (not in a Compose file), copies, prose and metadata.
-    if (syntax === "json" && this.#services.size === 0 && FREE_FIELD.test(path.tail(3)))
-      sink.excuse(this.#spanOf(node), UNINTERPRETED);
-    else if (COPY.test(name) || (PROSE.includes(name) && node instanceof Text))
-      sink.excuse(this.#spanOf(node));
-    else if (SKIPPED.includes(name)) {
-      const pairs = this.#pairs(node);
-      for (const [at, inner] of pairs.entries()) {
-        if (at % 2 === 0 && inner instanceof Text && COPY.test(inner.text))
-          sink.excuse(this.#spanOf(pairs[at + 1]!));
-      }
-    } else if (node instanceof Text) {
+    if (this.#excuseIfInert(path, syntax, name, node, sink)) return;
+
+    const origin = VARIABLE.test(name) ? "env" : "file";
+    if (node instanceof Text) {
       sink.add({ path, origin, syntax, key, value: node });
       followScalar(name, path, node, sink);
-    } else {
-      sink.add({ path, origin, syntax, key, value: key.slice(0, 0), holds: "block" });
-      const listsVariablesOrFlags =
-        !node.isMap && /^(?:environment|env|extra\w*|\w+Flags)$/.test(name);
-      if (listsVariablesOrFlags) readCommand(wordsOf(node), sink);
-      this.read(node, path, sink);
+      return;
     }
+    // A list or mapping is reported as a "block" with an empty value, followed by its contents.
+    sink.add({ path, origin, syntax, key, value: key.slice(0, 0), holds: "block" });
+    const listsVariablesOrFlags =
+      !node.isMap && /^(?:environment|env|extra\w*|\w+Flags)$/.test(name);
+    if (listsVariablesOrFlags) readCommand(wordsOf(node), sink);
+    this.read(node, path, sink);
   }
 
+  /**
+   * Handles the fields that set nothing: Consul's free text, old copies, prose and metadata.
+   * @returns whether the field is one of these
+   */
+  #excuseIfInert(
+    path: Path,
+    syntax: RawEntry["syntax"],
+    name: string,
+    node: Node,
+    sink: Sink,
+  ): boolean {
+    const mayBeConsulJson = syntax === "json" && this.#services.size === 0;
+    // `tail(3)` joins the last three names of the path with dots.
+    if (mayBeConsulJson && FREE_FIELD.test(path.tail(3))) {
+      sink.excuse(this.#spanOf(node), UNINTERPRETED);
+      return true;
+    }
+    if (OLD_COPY_FIELD.test(name) || (PROSE_FIELDS.includes(name) && node instanceof Text)) {
+      sink.excuse(this.#spanOf(node));
+      return true;
+    }
+    if (METADATA_FIELDS.includes(name)) {
+      for (const { key, value } of this.#pairs(node)) {
+        if (key instanceof Text && OLD_COPY_FIELD.test(key.text)) sink.excuse(this.#spanOf(value));
+      }
+      return true;
+    }
+    return false;
+  }
+
+  /** Reads the top level of a Compose file, and fills `#services`. */
   #readCompose(pairs: Pairs, sink: Sink): void {
     const tag = this.#mergeTag;
     if (tag !== null) {
       const problem = "this tag is not supported; pass the output of docker compose config";
       throw this.#source.group(tag, 1).failure(problem);
     }
-    sink.refer({ kind: "interpolation", name: this.#spanOf(pairs[0]!), path: ".env" });
-    const services = this.#pairs(fieldOf(pairs, "services"));
-    for (let at = 0; at < services.length; at += 2) {
-      this.#services.set(this.#spanOf(services[at]!).text, services[at + 1]!);
+    // Compose reads .env without being told to, so the first key stands in as the place of the reference.
+    sink.refer({ kind: "interpolation", name: this.#spanOf(pairs[0]!.key), path: ".env" });
+    for (const { key, value } of this.#pairs(fieldOf(pairs, "services"))) {
+      this.#services.set(this.#spanOf(key).text, value);
     }
-    // Compose ignores x- extensions, so their keys have no effect unless an alias pulls them into a service.
-    const excuseKeys = (node: Node | undefined): void => {
-      if (!isMap(node) || node.isAliased) return;
-      for (const [at, item] of node.items.entries()) {
-        if (at % 2 === 0) sink.excuse(this.#spanOf(item));
-        else excuseKeys(item);
-      }
-    };
-    for (let at = 0; at < pairs.length; at += 2) {
-      if (!this.#spanOf(pairs[at]!).text.startsWith("x-")) continue;
-      sink.excuse(this.#spanOf(pairs[at]!));
-      excuseKeys(pairs[at + 1]);
+    for (const pair of pairs) {
+      if (this.#spanOf(pair.key).text.startsWith("x-")) this.#excuseExtension(pair, sink);
     }
+  }
+
+  /** Compose ignores x- extensions, so their keys have no effect unless an alias pulls them into a service. */
+  #excuseExtension({ key, value }: Pair, sink: Sink): void {
+    sink.excuse(this.#spanOf(key));
+    if (!isMap(value) || value.isAliased) return;
+    for (const inner of writtenPairs(value)) this.#excuseExtension(inner, sink);
   }
 
   /** Reads a Compose service: the service that it extends in the same file, its files, and its command. */
@@ -257,10 +300,11 @@ class YamlReader {
     for (const part of ["entrypoint", "command"] as const) {
       const node = fieldOf(pairs, part);
       if (node === undefined) continue;
-      // A string of flags is appended to the entrypoint. Other strings are parsed as a script.
+      // A string of flags is split into words. Any other string, or one after "sh -c", stays whole as a script.
       const isFlags =
         node instanceof Text && node.text.startsWith("-") && !previousWord.endsWith("-c");
       const words = isFlags ? wordsIn(node) : wordsOf(node).filter(({ text }) => text !== "");
+      // The sink parses this part last, because a later file may replace it. `isOfImage` is for Dockerfiles.
       sink.start({ part, words, isOfImage: false });
       previousWord = words.at(-1)?.text ?? "";
     }
@@ -297,11 +341,15 @@ class YamlReader {
     return node instanceof Text ? node : undefined;
   }
 
+  /** The text that a node covers in the file. */
   #spanOf(node: Node): Text {
     return node instanceof Text ? node : this.#source.slice(node.from, node.to);
   }
 
-  /** Reads an item with a name and a value, or with a reference to the entry of a ConfigMap. */
+  /**
+   * Reads an item such as `{ name: A, value: 1 }`. With `valueFrom` instead of `value`, the item is reported as a
+   * reference to the ConfigMap key that it names, or else to its own name.
+   */
   #readNamed(pairs: Pairs, sink: Sink): void {
     const [key, literal, valueFrom] = ["name", "value", "valueFrom"].map((name) =>
       fieldOf(pairs, name),

@@ -1,4 +1,7 @@
-/** Types and parsing functions shared by the readers of stall files. */
+/**
+ * Types and parsing functions shared by the readers of stall files. A stall is a measured period in which a node did
+ * not respond, such as a garbage collection pause or a slow disk write.
+ */
 import { shortUnitMs } from "../../shared/units.js";
 
 /** A line without the space around it, and its "FILE:LINE". */
@@ -15,6 +18,7 @@ export interface Bin {
   readonly count: number;
 }
 
+/** The stalls that a file contains, counted by duration. */
 export interface Counted {
   readonly bins: readonly Bin[];
   /** The number of nodes whose stalls these are. */

@@ -1,4 +1,10 @@
-/** Reads stalls from a histogram in the Prometheus text format: a /metrics response, or an excerpt. */
+/**
+ * Reads stalls (measured pauses of a node) from a histogram in the Prometheus text format: a /metrics response, or an
+ * excerpt. Each line is a cumulative bucket, and the result has one bin for the range between each two buckets:
+ *
+ *     pause_seconds_bucket{le="0.5"} 90     ->  90 stalls of 0 to 500 ms
+ *     pause_seconds_bucket{le="+Inf"} 100   ->  10 stalls of more than 500 ms
+ */
 import { unitMs } from "../../shared/units.js";
 import { InputError } from "../../shared/errors.js";
 import { sum } from "../../shared/statistics/sum.js";
@@ -14,19 +20,24 @@ const SCRAPER = /^(?:job|service|endpoint|prometheus|(?:prometheus_|__)?replica(
 const SAMPLE = /^[\w:]* ?\{((?:[^"}]|"(?:[^"\\]|\\.)*")*)\}\s*(?:=>\s*)?(\S+)/;
 const LABEL = /\b(\w+) ?= ?"((?:[^"\\]|\\.)*)"/g;
 
-/** Buckets whose counts differ by less than this share are equal, as for histogram_quantile. */
+/** Counts that differ by less than this share are taken as equal, as Prometheus does in histogram_quantile(). */
 const ROUNDING = 1e-12;
 
+/** The name of a histogram whose lines start with "{", as in the result of a query such as increase(). */
+const UNNAMED = "";
+
+/** One line of a histogram. `scrape`, `series` and `node` are keys by which the buckets are grouped. */
 interface Bucket {
-  /** A grouping key made of all labels except `le`. */
+  /** All labels except `le`. Buckets that share this key are one scraper's copy of a series. */
   readonly scrape: string;
-  /** The same key without the scraper's labels. */
+  /** All labels except `le` and the scraper's. All copies of a series share this key. */
   readonly series: string;
-  /** A key made of only the labels that identify a node. */
+  /** Only the labels that identify a node. */
   readonly node: string;
   /** The bucket's upper bound: its `le` label. */
   readonly edge: number;
   readonly count: number;
+  /** "FILE:LINE". */
   readonly place: string;
 }
 
@@ -37,34 +48,37 @@ export function isPrometheus({ text }: Line): boolean {
 /** @throws InputError "FILE:LINE: …" */
 export function readHistogram(fileLabel: string, lines: readonly Line[]): Counted {
   const [name, bucketLines] = histogramIn(fileLabel, lines);
-  // The result of a query such as increase() has no name.
-  const msPerUnit = name === "" ? unitMs(lines[0]!.text) : unitOfName(name);
+  // A name ends with its unit. For an unnamed histogram, the user writes the unit on the file's first line.
+  const msPerUnit = name === UNNAMED ? unitMs(lines[0]!.text) : unitOfName(name);
   if (msPerUnit === undefined) {
     throw new InputError(
-      name === ""
+      name === UNNAMED
         ? `${bucketLines[0]!.place}: these buckets have no name, so their unit is unknown; add a first line "seconds" or "ms"`
         : `${bucketLines[0]!.place}: the name must end with the unit, as in NAME_seconds_bucket`,
     );
   }
   const buckets = bucketLines.map(bucketOf);
-  const total = (bins: readonly Bin[]): number => sum(bins, ({ count }) => count);
-  // A series may have been scraped more than once. Its latest scrape has the highest count.
-  const binsOfLatestScrape = (ofOneSeries: readonly Bucket[]): Bin[] =>
-    [...Map.groupBy(ofOneSeries, ({ scrape }) => scrape).values()]
-      .map((ofOneScrape) => binsOf(ofOneScrape, msPerUnit))
-      .reduce((latest, bins) => (total(bins) > total(latest) ? bins : latest));
-  const series = [...Map.groupBy(buckets, (each) => each.series).values()].map(binsOfLatestScrape);
-  const nodes = new Set(buckets.map(({ node }) => node)).size;
-  return { bins: series.flat(), nodes: ONE_SERIES_PER_NODE.test(name) ? series.length : nodes };
+  const bucketsBySeries = Map.groupBy(buckets, ({ series }) => series);
+  const bins = [...bucketsBySeries.values()].flatMap((ofOneSeries) =>
+    binsOfLatestScrape(ofOneSeries, msPerUnit),
+  );
+  const nodeKeys = new Set(buckets.map(({ node }) => node));
+  return { bins, nodes: ONE_SERIES_PER_NODE.test(name) ? bucketsBySeries.size : nodeKeys.size };
 }
 
-/** Picks the file's only histogram, or the preferred one. Its name is "" for a query result, which has none. */
+/** A series may have been scraped more than once. Counts only grow, so the latest scrape has the highest total. */
+function binsOfLatestScrape(ofOneSeries: readonly Bucket[], msPerUnit: number): Bin[] {
+  const total = (bins: readonly Bin[]): number => sum(bins, ({ count }) => count);
+  return [...Map.groupBy(ofOneSeries, ({ scrape }) => scrape).values()]
+    .map((ofOneScrape) => binsOf(ofOneScrape, msPerUnit))
+    .reduce((latest, bins) => (total(bins) > total(latest) ? bins : latest));
+}
+
+/** Picks the file's only histogram, or the preferred one. */
 function histogramIn(fileLabel: string, lines: readonly Line[]): [name: string, buckets: Line[]] {
-  const nameOf = ({ text }: Line): string | undefined =>
-    /^\{.*\ble="/.test(text) ? "" : /^([\w:]+)_bucket(?![\w:])/.exec(text)?.[1];
   const byName = Map.groupBy(
-    lines.filter((line) => nameOf(line) !== undefined),
-    (line) => nameOf(line)!,
+    lines.filter((line) => histogramNameOf(line) !== undefined),
+    (line) => histogramNameOf(line)!,
   );
   if (byName.has(PREFERRED_HISTOGRAM))
     return [PREFERRED_HISTOGRAM, byName.get(PREFERRED_HISTOGRAM)!];
@@ -74,6 +88,12 @@ function histogramIn(fileLabel: string, lines: readonly Line[]): [name: string, 
       ? `${fileLabel}: the file has no NAME_bucket{le="…"} lines; the quantiles of a summary do not count the long stalls`
       : `${fileLabel}: the file has ${byName.size} histograms; keep only one, for example with grep`,
   );
+}
+
+/** The histogram to which a line belongs, or undefined if the line is not a bucket. */
+function histogramNameOf({ text }: Line): string | undefined {
+  if (/^\{.*\ble="/.test(text)) return UNNAMED;
+  return /^([\w:]+)_bucket(?![\w:])/.exec(text)?.[1];
 }
 
 function bucketOf({ text, place }: Line): Bucket {
@@ -102,9 +122,9 @@ function bucketOf({ text, place }: Line): Bucket {
 }
 
 /** Converts cumulative buckets to bins. */
-function binsOf(series: readonly Bucket[], msPerUnit: number): Bin[] {
+function binsOf(buckets: readonly Bucket[], msPerUnit: number): Bin[] {
   // Ascending by edge. Subtraction would give NaN for two infinite edges.
-  const sorted = series.toSorted((a, b) => Number(a.edge > b.edge) - Number(a.edge < b.edge));
+  const sorted = buckets.toSorted((a, b) => Number(a.edge > b.edge) - Number(a.edge < b.edge));
   if (sorted.at(-1)!.edge !== Infinity) {
     throw new InputError(
       `${sorted.at(-1)!.place}: the bucket le="+Inf" is missing, so the longest stalls are not counted`,
@@ -118,8 +138,8 @@ function binsOf(series: readonly Bucket[], msPerUnit: number): Bin[] {
         `${place}: duplicate bucket; pass a single scrape, or give each node an instance label`,
       );
     }
-    // Query results can contain rounding errors.
     const inBin = count - (before?.count ?? 0);
+    // Query results can contain rounding errors.
     const isRounding = Math.abs(inBin) < count * ROUNDING;
     if (inBin < 0 && !isRounding) {
       throw new InputError(

@@ -1,25 +1,31 @@
-/** Estimates the needless failovers per week that the measured stalls cause, and checks goals on that rate. */
+/**
+ * Estimates needless failovers per week, and checks goals on that rate. A failover is needless if the node had only
+ * stalled (paused) and had not crashed. The estimate combines the stalls in the user's file, counted in bins by
+ * duration, with a simulated `PauseCurve`: the probability that a stall of a given duration causes a failover.
+ */
 import type { Needless, PauseCurve } from "../../records/advice/record.js";
 import type { GoalRecord } from "../../records/run/record.js";
 import { stateWithin } from "../../simulator/metrics/goal-statistics.js";
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { mean, sum } from "../../shared/statistics/sum.js";
-import { harmlessMs, riskAlong } from "../pauses.js";
+import { harmlessMs, riskAlong, type Risk } from "../pauses.js";
 import { numberOf } from "./bins.js";
 import type { Stalls } from "./stalls.js";
 
 const WEEK_MS = 7 * 86_400_000;
-/** Stalls are assumed to be uniform within a bucket, as in Prometheus. The risk is sampled at this many points. */
-const BUCKET_PARTS = 32;
+/** Stalls are assumed to be uniform within a bin, as in Prometheus. The risk is averaged over this many parts. */
+const BIN_PARTS = 32;
 
+/** The name of the rate in a goal. */
 export const NEEDLESS = "needlessPerWeek";
 /** The goal of --stalls when the user gives none: one in ten weeks. */
 export const USUAL_GOAL = `${NEEDLESS} <= 0.1`;
 
+/** The stalls to which a cluster is exposed. */
 export interface Exposure {
   readonly stalls: Stalls;
-  /** The number of nodes whose stall can cause an alarm. */
+  /** The number of the cluster's nodes whose stall can cause a failover. */
   readonly nodes: number;
   /** A safety factor by which each stall's duration is multiplied. */
   readonly stretch: number;
@@ -31,39 +37,52 @@ export function weekly({ stalls, nodes }: Omit<Exposure, "stretch">): number {
   return ((WEEK_MS / stalls.overMs) * nodes) / stalls.nodes;
 }
 
-/** Sums each stall's probability of an alarm (`share`) and its bounds, and scales the sums to one week. */
+/** The expected number of needless failovers per week, with its confidence bounds. */
 export function needlessOf(curve: PauseCurve, exposure: Exposure): Needless {
   const { stalls, stretch } = exposure;
   const longestHarmlessMs = harmlessMs(curve);
   const riskAt = riskAlong(curve);
   const risks = stalls.bins
     .filter(({ toMs }) => toMs * stretch > longestHarmlessMs)
-    .map(({ count, ...bin }) => {
-      const from = bin.fromMs * stretch;
-      const to = bin.toMs * stretch;
-      const { low } = riskAt(from);
-      // The +Inf bucket has no upper bound, so assume that each of its stalls causes an alarm.
-      if (to === Infinity) return { count, share: 1, low, high: 1 };
-      const parts = Array.from({ length: from === to ? 1 : BUCKET_PARTS }, (_, part) =>
-        riskAt(from + ((to - from) * (part + 0.5)) / BUCKET_PARTS),
-      );
-      return { count, share: mean(parts, ({ share }) => share), low, high: riskAt(to).high };
-    });
-  const total = (part: "share" | "low" | "high"): number =>
+    .map(({ count, fromMs, toMs }) => ({
+      count,
+      ...riskOfBin(fromMs * stretch, toMs * stretch, riskAt),
+    }));
+  const perWeekOf = (part: "share" | "low" | "high"): number =>
     weekly(exposure) * sum(risks, (risk) => risk.count * risk[part]);
   return {
-    perWeek: total("share"),
-    low: total("low"),
-    high: total("high"),
+    perWeek: perWeekOf("share"),
+    low: perWeekOf("low"),
+    high: perWeekOf("high"),
     harmlessMs: longestHarmlessMs,
   };
 }
 
+/**
+ * The probability (`share`) that one stall in a bin causes a failover, and its confidence bounds (`low`, `high`). A
+ * longer stall is never safer, so the bounds are those of the bin's shortest and longest duration.
+ */
+function riskOfBin(fromMs: number, toMs: number, riskAt: (ms: number) => Risk): Risk {
+  const { low } = riskAt(fromMs);
+  // The last bin of a histogram has no upper end, so assume that each of its stalls causes a failover.
+  if (toMs === Infinity) return { share: 1, low, high: 1 };
+  const middleOfPart = (part: number): number =>
+    fromMs + ((toMs - fromMs) * (part + 0.5)) / BIN_PARTS;
+  const parts = Array.from({ length: fromMs === toMs ? 1 : BIN_PARTS }, (_, part) =>
+    riskAt(middleOfPart(part)),
+  );
+  return { share: mean(parts, ({ share }) => share), low, high: riskAt(toMs).high };
+}
+
+/** Whether a goal is about this rate, even if it is misspelt. `needlessCandidacies` is a different measure. */
 export function isNeedlessGoal(text: string): boolean {
   return /needless(?!Candidacies)/i.test(text);
 }
 
-/** @throws InputError */
+/**
+ * Parses a goal such as "needlessPerWeek <= 1".
+ * @throws InputError
+ */
 export function needlessLimit(text: string): Pick<GoalRecord, "comparison" | "limit"> {
   const [, sign, digits = ""] =
     new RegExp(`^\\s*${NEEDLESS}\\s*(<=|≤|<)\\s*(\\S+)\\s*$`).exec(text) ?? [];
