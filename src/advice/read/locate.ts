@@ -1,4 +1,4 @@
-/** Locates the files that a configuration refers to: at the given path, through a mount, or next to the referring file. */
+/** Finds the files that a configuration names: at the given path, through a mount, or next to the referring file. */
 import { globSync, readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, posix, resolve } from "node:path";
 import { isFile, isFolder } from "../../shared/paths.js";
@@ -10,7 +10,7 @@ export interface Mount {
 }
 
 export interface Located {
-  /** Files or folders. A pattern may match none. */
+  /** Files or folders. The list may be empty if the path is a glob, such as conf.d/*.conf. */
   readonly paths: readonly string[];
   /** Whether the paths are substitutes found next to the referring file, rather than at the given path. */
   readonly standsIn: boolean;
@@ -22,35 +22,43 @@ export function realPath(path: string): string {
   return isFile(path) ? realpathSync(path) : path;
 }
 
-/** The files of a folder in alphabetical order, as Consul and systemd read them. */
-export function filesIn(folder: string, form: RegExp): string[] {
+/** A folder's files in alphabetical order, as Consul and systemd read them. Skips the "._" metadata files of macOS. */
+export function filesIn(folder: string, pattern: RegExp): string[] {
   return readdirSync(folder)
-    .filter((name) => !name.startsWith("._") && form.test(name))
+    .filter((name) => !name.startsWith("._") && pattern.test(name))
     .sort()
     .map((name) => join(folder, name))
     .filter((path) => isFile(path));
 }
 
 /** Like `filesIn`, but recursive. Skips hidden folders and node_modules. */
-export function filesBelow(folder: string, form: RegExp): string[] {
+export function filesBelow(folder: string, pattern: RegExp): string[] {
   const paths = globSync("**/*", { cwd: folder, exclude: ["**/node_modules"] }).sort();
-  return paths.filter((path) => form.test(path)).map((path) => join(folder, path));
+  return paths.filter((path) => pattern.test(path)).map((path) => join(folder, path));
 }
 
 /** Whether this is a unit that systemd on this machine reads. */
 export const isInstalled = (path: string): boolean =>
   /^\/(?:etc|run|lib|usr\/lib)\/systemd\/system\//.test(path);
 
-/** The drop-in files of a systemd unit or k3s configuration, sorted by name. If names collide, /etc takes precedence. */
-export function dropInsOf(unit: string): string[] {
-  if (unit.endsWith("config.yaml") && isFolder(`${unit}.d`))
-    return filesIn(`${unit}.d`, /\.ya?ml$/);
-  if (!unit.endsWith(".service")) return [];
-  const others = isInstalled(unit) ? ["/run", "/etc"] : [];
-  const files = [unit, ...others.map((top) => join(top, "systemd/system", basename(unit)))]
-    .filter((path) => isFolder(`${path}.d`))
-    .flatMap((path) => filesIn(`${path}.d`, /\.conf$/));
-  const byName = new Map(files.map((path) => [basename(path), path]));
+/**
+ * The drop-ins of a systemd unit or of k3s's config.yaml, sorted by name. A drop-in is a file in the folder "FILE.d"
+ * that adds to FILE, such as etcd.service.d/override.conf.
+ */
+export function dropInsOf(file: string): string[] {
+  if (file.endsWith("config.yaml") && isFolder(`${file}.d`))
+    return filesIn(`${file}.d`, /\.ya?ml$/);
+  if (!file.endsWith(".service")) return [];
+  const folders = [`${file}.d`];
+  if (isInstalled(file)) {
+    for (const root of ["/run", "/etc"])
+      folders.push(join(root, "systemd/system", `${basename(file)}.d`));
+  }
+  const dropIns = folders
+    .filter((folder) => isFolder(folder))
+    .flatMap((folder) => filesIn(folder, /\.conf$/));
+  // If two drop-ins have the same name, the one in the later folder wins.
+  const byName = new Map(dropIns.map((path) => [basename(path), path]));
   return [...byName.keys()].sort().map((name) => byName.get(name)!);
 }
 
@@ -65,40 +73,55 @@ export function locate(
   mounts: readonly Mount[] | undefined,
 ): Located | undefined {
   if (path === "" || path.length > PATH_CHARS_MAX) return undefined;
-  const folder = dirname(from);
-  const isPattern = /[*?[]/.test(path);
-  const matchesAt = (place: string): string[] | undefined => {
-    if (!isPattern) return isFile(place) || isFolder(place) ? [place] : undefined;
-    // Redis uses glob(3), where ** is the same as *.
-    const found = globSync(place.replace(/\*+/g, "*")).sort();
-    return found.length > 0 || isFolder(dirname(place)) ? found : undefined;
-  };
-  const paths = pathsOnThisMachine(path, folder, mounts)
-    .map(matchesAt)
-    .find((found) => found !== undefined);
+  const isGlob = /[*?[]/.test(path);
+  const paths = pathsOnThisMachine(path, dirname(from), mounts)
+    .map((candidate) => matchesAt(candidate, isGlob))
+    .find((matches) => matches !== undefined);
   if (paths !== undefined) return { paths, standsIn: false };
-  // In a copied configuration, /etc/redis/conf.d/x may be at conf.d/x or just x, so try each suffix of the path.
-  const parts = path.split("/").filter((part) => !/^\.{0,2}$/.test(part));
-  const suffixes = parts.map((_, index) => join(folder, ...parts.slice(index)));
-  // A pattern must keep a folder: its last part alone, such as *.conf, would match unrelated files.
-  const substitutes = isPattern ? suffixes.slice(0, -1) : suffixes;
-  for (const place of substitutes) {
-    const found = matchesAt(place)?.filter((each) => resolve(each) !== resolve(from));
-    if (found !== undefined && found.length > 0) return { paths: found, standsIn: true };
+  return findSubstitutes(path, from, isGlob);
+}
+
+/**
+ * A configuration that was copied from a server may have lost its folders. So for /etc/redis/x.conf, this function
+ * tries etc/redis/x.conf, redis/x.conf and x.conf in the folder of the referring file, `from`.
+ */
+function findSubstitutes(path: string, from: string, isGlob: boolean): Located | undefined {
+  const parts = path.split("/").filter((part) => !["", ".", ".."].includes(part));
+  const suffixes = parts.map((_, index) => join(dirname(from), ...parts.slice(index)));
+  // A glob must keep a folder: its last part alone, such as *.conf, would match unrelated files.
+  const candidates = isGlob ? suffixes.slice(0, -1) : suffixes;
+  for (const candidate of candidates) {
+    const paths = matchesAt(candidate, isGlob)?.filter((each) => resolve(each) !== resolve(from));
+    if (paths !== undefined && paths.length > 0) return { paths, standsIn: true };
   }
   return undefined;
 }
 
-/** Where a path as written may be on this machine. An absolute path in a container is visible only through a mount. */
+/**
+ * The files and folders that a path names, or undefined if the path does not exist. A glob that matches nothing in an
+ * existing folder is valid, and gives an empty list.
+ */
+function matchesAt(path: string, isGlob: boolean): string[] | undefined {
+  if (!isGlob) return isFile(path) || isFolder(path) ? [path] : undefined;
+  // Redis uses glob(3), where ** is the same as *.
+  const matches = globSync(path.replace(/\*+/g, "*")).sort();
+  if (matches.length > 0) return matches;
+  return isFolder(dirname(path)) ? [] : undefined;
+}
+
+/**
+ * Where a path as written may be on this machine. An absolute path in a container is visible only through a mount.
+ * @param folder the folder of the referring file
+ */
 function pathsOnThisMachine(
   path: string,
   folder: string,
   mounts: readonly Mount[] | undefined,
 ): string[] {
   if (mounts === undefined) return isAbsolute(path) ? [path] : [join(folder, path), path];
-  const [deepest] = mounts
-    .filter(({ target }) => `${path}/`.startsWith(posix.join(target, "/")))
-    .sort((a, b) => b.target.length - a.target.length);
+  const containsPath = ({ target }: Mount): boolean =>
+    `${path}/`.startsWith(posix.join(target, "/"));
+  const [deepest] = mounts.filter(containsPath).sort((a, b) => b.target.length - a.target.length);
   if (deepest !== undefined) return [join(deepest.source, posix.relative(deepest.target, path))];
   return isAbsolute(path) ? [] : [join(folder, path)];
 }

@@ -1,94 +1,117 @@
 /**
- * Works out which Kubernetes ConfigMaps and Secrets reach a server, by following the references in its workload. An
- * entry's `document` is the id of its Kubernetes object, and its `member` is the id of its container.
+ * Works out which Kubernetes ConfigMaps and Secrets reach a server, by following the references in its workload.
+ *
+ * The manifests arrive as a flat list of entries, one per YAML field. An entry's `name` is the end of its dotted path,
+ * such as "spec.volumes.name", and `value.plain` is its text. Three ids say where the field is: `document` is its
+ * Kubernetes object, `member` its container, and `unit` its list item.
  */
 import { countBefore } from "../../shared/bisect.js";
 import type { Servers } from "./servers.js";
 import type { Entry } from "./text.js";
 
-/** The name of an object in a volume, in envFrom or in valueFrom. */
+/** A field that names a ConfigMap or Secret: in a volume, in envFrom or in valueFrom. */
 const REFERENCE = /(?:^|\.)(?:(?:configMap|secret)(?:(?:Key)?Ref)?\.name|secret\.secretName)$/;
 
+// In the output of `kubectl get -o yaml`, the objects are listed under `items`.
 const KIND = /^(?:items\.)?kind$/;
 const NAME = /^(?:items\.)?metadata\.name$/;
 
-const matching = (entries: readonly Entry[], form: RegExp): Entry[] =>
-  entries.filter(({ name }) => form.test(name));
+const matching = (entries: readonly Entry[], pattern: RegExp): Entry[] =>
+  entries.filter(({ name }) => pattern.test(name));
 /** The value of a field in each document. */
-const fieldByDocument = (entries: readonly Entry[], form: RegExp): Map<number, string> =>
-  new Map(matching(entries, form).map(({ document, value }) => [document, value.plain]));
+const fieldByDocument = (entries: readonly Entry[], pattern: RegExp): Map<number, string> =>
+  new Map(matching(entries, pattern).map(({ document, value }) => [document, value.plain]));
 
 /** The documents of ConfigMaps and Secrets that no server workload refers to. Empty if the input has no workload. */
 export function unreferenced(entries: readonly Entry[], servers: Servers): ReadonlySet<number> {
   const kinds = fieldByDocument(entries, KIND);
   if (kinds.size === 0) return new Set();
-  const nodes = entries.filter(
+  // `isNode` also accepts a container that merely has the server's image, and so may run only a client. `runsIn`
+  // requires evidence that a server starts.
+  const inPossibleServers = entries.filter(
     ({ member, document }) => kinds.has(document) && servers.isNode(member),
   );
-  if (nodes.length === 0) return new Set();
-  // A matching image may only run a client. If no server is known for certain, use the references of all workloads.
-  const serverDocuments = new Set(
-    nodes.filter(({ member }) => servers.runsIn(member)).map(({ document }) => document),
+  if (inPossibleServers.length === 0) return new Set();
+  const inCertainServers = inPossibleServers.filter(({ member }) => servers.runsIn(member));
+  const serverWorkloads = new Set(inCertainServers.map(({ document }) => document));
+  // If no server is certain, the references of all workloads count.
+  const references = matching(entries, REFERENCE).filter(
+    ({ document }) => serverWorkloads.size === 0 || serverWorkloads.has(document),
   );
-  const referred = new Set(
-    entries
-      .filter(({ document }) => serverDocuments.size === 0 || serverDocuments.has(document))
-      .filter(({ name }) => REFERENCE.test(name))
-      .map(({ value }) => value.plain),
-  );
-  return new Set(
-    [...fieldByDocument(entries, NAME)]
-      .filter(([document]) => /^(?:ConfigMap|Secret)$/.test(kinds.get(document) ?? ""))
-      .filter(([, name]) => !referred.has(name))
-      .map(([document]) => document),
-  );
+  const referencedNames = new Set(references.map(({ value }) => value.plain));
+  const documents = new Set<number>();
+  for (const [document, name] of fieldByDocument(entries, NAME)) {
+    const kind = kinds.get(document);
+    if (kind !== "ConfigMap" && kind !== "Secret") continue;
+    if (!referencedNames.has(name)) documents.add(document);
+  }
+  return documents;
 }
 
 /** Identifies a mount by its container's id and its path. */
 export const mountKey = (member: number, path: string): string =>
   `${member} ${path.replace(/\/$/, "")}`;
 
-/**
- * The mounts whose content is known, by `mountKey`: objects that are in the input, and emptyDirs. A script could fill
- * an emptyDir from any ConfigMap of its pod, so those must all be in the input.
- */
-export function knownMounts(entries: readonly Entry[]): Map<string, "objects" | "emptyDir"> {
-  const kinds = fieldByDocument(entries, KIND);
-  const objectsInInput = new Set(
-    [...fieldByDocument(entries, NAME)].map(
-      ([documentId, name]) => `${kinds.get(documentId)} ${name}`,
-    ),
+/** Identifies a volume by its workload and its name, given the `name` field of the volume or of a mount of it. */
+const volumeKey = (nameField?: Entry): string => `${nameField?.document} ${nameField?.value.plain}`;
+
+/** What a volume holds: ConfigMaps and Secrets ("objects"), or initially nothing ("emptyDir"). */
+type Content = "objects" | "emptyDir";
+
+/** The mounts whose content is known from the input, by `mountKey`. */
+export function knownMounts(entries: readonly Entry[]): Map<string, Content> {
+  const contentByVolume = knownVolumes(entries);
+  // A mount's name and path are in one list item, so they share a `unit`.
+  const nameFieldByUnit = new Map(
+    matching(entries, /volumeMounts\.name$/).map((field) => [field.unit, field]),
   );
-  // Each list item gets its own `unit` id, in reading order. So an entry belongs to the last volume whose id is not
-  // above the entry's.
-  const volumes = matching(entries, /\.volumes\.name$/);
-  const volumeKey = (entry?: Entry): string => `${entry?.document} ${entry?.value.plain}`;
-  const volumeOf = ({ unit }: Entry): string =>
-    volumeKey(volumes[countBefore(volumes, (each) => each.unit <= unit) - 1]);
-  const isConfigMap = ({ name }: Entry): boolean => name.includes("configMap");
-  const volumeReferences = matching(entries, REFERENCE).filter(({ path }) =>
+  const contentByMount = new Map<string, Content>();
+  for (const { member, unit, value } of matching(entries, /volumeMounts\.mountPath$/)) {
+    const content = contentByVolume.get(volumeKey(nameFieldByUnit.get(unit)));
+    if (content !== undefined) contentByMount.set(mountKey(member, value.plain), content);
+  }
+  return contentByMount;
+}
+
+/** The volumes whose content is known from the input, by `volumeKey`. */
+function knownVolumes(entries: readonly Entry[]): Map<string, Content> {
+  const nameFields = matching(entries, /\.volumes\.name$/);
+  // A field may be in a list nested inside its volume, and then has a `unit` of its own. Units are numbered in reading
+  // order, so the field belongs to the last volume that starts at or before it.
+  const volumeOf = (field: Entry): string => {
+    const volumesSoFar = countBefore(nameFields, ({ unit }) => unit <= field.unit);
+    return volumeKey(nameFields[volumesSoFar - 1]);
+  };
+  const references = matching(entries, REFERENCE).filter(({ path }) =>
     path.names.includes("volumes"),
   );
-  const missing = volumeReferences.filter(
-    (each) =>
-      !objectsInInput.has(`${isConfigMap(each) ? "ConfigMap" : "Secret"} ${each.value.plain}`),
+  const missing = referencesToMissingObjects(references, entries);
+  const contentByVolume = new Map<string, Content>();
+  // A volume of ConfigMaps and Secrets is known if none of them is missing.
+  for (const reference of references) contentByVolume.set(volumeOf(reference), "objects");
+  for (const reference of missing) contentByVolume.delete(volumeOf(reference));
+  // A script could fill an emptyDir from any ConfigMap of its workload, so none of those may be missing.
+  const incompleteWorkloads = new Set(
+    missing.filter(namesConfigMap).map(({ document }) => document),
   );
-  // A volume's content is known if none of its objects is missing, or if it is an emptyDir that meets the rule above.
-  const contentByVolume = new Map<string, "objects" | "emptyDir">(
-    volumeReferences.map((each) => [volumeOf(each), "objects"]),
-  );
-  for (const each of missing) contentByVolume.delete(volumeOf(each));
-  const podsWithMissingMap = new Set(missing.filter(isConfigMap).map(({ document }) => document));
-  for (const each of matching(entries, /\.volumes\.emptyDir$/))
-    if (!podsWithMissingMap.has(each.document)) contentByVolume.set(volumeOf(each), "emptyDir");
-  // Match each mount to its volume by name. A mount's name and path are in one list item, so they share a `unit`.
-  const mountNames = new Map(
-    matching(entries, /volumeMounts\.name$/).map((each) => [each.unit, each]),
-  );
-  return new Map(
-    matching(entries, /volumeMounts\.mountPath$/).flatMap(({ member, unit, value }) => {
-      const kind = contentByVolume.get(volumeKey(mountNames.get(unit)));
-      return kind === undefined ? [] : [[mountKey(member, value.plain), kind] as const];
-    }),
-  );
+  for (const field of matching(entries, /\.volumes\.emptyDir$/))
+    if (!incompleteWorkloads.has(field.document)) contentByVolume.set(volumeOf(field), "emptyDir");
+  return contentByVolume;
+}
+
+const namesConfigMap = (reference: Entry): boolean => reference.name.includes("configMap");
+
+/** The references whose ConfigMap or Secret is not in the input. */
+function referencesToMissingObjects(
+  references: readonly Entry[],
+  entries: readonly Entry[],
+): Entry[] {
+  const kinds = fieldByDocument(entries, KIND);
+  const objectsInInput = new Set<string>();
+  for (const [document, name] of fieldByDocument(entries, NAME))
+    objectsInInput.add(`${kinds.get(document)} ${name}`);
+  return references.filter((reference) => {
+    const kind = namesConfigMap(reference) ? "ConfigMap" : "Secret";
+    return !objectsInInput.has(`${kind} ${reference.value.plain}`);
+  });
 }

@@ -12,10 +12,17 @@ export interface Premise extends Wanted {
   readonly holds?: (value: number) => boolean;
   /** The effect of an unsupported value, as a clause for the error message. */
   readonly effect: string;
-  /** Set if the key's name is too common for the raw text search in guard.ts. */
+  /**
+   * hearsay searches the raw text of the files for each key, and stops at a mention that it did not parse. This flag
+   * exempts a key that also occurs in much unrelated text, such as "dev".
+   */
   readonly isCommon?: true;
 }
 
+/**
+ * @param form the type of the value: "whole" is a whole number, and "switch" is `ON` or `OFF`
+ * @param byDefault the value to assume if the configuration does not set the key
+ */
 const premise = (key: string, form: Form, byDefault: number, effect: string): Premise => ({
   key,
   form,
@@ -25,22 +32,26 @@ const premise = (key: string, form: Form, byDefault: number, effect: string): Pr
   isPartial: true,
 });
 
+const ON = 1;
+const OFF = 0;
+
 const DETECTOR = "the failure detector differs from the model's";
 
 export const PREMISES: Readonly<Record<Family, readonly Premise[]>> = {
   redis: [
     {
-      ...premise("cluster-enabled", "switch", 1, "this server is not in a cluster"),
+      ...premise("cluster-enabled", "switch", ON, "this server is not in a cluster"),
       isCommon: true,
     },
     premise(
       "cluster-replica-no-failover",
       "switch",
-      0,
+      OFF,
       "no replica replaces a master that crashed",
     ),
     {
-      // A replica retries after four timeouts, unless its data is older than this many timeouts. 0 means no limit.
+      // A replica stands for election only while its data is at most `factor` node timeouts old; 0 means no limit.
+      // It retries a lost election after four timeouts, so a retry needs a factor of at least 5.
       ...premise(
         "cluster-replica-validity-factor",
         "whole",
@@ -65,13 +76,14 @@ export const PREMISES: Readonly<Record<Family, readonly Premise[]>> = {
     premise(
       "force-new-cluster",
       "switch",
-      0,
+      OFF,
       "the member starts a cluster of its own, without the others",
     ),
   ],
   consul: [
     {
-      ...premise("dev", "switch", 0, "the agent uses the short timers of development mode"),
+      ...premise("dev", "switch", OFF, "the agent uses the short timers of development mode"),
+      // Only the top-level name counts, and not a nested key such as "profiles.dev".
       names: /^dev$/,
       isCommon: true,
     },

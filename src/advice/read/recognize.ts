@@ -1,4 +1,7 @@
-/** Detects which system a configuration belongs to, based on its keys. */
+/**
+ * Detects which system a configuration belongs to, from its entries. An entry is one parsed name and value. Its
+ * `origin` says whether it is a key in a file, a flag, a variable, or a "program": the name of a command or an image.
+ */
 import { InputError } from "../../shared/errors.js";
 import { pathLabel } from "../../shared/text/file.js";
 import { listInWords } from "../../shared/words.js";
@@ -18,12 +21,28 @@ export const ASK: Readonly<Record<Family, string>> = {
   cassandra: "pass the cassandra.yaml of a running node",
 };
 
-/** An embedded string is parsed as configuration only if it contains one of these words. */
-export const MENTION =
-  /\b(?:gossip_[lw]an|retry_join|bootstrap_expect|raft_(?:multiplier|prevote)|cluster-(?:enabled|node-timeout|message-gossip-perc|ping-interval|replica|slave)|cluster create|heartbeat-interval|election-timeout|initial-cluster|listen-client-urls|pre-vote|force-new-cluster|etcd-arg|cluster-init(?=:? *true)|ETCD_[A-Z_]{1,60}=|phi_convict_threshold|seed_provider|Dcassandra\.|(?:redis|valkey)-server |consul agent|etcd\s+(?:\\\s+)?--)|"encrypt"|^[ \t]*encrypt[ \t]*=/im;
+/** Keys and commands of the supported systems. */
+const TELLTALE_WORDS = [
+  // Consul
+  "gossip_[lw]an|retry_join|bootstrap_expect|raft_(?:multiplier|prevote)",
+  // Redis
+  "cluster-(?:enabled|node-timeout|message-gossip-perc|ping-interval|replica|slave)|cluster create",
+  // etcd, also as a part of k3s
+  "heartbeat-interval|election-timeout|initial-cluster|listen-client-urls|pre-vote|force-new-cluster",
+  "etcd-arg|cluster-init(?=:? *true)|ETCD_[A-Z_]{1,60}=",
+  // Cassandra
+  String.raw`phi_convict_threshold|seed_provider|Dcassandra\.`,
+  // Commands that start a server
+  String.raw`(?:redis|valkey)-server |consul agent|etcd\s+(?:\\\s+)?--`,
+].join("|");
+/** Consul's key "encrypt" is an ordinary word, so it counts only in the form of a JSON or HCL key. */
+const ENCRYPT_KEY = String.raw`"encrypt"|^[ \t]*encrypt[ \t]*=`;
+/** Matches text that may hold a configuration. A string inside a manifest, for example, is parsed if it matches. */
+export const MENTION = new RegExp(String.raw`\b(?:${TELLTALE_WORDS})|${ENCRYPT_KEY}`, "im");
 
 /** Consul fields that contain free-form user text. */
 export const FREE_FIELD = /^(?:node_meta|watches|checks?|services?\.(?:meta|tags|checks?))$/;
+/** Tells the user why a key that is mentioned in such a field has no effect. */
 export const UNINTERPRETED = "Consul does not read this text as a setting";
 
 /** Keys and flags of k3s and RKE2, which run an etcd of their own. */
@@ -31,8 +50,8 @@ const K3S =
   /^(?:cluster-init|tls-san|write-kubeconfig-mode)$|(?:^|\.)etcd-(?:arg\+?|expose-metrics|snapshot-(?:retention|schedule-cron))$/;
 
 /**
- * For each system: the dotted key paths that are unique to it, and the names of its programs and images. For Redis,
- * `programs` also has common directives, which show a server but not a cluster.
+ * The signs of each system. `keys` matches the dotted key paths that only this system has, which are called "marks".
+ * `programs` is weaker evidence: the names of its programs and images, and for Redis also common redis.conf keys.
  */
 const MARKS: Readonly<Record<Family, { keys: RegExp; programs: RegExp }>> = {
   consul: {
@@ -48,6 +67,7 @@ const MARKS: Readonly<Record<Family, { keys: RegExp; programs: RegExp }>> = {
   },
   etcd: {
     keys: /(?:^|\.)(?:(?:ETCD_)?(?:heartbeat.interval|election.timeout|initial.cluster(?:.state|.token)?|(?:listen|advertise).(?:client|peer).urls)|ETCD_(?:NAME|DATA_DIR|PRE_VOTE|CONFIG_FILE))$/i,
+    // "embedded etcd" is the parser's name for the etcd that k3s or RKE2 starts.
     programs: /^(?:embedded )?etcd$/,
   },
   cassandra: {
@@ -58,39 +78,68 @@ const MARKS: Readonly<Record<Family, { keys: RegExp; programs: RegExp }>> = {
 
 /** Matches the body of an HCL block, with up to two levels of nested blocks. */
 const NESTED = String.raw`(?:[^{}]|\{(?:[^{}]|\{[^{}]{0,999}\}){0,999}\}){0,2000}`;
-/** Unsupported systems: a pattern for the start of a line, and the scenario that runs their model ("" if none). */
-const UNSUPPORTED: readonly (readonly [name: string, line: string, scenario: string])[] = [
-  ["Scylla", "(?:api_port|developer_mode|failure_detector_timeout_in_ms|api_ui_dir):", ""],
-  ["Nomad", String.raw`(?:server|client)\s*\{${NESTED}\benabled\s*=`, "serf-lan"],
-  ["Mimir", "(?:mimir|blocks_storage|store_gateway|multitenancy_enabled):", "mimir"],
-  [
-    "Tempo",
-    String.raw`(?:tempo|metrics_generator):|storage:\s+trace:|receivers:\s+(?:otlp|jaeger|zipkin):`,
-    "tempo",
-  ],
-  ["Loki", "(?:loki|auth_enabled|schema_config|chunk_store_config):", "loki"],
-  ["Loki, Mimir or Tempo", "memberlist:", "ring-kv"],
-  [
-    "Alertmanager",
-    String.raw`(?:[^#\s][^#\n]*)?--cluster\.(?:peer|listen-address|gossip-interval)|group_wait:`,
-    "alertmanager-ha",
-  ],
-  [
-    "CometBFT",
-    String.raw`(?:timeout_propose|timeout_commit|moniker|persistent_peers)\s*=`,
-    "cometbft",
-  ],
-  ["Quickwit", String.raw`"?(?:gossip_interval_ms|peer_seeds|metastore_uri)"?\s*[:=]`, "chitchat"],
+
+interface UnsupportedPattern {
+  readonly name: string;
+  /** A regular expression for the start of a line that is typical of the system's configuration. */
+  readonly line: string;
+  /** The built-in scenario that runs the system's model. Only Scylla has none. */
+  readonly scenario?: string;
+}
+
+const UNSUPPORTED: readonly UnsupportedPattern[] = [
+  {
+    name: "Scylla",
+    line: "(?:api_port|developer_mode|failure_detector_timeout_in_ms|api_ui_dir):",
+  },
+  {
+    name: "Nomad",
+    line: String.raw`(?:server|client)\s*\{${NESTED}\benabled\s*=`,
+    scenario: "serf-lan",
+  },
+  {
+    name: "Mimir",
+    line: "(?:mimir|blocks_storage|store_gateway|multitenancy_enabled):",
+    scenario: "mimir",
+  },
+  {
+    name: "Tempo",
+    line: String.raw`(?:tempo|metrics_generator):|storage:\s+trace:|receivers:\s+(?:otlp|jaeger|zipkin):`,
+    scenario: "tempo",
+  },
+  {
+    name: "Loki",
+    line: "(?:loki|auth_enabled|schema_config|chunk_store_config):",
+    scenario: "loki",
+  },
+  { name: "Loki, Mimir or Tempo", line: "memberlist:", scenario: "ring-kv" },
+  {
+    name: "Alertmanager",
+    line: String.raw`(?:[^#\s][^#\n]*)?--cluster\.(?:peer|listen-address|gossip-interval)|group_wait:`,
+    scenario: "alertmanager-ha",
+  },
+  {
+    name: "CometBFT",
+    line: String.raw`(?:timeout_propose|timeout_commit|moniker|persistent_peers)\s*=`,
+    scenario: "cometbft",
+  },
+  {
+    name: "Quickwit",
+    line: String.raw`"?(?:gossip_interval_ms|peer_seeds|metastore_uri)"?\s*[:=]`,
+    scenario: "chitchat",
+  },
 ];
 
 /** Whether the entry is a "mark": a key that only this system has. */
 export function isMark(family: Family, { origin, name }: Entry): boolean {
   if (origin === "program" || !MARKS[family].keys.test(name)) return false;
-  // With underscores, these two keys in a file belong to other programs.
-  return origin !== "file" || !/(?<!etcd.)(?:heartbeat_interval|election_timeout)$/.test(name);
+  // etcd's own file spells these two keys with dashes. With underscores and no "etcd" in front, they are not etcd's.
+  const isOtherProgramsKey =
+    origin === "file" && /(?<!etcd.)(?:heartbeat_interval|election_timeout)$/.test(name);
+  return !isOtherProgramsKey;
 }
 
-/** Whether the entry names the system's program or image, or is a common directive of redis.conf. */
+/** Whether the entry names the system's program or image, or is a common line ("directive") of redis.conf. */
 export function isProgram(family: Family, { origin, syntax, name }: Entry): boolean {
   return (origin === "program" || syntax === "directive") && MARKS[family].programs.test(name);
 }
@@ -115,16 +164,20 @@ export function isValkey(files: readonly SourceFile[]): boolean {
   );
 }
 
-/** An unsupported system that was detected, and the error that says so. */
-interface UnsupportedSystem {
-  readonly name: string;
+/** A system that was detected, and the text that revealed it. */
+interface Detected<Name = string> {
+  readonly name: Name;
   readonly at: Text;
+}
+
+/** An unsupported system that was detected, and the error that says so. */
+interface UnsupportedSystem extends Detected {
   readonly failure: InputError;
 }
 
 /** Detects an unsupported system by matching raw lines, which needs no TOML parser and works on malformed files. */
 export function otherSystem(files: readonly SourceFile[]): UnsupportedSystem | undefined {
-  for (const [name, line, scenario] of UNSUPPORTED) {
+  for (const { name, line, scenario } of UNSUPPORTED) {
     for (const file of files) {
       const match = new RegExp(`^[ \\t]*(${line})`, "dm").exec(file.text);
       if (match === null) continue;
@@ -134,9 +187,9 @@ export function otherSystem(files: readonly SourceFile[]): UnsupportedSystem | u
   return undefined;
 }
 
-function refusal(name: string, at: Text, scenario: string): UnsupportedSystem {
+function refusal(name: string, at: Text, scenario: string | undefined): UnsupportedSystem {
   const instead =
-    scenario === ""
+    scenario === undefined
       ? "it pings each node directly, and hearsay has no model of that"
       : `run its model with: hearsay run ${scenario}`;
   return { name, at, failure: at.failure(`advise does not support ${name}; ${instead}`) };
@@ -160,42 +213,52 @@ function nomadAgent(entries: readonly Entry[]): UnsupportedSystem | undefined {
 
 /** @throws InputError for an unknown system, an unsupported one, or two systems */
 export function familyOf(files: readonly SourceFile[], entries: readonly Entry[]): Family {
-  const firstEntryByFamily = (fits: typeof isMark): (readonly [Family, Text])[] =>
-    FAMILIES.flatMap((family) => {
-      const entry = entries.find((each) => fits(family, each));
-      return entry === undefined ? [] : [[family, entry.key] as const];
-    });
-  const marked = firstEntryByFamily(isMark);
+  const byMarks = familiesWith(entries, isMark);
   const unsupported = otherSystem(files) ?? nomadAgent(entries);
-  // Scylla shares most keys with Cassandra, and Nomad with Consul.
-  const isLookalike = unsupported?.name === "Scylla" || unsupported?.name === "Nomad";
-  if (unsupported !== undefined && (marked.length === 0 || isLookalike)) throw unsupported.failure;
-  const startsProgram = (family: Family, entry: Entry): boolean =>
-    isProgram(family, entry) || (family === "etcd" && entry.name === "cluster-init");
-  // Unique keys are the best evidence. Program names count only if there are none.
-  const found = marked.length > 0 ? marked : firstEntryByFamily(startsProgram);
-  const systems = [
-    ...found,
-    ...(unsupported === undefined ? [] : [[unsupported.name, unsupported.at] as const]),
-  ];
-  if (systems.length === 1) return found[0]![0];
-  if (systems.length === 0) {
-    for (const file of files) {
-      const [named] = findOutsideComments(file, new RegExp(MENTION, "gim"));
-      if (named === undefined) continue;
-      throw Text.of(file).failure(
-        "a key is mentioned here in a form that hearsay does not read; name the system with --system, and specify the key with --set",
-        named.index,
-      );
-    }
-    throw new InputError(
-      `${pathLabel(files[0]!.path)}:1:1: found no Consul, Redis, Valkey, etcd or Cassandra keys; ` +
-        "for a file with only defaults, name the system with --system",
+  if (unsupported !== undefined) {
+    // Scylla shares most keys with Cassandra, and Nomad with Consul, so marks prove nothing in their files.
+    const isLookalike = unsupported.name === "Scylla" || unsupported.name === "Nomad";
+    if (byMarks.length === 0 || isLookalike) throw unsupported.failure;
+  }
+  // Marks are the best evidence. Program names count only if there are none.
+  const families = byMarks.length > 0 ? byMarks : familiesWith(entries, showsProgram);
+  const systems: Detected[] = unsupported === undefined ? families : [...families, unsupported];
+  if (systems.length === 0) throw noSystemError(files);
+  if (systems.length === 1) return families[0]!.name;
+  const names = listInWords(systems.map(({ name, at }) => `${name} (${at.place})`));
+  throw systems[1]!.at.failure(`found keys for ${names}; choose one with --system`);
+}
+
+/** The families for which some entry is evidence, each with the first such entry. */
+function familiesWith(
+  entries: readonly Entry[],
+  isEvidence: (family: Family, entry: Entry) => boolean,
+): Detected<Family>[] {
+  return FAMILIES.flatMap((family) => {
+    const entry = entries.find((each) => isEvidence(family, each));
+    return entry === undefined ? [] : [{ name: family, at: entry.key }];
+  });
+}
+
+/** Like `isProgram`, but also accepts cluster-init, which makes k3s start its own etcd. */
+function showsProgram(family: Family, entry: Entry): boolean {
+  return isProgram(family, entry) || (family === "etcd" && entry.name === "cluster-init");
+}
+
+/** The error for an input in which no entry belongs to any system. */
+function noSystemError(files: readonly SourceFile[]): InputError {
+  for (const file of files) {
+    const [mention] = findOutsideComments(file, new RegExp(MENTION, "gim"));
+    if (mention === undefined) continue;
+    return Text.of(file).failure(
+      "a key is mentioned here in a form that hearsay does not read; name the system with --system, and specify the key with --set",
+      mention.index,
     );
   }
-  const names = listInWords(systems.map(([name, at]) => `${name} (${at.place})`));
-  const [, secondAt] = systems[1]!;
-  throw secondAt.failure(`found keys for ${names}; choose one with --system`);
+  return new InputError(
+    `${pathLabel(files[0]!.path)}:1:1: found no Consul, Redis, Valkey, etcd or Cassandra keys; ` +
+      "for a file with only defaults, name the system with --system",
+  );
 }
 
 /** Whether a key is a variable of an Ansible role. Such names differ from the server's own keys. */

@@ -1,9 +1,15 @@
-/** Parses redis.conf, valkey.conf and pasted redis-cli output (CONFIG GET, CLUSTER INFO and CLUSTER NODES). */
+/**
+ * Parses redis.conf, valkey.conf and pasted redis-cli output (CONFIG GET, CLUSTER INFO and CLUSTER NODES) into entries,
+ * which are names with values. The parsers read a `Text`, a string that knows its position in the file, and report to
+ * a `Sink`.
+ *
+ * A later check rejects any mention of a key in the file that no entry explains. `sink.excuse` exempts a text from it.
+ */
 import { posix } from "node:path";
 import { printsNoKey } from "./templates.js";
 import { MASK, Path, type Entry, type Sink, type Text } from "./text.js";
 
-/** The names of the entries made from CLUSTER NODES lines. Such an entry's key is the node's id. */
+/** Each CLUSTER NODES line becomes an entry with one of these three names. Its `key` is the text of the node's id. */
 export const MASTER = "cluster master";
 export const REPLICA = "cluster replica";
 /** Marks a line that is not a member: a pending handshake, or the old id of a replaced node. */
@@ -17,21 +23,33 @@ export function nodeLines(entries: readonly Entry[]): Entry[] {
 
 /** One quoted or bare word. The capture group matches only an unclosed quote. */
 const ARGUMENT = /"(?:[^"\\]|\\.)*"|'(?:\\'|[^'])*'|[^\s"']+|(\S)/g;
-/** A line of CLUSTER NODES. Captures the node's id and its flags. */
+/**
+ * A line of CLUSTER NODES. Captures the node's id and its flags. The slots come last:
+ *
+ *     07c37dfe...dfd2ca 10.0.0.1:6379@16379 myself,master - 0 1426238317239 1 connected 0-5460
+ */
 const NODE_LINE = /^[ \t]*(?:\d+\) )?"?([0-9a-f]{40}) +\S+ +([a-z?,]+) .*/dgm;
-/** A field of CLUSTER INFO. It may directly follow an escaped line end (\n). */
+/** A field of CLUSTER INFO, such as `cluster_size:3`. It starts a word, or follows the two characters `\n`. */
 const INFO = /(?<!\w)(?:n(?<=\\n))?(cluster_known_nodes|cluster_size):(\d*)/dg;
+/** Captures the name of a key that matters to hearsay. */
 const NAME = String.raw`(cluster-[\w-]+|hz)`;
 const SET_COMMAND = new RegExp(String.raw`config set ${NAME} "?(\w+)"?\s+OK$`, "dgim");
-/** The three formats of a CONFIG GET reply: a numbered list, a RESP3 map, and raw text. */
+/** The three formats of a CONFIG GET reply. Each captures a name and its value. */
 const GET_REPLIES = [
+  // A numbered list: `1) "hz"`, and `2) "10"` on the next line.
   String.raw`^[ \t]*\d+\) "?${NAME}"?[ \t]*\n\s*\d+\) "?([^"\s]*)`,
+  // A RESP3 map: `1# "hz" => "10"`.
   String.raw`^[ \t]*\d+# "${NAME}" => "([^"\n]*)"`,
+  // Raw text or CSV: `hz`, and `10` on the next line or after a comma.
   String.raw`^[ \t]*"?${NAME}"?[ \t]*(?:\n|,)[ \t]*"?([^"\s]*)`,
 ].map((form) => new RegExp(form, "dgm"));
 const GET_COMMAND = /config get .*/dgi;
 
-/** Matches the start of a line that only the output of redis-cli has. */
+const COMMENT_LINE = /^[ \t]*#.*/gm;
+/** Any line but a directive that matters to hearsay. A directive is a line of redis.conf, such as `hz 10`. */
+const NON_DIRECTIVE_LINE = /^(?![ \t]*(?:cluster-[\w-]+|hz|include) +\S).+/gim;
+
+/** Matches the start of a line that only a redis-cli session has: one of the replies above, or a prompt. */
 export const PASTED_LINE =
   /^(?:\d+[)#] "|"?cluster-[\w-]+"?(?:,|$)|"?cluster_(?:state|size|known_nodes):\S|"?[0-9a-f]{40} |\S+> *(?:config|cluster) |\S*\$ .*-cli )/i;
 
@@ -39,86 +57,121 @@ export const PASTED_LINE =
  * Reads the output of redis-cli, and the directives among it.
  * @throws InputError for a quote that is not closed, and for a name without its value
  */
-export function readPaste(whole: Text, sink: Sink): void {
-  // Comments, and later the lines that are not directives, are replaced by spaces so that all offsets stay valid.
-  const text = whole.text.replace(/^[ \t]*#.*/gm, (line) => " ".repeat(line.length));
-  const source = whole.masked(text);
-  const unclosed = /^[ \t]*\d+\) (")[^"\n]*$/dm.exec(text);
+export function readPaste(paste: Text, sink: Sink): void {
+  const source = blankOut(paste, COMMENT_LINE);
+  checkNotCutOff(source);
+  readDirectives(blankOut(source, NON_DIRECTIVE_LINE), sink);
+  for (const match of source.text.matchAll(GET_COMMAND)) sink.excuse(source.group(match, 0));
+  readReplies(source, sink);
+  for (const match of source.text.matchAll(NODE_LINE)) readNodeLine(source, match, sink);
+}
+
+/** Replaces the matches by spaces, so that the remaining text keeps its positions. */
+function blankOut(source: Text, pattern: RegExp): Text {
+  return source.masked(source.text.replace(pattern, (line) => " ".repeat(line.length)));
+}
+
+/** Rejects a numbered list that was copied only in part. */
+function checkNotCutOff(source: Text): void {
+  const unclosed = /^[ \t]*\d+\) (")[^"\n]*$/dm.exec(source.text);
   if (unclosed !== null) throw source.group(unclosed, 1).failure("this quote is not closed");
-  const keyWithoutValue = /\) "(cluster-[\w-]+)"$/d.exec(text.trimEnd());
+  const keyWithoutValue = /\) "(cluster-[\w-]+)"$/d.exec(source.text.trimEnd());
   if (keyWithoutValue !== null)
     throw source.group(keyWithoutValue, 1).failure("the text ends before this key's value");
-  const directives = text.replace(/^(?![ \t]*(?:cluster-[\w-]+|hz|include) +\S).+/gim, (line) =>
-    " ".repeat(line.length),
+}
+
+/** Reads the values that CONFIG GET, CONFIG SET and CLUSTER INFO show, in the order of the text. */
+function readReplies(source: Text, sink: Sink): void {
+  const replies = [...GET_REPLIES, SET_COMMAND, INFO].flatMap((form) =>
+    [...source.text.matchAll(form)].map((match) => ({ match, isSet: form === SET_COMMAND })),
   );
-  readDirectives(source.masked(directives), sink);
-  for (const match of text.matchAll(GET_COMMAND)) sink.excuse(source.group(match, 0));
-  const add = (name: string, match: RegExpMatchArray, unit: number): void => {
-    const key = source.group(match, 1);
-    const value = source.group(match, 2);
-    sink.within({ unit }).add({ path: Path.of(name), origin: "file", syntax: "paste", key, value });
-  };
-  // Replies may come from different nodes, so each gets its own scope (`unit`) and overrides nothing. Only CONFIG SET
-  // reuses the scope of the previous reply, and so overrides it.
-  const units = new Map<string, number>();
-  const matches = [...GET_REPLIES, SET_COMMAND, INFO].flatMap((form) =>
-    [...text.matchAll(form)].map((match) => ({ match, isSet: form === SET_COMMAND })),
-  );
-  for (const { match, isSet } of matches.sort((a, b) => a.match.index - b.match.index)) {
+  // Among entries with the same `unit` id, a later one overrides an earlier one. Replies may come from different
+  // nodes, so each gets a fresh id. Only CONFIG SET reuses the id of the key's previous reply, and so overrides it.
+  const lastUnitByName = new Map<string, number>();
+  for (const { match, isSet } of replies.sort((a, b) => a.match.index - b.match.index)) {
     const name = match[1]!.toLowerCase();
-    if (!isSet || !units.has(name)) units.set(name, sink.fresh());
-    add(name, match, units.get(name)!);
-  }
-  for (const match of text.matchAll(NODE_LINE)) {
-    const flags = match[2]!.split(",");
-    const flagsText = source.group(match, 2);
-    sink.excuse(flagsText);
-    // The nofailover flag reveals the setting. A flag entry with an empty value means "true".
-    if (flags.includes("slave") && flags.includes("nofailover")) {
-      const entry = {
-        path: Path.of("cluster-replica-no-failover"),
-        origin: "flag",
-        syntax: "paste",
-      } as const;
-      sink.add({ ...entry, key: flagsText, value: flagsText.slice(0, 0) });
-    }
-    // A master without slots has no vote, like a replica. A slot in brackets is only being moved.
-    const hasVote = flags.includes("master") && /connected +\d/.test(match[0]);
-    const isLeftover = /handshake|noaddr|master,fail(?:,|$)/.test(match[2]!);
-    const kindWithoutVote = isLeftover ? LEFTOVER : REPLICA;
-    add(hasVote ? MASTER : kindWithoutVote, match, sink.scope.unit);
+    if (!isSet || !lastUnitByName.has(name)) lastUnitByName.set(name, sink.fresh());
+    addPasted(name, source, match, sink.within({ unit: lastUnitByName.get(name)! }));
   }
 }
 
-/** One directive per line. "#" begins a comment only at the start of a line. */
+function readNodeLine(source: Text, match: RegExpMatchArray, sink: Sink): void {
+  const flagsText = source.group(match, 2);
+  const flags = flagsText.text.split(",");
+  sink.excuse(flagsText);
+  if (flags.includes("slave") && flags.includes("nofailover")) {
+    // This replica has cluster-replica-no-failover on. Report it as a command-line flag with no value, meaning "true".
+    sink.add({
+      path: Path.of("cluster-replica-no-failover"),
+      origin: "flag",
+      syntax: "paste",
+      key: flagsText,
+      value: flagsText.slice(0, 0),
+    });
+  }
+  // A master without slots has no vote, so it counts as a replica. A slot in brackets is only being moved.
+  const hasSlots = /connected +\d/.test(match[0]);
+  let name = REPLICA;
+  if (flags.includes("master") && hasSlots) name = MASTER;
+  else if (/handshake|noaddr|master,fail(?:,|$)/.test(flagsText.text)) name = LEFTOVER;
+  addPasted(name, source, match, sink.within({ unit: sink.scope.unit }));
+}
+
+/** Adds an entry whose key and value are the two capture groups of `match`. */
+function addPasted(name: string, source: Text, match: RegExpMatchArray, sink: Sink): void {
+  const key = source.group(match, 1);
+  const value = source.group(match, 2);
+  sink.add({ path: Path.of(name), origin: "file", syntax: "paste", key, value });
+}
+
+/** Reads a redis.conf, which has one directive per line. "#" begins a comment only at the start of a line. */
 export function readDirectives(source: Text, sink: Sink): void {
-  /** The working directory. `dir` changes it immediately, which affects later relative paths. */
-  let folder = ".";
-  for (const { 0: whole, 1: content, index } of source.text.matchAll(/^[^\S\n]*([^#\s].*)/gm)) {
-    const line = source.slice(index + whole.length - content!.length, index + whole.length);
-    const words: Text[] = [];
-    ARGUMENT.lastIndex = 0;
-    for (let match; (match = ARGUMENT.exec(line.text)) !== null;) {
-      if (match[1] !== undefined) throw line.failure("this quote is not closed", match.index);
-      const quoteChars = match[0][0] === '"' || match[0][0] === "'" ? 1 : 0;
-      // Three words are enough to tell one argument from several.
-      if (words.length < 3)
-        words.push(line.slice(match.index + quoteChars, ARGUMENT.lastIndex - quoteChars));
-    }
-    const key = words[0]!;
-    // `MASK` (\ue000) stands for the characters of a template tag.
+  // The directive `dir` changes the working directory at once, which affects later relative paths.
+  let workingDir = ".";
+  for (const match of source.text.matchAll(/^[^\S\n]*([^#\s].*)/gm)) {
+    const lineEnd = match.index + match[0].length;
+    const line = source.slice(lineEnd - match[1]!.length, lineEnd);
+    const { key, value } = splitDirective(line);
+    // A line of template control tags, such as {% endif %}, sets nothing. `MASK` replaces each character of a tag.
     if (key.text.startsWith(MASK) && printsNoKey(line)) continue;
     const name = key.text.toLowerCase();
-    // Keep multiple arguments together as one value, so that a numeric key rejects them.
-    const value = words.length === 2 ? words[1]! : line.slice(line.text.search(/(?<=\s)\S|$/));
-    const path = (): string =>
-      posix.isAbsolute(value.plain) ? value.plain : posix.join(folder, value.plain);
-    const isPlaceholder = name.startsWith(MASK) || name.startsWith("$");
-    if (name === "dir") folder = path();
+    if (name === "dir") workingDir = pathFrom(workingDir, value.plain);
     if (name === "include") {
-      const isRelativeToDir = folder !== "." && !/^[$\ue000]/.test(value.text);
-      sink.refer({ kind: "include", name: value, ...(isRelativeToDir && { path: path() }) });
-    } else if (isPlaceholder) sink.refer({ kind: "lines", name: key });
-    else sink.add({ path: Path.of(name), origin: "file", syntax: "directive", key, value });
+      const include = { kind: "include", name: value } as const;
+      if (workingDir === "." || startsWithPlaceholder(value)) sink.refer(include);
+      else sink.refer({ ...include, path: pathFrom(workingDir, value.plain) });
+    } else if (startsWithPlaceholder(key)) {
+      // The placeholder may expand to whole lines, which could set any key.
+      sink.refer({ kind: "lines", name: key });
+    } else {
+      sink.add({ path: Path.of(name), origin: "file", syntax: "directive", key, value });
+    }
   }
+}
+
+/** Splits a line into its first word and the rest. */
+function splitDirective(line: Text): { key: Text; value: Text } {
+  const words: Text[] = [];
+  ARGUMENT.lastIndex = 0;
+  for (let match; (match = ARGUMENT.exec(line.text)) !== null;) {
+    if (match[1] !== undefined) throw line.failure("this quote is not closed", match.index);
+    const quoteChars = match[0][0] === '"' || match[0][0] === "'" ? 1 : 0;
+    // Three words are enough to tell one argument from several.
+    if (words.length < 3)
+      words.push(line.slice(match.index + quoteChars, ARGUMENT.lastIndex - quoteChars));
+  }
+  const key = words[0]!;
+  if (words.length === 2) return { key, value: words[1]! };
+  // Several arguments stay together as one value, so that a numeric key rejects them.
+  const secondWordOrEnd = line.text.search(/(?<=\s)\S|$/);
+  return { key, value: line.slice(secondWordOrEnd) };
+}
+
+/** Whether the text starts with a template tag or a shell variable. */
+function startsWithPlaceholder({ text }: Text): boolean {
+  return text.startsWith(MASK) || text.startsWith("$");
+}
+
+function pathFrom(workingDir: string, path: string): string {
+  return posix.isAbsolute(path) ? path : posix.join(workingDir, path);
 }

@@ -1,6 +1,8 @@
 /**
- * System-specific rules: which entries take effect, and how to derive the cluster size. An entry's `member` is its
- * container's id (0 outside containers), and its `unit` is the id of its command or file.
+ * System-specific rules: which entries take effect, and how to derive the cluster size.
+ *
+ * An entry is one parsed name and value. Its `origin` says whether it is a key in a file, a flag, a variable ("env") or
+ * the name of a program. An `at` is a text with its position in a file, where a note or an error is reported.
  */
 import { consul } from "../../protocols/shared/consul.js";
 import { memberlistParameters } from "../../protocols/shared/memberlist.js";
@@ -17,8 +19,10 @@ import type { Variables } from "./values.js";
 
 export type Values = Readonly<Record<string, number>>;
 
+/** The command-line options that affect how a configuration is read. */
 export interface ReadOptions {
   readonly system?: Family | "valkey" | undefined;
+  /** Which part of Consul to model: one of its two gossip pools, or Raft among its servers. */
   readonly pool?: "lan" | "wan" | "raft" | undefined;
   /** Whether a goal uses a Raft measure. For Consul, `pool` then defaults to "raft". */
   readonly asksForRaft?: boolean;
@@ -40,9 +44,11 @@ interface Fact {
   readonly sets: string;
   readonly value: number;
   readonly at?: Text | undefined;
+  /** The command-line option that gave the value, if any. */
   readonly flag?: string;
 }
 
+/** The cluster's `size` (its number of nodes, if known), the `notes` for the user, and the derived parameters. */
 export interface Size extends Sized {
   readonly facts: readonly Fact[];
 }
@@ -58,6 +64,10 @@ const ENCRYPTED_STATE_MAX = 20;
 const BUILT_IN_DETECTOR = /^(?:org\.apache\.cassandra\.gms\.)?FailureDetector$/;
 const SEEDS_MAX = 64;
 const REPLICAS_MAX = 15;
+/** Stands for a number of replicas that the input does not give. */
+const NO_COUNT = -1;
+/** The `member` of an entry is the id of its container, or this value. */
+const NO_CONTAINER = 0;
 
 /** The number of replicas per master, as spelled by `redis-cli --cluster create`, images, charts and operators. */
 export const REPLICAS: Watched = {
@@ -66,6 +76,7 @@ export const REPLICAS: Watched = {
     /cluster[-_.]?replicas(?![a-z])|(?:replicas|slaves)[-_]?per[-_]?(?:master|primary|shard)/gi,
   flag: "--replicas COUNT",
 };
+/** Matches the same spellings in the name of a parsed entry. `REPLICAS.pattern` is for searching raw text. */
 const REPLICAS_NAME =
   /(?:^|\.|(?:redis|valkey)_)(?:cluster[-_.]?replicas|(?:replicas|slaves)[-_]?per[-_]?(?:master|primary|shard))$/i;
 
@@ -75,7 +86,11 @@ const entriesNamed = (entries: readonly Entry[], ...names: readonly string[]): E
     .filter(({ origin, path }) => origin !== "program" && names.includes(path.name))
     .sort((a, b) => rankOf(a) - rankOf(b));
 
-/** Separates the entries that the system uses from those that it ignores. */
+/**
+ * Separates the entries that the system uses from those that it ignores.
+ * @param isEmbedded whether etcd runs inside k3s or RKE2
+ * @throws InputError for an unknown gossip key of Consul, or a custom failure detector of Cassandra
+ */
 export function splitUnused(
   family: Family,
   entries: readonly Entry[],
@@ -109,24 +124,27 @@ function splitByEtcdConfigFile(
   entries: readonly Entry[],
   servers: Servers,
 ): Pick<Context, "entries" | "unused"> {
-  const files = entriesNamed(entries, "config-file", "ETCD_CONFIG_FILE").filter(
-    (entry) =>
-      entry.value.text !== "" &&
-      (entry.origin === "env" || (entry.origin === "flag" && servers.owns(entry))),
-  );
-  // The containers and commands in which etcd is given a file. A global ETCD_CONFIG_FILE applies to every server.
-  const containers = new Set<number>();
-  const units = new Set<number>();
-  for (const { origin, member, unit } of files) {
-    containers.add(member);
-    if (origin === "flag") units.add(unit);
+  const fileOptions = entriesNamed(entries, "config-file", "ETCD_CONFIG_FILE").filter((entry) => {
+    if (entry.value.text === "") return false;
+    // Other programs have --config-file too, so the flag counts only in a command or container of etcd.
+    return entry.origin === "env" || (entry.origin === "flag" && servers.owns(entry));
+  });
+  const containersWithFile = new Set<number>();
+  const commandsWithFile = new Set<number>();
+  // The `unit` of a flag is the id of its command.
+  for (const { origin, member, unit } of fileOptions) {
+    containersWithFile.add(member);
+    if (origin === "flag") commandsWithFile.add(unit);
   }
-  const appliesToAll = files.some(({ origin, member }) => origin === "env" && member === 0);
+  const allServersHaveFile = fileOptions.some(
+    ({ origin, member }) => origin === "env" && member === NO_CONTAINER,
+  );
   const isUnused = ({ origin, member, unit }: Entry): boolean => {
     if (origin !== "env" && origin !== "flag") return false;
-    if (appliesToAll || units.has(unit)) return true;
-    // Outside containers, variables are shared, but a flag belongs only to its own command.
-    return containers.has(member) && (member > 0 || origin === "env");
+    if (allServersHaveFile || commandsWithFile.has(unit)) return true;
+    // Outside containers, the commands share their variables, but a flag belongs only to its own command.
+    if (member === NO_CONTAINER && origin === "flag") return false;
+    return containersWithFile.has(member);
   };
   const reason = "with --config-file, etcd ignores flags and variables";
   return {
@@ -135,7 +153,9 @@ function splitByEtcdConfigFile(
   };
 }
 
+/** Rejects an unknown key in a gossip_lan or gossip_wan block, as Consul does. */
 function checkGossipBlocks(entries: readonly Entry[]): void {
+  // These are dotted names, such as "gossip_lan.probe_interval".
   const known = Object.keys(consul(memberlistParameters).keys);
   for (const { path, key } of entries) {
     const isInBlock = /^gossip_[lw]an$/.test(path.at(-2) ?? "");
@@ -145,7 +165,7 @@ function checkGossipBlocks(entries: readonly Entry[]): void {
   }
 }
 
-/** Cassandra loads the class that this key names (Config.java). */
+/** Rejects a custom failure detector. Cassandra loads the class that `failure_detector` names (Config.java). */
 function checkDetector(entries: readonly Entry[]): void {
   for (const { path, key, value } of entries) {
     if (path.name !== "failure_detector" || BUILT_IN_DETECTOR.test(value.text)) continue;
@@ -157,6 +177,7 @@ function checkDetector(entries: readonly Entry[]): void {
 
 /** Rejects Redis servers with no cluster keys, which are standalone or managed by Sentinel. */
 export function checkClustered({ entries, servers, stated }: Context): void {
+  // `marks` are the cluster keys in the input, and `stated` has the keys that --set gives.
   if (servers.marks.length > 0 || stated.size > 0) return;
   const programs = entries.filter((entry) => isProgram("redis", entry));
   // An image such as redis-cluster sets the key itself.
@@ -169,32 +190,44 @@ export function checkClustered({ entries, servers, stated }: Context): void {
 
 /** The cluster size, and the facts: Redis's replicas per master, Consul's encryption or Cassandra's seed count. */
 export function clusterOf(context: ClusterContext): Size {
-  const { family, entries, variables } = context;
+  const { family } = context;
   const { nodes, replicas, pool } = context.options;
   if (replicas !== undefined && family !== "redis") {
     throw new InputError("--replicas is only for Redis and Valkey");
   }
+  // The option --nodes takes precedence over any size in the files.
   const given: Sized | undefined = nodes === undefined ? undefined : { size: { nodes }, notes: [] };
   if (family === "redis") return redisCluster(context, given);
-  if (family === "etcd") {
-    // The lists may differ, because each reflects the cluster at the time that member joined.
-    const lists = entriesNamed(entries, "initial-cluster", "ETCD_INITIAL_CLUSTER").map((entry) =>
-      membersOf(entry, variables),
-    );
-    return { ...(given ?? sizeOf(context, lastIfEqual("initial-cluster", lists))), facts: [] };
-  }
-  if (pool === "raft") {
-    const expected = (): Counted | undefined =>
-      lastIfEqual("bootstrap_expect", nodeCounts(context, /(?:^|[._])bootstrap.?expect$/i));
-    return { ...(given ?? serversOf(context, expected())), facts: [] };
-  }
+  if (family === "etcd") return etcdCluster(context, given);
+  if (pool === "raft") return { ...(given ?? consulRaftSize(context)), facts: [] };
   const facts = family === "consul" ? encryptionFacts(context) : seedFacts(context);
-  // The WAN pool has the servers of all datacenters, so one configuration cannot show its size.
-  const { size, notes } =
-    given ?? (pool === "wan" ? { size: undefined, notes: [] } : sizeOf(context, undefined));
+  const { size, notes } = given ?? gossipPoolSize(context);
+  if (family !== "consul" || size?.at === undefined) return { size, facts, notes };
   const text = "The pool includes servers and clients. If this number is too low, use --nodes.";
-  const at = family === "consul" ? size?.at : undefined;
-  return { size, facts, notes: at === undefined ? notes : [{ text, at }] };
+  return { size, facts, notes: [{ text, at: size.at }] };
+}
+
+function etcdCluster(context: ClusterContext, given: Sized | undefined): Size {
+  const lists = entriesNamed(context.entries, "initial-cluster", "ETCD_INITIAL_CLUSTER");
+  const counts = lists.map((entry) => membersOf(entry, context.variables));
+  if (given !== undefined) return { ...given, facts: [] };
+  // Each list shows the cluster at the time when its member joined. If the counts differ, `lastIfEqual` throws.
+  const listed = lastIfEqual("initial-cluster", counts);
+  // `sizeOf` checks a listed size against the number of containers, and uses that number if there is no list.
+  return { ...sizeOf(context, listed), facts: [] };
+}
+
+/** The number of Consul servers, from their containers or from bootstrap_expect. */
+function consulRaftSize(context: ClusterContext): Sized {
+  const counts = nodeCounts(context, /(?:^|[._])bootstrap.?expect$/i);
+  return serversOf(context, lastIfEqual("bootstrap_expect", counts));
+}
+
+/** Consul and Cassandra have no complete list of their nodes, so the size is the number of containers. */
+function gossipPoolSize(context: ClusterContext): Sized {
+  // The WAN pool has the servers of all datacenters, so one configuration cannot show its size.
+  if (context.options.pool === "wan") return { size: undefined, notes: [] };
+  return sizeOf(context, undefined);
 }
 
 function encryptionFacts({ entries }: ClusterContext): Fact[] {
@@ -209,21 +242,22 @@ function seedFacts({ entries, variables, ledger }: ClusterContext): Fact[] {
     .filter(({ origin, path }) => origin === "env" || path.names.includes("seed_provider"))
     .map((entry) => {
       const hosts = variables.fill(entry)?.text.split(",");
-      const size = hosts && new Set(hosts.map((host) => host.trim()).filter(Boolean)).size;
-      return { at: entry.value, rank: rankOf(entry), size };
+      const count = hosts && new Set(hosts.map((host) => host.trim()).filter(Boolean)).size;
+      return { at: entry.value, rank: rankOf(entry), count };
     });
   if (lists.length === 0) return [];
-  const { at, rank, size } = lists.at(-1)!;
-  if (size === undefined) {
+  // The last list has the highest precedence (rank), so it is in effect.
+  const { at, rank, count } = lists.at(-1)!;
+  if (count === undefined) {
     ledger.note('The key "seeds" has a placeholder, so the model uses its default seed count.', at);
     return [];
   }
-  if (size === 0)
+  if (count === 0)
     throw at.failure("Cassandra requires at least one seed, in a comma-separated string");
-  if (size > SEEDS_MAX) throw at.failure(`the model supports at most ${SEEDS_MAX} seeds`);
-  if (lists.some((list) => list.rank === rank && list.size !== size))
+  if (count > SEEDS_MAX) throw at.failure(`the model supports at most ${SEEDS_MAX} seeds`);
+  if (lists.some((list) => list.rank === rank && list.count !== count))
     ledger.note("The nodes have different numbers of seeds. The model uses this list.", at);
-  return [{ key: "seeds", shown: String(size), sets: "seeds", value: size, at }];
+  return [{ key: "seeds", shown: String(count), sets: "seeds", value: count, at }];
 }
 
 /** Counts the members in etcd's initial-cluster list. Returns undefined if the list is not written out. */
@@ -231,15 +265,16 @@ function membersOf(entry: Entry, variables: Variables): Counted | undefined {
   // A placeholder within an address does not change the number of members.
   const list = variables.fill(entry)?.text ?? entry.value.plain;
   const members = list.split(",").filter((member) => member.trim() !== "");
-  // NAME=URL, and not a template loop that generates members.
-  const isMember = (text: string): boolean =>
-    /^[^{]*=|[})]=/.test(text) && !/\{%|\{\{-? *range/.test(text);
-  if (members.length === 0 || !members.every(isMember)) return undefined;
+  // A member is NAME=URL. The "=" must come before any placeholder or directly after one, as in {{ name }}=URL.
+  const hasName = (text: string): boolean => /^[^{]*=|[})]=/.test(text);
+  const hasTemplateLogic = (text: string): boolean => /\{%|\{\{-? *range/.test(text);
+  if (members.length === 0 || !members.every(hasName) || members.some(hasTemplateLogic))
+    return undefined;
   const names = new Set(members.map((member) => member.split("=")[0]!.trim()));
   return { nodes: names.size, at: entry.value };
 }
 
-/** Parses the matching entries as node counts. In Helm values, null means unset. */
+/** Parses the matching entries as node counts. Skips the values that mean "unset": 0, YAML's null, and nothing. */
 function nodeCounts({ entries, variables }: ClusterContext, names: RegExp): Counted[] {
   return entries
     .filter(({ name, value }) => names.test(name) && !/^(?:0|null|~|)$/.test(value.text))
@@ -256,6 +291,7 @@ function listedNodes(context: ClusterContext): Counted | undefined {
     })
     // Scripts also give this name to the path of nodes.conf.
     .filter(({ nodes }) => nodes > 1);
+  // Each node address of a `--cluster create` command is an entry named `MEMBER`. Its `unit` is the command's id.
   const createAddresses = entries.filter(({ name }) => name === MEMBER);
   const created = [...Map.groupBy(createAddresses, ({ unit }) => unit).values()].map(
     (addresses) => ({
@@ -266,21 +302,22 @@ function listedNodes(context: ClusterContext): Counted | undefined {
   const addsNodes = entries.some(
     ({ name, value }) => name === "cluster" && value.text === "add-node",
   );
-  return (
-    lastIfEqual("the cluster", addsNodes ? listed : [...listed, ...created]) ??
-    nodeCounts(context, /^(?:redis-cluster\.)?cluster\.nodes$/).at(-1)
-  );
+  // After `--cluster add-node`, the cluster has more nodes than it was created with.
+  const counts = addsNodes ? listed : [...listed, ...created];
+  const chartKey = /^(?:redis-cluster\.)?cluster\.nodes$/;
+  return lastIfEqual("the cluster", counts) ?? nodeCounts(context, chartKey).at(-1);
 }
 
 /** The replicas per master at cluster creation. redis-cli defaults to none. */
 function createdReplicas(context: ClusterContext): { value: number; at: Text } | undefined {
   const wanted = { key: REPLICAS.name, names: REPLICAS_NAME, flag: REPLICAS.flag };
-  // In Bitnami's charts one pod creates the cluster, and only that one needs the number.
+  // In Bitnami's charts only the pod that creates the cluster gets the number, in a conditional branch of a script.
+  // A number in the same branch as the creator's variable is therefore certain, despite the condition.
   const creators = entriesNamed(context.entries, "REDIS_CLUSTER_CREATOR", "VALKEY_CLUSTER_CREATOR");
   const isSure = ({ branch }: Entry): boolean => creators.some((each) => each.branch === branch);
-  // `value` is -1 if the input gives no count.
+
   const { value, sources } = resolve(
-    { ...wanted, form: "whole", byDefault: -1, isPartial: true, isSure },
+    { ...wanted, form: "whole", byDefault: NO_COUNT, isPartial: true, isSure },
     context,
   );
   const createFlag = context.entries.find(
@@ -292,59 +329,73 @@ function createdReplicas(context: ClusterContext): { value: number; at: Text } |
     throw at!.failure(`the model supports at most ${REPLICAS_MAX} replicas`);
   // Without a count, the cluster starts with no replicas. But if a later command adds some, their number is unknown.
   const addsReplicas = context.entries.some(({ name }) => /^cluster-(?:slave|replica)$/.test(name));
-  const isCountUnknown = value < 0 && addsReplicas;
+  const isCountUnknown = value === NO_COUNT && addsReplicas;
   if (at === undefined || isCountUnknown) return undefined;
-  return { value: Math.max(0, value), at };
+  return { value: value === NO_COUNT ? 0 : value, at };
 }
 
-/** The numbers of nodes and masters, from CLUSTER INFO or else from CLUSTER NODES. */
-function redisShape({
-  entries,
-  variables,
-}: ClusterContext): (Counted & { masters: number }) | undefined {
-  const [knownNodes, clusterSize] = ["cluster_known_nodes", "cluster_size"].map((name) => {
+/** What a running Redis cluster reports: its numbers of `nodes` and of `masters`. */
+type Reported = Counted & { masters: number };
+
+/** Reads the counts from pasted output of CLUSTER INFO, or else of CLUSTER NODES. */
+function reportedCounts({ entries, variables }: ClusterContext): Reported | undefined {
+  const infoField = (name: string): { count: number; at: Text } | undefined => {
     const entry = entriesNamed(entries, name).at(-1);
-    return entry && { nodes: countOf(name, entry, variables), at: entry.value };
-  });
-  const all = nodeLines(entries);
-  const lines = all.filter(({ name }) => name !== LEFTOVER);
-  const masters = clusterSize?.nodes ?? lines.filter(({ name }) => name === MASTER).length;
-  const leftovers = all.length - lines.length;
+    return entry && { count: countOf(name, entry, variables), at: entry.value };
+  };
+  const knownNodes = infoField("cluster_known_nodes");
+  // Redis's cluster_size counts only the masters.
+  const clusterSize = infoField("cluster_size");
+  // A leftover is a line of CLUSTER NODES that is no real node: a pending handshake, or the old id of a replaced node.
+  const allLines = nodeLines(entries);
+  const lines = allLines.filter(({ name }) => name !== LEFTOVER);
+  const leftovers = allLines.length - lines.length;
+  const masters = clusterSize?.count ?? lines.filter(({ name }) => name === MASTER).length;
   if (knownNodes !== undefined)
-    return { ...knownNodes, nodes: knownNodes.nodes - leftovers, masters };
+    return { nodes: knownNodes.count - leftovers, at: knownNodes.at, masters };
   return lines.length === 0 ? undefined : { nodes: lines.length, masters, at: lines[0]!.key };
 }
 
-/** The size, and the replicas per master: from --replicas, a running cluster's output, its creation, or a guess. */
 function redisCluster(context: ClusterContext, given: Sized | undefined): Size {
-  const shape = redisShape(context);
+  const reported = reportedCounts(context);
+  const { size, notes } = given ?? redisSize(context, reported);
+  const { value, from, note } = replicasPerMaster(context, reported, size);
+  const fact = { key: "replicas of a master", shown: String(value), sets: "replicas", value };
+  const replicaNotes = note === undefined ? [] : [{ text: note, at: from.at }];
+  return { size, facts: [{ ...fact, ...from }], notes: [...notes, ...replicaNotes] };
+}
+
+function redisSize(context: ClusterContext, reported: Reported | undefined): Sized {
   // Trust the size that a running cluster reports, without a cross-check.
-  const { size, notes } =
-    given ??
-    (shape === undefined ? sizeOf(context, listedNodes(context)) : { size: shape, notes: [] });
-  const withReplicas = (value: number, from: Partial<Fact>, ...texts: readonly string[]): Size => ({
-    size,
-    facts: [
-      { key: "replicas of a master", shown: String(value), sets: "replicas", value, ...from },
-    ],
-    notes: [...notes, ...texts.map((text) => ({ text, at: from.at }))],
-  });
+  if (reported !== undefined) return { size: reported, notes: [] };
+  return sizeOf(context, listedNodes(context));
+}
+
+/**
+ * The replicas per master: from --replicas, a running cluster's output, its creation, or a guess, in that order.
+ * @returns the number, where it comes from, and a note if it rests on an assumption
+ */
+function replicasPerMaster(
+  context: ClusterContext,
+  reported: Reported | undefined,
+  size: Counted | undefined,
+): { value: number; from: Pick<Fact, "at" | "flag">; note?: string } {
   const { replicas } = context.options;
-  if (replicas !== undefined) return withReplicas(replicas, { flag: "--replicas" });
+  if (replicas !== undefined) return { value: replicas, from: { flag: "--replicas" } };
+  // This call also validates the number and marks its text as understood, so it is needed even for a running cluster.
   const created = createdReplicas(context);
-  if (shape === undefined || shape.masters === 0) {
-    if (created !== undefined) return withReplicas(created.value, { at: created.at });
-    // A failover needs three masters, so fewer than six nodes cannot give each master a replica.
-    const assumed = (size?.nodes ?? 0) < 6 ? 0 : 1;
-    const count = assumed === 0 ? "no replica" : "one replica";
-    return withReplicas(
-      assumed,
-      {},
-      `hearsay assumes that each master has ${count}; use --replicas to override this.`,
-    );
+  if (reported !== undefined && reported.masters !== 0) {
+    const meanReplicas = reported.nodes / reported.masters - 1;
+    const value = Math.min(REPLICAS_MAX, Math.max(0, Math.floor(meanReplicas)));
+    const from = { at: reported.at };
+    if (value === meanReplicas) return { value, from };
+    const note = `Masters have unequal numbers of replicas. The model assumes ${value} per master.`;
+    return { value, from, note };
   }
-  const meanReplicas = shape.nodes / shape.masters - 1;
-  const value = Math.min(REPLICAS_MAX, Math.max(0, Math.floor(meanReplicas)));
-  const unequal = `Masters have unequal numbers of replicas. The model assumes ${value} per master.`;
-  return withReplicas(value, { at: shape.at }, ...(value === meanReplicas ? [] : [unequal]));
+  if (created !== undefined) return { value: created.value, from: { at: created.at } };
+  // A failover needs three masters, so fewer than six nodes cannot give each master a replica.
+  const assumed = (size?.nodes ?? 0) < 6 ? 0 : 1;
+  const count = assumed === 0 ? "no replica" : "one replica";
+  const note = `hearsay assumes that each master has ${count}; use --replicas to override this.`;
+  return { value: assumed, from: {}, note };
 }
