@@ -1,4 +1,10 @@
-/** Produces the advice for a configuration: the settings that were read, the simulated results, and a suggested change. */
+/**
+ * Produces the advice for a configuration: the settings that were read, the simulated results, and a suggested change.
+ *
+ * A study is the set of trials for one choice of setting values at one cluster size. An alarm is the system's reaction
+ * to a node that seems dead, such as an election. A pause is a simulated freeze of a node, which can cause a needless
+ * alarm. A stall is a real freeze, from the measurements that the user gives with --stalls.
+ */
 import { findProtocol } from "../protocols/registry.js";
 import type { AdviceRecord } from "../records/advice/record.js";
 import type { GoalRecord } from "../records/run/record.js";
@@ -54,9 +60,119 @@ const TRADE_OFF_STEP = 3;
 const OUT_OF_BUDGET = { outcome: "undecided", undecidedBy: "budget" } as const;
 
 /**
- * Creates and caches the studies for a question. A study simulates one set of key values at one cluster size. Studies
- * with the same size, values and seed share their trials.
+ * Simulates the current settings and larger clusters, then searches for a change if the goals are not met.
+ * @throws InputError for an unsupported size or goal; Interrupted if aborted before the first results
  */
+export async function advise(givenQuestion: Question, options: AdviseOptions): Promise<Findings> {
+  const nodes = checkedNodeCount(givenQuestion.configuration);
+  const question = checkQuestion(givenQuestion, nodes);
+  return await new Adviser(question, nodes, options).run();
+}
+
+/** Works through STEPS for one question, and reports the progress. */
+class Adviser {
+  readonly #question: Question;
+  readonly #nodes: number;
+  readonly #options: AdviseOptions;
+  readonly #pool = new TrialPool();
+  readonly #studies: Studies;
+  readonly #maySearch: boolean;
+  #step = 0;
+
+  constructor(question: Question, nodes: number, options: AdviseOptions) {
+    this.#question = question;
+    this.#nodes = nodes;
+    this.#options = options;
+    this.#studies = new Studies(this.#pool, question, nodes);
+    const hasGoal = question.goals.length > 0 || question.pauseMs !== undefined;
+    this.#maySearch = options.searches && hasGoal;
+  }
+
+  async run(): Promise<Findings> {
+    const { signal, onProgress } = this.#options;
+    const stepCount = this.#lastStep() + 1;
+    let trialsDone = 0;
+    this.#pool.onTrial = () =>
+      onProgress?.(`${STEPS[this.#step]}: trial ${++trialsDone}`, this.#step, stepCount);
+    try {
+      this.#pool.signal = signal;
+      const base = this.#studies.of(valuesOf(this.#question.configuration), "answer");
+      const findings = await this.#examine(base);
+      return await this.#withAlternatives(findings, base);
+    } catch (error) {
+      throw signal.aborted
+        ? new Interrupted("interrupted before the results were complete")
+        : error;
+    } finally {
+      await this.#pool.close();
+    }
+  }
+
+  #lastStep(): number {
+    if (this.#question.stalls !== undefined) return TRADE_OFF_STEP;
+    return this.#maySearch ? SEARCH_STEP : GROWTH_STEP;
+  }
+
+  /** Runs `base`, the study of the user's current values, and then the same values on larger clusters. */
+  async #examine(base: Study): Promise<Findings> {
+    const question = this.#question;
+    const { configuration, seed, stalls } = question;
+    // Evaluating the goals on 0 trials rejects invalid ones before any trial starts.
+    await base.goals(0);
+    const answers = await base.answers();
+    this.#step = GROWTH_STEP;
+    const studyAt = (size: number): Study => this.#studies.of(base.values, "row", size);
+    return {
+      status: "complete",
+      read: readOf(configuration, this.#nodes),
+      seed,
+      fileNames: configuration.files.map(({ path }) => usualName(path)),
+      words: profileOf(configuration).words,
+      ...(stalls && { stalls: stallsOf(stalls, base) }),
+      notes: notesOf(question, base),
+      answers,
+      ...(await base.hosts()),
+      growth: this.#options.grows === false ? [] : await growthOf(question, base, studyAt),
+      outcome: worstState(answers.goals),
+      searched: [],
+      change: null,
+    };
+  }
+
+  /**
+   * Adds what other values would achieve: a change that meets the goals and, with --stalls, a table of how one setting
+   * trades fast crash detection against needless alarms. If it is stopped early, it returns what it has by then.
+   */
+  async #withAlternatives(findings: Findings, base: Study): Promise<Findings> {
+    const { signal, budgetMs } = this.#options;
+    const studies = this.#studies;
+    this.#step = SEARCH_STEP;
+    this.#pool.signal = AbortSignal.any([signal, AbortSignal.timeout(budgetMs)]);
+    const search = new Search(this.#question, base, {
+      of: (values) => studies.of(values, "search"),
+      fresh: (values) => studies.fresh(values),
+    });
+    const needsSearch = this.#maySearch && findings.outcome !== "met";
+    let result: SearchResult = { findings };
+    try {
+      if (needsSearch) result = await searchForChange(findings, this.#question, search);
+      if (this.#question.stalls === undefined) return result.findings;
+      this.#step = TRADE_OFF_STEP;
+      const rowStudy = (values: Values): Study => studies.of(values, "row");
+      const tradeOff = await tradeOffOf(search, { base, advised: result.advised }, rowStudy);
+      return { ...result.findings, tradeOff };
+    } catch (error) {
+      if (!this.#pool.signal.aborted) throw error;
+      // The user's interrupt or the time budget stopped the trials. Only an interrupt makes the record partial.
+      const status = signal.aborted ? "partial" : "complete";
+      const hasSearchUpdatedFindings = result.findings !== findings;
+      if (!needsSearch || hasSearchUpdatedFindings) return { ...result.findings, status };
+      return { ...findings, searched: search.ranges(), ...OUT_OF_BUDGET, status };
+    }
+  }
+}
+
+/** Creates and caches the studies for a question. Studies with the same size, values and seed share their trials. */
 class Studies {
   readonly #pool: TrialPool;
   readonly #question: Question;
@@ -71,6 +187,7 @@ class Studies {
     this.#nodes = nodes;
   }
 
+  /** @param purpose sets the number of trials: most for the main "answer", fewer for the "search" or a table "row" */
   of(values: Values, purpose: Purpose, nodes = this.#nodes, seed = this.#question.seed): Study {
     const { configuration } = this.#question;
     const key = JSON.stringify([nodes, seed, values]);
@@ -91,118 +208,65 @@ class Studies {
   }
 }
 
-/**
- * Simulates the current settings and larger clusters, then searches for a change if the goals are not met.
- * @throws InputError for an unsupported size or goal; Interrupted if aborted before the first results
- */
-export async function advise(givenQuestion: Question, options: AdviseOptions): Promise<Findings> {
-  const { configuration, seed, stalls } = givenQuestion;
-  const { signal, onProgress } = options;
-  const nodes = checkedNodeCount(configuration);
-  const question = checkQuestion(givenQuestion, nodes);
-  const maySearch =
-    options.searches && (question.goals.length > 0 || question.pauseMs !== undefined);
-  const lastStepWithoutStalls = maySearch ? SEARCH_STEP : GROWTH_STEP;
-  const lastStep = stalls === undefined ? lastStepWithoutStalls : TRADE_OFF_STEP;
-  let step = 0;
-  let trialsDone = 0;
-  const pool = new TrialPool();
-  pool.onTrial = () => onProgress?.(`${STEPS[step]}: trial ${++trialsDone}`, step, lastStep + 1);
-  const studies = new Studies(pool, question, nodes);
-  try {
-    pool.signal = signal;
-    const base = studies.of(valuesOf(configuration), "answer");
-    // Evaluating the goals on 0 trials rejects invalid ones before any trial starts.
-    await base.goals(0);
-    const answers = await base.answers();
-    step = GROWTH_STEP;
-    const studyAt = (size: number): Study => studies.of(base.values, "row", size);
-    const findings: Findings = {
-      status: "complete",
-      read: readOf(configuration, nodes),
-      seed,
-      fileNames: configuration.files.map(({ path }) => usualName(path)),
-      words: profileOf(configuration).words,
-      ...(stalls && { stalls: stallsOf(stalls, base) }),
-      notes: notesOf(question, base),
-      answers,
-      ...(await base.hosts()),
-      growth: options.grows === false ? [] : await growthOf(question, base, studyAt),
-      outcome: worstState(answers.goals),
-      searched: [],
-      change: null,
-    };
-    step = SEARCH_STEP;
-    pool.signal = AbortSignal.any([signal, AbortSignal.timeout(options.budgetMs)]);
-    const search = new Search(question, base, {
-      of: (values) => studies.of(values, "search"),
-      fresh: (values) => studies.fresh(values),
-    });
-    const needsSearch = maySearch && findings.outcome !== "met";
-    let latest = findings; // A finished search replaces this object; the catch block tests for that.
-    try {
-      const [result, advised] = needsSearch
-        ? await searchForChange(findings, question, search)
-        : [findings];
-      latest = result;
-      if (stalls === undefined) return latest;
-      step = TRADE_OFF_STEP;
-      const tradeOff = await tradeOffOf(search, { base, advised }, (values) =>
-        studies.of(values, "row"),
-      );
-      return { ...latest, tradeOff };
-    } catch (error) {
-      if (!pool.signal.aborted) throw error;
-      // The user's interrupt or the time budget stopped the trials. Only an interrupt makes the record partial.
-      const status = signal.aborted ? "partial" : "complete";
-      const isSearchUnfinished = needsSearch && latest === findings;
-      if (!isSearchUnfinished) return { ...latest, status };
-      return { ...latest, searched: search.ranges(), ...OUT_OF_BUDGET, status };
-    }
-  } catch (error) {
-    throw signal.aborted ? new Interrupted("interrupted before the results were complete") : error;
-  } finally {
-    await pool.close();
-  }
+interface SearchResult {
+  readonly findings: Findings;
+  /** The study of the recommended values, if there are any. */
+  readonly advised?: Study;
 }
 
-/** Searches for a change. Returns the updated findings, and the study of the recommended values if there are any. */
+/** Searches for values that meet the goals, unless it is clear beforehand that a search cannot help. */
 async function searchForChange(
   findings: Findings,
   question: Question,
   search: Search,
-): Promise<[Findings, Study?]> {
-  const { answers, outcome, stalls } = findings;
-  // No timer setting can make up for a missing replica or majority.
-  const hasNoFailover = answers.causes?.some(
-    ({ trials, lateMs }) => lateMs === null && trials === answers.trials,
-  );
-  const neverHappens = ({ value, measure }: GoalRecord): boolean =>
-    value === null && measure !== "longestPause";
-  if (hasNoFailover === true && answers.goals.some(neverHappens))
-    return [{ ...findings, outcome: "impossible" }];
-  // Stalls of unknown length may outlast any timeout. If they alone exceed the goal, no setting is sure to meet it.
-  const unboundedPerWeek = (stalls?.unbounded ?? 0) * (stalls?.weekly ?? 0);
-  if (
-    answers.goals.some(({ measure, limit }) => measure === NEEDLESS && unboundedPerWeek > limit)
-  ) {
-    return [{ ...findings, outcome: "undecided", undecidedBy: "stalls" }];
-  }
+): Promise<SearchResult> {
+  const { answers, outcome } = findings;
+  if (needsImpossibleFailover(findings))
+    return { findings: { ...findings, outcome: "impossible" } };
+  if (hasTooManyUnboundedStalls(findings))
+    return { findings: { ...findings, outcome: "undecided", undecidedBy: "stalls" } };
   // If only the number of trials is too low, other settings would be undecided too.
   if (
     outcome === "undecided" &&
     answers.goals.every((goal) => goal.state === "met" || lacksOnlyTrials(goal))
   )
-    return [findings];
+    return { findings };
+
   const best = await search.best();
   const searched = { ...findings, searched: search.ranges() };
   if (best === undefined)
-    return [{ ...searched, outcome: outcome === "missed" ? "impossible" : outcome }];
-  if (best === "unconfirmed") return [{ ...searched, outcome: "undecided", undecidedBy: "seeds" }];
+    return { findings: { ...searched, outcome: outcome === "missed" ? "impossible" : outcome } };
+  // The search found values, but they failed when they were run again on fresh seeds.
+  if (best === "unconfirmed")
+    return { findings: { ...searched, outcome: "undecided", undecidedBy: "seeds" } };
   const change = { ...(await changeOf(question.configuration, best.study)), margin: best.margin };
   // In a very large cluster, the budget may allow too few trials to decide a pause goal.
   const isMet = worstState(change.answers.goals) === "met";
-  return [{ ...searched, outcome: isMet ? "changed" : "undecided", change }, best.study];
+  return {
+    findings: { ...searched, outcome: isMet ? "changed" : "undecided", change },
+    advised: best.study,
+  };
+}
+
+/** Whether a goal waits for a failover that no timer setting can bring about, as when a replica is missing. */
+function needsImpossibleFailover({ answers }: Findings): boolean {
+  // A cause says why a failover came late (by `lateMs`) or never (null), and in how many trials.
+  const neverFailsOver = answers.causes?.some(
+    ({ trials, lateMs }) => lateMs === null && trials === answers.trials,
+  );
+  // A goal has no value if its event never happened. For the longest pause, that only means that there was no alarm.
+  const neverHappens = ({ value, measure }: GoalRecord): boolean =>
+    value === null && measure !== "longestPause";
+  return neverFailsOver === true && answers.goals.some(neverHappens);
+}
+
+/** Whether the stalls of unknown length, which may outlast any timeout, alone exceed a goal on needless alarms. */
+function hasTooManyUnboundedStalls({ answers, stalls }: Findings): boolean {
+  // `weekly` converts a count of stalls in the file to a count per week.
+  const unboundedPerWeek = (stalls?.unbounded ?? 0) * (stalls?.weekly ?? 0);
+  return answers.goals.some(
+    ({ measure, limit }) => measure === NEEDLESS && unboundedPerWeek > limit,
+  );
 }
 
 /**
@@ -212,7 +276,7 @@ async function searchForChange(
 function checkQuestion(question: Question, nodes: number): Question {
   const { goals, stalls, pauseMs, machines, configuration } = question;
   for (const goal of goals.filter(isNeedlessGoal)) {
-    needlessLimit(goal);
+    needlessLimit(goal); // Throws if the goal on needless alarms is malformed.
     if (stalls === undefined) throw new InputError(`--goal: ${NEEDLESS} requires --stalls FILE`);
   }
   const { zones = 1, hosts, placement } = machines ?? {};
@@ -265,6 +329,7 @@ function stallsOf(stalls: Stalls, { exposed }: Study): NonNullable<Findings["sta
 function checkedNodeCount(configuration: Configuration): number {
   const { size, system, settings, entries } = configuration;
   if (size === undefined) {
+    // The error names the file of the first setting, or else of the first key of any kind.
     const first = settings.flatMap(({ sources }) => sources)[0]?.at ?? entries[0]?.key;
     const problem = `cannot determine the cluster size from this ${system.name} configuration; add --nodes`;
     throw first ? Text.of(first.file).failure(problem) : new InputError(problem);
@@ -278,11 +343,12 @@ function checkedNodeCount(configuration: Configuration): number {
   );
 }
 
+/** Formats a value of the setting, in the unit that the user's file has for it. */
 function settingText({ spec, sources }: Setting, value: number): string {
   return valueText(spec.form ?? "whole", value, sources.at(-1)?.text);
 }
 
-/** The parameters in the form of a scenario file. */
+/** The model parameters that the preset or the configuration sets, in the form of a scenario file. */
 function namedParameters(
   configuration: Configuration,
   values: Values,
@@ -292,29 +358,24 @@ function namedParameters(
   const specs = findProtocol(protocol)!.parameters;
   const configured: Values = {
     ...parametersOf(configuration, values),
+    // In the Raft model, every node votes.
     ...("voters" in specs && { voters: nodes }),
   };
   const all = { ...defaultsOf(configuration), ...configured };
   const names = Object.keys({ ...PRESETS[preset]!.parameters, ...configured });
   return Object.fromEntries(
-    names.map((name) => [name, specs[name]!.choices?.[all[name]!] ?? all[name]!]),
+    names.map((name) => {
+      // The value of a parameter with `choices` is an index into them. A scenario file has the choice's name.
+      const value = all[name]!;
+      return [name, specs[name]!.choices?.[value] ?? value];
+    }),
   );
 }
 
 /** The record's `read` section: each setting with its value and origin, and the keys that are not modelled. */
 export function readOf(configuration: Configuration, nodes: number): Findings["read"] {
   const { system, protocol, preset, settings, facts, size, unmodelled } = configuration;
-  // `parameter` is the model parameter that the key sets. The value comes from hearsay's option `flag` if there is one,
-  // or else from the position `at` in a file, or else it is the default.
-  const row = (key: string, value: string, parameter: string, at?: Text, flag?: string) => {
-    return {
-      key,
-      value,
-      parameter,
-      from: flag ?? (at === undefined ? "default" : "file"),
-      ...placeOf(at),
-    };
-  };
+  const nodesFlag = size?.at === undefined ? "--nodes" : undefined;
   return {
     system: system.name,
     protocol,
@@ -322,62 +383,77 @@ export function readOf(configuration: Configuration, nodes: number): Findings["r
     nodes,
     parameters: namedParameters(configuration, valuesOf(configuration), nodes),
     keys: [
-      ...settings.map((each) => {
-        // The last source is the one in effect. `by` says what filled in its placeholder, if it has one.
-        const { at, by } = each.sources.at(-1) ?? {};
-        const envFlag = by === "--env" ? by : undefined;
-        return row(
-          each.key,
-          settingText(each, each.value),
-          each.spec.sets,
-          at,
-          each.isStated ? "--set" : envFlag,
-        );
-      }),
-      ...facts.map(({ key, shown: value, sets, at, flag }) => row(key, value, sets, at, flag)),
-      row(
-        "nodes",
-        String(nodes),
-        "nodes",
-        size?.at,
-        size?.at === undefined ? "--nodes" : undefined,
-      ),
+      ...settings.map(settingRow),
+      // Facts are values that the input shows without being settings, such as the number of replicas.
+      ...facts.map(({ key, shown, sets, at, flag }) => ({
+        key,
+        value: shown,
+        parameter: sets,
+        ...originOf(at, flag),
+      })),
+      { key: "nodes", value: String(nodes), parameter: "nodes", ...originOf(size?.at, nodesFlag) },
     ],
     unmodelled: unmodelled.map(({ key, at }) => ({ key, ...placeOf(at) })),
   };
 }
 
-function notesOf(
-  { configuration, machines, trials, stalls }: Question,
-  { cluster, effort }: Study,
-): Findings["notes"] {
-  const { notes, system } = configuration;
-  const caveats = [
-    trials === undefined &&
-      effort.crashes < CRASHES_MAX &&
-      `Only ${effort.crashes} crash trials and ${effort.start} pause trials fit in the time budget, so the intervals are wide. Use --trials to run more.`,
-    machines?.layout === undefined &&
-      listedNodes(configuration).length > 0 &&
-      "Ignoring the hosts in CLUSTER NODES: the output must show all slots and each node's real address.",
-    machines !== undefined &&
-      effort.losses === 0 &&
-      "The loss of a zone is not simulated, because it would take too long.",
-    stalls !== undefined &&
-      configuration.family === "etcd" &&
-      "etcd keeps its random timeouts until the next election, but the estimate picks new ones for each stall. A real cluster may therefore have fewer elections than even the lower bound.",
-    ...profileOf(configuration).notes(cluster, system.name),
-  ].filter((text) => text !== false);
-  // Nodes that CLUSTER NODES lists as down matter only if that output is used as the layout.
+function settingRow(setting: Setting): Findings["read"]["keys"][number] {
+  // The last source is the one in effect. If it has a placeholder, such as ${TIMEOUT}, `by` says what filled that in.
+  const { at, by } = setting.sources.at(-1) ?? {};
+  const envFlag = by === "--env" ? by : undefined;
+  return {
+    key: setting.key,
+    value: settingText(setting, setting.value),
+    parameter: setting.spec.sets,
+    ...originOf(at, setting.isStated ? "--set" : envFlag),
+  };
+}
+
+/** Where a value comes from: hearsay's own option `flag`, or else the position `at` in a file, or else the default. */
+function originOf(at: Text | undefined, flag: string | undefined) {
+  return { from: flag ?? (at === undefined ? "default" : "file"), ...placeOf(at) };
+}
+
+/** The notes to print with the results. Those about a line of the user's files carry its position. */
+function notesOf(question: Question, base: Study): Findings["notes"] {
+  const { configuration, machines } = question;
+  const caveats = caveatsOf(question, base);
+  // Nodes that Redis's CLUSTER NODES lists as down matter only if that output is used as the layout of the hosts.
   const down = listedNodes(configuration).filter(({ isDown }) => isDown && machines?.layout);
   const others = down.length > 1 ? `, along with ${down.length - 1} more` : "";
   const downText = `This node is failed or disconnected, so it counts as down${others}.`;
   return [
     ...down.slice(0, 1).map(({ at }) => ({ text: downText, ...at })),
-    ...notes.map(({ text, at }) => ({ text, ...placeOf(at) })),
+    ...configuration.notes.map(({ text, at }) => ({ text, ...placeOf(at) })),
     ...caveats.map((text) => ({ text, ...placeOf(undefined) })),
   ];
 }
 
+/** The limits of the simulation that apply to this question. `effort` holds the study's trial counts. */
+function caveatsOf(
+  { configuration, machines, trials, stalls }: Question,
+  { cluster, effort }: Study,
+): string[] {
+  const caveats: string[] = [];
+  if (trials === undefined && effort.crashes < CRASHES_MAX)
+    caveats.push(
+      `Only ${effort.crashes} crash trials and ${effort.start} pause trials fit in the time budget, so the intervals are wide. Use --trials to run more.`,
+    );
+  if (machines?.layout === undefined && listedNodes(configuration).length > 0)
+    caveats.push(
+      "Ignoring the hosts in CLUSTER NODES: the output must show all slots and each node's real address.",
+    );
+  if (machines !== undefined && effort.losses === 0)
+    caveats.push("The loss of a zone is not simulated, because it would take too long.");
+  if (stalls !== undefined && configuration.family === "etcd")
+    caveats.push(
+      "etcd keeps its random timeouts until the next election, but the estimate picks new ones for each stall. A real cluster may therefore have fewer elections than even the lower bound.",
+    );
+  const systemCaveats = profileOf(configuration).notes(cluster, configuration.system.name);
+  return [...caveats, ...systemCaveats.filter((text) => text !== false)];
+}
+
+/** The record's `change` section: the keys that `study` changes, the diff that applies them, and their results. */
 async function changeOf(
   configuration: Configuration,
   study: Study,

@@ -4,81 +4,59 @@
  *
  * A hunk's kind says how to apply it: "lines" as a patch, "value" by hand, "command" with redis-cli, and "variable" by
  * changing a value that was given on hearsay's command line.
+ *
+ * An entry is a name and value that the input contains: a key in a file, a flag or a variable. The `sources` of a
+ * setting are the entries that give it its value. There may be several, such as one in each container.
  */
 import type { Hunk } from "../records/advice/record.js";
-import { asStored, isHarmless } from "./patch.js";
+import { additions, type NewKey } from "./additions.js";
+import { asStored } from "./patch.js";
 import { isUnset, type Configuration, type Setting } from "./read/configuration.js";
 import { GIVEN } from "./read/files.js";
-import { isAnsibleVariable, isMark } from "./read/recognize.js";
-import { shortName, variableOf, type Source } from "./read/resolver.js";
+import { isMark } from "./read/recognize.js";
+import { shortName, type Source } from "./read/resolver.js";
 import type { Values } from "./read/rules.js";
-import { Servers } from "./read/servers.js";
-import { placeOf, type Entry } from "./read/text.js";
+import { placeOf } from "./read/text.js";
 import { valueText } from "./read/values.js";
 
 /** Matches text that has only punctuation and the formats' own keywords, and is therefore safe to show. */
 const ONLY_SYNTAX =
   /^(?:[\s"'=:,\\{}[\]-]|export|Environment|ENV|value|gossip_[lw]an|performance)*$/;
-/** Matches the text that may come before the first entry of a line. */
-const LINE_HEAD = /^(\s*(?:- +(?:name: +)?|export +|Environment=|ENV +)?)(["']?)$/;
 
-/** Where to add a key if the input has no suitable place for it, and (below) the syntax of that file. */
-const FALLBACK_FILES = {
-  consul: "a .hcl file in the -config-dir folder",
-  redis: "the configuration file of each server",
-  etcd: "the file given by --config-file, or as a flag",
-  cassandra: "cassandra.yaml",
-};
-
-const FALLBACK_SYNTAXES = {
-  consul: "hcl",
-  redis: "directive",
-  etcd: "yaml",
-  cassandra: "yaml",
-} as const;
-
-/** A key without its block, its new value, and whether a file needs that value in quotes. */
-type Item = readonly [name: string, text: string, isString: boolean];
-
+/** The hunks that change the configuration's settings to `values`, in the order of files and lines. */
 export function diffOf(configuration: Configuration, values: Values): Hunk[] {
   const changed = configuration.settings.filter(({ key, value }) => values[key] !== value);
-  const textOf = ({ key, spec }: Setting, like?: string): string =>
-    valueText(spec.form ?? "whole", values[key]!, like);
-  const systemEntries = configuration.entries.filter((entry) =>
-    isMark(configuration.family, entry),
-  );
-  // Values that come from pasted redis-cli output have no file to edit, so they are changed by a command.
-  const isPasted = ({ sources }: Setting): boolean => {
-    const source = sources.at(-1);
-    const entries = source === undefined ? systemEntries : [source.entry];
-    return entries.every(({ syntax }) => syntax === "paste");
-  };
-  if (systemEntries.length > 0 && changed.every(isPasted)) {
-    const added = changed.map((setting) => `CONFIG SET ${setting.key} ${textOf(setting)}`);
-    return [hunkWithoutLine("command", [], added)];
+  /** The setting's new value as text, in the same unit as `oldText`. */
+  const newTextOf = ({ key, spec }: Setting, oldText?: string): string =>
+    valueText(spec.form ?? "whole", values[key]!, oldText);
+  if (areOnlyInPastedOutput(changed, configuration)) {
+    const commands = changed.map((setting) => `CONFIG SET ${setting.key} ${newTextOf(setting)}`);
+    return [hunkWithoutLine("command", [], commands)];
   }
+
   const replaced = changed.flatMap((setting) =>
-    setting.sources.map((source) => replacement(setting, source, textOf(setting, source.text))),
+    setting.sources.map((source) => replacement(setting, source, newTextOf(setting, source.text))),
   );
-  // A value that was given with --set has no line in a file.
+  // A "stated" value was given with --set, so it has no line in a file.
   const stated = changed
     .filter(({ isStated }) => isStated)
-    .map((each) => {
-      const old = valueText(each.spec.form ?? "whole", each.value);
-      const updated = textOf(each);
-      const name = shortName(each.key);
-      return hunkWithoutLine("variable", [`${name} ${old}`], [`${name} ${updated}`]);
+    .map((setting) => {
+      const oldText = valueText(setting.spec.form ?? "whole", setting.value);
+      const newText = newTextOf(setting);
+      const name = shortName(setting.key);
+      return hunkWithoutLine("variable", [`${name} ${oldText}`], [`${name} ${newText}`]);
     });
-  const missing = changed.filter(isUnset);
-  const items = missing.map((each): Item => [
-    shortName(each.key),
-    textOf(each),
-    each.spec.form === "duration",
-  ]);
+  const unset = changed.filter(isUnset);
+  const newKeys = unset.map((setting): NewKey => ({
+    name: shortName(setting.key),
+    text: newTextOf(setting),
+    needsQuotes: setting.spec.form === "duration",
+  }));
   // The block is the part of a key before the dot, such as Consul's gossip_lan.
-  const block = /^(.*)\./.exec(missing[0]?.key ?? "")?.[1];
-  const added = items.length === 0 ? [] : additions(configuration, block, items);
-  // Containers may share a line through a YAML alias.
+  const block = /^(.*)\./.exec(unset[0]?.key ?? "")?.[1];
+  const added = newKeys.length === 0 ? [] : additions(configuration, block, newKeys);
+
+  // Containers may share a line through a YAML alias, which gives identical hunks.
   const distinct = new Map(
     [...added, ...replaced, ...stated].map((hunk) => [JSON.stringify(hunk), hunk]),
   );
@@ -88,9 +66,58 @@ export function diffOf(configuration: Configuration, values: Values): Hunk[] {
   return asStored(sorted, configuration);
 }
 
+/** Whether the settings come from pasted redis-cli output, so that there is no file to edit. */
+function areOnlyInPastedOutput(
+  settings: readonly Setting[],
+  { entries, family }: Configuration,
+): boolean {
+  // A mark is a key that only this system has. A setting without a source would belong wherever the marks are.
+  const marks = entries.filter((entry) => isMark(family, entry));
+  if (marks.length === 0) return false;
+  return settings.every(({ sources }) => {
+    const source = sources.at(-1);
+    const places = source === undefined ? marks : [source.entry];
+    return places.every(({ syntax }) => syntax === "paste");
+  });
+}
+
 /** A hunk that belongs to no line of the input. */
 function hunkWithoutLine(kind: Hunk["kind"], removed: string[], added: string[]): Hunk {
   return { kind, file: null, line: null, removed, added };
+}
+
+/** The hunk that changes one source to `newText`: its whole line if that is safe to show, else only key and value. */
+function replacement({ key, spec, value }: Setting, source: Source, newText: string): Hunk {
+  // `at` is the text to replace. If the value is a placeholder, such as ${TIMEOUT}, `by` says what filled that in.
+  const { at, by } = source;
+  const name = shortName(key);
+  const hunk = (kind: Hunk["kind"], lineWith: (text: string) => string, oldText: string): Hunk => ({
+    kind,
+    ...placeOf(at),
+    removed: [lineWith(oldText)],
+    added: [lineWith(newText)],
+  });
+  // GIVEN is the path of the pseudo file that holds the text of hearsay's --env options.
+  const isFromCommandLine = by === "--env" || at.file.path === GIVEN;
+  const isWrittenLiterally = at.plain === source.text;
+  if (!isFromCommandLine && isWrittenLiterally && isLineSafe(source, name)) {
+    return hunk("lines", (text) => at.lineHead + text + at.lineTail, at.plain);
+  }
+  const fillsPlaceholder = by !== undefined;
+  if (isFromCommandLine || fillsPlaceholder) {
+    const oldText = valueText(spec.form ?? "whole", value, source.text);
+    return hunk(isFromCommandLine ? "variable" : "value", (text) => `${name} ${text}`, oldText);
+  }
+  return hunk("value", (text) => keyAndValue(source, text), at.text);
+}
+
+/** Whether the text before and after the value holds only syntax, the key, and variables named after the key. */
+function isLineSafe({ at, entry, by }: Source, name: string): boolean {
+  const restOfLine = (at.lineHead + at.lineTail)
+    .replaceAll(entry.key.text, "")
+    .replace(variableForm(name), "");
+  // If the value is a placeholder's default, as in ${NAME:-5000}, the "$" is syntax too.
+  return ONLY_SYNTAX.test(by === "default" ? restOfLine.replace("$", "") : restOfLine);
 }
 
 /** Matches the variable names that are derived from a key, such as ETCD_ELECTION_TIMEOUT_MS. */
@@ -102,192 +129,16 @@ function variableForm(name: string): RegExp {
   );
 }
 
-/** The hunk that changes one source to `text`: its whole line if that is safe to show, else only the key and value. */
-function replacement({ key, spec, value }: Setting, source: Source, text: string): Hunk {
-  const { at, entry, by } = source;
-  const name = shortName(key);
-  const hunk = (kind: Hunk["kind"], line: (shown: string) => string, old: string): Hunk => ({
-    kind,
-    ...placeOf(at),
-    removed: [line(old)],
-    added: [line(text)],
-  });
-  const head = at.lineHead;
-  const tail = at.lineTail;
-  const writtenKey = entry.key.text;
-  const isFromCommandLine = by === "--env" || at.file.path === GIVEN;
-  // Show a variable's name only if it is derived from the key's name.
-  const restOfLine = (head + tail).replaceAll(writtenKey, "").replace(variableForm(name), "");
-  // If the value is a placeholder's default, as in ${NAME:-5000}, the "$" is syntax too.
-  const isLineSafe = ONLY_SYNTAX.test(by === "default" ? restOfLine.replace("$", "") : restOfLine);
-  const isWrittenLiterally = at.plain === source.text;
-  if (!isFromCommandLine && isWrittenLiterally && isLineSafe) {
-    return hunk("lines", (shown) => head + shown + tail, at.plain);
-  }
-  const fillsPlaceholder = by !== undefined;
-  if (isFromCommandLine || fillsPlaceholder) {
-    const old = valueText(spec.form ?? "whole", value, source.text);
-    return hunk(isFromCommandLine ? "variable" : "value", (shown) => `${name} ${shown}`, old);
-  }
-  // The line is not safe to show, so cut out the key and value, with their separator and quotes if they are adjacent.
+/**
+ * The source's key with the value `text`, without the rest of their line. If only syntax lies between the two, it is
+ * kept, and its quotes are completed: `": "` between them gives `"probe_interval": "2s"`.
+ */
+function keyAndValue({ at, entry }: Source, text: string): string {
   const between = at.file.text.slice(entry.key.end, at.start);
   const isAdjacent = ONLY_SYNTAX.test(between) && !between.includes("\n");
-  const quoteOf = (sign = ""): string => (/["']/.test(sign) ? sign : "");
-  const open = quoteOf(between[0]);
-  const close = quoteOf(between.at(-1));
-  const line = (shown: string): string =>
-    isAdjacent ? open + writtenKey + between + shown + close : `${writtenKey} ${shown}`;
-  return hunk("value", line, at.text);
-}
-
-/**
- * The hunks that add keys which the input does not set yet. In each container they go before an "anchor": an entry in
- * the same block or, failing that, any other key of the system.
- */
-function additions(
-  configuration: Configuration,
-  block: string | undefined,
-  items: readonly Item[],
-): Hunk[] {
-  // k3s and RKE2 generate the configuration of their etcd, and accept its keys only through etcd-arg.
-  if (configuration.isEmbedded) {
-    const added = items.map(([name, text]) => `${name}=${text}`);
-    const target = "etcd-arg of each server";
-    return [{ ...hunkWithoutLine("value", [], added), target }];
-  }
-  const servers = new Servers(configuration.family, configuration.entries);
-  // 1. Find the possible anchors among the system's own keys (`marks`). Skip conditional keys, whose branch may not be
-  // taken. Prefer keys in the same block, and keys in a file to flags and variables.
-  const systemEntries = servers.marks.filter((entry) => servers.conditionOf(entry) === undefined);
-  const inBlock = systemEntries.filter(({ path }) => block !== undefined && path.at(-2) === block);
-  const isFirstOnLine = (entry: Entry): boolean => LINE_HEAD.test(entry.key.lineHead);
-  const candidates = (
-    inBlock.length > 0 ? inBlock : systemEntries.filter((entry) => !isInOtherBlock(entry, block))
-  ).filter((entry) => canBeAnchor(entry, configuration));
-  const inFiles = candidates.filter(({ origin }) => origin === "file");
-  const preferred = inFiles.length > 0 ? inFiles : candidates;
-  // 2. Rank them. Lines that can be shown are best: by default, git apply needs a line of context after each hunk.
-  // Fitness 2: the anchor's line can be shown. 1: the anchor at least starts its line. 0: neither.
-  const fitness = (entry: Entry): number => {
-    if (!isFirstOnLine(entry)) return 0;
-    const { lineHead, text, lineTail } = entry.key;
-    return isHarmless(lineHead + text + lineTail, configuration) ? 2 : 1;
-  };
-  const ordered = preferred.toSorted((a, b) => fitness(a) - fitness(b));
-  // 3. Pick one per server command or node file (`unit`), or else per container (`member`). The Map keeps the last
-  // entry of each, which is the fittest.
-  const ownerOf = (entry: Entry): string =>
-    servers.commandOf(entry) === undefined ? `member ${entry.member}` : `unit ${entry.unit}`;
-  const anchors = [...new Map(ordered.map((entry) => [ownerOf(entry), entry])).values()];
-  const newBlock = inBlock.length > 0 ? undefined : block;
-  // 4. Without an anchor, name a file to edit by hand. REDIS_NODES reveals a Bitnami image, which has its own path.
-  if (
-    anchors.length === 0 &&
-    systemEntries.some(({ name }) => /(?:REDIS|VALKEY)_NODES$/.test(name))
-  ) {
-    const added = blockLines("directive", undefined, items);
-    const product = configuration.system.name.toLowerCase();
-    const target = `a file that each container mounts at /opt/bitnami/${product}/mounted-etc/overrides.conf`;
-    return [{ ...hunkWithoutLine("value", [], added), target }];
-  }
-  if (anchors.length === 0) {
-    const added = blockLines(FALLBACK_SYNTAXES[configuration.family], newBlock, items);
-    return [
-      { ...hunkWithoutLine("value", [], added), target: FALLBACK_FILES[configuration.family] },
-    ];
-  }
-  // 5. Write one hunk per anchor. It must be applied by hand if the anchor is in the middle of a line, or if a JSON
-  // file already has the block, but without keys: a patch would add the block a second time.
-  return anchors.map((anchor) => {
-    const wouldRepeatBlock =
-      systemEntries.some(({ path }) => path.name === newBlock) && anchor.syntax === "json";
-    const added = linesBefore(anchor, configuration, newBlock, items);
-    const kind = isFirstOnLine(anchor) && !wouldRepeatBlock ? "lines" : "value";
-    return { kind, ...placeOf(anchor.key), removed: [], added };
-  });
-}
-
-/** Whether an entry that is not in `newKeysBlock` is in another Consul block, where the new keys do not belong. */
-function isInOtherBlock({ path }: Entry, newKeysBlock: string | undefined): boolean {
-  const parent = path.at(-2) ?? "";
-  return /^gossip_[lw]an$/.test(parent) || (newKeysBlock !== undefined && parent === "performance");
-}
-
-/** Whether the entry is in an editable file, and new keys can be written in the same way next to it. */
-function canBeAnchor({ origin, syntax, path, key }: Entry, { system }: Configuration): boolean {
-  const isEditable = syntax !== "paste" && key.file.path !== GIVEN;
-  const lacksVariableForm = origin === "env" && system.variablePrefix === undefined;
-  return isEditable && !isAnsibleVariable(path.name) && !lacksVariableForm;
-}
-
-/** Writes the items in a file syntax, wrapped in `block` if there is one. */
-function blockLines(
-  syntax: Entry["syntax"],
-  block: string | undefined,
-  items: readonly Item[],
-): string[] {
-  const lines = items.map(([name, text, needsQuotes]) => {
-    const value = needsQuotes ? `"${text}"` : text;
-    if (syntax === "json") return `"${name}": ${value}`;
-    return `${name}${syntax === "hcl" ? " =" : syntax === "directive" ? "" : ":"} ${value}`;
-  });
-  if (syntax === "json") {
-    return (block === undefined ? lines : [`"${block}": { ${lines.join(", ")} }`]).map(
-      (line) => `${line},`,
-    );
-  }
-  if (block === undefined) return lines;
-  const inner = lines.map((line) => `  ${line}`);
-  return syntax === "hcl" ? [`${block} {`, ...inner, "}"] : [`${block}:`, ...inner];
-}
-
-/**
- * Writes the items in the syntax of `anchor`, and with the same text before them: its indentation and any "-", "export"
- * or "ENV" (`head`), and its opening quote (`quote`). There are three cases.
- */
-function linesBefore(
-  anchor: Entry,
-  { system, family }: Configuration,
-  block: string | undefined,
-  items: readonly Item[],
-): string[] {
-  const [, head = "", quote = ""] = LINE_HEAD.exec(anchor.key.lineHead) ?? [];
-  const { origin, syntax } = anchor;
-  const stringItems = items.map(([name, text]): Item => {
-    return [origin === "env" ? variableOf(name, system)! : name, text, true];
-  });
-  // Case 1: a Kubernetes list of name and value pairs.
-  if (syntax === "pair") {
-    const indent = " ".repeat(Math.max(2, head.indexOf("name")));
-    return stringItems.flatMap(([name, text]) => [
-      `${head || "- name: "}${name}`,
-      `${indent}value: "${text}"`,
-    ]);
-  }
-  // Case 2: a key of a YAML, JSON, HCL or Redis file.
-  if (syntax !== "word" && !head.startsWith("ENV")) {
-    // Variables are strings, and so are the arguments of kubeadm.
-    const isText = origin === "env" || anchor.path.names.includes("extraArgs");
-    return blockLines(syntax, block, isText ? stringItems : items).map((line) => head + line);
-  }
-  // Case 3: a word of a command, or a Dockerfile's ENV. The preceding lines show whether new ones end in "\" or ",".
-  const lineStart = anchor.key.start - anchor.key.lineHead.length;
-  const before = anchor.key.file.text.slice(Math.max(0, lineStart - 200), lineStart);
-  const isInBracketList = quote !== "" && /[,[]\s*$/.test(before);
-  const isListItem = head.includes("-") || isInBracketList;
-  // Next to an anchor in the middle of a line, the user adds the words by hand, so they need no "\".
-  const isContinued = /\\[ \t]*\n$/.test(before) && LINE_HEAD.test(anchor.key.lineHead);
-  const tail = isContinued ? " \\" : isInBracketList ? "," : "";
-  // Only Consul's keys have a block. They have no flags, so the next two lines pass them as inline HCL.
-  const hcl = `-hcl=${blockLines("hcl", block, items).join(" ").replace(/ +/g, " ")}`;
-  if (block !== undefined) return [`${head}'${hcl}'${tail}`];
-  const words = stringItems.flatMap(([name, text]) => {
-    if (origin === "env") return [`${name}=${text}`];
-    return family === "redis" ? [`--${name}`, text] : [`--${name}=${text}`];
-  });
-  if (!isListItem && origin === "flag") return [head + words.join(" ") + tail];
-  return words.map((word) => {
-    const wordQuote = quote || (/^\d+$/.test(word) ? '"' : "");
-    return head + wordQuote + word + wordQuote + tail;
-  });
+  if (!isAdjacent) return `${entry.key.text} ${text}`;
+  const quoteOrNothing = (character = ""): string => (/["']/.test(character) ? character : "");
+  const keyQuote = quoteOrNothing(between[0]);
+  const valueQuote = quoteOrNothing(between.at(-1));
+  return keyQuote + entry.key.text + between + text + valueQuote;
 }

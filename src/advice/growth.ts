@@ -2,87 +2,108 @@
 import type { Growth } from "../records/advice/record.js";
 import { formatDuration } from "../shared/units.js";
 import { holds } from "../simulator/metrics/goal-statistics.js";
-import { profileOf } from "./profiles.js";
+import { profileOf, type Profile } from "./profiles.js";
 import type { Question, Study } from "./study.js";
 
-const FACTORS = [1, 2, 4, 10];
+const FACTORS = [2, 4, 10];
 /** The gossip traffic limit per node and second: 10 Mbit/s, which is 1 % of a gigabit link. */
 const BYTES_MAX = 1_250_000;
 
+/** How to adjust the results of a study to a larger size. */
+type Extrapolation = ReturnType<Profile["grows"]>;
+/** The extrapolation for a size that was simulated: no added time, and traffic times 1. */
+const NOT_EXTRAPOLATED: Extrapolation = { ms: 0, pauseMs: 0, bytes: 1 };
+
+/** The results at one size. */
 interface Figures extends Omit<Growth, "crosses"> {
   /** Texts of the goals that are missed. */
   readonly missed: readonly string[];
 }
 
-/** @param studyAt returns the study of the same values at another size */
+/**
+ * Returns one row per size. A row's `crosses` lists the goals and limits that its size is the first to violate.
+ * @param base the study (the set of trials) of the user's settings at the current size
+ * @param studyAt returns the study of the same settings at another size
+ */
 export async function growthOf(
   { configuration, pauseMs }: Question,
   base: Study,
   studyAt: (nodes: number) => Study,
 ): Promise<Growth[]> {
   const profile = profileOf(configuration);
-  const sizes = FACTORS.map((factor) => factor * base.cluster.nodes);
-  const studies = [
-    base,
-    ...sizes
-      .slice(1)
-      .filter((nodes) => nodes <= profile.simulatedMax)
-      .map(studyAt),
-  ];
-  // Sizes that are too large to simulate are extrapolated from the largest study.
-  const largest = studies.at(-1)!;
-  const rows = await Promise.all([
-    ...studies.map((study) => figuresOf(study, study.cluster.nodes)),
-    ...sizes
-      .slice(studies.length)
-      .map((nodes) => figuresOf(largest, nodes, profile.grows(largest.cluster, nodes))),
-  ]);
-  // A row's `crosses` lists the goals and limits that its size violates. Each is listed only at the first such size.
-  const alreadyListed = new Set<string>();
-  return rows.map(({ missed, ...row }, index) => {
-    const missesPause = pauseMs !== undefined && (row.longestPauseMs ?? Infinity) < pauseMs;
-    const goals = [
-      ...missed.map((text) => `the goal ${text} is missed`),
-      ...(missesPause ? [`a node does not survive a pause of ${formatDuration(pauseMs)}`] : []),
+  const figuresBySize = await figuresAtAllSizes(profile, base, studyAt);
+  // Goals that are already missed at the current size are not caused by growth, so no row lists them.
+  const knownProblems = new Set(missedGoalsOf(figuresBySize[0]!, pauseMs));
+  const rows: Growth[] = [];
+  for (const figures of figuresBySize) {
+    const { missed: _missed, ...row } = figures;
+    const cluster = { ...base.cluster, nodes: row.nodes };
+    const problems = [
+      ...missedGoalsOf(figures, pauseMs),
+      ...profile.limits(cluster, configuration.system.name).filter((text) => text !== false),
     ];
-    // Goals that are already missed at the current size are not caused by growth.
-    if (index === 0) for (const text of goals) alreadyListed.add(text);
-    const crosses = [
-      ...goals,
-      ...profile.limits({ ...base.cluster, nodes: row.nodes }, configuration.system.name),
-      row.bytesPerNodeSecond > BYTES_MAX && "each node sends more than 10 Mbit/s of gossip",
-    ].filter((text): text is string => text !== false && !alreadyListed.has(text));
-    for (const text of crosses) alreadyListed.add(text);
-    return { ...row, crosses };
-  });
+    if (row.bytesPerNodeSecond > BYTES_MAX)
+      problems.push("each node sends more than 10 Mbit/s of gossip");
+    const crosses = problems.filter((text) => !knownProblems.has(text));
+    for (const text of crosses) knownProblems.add(text);
+    rows.push({ ...row, crosses });
+  }
+  return rows;
 }
 
-/** The extrapolation for a size that was simulated: no added time, and traffic times 1. */
-const NOT_EXTRAPOLATED = { ms: 0, pauseMs: 0, bytes: 1 };
+/** Simulates each size up to the system's `simulatedMax`, and extrapolates the others from the largest study. */
+function figuresAtAllSizes(
+  profile: Profile,
+  base: Study,
+  studyAt: (nodes: number) => Study,
+): Promise<Figures[]> {
+  const largerSizes = FACTORS.map((factor) => factor * base.cluster.nodes);
+  const simulatedSizes = largerSizes.filter((nodes) => nodes <= profile.simulatedMax);
+  const extrapolatedSizes = largerSizes.filter((nodes) => nodes > profile.simulatedMax);
+  const studies = [base, ...simulatedSizes.map(studyAt)];
+  const largest = studies.at(-1)!;
+  return Promise.all([
+    ...studies.map((study) => figuresOf(study, study.cluster.nodes)),
+    ...extrapolatedSizes.map((nodes) =>
+      figuresOf(largest, nodes, profile.grows(largest.cluster, nodes)),
+    ),
+  ]);
+}
 
-/** @param extrapolation the added times and the traffic factor, from the study's own size to `nodes` */
+/** @param pauseMs the goal for how long a node may freeze without being taken for dead, if the user has set one */
+function missedGoalsOf({ missed, longestPauseMs }: Figures, pauseMs: number | undefined): string[] {
+  const texts = missed.map((text) => `the goal ${text} is missed`);
+  if (pauseMs !== undefined && (longestPauseMs ?? Infinity) < pauseMs)
+    texts.push(`a node does not survive a pause of ${formatDuration(pauseMs)}`);
+  return texts;
+}
+
+/** The results of `study`, adjusted from its own size to `nodes`. */
 async function figuresOf(
   study: Study,
   nodes: number,
   extrapolation = NOT_EXTRAPOLATED,
 ): Promise<Figures> {
+  const isSimulated = extrapolation === NOT_EXTRAPOLATED;
+  const { ms: addedReactionMs, pauseMs: addedPauseMs, bytes: trafficFactor } = extrapolation;
   const pending = [study.times(), study.longestPause(), study.bytes(), study.goals()] as const;
-  const [times, longestPauseMs, bytes, goals] = await Promise.all(pending);
+  const [reactionTimes, longestPauseMs, bytes, goals] = await Promise.all(pending);
   const missed = goals.filter((goal) => {
-    if (extrapolation === NOT_EXTRAPOLATED || goal.value === null) return goal.state === "missed";
-    const isTime = times.some(({ measure }) => measure === goal.measure);
-    const factor = goal.measure === "bytesPerNodeSecond" ? extrapolation.bytes : 1;
-    return !holds(goal, goal.value * factor + (isTime ? extrapolation.ms : 0));
+    if (isSimulated || goal.value === null) return goal.state === "missed";
+    const isReactionTime = reactionTimes.some(({ measure }) => measure === goal.measure);
+    const factor = goal.measure === "bytesPerNodeSecond" ? trafficFactor : 1;
+    return !holds(goal, goal.value * factor + (isReactionTime ? addedReactionMs : 0));
   });
-  // The first time is the headline result. It is reported only if every crash trial measured it.
-  const { mean, count } = times[0]!.ms;
+  // A reaction time runs from a crash to an event, such as its detection. The first one is the headline result. It is
+  // reported only if its event happened in every crash trial.
+  const { mean, count } = reactionTimes[0]!.ms;
   return {
     nodes,
-    by: extrapolation === NOT_EXTRAPOLATED ? "trials" : "formula",
-    ms: mean === null || count < study.effort.crashes ? null : mean + extrapolation.ms,
-    longestPauseMs: longestPauseMs === null ? null : longestPauseMs + extrapolation.pauseMs,
+    by: isSimulated ? "trials" : "formula",
+    ms: mean === null || count < study.effort.crashes ? null : mean + addedReactionMs,
+    longestPauseMs: longestPauseMs === null ? null : longestPauseMs + addedPauseMs,
     pauseTrials: study.effort.start,
-    bytesPerNodeSecond: bytes * extrapolation.bytes,
+    bytesPerNodeSecond: bytes * trafficFactor,
     missed: missed.map(({ text }) => text),
   };
 }

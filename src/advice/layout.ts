@@ -8,17 +8,42 @@ import type { Configuration } from "./read/configuration.js";
 import { LEFTOVER, MASTER, nodeLines } from "./read/redis.js";
 import { placeOf } from "./read/text.js";
 
-/** What follows a node's id: ip:port@cport[,hostname], its flags, the id of its master, its link and its slots. */
+/**
+ * Matches what follows a node's id in a line of CLUSTER NODES, and captures the labelled parts:
+ *
+ *     10.0.0.1:6379@16379 myself,master -      0 1700000000 1 connected 0-5460 5462
+ *     host     port       flags         master                link      slot ranges
+ */
 const FIELDS = /^ +([\w.:-]*):(\d+)\S* +(\S+) +(\S+)(?:[ \d]*(disconnected|connected)([ \d-]*))?/;
+/** Redis Cluster divides its keys into this many slots, and each master serves some of them. */
 const SLOTS = 16_384;
+/** The master id of a node that has no master. */
+const NO_MASTER = "-";
 const LOOPBACK = /^(?:127\.|::1$|localhost$)/;
 
+interface ClusterNode {
+  id: string;
+  /** Empty if the line shows no address. */
+  host: string;
+  port: string;
+  /** The id of the node's master, or NO_MASTER. Undefined if the line does not match FIELDS. */
+  master: string | undefined;
+  isDown: boolean;
+  /** Whether the node is the master of a shard. */
+  hasSlots: boolean;
+  /** The number of slots that the line lists. */
+  slots: number;
+  /** The node's line in the user's files. */
+  at: ReturnType<typeof placeOf>;
+}
+
 /** One list per shard: the master, followed by its live replicas. */
-export type Layout = readonly (readonly ReturnType<typeof nodesOf>[number][])[];
+export type Layout = readonly (readonly ClusterNode[])[];
 
 /** Parses the cluster members. A disconnected node counts as down even if it is not yet flagged as failed. */
-export function nodesOf({ entries }: Configuration) {
-  // A line's entry has the node id as its key, and the kind of node as its name.
+export function nodesOf({ entries }: Configuration): ClusterNode[] {
+  // Each parsed line has the node id as its `key`, and the kind of node as its `name`. A leftover is no member, but a
+  // pending handshake or the old id of a replaced node.
   const lines = nodeLines(entries).filter(({ name }) => name !== LEFTOVER);
   return lines.map(({ key, name }) => {
     const [, host = "", port = "", flags = "", master, link, ranges = ""] =
@@ -45,37 +70,45 @@ export function nodesOf({ entries }: Configuration) {
 export function layoutOf(configuration: Configuration): Layout | undefined {
   const nodes = nodesOf(configuration);
   const { size, facts } = configuration;
-  // "-" is the master id of a node that has no master.
-  const ids = new Set(["-", ...nodes.map(({ id }) => id)]);
+  const validMasterIds = new Set([NO_MASTER, ...nodes.map(({ id }) => id)]);
   const live = nodes.filter(({ isDown }) => !isDown);
+  // Mixed with other addresses, a loopback address could be any of those hosts.
+  const isAllOrNoneLoopback = new Set(live.map(({ host }) => LOOPBACK.test(host))).size === 1;
   const isComplete =
     nodes.length === size?.nodes &&
     sum(nodes, ({ slots }) => slots) >= SLOTS &&
-    live.every(({ master, host }) => ids.has(master!) && host !== "") &&
-    // Mixed with other addresses, a loopback address could be any of those hosts.
-    new Set(live.map(({ host }) => LOOPBACK.test(host))).size === 1;
+    live.every(({ master, host }) => validMasterIds.has(master!) && host !== "") &&
+    isAllOrNoneLoopback;
   const shards = nodes
     .filter(({ hasSlots }) => hasSlots)
-    .map((shardMaster) => [
-      shardMaster,
-      ...nodes.filter(({ master, isDown }) => master === shardMaster.id && !isDown),
-    ]);
-  // For Redis, `facts[0]` is the replica count. If --replicas overrides it, the real layout no longer applies.
-  const hasReplicasFlag = facts[0]?.flag !== undefined;
+    .map((shardMaster) => [shardMaster, ...live.filter((node) => node.master === shardMaster.id)]);
+  // For Redis, the first of the `facts` is the replica count. If --replicas sets it, the real layout does not apply.
+  const [replicaCount] = facts;
+  const hasReplicasFlag = replicaCount?.flag !== undefined;
   return isComplete && shards.length > 0 && !hasReplicasFlag ? shards : undefined;
 }
 
-/** The effect of losing each host, worst first. A failover needs a live replica and votes from a majority of masters. */
-export function lossesOf(layout: Layout) {
+interface HostLoss {
+  host: string;
+  /** The number of nodes on the host. */
+  nodes: number;
+  /** For each shard that needs a new master, the number of its replicas that survive. */
+  spare: number[];
+  risk: HostRisk;
+  /** Whether some shard cannot fail over. A failover needs a live replica, and votes from a majority of masters. */
+  isFatal: boolean;
+}
+
+/** The effect of losing each host. Fatal losses come first, and then those that leave more shards without a master. */
+export function lossesOf(layout: Layout): HostLoss[] {
   const hosts = Map.groupBy(layout.flat(), ({ host }) => host);
   hosts.delete("");
   const losses = [...hosts].map(([host, nodes]) => {
-    const leaderless = layout.filter(([master]) => master!.isDown || master!.host === host);
-    // For each shard that needs a new master, the number of replicas that survive.
-    const spare = leaderless.map(
-      (shard) => shard.slice(1).filter((node) => node.host !== host).length,
+    const masterless = layout.filter(([master]) => master!.isDown || master!.host === host);
+    const spare = masterless.map(
+      ([, ...replicas]) => replicas.filter((node) => node.host !== host).length,
     );
-    const mastersUp = layout.length - leaderless.length;
+    const mastersUp = layout.length - masterless.length;
     const shardsLost = spare.filter((replicas) => replicas === 0).length;
     const risk: HostRisk = { ...nodes[0]!.at, mastersUp, shardsLost };
     const hasMajority = 2 * mastersUp > layout.length;
@@ -89,7 +122,9 @@ export function lossesOf(layout: Layout) {
 
 /** Plans failovers so that, where possible, each host has fewer than half of the masters. Returns the new layout. */
 export function balanceMasters(layout: Layout): Layout {
-  // The planned layout, which `relieve` updates.
+  // CLUSTER FAILOVER needs the old master to be up, so plan nothing if any master is down.
+  if (layout.some(([master]) => master!.isDown)) return layout;
+  // The planned layout, which `moveMasterOff` updates.
   const shards = [...layout];
   const mastersPerHostMax = Math.floor((shards.length - 1) / 2);
   const mastersOn = (host: string): number =>
@@ -98,7 +133,7 @@ export function balanceMasters(layout: Layout): Layout {
    * Moves one master off a host, and returns whether that was possible. If the new host is full, one of its masters
    * is moved first, and so on (an augmenting path, as in bipartite matching).
    */
-  const relieve = (host: string, visitedHosts: Set<string>): boolean => {
+  const moveMasterOff = (host: string, visitedHosts: Set<string>): boolean => {
     // A move promotes `node` in shard `index`, whose master is on this host. Try the least loaded hosts first.
     const moves = layout
       .flatMap((shard, index) =>
@@ -107,21 +142,19 @@ export function balanceMasters(layout: Layout): Layout {
       .sort((a, b) => mastersOn(a.node.host) - mastersOn(b.node.host));
     for (const { node, index } of moves) {
       if (visitedHosts.has(node.host)) continue;
-      if (
-        mastersOn(node.host) >= mastersPerHostMax &&
-        !relieve(node.host, visitedHosts.add(node.host))
-      )
-        continue;
+      if (mastersOn(node.host) >= mastersPerHostMax) {
+        visitedHosts.add(node.host);
+        const hasMadeRoom = moveMasterOff(node.host, visitedHosts);
+        if (!hasMadeRoom) continue;
+      }
       shards[index] = [node, ...layout[index]!.filter((each) => each !== node)];
       return true;
     }
     return false;
   };
-  // CLUSTER FAILOVER needs the old master to be up, so plan nothing if any master is down.
-  if (layout.some(([master]) => master!.isDown)) return layout;
   for (const { host } of lossesOf(layout)) {
     while (mastersOn(host) > mastersPerHostMax) {
-      const hasMoved = relieve(host, new Set([host]));
+      const hasMoved = moveMasterOff(host, new Set([host]));
       if (!hasMoved) break;
     }
   }

@@ -1,5 +1,8 @@
 /**
  * Per-system knowledge for `advise`: how to simulate a crash, which values to search, scaling formulas and size limits.
+ *
+ * `advise` runs trials in which one node, the victim, crashes or pauses (freezes for a while). An alarm is the system's
+ * reaction to a node that seems dead, such as an election. A crash should cause one quickly, and a pause should not.
  */
 import { refusedState } from "../protocols/shared/swim.js";
 import type { Configuration } from "./read/configuration.js";
@@ -14,9 +17,9 @@ export interface Cluster {
   readonly delayMs: number;
 }
 
-/** A key that the search may change. */
+/** A configuration key that the search for better settings may change. */
 export interface Dial {
-  /** The key's name without its block. */
+  /** The key's short name, such as probe_interval for gossip_lan.probe_interval. */
   readonly key: string;
   /** Round values to try, ordered from the fastest crash detection to the slowest. */
   readonly values: readonly number[];
@@ -27,9 +30,12 @@ export interface Dial {
   readonly along?: (now: Values) => Values;
 }
 
-/** What `advise` knows about one system. An "alarm" is its reaction to a suspected crash, such as an election. */
+/** Messages, each written as `condition && "text"`. The reader of the list drops the items that are `false`. */
+type Messages = readonly (string | false)[];
+
+/** What `advise` knows about one system. A "measure" is the name of a number that a trial reports. */
 export interface Profile {
-  /** The system's own terms, for use in the printed advice. */
+  /** The system's terms in the printed advice: for the victim, one alarm, their rate, and those caused by pauses. */
   readonly words: Readonly<Record<"victim" | "alarm" | "alarms" | "needless", string>>;
   /** The supported cluster sizes. */
   readonly nodes: readonly [min: number, max: number];
@@ -41,7 +47,7 @@ export interface Profile {
   readonly times: Readonly<Record<string, string>>;
   /** The measure and label for recovery from a zone loss. Default: the first of `times`. */
   readonly recovery?: readonly [measure: string, label: string];
-  /** Set if equally large zones can differ in their mix of node roles. */
+  /** Set if equally large zones can differ in their mix of masters and replicas, so it matters which zone is lost. */
   readonly placesRoles?: true;
   /** The measure for the time to first detection of a crash. A pause longer than that causes an alarm. */
   readonly verdict: string;
@@ -56,41 +62,44 @@ export interface Profile {
   readonly warmUpMs: (cluster: Cluster) => number;
   /** Try ending crash trials after `reactionMs`, because the model's default length is longer than needed. */
   readonly endsEarly?: true;
-  /** Model parameters that no configuration key sets. `isCalm` marks a trial without a crash or pause. */
-  readonly workload?: (cluster: Cluster, isCalm: boolean) => Values;
-  /** Growth is simulated up to this size. */
+  /** Model parameters that no configuration key sets. `isFaultFree` marks a trial without a crash or pause. */
+  readonly workload?: (cluster: Cluster, isFaultFree: boolean) => Values;
+  /** The results for larger clusters are simulated up to this size. Above it, `grows` estimates them. */
   readonly simulatedMax: number;
   /** Extrapolates a simulated cluster to `nodes`. */
   readonly grows: (from: Cluster, nodes: number) => Extrapolation;
-  /** A message for each size limit that the cluster exceeds. `false` items are dropped, also in `notes`. */
-  readonly limits: (cluster: Cluster, system: string) => readonly (string | false)[];
+  /** A message for each size limit that the cluster exceeds. */
+  readonly limits: (cluster: Cluster, system: string) => Messages;
   readonly dials: readonly Dial[];
   /** Caveats to print with the results. */
-  readonly notes: (cluster: Cluster, system: string) => readonly (string | false)[];
+  readonly notes: (cluster: Cluster, system: string) => Messages;
 }
 
 interface PauseRules {
   /** The longest pause that cannot cause an alarm when no message is lost. */
   readonly safeMs: (cluster: Cluster) => number;
-  /** Whether alarms begin soon after `safeMs`. If so, a recommended value should be provably safe. */
+  /** Whether alarms begin soon after `safeMs`. If so, a recommended value should make pauses provably safe. */
   readonly isProofTight: boolean;
   /** How many protocol periods after the end of a pause an alarm can still occur. */
   readonly echo: number;
   /**
-   * Set if crash trials predict pause trials: a pause causes an alarm only if it outlasts the crash detection time.
-   * Within this many ms of that time, the pause is simulated instead.
+   * Set for systems in which a pause causes an alarm only if it outlasts the time to detect a crash. A crash trial then
+   * predicts the outcome of a pause, and only a pause within this many ms of the detection time has to be simulated.
    */
   readonly blurMs?: number;
-  /** Other measures that are 0 unless there was an alarm. */
+  /** Measures besides the alarm count that reveal an alarm by not being 0. */
   readonly signs?: readonly string[];
-  /** The number of nodes whose stall can cause an alarm. Default: all. */
+  /** The number of nodes whose pause can cause an alarm. Default: all. */
   readonly exposed?: (cluster: Cluster) => number;
 }
 
-/** The time to add to crash results and to the longest pause, and the factor for traffic. */
+/** How the results change from a simulated cluster to a larger one. */
 interface Extrapolation {
+  /** Added to each time after a crash. */
   readonly ms: number;
+  /** Added to the longest pause that causes no alarm. */
   readonly pauseMs: number;
+  /** The factor by which each node's traffic grows. */
   readonly bytes: number;
 }
 
@@ -124,7 +133,7 @@ const DETECTOR = {
   times: DETECTION_TIMES,
   verdict: "firstKnows",
   alarms: ["falseAlarms", "falseAlarmsPerNodeHour"],
-} as const;
+} as const satisfies Partial<Profile>;
 
 /** HashiCorp's sizing guidelines for one datacenter. */
 const CONSUL_AGENTS = 5000;
@@ -144,13 +153,15 @@ function memberlistBytes({ nodes, parameters }: Cluster): number {
   );
 }
 
-// In the profiles below, `parameters` are those of the protocol model, with times in ms. `Profile` explains each field.
+// In the profiles below, `parameters` are those of the protocol model, with times in ms. The formulas for `costMs`,
+// `reactionMs` and `warmUpMs` are rough estimates, which set the number and the length of the trials.
 const consul: Profile = {
   ...DETECTOR,
   nodes: [2, 50_000],
   victim: "1",
   warmUpMs: ({ parameters }) => 5 * parameters.probeInterval!,
-  // A probe fails after one interval. After that a refutation must reach each node in time, which gossip cannot promise.
+  // A probe fails after one interval, so a shorter pause is safe. After a longer one, the victim is suspected. It can
+  // usually refute that in time, but gossip cannot guarantee it.
   pauses: {
     safeMs: ({ parameters, delayMs }) => parameters.probeInterval! - 2 * delayMs,
     isProofTight: false,
@@ -223,14 +234,15 @@ const redis: Profile = {
   nodes: [3, 2000],
   victim: "0",
   times: { promotedFirst: "a new master works", ...REDIS_DETECTION_TIMES },
-  // Pings come in waves aligned to whole seconds. With a fixed phase, all pauses of one length would have the same
-  // outcome.
+  // Pings come in waves aligned to whole seconds. `randomPhase` shifts those waves in each trial. Without it, all
+  // pauses of one length would have the same outcome.
   workload: () => ({ randomPhase: 1 }),
+  // From half a node timeout (200 nodes or more) to 20 of them (5 nodes or fewer).
   warmUpMs: ({ nodes, parameters }) =>
     parameters.nodeTimeout! * Math.min(20, Math.max(0.5, 100 / nodes)),
   recovery: ["promotedAll", "all new masters work"],
   placesRoles: true,
-  // PFAIL requires a ping to go unanswered for the whole timeout, which is counted in cron ticks.
+  // A node is suspected (PFAIL) only if a ping goes unanswered for the whole timeout, counted in ticks of CRON_MS.
   pauses: {
     safeMs: ({ parameters, delayMs }) =>
       CRON_MS * (Math.floor(parameters.nodeTimeout! / CRON_MS) - 1) - 2 * delayMs,
@@ -266,28 +278,30 @@ const redis: Profile = {
   ],
 };
 
-/** Without replicas a stall causes no failover. The master is only declared dead. */
+/** Without replicas a pause causes no failover. The master is only declared dead. */
 const redisWithoutReplicas: Profile = {
   ...redis,
   words: { ...DETECTOR.words, victim: "master" },
   times: REDIS_DETECTION_TIMES,
 };
 
-/** Log entries are infrequent, so that heartbeats rather than client requests keep the leader in place. */
+/** The time between Raft log entries. It is long, so that heartbeats rather than entries keep the leader in place. */
 const entryIntervalOf = ({ parameters }: Cluster): number =>
   Math.max(1000, parameters.electionTimeoutMin!);
 
-/** A fault-free trial appends one log entry per minute. It lasts an hour, or less in a large cluster. */
-const faultFreeWorkload = ({ nodes }: Cluster): Values => ({
-  entryInterval: 60_000,
-  entries: 1 + Math.max(2, Math.min(60, Math.floor(420 / nodes))),
-});
+/** A fault-free Raft trial appends one log entry per minute. It lasts an hour, or less above 7 nodes. */
+function faultFreeWorkload({ nodes }: Cluster): Values {
+  const nodeMinutesMax = 7 * 60;
+  const minutes = Math.max(2, Math.min(60, Math.floor(nodeMinutesMax / nodes)));
+  return { entryInterval: 60_000, entries: 1 + minutes };
+}
 
 const RAFT_PAUSES = {
   isProofTight: true,
   echo: 2,
-  // An election that has begun may end after the trial.
+  // An election that has begun may end after the trial, and is then missing from the count. These measures reveal it.
   signs: ["candidacies", "leaderless"],
+  // Only the leader's pause causes an election.
   exposed: () => 1,
 };
 
@@ -305,13 +319,14 @@ const etcd: Profile = {
   verdict: "noticedMs",
   alarms: ["elections"],
   warmUpMs: (cluster) => 2.75 * entryIntervalOf(cluster),
-  workload: (cluster, isCalm) => ({
+  workload: (cluster, isFaultFree) => ({
     voters: cluster.nodes,
-    ...(isCalm
+    ...(isFaultFree
       ? faultFreeWorkload(cluster)
       : { entryInterval: entryIntervalOf(cluster), entries: 5 }),
   }),
-  // The last heartbeat may be one interval old, and a follower's first tick may follow it at once.
+  // `safeMs` is two heartbeat intervals short of the timeout. The last heartbeat may be one interval old when the pause
+  // begins. And a follower counts its timeout in ticks of one interval, the first of which may come at once.
   pauses: {
     ...RAFT_PAUSES,
     blurMs: 20,
@@ -371,7 +386,8 @@ const cassandra: Profile = {
   costMs: ({ nodes }) => Math.max(0.45, 0.02 + 0.006 * nodes),
   reactionMs: ({ parameters }) => 3000 * parameters.threshold! + 15_000,
   endsEarly: true,
-  workload: ({ nodes }, isCalm) => (isCalm ? {} : { subjects: Math.min(nodes, 2) }),
+  // `subjects` is the number of nodes whose heartbeats the model tracks.
+  workload: ({ nodes }, isFaultFree) => (isFaultFree ? {} : { subjects: Math.min(nodes, 2) }),
   simulatedMax: 50,
   grows: (from, nodes) => ({
     ms: 1000 * Math.log(nodes / from.nodes),
