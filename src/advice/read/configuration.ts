@@ -1,9 +1,12 @@
-/** Resolves the parsed entries into a system's effective settings, and validates them. */
+/**
+ * Works out the effective settings of a system (Consul, Redis, etcd or Cassandra) from its parsed files, and validates
+ * them. An "entry" is a name with its value, as a parser found it in a file, flag or variable. A "key" is a setting of
+ * the real system, and a "parameter" is its counterpart in the simulator's model.
+ */
 import { findProtocol } from "../../protocols/registry.js";
 import { refusalOf, type System, type SystemKey } from "../../protocols/system.js";
 import { InputError } from "../../shared/errors.js";
 import { PRESETS } from "../../simulator/scenario/presets.js";
-import { findOutsideComments } from "./comments.js";
 import { checkDefaults } from "./defaults.js";
 import type { Reading } from "./files.js";
 import { checkGaps } from "./gaps.js";
@@ -11,7 +14,8 @@ import { Ledger, spellings, type Watched } from "./guard.js";
 import { unreferenced } from "./objects.js";
 import { PREMISES, type Premise } from "./premises.js";
 import { checkReached } from "./reach.js";
-import { embeddedIn, familyOf, isValkey, UNINTERPRETED, type Family } from "./recognize.js";
+import { familyOf, isValkey, UNINTERPRETED, type Family } from "./recognize.js";
+import { Release } from "./release.js";
 import { entriesOf, resolve, setText, shortName, type Context, type Resolved } from "./resolver.js";
 import {
   checkClustered,
@@ -24,12 +28,14 @@ import {
 } from "./rules.js";
 import { Servers } from "./servers.js";
 import type { Excuse } from "./sink.js";
-import { Text, type Entry, type Note, type SourceFile } from "./text.js";
+import type { Entry, Note, SourceFile, Text } from "./text.js";
 import { valueText, Variables } from "./values.js";
 
+/** A simulated key with its `value`, the entries that set it (`sources`), and whether --set gave it (`isStated`). */
 export interface Setting extends Resolved {
   /** The full name of the key. */
   readonly key: string;
+  /** How the key maps to the model. `spec.sets` is the name of its parameter. */
   readonly spec: SystemKey;
 }
 
@@ -55,67 +61,87 @@ const PROTOCOLS: Readonly<Record<Family, string>> = {
   cassandra: "cassandra-gossip",
 };
 
-const ETCD_VERSION = /etcd[._-]?(?:image[._])?(?:ver|version|tag)$|^spec\.version$/i;
-
-/** The defaults of k3s and RKE2, from `cluster` in k3s's pkg/etcd/etcd.go. */
-const EMBEDDED_DEFAULTS = { heartbeatInterval: 500, electionTimeoutMin: 5000 };
-/** The first minor version of etcd 3 with pre-votes by default. */
-const PRE_VOTE_MINOR = 5;
-/** The first minor version of etcd 3 that refuses to start if a key is set by both a flag and a variable. */
-const REFUSES_BOTH_MINOR = 4;
-/** Consul added pre-vote and this key in 1.20 (hashicorp/consul, pull request 21758). */
-const CONSUL_PRE_VOTE = "raft_prevote_disabled";
-const CONSUL_PRE_VOTE_MINOR = 20;
-
 type Model = Pick<Configuration, "preset" | "protocol" | "system">;
 
-function modelOf(family: Family, options: ReadOptions, files: readonly SourceFile[]): Model {
-  const { system: systemName, pool } = options;
-  if (pool !== undefined && family !== "consul") throw new InputError("--pool is only for Consul");
-  const usesValkey =
-    systemName === "valkey" || (systemName === undefined && family === "redis" && isValkey(files));
-  const presets = {
-    consul: `consul-${pool ?? "lan"}`,
-    redis: usesValkey ? "valkey" : "redis-cluster",
-  };
-  const preset = family === "consul" || family === "redis" ? presets[family] : family;
-  const { id, systems } = findProtocol(PROTOCOLS[pool === "raft" ? "etcd" : family])!;
-  const system = systems!.find((each) => each.presets?.includes(preset)) ?? systems![0]!;
-  return { preset, protocol: id, system };
+/** What is known about the input before any key is resolved. */
+interface Survey {
+  /** The user's options. Their `pool` is the part of Consul to simulate: LAN gossip, WAN gossip or Raft. */
+  readonly options: ReadOptions;
+  readonly model: Model;
+  readonly release: Release;
+  /** The entries on all lines that --ignore does not skip, including those that the system does not use. */
+  readonly allEntries: readonly Entry[];
+  /** The keys to simulate. */
+  readonly keys: readonly string[];
+  /** Keys that are not simulated, but whose values could invalidate the results. */
+  readonly premises: readonly Premise[];
+  /** What `resolve` needs. `stated` has the values of --set, and `ledger` collects notes and the text understood. */
+  readonly context: Context;
 }
 
-/**
- * Builds the configuration in five steps:
- * 1. Detect the system (`family`, `model`), and gather what is needed to resolve its keys (`context`).
- * 2. Resolve the simulated keys (`settings`) and the cluster size. Check the `premises`: keys that are not simulated,
- *    but could invalidate the results.
- * 3. Search the raw text for the `watched` keys, and reject a mention that no parser understood (`ledger.check`).
- *    `excuses` are the passages in which a mention has no effect.
- * 4. Check that no missing file hides a key, that a server reads each value, and that the defaults can be assumed.
- * 5. Combine the notes with what was `found` in the input, and check that the system and the model accept the values.
- * @throws InputError "FILE:LINE:COLUMN: …"
- */
-export function configurationOf(reading: Reading, given: ReadOptions): Configuration {
-  const { files } = reading;
+/** @throws InputError "FILE:LINE:COLUMN: …" */
+export function configurationOf(reading: Reading, options: ReadOptions): Configuration {
+  const survey = surveyOf(reading, options);
+  const { model, release, context } = survey;
+  const { family, entries, ledger } = context;
+
+  const settings = resolveSettings(survey);
+  for (const premise of survey.premises) checkPremise(premise, context);
+  const size = clusterOf({ ...context, options: survey.options, all: survey.allEntries });
+  const unset = settings.filter(isUnset).map(({ key }) => key);
+
+  checkMentions(reading, survey);
+  // No missing file or unresolved placeholder may hide a key.
+  const readsVariables = model.system.variablePrefix !== undefined && !release.isEmbedded;
+  checkGaps(reading, context, settings.some(usesPlaceholderDefault) || readsVariables);
+  if (family === "redis") checkClustered(context);
+  // Each value must be in a place that a server reads.
+  checkReached(settings, context, reading.gaps);
+  // An unset key gets its default only if the input includes the place where it would be set.
+  if (!release.isEmbedded) checkDefaults(unset, reading, context, unset.length < settings.length);
+
+  const assumptions = release.notes(unset, context.stated);
+  const notes = [...settings.flatMap(settingNotes), ...assumptions, ...size.notes, ...ledger.notes];
+  const configuration = {
+    ...size,
+    ...model,
+    family,
+    settings,
+    unmodelled: unmodelledOf(context),
+    entries,
+    notes,
+    files: reading.files,
+    isEmbedded: release.isEmbedded,
+  };
+  checkAccepted(configuration);
+  return configuration;
+}
+
+/** Detects the system and its release, and gathers what is needed to resolve its keys. */
+function surveyOf(reading: Reading, given: ReadOptions): Survey {
   const parsed = [...reading.parsed];
   const ledger = new Ledger(reading, given.ignore ?? []);
   const allEntries = reading.entries.filter(({ key }) => !ledger.isIgnored(key));
   const family =
     (given.system === "valkey" ? "redis" : given.system) ?? familyOf(parsed, allEntries);
-  const isRaft = family === "consul" && given.asksForRaft === true;
-  const options: ReadOptions = { ...given, pool: given.pool ?? (isRaft ? "raft" : undefined) };
+  const defaultPool = family === "consul" && given.asksForRaft === true ? "raft" : undefined;
+  const options: ReadOptions = { ...given, pool: given.pool ?? defaultPool };
+  const isConsulRaft = options.pool === "raft";
   const model = modelOf(family, options, parsed);
   const { system } = model;
-  const otherPool = options.pool === "wan" ? "gossip_lan." : "gossip_wan.";
-  const keys = Object.keys(system.keys).filter((key) => !key.startsWith(otherPool));
+  const keys = Object.keys(system.keys).filter((key) => !key.startsWith(otherPoolPrefix(options)));
   const premises = PREMISES[family].filter(({ key }) => !(key in system.keys));
-  const servers = new Servers(family, allEntries, options.pool === "raft");
+  const servers = new Servers(family, allEntries, isConsulRaft);
   const variables = new Variables(options.env ?? new Map(), allEntries);
-  const versions = family === "etcd" ? etcdVersions(parsed, allEntries, variables) : [];
-  const etcdMinor = versions[0]?.minor ?? Infinity;
-  const embedded = family === "etcd" ? embeddedIn(allEntries) : undefined;
+  const release = new Release({
+    family,
+    isConsulRaft,
+    files: parsed,
+    entries: allEntries,
+    variables,
+  });
   const context: Context = {
-    ...splitUnused(family, allEntries, servers, embedded !== undefined),
+    ...splitUnused(family, allEntries, servers, release.isEmbedded),
     family,
     system,
     servers,
@@ -123,47 +149,72 @@ export function configurationOf(reading: Reading, given: ReadOptions): Configura
     ledger,
     variables,
     stated: parseSetFlags(options.set ?? [], [...keys, ...premises.map(({ key }) => key)]),
-    refusesBoth: family === "etcd" && etcdMinor >= REFUSES_BOTH_MINOR,
+    refusesBoth: release.refusesFlagWithVariable,
   };
-  const defaults: Values = {
-    ...defaultsOf(model),
-    ...(etcdMinor < PRE_VOTE_MINOR && { preVote: 0 }),
-    ...(embedded && EMBEDDED_DEFAULTS),
-  };
-  const oldConsul = options.pool === "raft" ? consulWithoutPreVotes(parsed) : undefined;
-  const settings = keys.map((key): Setting => {
-    const spec = system.keys[key]!;
-    const { form = "whole", default: usual = defaults[spec.sets]! } = spec;
-    const byDefault = oldConsul && key === CONSUL_PRE_VOTE ? 1 : usual;
-    // Only Consul servers need the Raft keys; client agents do not.
-    const isPartial = options.pool === "raft" && !servers.knowsRoles;
-    return { key, spec, ...resolve({ key, form, byDefault, isPartial }, context) };
+  return { options, model, release, allEntries, keys, premises, context };
+}
+
+function modelOf(family: Family, options: ReadOptions, files: readonly SourceFile[]): Model {
+  const { pool } = options;
+  if (pool !== undefined && family !== "consul") throw new InputError("--pool is only for Consul");
+  const preset = presetOf(family, options, files);
+  // Consul's Raft is simulated by the same protocol as etcd.
+  const { id, systems } = findProtocol(PROTOCOLS[pool === "raft" ? "etcd" : family])!;
+  const system = systems!.find((each) => each.presets?.includes(preset)) ?? systems![0]!;
+  return { preset, protocol: id, system };
+}
+
+function presetOf(
+  family: Family,
+  { system, pool }: ReadOptions,
+  files: readonly SourceFile[],
+): string {
+  if (family === "consul") return `consul-${pool ?? "lan"}`;
+  if (family !== "redis") return family;
+  const usesValkey = system === undefined ? isValkey(files) : system === "valkey";
+  return usesValkey ? "valkey" : "redis-cluster";
+}
+
+/** Consul has the same keys for its LAN and WAN gossip pools. This is their prefix in the one that is not simulated. */
+function otherPoolPrefix({ pool }: ReadOptions): string {
+  return pool === "wan" ? "gossip_lan." : "gossip_wan.";
+}
+
+function resolveSettings({ options, model, release, keys, context }: Survey): Setting[] {
+  const parameterDefaults: Values = { ...defaultsOf(model), ...release.parameterDefaults };
+  // Consul's client agents need no Raft keys. If they cannot be told from its servers, some agents may lack those keys.
+  const mayBeUnsetOnSome = options.pool === "raft" && !context.servers.knowsRoles;
+  return keys.map((key) => {
+    const spec = model.system.keys[key]!;
+    const { form = "whole" } = spec;
+    const byDefault = release.keyDefault(key) ?? spec.default ?? parameterDefaults[spec.sets]!;
+    return {
+      key,
+      spec,
+      ...resolve({ key, form, byDefault, isPartial: mayBeUnsetOnSome }, context),
+    };
   });
-  for (const premise of premises) checkPremise(premise, context);
-  const size = clusterOf({ ...context, options, all: allEntries });
-  const watched = [...settings, ...premises.filter(({ isCommon }) => isCommon !== true)]
-    .filter(({ key }) => !context.stated.has(key))
-    .map(({ key }): Watched => ({ name: key, pattern: spellings(key), flag: setText(key) }));
+}
+
+/**
+ * Searches the raw text for the names of the keys, except in "excuses": passages in which a name has no effect.
+ * @throws InputError for a mention that no parser understood
+ */
+function checkMentions(reading: Reading, survey: Survey): void {
+  const { options, allEntries, keys, premises, context } = survey;
+  const { family, stated, ledger } = context;
+  // A name that is too common would match unrelated text.
+  const distinctivePremises = premises.filter(({ isCommon }) => isCommon !== true);
+  const watched = [...keys, ...distinctivePremises.map(({ key }) => key)]
+    .filter((key) => !stated.has(key))
+    .map((key): Watched => ({ name: key, pattern: spellings(key), flag: setText(key) }));
   if (family === "redis" && options.replicas === undefined) watched.push(REPLICAS);
   const excuses = [
-    ...excuseOtherPrograms(allEntries, otherPool, context),
+    ...reading.excuses,
+    ...excuseOtherPrograms(allEntries, otherPoolPrefix(options), context),
     ...(family === "consul" ? excuseFreeText(allEntries) : []),
   ];
-  ledger.check(files, [...reading.excuses, ...excuses], watched);
-  const readsVariables = system.variablePrefix !== undefined && !embedded;
-  checkGaps(reading, context, settings.some(usesPlaceholderDefault) || readsVariables);
-  if (family === "redis") checkClustered(context);
-  checkReached(settings, context, reading.gaps);
-  const unset = settings.filter(isUnset).map(({ key }) => key);
-  if (!embedded) checkDefaults(unset, reading, context, unset.length < settings.length);
-  const assumptions = releaseNotes(unset, versions, embedded);
-  if (oldConsul && !context.stated.has(CONSUL_PRE_VOTE))
-    assumptions.push({ text: "This Consul release does not support pre-vote.", at: oldConsul });
-  const notes = [...settings.flatMap(settingNotes), ...assumptions, ...size.notes, ...ledger.notes];
-  const found = { family, settings, unmodelled: unmodelledOf(context), entries: context.entries };
-  const configuration = { ...size, ...model, ...found, notes, files, isEmbedded: !!embedded };
-  checkAccepted(configuration);
-  return configuration;
+  ledger.check(reading.files, excuses, watched);
 }
 
 /** Whether neither a file nor --set gives the key a value. */
@@ -180,80 +231,10 @@ function usesPlaceholderDefault({ sources }: Setting): boolean {
 function unmodelledOf(context: Context): Configuration["unmodelled"] {
   return (context.system.unmodelled ?? []).flatMap((key) => {
     const entry = entriesOf({ key }, context, context.entries).at(-1);
+    // `entriesOf` also finds Ansible and Helm variables that are only named after the key.
     const isExactKey = entry?.origin === "env" || entry?.path.name === shortName(key);
     return isExactKey && !context.stated.has(key) ? [{ key, at: entry.key }] : [];
   });
-}
-
-/** The first mention of a Consul image or download, if all of them predate pre-vote. */
-function consulWithoutPreVotes(files: readonly SourceFile[]): Text | undefined {
-  const mentions = files.flatMap((file) =>
-    [...findOutsideComments(file, /\bconsul(?::latest|[:_]1\.(\d+))\b/g)].map(
-      ({ 0: text, 1: minor, index }) => ({
-        isOld: Number(minor) < CONSUL_PRE_VOTE_MINOR,
-        at: Text.of(file).slice(index, index + text.length),
-      }),
-    ),
-  );
-  return mentions.every(({ isOld }) => isOld) ? mentions[0]?.at : undefined;
-}
-
-interface Version {
-  /** -1 before etcd 3. */
-  readonly minor: number;
-  readonly at: Text;
-}
-
-/** The etcd versions mentioned in images, downloads or variables, oldest first. */
-function etcdVersions(
-  files: readonly SourceFile[],
-  allEntries: readonly Entry[],
-  variables: Variables,
-): Version[] {
-  const mentions = files.flatMap((file) =>
-    [...findOutsideComments(file, /etcd(?:[\w-]{0,40}:v?|-v)[23]\.\d+\b/g)].map(
-      ({ 0: text, index }) => ({ text, at: Text.of(file).slice(index, index + text.length) }),
-    ),
-  );
-  const fromEntries = allEntries
-    .filter(({ origin, name }) =>
-      origin === "program" ? name === "etcd" : ETCD_VERSION.test(name),
-    )
-    .map((entry) => ({ text: variables.fill(entry)?.text ?? "", at: entry.value }));
-  return [...mentions, ...fromEntries]
-    .flatMap(({ text, at }) => {
-      const [, major, minor] = /(?:^|[:v])([23])\.(\d+)\b/.exec(text) ?? [];
-      return major === undefined ? [] : [{ minor: major === "3" ? Number(minor) : -1, at }];
-    })
-    .sort((a, b) => a.minor - b.minor);
-}
-
-/**
- * Notes on which etcd release's defaults are assumed.
- * @throws InputError when the input names releases with different defaults
- */
-function releaseNotes(
-  unset: readonly string[],
-  versions: readonly Version[],
-  embedded?: Entry,
-): Note[] {
-  if (embedded !== undefined) {
-    const text = "The defaults are those of k3s and RKE2, with etcd 3.5 or later.";
-    return unset.length === 0 ? [] : [{ text, at: embedded.key }];
-  }
-  if (!unset.includes("pre-vote")) return [];
-  const oldest = versions[0];
-  const newest = versions.at(-1)!;
-  if (oldest === undefined) {
-    const text = "hearsay assumes etcd 3.5 or later. For an older one, add --set pre-vote=false.";
-    return [{ text }];
-  }
-  if (oldest.minor >= PRE_VOTE_MINOR) return [];
-  if (newest.minor < PRE_VOTE_MINOR)
-    return [{ text: "pre-vote is off by default in this release.", at: oldest.at }];
-  throw oldest.at.failure(
-    `pre-vote is off by default in this release, but enabled in the release at ${newest.at.place}; specify it with ${setText("pre-vote")}`,
-  );
 }
 
 /** Parses the values of --set. They may be secrets, so the error does not repeat them. */
@@ -277,24 +258,22 @@ const statedText = (key: string): string =>
 
 /** @throws InputError if a setting that the model does not simulate has a value that invalidates the results */
 function checkPremise(premise: Premise, context: Context): void {
-  const { key, form, byDefault, effect, holds = (value) => value === byDefault } = premise;
+  const { key, form, byDefault, effect } = premise;
+  const isSupported = premise.holds ?? ((value: number) => value === byDefault);
   const { value, sources, isStated } = resolve(premise, context);
   if (isStated) context.ledger.note(statedText(key));
-  if (holds(value)) return;
+  if (isSupported(value)) return;
   const defaultText =
     context.family === "redis" && form === "switch"
       ? ["no", "yes"][byDefault]
       : valueText(form, byDefault);
   const problem = `${effect} because of ${key}, so hearsay cannot give advice`;
-  throw (
-    sources
-      .at(-1)
-      ?.at.failure(`${problem}; for advice without it, add --set ${key}=${defaultText}`) ??
-    new InputError(`--set: ${problem}`)
-  );
+  const source = sources.at(-1);
+  if (source === undefined) throw new InputError(`--set: ${problem}`);
+  throw source.at.failure(`${problem}; for advice without it, add --set ${key}=${defaultText}`);
 }
 
-/** Exempts from the raw text search: keys of Consul's other gossip pool, and similar names in unrelated containers. */
+/** Excuses the keys of Consul's other gossip pool, and similar names in containers that run other programs. */
 function excuseOtherPrograms(
   allEntries: readonly Entry[],
   otherPool: string,
@@ -303,21 +282,24 @@ function excuseOtherPrograms(
   const { servers, system, family } = context;
   const keys = new Set(Object.keys(system.keys).map(shortName));
   return allEntries.flatMap((entry) => {
-    const { path, holds, key, value } = entry;
+    const { path, key, value } = entry;
     const name = path.name;
     const isOfOtherProgram =
       servers.isForeign(entry) && !keys.has(name) && !name.toLowerCase().includes(family);
-    if (holds === "block" || !(isOfOtherProgram || entry.name.includes(otherPool))) return [];
+    const isOfOtherPool = entry.name.includes(otherPool);
+    const isBlock = entry.holds === "block";
+    if (isBlock || !(isOfOtherProgram || isOfOtherPool)) return [];
     const reason = isOfOtherProgram ? "this container runs another program" : undefined;
     // A value with spaces may be a script or a file's content, so it is still searched.
     return (/\s/.test(value.text) ? [key] : [key, value]).map((at) => ({ at, reason }));
   });
 }
 
-/** Exempts the free text in Consul's own files, which sets nothing. Their top-level blocks identify those files. */
+/** In Consul's own files, excuses the values outside the blocks that hold keys. Those blocks identify such a file. */
 function excuseFreeText(allEntries: readonly Entry[]): Excuse[] {
   const isInSettingsBlock = ({ path }: Entry): boolean =>
     /^(?:gossip_[lw]an|performance)$/.test(path.at(0)!);
+  // One file may embed several HCL or JSON texts, as a ConfigMap does. Each has its own `unit` id.
   const textIdOf = ({ key, unit, syntax }: Entry): string => `${key.file.number} ${unit} ${syntax}`;
   const consulTextIds = new Set(
     allEntries
@@ -330,7 +312,7 @@ function excuseFreeText(allEntries: readonly Entry[]): Excuse[] {
   return texts.map(({ value }) => ({ at: value, reason: UNINTERPRETED }));
 }
 
-/** The parameters of a preset and of its model, as numbers. */
+/** The default of each model parameter under a preset, as a number. A named choice becomes its index. */
 export function defaultsOf({
   preset,
   protocol,
@@ -349,16 +331,19 @@ export function valuesOf({ settings }: Pick<Configuration, "settings">): Values 
   return Object.fromEntries(settings.map(({ key, value }) => [key, value]));
 }
 
-/** Converts key values to model parameters, including derived parameters. */
+/**
+ * Converts key values to model parameters. The result also has the `facts`, which are parameters that no single key
+ * sets, such as the number of replicas, and those that the system computes from a key (`implies`).
+ */
 export function parametersOf({ settings, facts }: Configuration, values: Values): Values {
   const fromSettings = settings.map(({ key, spec: { sets, convert } }) => {
     return [sets, convert?.(values[key]!) ?? values[key]!] as const;
   });
-  const given = Object.fromEntries([
+  const direct = Object.fromEntries([
     ...facts.map(({ sets, value }) => [sets, value] as const),
     ...fromSettings,
   ]);
-  return settings.reduce((all, { spec }) => ({ ...all, ...spec.implies?.(all) }), given);
+  return settings.reduce((all, { spec }) => ({ ...all, ...spec.implies?.(all) }), direct);
 }
 
 /** Why the system or the model would refuse these values; undefined when both accept them. */
@@ -374,7 +359,7 @@ export function refusal(
     return { key, text };
   }
   const written = settings.map(({ key, spec }) => [spec.sets, values[key]!] as const);
-  // With no keys, this checks only the system's rules that relate several values.
+  // Check the system's rules that relate several values. Passing no `keys` skips the ranges, which were checked above.
   const rule = refusalOf({ ...system, keys: {} }, Object.fromEntries(written));
   // A broken rule names no key. Blame the last key in the input from which other parameters are derived, if any.
   const isSetAndImpliesOthers = ({ spec, sources }: Setting): boolean =>
@@ -405,13 +390,18 @@ function checkAccepted(configuration: Configuration): void {
 
 function settingNotes({ key, spec, value, sources, isStated }: Setting): Note[] {
   const { at, by } = sources.at(-1) ?? {};
+  const notes: Note[] = [];
+  if (isStated) notes.push({ text: statedText(key), at });
+  if (by === "default") {
+    notes.push({
+      text: `${key} uses the default of its placeholder; use --env to override it.`,
+      at,
+    });
+  }
+  // Valkey's key is a percentage of the nodes, but the model takes a whole divisor: 30 % becomes 1 in 3.
   const divisor = spec.sets === "gossipDivisor" ? spec.convert?.(value) : undefined;
-  const texts = [
-    isStated && statedText(key),
-    by === "default" && `${key} uses the default of its placeholder; use --env to override it.`,
-    divisor !== undefined &&
-      divisor * value !== 100 &&
-      `${key} is rounded: the model gossips about 1 in ${divisor} nodes.`,
-  ];
-  return texts.filter((text) => text !== false).map((text) => ({ text, at }));
+  if (divisor !== undefined && divisor * value !== 100) {
+    notes.push({ text: `${key} is rounded: the model gossips about 1 in ${divisor} nodes.`, at });
+  }
+  return notes;
 }

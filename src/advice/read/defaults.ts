@@ -1,4 +1,9 @@
-/** Checks that defaults can be assumed: the input must include the place where a key would be set. */
+/**
+ * Checks that defaults can be assumed: the input must include the place where a key would be set.
+ *
+ * An `Entry` is a name and value from a file, flag or variable, or the name of a program; its `origin` says which. A
+ * "mark" is an entry whose key only this system has, such as Consul's retry_join.
+ */
 import type { Reading } from "./files.js";
 import { spellings } from "./guard.js";
 import { ASK, isAnsibleVariable, isProgram } from "./recognize.js";
@@ -12,15 +17,6 @@ const COMMON_KEYS = {
   etcd: /^(?:data-dir$|ETCD_)/,
   cassandra: /^(?:cluster_name|num_tokens)$/,
 };
-
-/** Whether a key appears directly in a server's file or command, rather than in a Helm chart or Ansible role. */
-function isDirect({ origin, syntax, path }: Entry): boolean {
-  if (origin === "flag") return true;
-  // The syntax "word" is a shell assignment, NAME=VALUE.
-  if (origin === "env") return syntax === "word" && path.name.startsWith("ETCD_");
-  const isTopLevel = path.length === 1;
-  return isTopLevel && !isAnsibleVariable(path.name);
-}
 
 /**
  * If the input has the server's own file or command, the defaults are accepted, at most with notes. Otherwise, as in
@@ -36,48 +32,78 @@ export function checkDefaults(
   hasOtherKey: boolean,
 ): void {
   if (unset.length === 0) return;
-  const { family, entries, servers, ledger } = context;
-  // A "mark" is an entry whose key only this system has. Pasted output such as CLUSTER NODES has marks too, but does
-  // not show where keys are set.
+  const { family, servers, ledger } = context;
+  // Pasted redis-cli output, such as CLUSTER NODES, has marks too, but does not show where keys are set.
   const unpastedMarks = servers.marks.filter(({ syntax }) => syntax !== "paste");
+  const hasServerFileOrCommand = unpastedMarks.some(isDirect);
   const unsetKeyPattern = new RegExp(unset.map((key) => spellings(key).source).join("|"), "gi");
+  // A mention of an unset key in a file that lies under an input folder, but was not read.
   const unreadMention = reading.findUnread(unsetKeyPattern);
-  // Case 1: a mark is set directly in the server's own file or command. Add up to two notes, and return.
-  if (unreadMention && unpastedMarks.some(isDirect))
+
+  if (unreadMention && hasServerFileOrCommand)
     ledger.note("This file mentions a key, but was not read.", unreadMention);
-  // A bare command line hides the environment, whereas a manifest shows it.
-  const isEtcdVariable = ({ origin, name }: Entry): boolean =>
-    origin === "env" && name.startsWith("ETCD_");
-  const isInManifest = ({ path }: Entry): boolean => path.length > 1;
-  const isOnlyCommand =
-    unpastedMarks.some(({ origin }) => origin === "flag") &&
-    !entries.some((entry) => isEtcdVariable(entry) || isInManifest(entry));
-  if (family === "etcd" && isOnlyCommand)
+  if (family === "etcd" && hidesEtcdVariables(unpastedMarks, context.entries))
     ledger.note(
       "A command does not show ETCD_* variables, which override the defaults. If you set any, pass the env file too.",
     );
-  if (unpastedMarks.some(isDirect)) return;
-  // Case 2: no mark is set directly. An unread file that mentions a key may then be where it is set.
+  if (hasServerFileOrCommand) return;
+
   if (unreadMention)
     throw unreadMention.failure(
       "a key is mentioned here, but this file was not read; pass it as an argument, or specify the key with --set KEY=VALUE",
     );
-  const hasPastedOutput = unpastedMarks.length < servers.marks.length;
-  // A program's name suggests that its keys would be set nearby, with two exceptions: next to pasted output, where the
-  // running Redis can be queried instead, and an "etcd" alone on its line, which takes its keys from unseen variables.
-  const provesNothing = ({ key }: Entry): boolean =>
-    hasPastedOutput || (family === "etcd" && `${key.lineHead}${key.lineTail}`.trim() === "");
-  const couldSetKeys = (entry: Entry): boolean =>
-    (isProgram(family, entry) && !(entry.origin === "program" && provesNothing(entry))) ||
-    COMMON_KEYS[family].test(entry.name);
-  // Stock configuration files list the keys in comments.
-  const hasComment =
-    !hasPastedOutput && reading.files.some(({ text }) => text.search(unsetKeyPattern) >= 0);
-  // Any one sign is enough: another key that is set, a mark, a program or common key, or a key in a comment.
-  if (!hasOtherKey && unpastedMarks.length === 0 && !entries.some(couldSetKeys) && !hasComment) {
+  const showsWhereKeysAreSet =
+    hasOtherKey ||
+    unpastedMarks.length > 0 ||
+    resemblesServerConfiguration(reading, context, unsetKeyPattern);
+  if (!showsWhereKeysAreSet) {
+    // `ASK` tells the user how to get the configuration from a running server.
     throw Text.of(reading.files[0]!).failure(
       `the input does not show where ${unset[0]} would be set; specify it with ${setText(unset[0]!)}, or ${ASK[family]}`,
     );
   }
   ledger.note("hearsay assumes that no chart, role or image overrides the default values.");
+}
+
+/** Whether a key appears directly in a server's file or command, rather than in a Helm chart or Ansible role. */
+function isDirect({ origin, syntax, path }: Entry): boolean {
+  if (origin === "flag") return true;
+  // The syntax "word" is a shell assignment, NAME=VALUE.
+  if (origin === "env") return syntax === "word" && path.name.startsWith("ETCD_");
+  const isTopLevel = path.length === 1;
+  return isTopLevel && !isAnsibleVariable(path.name);
+}
+
+/** Whether the input is a bare etcd command line. Unlike a manifest, that does not show etcd's environment. */
+function hidesEtcdVariables(marks: readonly Entry[], entries: readonly Entry[]): boolean {
+  const hasFlags = marks.some(({ origin }) => origin === "flag");
+  const hasVariables = entries.some(
+    ({ origin, name }) => origin === "env" && name.startsWith("ETCD_"),
+  );
+  // Only a manifest nests its entries in blocks.
+  const hasManifest = entries.some(({ path }) => path.length > 1);
+  return hasFlags && !hasVariables && !hasManifest;
+}
+
+/** Looks for weaker evidence than a mark: a common key, the system's program, or an unset key in a comment. */
+function resemblesServerConfiguration(
+  { files }: Reading,
+  { family, entries, servers }: Context,
+  unsetKeyPattern: RegExp,
+): boolean {
+  // Pasted output shows that the user can query the running Redis, so a program's name or a comment is not enough.
+  const hasPastedOutput = servers.marks.some(({ syntax }) => syntax === "paste");
+  const isEvidence = (entry: Entry): boolean => {
+    if (COMMON_KEYS[family].test(entry.name)) return true;
+    if (!isProgram(family, entry)) return false;
+    // `isProgram` also accepts the common directives of redis.conf.
+    if (entry.origin !== "program") return true;
+    if (hasPastedOutput) return false;
+    // An "etcd" alone on its line takes its keys from variables that the input does not show.
+    const restOfLine = `${entry.key.lineHead}${entry.key.lineTail}`;
+    return family !== "etcd" || restOfLine.trim() !== "";
+  };
+  if (entries.some(isEvidence)) return true;
+  // Stock configuration files list the keys in comments.
+  return !hasPastedOutput && files.some(({ text }) => text.search(unsetKeyPattern) >= 0);
 }

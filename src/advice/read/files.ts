@@ -1,7 +1,12 @@
 /**
- * Parses files and folders into entries, following their references. Anything unreadable is recorded as a `Gap`. To
- * "load" a file is to fetch its text; to "read" it is to parse that text. A scope's `member` is its container's id,
- * `document` is its manifest's, and `unit` is its command's or file's. Each is 0 outside such a scope.
+ * Parses the user's files and folders into "entries": names with their values, from files, flags and variables. It
+ * follows references to other files, and records whatever it cannot read as a `Gap`. To "load" a file is to fetch its
+ * text; to "read" it is to parse that text.
+ *
+ * Each entry has a `Scope` of three ids, each of which is 0 if it does not apply:
+ * - `member`: the entry's container;
+ * - `document`: its YAML document, such as a Kubernetes manifest;
+ * - `unit`: its command or file. Within a unit, later entries override earlier ones.
  */
 import { dirname, isAbsolute, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
@@ -33,7 +38,9 @@ const FILES_MAX = 1000;
 export const GIVEN = "--env";
 
 export const EXTENSIONS = "hcl|json|conf|cfg|ya?ml|service|env|sh|options|nomad|j2|tpl|tmpl|erb";
+/** The files that are read from a folder. */
 const CONFIG_FILE = new RegExp(`\\.(?:${EXTENSIONS})$|^Dockerfile$|^(?:etcd|consul|cassandra)$`);
+/** The files that `findUnread` searches. */
 const SEARCHED = new RegExp(`\\.(?:${EXTENSIONS}|tf|tfvars|tftpl|toml)$`);
 /** Matches hearsay's own records. They mention the keys too, so the search skips them. */
 const RECORD = /^\{\s*"schema":\s*"hearsay\./;
@@ -43,7 +50,7 @@ const SERVICES = /^services:[ \t]*(?:#.*)?$(?!(?:\s|#.*$)*-)/m;
 /** Lines of a server's own file. Redis, etcd and Cassandra read one such file, and never merge two. */
 const NODE_FILE_LINE =
   /^(?:(?:cluster-[\w-]+|include)[ \t]+[^\s:=]|(?:election-timeout|heartbeat-interval|initial-cluster|phi_convict_threshold|seed_provider):)/im;
-const OVERRIDE = /compose\.override\.ya?ml$/;
+const COMPOSE_OVERRIDE = /compose\.override\.ya?ml$/;
 const STAND_IN_NOTE =
   "A file of the same name next to the configuration was read instead of this path.";
 const RELATIVE_PATH_NOTE =
@@ -53,16 +60,41 @@ const RELATIVE_PATH_NOTE =
 export interface Gap extends Scope {
   /** "syntax" marks a file that could not be parsed. */
   readonly kind: Reference["kind"] | "syntax";
+  /** The text that refers to it. */
   readonly name: Text;
   /** The path, with its placeholders filled. */
   readonly path?: string | undefined;
   readonly failure?: InputError;
 }
 
+/** The outermost scope: outside any container, YAML document or command. */
+export const TOP: Scope = { member: 0, document: 0, unit: 0 };
+
+/** What a container runs when it starts: its entrypoint, followed by its command. */
+interface ContainerStart {
+  readonly entrypoint?: Start | undefined;
+  readonly command?: Start | undefined;
+  /** The scope and template of the most recent part. */
+  readonly scope: Scope;
+  readonly template: Template;
+}
+
+/** A container sees the local path `mount` at `target`. */
+type MountItem = Extract<Item, { mount: Text }>;
+
+interface FileOptions {
+  /** Whether the user passed this file explicitly, in which case a parse failure is an error. */
+  readonly isNamed?: boolean;
+  /** The parser. By default, it is chosen to suit the file. */
+  readonly reader?: Reader;
+  /** Whether the file's variables only fill placeholders, and are not passed to programs. */
+  readonly asLocal?: boolean;
+}
+
 /** Everything parsed from the input files of one `advise` run. */
 export class Reading {
   readonly files: SourceFile[] = [];
-  /** The files that were parsed. The others are only searched. */
+  /** The files that were parsed. The others are only searched for key names. */
   readonly parsed = new Set<SourceFile>();
   entries: Entry[] = [];
   readonly gaps: Gap[] = [];
@@ -76,22 +108,23 @@ export class Reading {
   readonly #open: SourceFile[] = [];
   readonly #byPath = new Map<string, SourceFile>();
   readonly #folders: string[] = [];
-  /**
-   * The references already followed, so that no file is read twice for one purpose. A Compose .env file is shared by
-   * all containers, and is stored by its path. Any other file is stored per container, as "CONTAINER_ID FILE_NUMBER".
-   */
-  readonly #followed = new Set<string>();
+  /** The paths of the Compose .env files that were read. All containers share them. */
+  readonly #dotEnvFilesRead = new Set<string>();
+  /** The files that were read through a reference, per container, as "CONTAINER_ID FILE_NUMBER". */
+  readonly #referredFilesRead = new Set<string>();
   /** The entries of files that were read on their own, before another file referred to them. */
   readonly #standaloneEntries = new Map<SourceFile, readonly Entry[]>();
   /** The entrypoint and command of each container, by container id (`Scope.member`). */
   readonly #starts = new Map<number, ContainerStart>();
+  /** The mounts of each container, by container id. */
   readonly #mounts = new Map<number, Mount[]>();
   /** The scope ids that were allocated under a name, such as a Compose service's. */
   readonly #scopeIdsByName = new Map<string, number>();
   /** The last scope id allocated. Containers, documents and units (commands or files) share this counter. */
   #lastScopeId = 0;
-  #chars = 0;
+  #charsRead = 0;
 
+  /** @param given the variables from --env */
   constructor(given: ReadonlyMap<string, string>) {
     this.#variables = new Variables(given);
   }
@@ -108,7 +141,8 @@ export class Reading {
     if (namesFolder) checkOneProject(paths);
     if (namesFolder) this.#folders.push(path);
     for (const each of paths) {
-      if (this.#byPath.has(realPath(each)) || (namesFolder && OVERRIDE.test(each))) continue;
+      if (this.#byPath.has(realPath(each)) || (namesFolder && COMPOSE_OVERRIDE.test(each)))
+        continue;
       const file = this.#load(each);
       // Only Consul merges the files in a folder. For other systems, each file may belong to a different node.
       const isOwnUnit = namesFolder ? !CONSUL_FILE.test(each) : NODE_FILE_LINE.test(file.text);
@@ -116,6 +150,7 @@ export class Reading {
       const entriesBefore = this.entries.length;
       this.#read(file, scope, { isNamed: !namesFolder });
       this.#standaloneEntries.set(file, this.entries.slice(entriesBefore));
+      // Drop-ins are the files that extend a systemd service or k3s configuration, as in etcd.service.d/.
       for (const dropIn of dropInsOf(each)) this.#read(this.#load(dropIn), scope);
     }
   }
@@ -125,7 +160,7 @@ export class Reading {
     for (const path of this.#folders.flatMap((folder) => filesBelow(folder, SEARCHED))) {
       if (this.#byPath.has(realPath(path))) continue;
       let text = "";
-      // Ignore files that are too large or unreadable: they are not this user's configuration.
+      // `attempt` catches the error for a file that is too large or unreadable, which then counts as empty.
       attempt(Text.of(this.files[0]!), () => (text = readTextFile(path, LIMITS)));
       const file = new SourceFile(path, this.files.length + 1, text);
       const [found] = RECORD.test(file.text) ? [] : findOutsideComments(file, pattern);
@@ -137,11 +172,11 @@ export class Reading {
   }
 
   readText(path: string, text: string): void {
-    this.#read(this.#add(path, text), TOP, { isNamed: true });
+    this.#read(this.#addFile(path, text), TOP, { isNamed: true });
   }
 
   /** Reads compose.override.yml, which Compose merges automatically unless it is given several files. */
-  #readOverride(): void {
+  #readComposeOverride(): void {
     const [file, other] = [...this.parsed].filter(({ text }) => SERVICES.test(text));
     if (file === undefined || other !== undefined) return;
     const base = /^(.*compose)\.ya?ml$/.exec(file.path)?.[1];
@@ -153,10 +188,10 @@ export class Reading {
     this.notes.push({ text, at: Text.of(this.#load(path)) });
   }
 
-  /** Reads the commands of the containers. Call it after the last file. */
+  /** Reads what each container runs. Call it after the last file, because a later file may replace a command. */
   readStarts(): void {
-    this.#readOverride();
-    const fresh = (name?: string): number => this.#fresh(name);
+    this.#readComposeOverride();
+    const fresh = (name?: string): number => this.#newScopeId(name);
     for (const { entrypoint, command, scope, template } of this.#starts.values()) {
       const items: Item[] = [];
       const words = [...(entrypoint?.words ?? []), ...(command?.words ?? [])];
@@ -169,14 +204,18 @@ export class Reading {
   #setStart(start: Start, scope: Scope, template: Template): void {
     const { part, isOfImage } = start;
     const earlier = this.#starts.get(scope.member);
-    const next: ContainerStart = { ...earlier, [part]: start, scope, template };
-    const clearsImageCommand =
-      part === "entrypoint" && !isOfImage && next.command?.isOfImage === true;
-    for (const replaced of [earlier?.[part], clearsImageCommand ? next.command : undefined]) {
+    let next: ContainerStart = { ...earlier, [part]: start, scope, template };
+    const excuseReplaced = (replaced: Start | undefined): void => {
       const reason = `a later ${part} replaces it`;
       for (const at of replaced?.words ?? []) this.excuses.push({ at, reason });
+    };
+    excuseReplaced(earlier?.[part]);
+    const isComposeEntrypoint = part === "entrypoint" && !isOfImage;
+    if (isComposeEntrypoint && next.command?.isOfImage === true) {
+      excuseReplaced(next.command);
+      next = { ...next, command: undefined };
     }
-    this.#starts.set(scope.member, clearsImageCommand ? { ...next, command: undefined } : next);
+    this.#starts.set(scope.member, next);
   }
 
   /**
@@ -198,12 +237,12 @@ export class Reading {
           `${pathLabel(path)}: a configuration can have at most ${FILES_MAX} files`,
         );
       }
-      this.#byPath.set(real, this.#add(path, readTextFile(path, LIMITS)));
+      this.#byPath.set(real, this.#addFile(path, readTextFile(path, LIMITS)));
     }
     return this.#byPath.get(real)!;
   }
 
-  #add(path: string, text: string): SourceFile {
+  #addFile(path: string, text: string): SourceFile {
     // Text from a terminal has colour codes, and text from a web page has no-break spaces.
     const plain = stripVTControlCharacters(text).replaceAll("\u00a0", " ");
     this.files.push(new SourceFile(path, this.files.length + 1, plain));
@@ -211,110 +250,137 @@ export class Reading {
   }
 
   #read(file: SourceFile, scope: Scope, { isNamed, reader, asLocal }: FileOptions = {}): void {
-    this.#chars += file.text.length + CHARS_PER_READ;
-    if (this.#chars > CHARS_MAX) {
+    this.#charsRead += file.text.length + CHARS_PER_READ;
+    if (this.#charsRead > CHARS_MAX) {
       throw Text.of(file).failure(`a configuration can have at most ${CHARS_MAX} bytes in total`);
     }
     this.parsed.add(file);
+    // Any file may be a template. `source` is its text with the template's tags masked, so that a parser can read it.
     const template = new Template(file);
     const { source } = template;
     this.#applySystemdReset(file);
+    // The parser reports to `sink`, which appends to `items`: entries, references, mounts, starts and excuses.
     let items: Item[] = [];
-    const sink = new Collector({ items, template, fresh: (name) => this.#fresh(name) }, scope);
+    const sink = new Collector({ items, template, fresh: (name) => this.#newScopeId(name) }, scope);
     const failure = attempt(source, () => (reader ?? readerOf(source))(source, sink));
     if (failure !== undefined) {
       items = [];
-      // Other files in a folder or behind a reference may be in any language.
+      // A file in a folder or behind a reference may be in any language. Its failure matters only if it mentions a key.
       if (isNamed === true || MENTION.test(file.text)) {
         this.gaps.push({ ...scope, kind: "syntax", name: source, failure });
       }
     }
+    // A line that is only a template tag may render any entries.
     for (const name of template.unknown) items.push({ reference: { kind: "lines", name }, scope });
-    if (asLocal === true) {
-      // Keep only the entries, and make their variables local. Among the kinds of item, only an entry has an `origin`.
-      items = items.flatMap((item) =>
-        "origin" in item ? [{ ...item, ...(item.origin === "env" && LOCAL) }] : [],
-      );
-    }
-    this.#addItems(items, template);
+    this.#addItems(asLocal === true ? items.filter(isEntry).map(toLocal) : items, template);
   }
 
   /** Applies systemd's reset rule: an empty ExecStart= or Environment= in a drop-in clears the earlier values. */
   #applySystemdReset({ text }: SourceFile): void {
-    for (const [name, origin] of Object.entries({ ExecStart: "flag", Environment: "env" })) {
-      if (!new RegExp(`^${name}=[ \\t]*$`, "m").test(text)) continue;
-      // ExecStart= removes the command and its flags. Environment= spares "late" variables, which override it.
-      const isRemoved = (entry: Entry): boolean =>
-        origin === "flag"
-          ? entry.hasProgram === true || entry.holds === "command"
-          : entry.origin === origin && entry.isLate !== true;
+    const removeIfReset = (name: string, isRemoved: (entry: Entry) => boolean): void => {
+      if (!new RegExp(`^${name}=[ \\t]*$`, "m").test(text)) return;
       const reason = `a later empty ${name}= removes it`;
       for (const { key } of this.entries.filter(isRemoved)) this.excuses.push({ at: key, reason });
       this.entries = this.entries.filter((entry) => !isRemoved(entry));
-    }
+    };
+    removeIfReset("ExecStart", isPartOfCommand);
+    // Variables from an EnvironmentFile, which are marked `isLate`, stay.
+    removeIfReset("Environment", ({ origin, isLate }) => origin === "env" && isLate !== true);
   }
 
-  /** Adds a file's items. Variables and mounts come first, because a reference may use one that is defined further down. */
+  /** Adds a file's items. Variables and mounts come first, because a reference may use one that is defined later. */
   #addItems(items: readonly Item[], template: Template): void {
     this.#open.push(template.source.file);
-    // Mounts at paths that an image reads by default count as references too.
-    const implied: (readonly [Reference, Scope])[] = [];
-    // An item with an `origin` is an entry: a key with its value.
-    for (const item of items) if ("origin" in item) this.#variables.add(item);
+    for (const item of items) if (isEntry(item)) this.#variables.add(item);
+    // An image reads some paths by default, so a mount there counts as a reference.
+    const mountsReadByImage: MountItem[] = [];
     for (const item of items) {
       if ("reference" in item && item.reference.kind === "interpolation") {
-        this.#follow(item.reference, item.scope);
+        this.#readDotEnv(item.reference, item.scope);
       } else if ("mount" in item) {
-        const { mount: name, target, scope } = item;
-        const written = this.#pathOf(name, scope) ?? name.plain;
-        const source = isAbsolute(written) ? written : join(dirname(name.file.path), written);
-        if (!this.#mounts.has(scope.member)) this.#mounts.set(scope.member, []);
-        this.#mounts.get(scope.member)!.push({ source, target });
-        if (IMAGE_PATH.test(target)) implied.push([{ kind: "mounted", name, path: target }, scope]);
+        this.#addMount(item);
+        if (IMAGE_PATH.test(item.target)) mountsReadByImage.push(item);
       }
     }
     for (const item of items) {
-      if ("origin" in item) this.entries.push(item);
+      if (isEntry(item)) this.entries.push(item);
       else if ("excuse" in item) this.excuses.push(item.excuse);
       else if ("start" in item) this.#setStart(item.start, item.scope, template);
       else if ("reference" in item) this.#follow(item.reference, item.scope);
     }
     // Consul reads its folder in alphabetical order, not in mount order.
-    implied.sort(([a], [b]) => Number(a.path! > b.path!) - Number(a.path! < b.path!));
-    for (const [reference, scope] of implied) this.#follow(reference, scope);
+    mountsReadByImage.sort((a, b) => Number(a.target > b.target) - Number(a.target < b.target));
+    for (const { mount, target, scope } of mountsReadByImage) {
+      this.#follow({ kind: "mounted", name: mount, path: target }, scope);
+    }
     this.#open.pop();
   }
 
+  #addMount({ mount: sourceText, target, scope }: MountItem): void {
+    const written = this.#pathOf(sourceText, scope) ?? sourceText.plain;
+    const source = isAbsolute(written) ? written : join(dirname(sourceText.file.path), written);
+    if (!this.#mounts.has(scope.member)) this.#mounts.set(scope.member, []);
+    this.#mounts.get(scope.member)!.push({ source, target });
+  }
+
   /** Allocates a scope id. The same name always gets the same id. */
-  #fresh(name?: string): number {
+  #newScopeId(name?: string): number {
     if (name === undefined) return ++this.#lastScopeId;
     if (!this.#scopeIdsByName.has(name)) this.#scopeIdsByName.set(name, ++this.#lastScopeId);
     return this.#scopeIdsByName.get(name)!;
   }
 
+  /** The path with its placeholders filled, or undefined if one has no certain value. */
   #pathOf(value: Text, scope: Scope): string | undefined {
     return this.#variables.fill({ ...scope, value })?.text.trim();
   }
 
+  /** Reads what a reference points to, or records a gap. */
   #follow(reference: Reference, scope: Scope): void {
+    const { kind, name } = reference;
+    switch (kind) {
+      // A Kubernetes ConfigMap or Secret. gaps.ts checks later whether the input contains it.
+      case "object":
+        this.gaps.push({ ...scope, kind, name });
+        break;
+      // A placeholder that stands for arguments of a command, or for whole lines of a file.
+      case "words":
+      case "lines":
+        this.#readPlaceholder(reference, scope);
+        break;
+      case "interpolation":
+        this.#readDotEnv(reference, scope);
+        break;
+      case "include":
+      case "config":
+      case "mounted":
+      case "variables":
+      case "script":
+        this.#followPath(reference, scope);
+    }
+  }
+
+  /** Reads the text that --env gives for a placeholder. A placeholder within such a text is not expanded again. */
+  #readPlaceholder({ kind, name }: Reference, scope: Scope): void {
+    const text = this.#variables.givenFor(name);
+    if (text === undefined || name.file.path === GIVEN) this.gaps.push({ ...scope, kind, name });
+    else this.#read(this.#addFile(GIVEN, text), scope);
+  }
+
+  /** Reads an "interpolation" reference: Compose's optional .env file, whose variables only fill placeholders. */
+  #readDotEnv({ name, path }: Reference, scope: Scope): void {
+    const envPath = join(dirname(name.file.path), path ?? this.#pathOf(name, scope)!);
+    if (!isFile(envPath) || this.#dotEnvFilesRead.has(envPath)) return;
+    this.#dotEnvFilesRead.add(envPath);
+    this.#dropStandaloneEntries(this.#load(envPath));
+    this.#read(this.#load(envPath), scope, { reader: readShell, asLocal: true });
+  }
+
+  /** Reads the file or folder that a reference names. */
+  #followPath(reference: Reference, scope: Scope): void {
     const { kind, name, isOptional } = reference;
-    // These name no file. A placeholder for words or lines needs --env, and a Kubernetes object is judged in gaps.ts.
-    if (kind === "words" || kind === "lines" || kind === "object") {
-      const text = kind === "object" ? undefined : this.#variables.givenFor(name);
-      if (text === undefined || name.file.path === GIVEN) this.gaps.push({ ...scope, kind, name });
-      else this.#read(this.#add(GIVEN, text), scope);
-      return;
-    }
     const path = reference.path ?? this.#pathOf(name, scope);
-    // An optional file such as Compose's .env, whose variables only fill placeholders.
-    if (kind === "interpolation") {
-      const beside = join(dirname(name.file.path), path!);
-      if (!isFile(beside) || this.#followed.has(beside)) return;
-      this.#followed.add(beside);
-      this.#dropStandaloneEntries(this.#load(beside));
-      this.#read(this.#load(beside), scope, { reader: readShell, asLocal: true });
-      return;
-    }
+    // A file of variables is opened outside the container, by whatever starts it.
     const isInContainer = kind !== "variables" && (scope.member > 0 || scope.document > 0);
     const mounts = isInContainer ? (this.#mounts.get(scope.member) ?? []) : undefined;
     // Even if the path's folder is an unresolved placeholder, its file name may match a local file.
@@ -349,8 +415,8 @@ export class Reading {
     // A container's file may be both mounted and named by its command.
     const readKey = `${scope.member} ${file.number}`;
     const isContainerFile = (kind === "config" || kind === "mounted") && scope.member > 0;
-    if (isContainerFile && this.#followed.has(readKey)) return;
-    this.#followed.add(readKey);
+    if (isContainerFile && this.#referredFilesRead.has(readKey)) return;
+    this.#referredFilesRead.add(readKey);
     this.#dropStandaloneEntries(file);
     this.#read(file, scope, kind === "variables" ? { reader: readShell } : {});
   }
@@ -363,33 +429,27 @@ export class Reading {
   }
 }
 
+function isEntry(item: Item): item is Entry {
+  return "origin" in item;
+}
+
+/** Turns an environment variable into a local one, which no program sees. Other entries keep their origin. */
+function toLocal(entry: Entry): Entry {
+  return { ...entry, origin: entry.origin === "env" ? "local" : entry.origin };
+}
+
+/** Whether the entry is the program that starts a server, or a flag that follows a program. */
+function isPartOfCommand({ hasProgram, holds }: Entry): boolean {
+  return hasProgram === true || holds === "command";
+}
+
 /** @throws InputError if a folder contains several Compose files, because their merge order is unknown */
 function checkOneProject(paths: readonly string[]): void {
   const [first, second] = paths
-    .filter((path) => /\.ya?ml$/.test(path) && !OVERRIDE.test(path))
+    .filter((path) => /\.ya?ml$/.test(path) && !COMPOSE_OVERRIDE.test(path))
     .filter((path) => SERVICES.test(readTextFile(path, LIMITS)));
   if (second === undefined) return;
   throw new InputError(
     `${pathLabel(second)}:1:1: the folder also has ${pathLabel(first!)}; pass the Compose files in order, as you would with -f`,
   );
 }
-
-interface ContainerStart {
-  readonly entrypoint?: Start | undefined;
-  readonly command?: Start | undefined;
-  /** The scope and template of the most recent part. */
-  readonly scope: Scope;
-  readonly template: Template;
-}
-
-interface FileOptions {
-  /** Whether the user passed this file explicitly, in which case a parse failure is an error. */
-  readonly isNamed?: boolean;
-  readonly reader?: Reader;
-  /** Whether the file's variables only fill placeholders, and are not passed to programs. */
-  readonly asLocal?: boolean;
-}
-
-/** The outermost scope: outside any container, YAML document or command. */
-export const TOP: Scope = { member: 0, document: 0, unit: 0 };
-const LOCAL = { origin: "local" } as const;

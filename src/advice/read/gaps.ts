@@ -1,6 +1,11 @@
 /**
- * Decides whether a gap in the input may hide a key. A gap is a missing file, an unresolved placeholder or an unknown
- * syntax.
+ * Decides whether a gap in the input may hide a key. A gap is something that could not be read. Its `name` is the text
+ * that refers to it, and its `kind` is one of:
+ * - "config", "mounted", "include": a configuration file that a command names, a container mounts or Redis includes;
+ * - "variables", "script": an env file or a shell script;
+ * - "object": a Kubernetes ConfigMap or Secret;
+ * - "words", "lines": an unresolved placeholder for a command's arguments or for whole lines;
+ * - "syntax": a file that could not be parsed.
  */
 import { basename } from "node:path";
 import { InputError } from "../../shared/errors.js";
@@ -66,112 +71,104 @@ export function checkGaps(reading: Reading, context: Context, needsVariables: bo
   for (const { text, at } of reading.notes) ledger.note(text, at);
   const [first] = unresolved;
   if (first === undefined) return;
-  const alike = unresolved.filter(
-    ({ kind, name }) => kind === first.kind && name.file === first.name.file,
-  );
-  const lines = [...new Set(alike.map(({ name }) => name.line))].slice(0, LINES_MAX);
-  // For placeholders that stand for whole lines, suggest skipping those lines. For any other gap, suggest its column:
-  // --ignore then skips only the reference, and the other keys of its line are still read.
-  const column = first.name.lineHead.length + 1;
-  const ignore =
-    first.kind === "lines" ? ignoreText(first.name, lines) : `${ignoreText(first.name)}:${column}`;
   const problem = first.failure?.message ?? PROBLEMS[first.kind];
+  const ignore = ignoreFlagFor(first, unresolved);
+  // `ASK` tells the user how to get the configuration from a running server.
   throw first.name.failure(
     `${problem}. If it sets no key, add ${ignore}. Otherwise ${ASK[context.family]}`,
   );
 }
 
-const isFileGap = ({ kind }: Gap): boolean => kind === "config" || kind === "mounted";
+/** The --ignore flag to suggest for a gap. */
+function ignoreFlagFor({ kind, name }: Gap, unresolved: readonly Gap[]): string {
+  if (kind !== "lines") {
+    // With a column, --ignore skips only this reference, and the other keys of its line are still read.
+    const column = name.lineHead.length + 1;
+    return `${ignoreText(name)}:${column}`;
+  }
+  const alike = unresolved.filter((gap) => gap.kind === "lines" && gap.name.file === name.file);
+  const lines = [...new Set(alike.map((gap) => gap.name.line))].slice(0, LINES_MAX);
+  return ignoreText(name, lines);
+}
+
+interface Verdict {
+  readonly maySetKey: boolean;
+  /** The assumption, if any, under which the gap cannot set a key. */
+  readonly note?: string;
+}
+
+/** What a file holds: the system's keys, or environment variables. */
+type Content = "keys" | "variables";
+
+const isConfigGap = ({ kind }: Gap): boolean => kind === "config" || kind === "mounted";
+const contentOf = (gap: Gap): Content => (isConfigGap(gap) ? "keys" : "variables");
 const pathOf = ({ path, name }: Gap): string => path ?? name.plain;
-const dismissWithNote = (note: string) => ({ maySetKey: false, note });
+/** Keeps the name of a Kubernetes object distinct from file names. */
+const objectName = (name: string): string => `object ${name}`;
+const dismissWithNote = (note: string): Verdict => ({ maySetKey: false, note });
 
 /** Decides for each gap whether it may set a key, given the rest of the input. */
 class GapJudge {
   readonly #context: Context;
-  /** Names of the files and objects in the input, also of files within a ConfigMap. */
-  readonly #provided = new Set<string>();
-  /** The missing configuration and env files whose content is assumed to appear elsewhere in the input. */
-  readonly #foundElsewhere = { file: new Set<string>(), env: new Set<string>() };
-  readonly #mounts: ReturnType<typeof knownMounts>;
-  /** Whether an env file is missing. */
-  readonly #lacksVariables: boolean;
-  /** The systemd unit files. */
-  readonly #systemdUnits: ReadonlySet<SourceFile>;
+  /** The Kubernetes mounts whose content is known, because it is in the input or is an emptyDir. */
+  readonly #knownMounts: ReturnType<typeof knownMounts>;
+  readonly #systemdFiles: ReadonlySet<SourceFile>;
+  readonly #lacksEnvFile: boolean;
+  /** The files that refer to a missing configuration or env file. They cannot themselves stand in for one. */
+  readonly #referringFiles: ReadonlySet<SourceFile>;
+  /** The names of the files and Kubernetes objects in the input. A gap with such a name is not missing. */
+  readonly #providedNames: ReadonlySet<string>;
+  /** The paths of the missing files whose content is assumed to be in the input under another name. */
+  readonly #foundElsewhere: Readonly<Record<Content, ReadonlySet<string>>>;
 
-  /**
-   * Works out which missing files the input makes up for: by a file of the same name (`#provided`), or by a spare
-   * configuration text under any name (`#foundElsewhere`).
-   * @param unskippedGaps the gaps that --ignore does not skip
-   */
+  /** @param unskippedGaps the gaps that --ignore does not skip */
   constructor({ parsed, gaps, entries }: Reading, context: Context, unskippedGaps: readonly Gap[]) {
-    this.#context = context;
-    this.#mounts = knownMounts(gaps.some(isFileGap) ? entries : []);
     const files = [...parsed];
-    // 1. Collect the names that the input provides: files, Kubernetes objects, and the files within those objects.
-    // A file that refers to a missing file (`referring`) cannot itself stand in for it.
-    const referring = new Set(
-      gaps.flatMap(({ kind, name }) => (/config|mounted|variables/.test(kind) ? [name.file] : [])),
-    );
-    for (const file of files) if (!referring.has(file)) this.#provided.add(basename(file.path));
-    // `unreferenced` holds the ids of the manifests that no server refers to.
-    const reachesServer = ({ document }: Entry): boolean => !context.unreferenced.has(document);
-    for (const { name, path, value } of entries.filter(reachesServer)) {
-      if (name === "metadata.name") this.#provided.add(`object ${value.plain}`);
-      else if (/^(?:data|stringData)$/.test(path.at(-2) ?? "")) this.#provided.add(path.name);
-    }
-    // 2. Collect the spare texts: those with keys ("file") or variables ("env") that no server's command claims.
-    const unclaimed = { file: new Set<string>(), env: new Set<string>() };
-    const isUnclaimed = (entry: Entry): boolean =>
-      reachesServer(entry) && context.servers.commandOf(entry) === undefined;
-    // `servers.marks` are the entries whose keys are unique to this system.
-    for (const { origin, key, unit, syntax, name } of context.servers.marks.filter(isUnclaimed)) {
-      // Only redis-cli output that shows a key can substitute for a missing file.
-      if (syntax === "paste" && !(name in context.system.keys)) continue;
-      // Each redis-cli reply has its own `unit` id, but a whole paste counts as one text.
-      const textId = `${key.file.number} ${syntax === "paste" ? 0 : unit}`;
-      if (origin === "file") unclaimed.file.add(textId);
-      if (origin === "env" && !referring.has(key.file)) unclaimed.env.add(textId);
-    }
-    // 3. Note two facts for the systemd rules in `#isMissing` and `#mayHoldKeys`. Step 4 already needs the first.
-    this.#systemdUnits = new Set(files.filter(({ text }) => /^ExecStart=/m.test(text)));
-    this.#lacksVariables = gaps.some(({ kind }) => kind === "variables");
-    // 4. A missing file may be in the input under another name, so let each spare text stand in for one missing file.
-    // They are matched only by count, until the spare texts are used up.
-    for (const gap of unskippedGaps.filter(({ kind }) =>
-      /config|mounted|variables|script/.test(kind),
-    )) {
-      const origin = isFileGap(gap) ? "file" : "env";
-      const hasSpareText = this.#foundElsewhere[origin].size < unclaimed[origin].size;
-      if (this.#isMissing(gap) && hasSpareText) this.#foundElsewhere[origin].add(pathOf(gap));
-    }
+    this.#context = context;
+    this.#knownMounts = knownMounts(gaps.some(isConfigGap) ? entries : []);
+    this.#systemdFiles = new Set(files.filter(({ text }) => /^ExecStart=/m.test(text)));
+    this.#lacksEnvFile = gaps.some(({ kind }) => kind === "variables");
+    const fileGaps = gaps.filter((gap) => isConfigGap(gap) || gap.kind === "variables");
+    this.#referringFiles = new Set(fileGaps.map(({ name }) => name.file));
+    this.#providedNames = this.#namesIn(files, entries);
+    this.#foundElsewhere = this.#matchSpareTexts(unskippedGaps);
   }
 
-  /** If the gap cannot set a key, `note` states any assumption made in dismissing it. */
-  verdictOn(gap: Gap, needsVariables: boolean): { maySetKey: boolean; note?: string } {
-    const { kind, member } = gap;
+  /** @param needsVariables whether an unread variable could change a key */
+  verdictOn(gap: Gap, needsVariables: boolean): Verdict {
+    const { kind } = gap;
     if (kind === "syntax")
       return dismissWithNote("This file could not be parsed, and was only searched for key names.");
     if (kind === "lines" || kind === "words") return { maySetKey: this.#mayHoldKeys(gap) };
     if (!this.#isMissing(gap)) return { maySetKey: false };
     if (kind === "include") return { maySetKey: true };
-    const mount = isFileGap(gap) ? this.#mounts.get(mountKey(member, pathOf(gap))) : undefined;
-    if (mount !== undefined)
-      return mount === "emptyDir" ? dismissWithNote(EMPTY_DIR) : { maySetKey: false };
-    if (kind !== "object" && this.#foundElsewhere[isFileGap(gap) ? "file" : "env"].has(pathOf(gap)))
+    if (isConfigGap(gap)) return this.#verdictOnMissingConfig(gap);
+    // What remains can only set variables: an env file, a script or an object.
+    if (kind !== "object" && this.#foundElsewhere.variables.has(pathOf(gap)))
       return dismissWithNote(FOUND_ELSEWHERE);
-    if (isFileGap(gap)) {
-      const isEmptyInImage = kind === "config" && member !== 0 && EMPTY_IN_IMAGE.test(pathOf(gap));
-      return { maySetKey: !isEmptyInImage };
-    }
     return needsVariables ? { maySetKey: true } : dismissWithNote(NO_VARIABLES);
+  }
+
+  #verdictOnMissingConfig(gap: Gap): Verdict {
+    const { kind, member: containerId } = gap;
+    const path = pathOf(gap);
+    const mount = this.#knownMounts.get(mountKey(containerId, path));
+    if (mount === "emptyDir") return dismissWithNote(EMPTY_DIR);
+    if (mount === "objects") return { maySetKey: false };
+    if (this.#foundElsewhere.keys.has(path)) return dismissWithNote(FOUND_ELSEWHERE);
+    const isInContainer = containerId !== 0;
+    const isEmptyInImage = kind === "config" && isInContainer && EMPTY_IN_IMAGE.test(path);
+    return { maySetKey: !isEmptyInImage };
   }
 
   /** Whether a placeholder without a value reaches a server. */
   #mayHoldKeys(gap: Gap): boolean {
     const { servers, variables } = this.#context;
-    const { file, plain } = gap.name;
-    // For systemd, a variable that is not set is empty.
-    const isEmpty = this.#systemdUnits.has(file) && plain.startsWith("$") && !this.#lacksVariables;
+    const { file, plain: placeholder } = gap.name;
+    // For systemd, a variable that is not set is empty. But a missing env file could set it.
+    const isEmpty =
+      this.#systemdFiles.has(file) && placeholder.startsWith("$") && !this.#lacksEnvFile;
+    // Lines reach a server if their file mentions the system, and words do if their command starts a server.
     const reachesServer =
       gap.kind === "lines" ? servers.isNamedIn(file) : servers.starts(gap) && !isEmpty;
     return reachesServer && !variables.knows(gap.name, gap);
@@ -179,19 +176,81 @@ class GapJudge {
 
   /** Whether a server reads this file or Kubernetes object, but the input contains nothing with that name. */
   #isMissing(gap: Gap): boolean {
-    const { servers } = this.#context;
-    const { kind, name } = gap;
+    const { kind } = gap;
     const path = pathOf(gap);
-    const isOtherSystemdUnit =
-      this.#systemdUnits.has(name.file) &&
-      !servers.isNamedIn(name.file) &&
-      servers.marks.length > 0;
-    const belongsToServer = isFileGap(gap)
-      ? servers.owns(gap)
-      : !servers.isForeign(gap) && !isOtherSystemdUnit;
-    const isReadByServer = kind === "include" || belongsToServer;
     const isLibrary = kind === "script" && LIBRARY.test(path);
-    if (!isReadByServer || isLibrary) return false;
-    return !this.#provided.has(kind === "object" ? `object ${path}` : basename(path));
+    if (!this.#isReadByServer(gap) || isLibrary) return false;
+    return !this.#providedNames.has(kind === "object" ? objectName(path) : basename(path));
+  }
+
+  #isReadByServer(gap: Gap): boolean {
+    const { servers } = this.#context;
+    if (gap.kind === "include") return true;
+    // A configuration file counts only if its command or container is known to be the system's.
+    if (isConfigGap(gap)) return servers.owns(gap);
+    // Variables count unless their container or systemd service is known to run another program.
+    const { file } = gap.name;
+    const isOtherService =
+      this.#systemdFiles.has(file) && !servers.isNamedIn(file) && this.#systemEntries.length > 0;
+    return !servers.isForeign(gap) && !isOtherService;
+  }
+
+  /** The names of the input's files, of its Kubernetes objects, and of the files within those objects. */
+  #namesIn(files: readonly SourceFile[], entries: readonly Entry[]): Set<string> {
+    const names = new Set<string>();
+    for (const file of files) if (!this.#referringFiles.has(file)) names.add(basename(file.path));
+    for (const entry of entries) {
+      if (this.#isInUnusedObject(entry)) continue;
+      const { name, path, value } = entry;
+      const parentField = path.at(-2);
+      if (name === "metadata.name") names.add(objectName(value.plain));
+      else if (parentField === "data" || parentField === "stringData") names.add(path.name);
+    }
+    return names;
+  }
+
+  /**
+   * A missing file may be in the input under another name. So each "spare text", which has keys or variables of the
+   * system but belongs to no server's command, stands in for one missing file. They are matched only by count.
+   * @returns the paths of the missing files that got a spare text
+   */
+  #matchSpareTexts(gaps: readonly Gap[]): Record<Content, Set<string>> {
+    const spareCount = this.#countSpareTexts();
+    const matched = { keys: new Set<string>(), variables: new Set<string>() };
+    for (const gap of gaps) {
+      const canBeMatched = isConfigGap(gap) || gap.kind === "variables" || gap.kind === "script";
+      if (!canBeMatched || !this.#isMissing(gap)) continue;
+      const content = contentOf(gap);
+      if (matched[content].size < spareCount[content]) matched[content].add(pathOf(gap));
+    }
+    return matched;
+  }
+
+  #countSpareTexts(): Record<Content, number> {
+    const { servers, system } = this.#context;
+    const withKeys = new Set<string>();
+    const withVariables = new Set<string>();
+    for (const entry of this.#systemEntries) {
+      if (this.#isInUnusedObject(entry) || servers.commandOf(entry) !== undefined) continue;
+      const { origin, key, unit, syntax, name } = entry;
+      // Pasted redis-cli output can stand in for a file only if it shows a simulated key.
+      const isPasted = syntax === "paste";
+      if (isPasted && !(name in system.keys)) continue;
+      // A file may hold several texts, each with its own `unit` id. All the replies pasted into a file count as one.
+      const textId = `${key.file.number} ${isPasted ? 0 : unit}`;
+      if (origin === "file") withKeys.add(textId);
+      if (origin === "env" && !this.#referringFiles.has(key.file)) withVariables.add(textId);
+    }
+    return { keys: withKeys.size, variables: withVariables.size };
+  }
+
+  /** The entries (names with their values) whose keys only this system has. */
+  get #systemEntries(): readonly Entry[] {
+    return this.#context.servers.marks;
+  }
+
+  /** Whether the entry is in a ConfigMap or Secret that no server refers to. */
+  #isInUnusedObject({ document }: Entry): boolean {
+    return this.#context.unreferenced.has(document);
   }
 }

@@ -1,6 +1,9 @@
 /**
  * Parses HCL 1 as Consul does: attributes, labelled blocks, lists, heredocs and three comment styles. In a Nomad job,
  * it also finds the tasks with their commands, variables and templates.
+ *
+ * Each attribute and block goes to a `Sink` as an "entry" with a `Path`. In `task "db" { env { A = 1 } }`, the path of
+ * the attribute is task.db.env.A. The source may be a template: each character of its tags is replaced by `MASK`.
  */
 import { readCommand, readImage } from "./command.js";
 import { FREE_FIELD, UNINTERPRETED } from "./recognize.js";
@@ -9,16 +12,19 @@ import { DEPTH_MAX, MASK, Path, type Sink, type Text } from "./text.js";
 
 const BLANK = /(?:\s+|#.*|\/\/.*|\/\*[^]*?\*\/)*/y;
 const STRING = /"(?:[^"\\\n]|\\.)*"/y;
-/** An unquoted word. \ue000 is `MASK`, which stands for each character of a template tag. */
+/** An unquoted word. \ue000 is `MASK`. */
 const BARE = /[\p{L}\d_.+\ue000$-]+/uy;
+/** Looks ahead for what continues a scalar as an HCL 2 expression: a call, an index or an operator. */
 const OPERATOR = /(?=[([]|[ \t]+(?:[-+*?<>]|[=!]=|&&|\|\||\/ ))/y;
 const HEREDOC = /<<-?(\w+)\n/y;
 /** Nomad and Terraform attributes whose value is the content of a file. */
 const FILE_ATTRIBUTES = ["data", "content", "user_data"];
+/** Bounds the length of a path: it allows a name and two labels for each level of nesting. */
+const PATH_LENGTH_MAX = 3 * DEPTH_MAX;
 
 /** @throws InputError with line and column */
 export function readHcl(source: Text, sink: Sink): void {
-  new HclReader(source).body(Path.TOP, undefined, sink);
+  new HclReader(source).file(sink);
 }
 
 class HclReader {
@@ -32,66 +38,91 @@ class HclReader {
     this.#source = source;
   }
 
-  /** @param opened the offset of the block's opening brace; undefined at the top level */
-  body(path: Path, opened: number | undefined, outer: Sink): void {
+  file(sink: Sink): void {
+    this.#body(Path.TOP, sink, () => this.#peek() === undefined);
+  }
+
+  /**
+   * Reads the attributes and blocks of the file or of one block.
+   * @param skipEnd returns whether the body ends here, and consumes its closing brace if it has one
+   */
+  #body(path: Path, outer: Sink, skipEnd: () => boolean): void {
+    // A Nomad task gives its command line in two attributes, in either order.
     let command: Text[] = [];
     let args: Text[] = [];
     const topBlock = path.at(0);
-    while (opened === undefined ? this.#peek() !== undefined : !this.#skipClosing("}", opened)) {
+    while (!skipEnd()) {
       const key = this.#scalar("a key");
-      if (key.text.startsWith(MASK) && !/[={]/.test(this.#peek() ?? "")) {
-        // A masked template tag stands in place of a whole entry, so it may render keys.
+      const isLoneTemplateTag = key.text.startsWith(MASK) && !/[={]/.test(this.#peek() ?? "");
+      if (isLoneTemplateTag) {
+        // Unless the tag only controls the template, report that it may render whole lines of entries.
         if (!printsNoKey(key)) outer.refer({ kind: "lines", name: key });
         continue;
       }
-      let entryPath = path.below(key.text);
-      // Without "=" or ":", block labels may follow, as in `task "redis" {`. They extend the path.
-      if (!this.#skip("=") && !this.#skip(":")) {
-        while (this.#peek() !== "{" && entryPath.length < 3 * DEPTH_MAX) {
-          entryPath = entryPath.below(this.#scalar('"=" or "{"').text);
-        }
+      const entryPath = this.#withLabels(path.below(key.text));
+      const isInNomadJob = (topBlock ?? key.text) === "job";
+      const sink = isInNomadJob ? nomadSink(key.text, outer) : outer;
+      const values = this.#entryValue(entryPath, key, sink);
+      if (isInNomadJob) {
+        if (key.text === "image" && values.length === 1) readImage(values[0]!, sink);
+        if (key.text === "command") command = values;
+        if (key.text === "args") args = values;
       }
-      const isJob = (topBlock ?? key.text) === "job";
-      // A Nomad task is scoped like a container (`member`), and a task group like a Kubernetes manifest (`document`).
-      let sink = outer;
-      if (isJob && key.text === "task") sink = outer.within({ member: outer.fresh() });
-      if (isJob && key.text === "group") sink = outer.within({ document: outer.fresh() });
-      const from = this.#offset;
-      const isFree = FREE_FIELD.test(entryPath.tail(3));
-      this.#isInFreeField ||= isFree;
-      const values = this.#value(entryPath, key, sink);
-      if (isFree) sink.excuse(this.#source.slice(from, this.#offset), UNINTERPRETED);
-      if (isFree) this.#isInFreeField = false;
-      if (isJob && key.text === "image" && values.length === 1) readImage(values[0]!, sink);
-      if (isJob && key.text === "command") command = values;
-      if (isJob && key.text === "args") args = values;
       this.#skip(",");
     }
     const words = [...command, ...args];
     if (words.length > 0) readCommand(words, outer);
   }
 
-  /** @returns the scalar, or the scalars of a list */
+  /** Consumes what follows a key: "=", ":", or a block's labels, as in `task "db" {`, which extend the path. */
+  #withLabels(keyPath: Path): Path {
+    if (this.#skip("=") || this.#skip(":")) return keyPath;
+    let path = keyPath;
+    while (this.#peek() !== "{" && path.length < PATH_LENGTH_MAX) {
+      path = path.below(this.#scalar('"=" or "{"').text);
+    }
+    return path;
+  }
+
+  /** Like `#value`, but the value of a free-form field is "excused": a key's name in it is known to have no effect. */
+  #entryValue(path: Path, key: Text, sink: Sink): Text[] {
+    const lastThreeNames = path.tail(3);
+    if (!FREE_FIELD.test(lastThreeNames)) return this.#value(path, key, sink);
+    const from = this.#offset;
+    this.#isInFreeField = true;
+    const values = this.#value(path, key, sink);
+    sink.excuse(this.#source.slice(from, this.#offset), UNINTERPRETED);
+    this.#isInFreeField = false;
+    return values;
+  }
+
+  /**
+   * Reads a scalar, block or list, and adds its entries to the sink.
+   * @returns the scalar, or the scalars of a list
+   */
   #value(path: Path, key: Text, sink: Sink): Text[] {
     const next = this.#peek();
+    // The attributes of an `env` block are environment variables.
     const origin = path.at(-2) === "env" ? "env" : "file";
     if (next !== "{" && next !== "[") {
       const value = this.#heredoc() ?? this.#expression();
       if (this.#isInFreeField) return [];
       sink.add({ path, origin, syntax: "hcl", key, value });
+      // Such a value may be a whole configuration, which `embedded` parses in turn.
       if (origin === "env" || FILE_ATTRIBUTES.includes(key.text)) sink.embedded(value);
       return [value];
     }
-    const opened = this.#offset++;
+    const openedAt = this.#offset++;
     if (++this.#depth > DEPTH_MAX)
-      throw this.#source.failure("blocks are nested too deeply", opened);
-    const empty = this.#source.slice(opened, opened);
+      throw this.#source.failure("blocks are nested too deeply", openedAt);
+    // The block or list itself is an entry without a value.
+    const empty = this.#source.slice(openedAt, openedAt);
     if (!this.#isInFreeField)
       sink.add({ path, origin, syntax: "hcl", key, value: empty, holds: "block" });
     const items: Text[] = [];
-    if (next === "{") this.body(path, opened, sink);
+    if (next === "{") this.#body(path, sink, () => this.#skipClosing("}", openedAt));
     else {
-      while (!this.#skipClosing("]", opened)) {
+      while (!this.#skipClosing("]", openedAt)) {
         for (const item of this.#value(path, key, sink)) items.push(item);
         this.#skip(",");
       }
@@ -103,7 +134,8 @@ class HclReader {
   #heredoc(): Text | undefined {
     const opening = this.#token(HEREDOC);
     if (opening === undefined) return undefined;
-    const closing = new RegExp(`^[ \\t]*${opening.text.replace(/\W/g, "")}(?!\\w)`, "gm");
+    const delimiter = opening.text.replace(/\W/g, "");
+    const closing = new RegExp(`^[ \\t]*${delimiter}(?!\\w)`, "gm");
     const from = (closing.lastIndex = this.#offset);
     const found = closing.exec(this.#source.text);
     if (found === null) throw opening.failure("this here-document is not closed");
@@ -128,12 +160,16 @@ class HclReader {
   }
 
   /** Consumes the closing bracket if it is next, and returns whether it was. */
-  #skipClosing(bracket: string, opened: number): boolean {
+  #skipClosing(bracket: string, openedAt: number): boolean {
     if (this.#peek() === undefined)
-      throw this.#source.failure("this bracket is not closed", opened);
+      throw this.#source.failure("this bracket is not closed", openedAt);
     return this.#skip(bracket);
   }
 
+  /**
+   * Reads a quoted string or a bare word.
+   * @param expected what the error message says should be here
+   */
   #scalar(expected: string): Text {
     const isQuoted = this.#peek() === '"';
     const found = this.#token(isQuoted ? STRING : BARE);
@@ -167,4 +203,14 @@ class HclReader {
     this.#offset = pattern.lastIndex;
     return this.#source.slice(from, this.#offset);
   }
+}
+
+/**
+ * The sink for the content of a block in a Nomad job. A task counts as a container, so its entries get a new container
+ * id (`member`). A task group counts as a Kubernetes manifest, so its entries get a new `document` id.
+ */
+function nomadSink(blockName: string, outer: Sink): Sink {
+  if (blockName === "task") return outer.within({ member: outer.fresh() });
+  if (blockName === "group") return outer.within({ document: outer.fresh() });
+  return outer;
 }

@@ -1,96 +1,145 @@
-/** Parses systemd units and Dockerfiles for their commands, variables and files. */
+/**
+ * Parses systemd units and Dockerfiles for their commands, variables and files, and reports them to a `Sink`. A `Text`
+ * is a part of a file that knows its position.
+ */
 import { readImage, readVariable } from "./command.js";
 import { isInstalled } from "./locate.js";
 import { readShell } from "./shell.js";
 import { Path, type Sink, type Text } from "./text.js";
 
-/**
- * Splits a file into statements, joining continued lines. Both formats skip comments between such lines.
- * @param form matches a statement up to its value; group 1 is the statement's name
- */
-function statementsOf(source: Text, form: RegExp): (readonly [name: string, value: Text])[] {
-  // A comment becomes a lone backslash of the same length, so it continues a statement and keeps all offsets.
-  const text = source.text.replace(/^[ \t]*[#;].*/gm, (line) => "\\".padEnd(line.length));
-  const blanked = source.masked(text);
-  const statements: (readonly [string, Text])[] = [];
-  // -1 between statements.
-  let statementStart = -1;
-  let nextLineStart = 0;
-  for (const line of text.split("\n")) {
-    const trimmed = line.trim();
-    if (statementStart < 0 && trimmed !== "\\") statementStart = nextLineStart;
-    nextLineStart += line.length + 1;
-    const isLastLine = nextLineStart > text.length;
-    const isContinued = trimmed.endsWith("\\") && !isLastLine;
-    if (statementStart < 0 || isContinued) continue;
-    const match = form.exec(text.slice(statementStart, nextLineStart - 1));
-    if (match !== null)
-      statements.push([
-        match[1]!,
-        blanked.slice(statementStart + match[0].length, nextLineStart - 1),
-      ]);
-    statementStart = -1;
-  }
-  return statements;
+/** A systemd setting, `NAME=value`, or a Dockerfile instruction, `NAME value`. */
+interface Statement {
+  readonly name: string;
+  readonly value: Text;
 }
 
-/** Reads a systemd unit. An empty value clears the earlier values of that setting. */
+/** Reads a systemd unit. */
 export function readUnit(source: Text, sink: Sink): void {
-  const found = statementsOf(source, /^[ \t]*(\w+)[ \t]*=[ \t]*/);
-  const valuesOf = (name: string): Text[] => {
-    const values = found.filter(([each]) => each === name).map(([, value]) => value);
-    const reset = values.findLastIndex(({ text }) => text.trim() === "");
-    for (const value of values.slice(0, reset + 1)) {
-      sink.excuse(value, `a later empty ${name}= removes it`);
-    }
-    return values.slice(reset + 1);
-  };
-  for (const [name, value] of found) {
+  const statements = statementsOf(source, /^[ \t]*(\w+)[ \t]*=[ \t]*/);
+  // To "excuse" a text is to declare that a key's name in it has no effect.
+  for (const { name, value } of statements) {
     if (name === "Description" || name === "Documentation") sink.excuse(value);
   }
-  for (const value of valuesOf("Environment")) readShell(value, sink);
-  for (const value of valuesOf("EnvironmentFile")) {
-    // A leading "-" marks the file as optional. %p and %N stand for the unit's name.
-    const name = value.slice(/^-?/.exec(value.text)![0].length);
-    const unit = /([^/\\@]+)(?:@[^/\\]*)?\.service/.exec(source.file.path)?.[1];
-    const path = name.plain.replace(/%[pN]/g, (sign) => unit ?? sign);
-    // If the unit is installed on this machine, a missing optional file is missing for systemd too.
-    const isOptional = isInstalled(source.file.path) && value.text.startsWith("-");
-    sink.within({ isLate: true }).refer({ kind: "variables", name, path, isOptional });
+  for (const value of applyResets(statements, "Environment", sink)) readShell(value, sink);
+  for (const value of applyResets(statements, "EnvironmentFile", sink)) {
+    readEnvironmentFile(value, source.file.path, sink);
   }
-  for (const value of valuesOf("ExecStart")) {
-    // Skip systemd's prefixes before the program's path.
-    readShell(value.slice(/^[-@+!:]*(?=\/)|/.exec(value.text)![0].length), sink);
+  for (const value of applyResets(statements, "ExecStart", sink)) {
+    // systemd allows prefixes such as "-" before the program's path.
+    const prefix = /^[-@+!:]*(?=\/)/.exec(value.text)?.[0] ?? "";
+    readShell(value.slice(prefix.length), sink);
   }
 }
 
-/** Reads a Dockerfile into the enclosing container (`scope.member`), or into a new one if there is none. */
+/** In systemd, an empty value clears a setting's earlier values. Excuses the cleared ones, and returns the rest. */
+function applyResets(statements: readonly Statement[], name: string, sink: Sink): Text[] {
+  const values = statements.filter((each) => each.name === name).map(({ value }) => value);
+  const firstInEffect = values.findLastIndex(({ text }) => text.trim() === "") + 1;
+  for (const value of values.slice(0, firstInEffect)) {
+    sink.excuse(value, `a later empty ${name}= removes it`);
+  }
+  return values.slice(firstInEffect);
+}
+
+/** Reports the file that an EnvironmentFile= setting refers to. */
+function readEnvironmentFile(value: Text, unitPath: string, sink: Sink): void {
+  const hasOptionalPrefix = value.text.startsWith("-");
+  const writtenPath = value.slice(hasOptionalPrefix ? 1 : 0);
+  // %p and %N stand for the unit's name: "etcd" in etcd.service or etcd@1.service.
+  const unitName = /([^/\\@]+)(?:@[^/\\]*)?\.service/.exec(unitPath)?.[1];
+  const path = writtenPath.plain.replace(/%[pN]/g, (specifier) => unitName ?? specifier);
+  // If the unit is installed on this machine, a missing optional file is missing for systemd too.
+  const isOptional = isInstalled(unitPath) && hasOptionalPrefix;
+  // `isLate` makes the file's variables override those of Environment=.
+  sink.within({ isLate: true }).refer({ kind: "variables", name: writtenPath, path, isOptional });
+}
+
+/** Reads a Dockerfile into the enclosing container, or into a new one if there is none. */
 export function readDockerfile(source: Text, outer: Sink): void {
-  const sink = outer.scope.member > 0 ? outer : outer.within({ member: outer.fresh() });
-  for (const [written, value] of statementsOf(source, /^[ \t]*(\w+)[ \t]+/)) {
-    const name = written.toUpperCase();
-    // The legacy form "ENV NAME value", without "=".
-    const legacy = /^(\w+)[ \t]+"?([^"]*[^"\s])/d.exec(value.text);
-    if (name === "ENV" && legacy !== null) {
-      const key = value.group(legacy, 1);
-      const envValue = value.group(legacy, 2);
-      sink.add({
-        path: Path.of(key.text),
-        origin: "env",
-        syntax: "directive",
-        key,
-        value: envValue,
-      });
-      sink.embedded(envValue);
-    } else if (name === "ENV" || name === "RUN") sink.embedded(value, "shell");
-    else if (name === "ARG" && /^\w+=[^"']*$/.test(value.text)) readVariable(value, "local", sink);
-    else if (name === "FROM") readImage(wordsOf(value)[0] ?? value, sink);
-    else if (name === "COPY" || name === "ADD") readCopy(wordsOf(value), sink);
-    else if (name === "CMD" || name === "ENTRYPOINT") {
+  // `member` is the id of a container, and `fresh` allocates one.
+  const isInContainer = outer.scope.member > 0;
+  const sink = isInContainer ? outer : outer.within({ member: outer.fresh() });
+  for (const { name, value } of statementsOf(source, /^[ \t]*(\w+)[ \t]+/)) {
+    readInstruction(name.toUpperCase(), value, sink);
+  }
+}
+
+function readInstruction(instruction: string, value: Text, sink: Sink): void {
+  switch (instruction) {
+    case "ENV":
+      readEnv(value, sink);
+      break;
+    case "RUN":
+      sink.embedded(value, "shell");
+      break;
+    case "ARG":
+      // A build argument is "local": it fills placeholders, but is not passed to the container's programs.
+      if (/^\w+=[^"']*$/.test(value.text)) readVariable(value, "local", sink);
+      break;
+    case "FROM":
+      readImage(wordsOf(value)[0] ?? value, sink);
+      break;
+    case "COPY":
+    case "ADD":
+      readCopy(wordsOf(value), sink);
+      break;
+    case "CMD":
+    case "ENTRYPOINT": {
       const words = value.text.startsWith("[") ? wordsOf(value) : [value];
-      sink.start({ part: name === "CMD" ? "command" : "entrypoint", words, isOfImage: true });
+      sink.start({
+        part: instruction === "CMD" ? "command" : "entrypoint",
+        words,
+        isOfImage: true,
+      });
     }
   }
+}
+
+/** Reads `ENV NAME=value ...`, which has the syntax of the shell, or the legacy form `ENV NAME value`. */
+function readEnv(operands: Text, sink: Sink): void {
+  const legacy = /^(\w+)[ \t]+"?([^"]*[^"\s])/d.exec(operands.text);
+  if (legacy === null) {
+    sink.embedded(operands, "shell");
+    return;
+  }
+  const key = operands.group(legacy, 1);
+  const value = operands.group(legacy, 2);
+  sink.add({ path: Path.of(key.text), origin: "env", syntax: "directive", key, value });
+  // The value may itself hold flags or a configuration.
+  sink.embedded(value);
+}
+
+/**
+ * Splits a file into statements. A statement continues on the next line if its line ends in a backslash. Both formats
+ * skip comments between such lines.
+ * @param form matches a statement up to its value; group 1 is the statement's name
+ */
+function statementsOf(source: Text, form: RegExp): Statement[] {
+  // A comment becomes a lone backslash, padded to the same length, so it continues a statement and keeps all offsets.
+  const text = source.text.replace(/^[ \t]*[#;].*/gm, (line) => "\\".padEnd(line.length));
+  const withoutComments = source.masked(text);
+  const statements: Statement[] = [];
+  // The offset of the current statement, or undefined between statements.
+  let statementStart: number | undefined;
+  let nextLineStart = 0;
+  for (const line of text.split("\n")) {
+    const lineStart = nextLineStart;
+    const lineEnd = lineStart + line.length;
+    nextLineStart = lineEnd + 1;
+    const trimmed = line.trim();
+    const isCommentBetweenStatements = statementStart === undefined && trimmed === "\\";
+    if (isCommentBetweenStatements) continue;
+    statementStart ??= lineStart;
+    const isContinued = trimmed.endsWith("\\") && lineEnd < text.length;
+    if (isContinued) continue;
+    const match = form.exec(text.slice(statementStart, lineEnd));
+    if (match !== null) {
+      const value = withoutComments.slice(statementStart + match[0].length, lineEnd);
+      statements.push({ name: match[1]!, value });
+    }
+    statementStart = undefined;
+  }
+  return statements;
 }
 
 /** Splits a Dockerfile value, which is either a JSON array or whitespace-separated words. */
@@ -106,6 +155,8 @@ function readCopy(words: readonly Text[], sink: Sink): void {
   const target = paths.pop()?.text ?? "";
   for (const path of paths) {
     const name = path.text.slice(path.text.lastIndexOf("/") + 1);
-    sink.mount(path, target.endsWith("/") && /\.\w/.test(name) ? target + name : target);
+    // A name with an extension is taken to be a file. Copied into a folder, it keeps its name.
+    const isFileIntoFolder = target.endsWith("/") && /\.\w/.test(name);
+    sink.mount(path, isFileIntoFolder ? target + name : target);
   }
 }
