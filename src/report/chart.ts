@@ -17,7 +17,7 @@ export interface Axis {
   readonly max?: number;
   /** Labels that replace the numbers 1, 2, 3 ... */
   readonly names?: readonly string[];
-  /** An extra labelled position past the largest value, where points without a value are drawn. `max` lies beyond it. */
+  /** An extra position past the largest value, where points without a value are drawn. `max` lies beyond it. */
   readonly gutter?: { readonly at: number; readonly label: string };
 }
 
