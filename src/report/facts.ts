@@ -1,4 +1,10 @@
-/** The key figures (facts) below a headline, and their formatting. A page shows each as a tile; the terminal and Markdown as a line. */
+/**
+ * The key figures (facts) below a headline, and their formatting. A page shows each as a tile. The terminal and
+ * Markdown show it as a line, with these parts:
+ *
+ *     12.4 s →   7.9 s   ± 0.8      in 3 of 5 trials   ✓ 36 % less
+ *     before     value   interval   caveat             verdict
+ */
 import type { Measure } from "../simulator/metrics/common.js";
 import { trimmed } from "../shared/units.js";
 import { escape } from "./escape.js";
@@ -16,7 +22,7 @@ export interface Reading {
   readonly ci95?: readonly [low: number | null, high: number | null] | undefined;
   /** The text to show for a null value. Default: "not reached". */
   readonly missing?: string | undefined;
-  /** Set if a limit cut the value short, or kept it from being reached: "1 min", "20 rounds". */
+  /** The limit on a trial's length, if it cut the value short or kept it from being reached: "1 min", "20 rounds". */
   readonly cutShortAt?: string | undefined;
   /** The value is only a lower bound, and has no interval. */
   readonly isLeast?: true | undefined;
@@ -62,7 +68,12 @@ export function readingText(unit: FactUnit, reading: Reading): string {
   if (unit === "ratio" && digits !== undefined)
     return `${value < 10 ? value.toPrecision(digits) : Math.round(value)}×`;
   if (!isMeasureUnit(unit)) return formatValue(value, unit);
-  return meanWords({ unit }, { mean: value, ci95: [ci95?.[0] ?? null, ci95?.[1] ?? null] })[0];
+  // The interval decides to how many digits the value is rounded.
+  const [valueText] = meanWords(
+    { unit },
+    { mean: value, ci95: [ci95?.[0] ?? null, ci95?.[1] ?? null] },
+  );
+  return valueText;
 }
 
 /** Whether no events were observed, although the true rate may be above 0. */
@@ -87,24 +98,32 @@ function intervalText({
   if (isUnseen(unit, { value, ci95: [low, high] })) return `(up to ${trimmed(high)} possible)`;
   const isSymmetric = Math.abs(low + high - 2 * value) <= 0.01 * (high - low);
   if (isMeasureUnit(unit) && isSymmetric) {
-    const [, half] = meanWords({ unit }, { mean: value, ci95: [low, high] });
-    return half && `± ${half}`;
+    const [, halfWidth] = meanWords({ unit }, { mean: value, ci95: [low, high] });
+    return halfWidth === "" ? "" : `± ${halfWidth}`;
   }
-  const [from = "", to = ""] = [low, high].map((end) =>
-    end === 0 && unit === "rounds" ? "0" : readingText(unit, { value: end, digits }),
-  );
+  const boundText = (bound: number): string =>
+    bound === 0 && unit === "rounds" ? "0" : readingText(unit, { value: bound, digits });
+  const from = boundText(low);
+  const to = boundText(high);
   if (from === to) return "";
   // The mean is rounded more coarsely than the bounds, so it may seem to lie outside them: "0.67 (0.556 to 0.667)".
   // If it really is inside, the rounded mean replaces the bound that it would pass.
   const mean = readingText(unit, { value, digits, ci95: [low, high] });
   const isInside = isMeasureUnit(unit) && low <= value && value <= high;
-  return `(${isInside && isAbove(from, mean) ? mean : from} to ${isInside && isAbove(mean, to) ? mean : to})`;
+  const shownFrom = isInside && isAbove(from, mean) ? mean : from;
+  const shownTo = isInside && isAbove(mean, to) ? mean : to;
+  return `(${shownFrom} to ${shownTo})`;
 }
 
-/** Compares two formatted values; false when their units differ. */
+/** Whether one formatted value, such as "1,200 ms", is larger than another. False if their units differ. */
 function isAbove(one: string, other: string): boolean {
-  const [a, b] = [one, other].map((text) => /^(-?[\d.]+)(\D*)$/.exec(text.replaceAll(",", "")));
-  return a?.[2] === b?.[2] && Number(a?.[1]) > Number(b?.[1]);
+  const parse = (text: string) => {
+    const [, digits, unit] = /^(-?[\d.]+)(\D*)$/.exec(text.replaceAll(",", "")) ?? [];
+    return { number: Number(digits), unit };
+  };
+  const a = parse(one);
+  const b = parse(other);
+  return a.unit === b.unit && a.number > b.number;
 }
 
 /** A ratio in words: "1.7 times as much" at 1.5 or above, "25 times less" at 0.1 or below, otherwise "45 % more". */
@@ -124,57 +143,69 @@ const SIGNS: Partial<Record<Verdict, string>> = {
 };
 
 /** "✓ 36 % less", "? may be chance", "✕ missed". */
-function verdictText({ verdict, value, before, unit, ratio, goal, isLeast }: Fact): string {
+function verdictText(fact: Fact): string {
+  const { verdict } = fact;
   if (verdict === undefined) return "";
-  const quotient =
-    typeof value === "number" && typeof before?.value === "number" && value > 0 && before.value > 0
-      ? value / before.value
-      : undefined;
-  // Omit the relative change for shares, where it is ambiguous, and for lower bounds, where it is unknown.
-  const omitsQuotient = unit === "share" || unit === "change" || isLeast || before?.isLeast;
-  const factor = ratio ?? (omitsQuotient ? undefined : quotient);
+  return joinNonEmpty([SIGNS[verdict], verdictWords(fact, verdict)], " ");
+}
+
+function verdictWords(fact: Fact, verdict: Verdict): string {
+  if (fact.goal !== undefined) return `${verdict}: ${fact.goal}`;
+  if (verdict === "undecided" && fact.before !== undefined) return "may be chance";
   const isChange = verdict === "better" || verdict === "worse" || verdict === "changed";
-  let words: string = isChange && factor !== undefined ? changeWords(factor) : verdict;
-  if (verdict === "undecided" && before !== undefined) words = "may be chance";
-  if (goal !== undefined) words = `${verdict}: ${goal}`;
-  return [SIGNS[verdict], words].filter(Boolean).join(" ");
+  const ratio = fact.ratio ?? quotientOf(fact);
+  return isChange && ratio !== undefined ? changeWords(ratio) : verdict;
+}
+
+/** The value divided by the value before, if that is meaningful. */
+function quotientOf({ value, before, unit, isLeast }: Fact): number | undefined {
+  // The relative change of a percentage is ambiguous, and that of a lower bound is unknown.
+  if (unit === "share" || unit === "change" || isLeast || before?.isLeast) return undefined;
+  if (typeof value !== "number" || typeof before?.value !== "number") return undefined;
+  return value > 0 && before.value > 0 ? value / before.value : undefined;
 }
 
 const joinNonEmpty = (parts: readonly (string | undefined)[], between: string): string =>
   parts.filter(Boolean).join(between);
 
-/** "in 2 of 5 trials not within 1 min". */
-function notWithinText([having, all]: NonNullable<Reading["trials"]>, end: string): string {
-  return `in ${all - having} of ${all} trials not within ${end}`;
+/**
+ * Says which trials a value covers: "in 3 of 5 trials", "cut short at 1 min", "within 1 min" after a missing value, or
+ * "in 2 of 5 trials not within 1 min" after a lower bound. Empty if there is no caveat.
+ */
+function caveatText({ value, trials, cutShortAt, isLeast }: Reading): string {
+  const parts: string[] = [];
+  if (trials) {
+    const [having, all] = trials;
+    if (isLeast && cutShortAt)
+      return `in ${all - having} of ${all} trials not within ${cutShortAt}`;
+    parts.push(`in ${having} of ${all} trials`);
+  }
+  if (cutShortAt) parts.push(`${value === null ? "within" : "cut short at"} ${cutShortAt}`);
+  return parts.join(", ");
 }
 
-/** "within 1 min", "in 3 of 5 trials", "cut short at 1 min". */
-function limitText({ value, trials, cutShortAt, isLeast }: Reading): string {
-  if (isLeast && trials && cutShortAt) return notWithinText(trials, cutShortAt);
-  const cut = cutShortAt && `${value === null ? "within" : "cut short at"} ${cutShortAt}`;
-  return joinNonEmpty([trials && `in ${trials[0]} of ${trials[1]} trials`, cut], ", ");
-}
-
-/** Formats the earlier value (`was`) and the caveat on the current one (`limit`). A caveat on both appears once. */
-function beforeAndLimitTexts(fact: Fact): { readonly was: string; readonly limit: string } {
+/** The texts on either side of the value. A caveat that also applies to the value before is shown only once. */
+function textsAroundValue(fact: Fact): { readonly beforeText: string; readonly caveat: string } {
   const { unit, before } = fact;
-  const limit = limitText(fact);
-  if (before === undefined) return { was: "", limit };
-  const text = readingText(unit, before);
-  const limitBefore = limitText(before);
-  if (limitBefore !== limit) return { was: `${joinNonEmpty([text, limitBefore], " ")} →`, limit };
-  const areBothMissing = fact.value === null && text === readingText(unit, fact);
-  return areBothMissing
-    ? { was: "", limit: joinNonEmpty([limit, "in both"], " ") }
-    : { was: `${text} →`, limit: limit && `both ${limit}` };
+  const caveat = caveatText(fact);
+  if (before === undefined) return { beforeText: "", caveat };
+  const valueBefore = readingText(unit, before);
+  const caveatBefore = caveatText(before);
+  if (caveatBefore !== caveat) {
+    return { beforeText: `${joinNonEmpty([valueBefore, caveatBefore], " ")} →`, caveat };
+  }
+  // The result is "not reached in both", rather than "not reached → not reached".
+  const areBothMissing = fact.value === null && valueBefore === readingText(unit, fact);
+  if (areBothMissing) return { beforeText: "", caveat: joinNonEmpty([caveat, "in both"], " ") };
+  return { beforeText: `${valueBefore} →`, caveat: caveat === "" ? "" : `both ${caveat}` };
 }
 
 /** What follows the name in a line: "12.4 s → 7.9 s ± 0.8", then "✓ 36 % less". A line may break between them. */
 export function factParts(fact: Fact): string[] {
-  const { was, limit } = beforeAndLimitTexts(fact);
-  const values = joinNonEmpty([was, readingText(fact.unit, fact), intervalText(fact)], " ");
-  const limited = joinNonEmpty([values, limit], fact.value === null ? " " : ", ");
-  return [limited, joinNonEmpty([verdictText(fact), fact.note], "; ")].filter(Boolean);
+  const { beforeText, caveat } = textsAroundValue(fact);
+  const values = joinNonEmpty([beforeText, readingText(fact.unit, fact), intervalText(fact)], " ");
+  const withCaveat = joinNonEmpty([values, caveat], fact.value === null ? " " : ", ");
+  return [withCaveat, joinNonEmpty([verdictText(fact), fact.note], "; ")].filter(Boolean);
 }
 
 export const factText = (fact: Fact): string => factParts(fact).join("  ");
@@ -187,7 +218,7 @@ export function withOwnNames(facts: readonly Fact[]): readonly Fact[] {
     : facts;
 }
 
-/** A fact's "owners" are the runs that its values belong to: "fanout 1 → fanout 3". */
+/** The labels of the runs that a fact's values belong to: "fanout 1 → fanout 3". */
 export function ownersText({ before, of }: Fact): string {
   return joinNonEmpty([before?.of, of], " → ");
 }
@@ -204,29 +235,32 @@ export function factTiles(given: readonly Fact[]): string {
   const facts = withOwnNames(given);
   const shared = sharedOwners(facts);
   const tiles = facts.map((fact) => tile(fact, shared === "" ? ownersText(fact) : ""));
-  return `${shared && `<p class="facts-of">${escape(shared)}</p>`}<ul class="facts">${tiles.join("")}</ul>`;
+  const heading = shared === "" ? "" : `<p class="facts-of">${escape(shared)}</p>`;
+  return `${heading}<ul class="facts">${tiles.join("")}</ul>`;
 }
 
-/** One tile, from top to bottom: the name, a line of figures, a caveat (`limit`), the verdict, and details. */
-function tile(fact: Fact, owners: string): string {
+/** One tile, from top to bottom: the name, a line of figures, the caveat, the verdict, and details. */
+function tile(fact: Fact, runLabels: string): string {
   const { name, unit, value, verdict, note } = fact;
-  // An HTML element of the class `kind`, or nothing if it has no text.
-  const part = (tag: string, kind: string, words: string | undefined): string =>
-    words ? `<${tag} class="${kind}">${escape(words)}</${tag}>` : "";
-  const { was, limit } = beforeAndLimitTexts(fact);
+  const { beforeText, caveat } = textsAroundValue(fact);
+  const showsNumber = typeof value === "number" && !isUnseen(unit, fact);
   const figures = [
-    part("span", "before", was),
-    part(
-      "strong",
-      typeof value === "number" && !isUnseen(unit, fact) ? "value" : "value words",
-      readingText(unit, fact),
-    ),
-    part("span", "interval", intervalText(fact)),
+    element("span", "before", beforeText),
+    element("strong", showsNumber ? "value" : "value words", readingText(unit, fact)),
+    element("span", "interval", intervalText(fact)),
+  ];
+  const lines = [
+    element("p", "name", name),
+    `<p class="figures">${joinNonEmpty(figures, " ")}</p>`,
+    element("p", "limit", caveat),
+    element("p", "verdict", unbroken(verdictText(fact))),
+    element("p", "detail", joinNonEmpty([runLabels, note], "; ")),
   ];
   const classes = joinNonEmpty(["fact", verdict, value === null ? "unreached" : ""], " ");
-  return `<li class="${classes}">${part("p", "name", name)}<p class="figures">${joinNonEmpty(figures, " ")}</p>${[
-    part("p", "limit", limit),
-    part("p", "verdict", unbroken(verdictText(fact))),
-    part("p", "detail", joinNonEmpty([owners, note], "; ")),
-  ].join("")}</li>`;
+  return `<li class="${classes}">${lines.join("")}</li>`;
+}
+
+/** An HTML element, or nothing if it has no text. */
+function element(tag: string, className: string, text: string): string {
+  return text ? `<${tag} class="${className}">${escape(text)}</${tag}>` : "";
 }

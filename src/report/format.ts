@@ -58,7 +58,8 @@ export function formatValue(value: number | null | undefined, format: Format): s
 function formatChange(share: number): string {
   const percent = Math.abs(share) * 100;
   const text = percent >= 10 ? trimmed(percent) : String(Number(percent.toFixed(2)));
-  return `${text === "0" ? "" : share < 0 ? "−" : "+"}${text}\u00a0%`;
+  const sign = share < 0 ? "−" : "+";
+  return `${text === "0" ? "" : sign}${text}\u00a0%`;
 }
 
 /** "2.1× to 3.4×"; "–" without both ends. */
@@ -68,13 +69,16 @@ export function formatRange(ends: readonly (number | null)[] | undefined, format
     : ends.map((end) => formatValue(end, format)).join(" to ");
 }
 
-/** "10.4 s ± 0.61": the half-width in the unit of the mean, to two digits. */
+/**
+ * "10.4 s ± 0.61".
+ * @param half half the width of the mean's confidence interval
+ */
 export function formatMean(mean: number, half: number, format: Format): string {
   const text = formatValue(mean, format);
   return half <= 0 ? text : `${text} ± ${halfText(mean, half, format)}`;
 }
 
-/** An interval's half-width as a bare number, in the unit in which the mean is shown. */
+/** An interval's half-width as a bare number, in the unit in which the mean is shown. Below 100 it has two digits. */
 export function halfText(mean: number, half: number, format: Format): string {
   const numberAndUnit = /^([\d.,]+)(\D*)$/.exec(formatValue(mean, format));
   const shown = Number(numberAndUnit?.[1]?.replaceAll(",", ""));
@@ -84,10 +88,10 @@ export function halfText(mean: number, half: number, format: Format): string {
   return scaled >= 100 ? formatCount(scaled) : String(Number(scaled.toPrecision(2)));
 }
 
-/** A half-interval below this share of its mean is not printed, because three digits are enough. */
-const SPREAD_SHOWN_MIN = 1e-4;
-/** The unit conversion factors that formatValue may apply. */
-const FACTORS = [1, 100, 1000, 1e-3, 1e-6, ...[1, 2, 3, 4, 5].map((power) => 1024 ** -power)];
+/** A half-width below this share of its mean is negligible, and is not printed. */
+const HALF_WIDTH_SHARE_MIN = 1e-4;
+/** The factors by which formatValue may convert a value: none, to percent, to a time unit, and to KiB ... PiB. */
+const UNIT_FACTORS = [1, 100, 1000, 1e-3, 1e-6, ...[1, 2, 3, 4, 5].map((power) => 1024 ** -power)];
 
 /**
  * Rounds a mean to the precision of its interval: 7.93 s and 0.82 s become "7.9 s" and "0.8". The half-width keeps
@@ -103,31 +107,44 @@ export function formatRounded(
   const numberAndUnit = /^(-?[\d.,]+)(\D*)$/.exec(text);
   if (half === null || half <= 0 || mean === 0 || numberAndUnit === null) return [text, ""];
   // Omit a negligible half-width, except for a share: close to 100 %, the last digits matter.
-  if (format !== "percent" && half < SPREAD_SHOWN_MIN * Math.abs(mean)) return [text, ""];
-  // Infer the unit conversion from the formatted mean, in order to apply it to the half-width too.
-  const ratio = Number(numberAndUnit[1]!.replaceAll(",", "")) / mean;
-  const factor = FACTORS.find((each) => Math.abs(each / ratio - 1) < 0.02);
+  if (format !== "percent" && half < HALF_WIDTH_SHARE_MIN * Math.abs(mean)) return [text, ""];
+  const [, digits, unit] = numberAndUnit;
+  const factor = unitFactorOf(mean, Number(digits!.replaceAll(",", "")));
   if (factor === undefined) return [text, formatValue(half, format)];
   const scaledHalf = half * factor;
-  const power = Math.floor(Math.log10(scaledHalf));
-  // The number of decimals. A leading digit of 1 gets a second digit; from 1.95 on it would round to 2.
-  const decimals = Math.max(0, (scaledHalf / 10 ** power < 1.95 ? 1 : 0) - power);
+  const decimals = decimalsOfHalfWidth(scaledHalf);
   const round = (value: number): string =>
     decimals === 0 ? formatCount(value) : value.toFixed(Math.min(decimals, 12));
   const rounded = round(mean * factor);
   // Only exactly 1 is shown as 100 %, and only exactly 0 as 0.
   const isMisleading =
-    (format === "percent" && mean < 1 && Number(rounded) >= 100) || +rounded === 0;
-  return [isMisleading ? text : `${rounded}${numberAndUnit[2]}`, round(scaledHalf)];
+    (format === "percent" && mean < 1 && Number(rounded) >= 100) || Number(rounded) === 0;
+  return [isMisleading ? text : `${rounded}${unit}`, round(scaledHalf)];
 }
 
-const UNITS = /(\d) (%|×|[µmn]?s|min|h|[KMGTP]?i?B(?:\/s)?)(?![\w])/g;
+/** The factor that turned a value into the number shown for it: 0.001 if 7934 ms is shown as "7.93 s". */
+function unitFactorOf(value: number, shown: number): number | undefined {
+  const ratio = shown / value;
+  // The number shown is rounded, so the ratio may be off by up to 2 %.
+  return UNIT_FACTORS.find((each) => Math.abs(each / ratio - 1) < 0.02);
+}
+
+/** The decimals that show a half-width's first digit, and a second one after a leading 1: 1 for 0.82, 2 for 0.14. */
+function decimalsOfHalfWidth(half: number): number {
+  const exponent = Math.floor(Math.log10(half));
+  const mantissa = half / 10 ** exponent;
+  // From 1.95 on, the leading digit rounds to 2.
+  const extraDigits = mantissa < 1.95 ? 1 : 0;
+  return Math.max(0, extraDigits - exponent);
+}
+
+const DIGIT_AND_UNIT = /(\d) (%|×|[µmn]?s|min|h|[KMGTP]?i?B(?:\/s)?)(?![\w])/g;
 
 const PERCENT_RANGE = /(\d) to (?=[\d.]+\s%)/g;
 
 /** Prevents a line break before a unit, and within a range such as "67 to 73 %". */
 export const unbroken = (text: string): string =>
-  text.replace(UNITS, "$1\u00a0$2").replace(PERCENT_RANGE, "$1\u00a0to\u00a0");
+  text.replace(DIGIT_AND_UNIT, "$1\u00a0$2").replace(PERCENT_RANGE, "$1\u00a0to\u00a0");
 
 /** Capitalises the first letter, except in a name such as probeInterval. */
 export function asSentence(text: string): string {
@@ -138,6 +155,7 @@ export function asSentence(text: string): string {
 /** A time in ISO 8601, to the minute: "2026-03-14 09:20". */
 export const minuteText = (iso: string): string => iso.slice(0, 16).replace("T", " ");
 
+/** Shortens a full commit hash. Other names, such as a branch, stay as they are. */
 export function shortCommit(name: string): string {
   return /^[0-9a-f]{40,64}$/.test(name) ? name.slice(0, 12) : name;
 }

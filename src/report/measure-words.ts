@@ -10,7 +10,7 @@ import { formatRounded, formatValue, type Format } from "./format.js";
 const UNIT_TEXTS: Readonly<
   Record<Measure["unit"], readonly [Format, suffix: string, axis: string]>
 > = {
-  // Runs resolve "time" to "ms" or "rounds", depending on their clock.
+  // This entry is only a fallback: a run replaces the unit "time" with "ms" or "rounds", depending on its clock.
   time: ["number", "", ""],
   ms: ["duration", "", ""],
   ns: ["nanoseconds", "", ""],
@@ -24,10 +24,14 @@ const UNIT_TEXTS: Readonly<
   number: ["number", "", ""],
 };
 
+/** The significant digits that formatValue usually shows. */
+const DIGITS_MAX = 3;
+
 type Unit = Pick<Measure, "unit">;
 
 export function formatOf({ unit }: Unit): Format {
-  return UNIT_TEXTS[unit][0];
+  const [format] = UNIT_TEXTS[unit];
+  return format;
 }
 
 /** "7.93 s", "19.6 rounds", "319 B/s". */
@@ -36,7 +40,9 @@ export function unitText(measure: Unit, value: number): string {
 }
 
 function withSuffix({ unit }: Unit, text: string): string {
-  return `${text}${unit === "rounds" && text === "1" ? " round" : UNIT_TEXTS[unit][1]}`;
+  if (unit === "rounds" && text === "1") return "1 round";
+  const [, suffix] = UNIT_TEXTS[unit];
+  return `${text}${suffix}`;
 }
 
 /**
@@ -48,48 +54,66 @@ export function meanWords(
   measure: Unit,
   { mean, ci95: [low, high] }: Pick<Summary, "mean" | "ci95">,
 ): readonly [value: string, half: string] {
+  const value = mean ?? 0;
   const half = low === null || high === null ? null : (high - low) / 2;
   const format = formatOf(measure);
-  const threeDigits = formatValue(mean ?? 0, format);
+  // The mean as it is shown without an interval, such as "7.93 s".
+  const plainMean = formatValue(value, format);
   // From one minute on, the mean has two units ("2 min 5 s"), so the half-width gets its own, in whole seconds.
-  if (format === "duration" && Math.abs(mean ?? 0) >= 60_000) {
-    return [
-      threeDigits,
-      half === null || half < 500 ? "" : formatValue(Math.round(half / 1000) * 1000, format),
-    ];
+  if (format === "duration" && Math.abs(value) >= 60_000) {
+    if (half === null || half < 500) return [plainMean, ""];
+    return [plainMean, formatValue(Math.round(half / 1000) * 1000, format)];
   }
-  // Step 1: round the mean to the precision of its interval.
-  const [meanAtIntervalPrecision, halfText] = formatRounded(mean ?? 0, half, format);
-  // Counts what remains without the sign, leading zeros, unit and decimal point: 2 for "-0.079 s".
-  const significantDigits = (text: string): number =>
-    text.replace(/^[-0.]*|[^\d.].*$|\./g, "").length;
-  // Step 2: keep that text if it has two digits or there is no interval. One digit is too coarse to compare two means,
-  // so otherwise round as if the half-width were a twelfth of the mean, which makes formatRounded keep a second digit.
-  // A mean such as 9.66 that was rounded up to 10 counts as one digit.
-  const isRoundedUpToTen =
-    parseFloat(threeDigits) < 10 && parseFloat(meanAtIntervalPrecision) === 10;
-  const meanText =
-    (significantDigits(meanAtIntervalPrecision) > 1 && !isRoundedUpToTen) || half === null
-      ? meanAtIntervalPrecision
-      : formatRounded(mean ?? 0, Math.abs(mean ?? 0) / 12, format)[0];
-  const decimals = (text: string): number => /\.(\d+)/.exec(text)?.[1]?.length ?? 0;
-  const digits = significantDigits(meanText);
-  if (digits <= 3 || decimals(meanText) === 0) {
-    // The usual case: no decimals need to be dropped. Prefer the shorter text, which has no trailing zeros.
-    return [
-      withSuffix(measure, threeDigits.length < meanText.length ? threeDigits : meanText),
-      halfText,
-    ];
+
+  const [meanAtIntervalPrecision, halfText] = formatRounded(value, half, format);
+  // A wide interval may leave only one digit, which is too coarse to compare two means: 7.93 ± 3 is shown as 7.9 ± 3.
+  const isTooCoarse = half !== null && keepsOneDigit(meanAtIntervalPrecision, plainMean);
+  const roundedMean = isTooCoarse ? withTwoDigits(value, format) : meanAtIntervalPrecision;
+
+  // A narrow interval may leave too many digits: 12.346 ± 0.004 is shown as 12.3 ± 0.1.
+  const excessDigits = significantDigits(roundedMean) - DIGITS_MAX;
+  if (excessDigits > 0 && decimalsOf(roundedMean) > 0) {
+    // The half-width gets the decimals of `plainMean`. Near 100 %, these go beyond DIGITS_MAX, as in "99.9998 %".
+    const decimals =
+      format === "percent"
+        ? decimalsOf(plainMean)
+        : Math.max(0, decimalsOf(roundedMean) - excessDigits);
+    return [withSuffix(measure, plainMean), roundUp(halfText, decimals)];
   }
-  // Step 3: the interval is so narrow that the mean got more than three digits. Show `threeDigits` instead, and round
-  // the half-width up to its last digit. Near 100 %, that text has extra digits ("99.9998 %"), so count its decimals.
-  const shownDecimals =
-    format === "percent" ? decimals(threeDigits) : Math.max(0, decimals(meanText) - (digits - 3));
-  const halfRoundedUp = (
-    Math.ceil(Number(halfText) * 10 ** shownDecimals) /
-    10 ** shownDecimals
-  ).toFixed(shownDecimals);
-  return [withSuffix(measure, threeDigits), Number(halfText) > 0 ? halfRoundedUp : halfText];
+
+  // The plain text is the shorter one if the rounded text has trailing zeros: "8 s" instead of "8.0 s".
+  const shorterMean = plainMean.length < roundedMean.length ? plainMean : roundedMean;
+  return [withSuffix(measure, shorterMean), halfText];
+}
+
+/** Whether rounding has left at most one significant digit. A mean such as 9.66 that became 10 counts as one digit. */
+function keepsOneDigit(rounded: string, plain: string): boolean {
+  const isRoundedUpToTen = parseFloat(plain) < 10 && parseFloat(rounded) === 10;
+  return significantDigits(rounded) <= 1 || isRoundedUpToTen;
+}
+
+/** Rounds as if the half-width were a twelfth of the mean. That is narrow enough to keep the mean's second digit. */
+function withTwoDigits(mean: number, format: Format): string {
+  const [text] = formatRounded(mean, Math.abs(mean) / 12, format);
+  return text;
+}
+
+/** Rounds a formatted half-width up to this many decimals. A text that is not a positive number stays as it is. */
+function roundUp(halfText: string, decimals: number): string {
+  const half = Number(halfText);
+  return half > 0
+    ? (Math.ceil(half * 10 ** decimals) / 10 ** decimals).toFixed(decimals)
+    : halfText;
+}
+
+/** Counts what remains without the sign, leading zeros, unit and decimal point: 2 for "-0.079 s". */
+function significantDigits(text: string): number {
+  return text.replace(/^[-0.]*|[^\d.].*$|\./g, "").length;
+}
+
+/** The number of digits after the decimal point. */
+function decimalsOf(text: string): number {
+  return /\.(\d+)/.exec(text)?.[1]?.length ?? 0;
 }
 
 /** "time until all know of a crash". */
@@ -105,6 +129,8 @@ export function headOf(measure: Measure): string {
 /** An axis label and format. The label includes any part of the unit that the ticks do not show. */
 export function axisOf(measure: Measure): Pick<Axis, "label" | "format"> {
   const [, , axisSuffix] = UNIT_TEXTS[measure.unit];
-  const unit = measure.label === undefined && measure.unit !== "rounds" ? "" : axisSuffix;
+  // A measure without a label gets a generated one, which begins with the unit ("bytes a second ...").
+  const needsSuffix = measure.label !== undefined || measure.unit === "rounds";
+  const unit = needsSuffix ? axisSuffix : "";
   return { label: `${headOf(measure)}${unit}`, format: formatOf(measure) };
 }

@@ -12,42 +12,71 @@ const REACH_MAX = 1.35;
 /** The width of one label character as a share of the axis, on a narrow screen. */
 const LETTER_SHARE = 0.042;
 
+/** A ratio with its confidence interval. Without an interval, `low` and `high` are equal. */
+type Dot = readonly [ratio: number, low: number, high: number];
+
+/** A list with one item per row: the row's name, the two bars, and the ratio as text. */
 export function raceMarkup({ rows, series, reference }: DotsModel): string {
   const { label, values } = series[0]!;
   const { at: baseline = 1, label: baselineLabel = "" } = reference ?? {};
-  const known = values.filter((value) => value !== null);
-  const longest = Math.max(baseline, ...known.map(([ratio]) => ratio));
-  const axisEnd = Math.min(
-    REACH_MAX * longest,
-    Math.max(longest, ...known.map(([, , high]) => high)),
+  const axisEnd = axisEndOf(
+    values.filter((dot) => dot !== null),
+    baseline,
   );
-  const percentOfAxis = (value: number): string =>
-    `${Math.min(100, (100 * value) / axisEnd).toFixed(1)}%`;
-  /** @param labelEnd the value at which the error bar starts, which limits the room for the label */
-  const bar = (look: string, name: string, value: number, labelEnd = value): string => {
-    const isInside = labelEnd / axisEnd >= name.length * LETTER_SHARE;
-    // A label that does not fit follows the baseline's bar. On a ratio's bar it is omitted: the error bar is there.
-    const text = `<text ${isInside ? 'x="8"' : 'x="100%" dx="6"'} y="50%">${escape(name)}</text>`;
-    return `<svg class="${look}" width="${percentOfAxis(value)}">${isInside || look === "race-other" ? text : ""}</svg>`;
-  };
-  const errorBar = (low: number, high: number): string => {
-    const caps = (high > axisEnd ? [low] : [low, high]).map(
-      (value) =>
-        `<line x1="${percentOfAxis(value)}" x2="${percentOfAxis(value)}" y1="0" y2="100%"/>`,
-    );
-    return `<svg class="race-interval" width="100%"><line x1="${percentOfAxis(low)}" x2="${percentOfAxis(high)}" y1="50%" y2="50%"/>${caps.join("")}</svg>`;
-  };
-  const items = values.flatMap((value, row) => {
-    if (value === null) return [];
-    const [ratio, low, high] = value;
-    const ci95 = low < high ? ([low, high] as const) : ([null, null] as const);
+  const items = values.flatMap((dot, row) => {
+    if (dot === null) return [];
+    const [ratio, low, high] = dot;
+    const hasInterval = low < high;
+    const ci95 = hasInterval ? ([low, high] as const) : ([null, null] as const);
     const doubt = isSure({ ci95 }) ? "" : " <em>may be chance</em>";
     const bars = [
-      bar("race-own", label, ratio, low),
-      low < high ? errorBar(low, high) : "",
-      bar("race-other", baselineLabel, baseline),
+      ratioBar(label, dot, axisEnd),
+      hasInterval ? intervalLine(low, high, axisEnd) : "",
+      baselineBar(baselineLabel, baseline, axisEnd),
     ];
-    return `<li><span>${escape(rows[row]!)}${doubt}</span> <div aria-hidden="true">${bars.join("")}</div> <b>${speedupText({ ratio })} <small>${low < high ? intervalText({ ci95 }) : "no interval"}</small></b></li>`;
+    const interval = hasInterval ? intervalText({ ci95 }) : "no interval";
+    const figures = `<b>${speedupText({ ratio })} <small>${interval}</small></b>`;
+    return `<li><span>${escape(rows[row]!)}${doubt}</span> <div aria-hidden="true">${bars.join("")}</div> ${figures}</li>`;
   });
   return `<ul class="race">${items.join("\n")}</ul>`;
+}
+
+/** The ratio at the right end of the axis, which starts at 0. */
+function axisEndOf(dots: readonly Dot[], baseline: number): number {
+  const longestBar = Math.max(baseline, ...dots.map(([ratio]) => ratio));
+  const highestBound = Math.max(longestBar, ...dots.map(([, , high]) => high));
+  return Math.min(REACH_MAX * longestBar, highestBound);
+}
+
+/** The label is shown only if it fits to the left of the interval, which is drawn over the bar. */
+function ratioBar(label: string, [ratio, low]: Dot, axisEnd: number): string {
+  const text = labelFits(label, low / axisEnd) ? labelMarkup(label, "inside") : "";
+  return `<svg class="race-own" width="${percentOfAxis(ratio, axisEnd)}">${text}</svg>`;
+}
+
+function baselineBar(label: string, baseline: number, axisEnd: number): string {
+  const text = labelMarkup(label, labelFits(label, baseline / axisEnd) ? "inside" : "after");
+  return `<svg class="race-other" width="${percentOfAxis(baseline, axisEnd)}">${text}</svg>`;
+}
+
+/** A horizontal line with a vertical cap at each end. An end that is clipped gets no cap. */
+function intervalLine(low: number, high: number, axisEnd: number): string {
+  const lowX = percentOfAxis(low, axisEnd);
+  const highX = percentOfAxis(high, axisEnd);
+  const capAt = (x: string): string => `<line x1="${x}" x2="${x}" y1="0" y2="100%"/>`;
+  const caps = high > axisEnd ? capAt(lowX) : capAt(lowX) + capAt(highX);
+  return `<svg class="race-interval" width="100%"><line x1="${lowX}" x2="${highX}" y1="50%" y2="50%"/>${caps}</svg>`;
+}
+
+function labelFits(label: string, shareOfAxis: number): boolean {
+  return shareOfAxis >= label.length * LETTER_SHARE;
+}
+
+function labelMarkup(label: string, place: "inside" | "after"): string {
+  const position = place === "inside" ? 'x="8"' : 'x="100%" dx="6"';
+  return `<text ${position} y="50%">${escape(label)}</text>`;
+}
+
+function percentOfAxis(value: number, axisEnd: number): string {
+  return `${Math.min(100, (100 * value) / axisEnd).toFixed(1)}%`;
 }

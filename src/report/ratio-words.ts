@@ -6,7 +6,7 @@ import type { Fact } from "./facts.js";
 import { formatRange, formatValue } from "./format.js";
 import type { Cell } from "./table.js";
 
-/** The rule behind every count of faster and slower runs. */
+/** The sentence with which a report explains when it counts a run as faster or slower. */
 export const DECIDED_BY = "A ratio is significant if its 95 % confidence interval excludes 1.";
 
 export interface NamedRatio {
@@ -22,7 +22,7 @@ export function isSure({ ci95: [low, high] }: Pick<NamedRatio, "ci95">): boolean
 
 export type Ratio = Omit<NamedRatio, "name">;
 
-/** A tile for a ratio, rounded like `factorText` so that it matches the headline. */
+/** A ratio as one of the key figures below a headline. It is rounded as in headlines: "1.04×", "2.1×", "35×". */
 export function ratioFact(name: string, found: Ratio, note?: string): Fact {
   const { ratio: value, ci95 } = found;
   const digits = value >= 1 && value < 2 ? 3 : 2;
@@ -38,17 +38,22 @@ export function ratioFact(name: string, found: Ratio, note?: string): Fact {
 }
 
 /**
- * The columns of a ratio and of its interval.
- * @param short their titles in the terminal
+ * Two table columns: a ratio, and its interval.
+ * @param terminalTitles the titles of the two columns in the terminal, which leaves out a column without one
  */
 export function ratioCells<Row>(
   title: string,
-  of: (row: Row) => Ratio | null | undefined,
-  ...short: readonly string[]
+  ratioOf: (row: Row) => Ratio | null | undefined,
+  ...terminalTitles: readonly string[]
 ): Cell<Row>[] {
   return [
-    [title, (row) => formatValue(of(row)?.ratio, "ratio"), "figure", short[0]],
-    ["95 % interval", (row) => formatRange(of(row)?.ci95, "ratio"), "figure", short[1]],
+    [title, (row) => formatValue(ratioOf(row)?.ratio, "ratio"), "figure", terminalTitles[0]],
+    [
+      "95 % interval",
+      (row) => formatRange(ratioOf(row)?.ci95, "ratio"),
+      "figure",
+      terminalTitles[1],
+    ],
   ];
 }
 
@@ -61,14 +66,21 @@ export function dotOf(found: Ratio | null | undefined): readonly [number, number
 /** An interval whose bounds differ by more than this factor is too wide to be informative. */
 export const INTERVAL_SPAN_MAX = 100;
 
-/** A chart of ratios around 1. A very wide interval would squeeze the others, so it extends beyond the plot. */
+/**
+ * A dot chart of ratios on a log axis, with a reference line at 1.
+ * @param label the label of the axis
+ * @param referenceLabel the label of the line at 1
+ */
 export function ratioDots(
   given: Omit<DotsModel, "kind" | "x" | "reference">,
   label: string,
-  equal = "equal",
+  referenceLabel = "equal",
 ): DotsModel {
   const dots = given.series.flatMap(({ values }) => values.filter((dot) => dot !== null));
-  const ends = dots.flatMap((dot) => (dot[2] > INTERVAL_SPAN_MAX * dot[1] ? dot[0] : dot));
-  const x = logAxis(label, "ratio", [1, ...ends]);
-  return { ...given, kind: "dots", x, reference: { at: 1, label: equal } };
+  // A very wide interval would squeeze the others, so the axis covers only its ratio.
+  const covered = dots.flatMap(([ratio, low, high]) =>
+    high > INTERVAL_SPAN_MAX * low ? [ratio] : [ratio, low, high],
+  );
+  const x = logAxis(label, "ratio", [1, ...covered]);
+  return { ...given, kind: "dots", x, reference: { at: 1, label: referenceLabel } };
 }

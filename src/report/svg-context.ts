@@ -10,8 +10,19 @@ type Matrix = readonly [number, number, number, number, number, number];
 
 const IDENTITY: Matrix = [1, 0, 0, 1, 0, 0];
 
+/** Clip path ids start at 1. */
+const NO_CLIP = 0;
+
+/** What save() remembers. */
+interface SavedState {
+  readonly publicProperties: object;
+  readonly matrix: Matrix;
+  readonly dash: readonly number[];
+  readonly clipId: number;
+}
+
 export class SvgContext {
-  /** A fill style that is not a string is a pattern: hatching. */
+  /** A colour, or a canvas pattern. Every pattern is drawn as diagonal hatching. */
   fillStyle: unknown = "#000";
   strokeStyle: unknown = "#000";
   lineWidth = 1;
@@ -25,14 +36,14 @@ export class SvgContext {
   readonly #measure: CanvasRenderingContext2D;
   readonly #hatching: string;
   readonly #elements: string[] = [];
+  /** The clip paths and the hatching pattern, to which elements refer by id. */
   readonly #definitions: string[] = [];
   readonly #prefix: string;
-  /** The states pushed by save(). `kept` holds the public properties. */
-  readonly #stack: { kept: object; matrix: Matrix; dash: readonly number[]; clip: number }[] = [];
+  readonly #stack: SavedState[] = [];
   #matrix: Matrix = IDENTITY;
   #dash: readonly number[] = [];
-  /** The id of the current clipping path; 0 = none. */
-  #clip = 0;
+  #clipId = NO_CLIP;
+  /** The current path, as the `d` attribute of an SVG path. */
   #path = "";
 
   /**
@@ -54,18 +65,23 @@ export class SvgContext {
   }
 
   save(): void {
-    // The copy has the public properties, and none of the inner state.
-    const kept = Object.assign({}, this);
-    this.#stack.push({ kept, matrix: this.#matrix, dash: this.#dash, clip: this.#clip });
+    // Object.assign does not copy #private fields.
+    const publicProperties = Object.assign({}, this);
+    this.#stack.push({
+      publicProperties,
+      matrix: this.#matrix,
+      dash: this.#dash,
+      clipId: this.#clipId,
+    });
   }
 
   restore(): void {
     const state = this.#stack.pop();
     if (state === undefined) return;
-    Object.assign(this, state.kept);
+    Object.assign(this, state.publicProperties);
     this.#matrix = state.matrix;
     this.#dash = state.dash;
-    this.#clip = state.clip;
+    this.#clipId = state.clipId;
   }
 
   setTransform(a: number, b: number, c: number, d: number, e: number, f: number): void {
@@ -132,9 +148,16 @@ export class SvgContext {
     this.closePath();
   }
 
-  arc(x: number, y: number, radius: number, from: number, to: number, isBack = false): void {
-    const sign = isBack ? -1 : 1;
-    const turn = Math.min(2 * Math.PI, Math.max(0, (to - from) * sign));
+  arc(
+    x: number,
+    y: number,
+    radius: number,
+    from: number,
+    to: number,
+    isAnticlockwise = false,
+  ): void {
+    const sign = isAnticlockwise ? -1 : 1;
+    const sweptAngle = Math.min(2 * Math.PI, Math.max(0, (to - from) * sign));
     const at = (angle: number): [number, number] => [
       x + radius * Math.cos(angle),
       y + radius * Math.sin(angle),
@@ -142,8 +165,9 @@ export class SvgContext {
     this.lineTo(...at(from));
     // Draw two halves, because an SVG arc that ends where it begins is empty.
     for (const share of [0.5, 1]) {
-      const end = this.#transformedPoint(...at(from + sign * turn * share));
-      this.#path += `A${twoDecimals(radius)} ${twoDecimals(radius)} 0 0 ${isBack ? 0 : 1} ${end}`;
+      const end = this.#transformedPoint(...at(from + sign * sweptAngle * share));
+      // The arguments of "A" are the two radii, the rotation, the large-arc flag, the clockwise flag and the end point.
+      this.#path += `A${twoDecimals(radius)} ${twoDecimals(radius)} 0 0 ${isAnticlockwise ? 0 : 1} ${end}`;
     }
   }
 
@@ -166,7 +190,7 @@ export class SvgContext {
     this.#definitions.push(
       `<clipPath id="clip${this.#prefix}${id}"${this.#clipAttribute()}>${path}</clipPath>`,
     );
-    this.#clip = id;
+    this.#clipId = id;
   }
 
   fillRect(x: number, y: number, width: number, height: number): void {
@@ -201,16 +225,31 @@ export class SvgContext {
 
   #addText(text: string, x: number, y: number, paint: string): void {
     if (text === "") return;
-    const { fontBoundingBoxAscent: up, fontBoundingBoxDescent: down } = this.measureText(text);
-    const shift = { top: up, hanging: up, middle: (up - down) / 2, bottom: -down };
-    const baseline = y + (shift[this.textBaseline as keyof typeof shift] ?? 0);
+    const position = this.#textPosition(x, y + this.#baselineShift(text));
     const anchor = { center: "middle", right: "end", end: "end" }[this.textAlign] ?? "start";
-    const isTurned = this.#matrix[1] !== 0;
-    const place = isTurned
-      ? `x="${twoDecimals(x)}" y="${twoDecimals(baseline)}" transform="matrix(${this.#matrix.map(twoDecimals).join(" ")})"`
-      : `x="${twoDecimals(x + this.#matrix[4])}" y="${twoDecimals(baseline + this.#matrix[5])}"`;
-    const element = `<text ${place} text-anchor="${anchor}" ${fontOf(this.font)} ${paint}>${escape(text)}</text>`;
-    this.#add(this.#clip === 0 ? element : `<g${this.#clipAttribute()}>${element}</g>`);
+    const element = `<text ${position} text-anchor="${anchor}" ${fontOf(this.font)} ${paint}>${escape(text)}</text>`;
+    this.#add(this.#clipId === NO_CLIP ? element : `<g${this.#clipAttribute()}>${element}</g>`);
+  }
+
+  /** SVG places text by its alphabetic baseline. This is how far that lies below the canvas's `textBaseline`. */
+  #baselineShift(text: string): number {
+    const { fontBoundingBoxAscent: ascent, fontBoundingBoxDescent: descent } =
+      this.measureText(text);
+    const shifts = {
+      top: ascent,
+      hanging: ascent,
+      middle: (ascent - descent) / 2,
+      bottom: -descent,
+    };
+    return shifts[this.textBaseline as keyof typeof shifts] ?? 0;
+  }
+
+  /** The attributes that place a text. Only rotated text needs a transform; a translation is added to x and y. */
+  #textPosition(x: number, y: number): string {
+    const [, sineOfRotation, , , offsetX, offsetY] = this.#matrix;
+    if (sineOfRotation === 0)
+      return `x="${twoDecimals(x + offsetX)}" y="${twoDecimals(y + offsetY)}"`;
+    return `x="${twoDecimals(x)}" y="${twoDecimals(y)}" transform="matrix(${this.#matrix.map(twoDecimals).join(" ")})"`;
   }
 
   #strokeAttributes(): string {
@@ -220,6 +259,7 @@ export class SvgContext {
     return `${paint} stroke-width="${twoDecimals(this.lineWidth)}" ${ends}${dash}`;
   }
 
+  /** The colour and opacity of a fill or stroke. The first use of a pattern adds the hatching to `#definitions`. */
   #paintAttributes(what: "fill" | "stroke", style: unknown): string {
     const opacity =
       this.globalAlpha === 1 ? "" : ` ${what}-opacity="${twoDecimals(this.globalAlpha)}"`;
@@ -230,7 +270,7 @@ export class SvgContext {
   }
 
   #clipAttribute(): string {
-    return this.#clip === 0 ? "" : ` clip-path="url(#clip${this.#prefix}${this.#clip})"`;
+    return this.#clipId === NO_CLIP ? "" : ` clip-path="url(#clip${this.#prefix}${this.#clipId})"`;
   }
 
   #add(part: string): void {
@@ -247,7 +287,7 @@ function twoDecimals(value: number): string {
   return String(Math.round(value * 100) / 100);
 }
 
-/** "600 12px system-ui" -> attributes. */
+/** The SVG attributes for a CSS font such as "600 12px system-ui". */
 function fontOf(font: string): string {
   const found = /^(.*?)\s*([\d.]+)px(?:\/\S+)?\s+(.+)$/.exec(font);
   const [, style = "", size = "10", family = "sans-serif"] = found ?? [];

@@ -19,9 +19,13 @@ export interface ShortColumn {
   readonly isHeading?: true;
 }
 
+const asShortColumn = (short: string | ShortColumn): ShortColumn =>
+  typeof short === "string" ? { title: short } : short;
+
 /** The text of a cell, not yet escaped. */
 export type CellText = string | MarkedText;
 
+/** A cell with more than plain text. */
 export interface MarkedText {
   readonly text: string;
   /** Follows the text on a page. The terminal has no room for it. */
@@ -55,8 +59,8 @@ export function figureColumns(first: string, ...others: readonly string[]): Colu
 }
 
 /**
- * How to fill one column's cell in every row: the column's title, and a function that formats the cell. Figures are
- * right-aligned; text and the first column are left-aligned. `short` includes the column in terminal output.
+ * The definition of a column: its title, and a function that formats its cell in a row. Figures are right-aligned; text
+ * and the first column are left-aligned. `short`, the title in the terminal, selects the column for terminal output.
  */
 export type Cell<Row> = readonly [
   title: string,
@@ -74,13 +78,10 @@ export function tableOf<Row>(
   const definitions = given.filter((definition) => definition !== false);
   return {
     caption,
-    columns: definitions.map(([title, , kind, short], index) => ({
-      title,
-      align: index === 0 || kind === "text" ? "left" : "right",
-      ...(short === undefined
-        ? {}
-        : { short: typeof short === "string" ? { title: short } : short }),
-    })),
+    columns: definitions.map(([title, , kind, short], index): Column => {
+      const align = index === 0 || kind === "text" ? "left" : "right";
+      return short === undefined ? { title, align } : { title, align, short: asShortColumn(short) };
+    }),
     rows: rows.map((row, index) => definitions.map(([, text]) => text(row, index))),
   };
 }
@@ -95,18 +96,22 @@ export function withShort(
 ): Table {
   const columns = table.columns.map((column): Column => {
     if (!Object.hasOwn(short, column.title)) return column;
-    const mark = short[column.title]!;
-    return { ...column, short: typeof mark === "string" ? { title: mark } : mark };
+    return { ...column, short: asShortColumn(short[column.title]!) };
   });
   const missing = Object.keys(short).filter((name) => columns.every(({ title }) => title !== name));
   invariant(missing.length === 0, `a table has no column ${missing.join(", ")}`);
   return { ...table, columns };
 }
 
+/** The text of a cell that has no value. */
+const NO_VALUE = "–";
+
 /** Removes numeric columns that have no value in any row. Text columns stay. */
 export function withoutEmpty({ caption, columns, rows }: Table): Table {
   const isKept = (index: number): boolean =>
-    columns[index]!.align === "left" || rows.length === 0 || rows.some((row) => row[index] !== "–");
+    columns[index]!.align === "left" ||
+    rows.length === 0 ||
+    rows.some((row) => row[index] !== NO_VALUE);
   return {
     caption,
     columns: columns.filter((_, index) => isKept(index)),
@@ -144,47 +149,37 @@ function splitOffShared(table: Table): readonly [table: Table, shared: readonly 
 /** Longer legends are collapsed. */
 const LEGEND_MAX = 3;
 
+/** Explains the column titles and signs that the table uses. */
 function renderLegend({ caption, columns, rows }: Table): string {
-  const words = legendOf(
-    columns.map(({ title }) => title),
-    rows.map((row) => row.map(wholeText)),
-    // Omit the entry for ± if the caption explains that sign, where it may have another meaning.
-  ).filter(([word]) => word !== "±" || !caption.includes("±"));
-  if (words.length === 0) return "";
-  const list = `<dl class="legend">${words
-    .map(([word, meaning]) => `<div><dt>${escape(word)}</dt> <dd>${escape(meaning)}</dd></div>`)
-    .join("")}</dl>`;
-  return words.length <= LEGEND_MAX
+  const titles = columns.map(({ title }) => title);
+  const texts = rows.map((row) => row.map(wholeText));
+  // Omit the entry for ± if the caption explains that sign, where it may have another meaning.
+  const entries = legendOf(titles, texts).filter(
+    ([word]) => word !== "±" || !caption.includes("±"),
+  );
+  if (entries.length === 0) return "";
+  const items = entries.map(
+    ([word, meaning]) => `<div><dt>${escape(word)}</dt> <dd>${escape(meaning)}</dd></div>`,
+  );
+  const list = `<dl class="legend">${items.join("")}</dl>`;
+  return entries.length <= LEGEND_MAX
     ? `\n${list}`
     : `\n<details class="data"><summary>Table legend</summary>${list}</details>`;
 }
-
-/** A name such as merkle/build/fanout-2 breaks between its parts. */
-function breakable(name: string): string {
-  return escape(name).replaceAll("/", "/<wbr>");
-}
-
-/** Names longer than this are broken into lines before the table scrolls. */
-const LONG_NAME = 24;
 
 /** A table wider than the page scrolls within its own frame, which the keyboard can reach. */
 export function htmlTable(table: Table): string {
   const [shown, shared] = splitOffShared(withoutEmpty(table));
   const { columns, rows } = shown;
-  const caption = [shown.caption, ...(shared.length === 0 ? [] : [shared.join(", ")])].join(". ");
-  const alignment = columns.map(({ align }) =>
-    align === "right" ? ' class="figure"' : ' class="text"',
-  );
+  const caption = shared.length === 0 ? shown.caption : `${shown.caption}. ${shared.join(", ")}`;
   const head = columns.map(
-    ({ title }, index) => `<th scope="col"${alignment[index]}>${escape(title)}</th>`,
+    (column) => `<th scope="col" class="${classOf(column)}">${escape(column.title)}</th>`,
   );
   const body = rows.map((row, at) => {
     const cells = row
       .map(wholeText)
       .map((text, index) =>
-        index === 0
-          ? `<th scope="row" class="${columns[0]!.align === "right" ? "figure" : "text"}${text.length > LONG_NAME ? " long" : ""}">${breakable(text)}</th>`
-          : `<td${alignment[index] ?? ""}>${escape(text)}</td>`,
+        index === 0 ? nameCell(text, columns[0]!) : dataCell(text, columns[index]),
       );
     // Mark a row that has the same name as the previous one, so that they can be styled as a group.
     const repeatClass = rows[at - 1]?.[0] === row[0] ? ' class="again"' : "";
@@ -196,4 +191,24 @@ export function htmlTable(table: Table): string {
 <tbody>
 ${body.join("\n")}
 </tbody></table></div>${renderLegend(shown)}`;
+}
+
+/** The CSS class that aligns a column's cells. */
+function classOf({ align }: Column): string {
+  return align === "right" ? "figure" : "text";
+}
+
+/** Names longer than this are broken into lines before the table scrolls. */
+const LONG_NAME = 24;
+
+/** The first cell of a row. A name such as merkle/build/fanout-2 may break after each slash. */
+function nameCell(name: string, column: Column): string {
+  const longClass = name.length > LONG_NAME ? " long" : "";
+  const breakable = escape(name).replaceAll("/", "/<wbr>");
+  return `<th scope="row" class="${classOf(column)}${longClass}">${breakable}</th>`;
+}
+
+function dataCell(text: string, column: Column | undefined): string {
+  const classAttribute = column === undefined ? "" : ` class="${classOf(column)}"`;
+  return `<td${classAttribute}>${escape(text)}</td>`;
 }

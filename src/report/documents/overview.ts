@@ -13,30 +13,29 @@ import { plural } from "../format.js";
 const PROBLEM_STATES = ["wrong", "partial", "missed", "undecided"] as const;
 
 export function overviewContent(
-  parts: readonly ReportContent[],
+  reports: readonly ReportContent[],
   title?: string,
 ): PageContent & Pick<ReportContent, "tables"> {
-  const statesOf = ({ state, goals }: ReportContent): string[] => [
-    state,
-    ...goals.map((goal) => goal.state),
-  ];
-  const worst = PROBLEM_STATES.find((state) => parts.flatMap(statesOf).includes(state));
+  const states = reports.flatMap(statesOf);
+  const worst = PROBLEM_STATES.find((state) => states.includes(state));
   // The headline comes from the report in the worst state, since that state is also the page's.
-  const lead = parts.find((part) => worst && statesOf(part).includes(worst)) ?? parts[0]!;
+  const headlined =
+    worst === undefined ? reports[0]! : reports.find((report) => statesOf(report).includes(worst))!;
   return {
     kind: "overview",
-    question: title ?? plural(parts.length, "report"),
-    answer: lead.answer,
-    facts: lead.facts ?? [],
-    notes: parts.filter((part) => part !== lead).map(({ answer }) => answer),
-    goals: parts.flatMap(({ goals }) => goals),
+    question: title ?? plural(reports.length, "report"),
+    answer: headlined.answer,
+    facts: headlined.facts ?? [],
+    notes: reports.filter((report) => report !== headlined).map(({ answer }) => answer),
+    goals: reports.flatMap(({ goals }) => goals),
     state: worst ?? "fine",
-    status: (worst ? [lead] : parts).flatMap(({ status }) => status),
-    origins: parts.flatMap(({ origins }) => origins),
-    sections: parts.map((part, index) =>
-      sectionOf(part === lead ? { ...part, facts: [] } : part, index),
+    status: (worst === undefined ? reports : [headlined]).flatMap(({ status }) => status),
+    origins: reports.flatMap(({ origins }) => origins),
+    // The headlined report's facts are already at the top of the page, so its section omits them.
+    sections: reports.map((report, index) =>
+      sectionOf(report === headlined ? { ...report, facts: [] } : report, index),
     ),
-    tables: parts.flatMap(({ question, tables }) =>
+    tables: reports.flatMap(({ question, tables }) =>
       tables.slice(0, 1).map(([, first]) => [question, first] as const),
     ),
     // The page's script expects this element, even if it is empty.
@@ -45,11 +44,20 @@ export function overviewContent(
   };
 }
 
+/** The state of a report itself, and the states of its goals. */
+function statesOf({ state, goals }: ReportContent): string[] {
+  return [state, ...goals.map((goal) => goal.state)];
+}
+
 function sectionOf(
   { kind, question, answer, facts = [], notes, chart, tables }: ReportContent,
   index: number,
 ): Section {
   const id = `report-${index + 1}`;
+  // Two reports may use the same chart id, but ids must be unique within the page.
+  const chartWithOwnId = chart && { ...chart, model: { ...chart.model, id: `${id}-chart` } };
+  // Each entry of `tables` is a heading and its table.
+  const [, firstTable] = tables[0] ?? [];
   return {
     id,
     name: `${index + 1}. ${kind}`,
@@ -58,8 +66,8 @@ function sectionOf(
       text(answer, "lead"),
       { kind: "facts", facts },
       ...notes.map((note) => text(note, "note")),
-      ...charts("wide", [chart && { ...chart, model: { ...chart.model, id: `${id}-chart` } }]),
-      ...table(tables[0]?.[1]),
+      ...charts("wide", [chartWithOwnId]),
+      ...table(firstTable),
     ],
   };
 }

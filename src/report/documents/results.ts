@@ -4,7 +4,11 @@ import { formatCount, formatDuration } from "../../shared/units.js";
 import { formatValue } from "../format.js";
 import type { Measured } from "./run/values.js";
 
+const MINUTE_MS = 60_000;
+
+/** One value of a setting. */
 export type Value = SweptSetting["values"][number];
+/** A setting that differs between results. `field` is its path in the scenario, and `name` is what readers see. */
 export type Setting = Omit<SweptSetting, "values">;
 type Field = Pick<Setting, "field">;
 type Named = Pick<Setting, "field" | "name"> & { readonly unit?: string };
@@ -26,17 +30,17 @@ export const numberAt = ({ field }: Field, { settings }: Result): number =>
   Number(settings.get(field));
 
 /** Sorts results by a numeric setting. */
-export function inOrder<R extends Result>(along: Field, line: readonly R[]): R[] {
-  return line.toSorted((a, b) => numberAt(along, a) - numberAt(along, b));
+export function inOrder<R extends Result>(along: Field, results: readonly R[]): R[] {
+  return results.toSorted((a, b) => numberAt(along, a) - numberAt(along, b));
 }
 
 /** The points for plotting a value against a setting. Results without a value are skipped. */
 export function pointsAlong<R extends Result>(
   along: Field,
-  line: readonly R[],
+  results: readonly R[],
   valueOf: (result: R) => number | null,
 ): [x: number, y: number][] {
-  return inOrder(along, line).flatMap((each) => {
+  return inOrder(along, results).flatMap((each) => {
     const value = valueOf(each);
     return value === null ? [] : [[numberAt(along, each), value]];
   });
@@ -48,10 +52,18 @@ export function bareValue({ field, unit }: Named, value: Value): string {
   if (field === "network.lossRatio") return formatValue(value, "percent");
   if (field === "nodes") return formatCount(value);
   if (unit === "bytes") return `${value} B`;
-  if (unit !== "ms") return String(value);
-  // Use a larger unit only if no rounding is needed, so that distinct values stay distinct.
-  const resolutionMs = value < 60_000 ? 100 : value < 7_200_000 ? 1000 : 60_000;
-  return value >= 1000 && value % resolutionMs === 0 ? formatDuration(value) : `${value} ms`;
+  return unit === "ms" ? exactDuration(value) : String(value);
+}
+
+/** Uses a unit above milliseconds only if no rounding is needed, so that distinct values stay distinct. */
+function exactDuration(ms: number): string {
+  return ms >= 1000 && ms % resolutionMs(ms) === 0 ? formatDuration(ms) : `${ms} ms`;
+}
+
+/** The step that formatDuration shows without rounding at this size: "1.3 s", "2 min 5 s", "18 h 27 min". */
+function resolutionMs(ms: number): number {
+  if (ms < MINUTE_MS) return 100;
+  return ms < 120 * MINUTE_MS ? 1000 : MINUTE_MS;
 }
 
 /** "fanout 3", "5 % loss", "9,600 nodes"; with a second value "fanout 3 to 5". */
