@@ -1,7 +1,7 @@
 /**
- * The measures of a run as a report shows them: the main ones, their values with intervals, and
- * their phrases. Most functions take a measure's name: `textOf` looks up its definition (unit and
- * wording), and `valueOf` its summary over the trials.
+ * Looks up a run's measures, and words their values for tables and sentences. A measure is a named number that each
+ * trial yields, such as the time to detect a crash. It has a definition (its unit and wording) and, in each run, a
+ * summary over the trials (mean, interval, extremes).
  */
 import type {
   GoalRecord,
@@ -25,6 +25,7 @@ import { formatOf, labelOf, meanWords, unitText } from "../../measure-words.js";
 export interface Measured {
   readonly label: string;
   readonly record: Pick<RunRecord, "scenario" | "status" | "measures" | "arms">;
+  /** The results of the backend that the report shows. */
   readonly variant: Pick<RunVariant, "summary"> | undefined;
   readonly trials: { readonly length: number };
   readonly goals: readonly GoalRecord[];
@@ -34,7 +35,7 @@ export interface Measured {
   readonly isLate?: boolean;
   /** Set if the round limit stopped a trial. */
   readonly limit?: Limit | undefined;
-  /** For a detector: "none" if no tracked node went down, "returned" if all came back. */
+  /** For a failure detector: whether a monitored node stayed down, all came back, or none went down. */
   readonly outage?: "lasting" | "returned" | "none" | undefined;
 }
 
@@ -53,22 +54,27 @@ export function timeText({ clock }: ScenarioRecord, time: number): string {
   return unitText({ unit: clock.kind === "event" ? "ms" : "rounds" }, time);
 }
 
-/** The default limit of a trial that ends by itself. A lower limit may have cut it short. */
+/** The default round limit for a protocol that ends by itself. */
 const USUAL_ROUNDS_MAX = 1000;
 
 /** @param end the time at which the round limit stopped a trial, in ms or rounds */
 export function limitOf(scenario: ScenarioRecord, end: number): Limit {
-  const { stop, endless } = scenario;
-  if (stop === undefined) return { at: end, end: timeText(scenario, end), tryMaxRounds: undefined };
-  const neededRounds = Math.max(stop.neededRounds, endless === true ? 0 : USUAL_ROUNDS_MAX);
-  const tryMaxRounds =
-    stop.maxRounds < neededRounds ? roundsToTry({ ...stop, neededRounds }) : undefined;
-  return { at: end, end: timeText(scenario, end), tryMaxRounds };
+  return { at: end, end: timeText(scenario, end), tryMaxRounds: suggestedMaxRounds(scenario) };
+}
+
+/** A higher round limit to try, if the scenario's limit was too low. */
+function suggestedMaxRounds({ stop, endless }: ScenarioRecord): number | undefined {
+  if (stop === undefined) return undefined;
+  // By `stop.neededRounds`, every planned event has happened. A protocol that can finish also needs time to do so.
+  const roundsToFinish = endless === true ? 0 : USUAL_ROUNDS_MAX;
+  const neededRounds = Math.max(stop.neededRounds, roundsToFinish);
+  return stop.maxRounds < neededRounds ? roundsToTry({ ...stop, neededRounds }) : undefined;
 }
 
 /** Measures that the run is judged by, the most important first; only those that apply to it. */
 export function answerNames(run: Measured): string[] {
-  const { answer = oldAnswer(run), omitted = [] } = run.record.scenario;
+  // The scenario lists its main measures in `answer`, and those that do not apply to its model in `omitted`.
+  const { answer = defaultAnswerNames(run), omitted = [] } = run.record.scenario;
   return answer.filter((name, at) => {
     // Unless it is listed first, a wall-time measure only enables the speed table.
     if (at > 0 && MACHINE_TIMES.includes(name)) return false;
@@ -79,8 +85,8 @@ export function answerNames(run: Measured): string[] {
   });
 }
 
-/** The answer's measures for an old record whose protocol is not built in. */
-function oldAnswer(run: Measured): readonly string[] {
+/** The main measures of a record that lists none, which is an old record of a protocol that is not built in. */
+function defaultAnswerNames(run: Measured): readonly string[] {
   const { scenario, measures = {} } = run.record;
   const isDetector = valueOf(run, "falseAlarmsPerNodeHour") !== undefined;
   const names = isDetector ? ["allKnow", "falseAlarmsPerNodeHour"] : Object.keys(measures);
@@ -91,24 +97,21 @@ function oldAnswer(run: Measured): readonly string[] {
   return hasCrash ? crash : calm;
 }
 
-/** The measures that tables show, in the order of the record. A figure that is not a measure stays in the record and the CSV. */
+/** The times to reach 100 %, 99.9 %, ... of the nodes. A summary stores them under other names, such as roundsTo99. */
+const COVERAGE_TIMES = ["timeTo100", "timeTo99_9", "timeTo99", "timeTo90", "timeTo50"];
+
+/** The measures that tables show, the main ones first. Stored numbers that have no definition are left out. */
 export function shownNames(run: Measured): string[] {
-  const { scenario } = run.record;
-  const { omitted = [] } = scenario;
-  const names = Object.keys(run.variant?.summary ?? {});
-  const derived = [
-    "timeTo100",
-    "timeTo99_9",
-    "timeTo99",
-    "timeTo90",
-    "timeTo50",
-    ...Object.keys(run.record.measures ?? {}),
-  ];
-  return [...new Set([...answerNames(run), ...names, ...derived])].filter(
+  const { omitted = [] } = run.record.scenario;
+  const storedNames = Object.keys(run.variant?.summary ?? {});
+  const modelsOwnNames = Object.keys(run.record.measures ?? {});
+  const mainNames = answerNames(run);
+  const candidates = new Set([...mainNames, ...storedNames, ...COVERAGE_TIMES, ...modelsOwnNames]);
+  return [...candidates].filter(
     (name) =>
       measureIn(run.record, name) !== undefined &&
       valueOf(run, name) !== undefined &&
-      (!omitted.includes(name) || answerNames(run).includes(name)),
+      (!omitted.includes(name) || mainNames.includes(name)),
   );
 }
 
@@ -120,17 +123,15 @@ export function textOf(record: Pick<RunRecord, "scenario" | "measures">, name: s
   return measureIn(record, name) ?? { name, unit: "number", meaning: name };
 }
 
-/**
- * A measure's summary over the trials; undefined if the run lacks it. For old records it is derived
- * from other figures.
- */
+/** A measure's summary over the trials, or undefined if the run lacks the measure. */
 export function valueOf(run: Measured, name: string): Summary | undefined {
   const summary = run.variant?.summary ?? {};
-  const stored = [name, storedTime(name, run.record.scenario.clock.kind)].find(
-    (key) => key !== undefined && Object.hasOwn(summary, key),
-  );
-  if (stored !== undefined) return summary[stored];
-  // `from` names the stored figure from which the measure can be derived.
+  if (Object.hasOwn(summary, name)) return summary[name];
+  // A time to coverage is stored under a name with the clock's unit: timeTo99 as roundsTo99.
+  const nameWithUnit = storedTime(name, run.record.scenario.clock.kind);
+  if (nameWithUnit !== undefined && Object.hasOwn(summary, nameWithUnit))
+    return summary[nameWithUnit];
+  // An old record may store only the raw value from which the measure is converted. `from` names that value.
   const measure = measureIn(run.record, name);
   if (measure?.from === undefined || !Object.hasOwn(summary, measure.from)) return undefined;
   const values = measureValues(run.record, measure);
@@ -144,8 +145,9 @@ export function meanOf(run: Measured, name: string): number | null {
 /** Whether a missing value is expected. For example, Raft elects no new leader while the old one has a majority. */
 function mayBeMissing(run: Measured, name: string): boolean {
   const { otherwise, unless = "residue" } = textOf(run.record, name);
-  // `otherwise` is the phrase for an expected absence. `unless` names a second measure, which reveals a failure: if
-  // that reached 1 in any trial, the value was needed after all.
+  // Only a measure whose event may be needless defines `otherwise`, its phrase for that case: "no new leader is needed".
+  // The event was needed after all if the measure named by `unless` reached 1 in any trial. By default, that measure is
+  // the residue: the share of the nodes that were never reached.
   return otherwise !== undefined && (valueOf(run, unless)?.max ?? 0) < 1;
 }
 
@@ -160,7 +162,9 @@ const ABSENCES = {
   returned: "returned",
   /** The measure does not apply to this model. */
   omitted: "–",
+  /** There was nothing to take the value from, as with a mean over no deliveries. */
   unmeasured: "no value",
+  /** The event that the measure waits for did not happen. */
   never: "never",
   /** The round limit ended the trials first. */
   limit: "not within",
@@ -168,7 +172,7 @@ const ABSENCES = {
 
 /** Why a measure has no value in this run. */
 export function absenceOf(run: Measured, name: string): keyof typeof ABSENCES {
-  // `needs` is the fault that the measure depends on, and `never` is its phrase for an event that did not happen.
+  // `needs` says whether a node must crash or return. `never` is the phrase for an event that did not happen.
   const { needs, unit, never } = textOf(run.record, name);
   if (run.record.status === "partial") return "interrupted";
   if (mayBeMissing(run, name)) return "needless";
@@ -180,12 +184,28 @@ export function absenceOf(run: Measured, name: string): keyof typeof ABSENCES {
   return run.limit === undefined ? "never" : "limit";
 }
 
-/** "never", "not within 260 s", "no crash". */
+/**
+ * Whether the measure is the time from which a condition stays true, and that condition did hold at some time.
+ *
+ * A condition is a state that a model waits for, such as "all nodes have one colour". It yields four measures, which
+ * `condition.part` tells apart:
+ * - "first": the time until it first holds. This measure has the condition's own name.
+ * - "lasting": the time from which it stays true.
+ * - "afterFault": the time until it holds after a fault.
+ * - "lost": how often it stopped being true.
+ */
+function isLastingTimeOfMetCondition(run: Measured, { condition }: Measure): boolean {
+  return condition?.part === "lasting" && meanOf(run, condition.name) !== null;
+}
+
+/** The text of a table cell without a value: "never", "not within 260 s", "no crash". */
 export function missingText(run: Measured, name: string): string {
   const why = absenceOf(run, name);
-  const { condition, population } = textOf(run.record, name);
+  const measure = textOf(run.record, name);
+  // The population is what the measure is taken over, so this gives "no deliveries", for example.
+  const { condition, population } = measure;
   if (why === "unmeasured" && population !== undefined) return `no ${population}`;
-  if (condition?.part === "lasting" && meanOf(run, condition.name) !== null) return "does not last";
+  if (isLastingTimeOfMetCondition(run, measure)) return "does not last";
   // Another condition may have ended the trial, so "never" would claim too much.
   if (condition !== undefined && why === "never") return "not reached";
   return why === "limit" ? `${ABSENCES.limit} ${run.limit!.end}` : ABSENCES[why];
@@ -208,12 +228,15 @@ export function valueText(run: Measured, name: string): string {
   const value = valueOf(run, name);
   if (value === undefined || value.mean === null) return missingText(run, name);
   const measure = textOf(run.record, name);
-  return isLeast(run, name)
-    ? `at least ${unitText(measure, value.mean)}`
-    : meanWords(measure, value)[0];
+  if (isLeast(run, name)) return `at least ${unitText(measure, value.mean)}`;
+  const [meanText] = meanWords(measure, value);
+  return meanText;
 }
 
-/** Whether a time of spreading is a lower bound, because a trial had no probe reads. */
+/**
+ * Whether the measure is the time that a write takes to spread, and a trial could not make the extra reads ("probes")
+ * that time this exactly. The time is then only a lower bound.
+ */
 export function isUnprobed(run: Measured, name: string): boolean {
   return name.startsWith("spreadMs") && (meanOf(run, "withoutProbes") ?? 0) > 0;
 }
@@ -224,8 +247,9 @@ export function isLeast(run: Measured, name: string): boolean {
   if (run.limit === undefined || meanOf(run, name) === null) return false;
   const { unit, total } = textOf(run.record, name);
   if (lacks(run, name)) return unit === "ms" || unit === "rounds";
-  // A total would have kept growing if the trial had run to its own end.
-  return run.record.scenario.endless !== true && total === true && !isFault(run, name);
+  // A total, such as the bytes sent, would have kept growing if the trial had run to its own end.
+  const couldHaveFinished = run.record.scenario.endless !== true;
+  return couldHaveFinished && total === true && !isFault(run, name);
 }
 
 /** The words for a time of 0 until a condition first holds, holds for good, or holds after a fault. */
@@ -257,24 +281,32 @@ export function cellText(run: Measured, name: string): string {
   if (value === undefined) return "–";
   if (value.mean === null) return missingText(run, name);
   const measure = textOf(run.record, name);
-  const [text, halfWidth] = meanWords(measure, value);
   const trialsNote =
     value.count < run.trials.length ? ` (${value.count} of ${run.trials.length})` : "";
   if (atOnceText(run, name) !== "") return `${atOnceText(run, name)}${trialsNote}`;
   if (isLeast(run, name)) return `${valueText(run, name)}${trialsNote}`;
+  return `${meanWithInterval(measure, value)}${trialsNote}`;
+}
+
+/** A mean with its 95 % interval: as "± 0.8" if that is symmetric, and otherwise by its two ends. Needs a mean. */
+function meanWithInterval(measure: Measure, value: Summary): string {
+  const [meanText, halfWidthText] = meanWords(measure, value);
   const [low, high] = value.ci95;
-  const [from, to] = possibleInterval(value, measure.unit === "share");
-  const isUnclipped = from === low && to === high;
-  if (isUnclipped && isCentred(value.mean, value.ci95))
-    return `${text}${halfWidth === "" ? "" : ` ± ${halfWidth}`}${trialsNote}`;
-  // The interval was clipped to possible values or is asymmetric, so show its two ends instead of ±.
+  // Clip the interval to the possible values. A share, for example, cannot exceed 100 %.
+  const [clippedLow, clippedHigh] = possibleInterval(value, measure.unit === "share");
+  const isUnclipped = clippedLow === low && clippedHigh === high;
+  if (isUnclipped && isCentred(value.mean!, value.ci95))
+    return halfWidthText === "" ? meanText : `${meanText} ± ${halfWidthText}`;
+
   const format = formatOf(measure);
-  const [least, most] = [from, to].map((end) =>
-    end === 0 || end === 1
-      ? formatValue(end, format)
-      : formatRounded(end ?? 0, (high! - low!) / 2, format)[0],
-  );
-  return `${text} (${least} to ${most})${trialsNote}`;
+  const halfWidth = (high! - low!) / 2;
+  const endText = (end: number | null): string => {
+    // An end that was clipped to 0 or 1 is exact. Any other is rounded to the precision of the interval.
+    if (end === 0 || end === 1) return formatValue(end, format);
+    const [rounded] = formatRounded(end ?? 0, halfWidth, format);
+    return rounded;
+  };
+  return `${meanText} (${endText(clippedLow)} to ${endText(clippedHigh)})`;
 }
 
 /**
@@ -289,32 +321,50 @@ export function phraseOf(run: Measured, name: string, isFirst = false): string {
     const after = condition.part === "afterFault" ? " after a fault" : "";
     return `“${condition.meaning}” holds ${atOnceText(run, name)}${after}`;
   }
-  const [words, text] = templateOf(run, measure, isFirst);
+  const { template, filler } = templateOf(run, measure, isFirst);
   // A condition's description is user text and may itself contain #, so the placeholder is the last one.
-  const at = condition === undefined ? words.indexOf("#") : words.lastIndexOf("#");
-  return at < 0 ? words : words.slice(0, at) + text + words.slice(at + 1);
+  const at = condition === undefined ? template.indexOf("#") : template.lastIndexOf("#");
+  return at < 0 ? template : template.slice(0, at) + filler + template.slice(at + 1);
 }
 
-/** A phrase template and the text for its # placeholder. The values 0 and 1 have special phrasings. */
-function templateOf(run: Measured, measure: Measure, isFirst: boolean): readonly [string, string] {
-  const { name, unit, one, condition } = measure;
-  const mean = meanOf(run, name);
-  const text = valueText(run, name);
-  const fallback = `${labelOf(measure)}: #`;
-  // `says` is the measure's usual template, and `leads` is its template for the start of a sentence.
-  const words = (isFirst ? measure.leads : undefined) ?? measure.says ?? fallback;
+interface PhraseParts {
+  /** A phrase with # in place of the value: "all nodes know of a crash after #". */
+  readonly template: string;
+  /** The text that replaces the #. */
+  readonly filler: string;
+}
+
+function templateOf(run: Measured, measure: Measure, isFirst: boolean): PhraseParts {
+  const { name, unit, condition } = measure;
+  const { says: usualTemplate, leads: openingTemplate, one: singularTemplate } = measure;
+  const asCoverage = name === "residue" ? residueAsCoverage(run) : undefined;
+  if (asCoverage !== undefined) return asCoverage;
+
+  const filler = valueText(run, name);
+  const plainTemplate = `${labelOf(measure)}: #`;
+  const isCount = condition === undefined && (unit === "number" || unit === "per hour");
+  if (isCount && Number(filler) === 1)
+    return { template: singularTemplate ?? plainTemplate, filler };
+  const template = isFirst ? (openingTemplate ?? usualTemplate) : usualTemplate;
+  return { template: template ?? plainTemplate, filler };
+}
+
+/**
+ * "0 % of the nodes are not reached" is hard to read. So a residue of 0 or 1 is phrased as its opposite, the coverage:
+ * "all of the nodes know" or "none of the nodes know". Undefined for any other residue.
+ */
+function residueAsCoverage(run: Measured): PhraseParts | undefined {
+  const residue = meanOf(run, "residue");
+  if (residue !== 0 && residue !== 1) return undefined;
+  // A model may redefine either measure. They remain opposites only if it redefines both or neither.
   const { measures = {} } = run.record;
-  // "100 % do not know" and "0 % do not know" are hard to read, so such a residue is phrased as its opposite, coverage.
-  // The two are opposites only if the model defines both or neither.
-  const hasOpposite = Object.hasOwn(measures, "residue") === Object.hasOwn(measures, "coverage");
-  const opposite = hasOpposite ? textOf(run.record, "coverage").says : undefined;
-  if (name === "residue" && opposite !== undefined && (mean === 0 || mean === 1))
-    return [opposite, mean === 0 ? "all" : "none"];
-  if (condition !== undefined || (unit !== "number" && unit !== "per hour")) return [words, text];
-  // `one` is the singular form of the template.
-  return [Number(text) === 1 ? (one ?? fallback) : words, text];
+  if (Object.hasOwn(measures, "residue") !== Object.hasOwn(measures, "coverage")) return undefined;
+  const template = textOf(run.record, "coverage").says;
+  if (template === undefined) return undefined;
+  return { template, filler: residue === 0 ? "all" : "none" };
 }
 
+/** The phrase for a measure without a value: "not all nodes learn of a crash within 260 s". */
 export function missingPhrase(run: Measured, measure: Measure): string {
   const why = absenceOf(run, measure.name);
   if (why === "needless") return measure.otherwise!;
@@ -322,20 +372,29 @@ export function missingPhrase(run: Measured, measure: Measure): string {
     return `no node ${measure.needs === "return" ? "returns" : "crashes"}`;
   if (why === "interrupted") return "the run was interrupted before there was an answer";
   if (why === "returned") return "the nodes that went down have returned";
-  if (measure.condition?.part === "lasting" && meanOf(run, measure.condition.name) !== null)
-    return `“${measure.condition.meaning}” does not last`;
-  const never = why === "never" || why === "limit" ? measure.never : undefined;
-  return `${never ?? `there is no ${labelOf(measure)}`}${why === "limit" ? ` within ${run.limit!.end}` : ""}`;
+  if (isLastingTimeOfMetCondition(run, measure))
+    return `“${measure.condition!.meaning}” does not last`;
+  const noValue = `there is no ${labelOf(measure)}`;
+  if (why === "unmeasured") return noValue;
+  const neverHappened = measure.never ?? noValue;
+  return why === "limit" ? `${neverHappened} within ${run.limit!.end}` : neverHappened;
 }
 
-/** Describes unfinished work that a time excludes: "25 % of the writes fail". Undefined if that is negligible. */
+/**
+ * A time covers only the work that finished. This describes the rest: "25 % of the writes fail". Undefined if the rest
+ * is negligible.
+ */
 export function unfinishedText(run: Measured, name: string): string | undefined {
   if (meanOf(run, name) === null) return undefined;
-  const cause = textOf(run.record, name).unfinished?.find(
+  // The time's definition names the measures that give the share of unfinished work.
+  const shareNames = textOf(run.record, name).unfinished;
+  const cause = shareNames?.find(
     (each) => unfinishedShare(meanOf(run, each), textOf(run.record, each)) > TOLERATED_SHARE,
   );
   if (cause === undefined) return undefined;
-  return `${textOf(run.record, cause).better === "higher" ? "only " : ""}${phraseOf(run, cause)}`;
+  // Such a measure may give the finished share instead: "only 75 % of the writes succeed".
+  const isFinishedShare = textOf(run.record, cause).better === "higher";
+  return `${isFinishedShare ? "only " : ""}${phraseOf(run, cause)}`;
 }
 
 /** Whether the measure is a cost: traffic or energy. */
@@ -343,12 +402,12 @@ export function isCost({ name, unit }: Pick<Measure, "name" | "unit">): boolean 
   return ["bytes", "bytes/s", "joules"].includes(unit) || name === "messagesPerNode";
 }
 
-/** Whether the measure counts faults, such as false alarms. Only these define `none`, their phrase for no fault. */
+/** Whether the measure counts a protocol's mistakes. Only these define `none`: "without a false alarm". */
 export function isFault(run: Measured, name: string): boolean {
   return textOf(run.record, name).none !== undefined;
 }
 
-/** Whether a measure of faults has its best possible value: 0, or 1 where higher is better. */
+/** Whether a measure of mistakes has its best possible value: 0, or 1 where higher is better. */
 export function isFlawless(run: Measured, name: string): boolean {
   if (!isFault(run, name)) return false;
   const bestValue = textOf(run.record, name).better === "higher" ? 1 : 0;
