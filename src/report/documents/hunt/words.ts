@@ -1,6 +1,7 @@
 /**
  * The result of a hunt (a fault-injection search) in plain words, for the terminal, the page and the message of a
  * failed test. A "case" is a cluster with a schedule of faults, and a "law" is a property that the hunt checks.
+ * The hunt "shrinks" a failing case: it looks for a smaller one that fails in the same way.
  * "Kept" cases are earlier failures, saved with --keep. A replay runs a case that the user gave instead of searching.
  */
 import type {
@@ -33,21 +34,23 @@ export const spanText = (span: number, unit: TimeUnit): string => {
 };
 
 export function headline(result: HuntResult): string {
-  const { subject, seed, verdict, failures, tried, kept, keptIn } = result;
-  const isSearch = tried.cases > 0 || kept.length === 0;
-  const cases = [
-    ...(isSearch ? [plural(tried.cases, "case")] : []),
-    ...(kept.length === 0
-      ? []
-      : [
-          plural(kept.length, keptIn === undefined || keptIn.isReplay ? "given case" : "kept case"),
-        ]),
-  ].join(" and ");
-  const counted = `${cases}${isSearch ? ` (--seed\u00a0${seed})` : ""}`;
-  if (verdict === "passed") return `${subject} passed ${counted}`;
+  const { subject, verdict, failures } = result;
+  const cases = casesRunText(result);
+  if (verdict === "passed") return `${subject} passed ${cases}`;
   if (verdict === "failed")
-    return `${subject} has ${plural(failures.length, "failure")} in ${counted}`;
-  return `${subject}: nothing failed in ${counted}, but the hunt is inconclusive`;
+    return `${subject} has ${plural(failures.length, "failure")} in ${cases}`;
+  return `${subject}: nothing failed in ${cases}, but the hunt is inconclusive`;
+}
+
+/** Counts the cases that ran: "200 cases and 2 kept cases (--seed 7)", or "1 given case" for a replay. */
+function casesRunText({ seed, tried, kept, keptIn: keptFile }: HuntResult): string {
+  const randomCases = plural(tried.cases, "case");
+  const seedNote = `(--seed\u00a0${seed})`;
+  if (kept.length === 0) return `${randomCases} ${seedNote}`;
+  // A replay also lists its case in `kept`. It has a file of kept cases only with --keep.
+  const isReplay = keptFile === undefined || keptFile.isReplay;
+  const keptCases = plural(kept.length, isReplay ? "given case" : "kept case");
+  return tried.cases > 0 ? `${randomCases} and ${keptCases} ${seedNote}` : keptCases;
 }
 
 export function failureTitle({ kind, law }: Finding): string {
@@ -67,6 +70,7 @@ export function doneLines({ case: { nodes, faults, unit } }: Pick<Failure, "case
   ];
 }
 
+/** Names `count` consecutive nodes: "node 2", "nodes 2 and 3", "nodes 2 to 5". */
 const groupText = ({ first, count }: Pick<Fault, "first" | "count">): string =>
   count === 1
     ? `node ${first}`
@@ -119,132 +123,154 @@ function failedCheckLines(failure: Failure): string[] {
   const { kind, message, at, node, waitedUntil = 0, stack = [] } = failure;
   const { unit } = failure.case;
   const when = at === undefined ? "" : `At ${timeText(at, unit)}`;
-  const waited = timeText(waitedUntil, unit);
+  // A check of the clients' operations comes with a proof: a reason, then the operations that show it.
   const [cause, ...operations] = failure.proof ?? [];
   if (cause !== undefined) return [`${when}, the check fails: ${cause}.`, ...operations];
-  if (kind === "always")
-    return [
-      `${when}, ${node === undefined ? "the invariant is false" : `node ${node} violates the invariant`}.`,
-    ];
-  if (kind === "slow")
-    return [
-      `${when}, the liveness property misses its deadline. It only becomes true at ${waited}.`,
-    ];
-  if (kind === "stuck") {
-    const later =
-      waitedUntil > at!
-        ? `It is still false at ${waited}.`
-        : "It was not retried with a longer trial.";
-    return [`${when}, the liveness property misses its deadline. ${later}`];
+  const waited = timeText(waitedUntil, unit);
+  switch (kind) {
+    case "always":
+      if (node === undefined) return [`${when}, the invariant is false.`];
+      return [`${when}, node ${node} violates the invariant.`];
+    case "slow":
+      return [
+        `${when}, the liveness property misses its deadline. It only becomes true at ${waited}.`,
+      ];
+    case "stuck": {
+      const deadline = at!;
+      const later =
+        waitedUntil > deadline
+          ? `It is still false at ${waited}.`
+          : "It was not retried with a longer trial.";
+      return [`${when}, the liveness property misses its deadline. ${later}`];
+    }
+    case "unstable":
+      return [
+        `${when}, the property becomes false again. It had to stay true from ${timeText(failure.due!, unit)} on.`,
+      ];
+    case "throws":
+      return [`${when}, node ${node} dies.`, ...stack.map((place) => `at ${place}`)];
+    case "hangs":
+      return [`${when} or soon after: ${message}.`];
+    case "counts":
+    case "differs":
+    case "error":
+      return [];
   }
-  if (kind === "unstable")
-    return [
-      `${when}, the property becomes false again. It had to stay true from ${timeText(failure.due!, unit)} on.`,
-    ];
-  if (kind === "throws")
-    return [`${when}, node ${node} dies.`, ...stack.map((place) => `at ${place}`)];
-  return kind === "hangs" ? [`${when} or soon after: ${message}.`] : [];
 }
 
 /** Each node's view (its reported state) at the time of the failure. Empty if no node reports one. */
 export function stateTexts({ views = [] }: Failure): string[] {
   if (views.every((view) => view === null || view === "")) return [];
+  // The view of a node that is down is null.
   return views.map((view) => withNodeNames(view ?? "down", views.length));
 }
 
 /** How the failure was found, with any caveats. */
-export function foundLines({
-  found,
-  count,
-  isSmallest,
-  repeats,
-  case: shrunkCase,
-  excluded = [],
-}: Failure): string[] {
+export function foundLines(failure: Failure): string[] {
+  const { found, count: failedCases, repeats: failsOnRerun, isSmallest } = failure;
   if (found.isKept) return [];
+  // `found.case` is the case before shrinking, and `failure.case` is the case after it.
   const { nodes, faults } = found.case;
-  const others = count === 1 ? "" : ` ${plural(count - 1, "other case")} failed the same way.`;
-  return [
+  const others =
+    failedCases === 1 ? "" : ` ${plural(failedCases - 1, "other case")} failed the same way.`;
+  const lines = [
     `Found in case ${formatCount(found.number)}, with ${plural(nodes, "node")} and ${plural(faults.length, "fault")}.${others}`,
-    ...(repeats && !isSmallest ? ["Shrinking ended early, so a smaller case may also fail."] : []),
-    ...(repeats
-      ? []
-      : [
-          "A second run did not reproduce it: the nodes depend on something that is not simulated.",
-        ]),
-    ...(excluded.length === 0
-      ? []
-      : [`excludedFaults lists ${excluded.join(", ")}, but --faults overrides it.`]),
-    ...(shrunkCase.faults.some(({ kind }) => kind === "wipe") && !excluded.includes("wipe")
-      ? ['If the nodes need not survive a lost disk, declare excludedFaults:\u00a0["wipe"].']
-      : []),
   ];
+  if (!failsOnRerun)
+    lines.push(
+      "A second run did not reproduce it: the nodes depend on something that is not simulated.",
+    );
+  else if (!isSmallest) lines.push("Shrinking ended early, so a smaller case may also fail.");
+  return [...lines, ...excludedFaultLines(failure)];
+}
+
+/** Advice on `excludedFaults`, where the code under test declares the faults that it does not claim to survive. */
+function excludedFaultLines({ case: { faults }, excluded = [] }: Failure): string[] {
+  const lines: string[] = [];
+  if (excluded.length > 0)
+    lines.push(`excludedFaults lists ${excluded.join(", ")}, but --faults overrides it.`);
+  if (faults.some(({ kind }) => kind === "wipe") && !excluded.includes("wipe"))
+    lines.push('If the nodes need not survive a lost disk, declare excludedFaults:\u00a0["wipe"].');
+  return lines;
 }
 
 /** Summarises the cluster sizes, faults and properties that were tested. */
 export function triedLines({ tried, laws, elapsedMs, ended, verdict }: HuntResult): string[] {
   const { nodes, simulated, unit, refused } = tried;
+  const interruptNote = ended === "interrupt" ? " The hunt was interrupted." : "";
+  const noCaseFinished = nodes.max === 0;
+  if (noCaseFinished) return [`No case finished in ${formatDuration(elapsedMs)}.${interruptNote}`];
   const sizes = nodes.min === nodes.max ? `${nodes.min}` : `${nodes.min} to ${nodes.max}`;
-  const counts = Object.entries(tried.faults)
-    .filter(([, count]) => count > 0)
-    .map(
-      ([kind, count]) =>
-        `${formatCount(count)}\u00a0${faultWords(kind as FaultKind)[count === 1 ? 0 : 1]}`,
-    );
-  const list = (title: string, names: readonly string[]): string[] =>
-    names.length === 0 ? [] : [`${title}: ${names.join(", ")}.`];
-  const quoted = (names: readonly string[]): string[] => names.map((name) => JSON.stringify(name));
-  const end = ended === "interrupt" ? " The hunt was interrupted." : "";
-  if (nodes.max === 0) return [`No case finished in ${formatDuration(elapsedMs)}.${end}`];
-  return [
-    `Tried: ${sizes} nodes, ${spanText(simulated, unit)} of simulated time, in ${formatDuration(elapsedMs)}.${end}`,
-    ...(refused === 0 ? [] : [`The code under test refused ${plural(refused, "more case")}.`]),
-    ...list("Injected faults", counts),
-    ...(verdict === "failed" ? [] : untestedLines(tried)),
-    ...list("Invariants", quoted(laws.always)),
-    ...list("Liveness properties", quoted(laws.eventually)),
-    ...list(
-      "Sometimes",
-      laws.sometimes.map(({ law, cases }) => `${JSON.stringify(law)} in ${plural(cases, "case")}`),
-    ),
+  const lines = [
+    `Tried: ${sizes} nodes, ${spanText(simulated, unit)} of simulated time, in ${formatDuration(elapsedMs)}.${interruptNote}`,
   ];
+  const addList = (title: string, items: readonly string[]): void => {
+    if (items.length > 0) lines.push(`${title}: ${items.join(", ")}.`);
+  };
+  const quoted = (names: readonly string[]): string[] => names.map((name) => JSON.stringify(name));
+  if (refused !== 0) lines.push(`The code under test refused ${plural(refused, "more case")}.`);
+  addList("Injected faults", faultCountTexts(tried));
+  if (verdict !== "failed") lines.push(...untestedLines(tried));
+  addList("Invariants", quoted(laws.always));
+  addList("Liveness properties", quoted(laws.eventually));
+  addList(
+    "Sometimes",
+    laws.sometimes.map(({ law, cases }) => `${JSON.stringify(law)} in ${plural(cases, "case")}`),
+  );
+  return lines;
+}
+
+/** A count for each kind of fault that was injected, such as "12 crashes". */
+function faultCountTexts({ faults }: HuntResult["tried"]): string[] {
+  return Object.entries(faults)
+    .filter(([, count]) => count > 0)
+    .map(([kind, count]) => {
+      const [one, many] = faultWords(kind as FaultKind);
+      return `${formatCount(count)}\u00a0${count === 1 ? one : many}`;
+    });
 }
 
 /** Notes on refused operations and restarts, which may have influenced the verdict. */
 export const caveatLines = ({ tried }: HuntResult): string[] =>
   nodeNoteLines(tried).map((line) => `Note: ${line}.`);
 
-/** Notes on what a passing hunt did not test. A reason shared by several fault kinds is listed once. */
+/**
+ * Notes on what a passing hunt did not test: kinds of faults that had no effect (`idle`), and things that no case used,
+ * such as files (`untested`). A reason that several of them share is listed once.
+ */
 function untestedLines({ idle, untested = [] }: HuntResult["tried"]): string[] {
   return [...new Set([...idle, ...untested].map(({ reason }) => `Note: ${reason}.`))];
 }
 
 /** Reports the outcome of cases saved with --keep, and whether new failures were saved. */
-export function keptLines({ keptIn, kept, failures }: HuntResult): string[] {
-  if (keptIn === undefined) return [];
-  const { file, olderFile, added, isReplay, error } = keptIn;
-  if (isReplay && added > 0) return [`Added the case to ${file}. Commit this file.`];
-  if (isReplay)
-    return [
-      failures.length > 0
-        ? `${file} already contains this case.`
-        : "--keep only saves failing cases.",
-    ];
-  const failing = kept.flatMap((each, index) =>
+export function keptLines({ keptIn: keptFile, kept, failures }: HuntResult): string[] {
+  if (keptFile === undefined) return [];
+  const { file, olderFile, added, isReplay, error } = keptFile;
+  if (isReplay) {
+    if (added > 0) return [`Added the case to ${file}. Commit this file.`];
+    if (failures.length > 0) return [`${file} already contains this case.`];
+    return ["--keep only saves failing cases."];
+  }
+  const lines: string[] = [];
+  if (kept.length > 0) {
+    const place = olderFile === undefined ? file : `${olderFile}, and newer ones go into ${file}`;
+    lines.push([`The kept cases are in ${place}.`, ...reproductionTexts(kept)].join(" "));
+  }
+  if (added > 0) lines.push(`Added ${plural(added, "case")} to ${file}. Commit this file.`);
+  const hasNewRepeatableFailure = failures.some(({ found, repeats }) => repeats && !found.isKept);
+  if (error !== undefined) lines.push(`Not all failures were kept: ${error}.`);
+  else if (added === 0 && hasNewRepeatableFailure)
+    lines.push(`Add --keep to save new failures in ${file}, so that later hunts try them first.`);
+  return lines;
+}
+
+/** A sentence for each kept case that still fails. `failure` is an index into the hunt's list of failures. */
+function reproductionTexts(kept: HuntResult["kept"]): string[] {
+  return kept.flatMap((each, index) =>
     each.outcome === "fails"
       ? [`Kept case ${index + 1} reproduces failure ${each.failure + 1}.`]
       : [],
   );
-  const place = olderFile === undefined ? file : `${olderFile}, and newer ones go into ${file}`;
-  const hasNew = failures.some(({ found, repeats }) => repeats && !found.isKept);
-  return [
-    ...(kept.length === 0 ? [] : [[`The kept cases are in ${place}.`, ...failing].join(" ")]),
-    ...(added > 0 ? [`Added ${plural(added, "case")} to ${file}. Commit this file.`] : []),
-    ...(error === undefined ? [] : [`Not all failures were kept: ${error}.`]),
-    ...(added === 0 && hasNew && error === undefined
-      ? [`Add --keep to save new failures in ${file}, so that later hunts try them first.`]
-      : []),
-  ];
 }
 
 /** The reasons why a hunt that found no failure is still inconclusive. */

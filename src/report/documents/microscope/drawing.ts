@@ -1,7 +1,9 @@
 /**
- * Draws a part of a trace: a line for each node, an arrow for each message, a dot where a node learns something. Time
+ * Draws a part of a trace: a lane for each node, an arrow for each message, a dot where a node learns something. Time
  * runs to the right, or down where there is no room. It draws on a canvas, and for a page without scripts into SVG.
- * A `Line` is the arrow of one message, and `seen` is its recorded event. A "step" is any event of the trace.
+ *
+ * A "step" is any event of the trace. A `Line` is the arrow of one message. It runs from node `seen.from` at time
+ * `seen.at` to node `target` at time `end`, where `seen` is the recorded message. Small unnamed numbers are in pixels.
  */
 import { countBefore } from "../../../shared/bisect.js";
 import type { SeenEvent } from "../../../records/microscope/record.js";
@@ -26,6 +28,7 @@ export type Pen = Pick<
   | "stroke"
 > & { fillStyle: unknown; strokeStyle: unknown; font: string; textAlign: string };
 
+/** The page's colours. A `Tone` ("plain", "good", "doubt" or "bad") rates a node's state, or the news in a message. */
 export interface Colours extends Readonly<Record<Tone, string>> {
   readonly ink: string;
   readonly muted: string;
@@ -49,7 +52,7 @@ export interface Viewport {
 }
 
 export interface Shown {
-  /** By kind: whether its messages are rendered. */
+  /** For each kind of message, by its index in `Trace.kinds`: whether messages of that kind are drawn. */
   readonly kinds: readonly boolean[];
   /** Only messages from or to this node. */
   readonly node?: number;
@@ -75,6 +78,13 @@ const LABEL = { height: 12, letter: 7 } as const;
 const FULL_CIRCLE = 7;
 
 type Point = readonly [x: number, y: number];
+
+/** The centre and the width of a label, in pixels. */
+interface LabelBox {
+  readonly x: number;
+  readonly y: number;
+  readonly width: number;
+}
 
 interface ArrowLook {
   readonly width: number;
@@ -111,7 +121,7 @@ export class Drawing {
     this.#isDetailed = lines.length < DETAILED;
     this.#drawTimeAxis();
     this.#drawPartitions();
-    this.#drawNodeLines();
+    this.#drawLanes();
     this.#drawMessages(lines);
     this.#drawChanges();
     this.#drawLabels(lines);
@@ -124,11 +134,10 @@ export class Drawing {
   #visibleLines({ kinds, node }: Shown): Line[] {
     const { lines, slowest } = this.#trace;
     // Lines are sorted by send time. One sent up to `slowest` (the longest delay) earlier may still be under way.
-    const first = firstFrom(lines, this.#from - slowest, ({ seen }) => seen.at);
-    // The slice ends at the first line sent strictly after the visible range.
-    const isAfter = true;
-    const endIndex = firstFrom(lines, this.#until, ({ seen }) => seen.at, isAfter);
-    return lines.slice(first, endIndex).filter(({ seen, kind, end: endTime }) => {
+    const sendTime = ({ seen }: Line): number => seen.at;
+    const startIndex = firstFrom(lines, this.#from - slowest, sendTime);
+    const endIndex = firstFrom(lines, this.#until, sendTime, /* isAfter */ true);
+    return lines.slice(startIndex, endIndex).filter(({ seen, kind, end: endTime }) => {
       if (kinds[kind] !== true || endTime < this.#from) return false;
       return node === undefined || seen.from === node || seen.to === node;
     });
@@ -141,19 +150,21 @@ export class Drawing {
     const { isTall, scale, offset } = this.#viewport;
     return (isTall ? START.tall : START.wide) + time * scale - offset;
   }
-  /** The pixel position of a node's line on the other axis. A fractional `node` lies between two lines. */
+  /** The pixel position of a node's lane on the other axis. A fractional `node` lies between two lanes. */
   #across(node: number): number {
     const { isTall, width, height } = this.#viewport;
-    const [first, last] = isTall ? [56, width - 18] : [38, height - 16];
+    const firstLane = isTall ? 56 : 38;
+    const lastLane = isTall ? width - 18 : height - 16;
     const { nodes } = this.#trace.heading;
-    return nodes === 1 ? (first + last) / 2 : first + ((last - first) * node) / (nodes - 1);
+    if (nodes === 1) return (firstLane + lastLane) / 2;
+    return firstLane + ((lastLane - firstLane) * node) / (nodes - 1);
   }
   #pointAt(time: number, node: number): Point {
     return this.#viewport.isTall
       ? [this.#across(node), this.#along(time)]
       : [this.#along(time), this.#across(node)];
   }
-  /** Pixels between the lines of two nodes. */
+  /** Pixels between two neighbouring lanes. */
   get #gap(): number {
     // The window may have no size while the page is laid out.
     return Math.max(1, this.#across(1) - this.#across(0));
@@ -178,20 +189,21 @@ export class Drawing {
   #drawTimeAxis(): void {
     const { isTall, scale, width } = this.#viewport;
     const { unit, nodes } = this.#trace.heading;
-    // Ticks are a round interval (`every`) apart, and at least `room` pixels.
-    const room = isTall ? 40 : 68;
-    const every = roundLog(Math.max(room / scale, unit === "rounds" ? 1 : 0.001), "up");
+    const minTickPixels = isTall ? 40 : 68;
+    const minInterval = unit === "rounds" ? 1 : 0.001;
+    // The time between two ticks, rounded up to a round number.
+    const interval = roundLog(Math.max(minTickPixels / scale, minInterval), "up");
     const pen = this.#pen;
     pen.font = `12px ${this.#colours.font}`;
     pen.textAlign = "left";
-    for (let tick = Math.ceil(this.#from / every); tick * every <= this.#until; tick++) {
-      const time = tick * every;
+    for (let tick = Math.ceil(this.#from / interval); tick * interval <= this.#until; tick++) {
+      const time = tick * interval;
       this.#begin(this.#colours.rule, 1);
       // The grid line extends 0.4 of a gap beyond the first and the last node.
       this.#line(this.#pointAt(time, -0.4), this.#pointAt(time, nodes - 0.6));
       pen.stroke();
       pen.fillStyle = this.#colours.muted;
-      const text = unit === "rounds" ? String(tick * every) : shortTime(time, unit);
+      const text = unit === "rounds" ? String(time) : shortTime(time, unit);
       const place = this.#along(time);
       if (isTall) pen.fillText(text, 4, place + 4);
       else if (place < width - 40) pen.fillText(text, place + 3, 14);
@@ -201,9 +213,11 @@ export class Drawing {
   /** Shades the nodes on one side of each partition. */
   #drawPartitions(): void {
     const { marks, heading } = this.#trace;
-    const cuts = marks.filter((mark) => "apart" in mark);
-    for (const [index, { at, apart }] of cuts.entries()) {
-      const until = cuts[index + 1]?.at ?? heading.until;
+    // A partition event lists the nodes that are `apart` from the rest. It holds until the next such event.
+    const partitions = marks.filter((mark) => "apart" in mark);
+    for (const [index, { at, apart }] of partitions.entries()) {
+      const until = partitions[index + 1]?.at ?? heading.until;
+      // One rectangle covers each range of consecutive nodes, and almost half a gap on either side.
       for (const [first, last] of rangesOf(apart)) {
         const [x, y] = this.#pointAt(at, first - 0.45);
         const [right, bottom] = this.#pointAt(until, last + 0.45);
@@ -213,8 +227,8 @@ export class Drawing {
     }
   }
 
-  /** Draws each node's line, coloured by its state and interrupted while the node is down. */
-  #drawNodeLines(): void {
+  /** Draws each node's lane, coloured by its state, dashed while the node is paused and missing while it is down. */
+  #drawLanes(): void {
     for (const { node, from, until, tone, fate } of this.#trace.spans) {
       if (fate === "down" || until < this.#from || from > this.#until) continue;
       const first = this.#pointAt(Math.max(from, this.#from), node);
@@ -235,8 +249,9 @@ export class Drawing {
   /** Draws the message arrows, batched into one path per colour, and a cross where a message was lost. */
   #drawMessages(lines: readonly Line[]): void {
     const { bad } = this.#colours;
-    const ordinary = lines.filter(({ news }) => news === undefined);
-    this.#arrows(ordinary, this.#colours.muted, {
+    // `news` is the tone of what the receiver learned from the message, if it learned anything.
+    const withoutNews = lines.filter(({ news }) => news === undefined);
+    this.#arrows(withoutNews, this.#colours.muted, {
       width: 1,
       opacity: lines.length > DETAILED ? 0.3 : 0.5,
     });
@@ -270,6 +285,7 @@ export class Drawing {
     }
     this.#pen.fill();
   }
+  /** Adds a triangle with its tip at the second point. Its sides turn 0.4 radians away from the shaft. */
   #arrowhead([x0, y0]: Point, [x, y]: Point, size: number): void {
     const angle = Math.atan2(y - y0, x - x0);
     const corner = (turn: number): Point => [
@@ -289,12 +305,14 @@ export class Drawing {
   #drawChanges(): void {
     const { changes } = this.#trace;
     const pen = this.#pen;
+    // The time that 10 pixels stand for. A dot this far outside the visible range may still reach into it.
     const margin = 10 / this.#viewport.scale;
     const largeRadius = Math.min(7.5, this.#gap / 2);
     for (let i = firstFrom(changes, this.#from - margin, ({ at }) => at); i < changes.length; i++) {
       const step = changes[i]!;
       if (step.at > this.#until + margin) return;
       const tone = toneOfNews(step.knows);
+      // `knows` holds the new values by name. A name may be a node's ID, as in { "5": "suspected" }.
       const about = Object.keys(step.knows).find(isNode);
       const isNumbered = about !== undefined && this.#isDetailed && largeRadius > 6;
       const [x, y] = this.#pointAt(step.at, step.node);
@@ -317,46 +335,47 @@ export class Drawing {
     pen.fillText(text, x, y);
   }
 
-  /** Labels each packet's arrow where there is room. Later packets take priority. */
+  /** Labels the arrows of real packets (messages with `bytes`) where there is room. Later packets take priority. */
   #drawLabels(lines: readonly Line[]): void {
     if (lines.length > LABELLED) return;
-    const taken: (readonly [x: number, y: number, width: number])[] = [];
-    for (const { seen, end, target } of lines.toReversed()) {
-      if (seen.bytes === undefined) continue;
-      const text = seen.kind === "message" ? `${seen.bytes} B` : seen.kind;
+    const drawn: LabelBox[] = [];
+    for (const line of lines.toReversed()) {
+      const { bytes, kind } = line.seen;
+      if (bytes === undefined) continue;
+      // The kind "message" says nothing about a packet, so its label is its size.
+      const text = kind === "message" ? `${bytes} B` : kind;
       const width = LABEL.letter * text.length;
-      const lanes = Math.max(1, Math.ceil(Math.abs(target - seen.from)));
-      // Candidate positions are midway between node lines, starting at the receiver.
-      const places = Array.from({ length: lanes }, (_, lane) => 1 - (lane + 0.5) / lanes).map(
-        (share) =>
-          this.#pointAt(
-            seen.at + share * (end - seen.at),
-            seen.from + share * (target - seen.from),
-          ),
-      );
-      const place = places.find(([x, y]) =>
-        taken.every(
-          ([otherX, otherY, otherWidth]) =>
-            Math.abs(x - otherX) > (width + otherWidth) / 2 || Math.abs(y - otherY) > LABEL.height,
-        ),
-      );
-      if (place === undefined) continue;
-      const [x, y] = place;
-      taken.push([x, y, width]);
+      const candidates = this.#labelBoxes(line, width);
+      const box = candidates.find((each) => drawn.every((other) => areApart(each, other)));
+      if (box === undefined) continue;
+      drawn.push(box);
       this.#begin(this.#colours.paper, 1, 0.85);
-      this.#pen.fillRect(x - width / 2, y - LABEL.height / 2, width, LABEL.height);
-      this.#text(text, [x, y + 4], { colour: this.#colours.ink, size: 11 });
+      this.#pen.fillRect(box.x - width / 2, box.y - LABEL.height / 2, width, LABEL.height);
+      this.#text(text, [box.x, box.y + 4], { colour: this.#colours.ink, size: 11 });
     }
   }
+  /** The possible places of an arrow's label: the middle of each gap that it crosses, starting at the receiver. */
+  #labelBoxes({ seen, end, target }: Line, width: number): LabelBox[] {
+    const gapsCrossed = Math.max(1, Math.ceil(Math.abs(target - seen.from)));
+    return Array.from({ length: gapsCrossed }, (_, gap) => {
+      const shareOfArrow = 1 - (gap + 0.5) / gapsCrossed;
+      const [x, y] = this.#pointAt(
+        seen.at + shareOfArrow * (end - seen.at),
+        seen.from + shareOfArrow * (target - seen.from),
+      );
+      return { x, y, width };
+    });
+  }
 
-  /** Draws crashes and invariant violations. */
+  /** Draws a cross and a word at each crash (`is: "down"`) and each violated invariant (`broken`). */
   #drawFailures(): void {
     const colour = this.#colours.bad;
     for (const step of this.#trace.marks) {
       const isBad = "broken" in step || ("is" in step && step.is === "down");
       if (!isBad || step.at < this.#from || step.at > this.#until) continue;
-      // A cluster-wide invariant marks every node. `first`, the list of initial states, has one entry per node.
-      const nodes = step.node === undefined ? this.#trace.first.keys() : [step.node];
+      // The violation of a cluster-wide invariant has no `node`, and gets a cross on every lane.
+      const allNodes = this.#trace.first.keys();
+      const nodes = step.node === undefined ? allNodes : [step.node];
       const [x, y] = this.#pointAt(step.at, step.node ?? 0);
       this.#begin(colour, 3);
       for (const node of nodes)
@@ -375,24 +394,25 @@ export class Drawing {
 
   /** Draws the current step and its causes. */
   #drawCurrentStep({ step: index, causes }: Shown): void {
-    const { steps, lines, heading } = this.#trace;
+    const { steps, heading } = this.#trace;
     const step = index === undefined ? undefined : steps[index];
     if (step === undefined) return;
     const { now } = this.#colours;
-    const causingLines = [...(causes ?? [])].map((message) => lines[message - 1]!);
+    const causingLines = [...(causes ?? [])].map((message) => this.#lineOf(message));
     this.#arrows(causingLines, now, { width: 2.2, opacity: 0.75 });
     this.#begin(now, 1.5, 0.7);
     this.#line(this.#pointAt(step.at, -0.5), this.#pointAt(step.at, heading.nodes - 0.5));
     this.#pen.stroke();
     this.#highlightStep(step, now);
   }
+  /** Message IDs start at 1. */
+  #lineOf(messageId: number): Line {
+    return this.#trace.lines[messageId - 1]!;
+  }
+  /** Draws a bold arrow if the step is a message, and a ring if it is an event at one node. */
   #highlightStep(step: SeenEvent, colour: string): void {
     if ("message" in step)
-      this.#arrows([this.#trace.lines[step.message - 1]!], colour, {
-        width: 3.5,
-        opacity: 1,
-        head: 8,
-      });
+      this.#arrows([this.#lineOf(step.message)], colour, { width: 3.5, opacity: 1, head: 8 });
     if (!("node" in step) || step.node === undefined) return;
     this.#begin(colour, 2.5);
     this.#pen.arc(...this.#pointAt(step.at, step.node), 11, 0, FULL_CIRCLE);
@@ -406,17 +426,24 @@ export class Drawing {
     this.#begin(this.#colours.paper, 1);
     if (isTall) this.#pen.fillRect(0, 0, width, 22);
     else this.#pen.fillRect(0, 22, 26, height);
-    // Number only every nth node where the numbers would overlap. A single node has no gap; 99 stands for ample room.
-    const every = Math.ceil((isTall ? 22 : 14) / (nodes === 1 ? 99 : this.#gap));
-    for (let node = 0; node < nodes; node += every) {
+    // Where the numbers would overlap, only every nth node gets one.
+    const pixelsPerNumber = isTall ? 22 : 14;
+    const stride = nodes === 1 ? 1 : Math.ceil(pixelsPerNumber / this.#gap);
+    for (let node = 0; node < nodes; node += stride) {
       const place: Point = isTall ? [this.#across(node), 16] : [13, this.#across(node) + 5];
       this.#text(String(node), place, { colour: this.#colours.ink, size: 13 });
     }
   }
 }
 
+function areApart(one: LabelBox, other: LabelBox): boolean {
+  const areSideBySide = Math.abs(one.x - other.x) > (one.width + other.width) / 2;
+  return areSideBySide || Math.abs(one.y - other.y) > LABEL.height;
+}
+
 /**
- * The index of the first item at or after `time`.
+ * The index of the first item at or after `time`, in a list that is sorted by time.
+ * @param of gives the time of an item
  * @param isAfter skip items exactly at `time`
  */
 export function firstFrom<T>(

@@ -1,6 +1,7 @@
 /**
  * Renders the end of a trace as an SVG sequence diagram. Time runs down, with one row per event rather than to
- * scale, so that the order of near-simultaneous messages is clear. It needs no script, and fits any width.
+ * scale, so that the order of near-simultaneous messages is clear. Each node has a vertical line, its "lane".
+ * The diagram needs no script, and fits any width.
  */
 import type { SeenEvent, SeenMessage } from "../../../records/microscope/record.js";
 import { withNodeNames } from "../../../shared/node-names.js";
@@ -12,9 +13,11 @@ import { briefContent, knownText, stepText, timeText } from "./words.js";
 const ROW = { labelled: 19, bare: 7 } as const;
 /** In pixels. Earlier events are cut off, and can be seen on the microscope page. */
 const HEIGHT_MAX = 1500;
-/** The x positions of the first and last node, in per cent of the width. Timestamps go to their left. */
-const LINES = { first: 21, last: 96 } as const;
+/** The x positions of the first and last lane, in per cent of the width. Timestamps go to their left. */
+const LANES = { first: 21, last: 96 } as const;
 const LABEL_CHARS_MAX = 44;
+/** At most this many lanes have their node's number above them. */
+const NODE_NUMBERS_MAX = 12;
 
 /** The start or the end of a fault that a recording has no event for. */
 export interface FaultMark {
@@ -26,8 +29,9 @@ export interface FaultMark {
 }
 
 /**
- * What a row shows. Each kind is recognised by a field: `message` (a send), `knows` (a state change), `is` (a node goes
- * down, pauses or returns), `apart` (a partition), `broken` (a violation) or `label` (a fault mark).
+ * The event that a row shows. Each kind is recognised by a field: `message` (a send, with the message's ID), `knows`
+ * (a state change), `is` (a node goes down, pauses or returns), `apart` (the nodes on one side of a partition),
+ * `broken` (a violated invariant) or `label` (a fault mark).
  */
 type Step = SeenEvent | FaultMark;
 
@@ -46,78 +50,134 @@ interface Layout {
   readonly end: number;
 }
 
-/**
- * Lays out the events, and gives each its arrow and label with the inner functions `arrowOf` and `labelOf`. Then adds
- * the node numbers, a vertical line (lane) per node, and the stretches of the lanes that a fault affects.
- */
 export function sequenceMarkup(trace: Trace, marks: readonly FaultMark[]): string {
-  const { nodes, unit } = trace.heading;
-  const { placed, arrivals, end } = layoutOf(eventsOf(trace, marks));
-  // The y position of the first row that fits within HEIGHT_MAX. Everything above it is cut off.
-  const top = placed.find(({ y }) => y > end - HEIGHT_MAX)?.y ?? 0;
-  const screenY = (y: number): number => y - top + ROW.labelled / 2;
-  const screenX = (node: number): string =>
-    `${(LINES.first + ((LINES.last - LINES.first) * node) / Math.max(1, nodes - 1)).toFixed(2)}%`;
-  const line = (cssClass: string, from: number, y1: number, to: number, y2: number): string =>
-    `<line class="${cssClass}" x1="${screenX(from)}" y1="${screenY(y1)}" x2="${screenX(to)}" y2="${screenY(y2)}"/>`;
-  const arrows: string[] = [];
-  const labels: string[] = [];
-  let lastTime = "";
-  for (const { step, y, isLabelled } of placed) {
-    if ("message" in step && (arrivals.get(step.message) ?? y) >= top)
-      arrows.push(arrowOf(step, y, arrivals.get(step.message)));
-    if (y < top || !isLabelled) continue;
-    const time = timeText(step.at, unit);
-    if (time !== lastTime)
-      labels.push(`<text class="time" x="0" y="${screenY(y) + 4}">${time}</text>`);
-    lastTime = time;
-    labels.push(labelOf(step, y));
+  return new Diagram(trace, layoutOf(stepsOf(trace, marks))).markup();
+}
+
+/** Turns a layout into SVG. Its methods take positions as a node number and a y of the layout. */
+class Diagram {
+  readonly #trace: Trace;
+  readonly #layout: Layout;
+  readonly #nodeIds: readonly number[];
+  /** The y position of the first row that fits within HEIGHT_MAX. Everything above it is cut off. */
+  readonly #top: number;
+
+  constructor(trace: Trace, layout: Layout) {
+    this.#trace = trace;
+    this.#layout = layout;
+    this.#nodeIds = Array.from({ length: trace.heading.nodes }, (_, node) => node);
+    this.#top = layout.placed.find(({ y }) => y > layout.end - HEIGHT_MAX)?.y ?? 0;
   }
 
-  function arrowOf(step: SeenMessage, y: number, arrival: number | undefined): string {
-    const { from, to, lost } = step;
-    const neverArrives = arrival === undefined;
-    // The arrow of a message that never arrives stops a little short of the receiver's line.
-    const [target, last] = neverArrives
-      ? [to + 0.35 * Math.sign(from - to), y + ROW.labelled / 2]
-      : [to, arrival];
-    const cssClass = lost !== undefined ? "lost" : neverArrives ? "late" : "arrow";
-    return `<g><title>${escape(stepText(trace, step))}</title>${line(cssClass, from, y, target, last)}</g>`;
+  markup(): string {
+    const shapes = [...this.#lanes(), ...this.#arrows(), ...this.#labels()];
+    return `<div class="sequence" tabindex="0" role="group" aria-label="The last messages and changes"><div>
+<svg class="names" width="100%" height="20" aria-hidden="true"><text class="time" x="0" y="14">node</text>${this.#nodeNumbers().join("")}</svg>
+<svg width="100%" height="${this.#screenY(this.#layout.end)}">${shapes.join("")}</svg>
+</div></div>`;
   }
 
-  function labelOf(step: Step, y: number): string {
-    const node = "message" in step ? step.from : "node" in step ? step.node : undefined;
-    // Labels point inwards: a node in the right half has its label on the left.
-    const isLeft = (node ?? 0) > (nodes - 1) / 2;
-    const [cssClass, name, rest = ""] = wordsOf(step);
-    const whole = rest === "" ? name : `${name} ${withNodeNames(rest, nodes)}`;
+  #nodeNumbers(): string[] {
+    const stride = Math.ceil(this.#nodeIds.length / NODE_NUMBERS_MAX);
+    return this.#nodeIds
+      .filter((node) => node % stride === 0)
+      .map((node) => `<text x="${this.#screenX(node)}" y="14" text-anchor="middle">${node}</text>`);
+  }
+
+  /** The lanes, and on top of them the stretches that a fault affects. */
+  #lanes(): string[] {
+    const { placed, end } = this.#layout;
+    const laneTop = this.#top - ROW.labelled;
+    const lanes = this.#nodeIds.map((node) => this.#line("lane", node, laneTop, node, end));
+    const faults = faultSpans(placed, this.#nodeIds.length, end)
+      .filter(({ until }) => until > this.#top)
+      .map(({ cssClass, node, from, until }) =>
+        this.#line(cssClass, node, Math.max(from, laneTop), node, until),
+      );
+    return [...lanes, ...faults];
+  }
+
+  /** An arrow for each message that reaches into the visible rows. */
+  #arrows(): string[] {
+    const arrows: string[] = [];
+    for (const { step, y } of this.#layout.placed) {
+      if (!("message" in step)) continue;
+      const arrivalY = this.#layout.arrivals.get(step.message);
+      if ((arrivalY ?? y) < this.#top) continue;
+      const arrow = this.#arrow(step, y, arrivalY);
+      arrows.push(`<g><title>${escape(stepText(this.#trace, step))}</title>${arrow}</g>`);
+    }
+    return arrows;
+  }
+
+  #arrow({ from, to, lost }: SeenMessage, sendY: number, arrivalY: number | undefined): string {
+    const isLost = lost !== undefined;
+    if (arrivalY !== undefined)
+      return this.#line(isLost ? "lost" : "arrow", from, sendY, to, arrivalY);
+    // Without an arrival, the message was lost in transit or is still under way ("late") when the diagram ends.
+    const shortOfReceiver = to + 0.35 * Math.sign(from - to);
+    const halfRowLower = sendY + ROW.labelled / 2;
+    return this.#line(isLost ? "lost" : "late", from, sendY, shortOfReceiver, halfRowLower);
+  }
+
+  /** The label of each visible row, and its time if that differs from the row above. */
+  #labels(): string[] {
+    const labels: string[] = [];
+    let previousTime: string | undefined;
+    for (const { step, y, isLabelled } of this.#layout.placed) {
+      if (y < this.#top || !isLabelled) continue;
+      const time = timeText(step.at, this.#trace.heading.unit);
+      if (time !== previousTime)
+        labels.push(`<text class="time" x="0" y="${this.#screenY(y) + 4}">${time}</text>`);
+      previousTime = time;
+      const title = "label" in step ? step.sentence : stepText(this.#trace, step);
+      labels.push(
+        `<g><title>${escape(title)}</title>${this.#symbol(step, y)}${this.#labelText(step, y)}</g>`,
+      );
+    }
+    return labels;
+  }
+
+  /** A dot on the lane of the step's node. A step of the whole cluster gets a rule above its label instead. */
+  #symbol(step: Step, y: number): string {
+    const node = nodeOf(step);
+    if (node === undefined) {
+      // The rule extends a tenth of the lanes' spacing beyond the first and the last lane.
+      const ruleY = y - 9;
+      return this.#line("bad", -0.1, ruleY, this.#nodeIds.length - 0.9, ruleY);
+    }
+    const { cssClass } = labelOf(step);
+    return `<circle class="${cssClass}" cx="${this.#screenX(node)}" cy="${this.#screenY(y)}" r="${"message" in step ? 2 : 4}"/>`;
+  }
+
+  /** The label's name, followed by its detail in a `tspan`. Together they are cut to LABEL_CHARS_MAX. */
+  #labelText(step: Step, y: number): string {
+    const { nodes } = this.#trace.heading;
+    const { cssClass, name, detail = "" } = labelOf(step);
+    const whole = detail === "" ? name : `${name} ${withNodeNames(detail, nodes)}`;
     const shortened =
       whole.length > LABEL_CHARS_MAX ? `${whole.slice(0, LABEL_CHARS_MAX - 1)}…` : whole;
-    const place = `x="${screenX(node ?? 0)}" y="${screenY(y) + 4}" dx="${isLeft ? -8 : 8}"${isLeft ? ' text-anchor="end"' : ""}`;
-    // An event of the whole cluster gets a rule across all nodes instead of a dot.
-    const dot =
-      node === undefined
-        ? line("bad", -0.1, y - 9, nodes - 0.9, y - 9)
-        : `<circle class="${cssClass}" cx="${screenX(node)}" cy="${screenY(y)}" r="${"message" in step ? 2 : 4}"/>`;
-    const title = "label" in step ? step.sentence : stepText(trace, step);
-    return `<g><title>${escape(title)}</title>${dot}<text class="${cssClass}" ${place}>${escape(shortened.slice(0, name.length))}<tspan>${escape(shortened.slice(name.length))}</tspan></text></g>`;
+    const node = nodeOf(step) ?? 0;
+    // Labels point inwards: a node in the right half has its label on the left.
+    const isLeft = node > (nodes - 1) / 2;
+    const side = isLeft ? 'dx="-8" text-anchor="end"' : 'dx="8"';
+    const place = `x="${this.#screenX(node)}" y="${this.#screenY(y) + 4}" ${side}`;
+    return `<text class="${cssClass}" ${place}>${escape(shortened.slice(0, name.length))}<tspan>${escape(shortened.slice(name.length))}</tspan></text>`;
   }
 
-  const nodeIds = Array.from({ length: nodes }, (_, node) => node);
-  const labelStride = Math.ceil(nodes / 12);
-  const names = nodeIds
-    .filter((node) => node % labelStride === 0)
-    .map((node) => `<text x="${screenX(node)}" y="14" text-anchor="middle">${node}</text>`);
-  const lanes = nodeIds.map((node) => line("lane", node, top - ROW.labelled, node, end));
-  const faults = faultSpans(placed, nodes, end)
-    .filter(({ until }) => until > top)
-    .map(({ cssClass, node, from, until }) =>
-      line(cssClass, node, Math.max(from, top - ROW.labelled), node, until),
-    );
-  return `<div class="sequence" tabindex="0" role="group" aria-label="The last messages and changes"><div>
-<svg class="names" width="100%" height="20" aria-hidden="true"><text class="time" x="0" y="14">node</text>${names.join("")}</svg>
-<svg width="100%" height="${screenY(end)}">${[...lanes, ...faults, ...arrows, ...labels].join("")}</svg>
-</div></div>`;
+  #line(cssClass: string, node1: number, y1: number, node2: number, y2: number): string {
+    return `<line class="${cssClass}" x1="${this.#screenX(node1)}" y1="${this.#screenY(y1)}" x2="${this.#screenX(node2)}" y2="${this.#screenY(y2)}"/>`;
+  }
+
+  /** A fractional `node` lies between two lanes. */
+  #screenX(node: number): string {
+    const gaps = Math.max(1, this.#nodeIds.length - 1);
+    return `${(LANES.first + ((LANES.last - LANES.first) * node) / gaps).toFixed(2)}%`;
+  }
+
+  #screenY(y: number): number {
+    return y - this.#top + ROW.labelled / 2;
+  }
 }
 
 /** Arrowhead definitions, shared by all diagrams on a page. */
@@ -127,12 +187,12 @@ export const SEQUENCE_MARKERS = `<svg class="markers" width="0" height="0" aria-
 </defs></svg>`;
 
 /**
- * The events to draw, in order of time. They end at the first death of a node, which is an event with a `cause`.
+ * The steps to draw, in order of time. They end at the first death of a node, which is a step with a `cause` of death.
  *
  * A cluster-wide invariant is checked only after the simulation has advanced, so messages may lie between a violation
  * and the last change. They played no part in it, and are left out unless they would fill half of the diagram.
  */
-function eventsOf({ steps, heading }: Trace, marks: readonly FaultMark[]): Step[] {
+function stepsOf({ steps, heading }: Trace, marks: readonly FaultMark[]): Step[] {
   const all = [
     ...marks.filter(({ at }) => at <= heading.until),
     ...steps.filter((step) => !("log" in step)),
@@ -149,7 +209,7 @@ function eventsOf({ steps, heading }: Trace, marks: readonly FaultMark[]): Step[
   return dropsLastMessages ? [...all.slice(0, lastChange + 1), last] : all;
 }
 
-/** Gives each step and each arrival a y position. An arrival shares the row of the first step that it causes. */
+/** Gives each step and each arrival a y position. An arrival shares the row of the first step that it triggers. */
 function layoutOf(steps: readonly Step[]): Layout {
   const placed: Placed[] = [];
   const arrivals = new Map<number, number>();
@@ -157,26 +217,38 @@ function layoutOf(steps: readonly Step[]): Layout {
   let y = 0;
   for (const step of steps) {
     // The ID of the message whose arrival triggered this step, if there is one.
-    const cause = "after" in step ? step.after : undefined;
-    // 1. Find the messages that arrive before the step. Of those that arrive at the same instant, only the cause does.
-    // For a step without a cause all of them do, because `cause ?? message` then matches every message.
-    const hasArrived = ({ arrives, message }: SeenMessage): boolean =>
-      arrives! < step.at || (arrives === step.at && (cause ?? message) === message);
+    const trigger = "after" in step ? step.after : undefined;
+    // 1. Find the messages that have arrived since the previous step.
+    const hasArrived = (message: SeenMessage): boolean => arrivesBefore(message, step.at, trigger);
     const arrived = inFlight.filter(hasArrived).sort((a, b) => a.arrives! - b.arrives!);
     if (arrived.length > 0) inFlight = inFlight.filter((each) => !hasArrived(each));
-    // 2. Move y down by a narrow row for each arrival, except for the cause, which is placed below.
-    for (const { message } of arrived)
-      if (message !== cause) arrivals.set(message, (y += ROW.bare));
-    // 3. Give the step a row, unless it continues a broadcast. The arrow of its cause ends in that row.
+    // 2. Give each of them a narrow row, except for the trigger.
+    for (const { message } of arrived) {
+      if (message === trigger) continue;
+      y += ROW.bare;
+      arrivals.set(message, y);
+    }
+    // 3. Give the step a row, unless it continues a broadcast. The arrow of its trigger ends in that row.
     const isLabelled = arrived.length > 0 || !isSameSend(placed.at(-1)?.step, step);
     if (isLabelled) y += ROW.labelled;
-    if (cause !== undefined && !arrivals.has(cause)) arrivals.set(cause, y);
+    if (trigger !== undefined && !arrivals.has(trigger)) arrivals.set(trigger, y);
     placed.push({ step, y, isLabelled });
     if ("message" in step && step.arrives !== undefined) inFlight.push(step);
   }
   return { placed, arrivals, end: y + ROW.labelled / 2 };
 }
 
+/** Whether a message arrives before a step at `stepTime`. In a tie it does, unless another one is the trigger. */
+function arrivesBefore(
+  { arrives, message }: SeenMessage,
+  stepTime: number,
+  trigger: number | undefined,
+): boolean {
+  if (arrives === stepTime) return trigger === undefined || trigger === message;
+  return arrives! < stepTime;
+}
+
+/** Whether both steps belong to one broadcast: the same node sends the same content at the same time. */
 function isSameSend(last: Step | undefined, step: Step): boolean {
   if (last === undefined || !("message" in last) || !("message" in step)) return false;
   const sendKey = ({ at, from, kind, json, text, hex }: SeenMessage): string =>
@@ -184,33 +256,50 @@ function isSameSend(last: Step | undefined, step: Step): boolean {
   return sendKey(last) === sendKey(step);
 }
 
-/** @returns the event's CSS class, label and optional detail */
-function wordsOf(step: Step): [cssClass: string, name: string, rest?: string] {
-  if ("label" in step) return ["bad", step.label];
-  if ("message" in step) return ["sent", step.kind, briefContent(step)];
-  if ("knows" in step) return ["change", knownText(step.knows)];
-  if ("apart" in step)
-    return [
-      "bad",
-      step.apart.length === 0 ? "the partition heals" : `cut off: ${step.apart.join(", ")}`,
-    ];
-  if ("is" in step)
-    return [step.is === "up" ? "change" : "bad", step.cause === undefined ? step.is : "dies"];
-  return ["bad", "the invariant is violated"];
+/** The node on whose lane a step is drawn. Undefined for a step of the whole cluster. */
+function nodeOf(step: Step): number | undefined {
+  if ("message" in step) return step.from;
+  return "node" in step ? step.node : undefined;
 }
 
-/** The rows in which a node is down, paused or cut off. */
-function faultSpans(placed: readonly Placed[], nodes: number, end: number) {
-  const spans: { cssClass: string; node: number; from: number; until: number }[] = [];
-  const open = new Map<string, (typeof spans)[number]>();
+function labelOf(step: Step): { cssClass: string; name: string; detail?: string } {
+  if ("label" in step) return { cssClass: "bad", name: step.label };
+  if ("message" in step) return { cssClass: "sent", name: step.kind, detail: briefContent(step) };
+  if ("knows" in step) return { cssClass: "change", name: knownText(step.knows) };
+  if ("apart" in step) {
+    const name =
+      step.apart.length === 0 ? "the partition heals" : `cut off: ${step.apart.join(", ")}`;
+    return { cssClass: "bad", name };
+  }
+  if ("is" in step) {
+    const name = step.cause === undefined ? step.is : "dies";
+    return { cssClass: step.is === "up" ? "change" : "bad", name };
+  }
+  return { cssClass: "bad", name: "the invariant is violated" };
+}
+
+/** A stretch of a node's lane, between two y positions. */
+interface FaultSpan {
+  readonly cssClass: string;
+  readonly node: number;
+  readonly from: number;
+  readonly until: number;
+}
+
+/** The stretches in which a node is down or paused ("off"), partitioned ("cut") or has a cut link ("cut partial"). */
+function faultSpans(placed: readonly Placed[], nodes: number, end: number): FaultSpan[] {
+  const spans: FaultSpan[] = [];
+  const open = new Map<string, FaultSpan>();
   // Opens a span when a node's condition begins, and closes it when the condition ends.
   const setCondition = (cssClass: string, node: number, isOn: boolean, y: number): void => {
     const key = `${cssClass} ${node}`;
     const span = open.get(key);
-    if (isOn && span === undefined) open.set(key, { cssClass, node, from: y, until: end });
-    if (isOn || span === undefined) return;
-    spans.push({ ...span, until: y });
-    open.delete(key);
+    if (isOn && span === undefined) {
+      open.set(key, { cssClass, node, from: y, until: end });
+    } else if (!isOn && span !== undefined) {
+      spans.push({ ...span, until: y });
+      open.delete(key);
+    }
   };
   for (const { step, y } of placed) {
     if ("is" in step) setCondition("off", step.node, step.is !== "up", y);

@@ -2,8 +2,12 @@
  * A recording prepared for the microscope, the page that steps through a trial message by message: steps in order
  * of time, messages to draw, and the nodes' state at any step.
  *
- * A step is a recorded event, and its kind shows in its fields: `message` (a send), `knows` (a change of a node's
- * state, where `after` is the ID of the message that caused it), `is` (a node goes down, up or is paused) or `log`.
+ * A step is a recorded event at the time `at`. Its kind shows in its fields:
+ * - `message`: a node sends the message with this ID.
+ * - `knows`: a node's state changes. The new values are a `Known`, such as { role: "leader" } or { "5": "suspected" }.
+ * - `is`: a node goes down, comes up or is paused.
+ * - `log`: a node prints a line.
+ * If the arrival of a message triggered a send or a change, the step has that message's ID in `after`.
  */
 import type {
   Known,
@@ -18,6 +22,7 @@ import type {
 /** Whether a value is good or bad news. It decides colour and symbol. */
 export type Tone = "plain" | "good" | "doubt" | "bad";
 
+/** The tones of values that protocols keep in their state: flags, roles in an election, and the health of a peer. */
 const TONE_BY_VALUE: Readonly<Record<string, Tone>> = {
   true: "good",
   leader: "good",
@@ -27,7 +32,7 @@ const TONE_BY_VALUE: Readonly<Record<string, Tone>> = {
   dead: "bad",
   down: "bad",
 };
-/** The values before anything happens. They get a colour only when they arrive as news. */
+/** The values that nodes start with. As a state they are plain, but a change back to one of them is good news. */
 const INITIAL_VALUES = new Set(["alive", "up"]);
 /** In ascending order of importance. */
 export const TONES: readonly Tone[] = ["plain", "good", "doubt", "bad"];
@@ -35,7 +40,7 @@ export const TONES: readonly Tone[] = ["plain", "good", "doubt", "bad"];
 export function toneOf(value: Known[string] | undefined): Tone {
   return Object.hasOwn(TONE_BY_VALUE, String(value)) ? TONE_BY_VALUE[String(value)]! : "plain";
 }
-/** The tone of the most important thing that a node has learned. */
+/** The tone of a state change ("news"): that of its most important value, and at least "good". */
 export function toneOfNews(knows: Known): Tone {
   const tones = Object.values(knows).map((value) =>
     INITIAL_VALUES.has(String(value)) ? "good" : toneOf(value),
@@ -50,7 +55,7 @@ function mostImportant(tones: readonly Tone[]): Tone {
   return TONES.findLast((tone) => tones.includes(tone)) ?? "plain";
 }
 
-/** A message as a line: it ends where it is received, or where it is lost. */
+/** A message as a line in the diagram. It starts at the sender, and ends where the message is received or lost. */
 export interface Line {
   readonly seen: SeenMessage;
   /** An index into `Trace.kinds`. */
@@ -63,7 +68,7 @@ export interface Line {
   readonly news?: Tone;
 }
 
-/** A period during which a node's line keeps the same colour. */
+/** A period during which a node keeps the same tone and fate. */
 interface Span {
   readonly node: number;
   readonly from: number;
@@ -96,40 +101,56 @@ export interface Trace {
 }
 
 export function traceOf({ heading, events }: Recording): Trace {
-  const first: Known[] = Array.from({ length: heading.nodes }, () => ({}));
-  const isInitialState = (event: SeenEvent): event is SeenChange =>
-    "knows" in event &&
-    event.at === 0 &&
-    event.after === undefined &&
-    Object.keys(first[event.node]!).length === 0;
-  const steps: SeenEvent[] = [];
-  for (const event of events) {
-    if (isInitialState(event)) first[event.node] = event.knows;
-    else steps.push(event);
-  }
+  const { initialStates, steps } = splitOffInitialStates(events, heading.nodes);
   const messages = steps.filter((step) => "message" in step);
   const kinds = [...new Set(messages.map(({ kind }) => kind))];
   const lines = linesOf(messages, steps, kinds);
-  const names = new Set(
-    events.flatMap((event) => ("knows" in event ? Object.keys(event.knows) : [])),
-  );
   return {
     heading,
     kinds,
     lines,
     slowest: lines.reduce((most, { seen, end }) => Math.max(most, end - seen.at), 0),
-    first,
+    first: initialStates,
     steps,
     changes: steps.filter((step) => "knows" in step),
     marks: steps.filter(
       (step): step is Mark => !("knows" in step || "message" in step || "log" in step),
     ),
     log: steps.flatMap((line, index) => ("log" in line ? [{ index, line }] : [])),
-    spans: spansOf(first, steps, heading.until),
-    names: [...names].sort(
-      (a, b) => Number(isNode(a)) - Number(isNode(b)) || Number(a) - Number(b) || 0,
-    ),
+    spans: spansOf(initialStates, steps, heading.until),
+    names: stateKeysOf(events),
   };
+}
+
+/** A node's first untriggered change at time 0 is its initial state. All other events are steps. */
+function splitOffInitialStates(
+  events: readonly SeenEvent[],
+  nodes: number,
+): { initialStates: Known[]; steps: SeenEvent[] } {
+  const initialStates: Known[] = Array.from({ length: nodes }, () => ({}));
+  const isInitialState = (event: SeenEvent): event is SeenChange =>
+    "knows" in event &&
+    event.at === 0 &&
+    event.after === undefined &&
+    Object.keys(initialStates[event.node]!).length === 0;
+  const steps: SeenEvent[] = [];
+  for (const event of events) {
+    if (isInitialState(event)) initialStates[event.node] = event.knows;
+    else steps.push(event);
+  }
+  return { initialStates, steps };
+}
+
+function stateKeysOf(events: readonly SeenEvent[]): string[] {
+  const keys = new Set(
+    events.flatMap((event) => ("knows" in event ? Object.keys(event.knows) : [])),
+  );
+  return [...keys].sort((a, b) => {
+    if (isNode(a) !== isNode(b)) return isNode(a) ? 1 : -1;
+    // Keys that are not numbers give NaN, and keep their order.
+    const difference = Number(a) - Number(b);
+    return Number.isNaN(difference) ? 0 : difference;
+  });
 }
 
 /** Whether a state key is a node ID. */
@@ -164,17 +185,22 @@ function linesOf(
   });
 }
 
-function spansOf(first: readonly Known[], steps: readonly SeenEvent[], end: number): Span[] {
+function spansOf(
+  initialStates: readonly Known[],
+  steps: readonly SeenEvent[],
+  end: number,
+): Span[] {
   const spans: Span[] = [];
-  const known = first.map((knows) => ({ ...knows }));
-  const open = first.map((knows, node): Span => {
+  const known = initialStates.map((knows) => ({ ...knows }));
+  // Each node's current span, which lasts to the end unless a step closes it.
+  const open = initialStates.map((knows, node): Span => {
     return { node, from: 0, until: end, tone: toneOfState(knows), fate: "up" };
   });
-  /** Closes the node's open span at `until`, and opens one with the new tone or fate. */
-  const startSpan = (node: number, until: number, update: Partial<Span>): void => {
+  /** Closes the node's open span at `time`, and opens one with the new tone or fate. */
+  const startSpan = (node: number, time: number, update: Partial<Span>): void => {
     const span = open[node]!;
-    if (until > span.from) spans.push({ ...span, until });
-    open[node] = { ...span, from: until, ...update };
+    if (time > span.from) spans.push({ ...span, until: time });
+    open[node] = { ...span, from: time, ...update };
   };
   for (const step of steps) {
     if ("is" in step) startSpan(step.node, step.at, { fate: step.is });
@@ -186,30 +212,33 @@ function spansOf(first: readonly Known[], steps: readonly SeenEvent[], end: numb
   return [...spans, ...open];
 }
 
-/** The IDs of the messages that led to a step, latest first: its trigger, the message that informed that sender, and so on. */
+/**
+ * The IDs of the messages that led to a step, latest first: its trigger, the message that informed that trigger's
+ * sender, and so on.
+ */
 export function causesOf({ steps, lines }: Trace, index: number): ReadonlySet<number> {
   const causes = new Set<number>();
   let step = steps[index];
-  let before = index;
+  let stepIndex = index;
   while (step !== undefined) {
     const cause: number | undefined =
-      "after" in step ? step.after : learnedFrom(steps, before, step);
+      "after" in step ? step.after : learnedFrom(steps, stepIndex, step);
     if (cause === undefined || causes.has(cause)) return causes;
     causes.add(cause);
     step = lines[cause - 1]?.seen;
-    before = steps.indexOf(step!);
+    stepIndex = steps.indexOf(step!);
   }
   return causes;
 }
 
-/** Attributes an unprompted send to the message behind the sender's latest state change. */
+/** The cause of a send that no message triggered: the ID of the message behind the sender's latest state change. */
 function learnedFrom(
   steps: readonly SeenEvent[],
-  before: number,
+  stepIndex: number,
   step: SeenEvent,
 ): number | undefined {
   if (!("message" in step)) return undefined;
-  for (let index = before - 1; index >= 0; index--) {
+  for (let index = stepIndex - 1; index >= 0; index--) {
     const earlier = steps[index]!;
     if ("knows" in earlier && earlier.node === step.from) return earlier.after;
   }
@@ -224,8 +253,8 @@ export class StateCursor {
   readonly now: Known[];
   readonly fates: Fate[];
   readonly #steps: readonly SeenEvent[];
-  /** The values that each step replaced, for undoing it. */
-  readonly #before: (Known | Fate | undefined)[] = [];
+  /** By step index: the state or fate that the step replaced, for undoing it. */
+  readonly #replaced: (Known | Fate | undefined)[] = [];
 
   constructor({ first, steps }: Trace) {
     this.now = [...first];
@@ -234,25 +263,26 @@ export class StateCursor {
   }
 
   goTo(index: number): void {
-    while (this.at < index) this.#forward(this.#steps[++this.at]!);
-    while (this.at > index) this.#back(this.#steps[this.at--]!);
+    while (this.at < index) this.#apply(++this.at);
+    while (this.at > index) this.#undo(this.at--);
   }
 
-  #forward(step: SeenEvent): void {
+  #apply(index: number): void {
+    const step = this.#steps[index]!;
     if ("knows" in step) {
-      this.#before[this.at] = this.now[step.node]!;
+      this.#replaced[index] = this.now[step.node]!;
       this.now[step.node] = { ...this.now[step.node], ...step.knows };
     } else if ("is" in step) {
-      this.#before[this.at] = this.fates[step.node]!;
+      this.#replaced[index] = this.fates[step.node]!;
       this.fates[step.node] = step.is;
     }
   }
 
-  #back(step: SeenEvent): void {
-    // `at` has already moved back, so the step to undo is at `at + 1`.
-    const before = this.#before[this.at + 1];
-    if ("knows" in step) this.now[step.node] = before as Known;
-    else if ("is" in step) this.fates[step.node] = before as Fate;
+  #undo(index: number): void {
+    const step = this.#steps[index]!;
+    const replaced = this.#replaced[index];
+    if ("knows" in step) this.now[step.node] = replaced as Known;
+    else if ("is" in step) this.fates[step.node] = replaced as Fate;
   }
 }
 

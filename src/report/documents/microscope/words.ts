@@ -1,4 +1,11 @@
-/** Describes individual steps, and a whole recording, in sentences. */
+/**
+ * Describes individual steps, and a whole recording, in sentences. A step is a recorded event. Its kind shows in a
+ * field: `message` (a send), `knows` (new values of a node's state), `is` (a node goes down, up or is paused), `apart`
+ * (a partition), `log` (printed output) or `broken` (a violated invariant).
+ *
+ * `trace.lines` has a `Line` for each message. Its `seen` is the send, and its `news` is set if the message changed the
+ * receiver's state.
+ */
 import type { Known, SeenEvent, SeenLog, SeenMessage } from "../../../records/microscope/record.js";
 import { withNodeNames } from "../../../shared/node-names.js";
 import { formatCount } from "../../../shared/units.js";
@@ -7,6 +14,11 @@ import { plural } from "../../format.js";
 import { rangesOf, isNode, StateCursor, type Line, type Trace } from "./trace.js";
 
 type Unit = "ms" | "rounds";
+
+/** The start of an HTTP request ("GET /path HTTP/1.1") or response ("HTTP/1.1"). */
+const HTTP_START = /^([A-Z]+ \S+ )?HTTP\/1\.[01]\b/;
+/** Captures what follows the blank line, in text whose line breaks `contentText` has written as \r\n. */
+const HTTP_BODY = /(?:\\r\\n){2}(.*)/;
 
 /** A time or a duration: "4,115 ms", "3 rounds". Round 0 is "the start". */
 export function timeText(at: number, unit: Unit): string {
@@ -29,10 +41,12 @@ export function stepText({ heading, lines }: Trace, step: SeenEvent): string {
   if ("message" in step) {
     const content = withNodeNames(contentText(step), heading.nodes);
     const sent = `Node ${step.from} sends ${step.kind} to node ${step.to}${packetText(step)}.`;
-    const fate = fateText(lines[step.message - 1]!, heading.unit);
-    return `${sent} ${fate}${content === "" ? "" : ` Content: ${content}`}`;
+    const delivery = deliveryText(lines[step.message - 1]!, heading.unit);
+    return `${sent} ${delivery}${content === "" ? "" : ` Content: ${content}`}`;
   }
   if ("knows" in step) {
+    // `after` is the message that triggered the change. A recording that omits its beginning resumes at `heading.from`,
+    // with a step that lists each node's state.
     if (step.after === undefined && step.at === heading.from)
       return `Node ${step.node} knows: ${knownText(step.knows)}.`;
     if (step.after === undefined)
@@ -53,12 +67,13 @@ export function stepText({ heading, lines }: Trace, step: SeenEvent): string {
   return `${violationSubject(step.node)}: ${step.broken}.`;
 }
 
-function fateText({ seen, news }: Line, unit: Unit): string {
+function deliveryText({ seen, news }: Line, unit: Unit): string {
   const { at, to, arrives, lost, bytes, twice } = seen;
   if (lost === "on its way") return "It is lost in transit.";
   if (lost === "at a closed port") return `It is lost: node ${to} is not listening for it.`;
   if (lost !== undefined)
     return `It is lost at the receiver: node ${to} is down or its queue is full.`;
+  // Only packets of real programs have `bytes`. The state that such a program reports is called its view.
   const effect = bytes === undefined ? " and brings news" : " and changes the view";
   return `It arrives${twice ? " twice" : ""} after ${timeText(arrives! - at, unit)}${news === undefined ? "" : effect}.`;
 }
@@ -69,17 +84,19 @@ function packetText({ port, bytes }: SeenMessage): string {
   return ` (${port === undefined ? "" : `port ${port}, `}${plural(bytes, "byte")})`;
 }
 
-/** The first bytes of a message on one line. It ends with … if the message has more. */
+/**
+ * The first bytes of a message on one line. It ends with … if the message has more.
+ * A recording holds any binary prefix in `hex`, and the rest in `json` or `text`. `bytes` is the message's full size.
+ */
 export function contentText({ hex = "", json, text, bytes = 0 }: SeenMessage): string {
-  const binary = hex.replace(/..(?!$)/g, "$& ");
-  const words = json === undefined ? (text ?? "") : JSON.stringify(json);
-  const recordedBytes = hex.length / 2 + new TextEncoder().encode(words).length;
+  const spacedHex = hex.replace(/..(?!$)/g, "$& ");
+  const readable = json === undefined ? (text ?? "") : JSON.stringify(json);
+  const recordedBytes = hex.length / 2 + new TextEncoder().encode(readable).length;
+  const isTruncated = json === undefined && recordedBytes < bytes;
   // Show tabs and line breaks as \t, \r and \n.
-  const line = words.replace(/[\t\r\n]/g, (space) => JSON.stringify(space).slice(1, -1));
-  return (
-    [binary, line].filter(Boolean).join(" ") +
-    (json === undefined && recordedBytes < bytes ? "…" : "")
-  );
+  const escaped = readable.replace(/[\t\r\n]/g, (space) => JSON.stringify(space).slice(1, -1));
+  const content = [spacedHex, escaped].filter(Boolean).join(" ");
+  return isTruncated ? `${content}…` : content;
 }
 
 /** A message's content without its type: "term 4" for {"type":"vote","term":4}. */
@@ -88,8 +105,7 @@ export function briefContent(message: SeenMessage): string {
   if (typeof json !== "object" || json === null || Array.isArray(json)) {
     const text = contentText(message);
     // For HTTP, show only the body: the label already covers the start line, and the headers are too long.
-    if (/^([A-Z]+ \S+ )?HTTP\/1\.[01]\b/.test(text))
-      return /(?:\\r\\n){2}(.*)/.exec(text)?.[1] ?? "";
+    if (HTTP_START.test(text)) return HTTP_BODY.exec(text)?.[1] ?? "";
     return text.startsWith(kind) ? text.slice(kind.length).trim() : text;
   }
   const others = Object.entries(json).filter(([, value]) => value !== kind);
@@ -140,27 +156,7 @@ export interface Story {
 
 /** The top of the page. Its answer is the most notable thing in the trace, from a violated invariant downwards. */
 export function storyOf(trace: Trace): Story {
-  const { heading, lines } = trace;
-  const { title, nodes, isWhole, until, unit, from, notes = [] } = heading;
-  const lostInTransit = lines.filter(({ seen }) => seen.lost === "on its way").length;
-  const lostAtReceiver = lines.filter(({ seen }) => seen.lost === "at its receiver").length;
-  const lostAtClosedPort = lines.filter(({ seen }) => seen.lost === "at a closed port").length;
-  const news = lines.filter((line) => line.news !== undefined).length;
-  const end = shortTime(until, unit);
-  const span = from === undefined ? `in ${end}` : `from ${shortTime(from, unit)} to ${end}`;
-  const sent = isWhole ? { name: `Messages ${span}` } : { name: "Messages", cutShortAt: end };
-  const lost = Object.entries({
-    "Lost in transit": lostInTransit,
-    "Lost at a down or full node": lostAtReceiver,
-    "Lost at a closed port": lostAtClosedPort,
-  });
-  const facts: Fact[] = [
-    { ...sent, unit: "count", value: lines.length },
-    { name: "Brought news", unit: "count", value: news },
-    ...lost.flatMap(([name, value]): Fact[] =>
-      value === 0 ? [] : [{ name, unit: "count", value }],
-    ),
-  ];
+  const { title, nodes } = trace.heading;
   return {
     question: `${title}: which messages do ${plural(nodes, "node")} send?`,
     answer:
@@ -169,17 +165,42 @@ export function storyOf(trace: Trace): Story {
       crashText(trace) ??
       spreadText(trace) ??
       messageCountText(trace),
-    facts,
-    notes: [
-      ...notes,
-      ...(isWhole ? [] : ["The run continued, but a page cannot show more messages."]),
-      ...(from === undefined
-        ? []
-        : [
-            `A page cannot show all messages. Before ${shortTime(from, unit)} only faults are shown.`,
-          ]),
-    ],
+    facts: messageFacts(trace),
+    notes: notesOf(trace),
   };
+}
+
+/** The recording's own notes, and a note if it omits the end (`isWhole` is false) or the beginning (`from` is set). */
+function notesOf({ heading }: Trace): string[] {
+  const { isWhole, from, unit } = heading;
+  const notes = [...(heading.notes ?? [])];
+  if (!isWhole) notes.push("The run continued, but a page cannot show more messages.");
+  if (from !== undefined)
+    notes.push(
+      `A page cannot show all messages. Before ${shortTime(from, unit)} only faults are shown.`,
+    );
+  return notes;
+}
+
+/** The numbers of messages that were sent, that brought news, and that were lost in each way. */
+function messageFacts({ heading, lines }: Trace): Fact[] {
+  const { isWhole, from, until, unit } = heading;
+  const end = shortTime(until, unit);
+  const span = from === undefined ? `in ${end}` : `from ${shortTime(from, unit)} to ${end}`;
+  const sent = isWhole ? { name: `Messages ${span}` } : { name: "Messages", cutShortAt: end };
+  const newsCount = lines.filter((line) => line.news !== undefined).length;
+  const facts: Fact[] = [
+    { ...sent, unit: "count", value: lines.length },
+    { name: "Brought news", unit: "count", value: newsCount },
+  ];
+  const addLosses = (name: string, where: SeenMessage["lost"]): void => {
+    const value = lines.filter(({ seen }) => seen.lost === where).length;
+    if (value > 0) facts.push({ name, unit: "count", value });
+  };
+  addLosses("Lost in transit", "on its way");
+  addLosses("Lost at a down or full node", "at its receiver");
+  addLosses("Lost at a closed port", "at a closed port");
+  return facts;
 }
 
 function violationText({ steps, heading }: Trace): string | undefined {
@@ -198,64 +219,90 @@ function deathText({ steps, heading: { unit } }: Trace): string | undefined {
   return `Node ${first.node}${which} died after ${shortTime(first.at, unit)}: ${first.cause}.`;
 }
 
-/** The first crash, and who learned of it. */
-function crashText({ steps, heading: { unit, nodes } }: Trace): string | undefined {
-  const crash = steps.find((step) => "is" in step && step.is === "down");
-  if (crash === undefined || !("is" in crash)) return undefined;
+/** The step in which a node goes down. */
+type Crash = Extract<SeenEvent, { is: string }>;
+
+/** The first crash, and who learned of it. If the nodes keep no state about the crashed node, the next leader. */
+function crashText(trace: Trace): string | undefined {
+  const { steps, heading } = trace;
+  const crashes = steps.filter((step) => "is" in step).filter((step) => step.is === "down");
+  const [crash] = crashes;
+  if (crash === undefined) return undefined;
+  // A node keeps what it knows about a peer under the peer's ID, as in { "5": "dead" }.
   const name = String(crash.node);
-  const crashWords = `node ${name} goes down`;
-  const since = (at: number): string =>
-    at === crash.at
-      ? `as soon as ${crashWords}`
-      : `${shortTime(at - crash.at, unit)} after ${crashWords}`;
-  const learnedAt = new Map<number, number>();
-  for (const step of steps) {
-    if (step.at < crash.at || !("knows" in step) || !(name in step.knows)) continue;
-    const isGone = ["dead", "down"].includes(String(step.knows[name]));
-    if (isGone) learnedAt.set(step.node, step.at);
-    else learnedAt.delete(step.node);
-  }
   const isTracked = steps.some((step) => "knows" in step && name in step.knows);
-  // If the nodes keep no state about the crashed node, report the next leader instead.
-  if (!isTracked) {
-    const next = steps
-      .slice(steps.indexOf(crash))
-      .find((step) => "knows" in step && step.knows.role === "leader");
-    return next && "knows" in next
-      ? `Node ${next.node} is the leader ${since(next.at)}.`
-      : undefined;
-  }
-  const down = new Set(
-    steps.flatMap((step) => ("is" in step && step.is === "down" ? [step.node] : [])),
-  );
+  if (!isTracked) return nextLeaderText(trace, crash);
+  const learnedAt = detectionTimes(trace, crash);
+  const survivors = heading.nodes - new Set(crashes.map(({ node }) => node)).size;
   if (learnedAt.size === 0) return `No node declares node ${name} dead before the recording ends.`;
-  if (learnedAt.size >= nodes - down.size)
-    return `All nodes know of the crash ${since(Math.max(...learnedAt.values()))}.`;
-  return `Only ${learnedAt.size} of ${nodes - down.size} nodes know that node ${name} is down when the recording ends.`;
+  if (learnedAt.size < survivors)
+    return `Only ${learnedAt.size} of ${survivors} nodes know that node ${name} is down when the recording ends.`;
+  const lastLearnedAt = Math.max(...learnedAt.values());
+  return `All nodes know of the crash ${sinceCrashText(lastLearnedAt, crash, heading.unit)}.`;
 }
 
-/** Describes the spread of a rumor, or of decided entries. */
-function spreadText(trace: Trace): string | undefined {
-  const { steps, heading } = trace;
-  const { nodes, unit } = heading;
-  const end = new StateCursor(trace);
-  end.goTo(steps.length - 1);
-  const lastTime = (name: string, value: unknown): string => {
-    const last = steps.findLast((step) => "knows" in step && step.knows[name] === value);
-    return shortTime(last?.at ?? 0, unit);
-  };
-  if (end.now.some((knows) => "informed" in knows)) {
-    const knowingCount = end.now.filter(({ informed }) => informed === true).length;
-    const who = knowingCount === nodes ? `All ${nodes}` : `${knowingCount} of ${nodes}`;
-    return `${who} nodes know the rumor after ${lastTime("informed", true)}.`;
+/** For each node that ends up holding the crashed node for dead, the time at which it learned so. */
+function detectionTimes({ changes }: Trace, crash: Crash): Map<number, number> {
+  const name = String(crash.node);
+  const learnedAt = new Map<number, number>();
+  for (const { at, node, knows } of changes) {
+    if (at < crash.at || !(name in knows)) continue;
+    const isGone = ["dead", "down"].includes(String(knows[name]));
+    if (isGone) learnedAt.set(node, at);
+    else learnedAt.delete(node);
   }
-  const mostDecided = Math.max(...end.now.map(({ decided = 0 }) => Number(decided)));
+  return learnedAt;
+}
+
+function nextLeaderText({ steps, heading }: Trace, crash: Crash): string | undefined {
+  const election = steps
+    .slice(steps.indexOf(crash))
+    .filter((step) => "knows" in step)
+    .find(({ knows }) => knows.role === "leader");
+  if (election === undefined) return undefined;
+  return `Node ${election.node} is the leader ${sinceCrashText(election.at, crash, heading.unit)}.`;
+}
+
+/** "1.2 s after node 5 goes down". */
+function sinceCrashText(at: number, crash: Crash, unit: Unit): string {
+  const crashWords = `node ${crash.node} goes down`;
+  if (at === crash.at) return `as soon as ${crashWords}`;
+  return `${shortTime(at - crash.at, unit)} after ${crashWords}`;
+}
+
+/** Describes how far a rumor, or the decided entries of a log, have spread by the end. */
+function spreadText(trace: Trace): string | undefined {
+  const cursor = new StateCursor(trace);
+  cursor.goTo(trace.steps.length - 1);
+  const finalStates = cursor.now;
+  return rumorText(trace, finalStates) ?? decidedText(trace, finalStates);
+}
+
+/** For protocols whose nodes report `informed`: whether they know the rumor. */
+function rumorText(trace: Trace, finalStates: readonly Known[]): string | undefined {
+  if (!finalStates.some((knows) => "informed" in knows)) return undefined;
+  const { nodes } = trace.heading;
+  const knowingCount = finalStates.filter(({ informed }) => informed === true).length;
+  const who = knowingCount === nodes ? `All ${nodes}` : `${knowingCount} of ${nodes}`;
+  return `${who} nodes know the rumor after ${lastChangeTime(trace, "informed", true)}.`;
+}
+
+/** For protocols whose nodes report `decided`: the number of log entries that they know to be decided. */
+function decidedText(trace: Trace, finalStates: readonly Known[]): string | undefined {
+  const { nodes } = trace.heading;
+  const mostDecided = Math.max(...finalStates.map(({ decided = 0 }) => Number(decided)));
   if (!(mostDecided > 0)) return undefined;
-  const knowingCount = end.now.filter(({ decided }) => decided === mostDecided).length;
+  const knowingCount = finalStates.filter(({ decided }) => decided === mostDecided).length;
   const who =
     knowingCount === nodes ? `all ${nodes} nodes know` : `${knowingCount} of ${nodes} nodes know`;
   const what = mostDecided === 1 ? "1 entry is" : `${formatCount(mostDecided)} entries are`;
-  return `After ${lastTime("decided", mostDecided)} ${who} that ${what} decided.`;
+  return `After ${lastChangeTime(trace, "decided", mostDecided)} ${who} that ${what} decided.`;
+}
+
+/** The last time at which any node set `name` to `value`, as text. */
+function lastChangeTime({ changes, heading }: Trace, name: string, value: unknown): string {
+  const last = changes.findLast(({ knows }) => knows[name] === value);
+  return shortTime(last?.at ?? 0, heading.unit);
 }
 
 function messageCountText({ lines, heading: { nodes, until, unit } }: Trace): string {
