@@ -1,10 +1,17 @@
 /**
- * Identifies the servers that a configuration starts, and which entries apply to each. As in `Scope`, `member` is a
- * container id (0 outside containers), and `unit` is the id of one command or of one file with its includes.
+ * Identifies the servers that a configuration starts, and which entries apply to each.
+ *
+ * An entry is one parsed name and value: a key in a file, a flag, a variable, or the name of a program or image. Its
+ * `member` is the id of its container, and its `unit` is the id of its command, or of its file with any includes.
  */
 import { FILE, START } from "./command.js";
 import { isMark, isProgram, type Family } from "./recognize.js";
 import type { Branch, Entry, Scope, SourceFile } from "./text.js";
+
+/** The `member` of an entry that is not in a container. */
+const NO_CONTAINER = 0;
+/** The result of `Servers.#hostOf` for an entry that is neither in a container nor in a server's command. */
+const NO_HOST = 0;
 
 /** Keys of etcd that many other programs have too. */
 const GENERIC = /(?<!etcd.)(?:heartbeat.interval|election.timeout)$/i;
@@ -13,69 +20,61 @@ const IMAGE_ARGUMENT = /^(?:-|agent\b|\S+\.conf\b)/;
 const CLIENT = /^(?:(?:redis|valkey)-(?:cli|trib.rb|sentinel)|etcd[cu]tl)$/;
 
 /** Whether the entry makes a Consul agent a server. bootstrap_expect does, because Consul refuses it on a client. */
-function makesServer({ name, value, holds, origin }: Entry): boolean {
+function makesConsulServer({ name, value, holds, origin }: Entry): boolean {
   if (name !== "server") return /^bootstrap[-_]expect$/.test(name) && value.text !== "0";
   if (holds === "block") return false;
   // The flag -server needs no value.
   return origin === "flag" ? value.text !== "false" : value.text === "true";
 }
 
-/** A command that starts a server, or a container whose image does. */
+/** Whether the entry is a key that each node's own configuration file has. A "directive" is a line of redis.conf. */
+function isKeyOfNodeFile({ syntax, origin, name }: Entry): boolean {
+  if (syntax === "directive") return name === "cluster-enabled";
+  return origin === "file" && (name === "initial-cluster" || name === "seed_provider");
+}
+
+/** A command that starts a server, a container whose image does, or a node's own configuration file. */
 export interface Server {
   readonly member: number;
   /** Undefined for a container without a command. */
   readonly unit: number | undefined;
+  /** The entry that revealed the server. */
   readonly at: Entry;
 }
 
-/**
- * The servers in the input. A server is a process of the system, and a node is a server that belongs to the cluster.
- *
- * Questions about a container:
- * - `runsIn`: does a server run in it?
- * - `isNode`: is it a node?
- * - `isHidden`: does a custom command, such as a script, hide whether it starts a server?
- * - `isForeign`: does it run only other programs?
- *
- * Questions about an entry's command or container:
- * - `owns`: does it have a program or a key of the system?
- * - `starts`: do its arguments reach a server?
- * - `isOutside`: does it run a server that is not a node?
- *
- * Questions about an entry itself:
- * - `doubts`: may it be meant for another program?
- * - `conditionOf`: which conditional branch does it depend on?
- */
+/** The servers in the input. A server is a process of the system, and a node is a server that is in the cluster. */
 export class Servers {
   all: Server[] = [];
-  /** The entries whose keys are unique to this system. */
+  /** The entries whose keys are unique to this system. For Redis, these are the cluster keys. */
   readonly marks: readonly Entry[];
   /** Whether the input shows which servers are cluster nodes. If so, `all` lists only the cluster nodes. */
   knowsRoles = false;
   readonly #family: Family;
-  /** The command of each unit that starts a server. For a node's own file, one of its keys stands in. */
+
+  /** By unit, the program entry of each command that starts a server. For a node's own file, a key stands in. */
   readonly #commands = new Map<number, Entry>();
-  /** The command of each unit that runs a client, such as redis-cli. */
+  /** By unit, the program entry of each command that runs a client, such as redis-cli. */
   readonly #clientCommands: ReadonlyMap<number, Entry>;
-  /** Containers and units that have a program or a key of the system. */
-  readonly #systemContainers = new Set<number>();
+  /** Units that have a program or a key of the system. */
   readonly #systemUnits = new Set<number>();
   /** Units with a flag of the system. */
   readonly #unitsWithFlags = new Set<number>();
-  /** Containers with keys of the system, whose image starts the server. */
-  readonly #startedByImage = new Set<number>();
+
+  /** Containers that have a program or a key of the system. May include `NO_CONTAINER`. */
+  readonly #systemContainers = new Set<number>();
   /** Containers in which a server runs, started by a command or by the image. */
   readonly #running = new Set<number>();
-  /** For each file, the number of entries that belong to the system, and the offsets of the first and last. */
-  readonly #spans = new Map<SourceFile, { first: number; last: number; count: number }>();
-
-  /** Containers and commands that run the program but are not cluster nodes. */
-  readonly #outside = new Set<number>();
-  /** Containers whose image starts the server, and that have no key of the system. */
-  readonly #imageOnly = new Set<number>();
+  /** Those of `#running` whose server is started by the image. */
+  readonly #startedByImage = new Set<number>();
+  /** Containers that are taken to be nodes because they have the system's image, even without any of its keys. */
+  readonly #nodesByImage = new Set<number>();
   /** Containers whose custom command, such as a script, hides whether they start a server. */
   readonly #hidden = new Set<number>();
+  /** Containers and commands that run the program but are not cluster nodes. */
+  readonly #outside = new Set<number>();
 
+  /** For each file, the number of entries that belong to the system, and the offsets of the first and last. */
+  readonly #spans = new Map<SourceFile, { first: number; last: number; count: number }>();
   /** Whether Java properties override cassandra.yaml (maybeAddSystemProperties in YamlConfigurationLoader.java). */
   readonly #allowsProperties: boolean;
 
@@ -86,73 +85,79 @@ export class Servers {
       ({ name, value }) =>
         name === "dcassandra.config.allow_system_properties" && value.text === "true",
     );
-    // Each step uses the results of the earlier ones.
-    // 1. Record where the system's keys and programs occur, and which commands or node files stand for a server.
     this.marks = entries.filter((entry) => isMark(family, entry));
     const programs = entries.filter((entry) => isProgram(family, entry));
     const systemEntries = [...programs, ...this.marks.filter(({ name }) => !GENERIC.test(name))];
-    for (const entry of systemEntries) {
-      const { member, unit, holds } = entry;
+    const clientPrograms = entries.filter(
+      ({ origin, name }) => origin === "program" && CLIENT.test(name),
+    );
+    this.#clientCommands = new Map(clientPrograms.map((entry) => [entry.unit, entry]));
+    // Clients use the same images as servers, so an image proves nothing in these containers.
+    const clientContainers = new Set(clientPrograms.map(({ member }) => member));
+
+    // Each step uses the results of the earlier ones.
+    this.#recordSystemScopes(systemEntries);
+    this.#recordSpans([...programs, ...this.marks]);
+    this.#addCommandServers(systemEntries);
+    this.#addImageServers(entries, systemEntries, clientContainers);
+    this.#findHidden(entries);
+    this.#findNodesByImage(programs.filter(({ member }) => !clientContainers.has(member)));
+    if (family === "redis") this.#excludeRedisCaches(entries);
+    else if (isRaft) this.#excludeConsulClients(entries);
+  }
+
+  #recordSystemScopes(systemEntries: readonly Entry[]): void {
+    for (const { member, unit } of systemEntries) {
       this.#systemContainers.add(member);
       this.#systemUnits.add(unit);
-      if (holds === "command") this.#commands.set(unit, entry);
     }
-    this.#findNodeFiles();
-    this.#findSpans([...programs, ...this.marks]);
     for (const { origin, unit } of this.marks)
       if (origin === "flag") this.#unitsWithFlags.add(unit);
-    // 2. List a server for each of those commands and node files.
+  }
+
+  #recordSpans(entries: readonly Entry[]): void {
+    for (const { key } of entries) {
+      const span = this.#spans.get(key.file);
+      if (span === undefined) {
+        this.#spans.set(key.file, { first: key.start, last: key.start, count: 1 });
+        continue;
+      }
+      span.first = Math.min(span.first, key.start);
+      span.last = Math.max(span.last, key.start);
+      span.count++;
+    }
+  }
+
+  /** Adds a server for each command that starts one. If there is none, but several node files, each file counts. */
+  #addCommandServers(systemEntries: readonly Entry[]): void {
+    for (const entry of systemEntries)
+      if (entry.holds === "command") this.#commands.set(entry.unit, entry);
+    const nodeFiles = new Map(
+      this.marks.filter(isKeyOfNodeFile).map((entry) => [entry.unit, entry]),
+    );
+    if (this.#commands.size === 0 && nodeFiles.size > 1) {
+      for (const [unit, entry] of nodeFiles) this.#commands.set(unit, entry);
+    }
     for (const [unit, at] of this.#commands) {
       this.all.push({ member: at.member, unit, at });
       this.#running.add(at.member);
     }
-    // 3. Find the containers whose image starts the server. Clients use the same images, so exclude their containers.
-    const clientPrograms = entries.filter(
-      ({ origin, name }) => origin === "program" && CLIENT.test(name),
-    );
-    const clientContainers = new Set(clientPrograms.map(({ member }) => member));
-    this.#clientCommands = new Map(clientPrograms.map((entry) => [entry.unit, entry]));
-    this.#findImageServers(entries, systemEntries, clientContainers);
-    this.#findHidden(entries);
-    this.#findImageOnly(programs.filter(({ member }) => !clientContainers.has(member)));
-    // 4. Remove the servers that are not nodes.
-    if (family === "redis" || isRaft) this.#findOutside(entries);
   }
 
-  /** If several files each enable the cluster or list its members, treats each file as a separate node. */
-  #findNodeFiles(): void {
-    const enabled = this.marks.filter(({ syntax, origin, name }) =>
-      syntax === "directive"
-        ? name === "cluster-enabled"
-        : origin === "file" && (name === "initial-cluster" || name === "seed_provider"),
-    );
-    const nodes = new Map(enabled.map((entry) => [entry.unit, entry]));
-    if (nodes.size > 1 && this.#commands.size === 0) {
-      for (const [unit, entry] of nodes) this.#commands.set(unit, entry);
-    }
-  }
-
-  #findSpans(entries: readonly Entry[]): void {
-    for (const { key } of entries) {
-      const span = this.#spans.get(key.file) ?? { first: key.start, last: 0, count: 0 };
-      span.first = Math.min(span.first, key.start);
-      span.last = Math.max(span.last, key.start);
-      if (span.count++ === 0) this.#spans.set(key.file, span);
-    }
-  }
-
-  /** Adds a server for each container that has keys of the system, but no command that starts a server or a client. */
-  #findImageServers(
+  /** Adds a server for each container that configures the system, but has no command for a server or a client. */
+  #addImageServers(
     entries: readonly Entry[],
     systemEntries: readonly Entry[],
     clientContainers: ReadonlySet<number>,
   ): void {
+    // An entry named `FILE` is the path of a redis.conf that is passed as an argument.
     const files = this.#family === "redis" ? entries.filter(({ name }) => name === FILE) : [];
-    const marked = new Set([...this.marks, ...files].map(({ member }) => member));
+    const configured = new Set([...this.marks, ...files].map(({ member }) => member));
     for (const at of systemEntries) {
-      const { member, isHelper } = at;
-      if (member === 0 || isHelper === true || this.#running.has(member)) continue;
-      if (!marked.has(member) || clientContainers.has(member)) continue;
+      const { member, isHelper: isInitContainer } = at;
+      if (member === NO_CONTAINER || isInitContainer === true || this.#running.has(member))
+        continue;
+      if (!configured.has(member) || clientContainers.has(member)) continue;
       this.all.push({ member, unit: undefined, at });
       this.#startedByImage.add(member);
       this.#running.add(member);
@@ -161,77 +166,84 @@ export class Servers {
 
   #findHidden(entries: readonly Entry[]): void {
     const withServerCommand = new Set([...this.#commands.values()].map(({ member }) => member));
+    // The value of an entry named `START` is the first word of a container's command.
     for (const { name, member, value } of entries) {
       if (name === START && !withServerCommand.has(member) && !IMAGE_ARGUMENT.test(value.text))
         this.#hidden.add(member);
     }
   }
 
-  #findImageOnly(programs: readonly Entry[]): void {
+  #findNodesByImage(programs: readonly Entry[]): void {
     // If other containers are known to run servers, the image alone does not make a node. A Redis container must then
     // have cluster keys, and a container of another system must keep the image's default command.
-    const hasServers = this.all.some(({ member }) => member > 0);
+    const hasServers = this.all.some(({ member }) => member !== NO_CONTAINER);
     if (hasServers && this.#family === "redis") return;
-    for (const { member, isHelper, syntax } of programs) {
+    for (const { member, isHelper: isInitContainer, syntax } of programs) {
       const isImage = syntax === "yaml";
-      if (member === 0 || isHelper === true || !isImage) continue;
-      if (!hasServers || !this.#hidden.has(member)) this.#imageOnly.add(member);
+      if (member === NO_CONTAINER || isInitContainer === true || !isImage) continue;
+      if (!hasServers || !this.#hidden.has(member)) this.#nodesByImage.add(member);
     }
   }
 
-  /**
-   * Removes the servers that are not nodes from `all`. It is called for two families: a Redis without cluster keys is a
-   * separate cache, and a Consul client agent is not in Raft. So `!== "redis"` below means Consul. An entry's "owner"
-   * is the id of its container or server command, or 0 if it has neither.
-   */
-  #findOutside(entries: readonly Entry[]): void {
-    // 1. Find the owners that are nodes. For Consul, a server key shows that. For Redis, a cluster key does. If
-    // some cluster keys are outside containers, any configuration file counts too, because it could contain them.
-    const hasKeysOutsideContainers = this.marks.some(({ member }) => member === 0);
-    const nodeEvidence =
-      this.#family === "redis"
-        ? [
-            ...this.marks,
-            ...entries.filter(
-              ({ name }) => hasKeysOutsideContainers && (name === FILE || name === "include"),
-            ),
-          ]
-        : entries.filter(makesServer);
-    const nodeOwners = new Set(nodeEvidence.map((entry) => this.#ownerOf(entry)));
-    const owners = this.all.map(({ at }) => this.#ownerOf(at));
-    // 2. Give up unless some server is clearly a node. Also give up if a Consul server key could apply to any agent.
-    if (!owners.some((owner) => owner > 0 && nodeOwners.has(owner))) return;
-    if (nodeOwners.has(0) && this.#family !== "redis") return;
-    // 3. The other servers are outside the cluster. `owners` has the same order as `all`.
-    for (const [index, owner] of owners.entries()) {
-      // The exception is a Redis command outside containers, which may get its keys through a script's variable.
-      const showsAllKeys = this.all[index]!.member > 0 || this.#family !== "redis";
-      if (owner > 0 && showsAllKeys && !nodeOwners.has(owner)) this.#outside.add(owner);
-    }
-    // 4. So are the containers known only by their image, unless a custom command may run a Redis script of a manifest.
-    const hasScript =
-      this.#family === "redis" &&
-      this.all.some(({ member, at }) => member === 0 && at.document > 0);
-    for (const member of this.#imageOnly) {
-      const mayRunScript = hasScript && this.#hidden.has(member);
-      if (!nodeOwners.has(member) && !mayRunScript) this.#outside.add(member);
-    }
+  /** The "host" of an entry is its container, or else its command if that starts a server. Their ids never collide. */
+  #hostOf({ member, unit }: Scope): number {
+    if (member !== NO_CONTAINER) return member;
+    return this.#commands.has(unit) ? unit : NO_HOST;
+  }
+
+  #serverHosts(): number[] {
+    return this.all.map(({ at }) => this.#hostOf(at)).filter((host) => host !== NO_HOST);
+  }
+
+  /** If some Redis server has cluster keys, those without them are separate caches, and not nodes. */
+  #excludeRedisCaches(entries: readonly Entry[]): void {
+    // Cluster keys outside containers could be in any file, so a server that reads a file may then be a node too.
+    const hasKeysOutsideContainers = this.marks.some(({ member }) => member === NO_CONTAINER);
+    const fileReferences = hasKeysOutsideContainers
+      ? entries.filter(({ name }) => name === FILE || name === "include")
+      : [];
+    const nodeHosts = new Set(
+      [...this.marks, ...fileReferences].map((entry) => this.#hostOf(entry)),
+    );
+    if (!this.#serverHosts().some((host) => nodeHosts.has(host))) return;
+    // Only containers are excluded, because a command outside them may get its keys through a script's variable.
+    const containers = this.all
+      .map(({ member }) => member)
+      .filter((member) => member !== NO_CONTAINER);
+    // A script in a YAML document, such as a ConfigMap, may start a node. Any custom command may run that script.
+    const hasScript = this.all.some(({ member, at }) => member === NO_CONTAINER && at.document > 0);
+    const mayRunScript = (member: number): boolean => hasScript && this.#hidden.has(member);
+    const byImage = [...this.#nodesByImage].filter((member) => !mayRunScript(member));
+    this.#exclude([...containers, ...byImage].filter((host) => !nodeHosts.has(host)));
+  }
+
+  /** If some Consul agent is a Consul server, the others are client agents, which take no part in Raft. */
+  #excludeConsulClients(entries: readonly Entry[]): void {
+    const nodeHosts = new Set(
+      entries.filter(makesConsulServer).map((entry) => this.#hostOf(entry)),
+    );
+    // A key without a host could apply to any agent, so the roles stay unknown.
+    if (nodeHosts.has(NO_HOST)) return;
+    const hosts = this.#serverHosts();
+    if (!hosts.some((host) => nodeHosts.has(host))) return;
+    this.#exclude([...hosts, ...this.#nodesByImage].filter((host) => !nodeHosts.has(host)));
+  }
+
+  /** Records that these hosts are not cluster nodes, and removes their servers from `all`. */
+  #exclude(hosts: readonly number[]): void {
+    for (const host of hosts) this.#outside.add(host);
     this.knowsRoles = true;
     this.all = this.all.filter(({ at }) => !this.isOutside(at));
   }
 
-  /** The id of the scope's container, or else of its command if that starts a server, or else 0. */
-  #ownerOf({ member, unit }: Scope): number {
-    return member || (this.#commands.has(unit) ? unit : 0);
-  }
-
+  /** Whether the entry's container or command runs a server that is not a cluster node. */
   isOutside(scope: Scope): boolean {
-    return this.#outside.size > 0 && this.#outside.has(this.#ownerOf(scope));
+    return this.#outside.size > 0 && this.#outside.has(this.#hostOf(scope));
   }
 
   /** Whether this container is a node of the cluster. */
   isNode(member: number): boolean {
-    return (this.runsIn(member) || this.#imageOnly.has(member)) && !this.#outside.has(member);
+    return (this.runsIn(member) || this.#nodesByImage.has(member)) && !this.#outside.has(member);
   }
 
   /** Whether a custom command makes it unclear that this container is a node. */
@@ -246,12 +258,14 @@ export class Servers {
 
   /** Whether a server runs in this container. */
   runsIn(member: number): boolean {
-    return member > 0 && this.#running.has(member);
+    return member !== NO_CONTAINER && this.#running.has(member);
   }
 
-  /** Whether the command or the container belongs to this system. */
+  /** Whether the entry's command or container has a program or a key of the system. */
   owns({ member, unit }: Scope): boolean {
-    return this.#systemUnits.has(unit) || (member > 0 && this.#systemContainers.has(member));
+    return (
+      this.#systemUnits.has(unit) || (member !== NO_CONTAINER && this.#systemContainers.has(member))
+    );
   }
 
   /** Whether the words of this command reach a server. */
@@ -268,8 +282,10 @@ export class Servers {
 
   /** Whether the entry is in an unrelated container: the system appears in other containers, but not in this one. */
   isForeign({ member }: Scope): boolean {
-    const runsInContainers = this.#systemContainers.size > (this.#systemContainers.has(0) ? 1 : 0);
-    return runsInContainers && member > 0 && !this.#systemContainers.has(member);
+    if (member === NO_CONTAINER || this.#systemContainers.has(member)) return false;
+    const pseudoContainers = this.#systemContainers.has(NO_CONTAINER) ? 1 : 0;
+    const realContainers = this.#systemContainers.size - pseudoContainers;
+    return realContainers > 0;
   }
 
   /** Whether an entry with the name of a key may be meant for another program. */
@@ -286,7 +302,11 @@ export class Servers {
     return path.length > 1 && !path.names.some((part) => /etcd/i.test(part));
   }
 
-  /** The conditional branch that an entry depends on. Undefined if the system's whole configuration is in that branch. */
+  /**
+   * The conditional branch of a template or script on which an entry depends, if any. A branch does not count if it
+   * encloses the entry's whole command, or all of the system's entries in its file: they then apply together or not at
+   * all.
+   */
   conditionOf(entry: Entry): Branch | undefined {
     const { branch } = entry;
     if (branch === undefined) return undefined;

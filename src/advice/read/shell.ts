@@ -1,4 +1,7 @@
-/** Parses shell scripts and env files into commands, here-documents and branches. Nothing is executed or expanded. */
+/**
+ * Parses shell scripts and env files into commands, here-documents and conditional branches, and reports them to a
+ * `Sink`. Nothing is executed or expanded. A `Text` is a string that knows the file position of each character.
+ */
 import { readCommand } from "./command.js";
 import type { Branch, Sink, Text } from "./text.js";
 
@@ -6,57 +9,88 @@ import type { Branch, Sink, Text } from "./text.js";
 const PART = /'([^']*)'|\\([^\s]|[ \t](?![ \t]*\n))|([^\s"'\\;|&()]+)/y;
 /** A whole word without quotes and escapes. */
 const PLAIN = /[^\s"'\\;|&()]+(?![^\s;|&()])/y;
+/** What lies between words: spaces, line continuations and comments. It may be empty. */
 const BLANK = /(?:[^\S\n]+|\\[ \t]*(?:\n|$)|#.*)*/y;
+/** The opening of a here-document, such as <<-'EOF'. Captures the dash, the quote and the delimiter. */
 const HEREDOC = /<<(-?)[ \t]*(["'\\]?)(\w+)["']?/y;
+/** What ends a command: "&&", "||", ";;", or else one character, such as a line end. */
 const SEPARATOR = /&&|\|\||;;|[^]/y;
 const KEYWORD = /^(?:if|then|elif|else|fi|case|esac|do|done|while|until|[{}!])$/;
 
 interface Command {
   readonly words: Text[];
-  /** The separator before the command. */
-  readonly after: string;
+  /** Empty for the first command. */
+  readonly separatorBefore: string;
   /** The bodies of the command's here-documents. */
-  readonly documents: Text[];
-  /** Whether a comment after a line continuation cut this text off from the previous command. */
+  readonly heredocs: Text[];
+  /**
+   * Whether a comment inside a continued line cut these words off from their command, as it does with `--b` here:
+   *
+   *     etcd --a \
+   *       # comment
+   *       --b
+   */
   readonly isCut: boolean;
 }
 
 /** @throws InputError for a quote that is not closed */
 export function readShell(source: Text, sink: Sink): void {
-  // Built on first use, because it parses the whole script again.
-  let cachedLocalTest: ((name: string) => boolean) | undefined;
-  const isLocal = (name: string): boolean => (cachedLocalTest ??= localTest(source))(name);
+  // The test is built on first use, because that parses the whole script again.
+  let cachedTest: ((name: string) => boolean) | undefined;
+  const isLocal = (name: string): boolean => (cachedTest ??= localVariableTest(source))(name);
   const openBranches: Branch[] = [];
-  const branchAt = (at: Text): Branch => ({ file: at.file, start: at.start, end: source.end });
-  let previousProgram: string | undefined;
+  let previousProgram = "";
   for (const command of commandsOf(source)) {
-    const { words: allWords, after: precedingSeparator, documents, isCut } = command;
-    const firstNonKeyword = allWords.findIndex(({ text }) => !KEYWORD.test(text));
-    const keywords = firstNonKeyword < 0 ? allWords : allWords.slice(0, firstNonKeyword);
-    // Track the enclosing if and case branches. ";;" starts the next branch of a case.
-    if (precedingSeparator === ";;" && openBranches.length > 0)
-      openBranches[openBranches.length - 1] = branchAt(allWords[0] ?? source);
-    for (const word of keywords) {
-      const ended = /^(?:elif|else|fi|esac)$/.test(word.text) ? openBranches.pop() : undefined;
-      if (ended !== undefined) ended.end = word.start;
-      if (/^(?:if|elif|else|case)$/.test(word.text)) openBranches.push(branchAt(word));
-    }
-    const words = firstNonKeyword === 0 ? allWords : allWords.slice(keywords.length);
-    if (words.length === 0) continue;
+    const keywordCount = countLeadingKeywords(command.words);
+    updateBranches(openBranches, command, keywordCount, source);
+    const words = keywordCount === 0 ? command.words : command.words.slice(keywordCount);
+    const first = words[0];
+    if (first === undefined) continue;
     // Flags that a comment cut off from their command never reach the program.
-    if (isCut && words[0]!.text.startsWith("-")) continue;
-    // A command after "||", or after a test and "&&", is a conditional branch of its own.
-    const isConditional =
-      precedingSeparator === "||" ||
-      (precedingSeparator === "&&" && /^(?:\[+|test)$/.test(previousProgram ?? ""));
-    const branch = isConditional
-      ? { ...branchAt(words[0]!), end: words.at(-1)!.end }
+    if (command.isCut && first.text.startsWith("-")) continue;
+    const branch = runsConditionally(command, previousProgram)
+      ? { file: first.file, start: first.start, end: words.at(-1)!.end }
       : openBranches.at(-1);
     const inner = branch === undefined ? sink : sink.within({ branch });
-    for (const document of documents) inner.embedded(document);
+    // A here-document may hold a configuration file.
+    for (const heredoc of command.heredocs) inner.embedded(heredoc);
     readCommand(words, inner, isLocal);
-    previousProgram = words[0]!.text;
+    previousProgram = first.text;
   }
+}
+
+function countLeadingKeywords(words: readonly Text[]): number {
+  const firstOther = words.findIndex(({ text }) => !KEYWORD.test(text));
+  return firstOther < 0 ? words.length : firstOther;
+}
+
+/** Updates the stack of enclosing `if` and `case` branches, according to the keywords that start a command. */
+function updateBranches(
+  openBranches: Branch[],
+  { words, separatorBefore }: Command,
+  keywordCount: number,
+  script: Text,
+): void {
+  // ";;" starts the next branch of a case.
+  if (separatorBefore === ";;" && openBranches.length > 0)
+    openBranches[openBranches.length - 1] = branchFrom(words[0] ?? script, script);
+  for (const keyword of words.slice(0, keywordCount)) {
+    const ended = /^(?:elif|else|fi|esac)$/.test(keyword.text) ? openBranches.pop() : undefined;
+    if (ended !== undefined) ended.end = keyword.start;
+    if (/^(?:if|elif|else|case)$/.test(keyword.text))
+      openBranches.push(branchFrom(keyword, script));
+  }
+}
+
+/** A new branch. It extends to the end of the script until a keyword ends it. */
+function branchFrom(first: Text, script: Text): Branch {
+  return { file: first.file, start: first.start, end: script.end };
+}
+
+/** Whether the command is a conditional branch of its own, as in `a || command` and `[ -f x ] && command`. */
+function runsConditionally({ separatorBefore }: Command, previousProgram: string): boolean {
+  if (separatorBefore === "||") return true;
+  return separatorBefore === "&&" && /^(?:\[+|test)$/.test(previousProgram);
 }
 
 /** Splits text into words, as Compose does with a command that is given as a string. */
@@ -64,8 +98,12 @@ export function wordsIn(source: Text): Text[] {
   return [...commandsOf(source)].flatMap(({ words }) => words);
 }
 
-/** Returns a test for script-local variables. A script that starts etcd passes on only the variables that it exports. */
-function localTest(source: Text): (name: string) => boolean {
+/**
+ * Returns a test for whether a variable stays local to the script, and so never reaches etcd, which reads settings
+ * from its environment. A script that starts etcd passes on only the variables that it exports. Any other text may be
+ * an env file, so none of its variables counts as local.
+ */
+function localVariableTest(source: Text): (name: string) => boolean {
   if (!source.text.includes("etcd")) return () => false;
   const exported = new Set<string>();
   let startsEtcd = false;
@@ -74,26 +112,34 @@ function localTest(source: Text): (name: string) => boolean {
     if (!/^(?:export|set|exec)$|etcd$/.test(words[0]?.text ?? "")) continue;
     const [head, ...rest] = words.map(({ text }) => text);
     if (head === "export") for (const word of rest) exported.add(word.split("=", 1)[0]!);
+    // `set -a` and `set -o allexport` export every variable.
     if (head === "set") exportsAll ||= rest.some((word) => /^-[a-z]*a|^allexport$/.test(word));
     startsEtcd ||= /(?:^|\/)etcd$/.test((head === "exec" ? rest[0] : head) ?? "");
   }
   return (name) => startsEtcd && !exportsAll && !exported.has(name);
 }
 
-/** Yields the commands. Those of one line are buffered until its here-documents have been read. */
+function newCommand(separatorBefore: string, isCut: boolean): Command {
+  return { words: [], separatorBefore, heredocs: [], isCut };
+}
+
+/**
+ * Yields the commands in order. The body of a here-document starts only on the next line, as after `cat <<EOF | tee x`.
+ * So once a here-document is opened, the commands of that line are held back until its body has been read.
+ */
 function* commandsOf(source: Text): Generator<Command> {
   const { text } = source;
-  let command: Command = { words: [], after: "", documents: [], isCut: false };
-  let lineCommands = [command];
-  let pendingHeredocs: (readonly [opening: RegExpExecArray, command: Command])[] = [];
+  let command = newCommand("", false);
+  let heldBack = [command];
+  let openHeredocs: { opening: RegExpExecArray; owner: Command }[] = [];
   for (let at = 0; ;) {
     const blankStart = at;
     at = endOf(BLANK, text, at);
-    if (at >= text.length) return yield* lineCommands;
+    if (at >= text.length) return yield* heldBack;
     HEREDOC.lastIndex = at;
     const heredoc = text[at] === "<" ? HEREDOC.exec(text) : null;
     if (heredoc !== null) {
-      pendingHeredocs.push([heredoc, command]);
+      openHeredocs.push({ opening: heredoc, owner: command });
       at += heredoc[0].length;
       continue;
     }
@@ -104,38 +150,41 @@ function* commandsOf(source: Text): Generator<Command> {
       continue;
     }
     // No word starts here, so a separator ends the command.
-    const isCut = at > blankStart && /\\\n[ \t]*#/.test(text.slice(blankStart, at));
-    const separatorEnd = endOf(SEPARATOR, text, at);
-    const separator = text.slice(at, separatorEnd);
-    at = separatorEnd;
-    for (const [opening, { documents }] of separator === "\n" ? pendingHeredocs : []) {
-      const [document, documentEnd] = hereDocumentAt(source, at, opening);
-      documents.push(document);
-      at = documentEnd;
+    const cutsNext = at > blankStart && /\\\n[ \t]*#/.test(text.slice(blankStart, at));
+    const separator = text.slice(at, endOf(SEPARATOR, text, at));
+    at += separator.length;
+    if (separator === "\n") {
+      for (const { opening, owner } of openHeredocs) {
+        const [body, bodyEnd] = heredocAt(source, at, opening);
+        owner.heredocs.push(body);
+        at = bodyEnd;
+      }
+      openHeredocs = [];
     }
-    if (separator === "\n" || pendingHeredocs.length === 0) {
-      for (const each of lineCommands) yield each;
-      lineCommands = [];
-      pendingHeredocs = [];
+    if (openHeredocs.length === 0) {
+      for (const each of heldBack) yield each;
+      heldBack = [];
     }
-    lineCommands.push((command = { words: [], after: separator, documents: [], isCut }));
+    command = newCommand(separator, cutsNext);
+    heldBack.push(command);
   }
 }
 
 /** The body of a here-document, and the end of its closing line. */
-function hereDocumentAt(
+function heredocAt(
   source: Text,
   from: number,
   [, dash, quote, delimiter]: RegExpExecArray,
-): readonly [document: Text, end: number] {
+): readonly [body: Text, end: number] {
   const closing = new RegExp(`^[ \\t]*${delimiter}$`, "gm");
   closing.lastIndex = from;
   const found = closing.exec(source.text);
-  // <<- strips leading tabs. With an unquoted delimiter, two trailing backslashes collapse into one.
-  let document = source.slice(from, found?.index);
-  if (dash !== "") document = document.without(/^\t+/gm);
-  if (quote === "") document = document.without(/\\(?=\\$)/gm);
-  return [document, found === null ? source.text.length : closing.lastIndex];
+  let body = source.slice(from, found?.index);
+  // <<- strips leading tabs.
+  if (dash !== "") body = body.without(/^\t+/gm);
+  // With an unquoted delimiter, two backslashes at the end of a line collapse into one.
+  if (quote === "") body = body.without(/\\(?=\\$)/gm);
+  return [body, found === null ? source.text.length : closing.lastIndex];
 }
 
 /**
@@ -149,7 +198,7 @@ function endOf(pattern: RegExp, text: string, from: number): number {
 }
 
 /**
- * The word without its quotes, and its end.
+ * The word that starts at `from`, if any, and its end. A word may join several parts: a"b c"'d' gives `ab cd`.
  * @throws InputError for a quote that is not closed
  */
 function wordAt(source: Text, from: number): readonly [word: Text | undefined, end: number] {
@@ -157,34 +206,39 @@ function wordAt(source: Text, from: number): readonly [word: Text | undefined, e
   const end = endOf(PLAIN, text, from);
   if (end >= 0) return [source.slice(from, end), end];
   // The offsets of the characters that remain after quotes and escapes are removed.
-  const indexes: number[] = [];
+  const kept: number[] = [];
   let at = from;
   for (;;) {
-    const isQuoted = text[at] === '"';
-    PART.lastIndex = at;
-    const match = isQuoted ? null : PART.exec(text);
-    if (!isQuoted && match === null) break;
-    if (match === null) {
-      // A part in double quotes.
-      const opened = at++;
-      for (; text[at] !== '"'; at++) {
-        if (at >= text.length) throw source.failure("this quote is not closed", opened);
-        // In double quotes, a backslash escapes a quote, a backslash or a line end. The line end is dropped.
-        const isEscape = text[at] === "\\" && /["\\\n]/.test(text[at + 1] ?? "");
-        if (isEscape) at++;
-        if (!isEscape || text[at] !== "\n") indexes.push(at);
-      }
-      at++;
+    if (text[at] === '"') {
+      at = keepDoubleQuoted(source, at, kept);
       continue;
     }
+    PART.lastIndex = at;
+    const match = PART.exec(text);
+    if (match === null) break;
     const [, singleQuoted, escaped, plain] = match;
     // Skip the opening quote or the backslash.
     const start = plain === undefined ? at + 1 : at;
     const { length } = singleQuoted ?? escaped ?? plain!;
-    for (let index = start; index < start + length; index++) indexes.push(index);
+    for (let index = start; index < start + length; index++) kept.push(index);
     at = PART.lastIndex;
   }
   if (text[at] === "'") throw source.failure("this quote is not closed", at);
   if (at === from) return [undefined, at];
-  return [source.pick(indexes.map((index) => text[index]).join(""), indexes, from), at];
+  const word = kept.map((index) => text[index]).join("");
+  return [source.pick(word, kept, from), at];
+}
+
+/** Appends the offsets of a double-quoted part's content to `kept`, and returns the offset after its closing quote. */
+function keepDoubleQuoted(source: Text, openingQuote: number, kept: number[]): number {
+  const { text } = source;
+  let at = openingQuote + 1;
+  for (; text[at] !== '"'; at++) {
+    if (at >= text.length) throw source.failure("this quote is not closed", openingQuote);
+    // In double quotes, a backslash escapes a quote, a backslash or a line end. An escaped line end is dropped.
+    const isEscape = text[at] === "\\" && /["\\\n]/.test(text[at + 1] ?? "");
+    if (isEscape) at++;
+    if (!isEscape || text[at] !== "\n") kept.push(at);
+  }
+  return at + 1;
 }

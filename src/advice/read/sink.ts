@@ -1,25 +1,43 @@
-/** Collects the parsers' output for one file. There can be a million entries, so they share one object shape for speed. */
+/**
+ * Collects the parsers' output for one file, as a list of items. Each item has a scope, which says where it is in
+ * effect: in which container (`member`), YAML document, command or file (`unit`), and conditional branch.
+ */
 import { InputError } from "../../shared/errors.js";
 import { readHcl } from "./hcl.js";
 import { MENTION } from "./recognize.js";
 import { readShell } from "./shell.js";
 import { readerOf } from "./syntax.js";
 import type { Template } from "./templates.js";
-import type { Entry, RawEntry, Reference, Scope, Sink, Start, Text } from "./text.js";
+import type {
+  Branch,
+  Entry,
+  RawEntry,
+  Reader,
+  Reference,
+  Scope,
+  Sink,
+  Start,
+  Text,
+} from "./text.js";
 
 /** The deepest nesting of configurations inside strings that is still parsed. */
 const EMBEDDED_MAX = 6;
 
-/** Text in which a key has no effect, so that guard.ts accepts its mention. */
+/** Text in which keys have no effect. guard.ts rejects any unexplained mention of a key, but accepts those in here. */
 export interface Excuse {
   readonly at: Text;
+  /** The explanation for the user. If it is undefined, no note is shown. */
   readonly reason: string | undefined;
 }
 
 export type Item =
+  /** A name and its value: a key in a file, a flag, a variable or a program. */
   | Entry
+  /** Something outside the text that can set keys, such as an included file. */
   | { readonly reference: Reference; readonly scope: Scope }
+  /** A file or folder that a container sees at the path `target`. */
   | { readonly mount: Text; readonly target: string; readonly scope: Scope }
+  /** A container's entrypoint or command. */
   | { readonly start: Start; readonly scope: Scope }
   | { readonly excuse: Excuse };
 
@@ -27,7 +45,9 @@ export type Item =
 interface Shared {
   /** The output list, in reading order. */
   readonly items: Item[];
+  /** Knows the conditional branches that the file's template tags form. */
   readonly template: Template;
+  /** Allocates the id of a new container, document or unit. */
   readonly fresh: Sink["fresh"];
 }
 
@@ -44,6 +64,7 @@ export class Collector implements Sink {
     this.#depth = depth;
   }
 
+  /** A sink for a nested scope, which differs from this one in the given fields. */
   within(change: Partial<Scope>, depth = this.#depth): Sink {
     const { scope } = this;
     const inner: Required<Scope> = {
@@ -58,14 +79,11 @@ export class Collector implements Sink {
   }
 
   add({ path, origin, syntax, key, value, holds, hasProgram }: RawEntry): void {
-    const { member, document, unit, isLate, isHelper, branch: outer } = this.scope;
-    const templateBranch = this.#shared.template.branchAt(key.start);
-    // The entry may be in both a template's branch and a script's. The one that starts later is the inner one.
-    const branch =
-      templateBranch !== undefined && templateBranch.start >= (outer?.start ?? 0)
-        ? templateBranch
-        : outer;
+    const { member, document, unit, isLate, isHelper, branch: scriptBranch } = this.scope;
+    const branch = innerBranch(this.#shared.template.branchAt(key.start), scriptBranch);
+    // The last three names of the path, such as "spec.volumes.name".
     const name = path.tail(3);
+    // There can be a million entries. Listing every field gives them all one object shape, which is faster.
     const entry: Required<Entry> = {
       name,
       path,
@@ -87,16 +105,20 @@ export class Collector implements Sink {
 
   /**
    * Parses a string as a nested script or file.
-   * @param syntax if omitted, the string is parsed only if it mentions a key; its syntax is then detected, and it gets
-   * its own scope id (`unit`), like a file
+   * @param syntax if omitted, the string is parsed only if it looks like a configuration. Its syntax is then detected,
+   * and it is a unit of its own, like a file.
    */
   embedded(text: Text, syntax?: "shell" | "hcl"): void {
-    const isConfiguration =
-      syntax !== undefined || (/[\s={]/.test(text.text) && MENTION.test(text.text));
-    if (!isConfiguration || this.#depth >= EMBEDDED_MAX) return;
-    const reader =
-      syntax === undefined ? readerOf(text) : { shell: readShell, hcl: readHcl }[syntax];
-    const inner = this.within(syntax === undefined ? { unit: this.fresh() } : {}, this.#depth + 1);
+    if (this.#depth >= EMBEDDED_MAX) return;
+    if (syntax !== undefined) {
+      this.#readNested(text, syntax === "shell" ? readShell : readHcl, {});
+    } else if (looksLikeConfiguration(text)) {
+      this.#readNested(text, readerOf(text), { unit: this.fresh() });
+    }
+  }
+
+  #readNested(text: Text, reader: Reader, scopeChange: Partial<Scope>): void {
+    const inner = this.within(scopeChange, this.#depth + 1);
     // The string may be in any language. If parsing fails, drop its items; guard.ts still finds any keys in it.
     const { items } = this.#shared;
     const itemsBefore = items.length;
@@ -125,12 +147,28 @@ export class Collector implements Sink {
   }
 }
 
+/** Of two branches that both enclose an entry, the inner one is the one that starts later. */
+function innerBranch(
+  ofTemplate: Branch | undefined,
+  ofScript: Branch | undefined,
+): Branch | undefined {
+  if (ofTemplate === undefined) return ofScript;
+  if (ofScript === undefined) return ofTemplate;
+  return ofTemplate.start >= ofScript.start ? ofTemplate : ofScript;
+}
+
+/** Whether the text is more than a single word, and mentions a key or command of a supported system. */
+function looksLikeConfiguration({ text }: Text): boolean {
+  return /[\s={]/.test(text) && MENTION.test(text);
+}
+
 /** Runs a parser, and returns its InputError instead of throwing it. */
 export function attempt(source: Text, read: () => void): InputError | undefined {
   try {
     read();
     return undefined;
   } catch (error) {
+    // A stack overflow is a RangeError.
     if (error instanceof RangeError) return source.failure("the text is nested too deeply to read");
     if (error instanceof InputError) return error;
     throw error;

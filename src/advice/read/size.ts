@@ -1,12 +1,16 @@
 /**
  * Determines the cluster size from two sources: member lists, and the containers that run the system. If they disagree,
  * or it is unclear whether a container is a node, the user must give the size.
+ *
+ * The input is a flat list of entries, one per parsed name and value. An entry's `name` is the end of its dotted path.
+ * Its `member` is the id of its container, and its `document` is the id of its Kubernetes object or Nomad task group.
  */
 import { sum } from "../../shared/statistics/sum.js";
 import { rankOf, type Context } from "./resolver.js";
 import type { Entry, Note, Text } from "./text.js";
 import { FORMS, type Variables } from "./values.js";
 
+/** A number of nodes, and the text that gives it. */
 export interface Counted {
   readonly nodes: number;
   readonly at?: Text | undefined;
@@ -24,14 +28,27 @@ interface SizeContext extends Pick<Context, "variables" | "servers"> {
 }
 
 interface Containers extends Counted {
-  /** The number of services or workloads that were added up. */
+  /** The number of parts that were added up. */
   readonly parts: number;
-  /** Whether the count comes from a single workload with several pods. A lone pod is often only part of a cluster. */
+  /** Whether the count comes from a single part with several replicas. A lone pod is often not the whole cluster. */
   readonly isExplicit: boolean;
 }
 
+/** A part of the cluster: a Compose service, or a workload (a Kubernetes object or a Nomad task group). */
+interface Part {
+  /** The entry that gives the number of replicas. Without one, the part runs a single container. */
+  readonly replicas: Entry | undefined;
+}
+
+/** The `member` of an entry that is not in a container. */
+const NO_CONTAINER = 0;
+/** The `document` of an entry that is not in a workload or any other YAML document. */
+const NO_DOCUMENT = 0;
+
+/** The kind, name or number of replicas of a workload. */
 const WORKLOAD_FIELD =
   /^(?:items\.)?(?:kind|metadata\.name)$|(?:^|\.)spec\.replicas$|^group\..*\.count$/;
+/** The number of replicas of a Compose service. */
 const SERVICE_COUNT = /\.deploy\.replicas$|^services\.[^.]*\.scale$/;
 /** Compose, Kustomize and autoscaler keys that let other files or programs change the number of containers. */
 const CHANGES_COUNT =
@@ -42,6 +59,10 @@ const OUTSIDE_CLUSTER =
 const CLUSTER_NAME =
   /^(?:datacenter|cluster_name)$|(?:^|\.)(?:CASSANDRA_CLUSTER_NAME|(?:ETCD_)?initial.cluster.token)$/i;
 
+/**
+ * Parses an entry's value as a whole number, after filling in its placeholders.
+ * @param name what an error message calls the value
+ */
 export function countOf(name: string, entry: Entry, variables: Variables): number {
   const found = variables.fill(entry);
   if (found === undefined)
@@ -53,6 +74,7 @@ export function countOf(name: string, entry: Entry, variables: Variables): numbe
 
 /**
  * Returns the last of several member lists, after checking that they agree on the number of nodes.
+ * @param lists undefined stands for a list that could not be counted
  * @throws InputError if they do not
  */
 export function lastIfEqual<List extends Counted>(
@@ -68,6 +90,7 @@ export function lastIfEqual<List extends Counted>(
 }
 
 /**
+ * The cluster size: from the member list if there is one, or else from the number of containers.
  * @param listed the size according to the input's member list
  * @throws InputError if a workload's replica count disagrees
  */
@@ -86,6 +109,7 @@ export function sizeOf(context: SizeContext, listed: Counted | undefined): Sized
 
 /** The number of Consul servers. `expected` (bootstrap_expect) is only a minimum: more may join, and they all vote. */
 export function serversOf(context: SizeContext, expected: Counted | undefined): Sized {
+  // Containers can be counted only if the input shows which of them are servers and which are client agents.
   const running = context.servers.knowsRoles ? containersOf(context) : undefined;
   if (running !== undefined && running.nodes >= (expected?.nodes ?? 0))
     return { size: running, notes: sumNotes(running) };
@@ -93,6 +117,7 @@ export function serversOf(context: SizeContext, expected: Counted | undefined): 
   return { size: expected, notes: expected === undefined ? [] : [{ text, at: expected.at }] };
 }
 
+/** A note for the user if the size is the sum of several parts. */
 function sumNotes(running: Containers | undefined): Note[] {
   if (running === undefined || running.parts === 1) return [];
   const text = `hearsay assumes that the ${running.parts} services or workloads found make up the whole cluster. Use --nodes to set the size.`;
@@ -104,8 +129,27 @@ function sumNotes(running: Containers | undefined): Note[] {
  * count is uncertain, or if the containers may form several clusters.
  */
 function containersOf(context: SizeContext): Containers | undefined {
-  const { all, variables, servers } = context;
-  // One representative entry per container id (`member`): its image if there is one, or else its first entry.
+  const containers = nodeContainers(context);
+  if (containers.size === 0 || hasSeveralClusters(context)) return undefined;
+  const parts = partsOf(containers, context);
+  if (parts === undefined) return undefined;
+  const nodes = sum(parts, ({ replicas }) =>
+    replicas ? countOf("replicas", replicas, context.variables) : 1,
+  );
+  const firstReplicas = parts.find(({ replicas }) => replicas !== undefined)?.replicas;
+  // A single container without a count is probably one node's file, not the whole cluster.
+  if (firstReplicas === undefined && nodes <= 1) return undefined;
+  const [firstContainer] = containers.values();
+  return {
+    nodes,
+    at: firstReplicas?.value ?? firstContainer!.key,
+    parts: parts.length,
+    isExplicit: parts.length === 1 && nodes > 1,
+  };
+}
+
+/** The containers that are nodes, by id. Each is represented by its image's entry, or else by its first entry. */
+function nodeContainers({ all, servers }: SizeContext): Map<number, Entry> {
   const containers = new Map<number, Entry>();
   for (const entry of all) {
     const { member, origin } = entry;
@@ -113,106 +157,117 @@ function containersOf(context: SizeContext): Containers | undefined {
     const isImage = origin === "program" && entry.syntax === "yaml";
     if (!containers.has(member) || isImage) containers.set(member, entry);
   }
-  if (containers.size === 0 || hasSeveralClusters(context)) return undefined;
-  // The entry with the replica count of each Compose service, or undefined for a single container.
-  const services = new Map<number, Entry | undefined>();
+  return containers;
+}
+
+/** The parts that run these containers. Returns undefined unless their replicas add up to the number of nodes. */
+function partsOf(
+  containers: ReadonlyMap<number, Entry>,
+  { all, servers }: SizeContext,
+): Part[] | undefined {
+  if (all.some(({ name }) => CHANGES_COUNT.test(name))) return undefined;
+  const services = composeServices(all, containers);
+  if (services === undefined) return undefined;
+  // A service has the id of its container, and a workload that of its document. The two kinds of id never collide.
+  const partIdOf = ({ member, document }: Entry): number =>
+    services.has(member) ? member : document;
+  if (startsSeveralServers(servers, containers, partIdOf)) return undefined;
+  // A container is "hidden" if it has a custom command, which may not start a server. If that is so in only some
+  // parts, their role is unclear.
+  const containersByPart = [...Map.groupBy(containers.values(), partIdOf).values()];
+  const hidden = containersByPart.filter((part) =>
+    part.every(({ member }) => servers.isHidden(member)),
+  );
+  if (hidden.length > 0 && hidden.length < containersByPart.length) return undefined;
+  const workloadContainers = [...containers.values()].filter(({ member }) => !services.has(member));
+  const workloads = workloadsIn(all, new Set(workloadContainers.map(({ document }) => document)));
+  if (workloads === undefined) return undefined;
+  // Compose services and Kubernetes workloads may be two ways to start the same cluster, so they cannot be added up.
+  if (workloads.length > 0 && services.size > 0) return undefined;
+  return [...services.values(), ...workloads];
+}
+
+/** The Compose services among the containers, by container id. Returns undefined if any count is uncertain. */
+function composeServices(
+  all: readonly Entry[],
+  containers: ReadonlyMap<number, Entry>,
+): Map<number, Part> | undefined {
+  const services = new Map<number, Part>();
   for (const entry of all) {
     const { member, name, path } = entry;
-    if (CHANGES_COUNT.test(name)) return undefined;
     if (!containers.has(member) || path.at(0) !== "services") continue;
+    // A global service runs once per machine, and one with `services.NAME.profiles` may not run at all.
     const isGlobal = name.endsWith(".deploy.mode") && entry.value.text === "global";
-    // A global service runs once per machine, and a service with profiles may not run at all.
     const hasProfiles = path.length === 3 && path.name === "profiles";
     if (isGlobal || hasProfiles) return undefined;
-    services.set(member, SERVICE_COUNT.test(name) ? entry : services.get(member));
+    if (SERVICE_COUNT.test(name)) services.set(member, { replicas: entry });
+    else if (!services.has(member)) services.set(member, { replicas: undefined });
   }
-  // A "part" is one service or workload. Each must run only one node.
-  // Container and document ids share a counter, so they never collide.
-  const partOf = ({ member, document }: Entry): number =>
-    services.has(member) ? member : document;
-  if (startsSeveralServers(servers, containers, partOf)) return undefined;
-  const parts = [...Map.groupBy(containers.values(), partOf).values()];
-  // If only some parts have a custom command that may not start a server, their role is unclear.
-  const doubtful = parts.filter((part) => part.every(({ member }) => servers.isHidden(member)));
-  if (doubtful.length > 0 && doubtful.length < parts.length) return undefined;
-  const workloadContainers = [...containers.values()].filter(({ member }) => !services.has(member));
-  const workloads = workloadCounts(
-    all,
-    new Set(workloadContainers.map(({ document }) => document)),
-  );
-  // Compose services and Kubernetes workloads may be two ways to start the same cluster, so they cannot be added up.
-  if (workloads === undefined || (workloads.length > 0 && services.size > 0)) return undefined;
-  const counts = [...services.values(), ...workloads];
-  const nodes = sum(counts, (entry) => (entry ? countOf("replicas", entry, variables) : 1));
-  const at = counts.find((entry) => entry !== undefined)?.value;
-  // A single container without a count is probably one node's file, not the whole cluster.
-  if (at === undefined && nodes <= 1) return undefined;
-  const first = [...containers.values()][0]!.key;
-  return {
-    nodes,
-    at: at ?? first,
-    parts: counts.length,
-    isExplicit: counts.length === 1 && nodes > 1,
-  };
+  return services;
 }
 
-/** Whether the commands of any one service or pod start more than one server. */
-function startsSeveralServers(
-  servers: SizeContext["servers"],
-  containers: ReadonlyMap<number, Entry>,
-  partOf: (entry: Entry) => number,
-): boolean {
-  const started = servers.all
-    .filter(({ unit, at }) => unit !== undefined && containers.has(at.member))
-    .filter(({ at }) => at.branch === undefined && at.isHelper !== true && partOf(at) > 0);
-  // Deduplicate by position, because a script is parsed once per reference.
-  const distinctStarts = new Set(
-    started.map(({ at }) => `${partOf(at)} ${at.key.file.number} ${at.key.start}`),
-  );
-  const partsWithServer = new Set(started.map(({ at }) => partOf(at)));
-  return distinctStarts.size > partsWithServer.size;
-}
-
-function hasSeveralClusters({ all, variables }: SizeContext): boolean {
-  const names = all.filter(
-    ({ name, origin }) =>
-      origin !== "local" && (CLUSTER_NAME.test(name) || OUTSIDE_CLUSTER.test(name)),
-  );
-  // Within a container, a flag or a variable replaces the name in a file.
-  const ranks = new Map<number, number>();
-  for (const entry of names)
-    ranks.set(entry.member, Math.max(ranks.get(entry.member) ?? 0, rankOf(entry)));
-  const used = names.filter(
-    (entry) => entry.member === 0 || rankOf(entry) === ranks.get(entry.member),
-  );
-  const texts = new Set(used.map((entry) => variables.fill(entry)?.text ?? entry.value.plain));
-  return texts.size > 1 || names.some(({ name }) => OUTSIDE_CLUSTER.test(name));
-}
-
-/** Each workload's replica count entry (undefined for a single pod). Returns undefined if any count is uncertain. */
-function workloadCounts(
-  all: readonly Entry[],
-  documents: ReadonlySet<number>,
-): (Entry | undefined)[] | undefined {
+/** The workloads in the given documents. Returns undefined if any count is uncertain. */
+function workloadsIn(all: readonly Entry[], documents: ReadonlySet<number>): Part[] | undefined {
   const fields = all.filter(({ name }) => WORKLOAD_FIELD.test(name));
   const objects = [...Map.groupBy(fields, ({ document }) => document)].map(
     ([document, objectFields]) => {
       const textOf = (name: string): string =>
         objectFields.find(({ path }) => path.name === name)?.value.plain ?? "";
-      const count = objectFields.find(
+      const replicas = objectFields.find(
         ({ path }) => path.name === "replicas" || path.name === "count",
       );
-      return { document, kind: textOf("kind"), name: textOf("name"), count };
+      return { document, kind: textOf("kind"), name: textOf("name"), replicas };
     },
   );
-  const namesakes = Map.groupBy(objects, ({ kind, name }) => `${kind} ${name}`);
-  const counts: (Entry | undefined)[] = [];
-  for (const { document, kind, name, count } of objects) {
+  const byKindAndName = Map.groupBy(objects, ({ kind, name }) => `${kind} ${name}`);
+  const workloads: Part[] = [];
+  for (const { document, kind, name, replicas } of objects) {
     if (!documents.has(document)) continue;
     // A second object with the same name may be a patch, a copy, or in another namespace.
-    const isRepeated = name !== "" && namesakes.get(`${kind} ${name}`)!.length > 1;
+    const isRepeated = name !== "" && byKindAndName.get(`${kind} ${name}`)!.length > 1;
     if (kind === "DaemonSet" || isRepeated) return undefined;
-    if (count !== undefined || /^(?:Pod|Deployment|StatefulSet)$/.test(kind)) counts.push(count);
+    const hasOnePodByDefault = /^(?:Pod|Deployment|StatefulSet)$/.test(kind);
+    if (replicas !== undefined || hasOnePodByDefault) workloads.push({ replicas });
   }
-  return counts;
+  return workloads;
+}
+
+/** Whether the commands of any one part start more than one server, so that a replica is more than one node. */
+function startsSeveralServers(
+  servers: SizeContext["servers"],
+  containers: ReadonlyMap<number, Entry>,
+  partIdOf: (entry: Entry) => number,
+): boolean {
+  // A server has a `unit` if a command starts it, and `at` is then that command. Commands in a conditional branch or
+  // in an init container (`isHelper`) do not count.
+  const commands = servers.all
+    .filter(({ unit }) => unit !== undefined)
+    .map(({ at }) => at)
+    .filter(({ branch, isHelper }) => branch === undefined && isHelper !== true)
+    .filter((command) => containers.has(command.member) && partIdOf(command) !== NO_DOCUMENT);
+  // Deduplicate by position, because a script is parsed once per reference.
+  const distinctCommands = new Set(
+    commands.map(
+      (command) => `${partIdOf(command)} ${command.key.file.number} ${command.key.start}`,
+    ),
+  );
+  const partsWithCommand = new Set(commands.map(partIdOf));
+  return distinctCommands.size > partsWithCommand.size;
+}
+
+/** Whether the input has two different cluster names, or a key that shows servers outside the cluster. */
+function hasSeveralClusters({ all, variables }: SizeContext): boolean {
+  // A "local" entry is a script's variable that reaches no program.
+  const entries = all.filter(({ origin }) => origin !== "local");
+  if (entries.some(({ name }) => OUTSIDE_CLUSTER.test(name))) return true;
+  const nameEntries = entries.filter(({ name }) => CLUSTER_NAME.test(name));
+  // Within a container, only the name with the highest precedence (rank) counts, such as a flag over a file.
+  const topRanks = new Map<number, number>();
+  for (const entry of nameEntries)
+    topRanks.set(entry.member, Math.max(topRanks.get(entry.member) ?? 0, rankOf(entry)));
+  const inEffect = nameEntries.filter(
+    (entry) => entry.member === NO_CONTAINER || rankOf(entry) === topRanks.get(entry.member),
+  );
+  const names = new Set(inEffect.map((entry) => variables.fill(entry)?.text ?? entry.value.plain));
+  return names.size > 1;
 }

@@ -1,4 +1,4 @@
-/** Detects the syntax of a text by a majority vote of its lines, and returns its parser. */
+/** Detects the syntax of a text by a majority vote of its lines, and returns the reader (parser) for it. */
 import { readHcl } from "./hcl.js";
 import { readDockerfile, readUnit } from "./launchers.js";
 import { PASTED_LINE, readDirectives, readPaste } from "./redis.js";
@@ -8,6 +8,7 @@ import { readYaml } from "./yaml.js";
 
 /** Each line votes for the first syntax that it matches. Ties go to the earlier syntax. */
 const SYNTAXES: readonly (readonly [line: RegExp, reader: Reader])[] = [
+  // Pasted output of redis-cli.
   [PASTED_LINE, readPaste],
   // A document marker, a list item or `key:`.
   [/^(?:---|%YAML|-(?: |$)|["']?[^\s"'=]+["']?\s*:(?:\s|$))/, readYaml],
@@ -18,16 +19,18 @@ const SYNTAXES: readonly (readonly [line: RegExp, reader: Reader])[] = [
     /^(?:\w+\+?=|\w+ ?\(\)|(?:export|set|exec|sudo|docker|if|for|cat|echo|source|consul|agent|etcd|\w+-server|[$.])(?: |$)|-|[^\s/]*\/)|\s--[a-z]|\\$/,
     readShell,
   ],
-  // `name value`, as in redis.conf.
+  // A directive of redis.conf: `name value`.
   [/^(?:[a-z]+(?:-[a-z]+)+|port|bind|dir|save|include|append\w+|user)\s+\S/i, readDirectives],
 ];
 /** A line that identifies a systemd unit. */
 const UNIT_LINE = /^\[(?:Unit|Service|Install)\]|^(?:ExecStart|Environment(?:File)?)=/;
+/** The most characters of a line that are examined. */
 const LINE_CHARS = 200;
 
 export function readerOf({ text }: Text): Reader {
   if (text.trimStart().startsWith("#!")) return readShell;
-  const votes = SYNTAXES.map(() => 0);
+  // The map keeps the order of `SYNTAXES`, which breaks ties.
+  const votes = new Map(SYNTAXES.map(([, reader]) => [reader, 0]));
   let isDockerfile = false;
   let hasBraceOrSpacedEquals = false;
   let firstLine: string | undefined;
@@ -36,25 +39,27 @@ export function readerOf({ text }: Text): Reader {
     firstLine ??= line;
     isDockerfile ||= line.startsWith("FROM ") && /^FROM \S/.test(line);
     hasBraceOrSpacedEquals ||= /\s=|\{/.test(line);
-    const index = SYNTAXES.findIndex(([form]) => form.test(line));
-    if (index >= 0) votes[index]!++;
+    const reader = SYNTAXES.find(([pattern]) => pattern.test(line))?.[1];
+    if (reader !== undefined) votes.set(reader, votes.get(reader)! + 1);
   }
   if (isDockerfile) return readDockerfile;
   const isJson = /^(?:\{|\[\s*(?:[{"]|$))/.test(firstLine ?? "");
   // The YAML parser reads JSON too.
   if (isJson) return readYaml;
-  const mostVotes = Math.max(...votes);
+  const mostVotes = Math.max(...votes.values());
   if (mostVotes === 0) return readDirectives;
-  const reader = SYNTAXES[votes.indexOf(mostVotes)]![1];
-  const votesFor = (wanted: Reader): number => votes[SYNTAXES.findIndex(([, r]) => r === wanted)]!;
-  // `readPaste` handles directives too.
-  if (reader === readDirectives && votesFor(readPaste) > 0) return readPaste;
-  // Lines such as a="b" vote for HCL, but are valid in shell scripts too.
-  if (reader === readHcl && !hasBraceOrSpacedEquals && votesFor(readShell) > 0) return readShell;
-  return reader;
+  const winner = [...votes.keys()].find((reader) => votes.get(reader) === mostVotes)!;
+  // `readPaste` reads directives too, so it suits a text that has both.
+  if (winner === readDirectives && votes.get(readPaste)! > 0) return readPaste;
+  // Lines such as a="b" vote for HCL, but are valid in shell scripts too. A brace or `a = b` indicates real HCL.
+  if (winner === readHcl && !hasBraceOrSpacedEquals && votes.get(readShell)! > 0) return readShell;
+  return winner;
 }
 
-/** The lines that are not comments, not indented below another line, and not in a here-document. */
+/**
+ * The trimmed lines that may vote. Skips comments, and also here-documents and indented lines, because those may hold
+ * an embedded text in another syntax.
+ */
 function* outerLines(text: string): Generator<string> {
   let outerIndent = Infinity;
   let heredocDelimiter: string | undefined;

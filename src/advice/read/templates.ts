@@ -1,23 +1,34 @@
-/** Masks Go, Jinja, ERB and Terraform template tags and shell placeholders. They are never evaluated. */
+/**
+ * Hides template tags and shell placeholders from the parsers, without evaluating them. Each of their characters is
+ * replaced by the character `MASK`, so a parser sees `{{ a b }}` as one word, and all offsets stay valid.
+ */
 import { MASK, Text, type Branch, type SourceFile } from "./text.js";
 import { countBefore } from "../../shared/bisect.js";
 
-/** A tag cannot contain its own opening delimiter, which keeps the search linear. */
-const TAG = String.raw`\{\{(?:(?!\{\{).){0,999}?\}\}|\{%(?:(?!\{%).){0,999}?%\}|<%(?:(?!<%).){0,999}?%>|%\{[^{}\n]*\}`;
+/** Any template tag. A tag cannot contain its own opening delimiter, which keeps the search linear. */
+const TAG = [
+  String.raw`\{\{(?:(?!\{\{).){0,999}?\}\}`, // Go and Jinja: {{ ... }}
+  String.raw`\{%(?:(?!\{%).){0,999}?%\}`, // Jinja: {% ... %}
+  "<%(?:(?!<%).){0,999}?%>", // ERB: <% ... %>
+  String.raw`%\{[^{}\n]*\}`, // Terraform: %{ ... }
+].join("|");
+/** ${...}, $(...) or a template tag. */
 export const PLACEHOLDER = new RegExp(String.raw`\$\{[^{}\n]*\}|\$\([^()\n]*\)|${TAG}`, "g");
 const TAGS = new RegExp(TAG, "g");
+// A template comment: {# ... #} in Jinja, or {{/* ... */}} in Go. The shell's ${#name} is not one.
 const COMMENT = /(?<!\$)\{#(?:(?!\{#)[^])*?#\}|\{\{-? ?\/\*(?:(?!\{\{-? ?\/\*)[^])*?\*\/ ?-?\}\}/g;
 /** A line that begins and ends with a tag. */
 const TAG_LINE = /^[ \t]*(?:\{[{%]|<%|%\{).*(?:\}|%>)[ \t]*$/gm;
 
-/** The start of a tag. The next three patterns match the tags that open, continue and close a block. */
-const STATEMENT = String.raw`^(?:\{[{%]|<%|%\{)[-+~]?\s*`;
+/** A tag's opening delimiter, with any mark that controls whitespace, as in "{{- ". */
+const TAG_START = String.raw`^(?:\{[{%]|<%|%\{)[-+~]?\s*`;
+/** Matches a tag that opens a block. `ELSE` and `CLOSES` match the tags that continue and close one. */
 const OPENS = new RegExp(
-  String.raw`${STATEMENT}(?:if|unless|for|range|with|define|block|macro|case)\b|^<%[^=].*\bdo\b`,
+  String.raw`${TAG_START}(?:if|unless|for|range|with|define|block|macro|case)\b|^<%[^=].*\bdo\b`,
 );
-const ELSE = new RegExp(`${STATEMENT}(?:else|elif|elsif|when)\\b`);
-const CLOSES = new RegExp(`${STATEMENT}end(?:if|for|with|block|macro)?\\b`);
-/** Other tags that print no keys, such as assignments. */
+const ELSE = new RegExp(`${TAG_START}(?:else|elif|elsif|when)\\b`);
+const CLOSES = new RegExp(`${TAG_START}end(?:if|for|with|block|macro)?\\b`);
+/** Other tags that print no keys, such as {% set x = 1 %}, <% x = 1 %>, {{ $x := 1 }} and {{ ansible_managed }}. */
 const SILENT =
   /^(?:\{%(?![-+]?\s*include)|<%(?!=)|%\{|\{\{-?\s*(?:\$\w+\s*:?=|fail\b|ansible_managed\b))/;
 /** Fields of a Kubernetes manifest that no server reads. */
@@ -36,44 +47,28 @@ export function printsNoKey({ plain }: Text): boolean {
 
 /** A file prepared for parsing: its masked text, and the conditional branches that its tags form. */
 export class Template {
-  /** The file with placeholders masked, and with template comments and tag-only lines blanked out. */
+  /** The file with placeholders masked, and with template comments and tag lines (see `TAG_LINE`) blanked out. */
   readonly source: Text;
-  /** Tag-only lines whose rendered text is unknown, and may contain keys. */
-  readonly unknown: Text[] = [];
-  /** The innermost branch that applies from each offset onwards, sorted by offset. */
-  readonly #branchStarts: (readonly [offset: number, branch: Branch | undefined])[] = [];
+  /** The tag lines that print unknown text, which may contain keys, such as `{{ toYaml .Values.extra }}`. */
+  readonly unknown: Text[];
+  /** For each tag in order, the innermost branch that is open after it. */
+  readonly #branchesAfterTags: { offset: number; branch: Branch | undefined }[] = [];
 
   constructor(file: SourceFile) {
-    // Every replacement below keeps the length, so that offsets still refer to the file.
     const uncommented = file.text.replace(COMMENT, (found) => found.replace(/./g, " "));
     this.#findBranches(file, uncommented);
-    const isManifest = /^apiVersion:/m.test(uncommented);
-    let enclosingKeyLine = "";
-    let tagLineEnd = 0;
+    this.unknown = unknownLines(file, uncommented);
     const masked = uncommented
-      .replace(TAG_LINE, (line, at: number) => {
-        const tags = line.match(TAGS) ?? [];
-        // The previous non-blank line holds the key under which these tags render their output.
-        enclosingKeyLine =
-          uncommented.slice(tagLineEnd, at).trimEnd().split("\n").at(-1) || enclosingKeyLine;
-        tagLineEnd = at + line.length;
-        if (!tags.every(isStatement)) {
-          const isIgnoredByServers = isManifest && UNREAD_FIELD.test(enclosingKeyLine);
-          if (!isIgnoredByServers)
-            this.unknown.push(Text.of(file).slice(at + line.search(/\S/), tagLineEnd));
-          // A second tag-only line may render a different field.
-          enclosingKeyLine = "";
-        }
-        return " ".repeat(line.length);
-      })
+      .replace(TAG_LINE, (line) => " ".repeat(line.length))
       .replace(PLACEHOLDER, (found) => MASK.repeat(found.length));
     this.source = Text.of(file).masked(masked);
   }
 
+  /** The innermost branch at an offset. A branch is the text between two tags of a block, such as `if` and `else`. */
   branchAt(offset: number): Branch | undefined {
-    if (this.#branchStarts.length === 0) return undefined;
-    const lastStarted = countBefore(this.#branchStarts, ([from]) => from <= offset) - 1;
-    return this.#branchStarts[lastStarted]?.[1];
+    if (this.#branchesAfterTags.length === 0) return undefined;
+    const tagsSoFar = countBefore(this.#branchesAfterTags, (tag) => tag.offset <= offset);
+    return this.#branchesAfterTags[tagsSoFar - 1]?.branch;
   }
 
   #findBranches(file: SourceFile, text: string): void {
@@ -83,7 +78,37 @@ export class Template {
       const ended = isElse || CLOSES.test(tag) ? openBranches.pop() : undefined;
       if (ended !== undefined) ended.end = index;
       if (isElse || OPENS.test(tag)) openBranches.push({ file, start: index, end: text.length });
-      this.#branchStarts.push([index, openBranches.at(-1)]);
+      this.#branchesAfterTags.push({ offset: index, branch: openBranches.at(-1) });
     }
   }
+}
+
+/**
+ * The tag lines whose output a server may read. A tag line prints below the key on the line above it. So the
+ * following tag is harmless, because no server reads the labels of a manifest:
+ *
+ *     labels:
+ *       {{ include "chart.labels" . }}
+ *
+ * @param text the file's text, with its template comments blanked out
+ */
+function unknownLines(file: SourceFile, text: string): Text[] {
+  const isManifest = /^apiVersion:/m.test(text);
+  const unknown: Text[] = [];
+  let keyLine: string | undefined;
+  let previousEnd = 0;
+  for (const { 0: line, index } of text.matchAll(TAG_LINE)) {
+    // If only tag lines lie between the key and this line, the key stays the same.
+    const lineAbove = text.slice(previousEnd, index).trimEnd().split("\n").at(-1)!;
+    if (lineAbove !== "") keyLine = lineAbove;
+    const end = index + line.length;
+    previousEnd = end;
+    const tags = line.match(TAGS) ?? [];
+    if (tags.every(isStatement)) continue;
+    const isHarmless = isManifest && keyLine !== undefined && UNREAD_FIELD.test(keyLine);
+    if (!isHarmless) unknown.push(Text.of(file).slice(index + line.search(/\S/), end));
+    // This line may have printed other keys, so the key above the next tag line is unknown.
+    keyLine = undefined;
+  }
+  return unknown;
 }

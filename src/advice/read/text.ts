@@ -1,11 +1,14 @@
-/** Configuration text with its position in the file, and the entries that readers find in it. */
+/**
+ * The types that all configuration parsers share. A parser (`Reader`) takes a `Text`, a string that knows its position
+ * in a file, and reports each name and value that it finds to a `Sink`, as an `Entry`.
+ */
 import { countBefore } from "../../shared/bisect.js";
 import { InputError } from "../../shared/errors.js";
 import { pathLabel } from "../../shared/text/file.js";
 
 export class SourceFile {
   readonly path: string;
-  /** The file's number, from 1, in the order of reading. Records store it instead of the path. */
+  /** The file's number, from 1, in the order of reading. A saved result stores it instead of the path. */
   readonly number: number;
   readonly text: string;
   /** The offset at which each line starts, computed on first use. */
@@ -38,17 +41,23 @@ export class SourceFile {
   }
 }
 
-/** Takes the place of each character of a placeholder, so that no parser sees its braces, blanks and quotes. */
+/**
+ * A placeholder is a shell variable or template tag, such as ${PORT} or {{ port }}. Before parsing, each of its
+ * characters is replaced by this one ("masked"), so that no parser sees its braces, blanks and quotes.
+ */
 export const MASK = "\ue000";
 
-/** A part of a file, possibly without its quotes, escapes and indentation. */
+/**
+ * A part of a file that knows the file offset of each of its characters. There are two cases:
+ * - A contiguous part has no `#offsets`. Its character `i` is at the file offset `#from + i`.
+ * - A part whose quotes, escapes or indentation were removed has gaps. Its character `i` is at `#offsets[#from + i]`,
+ *   so its slices can share one array.
+ */
 export class Text {
   readonly file: SourceFile;
   /** The text, with its placeholders masked. */
   readonly text: string;
-  /** The offset of the first character: in the file, or in `#offsets`. */
   readonly #from: number;
-  /** Each character's file offset, if the characters are not contiguous in the file. */
   readonly #offsets: readonly number[] | undefined;
 
   private constructor(file: SourceFile, text: string, from: number, offsets?: readonly number[]) {
@@ -71,9 +80,12 @@ export class Text {
     return this.text === "" ? this.start : this.#offsetOf(this.text.length - 1) + 1;
   }
 
+  /** The file offset of the character at `index`. */
   #offsetOf(index: number): number {
     const at = this.#from + index;
-    return this.#offsets === undefined ? at : (this.#offsets[at] ?? this.#offsets.at(-1)!);
+    if (this.#offsets === undefined) return at;
+    // An empty slice at the very end has no character of its own, so it uses the last offset.
+    return this.#offsets[at] ?? this.#offsets.at(-1)!;
   }
 
   /** The text with its placeholders unmasked. */
@@ -114,8 +126,9 @@ export class Text {
   }
 
   /**
-   * Creates a text whose characters map back to `indexes` in this text.
-   * @param from the position to use if `text` is empty
+   * Creates a decoded form of this text. For example, to drop the backslash from `a\$b`, pass "a$b" and [0, 2, 3].
+   * @param indexes for each character of `text`, the index in this text that it comes from
+   * @param from the index in this text at which to place the result if it is empty
    */
   pick(text: string, indexes: readonly number[], from: number): Text {
     const offsets = (indexes.length > 0 ? indexes : [from]).map((index) => this.#offsetOf(index));
@@ -163,11 +176,15 @@ export class Text {
   }
 }
 
-/** A position as records store it. */
+/** A position as a saved result stores it: the file's number and the line. */
 export const placeOf = (at?: Text) => ({ file: at?.file.number ?? null, line: at?.line ?? null });
 
-/** An entry's name and its enclosing blocks, as a linked list, so that entries in one block share their parent. */
+/**
+ * The name of a key and of the blocks that enclose it, such as gossip_lan.probe_interval. It is a linked list from the
+ * last name upwards, so that the keys in one block share their parent.
+ */
 export class Path {
+  /** The empty path, which is the parent of every top-level key. */
   static readonly TOP = new Path(undefined, "");
   readonly parent: Path | undefined;
   /** The last name. */
@@ -208,7 +225,7 @@ export class Path {
   }
 }
 
-/** A note about a position in a file. It contains no text of the file. */
+/** A message for the user about a position in a file. It never quotes the file, which may contain secrets. */
 export interface Note {
   readonly text: string;
   readonly at?: Text | undefined;
@@ -231,6 +248,7 @@ type Syntax =
 /** Text that is in effect only under a condition: a branch of a template or of a script. */
 export interface Branch {
   readonly file: SourceFile;
+  /** `start` and `end` are offsets in the file. `end` is updated when the parser finds the end of the branch. */
   readonly start: number;
   end: number;
 }
@@ -243,26 +261,42 @@ export interface Scope {
   readonly document: number;
   /** The id of the entry's command, or of its file together with any includes. Within a unit, later entries win. */
   readonly unit: number;
-  /** Whether the entry is applied after others of the same origin, as with -hcl, --include and EnvironmentFile. */
+  /**
+   * Whether the entry overrides others of its `origin` (file or variable) because it is applied after them. That is so
+   * for entries from Consul's -hcl, Redis's --include and systemd's EnvironmentFile.
+   */
   readonly isLate?: boolean | undefined;
   /** Whether this is an init container, which exits before the servers start. */
   readonly isHelper?: boolean | undefined;
   readonly branch?: Branch | undefined;
 }
 
-/** A name and its value, as a parser reports them: a key in a file, a flag, a variable or a program. */
+/**
+ * A name and its value, as a parser reports them. For example, `etcd --name a` gives one entry for the program, and one
+ * for the flag, with the path "name" and the value "a".
+ */
 export interface RawEntry {
-  /** A flag's name has no dashes. */
+  /** The entry's name. A flag's name has no leading dashes. */
   readonly path: Path;
-  /** "program" is a command or image name. "local" is a variable that is not passed to any program. */
+  /**
+   * - file: a key in a configuration file
+   * - flag: a command-line flag
+   * - env: an environment variable
+   * - local: a script's variable that is not passed to any program
+   * - program: the name of a command or an image
+   */
   readonly origin: "file" | "flag" | "env" | "local" | "program";
   readonly syntax: Syntax;
+  /** Where the name is written. */
   readonly key: Text;
   /** Empty for a block, a list, and a flag without a value. */
   readonly value: Text;
   /**
-   * Marks a special value: "block" contains other entries, "next" is the word after a flag, "reference" is a variable
-   * name, and "command" is a program that is started here.
+   * Set if the entry does not hold an ordinary value:
+   * - block: it contains other entries
+   * - next: the value is the word after a flag, as in `--name a`, so it may be an unrelated argument
+   * - reference: the value names a ConfigMap entry that has the real value (Kubernetes' valueFrom)
+   * - command: the entry is a program that is started here, and not just named
    */
   readonly holds?: "block" | "next" | "reference" | "command" | undefined;
   /** For a flag, whether its command begins with a program name. */
@@ -335,7 +369,7 @@ export interface Sink {
   excuse(text: Text, reason?: string): void;
   /** A sink for a nested scope, which differs from this one in the given fields. */
   within(scope: Partial<Scope>): Sink;
-  /** Allocates a scope id. Calls with the same name return the same id. */
+  /** Allocates an id for a scope's `member`, `document` or `unit`. Calls with the same name return the same id. */
   fresh(name?: string): number;
 }
 

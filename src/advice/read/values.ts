@@ -1,4 +1,7 @@
-/** Parses the value of an entry: placeholders, Go's durations, numbers and switches. */
+/**
+ * Parses the value of an entry (a key in a file, a flag or a variable). `Variables` first fills in placeholders, such
+ * as ${TIMEOUT} or {{ timeout }}. `FORMS` then converts the text to a number.
+ */
 import { quantityIn } from "../../shared/units.js";
 import type { SystemKey } from "../../protocols/system.js";
 import { PLACEHOLDER } from "./templates.js";
@@ -8,7 +11,7 @@ import { countBefore } from "../../shared/bisect.js";
 /** A value whose placeholders have been filled in. */
 export interface Filled {
   readonly text: string;
-  /** What a change must replace: the value itself, the default of its placeholder, or the value of a variable. */
+  /** The text to edit for a different result: the value itself, its placeholder's default, or a variable's value. */
   readonly at: Text;
   /** Where the placeholder's value came from. Undefined if there was no placeholder. */
   readonly by?: "--env" | "default" | "variable" | undefined;
@@ -16,35 +19,57 @@ export interface Filled {
   readonly via: readonly Entry[];
 }
 
-/** The definition that is in effect. false: there are definitions, but none is certain. undefined: there is none. */
-type Lookup = Entry | false | undefined;
+/** The definition of a variable that is in effect. "uncertain" if that cannot be decided; undefined if it has none. */
+type Lookup = Entry | "uncertain" | undefined;
 
-/** A value that may contain placeholders, and its scope. */
+/** A value that may contain placeholders, with the id of its container (`member`) and its conditional branch. */
 type Use = Pick<Entry, "value" | "holds" | "member" | "branch">;
 
+/** The `member` of an entry that is not in a container. */
+const NO_CONTAINER = 0;
+/** Two namespaces of `Variables`: the variables of all containers together, and the keys of files. */
+const ANY_CONTAINER = "*";
+const FILE_KEYS = "file";
+
+/** ${...}, $(...), a template tag or $NAME, with the extra "$" that Compose uses as an escape. */
 const ANY_PLACEHOLDER = new RegExp(`\\$?(?:${PLACEHOLDER.source}|\\$[A-Za-z_]\\w*)`, "g");
 /** Variables may refer to each other, so a value takes at most this many lookups. */
 const LOOKUPS_MAX = 200;
-/** Matches a shell placeholder. The groups are the name in brackets, its default, and a name without brackets. */
+/**
+ * Matches $NAME, ${NAME}, $(NAME), ${NAME[@]}, ${NAME:?message}, and the forms with a default: ${NAME:-x}, ${NAME:=x}
+ * and ${NAME:x}.
+ */
 const SHELL = /^\$+(?:[{(](\w+)(?:\[[@*]\]|:?\?.*|(?::?[-=]|:(?![?+]))(.*))?[})]|(\w+))$/;
-/** Matches a template variable with filters that leave numbers unchanged. Other expressions are not evaluated. */
+/**
+ * Matches a template variable whose filters leave a number unchanged, such as {{ .Values.a | default 5 | quote }} or
+ * <%= @a %>. Captures its name and its default.
+ */
 const TEMPLATE =
   /^(?:\{\{-?|<%=) *[$@.]*([\w.]+) *(?:\| *(?:quote|int|string|toString|d(?:efault)?[ (] *["']?([\w.]*)["']?\)?) *)*-?(?:\}\}|%>)$/;
+/** Matches a Terraform variable, such as ${var.name}. */
+const TERRAFORM = /^\$\{([\w.]+)\}$/;
+/** The name of a placeholder that is a more complex expression. Those are not evaluated. */
+const NO_NAME = "";
 
-/** The name of a placeholder, and its default: ${NAME:-x}, ${NAME:x}, {{ name | default(x) }}. */
-function partsOf(placeholder: string): readonly [name: string, byDefault: string | undefined] {
+/** The variable that a placeholder names, and its default if it has one. */
+function partsOf(placeholder: string): { name: string; byDefault: string | undefined } {
   const shell = SHELL.exec(placeholder);
-  if (shell !== null) return [shell[1] ?? shell[3]!, shell[2]];
-  const template = TEMPLATE.exec(placeholder) ?? /^\$\{([\w.]+)\}$/.exec(placeholder);
-  return [template?.[1] ?? "", template?.[2]];
+  if (shell !== null) {
+    const [, nameInBrackets, byDefault, bareName] = shell;
+    return { name: nameInBrackets ?? bareName!, byDefault };
+  }
+  const template = TEMPLATE.exec(placeholder) ?? TERRAFORM.exec(placeholder);
+  return { name: template?.[1] ?? NO_NAME, byDefault: template?.[2] };
 }
 
 /** Values of placeholders: from --env, then from the configuration. The environment of this process is never read. */
 export class Variables {
   readonly #envOptions: ReadonlyMap<string, string>;
   /**
-   * Definitions in reading order, keyed by "SCOPE NAME". The scope is a container id, 0 (outside containers), "*" (any
-   * container) or "file" (a key in a file, such as a Helm value or a ConfigMap's data).
+   * The definitions of each variable in reading order, keyed by "NAMESPACE NAME":
+   * - "7 PORT": the variable PORT in the container with the id 7, or outside containers if the id is `NO_CONTAINER`
+   * - "* PORT": the variable PORT in any container
+   * - "file etcd.port": a key in a file, such as a Helm value or a ConfigMap's data
    */
   readonly #defined = new Map<string, Entry[]>();
   /** Lists of `#defined` whose values differ. */
@@ -53,6 +78,7 @@ export class Variables {
   readonly #taken = new Set<string>();
   /** Entries that are not indexed yet. */
   readonly #pending: Entry[];
+  /** The number of lookups in the current call of `fill`. */
   #lookups = 0;
 
   constructor(envOptions: ReadonlyMap<string, string>, entries: readonly Entry[] = []) {
@@ -64,7 +90,7 @@ export class Variables {
     this.#pending.push(entry);
   }
 
-  /** Indexes the entries lazily, because most configurations have no placeholders in their keys. */
+  /** Looks up `#defined`. It indexes the entries only now, because most configurations need no lookup at all. */
   #definitions(key: string): readonly Entry[] {
     for (const entry of this.#pending.splice(0)) this.#index(entry);
     return this.#defined.get(key) ?? [];
@@ -73,16 +99,17 @@ export class Variables {
   #index(entry: Entry): void {
     const { origin, holds, member, path, name, syntax } = entry;
     const isVariable = origin === "env" || origin === "local";
-    // A short key with a scalar value, which a template may refer to.
+    // A template may refer to a scalar in a file, other than a line of redis.conf. `name` has only the last three
+    // parts of the path, so a deeper key is left out.
     const isFileValue =
       origin === "file" && holds !== "block" && syntax !== "directive" && path.length <= 3;
     if (isVariable) {
-      // `member` is the id of the entry's container, or 0 outside containers.
       this.#define(`${member} ${path.name}`, entry);
-      if (member > 0) this.#define(`* ${path.name}`, entry);
-      else if (path.at(-2) === "data") this.#define(`file ${name}`, entry);
+      if (member !== NO_CONTAINER) this.#define(`${ANY_CONTAINER} ${path.name}`, entry);
+      // A variable in a ConfigMap's `data` is also a key of that file.
+      else if (path.at(-2) === "data") this.#define(`${FILE_KEYS} ${name}`, entry);
     } else if (isFileValue) {
-      this.#define(`file ${name}`, entry);
+      this.#define(`${FILE_KEYS} ${name}`, entry);
     }
   }
 
@@ -96,9 +123,9 @@ export class Variables {
     }
   }
 
-  /** The definitions of the same variable in the same container or script. Each is returned only once. */
+  /** All definitions of the entry's variable in its namespace. A second call for that variable returns none. */
   takeNamesakes({ origin, name, member, path }: Entry): readonly Entry[] {
-    const key = origin === "file" ? `file ${name}` : `${member} ${path.name}`;
+    const key = origin === "file" ? `${FILE_KEYS} ${name}` : `${member} ${path.name}`;
     const isNew = !this.#taken.has(key);
     this.#taken.add(key);
     return isNew ? this.#definitions(key) : [];
@@ -106,9 +133,10 @@ export class Variables {
 
   /** The --env value for a single placeholder, if any. */
   givenFor(placeholder: Text): string | undefined {
-    return this.#envOptionFor(partsOf(placeholder.plain.trim())[0]);
+    return this.#envOptionFor(partsOf(placeholder.plain.trim()).name);
   }
 
+  /** For a dotted name such as Values.etcd.port, --env may give the whole name or only its last part. */
   #envOptionFor(name: string): string | undefined {
     return (
       this.#envOptions.get(name) ?? this.#envOptions.get(name.slice(name.lastIndexOf(".") + 1))
@@ -117,12 +145,11 @@ export class Variables {
 
   /** Whether a single placeholder has a definition or a default. */
   knows(value: Text, { member }: Scope): boolean {
-    const [name, byDefault] = partsOf(value.plain.trim());
-    const scopes = [member, 0, "file", ...(member === 0 ? ["*"] : [])];
-    return (
-      byDefault !== undefined ||
-      scopes.some((scope) => this.#definitions(`${scope} ${name}`).length > 0)
-    );
+    const { name, byDefault } = partsOf(value.plain.trim());
+    if (byDefault !== undefined) return true;
+    const namespaces = [member, NO_CONTAINER, FILE_KEYS];
+    if (member === NO_CONTAINER) namespaces.push(ANY_CONTAINER);
+    return namespaces.some((namespace) => this.#definitions(`${namespace} ${name}`).length > 0);
   }
 
   /** @returns undefined when a placeholder has no certain value */
@@ -135,13 +162,7 @@ export class Variables {
   #fill(use: Use, expanding: readonly Entry[]): Filled | undefined {
     const { value, holds } = use;
     const { plain } = value;
-    // Kubernetes' valueFrom: the whole value is the name of a ConfigMap entry.
-    if (holds === "reference") {
-      const envValue = this.#envOptionFor(plain);
-      const definition = this.#lastDefinition(`file data.${plain}`, use, expanding);
-      if (envValue !== undefined) return { text: envValue, at: value, by: "--env", via: [] };
-      return definition ? this.#expand(definition, expanding) : undefined;
-    }
+    if (holds === "reference") return this.#fillReference(use, expanding);
     const mayHavePlaceholder = /[${<]/.test(plain);
     if (!mayHavePlaceholder) return { text: plain, at: value, via: [] };
     // `result` is the filled-in form of `plain` up to the offset `end`.
@@ -149,19 +170,7 @@ export class Variables {
     let end = 0;
     for (const { 0: placeholder, index } of plain.matchAll(ANY_PLACEHOLDER)) {
       if (++this.#lookups > LOOKUPS_MAX) return undefined;
-      const [name, byDefault] = partsOf(placeholder);
-      const envValue = this.#envOptionFor(name);
-      const definition = this.#findDefinition(name, placeholder.startsWith("$"), use, expanding);
-      // --env wins over a definition. The placeholder's default applies only if there is no definition at all.
-      let part: Filled | undefined;
-      if (envValue !== undefined)
-        part = { text: envValue, at: value, by: "--env", via: definition ? [definition] : [] };
-      else if (definition) part = this.#expand(definition, expanding);
-      else if (definition === undefined && byDefault !== undefined) {
-        const from = index + placeholder.lastIndexOf(byDefault);
-        const at = value.slice(from, from + byDefault.length);
-        part = { text: byDefault, at, by: "default", via: [] };
-      }
+      const part = this.#fillPlaceholder(placeholder, index, use, expanding);
       if (part === undefined) return undefined;
       const text = result.text + plain.slice(end, index) + part.text;
       result = { text, at: part.at, by: part.by, via: [...result.via, ...part.via] };
@@ -170,6 +179,42 @@ export class Variables {
     return end === plain.length ? result : { ...result, text: result.text + plain.slice(end) };
   }
 
+  /** Fills in a Kubernetes `valueFrom`, whose whole value is the name of a ConfigMap entry. */
+  #fillReference(use: Use, expanding: readonly Entry[]): Filled | undefined {
+    const { value } = use;
+    const envValue = this.#envOptionFor(value.plain);
+    const definition = this.#lastDefinition(`${FILE_KEYS} data.${value.plain}`, use, expanding);
+    if (envValue !== undefined) return { text: envValue, at: value, by: "--env", via: [] };
+    if (definition === undefined || definition === "uncertain") return undefined;
+    return this.#expand(definition, expanding);
+  }
+
+  /**
+   * The value of one placeholder: from --env, or else from its variable's definition, or else its default.
+   * @param index where the placeholder starts in `use.value`
+   */
+  #fillPlaceholder(
+    placeholder: string,
+    index: number,
+    use: Use,
+    expanding: readonly Entry[],
+  ): Filled | undefined {
+    const { name, byDefault } = partsOf(placeholder);
+    const envValue = this.#envOptionFor(name);
+    const definition = this.#findDefinition(name, placeholder.startsWith("$"), use, expanding);
+    if (envValue !== undefined) {
+      const via = definition === undefined || definition === "uncertain" ? [] : [definition];
+      return { text: envValue, at: use.value, by: "--env", via };
+    }
+    if (definition === "uncertain") return undefined;
+    if (definition !== undefined) return this.#expand(definition, expanding);
+    if (byDefault === undefined) return undefined;
+    const defaultStart = index + placeholder.lastIndexOf(byDefault);
+    const at = use.value.slice(defaultStart, defaultStart + byDefault.length);
+    return { text: byDefault, at, by: "default", via: [] };
+  }
+
+  /** The value of a definition, with its own placeholders filled in. */
   #expand(definition: Entry, expanding: readonly Entry[]): Filled | undefined {
     const inner = this.#fill(definition, [...expanding, definition]);
     return (
@@ -182,11 +227,15 @@ export class Variables {
     );
   }
 
-  /** Searches the scopes from the innermost outwards. */
+  /** Searches the namespaces that the placeholder can see, the nearest first. */
   #findDefinition(name: string, isShell: boolean, use: Use, expanding: readonly Entry[]): Lookup {
-    const keys = isShell
-      ? [`${use.member} ${name}`, `0 ${name}`, ...(use.member === 0 ? [`* ${name}`] : [])]
-      : [`file ${name.replace(/^Values\./, "")}`, `0 ${name}`];
+    // A shell placeholder names a variable of its container. A template tag names a key of a file, such as values.yaml.
+    const nearest = isShell
+      ? `${use.member} ${name}`
+      : `${FILE_KEYS} ${name.replace(/^Values\./, "")}`;
+    const keys = [nearest, `${NO_CONTAINER} ${name}`];
+    // A script outside containers may be run in any of them.
+    if (isShell && use.member === NO_CONTAINER) keys.push(`${ANY_CONTAINER} ${name}`);
     for (const key of keys) {
       const found = this.#lastDefinition(key, use, expanding);
       if (found !== undefined) return found;
@@ -194,27 +243,24 @@ export class Variables {
     return undefined;
   }
 
+  /** Among the definitions under one key of `#defined`, the one that is in effect at the use. */
   #lastDefinition(key: string, { value, branch }: Use, expanding: readonly Entry[]): Lookup {
     const list = this.#definitions(key);
-    // In a script, a later assignment has no effect on an earlier command.
+    // An assignment in a script has the syntax "word". It has no effect on an earlier command.
     const comesLater = (each: Entry): boolean =>
       each.value.file === value.file && each.value.start >= value.start && each.syntax === "word";
-    // The usable definitions are the first `usableCount` of the list, and the last of them is in effect.
-    let usableCount = countBefore(list, (each) => !comesLater(each));
+    let index = countBefore(list, (each) => !comesLater(each)) - 1;
     // Skip definitions that would refer to themselves, as in A="$A x".
-    while (
-      usableCount > 0 &&
-      (list[usableCount - 1]!.value === value || expanding.includes(list[usableCount - 1]!))
-    )
-      usableCount--;
-    const definition = list[usableCount - 1];
+    while (index >= 0 && (list[index]!.value === value || expanding.includes(list[index]!)))
+      index--;
+    const definition = list[index];
     if (definition === undefined) return undefined;
-    // There is no precedence between two ConfigMaps or two containers.
-    const hasNoPrecedence =
-      key.startsWith("*") || (definition.member === 0 && list[0]!.unit !== definition.unit);
-    const isAmbiguous = hasNoPrecedence && this.#conflicting.has(list);
+    // The last definition need not win if the list spans several containers, or several files or ConfigMaps (`unit`).
+    const spansContainers = key.startsWith(ANY_CONTAINER);
+    const spansUnits = definition.member === NO_CONTAINER && list[0]!.unit !== definition.unit;
+    if ((spansContainers || spansUnits) && this.#conflicting.has(list)) return "uncertain";
     const isInOtherBranch = definition.branch !== undefined && definition.branch !== branch;
-    return isAmbiguous || isInOtherBranch ? false : definition;
+    return isInOtherBranch ? "uncertain" : definition;
   }
 }
 
@@ -229,6 +275,7 @@ function goDuration(text: string): number | undefined {
 
 export type Form = NonNullable<SystemKey["form"]>;
 
+/** For each type of value, its description for error messages, and a parser that returns undefined for invalid text. */
 export const FORMS: Readonly<
   Record<Form, { readonly what: string; readonly parse: (text: string) => number | undefined }>
 > = {

@@ -1,4 +1,4 @@
-/** Parses YAML and JSON into a tree. Scalars remain text, and keep the file position of each character. */
+/** Parses YAML and JSON into a tree. Each scalar is a `Text`: a string that knows where each character was written. */
 import { getScalarValue, SCALAR_STYLE, type ScalarEvent } from "js-yaml";
 import { eventsOf, treeOf, type Collection } from "../../shared/text/yaml-tree.js";
 import type { Text } from "./text.js";
@@ -24,44 +24,67 @@ export function documentsOf(source: Text, onName?: (name: Text) => void): Node[]
   });
 }
 
-/** Decodes a scalar and maps each character back to its source position, skipping escapes and whitespace. */
+/** Decodes a scalar. js-yaml gives only the decoded string, so the position of each character must be found again. */
 function textOf(source: Text, scalar: ScalarEvent): Text {
   const { valueStart: from, valueEnd: to, style } = scalar;
   const written = source.slice(from, to);
-  // A "fast" scalar needs no decoding: its value is its source text.
+  // js-yaml calls a scalar "fast" if it needs no decoding.
   if (scalar.fast) return written;
   const value = getScalarValue(source.text, scalar);
-  // Decode the escapes in place, so that `raw` has the characters of `value` at their source offsets.
-  const raw =
-    style === SCALAR_STYLE.DOUBLE_QUOTED ? written.text.replace(ESCAPE, unescaped) : written.text;
-  const indexes: number[] = [];
-  let at = 0;
-  for (let index = 0; index < value.length; index++) {
-    // Skip whitespace, escapes and doubled quotes to find this character in the source.
-    let found = at;
-    const isVisible = value[index]! > " ";
-    if (isVisible) while (raw[found] !== value[index] && isFiller(raw[found])) found++;
-    indexes.push(Math.min(found, raw.length));
-    if (isVisible && found < raw.length) at = found + 1;
-  }
-  return written.pick(value, indexes, 0);
+  const padded =
+    style === SCALAR_STYLE.DOUBLE_QUOTED
+      ? written.text.replace(ESCAPE, decodeAndPad)
+      : written.text;
+  return written.pick(value, indexesIn(padded, value), 0);
 }
 
+/**
+ * For each character of `value`, its index in `padded`. The two strings have the same visible characters in the same
+ * order, apart from doubled single quotes. Only their whitespace differs:
+ *
+ *     written  a\x41b
+ *     padded   a   Ab
+ *     value    aAb      gives [0, 4, 5]
+ */
+function indexesIn(padded: string, value: string): number[] {
+  const indexes: number[] = [];
+  let searchFrom = 0;
+  for (let index = 0; index < value.length; index++) {
+    const character = value[index]!;
+    // Whitespace may have no counterpart, so it is placed right after the previous visible character.
+    if (character <= " ") {
+      indexes.push(searchFrom);
+      continue;
+    }
+    let found = searchFrom;
+    while (padded[found] !== character && isFiller(padded[found])) found++;
+    indexes.push(found);
+    if (found < padded.length) searchFrom = found + 1;
+  }
+  return indexes;
+}
+
+/** Whether decoding may drop the character: whitespace, a control character, or one of two single quotes. */
 const isFiller = (character: string | undefined): boolean =>
   character !== undefined && (character <= " " || character === "'");
 
 const ESCAPE = /\\(?:U\w{8}|u\w{4}|x\w{2}|[^])/g;
-const NAMED_ESCAPES: Readonly<Record<string, string>> = {
+/** The one-letter escapes that stand for a character above the space, by their letter. */
+const LETTER_ESCAPES: Readonly<Record<string, string>> = {
+  '"': '"',
+  "\\": "\\",
+  "/": "/",
   N: "\x85",
   _: "\xa0",
   L: "\u2028",
   P: "\u2029",
 };
 
-/** Decodes an escape, padded to its original length. Whitespace and control characters become padding too. */
-function unescaped(escape: string): string {
-  const letter = escape[1]!;
-  const character =
-    escape.length > 2 ? String.fromCodePoint(parseInt(escape.slice(2), 16)) : NAMED_ESCAPES[letter];
-  return (character ?? (/["\\/]/.test(letter) ? letter : "")).padStart(escape.length);
+/** Decodes an escape, and pads it with spaces to its original length. An escape such as \n becomes only spaces. */
+function decodeAndPad(escape: string): string {
+  const isHexadecimal = escape.length > 2;
+  const character = isHexadecimal
+    ? String.fromCodePoint(parseInt(escape.slice(2), 16))
+    : (LETTER_ESCAPES[escape[1]!] ?? "");
+  return character.padStart(escape.length);
 }
