@@ -1,8 +1,7 @@
 /**
- * Builds a sweep's headline: the cheapest setting that meets the goals or, without goals, the effect of the main
- * numeric setting. Non-numeric choices are ranked instead. A "line" is a series of combinations that differ in
- * only one setting. A "contest" is a group of combinations that ran under the same conditions and so can be ranked.
- * `ranged` holds the settings that have several values, and `names` the measures to report, the main one first.
+ * Builds a sweep's answer: a headline sentence, key figures (`facts`) and notes. A sweep runs every combination of
+ * the values of its settings. With goals, the headline names the cheapest combination that meets them. Without goals,
+ * it ranks combinations ("X is the fastest") or states an effect ("going from fanout 1 to 8 saves ...").
  */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { listInWords } from "../../../shared/words.js";
@@ -32,9 +31,19 @@ import { tuneAnswer } from "./tune-answer.js";
 
 type SweepAnswer = Answer<Combination>;
 
-/** At most this many notes cover further lines or groups; the table has all. */
+/** What an answer is built from. */
+interface Sweep {
+  /** The settings that have several values. */
+  readonly ranged: readonly Ranged[];
+  readonly all: readonly Combination[];
+  /** The measures to report, the main one first. */
+  readonly names: readonly string[];
+}
+
+/** At most this many further rankings or effects become notes. */
 const NOTES_MAX = 2;
 
+/** @param names the measures to report, the main one first */
 export function answerOf(
   record: SweepRecord,
   all: readonly Combination[],
@@ -43,6 +52,7 @@ export function answerOf(
   if (all.length === 0) return { sentence: "no combination finished", facts: [], notes: [] };
   const ranged = rangedOf(record);
   const nameOf = (some: readonly Combination[]): string => nameOfSome(ranged, some, all);
+  // These notes warn if all trials of a combination ran on the same random graph.
   const oneGraph = oneGraphNotes(all, nameOf);
   if (record.tune !== undefined) {
     const tuned = tuneAnswer(record.tune, all, names);
@@ -51,10 +61,17 @@ export function answerOf(
   const cost = names.findLast((name) => isCost(textOf(all[0]!.record, name))) ?? names.at(-1)!;
   const hasGoals = all.some(({ goals }) => goals.length > 0);
   const timed = timedCombinations(all);
+  // Without goals, a sweep over the number of worker threads has its own answer, which is about speed.
   const found = hasGoals
     ? goalAnswer(contestsOf(ranged, all), { all, names, cost, noun: "setting", nameOf })
-    : (workersAnswer(timed) ?? effectAnswer(ranged, all, names));
-  const limits = limitNotes(all, (each) => availableNames(each, names), nameOf, found.lacking);
+    : (workersAnswer(timed) ?? answerWithoutGoals({ ranged, all, names }));
+  const roundLimitNotes = limitNotes(
+    all,
+    (each) => availableNames(each, names),
+    nameOf,
+    found.lacking,
+  );
+  // A combination is "late" if its trials end before a scheduled fault begins. LATE is the note that says so.
   const late = all.filter(({ isLate }) => isLate);
   const where = late.length === all.length ? "" : `with ${nameOf(late)}, `;
   const lateFaultNotes = late.length === 0 ? [] : [where + LATE];
@@ -68,7 +85,7 @@ export function answerOf(
       ...found.notes,
       ...speedupNotes(timed),
       ...lateFaultNotes,
-      ...limits,
+      ...roundLimitNotes,
       ...questionNotes(all),
       ...singleTrialNotes,
       ...oneGraph,
@@ -79,62 +96,70 @@ export function answerOf(
 const availableNames = (each: Combination, names: readonly string[]): string[] =>
   names.filter((name) => valueOf(each, name) !== undefined);
 
-/**
- * The answer for a sweep without goals. The candidates are rankings ("X is the fastest") and effects ("going from
- * fanout 1 to 8 saves ..."). One becomes the headline, and the next ones become notes.
- */
-function effectAnswer(
-  ranged: readonly Ranged[],
-  all: readonly Combination[],
-  names: readonly string[],
-): SweepAnswer {
-  // Step 1: collect the candidates. `along` is the main numeric setting, or undefined if no setting is numeric.
-  const along = mainSetting(ranged);
-  const contests = contestsOf(ranged, all).filter(({ group }) => group.length > 1);
-  const rankings = firstAndLast(contests).map((contest) => rankingOf(contest, names));
-  // One list of effects for `along` (empty without it), then one for each other numeric setting.
-  const [mainEffects = [], ...otherEffects] = [
-    along,
-    ...ranged.filter((each) => each !== along && each.isNumeric),
-  ].map((setting) => (setting === undefined ? [] : lineAnswers(setting, ranged, all, names)));
-  // Step 2: order them. A setting is a design choice (`isChoice`) or a condition, such as size. The headline should be
-  // about a choice, so a ranking leads unless `along` is a choice itself.
-  const isRankingFirst = along?.isChoice !== true && contests.length > 0;
-  const hasSeveralChoices = ranged.filter(({ isChoice }) => isChoice).length > 1;
-  const candidates = isRankingFirst
-    ? [...rankings, ...mainEffects]
-    : [
-        ...mainEffects,
-        ...(hasSeveralChoices ? rankings.slice(0, 1) : []),
-        ...otherEffects.flatMap((each) => each.slice(0, 1)),
-      ];
-  const [headline = listAnswer(all, (each) => availableNames(each, names)), ...runnersUp] =
-    candidates;
-  // If every combination was too short to give a value, say only that, and keep the headline's tiles.
-  if (all.every((each) => meanOf(each, names[0]!) === null && isTooShort(each, names[0]!))) {
-    return { sentence: lackText(all[0]!, names[0]!), facts: headline.facts, notes: [] };
+/** The first ranking or effect becomes the headline, and the next ones become notes. */
+function answerWithoutGoals(sweep: Sweep): SweepAnswer {
+  const { ranged, all, names } = sweep;
+  const { candidates, isRankingFirst } = candidatesOf(sweep);
+  const headline = candidates[0] ?? listAnswer(all, (each) => availableNames(each, names));
+  // If the round limit stopped every combination before the main measure had a value, say only that.
+  const mainMeasure = names[0]!;
+  if (all.every((each) => meanOf(each, mainMeasure) === null && isTooShort(each, mainMeasure))) {
+    return { sentence: lackText(all[0]!, mainMeasure), facts: headline.facts, notes: [] };
   }
-  // Step 3: add the notes. A candidate's `lacking` lists the combinations that it reports as having no value. Skip
-  // the candidate if the headline reports them all.
-  const isInHeadline = ({ run }: Combination): boolean =>
-    headline.lacking?.some((each) => each.run === run) ?? false;
-  const isNew = ({ lacking }: SweepAnswer): boolean =>
-    lacking === undefined || !lacking.every(isInHeadline);
-  const runnerUpNotes = runnersUp
-    .filter(isNew)
+  const runnerUpNotes = candidates
+    .slice(1)
+    .filter((candidate) => !repeatsHeadline(candidate, headline))
     .slice(0, NOTES_MAX)
     .map(({ sentence }) => sentence);
-  const costNotes = isRankingFirst ? [] : totalNote(all, names);
-  // Differing conditions, such as cluster size, are never ranked against each other, so they need no note.
-  const conditions = ranged.filter(({ isChoice }) => !isChoice);
-  const [sameConditions = []] = groupedBy(conditions, all);
+  const costNotes = isRankingFirst ? [] : fallingCostNote(all, names);
   const notes = [
     ...headline.notes,
     ...runnerUpNotes,
     ...costNotes,
-    ...apartNote(sameConditions, "Combinations"),
+    ...notComparedNote(ranged, all),
   ];
+  // Without goals, the answer recommends no combination.
   return { ...headline, notes, chosen: [] };
+}
+
+/**
+ * The rankings and effects that could be the headline, the best first. A setting is either a design choice, such as
+ * the fanout, or a condition, such as the cluster size. The headline should be about a choice. So the effect of the
+ * main numeric setting leads if that setting is a choice, and otherwise a ranking leads, if there is one.
+ */
+function candidatesOf(sweep: Sweep): { candidates: SweepAnswer[]; isRankingFirst: boolean } {
+  const { ranged, all, names } = sweep;
+  // A contest is a group of combinations that ran under the same conditions, and so can be ranked.
+  const contests = contestsOf(ranged, all).filter(({ group }) => group.length > 1);
+  const rankings = firstAndLast(contests).map((contest) => rankingOf(contest, names));
+  const mainNumeric = mainSetting(ranged);
+  const mainEffects = mainNumeric === undefined ? [] : effectsOf(mainNumeric, sweep);
+  const otherEffects = ranged
+    .filter((setting) => setting !== mainNumeric && setting.isNumeric)
+    .flatMap((setting) => effectsOf(setting, sweep).slice(0, 1));
+
+  const isRankingFirst = mainNumeric?.isChoice !== true && contests.length > 0;
+  if (isRankingFirst) return { candidates: [...rankings, ...mainEffects], isRankingFirst };
+  const hasSeveralChoices = ranged.filter(({ isChoice }) => isChoice).length > 1;
+  const firstRanking = hasSeveralChoices ? rankings.slice(0, 1) : [];
+  return { candidates: [...mainEffects, ...firstRanking, ...otherEffects], isRankingFirst };
+}
+
+/** Whether a candidate reports combinations that have no value (`lacking`), and the headline reports them all too. */
+function repeatsHeadline({ lacking }: SweepAnswer, headline: SweepAnswer): boolean {
+  const isInHeadline = ({ run }: Combination): boolean =>
+    headline.lacking?.some((each) => each.run === run) ?? false;
+  return lacking !== undefined && lacking.every(isInHeadline);
+}
+
+/**
+ * Explains why some combinations cannot be compared although their conditions match, for example because their
+ * clocks differ. Only the first set of conditions is checked.
+ */
+function notComparedNote(ranged: readonly Ranged[], all: readonly Combination[]): string[] {
+  const conditions = ranged.filter(({ isChoice }) => !isChoice);
+  const [sameConditions = []] = groupedBy(conditions, all);
+  return apartNote(sameConditions, "Combinations");
 }
 
 const firstAndLast = <T>(items: readonly T[]): T[] =>
@@ -142,69 +167,85 @@ const firstAndLast = <T>(items: readonly T[]): T[] =>
 
 function rankingOf({ condition, group }: Contest, names: readonly string[]): SweepAnswer {
   const found = bestOf(group, availableNames(group[0]!, names), "setting");
-  return { ...found, sentence: `${condition && `with ${condition}, `}${found.sentence}` };
+  const prefix = condition === "" ? "" : `with ${condition}, `;
+  return { ...found, sentence: `${prefix}${found.sentence}` };
 }
 
-/** The effect of one setting: a single answer if all lines agree, or else one each for the first and last line. */
-function lineAnswers(
-  along: Ranged,
-  ranged: readonly Ranged[],
-  all: readonly Combination[],
-  names: readonly string[],
-): SweepAnswer[] {
-  const others = ranged.filter((setting) => setting !== along);
-  const sharedNames = (line: readonly Combination[]): string[] =>
-    names.filter((name) =>
-      line.every(
-        (each) => valueOf(each, name) !== undefined && isSameMeasure(each, line[0]!, name),
-      ),
-    );
-  const lines = groupedBy(others, all).filter(
-    (line) => line.length > 1 && sharedNames(line).length > 0,
+/** Combinations that differ in only one setting, such as fanout 1 to 8, all at 5 % loss. */
+type Line = readonly Combination[];
+
+/** The effect of a numeric setting: one answer if all its lines agree, or else one each for the first and last line. */
+function effectsOf(varied: Ranged, { ranged, all, names }: Sweep): SweepAnswer[] {
+  const fixed = ranged.filter((setting) => setting !== varied);
+  const lines = groupedBy(fixed, all).filter(
+    (line) => line.length > 1 && sharedNames(line, names).length > 0,
   );
-  // A line without any value of the first measure shows no effect.
-  const linesWithValues = lines.filter((line) =>
-    line.some((each) => meanOf(each, sharedNames(line)[0]!) !== null),
-  );
-  const answerOfLine = (line: readonly Combination[]): SweepAnswer => {
-    const runs = inOrder(along, line).map((each) => ({
-      ...each,
-      label: wordsOf([along], each)[0]!,
-    }));
-    const values = firstAndLast(runs).map((each) => numberAt(along, each));
-    const nameOf = (some: readonly Combination[]): string =>
-      firstInWords(spansOf(along, some, runs));
-    const conditions = wordsOf(others, line[0]!);
-    const cause = `going from ${valueWords(along, ...values)}`;
-    const setting = along.field === "nodes" ? "the size" : along.name;
-    return changeAnswer({ runs, cause, setting, nameOf, conditions }, sharedNames(line));
-  };
+  const answerOfLine = (line: Line): SweepAnswer => lineEffect(line, varied, fixed, names);
   const linesCoverAll = lines.flat().length === all.length;
-  const merged =
-    lines.length > 1 && linesCoverAll
-      ? sharedAnswer(lines.map(answerOfLine), listInWords(wordsOf(others, lines[0]![0]!)))
-      : undefined;
-  return merged
-    ? [merged]
-    : firstAndLast(linesWithValues.length > 0 ? linesWithValues : lines).map(answerOfLine);
+  if (lines.length > 1 && linesCoverAll) {
+    const firstLineWords = listInWords(wordsOf(fixed, lines[0]![0]!));
+    const merged = mergedAnswer(lines.map(answerOfLine), firstLineWords);
+    if (merged !== undefined) return [merged];
+  }
+  // A line without any value of its first measure shows no effect.
+  const linesWithValues = lines.filter((line) =>
+    line.some((each) => meanOf(each, sharedNames(line, names)[0]!) !== null),
+  );
+  return firstAndLast(linesWithValues.length > 0 ? linesWithValues : lines).map(answerOfLine);
+}
+
+/** The measures that every combination of a line has, with the same meaning. */
+function sharedNames(line: Line, names: readonly string[]): string[] {
+  return names.filter((name) =>
+    line.every((each) => valueOf(each, name) !== undefined && isSameMeasure(each, line[0]!, name)),
+  );
+}
+
+/** How the measures change along one line, from the lowest value of `varied` to the highest. */
+function lineEffect(
+  line: Line,
+  varied: Ranged,
+  fixed: readonly Ranged[],
+  names: readonly string[],
+): SweepAnswer {
+  // Each combination is labelled with the varied setting alone: "fanout 3".
+  const runs = inOrder(varied, line).map((each) => ({
+    ...each,
+    label: wordsOf([varied], each)[0]!,
+  }));
+  const endValues = firstAndLast(runs).map((each) => numberAt(varied, each));
+  // Names a part of the line: "fanout 1 to 3 and fanout 7".
+  const nameOf = (some: readonly Combination[]): string =>
+    firstInWords(spansOf(varied, some, runs));
+  const conditions = wordsOf(fixed, line[0]!);
+  const cause = `going from ${valueWords(varied, ...endValues)}`;
+  const setting = varied.field === "nodes" ? "the size" : varied.name;
+  return changeAnswer({ runs, cause, setting, nameOf, conditions }, sharedNames(line, names));
 }
 
 /**
  * Merges the lines' answers into one headline if they all show a significant effect in the same direction.
- * @param condition describes the first line, which supplies the tiles
+ * @param firstLineWords the fixed settings of the first line, such as "5 % loss". That line supplies the key figures.
  */
-function sharedAnswer(answers: readonly SweepAnswer[], condition: string): SweepAnswer | undefined {
+function mergedAnswer(
+  answers: readonly SweepAnswer[],
+  firstLineWords: string,
+): SweepAnswer | undefined {
+  // An answer has an `effect` only if it is significant: its `cause` multiplies the mean of `measure` by `ratio`.
   const effects = answers.flatMap(({ effect }) => effect ?? []);
   const kinds = new Set(
     effects.map(({ cause, measure, ratio }) => JSON.stringify([cause, measure, ratio > 1])),
   );
   if (effects.length < answers.length || kinds.size > 1) return undefined;
-  const facts = answers[0]!.facts.map((fact) => ({ ...fact, of: `${fact.of}, with ${condition}` }));
+  const facts = answers[0]!.facts.map((fact) => ({
+    ...fact,
+    of: `${fact.of}, with ${firstLineWords}`,
+  }));
   return { sentence: effectText(effects), facts, notes: [] };
 }
 
 /** Explains a falling total cost: a setting that sends more per round can send less overall by finishing sooner. */
-function totalNote(all: readonly Combination[], names: readonly string[]): string[] {
+function fallingCostNote(all: readonly Combination[], names: readonly string[]): string[] {
   const first = all[0]!;
   const last = all.at(-1)!;
   const cost = names.find(

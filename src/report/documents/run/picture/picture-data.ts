@@ -1,6 +1,7 @@
 /**
- * Validates and summarises each record's picture (the step at which every node was informed), and omits pictures
- * that exceed the page's size budget.
+ * Validates and summarises each record's picture, and omits pictures that exceed the page's size budget. A picture
+ * stores one byte per node: the time step of the trial in which the node was informed. It may come with `losses`, a
+ * second picture of the nodes that were down or lost messages. Both are stored compressed, as base64.
  */
 import { InputError } from "../../../../shared/errors.js";
 import type { Picture, RunRecord } from "../../../../records/run/record.js";
@@ -11,6 +12,8 @@ import { sum } from "../../../../shared/statistics/sum.js";
 
 /** The bytes of one place (a location on the map that hosts nodes): its node count, latitude and longitude. */
 const PLACE_BYTES = 8;
+/** The bytes of a place's node count, a u32. */
+const NODE_COUNT_BYTES = 4;
 
 /** The budget for all pictures on a page, in base64 characters. It keeps the page under 4 MB. */
 const PICTURES_CHARACTERS_MAX = 3_400_000;
@@ -20,9 +23,9 @@ const PIXELS_MAX = 16_777_216;
 export interface RunPicture {
   readonly run: Run;
   readonly picture: Picture;
-  /** stepCounts[step] = nodes whose pixel has that step; step 0 = never informed. */
+  /** The number of nodes informed in each step. Steps start at 1, and entry 0 counts the nodes never informed. */
   readonly stepCounts: readonly number[];
-  /** undefined where the record has none. */
+  /** Undefined if the record has no `losses`. */
   readonly lossCounts: LossCounts | undefined;
 }
 
@@ -55,8 +58,9 @@ export function readPictures(runs: readonly Run[]): Pictures {
 }
 
 /**
- * The records to embed in the page, stripped of pictures that exceeded the budget.
- * @param stored maps each run's record to the record as it was read from its file
+ * The records that the page embeds for download, stripped of pictures that exceeded the budget.
+ * @param stored maps each run's record to the original from its file. The report fills in fields that old records
+ * lack, but the download should be the original.
  */
 export function recordsWithin(
   runs: readonly Run[],
@@ -64,7 +68,6 @@ export function recordsWithin(
   stored?: ReadonlyMap<RunRecord, RunRecord>,
 ): RunRecord[] {
   return runs.map((run) => {
-    // An old record is downloaded as it was stored, without the declarations that its page adds.
     const record = stored?.get(run.record) ?? run.record;
     if (!leftOut.includes(run) || record.observed === null) return record;
     const { picture: _, losses: __, ...observed } = record.observed;
@@ -82,10 +85,10 @@ function checkPlaces(run: Run, { places, nodes }: Picture): void {
   const field = `observed.picture of ${run.label}.places`;
   const bytes = unpack(field, places, PLACE_BYTES * nodes);
   const count = bytes.length / PLACE_BYTES;
-  // The data starts with the node counts of all places, as one u32 each.
+  // The node counts of all places come first, before any coordinates.
   let placedNodes = 0;
   for (let place = 0; place < Math.floor(count); place++)
-    placedNodes += bytes.readUInt32LE(4 * place);
+    placedNodes += bytes.readUInt32LE(NODE_COUNT_BYTES * place);
   if (!Number.isInteger(count) || placedNodes !== nodes) {
     throw new InputError(
       `${field} must consist of 8-byte entries whose node counts add up to ${nodes}, got ${placedNodes}`,
@@ -95,10 +98,10 @@ function checkPlaces(run: Run, { places, nodes }: Picture): void {
 
 function countSteps(run: Run, { data, nodes, steps, width, height }: Picture): number[] {
   const field = `observed.picture of ${run.label}`;
-  const cells = width * height;
-  if (cells < nodes || cells > PIXELS_MAX) {
+  const pixels = width * height;
+  if (pixels < nodes || pixels > PIXELS_MAX) {
     throw new InputError(
-      `${field}.width times height must be from ${nodes} (nodes) to ${PIXELS_MAX}, got ${cells}`,
+      `${field}.width times height must be from ${nodes} (nodes) to ${PIXELS_MAX}, got ${pixels}`,
     );
   }
   const values = unpack(`${field}.data`, data, nodes);

@@ -1,4 +1,7 @@
-/** The epidemic as a picture: one pixel per node, coloured by when it was informed, with a scrubber. */
+/**
+ * The HTML for the picture of a rumor's spread: one pixel per node, coloured by when it was informed. A slider moves
+ * through the trial in time steps, numbered from 1. A second picture shows outages, partitions and lost messages.
+ */
 import { formatCount } from "../../../../shared/units.js";
 import { section, type Section } from "../../../content.js";
 import { escape } from "../../../escape.js";
@@ -9,6 +12,9 @@ import { figureColumns, htmlTable, type Table } from "../../../table.js";
 
 /** The limit on rows of the table. With more steps, neighbours are merged evenly. */
 const TABLE_ROWS = 60;
+
+/** `stepCounts[step]` is the number of nodes informed in that step. This entry counts the nodes never informed. */
+const NEVER_INFORMED = 0;
 
 export function pictureSection(pictures: Pictures): Section[] {
   const html = pictureMarkup(pictures);
@@ -22,17 +28,9 @@ export function pictureSection(pictures: Pictures): Section[] {
  */
 export function pictureMarkup({ shown, leftOut }: Pictures, isAtTop = false): string | undefined {
   if (shown.length === 0) return undefined;
-  // The run that is selected at first. Prefer one with geographic positions (its order is "hilbert"), then one with
-  // losses. Other runs show only a random pattern.
+  // The run that is selected at first. Prefer one with places, then one with losses. Others show a random pattern.
   const initial =
-    shown.find(({ picture }) => picture.order === "hilbert") ??
-    shown.find(({ lossCounts }) => lossCounts !== undefined) ??
-    shown[0]!;
-  const hasPlaces = shown.some(({ picture }) => picture.order === "hilbert");
-  const options = shown.map((each) => {
-    const selected = each === initial ? " selected" : "";
-    return `<option value="${each.run.index}"${selected}>${escape(each.run.label)}</option>`;
-  });
+    shown.find(hasPlaces) ?? shown.find(({ lossCounts }) => lossCounts !== undefined) ?? shown[0]!;
   const omitted =
     leftOut.length === 0
       ? ""
@@ -40,7 +38,7 @@ export function pictureMarkup({ shown, leftOut }: Pictures, isAtTop = false): st
   const heading = `<h2>A rumor spreads among <span id="picture-nodes">${formatCount(initial.picture.nodes)}</span> nodes</h2>\n`;
   return `<div class="stage-figure"${isAtTop ? ' id="picture"' : ""}>
 <div class="stage picture" id="picture-panel"${isAtTop ? " data-plays" : ""}>
-<div class="picture-top">${isAtTop ? heading : ""}<p class="picture-choice"><span><select id="picture-run" aria-label="Run">${options.join("")}</select></span> <span><select id="picture-layout" aria-label="Layout"><option value="map">World map</option><option value="plain">Hilbert curve</option></select></span> <span class="second-choice"><select id="losses-mode" aria-label="Second picture"><option value="fates">Down, cut off, never reached</option><option value="lost">Messages lost per node</option></select></span></p></div>
+<div class="picture-top">${isAtTop ? heading : ""}${pictureMenus(shown, initial)}</div>
 <div class="picture-frames">
 <div class="picture-frame"><canvas id="picture-canvas" width="1000" height="1000" role="img" aria-label="${escape(pictureSummary(initial))}" aria-details="picture-table-${initial.run.index}"></canvas>
 <p class="picture-legend" id="picture-legend"></p></div>
@@ -53,12 +51,29 @@ ${CONTROLS}
 ${shown.map(pictureDetails).join("\n")}
 <details class="data"><summary>How to read the picture</summary>
 <p class="note">One node starts a rumor, and nodes pass it on. Each pixel is a node: light when the rumor arrived early, dark when it arrived late. The bars under it count the nodes that each step informs.</p>
-${hasPlaces ? LAYOUT_NOTES : `<p class="note">The nodes are ordered by ID. On a network where all nodes can call each other, the rumor reaches them in a random pattern.</p>`}
+${shown.some(hasPlaces) ? LAYOUT_NOTES : `<p class="note">The nodes are ordered by ID. On a network where all nodes can call each other, the rumor reaches them in a random pattern.</p>`}
 </details>
 <button type="button" class="live-only" id="picture-save">Save as PNG</button> <button type="button" class="live-only" id="losses-save">Save the second picture</button>
 ${omitted}
 </div>
 </div>`;
+}
+
+/** Whether the nodes have places on the world map. Such a picture stores them along a Hilbert curve over the map. */
+function hasPlaces({ picture }: RunPicture): boolean {
+  return picture.order === "hilbert";
+}
+
+/** The three menus above the picture. They choose the run, the layout, and what the second picture shows. */
+function pictureMenus(shown: readonly RunPicture[], initial: RunPicture): string {
+  const options = shown.map((each) => {
+    const selected = each === initial ? " selected" : "";
+    return `<option value="${each.run.index}"${selected}>${escape(each.run.label)}</option>`;
+  });
+  const runMenu = `<select id="picture-run" aria-label="Run">${options.join("")}</select>`;
+  const layoutMenu = `<select id="picture-layout" aria-label="Layout"><option value="map">World map</option><option value="plain">Hilbert curve</option></select>`;
+  const lossMenu = `<select id="losses-mode" aria-label="Second picture"><option value="fates">Down, cut off, never reached</option><option value="lost">Messages lost per node</option></select>`;
+  return `<p class="picture-choice"><span>${runMenu}</span> <span>${layoutMenu}</span> <span class="second-choice">${lossMenu}</span></p>`;
 }
 
 /** Notes for runs whose nodes have places, one for each layout. */
@@ -86,19 +101,14 @@ ${htmlTable(pictureTable(picture))}
 </details>`;
 }
 
-/** "push, 1,000,000 nodes: half were informed by round 20, the last by round 36; none were missed." */
+/** "push, 1,000,000 nodes: half were informed by round 20, the last by round 36; none was missed." */
 function pictureSummary({ run, picture, stepCounts }: RunPicture): string {
   const { nodes, stepUnit } = picture;
-  const missed = stepCounts[0]!;
-  let informed = 0;
-  let halfStep = 0;
-  for (let step = 1; step < stepCounts.length && halfStep === 0; step++) {
-    informed += stepCounts[step]!;
-    if (informed * 2 >= nodes) halfStep = step;
-  }
+  const missed = stepCounts[NEVER_INFORMED]!;
+  const halfStep = stepThatInformsHalf(stepCounts, nodes);
   const lastStep = stepCounts.findLastIndex((count, step) => step > 0 && count > 0);
   const halfText =
-    halfStep === 0
+    halfStep === undefined
       ? "fewer than half were informed"
       : `half were informed by ${stepText(halfStep, stepUnit)}`;
   const lastText = lastStep < 1 ? "" : `, the last by ${stepText(lastStep, stepUnit)}`;
@@ -107,23 +117,35 @@ function pictureSummary({ run, picture, stepCounts }: RunPicture): string {
   return `${run.label}, ${formatCount(nodes)} nodes: ${halfText}${lastText}; ${missedText}.`;
 }
 
+/** The step by which half of the nodes are informed, or undefined if they never are. */
+function stepThatInformsHalf(stepCounts: readonly number[], nodes: number): number | undefined {
+  let informed = 0;
+  for (let step = 1; step < stepCounts.length; step++) {
+    informed += stepCounts[step]!;
+    if (informed * 2 >= nodes) return step;
+  }
+  return undefined;
+}
+
 /** "12,000 nodes were down at some time; …": what the second picture shows, in figures. */
 function lossWords({ picture: { nodes }, lossCounts, stepCounts }: RunPicture): string {
   if (lossCounts === undefined) {
-    const missed = formatCount(stepCounts[0]!);
+    const missed = formatCount(stepCounts[NEVER_INFORMED]!);
     return `<p class="summary">No node could be down or cut off in this run; ${missed} were never informed.</p>`;
   }
-  const { everDown, down, cut, cutNodes: truncatedLists, losing, lostMax } = lossCounts;
+  // `down` and `cut` give, for each step, the number of nodes that are down and that a partition cuts off.
+  const { everDown, down, cut, losing, lostMax } = lossCounts;
   const most = (counts: readonly number[]): string =>
     formatCount(counts.reduce((max, count) => Math.max(max, count), 0));
   const parts = [
     `${formatCount(everDown)} of ${formatCount(nodes)} nodes were down at some time, at most ${most(down)} at once`,
     `At most ${most(cut)} were cut off`,
     `${formatCount(losing)} nodes lost messages (at most ${formatCount(lostMax)} each) to an outage, a partition or a full link. Random packet loss is not shown`,
-    ...(truncatedLists === 0
-      ? []
-      : [`For ${formatCount(truncatedLists)} nodes, only the first 8 changes are kept`]),
   ];
+  // The record lists when each node goes down and comes back, and truncates the list after 8 such changes.
+  const truncatedLists = lossCounts.cutNodes;
+  if (truncatedLists !== 0)
+    parts.push(`For ${formatCount(truncatedLists)} nodes, only the first 8 changes are kept`);
   return `<p class="summary">${parts.join(". ")}.</p>`;
 }
 
@@ -155,7 +177,13 @@ function pictureTable({
     newlyInformed = 0;
   }
   const lossColumns = lossCounts === undefined ? [] : ["Down", "Cut off"];
-  rows.push(["never", formatCount(stepCounts[0]!), "–", "–", ...lossColumns.map(() => "–")]);
+  rows.push([
+    "never",
+    formatCount(stepCounts[NEVER_INFORMED]!),
+    "–",
+    "–",
+    ...lossColumns.map(() => "–"),
+  ]);
   const time = stepLength(stepUnit).unit === "round" ? "Round" : "Time";
   return {
     caption: `${run.label}: when the nodes were informed in the traced trial`,

@@ -1,6 +1,15 @@
 /**
- * Notes for a named condition whose time alone would mislead: it held from the start, or it later stopped holding.
- * A condition has several measures, told apart by `condition.part`. Part "first" is the time at which it first holds.
+ * Notes for a condition whose time alone would mislead: it held from the start, or it later stopped holding.
+ *
+ * A condition is a state that a model waits for, such as "all nodes are red". One named `done` has these measures:
+ *
+ *     measure          condition.part   value in a trial
+ *     done             "first"          the time at which it first holds
+ *     doneLasting      "lasting"        the time from which it holds to the end; none if it is false at the end
+ *     doneLost         "lost"           how often it stopped holding
+ *     doneAfterFault   "afterFault"     the time that it takes to hold after a fault
+ *
+ * `textOf` looks up a measure's definition, and `valueOf` its statistics over the trials.
  */
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import { conditionNames } from "../../../../shared/condition-names.js";
@@ -10,15 +19,20 @@ import { wordingNotes } from "./wording.js";
 
 type Condition = NonNullable<Measure["condition"]>;
 
-/**
- * How a condition fared over the trials. `falseAtEnd` counts the trials in which it held once but is false at the
- * end. `isLost` is true if it stopped holding in any trial. `lasting` names the measure of when it holds for good.
- */
-function historyOf(run: Measured, { name }: Condition) {
+/** How a condition fared over the trials of a run. */
+interface History {
+  /** The number of trials in which it held at some time, but is false at the end. */
+  readonly falseAtEnd: number;
+  /** Whether it stopped holding in any trial, even briefly. */
+  readonly stopsHolding: boolean;
+}
+
+function historyOf(run: Measured, { name }: Condition): History {
   const { lasting, lost } = conditionNames(name);
-  const reached = valueOf(run, name)?.count ?? 0;
-  const falseAtEnd = reached - (valueOf(run, lasting)?.count ?? 0);
-  return { falseAtEnd, isLost: (valueOf(run, lost)?.max ?? 0) > 0, lasting };
+  // `count` is the number of trials in which a measure has a value.
+  const everTrue = valueOf(run, name)?.count ?? 0;
+  const trueAtEnd = valueOf(run, lasting)?.count ?? 0;
+  return { falseAtEnd: everTrue - trueAtEnd, stopsHolding: (valueOf(run, lost)?.max ?? 0) > 0 };
 }
 
 /**
@@ -28,9 +42,9 @@ function historyOf(run: Measured, { name }: Condition) {
 export function stopsHoldingText(run: Measured, name: string, isNamed = true): string {
   const { condition } = textOf(run.record, name);
   if (condition?.part !== "first") return "";
-  const { falseAtEnd, isLost } = historyOf(run, condition);
+  const { falseAtEnd, stopsHolding } = historyOf(run, condition);
   const subject = isNamed ? "this" : `“${condition.meaning}”`;
-  if (falseAtEnd === 0) return isLost ? `, but ${subject} temporarily stops holding` : "";
+  if (falseAtEnd === 0) return stopsHolding ? `, but ${subject} temporarily stops holding` : "";
   return `, but ${subject} does not ${falseAtEnd < run.trials.length ? "always " : ""}last`;
 }
 
@@ -38,8 +52,9 @@ export function stopsHoldingText(run: Measured, name: string, isNamed = true): s
 export function isRepetition(run: Measured, name: string): boolean {
   const { condition } = textOf(run.record, name);
   if (condition === undefined || condition.part === "afterFault") return false;
-  if (condition.part !== "first") return !historyOf(run, condition).isLost;
-  // With `sameAs`, the time at which it first holds is reported under two names.
+  if (condition.part !== "first") return !historyOf(run, condition).stopsHolding;
+  // The time at which a condition first holds may also be reported under a built-in name, such as "timeTo99". It is
+  // then redundant if the headline measures (`answer`) have it under its other name.
   return (run.record.scenario.answer ?? []).some((other) => {
     const otherCondition = textOf(run.record, other).condition;
     return (
@@ -48,61 +63,65 @@ export function isRepetition(run: Measured, name: string): boolean {
   });
 }
 
-/** @param isAlone whether this is the report's only run */
-function notesOf(run: Measured, condition: Condition, isAlone: boolean): string[] {
-  const words = `“${condition.meaning}”`;
-  const { falseAtEnd, isLost, lasting } = historyOf(run, condition);
-  const { min, max } = valueOf(run, condition.name) ?? {};
-  // `min` and `max` are the earliest and the latest time, over the trials, at which the condition first holds.
-  const sometimesHoldsAtStart = min === 0;
-  const alwaysHoldsAtStart = max === 0;
-  const isInHeadline = isAlone && alwaysHoldsAtStart && answerNames(run)[0] === condition.name;
-  // These words complete "it does not hold at the end of ...", where "any trial" means that all trials failed.
-  const wordsIfAllFail = falseAtEnd === 1 ? "the trial" : "any trial";
-  const failingTrials =
-    falseAtEnd < run.trials.length
-      ? `${falseAtEnd} of ${plural(run.trials.length, "trial")}`
-      : wordsIfAllFail;
-  const end =
-    falseAtEnd === 0
-      ? `it holds from ${valueText(run, lasting)} to the end of the trial`
-      : `it does not hold at the end of ${failingTrials}`;
-  return [
-    ...(sometimesHoldsAtStart && !isInHeadline
-      ? [`${words} holds from the start${alwaysHoldsAtStart ? "" : " in some trials"}`]
-      : []),
-    ...(isLost ? [`${words} held, then stopped holding; ${end}`] : []),
-  ];
-}
-
 /** A page has notes on at most this many runs; its tables have the others. */
 const RUNS_MAX = 3;
 
-/** Notes on user-defined conditions and measures. */
+/** Notes on the runs' conditions, and a note if the runs define their main measure differently. */
 export function questionNotes(runs: readonly Measured[]): string[] {
-  return [...conditionNotes(runs), ...wordingNotes(runs, answerNames(runs[0]!)[0] ?? "")];
+  const mainMeasure = answerNames(runs[0]!)[0] ?? "";
+  return [...conditionNotes(runs), ...wordingNotes(runs, mainMeasure)];
 }
 
 function conditionNotes(runs: readonly Measured[]): string[] {
-  const notesByRun = runs.flatMap((run) => {
-    const notes = Object.keys(run.record.measures ?? {}).flatMap((name) => {
-      const { condition } = textOf(run.record, name);
-      // Visit each condition once: at the measure that bears its name.
-      if (condition?.part !== "first" || condition.name !== name) return [];
-      return notesOf(run, condition, runs.length === 1);
-    });
-    return notes.length === 0 ? [] : { label: run.label, notes };
-  });
-  if (runs.length === 1) return notesByRun.flatMap(({ notes }) => notes);
-  const more = notesByRun.length - RUNS_MAX;
+  const isOnlyRun = runs.length === 1;
+  const runsWithNotes = runs
+    .map((run) => ({
+      label: run.label,
+      notes: conditionsOf(run).flatMap((condition) => notesOf(run, condition, isOnlyRun)),
+    }))
+    .filter(({ notes }) => notes.length > 0);
+  if (isOnlyRun) return runsWithNotes.flatMap(({ notes }) => notes);
+  const labelledNotes = runsWithNotes
+    .slice(0, RUNS_MAX)
+    .flatMap(({ label, notes }) => notes.map((note) => `${label}: ${note}`));
+  const more = runsWithNotes.length - RUNS_MAX;
+  if (more <= 0) return labelledNotes;
   return [
-    ...notesByRun
-      .slice(0, RUNS_MAX)
-      .flatMap(({ label, notes }) => notes.map((note) => `${label}: ${note}`)),
-    ...(more > 0
-      ? [
-          `In ${more} more ${more === 1 ? "run" : "runs"}, a condition holds from the start or later stops holding`,
-        ]
-      : []),
+    ...labelledNotes,
+    `In ${more} more ${more === 1 ? "run" : "runs"}, a condition holds from the start or later stops holding`,
   ];
+}
+
+/** Each condition of a run, once. It is taken from the measure that bears its name. */
+function conditionsOf({ record }: Measured): Condition[] {
+  return Object.keys(record.measures ?? {}).flatMap((name) => {
+    const { condition } = textOf(record, name);
+    return condition?.part === "first" && condition.name === name ? [condition] : [];
+  });
+}
+
+function notesOf(run: Measured, condition: Condition, isOnlyRun: boolean): string[] {
+  const quoted = `“${condition.meaning}”`;
+  const firstTime = valueOf(run, condition.name);
+  const sometimesHoldsAtStart = firstTime?.min === 0;
+  const alwaysHoldsAtStart = firstTime?.max === 0;
+  const headlineSaysSo = isOnlyRun && alwaysHoldsAtStart && answerNames(run)[0] === condition.name;
+  const notes: string[] = [];
+  if (sometimesHoldsAtStart && !headlineSaysSo)
+    notes.push(`${quoted} holds from the start${alwaysHoldsAtStart ? "" : " in some trials"}`);
+  if (historyOf(run, condition).stopsHolding)
+    notes.push(`${quoted} held, then stopped holding; ${endText(run, condition)}`);
+  return notes;
+}
+
+/** Says whether the condition holds at the end of the trials. */
+function endText(run: Measured, condition: Condition): string {
+  const { falseAtEnd } = historyOf(run, condition);
+  if (falseAtEnd === 0) {
+    const { lasting } = conditionNames(condition.name);
+    return `it holds from ${valueText(run, lasting)} to the end of the trial`;
+  }
+  if (falseAtEnd < run.trials.length)
+    return `it does not hold at the end of ${falseAtEnd} of ${plural(run.trials.length, "trial")}`;
+  return `it does not hold at the end of ${falseAtEnd === 1 ? "the trial" : "any trial"}`;
 }

@@ -1,7 +1,11 @@
 /**
- * Time-series charts of gauges, counts and conditions, shared by report pages and paper figures. A condition with a
- * `share` is about a share of the nodes, and its curve shows the nodes where it holds. Any other is true or false per
- * trial, and its curve shows the trials in which it holds.
+ * Charts of measures over time, shared by report pages and paper figures. A model can declare three kinds of them:
+ * - A gauge is a value at each moment, such as an estimate's error.
+ * - A count adds up events over a trial. Its definition has `total` set.
+ * - A condition is a state that the model waits for. If it has a `share` ("90 % of the nodes are red"), the chart
+ *   shows the fraction of nodes where it holds. Otherwise the chart shows the fraction of trials in which it holds.
+ *
+ * `textOf` looks up a measure's definition, and `valueOf` its statistics over the trials, if the run reports it.
  */
 import type { TimeCurve } from "../../../../records/sweep/record.js";
 import type { Measure } from "../../../../simulator/metrics/common.js";
@@ -19,9 +23,10 @@ const LINES_MAX = 40;
 /** A gauge that falls or grows by more than this factor is exponential, and gets a log axis. */
 const EXPONENTIAL_FACTOR = 1000;
 
-/** The course of one measure over time, in one run. */
+/** One measure over time in one run: the data for one line of a chart. */
 export interface Course<T extends Measured> {
   readonly run: T;
+  /** The mean, median and percentiles over the trials, at each time. */
   readonly curve: TimeCurve;
   /** Describes the y values. For a condition these are shares, rather than the time at which it holds. */
   readonly measure: Measure;
@@ -37,9 +42,48 @@ export function curveNames(runs: readonly Measured[]): string[] {
   return [...new Set(names)];
 }
 
+/** The course of a measure in each run that has one. A run without its own may use its coverage curve instead. */
+export function coursesOf<T extends Measured>(
+  runs: readonly T[],
+  name: string,
+  pointsMax = POINTS_MAX,
+): Course<T>[] {
+  const ownCourses = runs.map((run) => ownCourseOf(run, name, pointsMax));
+  const firstOwn = ownCourses.find((course) => course !== undefined);
+  if (firstOwn === undefined) return [];
+  return runs.flatMap((run, index) => {
+    const ownCourse = ownCourses[index];
+    if (ownCourse !== undefined) return [ownCourse];
+    if (!canCoverageStandIn(run, name, runs)) return [];
+    const curve = curveIn(run, COVERAGE, pointsMax);
+    // The stand-in shares the `measure` object of the course that it imitates.
+    return curve === undefined ? [] : [{ ...firstOwn, run, curve }];
+  });
+}
+
+function ownCourseOf<T extends Measured>(
+  run: T,
+  name: string,
+  pointsMax: number,
+): Course<T> | undefined {
+  if (name === COVERAGE && (omitsCoverage(run) || valueOf(run, name) === undefined))
+    return undefined;
+  const curve = curveIn(run, name, pointsMax);
+  if (curve === undefined) return undefined;
+  const measure = textOf(run.record, name);
+  const isOfTrials = measure.condition !== undefined && measure.condition.share === undefined;
+  return { run, curve, measure: plottedMeasure(measure), isOfTrials };
+}
+
+/** Whether coverage, the share of informed nodes, does not apply to the run's model. */
+function omitsCoverage({ record }: Measured): boolean {
+  return record.scenario.omitted?.includes(COVERAGE) === true;
+}
+
+/** A run's curve is computed from the trials of one backend (an "arm"). A sweep stores finished curves instead. */
 function curveIn(run: Measured, name: string, pointsMax: number): TimeCurve | undefined {
-  const { trials } = run.record.arms.find((variant) => variant.trials.length > 0) ?? {};
-  if (trials !== undefined) return timeCurve(trials, name, pointsMax);
+  const arm = run.record.arms.find(({ trials }) => trials.length > 0);
+  if (arm !== undefined) return timeCurve(arm.trials, name, pointsMax);
   return run.curves !== undefined && Object.hasOwn(run.curves, name) ? run.curves[name] : undefined;
 }
 
@@ -55,73 +99,50 @@ function plottedMeasure(measure: Measure): Measure {
 }
 
 /**
- * Whether this run's coverage curve can stand in for the curve of the condition `name`. It can if one of `runs` also
- * reports that condition under a built-in name such as "timeTo99" (through `sameAs`), and this run has that measure.
+ * Whether this run's coverage curve can stand in for the curve of a condition from another run. Suppose that a user's
+ * model declares the condition `done` with `sameAs: "timeTo99"`, which means that `done` is its form of coverage.
+ * A built-in model has no `done`. But it reports "timeTo99", so its coverage belongs in the chart of `done`.
  */
-function standsIn(run: Measured, name: string, runs: readonly Measured[]): boolean {
-  if (run.record.scenario.omitted?.includes(COVERAGE) === true) return false;
+function canCoverageStandIn(
+  run: Measured,
+  conditionName: string,
+  runs: readonly Measured[],
+): boolean {
+  if (omitsCoverage(run)) return false;
   return runs.some(({ record }) =>
     Object.keys(record.measures ?? {}).some((measureName) => {
       const measure = textOf(record, measureName);
       const isTimeToShare =
         measureName.startsWith("timeTo") && measure.condition?.share !== undefined;
-      // A borrowed measure is a condition that is reported under a built-in name, through `sameAs`.
-      const isAliasOfCondition =
-        isTimeToShare && isBorrowed(measure) && measure.condition?.name === name;
-      return isAliasOfCondition && valueOf(run, measureName) !== undefined;
+      const isNamedBySameAs = isBorrowed(measure) && measure.condition?.name === conditionName;
+      return isTimeToShare && isNamedBySameAs && valueOf(run, measureName) !== undefined;
     }),
   );
 }
 
-/** The time series (course) of a measure in each run that records it or an equivalent. */
-export function coursesOf<T extends Measured>(
-  runs: readonly T[],
-  name: string,
-  pointsMax = POINTS_MAX,
-): Course<T>[] {
-  const recorded = runs.map((run): Course<T> | undefined => {
-    const isCoverage = name === COVERAGE;
-    const omitsCoverage = isCoverage && run.record.scenario.omitted?.includes(name) === true;
-    const curve = omitsCoverage ? undefined : curveIn(run, name, pointsMax);
-    const measure = textOf(run.record, name);
-    if (curve === undefined) return undefined;
-    const isUnreportedCoverage = isCoverage && valueOf(run, name) === undefined;
-    if (isUnreportedCoverage) return undefined;
-    const isOfTrials = measure.condition !== undefined && measure.condition.share === undefined;
-    return { run, curve, measure: plottedMeasure(measure), isOfTrials };
-  });
-  // A run without the series may use its coverage curve instead, described like the first recorded course.
-  const first = recorded.find((course) => course !== undefined);
-  return runs.flatMap((run, index) => {
-    const ownCourse = recorded[index];
-    if (ownCourse !== undefined) return ownCourse;
-    if (first === undefined) return [];
-    const curve = standsIn(run, name, runs) ? curveIn(run, COVERAGE, pointsMax) : undefined;
-    return curve === undefined ? [] : { ...first, run, curve };
-  });
-}
-
-/** Groups of curves that can share their axes. */
+/** Groups the courses that can share a chart: their runs have the same clock, and define the measure alike. */
 export function alikeCourses<T extends Measured>(
   courses: readonly Course<T>[],
   name: string,
 ): Course<T>[][] {
-  const declaring = courses.find(({ run }) => valueOf(run, name) !== undefined) ?? courses[0];
+  const firstOwn = courses.find(({ run }) => valueOf(run, name) !== undefined) ?? courses[0];
   const keyOf = ({ run, measure }: Course<T>): string => {
-    // A stand-in coverage curve belongs with the course that it imitates, so it takes the key of that course's run.
-    // It is recognised by identity: coursesOf gives it the same `measure` object.
-    const keyRun = measure === declaring!.measure ? declaring!.run : run;
-    // Drop the time unit, which the clock kind in the key already implies.
-    return `${run.record.scenario.clock.kind} ${measureKey(keyRun, name).replace(/^(ms|rounds) /, "")}`;
+    // The run of a stand-in does not define the measure, so the definition comes from the course that it imitates.
+    const definingRun = measure === firstOwn!.measure ? firstOwn!.run : run;
+    // `measureKey` gives the unit and then the description. A time unit is dropped, since the clock implies it.
+    const definition = measureKey(definingRun, name).replace(/^(ms|rounds) /, "");
+    return `${run.record.scenario.clock.kind} ${definition}`;
   };
   return [...Map.groupBy(courses, keyOf).values()];
 }
 
+/** What is drawn for a course: the [x, y] points of its line, and a band of [x, low, high] around them. */
 export function lineOf({ run, curve, isOfTrials }: Course<Measured>): Curve {
   const hasBand = !isOfTrials && run.trials.length > 1;
   return curveLine(curve, isOfTrials ? curve.mean : curve.median, hasBand);
 }
 
+/** Whether these courses need a log axis. */
 export function isExponential(courses: readonly Course<Measured>[]): boolean {
   const { unit, total } = courses[0]!.measure;
   const values = courses.flatMap((course) => lineOf(course).points.map(([, y]) => y));
@@ -143,12 +164,13 @@ export const GAPS = "A curve has a gap wherever a trial has no finite value.";
 /** Notes that explain the lines and bands, and how finished trials are treated. */
 export function courseNotes(courses: readonly Course<Measured>[]): string[] {
   const medians = courses.filter(({ isOfTrials }) => !isOfTrials);
-  return [
-    ...(medians.some(({ run }) => run.trials.length > 1) ? [BANDS] : []),
-    ...(courses.some(({ curve: { running } }) => running.at(-1) !== running[0]) ? [ENDS] : []),
-    ...(medians.some(({ curve }) => curve.median.includes(null)) ? [STOPS] : []),
-    ...(courses.some(({ curve }) => curve.hasGaps === true) ? [GAPS] : []),
-  ];
+  const notes: string[] = [];
+  if (medians.some(({ run }) => run.trials.length > 1)) notes.push(BANDS);
+  // `running` is the number of trials that have not yet ended, at each time.
+  if (courses.some(({ curve: { running } }) => running.at(-1) !== running[0])) notes.push(ENDS);
+  if (medians.some(({ curve }) => curve.median.includes(null))) notes.push(STOPS);
+  if (courses.some(({ curve }) => curve.hasGaps === true)) notes.push(GAPS);
+  return notes;
 }
 
 export interface CourseChart extends ChartWithTable {
@@ -169,57 +191,69 @@ export function withNotes({ model, table, notes }: CourseChart): ChartWithTable 
   return { model: { ...model, summary: [model.summary, ...notes].join(" ").trim() }, table };
 }
 
-/** One chart with a line per course. The courses must be able to share their axes. */
+/**
+ * One chart with a line per course. The courses must be able to share their axes.
+ * @param styleOf gives the number that selects the colour and dash of a run's line
+ */
 function chartOf(
   courses: readonly Course<Measured>[],
   id: string,
   styleOf: (run: Measured) => number,
 ): CourseChart {
-  const { measure, isOfTrials } = courses[0]!;
+  const { measure } = courses[0]!;
   const isLog = isExponential(courses);
   const lines = courses.map((course) => ({ ...lineOf(course), run: course.run }));
   const values = lines.flatMap(({ points, band = [] }) => [
     ...points.map(([, y]) => y),
     ...band.flatMap(([, ...ends]) => ends),
   ]);
-  // A log axis cannot show 0, so its lines lose those points, and its bands are clipped at the axis minimum.
   const logRange = isLog ? logBounds(values.filter((value) => value > 0)) : undefined;
-  const series = lines.map(({ run, points, band }): LineSeries => {
-    const line = { label: run.label, style: styleOf(run) };
-    // On a linear axis, nothing is removed.
-    if (logRange === undefined) return { ...line, points, ...(band && { band }) };
-    const positiveBand = band?.filter(([, , high]) => high > 0);
-    return {
-      ...line,
-      points: points.filter(([, y]) => y > 0),
-      ...(positiveBand && {
-        band: positiveBand.map(([x, low, high]) => [x, Math.max(low, logRange.min), high]),
-      }),
-    };
+  const series = lines.map((line): LineSeries => {
+    const { points, band } = logRange === undefined ? line : clippedToLogAxis(line, logRange.min);
+    return { label: line.run.label, style: styleOf(line.run), points, ...(band && { band }) };
   });
-  // The summary explains a condition on nodes, and lines that end early.
-  const hasZero = isLog && lines.some(({ points }) => points.some(([, y]) => y === 0));
+  const hidesZero = isLog && lines.some(({ points }) => points.some(([, y]) => y === 0));
   const clock = courses[0]!.run.record.scenario.clock.kind;
-  const conditionText = textOf(courses[0]!.run.record, measure.name).condition?.meaning;
-  const summary = [
-    conditionText !== undefined && !isOfTrials ? `The condition is that ${conditionText}.` : "",
-    hasZero ? "The log scale cannot show 0, so a line ends before it." : "",
-  ];
   const { label, format } = axisOf(measure);
-  const isFraction = measure.unit === "share" && values.every((value) => value <= 1);
-  // A linear axis starts at 0 and, for a share, ends at 1, unless values lie beyond.
-  const linearRange = {
-    ...(values.every((y) => y >= 0) && { min: 0 }),
-    ...(isFraction && { max: 1 }),
-  };
+  const range = logRange ?? linearRange(measure, values);
   const runs = courses.map(({ run }) => run);
   const chart = timeChart(runs, clock, series, {
     id,
     title: `${headOf(measure)}, by ${clock === "round" ? "round" : "simulated time"}`,
-    summary: summary.filter((each) => each !== "").join(" "),
-    y: { label, format, scale: isLog ? "log" : "linear", ...(logRange ?? linearRange) },
+    summary: summaryOf(courses[0]!, hidesZero),
+    y: { label, format, scale: isLog ? "log" : "linear", ...range },
   });
   return { ...chart, notes: courseNotes(courses) };
+}
+
+/** A log axis cannot show 0. So the line keeps only its positive points, and the band is clipped at `axisMin`. */
+function clippedToLogAxis({ points, band }: Curve, axisMin: number): Curve {
+  const positivePoints = points.filter(([, y]) => y > 0);
+  if (band === undefined) return { points: positivePoints };
+  return {
+    points: positivePoints,
+    band: band
+      .filter(([, , high]) => high > 0)
+      .map(([x, low, high]) => [x, Math.max(low, axisMin), high]),
+  };
+}
+
+/** A linear axis starts at 0 and, for a share, ends at 1, unless values lie beyond. */
+function linearRange({ unit }: Measure, values: readonly number[]): { min?: number; max?: number } {
+  const range: { min?: number; max?: number } = {};
+  if (values.every((value) => value >= 0)) range.min = 0;
+  if (unit === "share" && values.every((value) => value <= 1)) range.max = 1;
+  return range;
+}
+
+/** The text of a chart. It spells out a condition on nodes, and explains lines that a log axis cuts short. */
+function summaryOf({ run, measure, isOfTrials }: Course<Measured>, hidesZero: boolean): string {
+  const conditionText = textOf(run.record, measure.name).condition?.meaning;
+  const sentences: string[] = [];
+  if (conditionText !== undefined && !isOfTrials)
+    sentences.push(`The condition is that ${conditionText}.`);
+  if (hidesZero) sentences.push("The log scale cannot show 0, so a line ends before it.");
+  return sentences.join(" ");
 }
 
 /** Time-series charts by measure name. Runs with a different clock or measure description are charted separately. */
@@ -235,7 +269,10 @@ export function courseCharts(runs: readonly Measured[]): Map<string, CourseChart
   return new Map(entries);
 }
 
-/** The time series that best illustrates the headline measure. A condition on gauges is shown by the first gauge. */
+/**
+ * Names the curve that best illustrates the headline measure. A condition without a `share` is only true or false in
+ * a trial, so the run's first gauge is preferred to it.
+ */
 export function leadingCurve(run: Measured, headline: string): string | undefined {
   const { condition, hasCurve } = textOf(run.record, headline);
   if (condition === undefined) return hasCurve === true ? headline : undefined;

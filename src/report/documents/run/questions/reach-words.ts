@@ -1,4 +1,4 @@
-/** The wording for coverage. Rumor models say "informed"; models that define their own coverage supply their own labels. */
+/** The wording for coverage. Rumor models say "informed"; models that define their own coverage supply the labels. */
 import { capitalised } from "../../../../shared/capital.js";
 import { labelOf } from "../../../measure-words.js";
 import { textOf, type Measured } from "../values.js";

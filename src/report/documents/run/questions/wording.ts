@@ -1,33 +1,48 @@
 /**
  * Decides whether measures with the same name are comparable. Two protocols may use one name for different things,
- * so their descriptions (their "wording") must match too.
+ * so their descriptions must match too. `textOf` looks up a measure's definition, and `valueOf` its statistics over
+ * the trials, if the run has the measure.
  */
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import { meanOf, textOf, valueOf, type Measured } from "../values.js";
 
-/** Whether a condition has adopted the name of a built-in measure through `sameAs`. */
+/**
+ * Whether a user's measure has borrowed the name of a built-in one. A user's model can wait for a condition, such as
+ * `done`: "99 % of the nodes have the update". The time at which it first holds (part "first") is a measure named
+ * `done`. With the option `sameAs: "timeTo99"`, the same time is also reported under that borrowed name.
+ */
 export function isBorrowed({ name, condition }: Measure): boolean {
   return condition?.part === "first" && condition.name !== name;
 }
 
-/** The normalised description of a user-defined measure, or "" for a built-in one. */
-function wordingOf({ record }: Measured, name: string): string {
+/** Stands for the description of a built-in measure, whose name means the same in every model. */
+const BUILT_IN = "";
+
+/** A measure's description, normalised for comparison. For a condition it includes the required share of nodes. */
+function descriptionOf({ record }: Measured, name: string): string {
   const measure = textOf(record, name);
-  const { meaning, condition, isDeclared } = measure;
-  const isUserDefined = condition === undefined ? isDeclared === true : !isBorrowed(measure);
-  return isUserDefined ? `${meaning.trim().toLowerCase()} ${condition?.share ?? ""}` : "";
+  if (!isUserDefined(measure)) return BUILT_IN;
+  return `${measure.meaning.trim().toLowerCase()} ${measure.condition?.share ?? ""}`;
+}
+
+/** Whether the measure is a model's own. One with a borrowed name counts as built in, so that it is compared. */
+function isUserDefined(measure: Measure): boolean {
+  if (measure.condition !== undefined) return !isBorrowed(measure);
+  return measure.isDeclared === true;
 }
 
 /** Equal for runs whose values of a measure can be compared, or share an axis. */
 export function measureKey(run: Measured, name: string): string {
-  return `${textOf(run.record, name).unit} ${wordingOf(run, name)}`;
+  return `${textOf(run.record, name).unit} ${descriptionOf(run, name)}`;
 }
 
 /** Whether a recorded value does not apply to its run, such as rumor messages in a leader election. */
 export function isMeaningless(run: Measured, name: string): boolean {
-  return run.record.scenario.omitted?.includes(name) === true && meanOf(run, name) !== null;
+  const isInapplicable = run.record.scenario.omitted?.includes(name) === true;
+  return isInapplicable && meanOf(run, name) !== null;
 }
 
+/** A column for one measure, in a table with one row per run. */
 export interface MeasureColumn<T> {
   readonly name: string;
   readonly measure: Measure;
@@ -42,12 +57,13 @@ export function measureColumns<T extends Measured>(
 ): MeasureColumn<T>[] {
   return names.flatMap((name) => {
     const runsWithMeasure = runs.filter((run) => valueOf(run, name) !== undefined);
-    const groups = Map.groupBy(runsWithMeasure, (run) => wordingOf(run, name));
-    return [...groups].map(([words, [first]]) => ({
+    const groups = Map.groupBy(runsWithMeasure, (run) => descriptionOf(run, name));
+    const allAgree = groups.size === 1;
+    return [...groups].map(([description, [first]]) => ({
       name,
       measure: textOf(first!.record, name),
       has: (run: T) =>
-        !isMeaningless(run, name) && (groups.size === 1 || wordingOf(run, name) === words),
+        !isMeaningless(run, name) && (allAgree || descriptionOf(run, name) === description),
     }));
   });
 }
@@ -57,6 +73,7 @@ export function wordingNotes(runs: readonly Measured[], name: string): string[] 
   const [one, other] = measureColumns(runs, [name]).map(({ measure }) => measure);
   if (one === undefined || other === undefined) return [];
   const [a, b] = [one, other].map(({ meaning, condition }) => condition?.meaning ?? meaning);
+  // Two conditions with the same text can differ only in the share of nodes that they require.
   const difference = a === b ? "asks for different shares of the nodes" : `means “${a}” and “${b}”`;
   return [`${name} ${difference}, so its values are not compared`];
 }

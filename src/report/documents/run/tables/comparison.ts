@@ -31,32 +31,38 @@ export interface Change {
 }
 
 /**
- * Compares the measures that both runs have, from the first backend of each. Wall times are
- * compared for every backend, if the runs ask for the simulator's speed.
+ * Compares the measures that both runs have. Simulated values are the same on every backend, so they appear once.
+ * Wall times follow, if the runs are about the simulator's own speed.
  */
 export function changesOf([base, other]: Pair): Change[] {
-  const isComparable = isSameClass(base.record.environment, other.record.environment);
   const otherNames = new Set(shownNames(other));
-  const names = shownNames(base).filter(
+  const sharedNames = shownNames(base).filter(
     (name) => otherNames.has(name) && isSameMeasure(base, other, name),
   );
-  const simulated = comparedNames([base, other], names)
+  // `comparedNames` leaves out totals if the runs differ in length. MACHINE_TIMES names the wall times.
+  const simulated = comparedNames([base, other], sharedNames)
     .filter((name) => !MACHINE_TIMES.includes(name))
     .map((name) => changeOf([base, other], name, { suffix: "", isComparable: true }));
   if (!asksForSpeed([base, other])) return simulated;
-  const wallTimes = base.record.arms.flatMap((variant) => {
-    const match = other.record.arms.find(({ backend }) => backend === variant.backend);
-    if (match === undefined) return [];
-    const suffix = `, ${BACKEND_LOOKS[variant.backend].label}`;
+  return [...simulated, ...wallTimeChanges([base, other])];
+}
+
+/** Compares the wall times on each backend that both runs used. A record has one "arm" of results per backend. */
+function wallTimeChanges([base, other]: Pair): Change[] {
+  const isComparable = isSameClass(base.record.environment, other.record.environment);
+  return base.record.arms.flatMap((baseArm) => {
+    const otherArm = other.record.arms.find(({ backend }) => backend === baseArm.backend);
+    if (otherArm === undefined) return [];
+    const suffix = `, ${BACKEND_LOOKS[baseArm.backend].label}`;
+    // A run's `variant` is the arm from which its values are read.
     const sides = [
-      { ...base, variant },
-      { ...other, variant: match },
+      { ...base, variant: baseArm },
+      { ...other, variant: otherArm },
     ] as const;
-    return MACHINE_TIMES.filter((name) => name in variant.summary && name in match.summary).map(
+    return MACHINE_TIMES.filter((name) => name in baseArm.summary && name in otherArm.summary).map(
       (name) => changeOf(sides, name, { suffix, isComparable }),
     );
   });
-  return [...simulated, ...wallTimes];
 }
 
 function changeOf(

@@ -1,4 +1,7 @@
-/** The main results table of a run report, with the headline measures first and the best run on top. */
+/**
+ * The results table, the first table of a run report, with the best run on top. It starts with the headline measures
+ * (`answerNames`): those that a run is judged by, the most important first.
+ */
 import { formatCount } from "../../../../shared/units.js";
 import { stateOf } from "../answer/goal-answer.js";
 import type { Run } from "../runs.js";
@@ -20,13 +23,14 @@ import {
   type Measured,
 } from "../values.js";
 
-/** The measures of the first table: those of the answers and of the goals. */
+/** The measures of the results table: the headline measures, and those that the goals set limits on. */
 export function firstNames(runs: readonly Run[]): string[] {
   const headlineNames = runs.flatMap(answerNames);
-  const goals = runs.flatMap((run) => run.goals.map(({ measure }) => measure));
-  return [...new Set([...headlineNames, ...comparedNames(runs, headlineNames), ...goals])].filter(
-    (name) => runs.some((run) => valueOf(run, name) !== undefined),
-  );
+  // For runs of different lengths, this gives a rate in place of the total bytes.
+  const comparableNames = comparedNames(runs, headlineNames);
+  const goalNames = runs.flatMap((run) => run.goals.map(({ measure }) => measure));
+  const names = new Set([...headlineNames, ...comparableNames, ...goalNames]);
+  return [...names].filter((name) => runs.some((run) => valueOf(run, name) !== undefined));
 }
 
 /** @param trials undefined if the runs have different numbers of trials */
@@ -36,7 +40,10 @@ export function meansCaption(trials: number | undefined): string {
     : `Means over ${trials ?? "the"} trials, ± 95 % confidence interval`;
 }
 
-/** @param without measures to leave out */
+/**
+ * One row per run or, for a single run, one row per measure. Undefined if there is no measure to show.
+ * @param without measures to leave out
+ */
 export function rankingTable(
   all: readonly Run[],
   without: readonly string[] = [],
@@ -71,6 +78,7 @@ export function meansTable(caption: string, firstTitle: string, run: Run, names:
   return { caption, columns: figureColumns(firstTitle, "Mean"), rows };
 }
 
+/** A measure's column: its heading, and the function that formats a run's cell. */
 export function measureCell<T extends Measured>({ name, measure, has }: MeasureColumn<T>): Cell<T> {
   return [headOf(measure), (run) => (has(run) ? cellText(run, name) : "–")];
 }
@@ -82,36 +90,41 @@ function goalsText({ goals }: Run): string {
     : missed.map(({ text, state }) => `${text}: ${state}`).join("; ");
 }
 
-/** Whether the table is a ranking, which requires all runs to share the same conditions. */
+/** Whether the table is one ranking from best to worst. */
 export function isOrdered(runs: readonly Run[]): boolean {
-  return runs.length > 1 && pairsOf(runs).length === 0 && alternativesOf(runs).length === 1;
+  return runs.length > 1 && !hasBaselines(runs) && alternativesOf(runs).length === 1;
 }
 
-/**
- * Orders the runs, with comparable runs together: first the run that the headline chooses, then by goals, faults and
- * the first measure. If runs are paired with baselines, the given order is kept.
- */
+/** Whether runs are compared with a baseline run, as "before" and "after", instead of being ranked. */
+function hasBaselines(runs: readonly Run[]): boolean {
+  return pairsOf(runs).length > 0;
+}
+
+/** Ranks each group of alternatives: runs with the same size, workload and network faults, which can be compared. */
 function rankRuns(runs: readonly Run[]): readonly Run[] {
-  if (pairsOf(runs).length > 0) return runs;
-  const [best] = answerOf(runs).chosen ?? [];
-  // Lower comes first: the chosen run, then the others by the state of their goals.
+  if (hasBaselines(runs)) return runs;
+  // The run that the report's headline recommends, if any, comes first. The others follow by how their goals fared.
+  const [recommended] = answerOf(runs).chosen ?? [];
   const standing = (run: Run): number =>
-    run === best ? -1 : ["met", "undecided", "missed"].indexOf(stateOf(run));
-  // A group of alternatives holds the runs that share the same conditions.
+    run === recommended ? -1 : ["met", "undecided", "missed"].indexOf(stateOf(run));
   return alternativesOf(runs).flatMap((group) => {
-    const [main = ""] = comparedNames(group, answerNames(group[0]!));
+    const [mainMeasure = ""] = comparedNames(group, answerNames(group[0]!));
     return group.toSorted(
       (a, b) =>
         standing(a) - standing(b) ||
-        Number(hasFault(a)) - Number(hasFault(b)) ||
-        // Two infinite scores give NaN, which `|| 0` turns into a tie.
-        scoreOf(a, main) - scoreOf(b, main) ||
-        0,
+        Number(makesMistakes(a)) - Number(makesMistakes(b)) ||
+        compareScores(a, b, mainMeasure),
     );
   });
 }
 
-/** Whether a headline measure that counts faults, such as false alarms, is short of its best possible value. */
-function hasFault(run: Run): boolean {
+/** Puts the run with the better value of a measure first. A lower score is better; a missing value scores Infinity. */
+function compareScores(a: Run, b: Run, name: string): number {
+  const difference = scoreOf(a, name) - scoreOf(b, name);
+  return Number.isNaN(difference) ? 0 : difference;
+}
+
+/** Whether a headline measure shows mistakes of the protocol, such as false alarms. */
+function makesMistakes(run: Run): boolean {
   return answerNames(run).some((name) => isFault(run, name) && !isFlawless(run, name));
 }

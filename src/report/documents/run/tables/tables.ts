@@ -1,4 +1,7 @@
-/** The tables of a report, as data: the page and the Markdown summary show the same ones. */
+/**
+ * The tables of a run report that follow its results table (ranking.ts), as data: the page and the Markdown summary
+ * show the same ones. `textOf` looks up a measure's definition, and `valueOf` its statistics over the trials.
+ */
 import { MACHINE_TIMES } from "../../../../simulator/metrics/common.js";
 import type { Summary } from "../../../../records/run/record.js";
 import { COVERAGE_PERCENTS, timeToName } from "../../../../simulator/metrics/coverage.js";
@@ -20,17 +23,17 @@ import { hasBothBackends } from "../answer/status.js";
 
 /**
  * The rounds or time to reach each coverage level, for the runs that use this clock.
- * @param shown measures to omit because another table shows them
+ * @param shownElsewhere measures to omit because another table shows them
  */
 export function spreadTable(
   runs: readonly Run[],
   clock: "round" | "event",
-  shown: readonly string[] = [],
+  shownElsewhere: readonly string[] = [],
 ): Table {
   const clockRuns = runs.filter(({ record }) => record.scenario.clock.kind === clock);
   const percents = COVERAGE_PERCENTS.filter(
     (percent) =>
-      !shown.includes(`timeTo${percent}`) &&
+      !shownElsewhere.includes(`timeTo${percent}`) &&
       clockRuns.some((run) => valueOf(run, timeToName(clock, percent)) !== undefined),
   );
   const format = clock === "round" ? "number" : "duration";
@@ -50,13 +53,16 @@ export function spreadTable(
 
 /** Formats the time to a coverage level, as a lower bound if the round limit stopped some trials first. */
 function spreadText(run: Run, summary: Summary | undefined, format: Format): string {
-  const text = meanText(summary, format, run.trials.length);
-  if (text === "never") return missingText(run, "timeTo100");
-  if (summary === undefined || summary.mean === null || run.limit === undefined) return text;
-  const someTrialsFellShort = summary.count < run.trials.length;
-  return someTrialsFellShort
-    ? `at least ${meanText({ ...summary, ci95: [null, null] }, format, run.trials.length)}`
-    : text;
+  const trials = run.trials.length;
+  if (summary === undefined || summary.mean === null) {
+    // The text is a reason, such as "not within 260 s". It is the same for all levels, so any level's name will do.
+    return trials === 0 ? "–" : missingText(run, "timeTo100");
+  }
+  const hitRoundLimit = run.limit !== undefined;
+  const someTrialsFellShort = summary.count < trials;
+  if (hitRoundLimit && someTrialsFellShort)
+    return `at least ${meanText({ ...summary, ci95: [null, null] }, format, trials)}`;
+  return meanText(summary, format, trials);
 }
 
 /** "17.2 ± 0.3", with the number of trials if some have no value. */
@@ -67,40 +73,63 @@ function meanText(summary: Summary | undefined, format: Format, trials: number):
   return `${formatMean(summary.mean, half, format)}${summary.count < trials ? ` (${summary.count} of ${trials})` : ""}`;
 }
 
-/** A column of the cost table. `name` is its measure, so that the column is omitted if another table shows it. */
-type Cost = readonly [title: string, cell: (run: Run) => string, name?: string];
+/** A column of the cost table. */
+interface Cost {
+  readonly title: string;
+  readonly text: (run: Run) => string;
+  /** The measure whose mean the column shows, if it is a single one. */
+  readonly name?: string;
+}
 
-const metricCost = (title: string, name: string, format?: Format): Cost => [
+const measureCost = (title: string, name: string, format?: Format): Cost => ({
   title,
-  (run) => formatValue(meanOf(run, name), format ?? formatOf(textOf(run.record, name))),
+  text: (run) => formatValue(meanOf(run, name), format ?? formatOf(textOf(run.record, name))),
   name,
-];
+});
 
 /** Cost columns for models that spread a rumor, which count rumor messages and requests separately. */
 const RUMOR_COSTS: readonly Cost[] = [
-  metricCost("Rumor messages per node", "messagesPerNode"),
-  metricCost("Redundant per node", "redundancy"),
-  metricCost("Bytes per node", "bytesPerNode"),
-  metricCost("Rumor messages", "messages", "count"),
-  metricCost("Requests", "requests", "count"),
-  metricCost("Lost", "lost", "count"),
+  measureCost("Rumor messages per node", "messagesPerNode"),
+  measureCost("Redundant per node", "redundancy"),
+  measureCost("Bytes per node", "bytesPerNode"),
+  measureCost("Rumor messages", "messages", "count"),
+  measureCost("Requests", "requests", "count"),
+  measureCost("Lost", "lost", "count"),
 ];
 
 /** Cost columns for user programs and models without a rumor, which count all messages together. */
 const MESSAGE_COSTS: readonly Cost[] = [
-  [
-    "Messages per node",
-    (run) => formatValue(allMessages(run, run.record.scenario.nodes), "number"),
-  ],
-  metricCost("Bytes per node", "bytesPerNode"),
-  ["Messages sent", (run) => formatValue(allMessages(run, 1), "count")],
+  {
+    title: "Messages per node",
+    text: (run) => formatValue(allMessages(run, run.record.scenario.nodes), "number"),
+  },
+  measureCost("Bytes per node", "bytesPerNode"),
+  { title: "Messages sent", text: (run) => formatValue(allMessages(run, 1), "count") },
 ];
 
 /** Extra cost columns for nodes written in TypeScript, which count their payload and socket writes exactly. */
 const SOCKET_COSTS: readonly Cost[] = [
-  metricCost("Payload per node", "payloadBytesPerNode"),
-  metricCost("Writes per node", "writesPerNode"),
+  measureCost("Payload per node", "payloadBytesPerNode"),
+  measureCost("Writes per node", "writesPerNode"),
 ];
+
+/** Extra cost columns for networks with data centres (DCs). */
+const DATA_CENTRE_COSTS: readonly Cost[] = [
+  measureCost("Bytes between DCs", "crossDcBytes"),
+  measureCost("Share", "crossDcShare"),
+  measureCost("Bytes between racks", "crossRackBytes"),
+];
+
+/** A node's load is the messages that it sent and received. It is `observed` in one extra trial, the traced trial. */
+const LOAD_COSTS = (["p50", "p99", "max"] as const).map((statistic): Cost => ({
+  title: `Load ${statistic}`,
+  text: ({ record }) => formatValue(record.observed?.load[statistic], "count"),
+}));
+
+const BUSIEST_SHARE: Cost = {
+  title: "Load of busiest 1 %",
+  text: ({ record }) => formatValue(record.observed?.load.topShare, "percent"),
+};
 
 /** Rumor messages plus requests per trial. `divisor` is the node count for a figure per node, or 1 for the total. */
 function allMessages(run: Run, divisor: number): number | null {
@@ -108,44 +137,30 @@ function allMessages(run: Run, divisor: number): number | null {
   return rumorMessages === null ? null : (rumorMessages + (meanOf(run, "requests") ?? 0)) / divisor;
 }
 
-/** @param shown measures to omit because another table shows them */
-export function costTable(runs: readonly Run[], shown: readonly string[] = []): Table {
+/** @param shownElsewhere measures to omit because another table shows them */
+export function costTable(runs: readonly Run[], shownElsewhere: readonly string[] = []): Table {
   const lacksRumorCounts = runs.some(
     (run) => isProgram(run) || run.record.scenario.omitted?.includes("messages"),
   );
-  const basicCosts = lacksRumorCounts ? MESSAGE_COSTS : RUMOR_COSTS;
   const hasSockets = runs.some((run) => meanOf(run, "writesPerNode") !== null);
-  const costs = [...basicCosts, ...(hasSockets ? SOCKET_COSTS : [])].filter(
-    ([, , name = ""]) => !shown.includes(name),
-  );
   const hasBusiestShare = runs.some(({ record }) => record.observed?.load.topShare !== undefined);
-  const hasZones = runs.some((run) => meanOf(run, "crossDcBytes") !== null);
-  const load = (name: "p50" | "p99" | "max"): Cost => [
-    `Load ${name}`,
-    ({ record }) => formatValue(record.observed?.load[name], "count"),
+  const hasDataCentres = runs.some((run) => meanOf(run, "crossDcBytes") !== null);
+
+  const traffic = [...(lacksRumorCounts ? MESSAGE_COSTS : RUMOR_COSTS)];
+  if (hasSockets) traffic.push(...SOCKET_COSTS);
+  const costs = [
+    ...traffic.filter(({ name = "" }) => !shownElsewhere.includes(name)),
+    ...LOAD_COSTS,
   ];
-  const busiestShare: Cost = [
-    "Load of busiest 1 %",
-    ({ record }) => formatValue(record.observed?.load.topShare, "percent"),
-  ];
-  const cells = [
-    ...costs,
-    ...(["p50", "p99", "max"] as const).map(load),
-    ...(hasBusiestShare ? [busiestShare] : []),
-    ...(hasZones ? ZONE_COSTS : []),
-  ];
+  if (hasBusiestShare) costs.push(BUSIEST_SHARE);
+  if (hasDataCentres) costs.push(...DATA_CENTRE_COSTS);
   return tableOf("Cost per node: means over trials and, where a trial was traced, its load", runs, [
     ["Run", ({ label }) => label],
-    ...cells.map(([title, text]): Cell<Run> => [title, text]),
+    ...costs.map(({ title, text }): Cell<Run> => [title, text]),
   ]);
 }
 
-const ZONE_COSTS = [
-  metricCost("Bytes between DCs", "crossDcBytes"),
-  metricCost("Share", "crossDcShare"),
-  metricCost("Bytes between racks", "crossRackBytes"),
-];
-
+/** Compares the speed of the two backends. "Pairs" counts the timed pairs of trials, one on each backend. */
 export function backendTable(runs: readonly Run[]): Table {
   const time = (backend: "wasm" | "ts", metric: string, format: Format) => (run: Run) => {
     const variant = variantOf(run, backend);
@@ -175,6 +190,7 @@ export function backendTable(runs: readonly Run[]): Table {
   ]);
 }
 
+/** A digest is a hash of a trial's state, which must be equal on both backends. */
 function agreementText(digestsEqual: boolean | null): string {
   if (digestsEqual === null) return "not compared";
   return digestsEqual ? "yes" : "NO, digests differ";
@@ -190,26 +206,29 @@ const STANDARD_DETAILS = [
   "crossRackShare",
   "joulesPerNode",
 ];
+
+/** Whether the simulator defines this measure for all models. */
 const isCommon = (name: string): boolean =>
   COMMON_MEASURES.some((measure) => measure.name === name);
 
-/** The model's own measures that the first table does not have. */
+/** The measures for the table "Other measures": the model's own and STANDARD_DETAILS, if not yet shown. */
 export function detailNames(run: Run): string[] {
   const { measures = {} } = run.record;
-  const inFirstTable = firstNames([run]);
+  const inResultsTable = firstNames([run]);
   const isModelsOwn = (name: string): boolean =>
     Object.hasOwn(measures, name) && (!isCommon(name) || isUserDeclared(run, name));
   const candidates = shownNames(run)
     .filter((name) => STANDARD_DETAILS.includes(name) || isModelsOwn(name))
-    .filter((name) => !inFirstTable.includes(name));
+    .filter((name) => !inResultsTable.includes(name));
   const hasNonZeroValue = (name: string): boolean =>
     valueOf(run, name)!.mean !== null && valueOf(run, name)!.max !== 0;
-  const isShown = (name: string): boolean =>
+  // A user's measure is listed even if it is 0, unless it only repeats what another measure says.
+  const isWorthListing = (name: string): boolean =>
     isUserDeclared(run, name) ? !isRepetition(run, name) : hasNonZeroValue(name);
-  return candidates.filter(isShown);
+  return candidates.filter(isWorthListing);
 }
 
-/** Whether the user declared this measure. Such measures are shown even when they are 0. */
+/** Whether the user declared this measure, either directly or through a condition that the model waits for. */
 function isUserDeclared({ record }: Run, name: string): boolean {
   const { isDeclared, condition } = textOf(record, name);
   return isDeclared === true || condition !== undefined;
@@ -240,14 +259,15 @@ export function metricsTable(run: Run, hasTimes = true): Table {
       name,
     ];
   };
-  const rows = [
-    ...shownNames(run).flatMap((name) => (MACHINE_TIMES.includes(name) ? [] : [rowOf(run, name)])),
-    ...run.record.arms.flatMap((variant) =>
-      MACHINE_TIMES.filter((name) => hasTimes && name in variant.summary).map((name) =>
-        rowOf({ ...run, variant }, name, `, ${BACKEND_LOOKS[variant.backend].label}`),
-      ),
+  const simulatedRows = shownNames(run)
+    .filter((name) => !MACHINE_TIMES.includes(name))
+    .map((name) => rowOf(run, name));
+  // A record has one "arm" of results per backend. A run's `variant` is the arm from which its values are read.
+  const wallTimeRows = run.record.arms.flatMap((arm) =>
+    MACHINE_TIMES.filter((name) => hasTimes && name in arm.summary).map((name) =>
+      rowOf({ ...run, variant: arm }, name, `, ${BACKEND_LOOKS[arm.backend].label}`),
     ),
-  ];
+  );
   return {
     caption: `${run.label}: all metrics across trials`,
     columns: figureColumns(
@@ -264,6 +284,6 @@ export function metricsTable(run: Run, hasTimes = true): Table {
       "Trials",
       "Name in goals",
     ),
-    rows,
+    rows: [...simulatedRows, ...wallTimeRows],
   };
 }
