@@ -43,7 +43,7 @@ export function mergeLayers(given: readonly SettingsLayer[]): Merged {
   const rawLayers = [...presetLayer(given), ...given];
   const protocol = protocolOf(rawLayers);
   // A layer may set a parameter by the real system's configuration key, such as Redis's cluster-node-timeout.
-  // `withoutKeys` replaces each such key with the parameter's own name.
+  // Each such key is replaced with the parameter's own name.
   const layers = rawLayers.map((layer) => (protocol ? withoutKeys(layer, protocol) : layer));
   let settings = merge(layers.map((layer) => layer.settings));
   if (protocol !== undefined && settings.parameters !== undefined) {

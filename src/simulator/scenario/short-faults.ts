@@ -1,4 +1,14 @@
-/** Parses the shorthand of fault flags: "17@60s", "masters:50%@30s", "7:out@10s..40s". */
+/**
+ * Parses faults in the short form of their flags, TARGET@FROM[..UNTIL]. Each becomes a partition, which cuts links, or
+ * an outage, which is any other fault. The form of TARGET depends on the flag:
+ *
+ *     --crash 17@60s             NODES                            an outage of these nodes
+ *     --slow 7:200ms@10s..22s    NODES:TIME                       an outage with a delay or a clock offset
+ *     --lossy 30%@10s..22s       RATIO                            an outage of all links
+ *     --restart all:10@60s..65s  NODES[:BATCH_SIZE]               a rolling restart
+ *     --cut 7:out@10s..40s       NODES[:in|:out][:datagrams]      a partition
+ *     --partial 0/1@10s..40s     NODES/OTHER_NODES                a fault between two groups only
+ */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { FAULTS } from "../../shared/fault-kinds.js";
@@ -17,9 +27,23 @@ import {
 } from "../settings/faults.js";
 import type { Label } from "./layer.js";
 
+/** The ids `first` to `first + count - 1`, a `share` of the nodes, a data centre (`dc`), or nodes with a `role`. */
 type NodeSelection = Pick<OutageSpec, "first" | "count" | "share" | "dc" | "role">;
+type OtherGroup = Pick<PartitionSpec, "otherFirst" | "otherCount">;
+/** When a fault begins and ends, and its second group of nodes if it has one. */
+type SpanAndOthers = OtherGroup & { readonly from: DurationText; readonly until?: DurationText };
+/**
+ * The number of `nodes`, their `names` if a network file gives any, the `roles` that the model defines, and the
+ * `zones`: how many data centres there are, and how many racks each has. A host is the same as a rack.
+ */
 type Cluster = Pick<Surroundings, "nodes" | "names" | "roles"> &
   Partial<Pick<Surroundings, "zones">>;
+
+interface PartitionEntry {
+  readonly spec: PartitionSpec;
+  /** The flag and its text. Absent for a partition that the environment already had. */
+  readonly source?: string;
+}
 
 export interface WithFaults {
   readonly spec: EnvironmentSpec;
@@ -28,8 +52,9 @@ export interface WithFaults {
 }
 
 /**
- * Appends the short faults to those of the environment.
- * @throws InputError
+ * Adds the short faults, such as `settings.crash`, to the outages and partitions of `settings.environment`.
+ * @param label names a field in messages, such as "--crash"
+ * @throws InputError for text that does not have its flag's form
  */
 export function withShortFaults(
   settings: ShortFaults & { readonly environment?: EnvironmentSpec | undefined },
@@ -38,9 +63,9 @@ export function withShortFaults(
 ): WithFaults {
   const { environment = {} } = settings;
   const outages = [...(environment.outages ?? [])];
-  const partitionEntries: { spec: PartitionSpec; source?: string }[] = (
-    environment.partitions ?? []
-  ).map((spec) => ({ spec }));
+  const partitionEntries: PartitionEntry[] = (environment.partitions ?? []).map((spec) => ({
+    spec,
+  }));
   const sources = new Map<string, string>();
   for (const name of FAULT_NAMES) {
     for (const text of settings[name] ?? []) {
@@ -58,13 +83,14 @@ export function withShortFaults(
       }
     }
   }
+  // An insertion shifts later partitions, so their indices are final only now.
   partitionEntries.forEach(({ source }, index) => {
     if (source !== undefined) sources.set(`environment.partitions[${index}]`, source);
   });
   const spec = {
     ...environment,
     ...(outages.length > 0 && { outages }),
-    ...(partitionEntries.length > 0 && { partitions: partitionEntries.map((cut) => cut.spec) }),
+    ...(partitionEntries.length > 0 && { partitions: partitionEntries.map((entry) => entry.spec) }),
   };
   return { spec, sources };
 }
@@ -72,7 +98,7 @@ export function withShortFaults(
 /** Where to insert a partition to keep the list sorted by start time, since flags may come in any order. */
 function insertionIndex(
   { from }: PartitionSpec,
-  partitionEntries: readonly { spec: PartitionSpec }[],
+  partitionEntries: readonly PartitionEntry[],
 ): number {
   const asNumber = (time: DurationText): number =>
     typeof time === "number" ? time : (quantityIn("ms", time) ?? NaN);
@@ -88,78 +114,94 @@ export function parseFault(
 ): (OutageSpec & PartitionSpec) | undefined {
   const [, target, from, until] = /^(.+)@\s*(\S.*?)(?:\.\.(\S.*))?$/.exec(text.trim()) ?? [];
   if (target === undefined || from === undefined) return undefined;
-  const {
-    adds, // What the flag creates: a partition, or an outage with this effect. By default the effect is `name`.
-    amount, // If TARGET includes a value, such as a delay: the outage field that takes it.
-    others, // Whether a second group of nodes is "possible" or "needed".
-  } = FAULTS[name];
-  // Split a TARGET of the form "A/B" if the flag takes a second group. Otherwise the first group is all of TARGET.
-  const [, firstGroup = target, secondGroup] = (others && /^(.+)\/(.+)$/.exec(target)) ?? [];
+  const { firstGroup, secondGroup } = splitGroups(name, target);
   const otherGroup = secondGroup === undefined ? undefined : parseOthers(secondGroup, cluster);
-  const expectsOtherGroup = secondGroup !== undefined || others === "needed";
+  const expectsOtherGroup = secondGroup !== undefined || FAULTS[name].others === "needed";
   if (expectsOtherGroup && otherGroup === undefined) return undefined;
   const spanAndOthers = {
     from: timeOf(from),
     ...(until === undefined ? {} : { until: timeOf(until) }),
     ...otherGroup,
   };
-  // A partition: "30%", or with a direction, "7:out".
-  if (adds === "partition") {
-    const cut = parseCut(firstGroup, cluster);
-    const lacksRequiredDirection = name === "cut" && cut?.direction === undefined;
-    return lacksRequiredDirection ? undefined : mergeIfParsed(cut, spanAndOthers);
-  }
-  // All other faults are outages. They share these fields, and differ in the form of TARGET.
-  const effect = (adds ?? name) as Effect;
+  if (FAULTS[name].adds !== "partition")
+    return parseOutage(name, firstGroup, spanAndOthers, cluster);
+  const partition = parsePartition(firstGroup, cluster);
+  // --cut is the flag for a one-way partition.
+  if (name === "cut" && partition?.direction === undefined) return undefined;
+  return mergeIfParsed(partition, spanAndOthers);
+}
+
+/** Splits a target "A/B", if the flag takes a second group of nodes. Otherwise the first group is the whole target. */
+function splitGroups(
+  name: FaultFlag,
+  target: string,
+): { firstGroup: string; secondGroup?: string } {
+  const takesSecondGroup = FAULTS[name].others !== undefined;
+  const match = takesSecondGroup ? /^(.+)\/(.+)$/.exec(target) : null;
+  if (match === null) return { firstGroup: target };
+  return { firstGroup: match[1]!, secondGroup: match[2]! };
+}
+
+function parseOutage(
+  name: FaultFlag,
+  target: string,
+  spanAndOthers: SpanAndOthers,
+  cluster: Cluster,
+): (OutageSpec & PartitionSpec) | undefined {
+  // The effect is what happens to the nodes. Most flags are named after theirs, but --restart and --wipe add crashes.
+  const effect = (FAULTS[name].adds ?? name) as Effect;
+  const hasEnd = spanAndOthers.until !== undefined;
   const outage = {
     ...spanAndOthers,
+    // A failure detector tracks only a sample of the nodes. This makes the sample include nodes of this outage.
     tracked: true,
-    ...(effect !== "crash" && { effect }),
-    // A process that starts again has only what it wrote to disk.
-    ...(EFFECTS[effect].endsProcess && until !== undefined && ({ state: "lost" } as const)),
+    ...(effect !== "crash" && { effect }), // A crash is the default.
+    // A process that starts again has lost its memory. After --wipe its disk is empty too.
+    ...(EFFECTS[effect].endsProcess && hasEnd && ({ state: "lost" } as const)),
     ...(name === "wipe" && ({ state: "wiped" } as const)),
   };
-  // A rolling restart, such as "all:10". It needs UNTIL, which sets how long each batch is down.
-  if (name === "restart")
-    return until === undefined
-      ? undefined
-      : mergeIfParsed(parseRolling(firstGroup, cluster), outage);
-  // Only nodes, such as "17" or "leader".
-  if (amount === undefined) return mergeIfParsed(parseNodes(firstGroup, cluster), outage);
-  // Only a share of the packets, such as "30%", for an effect on all links.
-  if (isOfLinks(effect)) return mergeIfParsed(parseRatio(firstGroup), { ...spanAndOthers, effect });
+  if (name === "restart") {
+    // UNTIL is required, because it sets how long each batch is down.
+    return hasEnd ? mergeIfParsed(parseRolling(target, cluster), outage) : undefined;
+  }
+  // The field of the outage that takes the value in the target, if there is one: "delay", "offset" or "ratio".
+  const valueField = FAULTS[name].amount;
+  if (valueField === undefined) return mergeIfParsed(parseNodes(target, cluster), outage);
+  if (isOfLinks(effect)) return mergeIfParsed(parseRatio(target), { ...spanAndOthers, effect });
   // The remaining form is NODES:TIME, such as "7:200ms" or "7:+5s".
-  const [, selection = "", time = ""] = /^(.+):([+-]?\d[^:]*[a-z])$/.exec(firstGroup) ?? [];
-  return mergeIfParsed(parseNodes(selection, cluster), { ...outage, [amount]: time });
+  const [, who = "", time = ""] = /^(.+):([+-]?\d[^:]*[a-z])$/.exec(target) ?? [];
+  return mergeIfParsed(parseNodes(who, cluster), { ...outage, [valueField]: time });
 }
 
 /**
- * Parses the second group of "A/B". A share selects the last ids here, because in A it selects the
+ * Parses the second group of "A/B" into a range of ids. A share selects the last ids here, because in A it selects the
  * first ones.
  */
-function parseOthers(
-  text: string,
-  cluster: Cluster,
-): Pick<PartitionSpec, "otherFirst" | "otherCount"> | undefined {
+function parseOthers(text: string, cluster: Cluster): OtherGroup | undefined {
   const { nodes, zones = { dcs: 1, racks: 1 } } = cluster;
-  // The group is given by ids (`first`), a data centre or a share, which are tested in turn. A missing `dc` or `share`
-  // gets an out-of-range default, so that its test fails.
-  const { first, count = 1, share = 0, dc = Infinity } = parseNodes(text, cluster) ?? {};
+  const selection = parseNodes(text, cluster);
+  if (selection === undefined) return undefined;
+  const { first, count = 1, share, dc } = selection;
   if (first !== undefined) return { otherFirst: first, otherCount: count };
-  if (dc < zones.dcs) {
+  if (dc !== undefined && dc < zones.dcs) {
     const [start, end] = dcRange(nodes, zones, dc);
     return { otherFirst: start, otherCount: end - start };
   }
-  if (!(share > 0 && share < 1)) return undefined;
-  const otherCount = Math.max(1, Math.round(share * nodes));
-  return { otherFirst: nodes - otherCount, otherCount };
+  if (share !== undefined && share > 0 && share < 1) {
+    const otherCount = Math.max(1, Math.round(share * nodes));
+    return { otherFirst: nodes - otherCount, otherCount };
+  }
+  return undefined;
 }
 
+/** Parses "0.3" or "30%". */
 function parseRatio(text: string): { ratio: number } | undefined {
-  const [, number, percent] = /^(\d*\.?\d+)(%?)$/.exec(text) ?? [];
-  return number === undefined ? undefined : { ratio: Number(number) / (percent === "" ? 1 : 100) };
+  const [, number, percentSign] = /^(\d*\.?\d+)(%?)$/.exec(text) ?? [];
+  if (number === undefined) return undefined;
+  return { ratio: percentSign === "%" ? Number(number) / 100 : Number(number) };
 }
 
+/** Joins a parsed target with the fault's other fields. Returns undefined if the target could not be parsed. */
 function mergeIfParsed<A extends object, const B extends object>(
   selection: A | undefined,
   otherFields: B,
@@ -172,30 +214,41 @@ function timeOf(text: string): DurationText {
   return /^\d+$/.test(text) ? Number(text) : text;
 }
 
-/**
- * Parses a selection of nodes: "17", "3..7", "30%", "dc:1", "host:2", "leader", "followers:2" or "masters:50%". If the
- * network's file names its nodes, a number is read as a name, and a name takes priority over a role.
- */
+/** Parses NODES: "30%", "dc:1" (or "zone:1"), "host:2", a node's name, ids, or a role. */
 function parseNodes(text: string, cluster: Cluster): NodeSelection | undefined {
-  const { names, roles = [] } = cluster;
   const [, percent, dc, host] = /^(?:([\d.]+)%|(?:dc|zone):(\d+)|host:(\d+))$/.exec(text) ?? [];
-  if (host !== undefined) return hostOf(Number(host), cluster);
+  if (host !== undefined) return selectHost(Number(host), cluster);
   if (percent !== undefined) return { share: Number(percent) / 100 };
-  if (dc !== undefined) return zoneOf(Number(dc), cluster);
-  const [, role, part, percentSign] = /^([a-z]+)(?::([\d.]+)(%?))?$/i.exec(text) ?? [];
-  const isRole = roles.includes(role ?? "");
-  const isReadAsName = names !== undefined && (!isRole || names.some((each) => each === text));
-  if (isReadAsName) return text === "" ? undefined : { first: text };
-  const [, first, last = first] = /^(\d+)(?:\.\.(\d+))?$/.exec(text) ?? [];
-  if (first === text) return { first: Number(first) }; // A single id, not a range.
-  if (first !== undefined) return { first: Number(first), count: Number(last) - Number(first) + 1 };
-  if (role === undefined) return undefined;
-  if (part === undefined) return { role };
-  return percentSign === "%" ? { role, share: Number(part) / 100 } : { role, count: Number(part) };
+  if (dc !== undefined) return selectDataCentre(Number(dc), cluster);
+
+  const { names, roles = [] } = cluster;
+  const byRole = parseRole(text);
+  if (names === undefined) return parseIds(text) ?? byRole;
+  // The network's file names its nodes. Any text, even a number, is then read as a name. The exception is a role of the
+  // model that no node has as its name.
+  const isModelRole = byRole !== undefined && roles.includes(byRole.role);
+  if (isModelRole && !names.some((each) => each === text)) return byRole;
+  return text === "" ? undefined : { first: text };
 }
 
-/** @throws InputError for a zone that exists, and is empty */
-function zoneOf(dc: number, { nodes, zones }: Cluster): NodeSelection {
+/** Parses "17" or "3..7". */
+function parseIds(text: string): NodeSelection | undefined {
+  const [, first, last] = /^(\d+)(?:\.\.(\d+))?$/.exec(text) ?? [];
+  if (first === undefined) return undefined;
+  if (last === undefined) return { first: Number(first) };
+  return { first: Number(first), count: Number(last) - Number(first) + 1 };
+}
+
+/** Parses "leader", "followers:2" or "masters:50%". Any word is accepted as a role. */
+function parseRole(text: string): (NodeSelection & { readonly role: string }) | undefined {
+  const [, role, size, percentSign] = /^([a-z]+)(?::([\d.]+)(%?))?$/i.exec(text) ?? [];
+  if (role === undefined) return undefined;
+  if (size === undefined) return { role };
+  return percentSign === "%" ? { role, share: Number(size) / 100 } : { role, count: Number(size) };
+}
+
+/** @throws InputError if the data centre has no node. One that does not exist is refused later. */
+function selectDataCentre(dc: number, { nodes, zones }: Cluster): NodeSelection {
   const exists = zones !== undefined && dc < zones.dcs;
   if (!exists) return { dc };
   const [firstNode] = dcRange(nodes, zones, dc);
@@ -203,8 +256,8 @@ function zoneOf(dc: number, { nodes, zones }: Cluster): NodeSelection {
   throw new InputError(`zone:${dc} has no node, because the zones before it are filled first`);
 }
 
-/** @throws InputError */
-function hostOf(host: number, { nodes, zones }: Cluster): NodeSelection {
+/** @throws InputError if the host does not exist, or has no node */
+function selectHost(host: number, { nodes, zones }: Cluster): NodeSelection {
   if (zones === undefined)
     throw new InputError(`host:${host} needs --hosts, or network.hosts in a file`);
   const hosts = zones.dcs * zones.racks;
@@ -218,7 +271,7 @@ function hostOf(host: number, { nodes, zones }: Cluster): NodeSelection {
 }
 
 /** Parses NODES[:in|:out][:datagrams]. */
-function parseCut(text: string, cluster: Cluster): Omit<PartitionSpec, "from"> | undefined {
+function parsePartition(text: string, cluster: Cluster): Omit<PartitionSpec, "from"> | undefined {
   const [, who = "", direction, transport] =
     /^(.+?)(?::(in|out))?(?::(datagrams|udp))?$/.exec(text) ?? [];
   const selection = parseNodes(who, cluster);
@@ -232,16 +285,23 @@ function parseCut(text: string, cluster: Cluster): Omit<PartitionSpec, "from"> |
 
 /** Parses NODES[:BATCH_SIZE], where NODES may be "all". A share means the first ids. */
 function parseRolling(text: string, cluster: Cluster): Omit<OutageSpec, "from"> | undefined {
+  // The first alternative keeps the number in "dc:1" from being read as a batch size.
   const [, who = "", size = "1"] = /^((?:dc|zone|host):\d+|.+?)(?::([1-9]\d*))?$/.exec(text) ?? [];
-  // A number is an id here, unless a node has it as its name. `parseNodes` reads an id only if it gets no `names`.
-  const isId = /^\d+(\.\.\d+)?$/.test(who) && !cluster.names?.some((each) => String(each) === who);
-  const selection =
-    who === "all" ? { share: 1 } : parseNodes(who, isId ? { nodes: cluster.nodes } : cluster);
-  // Text such as "all:50%" has no valid batch size, and `parseNodes` has mistaken it for a role.
-  if (selection === undefined || selection.role === "all") return undefined;
+  const selection = parseRollingNodes(who, cluster);
+  if (selection === undefined) return undefined;
   const batchSize = Math.min(Number(size), cluster.nodes);
-  if (selection.role !== undefined || selection.share === undefined)
-    return { ...selection, batchSize };
-  if (!(selection.share > 0 && selection.share <= 1)) return undefined;
-  return { first: 0, count: Math.max(1, Math.round(selection.share * cluster.nodes)), batchSize };
+  const { role, share } = selection;
+  if (role !== undefined || share === undefined) return { ...selection, batchSize };
+  if (!(share > 0 && share <= 1)) return undefined;
+  return { first: 0, count: Math.max(1, Math.round(share * cluster.nodes)), batchSize };
+}
+
+/** Like `parseNodes`, but it accepts "all", and reads a number as an id unless a node has that number as its name. */
+function parseRollingNodes(who: string, cluster: Cluster): NodeSelection | undefined {
+  if (who === "all") return { share: 1 };
+  const ids = parseIds(who);
+  if (ids !== undefined && !cluster.names?.some((each) => String(each) === who)) return ids;
+  const selection = parseNodes(who, cluster);
+  // "all:50%" parses as a role, but it is really "all" with an invalid batch size.
+  return selection?.role === "all" ? undefined : selection;
 }

@@ -1,6 +1,8 @@
 /**
  * Translates a real system's configuration keys, such as Redis's cluster-node-timeout, to the parameters of its model,
- * and checks that the real system would accept the values.
+ * and checks that the real system would accept the values. A user may write a key in place of a parameter's name.
+ *
+ * A "layer" is the settings from one source: a preset, a file, or the flags. Its `label` names a field in messages.
  */
 import { shown } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
@@ -13,58 +15,79 @@ import type { PlainSettings } from "./schema.js";
 
 type Value = number | string;
 
-/** A key's `sets` names a parameter of the model, or else this clock setting. */
+/** The only target of a key that is not a parameter of the model: the clock's gossip period. */
 const PERIOD = "clock.periodMs";
 
-/** A configuration key that the user gave: its `name` as typed, its definition (`key`), and its value. */
+/** A configuration key in the `parameters` of a layer. */
 interface GivenKey {
+  /** The key as the user typed it. */
   readonly name: string;
-  readonly key: SystemKey;
+  /** The model's definition of the key. `definition.sets` is its target: the name of a parameter, or PERIOD. */
+  readonly definition: SystemKey;
+  /** One value, or a list of values for a sweep. */
   readonly value: OrList<Value>;
 }
 
 function keysIn({ settings }: SettingsLayer, { parameters, systems = [] }: Protocol): GivenKey[] {
   return Object.entries(settings.parameters ?? {}).flatMap(([name, value]) => {
-    const key = Object.hasOwn(parameters, name) ? undefined : findKey(systems, name);
-    return key === undefined ? [] : [{ name, key, value }];
+    if (Object.hasOwn(parameters, name)) return [];
+    const definition = findKey(systems, name);
+    return definition === undefined ? [] : [{ name, definition, value }];
   });
 }
 
 /**
- * Replaces the keys of a layer with parameters. Messages still name the key.
- * @throws InputError when two names give one parameter different values
+ * Replaces each key in a layer with its target. Messages about the target still name the key.
+ * @throws InputError when two names give one target different values
  */
 export function withoutKeys(layer: SettingsLayer, protocol: Protocol): SettingsLayer {
   const keys = keysIn(layer, protocol);
   if (keys.length === 0) return layer;
-  const isKey = (name: string): boolean => keys.some((each) => each.name === name);
-  const given = Object.entries(layer.settings.parameters ?? {});
-  const values = new Map(given.filter(([name]) => !isKey(name)));
-  for (const { name, key, value } of keys) {
-    const convert = (each: Value): Value => parameterValue(each, key, protocol);
-    const converted = typeof value === "object" ? value.map(convert) : convert(value);
-    if (values.has(key.sets) && String(values.get(key.sets)) !== String(converted)) {
-      const field = layer.label(`parameters.${name}`);
-      throw new InputError(
-        `${field} must be ${String(values.get(key.sets))}, because the model has only one ${key.sets}, got ${shown(value)}`,
-      );
-    }
-    values.set(key.sets, converted);
-  }
+  const values = valuesByTarget(layer, keys, protocol);
+  // The period is not a parameter, so it moves to the clock's settings.
   const { [PERIOD]: periodMs, ...parameters } = Object.fromEntries(values);
-  const clock = { ...layer.settings.clock, periodMs: periodMs as OrList<number> };
-  return {
-    ...layer,
-    settings: { ...layer.settings, parameters, ...(periodMs === undefined ? {} : { clock }) },
-    label(field) {
-      const typedKey = keys.find(({ key }) => [key.sets, `parameters.${key.sets}`].includes(field));
-      return layer.label(typedKey === undefined ? field : `parameters.${typedKey.name}`);
-    },
+  const settings = { ...layer.settings, parameters };
+  if (periodMs !== undefined) {
+    settings.clock = { ...layer.settings.clock, periodMs: periodMs as OrList<number> };
+  }
+  const label = (field: string): string => {
+    const key = keys.find(
+      ({ definition: { sets } }) => field === sets || field === `parameters.${sets}`,
+    );
+    return layer.label(key === undefined ? field : `parameters.${key.name}`);
   };
+  return { ...layer, settings, label };
 }
 
-/** Converts a key's value to that of its parameter. A choice is converted by its index. */
-function parameterValue(value: Value, { sets, convert }: SystemKey, protocol: Protocol): Value {
+/** The layer's `parameters`, in which each key and its value are replaced by its target and the converted value. */
+function valuesByTarget(
+  layer: SettingsLayer,
+  keys: readonly GivenKey[],
+  protocol: Protocol,
+): Map<string, OrList<Value>> {
+  const values = new Map(Object.entries(layer.settings.parameters ?? {}));
+  for (const { name } of keys) values.delete(name);
+  for (const { name, definition, value } of keys) {
+    const target = definition.sets;
+    const convert = (each: Value): Value => targetValue(each, definition, protocol);
+    const converted = typeof value === "object" ? value.map(convert) : convert(value);
+    // Values are compared as text, because they may be lists.
+    if (values.has(target) && String(values.get(target)) !== String(converted)) {
+      const field = layer.label(`parameters.${name}`);
+      throw new InputError(
+        `${field} must be ${String(values.get(target))}, because the model has only one ${target}, got ${shown(value)}`,
+      );
+    }
+    values.set(target, converted);
+  }
+  return values;
+}
+
+/**
+ * Converts a key's value to that of its target. Text with a unit, such as "1.5 s", first becomes a plain number. Then
+ * the key's own `convert` applies, if it has one. It maps numbers, so the name of a choice goes through its index.
+ */
+function targetValue(value: Value, { sets, convert }: SystemKey, protocol: Protocol): Value {
   const plain = plainValue(sets === PERIOD ? { unit: "ms" } : protocol.parameters[sets], value);
   if (convert === undefined) return plain;
   const { choices } = protocol.parameters[sets] ?? {};
@@ -82,26 +105,30 @@ export function impliedParameters(
   layers: readonly SettingsLayer[],
   protocol: Protocol,
 ): (settings: PlainSettings) => PlainSettings {
-  // A rule computes further parameters from the current ones. Each rule sees the results of the earlier rules.
+  // A key may have a rule, `implies`, that computes further parameters from the current ones.
   const rules = layers.flatMap((layer) =>
-    keysIn(layer, protocol).flatMap(({ key }) => key.implies ?? []),
+    keysIn(layer, protocol).flatMap(({ definition }) => definition.implies ?? []),
   );
-  const setDirectly = layers.flatMap(({ settings, isShipped }) =>
-    isShipped === true ? [] : Object.keys(settings.parameters ?? {}),
+  // A "shipped" layer is a preset or a built-in scenario. The others are the user's.
+  const userLayers = layers.filter(({ isShipped }) => isShipped !== true);
+  const setByUser = userLayers.flatMap(({ settings }) => Object.keys(settings.parameters ?? {}));
+  const defaults = Object.fromEntries(
+    Object.entries(protocol.parameters).map(([name, spec]) => [name, spec.default]),
   );
-  const defaults = Object.entries(protocol.parameters).map(([name, spec]) => [name, spec.default]);
-  return (settings) =>
-    rules.reduce(({ parameters = {}, ...others }, rule) => {
-      const currentValues = { ...Object.fromEntries(defaults), ...parameters } as Record<
-        string,
-        number
-      >;
-      // A value that is not a number is refused later, under its own name.
-      const computed = Object.entries(rule(currentValues)).filter(
-        ([name, value]) => !setDirectly.includes(name) && Number.isFinite(value),
+  return (settings) => {
+    let result = settings;
+    // Each rule sees the results of the earlier rules.
+    for (const rule of rules) {
+      const { parameters = {}, ...otherSettings } = result;
+      const computed = rule({ ...defaults, ...parameters } as Record<string, number>);
+      // An input that is not a number gives NaN. That result is dropped, so that the later error names the input.
+      const implied = Object.entries(computed).filter(
+        ([name, value]) => !setByUser.includes(name) && Number.isFinite(value),
       );
-      return { ...others, parameters: { ...parameters, ...Object.fromEntries(computed) } };
-    }, settings);
+      result = { ...otherSettings, parameters: { ...parameters, ...Object.fromEntries(implied) } };
+    }
+    return result;
+  };
 }
 
 /** Why the system of a run would not start with these values; undefined when it would. */
@@ -110,7 +137,7 @@ export function systemRefusal(
   preset: string | undefined,
   parameters: Readonly<Record<string, number>>,
 ): string | undefined {
-  // A system that lists no presets applies to every run.
+  // A model may represent several systems, each under its own presets. One that lists no presets always applies.
   return systems
     .filter(({ presets }) => presets?.includes(preset ?? "") ?? true)
     .map((system) => refusalOf(system, parameters))

@@ -1,14 +1,20 @@
-/** Reads the values of a group of settings: adds defaults, checks ranges, and refuses settings without effect. */
+/**
+ * Reads the values of a group of settings: adds defaults, checks ranges, and refuses settings without effect.
+ *
+ * A table declares the group's settings by name. A declaration may have a condition: `of: { topology: ["grid"] }` means
+ * that the setting applies only to grids. The setting that a condition tests, here `topology`, is a "chooser".
+ */
 import { checkChoice, checkNumber, type NumberRange } from "../../shared/check.js";
 import { InputError } from "../../shared/errors.js";
 import { choicesOf, type Settings, type ValueOf } from "./setting.js";
 
 type Name<T> = keyof T & string;
+/** The names of those settings in table T whose kind is K, such as "number". */
 type NamesOfKind<T, K> = {
   [N in Name<T>]: T[N] extends { readonly kind: K } ? N : never;
 }[Name<T>];
 
-/** Not checked yet: a program may pass any value. */
+/** The values for the settings of table T. They are not checked yet, and a caller of the library may pass anything. */
 type Given<T> = { readonly [N in keyof T]?: unknown };
 
 /** How messages name fields such as "network.degree". By default they have that path. */
@@ -17,17 +23,19 @@ export interface FieldNames {
   readonly label?: ((path: string) => string) | undefined;
   /** Names a field in the middle of a message, such as B in "A has no effect: leave it out, or set B to …". */
   readonly later?: FieldNames["label"];
-  /** The flag and text behind a whole group such as "environment.outages[2]". */
+  /** For a group that one flag has created, that flag with its text: "environment.outages[2]" -> "--crash 17@60s". */
   readonly sources?: ReadonlyMap<string, string>;
 }
 
 /**
- * Returns the name of a field for a message, or the name of its group if `name` is omitted. `place` is where the name
- * stands in the message: at its start by default, or "later".
+ * A function that names the fields of one group in messages. For the group "network":
+ * - field("degree") is for the start of a message, such as "--degree" or "a.yaml:3: network.degree".
+ * - field("degree", "later") is for the middle of a message, such as "network.degree".
+ * - field() names the group itself.
  */
 export type Field = (name?: string, place?: "later") => string;
 
-/** @param group "network", "environment.churn" */
+/** @param group the path of the group, such as "network" or "environment.churn" */
 export function fieldIn(group: string, { label, later, sources }: FieldNames = {}): Field {
   return (name, place) => {
     const path = name === undefined ? group : `${group}.${name}`;
@@ -72,15 +80,16 @@ export class SettingsReader<const T extends Settings> {
       for (const [chooser, applicableChoices] of Object.entries(of)) {
         const chosen = this.#chosen(chooser);
         if (chosen === undefined || applicableChoices.includes(chosen)) continue;
+        const alternatives = applicableChoices.join(", ").replace(/, ([^,]*)$/, " or $1"); // "a, b or c"
         throw new InputError(
           `${this.field(name)} has no effect with ${chooser} ${chosen}: leave it out, or set ` +
-            `${this.field(chooser, "later")} to ${applicableChoices.join(", ").replace(/, ([^,]*)$/, " or $1")}`,
+            `${this.field(chooser, "later")} to ${alternatives}`,
         );
       }
     }
   }
 
-  /** The current value of a "chooser": a choice setting, such as `topology`, on which other settings depend. */
+  /** The current value of a chooser: the given one, or else its default. */
   #chosen(chooser: string): string | undefined {
     const setting = this.#table[chooser];
     const fallback = setting?.kind === "choice" ? setting.default : undefined;
@@ -88,15 +97,20 @@ export class SettingsReader<const T extends Settings> {
     return typeof value === "string" ? value : undefined;
   }
 
-  /** A numeric setting's default, which may depend on a choice, as that of `degree` depends on `topology`. */
+  /** The default of a numeric setting, if it has one. */
   #defaultOf(name: string): number | undefined {
     const setting = this.#table[name];
     if (setting?.kind !== "number") return undefined;
     if (typeof setting.default !== "object") return setting.default;
-    const chosen = Object.keys(setting.of ?? {}).map((chooser) => this.#chosen(chooser));
-    return Object.entries(setting.default).find(([choice]) => chosen.includes(choice))?.[1];
+    // The default depends on a chooser. For example, `degree` has { "k-out": 8, ring: 1 }, keyed by the topology.
+    const currentChoices = Object.keys(setting.of ?? {}).map((chooser) => this.#chosen(chooser));
+    for (const [choice, value] of Object.entries(setting.default)) {
+      if (currentChoices.includes(choice)) return value;
+    }
+    return undefined;
   }
 
+  /** The error for a required setting without a value. It also names the choice that requires the setting, if any. */
   #missing(name: string): InputError {
     const [chooser] = Object.keys(this.#table[name]?.of ?? {});
     const reason =

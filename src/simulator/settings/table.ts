@@ -1,9 +1,20 @@
 /**
  * All settings of a scenario: type, range, unit, default, flag, and the choices with which each has an effect. Scenario
  * files, flags of `run`, help, messages, lists and completion are made from this table. Parameters are declared by
- * their protocols.
+ * their protocols. In a declaration:
+ * - `sentence` is the help text, and `choices` has one for each allowed value.
+ * - `of: { topology: ["grid"] }` means that the setting applies only if the setting `topology` is "grid".
+ * - `needed` means that the setting is required whenever it applies.
+ * - `single` means that the setting takes one value. Others also take a list of values, for a sweep.
+ * - `default` may be an object, with a default for each choice of a setting in `of`.
+ *
+ * `...count` declares a whole number from 1, and `...share` a number from 0 to 1.
  */
-import { CHANGING, OVERLAY_TOPOLOGIES, RANDOM_TOPOLOGIES } from "../../shared/random-graphs.js";
+import {
+  CHANGING as CHANGING_OVERLAYS,
+  OVERLAY_TOPOLOGIES,
+  RANDOM_TOPOLOGIES,
+} from "../../shared/random-graphs.js";
 import { ENVIRONMENT } from "./environment.js";
 import { NODES_MAX, count, share } from "./numbers.js";
 import type { Settings, ValuesOf } from "./setting.js";
@@ -75,6 +86,8 @@ export const NETWORK = {
       "scale-free": "preferential attachment: few hubs, many leaves",
       grid: "a square lattice, neighbours left, right, above, below",
       reachable: "each node dials --degree of the few reachable nodes",
+      // From here to `file` come the overlays, which the nodes build themselves. A node's "view" is its list of peers.
+      // All but scamp keep changing during a trial.
       cyclon: "nodes swap entries of their views with the oldest peer",
       newscast: "nodes exchange whole views and keep the freshest entries",
       hyparview: "a few connections, repaired from a larger passive view",
@@ -96,7 +109,7 @@ export const NETWORK = {
       "small-world": 4,
       "scale-free": 4,
       reachable: 8,
-      // The values of the papers.
+      // Each overlay has the view size of the paper that describes it.
       cyclon: 20,
       newscast: 20,
       hyparview: 5,
@@ -104,7 +117,9 @@ export const NETWORK = {
       "framework-healer": 30,
       "framework-swapper": 30,
     },
-    of: { topology: ["k-out", "ring", "small-world", "scale-free", "reachable", ...CHANGING] },
+    of: {
+      topology: ["k-out", "ring", "small-world", "scale-free", "reachable", ...CHANGING_OVERLAYS],
+    },
     sentence: "neighbours per node",
   },
   graphSeed: {
@@ -135,7 +150,7 @@ export const NETWORK = {
   frozen: {
     kind: "switch",
     default: false,
-    of: { topology: CHANGING },
+    of: { topology: CHANGING_OVERLAYS },
     sentence: "whether views are frozen once a trial begins",
   },
   file: {
@@ -176,7 +191,8 @@ export const NETWORK = {
       cities: "nodes in world cities; delay depends on distance",
     },
   },
-  // The next settings are listed in the order in which they appear in --latency KIND:A:B.
+  // The next settings are the values in --latency KIND:A:B, and their `flag` names that part. Their order matters: A is
+  // the first setting that applies to KIND, and B is the second.
   latencyMs: {
     ...delay,
     flag: "--latency MS",
@@ -307,7 +323,7 @@ export const NETWORK = {
   },
   candidates: {
     kind: "number",
-    // Capped because each sampling attempt, including retries, is numbered in ten bits.
+    // The engine has ten bits to number the random draws for one choice of a peer, including retries. Hence the cap.
     range: { min: 2, max: 16, integer: true },
     default: 2,
     of: { selection: ["nearest"] },
@@ -403,6 +419,6 @@ export const GROUPS = {
 } as const;
 
 export interface NetworkValues extends Omit<ValuesOf<typeof NETWORK>, "citiesPreset"> {
-  /** Programs may compute this value, so its type allows any text. It is checked when the network is built. */
+  /** A scenario in code may compute this value, so its type allows any text. Building the network checks it. */
   readonly citiesPreset?: string | undefined;
 }

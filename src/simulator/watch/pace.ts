@@ -4,13 +4,14 @@
  * values rather than time, to stay deterministic.
  */
 
-/** The mean number of values that a step may read. */
+/** The budget of values per simulation step. After an inspection that read 40 values, the next is due in 10 steps. */
 const READS_PER_STEP = 4;
 
 export class Pace {
   readonly #stepsMax: number;
+  /** The number of values that the last inspection has read. */
   #reads = 0;
-  #waited = 0;
+  #stepsWaited = 0;
 
   /** @param stepsMax the maximum number of steps from one inspection to the next */
   constructor(stepsMax: number) {
@@ -19,12 +20,15 @@ export class Pace {
 
   /** Whether an inspection may run in this step. Call it once per step. */
   isDue(): boolean {
-    if (++this.#waited < Math.min(this.#stepsMax, this.#reads / READS_PER_STEP)) return false;
+    this.#stepsWaited++;
+    const stepsToWait = Math.min(this.#stepsMax, this.#reads / READS_PER_STEP);
+    if (this.#stepsWaited < stepsToWait) return false;
     this.#reads = 0;
-    this.#waited = 0;
+    this.#stepsWaited = 0;
     return true;
   }
 
+  /** Adds to the number of values that the current inspection has read, which delays the next one. */
   count(reads: number): void {
     this.#reads += reads;
   }

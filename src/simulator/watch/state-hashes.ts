@@ -1,47 +1,63 @@
 /**
- * Detects cheaply which fields of a node's state have changed. It runs after every turn and is only
- * used to aim a hunt's faults, so it samples a large state and may miss a change.
+ * Detects which fields of a TypeScript node's state have changed, by comparing hashes. It runs after every turn of the
+ * node's event loop, so it must be cheap: it samples a large state, and may miss a change. That is acceptable, because
+ * the changes only suggest moments at which `hearsay hunt` injects faults.
  */
 
-/** The maximum number of fields that are hashed separately. */
+/** Only this many fields of a state are hashed. Further ones are ignored. */
 const FIELDS_MAX = 16;
-/** The maximum number of values read per field, and of characters read from the end of a string. */
+/** The maximum number of values read per field, including nested ones. */
 const VALUES_MAX = 96;
-/** A list is hashed by its length and this many of its last items. */
+/** A string is hashed by its length and this many of its last characters. */
+const CHARACTERS_MAX = 96;
+/** A collection or an object is hashed by its size and this many of its last items. */
 const ITEMS_MAX = 12;
+/** A collection or an object that is nested this deep is hashed only by its size. */
 const DEPTH_MAX = 4;
+/** The field name for a state that has no named fields, such as a number or a list. */
+const WHOLE_STATE = "";
 
 export class StateHashes {
   /** The previous hash of each field. */
   readonly #hashes = new Map<string, number>();
   /** The running hash of the field that is being read. */
   #hash = 0;
+  /** How many more values of that field may be read. */
   #valuesLeft = 0;
 
-  /** @param onChange gets the name of each field that has changed, or "" for a state without fields */
+  /** Hashes the state, and calls `onChange` for each field that is new or differs from the previous call. */
   update(state: unknown, onChange: (field: string) => void): void {
-    const isRecord = typeof state === "object" && state !== null && !(Symbol.iterator in state);
-    const fields = isRecord ? Object.keys(state).slice(0, FIELDS_MAX) : [""];
-    for (const field of fields) {
-      this.#hash = 0;
-      this.#valuesLeft = VALUES_MAX;
-      this.#add(isRecord ? (state as Record<string, unknown>)[field] : state, 0);
-      if (this.#hashes.get(field) !== this.#hash) onChange(field);
-      this.#hashes.set(field, this.#hash);
+    const hasFields = typeof state === "object" && state !== null && !(Symbol.iterator in state);
+    if (!hasFields) {
+      this.#updateField(WHOLE_STATE, state, onChange);
+      return;
+    }
+    for (const field of Object.keys(state).slice(0, FIELDS_MAX)) {
+      this.#updateField(field, (state as Record<string, unknown>)[field], onChange);
     }
   }
 
+  #updateField(field: string, value: unknown, onChange: (field: string) => void): void {
+    this.#hash = 0;
+    this.#valuesLeft = VALUES_MAX;
+    this.#add(value, 0);
+    if (this.#hashes.get(field) !== this.#hash) onChange(field);
+    this.#hashes.set(field, this.#hash);
+  }
+
+  /** Adds a value to the running hash. Functions are skipped. */
   #add(value: unknown, depth: number): void {
     this.#valuesLeft--;
     // A number is hashed by its integer part and 30 bits of its fraction.
     if (typeof value === "number") this.#mix((value | 0) ^ ((value % 1) * 2 ** 30));
     else if (typeof value === "object" && value !== null) this.#addItems(value, depth);
-    else if (typeof value !== "function") {
-      const text = String(value);
-      this.#mix(text.length);
-      for (let at = Math.max(0, text.length - VALUES_MAX); at < text.length; at++)
-        this.#mix(text.charCodeAt(at));
-    }
+    else if (typeof value !== "function") this.#addText(String(value));
+  }
+
+  #addText(text: string): void {
+    this.#mix(text.length);
+    const first = Math.max(0, text.length - CHARACTERS_MAX);
+    for (let at = first; at < text.length; at++) this.#mix(text.charCodeAt(at));
   }
 
   #addItems(value: object, depth: number): void {
@@ -56,6 +72,7 @@ export class StateHashes {
       this.#add(items[at], depth + 1);
   }
 
+  /** One round of a multiplicative hash. Without the + 1, a hash of 0 would stay 0 after any number of zero words. */
   #mix(word: number): void {
     const hash = Math.imul(this.#hash ^ word, 0x9e3779b1);
     this.#hash = (hash ^ (hash >>> 15)) + 1;
