@@ -1,4 +1,7 @@
-/** Turns a run's measures into facts (tiles), optionally compared with another run. */
+/**
+ * Turns a run's measures into facts, optionally compared with another run. A fact is a key figure below the report's
+ * headline, which a page shows as a tile. Functions take a measure's `name`, and `textOf` looks up its definition.
+ */
 import type { GoalRecord } from "../../../../records/run/record.js";
 import { sum } from "../../../../shared/statistics/sum.js";
 import { simulatedHours } from "../../../../simulator/metrics/measures.js";
@@ -24,13 +27,16 @@ import {
 import { areApart } from "./certainty.js";
 import { isSameMeasure } from "./conditions.js";
 
+const MS_PER_HOUR = 3_600_000;
+
 /** The simulated hours of all trials; 0 on a round clock. */
 export function hoursOf(run: Measured): number {
-  // A combination of a sweep has no trials, only their summary.
-  if (run.record.arms.length > 0) return sum(simulatedHours(run.record));
+  const storesTrials = run.record.arms.length > 0;
+  if (storesTrials) return sum(simulatedHours(run.record));
+  // A combination of a sweep stores only a summary of its trials, so use their mean length.
   const { kind, tickMs, periodTicks } = run.record.scenario.clock;
   const periods = kind === "event" ? (meanOf(run, "rounds") ?? 0) * run.trials.length : 0;
-  return (periods * tickMs * periodTicks) / 3_600_000;
+  return (periods * tickMs * periodTicks) / MS_PER_HOUR;
 }
 
 /** The 95 % upper bound on the hourly rate of an event that never occurred (the rule of three). */
@@ -42,10 +48,15 @@ export function unseenRate(run: Measured, name: string): number | undefined {
 
 /** Whether the round limit may have distorted a measure. */
 export function isCutShort(run: Measured, name: string): boolean {
+  // `limit` is set only if the round limit stopped a trial.
   if (run.limit === undefined) return false;
+  // `lacks` means that some trial never reached a value that it should have.
   if (lacks(run, name)) return true;
-  // A fault measure without faults counts as final, and so does the time at which a condition first held.
-  if (isFlawless(run, name) || textOf(run.record, name).condition?.part === "first") return false;
+  // A fault measure (`isFault`) counts mishaps, such as false alarms. It is flawless if there were none, and then
+  // counts as final.
+  if (isFlawless(run, name)) return false;
+  // The time at which a user's condition first held cannot change later.
+  if (textOf(run.record, name).condition?.part === "first") return false;
   // In a run that should have ended by itself, the only other final values are the times to a coverage level.
   if (run.record.scenario.endless !== true) return !name.startsWith("timeTo");
   // In a run of fixed duration, work that is still unfinished when a short trial ends looks like a fault.
@@ -66,14 +77,14 @@ function readingOf(run: Measured, name: string): Reading {
       ? { value: null, cutShortAt }
       : { value: null, missing: missingText(run, name) };
   }
-  const unseen = unseenRate(run, name);
+  const rateCeiling = unseenRate(run, name);
   const isShare = textOf(run.record, name).unit === "share";
-  // `isLeast` marks a mean that is only a lower bound, and so has no interval.
+  // `isLeast` marks a mean that is shown as "at least": it is only a lower bound, and so has no interval.
   return {
     value: value.mean,
     ...(isLeast(run, name)
       ? { isLeast: true }
-      : { ci95: unseen === undefined ? possibleInterval(value, isShare) : [0, unseen] }),
+      : { ci95: rateCeiling === undefined ? possibleInterval(value, isShare) : [0, rateCeiling] }),
     cutShortAt,
     trials: value.count < run.trials.length ? [value.count, run.trials.length] : undefined,
   };
@@ -81,45 +92,41 @@ function readingOf(run: Measured, name: string): Reading {
 
 export function factOf(run: Measured, name: string): Fact {
   const measure = textOf(run.record, name);
-  const isNeedless = meanOf(run, name) === null && absenceOf(run, name) === "needless";
-  const atOnce = atOnceText(run, name);
-  let note: Fact["note"];
-  // `otherwise` is the measure's own explanation for having no value.
-  if (isNeedless) note = measure.otherwise;
-  else if (atOnce !== "") note = `holds ${atOnce}`;
-  else note = unfinishedText(run, name);
   return {
     name: headOf(measure),
     measure: name,
     unit: measure.unit,
     ...readingOf(run, name),
-    note,
+    note: noteOf(run, name),
   };
 }
 
-/** The verdict on a change of a measure. Undefined where neither run has a result for it. */
+/** The few words below a tile's value, if any. */
+function noteOf(run: Measured, name: string): Fact["note"] {
+  // Some events need not happen, such as an election while the leader is alive. `otherwise` is the phrase for that.
+  const isNeedless = meanOf(run, name) === null && absenceOf(run, name) === "needless";
+  if (isNeedless) return textOf(run.record, name).otherwise;
+  // For a condition that took no time to hold: "holds from the start".
+  const atOnce = atOnceText(run, name);
+  if (atOnce !== "") return `holds ${atOnce}`;
+  // Work that a time leaves out: "25 % of the writes fail".
+  return unfinishedText(run, name);
+}
+
+/** How a measure of `run` compares with that of `base`. Undefined if there is nothing to compare. */
 export function verdictOf(base: Measured, run: Measured, name: string): Verdict | undefined {
   const { better } = textOf(run.record, name);
   const baseMean = meanOf(base, name);
   const runMean = meanOf(run, name);
-  if (baseMean === null || runMean === null) {
-    const [valueless, other] = runMean === null ? [run, base] : [base, run];
-    if (baseMean === runMean || !lacks(valueless, name)) return undefined;
-    // A missing value counts against a run only if it had at least as much time as the other.
-    const timeAllowed = valueless.limit?.at ?? Infinity;
-    const otherTime = other.limit?.at ?? (baseMean ?? runMean)!;
-    const isFair = timeAllowed >= otherTime;
-    const isSure = isFair && !lacks(other, name) && valueless.trials.length > 1;
-    if (!isSure) return "undecided";
-    return valueless === run ? "worse" : "better";
-  }
-  // A run that saw no events has only an upper bound on its rate.
-  const baseBound = unseenRate(base, name);
-  const runBound = unseenRate(run, name);
-  if (baseBound !== undefined && runBound !== undefined) return undefined;
+  if (baseMean === null && runMean === null) return undefined;
+  if (runMean === null) return missingValueVerdict(run, base, name, "worse");
+  if (baseMean === null) return missingValueVerdict(base, run, name, "better");
+  const neitherSawEvents = [base, run].every((each) => unseenRate(each, name) !== undefined);
+  if (neitherSawEvents) return undefined;
   // Averaging only the trials that produced a value would be too optimistic.
   if (lacks(base, name) || lacks(run, name)) return "undecided";
-  // A lower bound can prove that a run is slower, but not that it is faster.
+  // A time of spreading that was measured without probe reads is only a lower bound. It can prove that a run is
+  // slower, but not that it is faster.
   const isFasterOneLowerBound =
     (baseMean <= runMean && isUnprobed(base, name)) ||
     (runMean <= baseMean && isUnprobed(run, name));
@@ -130,17 +137,44 @@ export function verdictOf(base: Measured, run: Measured, name: string): Verdict 
     const trialsVary = Boolean(valueOf(run, name)!.stddev || valueOf(base, name)!.stddev);
     return trialsVary ? "undecided" : "same";
   }
-  // If one run saw no events, the other's interval must lie above that run's upper bound. If both saw events, the
-  // bound is -Infinity, so only `areApart` decides.
-  const unseenBound = baseBound ?? runBound ?? -Infinity;
-  const runWithEvents = baseBound === undefined ? base : run;
-  const lowerEnd = valueOf(runWithEvents, name)!.ci95[0] ?? 0;
-  if (!areApart(base, run, name) || lowerEnd <= unseenBound) return "undecided";
+  if (!differSignificantly(base, run, name)) return "undecided";
   // The shorter time may be shorter only because the slow work never finished.
   const isBiased = unfinishedText(runMean < baseMean ? run : base, name) !== undefined;
   if (better === undefined || isBiased) return "changed";
   const hasImproved = better === "higher" ? runMean > baseMean : runMean < baseMean;
   return hasImproved ? "better" : "worse";
+}
+
+/**
+ * The verdict where only one of two runs has a value.
+ * @param verdictIfSure the verdict if the missing value surely counts against `valueless`
+ */
+function missingValueVerdict(
+  valueless: Measured,
+  other: Measured,
+  name: string,
+  verdictIfSure: Verdict,
+): Verdict | undefined {
+  if (!lacks(valueless, name)) return undefined;
+  // A missing value counts against a run only if it had at least as much time as the other. The other's time is the
+  // time at which the round limit stopped it, or else its measured value.
+  const timeAllowed = valueless.limit?.at ?? Infinity;
+  const otherTime = other.limit?.at ?? meanOf(other, name)!;
+  const isSure = timeAllowed >= otherTime && !lacks(other, name) && valueless.trials.length > 1;
+  return isSure ? verdictIfSure : "undecided";
+}
+
+/** Whether two means differ by more than chance explains. */
+function differSignificantly(base: Measured, run: Measured, name: string): boolean {
+  if (!areApart(base, run, name)) return false;
+  const baseCeiling = unseenRate(base, name);
+  const rateCeiling = baseCeiling ?? unseenRate(run, name);
+  if (rateCeiling === undefined) return true;
+  // One run saw no events, but its true rate may be as high as the ceiling. The other's interval must lie above that.
+  const runWithEvents = baseCeiling === undefined ? base : run;
+  const lowerEnd = valueOf(runWithEvents, name)!.ci95[0] ?? 0;
+  const mayBeEqual = lowerEnd <= rateCeiling;
+  return !mayBeEqual;
 }
 
 /** A few nodes are missed by chance. At this share or above, missed nodes always get a tile. */
@@ -153,21 +187,30 @@ export function residueOf(run: Measured): number {
     : (meanOf(run, "residue") ?? 0);
 }
 
-/** Chooses the measures for the tiles. The headline measure has priority, then faults that occurred. */
+/**
+ * Chooses the measures for the tiles, at most FACTS_MAX.
+ * @param requested the wanted measures, starting with that of the headline
+ */
 export function tileNames(runs: readonly Measured[], requested: readonly string[]): string[] {
-  const has = (name: string): boolean =>
+  // A value that should have been reached, but was not, is a result too.
+  const hasResult = (name: string): boolean =>
     runs.some((run) => meanOf(run, name) !== null || lacks(run, name));
+  const candidates = new Set(requested);
   const missesNodes =
     !requested.includes("coverage") && runs.some((run) => residueOf(run) >= RESIDUE_SHOWN);
-  const names = [...new Set([...requested, ...(missesNodes ? ["residue"] : [])])].filter(
-    (name, at) => at === 0 || has(name),
-  );
-  const traffic = runs[0]!.record.scenario.endless === true ? ["bytesPerNodeSecond"] : [];
+  if (missesNodes) candidates.add("residue");
+  const names = [...candidates].filter((name, at) => at === 0 || hasResult(name));
   // A lone tile gets a second one, on traffic or duration.
-  const filler = [...traffic, "bytesPerNode", "rounds"].find(
-    (name) => has(name) && !names.includes(name),
+  const trafficRate = runs[0]!.record.scenario.endless === true ? ["bytesPerNodeSecond"] : [];
+  const filler = [...trafficRate, "bytesPerNode", "rounds"].find(
+    (name) => hasResult(name) && !names.includes(name),
   );
   if (names.length < 2 && filler !== undefined) names.push(filler);
+  return mostImportant(runs, names);
+}
+
+/** The FACTS_MAX most important of the measures, in their given order. */
+function mostImportant(runs: readonly Measured[], names: readonly string[]): string[] {
   // Lower ranks are kept first: the headline, faults that occurred, other measures, faults that did not occur.
   const rank = (name: string): number => {
     if (name === names[0]) return 0;
@@ -193,19 +236,25 @@ export function factsOf(run: Measured, names: readonly string[], of?: string): F
   return [...goals, ...others].slice(0, FACTS_MAX).map((fact) => ({ ...fact, of }));
 }
 
+/** The fact for a goal: a limit that the user set on a statistic of a measure, such as its mean. */
 function goalFact(run: Measured, goal: GoalRecord): Fact {
-  // `of` is the statistic that the goal limits, such as the mean.
-  const { of, value, state, trials, trialsMissed } = goal;
+  const { of: statistic, value, state, trials, trialsMissed } = goal;
   const fact = factOf(run, goal.measure);
   const advice = goal.trialsNeeded === undefined ? undefined : whyUndecided(goal);
   const isMetDespiteMisses = state === "met" && trialsMissed > 0;
+  // The interval that left the goal undecided can be wider than that of the summary.
+  const showsGoalInterval = advice !== undefined && fact.ci95 !== undefined;
+  // `fact` shows the mean. Another statistic replaces it, and is shown without an interval.
+  const otherStatistic = {
+    name: `${fact.name}, ${statistic} of the trials`,
+    value,
+    ci95: undefined,
+    trials: undefined,
+  };
   return {
     ...fact,
-    // The interval that left the goal undecided can be wider than that of the summary.
-    ...(advice !== undefined && fact.ci95 !== undefined && { ci95: goal.ci95 }),
-    ...(of === "mean"
-      ? {}
-      : { name: `${fact.name}, ${of} of the trials`, value, ci95: undefined, trials: undefined }),
+    ...(showsGoalInterval ? { ci95: goal.ci95 } : {}),
+    ...(statistic === "mean" ? {} : otherStatistic),
     verdict: state,
     goal: goal.text,
     note: isMetDespiteMisses
@@ -227,18 +276,20 @@ export function comparedFacts(base: Measured, run: Measured, names: readonly str
     const fact = { ...factOf(run, name), of: run.label };
     if (valueOf(base, name) === undefined || !isSameMeasure(base, run, name)) return fact;
     const before = { ...readingOf(base, name), of: base.label };
-    const isProvenLonger = (bounded: Measured, other: Measured): boolean =>
-      isLeast(bounded, name) &&
-      lacks(bounded, name) &&
-      !lacks(other, name) &&
-      textOf(run.record, name).better === "lower" &&
-      meanOf(bounded, name)! > (meanOf(other, name) ?? Infinity) &&
-      areApart(bounded, other, name);
-    // Even a lower bound can prove that a run is slower.
-    let verdict: Verdict | undefined;
-    if (isProvenLonger(base, run)) verdict = "better";
-    else if (isProvenLonger(run, base)) verdict = "worse";
-    else verdict = verdictOf(base, run, name);
-    return { ...fact, before, verdict };
+    return { ...fact, before, verdict: tileVerdict(base, run, name) };
   });
+}
+
+/** Like `verdictOf`, but also decides where a run's time is only a lower bound, yet already exceeds the other's. */
+function tileVerdict(base: Measured, run: Measured, name: string): Verdict | undefined {
+  const isProvenLonger = (unfinished: Measured, other: Measured): boolean =>
+    isLeast(unfinished, name) &&
+    lacks(unfinished, name) &&
+    !lacks(other, name) &&
+    textOf(run.record, name).better === "lower" &&
+    meanOf(unfinished, name)! > (meanOf(other, name) ?? Infinity) &&
+    areApart(unfinished, other, name);
+  if (isProvenLonger(base, run)) return "better";
+  if (isProvenLonger(run, base)) return "worse";
+  return verdictOf(base, run, name);
 }

@@ -1,7 +1,7 @@
 /**
- * Chooses what the headline says about one run. Unreached nodes and trials cut short by the round limit take priority.
- * Three tests ask whether that limit did harm: `isTooShort` for one missing value, `isCutShort` for one measure, and
- * `isCut` for the whole run.
+ * Chooses what the headline says about one run: normally the value of its main measure, but unreached nodes and trials
+ * cut short by the round limit take priority. A run "lacks" a measure if some trial never reached a value that it
+ * should have. Functions take a measure's `name`, and `textOf` looks up its definition.
  */
 import { formatDuration } from "../../../../shared/units.js";
 import { labelOf } from "../../../measure-words.js";
@@ -22,7 +22,13 @@ import { hoursOf, isCutShort, RESIDUE_SHOWN, residueOf, unseenRate } from "./run
 
 const CUT_SHORT = ", but the round limit cut the trials short";
 
+/** What to say about a run with `isLate`, whose trials end before a scheduled fault such as a crash. */
 export const LATE = "the trials end before a fault begins";
+
+/** The argument of `phraseOf` that selects a measure's wording for the start of a sentence. */
+const STARTS_SENTENCE = true;
+
+const MS_PER_HOUR = 3_600_000;
 
 /** Whether a missing value might appear with a higher round limit. */
 export function isTooShort(run: Measured, name: string): boolean {
@@ -47,24 +53,19 @@ export function hidesResidue(run: Measured, names: readonly string[]): boolean {
 
 /** Why some or all trials lack a measure: "not all nodes learn of a crash within 1 min". */
 export function lackText(run: Measured, name: string): string {
+  // "in 3 of 5 trials" if only those have a value; "" if all or none have one.
   const inSomeTrials = someTrials(run, name);
   if (isTooShort(run, name)) {
     const label = labelOf(textOf(run.record, name));
     return `${inSomeTrials ? "some trials are" : "the round limit is"} too short to measure the ${label}`;
   }
-  if (inSomeTrials === "") return phraseOf(run, name, true);
+  if (inSomeTrials === "") return phraseOf(run, name, STARTS_SENTENCE);
+  // If the other trials needed no value or were interrupted, state the value. Otherwise state how many failed.
   if (!lacks(run, name) || run.record.status === "partial")
-    return `${inSomeTrials}, ${phraseOf(run, name, true)}`;
+    return `${inSomeTrials}, ${phraseOf(run, name, STARTS_SENTENCE)}`;
   const trialsWithValue = valueOf(run, name)!.count;
   const all = run.trials.length;
   return `in ${all - trialsWithValue} of ${all} trials, ${missingPhrase(run, textOf(run.record, name))}`;
-}
-
-/** Whether something that the run needed did not happen, although the trials were long enough. */
-function isFailure(run: Measured, name: string): boolean {
-  // A measure with an `otherwise` text is about something that a trial may or may not need.
-  const isNeeded = textOf(run.record, name).otherwise !== undefined;
-  return isNeeded && lacks(run, name) && !isTooShort(run, name);
 }
 
 /**
@@ -75,36 +76,53 @@ export function statementOf(run: Measured, names: readonly string[]): string {
   const [main] = names;
   if (main === undefined) return "the table shows the measures";
   if (isTooShort(run, main)) return lackText(run, main);
-  // If the main measure is a user's condition that was reached and kept holding, state it and append any caveat.
+  // The main measure may be the time until a user's condition holds. `stopsHoldingText` is "" if it kept holding.
   const isReachedCondition = textOf(run.record, main).condition !== undefined && !lacks(run, main);
   if (isReachedCondition && stopsHoldingText(run, main) === "" && meanOf(run, main) !== null)
-    return phraseOf(run, main, true) + exceptionOf([run], names);
-  // Otherwise choose the measure to state, `name`. The priority is:
-  // 1. a main measure without a value, if its reason ("No new leader is elected") says more than the residue would
-  // 2. a residue that the main measure would hide
-  // 3. a measure that failed: a failed failover matters more than the detection time
-  // 4. the main measure
-  const absenceReason = meanOf(run, main) === null ? absenceOf(run, main) : undefined;
-  const mainExplainsItself =
-    absenceReason === "interrupted" ||
-    (absenceReason !== undefined && lacks(run, main) && !main.startsWith("timeTo"));
-  const failed = names.find((each) => meanOf(run, each) === null && isFailure(run, each));
-  const mostPressing = (): string => (hidesResidue(run, names) ? "residue" : (failed ?? main));
-  const name = mainExplainsItself ? main : mostPressing();
-  // Word that measure: why trials lack it, or else its value with at most one caveat.
-  if (meanOf(run, name) === null || someTrials(run, name) !== "") return lackText(run, name);
+    return phraseOf(run, main, STARTS_SENTENCE) + exceptionOf([run], names);
+
+  const name = measureToState(run, main, names);
+  const isInEveryTrial = meanOf(run, name) !== null && someTrials(run, name) === "";
+  if (!isInEveryTrial) return lackText(run, name);
+  // The value gets at most one caveat.
   const phrase = valuePhrase(run, name);
-  if (stopsHoldingText(run, name) !== "") return phrase + stopsHoldingText(run, name);
+  const stopsHolding = stopsHoldingText(run, name);
+  if (stopsHolding !== "") return phrase + stopsHolding;
   if (!isCut(run, names)) return phrase;
   return name === "residue" ? `${phrase} after ${run.limit!.end}` : phrase + CUT_SHORT;
 }
 
+/** The measure with the worst news, or else the main one. */
+function measureToState(run: Measured, main: string, names: readonly string[]): string {
+  if (isAbsenceTheNews(run, main)) return main;
+  if (hidesResidue(run, names)) return "residue";
+  // A failed failover, for example, matters more than the detection time.
+  const failed = names.find((name) => meanOf(run, name) === null && isFailure(run, name));
+  return failed ?? main;
+}
+
+/** Whether a measure has no value, for a reason ("No new leader is elected") that says more than the residue would. */
+function isAbsenceTheNews(run: Measured, name: string): boolean {
+  if (meanOf(run, name) !== null) return false;
+  if (absenceOf(run, name) === "interrupted") return true;
+  // If a coverage level was never reached, the residue says more: it tells how many nodes were missed.
+  return lacks(run, name) && !name.startsWith("timeTo");
+}
+
+/** Whether a run needed an optional event, such as an election, which did not happen although there was time. */
+function isFailure(run: Measured, name: string): boolean {
+  // Only the measure of an optional event has `otherwise`, its phrase for a trial that did not need the event.
+  const isOptionalEvent = textOf(run.record, name).otherwise !== undefined;
+  return isOptionalEvent && lacks(run, name) && !isTooShort(run, name);
+}
+
 /** Phrases a value for the headline. If no events occurred, gives the time observed rather than claiming a rate of 0. */
 export function valuePhrase(run: Measured, name: string): string {
-  const { none } = textOf(run.record, name);
-  return none !== undefined && unseenRate(run, name) !== undefined
-    ? `the trials cover ${formatDuration(hoursOf(run) * 3_600_000)} ${none}`
-    : phraseOf(run, name, true);
+  const { none: withoutEvents } = textOf(run.record, name);
+  const sawNoEvents = unseenRate(run, name) !== undefined;
+  return withoutEvents !== undefined && sawNoEvents
+    ? `the trials cover ${formatDuration(hoursOf(run) * MS_PER_HOUR)} ${withoutEvents}`
+    : phraseOf(run, name, STARTS_SENTENCE);
 }
 
 /** Whether the round limit ended trials too early for one of these measures, or before a scheduled fault. */
@@ -122,13 +140,19 @@ export function isCut(run: Measured, names: readonly string[]): boolean {
  */
 export function exceptionOf(runs: readonly Measured[], names: readonly string[]): string {
   if (runs.some((run) => isCut(run, names))) return CUT_SHORT;
-  if (runs[0]!.isLate === true) return `, but ${LATE}`;
-  const [stopsHolding] = runs.flatMap((run) => stopsHoldingText(run, names[0] ?? "", false) || []);
+  const claimedRun = runs[0]!;
+  const [claimedMeasure = ""] = names;
+  if (claimedRun.isLate === true) return `, but ${LATE}`;
+  // The caveat must spell out a condition that stopped holding, because the claim may not name it.
+  const isConditionNamed = false;
+  const stopsHolding = runs
+    .map((run) => stopsHoldingText(run, claimedMeasure, isConditionNamed))
+    .find((text) => text !== "");
   if (stopsHolding !== undefined) return stopsHolding;
-  // Last, what the claim leaves out: unreached nodes, or else unfinished work.
-  const isResidueHidden = names[0] !== "residue" && hidesResidue(runs[0]!, names);
+  // Last, what the claim leaves out: unreached nodes, or else unfinished work ("25 % of the writes fail").
+  const isResidueHidden = claimedMeasure !== "residue" && hidesResidue(claimedRun, names);
   const caveat = isResidueHidden
-    ? phraseOf(runs[0]!, "residue")
-    : unfinishedText(runs[0]!, names[0] ?? "");
+    ? phraseOf(claimedRun, "residue")
+    : unfinishedText(claimedRun, claimedMeasure);
   return caveat === undefined ? "" : `, but ${caveat}`;
 }

@@ -13,24 +13,19 @@ export interface Invalid {
   readonly message: string;
 }
 
+/** Only a trial with a client workload has a verdict of the checkers. */
 const hasWorkload = ({ trials }: Run): boolean => trials[0]?.verdict !== undefined;
 
 /**
- * @returns the sentence that precedes the answer ("" without a workload), the notes that explain it, and the page's
+ * Sums up what the checkers found in the runs that have a workload.
+ * @returns the sentence that precedes the headline ("" without a workload), the notes that explain it, and the page's
  * state (undefined unless a run is invalid or undecided)
  */
 export function verdictOf(all: readonly Run[], invalid: readonly Invalid[]) {
   const runs = all.filter(hasWorkload);
   if (runs.length === 0) return { sentence: "", notes: [], state: undefined };
-  const undecidedNotes = runs.flatMap(({ label, trials }) => {
-    const undecidedTrials = trials.filter(({ verdict }) => verdict!.undecided !== undefined);
-    const share =
-      trials.length === 1 ? "" : ` in ${undecidedTrials.length} of ${trials.length} trials`;
-    const note = `${quoted(label)} has no verdict${share}: ${undecidedTrials[0]?.verdict!.undecided}.`;
-    return undecidedTrials.length === 0 ? [] : note;
-  });
-  const names = new Set(runs.map(({ trials }) => trials[0]!.verdict!.workload));
-  const under = `under ${listInWords([...names].map((name) => (name === "own" ? "your workload" : name)))}`;
+  const undecidedNotes = runs.flatMap((run) => undecidedNote(run) ?? []);
+  const under = `under ${workloadList(runs)}`;
   const total = runs.length + invalid.length;
   // "Valid under W." for one implementation, "2 of 3 are invalid under W." for several.
   const countSentence = (count: number, word: string): string => {
@@ -54,7 +49,27 @@ export function verdictOf(all: readonly Run[], invalid: readonly Invalid[]) {
   return { sentence: countSentence(total, "valid"), notes, state: undefined };
 }
 
-/** For several runs, plots traffic against latency. For one run, plots maximum latency over time, with faults marked. */
+/** Says why the checkers could not decide some of a run's trials; undefined if they decided all. */
+function undecidedNote({ label, trials }: Run): string | undefined {
+  const reasons = trials.flatMap(({ verdict }) =>
+    verdict!.undecided === undefined ? [] : [verdict!.undecided],
+  );
+  if (reasons.length === 0) return undefined;
+  const howOften = trials.length === 1 ? "" : ` in ${reasons.length} of ${trials.length} trials`;
+  return `${quoted(label)} has no verdict${howOften}: ${reasons[0]}.`;
+}
+
+/** The distinct workloads of the runs, in words. */
+function workloadList(runs: readonly Run[]): string {
+  const workloads = new Set(runs.map(({ trials }) => trials[0]!.verdict!.workload));
+  return listInWords([...workloads].map((name) => (name === "own" ? "your workload" : name)));
+}
+
+/**
+ * For several runs, plots traffic against latency. For one run, plots maximum latency (or else availability) over
+ * time, with faults marked.
+ * @param curves the charts over time, by the name of their measure
+ */
 export function workloadChart(
   runs: readonly Run[],
   curves: ReadonlyMap<string, readonly CourseChart[]>,

@@ -6,23 +6,32 @@ import type { ChartWithTable } from "../../../chart.js";
 import { BACKEND_LOOKS } from "../../../speedups.js";
 import { variantOf, type Run } from "../runs.js";
 
-/** Per chart: the metric, its number format, the chart's ID and its title. */
 const CHARTS = [
-  ["nsPerNodeRound", "nanoseconds", "time-per-node", "Time per node per round"],
-  ["elapsedMs", "duration", "time-per-trial", "Time per trial"],
+  {
+    metric: "nsPerNodeRound",
+    format: "nanoseconds",
+    id: "time-per-node",
+    title: "Time per node per round",
+  },
+  { metric: "elapsedMs", format: "duration", id: "time-per-trial", title: "Time per trial" },
 ] as const;
 
+/** Each chart has a row per run, with a dot per backend. */
 export function backendTimeCharts(runs: readonly Run[]): ChartWithTable[] {
-  return CHARTS.map(([metric, format, id, title]) => {
-    const rows = runs.filter(({ record }) => record.arms.some((each) => timeOf(each, metric)));
+  return CHARTS.map(({ metric, format, id, title }) => {
+    // A record's `arms` are its variants, one per backend.
+    const timedRuns = runs.filter(({ record }) =>
+      record.arms.some((variant) => timeOf(variant, metric) !== null),
+    );
     const series = (["wasm", "ts"] as const)
       .map((backend) => ({
         ...BACKEND_LOOKS[backend],
-        values: rows.map((run) => timeOf(variantOf(run, backend), metric)),
+        values: timedRuns.map((run) => timeOf(variantOf(run, backend), metric)),
       }))
-      .filter(({ values }) => values.some(Boolean));
-    const all = series.flatMap(({ values }) => values.flatMap((value) => value ?? []));
-    const x = logAxis("wall time", format, all.length === 0 ? [1] : all);
+      .filter(({ values }) => values.some((value) => value !== null));
+    const times = series.flatMap(({ values }) => values.flatMap((value) => value ?? []));
+    // The axis needs a value to span even if the chart is empty.
+    const x = logAxis("wall time", format, times.length === 0 ? [1] : times);
     const summary =
       "Means over the trials. With two or more trials, whiskers are 95 % confidence intervals.";
     return withTable({
@@ -31,19 +40,25 @@ export function backendTimeCharts(runs: readonly Run[]): ChartWithTable[] {
       summary,
       kind: "dots",
       x,
-      rows: rows.map((run) => run.label),
+      rows: timedRuns.map((run) => run.label),
       series,
     });
   });
 }
 
-/** The mean and its interval. One trial has no interval, so the mean is repeated three times. */
+/**
+ * A backend's mean time with its 95 % interval; null if it has no positive mean. A single trial has no interval, so
+ * both ends are then the mean.
+ */
 export function timeOf(
   variant: RunVariant | undefined,
   metric: string,
 ): readonly [mean: number, low: number, high: number] | null {
-  const { mean, min, ci95: [low, high] = [] } = variant?.summary[metric] ?? {};
+  const { mean, min, ci95 } = variant?.summary[metric] ?? {};
   if (!mean || mean < 0) return null;
-  // A log axis cannot show a lower bound of zero or less, so use the fastest trial instead.
-  return [mean, (low ?? mean) > 0 ? (low ?? mean) : min || mean, high ?? mean];
+  const low = ci95?.[0] ?? mean;
+  const high = ci95?.[1] ?? mean;
+  if (low > 0) return [mean, low, high];
+  // A log axis cannot show zero or less, so start at the fastest trial, or at the mean if that trial took no time.
+  return [mean, min || mean, high];
 }

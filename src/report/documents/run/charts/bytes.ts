@@ -6,10 +6,17 @@ import { formatValue } from "../../../format.js";
 import { comparableCosts, type Run } from "../runs.js";
 import { meanOf } from "../values.js";
 
-/** true for runs with a fixed duration. Only their rates are comparable. */
+/** Whether a run lasts a set simulated time. Its total then depends on that time, so only its rate is comparable. */
 function hasFixedDuration({ record: { scenario }, trials }: Run): boolean {
   if (scenario.clock.kind !== "event" || trials.length === 0) return false;
   return scenario.endless === true || trials.every(({ stopped }) => stopped === "round-limit");
+}
+
+interface Row {
+  readonly run: Run;
+  readonly label: string;
+  /** Bytes per node, or per node per second. */
+  readonly value: number;
 }
 
 export function bytesChart(runs: readonly Run[]): ChartWithTable | undefined {
@@ -17,31 +24,36 @@ export function bytesChart(runs: readonly Run[]): ChartWithTable | undefined {
     runs.some(hasFixedDuration) &&
     runs.every(({ record }) => record.scenario.clock.kind === "event");
   const per = showsRate ? "per node per second" : "per node";
-  const rows = runs.flatMap((run) => {
+  const rows = runs.flatMap((run): Row[] => {
     const value = meanOf(run, showsRate ? "bytesPerNodeSecond" : "bytesPerNode");
     return value === null ? [] : [{ run, label: run.label, value }];
   });
   if (rows.length === 0) return undefined;
 
-  const { ranked, lead } = comparableCosts(rows);
-  const least = ranked.reduce((best, row) => (row.value < best.value ? row : best));
-  const most = ranked.reduce((worst, row) => (row.value > worst.value ? row : worst));
-  const bytes = (value: number): string => formatValue(value, "bytes");
-  const factor = least.value > 0 ? most.value / least.value : 0;
-  const mostText =
-    most === least
-      ? ""
-      : `; ${most.label} sends ${bytes(most.value)}${factor > 0 ? `, ${formatValue(factor, "number")} times as much` : ""}`;
+  // A view is the list of peers that a node knows.
   const viewsNote = runs.some((run) => meanOf(run, "viewBytesPerNode") !== null)
     ? " View exchanges are excluded."
     : "";
   return withTable({
     id: "bytes",
     title: "Bytes sent",
-    summary: `${lead}${least.label} sends ${bytes(least.value)} ${per}${mostText}. All messages count.${viewsNote}`,
+    summary: `${extremesText(rows, per)}. All messages count.${viewsNote}`,
     kind: "bars",
     x: zeroAxis(`bytes sent ${per}`, "bytes"),
     rows: rows.map(({ label }) => label),
     parts: [{ label: "all messages", values: rows.map(({ value }) => value) }],
   });
+}
+
+/** Names the cheapest and the dearest run: "push sends 2 kB per node; pull sends 6 kB, 3 times as much". */
+function extremesText(rows: readonly Row[], per: string): string {
+  // A run that informed few nodes must not count as cheap. If any is left out, `lead` is a prefix that says so.
+  const { ranked: comparable, lead } = comparableCosts(rows);
+  const least = comparable.reduce((best, row) => (row.value < best.value ? row : best));
+  const most = comparable.reduce((worst, row) => (row.value > worst.value ? row : worst));
+  const leastText = `${lead}${least.label} sends ${formatValue(least.value, "bytes")} ${per}`;
+  if (most === least) return leastText;
+  const factorText =
+    least.value > 0 ? `, ${formatValue(most.value / least.value, "number")} times as much` : "";
+  return `${leastText}; ${most.label} sends ${formatValue(most.value, "bytes")}${factorText}`;
 }

@@ -8,7 +8,8 @@ import { plural } from "../../../format.js";
 import { DECIDED_BY, dotOf, ratioCells, ratioDots } from "../../../ratio-words.js";
 import { tableOf } from "../../../table.js";
 
-const WORDS = {
+/** The table's words for each verdict on the second run. "open" means that no difference is proven. */
+const VERDICT_WORDS = {
   higher: "▲ higher",
   lower: "▼ lower",
   same: "= the same",
@@ -16,7 +17,10 @@ const WORDS = {
   "not compared": "not compared: different machine",
 } as const;
 
-/** @param labels the labels of the two runs */
+/**
+ * @param changes one for each measure. A change has no ratio if a mean is missing or not above zero.
+ * @param labels the labels of the two runs
+ */
 export function changesChart(
   changes: readonly Change[],
   labels: readonly [string, string],
@@ -25,17 +29,16 @@ export function changesChart(
     .flatMap(({ label, ratio }) => (ratio === undefined ? [] : [{ label, ...ratio }]))
     .slice(0, CHART_ROWS_MAX);
   if (plotted.length === 0) return undefined;
-  const values = plotted.map((each) => dotOf(each)!);
-  const hasIntervals = values.some(([, low, high]) => low < high);
-  const count = (verdict: Change["verdict"]): string =>
-    String(changes.filter((change) => change.verdict === verdict).length || "none");
-  const all = plural(changes.length, "measure");
+  // Each dot is [ratio, low, high]. Without an interval, all three are equal.
+  const dots = plotted.map((each) => dotOf(each)!);
+  const hasIntervals = dots.some(([, low, high]) => low < high);
+  const [firstLabel, secondLabel] = labels;
   const summary = hasIntervals
-    ? `Of ${all} for ${labels[1]}: ${count("higher")} higher, ${count("lower")} lower, ${count("same")} unchanged, ${count("open")} undecided. ${DECIDED_BY}`
-    : `Too few trials for intervals: any of these ${all} may differ by chance.`;
-  const texts = { id: "change-ratios", title: `${labels[1]} relative to ${labels[0]}`, summary };
+    ? `${tallyText(changes, secondLabel)} ${DECIDED_BY}`
+    : `Too few trials for intervals: any of these ${plural(changes.length, "measure")} may differ by chance.`;
+  const texts = { id: "change-ratios", title: `${secondLabel} relative to ${firstLabel}`, summary };
   const series = [
-    { label: hasIntervals ? "ratio with its 95 % interval" : "ratio", style: 0, values },
+    { label: hasIntervals ? "ratio with its 95 % interval" : "ratio", style: 0, values: dots },
   ];
   return {
     model: ratioDots(
@@ -47,8 +50,8 @@ export function changesChart(
       changes,
       [
         ["Measure", ({ label }) => label],
-        [labels[0], (change) => change.values[0]],
-        [labels[1], (change) => change.values[1]],
+        [firstLabel, (change) => change.values[0]],
+        [secondLabel, (change) => change.values[1]],
         ...ratioCells<Change>("Ratio", ({ ratio }) => ratio),
         ["Verdict", ({ verdict, better }) => verdictText(verdict, better), "text"],
       ],
@@ -56,8 +59,17 @@ export function changesChart(
   };
 }
 
+/** "Of 5 measures for pull: 2 higher, none lower, 1 unchanged, 2 undecided." */
+function tallyText(changes: readonly Change[], runLabel: string): string {
+  const count = (verdict: Change["verdict"]): string =>
+    String(changes.filter((change) => change.verdict === verdict).length || "none");
+  const all = plural(changes.length, "measure");
+  return `Of ${all} for ${runLabel}: ${count("higher")} higher, ${count("lower")} lower, ${count("same")} unchanged, ${count("open")} undecided.`;
+}
+
 /** "▲ higher, which is worse". */
 function verdictText(verdict: Change["verdict"], better: Change["better"]): string {
-  if (better === undefined || (verdict !== "higher" && verdict !== "lower")) return WORDS[verdict];
-  return `${WORDS[verdict]}, which is ${verdict === better ? "better" : "worse"}`;
+  if (better === undefined || (verdict !== "higher" && verdict !== "lower"))
+    return VERDICT_WORDS[verdict];
+  return `${VERDICT_WORDS[verdict]}, which is ${verdict === better ? "better" : "worse"}`;
 }

@@ -18,42 +18,47 @@ export function coverageChart(runs: readonly Run[], clock: Clock): ChartWithTabl
     ...seriesCurve(run.trials),
   }));
   const isRound = clock === "round";
-  const { covered, reached } = reachWords(finished);
+  // The wording depends on the model. For a rumor, the title is "Nodes informed".
+  const { covered: axisLabel, reached: title } = reachWords(finished);
+  const bandNote = finished.some(({ trials }) => trials.length > 1)
+    ? " Lines are medians over the trials; bands span the 10th to the 90th percentile."
+    : "";
   return timeChart(finished, clock, series, {
     id: `coverage-${clock}`,
-    title: `${reached}, by ${isRound ? "round" : "simulated time"}`,
-    summary: coverageSummary(finished, clock),
-    y: shareAxis(covered),
+    title: `${title}, by ${isRound ? "round" : "simulated time"}`,
+    summary: coverageSummary(finished, clock) + bandNote,
+    y: shareAxis(axisLabel),
   });
 }
 
 /** Says when the fastest and the slowest run reach 99 % of the nodes. */
 function coverageSummary(runs: readonly Run[], clock: Clock): string {
-  const reached = runs
+  const timesTo99 = runs
     .flatMap((run) => {
       const at = meanOf(run, timeToName(clock, 99));
       return at === null ? [] : [{ label: run.label, at }];
     })
     .sort((a, b) => a.at - b.at);
-  const bandNote = runs.some(({ trials }) => trials.length > 1)
-    ? " Lines are medians over the trials; bands span the 10th to the 90th percentile."
-    : "";
-  const fastest = reached[0];
-  if (fastest === undefined) return `${reachWords(runs).noneHas("99 %")}${bandNote}`;
+  const fastest = timesTo99[0];
+  if (fastest === undefined) return reachWords(runs).noneHas("99 %");
   const timeText = (at: number): string =>
     clock === "round" ? `round ${formatValue(at, "number")}` : formatValue(at, "duration");
-  const slowest = reached.at(-1)!;
+  const slowest = timesTo99.at(-1)!;
+  // In a stream, many items spread instead of one rumor, and times count from the creation of each item.
   if (runs.some(hasStream)) {
     const slowestText =
       slowest === fastest ? "" : `, in ${quoted(slowest.label)} within ${timeText(slowest.at)}`;
-    return `Each node is weighted by the share of items it has. In ${quoted(fastest.label)}, 99 % of the deliveries arrive within ${timeText(fastest.at)} of the item's creation${slowestText}.${bandNote}`;
+    return `Each node is weighted by the share of items it has. In ${quoted(fastest.label)}, 99 % of the deliveries arrive within ${timeText(fastest.at)} of the item's creation${slowestText}.`;
   }
-  if (reached.length === 1)
-    return `${quoted(fastest.label)} reaches 99 % at ${timeText(fastest.at)}.${bandNote}`;
+  if (timesTo99.length === 1)
+    return `${quoted(fastest.label)} reaches 99 % at ${timeText(fastest.at)}.`;
   if (timeText(fastest.at) === timeText(slowest.at)) {
     const all = runs.length === 2 ? "Both" : "All";
-    const who = reached.length === runs.length ? all : `${reached.length} of ${runs.length} runs`;
-    return `${who} reach 99 % at ${timeText(fastest.at)}.${bandNote}`;
+    const who =
+      timesTo99.length === runs.length ? all : `${timesTo99.length} of ${runs.length} runs`;
+    return `${who} reach 99 % at ${timeText(fastest.at)}.`;
   }
-  return `On average, ${reachWords(runs).between} between ${timeText(fastest.at)} (${quoted(fastest.label)}) and ${timeText(slowest.at)} (${quoted(slowest.label)}).${bandNote}`;
+  // For a rumor, the milestone is "99 % know".
+  const { between: milestone } = reachWords(runs);
+  return `On average, ${milestone} between ${timeText(fastest.at)} (${quoted(fastest.label)}) and ${timeText(slowest.at)} (${quoted(slowest.label)}).`;
 }

@@ -11,7 +11,11 @@ const CURVE_POINTS = 33;
 /** The factor by which the x axis extends beyond the smallest and the largest size. */
 const AXIS_MARGIN = 1.5;
 
-/** @param growths one fitted line each. A growth's `known` is the published formula for its protocol, if any. */
+/**
+ * @param growths each is a series of runs that differ only in size. Its `points` are their mean times to inform
+ * `percent` of the nodes, its `line` is the least-squares fit of those times against log₂ of the size, and `known` is
+ * the published formula for its protocol, if any.
+ */
 export function growthChart(growths: readonly Growth[]): ChartWithTable | undefined {
   const first = growths[0];
   if (first === undefined) return undefined;
@@ -51,8 +55,9 @@ export function growthChart(growths: readonly Growth[]): ChartWithTable | undefi
 
 function growthSummary(growths: readonly Growth[]): string {
   const slopes = growths.map((growth) => `${growth.label} takes ${slopeText(growth)}`);
-  const theorySlopes = growths.flatMap(({ label, known: rule }) =>
-    rule === undefined ? [] : [`${label} ${rule.slopeText} = ${formatSlope(rule.slope)}`],
+  // `known.slope` is the slope of the formula's leading terms, and `known.slopeText` is that slope as an expression.
+  const theorySlopes = growths.flatMap(({ label, known }) =>
+    known === undefined ? [] : [`${label} ${known.slopeText} = ${formatSlope(known.slope)}`],
   );
   const theory =
     theorySlopes.length === 0
@@ -68,9 +73,14 @@ function fittedLine({ label, style, points, line }: Growth): ScatterLine {
     style,
     points: [Math.min(...sizes), Math.max(...sizes)].map((nodes) => [
       nodes,
-      line.intercept + line.slope * Math.log2(nodes),
+      fittedTime(line, nodes),
     ]),
   };
+}
+
+/** The time that a fitted line predicts for a cluster size. */
+function fittedTime(line: Growth["line"], nodes: number): number {
+  return line.intercept + line.slope * Math.log2(nodes);
 }
 
 function publishedCurve({ style, points, known }: Growth): ScatterLine[] {
@@ -93,6 +103,7 @@ function publishedCurve({ style, points, known }: Growth): ScatterLine[] {
   ];
 }
 
+/** The lines of text that describe a point: its mean, its 95 % interval if it has one, and its number of trials. */
 function pointWords({ clock }: Growth, { mean, low, high, trials }: GrowthPoint): string[] {
   const format = clock === "round" ? "number" : "duration";
   const unit = clock === "round" ? " rounds" : "";
@@ -111,11 +122,7 @@ function pointsTable(growths: readonly Growth[]): Table {
     ["Nodes", ({ nodes }) => formatCount(nodes)],
     ["Mean", ({ mean }) => formatValue(mean, format)],
     ["95 % interval", ({ low, high }) => (high > low ? formatRange([low, high], format) : "–")],
-    [
-      "Fitted line",
-      ({ growth: { line }, nodes }) =>
-        formatValue(line.intercept + line.slope * Math.log2(nodes), format),
-    ],
+    ["Fitted line", ({ growth, nodes }) => formatValue(fittedTime(growth.line, nodes), format)],
     ["Published formula", ({ growth, nodes }) => formatValue(growth.known?.rounds(nodes), format)],
     ["Trials", ({ trials }) => formatCount(trials)],
   ]);
@@ -142,6 +149,7 @@ export function slopeTable(growths: readonly Growth[]): Table | undefined {
     ],
     ["Spread around the line", ({ line }) => text(line.residualStddev)],
     ["Sizes", ({ points }) => formatCount(points.length)],
+    // The line is fitted to one point per trial.
     ["Trials", ({ line }) => formatCount(line.points)],
   ]);
 }

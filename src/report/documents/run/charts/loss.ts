@@ -10,49 +10,57 @@ import type { Run } from "../runs.js";
 import { lacks, meanOf, textOf } from "../values.js";
 import type { Clock } from "./over-time.js";
 
-/** Per chart: a part of its ID, the measure that it plots, and its title. */
 const CHARTS = [
-  ["time", "timeTo100", "Time by loss rate"],
-  ["copies", "messagesPerNode", "Messages by loss rate"],
-  ["residue", "residue", "Missed nodes, by loss rate"],
+  { id: "time", measure: "timeTo100", title: "Time by loss rate" },
+  { id: "copies", measure: "messagesPerNode", title: "Messages by loss rate" },
+  { id: "residue", measure: "residue", title: "Missed nodes, by loss rate" },
 ] as const;
 
 /** null unless every trial has a value. */
 const meanOfAllTrials = (run: Run, name: string): number | null =>
   lacks(run, name) ? null : meanOf(run, name);
 
+/** @param sweeps series of runs that differ in one `field`, in ascending order. Each sweep of loss becomes a line. */
 export function lossCharts(sweeps: readonly Sweep[], clock: Clock): ChartWithTable[] {
   const lossSweeps = sweeps.filter(
     ({ field, runs }) =>
       field === "network.lossRatio" && runs[0]!.record.scenario.clock.kind === clock,
   );
-  return CHARTS.flatMap(([id, name, title]) => {
+  return CHARTS.flatMap(({ id, measure, title }) => {
     const series = lossSweeps.flatMap(({ field, label, runs }, style) => {
-      const points = pointsAlong({ field }, runs, (run) => meanOfAllTrials(run, name));
+      const points = pointsAlong({ field }, runs, (run) => meanOfAllTrials(run, measure));
       // There is nothing to plot if the value is 0 at every rate.
       return points.every(([, value]) => value === 0) ? [] : [{ label, style, points }];
     });
     if (series.length === 0) return [];
-    const { label, format } = axisOf(textOf(lossSweeps[0]!.runs[0]!.record, name));
+    const { label, format } = axisOf(textOf(lossSweeps[0]!.runs[0]!.record, measure));
     const axes = { x: zeroAxis("share of messages lost", "percent"), y: zeroAxis(label, format) };
-    const summary = lossSummary(lossSweeps, name);
+    const summary =
+      measure === "residue" ? residueSummary(lossSweeps) : ratioSummary(lossSweeps, measure);
     return withTable({ id: `loss-${id}-${clock}`, title, summary, kind: "lines", ...axes, series });
   });
 }
 
-/** For each line, the value at the highest loss rate: as a share for the residue, otherwise relative to the lowest. */
-function lossSummary(lossSweeps: readonly Sweep[], name: string): string {
+/** For each sweep that misses nodes at its highest loss rate, the share of nodes that it misses. */
+function residueSummary(lossSweeps: readonly Sweep[]): string {
   const texts = lossSweeps.flatMap(({ label, runs }) => {
-    const [atLowestLoss = null, atHighestLoss = null] = [runs[0]!, runs.at(-1)!].map((run) =>
-      meanOfAllTrials(run, name),
-    );
-    if (name === "residue")
-      return atHighestLoss ? `${label} ${formatValue(atHighestLoss, "percent")}` : [];
-    return atLowestLoss
-      ? `${label} ${atHighestLoss === null ? "misses nodes" : formatValue(atHighestLoss / atLowestLoss, "ratio")}`
-      : [];
+    const residue = meanOfAllTrials(runs.at(-1)!, "residue");
+    return residue ? `${label} ${formatValue(residue, "percent")}` : [];
   });
-  const lead =
-    name === "residue" ? "At the highest loss" : "At the highest loss, relative to the lowest";
-  return texts.length === 0 ? "" : `${lead}: ${texts.join(", ")}.`;
+  return texts.length === 0 ? "" : `At the highest loss: ${texts.join(", ")}.`;
+}
+
+/** For each sweep, the measure at the highest loss rate divided by that at the lowest. */
+function ratioSummary(lossSweeps: readonly Sweep[], measure: string): string {
+  const texts = lossSweeps.flatMap(({ label, runs }) => {
+    const atLowestLoss = meanOfAllTrials(runs[0]!, measure);
+    const atHighestLoss = meanOfAllTrials(runs.at(-1)!, measure);
+    if (!atLowestLoss) return [];
+    // A trial that misses nodes has no time to inform all.
+    if (atHighestLoss === null) return `${label} misses nodes`;
+    return `${label} ${formatValue(atHighestLoss / atLowestLoss, "ratio")}`;
+  });
+  return texts.length === 0
+    ? ""
+    : `At the highest loss, relative to the lowest: ${texts.join(", ")}.`;
 }

@@ -19,6 +19,7 @@ interface TimeChart {
   readonly y: Axis;
 }
 
+/** The runs on this clock that finished at least one trial. */
 export function finishedRuns(runs: readonly Run[], clock: Clock): readonly Run[] {
   return runs.filter(
     ({ record, trials }) => record.scenario.clock.kind === clock && trials.length > 0,
@@ -32,33 +33,44 @@ export function timeChart(
   series: readonly LineSeries[],
   { summary, ...texts }: TimeChart,
 ): ChartWithTable {
-  const { text, ...shades } = eventsIn(runs);
+  // The scheduled faults, such as crashes: a sentence that lists them, and the ranges of the time axis to shade.
+  const { text: faultsSentence, ...faultShading } = eventsIn(runs);
   const x =
     clock === "round" ? zeroAxis("round", "number") : zeroAxis("simulated time", "duration");
   return withTable(
     highlightFewLines(
-      { ...texts, summary: summary + text, kind: "lines", x, series, ...shades },
+      { ...texts, summary: summary + faultsSentence, kind: "lines", x, series, ...faultShading },
       runs,
     ),
   );
 }
 
-/** The time axis extends to this multiple of the time of the last change. */
+/** The time axis extends to this multiple of the time of the last change or fault. */
 const TAIL_FACTOR = 1.3;
 
 /** Trims the flat tail after the last change or fault, so that the interesting part fills the chart. */
 export function untilSettled(series: readonly LineSeries[], runs: readonly Run[]): LineSeries[] {
-  // A row is [time, ...values]. Returns the time of the last row whose values differ from the previous row's.
-  const lastChange = (rows: readonly (readonly number[])[] = []): number =>
-    rows.findLast(
-      (row, at) => at > 0 && row.slice(1).join() !== rows[at - 1]!.slice(1).join(),
-    )?.[0] ?? 0;
-  const changes = series.flatMap(({ points, band }) => [lastChange(points), lastChange(band)]);
-  const faults = (eventsIn(runs).shades ?? []).map(({ from, to }) => to ?? from);
-  const end = Math.max(...changes) === 0 ? Infinity : TAIL_FACTOR * Math.max(...changes, ...faults);
+  // A line's `band` is the shaded spread around it, as rows of [time, low, high].
+  const lastChanges = series.flatMap(({ points, band }) => [
+    lastChangeTime(points),
+    lastChangeTime(band),
+  ]);
+  // A fault that never ends counts with its start.
+  const faultTimes = (eventsIn(runs).shades ?? []).map(({ from, to }) => to ?? from);
+  const isAllFlat = Math.max(...lastChanges) === 0;
+  const end = isAllFlat ? Infinity : TAIL_FACTOR * Math.max(...lastChanges, ...faultTimes);
   return series.map(({ points, band, ...line }) => ({
     ...line,
     points: points.filter(([x]) => x <= end),
     ...(band && { band: band.filter(([x]) => x <= end) }),
   }));
+}
+
+/** The time of the last [time, ...values] row whose values differ from the previous row's; 0 if there is none. */
+function lastChangeTime(rows: readonly (readonly number[])[] = []): number {
+  const valuesText = (row: readonly number[]): string => row.slice(1).join();
+  const changedRow = rows.findLast(
+    (row, at) => at > 0 && valuesText(row) !== valuesText(rows[at - 1]!),
+  );
+  return changedRow?.[0] ?? 0;
 }

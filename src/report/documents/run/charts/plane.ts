@@ -1,6 +1,7 @@
 /**
  * A scatter plot of runs by two measures, with their Pareto front. A ring around a point shows a third measure, one
- * of faults. A gutter is a position off an axis's scale, for points that the scale cannot show.
+ * that counts faults such as false alarms. A point that an axis's scale cannot show is drawn in that axis's gutter, a
+ * labelled position off the scale.
  */
 import type { Measure } from "../../../../simulator/metrics/common.js";
 import { fittingAxis, logAxis } from "../../../chart-axes.js";
@@ -26,7 +27,7 @@ export const POINTS_MIN = 4;
 /** A chart with more points than this draws small marks without labels. */
 const NAMED_MAX = 24;
 /** Padding around the "no value" position, as a share of the axis. Roughly the width of that label. */
-const GUTTER = 0.08;
+const GUTTER_PADDING = 0.08;
 /**
  * A log axis has no zero, so zeros are drawn in a gutter below it. Dividing the axis minimum by these numbers gives
  * the position of the gutter (`at`) and the new minimum (`min`).
@@ -43,11 +44,11 @@ export interface Plane {
   readonly names: readonly string[];
   /** Follows the names of the measures in the title: "at 5 % loss". */
   readonly condition?: string;
-  /** The runs that the answer names. */
+  /** The runs that the report's headline names as its answer. The chart circles them. */
   readonly chosen?: readonly Measured[];
 }
 
-/** The first measure against the cost; undefined without a cost. */
+/** Plots the first measure against the first cost (traffic or energy) among the others; undefined without one. */
 export function costChart(runs: readonly Measured[], plane: Plane): ChartWithTable | undefined {
   const [main, ...others] = plane.names;
   const cost = others.find((name) => runs[0] && isCost(textOf(runs[0].record, name)));
@@ -73,8 +74,8 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
   // A missing x, or a y of 0, goes into the gutter of its axis.
   const positionOf = (run: Measured) =>
     [meanOf(run, xName) ?? x.gutter?.at ?? 0, meanOf(run, yName) || (y.gutter?.at ?? 0)] as const;
-  const fault = names.slice(2).find((name) => isFault(sample, name));
-  const rings = ringsOf(runs, fault);
+  const faultName = names.slice(2).find((name) => isFault(sample, name));
+  const rings = ringsOf(runs, faultName);
   const hasSmallMarks = runs.length > NAMED_MAX;
   const points = runs.map((run, index): ScatterPoint => ({
     x: positionOf(run)[0],
@@ -84,38 +85,26 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
     words: [run.label, ...names.map((name) => phraseOf(run, name))],
   }));
   const front = frontOf(runs, xName, yName);
-  const line = {
+  const frontLine = {
     label: "Pareto front",
     style: FRONT_STYLE,
     points: staircase(front.map(positionOf)),
   };
-  const answers = runs
-    .filter((run) => chosen.some(({ variant }) => variant === run.variant))
-    .map(positionOf);
-  const ringNote =
-    fault && rings.some(Boolean) && `Rings mark runs that are worse on ${labelOf(measure(fault))}.`;
-  const directionNote = `Further ${xMeasure.better === "higher" ? "right" : "left"} and further down is better.`;
+  // Runs are matched by `variant`, the object that holds their results.
+  const circled = runs.filter((run) => chosen.some(({ variant }) => variant === run.variant));
+  const ringMeasure = faultName && rings.some(Boolean) ? measure(faultName) : undefined;
   const title = `${headOf(xMeasure)} against ${labelOf(yMeasure)}${condition && `, ${condition}`}`;
-  const summary = [
-    directionNote,
-    ringNote,
-    answers.length > 0 ? "The circle marks the answer." : "",
-  ]
-    .filter(Boolean)
-    .join(" ");
-  const series = [{ label: "", style: 0, points }];
-  const lines = front.length < 2 ? [] : [line];
   return {
     model: {
       id,
       kind: "scatter",
       title,
-      summary,
+      summary: readingGuide(xMeasure, ringMeasure, circled.length > 0),
       x,
       y,
-      series,
-      lines,
-      answers,
+      series: [{ label: "", style: 0, points }],
+      lines: front.length < 2 ? [] : [frontLine],
+      answers: circled.map(positionOf),
       isFine: hasSmallMarks,
     },
     table: tableOf(title, runs, [
@@ -124,6 +113,21 @@ export function planeChart(all: readonly Measured[], plane: Plane): ChartWithTab
       ["Pareto-optimal", (run) => (front.includes(run) ? "yes" : ""), "text"],
     ]),
   };
+}
+
+/** Tells the reader which direction is better, and what the rings and the circle mean if the chart has them. */
+function readingGuide(
+  xMeasure: Measure,
+  ringMeasure: Measure | undefined,
+  hasCircle: boolean,
+): string {
+  const sentences = [
+    `Further ${xMeasure.better === "higher" ? "right" : "left"} and further down is better.`,
+  ];
+  if (ringMeasure !== undefined)
+    sentences.push(`Rings mark runs that are worse on ${labelOf(ringMeasure)}.`);
+  if (hasCircle) sentences.push("The circle marks the answer.");
+  return sentences.join(" ");
 }
 
 const meansOf = (runs: readonly Measured[], { name }: Measure): number[] =>
@@ -135,10 +139,12 @@ function xAxis(runs: readonly Measured[], measure: Measure): Axis {
   const { label, format } = axisOf(measure);
   const axis = fittingAxis(label, format, values);
   if (values.length === runs.length) return axis;
-  // The factor for one padding. The gutter lies two paddings beyond the largest value, and the axis ends one later.
-  const step = axis.scale === "log" ? (axis.max / axis.min!) ** GUTTER : 1 + GUTTER;
-  const at = (Math.max(...values) || 1) * step ** 2;
-  return { ...axis, max: at * step, gutter: { at, label: "no value" } };
+  // Multiplying a position by this factor moves it right by one padding:
+  //   largest value | padding | padding | gutter | padding | end of the axis
+  const paddingFactor =
+    axis.scale === "log" ? (axis.max / axis.min!) ** GUTTER_PADDING : 1 + GUTTER_PADDING;
+  const at = (Math.max(...values) || 1) * paddingFactor ** 2;
+  return { ...axis, max: at * paddingFactor, gutter: { at, label: "no value" } };
 }
 
 /** The y axis. Fault rates span orders of magnitude, so they use a log scale with zeros drawn below it. */
@@ -147,8 +153,9 @@ function yAxis(runs: readonly Measured[], measure: Measure): Axis {
   const { label, format } = axisOf(measure);
   const positive = values.filter((value) => value > 0);
   const mixesZerosAndRates = positive.length > 0 && positive.length < values.length;
-  const hasWordingForZero = measure.none !== undefined;
-  if (!hasWordingForZero || !mixesZerosAndRates) return fittingAxis(label, format, values);
+  // Only a measure of faults has `none`, its phrase for a value without faults.
+  const countsFaults = measure.none !== undefined;
+  if (!countsFaults || !mixesZerosAndRates) return fittingAxis(label, format, values);
   const axis = logAxis(label, format, positive);
   const gutter = { at: axis.min / GUTTER_DIVISORS.at, label: "none" };
   return { ...axis, min: axis.min / GUTTER_DIVISORS.min, gutter };
@@ -158,9 +165,10 @@ function yAxis(runs: readonly Measured[], measure: Measure): Axis {
 function ringsOf(runs: readonly Measured[], fault: string | undefined): number[] {
   const amounts = runs.map((run) => {
     if (fault === undefined || isFlawless(run, fault)) return 0;
-    // The fault-free value: 1 for a measure where higher is better, otherwise 0.
-    const best = Number(textOf(run.record, fault).better === "higher");
-    return Math.log1p(Math.abs(best - (meanOf(run, fault) ?? best)));
+    const faultFree = textOf(run.record, fault).better === "higher" ? 1 : 0;
+    const distance = Math.abs(faultFree - (meanOf(run, fault) ?? faultFree));
+    // The logarithm keeps one very bad run from shrinking all the other rings.
+    return Math.log1p(distance);
   });
   const most = Math.max(...amounts);
   return amounts.map((amount) => (amount ? RING_MIN + (1 - RING_MIN) * (amount / most) : amount));

@@ -8,6 +8,9 @@ import { hasStream, quoted, type Run } from "../runs.js";
 import { lacks, meanOf } from "../values.js";
 import { finishedRuns, timeChart, type Clock } from "./over-time.js";
 
+/** If no run gets down to this share of uninformed nodes, there is no final phase to chart. */
+const FINAL_PHASE_SHARE = 0.5;
+
 export function remainingChart(runs: readonly Run[], clock: Clock): ChartWithTable | undefined {
   const finished = finishedRuns(runs, clock);
   const series = finished.map((run): LineSeries => {
@@ -21,36 +24,40 @@ export function remainingChart(runs: readonly Run[], clock: Clock): ChartWithTab
     };
   });
   const shares = series.flatMap(({ points }) => points.map(([, share]) => share));
-  if (shares.length === 0 || Math.min(...shares) > 0.5) return undefined;
+  if (shares.length === 0 || Math.min(...shares) > FINAL_PHASE_SHARE) return undefined;
   const isRound = clock === "round";
-  const { left, uncovered } = reachWords(finished);
+  // The wording depends on the model. For a rumor, the title is "Nodes still to inform".
+  const { left: title, uncovered: axisLabel } = reachWords(finished);
   return timeChart(finished, clock, series, {
     id: `remaining-${clock}`,
-    title: `${left}, by ${isRound ? "round" : "simulated time"}`,
+    title: `${title}, by ${isRound ? "round" : "simulated time"}`,
     summary: remainingSummary(finished, clock),
-    y: { ...logAxis(uncovered, "percent", shares), max: 1 },
+    y: { ...logAxis(axisLabel, "percent", shares), max: 1 },
   });
 }
 
 /** Names the fastest and the slowest run from 99 % to full coverage. */
 function remainingSummary(runs: readonly Run[], clock: Clock): string {
+  // In a stream, many items spread instead of one rumor.
   if (runs.some(hasStream)) {
     return "Items are created one after the other, so nodes lack some until the last one has spread.";
   }
-  const ends = runs
+  const finalPhases = runs
     .flatMap((run) => {
       const start = meanOf(run, "timeTo99");
       const end = meanOf(run, "timeTo100");
-      return start === null || end === null || lacks(run, "timeTo100")
-        ? []
-        : [{ label: run.label, took: end - start }];
+      const someTrialMissedNodes = lacks(run, "timeTo100");
+      if (start === null || end === null || someTrialMissedNodes) return [];
+      return [{ label: run.label, took: end - start }];
     })
     .sort((a, b) => a.took - b.took);
-  const first = ends[0];
-  const last = ends.at(-1);
-  if (first === undefined || last === undefined) return reachWords(runs).noneHas("all");
+  const fastest = finalPhases[0];
+  const slowest = finalPhases.at(-1);
+  // For a rumor: "No run informed all of its nodes."
+  if (fastest === undefined || slowest === undefined) return reachWords(runs).noneHas("all");
   const timeText = (took: number): string =>
     unitText({ unit: clock === "round" ? "rounds" : "ms" }, took);
-  const rest = last === first ? "" : `, ${quoted(last.label)} ${timeText(last.took)}`;
-  return `${quoted(first.label)} needs ${timeText(first.took)} for the last 1 % of the nodes${rest}.`;
+  const slowestText =
+    slowest === fastest ? "" : `, ${quoted(slowest.label)} ${timeText(slowest.took)}`;
+  return `${quoted(fastest.label)} needs ${timeText(fastest.took)} for the last 1 % of the nodes${slowestText}.`;
 }
