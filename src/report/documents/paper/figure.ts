@@ -1,6 +1,9 @@
 /**
  * Builds a figure for publication: one measure plotted against one setting, with a line per combination of the
- * other settings.
+ * other settings. Each point is a `Result`: a run, or one combination of a sweep.
+ *
+ * `valueOf(result, measure)` is the measure's summary over the trials. It is undefined if the result lacks the measure,
+ * and its `mean` is null if no trial has a value. `textOf` gives the measure's definition, such as its unit.
  */
 import { InputError } from "../../../shared/errors.js";
 import { listInWords } from "../../../shared/words.js";
@@ -24,7 +27,9 @@ import { measureShown, settingShown } from "./units.js";
 /** The figure options given to `hearsay report`. */
 export interface Choice extends Look {
   readonly measure?: readonly string[] | undefined;
+  /** The setting on the x axis. */
   readonly x?: string | undefined;
+  /** The settings that separate the lines. */
   readonly by?: readonly string[] | undefined;
   readonly title?: string | undefined;
   /** Plots the mean of the trials over time instead of the median. */
@@ -40,50 +45,89 @@ const ROWS_MAX = 40;
  * @throws InputError when the values have different units, or there are too many lines
  */
 export function figureOf(results: Results, choice: Choice): { figure: Figure; notes: string[] } {
-  const { all } = results;
-  // Resolve the flags: the measure's `name`, the setting on the `x` axis, and those that separate the lines (`by`).
-  const name = measureOf(results, choice.measure);
-  const by = (choice.by ?? []).map((each) => findSetting(results, "--by", each));
-  const x =
-    choice.x === undefined ? mainSetting(results, by) : findSetting(results, "--x", choice.x);
-  if (by.includes(x)) throw new InputError(`--x and --by must differ, got ${x.name} for both`);
-  // x comes first, then the --by settings, then any others that are needed to tell the results apart.
-  const distinguishing = distinguishingSettings(results, [x, ...by]);
-  const isNumeric = all.every((each) => typeof each.settings.get(x.field) === "number");
-  // A numeric x gives a line chart. Otherwise the figure has labelled rows, and only --by separates the series.
-  const lineSettings = isNumeric ? distinguishing.slice(1) : by;
-  const rowSettings = distinguishing.filter((each) => !lineSettings.includes(each));
-  const withValue = all.filter((each) => typeof valueOf(each, name)?.mean === "number");
-  if (withValue.length === 0)
-    throw new InputError(`--measure ${name} has no value to show: ${missingText(all[0]!, name)}`);
-  checkUnits(withValue, name);
-  const [meaningConflict] = choice.yTitle === undefined ? wordingNotes(withValue, name) : [];
-  if (meaningConflict !== undefined)
-    throw new InputError(`${meaningConflict}: use --y-title to plot them on one axis anyway`);
-  // Choose the display unit of each axis. A `size` is the divisor from the stored unit to the display unit.
-  const xUnit = settingShown(x, isNumeric ? withValue.map((each) => numberAt(x, each)) : []);
-  const rows = [...new Set(withValue.map((each) => labelOf(rowSettings, each)))];
-  const means = withValue.map((each) => valueOf(each, name)!.mean!);
-  const { title, size } = measureShown(textOf(withValue[0]!.record, name), means);
-  const placeOf = (each: Result): number =>
-    isNumeric ? numberAt(x, each) / xUnit.size : rows.indexOf(labelOf(rowSettings, each));
-  const lines = groupedBy(lineSettings, withValue);
+  const measure = measureOf(results, choice.measure);
+  const { x, isNumeric, lineSettings, rowSettings, distinguishing } = settingRoles(results, choice);
+  const plotted = plottedResults(results, measure, choice);
+  const lines = groupedBy(lineSettings, plotted);
   checkCount(lines.length, LINES_MAX, "lines", lineSettings);
-  if (!isNumeric) checkCount(rows.length, ROWS_MAX, "rows", rowSettings);
-  // A figure plots its `value` axis `along` a numeric axis or a list of rows.
+  const { along, placeOf } = isNumeric ? numericAxis(x, plotted) : rowAxis(rowSettings, plotted);
+  const means = plotted.map((each) => valueOf(each, measure)!.mean!);
+  const { title, size: divisor } = measureShown(textOf(plotted[0]!.record, measure), means);
   const figure: Figure = {
     title: choice.title,
-    along: isNumeric ? { label: xUnit.title } : { rows },
+    along,
     value: { label: title },
     series: lines.map((line) => ({
       label: labelOf(lineSettings, line[0]!),
-      points: line.map((each) => pointOf(each, name, placeOf(each), size)),
+      points: line.map((each) => pointOf(each, measure, placeOf(each), divisor)),
     })),
   };
-  return { figure, notes: notesOf(all, name, distinguishing) };
+  return { figure, notes: notesOf(results.all, measure, distinguishing) };
 }
 
-/** The measure to plot. Default: the first headline measure common to all results. */
+interface SettingRoles {
+  readonly x: Setting;
+  /** A numeric `x` gives a line chart. Any other gives a figure with labelled rows. */
+  readonly isNumeric: boolean;
+  /** `x`, then the --by settings, then any others that are needed to tell the results apart. */
+  readonly distinguishing: readonly Setting[];
+  /** Those of them that separate the lines. */
+  readonly lineSettings: readonly Setting[];
+  /** The rest of them. They label the rows, if the figure has rows. */
+  readonly rowSettings: readonly Setting[];
+}
+
+function settingRoles(results: Results, choice: Choice): SettingRoles {
+  const by = (choice.by ?? []).map((each) => findSetting(results, "--by", each));
+  const x = choice.x === undefined ? defaultX(results, by) : findSetting(results, "--x", choice.x);
+  if (by.includes(x)) throw new InputError(`--x and --by must differ, got ${x.name} for both`);
+  const isNumeric = results.all.every((each) => typeof each.settings.get(x.field) === "number");
+  const distinguishing = distinguishingSettings(results, [x, ...by]);
+  const lineSettings = isNumeric ? distinguishing.filter((each) => each !== x) : by;
+  const rowSettings = distinguishing.filter((each) => !lineSettings.includes(each));
+  return { x, isNumeric, distinguishing, lineSettings, rowSettings };
+}
+
+/**
+ * The results that have a mean to plot.
+ * @throws InputError if there are none, or if their values cannot share an axis
+ */
+function plottedResults({ all }: Results, measure: string, { yTitle }: Choice): Result[] {
+  const plotted = all.filter((each) => typeof valueOf(each, measure)?.mean === "number");
+  if (plotted.length === 0)
+    throw new InputError(
+      `--measure ${measure} has no value to show: ${missingText(all[0]!, measure)}`,
+    );
+  checkUnits(plotted, measure);
+  if (yTitle === undefined) {
+    // Two protocols may use one name for measures with different meanings.
+    const [meaningConflict] = wordingNotes(plotted, measure);
+    if (meaningConflict !== undefined)
+      throw new InputError(`${meaningConflict}: use --y-title to plot them on one axis anyway`);
+  }
+  return plotted;
+}
+
+/** The axis along which the measure is plotted, and each result's position on it. */
+interface Placement {
+  readonly along: Figure["along"];
+  readonly placeOf: (result: Result) => number;
+}
+
+function numericAxis(x: Setting, plotted: readonly Result[]): Placement {
+  const values = plotted.map((each) => numberAt(x, each));
+  // The divisor converts from the stored unit to the unit in the title.
+  const { title, size: divisor } = settingShown(x, values);
+  return { along: { label: title }, placeOf: (result) => numberAt(x, result) / divisor };
+}
+
+function rowAxis(rowSettings: readonly Setting[], plotted: readonly Result[]): Placement {
+  const rows = [...new Set(plotted.map((each) => labelOf(rowSettings, each)))];
+  checkCount(rows.length, ROWS_MAX, "rows", rowSettings);
+  return { along: { rows }, placeOf: (result) => rows.indexOf(labelOf(rowSettings, result)) };
+}
+
+/** The name of the measure to plot. Default: the first of the runs' main measures that all results have. */
 function measureOf(results: Results, asked: readonly string[] = []): string {
   if (asked.length > 1)
     throw new InputError(`a figure takes only one --measure, got ${asked.join(", ")}`);
@@ -97,24 +141,27 @@ function measureOf(results: Results, asked: readonly string[] = []): string {
 }
 
 /** The default x axis: the shared numeric setting with the most distinct values, or else the first that varies. */
-function mainSetting(results: Results, by: readonly Setting[]): Setting {
+function defaultX(results: Results, by: readonly Setting[]): Setting {
   const valuesOf = ({ field }: Setting) => results.all.map(({ settings }) => settings.get(field));
-  const count = (setting: Setting): number => new Set(valuesOf(setting)).size;
-  const candidates = distinguishingSettings(results, by).slice(by.length);
-  const [numeric] = candidates
+  const distinctCount = (setting: Setting): number => new Set(valuesOf(setting)).size;
+  const varying = distinguishingSettings(results, by).filter((each) => !by.includes(each));
+  const [numeric] = varying
     .filter((each) => each.field !== "seed")
     .filter((each) => valuesOf(each).every((value) => typeof value === "number"))
-    .sort((a, b) => count(b) - count(a));
+    .sort((a, b) => distinctCount(b) - distinctCount(a));
+  if (numeric !== undefined) return numeric;
+  if (varying.length > 0) return varying[0]!;
+  // Nothing varies beyond --by, so the scenario's name or the record's ID labels the rows.
   const identifiers = results.settings.filter(({ field }) => /^(scenario|record)$/.test(field));
-  return numeric ?? candidates[0] ?? identifiers.find((each) => !by.includes(each)) ?? by[0]!;
+  return identifiers.find((each) => !by.includes(each)) ?? by[0]!;
 }
 
-function checkUnits(withValue: readonly Result[], name: string): void {
-  const byUnit = Map.groupBy(withValue, ({ record }) => textOf(record, name).unit);
+function checkUnits(plotted: readonly Result[], measure: string): void {
+  const byUnit = Map.groupBy(plotted, ({ record }) => textOf(record, measure).unit);
   if (byUnit.size === 1) return;
   const found = [...byUnit].map(([unit, [first]]) => `${unit} (${first!.record.scenario.name})`);
   throw new InputError(
-    `one axis cannot show ${name} in ${listInWords(found)}: use the same clock for all runs, or choose another --measure`,
+    `one axis cannot show ${measure} in ${listInWords(found)}: use the same clock for all runs, or choose another --measure`,
   );
 }
 
@@ -131,37 +178,40 @@ export function checkCount(
   );
 }
 
-function pointOf(result: Result, name: string, at: number, size: number): FigurePoint {
-  const summary = valueOf(result, name)!;
-  const isShare = textOf(result.record, name).unit === "share";
-  // The interval of a lower bound says nothing about the true value.
-  const [low, high] = isLeast(result, name) ? [] : possibleInterval(summary, isShare);
+/** A result's mean, with its confidence interval as the error bar. `divisor` converts them to the axis's unit. */
+function pointOf(result: Result, measure: string, at: number, divisor: number): FigurePoint {
+  const summary = valueOf(result, measure)!;
+  const isShare = textOf(result.record, measure).unit === "share";
+  // A mean that is only a lower bound gets no error bar: its interval says nothing about the true value.
+  const isLowerBound = isLeast(result, measure);
+  const [low, high] = isLowerBound ? [] : possibleInterval(summary, isShare);
   const mean = summary.mean!;
   return {
     at,
-    value: mean / size,
-    low: (low ?? mean) / size,
-    high: (high ?? mean) / size,
-    doubt: doubtOf(result, name),
+    value: mean / divisor,
+    low: (low ?? mean) / divisor,
+    high: (high ?? mean) / divisor,
+    doubt: doubtOf(result, measure),
   };
 }
 
 /** Why a mean is doubtful: it is a lower bound, some trials have no value, or the round limit cut trials short. */
-function doubtOf(result: Result, name: string): FigurePoint["doubt"] {
-  if (isLeast(result, name)) return "least";
-  if (valueOf(result, name)!.count < result.trials.length) return "partial";
-  return isCutShort(result, name) ? "cut" : undefined;
+function doubtOf(result: Result, measure: string): FigurePoint["doubt"] {
+  if (isLeast(result, measure)) return "least";
+  if (valueOf(result, measure)!.count < result.trials.length) return "partial";
+  return isCutShort(result, measure) ? "cut" : undefined;
 }
 
-function notesOf(all: readonly Result[], name: string, settings: readonly Setting[]): string[] {
+/** A note for each result whose point is missing or doubtful. `settings` label the results. */
+function notesOf(all: readonly Result[], measure: string, settings: readonly Setting[]): string[] {
   return all.flatMap((each) => {
-    const summary = valueOf(each, name);
+    const summary = valueOf(each, measure);
     const label = labelOf(settings, each);
-    if (summary === undefined) return [`${label}: not plotted, because the run has no ${name}`];
-    if (summary.mean === null) return [`${label}: not plotted (${missingText(each, name)})`];
+    if (summary === undefined) return [`${label}: not plotted, because the run has no ${measure}`];
+    if (summary.mean === null) return [`${label}: not plotted (${missingText(each, measure)})`];
     const { length } = each.trials;
     const isPartial = summary.count < length;
     if (isPartial) return [`${label}: only ${summary.count} of ${length} trials have a value`];
-    return doubtOf(each, name) ? [`${label}: cut short at ${each.limit!.end}`] : [];
+    return doubtOf(each, measure) ? [`${label}: cut short at ${each.limit!.end}`] : [];
   });
 }

@@ -1,19 +1,24 @@
-/** `hearsay report --x time`: a measure over time, as a figure or as CSV. A `Course` is one run's curve. */
+/**
+ * `hearsay report --x time`: a measure over time, as a figure or as CSV.
+ *
+ * Each trial records a time series of the measure. A "curve" summarises the series of a run's trials: it has their
+ * median, mean and percentiles at each time. A `Course` is a curve together with its run and its measure.
+ */
 import { meantName } from "../../../shared/check.js";
 import { InputError } from "../../../shared/errors.js";
 import { listInWords } from "../../../shared/words.js";
 import { COVERAGE, seriesIn } from "../../../records/curves.js";
 import type { Csv } from "../../formats/csv.js";
-import type { Figure } from "../../formats/figure.js";
+import type { Figure, FigureSeries } from "../../formats/figure.js";
 import { faultsOf } from "../run/lines/events.js";
 import {
   alikeCourses,
-  BANDS,
+  BANDS as MEDIANS_NOTE,
   courseNotes,
   coursesOf,
   curveNames,
-  ENDS,
-  GAPS,
+  ENDS as UNEVEN_ENDS_NOTE,
+  GAPS as GAPS_NOTE,
   isExponential,
   leadingCurve,
   lineOf,
@@ -32,34 +37,38 @@ import { measureShown, settingShown } from "./units.js";
 
 /** Enough resolution for a journal column, which is 238 pt wide. */
 const POINTS_MAX = 500;
+const MEANS_NOTE = "Lines are means over the trials; bands span the 10th to the 90th percentile.";
 
 /** Whether --x selects the time axis. "round" is an alias, unless a setting has that name. */
 export function isOverTime({ settings }: Results, { x = "" }: Choice): boolean {
   return x === "time" || (/^rounds?$/.test(x) && settings.every(({ name }) => name !== x));
 }
 
+/** The trials of the first backend (arm) that has any. A sweep stores no trials, only finished `curves`. */
 function trialsOf({ record }: Result) {
   return record.arms.find(({ trials }) => trials.length > 0)?.trials ?? [];
 }
 
 /** The measures that can be plotted over time. */
-function seriesNames({ all }: Results): string[] {
-  const stored = all.flatMap((each) =>
-    Object.keys(each.curves ?? trialsOf(each)[0]?.series.measures ?? {}).filter((name) =>
-      Object.hasOwn(each.record.measures ?? {}, name),
-    ),
-  );
-  return [...new Set([...curveNames(all), COVERAGE, ...stored])].filter(
-    // Only the existence of a curve matters here, so two points are enough.
-    (name) => coursesOf(all, name, 2).length > 0,
-  );
+function plottableNames({ all }: Results): string[] {
+  // `curveNames` are the measures whose curves a report page shows. COVERAGE is the share of informed nodes.
+  const candidates = new Set([...curveNames(all), COVERAGE, ...all.flatMap(storedSeriesNames)]);
+  // Only the existence of a curve matters here, so two points are enough.
+  return [...candidates].filter((name) => coursesOf(all, name, 2).length > 0);
+}
+
+/** The names of a result's stored curves or series, as far as its record defines them as measures. */
+function storedSeriesNames(result: Result): string[] {
+  const seriesByName = result.curves ?? trialsOf(result)[0]?.series.measures ?? {};
+  const definitions = result.record.measures ?? {};
+  return Object.keys(seriesByName).filter((name) => Object.hasOwn(definitions, name));
 }
 
 /** @throws InputError if the measure has no time series; the message lists those that do */
 function chosenCourses(results: Results, name: string, pointsMax: number): Course<Result>[] {
   const courses = coursesOf(results.all, name, pointsMax);
   if (courses.length > 0) return courses;
-  const names = seriesNames(results);
+  const names = plottableNames(results);
   if (names.length === 0) throw noCurves(results);
   throw new InputError(
     `with --x time, --measure must be one of ${names.join(", ")}, got ${name}${meantName(name, names)}`,
@@ -74,12 +83,13 @@ function noCurves({ all }: Results): InputError {
   );
 }
 
-/** The measure to plot without --measure: the one that illustrates the headline, or else the first with a curve. */
+/** The measure to plot without --measure: the one that illustrates a run's main measure, or the first with a curve. */
 function defaultName(results: Results): string {
-  const [leading] = results.all.flatMap(
-    (each) => leadingCurve(each, answerNames(each)[0] ?? "") ?? [],
-  );
-  const names = seriesNames(results);
+  const [leading] = results.all.flatMap((each) => {
+    const [mainMeasure = ""] = answerNames(each);
+    return leadingCurve(each, mainMeasure) ?? [];
+  });
+  const names = plottableNames(results);
   const name = names.find((each) => each === leading) ?? names[0];
   if (name === undefined) throw noCurves(results);
   return name;
@@ -113,59 +123,78 @@ export function timeFigure(results: Results, choice: Choice): { figure: Figure; 
   checkAlike(courses, name, choice);
   const settings = labelSettings(results, choice);
   checkCount(courses.length, LINES_MAX, "lines", settings);
-  const lines = courses.map((course) => ({ ...lineOf(course), run: course.run }));
-  const { scenario } = courses[0]!.run.record;
   const ends = courses.map(({ curve }) => curve.time.at(-1) ?? 0);
-  const along =
-    scenario.clock.kind === "round"
+  const values = courses.flatMap((course) => lineOf(course).points.map(([, y]) => y));
+  // Each axis has a title, and a `size`: the divisor from the stored unit to the unit in the title.
+  const timeAxis =
+    courses[0]!.run.record.scenario.clock.kind === "round"
       ? { title: "Round", size: 1 }
       : settingShown({ field: "time", name: "Time", unit: "ms" }, ends);
-  const values = lines.flatMap(({ points }) => points.map(([, y]) => y));
-  const { title, size } = measureShown(courses[0]!.measure, values);
-  // Vertical lines mark where each fault begins and ends.
-  const faults = courses.flatMap(({ run }) => faultsOf(run.record.scenario));
-  const marks = faults.flatMap(({ from, to }) => [from, ...(to === null ? [] : [to])]);
-  const end = Math.max(...ends);
-  // The names of the faults that begin before the curves end. Unnamed faults are left out.
-  const faultNames = new Set(
-    faults.flatMap(({ name: fault = "", from }) => (from < end && fault) || []),
-  );
+  const valueAxis = measureShown(courses[0]!.measure, values);
+  const faults = faultMarks(courses, Math.max(...ends));
+  const curveNotes = courseNotes(courses);
   const figure: Figure = {
     title: choice.title,
-    along: { label: along.title, scale: "linear" },
-    value: { label: title, scale: isExponential(courses) ? "log" : "linear" },
-    series: lines.map(({ run, points, band = [] }) => ({
-      label: labelOf(settings, run),
-      points: points.map(([x, y]) => {
-        const value = y / size;
-        return { at: x / along.size, value, low: value, high: value };
-      }),
-      band: band.map(([x, low, high]) => ({
-        at: x / along.size,
-        low: low / size,
-        high: high / size,
-      })),
-    })),
-    marks: [...new Set(marks)].filter((at) => at <= end).map((at) => at / along.size),
-    // ENDS and GAPS are the texts of two notes: that trials end at different times, and that a curve has gaps.
+    along: { label: timeAxis.title, scale: "linear" },
+    value: { label: valueAxis.title, scale: isExponential(courses) ? "log" : "linear" },
+    series: courses.map((course) =>
+      figureLine(course, labelOf(settings, course.run), timeAxis.size, valueAxis.size),
+    ),
+    marks: faults.times.map((time) => time / timeAxis.size),
     notes: [
-      ...courseNotes(courses).filter((note) => note === ENDS || note === GAPS),
-      faultNames.size === 0 ? "" : `Vertical lines: ${[...faultNames].join("; ")}.`,
+      ...curveNotes.filter((note) => note === UNEVEN_ENDS_NOTE || note === GAPS_NOTE),
+      faults.note,
     ],
   };
-  // BANDS is the note that calls the lines medians, so it is replaced when they are means.
-  const notes = courseNotes(courses).map((note) =>
-    note === BANDS && choice.mean ? MEANS_NOTE : note,
+  const notes = curveNotes.map((note) =>
+    note === MEDIANS_NOTE && choice.mean ? MEANS_NOTE : note,
   );
   return { figure, notes: [...notes, ...missingNotes(results, choice, courses)] };
 }
 
-const MEANS_NOTE = "Lines are means over the trials; bands span the 10th to the 90th percentile.";
+/** A course as a line in the units of the axes. It has a shaded band, and its points have no error bars. */
+function figureLine(
+  course: Course<Result>,
+  label: string,
+  timeDivisor: number,
+  valueDivisor: number,
+): FigureSeries {
+  const { points, band = [] } = lineOf(course);
+  return {
+    label,
+    points: points.map(([time, y]) => {
+      const value = y / valueDivisor;
+      return { at: time / timeDivisor, value, low: value, high: value };
+    }),
+    band: band.map(([time, low, high]) => ({
+      at: time / timeDivisor,
+      low: low / valueDivisor,
+      high: high / valueDivisor,
+    })),
+  };
+}
 
-/** Replaces a curve's medians with means, keeping its gaps. */
+/** The times up to `end` at which a fault begins or ends, and a note that names the faults, if any have a name. */
+function faultMarks(
+  courses: readonly Course<Result>[],
+  end: number,
+): { times: number[]; note: string } {
+  const faults = courses.flatMap(({ run }) => faultsOf(run.record.scenario));
+  const times = new Set<number>();
+  const names = new Set<string>();
+  for (const { name = "", from, to } of faults) {
+    if (from <= end) times.add(from);
+    if (to !== null && to <= end) times.add(to);
+    if (from < end && name !== "") names.add(name);
+  }
+  const note = names.size === 0 ? "" : `Vertical lines: ${[...names].join("; ")}.`;
+  return { times: [...times], note };
+}
+
+/** `lineOf` plots a curve's `median`, so this puts the means in its place. It keeps the gaps, which are null. */
 function withMeans(course: Course<Result>): Course<Result> {
   const { median, mean } = course.curve;
-  const line = median.map((value, at) => (value === null ? null : mean[at]!));
+  const line = median.map((value, index) => (value === null ? null : mean[index]!));
   return { ...course, curve: { ...course.curve, median: line } };
 }
 
@@ -175,10 +204,11 @@ function checkAlike(courses: readonly Course<Result>[], name: string, { yTitle }
     throw new InputError(
       "one axis cannot show rounds and seconds: use the same clock for all runs",
     );
-  const firsts = alikeCourses(courses, name).map(([first]) => first!);
-  const isOneUnit = firsts.every(({ measure }) => measure.unit === firsts[0]!.measure.unit);
-  if (firsts.length === 1 || (isOneUnit && yTitle !== undefined)) return;
-  const found = firsts.map(
+  // One course from each group of courses that agree in unit and meaning.
+  const examples = alikeCourses(courses, name).map(([first]) => first!);
+  const isOneUnit = examples.every(({ measure }) => measure.unit === examples[0]!.measure.unit);
+  if (examples.length === 1 || (isOneUnit && yTitle !== undefined)) return;
+  const found = examples.map(
     ({ run }) => `“${textOf(run.record, name).meaning}” (${run.record.scenario.name})`,
   );
   const advice = isOneUnit ? ": name the axis with --y-title" : "";
@@ -194,21 +224,23 @@ export function timeCsv(
   choice: Choice,
   isTidy: boolean,
 ): { csv: Csv; notes: string[] } {
-  const customNames = curveNames(results.all);
-  const names = choice.measure ?? (customNames.length > 0 ? customNames : [defaultName(results)]);
-  const groups = names.map((name) => chosenCourses(results, name, Infinity));
+  const namesOnPage = curveNames(results.all);
+  const names = choice.measure ?? (namesOnPage.length > 0 ? namesOnPage : [defaultName(results)]);
+  const coursesByMeasure = names.map((name) => chosenCourses(results, name, Infinity));
+  const allCourses = coursesByMeasure.flat();
   const settings = labelSettings(results, choice);
   // Each kind of clock has its own time column, and a row fills only that of its run.
-  const clocks = [...new Set(groups.flat().map(({ run }) => run.record.scenario.clock.kind))];
-  const rows = groups.flat().flatMap((course) => {
+  const clocks = [...new Set(allCourses.map(({ run }) => run.record.scenario.clock.kind))];
+  const rows = allCourses.flatMap((course) => {
     const { run, measure } = course;
-    const head = settings.map(({ field }) => run.settings.get(field) ?? null);
-    return (isTidy ? trialRows(course) : curveRows(course)).map(([time, ...values]) => [
-      ...head,
+    const settingCells = settings.map(({ field }) => run.settings.get(field) ?? null);
+    const samples = isTidy ? trialSamples(course) : curveSamples(course);
+    return samples.map(({ time, cells }) => [
+      ...settingCells,
       measure.name,
       measure.unit,
-      ...clocks.map((kind) => (kind === run.record.scenario.clock.kind ? time! : null)),
-      ...values,
+      ...clocks.map((kind) => (kind === run.record.scenario.clock.kind ? time : null)),
+      ...cells,
     ]);
   });
   const columns = [
@@ -216,28 +248,40 @@ export function timeCsv(
     "measure",
     "unit",
     ...clocks.map((kind) => `time (${kind === "round" ? "rounds" : "ms"})`),
-    ...(isTidy
-      ? ["trial", "seed", "value"]
-      : ["median", "mean", "p10", "p90", "running", "trials"]),
+    ...(isTidy ? TRIAL_COLUMNS : CURVE_COLUMNS),
   ];
-  const notes = groups.flatMap((courses) => missingNotes(results, choice, courses));
+  const notes = coursesByMeasure.flatMap((courses) => missingNotes(results, choice, courses));
   return { csv: { columns, rows }, notes };
 }
 
-function curveRows({ run, curve }: Course<Result>): (number | null)[][] {
-  const { time, median, mean, low, high, running } = curve;
-  return time.map((each, at) => [
-    each,
-    ...[median, mean, low, high, running].map((column) => column[at] ?? null),
-    run.trials.length,
-  ]);
+/** The time of a CSV row, and its cells for CURVE_COLUMNS or TRIAL_COLUMNS. */
+interface Sample {
+  readonly time: number;
+  readonly cells: readonly (number | null)[];
 }
 
-function trialRows({ run, measure }: Course<Result>): (number | null)[][] {
+/** "running" counts the trials that have not ended yet. */
+const CURVE_COLUMNS = ["median", "mean", "p10", "p90", "running", "trials"];
+
+function curveSamples({ run, curve }: Course<Result>): Sample[] {
+  const { median, mean, low: p10, high: p90, running } = curve;
+  return curve.time.map((time, index) => {
+    const statistics = [median, mean, p10, p90, running].map((column) => column[index] ?? null);
+    return { time, cells: [...statistics, run.trials.length] };
+  });
+}
+
+const TRIAL_COLUMNS = ["trial", "seed", "value"];
+
+function trialSamples({ run, measure }: Course<Result>): Sample[] {
   if (trialsOf(run).length === 0)
     throw new InputError("a sweep does not store per-trial time series: omit --tidy");
-  return trialsOf(run).flatMap((trial, index) => {
+  return trialsOf(run).flatMap((trial, trialIndex) => {
+    // A run without the measure's series has a course only because its coverage stands in for that measure.
     const values = seriesIn(trial, measure.name) ?? trial.series.coverage;
-    return trial.series.time.map((time, at) => [time, index, trial.seed, values[at] ?? null]);
+    return trial.series.time.map((time, index) => ({
+      time,
+      cells: [trialIndex, trial.seed, values[index] ?? null],
+    }));
   });
 }

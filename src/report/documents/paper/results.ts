@@ -1,4 +1,8 @@
-/** Flattens runs and sweep combinations into one list of results, each with its settings, measures and trials. */
+/**
+ * Flattens runs and sweep combinations into one list of results, each with its settings, measures and trials.
+ * A `Setting` has a `field`, its path in the scenario ("parameters.fanout"), and a short `name` for readers ("fanout").
+ * A result's `settings` map each field to its value.
+ */
 import type { RunRecord, ScenarioRecord } from "../../../records/run/record.js";
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { checkChoice } from "../../../shared/check.js";
@@ -9,7 +13,7 @@ import {
   bareValue,
   groupedBy,
   wordsOf,
-  type Result as WithSettings,
+  type Result as BaseResult,
   type Setting,
   type Value,
 } from "../results.js";
@@ -18,8 +22,8 @@ import { prepareRuns, settingsOf } from "../run/runs.js";
 import { answerNames, shownNames, textOf, valueOf } from "../run/values.js";
 import { combinationsOf } from "../sweep/combinations.js";
 
-export interface Result extends WithSettings {
-  /** A value for each trial; undefined where the record has only summaries. */
+export interface Result extends BaseResult {
+  /** Gives a measure's value in each trial. There is no such function if the record has only summaries. */
   readonly valuesOf: ((measure: string) => readonly (number | null)[]) | undefined;
 }
 
@@ -44,23 +48,42 @@ export function resultsOf(
   const all = [...sweeps.flatMap(sweepResults), ...runResults(runs)];
   if (all.length === 0) throw new InputError("RECORD has no finished trial");
   const swept = sweeps.flatMap(({ settings }) => settings);
-  const byField = new Map<string, Setting>();
-  const add = ({ field, name, unit }: Setting): void => {
-    // A setting whose short name is taken goes by its full field. `--latency` sets two fields, a distribution
-    // (network.latency) and a number, and the short name is reserved for the number.
-    const isTaken =
-      field === "network.latency" || [...byField.values()].some((other) => other.name === name);
-    byField.set(field, { field, name: isTaken ? field : name, unit });
-  };
-  for (const setting of swept) if (!byField.has(setting.field)) add(setting);
+  const others = unsweptSettings(all, swept, titleOf);
+  return { settings: withUniqueNames([...swept, ...others]), all };
+}
+
+/** The settings that the results have, but that no sweep varies. */
+function unsweptSettings(
+  all: readonly Result[],
+  swept: readonly Setting[],
+  titleOf: (field: string, protocol: string) => Omit<Setting, "field">,
+): Setting[] {
+  const knownFields = new Set(swept.map(({ field }) => field));
+  const unswept: Setting[] = [];
   for (const { settings, record } of all) {
-    for (const field of settings.keys())
-      if (!byField.has(field)) add({ field, ...titleOf(field, record.scenario.protocol) });
+    for (const field of settings.keys()) {
+      if (knownFields.has(field)) continue;
+      knownFields.add(field);
+      unswept.push({ field, ...titleOf(field, record.scenario.protocol) });
+    }
   }
-  return { settings: [...byField.values()], all };
+  return unswept;
+}
+
+/** Keeps the first setting for each field. A setting whose short name is taken goes by its full field. */
+function withUniqueNames(settings: readonly Setting[]): Setting[] {
+  const unique: Setting[] = [];
+  for (const { field, name, unit } of settings) {
+    if (unique.some((other) => other.field === field)) continue;
+    // --latency sets both a distribution (network.latency) and a number. The short name is reserved for the number.
+    const isTaken = field === "network.latency" || unique.some((other) => other.name === name);
+    unique.push({ field, name: isTaken ? field : name, unit });
+  }
+  return unique;
 }
 
 function runResults(records: readonly RunRecord[]): Result[] {
+  // `withDeclarations` adds the definitions of measures that old records lack, and `textOf` looks one up.
   return prepareRuns(records.map(withDeclarations))
     .filter(({ trials }) => trials.length > 0)
     .map((run) => ({
@@ -74,16 +97,15 @@ function sweepResults(sweep: SweepRecord): Result[] {
   return combinationsOf(sweep).map((each) => {
     const { scenario } = each.record;
     const stored = each.run.trialValues;
+    const settings = new Map([...scenarioSettings(scenario, sweep.id), ...each.settings]);
+    if (stored === undefined) return { ...each, settings, valuesOf: undefined };
     const missingValues = Array<null>(each.trials.length).fill(null);
-    return {
-      ...each,
-      settings: new Map([...scenarioSettings(scenario, sweep.id), ...each.settings]),
-      valuesOf:
-        stored &&
-        // A time such as timeTo99 may be stored under a name with its unit, such as roundsTo99.
-        ((name) =>
-          stored[name] ?? stored[storedTime(name, scenario.clock.kind) ?? ""] ?? missingValues),
+    const valuesOf = (name: string): readonly (number | null)[] => {
+      // A time such as timeTo99 may be stored under a name with its unit, such as roundsTo99. Other measures have none.
+      const nameWithUnit = storedTime(name, scenario.clock.kind) ?? "";
+      return stored[name] ?? stored[nameWithUnit] ?? missingValues;
     };
+    return { ...each, settings, valuesOf };
   });
 }
 
@@ -92,13 +114,18 @@ function scenarioSettings(scenario: ScenarioRecord, id: string): (readonly [stri
   return [...settingsOf(scenario), ["scenario", scenario.name], ["record", id]];
 }
 
-/** @throws InputError for an unknown setting, listing the valid names */
+/**
+ * Finds the setting that the user gave to `flag`: by its name or field, or else by the last part of its field.
+ * @throws InputError for an unknown setting, listing the valid names
+ */
 export function findSetting({ settings }: Results, flag: string, name: string): Setting {
   const found =
     settings.find((each) => each.name === name || each.field === name) ??
     settings.find(({ field }) => field.endsWith(`.${name}`));
+  if (found !== undefined) return found;
+  // No setting has this name, so checkChoice throws its usual error.
   const names = settings.map((each) => each.name);
-  return found ?? settings[names.indexOf(checkChoice(flag, name, names))]!;
+  return settings[names.indexOf(checkChoice(flag, name, names))]!;
 }
 
 /** The given settings, and as few others as are needed to distinguish all results, so that no two are merged. */
@@ -109,12 +136,15 @@ export function distinguishingSettings(
   const groupCount = (chosen: readonly Setting[]): number => groupedBy(chosen, all).length;
   const nameCount = new Set(all.map(({ record }) => record.scenario.name)).size;
   const hasNumericAxis = given.some(({ field }) => typeof all[0]!.settings.get(field) === "number");
-  // The scenario name is the best label, so it has priority 1 and is tried first. All other settings have 0.
-  // So does the name if there is a numeric axis and every result has its own name: each point would become a line.
-  const priority = ({ field }: Setting): number =>
-    Number(field === "scenario" && !(hasNumericAxis && nameCount === all.length));
+  // The scenario's name is the best label, so it is tried first. The exception is a numeric axis on which every result
+  // has its own name: there the name would make a separate line of each point.
+  const triesNameFirst = !(hasNumericAxis && nameCount === all.length);
+  const isName = ({ field }: Setting): boolean => field === "scenario";
+  const candidates = triesNameFirst
+    ? [...settings.filter(isName), ...settings.filter((each) => !isName(each))]
+    : settings;
   const chosen = [...given];
-  for (const setting of settings.toSorted((a, b) => priority(b) - priority(a))) {
+  for (const setting of candidates) {
     if (groupCount([...chosen, setting]) > groupCount(chosen)) chosen.push(setting);
   }
   return chosen;
@@ -131,13 +161,13 @@ export function settingText(setting: Setting, result: Result): string {
 export const labelOf = (settings: readonly Setting[], result: Result): string =>
   wordsOf(settings, result).join(", ");
 
-/** Every measure that applies to at least one result, headline measures first. */
+/** Every measure that applies to at least one result. The main measures (`answerNames`) come first. */
 export function measureNames({ all }: Results): string[] {
   return [...new Set([...all.flatMap(answerNames), ...all.flatMap(shownNames)])];
 }
 
 /**
- * The requested measures, or by default the runs' headline measures.
+ * The requested measures. By default they are the runs' main measures, as far as the runs can be compared by them.
  * @throws InputError for an unknown measure
  */
 export function chosenMeasures(results: Results, asked: readonly string[] = []): string[] {

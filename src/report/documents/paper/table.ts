@@ -1,4 +1,8 @@
-/** A results table for publication: the settings that vary, then the measures. Units appear in the column headers. */
+/**
+ * A results table for publication: the settings that vary, then the measures. Units appear in the column headers.
+ * A `Result` is a run, or one combination of a sweep. `valueOf` gives its summary of a measure over the trials, and
+ * `textOf` gives the measure's definition.
+ */
 import { InputError } from "../../../shared/errors.js";
 import { isCentred, possibleInterval } from "../../../simulator/metrics/summary.js";
 import type { GroupedTable } from "../../formats/latex.js";
@@ -22,7 +26,9 @@ import { measureShown } from "./units.js";
 
 interface MeasureColumn {
   readonly title: string;
+  /** Whether the result has a value in this column. */
   readonly has: (result: Result) => boolean;
+  /** The cell of such a result. */
   readonly text: (result: Result) => string;
 }
 
@@ -32,38 +38,52 @@ export function paperTable(results: Results, choice: Choice): GroupedTable {
   const by = (choice.by ?? []).map((each) => findSetting(results, "--by", each));
   const x = choice.x === undefined ? undefined : findSetting(results, "--x", choice.x);
   const measures = chosenMeasures(results, choice.measure).flatMap((name) => columnsOf(all, name));
-  const counts = new Set(all.map(({ trials }) => trials.length));
-  const caption = meansCaption(counts.size === 1 ? all[0]!.trials.length : undefined);
-  const chosen = distinguishingSettings(results, x === undefined ? by : [x, ...by]).filter(
-    (each) => each !== x,
-  );
-  const settings = chosen.length > 0 ? chosen : [findSetting(results, "--by", "scenario")];
-  const rows = sortedGroups(all, settings);
-  const heads = settings.map((setting): Column => {
-    const isNumber = typeof all[0]!.settings.get(setting.field) === "number";
-    return { title: setting.name, align: isNumber ? "right" : "left" };
-  });
-  const table = (columns: readonly MeasureColumn[]): Table => ({
-    caption,
-    columns: [...heads, ...columns.map(({ title }): Column => ({ title, align: "right" }))],
-    rows: rows.map((row) => [
-      ...settings.map((setting) => settingText(setting, row[0]!)),
-      ...columns.map(({ has, text }) => row.filter(has).map(text)[0] ?? "–"),
-    ]),
-  });
-  if (x === undefined) return table(measures);
-  const [first] = measures;
-  if (first === undefined || (choice.measure ?? []).length > 1 || !all.every(first.has))
+  const settings = rowSettings(results, x, by);
+  if (x === undefined) return tableOf(all, settings, measures);
+  const [measure] = measures;
+  if (measure === undefined || (choice.measure ?? []).length > 1 || !all.every(measure.has))
     throw new InputError(
       "with --x, a table requires a single --measure that all runs report in the same unit",
     );
-  // With --x: one column per value of x, under a shared heading that starts after the setting columns.
   const columns = sortedGroups(all, [x]).map((columnResults) => ({
     title: labelOf([x], columnResults[0]!),
     has: (result: Result) => columnResults.includes(result),
-    text: first.text,
+    text: measure.text,
   }));
-  return { ...table(columns), group: { title: first.title, first: settings.length } };
+  // The measure's title spans these columns. `first` is the index of the first of them.
+  const group = { title: measure.title, first: settings.length };
+  return { ...tableOf(all, settings, columns), group };
+}
+
+/** The settings that label the rows: those of --by, and any others but `x` that are needed to tell results apart. */
+function rowSettings(results: Results, x: Setting | undefined, by: readonly Setting[]): Setting[] {
+  const given = x === undefined ? by : [x, ...by];
+  const chosen = distinguishingSettings(results, given).filter((each) => each !== x);
+  return chosen.length > 0 ? chosen : [findSetting(results, "--by", "scenario")];
+}
+
+/** A table with a row for each combination of the values of `settings`. */
+function tableOf(
+  all: readonly Result[],
+  settings: readonly Setting[],
+  measureColumns: readonly MeasureColumn[],
+): Table {
+  const trialCounts = new Set(all.map(({ trials }) => trials.length));
+  const caption = meansCaption(trialCounts.size === 1 ? all[0]!.trials.length : undefined);
+  const settingHeads = settings.map((setting): Column => {
+    const isNumber = typeof all[0]!.settings.get(setting.field) === "number";
+    return { title: setting.name, align: isNumber ? "right" : "left" };
+  });
+  const measureHeads = measureColumns.map(({ title }): Column => ({ title, align: "right" }));
+  const rows = sortedGroups(all, settings).map((rowResults) => {
+    const settingCells = settings.map((setting) => settingText(setting, rowResults[0]!));
+    const measureCells = measureColumns.map(({ has, text }) => {
+      const result = rowResults.find(has);
+      return result === undefined ? "–" : text(result);
+    });
+    return [...settingCells, ...measureCells];
+  });
+  return { caption, columns: [...settingHeads, ...measureHeads], rows };
 }
 
 /**
@@ -74,6 +94,7 @@ function sortedGroups(all: readonly Result[], settings: readonly Setting[]): Res
   const [first, ...others] = settings;
   if (first === undefined) return [[...all]];
   const numberOf = ([result]: Result[]): number => Number(result!.settings.get(first.field));
+  // Words give NaN, which `|| 0` turns into a tie.
   return groupedBy([first], all)
     .sort((a, b) => numberOf(a) - numberOf(b) || 0)
     .flatMap((group) => sortedGroups(group, others));
@@ -84,13 +105,14 @@ function columnsOf(all: readonly Result[], name: string): MeasureColumn[] {
   const withMeasure = all.filter((each) => valueOf(each, name) !== undefined);
   return [...Map.groupBy(withMeasure, (each) => measureKey(each, name)).values()].map((group) => {
     const means = group.flatMap((each) => valueOf(each, name)!.mean ?? []);
-    const { title, size } = measureShown(textOf(group[0]!.record, name), means);
+    // The divisor converts from the stored unit to the unit in the title.
+    const { title, size: divisor } = measureShown(textOf(group[0]!.record, name), means);
     const members = new Set(group);
-    const largest = means.reduce((most, mean) => Math.max(most, Math.abs(mean)), 0) / size;
+    const largest = means.reduce((most, mean) => Math.max(most, Math.abs(mean)), 0) / divisor;
     return {
       title,
       has: (each) => members.has(each),
-      text: (each) => cellOf(each, name, size, decimalsFor(largest, 3)),
+      text: (each) => cellOf(each, name, divisor, decimalsFor(largest, 3)),
     };
   });
 }
@@ -102,33 +124,38 @@ function decimalsFor(value: number, digits: number): number {
 }
 
 /**
- * Formats a cell as "10.8 ± 1.0", using the column's decimals, or more if needed for two significant digits.
- * @param size the divisor from the stored unit to the column's unit
+ * Formats a mean and its 95 % interval as "10.8 ± 1.0". It uses the column's decimals, or more if two significant
+ * digits need them.
  */
-function cellOf(result: Result, name: string, size: number, columnDecimals: number): string {
+function cellOf(result: Result, name: string, divisor: number, columnDecimals: number): string {
   const summary = valueOf(result, name)!;
   if (summary.mean === null) return missingText(result, name);
-  if (summary.count === result.trials.length && atOnceText(result, name) !== "")
-    return atOnceText(result, name);
+  const trialCount = result.trials.length;
+  // Some times of 0 are shown in words, such as "from the start". For any other value the text is empty.
+  const zeroTimeWords = atOnceText(result, name);
+  if (summary.count === trialCount && zeroTimeWords !== "") return zeroTimeWords;
+
   const isShare = textOf(result.record, name).unit === "share";
-  const mean = summary.mean / size;
+  const shownMean = summary.mean / divisor;
   // For a share close to 100 %, the distance from 100 % decides the digits.
-  const decimals = Math.max(
-    columnDecimals,
-    decimalsFor(isShare && mean > 99 ? 100 - mean : mean, 2),
-  );
-  const format = (value: number): string => (value / size).toFixed(decimals);
-  const [low, high] = summary.ci95;
-  const [clampedLow, clampedHigh] = possibleInterval(summary, isShare);
-  const { length } = result.trials;
-  const trialsNote = summary.count < length ? ` (${summary.count} of ${length})` : "";
-  if (isLeast(result, name)) return `at least ${format(summary.mean)}${trialsNote}`;
+  const significantPart = isShare && shownMean > 99 ? 100 - shownMean : shownMean;
+  const decimals = Math.max(columnDecimals, decimalsFor(significantPart, 2));
+  const format = (value: number): string => (value / divisor).toFixed(decimals);
+  const meanText = format(summary.mean);
+
+  // `summary.count` is the number of trials that have a value.
+  const trialsNote = summary.count < trialCount ? ` (${summary.count} of ${trialCount})` : "";
+  const isLowerBound = isLeast(result, name);
+  if (isLowerBound) return `at least ${meanText}${trialsNote}`;
   const suffix = `${trialsNote}${isCutShort(result, name) ? ", cut short" : ""}`;
-  if (low === null || high === null || low === high) return `${format(summary.mean)}${suffix}`;
+
+  const [low, high] = summary.ci95;
+  if (low === null || high === null || low === high) return `${meanText}${suffix}`;
   // An interval that is clamped to the possible values, or asymmetric, cannot be written with ±.
+  const [clampedLow, clampedHigh] = possibleInterval(summary, isShare);
   if (clampedLow !== low || clampedHigh !== high || !isCentred(summary.mean, summary.ci95))
-    return `${format(summary.mean)} (${format(clampedLow!)} to ${format(clampedHigh!)})${suffix}`;
-  // A narrow interval is rounded up: 0 would claim certainty.
-  const half = Math.max((high - low) / 2, size * 10 ** -decimals);
-  return `${format(summary.mean)} ± ${format(half)}${suffix}`;
+    return `${meanText} (${format(clampedLow!)} to ${format(clampedHigh!)})${suffix}`;
+  // A narrow interval is rounded up to 1 in the last decimal place, because 0 would claim certainty.
+  const halfWidth = Math.max((high - low) / 2, divisor * 10 ** -decimals);
+  return `${meanText} ± ${format(halfWidth)}${suffix}`;
 }

@@ -7,17 +7,36 @@ import type { Csv } from "../../formats/csv.js";
 import { shownNames } from "../run/values.js";
 import { chosenMeasures, measureNames, type Result, type Results } from "./results.js";
 
-interface MeasureColumn {
+interface Heading {
   readonly name: string;
   readonly unit: string;
 }
 
+interface MeasureColumn extends Heading {
+  /** The results that fill this column. The cells of all others are empty. */
+  readonly results: ReadonlySet<Result>;
+}
+
 /**
- * A measure reported in two units, such as rounds and milliseconds, is split into two columns.
+ * @param asked the names given to --measure; by default, all measures are exported
  * @throws InputError for a sweep that stores only summaries
  */
 export function tidyCsv(results: Results, asked: readonly string[] = []): Csv {
-  const { all } = results;
+  checkHasTrials(results);
+  const measures = measureColumns(results, asked);
+  // Each trial has its own seed, so a separate column replaces that setting.
+  const settings = results.settings.filter(({ field }) => field !== "seed");
+  const rows = results.all.flatMap((result) => trialRows(result, settings, measures));
+  const measureHeads = measures.map(headOf);
+  // If a setting has the same name as a measure, its column uses the full field name.
+  const settingHeads = settings.map((each) =>
+    measureHeads.includes(headOf(each)) ? headOf({ ...each, name: each.field }) : headOf(each),
+  );
+  return { columns: [...settingHeads, "trial", "seed", ...measureHeads], rows };
+}
+
+/** A result that stores only summaries lacks `valuesOf`, the function that gives a measure's value in each trial. */
+function checkHasTrials({ all }: Results): void {
   const withoutTrials = all.find(({ valuesOf }) => valuesOf === undefined);
   if (withoutTrials !== undefined) {
     throw new InputError(
@@ -25,37 +44,45 @@ export function tidyCsv(results: Results, asked: readonly string[] = []): Csv {
         `run it again, with at most ${formatCount(TRIALS_KEPT_MAX)} trials in total, or omit --tidy`,
     );
   }
-  const names = asked.length > 0 ? chosenMeasures(results, asked) : measureNames(results);
-  const namesByResult = new Map(
-    all.map((each) => [each, asked.length > 0 ? names : shownNames(each)]),
-  );
-  const has = (result: Result, { name, unit }: MeasureColumn): boolean =>
-    namesByResult.get(result)!.includes(name) && unitIn(result.record, name) === unit;
-  const measures = names.flatMap((name) =>
-    [...new Set(all.map(({ record }) => unitIn(record, name)))]
-      .map((unit) => ({ name, unit }))
-      .filter((column) => all.some((each) => has(each, column))),
-  );
-  const settings = results.settings.filter(({ field }) => field !== "seed");
-  const rows = all.flatMap((result) => {
-    const settingValues = settings.map(({ field }) => result.settings.get(field) ?? null);
-    const values = measures.map((each) => (has(result, each) ? result.valuesOf!(each.name) : []));
-    return Array.from({ length: result.trials.length }, (_, trial) => [
-      ...settingValues,
-      trial,
-      // Trial k uses seed + k, as an unsigned 32-bit integer.
-      (result.record.scenario.seed + trial) >>> 0,
-      ...values.map((each) => each[trial] ?? null),
-    ]);
-  });
-  const heads = measures.map(headOf);
-  // If a setting has the same name as a measure, its column uses the full field name.
-  const settingHeads = settings.map((each) =>
-    heads.includes(headOf(each)) ? headOf({ ...each, name: each.field }) : headOf(each),
-  );
-  return { columns: [...settingHeads, "trial", "seed", ...heads], rows };
 }
 
-function headOf({ name, unit }: MeasureColumn): string {
-  return ["", "number", name].includes(unit) ? name : `${name} (${unit})`;
+/** A column for each measure and unit. A measure that is in rounds in one run, and in ms in another, gets two. */
+function measureColumns(results: Results, asked: readonly string[]): MeasureColumn[] {
+  const { all } = results;
+  const isAsked = asked.length > 0;
+  const names = isAsked ? chosenMeasures(results, asked) : measureNames(results);
+  // Without --measure, each result exports only the measures that its own report shows.
+  const exportedNames = new Map(all.map((each) => [each, isAsked ? names : shownNames(each)]));
+  const columns: MeasureColumn[] = [];
+  for (const name of names) {
+    for (const [unit, withUnit] of Map.groupBy(all, ({ record }) => unitIn(record, name))) {
+      const exporting = withUnit.filter((each) => exportedNames.get(each)!.includes(name));
+      if (exporting.length > 0) columns.push({ name, unit, results: new Set(exporting) });
+    }
+  }
+  return columns;
+}
+
+function trialRows(
+  result: Result,
+  settings: Results["settings"],
+  measures: readonly MeasureColumn[],
+) {
+  const settingValues = settings.map(({ field }) => result.settings.get(field) ?? null);
+  const valuesByColumn = measures.map(({ name, results }) =>
+    results.has(result) ? result.valuesOf!(name) : [],
+  );
+  return Array.from({ length: result.trials.length }, (_, trial) => [
+    ...settingValues,
+    trial,
+    // Trial k uses seed + k, as an unsigned 32-bit integer.
+    (result.record.scenario.seed + trial) >>> 0,
+    ...valuesByColumn.map((values) => values[trial] ?? null),
+  ]);
+}
+
+/** "timeTo99 (ms)". A unit that adds nothing is left out: "nodes" rather than "nodes (nodes)". */
+function headOf({ name, unit }: Heading): string {
+  const isUnitless = unit === "" || unit === "number";
+  return isUnitless || unit === name ? name : `${name} (${unit})`;
 }

@@ -10,52 +10,62 @@ export interface Shown {
   readonly size: number;
 }
 
-type UnitScale = readonly [name: string, size: number];
+interface DisplayUnit {
+  /** Empty if the title needs no unit. */
+  readonly symbol: string;
+  /** How many of the stored unit make one of this unit. */
+  readonly size: number;
+}
 
-const BYTES = ["B", "KiB", "MiB", "GiB", "TiB"].map((name, power): UnitScale => [
-  name,
-  1024 ** power,
-]);
+const BYTES = ["B", "KiB", "MiB", "GiB", "TiB"].map((symbol, power): DisplayUnit => {
+  return { symbol, size: 1024 ** power };
+});
 
 /** For each stored unit, its display units in ascending order. */
-const DISPLAY_UNITS: Readonly<Record<string, readonly UnitScale[]>> = {
+const DISPLAY_UNITS: Readonly<Record<string, readonly DisplayUnit[]>> = {
   ms: [
-    ["µs", 1e-3],
-    ["ms", 1],
-    ["s", 1e3],
+    { symbol: "µs", size: 1e-3 },
+    { symbol: "ms", size: 1 },
+    { symbol: "s", size: 1e3 },
   ],
   ns: [
-    ["ns", 1],
-    ["µs", 1e3],
-    ["ms", 1e6],
+    { symbol: "ns", size: 1 },
+    { symbol: "µs", size: 1e3 },
+    { symbol: "ms", size: 1e6 },
   ],
-  share: [["%", 0.01]],
+  // A share is stored as a fraction of 1.
+  share: [{ symbol: "%", size: 0.01 }],
   bytes: BYTES,
-  "bytes/s": BYTES.map(([name, size]) => [`${name}/s`, size]),
-  joules: [["J", 1]],
-  "per second": [["1/s", 1]],
+  "bytes/s": BYTES.map(({ symbol, size }) => ({ symbol: `${symbol}/s`, size })),
+  joules: [{ symbol: "J", size: 1 }],
+  "per second": [{ symbol: "1/s", size: 1 }],
   // The labels of these measures already say "per hour".
-  "per hour": [["", 1]],
-  number: [["", 1]],
+  "per hour": [{ symbol: "", size: 1 }],
+  number: [{ symbol: "", size: 1 }],
 };
 
 /** Picks the largest display unit in which the median of the non-zero magnitudes is at least 1. */
-function inUnit(label: string, unit: string, values: readonly number[]): Shown {
+function inUnit(label: string, storedUnit: string, values: readonly number[]): Shown {
   const magnitudes = values
     .map(Math.abs)
     .filter((value) => value > 0)
     .sort((a, b) => a - b);
-  const median = magnitudes[magnitudes.length >> 1] ?? 1;
-  const scales = Object.hasOwn(DISPLAY_UNITS, unit) ? DISPLAY_UNITS[unit]! : [[unit, 1] as const];
-  const [name, size] = scales.findLast((scale) => scale[1] <= median) ?? scales[0]!;
-  const showsUnit = name !== "" && name !== label.toLowerCase();
-  return { title: showsUnit ? `${label} (${name})` : label, size };
+  const median = magnitudes[Math.floor(magnitudes.length / 2)] ?? 1;
+  const candidates = Object.hasOwn(DISPLAY_UNITS, storedUnit)
+    ? DISPLAY_UNITS[storedUnit]!
+    : [{ symbol: storedUnit, size: 1 }];
+  const { symbol, size } = candidates.findLast((each) => each.size <= median) ?? candidates[0]!;
+  // A title such as "Rounds (rounds)" would say the same thing twice.
+  const showsUnit = symbol !== "" && symbol !== label.toLowerCase();
+  return { title: showsUnit ? `${label} (${symbol})` : label, size };
 }
 
+/** The title and unit for showing these values of a measure. */
 export function measureShown(measure: Measure, values: readonly number[]): Shown {
   return inUnit(headOf(measure), measure.unit, values);
 }
 
+/** The title and unit for showing these values of a setting. Packet loss is shown in per cent. */
 export function settingShown({ field, name, unit }: Setting, values: readonly number[]): Shown {
   return inUnit(name, field === "network.lossRatio" ? "share" : unit, values);
 }

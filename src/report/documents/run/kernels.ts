@@ -1,4 +1,9 @@
-/** Breaks a run's time down by kernel, comparing WASM with TypeScript and several threads with one. */
+/**
+ * Breaks a run's time down by kernel, comparing WASM with TypeScript and several threads with one.
+ *
+ * A record has a variant (in `arms`) for each backend, with that backend's trials. A trial has its wall time in
+ * `elapsedMs`, the time of each kernel in `kernelMs`, and a `digest` that is equal for trials with identical results.
+ */
 import type { RunVariant, TrialRecord } from "../../../records/run/record.js";
 import { pairedRatio } from "../../../shared/statistics/interval.js";
 import { mean, sum } from "../../../shared/statistics/sum.js";
@@ -21,24 +26,29 @@ import { PLAIN_GAIN } from "./plain-gain.js";
 import { speedupOf, variantOf, type Run } from "./runs.js";
 import { memoryNote } from "./speed.js";
 
-/** A part of a round, with a function that reads its time from a trial. */
-type Part = readonly [name: string, ms: (trial: TrialRecord) => number];
+/** A part of the work of a round. */
+interface Part {
+  readonly name: string;
+  /** The time that a trial spent in this part, over all its rounds. */
+  readonly msOf: (trial: TrialRecord) => number;
+}
 
-const KERNELS = Object.entries(KERNEL_NAMES).map(([key, name]): Part => [
+/** Peer sampling, Bloom dedup and Merkle diffing. */
+const KERNELS = Object.entries(KERNEL_NAMES).map(([key, name]): Part => ({
   name,
-  ({ kernelMs }) => kernelMs![key as keyof typeof KERNEL_NAMES],
-]);
+  msOf: ({ kernelMs }) => kernelMs![key as keyof typeof KERNEL_NAMES],
+}));
 /** The label for time spent outside the kernels, mostly on the model's own lists and version tracking. */
 const OUTSIDE_KERNELS = "model and messages";
 const PARTS: readonly Part[] = [
   ...KERNELS,
-  ["Merkle updating", ({ kernelMs }) => kernelMs!.merkleUpdate],
-  [
-    OUTSIDE_KERNELS,
-    ({ kernelMs, elapsedMs }) => Math.max(0, elapsedMs - sum(Object.values(kernelMs!))),
-  ],
+  { name: "Merkle updating", msOf: ({ kernelMs }) => kernelMs!.merkleUpdate },
+  {
+    name: OUTSIDE_KERNELS,
+    msOf: ({ kernelMs, elapsedMs }) => Math.max(0, elapsedMs - sum(Object.values(kernelMs!))),
+  },
 ];
-const WHOLE: Part = ["the whole round", ({ elapsedMs }) => elapsedMs];
+const WHOLE: Part = { name: "the whole round", msOf: ({ elapsedMs }) => elapsedMs };
 
 /** With geometric means, dividing two times in a table gives the speed-up shown next to them. */
 function geometricMean(times: readonly number[]): number {
@@ -52,12 +62,11 @@ export function timesKernels({ trials }: Run): boolean {
 
 /** Finds the run that makes this a kernel speed report: its main measure is wall time, and both backends agree. */
 export function kernelRun(runs: readonly Run[]): Run | undefined {
-  return runs.find(
-    (run) =>
-      run.record.scenario.answer?.[0] === "elapsedMs" &&
-      timesKernels(run) &&
-      speedupOf(run) !== null,
-  );
+  return runs.find((run) => {
+    const mainMeasure = run.record.scenario.answer?.[0];
+    // A run has a speed-up only if both backends ran and agree.
+    return mainMeasure === "elapsedMs" && timesKernels(run) && speedupOf(run) !== null;
+  });
 }
 
 function trialsOf(run: Run, backend: RunVariant["backend"]): readonly TrialRecord[] {
@@ -66,27 +75,28 @@ function trialsOf(run: Run, backend: RunVariant["backend"]): readonly TrialRecor
 
 /** A part's time in `slower` divided by its time in `faster`, paired by seed. Undefined if the part did not run. */
 function ratioOf(
-  [name, ms]: Part,
+  { name, msOf }: Part,
   slower: readonly TrialRecord[],
   faster: readonly TrialRecord[],
 ): NamedRatio | undefined {
   const pairs = slower.flatMap((trial) => {
     const other = faster.find(({ seed }) => seed === trial.seed);
-    return other === undefined ? [] : [[ms(trial), ms(other)] as const];
+    return other === undefined ? [] : [{ slowerMs: msOf(trial), fasterMs: msOf(other) }];
   });
   const ratio = pairedRatio(
-    pairs.map(([time]) => time),
-    pairs.map(([, time]) => time),
+    pairs.map(({ slowerMs }) => slowerMs),
+    pairs.map(({ fasterMs }) => fasterMs),
   );
   return ratio === null ? undefined : { name, ...ratio };
 }
 
+/** WASM's speed-up over TypeScript in one part. */
 function backendRatio(run: Run, part: Part): NamedRatio | undefined {
   if (speedupOf(run) === null) return undefined;
   return ratioOf(part, trialsOf(run, "ts"), trialsOf(run, "wasm"));
 }
 
-/** The three kernels, then the whole round. */
+/** WASM's speed-ups in the three kernels, then in the whole round. */
 export function kernelRatios(run: Run): NamedRatio[] {
   return [...KERNELS, WHOLE].flatMap((part) => backendRatio(run, part) ?? []);
 }
@@ -115,7 +125,10 @@ export function roundNote(run: Run): string {
   return `With ${size}, a round takes ${wasm} and ${formatDuration(roundMs("ts"))} on TypeScript. ${memoryNote([run])}`;
 }
 
-/** Compares WASM with a plain JavaScript loop, which is closer to what readers would write than the TypeScript backend. */
+/**
+ * Compares WASM with a plain JavaScript loop, which is closer to what readers would write than the TypeScript backend.
+ * PLAIN_GAIN holds the speed-ups from an earlier benchmark.
+ */
 export function plainNote(): string {
   const { processor, sampling, whole } = PLAIN_GAIN;
   return (
@@ -136,7 +149,7 @@ export function kernelTable(run: Run): Table {
       ...(isCompared ? ["Speed-up", "95 % interval"] : []),
     ),
     rows: [...PARTS, WHOLE].map((part) => {
-      const [name, msOf] = part;
+      const { name, msOf } = part;
       const ratio = backendRatio(run, part);
       const compared = ratio === undefined ? ["–", "–"] : [speedupText(ratio), intervalText(ratio)];
       return [
@@ -148,16 +161,14 @@ export function kernelTable(run: Run): Table {
   };
 }
 
-/** Finds a single-worker run of the same trials, identified by its digest. */
+/** For a run on several workers, finds a single-worker run of the same trials, identified by its first digest. */
 export function oneWorkerRun(run: Run, runs: readonly Run[]): Run | undefined {
   if ((run.variant?.workers ?? 1) === 1) return undefined;
-  const digest = trialsOf(run, "wasm")[0]?.digest;
+  const firstDigest = (each: Run) => trialsOf(each, "wasm")[0]?.digest;
+  const digest = firstDigest(run);
+  if (digest === undefined) return undefined;
   return runs.find(
-    (other) =>
-      other.variant?.workers === 1 &&
-      timesKernels(other) &&
-      digest !== undefined &&
-      trialsOf(other, "wasm")[0]?.digest === digest,
+    (other) => other.variant?.workers === 1 && timesKernels(other) && firstDigest(other) === digest,
   );
 }
 
@@ -176,6 +187,7 @@ export function threadsSentence(run: Run, singleWorkerRun: Run): string {
   return `On WASM, ${run.variant!.workers} worker threads are ${times} as fast as one (${interval}), with equal digests.`;
 }
 
+/** A bar for one worker and a bar for several, each split into the time inside and outside the kernels. */
 export function threadsChart(
   run: Run,
   singleWorkerRun: Run | undefined,

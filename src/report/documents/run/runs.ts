@@ -47,6 +47,7 @@ export function prepareRuns(given: readonly RunRecord[]): Run[] {
       trials,
       limit,
       goals: record.goals ?? [],
+      // Whether the trials end before a scheduled fault begins.
       isLate: lateEvents(record).length > 0,
       outage: outageOf(trials),
     };
@@ -58,6 +59,7 @@ export function prepareRuns(given: readonly RunRecord[]): Run[] {
  * Undefined if the trials do not record this.
  */
 function outageOf(trials: readonly TrialRecord[]): Run["outage"] {
+  // For each trial, the number of tracked nodes that are down at each time.
   const down = trials.map(({ series }) => series.measures?.["subjectsDown"]);
   if (down.some((counts) => counts === undefined)) return undefined;
   const isDownAtEnd = down.some((counts) => counts!.at(-1) !== 0);
@@ -111,12 +113,12 @@ export function comparableCosts<T extends { readonly run: Run }>(
 
 // Each of the next three tests recognises a kind of model by a measure that is typical of it.
 
-/** true for a model that detects which nodes are down. */
+/** Whether the model is a failure detector. */
 export function detects(run: Run): boolean {
   return valueOf(run, "falseAlarms") !== undefined;
 }
 
-/** Whether the nodes run a user's program, in which case rumor messages cannot be told from other packets. */
+/** Whether the nodes run a user's program. Only such nodes can die from their own errors. */
 export function isProgram(run: Run): boolean {
   return valueOf(run, "diedNodes") !== undefined;
 }
@@ -126,11 +128,9 @@ export function isOfNodes({ record: { measures = {} } }: Run): boolean {
   return ["cpuMsPerNode", "workPerNode"].some((name) => name in measures);
 }
 
-/**
- * true for a model that spreads no rumor. All its nodes are "covered" at once, so coverage means
- * nothing.
- */
+/** Whether the model spreads no rumor, so that its coverage (the share of informed nodes) means nothing. */
 export function spreadsNothing({ trials, record }: Run): boolean {
+  // `omitted` lists the measures that do not apply to the model. "timeTo50" is the time to inform half of the nodes.
   if (record.scenario.omitted?.includes("timeTo50") === true) return true;
   // A rumor starts at one node, whereas these models report full coverage from the start or from the first step.
   const isCoveredAtOnce = ({ series: { coverage } }: TrialRecord): boolean =>
@@ -145,24 +145,27 @@ function titleOf({ title, name }: ScenarioRecord): string {
 
 /** Each run's title. Equal titles get the settings that differ, and then a number if needed. */
 function uniqueLabels(scenarios: readonly ScenarioRecord[]): string[] {
-  const detailed = scenarios.map((scenario) => {
-    const namesakes = scenarios.filter((other) => titleOf(other) === titleOf(scenario));
-    const differs = (field: string, value: Value): boolean =>
-      !field.startsWith("clock.") &&
-      namesakes.some((other) => settingsOf(other).get(field) !== value);
-    const detail = [...settingsOf(scenario)]
-      .filter(([field, value]) => differs(field, value))
-      .map(([field, value]) => settingText(field, value))
-      .join(", ");
-    return truncateLabel(
-      printable(detail === "" ? titleOf(scenario) : `${titleOf(scenario)}, ${detail}`),
-    );
-  });
+  return numberRepeats(scenarios.map((scenario) => detailedLabel(scenario, scenarios)));
+}
+
+/** A run's title, followed by the settings in which it differs from runs with the same title. The clock is left out. */
+function detailedLabel(scenario: ScenarioRecord, all: readonly ScenarioRecord[]): string {
+  const title = titleOf(scenario);
+  const namesakes = all.filter((other) => titleOf(other) === title);
+  const details = [...settingsOf(scenario)]
+    .filter(([field]) => !field.startsWith("clock."))
+    .filter(([field, value]) => namesakes.some((other) => settingsOf(other).get(field) !== value))
+    .map(([field, value]) => settingText(field, value));
+  return truncateLabel(printable([title, ...details].join(", ")));
+}
+
+/** ["a", "b", "a"] gives ["a (1)", "b", "a (2)"]. */
+function numberRepeats(labels: readonly string[]): string[] {
   const seen = new Map<string, number>();
-  return detailed.map((label) => {
+  return labels.map((label) => {
     const count = (seen.get(label) ?? 0) + 1;
     seen.set(label, count);
-    const isRepeated = detailed.indexOf(label) !== detailed.lastIndexOf(label);
+    const isRepeated = labels.indexOf(label) !== labels.lastIndexOf(label);
     return isRepeated ? `${label} (${count})` : label;
   });
 }
@@ -177,7 +180,7 @@ function settingText(field: string, value: Value): string {
 /** "fanout" for "parameters.fanout". */
 export const nameOfField = (field: string): string => field.slice(field.indexOf(".") + 1);
 
-/** Properties of the built network, which are not settings. */
+/** The fields of a record's `network` that are not settings, but describe the graph that was built from them. */
 const OUTCOMES = ["edges", "largestComponent", "parts", "meanNeighbours", "read", GRAPH_PER_TRIAL];
 
 /** The settings of a network, by name. They are equal for runs that differ only in size. */
@@ -205,15 +208,15 @@ export function settingsOf(scenario: ScenarioRecord): Map<string, Value> {
 
 function truncateLabel(text: string): string {
   const characters = [...text];
-  return characters.length <= LABEL_MAX
-    ? text
-    : `${characters
-        .slice(0, LABEL_MAX - 1)
-        .join("")
-        .trimEnd()}…`;
+  if (characters.length <= LABEL_MAX) return text;
+  const start = characters.slice(0, LABEL_MAX - 1).join("");
+  return `${start.trimEnd()}…`;
 }
 
-/** "in 12 parts, the largest with 99.96 % of the nodes"; undefined where every node can reach every other. */
+/**
+ * Describes a network that is not connected: "in 12 parts, the largest with 99.96 % of the nodes". Undefined if every
+ * node can reach every other.
+ */
 export function partsText(scenario: {
   readonly nodes: number;
   readonly network: Readonly<Record<string, number | string | boolean | undefined>>;
@@ -232,8 +235,9 @@ export function quoted(label: string): string {
 }
 
 /**
- * true if many items spread. Times then count from the creation of each item
- * (protocols/shared/items.ts).
+ * Whether the run spreads a stream of many items, such as transactions. `deliveredMsTo99` counts from the creation of
+ * each item, whereas `latencyMsTo99` normally counts from that of the first. A run with many items reports the former
+ * under both names (protocols/shared/items.ts), so equal values identify it.
  */
 export function hasStream(run: Run): boolean {
   const delivered = meanOf(run, "deliveredMsTo99");
