@@ -73,6 +73,11 @@ it.each([
   expect(parseFault("crash", text, place)).toEqual(outage && { ...outage, tracked: true });
 });
 
+it.each(["leader", "leader:50%"])("the role %s is refused as a second group", (role) => {
+  const place = { nodes: 20, names: undefined, roles: ["leader"] };
+  expect(parseFault("partial", `0/${role}@10s`, place)).toBeUndefined();
+});
+
 describe("programs", () => {
   it.each([
     [":0%", { share: 0 }],

@@ -175,12 +175,12 @@ function parseOutage(
 
 /**
  * Parses the second group of "A/B" into a range of ids. A share selects the last ids here, because in A it selects the
- * first ones.
+ * first ones. A role is refused, because its nodes are not a range.
  */
 function parseOthers(text: string, cluster: Cluster): OtherGroup | undefined {
   const { nodes, zones = { dcs: 1, racks: 1 } } = cluster;
   const selection = parseNodes(text, cluster);
-  if (selection === undefined) return undefined;
+  if (selection === undefined || selection.role !== undefined) return undefined;
   const { first, count = 1, share, dc } = selection;
   if (first !== undefined) return { otherFirst: first, otherCount: count };
   if (dc !== undefined && dc < zones.dcs) {
