@@ -1,4 +1,7 @@
-/** The combinations of a sweep: their names, their measures, and the groups of comparable ones. */
+/**
+ * A sweep runs every combination of the values of its settings, such as fanout 1 to 8 at two loss rates. This file
+ * reads the combinations from the record, groups the comparable ones, names them, and picks the measures to show.
+ */
 import type { RunRecord, ScenarioRecord } from "../../../records/run/record.js";
 import type { SweepRecord, SweptRun, SweptSetting } from "../../../records/sweep/record.js";
 import { formatCount } from "../../../shared/units.js";
@@ -22,6 +25,7 @@ import {
 
 /** One combination of values, in the form that the functions for runs accept. */
 export interface Combination extends Result {
+  /** Its entry in the sweep's record. Copies of a combination share this object, so it serves as their identity. */
   readonly run: SweptRun;
   /** Whether all goals are met, one is missed, or none is missed but one is undecided. */
   readonly state: "met" | "missed" | "undecided";
@@ -38,60 +42,82 @@ export function rangedOf({ settings, scenario }: SweepRecord): Ranged[] {
   return settings.flatMap((setting) => {
     const { field, values } = setting;
     if (values.length < 2) return [];
-    const [, parameter] = /^parameters\.(.*)$/.exec(field) ?? [];
-    // Every protocol parameter is a choice, except those that describe the workload.
-    const isChoice =
-      parameter === undefined
-        ? field === "protocol" || field === "scenario"
-        : !Object.hasOwn(scenario.workload ?? {}, parameter);
+    const isChoice = isDesignChoice(field, scenario);
     const isNumeric = values.every((value) => typeof value === "number");
     return [{ ...setting, isChoice, isNumeric }];
   });
 }
 
-export function combinationsOf(sweep: SweepRecord): Combination[] {
-  const ranged = rangedOf(sweep);
-  return sweep.runs.map((run) => {
-    const scenario = {
-      ...sweep.scenario,
-      ...(run.scenario ?? oldScenario(sweep, run)),
-    } as ScenarioRecord;
-    const measures = sweep.measures?.[scenario.protocol] ?? {};
-    const record = withDeclarations<Measured["record"]>({
-      scenario,
-      measures,
-      status: "complete",
-      arms: [],
-    });
-    const { goals = [] } = run;
-    // The record omits a measure that no trial has. The headline and goal measures get an empty summary below.
-    const wantedNames = [...(record.scenario.answer ?? []), ...goals.map(({ measure }) => measure)];
-    const end = endOf(scenario, run);
-    const settings = new Map(sweep.settings.map(({ field }, at) => [field, run.values[at]!]));
-    const hitRoundLimit = run.atRoundLimit > 0;
-    const isAfterEnd = (time: number): boolean => (hitRoundLimit ? time >= end : time > end);
-    const each: Combination = {
-      label: wordsOf(ranged, { settings }).join(", ") || sweep.title,
-      settings,
-      record,
-      variant: { summary: run.summary },
-      trials: { length: run.trials },
-      limit: run.atRoundLimit === 0 ? undefined : limitOf(scenario, end),
-      run,
-      goals,
-      curves: run.curves,
-      // True if a named fault is scheduled for after the end of the trials.
-      isLate: (scenario.events ?? []).some(({ name, from }) => name !== "" && isAfterEnd(from)),
-      state: worstState(goals),
-    };
-    const empty = wantedNames
-      .filter((name) => valueOf(each, name) === undefined)
-      .map((name) => [name, summarize([])] as const);
-    return { ...each, variant: { summary: { ...run.summary, ...Object.fromEntries(empty) } } };
-  });
+/** The protocol, the scenario and the protocol's parameters are choices, except parameters that set the workload. */
+function isDesignChoice(field: string, { workload }: ScenarioRecord): boolean {
+  const [, parameter] = /^parameters\.(.*)$/.exec(field) ?? [];
+  if (parameter === undefined) return field === "protocol" || field === "scenario";
+  return !Object.hasOwn(workload ?? {}, parameter);
 }
 
-/** Reconstructs a run's scenario for old records, which store only the first. The clock is inferred from measure names. */
+export function combinationsOf(sweep: SweepRecord): Combination[] {
+  const ranged = rangedOf(sweep);
+  return sweep.runs.map((run) => withEmptySummaries(combinationOf(sweep, ranged, run)));
+}
+
+function combinationOf(sweep: SweepRecord, ranged: readonly Ranged[], run: SweptRun): Combination {
+  // A run stores only the entries in which its scenario differs from the sweep's.
+  const scenario = {
+    ...sweep.scenario,
+    ...(run.scenario ?? oldScenario(sweep, run)),
+  } as ScenarioRecord;
+  const measures = sweep.measures?.[scenario.protocol] ?? {};
+  // `withDeclarations` fills in the descriptions of measures that old records lack.
+  const record = withDeclarations<Measured["record"]>({
+    scenario,
+    measures,
+    status: "complete",
+    arms: [],
+  });
+  const { goals = [] } = run;
+  const settings = new Map(sweep.settings.map(({ field }, at) => [field, run.values[at]!]));
+  return {
+    label: wordsOf(ranged, { settings }).join(", ") || sweep.title,
+    settings,
+    record,
+    // The functions for runs read each measure's statistics from `variant.summary`.
+    variant: { summary: run.summary },
+    trials: { length: run.trials },
+    limit: hitRoundLimit(run) ? limitOf(scenario, endOf(scenario, run)) : undefined,
+    run,
+    goals,
+    curves: run.curves,
+    isLate: hasLateEvent(scenario, run),
+    state: worstState(goals),
+  };
+}
+
+/** `atRoundLimit` counts the trials that --max-rounds stopped. */
+const hitRoundLimit = (run: SweptRun): boolean => run.atRoundLimit > 0;
+
+/** Whether an outage or a partition is scheduled to begin after all trials have ended. */
+function hasLateEvent(scenario: ScenarioRecord, run: SweptRun): boolean {
+  const end = endOf(scenario, run);
+  // A trial that ends by itself may be ended by the event, which then begins exactly at `end` but is not late.
+  const isAfterEnd = (time: number): boolean => (hitRoundLimit(run) ? time >= end : time > end);
+  // An event without a name only repeats an earlier outage.
+  return (scenario.events ?? []).some(({ name, from }) => name !== "" && isAfterEnd(from));
+}
+
+/**
+ * The record omits a measure for which no trial has a value. The headline measures (`answer`) and those of the goals
+ * must be reported even then, so they get an empty summary.
+ */
+function withEmptySummaries(combination: Combination): Combination {
+  const { record, goals, run } = combination;
+  const requiredNames = [...(record.scenario.answer ?? []), ...goals.map(({ measure }) => measure)];
+  const empty = requiredNames
+    .filter((name) => valueOf(combination, name) === undefined)
+    .map((name) => [name, summarize([])] as const);
+  return { ...combination, variant: { summary: { ...run.summary, ...Object.fromEntries(empty) } } };
+}
+
+/** Rebuilds a run's scenario for old records, which store only the first. The measures' names reveal the clock. */
 function oldScenario(
   { settings, scenario }: SweepRecord,
   { values, summary, nodes }: SweptRun,
@@ -129,7 +155,10 @@ function withOthers([first = "", ...others]: readonly string[]): string {
 
 export type Contest = ContestOf<Combination>;
 
-/** Groups the combinations into contests: sets of comparable combinations, run under the same conditions. */
+/**
+ * Groups the combinations into contests: sets of comparable combinations, run under the same conditions. A contest's
+ * `condition` names the values that its members share ("5 % loss"), and their labels name only what differs.
+ */
 export function contestsOf(ranged: readonly Ranged[], all: readonly Combination[]): Contest[] {
   const conditions = ranged.filter(({ isChoice }) => !isChoice);
   return groupedBy(conditions, all)
@@ -147,7 +176,10 @@ export function contestsOf(ranged: readonly Ranged[], all: readonly Combination[
     });
 }
 
-/** Names the selected values of a setting, merging consecutive ones into ranges: "fanout 1 to 3", "fanout 7". */
+/**
+ * Names the values that `some` have for a setting, merging consecutive ones: ["fanout 1 to 3", "fanout 7"].
+ * @param line combinations that differ only in this setting
+ */
 export function spansOf(
   setting: Ranged,
   some: readonly Combination[],
@@ -170,20 +202,24 @@ export function nameOfSome(
   some: readonly Combination[],
   all: readonly Combination[],
 ): string {
-  const along = mainSetting(ranged);
-  const others = ranged.filter((setting) => setting !== along);
+  const main = mainSetting(ranged);
+  const others = ranged.filter((setting) => setting !== main);
   const chosen = new Set(some.map(({ run }) => run));
-  // A line is a series of combinations that differ only in the main setting. Each name is a list of its parts.
+  // A line is a series of combinations that differ only in the main setting.
   const names = groupedBy(others, all).flatMap((line) => {
-    const rest = wordsOf(others, line[0]!);
-    if (along === undefined) return chosen.has(line[0]!.run) ? [rest] : [];
-    return spansOf(along, some, line).map((span) => [span, ...rest]);
+    const otherValues = wordsOf(others, line[0]!);
+    // Without a main setting, each line is a single combination.
+    if (main === undefined) return chosen.has(line[0]!.run) ? [withBrackets(otherValues)] : [];
+    return spansOf(main, some, line).map((span) => withBrackets([span, ...otherValues]));
   });
+  // `someOf` lists the names, or gives this count if the list would be too long.
   const count = `${formatCount(some.length)} of ${formatCount(all.length)} settings`;
-  return someOf(
-    names.map(([first, ...rest]) => (rest.length === 0 ? first! : `${first} (${rest.join(", ")})`)),
-    count,
-  );
+  return someOf(names, count);
+}
+
+/** "fanout 2 (5 % loss, 600 nodes)". */
+function withBrackets([first, ...rest]: readonly string[]): string {
+  return rest.length === 0 ? first! : `${first} (${rest.join(", ")})`;
 }
 
 /** The numeric setting with the most values. A design choice wins over a condition. */
@@ -195,27 +231,36 @@ export function mainSetting(ranged: readonly Ranged[]): Ranged | undefined {
     )[0];
 }
 
-/** The measures to show: the model's headline measures or, with goals, the goal and fault measures. A cost is appended. */
+/** The measures to show: those that the combinations are judged by, followed by a cost. */
 export function namesOf({ tune }: SweepRecord, all: readonly Combination[]): string[] {
   const first = all[0];
   if (first === undefined) return [];
-  const goals = first.goals.map(({ measure }) => measure);
-  const { endless, clock } = first.record.scenario;
-  const traffic =
-    endless === true && clock.kind === "event" ? "bytesPerNodeSecond" : "bytesPerNode";
-  const answers = comparedNames(all, [...new Set(all.flatMap(answerNames))]);
-  const isImpliedByGoal = (name: string): boolean =>
-    name === "residue" && goals.includes("coverage");
-  const wantedNames =
-    goals.length === 0
-      ? answers
-      : [...goals, ...answers.filter((name) => isFault(first, name) && !isImpliedByGoal(name))];
-  const hasCost =
-    goals.length === 0 && wantedNames.some((name) => isCost(textOf(first.record, name)));
-  const defaultCost = hasCost ? [] : [traffic];
+  const hasGoals = first.goals.length > 0;
+  const headlineNames = comparedNames(all, [...new Set(all.flatMap(answerNames))]);
+  const names = hasGoals ? goalAndMistakeNames(first, headlineNames) : [...headlineNames];
+  const showsCost = !hasGoals && names.some((name) => isCost(textOf(first.record, name)));
   // `tune.least` is the measure that `hearsay tune` optimises.
-  const cost = tune === undefined ? defaultCost : [tune.least];
-  return [...new Set([...wantedNames, ...cost])].filter((name) =>
+  if (tune !== undefined) names.push(tune.least);
+  else if (!showsCost) names.push(trafficName(first));
+  return [...new Set(names)].filter((name) =>
     all.some((each) => valueOf(each, name) !== undefined),
   );
+}
+
+/** The measures of the goals, then the headline measures that count a protocol's mistakes, such as false alarms. */
+function goalAndMistakeNames(combination: Combination, headlineNames: readonly string[]): string[] {
+  const goalNames = combination.goals.map(({ measure }) => measure);
+  // The residue is the share of nodes never reached, so a goal on coverage already shows it.
+  const isImpliedByGoal = (name: string): boolean =>
+    name === "residue" && goalNames.includes("coverage");
+  const mistakeNames = headlineNames.filter(
+    (name) => isFault(combination, name) && !isImpliedByGoal(name),
+  );
+  return [...goalNames, ...mistakeNames];
+}
+
+/** The measure of traffic: a rate if the protocol never finishes and its clock has seconds, or else a total. */
+function trafficName({ record }: Combination): string {
+  const { endless, clock } = record.scenario;
+  return endless === true && clock.kind === "event" ? "bytesPerNodeSecond" : "bytesPerNode";
 }

@@ -1,5 +1,6 @@
 /**
- * The report of a sweep: parameters as columns, and the cheapest combination that meets the goals.
+ * The report of a sweep, which runs every combination of the values of its settings. `hearsay tune` writes the same
+ * record, with the result of its search in `tune`. One `ReportContent` feeds the page, the terminal and the exports.
  */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { formatCount } from "../../../shared/units.js";
@@ -48,24 +49,17 @@ export function sweepContent(
   const record = records[0]!;
   const all = combinationsOf(record);
   const names = namesOf(record, all);
-  const answer = inSentences(
-    withNodeIncidents(answerOf(record, all, names), all, ({ run }) => [run]),
-  );
-  const { sentence, facts, notes, judged = [], chosen = [] } = answer;
-  const goals = labelledGoals(judged, all);
+  const { sentence, facts, notes, judged = [], chosen = [] } = finalAnswer(record, all, names);
   const isPartial = record.status === "partial";
-  // The page shows only the chosen combination's goals, but a missed goal in any combination causes exit code 1.
-  const missed =
-    record.tune === undefined ? all.filter(({ state }) => state === "missed").length : 0;
+  const missed = missedCount(record, all);
   const timed = timedCombinations(all);
   const speedTables = timed.length === 0 ? [] : [speedTable(record, timed)];
-  const timingCharts = speedCharts(timed);
-  const moreCharts = names.flatMap((name) => parameterCharts(record, all, name, chosen));
-  // Take the headline's chart out of its list: time per trial for an answer about speed, else the first measure.
-  const isAboutSpeed = facts[0]?.measure === "elapsedMs";
-  const trialTimeChart = isAboutSpeed ? timingCharts.pop() : undefined;
-  const chart = trialTimeChart ?? moreCharts.shift();
-  const rerunBlocks = repeatBlocks(record);
+  const { headlineChart, timingCharts, measureCharts } = pickHeadlineChart({
+    timingCharts: speedCharts(timed),
+    measureCharts: names.flatMap((name) => parameterCharts(record, all, name, chosen)),
+    isAboutSpeed: facts[0]?.measure === "elapsedMs",
+  });
+  const rerunBlocks = rerunBlocksOf(record);
   const results = resultsTable(record, all, names);
   const status = statusOf(all.length, missed, isPartial);
   const front = frontChart(contestsOf(rangedOf(record), all)[0], names, chosen);
@@ -76,7 +70,7 @@ export function sweepContent(
       [...speedTables.flatMap(table), ...charts("wide", timingCharts)],
     ),
     ...courseSection([...courseCharts(all).values()].flat()),
-    ...chartSections(moreCharts, front),
+    ...chartSections(measureCharts, front),
     ...section(
       "results",
       ["Results", `All ${formatCount(all.length)} combinations`],
@@ -94,10 +88,10 @@ export function sweepContent(
     answer: sentence,
     facts,
     notes: [...busyNotes(timed), ...notes],
-    goals,
+    goals: labelledGoals(judged, all),
     state: isPartial ? "partial" : missed > 0 ? "missed" : "fine",
     status,
-    chart: chart && { ...chart, model: { ...chart.model, id: "answer" } },
+    chart: headlineChart && { ...headlineChart, model: { ...headlineChart.model, id: "answer" } },
     terminal: () => [
       ...firstRows(results, record.tune === undefined ? ROWS_MAX : TUNED_ROWS_MAX),
       ...speedTables.flatMap((each) => firstRows(each, ROWS_MAX)),
@@ -111,6 +105,43 @@ export function sweepContent(
   };
 }
 
+/**
+ * The headline sentence, its key figures (`facts`) and its notes. `chosen` holds the combinations that it recommends,
+ * and `judged` those whose goals the page shows.
+ */
+function finalAnswer(record: SweepRecord, all: readonly Combination[], names: readonly string[]) {
+  const answer = answerOf(record, all, names);
+  // Add what happened to a user's nodes, such as dying of an error. Each combination's `run` records this.
+  const withIncidents = withNodeIncidents(answer, all, ({ run }) => [run]);
+  return inSentences(withIncidents);
+}
+
+/** The number of combinations that fail the sweep by missing a goal. `hearsay tune` expects misses, so it has none. */
+function missedCount({ tune }: SweepRecord, all: readonly Combination[]): number {
+  return tune === undefined ? all.filter(({ state }) => state === "missed").length : 0;
+}
+
+/**
+ * Picks the chart that goes with the headline, and returns both lists without it. An answer about speed gets the time
+ * per trial, which is the last timing chart. Any other answer gets the chart of the first measure.
+ */
+function pickHeadlineChart(given: {
+  readonly timingCharts: readonly ChartWithTable[];
+  readonly measureCharts: readonly ChartWithTable[];
+  readonly isAboutSpeed: boolean;
+}) {
+  const { timingCharts, measureCharts, isAboutSpeed } = given;
+  if (isAboutSpeed && timingCharts.length > 0) {
+    const headlineChart = timingCharts.at(-1);
+    return { headlineChart, timingCharts: timingCharts.slice(0, -1), measureCharts };
+  }
+  return {
+    headlineChart: measureCharts.at(0),
+    timingCharts,
+    measureCharts: measureCharts.slice(1),
+  };
+}
+
 function statusOf(combinations: number, missed: number, isPartial: boolean): string {
   const missedText = missed > 0 ? `, ${formatCount(missed)} with a missed goal` : "";
   const partialText = isPartial ? ". Interrupted: run the same command to resume" : "";
@@ -118,7 +149,7 @@ function statusOf(combinations: number, missed: number, isPartial: boolean): str
 }
 
 /** The command that reruns the setting that `hearsay tune` chose, if there is one. */
-function repeatBlocks({ tune }: SweepRecord): Block[] {
+function rerunBlocksOf({ tune }: SweepRecord): Block[] {
   const repeat = tune?.repeat ?? null;
   if (repeat === null) return [];
   return [text("To run the chosen setting:", "lead"), text(repeat, "command")];
@@ -132,14 +163,14 @@ function labelledGoals(judged: readonly Combination[], all: readonly Combination
   });
 }
 
-/** Charts the Pareto front of one group of comparable combinations. */
+/** Charts the Pareto front of speed and cost in a contest: a group of combinations under the same conditions. */
 function frontChart(
   contest: Contest | undefined,
   names: readonly string[],
   chosen: readonly Combination[],
 ): ChartWithTable | undefined {
   if (contest === undefined || contest.group.length < POINTS_MIN) return undefined;
-  const condition = contest.condition && `with ${contest.condition}`;
+  const condition = contest.condition === "" ? "" : `with ${contest.condition}`;
   return costChart(contest.group, { id: "front-of-sweep", names, chosen, condition });
 }
 
@@ -155,6 +186,7 @@ function chartSections(
   ];
 }
 
+/** The metric families for the OpenMetrics export. */
 function familiesOf({ id }: SweepRecord, all: readonly Combination[]): Family[] {
   const samples = all.flatMap(({ label, run }) =>
     Object.entries(run.summary).map(([measure, { mean }]) => ({
@@ -195,6 +227,7 @@ function firstRows(results: Table, most: number): Block[] {
   ];
 }
 
+/** The report's title: "Push, 1,000 nodes: what does fanout change?" */
 function questionOf(record: SweepRecord): string {
   const { settings, runs, scenario } = record;
   const size = `${formatCount(scenario.nodes)} nodes`;

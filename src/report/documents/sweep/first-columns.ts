@@ -11,28 +11,46 @@ import titles from "./first-titles.json" with { type: "json" };
 
 const PHRASES = new Map(Object.entries(titles));
 
-/** @param shown the measures currently reported, which an old scenario's `answer` may also have listed */
+/**
+ * The columns that version 0.1.0 would have written for this sweep: each measure's name and its title at the time.
+ * @param shown the measures that the report shows today. They get their old titles too.
+ */
 export function firstColumns(
-  { scenario, runs, tune }: SweepRecord,
+  sweep: SweepRecord,
   all: readonly Combination[],
   shown: readonly string[],
 ): { readonly name: string; readonly title: string }[] {
-  const goals = (runs[0]?.goals ?? []).map(({ measure }) => measure);
-  // Version 0.1.0 showed the goals' measures, else the scenario's `answer`, else the first of these that has a value.
-  const fallback = ["allKnow", "timeTo99", "coverage"].find((name) =>
+  // `tune.least` is the measure that `hearsay tune` optimises.
+  const optimised = sweep.tune === undefined ? [] : [sweep.tune.least];
+  const cost = sweep.scenario.clock.kind === "event" ? "bytesPerNodeSecond" : "bytesPerNode";
+  const names = new Set([...oldMainNames(sweep, all), ...optimised, cost, ...shown]);
+  return [...names].flatMap((name) => {
+    const withMeasure = all.find((each) => valueOf(each, name) !== undefined);
+    return withMeasure === undefined ? [] : [{ name, title: oldTitle(withMeasure, name) }];
+  });
+}
+
+/** The measures that version 0.1.0 put first: those of the goals, or the scenario's own list, or a default. */
+function oldMainNames(
+  { scenario, runs }: SweepRecord,
+  all: readonly Combination[],
+): readonly string[] {
+  const goalNames = (runs[0]?.goals ?? []).map(({ measure }) => measure);
+  if (goalNames.length > 0) return goalNames;
+  if (scenario.answer !== undefined) return scenario.answer;
+  const firstWithValue = ["allKnow", "timeTo99", "coverage"].find((name) =>
     all.some((each) => typeof valueOf(each, name)?.mean === "number"),
   );
-  const asked = goals.length > 0 ? goals : (scenario.answer ?? [fallback]);
-  const cost = scenario.clock.kind === "event" ? "bytesPerNodeSecond" : "bytesPerNode";
-  return [...new Set([...asked, tune?.least, cost, ...shown])].flatMap((name) => {
-    const record = all.find((each) => name !== undefined && valueOf(each, name))?.record;
-    if (name === undefined || record === undefined) return [];
-    const { protocol, steps } = record.scenario;
-    // A user's protocol may give the name of a built-in measure another meaning.
-    const isUserDefined = steps !== undefined && Object.hasOwn(record.measures ?? {}, name);
-    const phrase = isUserDefined
-      ? undefined
-      : (PHRASES.get(`${protocol} ${name}`) ?? PHRASES.get(name));
-    return [{ name, title: capitalised(phrase ?? measurePhrase(textOf(record, name))) }];
-  });
+  return firstWithValue === undefined ? [] : [firstWithValue];
+}
+
+/** A measure's title in version 0.1.0, or else one made from its current description. */
+function oldTitle({ record }: Combination, name: string): string {
+  const { protocol, steps } = record.scenario;
+  // Only a user's protocol has `steps`. It may give the name of a built-in measure another meaning.
+  const isUserDefined = steps !== undefined && Object.hasOwn(record.measures ?? {}, name);
+  const oldPhrase = isUserDefined
+    ? undefined
+    : (PHRASES.get(`${protocol} ${name}`) ?? PHRASES.get(name));
+  return capitalised(oldPhrase ?? measurePhrase(textOf(record, name)));
 }

@@ -1,10 +1,15 @@
-/** Charts a sweep's measures against its main parameter. */
+/**
+ * Charts a measure of a sweep against its settings. Each combination of values is a point. Of the settings that have
+ * several values (`ranged`), the main numeric one is the x axis, a second one is the colour, and the rest are panels.
+ */
 import type { SweepRecord } from "../../../records/sweep/record.js";
+import type { Measure } from "../../../simulator/metrics/common.js";
 import {
   AXIS_MARGIN,
   LEVELS,
   panelsOf,
   withGoals,
+  type Axis,
   type ChartWithTable,
   type GoalLine,
   type LineSeries,
@@ -12,7 +17,7 @@ import {
 } from "../../chart.js";
 import { axisOf, headOf, unitText } from "../../measure-words.js";
 import { isDoubling, LINEAR_FACTOR_MAX, logBounds } from "../../chart-axes.js";
-import { figureColumns } from "../../table.js";
+import { figureColumns, type Table } from "../../table.js";
 import { groupedBy, pointsAlong, wordsOf } from "../results.js";
 import { measureKey } from "../run/questions/wording.js";
 import { meanOf, textOf, valueOf } from "../run/values.js";
@@ -24,8 +29,8 @@ const LINES_MAX = 7;
 const PANELS_MAX = 12;
 
 /**
- * Plots a measure against the main setting, with a second setting as colour and any others as panels. Different
- * units get separate charts.
+ * The charts of one measure: one for each unit and meaning that it has among the combinations.
+ * @param chosen the combinations that the report recommends
  */
 export function parameterCharts(
   record: SweepRecord,
@@ -34,106 +39,120 @@ export function parameterCharts(
   chosen: readonly Combination[] = [],
 ): ChartWithTable[] {
   const ranged = rangedOf(record);
-  const along = mainSetting(ranged);
-  if (along === undefined) return [];
+  const xSetting = mainSetting(ranged);
+  if (xSetting === undefined) return [];
   const withMeasure = all.filter((each) => valueOf(each, name) !== undefined);
   const groups = [...Map.groupBy(withMeasure, (each) => measureKey(each, name)).values()];
   const units = groups.map(([first]) => textOf(first!.record, name).unit);
   return groups.flatMap((group, at) => {
-    const draft = parameterChart(ranged, along, group, name);
-    if (draft === undefined) return [];
+    const chart = parameterChart(ranged, xSetting, group, name);
+    if (chart === undefined) return [];
     // An ID contains the unit, so only a later group with the same unit needs a suffix to be unique.
     const isFirstOfUnit = units.indexOf(units[at]!) === at;
-    const id = isFirstOfUnit ? draft.model.id : `${draft.model.id}-${at}`;
-    const chart = { ...draft, model: { ...draft.model, id } };
-    // Add a line at the limit of each goal.
-    const model = withGoals(chart.model, goalLines(group[0]!, name));
-    const drawnPanels = new Set(panelsOf(model));
-    // Circle the chosen combinations, unless their panel is not drawn or a log axis cannot show their value.
+    const id = isFirstOfUnit ? chart.model.id : `${chart.model.id}-${at}`;
+    const model = withGoals({ ...chart.model, id }, goalLines(group[0]!, name));
     const chosenInGroup = group.filter(({ run }) => chosen.some((each) => each.run === run));
-    const chosenPoints = linesOf(ranged, chosenInGroup, along, shownFor(name))
-      .filter(({ panel }) => panel === undefined || drawnPanels.has(panel))
-      .flatMap((line) => line.points);
-    const answers = chosenPoints.filter(([, y]) => y > 0 || model.y.scale === "linear");
-    if (answers.length === 0) return [{ ...chart, model }];
-    const summary = `A circle marks the answer. ${model.summary}`.trim();
-    return [{ ...chart, model: { ...model, answers, summary } }];
+    const chosenLines = linesOf(ranged, chosenInGroup, xSetting, plottedNameOf(name));
+    return [{ ...chart, model: withCircles(model, chosenLines) }];
   });
 }
 
-/** Plots coverage as the share of missed nodes, because differences near 100 % would be invisible. */
-const shownFor = (name: string): string => (name === "coverage" ? "residue" : name);
+/** Circles the points of these lines, unless their panel is not drawn or a log axis cannot show their value. */
+function withCircles(model: LinesModel, lines: readonly LineSeries[]): LinesModel {
+  const drawnPanels = new Set(panelsOf(model));
+  const circled = lines
+    .filter(({ panel }) => panel === undefined || drawnPanels.has(panel))
+    .flatMap((line) => line.points)
+    .filter(([, y]) => y > 0 || model.y.scale === "linear");
+  if (circled.length === 0) return model;
+  const summary = `A circle marks the answer. ${model.summary}`.trim();
+  return { ...model, answers: circled, summary };
+}
 
+/** Coverage is plotted as the residue, the share of missed nodes, because differences near 100 % would be invisible. */
+const plottedNameOf = (name: string): string => (name === "coverage" ? "residue" : name);
+
+/** Undefined if there is nothing to see: all values are equal, or none is positive. */
 function parameterChart(
   ranged: readonly Ranged[],
-  along: Ranged,
+  xSetting: Ranged,
   all: readonly Combination[],
   name: string,
 ): (ChartWithTable & { readonly model: LinesModel }) | undefined {
-  const plottedName = shownFor(name);
+  const plottedName = plottedNameOf(name);
   const measure = textOf(all[0]!.record, plottedName);
-  const lines = linesOf(ranged, all, along, plottedName);
+  const lines = linesOf(ranged, all, xSetting, plottedName);
   const panels = [...new Set(lines.map(({ panel }) => panel))];
   const drawn = lines.filter(({ panel }) => panels.indexOf(panel) < PANELS_MAX);
   const values = drawn.flatMap(({ points }) => points.map(([, y]) => y));
   if (new Set(values).size < 2) return undefined;
   const positive = values.filter((value) => value > 0);
   if (positive.length === 0) return undefined;
-  const isLogY = Math.max(...positive) / Math.min(...positive) > LINEAR_FACTOR_MAX;
+
+  const hasPanels = panels.length > 1;
+  const yAxis = measureAxis(measure, positive, hasPanels);
+  const isLogY = yAxis.scale === "log";
   const series = drawn.map((line) => ({
     ...line,
     points: line.points.filter(([, y]) => !isLogY || y > 0),
   }));
-  const notes = [
-    isLogY && positive.length < values.length ? "Values of 0 cannot be shown on this scale." : "",
-    panels.length > PANELS_MAX
-      ? `These are the first ${PANELS_MAX} of ${panels.length} panels.`
-      : "",
-  ];
-  // Panels can be compared only on equal axes.
-  const hasPanels = panels.length > 1;
-  const linearBounds = {
-    min: 0,
-    ...(hasPanels ? { max: Math.max(...positive) * AXIS_MARGIN } : {}),
-  };
-  const logYBounds = isLogY && hasPanels ? logBounds(positive) : {};
-  const settingValues = along.values.map(Number).sort((a, b) => a - b);
-  const xBounds = { min: settingValues[0]!, max: settingValues.at(-1)! };
-  const isWideRange = xBounds.min > 0 && xBounds.max / xBounds.min > LINEAR_FACTOR_MAX;
-  const isLogX = isWideRange || isDoubling(settingValues);
-  const { name: settingName, unit } = along;
-  const numberFormat = settingValues.every(Number.isInteger) ? "count" : "number";
+  const notes: string[] = [];
+  if (isLogY && positive.length < values.length)
+    notes.push("Values of 0 cannot be shown on this scale.");
+  if (panels.length > PANELS_MAX)
+    notes.push(`These are the first ${PANELS_MAX} of ${panels.length} panels.`);
   return {
     model: {
       id: `by-setting-${name}-${measure.unit.replace(/\W/g, "")}`,
       kind: "lines",
-      title: `${headOf(measure)}, by ${settingName}`,
-      summary: notes.join(" ").trim(),
-      x: {
-        label: unit === "" || unit === settingName ? settingName : `${settingName}, ${unit}`,
-        format: along.field === "network.lossRatio" ? "percent" : numberFormat,
-        scale: isLogX ? "log" : "linear",
-        ...(hasPanels || isLogX ? xBounds : {}),
-      },
-      y: {
-        ...axisOf(measure),
-        scale: isLogY ? "log" : "linear",
-        ...(isLogY ? logYBounds : linearBounds),
-      },
+      title: `${headOf(measure)}, by ${xSetting.name}`,
+      summary: notes.join(" "),
+      x: settingAxis(xSetting, hasPanels),
+      y: yAxis,
       series,
     },
-    table: {
-      caption: `${headOf(measure)}, by ${settingName}`,
-      columns: figureColumns(settingName, "Line", headOf(measure)),
-      rows: lines.flatMap(({ label, panel, points }) => {
-        const line = [label, panel].filter(Boolean).join(", ") || "–";
-        return points.map(([x, y]) => [String(x), line, unitText(measure, y)]);
-      }),
-    },
+    table: pointsTable(measure, xSetting, lines),
   };
 }
 
-/** Picks the setting to show as colour: preferably not cluster size, then a numeric one, then the one with most values. */
+/** The y axis. Panels can be compared only on equal axes, so with panels both of its ends are fixed. */
+function measureAxis(measure: Measure, positive: readonly number[], hasPanels: boolean): Axis {
+  const largest = Math.max(...positive);
+  const isLog = largest / Math.min(...positive) > LINEAR_FACTOR_MAX;
+  const axis: Axis = { ...axisOf(measure), scale: isLog ? "log" : "linear" };
+  if (isLog) return hasPanels ? { ...axis, ...logBounds(positive) } : axis;
+  return hasPanels ? { ...axis, min: 0, max: largest * AXIS_MARGIN } : { ...axis, min: 0 };
+}
+
+/** The x axis. It is logarithmic if the setting's values span a wide range, or double each time. */
+function settingAxis({ name, unit, field, values }: Ranged, hasPanels: boolean): Axis {
+  const numbers = values.map(Number).sort((a, b) => a - b);
+  const min = numbers[0]!;
+  const max = numbers.at(-1)!;
+  const isWideRange = min > 0 && max / min > LINEAR_FACTOR_MAX;
+  const isLog = isWideRange || isDoubling(numbers);
+  const numberFormat = numbers.every(Number.isInteger) ? "count" : "number";
+  const axis: Axis = {
+    label: unit === "" || unit === name ? name : `${name}, ${unit}`,
+    format: field === "network.lossRatio" ? "percent" : numberFormat,
+    scale: isLog ? "log" : "linear",
+  };
+  return hasPanels || isLog ? { ...axis, min, max } : axis;
+}
+
+/** The chart's data as a table, with one row per point. */
+function pointsTable(measure: Measure, xSetting: Ranged, lines: readonly LineSeries[]): Table {
+  return {
+    caption: `${headOf(measure)}, by ${xSetting.name}`,
+    columns: figureColumns(xSetting.name, "Line", headOf(measure)),
+    rows: lines.flatMap(({ label, panel, points }) => {
+      const line = [label, panel].filter(Boolean).join(", ") || "–";
+      return points.map(([x, y]) => [String(x), line, unitText(measure, y)]);
+    }),
+  };
+}
+
+/** Picks the setting to show as colour: preferably not cluster size, then a numeric one, then the most values. */
 function colourSetting(others: readonly Ranged[]): Ranged | undefined {
   const isSize = ({ field }: Ranged): number => Number(field === "nodes");
   return others.toSorted(
@@ -144,7 +163,10 @@ function colourSetting(others: readonly Ranged[]): Ranged | undefined {
   )[0];
 }
 
-/** Styles a value consistently across panels. Numeric values use the sequential colour scale. */
+/**
+ * The look of a combination's line, which is the same in every panel. Its `style` is the position of its value among
+ * those of the colour setting, and selects a colour and a dash. Numeric values use a sequential colour scale instead.
+ */
 function lookOf(
   colour: Ranged | undefined,
   { settings }: Combination,
@@ -162,10 +184,10 @@ function lookOf(
 function linesOf(
   ranged: readonly Ranged[],
   all: readonly Combination[],
-  along: Ranged,
+  xSetting: Ranged,
   name: string,
 ): LineSeries[] {
-  const others = ranged.filter((setting) => setting !== along);
+  const others = ranged.filter((setting) => setting !== xSetting);
   const colour = colourSetting(others);
   const colourSettings = colour ? [colour] : [];
   const panelSettings = others.filter((each) => each !== colour);
@@ -175,19 +197,16 @@ function linesOf(
         label: wordsOf(colourSettings, line[0]!).join(", "),
         ...lookOf(colour, line[0]!),
         ...(panelSettings.length > 0 && { panel: wordsOf(panelSettings, line[0]!).join(", ") }),
-        points: pointsAlong(along, line, (each) => meanOf(each, name)),
+        points: pointsAlong(xSetting, line, (each) => meanOf(each, name)),
       }))
       .filter(({ points }) => points.length > 0)
       .sort((a, b) => a.style - b.style),
   );
 }
 
-/**
- * The limits that goals set on the shown measure. A goal on coverage becomes a limit on the
- * residue.
- */
+/** A horizontal line at each limit that a goal sets on the measure. A limit on coverage becomes one on the residue. */
 function goalLines({ goals, record }: Combination, name: string): GoalLine[] {
-  const plottedName = shownFor(name);
+  const plottedName = plottedNameOf(name);
   return goals
     .filter(({ measure }) => measure === name)
     .map(({ of, limit }) => {

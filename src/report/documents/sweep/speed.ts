@@ -16,6 +16,7 @@ import type { Combination } from "./combinations.js";
 const BACKENDS = ["wasm", "ts"] as const;
 type Backend = (typeof BACKENDS)[number];
 
+/** A combination with its timing. `elapsedMs` has the statistics of the time per trial for each backend that ran. */
 type Timed = Combination & SweptTiming;
 
 export function timedCombinations(all: readonly Combination[]): Timed[] {
@@ -38,6 +39,7 @@ export function speedTable({ settings }: SweepRecord, timed: readonly Timed[]): 
     ["Speed-up", ({ speedup }) => (speedup === null ? "–" : withInterval(speedup))],
     ["Memory", ({ memoryBytes }) => formatBytes(memoryBytes)],
   ]);
+  // The settings identify a row, so their columns are its keys.
   const columns = table.columns.map((column, at) =>
     at < settings.length ? ({ ...column, align: "right", isKey: true } as const) : column,
   );
@@ -112,33 +114,20 @@ export function speedupNotes(timed: readonly Timed[]): string[] {
  * @returns undefined if there are fewer than two worker counts
  */
 export function workersAnswer(timed: readonly Timed[]): Answer<Combination> | undefined {
-  const othersOf = ({ settings }: Timed): string =>
-    JSON.stringify([...settings].filter(([field]) => field !== "workers"));
-  // The last group of combinations that differ only in their worker count, the fewest workers first.
-  const line = [...Map.groupBy(timed, othersOf).values()]
-    .findLast(({ length }) => length > 1)
-    ?.toSorted((a, b) => Number(a.settings.get("workers")) - Number(b.settings.get("workers")));
-  if (line === undefined) return undefined;
-  const fewest = line[0]!;
-  const most = line.at(-1)!;
+  const group = lastWorkersGroup(timed);
+  if (group === undefined) return undefined;
+  const fewest = group[0]!;
+  const most = group.at(-1)!;
   if (fewest.workers === most.workers)
     return { sentence: "these trials cannot use more workers", facts: [], notes: [] };
   const backend = BACKENDS.find((name) => name in fewest.elapsedMs)!;
-  const readingOf = ({ elapsedMs, label }: Timed) => {
-    const { mean, ci95 } = elapsedMs[backend]!;
-    return { value: mean!, ci95, of: label };
-  };
-  const before = readingOf(fewest);
-  const after = readingOf(most);
-  const name = `Time per trial on ${BACKEND_LOOKS[backend].label}`;
-  // These times are unpaired, and background load hurts high worker counts most, so a verdict needs idle cores.
-  // `waitedShare` is recorded only if the machine was busy.
+  const before = trialTimeOf(fewest, backend);
+  const after = trialTimeOf(most, backend);
+  // Background load hurts high worker counts most, so a verdict needs idle cores. `waitedShare`, the share of time
+  // spent waiting for a core, is recorded only if the machine was busy.
   const hadFreeCores = [fewest, most].every((each) => each.waitedShare === undefined);
-  const isSurelyBelow = (low: typeof before, high: typeof before): boolean =>
-    hadFreeCores && (low.ci95[1] ?? Infinity) < (high.ci95[0] ?? 0);
-  let verdict: "better" | "worse" | "undecided" = "undecided";
-  if (isSurelyBelow(after, before)) verdict = "better";
-  else if (isSurelyBelow(before, after)) verdict = "worse";
+  const verdict = hadFreeCores ? verdictOf(before, after) : "undecided";
+  const name = `Time per trial on ${BACKEND_LOOKS[backend].label}`;
   const fact: Fact = { name, measure: "elapsedMs", unit: "ms", ...after, before, verdict };
   const times = [before, after].map(({ value, of }) => `${formatDuration(value)} (${of})`);
   return {
@@ -149,6 +138,35 @@ export function workersAnswer(timed: readonly Timed[]): Answer<Combination> | un
     facts: [fact],
     notes: ["each worker count ran at a different time, so other load can distort the comparison"],
   };
+}
+
+/** The last group of combinations that differ only in their worker count, with the fewest workers first. */
+function lastWorkersGroup(timed: readonly Timed[]): Timed[] | undefined {
+  const otherSettingsOf = ({ settings }: Timed): string =>
+    JSON.stringify([...settings].filter(([field]) => field !== "workers"));
+  return [...Map.groupBy(timed, otherSettingsOf).values()]
+    .findLast(({ length }) => length > 1)
+    ?.toSorted((a, b) => Number(a.settings.get("workers")) - Number(b.settings.get("workers")));
+}
+
+/** A mean time per trial in ms, with its 95 % interval and the label of its combination (`of`). */
+interface TrialTime {
+  readonly value: number;
+  readonly ci95: readonly [low: number | null, high: number | null];
+  readonly of: string;
+}
+
+function trialTimeOf({ elapsedMs, label }: Timed, backend: Backend): TrialTime {
+  const { mean, ci95 } = elapsedMs[backend]!;
+  return { value: mean!, ci95, of: label };
+}
+
+/** The two times are unpaired, so they differ significantly only if their intervals do not overlap. */
+function verdictOf(before: TrialTime, after: TrialTime): "better" | "worse" | "undecided" {
+  const isSurelyBelow = (low: TrialTime, high: TrialTime): boolean =>
+    (low.ci95[1] ?? Infinity) < (high.ci95[0] ?? 0);
+  if (isSurelyBelow(after, before)) return "better";
+  return isSurelyBelow(before, after) ? "worse" : "undecided";
 }
 
 /** The columns that a timed sweep adds to its CSV. */

@@ -1,4 +1,7 @@
-/** The headline of `hearsay tune`: the chosen setting, and how certain the choice is. */
+/**
+ * The headline of `hearsay tune`: the combination of settings that it chose, and how certain the choice is. The
+ * messages call a combination a "setting".
+ */
 import type { SweepRecord } from "../../../records/sweep/record.js";
 import { plural } from "../../format.js";
 import { labelOf } from "../../measure-words.js";
@@ -11,69 +14,99 @@ import { isFault, isFlawless, meanOf, textOf } from "../run/values.js";
 import type { Combination } from "./combinations.js";
 
 /**
- * In the search's result, `choice` is the key of the chosen combination, `least` is the optimised measure, `undecided`
- * lists the rivals that could not be ruled out, and `unseen` describes a goal that limits a rare event.
+ * The result of the search:
+ * - `least` names the measure that it optimised.
+ * - `choice` is the key of the best combination that meets the goals, or null.
+ * - `undecided` lists the rivals: combinations that need more trials, and may be better than the choice.
  */
+type Tune = NonNullable<SweepRecord["tune"]>;
+
+/** @param names the measures to report */
 export function tuneAnswer(
-  { choice, least, undecided, unseen }: NonNullable<SweepRecord["tune"]>,
+  tune: Tune,
   all: readonly Combination[],
   names: readonly string[],
 ): Answer<Combination> {
+  const { choice, least: optimised } = tune;
   const best = all.find(({ run }) => run.key === choice);
-  const rivals = undecided.length;
-  const rivalsText =
-    best === undefined
-      ? `${plural(rivals, "setting")} may still succeed`
-      : `${plural(rivals, "other setting")} may be better`;
-  const isCutShort = all.some(({ goals }) => goals.some(({ cutShort }) => cutShort));
-  const remedy = isCutShort ? "a higher --max-rounds" : "more --trials or a longer --budget";
-  const undecidedNotes = rivals === 0 ? [] : [`${rivalsText}: ${remedy} may decide`];
-  if (rivals > 0 && unseen !== undefined) {
-    undecidedNotes.push(
-      `The goal ${unseen.goal} limits a rare event; confirming it takes ${plural(unseen.trials, "trial")} without that event`,
-    );
-  }
+  const isSettled = tune.undecided.length === 0;
+  const doubts = isSettled ? [] : rivalNotes(tune, all, best !== undefined);
   if (best === undefined) {
-    const isSure = rivals === 0 && all.every(({ state }) => state === "missed");
-    return { ...noneAnswer({ all, names, noun: "setting" }, isSure), notes: undecidedNotes };
+    const isSure = isSettled && all.every(({ state }) => state === "missed");
+    return { ...noneAnswer({ all, names, noun: "setting" }, isSure), notes: doubts };
   }
-  // The sentence reads "X is the fastest setting that meets the goal". While rivals remain, it says "known to meet"
-  // instead or, if there are no goals, "so far".
-  const [bestWord, betterWord] = superlative(best, least);
-  const isSettled = rivals === 0;
-  const soFar = isSettled ? "" : " so far";
-  const meets = isSettled ? "that meets" : "known to meet";
-  const qualifier = best.goals.length > 0 ? ` ${meets} ${goalWord(all)}` : soFar;
-  // A lower score is better.
-  const betterButMissed = all.filter(
-    (each) => scoreOf(each, least) < scoreOf(best, least) && each.state === "missed",
-  ).length;
-  const missedNote = `${plural(betterButMissed, `${betterWord} setting`)} ${betterButMissed === 1 ? "misses" : "miss"} a goal`;
+  // For example: "fanout 3 is the cheapest setting that meets the goal, but 5 % of the nodes are not reached".
+  const [bestWord] = superlative(best, optimised);
+  const qualifier = qualifierOf(best, all, isSettled);
+  const caveat = exceptionOf([best], [optimised, ...names]);
   return {
-    sentence: `${best.label} is the ${bestWord} setting${qualifier}${exceptionOf([best], [least, ...names])}`,
-    facts: factsOf(best, [...new Set([least, ...names])], best.label),
+    sentence: `${best.label} is the ${bestWord} setting${qualifier}${caveat}`,
+    facts: factsOf(best, [...new Set([optimised, ...names])], best.label),
     notes: [
       ...faultNote(best, all, names),
-      ...undecidedNotes,
-      ...(isSettled && betterButMissed > 0 ? [missedNote] : []),
+      ...(isSettled ? betterButMissedNote(best, all, optimised) : doubts),
     ],
     judged: [best],
     chosen: [best],
   };
 }
 
-/** Warns if the chosen setting has avoidable faults, which the search ignores unless a goal covers them. */
+/** The words after "X is the fastest setting". They claim less while rivals remain. */
+function qualifierOf(best: Combination, all: readonly Combination[], isSettled: boolean): string {
+  if (best.goals.length === 0) return isSettled ? "" : " so far";
+  const meets = isSettled ? "that meets" : "known to meet";
+  return ` ${meets} ${goalWord(all)}`;
+}
+
+/** Says how many rivals remain, and what would decide them. */
+function rivalNotes(
+  { undecided, unseen: rareEvent }: Tune,
+  all: readonly Combination[],
+  hasChoice: boolean,
+): string[] {
+  const rivalsText = hasChoice
+    ? `${plural(undecided.length, "other setting")} may be better`
+    : `${plural(undecided.length, "setting")} may still succeed`;
+  const hitRoundLimit = all.some(({ goals }) => goals.some(({ cutShort }) => cutShort));
+  const remedy = hitRoundLimit ? "a higher --max-rounds" : "more --trials or a longer --budget";
+  const notes = [`${rivalsText}: ${remedy} may decide`];
+  if (rareEvent !== undefined) {
+    notes.push(
+      `The goal ${rareEvent.goal} limits a rare event; confirming it takes ${plural(rareEvent.trials, "trial")} without that event`,
+    );
+  }
+  return notes;
+}
+
+/** Counts the combinations that beat the choice in the optimised measure: "2 cheaper settings miss a goal". */
+function betterButMissedNote(
+  best: Combination,
+  all: readonly Combination[],
+  optimised: string,
+): string[] {
+  // A lower score is better.
+  const count = all.filter(
+    (each) => scoreOf(each, optimised) < scoreOf(best, optimised) && each.state === "missed",
+  ).length;
+  if (count === 0) return [];
+  const [, betterWord] = superlative(best, optimised);
+  return [`${plural(count, `${betterWord} setting`)} ${count === 1 ? "misses" : "miss"} a goal`];
+}
+
+/**
+ * Warns if another combination meets the goals with fewer faults than the chosen one. A fault is a mistake of the
+ * protocol, such as a false alarm. The search ignores faults unless a goal limits them.
+ */
 function faultNote(
   best: Combination,
   all: readonly Combination[],
   names: readonly string[],
 ): string[] {
-  const unconstrained = freeNames(best, names);
-  const { pool: leastFaulty } = leastFaultyPool(
-    all.filter(({ state }) => state === "met").concat(best),
-    unconstrained,
-  );
-  const fault = unconstrained.find(
+  const namesWithoutGoal = freeNames(best, names);
+  const meetingGoals = all.filter(({ state }) => state === "met").concat(best);
+  const { pool: leastFaulty } = leastFaultyPool(meetingGoals, namesWithoutGoal);
+  // The first measure that shows faults of the chosen combination.
+  const fault = namesWithoutGoal.find(
     (name) => isFault(best, name) && meanOf(best, name) !== null && !isFlawless(best, name),
   );
   if (fault === undefined || leastFaulty.includes(best)) return [];

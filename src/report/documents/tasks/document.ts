@@ -1,4 +1,8 @@
-/** The report for `hearsay bench FILE`: each task's time, the fastest task, and warnings. */
+/**
+ * The report for `hearsay bench FILE`: each task's time, the fastest task, and warnings. A task is one benchmarked
+ * function, and its `title` names its group. Each row of the record times a group's first task (`base`) against
+ * another (`head`), in one or more rounds.
+ */
 import type { TimingOptions } from "../../../records/timing/ending.js";
 import { FIRST_TASK } from "../../../records/timing/estimate.js";
 import { causeOfFlaw } from "../../../records/timing/flaws.js";
@@ -39,9 +43,10 @@ export function timingContent(
   return (isOfTasks(records) ? tasksContent : pairedContent)(records, options);
 }
 
-/** true for a single record of `hearsay bench FILE`. Older ones lack the names of their tasks. */
+/** Whether this is a single record of `hearsay bench FILE`, and recent enough to name its tasks. */
 export function isOfTasks(records: readonly TimingRecord[]): boolean {
   const [first, ...others] = records;
+  // Such a record compares no commits. Its `commits` hold the marker FIRST_TASK as base, and the suite's name as head.
   const isTaskRecord = first?.header.commits.base === FIRST_TASK && others.length === 0;
   return isTaskRecord && first.rows.every(({ tasks }) => tasks !== undefined);
 }
@@ -58,7 +63,8 @@ export function tasksContent(
   const problems = tasks.flatMap(({ title, name, problem }) =>
     problem === null ? [] : [`${title} > ${name}: ${problem}`],
   );
-  const warnings = taskWarnings(rows, false);
+  const comparesBuilds = false;
+  const warnings = taskWarnings(rows, comparesBuilds);
   const isPartial = header.status === "partial";
   const [chart, ...more] = [...sizeCharts(sized), ...timesChart(timed)];
   const fastest = tableOf(
@@ -122,6 +128,7 @@ function answerOf(tasks: readonly Task[], comparisons: readonly Comparison[]): s
   }
   const doubted = timed.filter((task) => !isCredible(task));
   if (doubted.length > 0) {
+    // `isEmpty`: as fast as an empty function. If each call was timed alone, that is the cost of reading the clock.
     const isClockTooSlow = doubted.every(({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone);
     const aim = isClockTooSlow ? "be timed one call at a time" : "have done the work";
     return `${doubted.length} of ${plural(timed.length, "task")} ran too fast to ${aim}.`;
@@ -132,25 +139,21 @@ function answerOf(tasks: readonly Task[], comparisons: readonly Comparison[]): s
   return `${timed.length} tasks take ${least} to ${most} per call.`;
 }
 
-/** Tiles for the fastest and slowest task, plus their ratio if there are only two. A single task shows calls per second. */
+/** The key figures: the fastest and the slowest task, with their ratio if there are only two. */
 function factsOf(timed: readonly TimedTask[], comparisons: readonly Comparison[]): Fact[] {
   const sorted = timed.filter(isCredible).sort((a, b) => a.time.ns - b.time.ns);
   if (sorted.length === 0) return [];
   const isOneGroup = timed.every(({ title }) => title === timed[0]!.title);
-  const factOf = (note: string, { title, name, time: { ns, reach } }: TimedTask): Fact => ({
+  const factOf = (note: string, { title, name, time }: TimedTask): Fact => ({
     name: isOneGroup ? name : `${title} > ${name}`,
     unit: "ns",
-    value: ns,
-    ci95: Number.isFinite(reach) ? [ns / Math.exp(reach), ns * Math.exp(reach)] : undefined,
+    value: time.ns,
+    ci95: Number.isFinite(time.reach) ? intervalOf(time) : undefined,
     note,
   });
   if (sorted.length === 1) {
-    const { ns } = sorted[0]!.time;
-    const calls: Fact = {
-      name: "Calls per second",
-      unit: "count",
-      value: Number((1e9 / ns).toPrecision(3)),
-    };
+    const value = callsPerSecond(sorted[0]!.time.ns);
+    const calls: Fact = { name: "Calls per second", unit: "count", value };
     return [factOf("time per call", sorted[0]!), calls];
   }
   return [
@@ -160,30 +163,47 @@ function factsOf(timed: readonly TimedTask[], comparisons: readonly Comparison[]
   ];
 }
 
-function statusOf({ header, rows }: TimingRecord): string[] {
-  const rounds = Math.max(0, ...rows.map((row) => row.rounds.length));
-  const loaders = [...new Set(rows.map(({ tasks }) => tasks!.head.loader))].join(" and ");
-  return [
-    header.status === "partial" && "Interrupted: tasks or rounds are missing.",
-    rounds === 1 &&
-      (isOneProcess(rows)
-        ? "One process is not enough for a verdict: the intervals are too narrow, and tasks affect each other's compiled code."
-        : "One round is not enough for a verdict: the intervals are too narrow."),
-    rounds > 1 && `${rounds} rounds, each in fresh processes.`,
-    loaders !== "" && `Loaded by ${loaders}.`,
-    ...conditionTexts(
-      rows.flatMap(({ tasks }) => [tasks!.base.nodeEnv, tasks!.head.nodeEnv]),
-      isPinned(rows),
-    ),
-    ...digestLines(rows.filter(({ tasks }) => tasks!.base.name !== tasks!.head.name)),
-  ].filter((line) => line !== false);
+/** A time's 95 % confidence interval. `reach` is its half-width on a log scale. */
+function intervalOf({ ns, reach }: TimedTask["time"]): [low: number, high: number] {
+  return [ns / Math.exp(reach), ns * Math.exp(reach)];
 }
 
+const callsPerSecond = (ns: number): number => Number((1e9 / ns).toPrecision(3));
+
+/** Sentences on how the tasks were timed. */
+function statusOf({ header, rows }: TimingRecord): string[] {
+  const lines: string[] = [];
+  if (header.status === "partial") lines.push("Interrupted: tasks or rounds are missing.");
+
+  const rounds = Math.max(0, ...rows.map((row) => row.rounds.length));
+  if (rounds === 1) {
+    lines.push(
+      isOneProcess(rows)
+        ? "One process is not enough for a verdict: the intervals are too narrow, and tasks affect each other's compiled code."
+        : "One round is not enough for a verdict: the intervals are too narrow.",
+    );
+  }
+  if (rounds > 1) lines.push(`${rounds} rounds, each in fresh processes.`);
+
+  const loaders = [...new Set(rows.map(({ tasks }) => tasks!.head.loader))].join(" and ");
+  if (loaders !== "") lines.push(`Loaded by ${loaders}.`);
+
+  // The values of NODE_ENV, and whether the processes were pinned to a CPU.
+  const nodeEnvs = rows.flatMap(({ tasks }) => [tasks!.base.nodeEnv, tasks!.head.nodeEnv]);
+  lines.push(...conditionTexts(nodeEnvs, isPinned(rows)));
+
+  // Note pairs of tasks whose results could not be compared. A task that is alone is paired with itself, so skip it.
+  const rowsOfTwoTasks = rows.filter(({ tasks }) => tasks!.base.name !== tasks!.head.name);
+  lines.push(...digestLines(rowsOfTwoTasks));
+  return lines;
+}
+
+/** A column is [title, cell, kind, title in the terminal]. The terminal omits a column without the last entry. */
 function timesTable(tasks: readonly Task[]): Table {
   const timeCell = (cell: (time: TimedTask["time"]) => string) => (task: Task) =>
     task.time === null ? "–" : cell(task.time);
   const rates = rateCells(tasks, (task) => task.time?.ns);
-  const calls = timeCell(({ ns }) => formatValue(Number((1e9 / ns).toPrecision(3)), "count"));
+  const calls = timeCell(({ ns }) => formatValue(callsPerSecond(ns), "count"));
   const bytes = timeCell(({ allocated }) =>
     formatValue(allocated && Math.round(allocated), "bytes"),
   );
@@ -215,6 +235,8 @@ function reachText(reach: number): string {
 
 /** The longest name that still fits in 80 columns next to the widest figures. */
 const NAME_MAX = 32;
+/** The position of the task's name in `timesTable`. The group comes before it, and the figures after it. */
+const NAME_COLUMN = 1;
 
 /** The comparisons of a group follow its tasks, as rows without figures. A long name has a line of its own. */
 function terminalTable(tasks: readonly Task[], comparisons: readonly Comparison[]): Table {
@@ -222,13 +244,14 @@ function terminalTable(tasks: readonly Task[], comparisons: readonly Comparison[
   const textRow = (title: string, line: string): string[] => [
     title,
     line,
-    ...whole.columns.slice(2).map(() => "–"),
+    ...whole.columns.slice(NAME_COLUMN + 1).map(() => "–"),
   ];
   const rows = whole.rows.flatMap((row, at) => {
     const { title, name, time } = tasks[at]!;
     const isLastOfGroup = tasks[at + 1]?.title !== title;
     const groupComparisons = isLastOfGroup ? comparisons.filter((one) => one.title === title) : [];
-    const taskRows = name.length > NAME_MAX ? [textRow(title, name), row.with(1, "")] : [row];
+    const taskRows =
+      name.length > NAME_MAX ? [textRow(title, name), row.with(NAME_COLUMN, "")] : [row];
     return [
       ...(time === null ? [textRow(title, `${name}: not timed`)] : taskRows),
       ...groupComparisons.map(({ sentence }) => textRow(title, `→ ${sentence}`)),
@@ -240,9 +263,7 @@ function terminalTable(tasks: readonly Task[], comparisons: readonly Comparison[
 function timesChart(tasks: readonly TimedTask[]): ChartWithTable[] {
   if (tasks.length === 0) return [];
   const isOneGroup = tasks.every(({ title }) => title === tasks[0]!.title);
-  const values = tasks.map(
-    ({ time: { ns, reach } }) => [ns, ns / Math.exp(reach), ns * Math.exp(reach)] as const,
-  );
+  const values = tasks.map(({ time }) => [time.ns, ...intervalOf(time)] as const);
   const model: DotsModel = {
     id: "task-times",
     kind: "dots",

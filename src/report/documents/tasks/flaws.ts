@@ -17,6 +17,7 @@ const WARNINGS: Readonly<Record<Flaw["kind"], (detail: string) => string>> = {
 };
 
 /**
+ * The warnings for one row of a timing record. A row times two sides, base and head, and each flaw names its side.
  * @param hasSides whether base and head are different builds
  * @returns each warning with the name of its task or benchmark
  */
@@ -33,10 +34,8 @@ export function flawWarnings(
     // A flaw of both sides is reported once, from the head's entry.
     if (affectsBothSides && side === "base") return [];
     const name = tasks === undefined ? id : [...tasks[side].group, tasks[side].name].join(" > ");
-    const where =
-      !hasSides || comparesTwoTasks || affectsBothSides || kind === "result"
-        ? ""
-        : ` in the ${side}`;
-    return [[name + where, WARNINGS[kind](detail)] as const];
+    // The side is named only if it tells two builds apart. The warning for "result" names both sides itself.
+    const namesSide = hasSides && !comparesTwoTasks && !affectsBothSides && kind !== "result";
+    return [[namesSide ? `${name} in the ${side}` : name, WARNINGS[kind](detail)] as const];
   });
 }

@@ -1,4 +1,8 @@
-/** Derives a time per task from a `hearsay bench FILE` record, whose rows compare pairs of tasks. */
+/**
+ * Derives a time per task (one benchmarked function) from a `hearsay bench FILE` record. Each row of the record times
+ * the first task of a group (`base`, side "A") against another task (`head`, side "B"). A task that is alone in its
+ * group is paired with itself. A row is timed in rounds, and in a round the sides alternate in blocks of many calls.
+ */
 import { blocksOfSide, pairEstimate, timeEstimate } from "../../../records/timing/estimate.js";
 import type { Flaw } from "../../../records/timing/flaw-schema.js";
 import type { TimingRow } from "../../../records/timing/record.js";
@@ -36,18 +40,18 @@ export type TimedTask = Task & { readonly time: TaskTime };
 export const timeText = (ns: number | undefined): string => formatValue(ns, "nanoseconds");
 
 /**
- * The shortest plausible time per step and per built-in call, with a margin for fast CPUs. A step is one executed source
- * token. One iteration of a loop that sums an array has about 20, and takes at least 0.25 ns.
+ * The shortest plausible time per step and per built-in call, with a margin for fast CPUs. A step is one executed
+ * source token. One iteration of a loop that sums an array has about 20, and takes at least 0.25 ns.
  */
 const LEAST_NS = { step: 1 / 150, builtIn: 2 };
 
-/** Whether the time is too short for any CPU to have done the counted work. */
+/** Whether the time is too short for any CPU to have done the work of one call, as `counted` without the optimiser. */
 export function isTooFast({ counted }: TaskFacts, ns: number): boolean {
   if (counted === undefined || counted === null) return false;
   return ns < counted.steps * LEAST_NS.step + counted.builtIns * LEAST_NS.builtIn;
 }
 
-/** Whether the task appears to have done its work, so that its time can be compared. */
+/** Whether the task appears to have done its work. It is "empty" if it is about as fast as an empty function. */
 export function isCredible(task: TimedTask): boolean {
   return task.flaw === undefined && !task.isEmpty && !isTooFast(task, task.time.ns);
 }
@@ -64,7 +68,8 @@ export function tasksOf(rows: readonly TimingRow[]): Task[] {
   const files = new Set(rows.map(({ tasks }) => tasks!.head.file));
   const titleOf = ({ tasks }: TimingRow): string => {
     const { file, group } = tasks!.head;
-    return [...(files.size > 1 || group.length === 0 ? [file] : []), ...group].join(" > ");
+    const needsFile = files.size > 1 || group.length === 0;
+    return (needsFile ? [file, ...group] : group).join(" > ");
   };
   return [...Map.groupBy(rows, titleOf)].flatMap(([title, group]) => tasksOfGroup(title, group));
 }
@@ -74,43 +79,50 @@ export function isOneProcess(rows: readonly TimingRow[]): boolean {
   return rows.every(({ rounds }) => rounds.length <= 1 && rounds[0]?.evidence === undefined);
 }
 
-/** Each row compares the group's first task (base, side "A") with another task (head, side "B"), or with itself. */
+const wasTimed = ({ rounds }: TimingRow): boolean => rounds.length > 0;
+
 function tasksOfGroup(title: string, rows: readonly TimingRow[]): Task[] {
-  const timed = rows.filter(({ rounds }) => rounds.length > 0);
-  // In a single process, every row holds the same samples of the first task, so count them once.
-  const independent = isOneProcess(timed) ? timed.slice(0, 1) : timed;
-  const blocks = independent.flatMap((row) => blocksOfSide(row, "A"));
-  const allocated = timed[0]?.evidence?.allocated?.base ?? null;
-  const firstTaskTime =
-    timed.length === 0 ? null : { ...timeEstimate(blocks), ratioReach: 0, allocated };
+  const timedRows = rows.filter(wasTimed);
+  const firstTaskTime = timedRows.length === 0 ? null : baseTime(timedRows);
   const tasks = new Map<string, Task>();
   for (const row of rows) {
     const { base, head } = row.tasks!;
-    const isTimedRow = row.rounds.length > 0;
-    const problem = isTimedRow ? null : (row.note ?? row.status);
-    if (base.name === head.name) {
-      tasks.set(base.name, { ...base, title, problem, time: isTimedRow ? firstTaskTime : null });
+    const problem = wasTimed(row) ? null : (row.note ?? row.status);
+    const isPairedWithItself = base.name === head.name;
+    if (isPairedWithItself) {
+      tasks.set(base.name, { ...base, title, problem, time: wasTimed(row) ? firstTaskTime : null });
       continue;
     }
     // The first task appears in every row. Prefer its facts from the first row that was timed.
-    if (!tasks.has(base.name) || row === timed[0]) {
+    if (!tasks.has(base.name) || row === timedRows[0]) {
       tasks.set(base.name, { ...base, title, problem: null, time: firstTaskTime });
     }
-    tasks.set(head.name, {
-      ...head,
-      title,
-      problem,
-      time: isTimedRow ? headTime(row, firstTaskTime!) : null,
-    });
+    const time = wasTimed(row) ? headTime(row, firstTaskTime!) : null;
+    tasks.set(head.name, { ...head, title, problem, time });
   }
-  // A row's flaw names a side, base or head. Attach it to the task on that side.
-  const namedFlaws = rows.flatMap(({ tasks: sides, flaws = [] }) =>
-    flaws.map((flaw) => [sides![flaw.side].name, flaw] as const),
-  );
-  const byName = new Map(namedFlaws);
-  return [...tasks.values()].map((task) => ({ ...task, flaw: byName.get(task.name) }));
+  const flaws = flawsByTaskName(rows);
+  return [...tasks.values()].map((task) => ({ ...task, flaw: flaws.get(task.name) }));
 }
 
+/** A row's flaw names a side, base or head. It belongs to the task on that side. */
+function flawsByTaskName(rows: readonly TimingRow[]): Map<string, Flaw> {
+  return new Map(
+    rows.flatMap(({ tasks, flaws = [] }) =>
+      flaws.map((flaw) => [tasks![flaw.side].name, flaw] as const),
+    ),
+  );
+}
+
+/** The time of a group's first task, which is the base of all these rows. */
+function baseTime(timedRows: readonly TimingRow[]): TaskTime {
+  // In a single process, every row holds the same blocks of the first task, so count them once.
+  const independentRows = isOneProcess(timedRows) ? timedRows.slice(0, 1) : timedRows;
+  const { ns, reach } = timeEstimate(independentRows.flatMap((row) => blocksOfSide(row, "A")));
+  const allocated = timedRows[0]!.evidence?.allocated?.base ?? null;
+  return { ns, reach, ratioReach: 0, allocated };
+}
+
+/** The time of a row's other task. `ratio` is its time divided by the first task's. */
 function headTime(row: TimingRow, firstTaskTime: TaskTime): TaskTime {
   const { ratio, ci95 } = pairEstimate(row)!;
   return {

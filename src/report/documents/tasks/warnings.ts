@@ -1,4 +1,7 @@
-/** Warnings about misleading timings of users' tasks. The gate's documents use them too. */
+/**
+ * Warnings about misleading timings of users' tasks (benchmarked functions), for `hearsay bench` and for the gate.
+ * Each row of a timing record times two sides, base and head. It does so in rounds, each with several blocks of calls.
+ */
 import { blocksOfSide } from "../../../records/timing/estimate.js";
 import type { TimingRow } from "../../../records/timing/record.js";
 import type { RareCalls, TaskFacts } from "../../../records/timing/task-facts.js";
@@ -15,93 +18,111 @@ const MEAN_OVER_MEDIAN = 1.3;
 
 const nameOf = ({ group, name }: TaskFacts): string => [...group, name].join(" > ");
 
-/**
- * Lists the warnings, one kind after another. A row times two sides, base and head, so a task can appear several times.
- * `byTask` has a list of these entries for each task, and an entry's `blocks` are its block times by round. All entries
- * of a task share its name. The last one, which in the gate is the head's, supplies the times.
- * @param hasSides whether base and head are different builds
- */
+/** A task as it was timed on one side of one row. */
+interface Side extends TaskFacts {
+  /** For each round, the time per call in each of its blocks, in ns. */
+  readonly rounds: readonly (readonly number[])[];
+}
+
+/** All the sides on which one task was timed. The last one supplies its times. In the gate, that is the head. */
+type SidesOfTask = readonly Side[];
+
+/** @param hasSides whether base and head are different builds */
 export function taskWarnings(rows: readonly TimingRow[], hasSides = true): string[] {
-  const sides = rows.flatMap((row) =>
-    row.tasks === undefined || row.kind !== "wall" || row.metric !== "wall"
-      ? []
-      : [
-          { ...row.tasks.base, blocks: blocksOfSide(row, "A") },
-          { ...row.tasks.head, blocks: blocksOfSide(row, "B") },
-        ],
-  );
-  const byTask = [...Map.groupBy(sides, (task) => `${task.file} ${nameOf(task)}`).values()];
-  const warnAbout = (has: (task: TaskFacts) => boolean, line: string): string[] =>
-    withNames(
-      byTask.filter((entries) => entries.some(has)).map(([task]) => nameOf(task!)),
-      line,
-    );
-  // Pairs of [name, warning] for flawed benchmarks. The key keeps one per name and cause (the text before ":").
-  const flaws = new Map(
-    rows
-      .flatMap((row) => flawWarnings(row, hasSides))
-      .map(([name, line]) => [`${name} ${line.split(":")[0]}`, [name, line] as const]),
-  );
-  const isOneFile = new Set(sides.map(({ file }) => file)).size === 1;
-  const notes = sides.flatMap(({ file, notes }) =>
-    notes.map((line) => (isOneFile ? line : `${file}: ${line}`)),
-  );
+  const sides = rows.flatMap(sidesOf);
+  const byTask = [...Map.groupBy(sides, (side) => `${side.file} ${nameOf(side)}`).values()];
+  const lastSides = byTask.map((sidesOfTask) => sidesOfTask.at(-1)!);
+  const warnIfAnySide = (isAffected: (side: Side) => boolean, line: string): string[] => {
+    const affected = byTask.filter((sidesOfTask) => sidesOfTask.some(isAffected));
+    const names = affected.map(([side]) => nameOf(side!));
+    return withNames(names, line);
+  };
   return [
-    // Flawed benchmarks. Those with the same warning share a line.
-    ...[...Map.groupBy(flaws.values(), ([, line]) => line)].flatMap(([line, entries]) =>
-      withNames(
-        entries.map(([name]) => name),
-        line,
-      ),
-    ),
-    ...warnAbout(
+    ...groupedFlawWarnings(rows, hasSides),
+    // `isEmpty` means that a call is about as fast as a call to an empty function.
+    ...warnIfAnySide(
       ({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone === true,
       "hooks or computed parameters run around each call, so each is timed alone, and reading the clock takes longer than the call. Prepare the inputs beforehand.",
     ),
-    ...warnAbout(
+    ...warnIfAnySide(
       ({ isEmpty, isTimedAlone }) => isEmpty && isTimedAlone !== true,
       "about as fast as an empty call, so the time is meaningless. The optimiser may have removed the work.",
     ),
-    // Tasks that are too fast for their counted steps. Those as fast as an empty call were reported above.
-    ...byTask.flatMap((entries) => {
-      const task = entries.at(-1)!;
-      const ns = task.blocks.length === 0 ? Infinity : median(task.blocks.flat());
-      return task.isEmpty || !isTooFast(task, ns)
-        ? []
-        : [`${nameOf(task)}: ${tooFastText(task, ns)}`];
-    }),
-    ...warnAbout(
+    ...lastSides.flatMap(tooFastWarning),
+    // `counted` is the work of one call without the optimiser, in steps (executed tokens). Null means counting failed.
+    ...warnIfAnySide(
       ({ counted }) => counted === null,
       "the steps could not be counted, so work removed by the optimiser would go unnoticed.",
     ),
     ...withNames(
-      byTask
-        .map((entries) => entries.at(-1)!)
-        .filter(mayHaveLostWork)
-        .map(nameOf),
+      lastSides.filter(mayHaveLostWork).map(nameOf),
       "no result is returned, and the time suggests that the optimiser removed work. Return the result, or in Vitest assign it to a variable outside the task.",
     ),
-    // Occasional slow calls: the latest that calibration found (`rare`), or else those that the blocks show.
-    ...byTask.flatMap((entries) => {
-      const rare = entries.findLast((task) => task.rare !== null)?.rare;
-      const line = rare ? rareText(rare) : unevenText(entries.at(-1)!.blocks);
-      return line === null ? [] : [`${nameOf(entries[0]!)}: ${line}`];
-    }),
-    ...new Set(notes),
+    ...byTask.flatMap(slowCallsWarning),
+    ...fileNotes(sides),
   ];
+}
+
+/** A row's base and head, if it measures the wall time of a user's tasks. */
+function sidesOf(row: TimingRow): Side[] {
+  if (row.tasks === undefined || row.kind !== "wall" || row.metric !== "wall") return [];
+  return [
+    { ...row.tasks.base, rounds: blocksOfSide(row, "A") },
+    { ...row.tasks.head, rounds: blocksOfSide(row, "B") },
+  ];
+}
+
+/** The warnings for benchmarks that do not measure what they claim to. Those with the same warning share a line. */
+function groupedFlawWarnings(rows: readonly TimingRow[], hasSides: boolean): string[] {
+  // A warning may read "cause: details", and the details vary between rows. Keep one warning per name and cause.
+  const distinct = new Map<string, { name: string; line: string }>();
+  for (const [name, line] of rows.flatMap((row) => flawWarnings(row, hasSides))) {
+    const [cause] = line.split(":");
+    distinct.set(`${name} ${cause}`, { name, line });
+  }
+  const byLine = Map.groupBy(distinct.values(), ({ line }) => line);
+  return [...byLine].flatMap(([line, warnings]) => {
+    const names = warnings.map(({ name }) => name);
+    return withNames(names, line);
+  });
+}
+
+/** Warns if a task is too fast for its counted steps. One that is as fast as an empty call has its own warning. */
+function tooFastWarning(side: Side): string[] {
+  const ns = side.rounds.length === 0 ? Infinity : median(side.rounds.flat());
+  if (side.isEmpty || !isTooFast(side, ns)) return [];
+  return [`${nameOf(side)}: ${tooFastText(side, ns)}`];
 }
 
 /** A task that returns nothing is suspect up to this multiple of the minimum plausible time for its steps. */
 const VOID_TASK_MARGIN = 2;
 
-function mayHaveLostWork(
-  task: TaskFacts & { readonly blocks: readonly (readonly number[])[] },
-): boolean {
-  if (!task.returnsNothing || task.blocks.length === 0) return false;
-  if (task.isEmpty) return task.isTimedAlone !== true;
-  return isTooFast(task, median(task.blocks.flat()) / VOID_TASK_MARGIN);
+function mayHaveLostWork(side: Side): boolean {
+  if (!side.returnsNothing || side.rounds.length === 0) return false;
+  if (side.isEmpty) return side.isTimedAlone !== true;
+  return isTooFast(side, median(side.rounds.flat()) / VOID_TASK_MARGIN);
 }
 
+/**
+ * Warns about occasional slow calls, such as a flush or a rehash. `rare` describes those that were found during
+ * calibration, before the timing. If there were none, uneven blocks may still reveal them.
+ */
+function slowCallsWarning(sides: SidesOfTask): string[] {
+  const rare = sides.findLast((side) => side.rare !== null)?.rare;
+  const line = rare ? rareText(rare) : unevenText(sides.at(-1)!.rounds);
+  return line === null ? [] : [`${nameOf(sides[0]!)}: ${line}`];
+}
+
+/** The notes about the tasks' files, such as ignored options, each once. */
+function fileNotes(sides: readonly Side[]): string[] {
+  const isOneFile = new Set(sides.map(({ file }) => file)).size === 1;
+  const lines = sides.flatMap(({ file, notes }) =>
+    notes.map((line) => (isOneFile ? line : `${file}: ${line}`)),
+  );
+  return [...new Set(lines)];
+}
+
+/** One warning for all these names, "a, b: line", or none if there are no names. */
 function withNames(names: readonly string[], line: string): string[] {
   const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : "";
   return names.length === 0 ? [] : [`${names.slice(0, NAMES_MAX).join(", ")}${more}: ${line}`];
@@ -122,13 +143,14 @@ function rareText({ everyCalls, meanNs, medianNs, isIncluded }: RareCalls): stri
   return `${found} (${times}). The reported time ${effect}.`;
 }
 
-/** Warns about occasional slow calls that calibration missed but that show up in the timed blocks. */
+/** The warning for rounds in which a few blocks took much longer than the rest, or null. */
 function unevenText(rounds: readonly (readonly number[])[]): string | null {
   const multiplesOfMedian = rounds.flatMap((blocks) => blocks.map((ns) => ns / median(blocks)));
   const uneven = rounds.filter((blocks) => mean(blocks) >= MEAN_OVER_MEDIAN * median(blocks));
   // Require several uneven rounds, since background load can disturb any one of them.
   if (uneven.length < Math.max(2, rounds.length / 2)) return null;
   const usual = median(rounds.flat());
+  // Each block counts relative to its own round, so that differences between rounds do not affect the mean.
   const times = `mean ${timeText(usual * mean(multiplesOfMedian))}, median ${timeText(usual)}`;
   return `a few blocks took much longer (${times}). The reported time excludes them. They come from occasional slow calls or from other programs.`;
 }
