@@ -145,7 +145,7 @@ export function meanOf(run: Measured, name: string): number | null {
 /** Whether a missing value is expected. For example, Raft elects no new leader while the old one has a majority. */
 function mayBeMissing(run: Measured, name: string): boolean {
   const { otherwise, unless = "residue" } = textOf(run.record, name);
-  // Only a measure whose event may be needless defines `otherwise`, its phrase for that case: "no new leader is needed".
+  // Only a measure whose event may be needless defines `otherwise`, a phrase like "no new leader is needed".
   // The event was needed after all if the measure named by `unless` reached 1 in any trial. By default, that measure is
   // the residue: the share of the nodes that were never reached.
   return otherwise !== undefined && (valueOf(run, unless)?.max ?? 0) < 1;
