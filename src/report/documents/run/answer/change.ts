@@ -2,6 +2,7 @@
 import { ratioOfMeans } from "../../../../shared/statistics/interval.js";
 import { trimmed } from "../../../../shared/units.js";
 import { listInWords } from "../../../../shared/words.js";
+import type { Fact } from "../../../facts.js";
 import { labelOf } from "../../../measure-words.js";
 import { isCost, isFault, lacks, meanOf, textOf, valueText, type Measured } from "../values.js";
 import { knownSummary, moreTrials, type Answer, type Effect } from "./certainty.js";
@@ -21,6 +22,9 @@ export interface Change<T extends Measured> {
   readonly conditions?: readonly string[];
 }
 
+/** A relative change up to this size counts as negligible. */
+const NEGLIGIBLE_CHANGE = 0.15;
+
 /** Whether both runs have a value for the measure, and differ significantly in it. */
 const isProven = (a: Measured, b: Measured, name: string): boolean =>
   meanOf(a, name) !== null &&
@@ -29,7 +33,7 @@ const isProven = (a: Measured, b: Measured, name: string): boolean =>
 
 /**
  * States how a measure changes from the first run to the last. If some runs have no value for the main measure, the
- * headline names those runs instead. The "residue" is the share of nodes that were not reached.
+ * headline names those runs instead.
  * @param names the measures, the main one first
  */
 export function changeAnswer<T extends Measured>(
@@ -41,80 +45,102 @@ export function changeAnswer<T extends Measured>(
   const last = runs.at(-1)!;
   const main = names[0]!;
   const facts = comparedFacts(first, last, names);
-  const proven = tileNames([last, first], names).filter((name) => isProven(first, last, name));
-  // Step 1: if values of the main measure are missing, report that. `valueless` runs have no value in any trial,
-  // whereas `lacks` holds once a single trial misses an expected value.
-  const valueless = runs.filter((run) => meanOf(run, main) === null);
-  const unreachable = valueless.filter((run) => lacks(run, main) && !isTooShort(run, main));
-  // Exception: if no run can reach a value but the residues differ, go on and compare the residues.
-  const comparesResidues = unreachable.length === runs.length && proven.includes("residue");
-  if (!comparesResidues && runs.some((run) => valueless.includes(run) || lacks(run, main))) {
-    const namedRuns = runsToName(runs, main, { valueless, unreachable });
-    // Describe the run with the shortest round limit, so that the headline holds for every run it names.
-    const limitTime = ({ limit }: T): number => limit?.at ?? Number.MAX_VALUE;
-    const described = namedRuns.reduce((a, b) => (limitTime(b) < limitTime(a) ? b : a));
-    const where = listInWords([change.nameOf(namedRuns), ...conditions].filter(Boolean));
-    const text = namedRuns.length === 1 ? statementOf(described, names) : lackText(described, main);
-    return {
-      sentence: `${where && `with ${where}: `}${text}`,
-      facts,
-      notes: [],
-      lacking: namedRuns,
-    };
-  }
-  // Step 2: choose the headline's measure, `name`. So that a speed-up cannot hide harm, the priority is: a changed
-  // residue that the main measure would hide, a fault that got worse, the first proven change, the main measure.
-  const isResidueHidden = comparesResidues || [first, last].some((run) => hidesResidue(run, names));
-  const turningRun = comparesResidues ? undefined : turningPoint(runs, main);
-  const isMainDecided =
-    verdictOf(first, last, main) !== "undecided" ||
-    largestPlausibleChange(first, last, main) <= NEGLIGIBLE_CHANGE;
-  const hiddenResidue = proven.find((each) => each === "residue" && isResidueHidden);
-  const isWorseFault = (each: string): boolean =>
-    isFault(last, each) && verdictOf(first, last, each) === "worse";
-  // A main measure that changes direction, or may have changed a lot, does not yield to the first proven change.
-  const firstProven = turningRun === undefined && isMainDecided ? proven[0] : undefined;
-  const name = hiddenResidue ?? proven.find(isWorseFault) ?? firstProven ?? main;
-  // Step 3: word the change. If the trials ended before the fault began (`isLate`), the change is only a note.
-  const isLate = runs.every((run) => run.isLate === true);
-  const exception = isLate ? "" : exceptionOf(runs.toReversed(), [name, ...names]);
-  const [text, ...notes] = headlineAndNotes(
-    change,
-    name,
-    exception,
-    name === main ? turningRun : undefined,
-  );
-  const condition = listInWords(conditions);
-  const where = condition && `with ${condition}, `;
-  if (isLate) return { sentence: where + LATE, facts, notes: [`without that fault, ${text}`] };
+  // Of the measures in the tiles below the headline, these have changed significantly.
+  const provenNames = tileNames([last, first], names).filter((name) => isProven(first, last, name));
+
+  // Runs that all fail to reach the main measure may still differ in their residue, the share of nodes not reached.
+  const comparesResidues =
+    runs.every((run) => isUnreachable(run, main)) && provenNames.includes("residue");
+  const isMainMissing = runs.some((run) => meanOf(run, main) === null || lacks(run, main));
+  if (isMainMissing && !comparesResidues) return missingValueAnswer(change, names, facts);
+
+  const name = comparesResidues ? "residue" : headlineMeasure(runs, names, provenNames);
+  const turningRun = name === main && !comparesResidues ? turningPoint(runs, main) : undefined;
+  const allEndBeforeFault = runs.every((run) => run.isLate === true);
+  // A caveat reads like ", but 5 % of the nodes are not reached".
+  const caveat = allEndBeforeFault ? "" : exceptionOf(runs.toReversed(), [name, ...names]);
+  const { headline, notes } = describeChange(change, name, caveat, turningRun);
+  const conditionsText = listInWords(conditions);
+  const prefix = conditionsText === "" ? "" : `with ${conditionsText}, `;
+  // If the trials ended before a planned fault began, the headline says so (LATE), and the change is only a note.
+  if (allEndBeforeFault)
+    return { sentence: prefix + LATE, facts, notes: [`without that fault, ${headline}`] };
   // A sweep merges the `effect`s of several answers and drops their text, so a claim with a caveat gets none.
-  const isUnqualified = exception === "" && notes.length === 0 && isProven(first, last, name);
+  const isUnqualified = caveat === "" && notes.length === 0 && isProven(first, last, name);
   return {
-    sentence: where + text,
+    sentence: prefix + headline,
     facts,
     notes,
     effect: isUnqualified ? effectOf(change, name) : undefined,
   };
 }
 
-/**
- * The runs to name when some have no value for the main measure: the most serious cases that exist.
- * `valueless` have no value in any trial. `unreachable` are those of them that a higher round limit would not help.
- */
-function runsToName<T extends Measured>(
-  runs: readonly T[],
-  main: string,
-  {
-    valueless,
-    unreachable,
-  }: { readonly valueless: readonly T[]; readonly unreachable: readonly T[] },
-): readonly T[] {
+/** Whether no trial has the value that was expected. For `lacks`, one trial without it is enough. */
+function lacksInAllTrials(run: Measured, name: string): boolean {
+  return lacks(run, name) && meanOf(run, name) === null;
+}
+
+/** Whether no trial has the expected value, and a higher round limit would not help. */
+function isUnreachable(run: Measured, name: string): boolean {
+  return lacksInAllTrials(run, name) && !isTooShort(run, name);
+}
+
+/** The answer that names runs without a value for the main measure: "with fanout 1: not all nodes are reached". */
+function missingValueAnswer<T extends Measured>(
+  { runs, nameOf, conditions = [] }: Change<T>,
+  names: readonly string[],
+  facts: readonly Fact[],
+): Answer<T> {
+  const main = names[0]!;
+  const namedRuns = runsToName(runs, main);
+  // Describe the run with the shortest round limit, so that the headline holds for every run it names.
+  const limitTime = ({ limit }: T): number => limit?.at ?? Number.MAX_VALUE;
+  const described = namedRuns.reduce((a, b) => (limitTime(b) < limitTime(a) ? b : a));
+  const where = listInWords([nameOf(namedRuns), ...conditions].filter(Boolean));
+  const text = namedRuns.length === 1 ? statementOf(described, names) : lackText(described, main);
+  const sentence = where === "" ? text : `with ${where}: ${text}`;
+  return { sentence, facts, notes: [], lacking: namedRuns };
+}
+
+/** The runs to name when some have no value for the main measure: the most serious cases that exist. */
+function runsToName<T extends Measured>(runs: readonly T[], main: string): readonly T[] {
+  const unreachable = runs.filter((run) => isUnreachable(run, main));
   if (unreachable.length > 0) return unreachable;
-  const lacking = runs.filter((run) => lacks(run, main));
-  const lackingInAllTrials = lacking.filter((run) => valueless.includes(run));
+  const lackingInAllTrials = runs.filter((run) => lacksInAllTrials(run, main));
   if (lackingInAllTrials.length > 0) return lackingInAllTrials;
-  if (lacking.length > 0) return lacking.slice(0, 1);
-  return valueless.length === runs.length ? runs : runs.slice(-1);
+  const lackingInSomeTrials = runs.find((run) => lacks(run, main));
+  if (lackingInSomeTrials !== undefined) return [lackingInSomeTrials];
+  // No run was expected to have its missing value, for example because no node crashed.
+  return runs.every((run) => meanOf(run, main) === null) ? runs : runs.slice(-1);
+}
+
+/**
+ * The measure that the headline states. Harm comes first, so that a speed-up cannot hide it.
+ * @param provenNames the measures that differ significantly between the first run and the last
+ */
+function headlineMeasure(
+  runs: readonly Measured[],
+  names: readonly string[],
+  provenNames: readonly string[],
+): string {
+  const first = runs[0]!;
+  const last = runs.at(-1)!;
+  const main = names[0]!;
+  // First, a change in the unreached nodes, if the main measure would not reveal that there are any.
+  const isResidueHidden = [first, last].some((run) => hidesResidue(run, names));
+  if (isResidueHidden && provenNames.includes("residue")) return "residue";
+  // Next, a rise in the protocol's mistakes, such as false alarms.
+  const worsenedMistake = provenNames.find(
+    (name) => isFault(last, name) && verdictOf(first, last, name) === "worse",
+  );
+  if (worsenedMistake !== undefined) return worsenedMistake;
+  // The main measure keeps the headline if it changes direction, or may have changed a lot without proof.
+  if (turningPoint(runs, main) !== undefined) return main;
+  const isMainDecided =
+    verdictOf(first, last, main) !== "undecided" ||
+    largestPlausibleChange(first, last, main) <= NEGLIGIBLE_CHANGE;
+  if (!isMainDecided) return main;
+  return provenNames[0] ?? main;
 }
 
 /** A run in the middle that is clearly above or below both ends. */
@@ -125,59 +151,58 @@ function turningPoint<T extends Measured>(runs: readonly T[], name: string): T |
   );
 }
 
-/** A relative change up to this size counts as negligible. */
-const NEGLIGIBLE_CHANGE = 0.15;
-
 /**
- * The headline for one measure, followed by its notes.
- * @param exception a caveat appended to the claim
+ * Words how the measure `name` changes from the first run to the last.
+ * @param caveat is appended to the claim
  * @param turningRun the run at which the measure changes direction, if any
  */
-function headlineAndNotes<T extends Measured>(
+function describeChange<T extends Measured>(
   change: Change<T>,
   name: string,
-  exception: string,
+  caveat: string,
   turningRun: T | undefined,
-): string[] {
+): { headline: string; notes: string[] } {
   const { runs, cause, setting = cause, nameOf } = change;
   const first = runs[0]!;
   const last = runs.at(-1)!;
   const label = `the ${labelOf(textOf(last.record, name))}`;
-  const a = knownSummary(first, name);
-  const b = knownSummary(last, name);
+  const before = knownSummary(first, name);
+  const after = knownSummary(last, name);
   const isSingleTrial = runs.some((run) => knownSummary(run, name).count < 2);
-  const lead = isSingleTrial ? "in one trial, " : "";
-  const claim = (verb: string, rest = ""): string =>
-    `${lead}${cause} ${verb} ${label}${rest}${exception}`;
+  const prefix = isSingleTrial ? "in one trial, " : "";
+  // claim("raises", " to 9 s") gives "going from fanout 1 to 8 raises the time until all know to 9 s".
+  const claim = (verb: string, amount = ""): string =>
+    `${prefix}${cause} ${verb} ${label}${amount}${caveat}`;
+
   if (turningRun !== undefined) {
-    const isLow = meanOf(turningRun, name)! < a.mean;
+    const isLow = meanOf(turningRun, name)! < before.mean;
     const note = `The ${isLow ? "lowest" : "highest"} mean is ${valueText(turningRun, name)}, with ${nameOf([turningRun])}`;
-    return [claim(isLow ? "first lowers, then raises" : "first raises, then lowers"), note];
+    const verb = isLow ? "first lowers, then raises" : "first raises, then lowers";
+    return { headline: claim(verb), notes: [note] };
   }
-  if (a.mean !== b.mean && (isSingleTrial || isProven(first, last, name))) {
+  if (before.mean !== after.mean && (isSingleTrial || isProven(first, last, name))) {
     const effect = effectOf(change, name);
-    if (effect !== undefined) return [lead + effectText([effect]) + exception];
+    if (effect !== undefined)
+      return { headline: prefix + effectText([effect]) + caveat, notes: [] };
     // Observing no events does not prove that the rate is 0.
     const sawNoEvents = unseenRate(last, name) !== undefined;
-    return [
-      claim(
-        b.mean > a.mean ? "raises" : "lowers",
-        sawNoEvents ? "" : ` to ${valueText(last, name)}`,
-      ),
-    ];
+    const amount = sawNoEvents ? "" : ` to ${valueText(last, name)}`;
+    return { headline: claim(after.mean > before.mean ? "raises" : "lowers", amount), notes: [] };
   }
+
   // No change is proven: say why, or how small the change must be.
   const question = `whether ${setting} changes ${label}`;
   if (runs.some((run) => isCutShort(run, name)))
-    return [`the round limit is too short to tell ${question}`];
+    return { headline: `the round limit is too short to tell ${question}`, notes: [] };
   if (runs.every((run) => verdictOf(first, run, name) === "same"))
-    return [claim("leaves", ` at ${valueText(last, name)}`)];
+    return { headline: claim("leaves", ` at ${valueText(last, name)}`), notes: [] };
   const largestChange = Math.max(
     ...runs.slice(1).map((run) => largestPlausibleChange(first, run, name)),
   );
   if (largestChange > NEGLIGIBLE_CHANGE)
-    return [`the trials cannot tell ${question}`, moreTrials(a, b)];
-  return [claim("changes", ` by at most ${Math.max(1, Math.ceil(100 * largestChange))} %`)];
+    return { headline: `the trials cannot tell ${question}`, notes: [moreTrials(before, after)] };
+  const percent = Math.max(1, Math.ceil(100 * largestChange));
+  return { headline: claim("changes", ` by at most ${percent} %`), notes: [] };
 }
 
 /** The largest relative change within the ratio's confidence interval, or Infinity if that is unbounded. */
@@ -211,8 +236,9 @@ const DIVIDES_UP_TO = 0.1;
 export function effectText(effects: readonly Effect[]): string {
   const { cause, measure } = effects[0]!;
   const ratios = effects.map(({ ratio }) => ratio);
-  const range = (of: (ratio: number) => number): string => {
-    const values = ratios.map((ratio) => Number(of(ratio).toPrecision(2)));
+  // Converts each ratio to the number to show, and gives the extremes: "56 to 63", or one number if they are equal.
+  const range = (convert: (ratio: number) => number): string => {
+    const values = ratios.map((ratio) => Number(convert(ratio).toPrecision(2)));
     return [...new Set([Math.min(...values), Math.max(...values)])].map(trimmed).join(" to ");
   };
   const label = `the ${labelOf(measure)}`;

@@ -13,6 +13,7 @@ import { textOf } from "../values.js";
 /** A coverage curve is circled where it reaches this share of the nodes. */
 const NEARLY_ALL = 0.99;
 
+/** Adds the goal lines to a chart and, if it has several runs, a circle around the best. */
 export function withAnswerMarks(
   chart: ChartWithTable,
   runs: readonly Run[],
@@ -25,25 +26,31 @@ export function withAnswerMarks(
   return { ...chart, model: { ...model, answers: [place], summary: summary.trim() } };
 }
 
-/** A line for each goal whose measure is on an axis. */
+/** A line for each goal whose measure is on an axis. A goal is a limit that the user set for a measure. */
 export function goalLines(model: ChartModel, runs: readonly Run[]): GoalLine[] {
   const lines = runs.flatMap(({ record, goals }) =>
-    goals.flatMap(({ measure: name, of, limit }): GoalLine[] => {
+    goals.flatMap(({ measure: name, of: statistic, limit }): GoalLine[] => {
       const measure = textOf(record, name);
-      const { label } = axisOf(measure);
-      const axis =
-        model.x.label === label ? "x" : "y" in model && model.y.label === label ? "y" : undefined;
-      const statistic = of === "mean" ? "" : ` (${of})`;
-      return axis === undefined
-        ? []
-        : [{ axis, at: limit, label: `goal${statistic}: ${unitText(measure, limit)}` }];
+      const axis = axisLabelled(model, axisOf(measure).label);
+      if (axis === undefined) return [];
+      // A goal may limit another statistic of the trials than their mean: "goal (p99): 5 s".
+      const suffix = statistic === "mean" ? "" : ` (${statistic})`;
+      return [{ axis, at: limit, label: `goal${suffix}: ${unitText(measure, limit)}` }];
     }),
   );
-  return [...new Map(lines.map((line) => [line.axis + line.label, line])).values()];
+  // Runs often share a goal, which needs only one line.
+  const distinctLines = new Map(lines.map((line) => [line.axis + line.label, line]));
+  return [...distinctLines.values()];
+}
+
+function axisLabelled(model: ChartModel, axisLabel: string): "x" | "y" | undefined {
+  if (model.x.label === axisLabel) return "x";
+  if ("y" in model && model.y.label === axisLabel) return "y";
+  return undefined;
 }
 
 /** The position of the circle that marks the run with this label. */
-function placeOf(model: ChartModel, label: string): readonly [number, number] | undefined {
+function placeOf(model: ChartModel, label: string): readonly [x: number, y: number] | undefined {
   if (model.kind === "lines") {
     const points = model.series.find((series) => series.label === label)?.points;
     return points?.find(([, share]) => share >= NEARLY_ALL) ?? points?.at(-1);

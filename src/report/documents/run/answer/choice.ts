@@ -1,6 +1,8 @@
 /**
- * Chooses the best of several comparable runs, for suites and sweeps. Fault measures, such as false alarms or
- * unreached nodes, come first: a run that is worse on any of them cannot win.
+ * Chooses the best of several comparable runs, for suites and sweeps. A "fault" here is a mistake of the protocol, such
+ * as a false alarm or an unreached node. Measures of faults come first: a run that is worse on any of them cannot win.
+ *
+ * `names` lists the measures to judge by, with the main one first.
  */
 import { plural } from "../../../format.js";
 import { labelOf } from "../../../measure-words.js";
@@ -38,7 +40,7 @@ export function scoreOf(run: Measured, name: string): number {
   const value = valueOf(run, name);
   const { better } = textOf(run.record, name);
   if (value === undefined || lacks(run, name)) return Infinity;
-  // A "needless" measure is allowed to have no value, and then scores 0.
+  // A value may be missing because its event was needless, such as an election while the leader lives. That scores 0.
   if (value.mean === null && absenceOf(run, name) !== "needless") return Infinity;
   return (better === "higher" ? -1 : 1) * (value.mean ?? 0);
 }
@@ -66,11 +68,11 @@ function hasMoreFaults(run: Measured, other: Measured, fault: string): boolean {
 interface Pool<T> {
   /** The runs that are not beaten on any fault measure. May be empty. */
   readonly pool: readonly T[];
-  /** A qualifier for the headline: " without a false alarm", " with the fewest faults", or "" if no run was excluded. */
+  /** The pool in words: " without a false alarm", " with the fewest faults", or "" if no run was excluded. */
   readonly words: string;
-  /** Whether the pool is entirely free of the deciding fault: the first fault measure in which any run has faults. */
+  /** Whether the pool is entirely free of the first kind of fault that any run has. Absent if no run was excluded. */
   readonly isClean?: boolean;
-  /** The measures that are left to compare the pool by. */
+  /** The measures that are left to rank the pool by, once the faults that none of its runs has are dropped. */
   readonly rest: readonly string[];
 }
 
@@ -107,49 +109,81 @@ export function bestOf<T extends Measured>(
   names: readonly string[],
   noun = "run",
 ): Answer<T> {
-  const { pool, words: qualifier, isClean, rest } = leastFaultyPool(runs, names);
-  // Rank by the first remaining measure in which the pool's runs differ, or else by the first remaining measure.
-  const decides = (name: string): boolean =>
-    new Set(pool.map((run) => scoreOf(run, name))).size > 1;
-  const firstMeasure = rest[0]!;
-  const anyHasScore = rankedBy(pool, firstMeasure).length > 0;
-  const main = anyHasScore ? (rest.find(decides) ?? firstMeasure) : firstMeasure;
+  const candidates = leastFaultyPool(runs, names);
+  const { pool } = candidates;
+  const main = rankingMeasure(candidates);
   const [best, ...others] = rankedBy(pool, main);
   if (best === undefined) return noBest(runs, names, noun);
-  const mainFirst = [main, ...names.filter((name) => name !== main)];
   // If all runs score the same, state their common result instead of a winner.
-  if (pool.length === runs.length && !decides(main)) {
+  if (pool.length === runs.length && !scoresDiffer(pool, main)) {
     const sentence = `in ${allOf(runs.length, noun)}: ${statementOf(best, names)}`;
     return { sentence, facts: factsOf(best, names), notes: [], chosen: [best] };
   }
-  // Rivals are statistically tied with the best run. Losers were excluded for their faults.
-  const rivals = others.filter((other) => !areApart(best, other, main));
-  const losers = runs.filter((run) => !pool.includes(run));
-  const runnerUp = others[0] ?? rankedBy(losers, main)[0] ?? runs.find((run) => run !== best)!;
-  const [bestWord, betterWord] = superlative(best, main);
-  const onMeasure = bestWord === "best" ? ` on ${labelOf(textOf(best.record, main))}` : "";
-  // Without a qualifier: "the fastest of 4 runs", or "the best of 4 runs on <measure>".
-  // With one: "the fastest of the 3 runs without a false alarm".
-  const rankText = `the ${bestWord} of ${qualifier && "the "}${plural(pool.length, noun)}${qualifier || onMeasure}`;
-  const bestLabel = labelIn(best, noun);
-  const areAllTied = rivals.length === pool.length - 1;
-  const isDuel = runs.length === 2 && others.length === 1;
-  // The usual claim, followed by three special cases that replace it.
-  let claim = `${bestLabel} is ${rivals.length > 0 ? "among " : ""}${rankText}`;
-  if (pool.length === 1) claim = `${bestLabel} is the ${isClean ? "only " : ""}${noun}${qualifier}`;
-  else if (areAllTied) claim = `the trials cannot tell which is ${rankText}`;
-  else if (isDuel)
-    claim = `${bestLabel} is ${betterWord} than ${labelIn(runnerUp, noun)}${onMeasure}`;
+  const tied = others.filter((other) => !areApart(best, other, main));
+  const excluded = runs.filter((run) => !pool.includes(run));
+  const runnerUp = others[0] ?? rankedBy(excluded, main)[0] ?? runs.find((run) => run !== best)!;
+  const onlyOpponent = runs.length === 2 ? others[0] : undefined;
+  const claim = winnerClaim({ main, best, tied, onlyOpponent }, candidates, noun);
+  const mainFirst = [main, ...names.filter((name) => name !== main)];
+  // A caveat reads like ", but 5 % of the nodes are not reached".
+  const caveat = exceptionOf([best], mainFirst);
   return {
-    sentence: `${claim}${exceptionOf([best], mainFirst)}`,
+    sentence: `${claim}${caveat}`,
     facts: comparedFacts(runnerUp, best, mainFirst),
     notes: [
-      ...rivalNote(best, rivals, main),
+      ...tieNote(best, tied, main),
       ...cheaperNote(best, others, mainFirst),
-      ...faultyNote(best, losers, mainFirst),
+      ...faultyNote(best, excluded, mainFirst),
     ],
     chosen: [best],
   };
+}
+
+/** The first measure that tells the pool's runs apart. The very first is used if none does, or if no run has it. */
+function rankingMeasure({ pool, rest: names }: Pool<Measured>): string {
+  const first = names[0]!;
+  if (rankedBy(pool, first).length === 0) return first;
+  return names.find((name) => scoresDiffer(pool, name)) ?? first;
+}
+
+function scoresDiffer(runs: readonly Measured[], name: string): boolean {
+  return new Set(runs.map((run) => scoreOf(run, name))).size > 1;
+}
+
+interface Ranking {
+  /** The measure by which the runs are ranked. */
+  readonly main: string;
+  readonly best: Measured;
+  /** The runs that do not differ significantly from the best. */
+  readonly tied: readonly Measured[];
+  /** The other run, if there are just two and both are ranked. */
+  readonly onlyOpponent: Measured | undefined;
+}
+
+/** "push is the fastest of 4 runs", or a variant for a single candidate, a tie or just two runs. */
+function winnerClaim(
+  { main, best, tied, onlyOpponent }: Ranking,
+  { pool, words: poolWords, isClean }: Pool<Measured>,
+  noun: string,
+): string {
+  const bestLabel = labelIn(best, noun);
+  // "push is the only run without a false alarm"
+  if (pool.length === 1) return `${bestLabel} is the ${isClean ? "only " : ""}${noun}${poolWords}`;
+
+  const [bestWord, betterWord] = superlative(best, main);
+  // Unlike "fastest" and "cheapest", "best" does not say what is measured.
+  const onMeasure = bestWord === "best" ? ` on ${labelOf(textOf(best.record, main))}` : "";
+  const count = plural(pool.length, noun);
+  // "the fastest of 4 runs", or "the fastest of the 3 runs without a false alarm"
+  const rankText =
+    poolWords === ""
+      ? `the ${bestWord} of ${count}${onMeasure}`
+      : `the ${bestWord} of the ${count}${poolWords}`;
+  const areAllTied = tied.length === pool.length - 1;
+  if (areAllTied) return `the trials cannot tell which is ${rankText}`;
+  if (onlyOpponent !== undefined)
+    return `${bestLabel} is ${betterWord} than ${labelIn(onlyOpponent, noun)}${onMeasure}`;
+  return `${bestLabel} is ${tied.length > 0 ? "among " : ""}${rankText}`;
 }
 
 /** Quotes run titles, which may contain commas and verbs. Setting labels need no quotes. */
@@ -170,6 +204,7 @@ function noBest<T extends Measured>(
     sentence = `in ${allOf(runs.length, noun)}: ${lackText(runs[0]!, main)}`;
   else if (runs.every((run) => isTooShort(run, main)))
     sentence = `the trials are too short to tell which ${noun} is best`;
+  // The tiles show the run that does best on the main measure, or else leaves the fewest nodes unreached ("residue").
   const featuredRun =
     rankedBy(runs, main)[0] ?? runsWithValue[0] ?? rankedBy(runs, "residue")[0] ?? runs[0]!;
   return { sentence, facts: factsOf(featuredRun, names, featuredRun.label), notes: [] };
@@ -204,15 +239,15 @@ export function superlative(run: Measured, name: string): readonly [most: string
   return isTime && !countsFaults ? ["fastest", "faster"] : ["best", "better"];
 }
 
-function rivalNote(best: Measured, rivals: readonly Measured[], name: string): string[] {
-  if (rivals.length === 0) return [];
-  const names = firstInWords([best, ...rivals].map(({ label }) => label));
-  const differing = rivals.find((run) => meanOf(run, name) !== meanOf(best, name));
-  return differing === undefined
-    ? [`${names} have the same ${labelOf(textOf(best.record, name))}`]
-    : [
-        `${names} may differ by chance: ${moreTrials(knownSummary(best, name), knownSummary(differing, name))}`,
-      ];
+/** A note on the runs that are tied with the best one, and on how many trials would separate them. */
+function tieNote(best: Measured, tied: readonly Measured[], name: string): string[] {
+  if (tied.length === 0) return [];
+  const labels = firstInWords([best, ...tied].map(({ label }) => label));
+  const differing = tied.find((run) => meanOf(run, name) !== meanOf(best, name));
+  if (differing === undefined)
+    return [`${labels} have the same ${labelOf(textOf(best.record, name))}`];
+  const advice = moreTrials(knownSummary(best, name), knownSummary(differing, name));
+  return [`${labels} may differ by chance: ${advice}`];
 }
 
 /** A note on the cheapest other run, if it costs half or less. */
@@ -230,30 +265,28 @@ function cheaperNote(
   return areApart(other, best, cost) ? [`${other.label} is cheaper: ${values}`] : [];
 }
 
-/** A note on the run that is better in the first measure but has more faults. Of several, it names the one with the fewest. */
+/** A note on a run that beats the best on the main measure, but has more faults. It names the least faulty one. */
 function faultyNote(
   best: Measured,
-  losers: readonly Measured[],
+  excluded: readonly Measured[],
   names: readonly string[],
 ): string[] {
   const main = names[0]!;
-  const ahead = losers.filter(
+  const ahead = excluded.filter(
     (run) => scoreOf(run, main) < scoreOf(best, main) && areApart(run, best, main),
   );
   const fault = names.find(
     (name) => isFault(best, name) && ahead.some((run) => hasMoreFaults(run, best, name)),
   );
   if (fault === undefined) return [];
+  const faultier = ahead.filter((run) => hasMoreFaults(run, best, fault));
+  const [named] = rankedBy(faultier, fault);
+  if (named === undefined) return [];
   const label = labelOf(textOf(best.record, fault));
-  return rankedBy(
-    ahead.filter((run) => hasMoreFaults(run, best, fault)),
-    fault,
-  )
-    .slice(0, 1)
-    .map(
-      (run) =>
-        `${run.label} is ${superlative(run, main)[1]} (${valueText(run, main)}), but worse on ${label} (${valueText(run, fault)})`,
-    );
+  const [, betterWord] = superlative(named, main);
+  return [
+    `${named.label} is ${betterWord} (${valueText(named, main)}), but worse on ${label} (${valueText(named, fault)})`,
+  ];
 }
 
 /** The name of a run's first measure of cost, or else of its first measure. */

@@ -1,4 +1,4 @@
-/** Warns about rare outcomes that a few trials can miss: a rumor dying out, or variation in a seemingly constant value. */
+/** Warns about rare outcomes that a few trials can miss: a rumor dying out, or a change in a constant value. */
 import { UNANIMOUS_TRIALS_MIN } from "../../../../simulator/metrics/goal-statistics.js";
 import { unseenChance } from "../../../../simulator/metrics/intervals.js";
 import { formatValue } from "../../../format.js";
@@ -7,29 +7,39 @@ import { answerNames, cellText, textOf, valueOf, type Measured } from "../values
 
 export function fewTrialsNotes(run: Measured): string[] {
   const trials = run.trials.length;
-  return [deathNote(run, trials), equalNote(run, trials)].filter((note) => note !== "");
+  return [dyingOutNote(run, trials), equalNote(run, trials)].filter((note) => note !== "");
 }
 
 const percent = (share: number): string => formatValue(Number(share.toPrecision(2)), "percent");
 
-function deathNote(run: Measured, trials: number): string {
-  const { mean = null, ci95 } = valueOf(run, "diedOut") ?? {};
-  if (mean === null || mean === 1) return "";
-  if (mean > 0)
-    return `the rumor dies out in ${Math.round(mean * trials)} of ${trials} trials: ${cellText(run, "diedOut")}`;
+/** Says how often the rumor died out or, if it never did, how large that risk may still be. */
+function dyingOutNote(run: Measured, trials: number): string {
+  // The mean of "diedOut" is the share of trials in which the rumor stopped before half of the nodes knew it.
+  const diedOut = valueOf(run, "diedOut");
+  const share = diedOut?.mean ?? null;
+  if (share === null || share === 1) return "";
+  if (share > 0)
+    return `the rumor dies out in ${Math.round(share * trials)} of ${trials} trials: ${cellText(run, "diedOut")}`;
+  // A scenario omits this measure if its rumor cannot die out.
   if (run.record.scenario.omitted?.includes("diedOut") === true) return "";
-  return `the rumor died out in none of ${trials} trials, but the risk may be up to ${percent(ci95![1]!)}; only more --trials can rule that out`;
+  const [, highestRisk] = diedOut!.ci95;
+  return `the rumor died out in none of ${trials} trials, but the risk may be up to ${percent(highestRisk!)}; only more --trials can rule that out`;
 }
 
 /** Warns if a headline or goal measure is identical in all trials, since a zero-width interval suggests certainty. */
 function equalNote(run: Measured, trials: number): string {
-  const asked = [...run.goals.map(({ measure }) => measure), ...answerNames(run).slice(0, 1)];
-  const name = asked.find((each) => {
-    const { count = 0, ci95: [low, high] = [] } = valueOf(run, each) ?? {};
+  // With this many trials, a value that none of them had is rare enough to ignore.
+  if (trials >= UNANIMOUS_TRIALS_MIN) return "";
+  const goalMeasures = run.goals.map(({ measure }) => measure);
+  const headlineMeasure = answerNames(run).slice(0, 1);
+  const name = [...goalMeasures, ...headlineMeasure].find((each) => {
+    const { count = 0, ci95 = [] } = valueOf(run, each) ?? {};
+    const [low, high] = ci95;
+    const isSameInAllTrials = count === trials && low === high;
     // Hourly rates of zero are already reported with an upper bound.
-    return count === trials && low === high && textOf(run.record, each).unit !== "per hour";
+    return isSameInAllTrials && textOf(run.record, each).unit !== "per hour";
   });
-  if (name === undefined || trials >= UNANIMOUS_TRIALS_MIN) return "";
-  const head = headOf(textOf(run.record, name));
-  return `${head}: all ${trials} trials have the same value, but up to ${percent(unseenChance(trials))} of further trials may differ`;
+  if (name === undefined) return "";
+  const title = headOf(textOf(run.record, name));
+  return `${title}: all ${trials} trials have the same value, but up to ${percent(unseenChance(trials))} of further trials may differ`;
 }

@@ -1,4 +1,7 @@
-/** The answer for several runs with goals, in a suite or a sweep: the cheapest that meets them. */
+/**
+ * The answer for several runs with goals, in a suite or a sweep: the cheapest that meets them. A goal is a limit that
+ * the user set for a measure. It is "met", "missed", or "undecided" if the trials prove neither.
+ */
 import { sum } from "../../../../shared/statistics/sum.js";
 import { isUpper } from "../../../../simulator/metrics/goal-statistics.js";
 import { isBeyondTrials, worstState } from "../../../../simulator/metrics/goals.js";
@@ -10,8 +13,9 @@ import { labelIn, scoreOf, leastFaultyPool, superlative } from "./choice.js";
 import { factsOf } from "./run-facts.js";
 import { exceptionOf } from "./statement.js";
 
-/** A group of comparable runs, and the text that distinguishes it from other groups. */
+/** A group of comparable runs, from which one is chosen. */
 export interface Contest<T> {
+  /** What sets the group apart from the other groups: "5 % loss". */
   readonly condition: string;
   /** The runs, each labelled by what sets it apart within the group. */
   readonly group: readonly T[];
@@ -29,6 +33,7 @@ export interface Judging<T> {
   readonly nameOf: (some: readonly T[]) => string;
 }
 
+/** The state of the run's worst goal. */
 export const stateOf = ({ goals }: Measured) => worstState(goals);
 
 export function goalWord(runs: readonly Measured[]): string {
@@ -40,49 +45,124 @@ export function freeNames({ goals }: Measured, names: readonly string[]): string
   return names.filter((name) => goals.every(({ measure }) => measure !== name));
 }
 
+/** The outcome of a contest. */
+interface Choice<T> extends Contest<T> {
+  /** The chosen run. Undefined if no run meets the goals. */
+  readonly best: T | undefined;
+  /** The headline about the chosen run, if there is one. */
+  readonly claim: string | undefined;
+  /** Undecided runs that would win on cost if they turned out to meet the goals. */
+  readonly cheaperUndecided: readonly T[];
+  readonly notes: readonly string[];
+}
+
+/** @param contests the groups to pick a winner from; if empty, the answer just counts the runs that meet the goals */
+export function goalAnswer<T extends Measured>(
+  contests: readonly Contest<T>[],
+  judging: Judging<T>,
+): Answer<T> {
+  const { all, names } = judging;
+  const choices = contests.map((contest) => cheapestOf(contest, judging));
+  const hasNothingToChoose = choices.every(({ group }) => group.length === 1);
+  // An undecided run is worth a note only if it could change the answer.
+  const relevantUndecided = hasNothingToChoose
+    ? inState(all, "undecided")
+    : choices.flatMap((each) => each.cheaperUndecided);
+  const notes = [...missedNote(judging), ...moreTrialsNote(relevantUndecided, judging)];
+  if (inState(all, "met").length === 0) return { ...noneAnswer(judging), notes };
+  // The report shows the goals of one run per group.
+  const judged = choices.map(({ best, group }) => best ?? closestOf(group, names));
+  if (hasNothingToChoose) return { ...countingHeadline(judging), notes, judged };
+
+  // Lead with a condition under which no run meets the goals, or else with the last, which is usually the hardest.
+  const featured = choices.find(({ best }) => best === undefined) ?? choices.at(-1)!;
+  const claim = featured.claim ?? noneAnswer({ ...judging, all: featured.group }).sentence;
+  const isOneContest = choices.length === 1;
+  return {
+    sentence: isOneContest ? claim : `with ${featured.condition}, ${claim}`,
+    facts: isOneContest
+      ? factsOf(featured.best!, names, featured.best!.label)
+      : choiceTiles(choices, featured),
+    notes: [...notes, ...featured.notes],
+    judged,
+    chosen: choices.flatMap(({ best }) => best ?? []),
+  };
+}
+
+function inState<T extends Measured>(runs: readonly T[], state: ReturnType<typeof stateOf>): T[] {
+  return runs.filter((run) => stateOf(run) === state);
+}
+
 /**
- * Picks the cheapest run that meets the goals, skipping runs that are worse on a fault measure without a goal.
- * Returns that run as `best`, and the headline about it as `claim`. Both are undefined if no run meets the goals.
+ * Picks the cheapest run that meets the goals. It skips a run with more faults than another. A fault is a mistake of
+ * the protocol, such as a false alarm, and counts here only if no goal limits it.
  */
 function cheapestOf<T extends Measured>(
   { condition, group }: Contest<T>,
   { names, cost, noun }: Judging<T>,
-) {
-  // `|| 0` makes two infinite scores a tie, since their difference is NaN.
+): Choice<T> {
+  // A lower score is better. `|| 0` makes two infinite scores a tie, since their difference is NaN.
   const byScore = (name: string) => (a: T, b: T) => scoreOf(a, name) - scoreOf(b, name) || 0;
-  // Step 1: choose the run. Among equal costs the first measure decides, not the order of the records.
+  // Among equal costs the main measure decides, not the order of the records.
   const cheapestFirst = group.toSorted(byScore(names[0]!)).sort(byScore(cost));
-  const met = cheapestFirst.filter((run) => stateOf(run) === "met");
-  const leastFaulty =
-    met.length === 0 ? undefined : leastFaultyPool(met, freeNames(met[0]!, names));
-  // The pool is empty if every run is beaten on some fault measure. Cost alone then decides.
-  const [best, ...others] = leastFaulty?.pool.length ? leastFaulty.pool : met;
-  const cheaper =
-    best === undefined ? cheapestFirst : cheapestFirst.slice(0, cheapestFirst.indexOf(best));
-  // Undecided runs that would win on cost if they turned out to meet the goals.
-  const cheaperUndecided = cheaper.filter((run) => stateOf(run) === "undecided");
-  // Step 2: word the claim, "X is the cheapest run that meets the goal". A tie makes it "among the cheapest runs",
-  // and an undecided challenger makes it "known to meet". Without a best run, `others` is empty.
-  const isTied = others.some((run) => !areApart(run, best!, cost));
+  const undecided = inState(cheapestFirst, "undecided");
+  const met = inState(cheapestFirst, "met");
+  const [cheapestMet] = met;
+  if (cheapestMet === undefined)
+    return {
+      condition,
+      group,
+      best: undefined,
+      cheaperUndecided: undecided,
+      claim: undefined,
+      notes: [],
+    };
+
+  const { pool: leastFaulty } = leastFaultyPool(met, freeNames(cheapestMet, names));
+  // If every run is beaten on some kind of fault, cost alone decides.
+  const candidates = leastFaulty.length > 0 ? leastFaulty : met;
+  const best = candidates[0]!;
+  const isCheapest = best === cheapestMet;
+  const cheaper = cheapestFirst.slice(0, cheapestFirst.indexOf(best));
+  const cheaperUndecided = inState(cheaper, "undecided");
+
+  // The claim: "X is the cheapest run that meets the goal".
   const isOnly = met.length === 1;
-  // Any undecided run could refute "the only", but only a cheaper one could refute "the cheapest".
-  const challengers = isOnly ? cheapestFirst : cheaper;
-  const isSure = challengers.every((run) => stateOf(run) !== "undecided");
-  // False only if a cheaper run met the goals but was skipped for its faults. So it is true if no run met them.
-  const isCheapest = best === met[0];
+  const isTied = candidates.slice(1).some((run) => !areApart(run, best, cost));
+  const [cheapestWord] = superlative(cheapestFirst[0]!, cost);
   let adjective = "best";
   if (isOnly) adjective = "only";
-  else if (isCheapest) adjective = superlative(cheapestFirst[0]!, cost)[0];
-  const thatMeets = isTied ? "that meet" : "that meets";
-  const meetsText = isSure ? thatMeets : "known to meet";
+  else if (isCheapest) adjective = cheapestWord;
   const rankText = isTied ? `among the ${adjective} ${noun}s` : `the ${adjective} ${noun}`;
-  const claim =
-    best &&
-    `${labelIn(best, noun)} is ${rankText} ${meetsText} ${goalWord(group)}${exceptionOf([best], [cost, ...names])}`;
-  const notes = isCheapest
-    ? []
-    : [`${met[0]!.label} is ${superlative(met[0]!, cost)[1]}, but has more faults`];
+  // Any undecided run could refute "the only", but only a cheaper one could refute "the cheapest".
+  const challengers = isOnly ? undecided : cheaperUndecided;
+  const thatMeets = isTied ? "that meet" : "that meets";
+  const meetsText = challengers.length === 0 ? thatMeets : "known to meet";
+  // A caveat reads like ", but 5 % of the nodes are not reached".
+  const caveat = exceptionOf([best], [cost, ...names]);
+  const claim = `${labelIn(best, noun)} is ${rankText} ${meetsText} ${goalWord(group)}${caveat}`;
+
+  const [, cheaperWord] = superlative(cheapestMet, cost);
+  const notes = isCheapest ? [] : [`${cheapestMet.label} is ${cheaperWord}, but has more faults`];
   return { condition, group, best, cheaperUndecided, claim, notes };
+}
+
+/** Names the runs that miss a goal, unless all do. */
+function missedNote<T extends Measured>({ all, nameOf }: Judging<T>): string[] {
+  const missed = inState(all, "missed");
+  const isPartlyMissed = missed.length > 0 && missed.length < all.length;
+  return isPartlyMissed ? [`A goal is missed with ${nameOf(missed)}`] : [];
+}
+
+/** Says how many trials would decide these runs. */
+function moreTrialsNote<T extends Measured>(
+  undecided: readonly T[],
+  { nameOf }: Judging<T>,
+): string[] {
+  // Some goals stay undecided with any number of trials, for example because the round limit is too low.
+  const decidable = undecided.filter(({ goals }) => !goals.some(isBeyondTrials));
+  if (decidable.length === 0) return [];
+  return [`${trialsToDecide(decidable)} (--trials) would decide ${nameOf(decidable)}`];
 }
 
 /** "About 299 trials", or "More trials" if there is no estimate for some goal. */
@@ -94,71 +174,38 @@ function trialsToDecide(runs: readonly Measured[]): string {
   return Number.isFinite(most) ? `About ${plural(most, "trial")}` : "More trials";
 }
 
-/** @param contests the groups to pick a winner from; if empty, the answer just counts the runs that meet the goals */
-export function goalAnswer<T extends Measured>(
-  contests: readonly Contest<T>[],
+/** "2 of 5 runs meet the goal", with a tile that counts the runs in each state. */
+function countingHeadline<T extends Measured>(
   judging: Judging<T>,
-): Answer<T> {
-  const { all, names, cost, noun, nameOf } = judging;
-  const inState = (state: string): T[] => all.filter((run) => stateOf(run) === state);
-  const met = inState("met");
-  const missed = inState("missed");
-  const undecided = inState("undecided");
-  const results = contests.map((contest) => cheapestOf(contest, judging));
-  const isPartlyMissed = missed.length > 0 && missed.length < all.length;
-  // If no group has two runs, there is nothing to choose from, and the answer only counts the runs.
-  const hasNoRivals = results.every(({ group }) => group.length === 1);
-  const decidableByMoreTrials = (
-    hasNoRivals ? undecided : results.flatMap((each) => each.cheaperUndecided)
-  ).filter(({ goals }) => !goals.some(isBeyondTrials));
-  const notes = [
-    ...(isPartlyMissed ? [`A goal is missed with ${nameOf(missed)}`] : []),
-    ...(decidableByMoreTrials.length === 0
-      ? []
-      : [
-          `${trialsToDecide(decidableByMoreTrials)} (--trials) would decide ${nameOf(decidableByMoreTrials)}`,
-        ]),
-  ];
-  if (met.length === 0) return { ...noneAnswer(judging), notes };
-  // The report shows the goals of one run per group.
-  const judged = results.map(({ best, group }) => best ?? closestOf(group, names));
-  if (hasNoRivals) {
-    const total = `of ${plural(all.length, noun)}`;
-    const who = met.length === all.length ? allOf(met.length, noun) : `${met.length} ${total}`;
-    const facts = Object.entries({ met, missed, undecided }).map(([state, { length }]): Fact => ({
-      name: `Goal ${state}`,
-      unit: "count",
-      value: length,
-      total: all.length,
-    }));
-    const exception = met.map((run) => exceptionOf([run], [cost, ...names])).find(Boolean) ?? "";
-    const sentence = `${who} ${met.length === 1 ? "meets" : "meet"} ${goalWord(all)}${exception}`;
-    return { sentence, facts, notes, judged };
-  }
-  // Lead with a condition under which no run meets the goals, or else with the last, which is usually the hardest.
-  const featured = results.find(({ best }) => best === undefined) ?? results.at(-1)!;
-  const claim = featured.claim ?? noneAnswer({ ...judging, all: featured.group }).sentence;
-  const commonFields = {
-    notes: [...notes, ...featured.notes],
-    judged,
-    chosen: results.flatMap(({ best }) => best ?? []),
-  };
-  if (results.length === 1)
-    return {
-      sentence: claim,
-      facts: factsOf(featured.best!, names, featured.best!.label),
-      ...commonFields,
-    };
-  // Each condition gets a tile, up to FACTS_MAX. If the featured one is beyond that limit, it takes the last tile.
-  const leadingCount = results.indexOf(featured) < FACTS_MAX ? FACTS_MAX : FACTS_MAX - 1;
-  const shown = results.filter((each, at) => each === featured || at < leadingCount);
-  const facts = shown.map(({ condition, best }): Fact => ({
+): Pick<Answer, "sentence" | "facts"> {
+  const { all, names, cost, noun } = judging;
+  const met = inState(all, "met");
+  const total = `of ${plural(all.length, noun)}`;
+  const who = met.length === all.length ? allOf(met.length, noun) : `${met.length} ${total}`;
+  const facts = (["met", "missed", "undecided"] as const).map((state): Fact => ({
+    name: `Goal ${state}`,
+    unit: "count",
+    value: inState(all, state).length,
+    total: all.length,
+  }));
+  const caveat = met.map((run) => exceptionOf([run], [cost, ...names])).find(Boolean) ?? "";
+  const sentence = `${who} ${met.length === 1 ? "meets" : "meet"} ${goalWord(all)}${caveat}`;
+  return { sentence, facts };
+}
+
+/** A tile for each condition, up to FACTS_MAX. If the featured one is beyond that limit, it takes the last tile. */
+function choiceTiles<T extends Measured>(
+  choices: readonly Choice<T>[],
+  featured: Choice<T>,
+): Fact[] {
+  const leadingCount = choices.indexOf(featured) < FACTS_MAX ? FACTS_MAX : FACTS_MAX - 1;
+  const shown = choices.filter((each, at) => each === featured || at < leadingCount);
+  return shown.map(({ condition, best }) => ({
     name: `Choice with ${condition}`,
     unit: "number",
     value: best?.label ?? null,
     missing: "none",
   }));
-  return { sentence: `with ${featured.condition}, ${claim}`, facts, ...commonFields };
 }
 
 /** The answer when no run is chosen. Its facts are those of the run that comes closest. */
@@ -174,13 +221,21 @@ export function noneAnswer<T extends Measured>(
     names,
     `${closest.label}${stateOf(closest) === "undecided" ? "" : " (closest)"}`,
   );
-  // Listing "residue" first suppresses the caveat about unreached nodes, which would only explain the miss.
   return {
-    sentence: claim + exceptionOf([closest], ["residue", ...names]),
+    sentence: claim + unmetGoalCaveat(closest, names),
     facts,
     notes: [],
     judged: [closest],
   };
+}
+
+/**
+ * The caveat to a claim that a goal is not met, or "". It never mentions the residue, the share of unreached nodes,
+ * because that would explain the miss rather than cast doubt on it.
+ */
+export function unmetGoalCaveat(run: Measured, names: readonly string[]): string {
+  // exceptionOf takes the first name as the subject of the claim, and so does not repeat it as a caveat.
+  return exceptionOf([run], ["residue", ...names]);
 }
 
 /** An undecided run, or else the one that misses the fewest goals by the smallest margin. */

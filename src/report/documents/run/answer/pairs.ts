@@ -10,7 +10,10 @@ import { comparedNames, isOtherCondition, isSameMeasure } from "./conditions.js"
 import { faultsText } from "./incidents.js";
 import { verdictOf } from "./run-facts.js";
 
-/** Each run with the baseline that it names. With only two runs, the first is the baseline. */
+/**
+ * Pairs each run with the baseline that its scenario names in `against`. If none does and there are just two runs, the
+ * first is the baseline.
+ */
 export function pairsOf(runs: readonly Run[]): Pair[] {
   const named = runs.flatMap((run): Pair[] => {
     const { against } = run.record.scenario;
@@ -27,16 +30,35 @@ export function pairsOf(runs: readonly Run[]): Pair[] {
 /** At most this many further pairs get a note below the headline. The chart and the table show the rest. */
 const NOTES_MAX = 3;
 
-/** The measures that both runs have, with a result in at least one. */
+/** The answer of the most informative pair, with those of other pairs as notes. Undefined without a usable pair. */
+export function pairsAnswer(runs: readonly Run[]): Answer<Run> | undefined {
+  const pairs = pairsOf(runs).filter((pair) => namesOf(pair).length > 0);
+  // Pairs with the same baseline and the same main measure compete for one sentence.
+  const alike = Map.groupBy(pairs, (pair) => {
+    const [baseline] = pair;
+    const [main] = namesOf(pair);
+    return `${baseline.index} ${main}`;
+  });
+  const [first, ...others] = [...alike.values()]
+    .map(headlinePair)
+    // Changes with an effect come first, because they are more informative.
+    .sort((a, b) => Number(effectFactor(b) > 0) - Number(effectFactor(a) > 0))
+    .map((pair) => pairAnswer(pair, runs.length === 2));
+  const notes = others.slice(0, NOTES_MAX).map(({ sentence }) => sentence);
+  return first && { ...first, notes: [...first.notes, ...notes] };
+}
+
+/** The measures that both runs have, with a result in at least one. The main measure comes first. */
 function namesOf(pair: Pair): string[] {
   const isShared = (name: string): boolean =>
     isSameMeasure(...pair, name) &&
     pair.every((run) => valueOf(run, name) !== undefined) &&
     !pair.some((run) => isMeaningless(run, name)) &&
     pair.some((run) => meanOf(run, name) !== null || lacks(run, name));
-  const [baselineMain = ""] = answerNames(pair[0]);
-  const names = answerNames(pair[1]);
-  // If the second run's main measure is not shared, fall back to the baseline's.
+  const [baseline, changed] = pair;
+  const [baselineMain = ""] = answerNames(baseline);
+  const names = answerNames(changed);
+  // If the changed run's main measure is not shared, fall back to the baseline's.
   const needsFallback = !isShared(names[0] ?? "") && !names.includes(baselineMain);
   const fallback = needsFallback ? [baselineMain] : [];
   return comparedNames(pair, [...fallback, ...names]).filter(isShared);
@@ -63,54 +85,68 @@ function headlinePair(pairs: readonly Pair[]): Pair {
   return candidates.reduce((best, pair) => (beats(pair, best) ? pair : best));
 }
 
-export function pairsAnswer(runs: readonly Run[]): Answer<Run> | undefined {
-  const pairs = pairsOf(runs).filter((pair) => namesOf(pair).length > 0);
-  // Pairs with the same baseline and the same main measure compete for one sentence.
-  const alike = Map.groupBy(pairs, (pair) => `${pair[0].index} ${namesOf(pair)[0]}`);
-  const [first, ...others] = [...alike.values()]
-    .map(headlinePair)
-    // Changes with an effect come first, because they are more informative.
-    .sort((a, b) => Number(effectFactor(b) > 0) - Number(effectFactor(a) > 0))
-    .map((pair) => pairAnswer(pair, runs.length === 2));
-  const notes = others.slice(0, NOTES_MAX).map(({ sentence }) => sentence);
-  return first && { ...first, notes: [...first.notes, ...notes] };
-}
-
-/**
- * The answer for one pair. Its headline names the cause of the change in one of three ways:
- * 1. by `valueLabels`, if there are any: "going from 0 % loss to 20 % loss"
- * 2. by the second run's label alone, if that run declares its baseline with `against`
- * 3. by both runs' labels: "going from push to pull"
- * @param isAlone whether these are the only two runs in the report
- */
+/** @param isAlone whether these are the only two runs in the report */
 function pairAnswer(pair: Pair, isAlone: boolean): Answer<Run> {
   const valueLabels = valueLabelsOf(pair);
   const runs = pair.map((run, at) => ({ ...run, label: valueLabels?.[at] ?? run.label }));
-  const declaresBaseline =
-    valueLabels === undefined && pair[1].record.scenario.against !== undefined;
-  // In case 3, the labels may hide that conditions differ too. A note lists those, and the size also joins the labels.
-  const hiddenConditions =
-    valueLabels === undefined && !declaresBaseline ? unnamedConditions(pair) : [];
-  const sizeSuffix = (at: number): string =>
-    hiddenConditions.includes("nodes") ? ` with ${settingText(pair[at]!, "nodes")}` : "";
-  const [from, to] =
-    valueLabels ?? pair.map(({ label }, at) => `${quoted(label)}${sizeSuffix(at)}`);
-  const cause = declaresBaseline ? to! : `going from ${from} to ${to}`;
+  const { from, to, cause, hiddenConditions } = wordingOf(pair, valueLabels);
   const nameOf = (some: readonly Run[]): string => {
     if (some.length > 1) return isAlone ? "" : `${from} and ${to}`;
-    return some[0] === runs[0] ? from! : to!;
+    return some[0] === runs[0] ? from : to;
   };
   const answer = changeAnswer({ runs, cause, nameOf }, namesOf(pair));
+  if (hiddenConditions.length === 0) return answer;
   const changes = hiddenConditions.map((name) =>
     pair.map((run) => settingText(run, name)).join(" → "),
   );
   const note = `The runs have different conditions: ${[...new Set(changes)].join("; ")}`;
-  return changes.length === 0 ? answer : { ...answer, notes: [note, ...answer.notes] };
+  return { ...answer, notes: [note, ...answer.notes] };
+}
+
+/** How a headline refers to a pair. */
+interface Wording {
+  /** The name of the baseline. */
+  readonly from: string;
+  /** The name of the changed run. */
+  readonly to: string;
+  /** The subject of the headline. */
+  readonly cause: string;
+  /** The settings that differ too, although the names do not show it. A note lists them. */
+  readonly hiddenConditions: readonly string[];
+}
+
+/** @param valueLabels the runs' values of the one setting that differs, if they are to be named by those */
+function wordingOf(pair: Pair, valueLabels: readonly string[] | undefined): Wording {
+  // "going from 0 % loss to 20 % loss"
+  if (valueLabels !== undefined) {
+    const [from, to] = valueLabels as [string, string];
+    return { from, to, cause: `going from ${from} to ${to}`, hiddenConditions: [] };
+  }
+  // A run that declares its baseline has a label that describes the change by itself.
+  const [baseline, changed] = pair;
+  if (declaresBaseline(changed)) {
+    const to = quoted(changed.label);
+    return { from: quoted(baseline.label), to, cause: to, hiddenConditions: [] };
+  }
+  // "going from push to pull", or "going from push with 100 nodes to pull with 500 nodes"
+  const hiddenConditions = hiddenConditionsOf(pair);
+  const nameOf = (run: Run): string =>
+    hiddenConditions.includes("nodes")
+      ? `${quoted(run.label)} with ${settingText(run, "nodes")}`
+      : quoted(run.label);
+  const from = nameOf(baseline);
+  const to = nameOf(changed);
+  return { from, to, cause: `going from ${from} to ${to}`, hiddenConditions };
+}
+
+function declaresBaseline({ record }: Run): boolean {
+  return record.scenario.against !== undefined;
 }
 
 type Settings = Readonly<Record<string, string | number | boolean | undefined>>;
 
 const FAULTS = ["outages", "partitions"];
+/** The settings that describe what a protocol faces, as opposed to the protocol and its parameters. */
 const CONDITIONS = ["nodes", "lossRatio", "topology", "latency", ...FAULTS];
 
 function settingsOf({ record: { scenario } }: Run): Settings {
@@ -119,14 +155,23 @@ function settingsOf({ record: { scenario } }: Run): Settings {
   return { ...parameters, lossRatio: 0, ...network, protocol, nodes };
 }
 
+/** Whether the run is of a preset, which is a protocol with the settings of a real system. Its name is its title. */
+function isPreset({ record: { scenario } }: Run): boolean {
+  return scenario.name === scenario.title;
+}
+
+function haveSameTitle([baseline, changed]: Pair): boolean {
+  return baseline.record.scenario.title === changed.record.scenario.title;
+}
+
 /** The conditions that differ between two runs whose labels name only a protocol or a preset. */
-function unnamedConditions(pair: Pair): string[] {
-  const scenarios = pair.map(({ record }) => record.scenario);
-  const hasDefaultNames = scenarios.every(({ name, protocol, title }) =>
-    [protocol, title].includes(name),
-  );
-  if (!hasDefaultNames || scenarios[0]!.title === scenarios[1]!.title) return [];
-  return CONDITIONS.filter((name) => settingText(pair[0], name) !== settingText(pair[1], name));
+function hiddenConditionsOf(pair: Pair): string[] {
+  const hasDefaultName = (run: Run): boolean =>
+    run.record.scenario.name === run.record.scenario.protocol || isPreset(run);
+  // Runs with the same title have labels that already include the differing settings.
+  if (!pair.every(hasDefaultName) || haveSameTitle(pair)) return [];
+  const [baseline, changed] = pair;
+  return CONDITIONS.filter((name) => settingText(baseline, name) !== settingText(changed, name));
 }
 
 /**
@@ -135,28 +180,23 @@ function unnamedConditions(pair: Pair): string[] {
  */
 function valueLabelsOf(pair: Pair): string[] | undefined {
   const [a, b] = pair.map(settingsOf) as [Settings, Settings];
-  const changed = Object.keys({ ...a, ...b }).filter((name) => a[name] !== b[name]);
+  const differing = Object.keys({ ...a, ...b }).filter((name) => a[name] !== b[name]);
   // When the protocols differ, ignore the parameters that only one of them has.
-  const relevant = changed.filter(
+  const relevant = differing.filter(
     (name) =>
       a["protocol"] === b["protocol"] || CONDITIONS.includes(name) || (name in a && name in b),
   );
   const [name, ...otherChanges] = relevant;
-  if (name === undefined)
-    return pair[0].record.scenario.title === pair[1].record.scenario.title
-      ? ["the first run", "the second"]
-      : undefined;
-  const declaresBaseline = pair[1].record.scenario.against !== undefined;
-  if (otherChanges.length > 0 || declaresBaseline) return undefined;
+  if (name === undefined) return haveSameTitle(pair) ? ["the first run", "the second"] : undefined;
+  const [, changed] = pair;
+  if (otherChanges.length > 0 || declaresBaseline(changed)) return undefined;
   return pair.map((run) => settingText(run, name));
 }
 
 /** A run's value of one setting, in words: "20 % loss", "fanout 3". */
 function settingText(run: Run, name: string): string {
   const value = settingsOf(run)[name];
-  // A preset has its name as its title.
-  const { title, name: preset } = run.record.scenario;
-  if (name === "protocol") return title === preset ? title : String(value);
+  if (name === "protocol") return isPreset(run) ? run.record.scenario.title : String(value);
   if (name === "nodes") return `${formatValue(Number(value), "count")} nodes`;
   if (name === "lossRatio") return `${formatValue(Number(value), "percent")} loss`;
   if (FAULTS.includes(name)) return faultsText(run) || "no fault";
