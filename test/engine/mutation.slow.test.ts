@@ -21,11 +21,11 @@ describe("a mutant of one backend", () => {
     const { digests: whole, origin } = executor.runTrial(11);
     const source = readFileSync(artifact("backend-ts.js"), "utf8");
     // The bundler numbers names that are in several modules.
-    const original = /since\(c, node\) <= (round\d*) \+ 1/g;
+    const original = /since\(c, node\) <= (round\d* \+ TIME_OFFSET\d*)/g;
     expect(source.match(original)?.length).toBe(1);
     for (const [name, text] of [
       ["unchanged", source],
-      ["swapped", source.replaceAll(original, "since(c, node) < $1 + 1")],
+      ["swapped", source.replaceAll(original, "since(c, node) < $1")],
     ] as const) {
       const file = join(packageRoot, "dist", `mutant-${process.pid}-${name}.js`);
       writeFileSync(file, text);
