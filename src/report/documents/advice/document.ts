@@ -1,8 +1,10 @@
 /**
- * The report of `hearsay advise`: the answer, the advised change, the settings read, and how they scale. A record's
- * `answers` are the simulated results for the user's settings, and `change.answers` those with the change applied.
+ * The report of `hearsay advise`, which simulates the settings in a user's configuration files. In a record, `read` is
+ * what the files say, `answers` are the simulated results, and `change` is the advised change of settings (or null),
+ * with `answers` of its own. A "pause" is a simulated freeze of a healthy node. It raises an "alarm" if the system
+ * takes the node for failed.
  */
-import type { AdviceRecord } from "../../../records/advice/record.js";
+import type { AdviceRecord, Answers } from "../../../records/advice/record.js";
 import { InputError } from "../../../shared/errors.js";
 import { formatCount } from "../../../shared/units.js";
 import { causeText } from "../../causes.js";
@@ -39,7 +41,9 @@ interface Options {
   readonly title?: string;
   /** The names of the input files. They are shown only in the terminal. */
   readonly files?: readonly string[];
+  /** The paths that the terminal's diff needs to be usable as a patch. */
   readonly patch?: PatchPaths;
+  /** The host and port of each node of a Redis Cluster. They are shown only in the terminal. */
   readonly addresses?: readonly Address[];
 }
 
@@ -51,37 +55,53 @@ export function adviceContent(
     throw new InputError(`a report can show only one advice record, got ${records.length}`);
   const record = records[0]!;
   const { read, answers, change } = record;
+  // A record refers to input files by number, starting at 1.
   const nameOf: FileName = (file) => files?.[file - 1] ?? record.fileNames?.[file - 1] ?? undefined;
   const notes = record.notes.map((note) =>
     note.file === null ? note.text : `${placeText(note, nameOf)}: ${note.text}`,
   );
   const names = { nameOf, addresses };
-  const risks = hostRiskTexts(record, names);
-  // The model treats every shard like the weakest one, so prefer the explanation based on the real hosts.
-  const outcomes = outcomeTexts(record).filter(
-    (each) => risks.length === 0 || each !== noFailoverText(answers),
-  );
-  // The first text becomes the headline: an advised change if there is one, else a risky host, else the outcome.
-  const texts = change === null ? [...risks, ...outcomes] : [...outcomes, ...risks];
-  const [answer = "", ...explanations] = [...texts, ...hostNotes(record)];
+  const hostWarnings = hostRiskTexts(record, names);
+  const [headline = "", ...explanations] = conclusionsOf(record, hostWarnings);
   const [chart, ...otherCharts] = chartsOf(record);
   const sections = sectionsOf(record, nameOf, otherCharts);
-  const cluster = `${formatCount(read.nodes)} ${read.preset === "consul-raft" ? "servers" : "nodes"}${read.preset === "consul-wan" ? " in the WAN pool" : ""}`;
+  const cluster = clusterText(record);
   return {
     ...ofRecords(records, sections),
     kind: "advise",
     question: title ?? `What do these ${read.system} settings mean for ${cluster}?`,
-    answer,
+    answer: headline,
     facts: factsOf(record),
     notes: [...explanations, ...causeNotes(record), ...stallNotes(record), ...notes],
-    // With a change, the answer is about the changed settings.
+    // With a change, the headline is about the changed settings.
     goals: change === null ? goalsOf(answers) : goalsOf(change.answers, "with the change"),
-    state: stateOf(record, risks.length > 0),
+    state: stateOf(record, hostWarnings.length > 0),
     status: `${read.system} with ${cluster}: ${plural(answers.trials, "trial")} of ${read.protocol} from seed ${record.seed}.`,
     chart,
     terminal: () => terminalBlocks(record, names, patch),
     ...exportsOf(record),
   };
+}
+
+/**
+ * The sentences that conclude the report, starting with the headline: the advised change if there is one, else a
+ * warning about a host whose loss would break the cluster, else the outcome of the trials.
+ */
+function conclusionsOf(record: AdviceRecord, hostWarnings: readonly string[]): string[] {
+  let outcomes: string[] = outcomeTexts(record);
+  if (hostWarnings.length > 0) {
+    // The warnings describe the real hosts, so they replace the simplified model's reason for a missing failover.
+    outcomes = outcomes.filter((each) => each !== noFailoverText(record.answers));
+  }
+  if (record.change === null) return [...hostWarnings, ...outcomes, ...hostNotes(record)];
+  return [...outcomes, ...hostWarnings, ...hostNotes(record)];
+}
+
+function clusterText({ read }: AdviceRecord): string {
+  const count = formatCount(read.nodes);
+  if (read.preset === "consul-raft") return `${count} servers`;
+  if (read.preset === "consul-wan") return `${count} nodes in the WAN pool`;
+  return `${count} nodes`;
 }
 
 function stateOf({ status, outcome }: AdviceRecord, hasHostRisks: boolean): ReportContent["state"] {
@@ -90,36 +110,37 @@ function stateOf({ status, outcome }: AdviceRecord, hasHostRisks: boolean): Repo
   return outcome === "undecided" ? "undecided" : "fine";
 }
 
-/** The report's charts, starting with the one that best supports the answer. */
+/** The report's charts, starting with the one that best supports the headline. */
 function chartsOf(record: AdviceRecord): ChartWithTable[] {
   const { goals } = record.answers;
   const times = timesChart(record);
   const pauses = pauseChart(record);
   const hasOnlyTimeGoals =
     goals.length > 0 && goals.every(({ measure }) => measure !== "longestPause");
-  return [tradeOffChart(record), ...(hasOnlyTimeGoals ? [times, pauses] : [pauses, times])].filter(
-    isWorthDrawing,
-  );
+  const ordered = hasOnlyTimeGoals ? [times, pauses] : [pauses, times];
+  return [tradeOffChart(record), ...ordered].filter(isWorthDrawing);
 }
 
 /**
- * Explains late or missing failovers, with the advised change applied. If no trial fails over, the answer already
- * says why.
+ * Explains late or missing failovers, with the advised change applied: first after the crash of one node, then after
+ * the loss of a whole zone or host. If no trial fails over, `conclusionsOf` already says why.
  */
 function causeNotes({ answers, change, hosts }: AdviceRecord): string[] {
-  const side = change?.answers ?? answers;
-  const { causes = [], losses = [], trials } = side;
-  if (noFailoverText(side) !== undefined) return [];
-  return [
-    ...causes.map((cause) => causeText(cause, trials)),
-    ...losses.flatMap((loss) =>
-      // `isRead` marks the loss of a real host, read from CLUSTER NODES. Skip its causes if a host warning states them.
-      (loss.isRead && hosts?.risks.length ? [] : loss.causes).map(
-        (cause) =>
-          `Loss of a ${loss.unit} with ${plural(loss.nodes, "node")}. ${causeText(cause, loss.trials)}`,
-      ),
-    ),
-  ];
+  const advised = change?.answers ?? answers;
+  const { causes = [], losses = [], trials } = advised;
+  if (noFailoverText(advised) !== undefined) return [];
+  const notes = causes.map((cause) => causeText(cause, trials));
+  const hasHostWarnings = hosts !== undefined && hosts.risks.length > 0;
+  for (const loss of losses) {
+    // `isRead` marks the loss of a real host, read from Redis's CLUSTER NODES. The host warnings already explain it.
+    if (loss.isRead && hasHostWarnings) continue;
+    for (const cause of loss.causes) {
+      notes.push(
+        `Loss of a ${loss.unit} with ${plural(loss.nodes, "node")}. ${causeText(cause, loss.trials)}`,
+      );
+    }
+  }
+  return notes;
 }
 
 function unmodelledBlocks({ read }: AdviceRecord, nameOf: FileName): Block[] {
@@ -128,16 +149,12 @@ function unmodelledBlocks({ read }: AdviceRecord, nameOf: FileName): Block[] {
 }
 
 /** The text above the diff: the goals that the user's settings do not meet, then how to apply the change. */
-function changeLead({ answers, change }: AdviceRecord): Block[] {
+function changeIntroduction({ answers, change }: AdviceRecord): string[] {
   const missed = goalsOf(answers, "your settings").filter(({ state }) => state !== "met");
   const isCommand = change?.diff[0]?.kind === "command";
   return [
-    ...missed.map((goal) => text(goalText(goal))),
-    text(
-      isCommand
-        ? "Run this on every node, then CONFIG REWRITE:"
-        : "Make this change on every node:",
-    ),
+    ...missed.map((goal) => goalText(goal)),
+    isCommand ? "Run this on every node, then CONFIG REWRITE:" : "Make this change on every node:",
   ];
 }
 
@@ -151,25 +168,23 @@ function repeatBlocks(record: AdviceRecord): Block[] {
   ];
 }
 
-/** Classifies a diff line by its prefix. Commands have no prefix, and are shown as context. */
+/** The kind of a diff line decides its colour. Commands have no prefix, and are shown as unchanged lines. */
 function colouredLine(line: string): DiffLine {
-  const kinds = [
-    ["--- ", "file"],
-    ["+++ ", "file"],
-    ["@@", "place"],
-    ["-", "removed"],
-    ["+", "added"],
-  ] as const;
-  return {
-    kind: kinds.find(([start]) => line.startsWith(start))?.[1] ?? "same",
-    text: line.trimEnd(),
-  };
+  return { kind: diffLineKind(line), text: line.trimEnd() };
+}
+
+function diffLineKind(line: string): DiffLine["kind"] {
+  if (line.startsWith("--- ") || line.startsWith("+++ ")) return "file";
+  if (line.startsWith("@@")) return "place";
+  if (line.startsWith("-")) return "removed";
+  if (line.startsWith("+")) return "added";
+  return "same";
 }
 
 function sectionsOf(
   record: AdviceRecord,
   nameOf: FileName,
-  others: readonly ChartWithTable[],
+  otherCharts: readonly ChartWithTable[],
 ): Section[] {
   const { change, words } = record;
   const makeSection = (id: string, title: string, blocks: readonly Block[]): Section => ({
@@ -179,15 +194,16 @@ function sectionsOf(
     blocks,
   });
   const lines = diffLines(change?.diff ?? [], nameOf).map(colouredLine);
+  const introduction = changeIntroduction(record).map((line) => text(line));
   return [
     ...(change === null
       ? []
-      : [makeSection("change", "The change", [...changeLead(record), { kind: "diff", lines }])]),
+      : [makeSection("change", "The change", [...introduction, { kind: "diff", lines }])]),
     makeSection("answers", "Answers", [
       ...failoverBlocks(record, { nameOf }),
       ...table(answersTable(record)),
       ...table(tradeOffTable(record)),
-      ...charts("", others),
+      ...charts("", otherCharts),
       ...repeatBlocks(record),
     ]),
     makeSection("growth", "Growth", [
@@ -215,18 +231,19 @@ function sectionsOf(
 function terminalBlocks(record: AdviceRecord, names: Names, patch?: PatchPaths): Block[] {
   const { change } = record;
   const { nameOf } = names;
-  // `changeLead` returns only text blocks, and at least one. The terminal shows the first in the "lead" style.
-  const [lead, ...others] = changeLead(record) as [Block & { kind: "text" }, ...Block[]];
+  const introduction = changeIntroduction(record).map((line, index) =>
+    index === 0 ? text(line, "lead") : text(line),
+  );
   const diff = diffBlocks(change?.diff ?? [], nameOf, patch);
   return [
     ...table(readTable(record, nameOf)),
     ...unmodelledBlocks(record, nameOf),
     ...table(tradeOffTable(record)),
     ...table(furtherRisksTable(record)),
-    // The terminal mentions a limit only if the smallest size in the growth table already crosses it.
+    // `growth` has results for rising cluster sizes. A limit is mentioned only if the smallest already crosses it.
     ...(record.growth[0]?.crosses.length ? [text(limitText(record), "lead")] : []),
     ...failoverBlocks(record, names),
-    ...(change === null ? [] : [text(lead.text, "lead"), ...others, ...diff]),
+    ...(change === null ? [] : [...introduction, ...diff]),
   ];
 }
 
@@ -239,28 +256,49 @@ function hostCases(record: AdviceRecord) {
   return [{ suite, name, seconds: 0, outcome: message ? "failure" : "passed", message } as const];
 }
 
-/** The machine-readable exports. Goals are evaluated for the user's current settings. */
+const JUNIT_OUTCOMES = { met: "passed", missed: "failure", undecided: "skipped" } as const;
+
+/** A JUnit case per goal, judged for the user's current settings. */
+function goalCases({ read, answers }: AdviceRecord) {
+  return goalsOf(answers).map((goal) => ({
+    suite: read.system,
+    name: goal.text,
+    seconds: 0,
+    outcome: JUNIT_OUTCOMES[goal.state],
+    message: goal.state === "met" ? "" : goalText(goal),
+  }));
+}
+
+/** One exported number. */
+interface Figure {
+  /** "Your settings" or "With the change". */
+  readonly settings: string;
+  readonly measure: string;
+  readonly unit: "ms" | "1/week" | "B/s";
+  readonly value: number | null;
+}
+
+function figuresOf(settings: string, answers: Answers): Figure[] {
+  const figures: Figure[] = [];
+  const add = (measure: string, unit: Figure["unit"], value: number | null): void => {
+    figures.push({ settings, measure, unit, value });
+  };
+  for (const time of answers.times) add(time.measure, "ms", meanOf(answers, time));
+  add("longestPause", "ms", answers.longestPauseMs);
+  if (answers.pause) add("safePause", "ms", answers.pause.safeMs);
+  // `needless` estimates the alarms that the pauses measured in the user's real cluster would raise.
+  if (answers.needless) add("needlessPerWeek", "1/week", answers.needless.perWeek);
+  add("bytesPerNodeSecond", "B/s", answers.bytesPerNodeSecond);
+  return figures;
+}
+
+/** The data for the CSV, JUnit (`cases`) and OpenMetrics (`families`) formats. */
 function exportsOf(record: AdviceRecord): Pick<ReportContent, "csv" | "cases" | "families"> {
   const { id, read } = record;
-  const figures = sidesOf(record).flatMap(([settings, answers]) => [
-    ...answers.times.map((time) => ({
-      settings,
-      measure: time.measure,
-      unit: "ms",
-      value: meanOf(answers, time),
-    })),
-    { settings, measure: "longestPause", unit: "ms", value: answers.longestPauseMs },
-    ...(answers.pause
-      ? [{ settings, measure: "safePause", unit: "ms", value: answers.pause.safeMs }]
-      : []),
-    ...(answers.needless
-      ? [{ settings, measure: "needlessPerWeek", unit: "1/week", value: answers.needless.perWeek }]
-      : []),
-    { settings, measure: "bytesPerNodeSecond", unit: "B/s", value: answers.bytesPerNodeSecond },
-  ]);
-  const samples = (wanted: string, scale: number) =>
+  const figures = sidesOf(record).flatMap(([settings, answers]) => figuresOf(settings, answers));
+  const samples = (wantedUnit: Figure["unit"], scale: number) =>
     figures
-      .filter(({ unit }) => unit === wanted)
+      .filter(({ unit }) => unit === wantedUnit)
       .map(({ settings, measure, value }) => ({
         labels: { record: id, system: read.system, settings, measure },
         value: value === null ? null : value * scale,
@@ -278,16 +316,7 @@ function exportsOf(record: AdviceRecord): Pick<ReportContent, "csv" | "cases" | 
         value,
       ]),
     }),
-    cases: () => [
-      ...hostCases(record),
-      ...goalsOf(record.answers).map((goal) => ({
-        suite: read.system,
-        name: goal.text,
-        seconds: 0,
-        outcome: ({ met: "passed", missed: "failure", undecided: "skipped" } as const)[goal.state],
-        message: goal.state === "met" ? "" : goalText(goal),
-      })),
-    ],
+    cases: () => [...hostCases(record), ...goalCases(record)],
     families: () => [
       {
         name: "hearsay_advise_seconds",

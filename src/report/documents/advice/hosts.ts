@@ -1,6 +1,9 @@
 /**
- * Reports the hosts that are single points of failure in a Redis Cluster, and the failovers that would fix that.
- * Host addresses are shown only in the terminal.
+ * Reports the critical hosts of a Redis Cluster: those whose loss would take down a shard or the majority of the
+ * masters. A record lists them in `hosts.risks`, and `hosts.fix` proposes replicas to promote to masters.
+ *
+ * A record stores no addresses. It identifies a node by its line in the user's saved output of CLUSTER NODES, and a
+ * host by one of its nodes. Only the terminal report is given the addresses.
  */
 import type { AdviceRecord, HostRisk, Hosts } from "../../../records/advice/record.js";
 import { listInWords } from "../../../shared/words.js";
@@ -32,42 +35,62 @@ function addressAt({ file, line }: SourceLine, { addresses = [] }: Names): Addre
   return found.length === 1 ? found[0] : undefined;
 }
 
-/** A sentence for each host that must not fail, the worst first. */
+/** A sentence for each critical host, the worst first. */
 export function hostRiskTexts({ hosts }: AdviceRecord, names: Names): string[] {
   if (hosts === undefined) return [];
   const { risks, masters } = hosts;
-  const texts = risks.slice(0, RISKS_MAX).map((risk) => {
-    const address = addressAt(risk, names);
-    const place = placeText(risk, names.nameOf);
-    const host = address ? `host ${address.host} (${place})` : `the host of the node at ${place}`;
-    const effects = [
-      2 * risk.mastersUp <= masters &&
-        `${risk.mastersUp} of ${plural(masters, "master")} would be left, which is not a majority`,
-      risk.shardsLost > 0 && `${plural(risk.shardsLost, "shard")} would have no node left`,
-    ];
-    return `Do not lose ${host}: ${effects.filter(Boolean).join(", and ")}.`;
-  });
+  const texts = risks.slice(0, RISKS_MAX).map((risk) => criticalHostText(risk, masters, names));
   const more = risks.length - RISKS_MAX;
   return more > 0 ? [...texts, `The same holds for ${plural(more, "more host")}.`] : texts;
 }
 
-export function hostNotes({ hosts, read }: AdviceRecord): string[] {
-  if (hosts === undefined) return [];
-  const { count, risks, fix } = hosts;
-  return [
-    risks.length === 0 && `The cluster survives the loss of any one of its ${count} hosts.`,
-    risks.length > 0 &&
-      fix === undefined &&
-      "No CLUSTER FAILOVER removes this risk. Bring back failed nodes, or add replicas on other hosts.",
-    hosts.masters === read.nodes &&
-      "The list shows only masters. If it was filtered, pass the complete output of CLUSTER NODES.",
-    count === 1 &&
-      "All nodes have the same address. Behind a proxy or NAT, they may be on several machines.",
-    count === read.nodes &&
-      "Each address counts as a host. If these are containers, several may share a machine.",
-  ].filter((note) => note !== false);
+function criticalHostText(risk: HostRisk, masterCount: number, names: Names): string {
+  const address = addressAt(risk, names);
+  const place = placeText(risk, names.nameOf);
+  const host = address ? `host ${address.host} (${place})` : `the host of the node at ${place}`;
+  const { mastersUp: mastersLeft, shardsLost } = risk;
+  const effects: string[] = [];
+  if (2 * mastersLeft <= masterCount) {
+    effects.push(
+      `${mastersLeft} of ${plural(masterCount, "master")} would be left, which is not a majority`,
+    );
+  }
+  if (shardsLost > 0) effects.push(`${plural(shardsLost, "shard")} would have no node left`);
+  return `Do not lose ${host}: ${effects.join(", and ")}.`;
 }
 
+/** The verdict if there is nothing to fix or no way to fix it, and warnings that the list of nodes may mislead. */
+export function hostNotes({ hosts, read }: AdviceRecord): string[] {
+  if (hosts === undefined) return [];
+  const { count: hostCount, masters: masterCount, risks, fix } = hosts;
+  const nodeCount = read.nodes;
+  const notes: string[] = [];
+  if (risks.length === 0) {
+    notes.push(`The cluster survives the loss of any one of its ${hostCount} hosts.`);
+  } else if (fix === undefined) {
+    notes.push(
+      "No CLUSTER FAILOVER removes this risk. Bring back failed nodes, or add replicas on other hosts.",
+    );
+  }
+  if (masterCount === nodeCount) {
+    notes.push(
+      "The list shows only masters. If it was filtered, pass the complete output of CLUSTER NODES.",
+    );
+  }
+  if (hostCount === 1) {
+    notes.push(
+      "All nodes have the same address. Behind a proxy or NAT, they may be on several machines.",
+    );
+  }
+  if (hostCount === nodeCount) {
+    notes.push(
+      "Each address counts as a host. If these are containers, several may share a machine.",
+    );
+  }
+  return notes;
+}
+
+/** How to promote the proposed replicas: as commands if all their addresses are known, otherwise in words. */
 export function failoverBlocks({ hosts }: AdviceRecord, names: Names): Block[] {
   if (hosts?.fix === undefined) return [];
   const { replicas } = hosts.fix;
@@ -87,13 +110,18 @@ export function failoverBlocks({ hosts }: AdviceRecord, names: Names): Block[] {
   ];
 }
 
-/** Describes the cluster after the proposed failovers. */
+/**
+ * Describes the cluster after the proposed failovers. `risksLeft` hosts are still critical, and `loss` holds the trials
+ * in which a formerly critical host fails.
+ */
 function resultText({ risksLeft, loss }: NonNullable<Hosts["fix"]>): string {
   const left =
     risksLeft === 0
       ? "The cluster then survives the loss of any one host."
       : `That leaves ${plural(risksLeft, "host")} that must not fail.`;
   if (loss === undefined) return `${left} The cluster is too large to simulate this.`;
-  const trials = `${loss.ms.count} of ${plural(loss.trials, "trial")}`;
-  return `${left} In ${trials} that simulate losing such a host, ${loss.label} after ${timeText(loss.ms.mean)}.`;
+  // The label names the recovery, such as "a new master works". `ms` summarises the trials in which it happened.
+  const { label: recovery, ms } = loss;
+  const trials = `${ms.count} of ${plural(loss.trials, "trial")}`;
+  return `${left} In ${trials} that simulate losing such a host, ${recovery} after ${timeText(ms.mean)}.`;
 }

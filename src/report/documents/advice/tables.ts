@@ -1,15 +1,17 @@
 /**
  * The tables and charts of an advice report. `Answers` are the simulated results for one "side": the user's settings,
- * or the settings with the advised change.
+ * or the settings with the advised change. The trials crash a node, fail a whole zone or host (`losses`), or "pause"
+ * (freeze) a healthy node. An "alarm" is the system's reaction to a node that it takes for failed. A record's `words`
+ * are the system's own terms: for etcd, the `victim` of a crash is the "leader", and an `alarm` is "an election".
  */
-import type { AdviceRecord, Answers, Loss } from "../../../records/advice/record.js";
+import type { AdviceRecord, Answers, Growth, Loss } from "../../../records/advice/record.js";
 import { formatCount, formatShare } from "../../../shared/units.js";
 import { capitalised } from "../../../shared/capital.js";
 import { zeroAxis } from "../../chart-axes.js";
 import type { ChartWithTable } from "../../chart.js";
 import { formatValue } from "../../format.js";
 import { tableOf, type Cell, type Table } from "../../table.js";
-import { clearPoint, needlessText, riskText } from "./risk.js";
+import { clearPoint, needlessText, riskText, twoDigits } from "./risk.js";
 import {
   lostText,
   meanOf,
@@ -24,8 +26,12 @@ import {
 
 /** The series style whose marker is a cross. */
 const GOAL_STYLE = 4;
-/** An alarm rate of 0 is shown only if at least this many node-hours were simulated. Less would prove nothing. */
+/**
+ * An alarm rate of 0 is shown only after this many simulated hours, because less would prove nothing. Where a system
+ * counts alarms per node, the hours of all nodes add up (`nodeHours`).
+ */
 const CALM_HOURS_MIN = 1;
+/** The cell for an event that no trial saw. It might have happened after the trials ended. */
 const UNSEEN = "not in the trial";
 
 /** The table of the settings that were read, with the origin of each and the model parameter that it sets. */
@@ -45,37 +51,49 @@ export function readTable({ read }: AdviceRecord, nameOf: FileName): Table {
 /** A row of a table that has one column per side. */
 type Row = readonly [label: string, text: (answers: Answers) => string];
 
+/** The main table: every result, for each side. */
 export function answersTable(record: AdviceRecord): Table {
   const { words, answers } = record;
-  const crash = answers.times.flatMap(({ label }, index): Row[] => [
-    [`Crash: ${label}`, (each) => crashCell(each, index, "mean")],
-    ["… in the slowest trial", (each) => crashCell(each, index, "max")],
-  ]);
-  const hasAlarmEvidence = sidesOf(record).some(([, side]) =>
-    side.alarms.some(
-      ({ perHour, hours, nodeHours = hours }) => perHour > 0 || nodeHours >= CALM_HOURS_MIN,
-    ),
-  );
-  // Here `loss` is a packet loss rate, while `lossRows` are about losing a zone or host.
-  const alarms = answers.alarms.map(({ loss }, index): Row => {
-    const label = index === 0 ? capitalised(words.alarms) : `… with ${formatShare(loss)} loss`;
-    return [label, (each) => alarmText(each.alarms[index]!)];
-  });
   const rows: Row[] = [
-    ...crash,
+    ...crashRows(answers),
     ...lossRows(answers),
     ...pauseRows(record),
-    ...(hasAlarmEvidence ? alarms : []),
+    ...(hasAlarmEvidence(record) ? alarmRows(record) : []),
     ["Sent per node", ({ bytesPerNodeSecond }) => rateText(bytesPerNodeSecond)],
   ];
   return sidesTable(`Mean times, measured from the crash of one ${words.victim}`, rows, record);
 }
 
-/** The zone or host losses that are not shown in a tile, and any false alarms. */
+/** Two rows for each event that follows a crash, such as "a new leader works". */
+function crashRows({ times }: Answers): Row[] {
+  return times.flatMap(({ label }, index): Row[] => [
+    [`Crash: ${label}`, (side) => crashCell(side, index, "mean")],
+    ["… in the slowest trial", (side) => crashCell(side, index, "max")],
+  ]);
+}
+
+/** The alarms in runs without a crash, with a row per rate of packet loss. */
+function alarmRows({ words, answers }: AdviceRecord): Row[] {
+  return answers.alarms.map(({ loss: packetLoss }, index): Row => {
+    const label =
+      index === 0 ? capitalised(words.alarms) : `… with ${formatShare(packetLoss)} loss`;
+    return [label, (side) => alarmText(side.alarms[index]!)];
+  });
+}
+
+function hasAlarmEvidence(record: AdviceRecord): boolean {
+  return sidesOf(record).some(([, side]) =>
+    side.alarms.some(
+      ({ perHour, hours, nodeHours }) => perHour > 0 || (nodeHours ?? hours) >= CALM_HOURS_MIN,
+    ),
+  );
+}
+
+/** The risks that the report's key figures omit: zone or host losses after the first, and any false alarms. */
 export function furtherRisksTable(record: AdviceRecord): Table | undefined {
   const { words, answers } = record;
-  const alarms = answers.alarms.flatMap(({ loss }, index): Row[] => {
-    const label = `${capitalised(words.alarms)} with ${formatShare(loss)} loss`;
+  const alarms = answers.alarms.flatMap(({ loss: packetLoss }, index): Row[] => {
+    const label = `${capitalised(words.alarms)} with ${formatShare(packetLoss)} loss`;
     const occurs = sidesOf(record).some(([, side]) => side.alarms[index]!.perHour > 0);
     return occurs ? [[label, (side) => alarmText(side.alarms[index]!)]] : [];
   });
@@ -90,28 +108,37 @@ function sidesTable(title: string, rows: readonly Row[], record: AdviceRecord): 
   ]);
 }
 
-/** An event that a trial did not see might have happened later, so the cell says "never" only if the cause is known. */
-function crashCell(side: Answers, index: number, of: "mean" | "max"): string {
-  const { ms } = side.times[index]!;
-  return eventText(ms, of, side.trials, noFailoverText(side) === undefined ? UNSEEN : "never");
+type Statistic = "mean" | "max";
+
+/** The cell says "never" only if a known cause prevented the failover. */
+function crashCell(side: Answers, eventIndex: number, statistic: Statistic): string {
+  const { ms } = side.times[eventIndex]!;
+  const missing = noFailoverText(side) === undefined ? UNSEEN : "never";
+  return eventText(ms, statistic, side.trials, missing);
 }
 
-/** @param missing the text where no trial saw the event */
-function eventText(ms: Loss["ms"], of: "mean" | "max", trials: number, missing: string): string {
+/**
+ * The time until an event.
+ * @param ms summarises the times in the `ms.count` trials that saw the event
+ * @param missing the text where no trial saw the event
+ */
+function eventText(ms: Loss["ms"], statistic: Statistic, trials: number, missing: string): string {
   if (ms.count === 0) return missing;
-  const time = timeText(ms[of]);
+  const time = timeText(ms[statistic]);
   return ms.count < trials ? `at least ${time} (${ms.count} of ${trials})` : time;
 }
 
 function lossRows({ losses = [] }: Answers): Row[] {
   return losses.map((loss, index): Row => [
     `Loss of ${lostText(loss)}: ${loss.label}`,
-    (side) => {
-      const { ms, trials, causes } = side.losses?.[index] ?? {};
-      if (ms === undefined) return "not simulated";
-      return eventText(ms, "mean", trials!, causes!.length > 0 ? "no failover" : UNSEEN);
-    },
+    (side) => lossCell(side.losses?.[index]),
   ]);
+}
+
+function lossCell(loss: Loss | undefined): string {
+  if (loss === undefined) return "not simulated";
+  const isCauseKnown = loss.causes.length > 0;
+  return eventText(loss.ms, "mean", loss.trials, isCauseKnown ? "no failover" : UNSEEN);
 }
 
 function pauseRows({ answers, words }: AdviceRecord): Row[] {
@@ -119,70 +146,91 @@ function pauseRows({ answers, words }: AdviceRecord): Row[] {
     `Longest pause without ${words.alarm}`,
     ({ longestPauseMs }) => pauseText(longestPauseMs),
   ];
+  // Old records lack the details in `pause`.
   if (answers.pause === undefined) return [longest];
-  const risk = (side: Answers): string => {
-    const point = clearPoint(side);
-    if (point !== undefined) return riskText(point);
-    // A pause length without trials was proved safe.
-    return side.longestPauseMs ? "none" : "";
-  };
+  const safe: Row = [
+    "Safe pause, proved by the timers",
+    ({ pause }) => (pause!.safeMs > 0 ? timeText(pause!.safeMs) : "none"),
+  ];
+  const risk: Row = ["… its risk", longestPauseRisk];
+  // The alarms that the pauses measured in the user's real cluster would raise. Known only with --stalls.
   const needless: Row = [
     `${capitalised(words.needless!)} per week`,
     (side) => needlessText(side.needless!),
   ];
-  return [
-    [
-      "Safe pause, proved by the timers",
-      ({ pause }) => (pause!.safeMs > 0 ? timeText(pause!.safeMs) : "none"),
-    ],
-    longest,
-    ["… its risk", risk],
-    ...(answers.needless === undefined ? [] : [needless]),
-  ];
+  return answers.needless === undefined ? [safe, longest, risk] : [safe, longest, risk, needless];
+}
+
+/** The risk of an alarm that remains at the longest pause that raised none in the trials. */
+function longestPauseRisk(side: Answers): string {
+  const trials = clearPoint(side);
+  if (trials !== undefined) return riskText(trials);
+  // A pause length without trials was proved safe.
+  return side.longestPauseMs ? "none" : "";
 }
 
 function alarmText({ perHour, hours, nodeHours }: Answers["alarms"][number]): string {
   if (perHour > 0) return formatValue(perHour, "number");
-  return `0 in ${Number((nodeHours ?? hours).toPrecision(2))} ${nodeHours === undefined ? "h" : "node-h"}`;
+  const unit = nodeHours === undefined ? "h" : "node-h";
+  return `0 in ${twoDigits(nodeHours ?? hours)} ${unit}`;
 }
 
+/** A row per cluster size. Its `by` says where the figures come from: "trials", or a "formula" that extrapolates. */
 export function growthTable({ growth, answers }: AdviceRecord): Table {
   const title = capitalised(answers.times[0]!.label);
   return tableOf("Your settings in larger clusters", growth, [
     ["Nodes", ({ nodes }) => formatCount(nodes)],
     [title, ({ ms }) => (ms === null ? UNSEEN : timeText(ms))],
-    [
-      "Pause (alarms)",
-      ({ longestPauseMs: ms, pauseTrials, by }) =>
-        `${pauseText(ms)}${ms !== null && pauseTrials && by === "trials" ? ` (0 of ${pauseTrials})` : ""}`,
-    ],
+    ["Pause (alarms)", growthPauseCell],
     ["Sent per node", ({ bytesPerNodeSecond }) => rateText(bytesPerNodeSecond)],
     ["From", ({ by }) => by, "text"],
   ]);
 }
 
-/** Charts the times after a crash. Each goal is marked in its measure's row. */
+/** The longest pause without an alarm, and its number of trials if it was simulated: "2 s (0 of 20)". */
+function growthPauseCell({ longestPauseMs, pauseTrials, by }: Growth): string {
+  const length = pauseText(longestPauseMs);
+  if (longestPauseMs === null || !pauseTrials || by !== "trials") return length;
+  return `${length} (0 of ${pauseTrials})`;
+}
+
+/** A mark in the chart of times, with a line from `low` to `high`. */
+type Dot = readonly [value: number, low: number, high: number];
+
+/** For each event after a crash: the mean, fastest and slowest trial. Null unless every trial saw the event. */
+function timeDots(side: Answers): (Dot | null)[] {
+  return side.times.map((time) => {
+    const mean = meanOf(side, time);
+    return mean === null ? null : [mean, time.ms.min!, time.ms.max!];
+  });
+}
+
+/** For each event after a crash: the limit of its goal, as a dot without a line. Null if it has no goal. */
+function goalDots({ times, goals }: Answers): (Dot | null)[] {
+  return times.map(({ measure }) => {
+    const limit = goals.find((goal) => goal.measure === measure)?.limit;
+    return limit === undefined ? null : [limit, limit, limit];
+  });
+}
+
+/** Lists the distinct times of a dot, so that a goal's limit appears once. */
+function dotCell(dot: Dot | null | undefined, isGoal: boolean): string {
+  if (!dot) return isGoal ? "" : "not in all trials";
+  return [...new Set(dot)].map(timeText).join(", ");
+}
+
+/** Charts the times after a crash, with a row per event. */
 export function timesChart(record: AdviceRecord): ChartWithTable | undefined {
   const { answers, words } = record;
   if (answers.times.every((time) => meanOf(answers, time) === null)) return undefined;
-  // A dot is [value, low, high]. A goal has no interval, so all three are its limit.
-  const goals = answers.times.map(({ measure }) => {
-    const limit = answers.goals.find((goal) => goal.measure === measure)?.limit;
-    return limit === undefined ? null : ([limit, limit, limit] as const);
-  });
-  const series = [
-    ...sidesOf(record).map(([label, side], style) => ({
-      label,
-      style,
-      values: side.times.map((time) => {
-        const mean = meanOf(side, time);
-        return mean === null ? null : ([mean, time.ms.min!, time.ms.max!] as const);
-      }),
-    })),
-    ...(goals.some((goal) => goal !== null)
-      ? [{ label: "Goal", style: GOAL_STYLE, values: goals }]
-      : []),
-  ];
+  const series = sidesOf(record).map(([label, side], sideIndex) => ({
+    label,
+    style: sideIndex,
+    values: timeDots(side),
+  }));
+  const goals = goalDots(answers);
+  if (goals.some((goal) => goal !== null))
+    series.push({ label: "Goal", style: GOAL_STYLE, values: goals });
   const rows = answers.times.map(({ label }) => label);
   return {
     model: {
@@ -196,11 +244,9 @@ export function timesChart(record: AdviceRecord): ChartWithTable | undefined {
     },
     table: tableOf("Mean, fastest and slowest trial", rows, [
       ["Event", (row) => row],
-      ...series.map(({ label, values }): Cell<string> => [
+      ...series.map(({ label, style, values }): Cell<string> => [
         label,
-        (_, index) =>
-          [...new Set(values[index] ?? [])].map(timeText).join(", ") ||
-          (values === goals ? "" : "not in all trials"),
+        (_, index) => dotCell(values[index], style === GOAL_STYLE),
       ]),
     ]),
   };

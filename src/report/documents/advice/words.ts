@@ -1,4 +1,7 @@
-/** The headline and notes of an advice report. */
+/**
+ * The wording of the report of `hearsay advise`: small formatters that its parts share, then the headline and notes.
+ * A record holds the simulated results (`answers`) for the user's settings, and may advise a `change` of settings.
+ */
 import type { AdviceRecord, Answers, Hunk, Loss } from "../../../records/advice/record.js";
 import { capitalised } from "../../../shared/capital.js";
 import { formatCount, formatShare } from "../../../shared/units.js";
@@ -11,27 +14,28 @@ export type FileName = (file: number) => string | undefined;
 
 export const timeText = (ms: number | null): string =>
   ms === null ? "never" : formatValue(ms, "duration");
-/** Formats the longest alarm-free pause. Null means that no pause causes an alarm. */
+/** Formats the longest time that a node can freeze without being taken for failed. Null means that it never is. */
 export const pauseText = (ms: number | null): string =>
   ms === null ? "any" : formatValue(ms, "duration");
 export const rateText = (bytes: number): string => `${formatValue(bytes, "bytes")}/s`;
 
+/** A place in the user's files: "etcd.yaml:12". */
 export function placeText({ file, line }: Pick<Hunk, "file" | "line">, nameOf: FileName): string {
   if (file === null) return "";
   const name = nameOf(file);
   return name === undefined ? `file ${file}, line ${line}` : `${name}:${line}`;
 }
 
-/** "1 of 3 zones (assumed layout)". */
+/** What fails in a simulated loss: "1 of 3 zones (assumed layout)". `isRead` means that the real layout is known. */
 export const lostText = ({ of, unit, isRead }: Loss): string =>
   `1 of ${plural(of, unit)}${isRead ? "" : " (assumed layout)"}`;
 
-/** The mean time until an event, or null unless the event happened in every trial. */
+/** The mean time from a crash to an event. Null unless all trials saw the event; `ms.count` of them did. */
 export function meanOf({ trials }: Answers, { ms }: Answers["times"][number]): number | null {
   return ms.count < trials ? null : ms.mean;
 }
 
-/** The user's settings, and those with the change. */
+/** The sides that a report compares: the results for the user's settings and, if there is one, with the change. */
 export function sidesOf({
   answers,
   change,
@@ -49,6 +53,7 @@ export function victimText({ words }: AdviceRecord): string {
 
 /** The cause that prevented a failover in all trials, or undefined if there is no such cause. */
 export function noFailoverText({ causes = [], trials }: Answers): string | undefined {
+  // A cause either delayed the failover by `lateMs`, or prevented it, in which case `lateMs` is null.
   const cause = causes.find((each) => each.lateMs === null && each.trials === trials);
   return cause && causeText(cause, trials);
 }
@@ -56,51 +61,64 @@ export function noFailoverText({ causes = [], trials }: Answers): string | undef
 /** "All nodes know 9.7 s after a node crashes." */
 function crashText(record: AdviceRecord): string {
   const { answers } = record;
-  const first = answers.times[0]!;
-  const mean = meanOf(answers, first);
+  // The first event is the main one. Its label is a clause, such as "all nodes know".
+  const event = answers.times[0]!;
+  const mean = meanOf(answers, event);
   const victim = victimText(record);
   const text =
     mean === null
-      ? `after ${victim} crashes, ${first.label} in only ${first.ms.count} of ${answers.trials} trials.`
-      : `${first.label} ${timeText(mean)} after ${victim} crashes.`;
+      ? `after ${victim} crashes, ${event.label} in only ${event.ms.count} of ${answers.trials} trials.`
+      : `${event.label} ${timeText(mean)} after ${victim} crashes.`;
   return noFailoverText(answers) ?? capitalised(text);
 }
 
+type Texts = [headline: string, ...notes: string[]];
+type Change = NonNullable<AdviceRecord["change"]>;
+
 /** The headline, then the sentences that explain it. */
-export function outcomeTexts(record: AdviceRecord): [headline: string, ...notes: string[]] {
-  const { outcome, change, answers, searched, read } = record;
+export function outcomeTexts(record: AdviceRecord): Texts {
+  const { outcome, change, answers } = record;
   if (answers.goals.length === 0) return [crashText(record)];
-  const goals = answers.goals.length === 1 ? "the goal" : "all goals";
-  if (change !== null) {
-    const keys = change.keys.map(
-      ({ key, from, to }) => `${key.replace(/.*\./, "")} from ${from} to ${to}`,
-    );
-    return [`Change ${listInWords(keys)}.`, ...certaintyTexts(record, change)];
-  }
+  if (change !== null) return [changeText(change), ...certaintyTexts(record, change)];
+  const goalsPhrase = answers.goals.length === 1 ? "the goal" : "all goals";
   const cause = noFailoverText(answers);
-  const causes = cause === undefined ? [] : [cause];
-  if (outcome === "met") return [`Your settings meet ${goals}. No change is needed.`, ...causes];
-  if (outcome === "missed") {
+  if (outcome === "met") {
+    const headline = `Your settings meet ${goalsPhrase}. No change is needed.`;
+    return cause === undefined ? [headline] : [headline, cause];
+  }
+  if (outcome === "missed")
     return [
       "Your settings miss a goal.",
-      ...(cause === undefined ? ["Without --check, hearsay searches for a change."] : causes),
+      cause ?? "Without --check, hearsay searches for a change.",
     ];
-  }
-  if (outcome === "undecided") return undecidedTexts(record, goals);
-  // The remaining outcome is "impossible": no change meets the goals.
-  if (cause !== undefined && searched.length === 0) return [cause, `No timer can meet ${goals}.`];
+  if (outcome === "undecided") return undecidedTexts(record, goalsPhrase);
+  return impossibleTexts(record, goalsPhrase);
+}
+
+/** Names each changed key by the part after its last dot. */
+function changeText({ keys }: Change): string {
+  const edits = keys.map(({ key, from, to }) => `${key.replace(/.*\./, "")} from ${from} to ${to}`);
+  return `Change ${listInWords(edits)}.`;
+}
+
+/** Says that no change meets the goals. `searched` lists the keys whose values were tried, each with its range. */
+function impossibleTexts({ answers, searched, read }: AdviceRecord, goalsPhrase: string): Texts {
+  const cause = noFailoverText(answers);
+  if (cause !== undefined && searched.length === 0)
+    return [cause, `No timer can meet ${goalsPhrase}.`];
   const scope = searched.length > 1 ? "No change of one or two keys" : "No value";
   return [
-    `${scope} that ${read.system} accepts meets ${goals}.`,
+    `${scope} that ${read.system} accepts meets ${goalsPhrase}.`,
     `Searched: ${searched.join("; ")}.`,
   ];
 }
 
-/** Says how the change did when it was verified on new seeds, and how large its safety margin is. */
-function certaintyTexts(
-  { outcome }: AdviceRecord,
-  { margin, answers }: NonNullable<AdviceRecord["change"]>,
-): string[] {
+/**
+ * Says how the change did when it was verified on seeds that the search had not used, and how large its margin is:
+ * the share by which pauses and times may grow before a goal is missed.
+ */
+function certaintyTexts({ outcome }: AdviceRecord, { margin, answers }: Change): string[] {
+  // Old records do not say which seeds were used.
   if (answers.seed === undefined) return [];
   const confirmed =
     outcome === "changed"
@@ -114,10 +132,11 @@ function certaintyTexts(
   return [`${confirmed} ${spare}`];
 }
 
+/** Says why it remains open whether the goals can be met. `stalls` are the freezes measured in the user's cluster. */
 function undecidedTexts(
   { status, undecidedBy, answers, stalls }: AdviceRecord,
-  goals: string,
-): [string, ...string[]] {
+  goalsPhrase: string,
+): Texts {
   if (status === "partial") return ["The search was stopped before it found a change."];
   if (undecidedBy === "seeds") {
     return [
@@ -135,14 +154,17 @@ function undecidedTexts(
     return ["The search found no change within --budget."];
   }
   return [
-    `The trials do not decide whether your settings meet ${goals}.`,
+    `The trials do not decide whether your settings meet ${goalsPhrase}.`,
     stalls?.form === "histogram"
       ? "Try more --trials, or give durations instead of buckets."
       : "More --trials would decide it.",
   ];
 }
 
-/** Names the smallest cluster size in the growth table that crosses a known limit. */
+/**
+ * Names the smallest cluster size that crosses a goal or a known limit of the system. `growth` has an entry for each of
+ * several rising sizes, whose `crosses` describes the limits that this size is the first to exceed.
+ */
 export function limitText({ growth }: AdviceRecord): string {
   const first = growth.find(({ crosses }) => crosses.length > 0);
   if (first === undefined)

@@ -1,7 +1,9 @@
 /**
- * The report of the kernel benchmarks: speed-ups, times by size, and the method. A row is one benchmark at one size,
- * and its `arms` are its variants: WASM, TypeScript, C or a package. A "whole round" is a benchmark of a complete
- * gossip round, and the "main" kernels are those that it uses. Other "rounds" are the repetitions of a timing.
+ * The report of `hearsay bench`: speed-ups, times by size, and the method. A row is one benchmark at one size, and its
+ * `arms` are its variants: WASM, TypeScript, C or a package. A row times either a single kernel or a complete gossip
+ * round ("whole round"). The "main" kernels are those that such a round uses.
+ *
+ * Each timing is repeated. Records and printed text call these repetitions "rounds" too.
  */
 import {
   charts,
@@ -22,7 +24,7 @@ import type { Family } from "../../formats/openmetrics.js";
 import { speedupsChart } from "../../speedups.js";
 import type { BenchRecord, BenchRow } from "../../../records/bench/record.js";
 import { median } from "../../../shared/statistics/quantile.js";
-import { isSure, ratioFact } from "../../ratio-words.js";
+import { isSure, ratioFact, type NamedRatio } from "../../ratio-words.js";
 import { winnerText } from "../wasm/function-answer.js";
 import { kernelsAnswer } from "../wasm/kernels-answer.js";
 import {
@@ -47,86 +49,142 @@ import {
 import { changeBlocks, throughputBlocks, timingNotes } from "./throughput.js";
 import { roundAnswer, roundsCharts, roundsTable, wholeRounds } from "./whole-round.js";
 
-/** With more rows, the terminal shows the throughput only of the kernels that a round uses. */
+/** With more kernel rows, the page folds their throughput, and the terminal shows it only for the main kernels. */
 const DETAILED_ROWS_MAX = 8;
 
-/**
- * Splits the rows into whole `rounds`, ordered by nodes and workers, and single `kernels`. The headline is about the
- * last whole round if both backends ran it, else about the main speed-ups, else about all rows. The main speed-ups lead
- * only if there are several, because a headline about a single one would hide the other requested benchmarks.
- * @param records benches of one or more runs; later ones replace rows of the same bench and size
- */
+/** The rows of a report, grouped as its page and its terminal output need them. */
+interface GroupedRows {
+  /** The whole rounds, ordered by nodes and workers. The last one represents them in summaries. */
+  readonly gossipRounds: readonly BenchRow[];
+  /** All other rows, starting with the main kernels. */
+  readonly kernels: readonly BenchRow[];
+  readonly mainKernels: readonly BenchRow[];
+  /** The kernels that get detailed tables. None if only whole rounds and the main kernels were run. */
+  readonly detailedKernels: readonly BenchRow[];
+  /** WASM's speed-ups in the main kernels and the last whole round. */
+  readonly mainSpeedups: readonly NamedRatio[];
+  /** Whether the report opens with `mainSpeedups`. A single one would hide the other requested benchmarks. */
+  readonly leadsWithMain: boolean;
+}
+
+/** @param records benches of one or more runs; later ones replace rows of the same bench and size */
 export function benchContent(
   records: readonly BenchRecord[],
   { title }: { readonly title?: string } = {},
 ): ReportContent {
   const rows = latestRows(records);
-  const wrong = rows.filter(({ arms }) => arms.some(({ status }) => status === "wrong"));
-  const isPartial = records.some(({ status }) => status === "partial");
-  const rounds = wholeRounds(rows);
-  const kernels = rows.filter((row) => !rounds.includes(row));
-  const mainSpeedups = mainRatios(kernels, rounds.at(-1));
-  const orderedKernels = [...new Set([...mainRows(kernels), ...kernels])];
-  const throughput = (shown: readonly BenchRow[]): Block[] => [
-    ...throughputBlocks(shown),
-    ...changeBlocks(records.at(-1)?.previous, shown),
-  ];
-  const hasFewKernels = kernels.length <= DETAILED_ROWS_MAX;
-  // Omit the detailed tables if only whole rounds and the main kernels were run.
-  const detailedKernels =
-    rounds.length > 0 && kernels.length === mainRows(kernels).length ? [] : kernels;
-  const leadsWithMain = mainSpeedups.length > 1;
-  const allTimes = throughput([...orderedKernels, ...rounds.toReversed()]);
-  const sections = [
-    ...section("round", "The whole round", [
-      ...charts("narrow", roundsCharts(rounds)),
-      ...table(roundsTable(rounds)),
-    ]),
-    ...section(
-      "throughput",
-      "Time and throughput",
-      hasFewKernels || allTimes.length === 0 ? allTimes : [folded("All benchmarks", allTimes)],
-    ),
-    ...kernelSections(records, detailedKernels, leadsWithMain),
-    ...section("method", "Data and method", methodOf(records)),
-  ];
+  const grouped = groupRows(rows);
+  const { gossipRounds, mainSpeedups, leadsWithMain } = grouped;
   return {
-    ...ofRecords(records, sections),
+    ...ofRecords(records, sectionsOf(records, grouped)),
     kind: "bench",
     question:
       title ??
-      `How fast are the kernels in WASM, compared with TypeScript${rounds.length > 0 ? "" : ", C and packages"}?`,
-    ...(leadsWithMain ? kernelsAnswer(mainSpeedups, "") : answerOf(rows)),
-    // Overwrites the `answer` of the line above, if there is a whole round to report. The tiles (`facts`) stay.
-    ...roundAnswer(rounds.at(-1)),
+      `How fast are the kernels in WASM, compared with TypeScript${gossipRounds.length > 0 ? "" : ", C and packages"}?`,
+    ...headlineOf(rows, grouped),
     notes: [...quickNotes(records), ...timingNotes(rows)],
-    state: wrong.length > 0 ? "wrong" : isPartial ? "partial" : "fine",
-    status:
-      wrong.length > 0
-        ? `WRONG OUTPUT in ${[...new Set(wrong.map(({ id }) => id))].join(", ")}: those variants were not timed.`
-        : [
-            `${plural(rows.length, "benchmark")}${isPartial ? ", interrupted" : ""}.`,
-            comparedWords(rows),
-          ],
+    ...stateOf(records, rows),
     chart: leadsWithMain
       ? speedupsChart(
           mainSpeedups,
           "Each kernel runs alone, on data that is already in its backend's memory.",
         )
       : kernelRatioChart(rows),
-    terminal: () => [
-      ...terminalBlocks(detailedKernels),
-      ...throughput([...(hasFewKernels ? orderedKernels : mainRows(kernels)), ...rounds.slice(-1)]),
-      ...(rounds.length === 0 ? [] : [text("Time per round, by node and worker count:", "lead")]),
-      ...table(roundsTable(rounds)),
-    ],
+    terminal: () => terminalBlocks(records, grouped),
     csv: () => csvOf(records),
     cases: () => casesOf(records),
-    families: () => familiesOf(records),
+    families: () => metricFamiliesOf(records),
   };
 }
 
-function terminalBlocks(rows: readonly BenchRow[]): Block[] {
+function groupRows(rows: readonly BenchRow[]): GroupedRows {
+  const gossipRounds = wholeRounds(rows);
+  const kernels = rows.filter((row) => !gossipRounds.includes(row));
+  const mainKernels = mainRows(kernels);
+  const otherKernels = kernels.filter((row) => !mainKernels.includes(row));
+  const mainSpeedups = mainRatios(kernels, gossipRounds.at(-1));
+  return {
+    gossipRounds,
+    kernels: [...mainKernels, ...otherKernels],
+    mainKernels,
+    detailedKernels: gossipRounds.length > 0 && otherKernels.length === 0 ? [] : kernels,
+    mainSpeedups,
+    leadsWithMain: mainSpeedups.length > 1,
+  };
+}
+
+/** The headline (`answer`), and the tiles of key figures below it (`facts`). */
+type Headline = Pick<ReportContent, "answer" | "facts">;
+
+/** Summarises the speed-ups. If both backends ran the last whole round, the headline gives its times instead. */
+function headlineOf(rows: readonly BenchRow[], grouped: GroupedRows): Headline {
+  const { gossipRounds, mainSpeedups, leadsWithMain } = grouped;
+  const speedups = leadsWithMain ? kernelsAnswer(mainSpeedups, "") : allSpeedupsHeadline(rows);
+  const { answer = speedups.answer } = roundAnswer(gossipRounds.at(-1));
+  return { ...speedups, answer };
+}
+
+function stateOf(
+  records: readonly BenchRecord[],
+  rows: readonly BenchRow[],
+): Pick<ReportContent, "state" | "status"> {
+  const wrong = rows.filter(({ arms }) => arms.some(({ status }) => status === "wrong"));
+  if (wrong.length > 0) {
+    const ids = [...new Set(wrong.map(({ id }) => id))];
+    return {
+      state: "wrong",
+      status: `WRONG OUTPUT in ${ids.join(", ")}: those variants were not timed.`,
+    };
+  }
+  const isPartial = records.some(({ status }) => status === "partial");
+  return {
+    state: isPartial ? "partial" : "fine",
+    status: [
+      `${plural(rows.length, "benchmark")}${isPartial ? ", interrupted" : ""}.`,
+      comparedWords(rows),
+    ],
+  };
+}
+
+function sectionsOf(records: readonly BenchRecord[], grouped: GroupedRows): Section[] {
+  const { gossipRounds, kernels } = grouped;
+  const times = timeBlocks(records, [...kernels, ...gossipRounds.toReversed()]);
+  const foldsTimes = kernels.length > DETAILED_ROWS_MAX && times.length > 0;
+  return [
+    ...section("round", "The whole round", [
+      ...charts("narrow", roundsCharts(gossipRounds)),
+      ...table(roundsTable(gossipRounds)),
+    ]),
+    ...section(
+      "throughput",
+      "Time and throughput",
+      foldsTimes ? [folded("All benchmarks", times)] : times,
+    ),
+    ...kernelSections(records, grouped),
+    ...section("method", "Data and method", methodOf(records)),
+  ];
+}
+
+/** The time and throughput of some rows, and their change since the previous run. */
+function timeBlocks(records: readonly BenchRecord[], rows: readonly BenchRow[]): Block[] {
+  return [...throughputBlocks(rows), ...changeBlocks(records.at(-1)?.previous, rows)];
+}
+
+function terminalBlocks(records: readonly BenchRecord[], grouped: GroupedRows): Block[] {
+  const { gossipRounds, kernels, mainKernels, detailedKernels } = grouped;
+  const shownKernels = kernels.length <= DETAILED_ROWS_MAX ? kernels : mainKernels;
+  return [
+    ...terminalOverview(detailedKernels),
+    ...timeBlocks(records, [...shownKernels, ...gossipRounds.slice(-1)]),
+    ...(gossipRounds.length === 0
+      ? []
+      : [text("Time per round, by node and worker count:", "lead")]),
+    ...table(roundsTable(gossipRounds)),
+  ];
+}
+
+/** The tables of ratios, followed by their legend and a line for each variant that is not installed. */
+function terminalOverview(rows: readonly BenchRow[]): Block[] {
   if (rows.length === 0) return [];
   const overview = overviewTable(rows);
   const mayBeChance = rows.flatMap(overviewVariants).some(isChance);
@@ -150,16 +208,17 @@ function latestRows(records: readonly BenchRecord[]): readonly BenchRow[] {
 }
 
 /** The headline gives the median speed-up, and the tiles give the highest and the lowest. */
-function answerOf(rows: readonly BenchRow[]): Pick<ReportContent, "answer" | "facts"> {
+function allSpeedupsHeadline(rows: readonly BenchRow[]): Headline {
   const ratios = tsRatios(rows).sort((a, b) => a.ratio - b.ratio);
   if (ratios.length === 0) {
+    // An unsettled variant was still getting faster when its timing ended, so it has no ratio.
     return rows.some(({ arms }) => arms.some(isUnsettled))
       ? { answer: "Cannot tell whether WASM or TypeScript is faster." }
       : { answer: "WASM was not compared with TypeScript." };
   }
   if (ratios.length === 1) return kernelsAnswer(ratios, "");
   const clearCount = ratios.filter(isSure).length;
-  // Include undecided ratios: they are close to 1, so dropping them would inflate the median.
+  // A ratio is clear if its interval excludes 1. The others count too, as dropping them would inflate the median.
   const ratio = Math.exp(median(ratios.map((each) => Math.log(each.ratio))));
   return {
     answer:
@@ -188,27 +247,23 @@ function comparedWords(rows: readonly BenchRow[]): string {
 }
 
 /**
- * The overview, the chart of set reconciliation, and a section per kernel family, such as "merkle".
- * @param byFamily adds a ratio chart per family and folds the tables, for reports that lead with the main speed-ups
+ * The overview, the chart of set reconciliation, and a section per kernel family, such as "merkle". If the report opens
+ * with the main speed-ups, these sections fold their tables, and each family gets its own chart of ratios.
  */
 function kernelSections(
   records: readonly BenchRecord[],
-  rows: readonly BenchRow[],
-  byFamily: boolean,
+  { detailedKernels: rows, leadsWithMain }: GroupedRows,
 ): Section[] {
   if (rows.length === 0) return [];
   const families = Map.groupBy(rows, ({ id }) => id.split("/")[0]!);
   const curve = reconciliationChart(records.flatMap(({ reconciliation }) => reconciliation));
-  const foldIfByFamily = (title: string, blocks: Block[]): Block[] =>
-    byFamily ? [folded(title, blocks)] : blocks;
+  const maybeFolded = (title: string, blocks: Block[]): Block[] =>
+    leadsWithMain ? [folded(title, blocks)] : blocks;
   return [
     ...section(
       "overview",
       "Overview",
-      foldIfByFamily("All benchmarks", [
-        ...table(overviewTable(rows)),
-        ...table(baselineTable(rows)),
-      ]),
+      maybeFolded("All benchmarks", [...table(overviewTable(rows)), ...table(baselineTable(rows))]),
     ),
     ...section(
       "sets",
@@ -219,9 +274,11 @@ function kernelSections(
       const ids = [...new Set(familyRows.map(({ id }) => id))];
       const plotted = ids.map((id) => kernelSizeChart(id, familyRows));
       return section(family, family, [
-        ...(byFamily ? charts("wide", [kernelRatioChart(familyRows, `ratios-${family}`)]) : []),
+        ...(leadsWithMain
+          ? charts("wide", [kernelRatioChart(familyRows, `ratios-${family}`)])
+          : []),
         ...charts(plotted.length === 1 ? "wide" : "narrow", plotted),
-        ...foldIfByFamily(`Times for ${family}`, table(benchTable(family, familyRows))),
+        ...maybeFolded(`Times for ${family}`, table(benchTable(family, familyRows))),
       ]);
     }),
   ];
@@ -230,9 +287,11 @@ function kernelSections(
 function methodOf([first]: readonly BenchRecord[]): Block[] {
   if (first === undefined) return [];
   const { rounds: repetitions, blockMs, rows } = first;
+  // Older records lack `busyShare`, the load from other programs. The sentence on tinybench does not apply to them.
+  const usedTinybench = rows.some(({ busyShare }) => busyShare !== undefined);
   const sentences = [
     "The results of each benchmark's variants were compared before timing.",
-    rows.some(({ busyShare }) => busyShare !== undefined) &&
+    usedTinybench &&
       "Each variant was warmed up until its speed settled. tinybench collected the samples; on Linux its clock stops while the thread waits for a core.",
     `In each of ${plural(repetitions, "round")} the variants took turns in random order, for about ${formatValue(blockMs, "duration")} each. The time per operation is the median over rounds.`,
     "Ratios are geometric means over rounds, with Student's t confidence intervals.",
@@ -288,8 +347,8 @@ function casesOf(records: readonly BenchRecord[]): JunitCase[] {
   );
 }
 
-/** The OpenMetrics metric families. They are unrelated to the kernel families above. */
-function familiesOf(records: readonly BenchRecord[]): Family[] {
+/** The data for the OpenMetrics format. */
+function metricFamiliesOf(records: readonly BenchRecord[]): Family[] {
   const variants = records.flatMap(({ id: record, rows }) =>
     rows.flatMap((row) =>
       row.arms.map((variant) => {

@@ -1,6 +1,7 @@
 /**
- * Charts of the kernel benchmarks: time relative to WASM, and time by size. A row is one benchmark at one size. Each
- * benchmark has a "headline" size, which represents it in summaries.
+ * Charts of the kernel benchmarks: time relative to WASM, and time by size. A row is one benchmark at one size, and its
+ * `arms` are its variants: WASM, TypeScript, C or a package. A variant's `overWasm` is its time divided by WASM's.
+ * Each benchmark has a "headline" size, which represents it in summaries.
  */
 import type { BenchRow } from "../../../records/bench/record.js";
 import { logAxis, spanAxis } from "../../chart-axes.js";
@@ -11,38 +12,41 @@ import { formatValue } from "../../format.js";
 import { DECIDED_BY, dotOf, isSure, ratioDots, type NamedRatio } from "../../ratio-words.js";
 import { BACKEND_LOOKS, KERNEL_NAMES } from "../../speedups.js";
 
-/** The benchmarks that best represent the work in a replica-sync round. */
+/** The main kernels: those that best represent the work in a replica-sync round. Maps benchmark id to display name. */
 export const ROUND_KERNELS: ReadonlyMap<string, string> = new Map([
   ["peers/uniform", KERNEL_NAMES.sampling],
   ["bloom/population", KERNEL_NAMES.dedup],
   ["merkle/population-diff/fanout-16", KERNEL_NAMES.merkleDiff],
 ]);
 
-/** The first series style that neither WASM nor TypeScript uses. */
+/** A series' style is a number that selects its colour and marker. WASM and TypeScript have the ones below this. */
 const FIRST_FREE_STYLE = 2;
 
-/** The measured results for ROUND_KERNELS, in that order. */
+/** The rows of the main kernels at their headline sizes, in the order of ROUND_KERNELS. */
 export function mainRows(rows: readonly BenchRow[]): BenchRow[] {
   const atHeadlineSize = headlineRows(rows);
   return [...ROUND_KERNELS.keys()].flatMap((id) => atHeadlineSize.filter((row) => row.id === id));
 }
 
-/** The speed-ups of ROUND_KERNELS and of the whole round. */
+/**
+ * WASM's speed-ups over TypeScript in the main kernels and in a whole gossip round, under their display names.
+ * @param round the row that times a whole round
+ */
 export function mainRatios(
   rows: readonly BenchRow[],
   round = headlineRows(rows).find(({ id }) => id === "rounds/replica-sync"),
 ): NamedRatio[] {
-  return tsRatios([...mainRows(rows), ...(round ? [round] : [])]).map((each) => ({
-    ...each,
-    name: ROUND_KERNELS.get(each.name) ?? "whole gossip rounds",
-  }));
+  const shown = round ? [...mainRows(rows), round] : mainRows(rows);
+  return tsRatios(shown).map((ratio) => {
+    const benchmarkId = ratio.name;
+    return { ...ratio, name: ROUND_KERNELS.get(benchmarkId) ?? "whole gossip rounds" };
+  });
 }
 
-/** WASM and TypeScript have their own colours; C and packages take the next ones, by their position in the list. */
-function styleOf(name: string, place: number): number {
-  return name === "wasm" || name === "ts"
-    ? BACKEND_LOOKS[name].style
-    : Math.max(FIRST_FREE_STYLE, place);
+/** WASM and TypeScript have fixed styles. Another variant gets `preferredStyle`, or the first free one if higher. */
+function styleOf(variantName: string, preferredStyle = FIRST_FREE_STYLE): number {
+  if (variantName === "wasm" || variantName === "ts") return BACKEND_LOOKS[variantName].style;
+  return Math.max(FIRST_FREE_STYLE, preferredStyle);
 }
 
 /** A dot plot of TypeScript and C times relative to WASM, with each benchmark at its headline size. */
@@ -54,23 +58,24 @@ export function kernelRatioChart(
   const series = ["ts", "c"]
     .map((name) => ({
       label: variantLabel(name),
-      style: styleOf(name, FIRST_FREE_STYLE),
+      style: styleOf(name),
       values: atHeadlineSize.map((row) => dotOf(findVariant(row, name)?.overWasm)),
     }))
     .filter(({ values }) => values.some((value) => value !== null));
   if (series.length === 0) return undefined;
-  const ts = tsRatios(rows);
-  const faster = ts.filter((each) => isSure(each) && each.ratio > 1).length;
-  const summary = `WASM is faster than TypeScript in ${faster} of ${ts.length} benchmarks. ${DECIDED_BY}`;
-  const texts = { id, title: "Time relative to WASM", summary };
+  const speedups = tsRatios(rows);
+  const winCount = speedups.filter((each) => isSure(each) && each.ratio > 1).length;
+  // DECIDED_BY is the sentence that states the rule of `isSure`: the 95 % interval must exclude 1.
+  const summary = `WASM is faster than TypeScript in ${winCount} of ${speedups.length} benchmarks. ${DECIDED_BY}`;
+  const benchmarkIds = atHeadlineSize.map((row) => row.id);
   const model = ratioDots(
-    { ...texts, rows: atHeadlineSize.map((row) => row.id), series },
+    { id, title: "Time relative to WASM", summary, rows: benchmarkIds, series },
     "time ÷ WASM time",
   );
   return withTable(model, "Benchmark");
 }
 
-/** The ratio of TypeScript to WASM in each bench, at its headline size. */
+/** TypeScript's time divided by WASM's, for each benchmark at its headline size. A ratio's name is the benchmark id. */
 export function tsRatios(rows: readonly BenchRow[]): NamedRatio[] {
   return headlineRows(rows).flatMap((row) => {
     const over = findVariant(row, "ts")?.overWasm;
@@ -78,7 +83,7 @@ export function tsRatios(rows: readonly BenchRow[]): NamedRatio[] {
   });
 }
 
-/** Times of one bench against its size, all variants; undefined where only one size was measured. */
+/** One benchmark's time against its size, with a line per variant. Undefined if only one size was measured. */
 export function kernelSizeChart(id: string, rows: readonly BenchRow[]): ChartWithTable | undefined {
   const benchRows = rows.filter((row) => row.id === id);
   const first = benchRows[0];
@@ -87,9 +92,9 @@ export function kernelSizeChart(id: string, rows: readonly BenchRow[]): ChartWit
     ...new Set(benchRows.flatMap(({ arms: variants }) => variants.map(({ name }) => name))),
   ];
   const series: LineSeries[] = names
-    .map((name, place) => ({
+    .map((name, index) => ({
       label: variantLabel(name),
-      style: styleOf(name, place),
+      style: styleOf(name, index),
       points: benchRows.flatMap((row): [number, number][] => {
         const summary = findVariant(row, name)?.summary;
         return summary ? [[row.size, summary.p50]] : [];
@@ -113,22 +118,24 @@ export function kernelSizeChart(id: string, rows: readonly BenchRow[]): ChartWit
  * Each benchmark's result at its headline (representative) size, or at the largest size if --quick skipped that one.
  */
 function headlineRows(rows: readonly BenchRow[]): readonly BenchRow[] {
-  const best = new Map<string, BenchRow>();
+  const chosenById = new Map<string, BenchRow>();
   for (const row of rows) {
-    const other = best.get(row.id);
-    const isBetter = other === undefined || (!other.headline && row.size > other.size);
-    if (row.headline || isBetter) best.set(row.id, row);
+    const chosen = chosenById.get(row.id);
+    const isLargerFallback = chosen === undefined || (!chosen.headline && row.size > chosen.size);
+    if (row.headline || isLargerFallback) chosenById.set(row.id, row);
   }
-  return [...best.values()];
+  return [...chosenById.values()];
 }
 
+/** Names the fastest variant at the largest size. The row's `scope` says what a time includes, such as "end-to-end". */
 function sizeSummary(row: BenchRow, series: readonly LineSeries[]): string {
-  const largest = Math.max(...series.map(({ points }) => points.at(-1)![0]));
-  // A variant may be wrong or missing at the largest size.
-  const atLargestSize = series
-    .filter(({ points }) => points.at(-1)![0] === largest)
-    .map(({ label, points }) => ({ label, time: points.at(-1)![1] }));
-  atLargestSize.sort((a, b) => a.time - b.time);
-  const [best] = atLargestSize;
-  return `At the largest size ${best!.label} is fastest: ${formatValue(best!.time, "nanoseconds")} per ${row.operation} (${row.scope})`;
+  const lastPoints = series.map(({ label, points }) => {
+    const [size, time] = points.at(-1)!;
+    return { label, size, time };
+  });
+  const largest = Math.max(...lastPoints.map(({ size }) => size));
+  // A line ends early if its variant was not timed at the largest size.
+  const atLargestSize = lastPoints.filter(({ size }) => size === largest);
+  const fastest = atLargestSize.toSorted((a, b) => a.time - b.time)[0]!;
+  return `At the largest size ${fastest.label} is fastest: ${formatValue(fastest.time, "nanoseconds")} per ${row.operation} (${row.scope})`;
 }

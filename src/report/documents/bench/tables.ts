@@ -1,6 +1,8 @@
 /**
  * The tables of the kernel benchmark report. A row is one benchmark at one size, and its `arms` are its variants: WASM,
  * TypeScript, C, or a baseline (a package or a plain implementation). `overWasm` is a variant's time divided by WASM's.
+ *
+ * `tableOf` takes each column as [title, cell text, "text" or "figure" (the alignment), title in the terminal].
  */
 import type { BenchVariant, BenchRow, ReconcileRow } from "../../../records/bench/record.js";
 import { formatBytes, formatCount, formatNodes, trimmed } from "../../../shared/units.js";
@@ -18,17 +20,18 @@ export function isCompared({ arms: variants }: BenchRow): boolean {
   return variants.filter(({ status }) => status !== "missing").length > 1;
 }
 
-/** Whether a variant was still getting faster when its timing ended. */
+/** Whether a variant was still getting faster when its timing ended. Only then does a timed variant have a note. */
 export function isUnsettled({ status, note }: BenchVariant): boolean {
   return status === "timed" && note !== null;
 }
 
 /** The mark after a ratio whose interval includes 1, or is wide. */
 export const CHANCE = "?";
-/** An interval is wide when its end is more than this factor from the ratio. */
+/** An interval is wide when its upper end is more than this factor from the ratio. */
 const WIDE_INTERVAL_FACTOR = 1.25;
 export const CHANCE_MEANING = "cannot tell: the 95 % interval includes 1 or is wider than ±25 %";
 
+/** The variants that are not baselines. */
 const OWN_VARIANTS = ["wasm", "ts", "c"];
 
 export function findVariant({ arms: variants }: BenchRow, name: string): BenchVariant | undefined {
@@ -51,7 +54,9 @@ export function overviewVariants(row: BenchRow): BenchVariant[] {
 /** Whether a variant's ratio may be due to chance, and so gets the CHANCE mark. */
 export function isChance({ status, overWasm }: BenchVariant): boolean {
   if (status === "wrong" || overWasm === null) return false;
-  return !isSure(overWasm) || overWasm.ci95[1]! > WIDE_INTERVAL_FACTOR * overWasm.ratio;
+  const excludesOne = isSure(overWasm);
+  const [, high] = overWasm.ci95;
+  return !excludesOne || high! > WIDE_INTERVAL_FACTOR * overWasm.ratio;
 }
 
 /** One row per benchmark and size: the WASM time, and the other variants' times relative to it. */
@@ -66,7 +71,7 @@ export function overviewTable(rows: readonly BenchRow[]): Table {
   ]);
 }
 
-/** "12 ns/key". */
+/** WASM's median time per operation: "12 ns/key". The last word of the operation's description is the unit. */
 function wasmTime(row: BenchRow): string {
   const ns = findVariant(row, "wasm")?.summary?.p50;
   const unit = row.operation.split(" ").at(-1)!;
@@ -89,16 +94,19 @@ function ratioText(variant: BenchVariant | undefined): string {
   return `${formatValue(variant.overWasm.ratio, "ratio")}${isChance(variant) ? CHANCE : ""}`;
 }
 
+/** The 95 % interval of a variant's ratio. WASM itself has none. */
+function intervalText({ name, overWasm }: BenchVariant): string {
+  if (name === "wasm" || overWasm === null) return formatRange([null, null], "ratio");
+  const [low, high] = overWasm.ci95;
+  // INTERVAL_SPAN_MAX is the largest factor between the two ends at which an interval is still informative.
+  const isTooWide = (high ?? 0) > INTERVAL_SPAN_MAX * (low ?? 0);
+  return isTooWide ? "too wide" : formatRange([low, high], "ratio");
+}
+
 /** Every variant of every benchmark of one family, such as "merkle". */
 export function benchTable(family: string, rows: readonly BenchRow[]): Table {
   const caption = `${family}: nanoseconds per operation, median over rounds, and time relative to WASM`;
   const variants = rows.flatMap((row) => row.arms.map((variant) => ({ ...variant, row })));
-  const interval = ({ name, overWasm }: BenchVariant): string => {
-    const [low, high] = (name === "wasm" ? undefined : overWasm?.ci95) ?? [null, null];
-    return (high ?? 0) > INTERVAL_SPAN_MAX * (low ?? 0)
-      ? "too wide"
-      : formatRange([low, high], "ratio");
-  };
   return tableOf(caption, variants, [
     ["Benchmark", ({ row }) => row.id],
     ["Size", ({ row }) => formatNodes(row.size)],
@@ -115,7 +123,7 @@ export function benchTable(family: string, rows: readonly BenchRow[]): Table {
       "Relative to WASM",
       ({ name, overWasm }) => formatValue(name === "wasm" ? 1 : overWasm?.ratio, "ratio"),
     ],
-    ["95 % interval", interval],
+    ["95 % interval", intervalText],
     ["One operation", ({ row }) => `${row.operation} (${row.scope})`, "text"],
     ["Bytes touched", ({ row }) => formatBytes(row.workingSetBytes)],
   ]);
