@@ -1,7 +1,12 @@
 /**
- * The history report: which benchmarks changed, at which commit, and the trend of each. It shows three kinds of data:
- * times relative to a reference build (`series`), counted steps ("work"), and other exact `figures` such as file sizes.
- * A lasting change in time is a "break" or "step change". One that only the latest point shows is "unconfirmed".
+ * The history report: which benchmarks changed, at which commit, and the trend of each. A trend has three kinds of
+ * data, each with a "point" per measurement of a commit:
+ * - `series`: times relative to a fixed reference build.
+ * - `figures` for which `isWork` holds: counted work, that is, how many instructions a benchmark executes.
+ * - the other `figures`: exact values, such as file sizes.
+ *
+ * A lasting change in time is a "step change", stored in a series' `breaks`. One that only the latest point shows is
+ * "unconfirmed". The `size` of either is ln(new time / old time).
  */
 import type { HistoryEntry } from "../../../records/history/findings.js";
 import { CHART_ROWS_MAX } from "../../chart.js";
@@ -34,8 +39,9 @@ export interface TrendOptions {
   readonly title?: string;
   /** Whether the user selected benchmarks by name. If so, the terminal also lists exact figures that never changed. */
   readonly isChosen?: boolean;
-  /** The flags that `hearsay bisect` needs to load the user's suites for a record. */
+  /** The flags that `hearsay bisect` needs to load the user's suites, given the key of a record. */
   readonly suiteFlags?: (key: string) => readonly string[];
+  /** Finds the brief timing that cross-checks a benchmark's counted work at a commit. */
   readonly timingOf?: TimingOf;
 }
 
@@ -53,7 +59,11 @@ export function trendContent(
   const countCharts = workCharts(work);
   const topChart = timeCharts[0] ?? countCharts[0];
   const hasOnlyCounts = named.length === 0 && work.length > 0;
-  const found = hasOnlyCounts ? workAnswer(work, options.timingOf) : answerOf(named);
+  const summary = hasOnlyCounts ? workAnswer(work, options.timingOf) : timeSummary(named);
+  const notes = [...summary.notes];
+  // COUNT_LIMITS is a warning that counted work is not time.
+  if (hasOnlyCounts) notes.push(COUNT_LIMITS);
+  else if (work.length > 0) notes.push(workAnswer(work, options.timingOf).answer);
   const sections = [
     ...section("changes", ["Changes", "Step changes"], changeBlocks(named, options)),
     ...section("trends", "Trends", charts("narrow", timeCharts.slice(1))),
@@ -74,13 +84,8 @@ export function trendContent(
   return {
     kind: "history",
     question: options.title ?? "Which benchmarks became slower, and after which commit?",
-    ...found,
-    notes: [
-      ...found.notes,
-      ...(work.length === 0
-        ? []
-        : [hasOnlyCounts ? COUNT_LIMITS : workAnswer(work, options.timingOf).answer]),
-    ],
+    ...summary,
+    notes,
     goals: [],
     state: "fine",
     status: statusOf(trend, entries),
@@ -96,7 +101,8 @@ export function trendContent(
 const SAME_COMMIT_NOTE =
   "A change between runs of the same commit comes from the machine or its packages, not from the code.";
 
-function terminalBlocks({ series, others, ...trend }: Trend, options: TrendOptions): Block[] {
+function terminalBlocks(trend: Trend, options: TrendOptions): Block[] {
+  const { series, others: recordsWithoutReference } = trend;
   const figures = trend.figures.filter((each) => !isWork(each));
   const named = namedSeries(series);
   const changed = figures.filter(({ changes }) => changes.length > 0);
@@ -113,12 +119,13 @@ function terminalBlocks({ series, others, ...trend }: Trend, options: TrendOptio
     ...(unchangedCount === 0
       ? []
       : [text(`${plural(unchangedCount, "exact figure")} never changed.`)]),
-    ...(others === 0
+    ...(recordsWithoutReference === 0
       ? []
-      : [text(`${plural(others, "record")} not measured against a reference.`)]),
+      : [text(`${plural(recordsWithoutReference, "record")} not measured against a reference.`)]),
   ];
 }
 
+/** A step change with its benchmark. It lies between the commits `change.lastGood` and `change.firstBad`. */
 interface Change extends NamedSeries {
   readonly change: TrendBreak;
 }
@@ -162,63 +169,67 @@ function unconfirmedSentences(named: readonly NamedSeries[]): string[] {
     .map(({ name, size }) => `Unconfirmed: ${name} takes ${timeText(size)} in the latest commit.`);
 }
 
-/**
- * The headline names the first step change. Failing that, it names an unconfirmed change, or says that there is none.
- */
-function answerOf(named: readonly NamedSeries[]): Pick<PageContent, "answer" | "facts" | "notes"> {
+/** The headline (`answer`), the key figures below it (`facts`), and the notes. */
+type Summary = Pick<PageContent, "answer" | "facts" | "notes">;
+
+/** The headline names the first step change, or else an unconfirmed change, or else says that there is none. */
+function timeSummary(named: readonly NamedSeries[]): Summary {
   if (named.length === 0)
     return { answer: "Nothing has been measured against a reference yet.", notes: [] };
   const changes = changesOf(named);
-  const judgedCount = named.filter(({ series }) => series.points.length >= POINTS_MIN).length;
-  const tooShortCount = named.length - judgedCount;
-  const counts: Fact[] = [
-    {
-      name: "Step changes",
-      unit: "count",
-      value: judgedCount === 0 ? null : changes.length,
-      missing: "cannot tell",
-    },
-    {
-      name: "Benchmarks with enough points",
-      unit: "count",
-      value: judgedCount,
-      total: named.length,
-    },
-  ];
-  const notes =
-    tooShortCount === 0
-      ? []
-      : [`A benchmark needs at least ${POINTS_MIN} points to show a change.`];
-  const [first] = changes;
   const unconfirmed = unconfirmedSentences(named);
+  // A benchmark is "judged" if it has enough points to show a change.
+  const judgedCount = named.filter(({ series }) => series.points.length >= POINTS_MIN).length;
+  const hints: string[] = [];
+  if (judgedCount < named.length)
+    hints.push(`A benchmark needs at least ${POINTS_MIN} points to show a change.`);
   if (unconfirmed.length > 0)
-    notes.push("Measure more commits to confirm a change, or compare two with hearsay gate.");
-  // Without a step change, lead with an unconfirmed change, or say how many benchmarks showed none.
-  if (first === undefined) {
-    const [latest, ...others] = unconfirmed;
-    if (latest !== undefined)
-      return { answer: latest, facts: counts, notes: [...others, ...notes] };
-    const allBenchmarksText = judgedCount === 1 ? named[0]!.name : `${judgedCount} benchmarks`;
-    const judgedText =
-      tooShortCount > 0 ? `${judgedCount} of ${named.length} benchmarks` : allBenchmarksText;
-    const answer =
-      judgedCount === 0
-        ? "There are too few points to detect a change."
-        : `No change in time was found in ${judgedText}.`;
-    return { answer, facts: counts, notes };
+    hints.push("Measure more commits to confirm a change, or compare two with hearsay gate.");
+  const changeCountFact: Fact = {
+    name: "Step changes",
+    unit: "count",
+    value: judgedCount === 0 ? null : changes.length,
+    missing: "cannot tell",
+  };
+  if (changes.length > 0) {
+    const facts = [...changes.slice(0, FACTS_MAX - 1).map(changeFact), changeCountFact];
+    return { answer: changeSentence(changes[0]!), facts, notes: [...unconfirmed, ...hints] };
   }
-  // With step changes, the first ones get a tile each, and the last tile counts them all.
-  const facts = changes.slice(0, FACTS_MAX - 1).map(({ name, change }): Fact => ({
+  const judgedFact: Fact = {
+    name: "Benchmarks with enough points",
+    unit: "count",
+    value: judgedCount,
+    total: named.length,
+  };
+  return {
+    answer: unconfirmed[0] ?? noChangeSentence(named, judgedCount),
+    facts: [changeCountFact, judgedFact],
+    notes: [...unconfirmed.slice(1), ...hints],
+  };
+}
+
+function changeFact({ name, change }: Change): Fact {
+  return {
     name,
     unit: "change",
     value: Math.expm1(change.size),
     verdict: change.size > 0 ? "worse" : "better",
     note: rangeText(change.lastGood, change.firstBad),
-  }));
-  const { size, lastGood, firstBad } = first.change;
+  };
+}
+
+function changeSentence({ name, change }: Change): string {
+  const { size, lastGood, firstBad } = change;
   const when = lastGood === firstBad ? "without any code change" : `since ${shortCommit(firstBad)}`;
-  const answer = `${first.name} takes ${timeText(size)} ${when}.`;
-  return { answer, facts: [...facts, counts[0]!], notes: [...unconfirmed, ...notes] };
+  return `${name} takes ${timeText(size)} ${when}.`;
+}
+
+function noChangeSentence(named: readonly NamedSeries[], judgedCount: number): string {
+  if (judgedCount === 0) return "There are too few points to detect a change.";
+  let scope = `${judgedCount} benchmarks`;
+  if (judgedCount < named.length) scope = `${judgedCount} of ${named.length} benchmarks`;
+  else if (judgedCount === 1) scope = named[0]!.name;
+  return `No change in time was found in ${scope}.`;
 }
 
 function statusOf({ references, ...trend }: Trend, entries: readonly HistoryEntry[]): string {
@@ -240,31 +251,35 @@ function changeBlocks(
     ["Where", ({ change }) => rangeCell(change.lastGood, change.firstBad), "text"],
     [
       "Find the commit",
-      ({ series, change }) =>
-        bisectCommand(series.row, change, suiteFlags(series.points[change.index]!.key)),
+      ({ series, change }) => {
+        const firstPointAfter = series.points[change.index]!;
+        return bisectCommand(series.row, change, suiteFlags(firstPointAfter.key));
+      },
       "text",
     ],
   ]);
+  // The terminal shows only these three columns.
   return table(withShort(changes, { Benchmark: "Benchmark", Change: "Change", Where: "Where" }));
 }
 
 /**
- * The command that bisects a slowdown. There is none for a speed-up, or within one commit. Row
- * names come from records and users' benches, so they are quoted for the shell.
+ * The command that bisects a slowdown. There is none for a speed-up, or within one commit. Benchmark
+ * names come from users' files, so `commandText` quotes them for the shell.
  */
 function bisectCommand(
-  row: string,
+  benchmark: string,
   { size, lastGood, firstBad }: TrendBreak,
   suite: readonly string[],
 ): string {
   if (size <= 0 || lastGood === firstBad) return "–";
   const range = ["--good", shortCommit(lastGood), "--bad", shortCommit(firstBad)];
-  return commandText(["bisect", row, ...range, ...suite]);
+  return commandText(["bisect", benchmark, ...range, ...suite]);
 }
 
 function figureSection(trend: Trend): readonly Section[] {
   const figures = trend.figures.filter((each) => !isWork(each));
   const changed = figures.filter(({ changes }) => changes.length > 0);
+  // A digest is a hash of a trial's results, so a chart of its values would mean nothing.
   const plotted = changed.filter((series) => !isDigest(series)).slice(0, CHART_ROWS_MAX);
   return section("figures", "Sizes and behaviour", [
     text(
@@ -296,7 +311,7 @@ function recordBlocks(entries: readonly HistoryEntry[]): readonly Block[] {
   return entries.length === 0 ? [] : [folded(plural(entries.length, "record"), table(records))];
 }
 
-function methodBlocks({ others }: Trend): readonly Block[] {
+function methodBlocks({ others: recordsWithoutReference }: Trend): readonly Block[] {
   return [
     { kind: "downloads" },
     text(
@@ -305,11 +320,11 @@ function methodBlocks({ others }: Trend): readonly Block[] {
     text(
       "Levels are an exact piecewise-constant fit under weighted L1 cost to the last 400 points. A change counts when Welch's test gives p of at most 0.001, both sides have at least three points, and it is larger than the benchmark's floor and than one and a half standard deviations of the noise.",
     ),
-    ...(others === 0
+    ...(recordsWithoutReference === 0
       ? []
       : [
           text(
-            `${plural(others, "record")} not measured against a reference: listed above, but not part of a trend.`,
+            `${plural(recordsWithoutReference, "record")} not measured against a reference: listed above, but not part of a trend.`,
           ),
         ]),
   ];

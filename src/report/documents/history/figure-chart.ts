@@ -1,4 +1,4 @@
-/** Charts an exact figure, such as a file size, by commit. It needs no error bars. */
+/** Charts an exact figure, such as a file size. Its series has a name (`row`) and a point per commit. */
 import type { ChartWithTable } from "../../chart.js";
 import type { FigurePoint, FigureSeries } from "./figures.js";
 import { formatValue, minuteText, plural, shortCommit } from "../../format.js";
@@ -16,8 +16,9 @@ export function figureText(series: FigureSeries, { value }: FigurePoint): string
 
 /** @param id unique within the page */
 export function figureChart(series: FigureSeries, id: string): ChartWithTable {
-  const { row, unit, points, changes } = series;
-  const starts = new Set(changes);
+  const { row, unit, points } = series;
+  // The indices of the points that differ from the one before.
+  const changedIndices = new Set(series.changes);
   return {
     model: {
       id,
@@ -34,17 +35,17 @@ export function figureChart(series: FigureSeries, id: string): ChartWithTable {
       ["Commit", ({ commit }) => shortCommit(commit)],
       ["Since", ({ createdAt }) => minuteText(createdAt)],
       [unit, (point) => figureText(series, point)],
-      ["Changed", (_, index) => (starts.has(index) ? "yes" : "")],
+      ["Changed", (_, index) => (changedIndices.has(index) ? "yes" : "")],
     ]),
   };
 }
 
 function figureSummary(series: FigureSeries): string {
   const { points, changes } = series;
-  const last = changes.at(-1);
-  if (last === undefined) return `Unchanged across ${plural(points.length, "commit")}.`;
-  const before = points[last - 1]!;
-  const after = points[last]!;
+  const lastChangedIndex = changes.at(-1);
+  if (lastChangedIndex === undefined) return `Unchanged across ${plural(points.length, "commit")}.`;
+  const before = points[lastChangedIndex - 1]!;
+  const after = points[lastChangedIndex]!;
   const step = [before, after].map((point) => figureText(series, point)).join(" → ");
   const count = changes.length === 1 ? "One change" : `${changes.length} changes, the last`;
   return `${count}: ${step} ${rangeText(before.commit, after.commit)}.`;

@@ -1,6 +1,10 @@
 /**
  * Builds the commit-by-commit series of the history's exact "figures": protocol results with a fixed seed, sizes of
- * built files, and step counts. They have no noise, so every difference counts.
+ * built files, and step counts (how many instructions a benchmark executes). They have no noise, so every difference
+ * counts.
+ *
+ * A history entry describes one record, which measured two commits: `base`, the pinned reference build, and `head`.
+ * A `HistoryFigure` holds one figure's values at both commits, and the `key` of that record.
  */
 import { rowName } from "../../../records/timing/record.js";
 import { WORK_UNIT } from "../../../records/timing/work.js";
@@ -28,66 +32,77 @@ export interface FigurePoint {
 interface SeriesDraft {
   readonly row: string;
   readonly unit: string;
-  readonly points: Map<string, FigurePoint>;
+  readonly pointsByCommit: Map<string, FigurePoint>;
 }
 
 /**
- * Each entry gives a figure two points: one for its base, which is the pinned reference build, and one for its head.
- *
- * Step counts are rescaled, because a new Node version or an edited benchmark changes even the count of the base.
- * If the base counted 100 steps earlier, and an entry now has base 200 and head 220, the points are 100 and 110.
  * @param entries oldest first; each must have both a base and a head commit
+ * @param orderOf gives a commit's position in the repository's history
  */
 export function figureTrends(
   entries: readonly HistoryEntry[],
   figures: readonly HistoryFigure[],
   orderOf: OrderOf,
 ): readonly FigureSeries[] {
-  // Section and function sizes are recorded only when they change, so they cannot form a series.
+  // The sizes of a file's sections and functions are recorded only when they change, so they cannot form a series.
   const wholeFigures = figures.filter((figure) => !isPartOfFile(figure));
-  const byKey = Map.groupBy(wholeFigures, ({ key }) => key);
+  const figuresByRecord = Map.groupBy(wholeFigures, ({ key }) => key);
   const drafts = new Map<string, SeriesDraft>();
   for (const entry of entries) {
-    for (const figure of byKey.get(entry.key) ?? []) {
+    for (const figure of figuresByRecord.get(entry.key) ?? []) {
       const { unit } = figure;
       const row = rowName(figure);
       // Values with different units, such as two kinds of digest, form different series.
       const seriesKey = JSON.stringify([row, unit]);
-      const draft: SeriesDraft = drafts.get(seriesKey) ?? { row, unit, points: new Map() };
+      const draft: SeriesDraft = drafts.get(seriesKey) ?? { row, unit, pointsByCommit: new Map() };
       drafts.set(seriesKey, draft);
-      // The step count that the series already has for the base. Without one, both values are stored as measured.
-      const earlierSteps = unit === WORK_UNIT ? draft.points.get(entry.base!)?.value : undefined;
-      const scale =
-        earlierSteps === undefined || figure.base === 0 ? 1 : earlierSteps / figure.base;
-      storePoint(draft.points, entry.base!, entry.createdAt, earlierSteps ?? figure.base);
-      // A head that equals its base gets the base's stored value. Scaling could add a rounding error, a false change.
-      const head =
-        figure.head === figure.base ? (earlierSteps ?? figure.head) : scale * figure.head;
-      storePoint(draft.points, entry.head!, entry.createdAt, head);
+      addBaseAndHead(draft, entry, figure);
     }
   }
   return [...drafts.values()]
-    .map(({ row, unit, points }) => ({ row, unit, ...changesOf([...points.values()], orderOf) }))
+    .map((draft) => finishSeries(draft, orderOf))
     .sort((a, b) => a.row.localeCompare(b.row));
+}
+
+function addBaseAndHead(draft: SeriesDraft, entry: HistoryEntry, figure: HistoryFigure): void {
+  const isStepCount = figure.unit === WORK_UNIT;
+  const earlierBase = draft.pointsByCommit.get(entry.base!);
+  const values =
+    isStepCount && earlierBase !== undefined ? rescaled(figure, earlierBase.value) : figure;
+  storePoint(draft, entry.base!, entry.createdAt, values.base);
+  storePoint(draft, entry.head!, entry.createdAt, values.head);
+}
+
+/**
+ * Rescales step counts so that the base keeps its earlier count. A new Node version or an edited benchmark changes even
+ * the count of the base. If the base counted 100 earlier, then base 200 and head 220 become 100 and 110.
+ */
+function rescaled(
+  { base, head }: HistoryFigure,
+  earlierBase: number,
+): { base: number; head: number } {
+  // Scaling an unchanged count could add a rounding error, which would look like a change.
+  if (head === base) return { base: earlierBase, head: earlierBase };
+  const scale = base === 0 ? 1 : earlierBase / base;
+  return { base: earlierBase, head: scale * head };
 }
 
 /** Stores a commit's value. A later measurement, which differs only after a package or Node update, wins. */
 function storePoint(
-  points: Map<string, FigurePoint>,
+  { pointsByCommit }: SeriesDraft,
   commit: string,
   createdAt: string,
   value: number,
 ): void {
-  points.set(commit, { commit, createdAt: points.get(commit)?.createdAt ?? createdAt, value });
+  const firstCreatedAt = pointsByCommit.get(commit)?.createdAt ?? createdAt;
+  pointsByCommit.set(commit, { commit, createdAt: firstCreatedAt, value });
 }
 
-function changesOf(
-  unordered: readonly FigurePoint[],
-  orderOf: OrderOf,
-): Pick<FigureSeries, "points" | "changes"> {
-  const points = inOrder(unordered, orderOf);
+/** Sorts the points into commit order, and finds those that changed. */
+function finishSeries({ row, unit, pointsByCommit }: SeriesDraft, orderOf: OrderOf): FigureSeries {
+  const points = inOrder([...pointsByCommit.values()], orderOf);
   const changes = points.flatMap(({ value }, index) =>
     index > 0 && value !== points[index - 1]!.value ? [index] : [],
   );
-  return { points, changes };
+  return { row, unit, points, changes };
 }

@@ -1,4 +1,4 @@
-/** The tables of a history, for its page and for the terminal. */
+/** The tables of the benchmark history, for its page and for the terminal. */
 import type { HistoryEntry } from "../../../records/history/findings.js";
 import { formatValue, minuteText, shortCommit } from "../../format.js";
 import { tableOf, type Cell, type Table } from "../../table.js";
@@ -11,6 +11,7 @@ import type { NamedSeries } from "./trend.js";
 const commitText = (commit: string | null): string =>
   commit === null ? "–" : shortCommit(commit).slice(0, 12);
 
+/** The columns that describe a stored record. It compares the commits `base` and `head`, with a row per benchmark. */
 export const RECORD_CELLS: readonly Cell<HistoryEntry>[] = [
   ["Record", ({ key }) => key],
   ["When", ({ createdAt }) => minuteText(createdAt)],
@@ -20,6 +21,10 @@ export const RECORD_CELLS: readonly Cell<HistoryEntry>[] = [
   ["Rows", ({ rows }) => formatValue(rows, "count")],
 ];
 
+/**
+ * Summarises each benchmark's series of times. Its `breaks` are the lasting changes, and `floor` is the smallest change
+ * that is reported, as a log ratio. The current time is the median since the last change.
+ */
 export function rowsTable(named: readonly NamedSeries[]): Table {
   return tableOf("Current time of each benchmark, relative to the reference", named, [
     ["Benchmark", ({ name }) => name],
@@ -31,14 +36,14 @@ export function rowsTable(named: readonly NamedSeries[]): Table {
   ]);
 }
 
-/**
- * The table of sizes and protocol behaviour: the value before the last change, and the current one.
- */
+/** The points on both sides of a figure's last change. `changes` lists the indices of the points that changed. */
+function lastChange({ points, changes }: FigureSeries) {
+  const index = changes.at(-1);
+  return index === undefined ? undefined : { before: points[index - 1], after: points[index] };
+}
+
+/** The exact figures, such as file sizes: for each, the value before its last change, and the current one. */
 export function figuresTable(figures: readonly FigureSeries[]): Table {
-  const lastChange = ({ points, changes }: FigureSeries) => {
-    const index = changes.at(-1);
-    return index === undefined ? undefined : { before: points[index - 1], after: points[index] };
-  };
   return tableOf("All figures, changed ones first", figures, [
     ["Exact figure", ({ row }) => row],
     [

@@ -1,7 +1,10 @@
 /**
- * The trend of each benchmark (`row`): its time relative to a pinned reference build, commit by commit. A ratio
- * to the same build within one session stays valid when the CI runner changes; a new reference is
- * linked to the old one by the session that measured both.
+ * The trend of each benchmark (`row`): its time relative to a pinned reference build, commit by commit. Each record in
+ * the history timed a commit (`head`) against a reference (`base`) in one session, so the ratio stays valid when the
+ * CI runner changes.
+ *
+ * The reference can be replaced. An "anchor" record times the new reference against the old one, and so links the two.
+ * If R2 takes 1.1 times as long as R1, a commit that takes 1.2 times as long as R2 appears in the trend as 1.32.
  */
 import type {
   HistoryEntry,
@@ -15,9 +18,11 @@ import { figureTrends, type FigureSeries } from "./figures.js";
 
 /** What a history holds. */
 export interface Findings {
-  /** Oldest first. */
+  /** One per record, oldest first. */
   readonly entries: readonly HistoryEntry[];
+  /** One timing per record and benchmark. Its `key` is that of the record. */
   readonly points: readonly HistoryPoint[];
+  /** The results without noise, such as file sizes. */
   readonly figures: readonly HistoryFigure[];
 }
 
@@ -93,11 +98,12 @@ export function namedSeries(all: readonly TrendSeries[]): readonly NamedSeries[]
   });
 }
 
-/** Breaks smaller than this many standard deviations of the noise come up by chance in long series. */
+/** Step changes smaller than this many standard deviations of the noise come up by chance in long series. */
 const NOISE_FLOOR = 1.5;
 
 /**
- * The chain of pinned references. Each "anchor" record, which times a new reference against the last, extends it.
+ * The chain of pinned references. It starts with the base of the first record that was measured against a reference
+ * (purpose "history" or "anchor"). Each anchor whose base is the last reference adds its head.
  * @param entries oldest first
  */
 export function referencesOf(entries: readonly HistoryEntry[]): readonly Reference[] {
@@ -112,18 +118,22 @@ export function referencesOf(entries: readonly HistoryEntry[]): readonly Referen
   return chain;
 }
 
+/** @param orderOf gives a commit's position in the repository's history */
 export function trendOf({ entries, points, figures }: Findings, orderOf: OrderOf): Trend {
   const references = referencesOf(entries);
-  const pinned = references.map(({ commit }) => commit);
+  const referenceCommits = references.map(({ commit }) => commit);
+  // A "calibrate" record only tests the measurement itself.
   const used = entries.filter(
-    ({ purpose, base }) => purpose !== "calibrate" && base !== null && pinned.includes(base),
+    ({ purpose, base }) =>
+      purpose !== "calibrate" && base !== null && referenceCommits.includes(base),
   );
-  const byKey = Map.groupBy(points, ({ key }) => key);
-  const draftsByName = new Map<string, SeriesDraft[]>();
+  const timingsByRecord = Map.groupBy(points, ({ key }) => key);
+  const drafts: Drafts = new Map();
   for (const entry of used) {
-    for (const point of byKey.get(entry.key) ?? []) addPoint(draftsByName, entry, point, pinned);
+    for (const timing of timingsByRecord.get(entry.key) ?? [])
+      addTiming(drafts, entry, timing, referenceCommits);
   }
-  const series = [...draftsByName.values()]
+  const series = [...drafts.values()]
     .flat()
     .map((one) => finishSeries(one, orderOf))
     .sort((a, b) => a.row.localeCompare(b.row) || a.class.localeCompare(b.class));
@@ -141,59 +151,73 @@ interface SeriesDraft {
   readonly class: string;
   readonly restartsAt?: string;
   readonly points: TrendPoint[];
-  /** ln(reference time / first reference time), for each reference that has been linked on this machine class. */
+  /** The references that the series is linked to, by commit. Each has ln(its time / time of the first reference). */
   readonly offsets: Map<string, number>;
   floor: number;
 }
 
 /**
- * Adds a point to the series that is linked to its reference (`entry.base`). An "anchor" also links its head.
- * @param pinned the references, oldest first
+ * The series of each pair of benchmark and machine class, oldest first. A pair has several if no anchor linked a new
+ * reference for it, so that its series had to restart.
  */
-function addPoint(
-  draftsByName: Map<string, SeriesDraft[]>,
+type Drafts = Map<string, SeriesDraft[]>;
+
+/**
+ * Adds a timing to the series that is linked to its reference (`entry.base`). If there is none, it starts a new series.
+ * @param referenceCommits oldest first
+ */
+function addTiming(
+  drafts: Drafts,
   entry: HistoryEntry,
-  point: HistoryPoint,
-  pinned: readonly string[],
+  timing: HistoryPoint,
+  referenceCommits: readonly string[],
 ): void {
-  const { base, head, key, createdAt, class: environmentClass, purpose } = entry;
+  const { base, head, key, createdAt, class: machineClass, purpose } = entry;
   if (base === null || head === null) return;
-  const name = JSON.stringify([point.row, environmentClass]);
-  const earlier = draftsByName.get(name) ?? [];
-  let draft = earlier.findLast(({ offsets }) => offsets.has(base));
+  const pair = JSON.stringify([timing.row, machineClass]);
+  const existing = drafts.get(pair) ?? [];
+  let draft = existing.findLast(({ offsets }) => offsets.has(base));
   if (draft === undefined) {
-    // No series is linked to this reference. If one is linked to a newer reference, the point is outdated: drop it.
-    const sameOrNewer = pinned.slice(pinned.lastIndexOf(base));
-    if (earlier.some(({ offsets }) => sameOrNewer.some((commit) => offsets.has(commit)))) return;
-    // Otherwise start a new series at this reference.
+    if (isOutdated(base, existing, referenceCommits)) return;
     draft = {
-      row: point.row,
-      class: environmentClass,
-      ...(earlier.length > 0 && { restartsAt: base }),
+      row: timing.row,
+      class: machineClass,
+      ...(existing.length > 0 && { restartsAt: base }),
       points: [],
       offsets: new Map([[base, 0]]),
       floor: 0,
     };
-    draftsByName.set(name, [...earlier, draft]);
+    drafts.set(pair, [...existing, draft]);
   }
+  // `delta` is ln(head time / base time). Adding the offset makes it relative to the series' first reference.
   const offset = draft.offsets.get(base)!;
-  const [value, low, high] = [point.delta, point.low, point.high].map((each) => each + offset) as [
-    number,
-    number,
-    number,
-  ];
+  const value = timing.delta + offset;
+  const low = timing.low + offset;
+  const high = timing.high + offset;
   if (purpose === "anchor") draft.offsets.set(head, value);
   draft.points.push({ commit: head, createdAt, key, value, low, high });
-  draft.floor = Math.max(draft.floor, Math.log1p(point.floor));
+  // A timing gives the benchmark's threshold as a relative change, such as 0.02. A series needs the log ratio.
+  draft.floor = Math.max(draft.floor, Math.log1p(timing.floor));
 }
 
+/** Whether one of the series has already moved on to a newer reference. */
+function isOutdated(
+  reference: string,
+  existing: readonly SeriesDraft[],
+  referenceCommits: readonly string[],
+): boolean {
+  const sameOrNewer = referenceCommits.slice(referenceCommits.lastIndexOf(reference));
+  return existing.some(({ offsets }) => sameOrNewer.some((commit) => offsets.has(commit)));
+}
+
+/** Sorts the points into commit order, and finds the step changes. */
 function finishSeries(
   { points, floor, offsets: _, ...identity }: SeriesDraft,
   orderOf: OrderOf,
 ): TrendSeries {
   const ordered = inOrder(points, orderOf);
-  // `changePoints` ignores changes below this size, and gives points with narrow intervals more weight.
   const raisedFloor = Math.max(floor, NOISE_FLOOR * noiseOf(ordered.map(({ value }) => value)));
+  // A point with a narrow interval gets more weight. The 1e-6 prevents a division by 0.
   const weighted = ordered.map(({ value, low, high }) => ({
     value,
     weight: 1 / Math.max(high - low, 1e-6),
@@ -218,8 +242,8 @@ function noiseOf(values: readonly number[]): number {
     .slice(1)
     .map((value, index) => Math.abs(value - values[index]!))
     .sort((a, b) => a - b);
-  const middle = differences[(differences.length - 1) >> 1]!;
+  const lowerMedian = differences[Math.floor((differences.length - 1) / 2)]!;
   // 1.4826 turns a median absolute deviation into a standard deviation.
   // A difference of two points has √2 times the noise.
-  return (1.4826 * middle) / Math.SQRT2;
+  return (1.4826 * lowerMedian) / Math.SQRT2;
 }

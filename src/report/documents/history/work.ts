@@ -1,4 +1,7 @@
-/** The history of counted work: each benchmark's step count, and the commits that changed it. */
+/**
+ * The history of counted work: each benchmark's step count, and the commits that changed it. A step is an executed
+ * JavaScript token or WASM instruction. A benchmark's series has a point per commit, whose value is the count.
+ */
 import { WORK_METRIC, WORK_UNIT } from "../../../records/timing/work.js";
 import { CHART_ROWS_MAX, type ChartWithTable } from "../../chart.js";
 import type { PageContent } from "../../content.js";
@@ -7,18 +10,18 @@ import { formatValue, plural, shortCommit } from "../../format.js";
 import { tableOf, type Table } from "../../table.js";
 import { changeText } from "../timing/rows.js";
 import { figureChart } from "./figure-chart.js";
-import type { FigureSeries } from "./figures.js";
+import type { FigurePoint, FigureSeries } from "./figures.js";
 
-/** How a benchmark changed from one commit to the next. Both `size` and `time` are log ratios, so 0 is no change. */
+/** How a benchmark changed from one commit to the next. */
 interface WorkChange {
   readonly name: string;
   readonly series: FigureSeries;
-  /** The index of the point after the change. */
-  readonly index: number;
+  readonly before: FigurePoint;
+  readonly after: FigurePoint;
   /** ln(steps after the change / steps before it). */
-  readonly size: number;
+  readonly logSteps: number;
   /** ln(time after the change / time before it), from the two commits' short timings. Null if either is missing. */
-  readonly time: number | null;
+  readonly logTime: number | null;
 }
 
 /** A brief timing against the reference build, taken to cross-check a benchmark's step count. */
@@ -32,7 +35,7 @@ export interface ShortTiming {
 /** @param row the benchmark's name, including the metric */
 export type TimingOf = (row: string, commit: string) => ShortTiming | undefined;
 
-/** Two short timings of equal code seldom differ by this much. */
+/** The smallest change in time that counts, as a log ratio. Two short timings of equal code seldom differ by 20 %. */
 const TIME_CHANGE_MIN = Math.log(1.2);
 
 export function isWork({ unit }: FigureSeries): boolean {
@@ -45,111 +48,111 @@ function workChanges(
   timingOf: TimingOf = () => undefined,
 ): WorkChange[] {
   const changes = all.flatMap((series) =>
-    series.points.flatMap((after, index): WorkChange[] => {
-      const before = series.points[index - 1];
-      if (before === undefined) return [];
-      const [oldTiming, newTiming] = [before, after].map(({ commit }) =>
-        timingOf(series.row, commit),
-      );
-      // Both timings are log ratios to the reference, so their difference is the log ratio of the two commits.
-      const time = oldTiming && newTiming ? newTiming.change - oldTiming.change : null;
-      const hasTimeChanged =
-        (oldTiming?.disagrees || newTiming?.disagrees) && Math.abs(time ?? 0) > TIME_CHANGE_MIN;
-      if (!series.changes.includes(index) && !hasTimeChanged) return [];
-      // A count of 0 is taken as 1, so that the logarithm is finite.
-      const size = Math.log((after.value || 1) / (before.value || 1));
-      const name = series.row.slice(0, -` ${WORK_METRIC}`.length);
-      return [{ name, series, index, size, time }];
-    }),
+    series.points.flatMap((_, index) => changeAt(series, index, timingOf) ?? []),
   );
   return changes.sort((a, b) => growthOf(b) - growthOf(a));
 }
 
-/** Whether time and step count disagree: one changed substantially and the other did not follow. */
-function isUnexplained({ size: logSteps, time: logTime }: WorkChange): boolean {
+/** The change from the previous point to the one at `index`, or undefined if there is none to report. */
+function changeAt(series: FigureSeries, index: number, timingOf: TimingOf): WorkChange | undefined {
+  if (index === 0) return undefined;
+  const before = series.points[index - 1]!;
+  const after = series.points[index]!;
+  const oldTiming = timingOf(series.row, before.commit);
+  const newTiming = timingOf(series.row, after.commit);
+  // Both timings are log ratios to the reference, so their difference is the log ratio of the two commits.
+  const logTime = oldTiming && newTiming ? newTiming.change - oldTiming.change : null;
+  const haveStepsChanged = series.changes.includes(index);
+  const hasTimeChanged =
+    (oldTiming?.disagrees || newTiming?.disagrees) && Math.abs(logTime ?? 0) > TIME_CHANGE_MIN;
+  if (!haveStepsChanged && !hasTimeChanged) return undefined;
+  // A count of 0 is taken as 1, so that the logarithm is finite.
+  const logSteps = Math.log((after.value || 1) / (before.value || 1));
+  // `row` is the benchmark's name followed by the metric, such as "parse work".
+  const name = series.row.slice(0, -` ${WORK_METRIC}`.length);
+  return { name, series, before, after, logSteps, logTime };
+}
+
+/** Whether one of time and step count changed substantially, and the other did not follow. */
+function isUnexplained({ logSteps, logTime }: WorkChange): boolean {
   if (logTime === null) return false;
-  // The time changed clearly, but the steps moved less than a quarter as far in that direction.
-  if (Math.abs(logTime) > TIME_CHANGE_MIN)
-    return Math.sign(logTime) * logSteps < Math.abs(logTime) / 4;
-  // Or the steps changed by more than twice the threshold, but the time followed by less than half the threshold.
-  return (
-    Math.abs(logSteps) > 2 * TIME_CHANGE_MIN && Math.sign(logSteps) * logTime < TIME_CHANGE_MIN / 2
-  );
+  if (Math.abs(logTime) > TIME_CHANGE_MIN) {
+    // The time changed clearly. The steps must move at least a quarter as far in the same direction.
+    const stepsInSameDirection = Math.sign(logTime) * logSteps;
+    return stepsInSameDirection < Math.abs(logTime) / 4;
+  }
+  // The time hardly changed. That needs an explanation only if the steps changed a lot.
+  const timeInSameDirection = Math.sign(logSteps) * logTime;
+  return Math.abs(logSteps) > 2 * TIME_CHANGE_MIN && timeInSameDirection < TIME_CHANGE_MIN / 2;
 }
 
-/** The log ratio that ranks a change: that of the time if it disagrees with the steps, else that of the steps. */
+/** The log ratio that ranks a change: that of the time if the steps do not explain it, else that of the steps. */
 function growthOf(change: WorkChange): number {
-  return isUnexplained(change) ? change.time! : change.size;
+  return isUnexplained(change) ? change.logTime! : change.logSteps;
 }
 
+/** The headline (`answer`) and key figures (`facts`). They lead with the largest increase, or else decrease. */
 export function workAnswer(
   all: readonly FigureSeries[],
   timingOf?: TimingOf,
 ): Pick<PageContent, "answer" | "facts" | "notes"> {
   const changes = workChanges(all, timingOf);
-  // Lead with the largest increase or, if nothing increased, with the largest decrease.
-  const ranked =
-    changes[0] !== undefined && growthOf(changes[0]) > 0 ? changes : changes.toReversed();
-  const facts = ranked.slice(0, FACTS_MAX - 1).map((change): Fact => {
-    const { name, series, index, size, time } = change;
-    const [before, after] = [index - 1, index].map((at) => {
-      const { value, commit } = series.points[at]!;
-      return { value, of: shortCommit(commit) };
-    });
+  const countFact: Fact = { name: "Changes in counted work", unit: "count", value: changes.length };
+  if (changes.length === 0) {
+    const commits = Math.max(...all.map(({ points }) => points.length));
     return {
-      name: `Steps of ${name}`,
-      unit: "count",
-      ...after!,
-      before,
-      ...(isUnexplained(change)
-        ? { verdict: size === 0 ? "same" : "changed", note: `time ${changeText(time)}` }
-        : { verdict: size > 0 ? "worse" : "better" }),
-    };
-  });
-  const commits = Math.max(...all.map(({ points }) => points.length));
-  const count: Fact = { name: "Changes in counted work", unit: "count", value: changes.length };
-  const [first] = ranked;
-  if (first === undefined) {
-    const answer = `The counted work of ${plural(all.length, "benchmark")} has not changed in ${plural(commits, "commit")}.`;
-    return {
-      answer,
-      facts: [count, { name: "Commits", unit: "count", value: commits }],
+      answer: `The counted work of ${plural(all.length, "benchmark")} has not changed in ${plural(commits, "commit")}.`,
+      facts: [countFact, { name: "Commits", unit: "count", value: commits }],
       notes: [],
     };
   }
-  // A tile's `of` is the commit that made its change.
-  const since = `since ${facts[0]!.of}`;
-  return { answer: changeSentence(first, since), facts: [...facts, count], notes: [] };
+  const hasIncrease = growthOf(changes[0]!) > 0;
+  const ranked = hasIncrease ? changes : changes.toReversed();
+  const facts = [...ranked.slice(0, FACTS_MAX - 1).map(changeFact), countFact];
+  return { answer: changeSentence(ranked[0]!), facts, notes: [] };
 }
 
-function changeSentence(change: WorkChange, since: string): string {
-  const { name, size, time } = change;
+/** Shows the step counts after and before a change, each labelled with its commit (`of`). */
+function changeFact(change: WorkChange): Fact {
+  const { name, before, after, logSteps, logTime } = change;
+  const counts: Fact = {
+    name: `Steps of ${name}`,
+    unit: "count",
+    value: after.value,
+    of: shortCommit(after.commit),
+    before: { value: before.value, of: shortCommit(before.commit) },
+  };
+  if (!isUnexplained(change)) return { ...counts, verdict: logSteps > 0 ? "worse" : "better" };
+  const verdict = logSteps === 0 ? "same" : "changed";
+  return { ...counts, verdict, note: `time ${changeText(logTime)}` };
+}
+
+function changeSentence(change: WorkChange): string {
+  const { name, after, logSteps, logTime } = change;
+  const since = `since ${shortCommit(after.commit)}`;
+  // Such as "45 % more".
   const amount = (logRatio: number): string => changeWords(Math.exp(logRatio));
-  if (!isUnexplained(change)) return `${name} does ${amount(size)} work ${since}.`;
-  return Math.abs(time!) > TIME_CHANGE_MIN
-    ? `${name} takes ${amount(time!)} time ${since}, which its counted work does not explain.`
-    : `${name} does ${amount(size)} work ${since}, in about the same time.`;
+  if (!isUnexplained(change)) return `${name} does ${amount(logSteps)} work ${since}.`;
+  return Math.abs(logTime!) > TIME_CHANGE_MIN
+    ? `${name} takes ${amount(logTime!)} time ${since}, which its counted work does not explain.`
+    : `${name} does ${amount(logSteps)} work ${since}, in about the same time.`;
 }
 
 export function workTable(all: readonly FigureSeries[], timingOf?: TimingOf): Table {
   const changes = workChanges(all, timingOf);
-  const isTimed = changes.some(({ time }) => time !== null);
+  const isTimed = changes.some(({ logTime }) => logTime !== null);
+  // A column is [title, cell text, "text" or "figure" (the alignment), title in the terminal].
   return tableOf("Changes in counted work, largest increase first", changes, [
     ["Benchmark", ({ name }) => name, "text", "Benchmark"],
-    ["Steps before", ({ series, index }) => formatValue(series.points[index - 1]!.value, "count")],
-    [
-      "Steps after",
-      ({ series, index }) => formatValue(series.points[index]!.value, "count"),
-      "figure",
-      "Steps",
-    ],
-    ["Work", ({ size }) => changeText(size), "figure", "Work"],
-    isTimed && ["Time", ({ time }) => changeText(time), "figure", "Time"],
-    ["Commit", ({ series, index }) => shortCommit(series.points[index]!.commit), "text", "Commit"],
+    ["Steps before", ({ before }) => formatValue(before.value, "count")],
+    ["Steps after", ({ after }) => formatValue(after.value, "count"), "figure", "Steps"],
+    ["Work", ({ logSteps }) => changeText(logSteps), "figure", "Work"],
+    isTimed && ["Time", ({ logTime }) => changeText(logTime), "figure", "Time"],
+    ["Commit", ({ after }) => shortCommit(after.commit), "text", "Commit"],
   ]);
 }
 
-/** Rows that changed come first. */
+/** A chart of the step counts of each benchmark. Those that changed come first. */
 export function workCharts(all: readonly FigureSeries[]): readonly ChartWithTable[] {
   return [...new Set([...workChanges(all).map(({ series }) => series), ...all])]
     .filter(({ points }) => points.length > 1)

@@ -9,11 +9,11 @@ import type { FaultKind } from "../../../shared/fault-kinds.js";
 import { formatCount } from "../../../shared/units.js";
 import { sum } from "../../../shared/statistics/sum.js";
 import { commandText } from "../../command-text.js";
-import { table, text, type PageContent, type Section } from "../../content.js";
+import { table, text, type Block, type PageContent, type Section } from "../../content.js";
 import type { Fact } from "../../facts.js";
 import { plural } from "../../format.js";
 import type { Origin } from "../../heading.js";
-import { tableOf } from "../../table.js";
+import { tableOf, type Table } from "../../table.js";
 import { SEQUENCE_MARKERS } from "../microscope/sequence.js";
 import { failureMarkup, type Closeup } from "./failure.js";
 import {
@@ -34,30 +34,41 @@ export function huntContent(
   origin: Origin,
 ): PageContent {
   const { subject, failures } = result;
-  const [first, ...others] = failures;
+  // The first failure opens the page. Each later one gets a section.
+  const failureSections = failures.flatMap((failure, index) =>
+    index === 0 ? [] : [failureSection(failure, index, closeups[index]!)],
+  );
   return {
     kind: "hunt",
     question: `Does ${subject} satisfy its properties under faults?`,
-    ...(first === undefined
-      ? {
-          answer: `${headline(result)}.`,
-          facts: factsOf(result),
-          notes: [...doubtLines(result), ...caveatLines(result), ...keptLines(result)],
-        }
-      : {
-          answer: `${capitalised(failureTitle(first))}.`,
-          opening: `${SEQUENCE_MARKERS}<div id="failure-1">${failureMarkup(first, closeups[0]!)}</div>\n`,
-          notes: caveatLines(result),
-        }),
+    ...topOfPage(result, closeups),
     goals: [],
     ...stateOf(result),
     origins: [origin],
-    sections: [
-      ...others.map((failure, index) => failureSection(failure, index + 1, closeups[index + 1]!)),
-      triedSection(result),
-    ],
+    sections: [...failureSections, triedSection(result)],
     data: { records: [] },
     client: "client",
+  };
+}
+
+/** The headline (`answer`) and what follows it: the first failure or, without one, the key figures. */
+function topOfPage(
+  result: HuntResult,
+  closeups: readonly Closeup[],
+): Pick<PageContent, "answer" | "facts" | "opening" | "notes"> {
+  const [firstFailure] = result.failures;
+  if (firstFailure === undefined) {
+    return {
+      answer: `${headline(result)}.`,
+      facts: factsOf(result),
+      notes: [...doubtLines(result), ...caveatLines(result), ...keptLines(result)],
+    };
+  }
+  return {
+    answer: `${capitalised(failureTitle(firstFailure))}.`,
+    // SEQUENCE_MARKERS defines the SVG arrowheads that the diagrams of all failures share.
+    opening: `${SEQUENCE_MARKERS}<div id="failure-1">${failureMarkup(firstFailure, closeups[0]!)}</div>\n`,
+    notes: caveatLines(result),
   };
 }
 
@@ -72,14 +83,12 @@ function stateOf(result: HuntResult): Pick<PageContent, "state" | "status"> {
 }
 
 function factsOf({ failures, tried, kept }: HuntResult): Fact[] {
-  const { cases, simulated, unit, faults } = tried;
+  const { cases: randomCases, simulated, unit, faults } = tried;
+  // A kept case is "refused" if it no longer applies to the system under test.
+  const keptCasesRun = kept.filter(({ outcome }) => outcome !== "refused").length;
   return [
     { name: "Distinct failures", unit: "count", value: failures.length },
-    {
-      name: "Cases",
-      unit: "count",
-      value: cases + kept.filter(({ outcome }) => outcome !== "refused").length,
-    },
+    { name: "Cases", unit: "count", value: randomCases + keptCasesRun },
     { name: "Faults", unit: "count", value: sum(Object.values(faults)) },
     { name: "Simulated time", unit: "count", value: spanText(simulated, unit) },
   ];
@@ -100,61 +109,76 @@ function keptOutcomeText(kept: HuntResult["kept"][number]): string {
 }
 
 function triedSection(result: HuntResult): Section {
-  const { laws, tried, failures, kept } = result;
-  const cases = (law: string): string => {
-    const count = sum(failures, (failure) => (failure.law === law ? failure.count : 0));
-    return count === 0 ? "no failure seen" : `failed in ${plural(count, "case")}`;
-  };
-  const rows = [
-    ...laws.always.map((law) => [law, "always", cases(law)] as const),
-    ...laws.eventually.map((law) => [law, "eventually", cases(law)] as const),
-    ...laws.sometimes.map(
-      ({ law, cases: count }) =>
-        [law, "sometimes", `happened in ${plural(count, "case")}`] as const,
-    ),
-  ];
-  const faults = Object.entries(tried.faults) as [FaultKind, number][];
-  const blocks = [
-    // The top of the page shows these lines, unless a failure takes their place.
-    ...(failures.length === 0
+  // The top of the page shows the verdict, unless a failure takes its place.
+  const verdictLines =
+    result.failures.length === 0
       ? []
-      : [`${headline(result)}.`, ...doubtLines(result), ...keptLines(result)]
-    ).map((line) => text(line)),
-    ...result.doubts.flatMap((doubt) =>
-      doubt.kind === "lost again"
-        ? [
-            text(
-              `This command reproduces the case that keeps violating ${JSON.stringify(doubt.law)}:`,
-              "note",
-            ),
-            text(commandText(doubt.repeat), "command"),
-          ]
-        : [],
-    ),
-    // Only the summary line is needed, because the tables below list the properties and faults.
-    text(triedLines(result)[0]!),
-    ...table(
-      tableOf("Properties", rows, [
-        ["Property", ([law, kind]) => `${kind}: ${law}`],
-        ["Result", ([, , outcome]) => outcome, "text"],
-      ]),
-    ),
-    ...table(
-      tableOf("Faults injected across all cases, excluding shrinking", faults, [
-        ["Fault", ([kind]) => capitalised(faultWords(kind)[1])],
-        ["Count", ([, count]) => formatCount(count)],
-      ]),
-    ),
-    ...table(
-      tableOf(
-        `Kept cases in ${result.keptIn?.file}`,
-        result.keptIn === undefined || result.keptIn.isReplay ? [] : kept,
-        [
-          ["Case", (_, index) => String(index + 1)],
-          ["Result", keptOutcomeText, "text"],
-        ],
-      ),
-    ),
+      : [`${headline(result)}.`, ...doubtLines(result), ...keptLines(result)];
+  // The later lines list the properties and faults, which the tables show here.
+  const summaryLine = triedLines(result)[0]!;
+  const blocks = [
+    ...verdictLines.map((line) => text(line)),
+    ...flappingBlocks(result),
+    text(summaryLine),
+    ...table(lawsTable(result)),
+    ...table(faultsTable(result)),
+    ...table(keptTable(result)),
   ];
   return { id: "tried", name: "What was tried", title: "What was tried", blocks };
+}
+
+/** The commands that repeat the cases in which a law was "lost again": it became true, but kept turning false. */
+function flappingBlocks({ doubts }: HuntResult): Block[] {
+  return doubts.flatMap((doubt) => {
+    if (doubt.kind !== "lost again") return [];
+    return [
+      text(
+        `This command reproduces the case that keeps violating ${JSON.stringify(doubt.law)}:`,
+        "note",
+      ),
+      text(commandText(doubt.repeat), "command"),
+    ];
+  });
+}
+
+/** A law must hold always, or eventually, or in at least some case ("sometimes"). */
+function lawsTable({ laws, failures }: HuntResult): Table {
+  const failuresText = (law: string): string => {
+    const failedCases = sum(failures, (failure) => (failure.law === law ? failure.count : 0));
+    return failedCases === 0 ? "no failure seen" : `failed in ${plural(failedCases, "case")}`;
+  };
+  const rows = [
+    ...laws.always.map((law) => ({ law, kind: "always", outcome: failuresText(law) })),
+    ...laws.eventually.map((law) => ({ law, kind: "eventually", outcome: failuresText(law) })),
+    ...laws.sometimes.map(({ law, cases }) => ({
+      law,
+      kind: "sometimes",
+      outcome: `happened in ${plural(cases, "case")}`,
+    })),
+  ];
+  return tableOf("Properties", rows, [
+    ["Property", ({ law, kind }) => `${kind}: ${law}`],
+    ["Result", ({ outcome }) => outcome, "text"],
+  ]);
+}
+
+function faultsTable({ tried }: HuntResult): Table {
+  const countsByKind = Object.entries(tried.faults) as [FaultKind, number][];
+  const rows = countsByKind.map(([kind, count]) => {
+    const [, pluralName] = faultWords(kind);
+    return { pluralName, count };
+  });
+  return tableOf("Faults injected across all cases, excluding shrinking", rows, [
+    ["Fault", ({ pluralName }) => capitalised(pluralName)],
+    ["Count", ({ count }) => formatCount(count)],
+  ]);
+}
+
+/** Undefined if there is no file of kept cases (`keptIn`), or if the hunt only replayed a single case. */
+function keptTable({ keptIn, kept }: HuntResult): Table | undefined {
+  if (keptIn === undefined || keptIn.isReplay) return undefined;
+  return tableOf(`Kept cases in ${keptIn.file}`, kept, [
+    ["Case", (_, index) => String(index + 1)],
+    ["Result", keptOutcomeText, "text"],
+  ]);
 }

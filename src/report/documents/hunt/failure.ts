@@ -1,5 +1,6 @@
 /**
- * Renders one hunt failure: its faults, a diagram of the last events, the log, the node states and the repeat command.
+ * Renders one failure that a hunt (a fault-injection search) found: what happened, a diagram of the last events, and
+ * the evidence. `failure.case` is the cluster and the schedule of faults that caused it.
  */
 import type { Failure } from "../../../records/hunt/record.js";
 import type { Recording } from "../../../records/microscope/record.js";
@@ -25,28 +26,44 @@ export type Closeup =
 const LOG_LINES = 40;
 
 export function failureMarkup(failure: Failure, closeup: Closeup): string {
-  const { at, message } = failure;
   const { unit } = failure.case;
-  const [violation = message, ...details] = violationLines(failure);
-  const when = at === undefined ? "" : ` at ${timeText(at, unit)}`;
-  const story = [...doneLines(failure), violation].map((line) => `<li>${escape(line)}</li>`);
-  const trace = "recording" in closeup ? traceOf(closeup.recording) : undefined;
-  const log = (trace?.log ?? []).slice(-LOG_LINES).map(({ line }) => logLine(line, unit));
-  const views = stateTexts(failure).map((view, node) => `node ${node}  ${view}`);
-  const diagram =
-    "page" in closeup
-      ? `<p class="note">The last moments. <a href="${escape(encodeURIComponent(closeup.page))}">Open the microscope${when}</a></p>\n${sequenceMarkup(trace!, faultMarks(failure.case))}`
-      : `<p class="note">The microscope is not available: ${escape(closeup.missing)}.</p>`;
+  const when = failure.at === undefined ? "" : ` at ${timeText(failure.at, unit)}`;
+  let diagram: string;
+  let log: string[] = [];
+  if ("recording" in closeup) {
+    // The trace holds the recording's events and log lines.
+    const trace = traceOf(closeup.recording);
+    log = trace.log.slice(-LOG_LINES).map(({ line }) => logLine(line, unit));
+    diagram = `<p class="note">The last moments. <a href="${escape(encodeURIComponent(closeup.page))}">Open the microscope${when}</a></p>\n${sequenceMarkup(trace, faultMarks(failure.case))}`;
+  } else {
+    diagram = `<p class="note">The microscope is not available: ${escape(closeup.missing)}.</p>`;
+  }
   return `<div class="failure">
-<div class="story"><ul>${story.join("")}</ul>${listing("", details)}</div>
+<div class="story">${storyMarkup(failure)}</div>
 <div class="moments">${diagram}</div>
-<div class="evidence">${listing("The last lines of the log", log, "tail")}${listing(`Node views${when}`, views)}
+<div class="evidence">${evidenceMarkup(failure, log, when)}</div>
+</div>`;
+}
+
+/** Lists the cluster's size, each fault, and what failed. Details, such as a stack trace, follow the list. */
+function storyMarkup(failure: Failure): string {
+  const clusterAndFaults = doneLines(failure);
+  const [whatFailed = failure.message, ...details] = violationLines(failure);
+  const items = [...clusterAndFaults, whatFailed].map((line) => `<li>${escape(line)}</li>`);
+  return `<ul>${items.join("")}</ul>${listing("", details)}`;
+}
+
+/**
+ * The log, the state that each node reports (its "view"), the command that repeats the failure, and how it was found.
+ * @param when the time of the failure, such as " at 12 s", or "" if it has none
+ */
+function evidenceMarkup(failure: Failure, log: readonly string[], when: string): string {
+  const views = stateTexts(failure).map((view, node) => `node ${node}  ${view}`);
+  const howFound = foundLines(failure).map((line) => `<p class="note">${escape(line)}</p>`);
+  return `${listing("The last lines of the log", log, "tail")}${listing(`Node views${when}`, views)}
 <p class="note">To reproduce:</p>
 ${commandMarkup(commandText(failure.repeat))}
-${foundLines(failure)
-  .map((line) => `<p class="note">${escape(line)}</p>`)
-  .join("\n")}</div>
-</div>`;
+${howFound.join("\n")}`;
 }
 
 /** A block of preformatted lines, with an optional title. `look` is an extra CSS class. */

@@ -1,4 +1,7 @@
-/** Converts a hunt case's faults into labelled rows for the sequence diagram. */
+/**
+ * Converts the faults that a hunt injected into "marks": labelled rows in the sequence diagram of a recorded trial.
+ * A fault lasts from the time `from` to `until`, and can have a mark at each end.
+ */
 import type { Case, Fault } from "../../../records/hunt/record.js";
 import { faultName, FAULTS, whoText } from "../../../shared/fault-kinds.js";
 import type { FaultMark } from "../microscope/sequence.js";
@@ -14,28 +17,36 @@ const idsOf = ({ first, count }: Group): number[] =>
   Array.from({ length: count }, (_, index) => first + index);
 
 export function faultMarks({ faults, unit }: Pick<Case, "faults" | "unit">): FaultMark[] {
-  // A "partial" partition separates two groups, which all other nodes still reach. This lists the nodes of both groups,
-  // for every such partition that is active at a given time.
-  const unlinkedAt = (at: number): number[] =>
-    faults
-      .filter(({ kind, from, until = Infinity }) => kind === "partial" && from <= at && at < until)
-      .flatMap((fault) => [...idsOf(fault), ...idsOf(fault.others!)]);
   return faults
     .filter(({ kind }) => !RECORDED.includes(kind))
-    .flatMap((fault) => {
-      const { kind, from, until } = fault;
-      const { words, adds, effect } = FAULTS[faultName(kind)];
-      const [singularName] = words;
-      // A fault of the network's links names no node.
-      const who = effect?.isOfLinks ? "" : `: node ${whoText(fault)}`;
-      const mark = (at: number, label: string): FaultMark => ({
-        at,
-        label: `${label}${who}`,
-        sentence: faultText(fault, unit),
-        ...(kind === "partial" && { unlinked: unlinkedAt(at) }),
-      });
-      // A fault that ends with a restart needs no end mark, because the recording already shows the restart.
-      const hasEnd = until !== undefined && adds !== "crash" && !effect?.endsProcess;
-      return [mark(from, singularName), ...(hasEnd ? [mark(until, `${singularName} ends`)] : [])];
-    });
+    .flatMap((fault) => marksOf(fault, { faults, unit }));
+}
+
+function marksOf(fault: Fault, { faults, unit }: Pick<Case, "faults" | "unit">): FaultMark[] {
+  const { kind, from, until } = fault;
+  const definition = FAULTS[faultName(kind)];
+  const [singularName] = definition.words;
+  // A fault that affects all of the network's links names no node.
+  const who = definition.effect?.isOfLinks ? "" : `: node ${whoText(fault)}`;
+  const mark = (at: number, label: string): FaultMark => ({
+    at,
+    label: `${label}${who}`,
+    sentence: faultText(fault, unit),
+    ...(kind === "partial" && { unlinked: partlyPartitionedNodes(faults, at) }),
+  });
+  const start = mark(from, singularName);
+  // Some faults consist of crashes (`adds`), or end the process in another way. The recording shows their restart.
+  const endsWithRestart = definition.adds === "crash" || definition.effect?.endsProcess;
+  if (until === undefined || endsWithRestart) return [start];
+  return [start, mark(until, `${singularName} ends`)];
+}
+
+/**
+ * The nodes that have a cut link at a given time. A "partial" partition cuts the links between the fault's own group
+ * and its `others`, while all remaining nodes still reach both.
+ */
+function partlyPartitionedNodes(faults: readonly Fault[], at: number): number[] {
+  return faults
+    .filter(({ kind, from, until = Infinity }) => kind === "partial" && from <= at && at < until)
+    .flatMap((fault) => [...idsOf(fault), ...idsOf(fault.others!)]);
 }
