@@ -1,7 +1,11 @@
 /**
- * The validation report, which compares models with published figures or real systems. A case's `acceptance` is "hard"
- * (it must lie within its tolerance), "soft" (a moderate miss is "off", not "fail") or "reference-only" (not judged).
- * The verdict "open" means that more trials are needed, and a measure's `reach` is its tolerance.
+ * The validation report, which compares models with published figures or real systems.
+ *
+ * A source, such as a paper, has several cases. A case is one setting of the model's parameters. Each of its measures
+ * compares an expected value with a measured one, and may differ by a tolerance, which the record calls `reach`.
+ *
+ * Besides "pass", "fail" and "skipped", a verdict can be "open" (more trials are needed), "off" (a near miss) or
+ * "shown" (reported but not judged).
  */
 import {
   charts,
@@ -24,14 +28,15 @@ import type { Family } from "../../formats/openmetrics.js";
 import {
   areExactRuns,
   type ValidatedCase,
+  type ValidatedMeasure,
   type ValidateRecord,
 } from "../../../records/validate/record.js";
 import { deviationChart, publishedCharts } from "./charts.js";
 import { caseTable, sourceTable } from "./tables.js";
 import { CASE_KINDS, inWords, sourceTitle, wordsOf, type Words } from "./words.js";
 
-/** With more sources than this the tables of those that passed are collapsed. */
-const SOURCES_OPEN = 3;
+/** With more sources than this, the report hides the details of those that passed. */
+const EXPANDED_SOURCES_MAX = 3;
 
 export function validateContent(
   records: readonly ValidateRecord[],
@@ -39,38 +44,54 @@ export function validateContent(
 ): ReportContent {
   const words = wordsOf(records);
   const cases = records.flatMap((record) => record.cases);
-  const failed = cases.filter(({ verdict }) => verdict === "fail");
-  const isPartial = records.some(({ status }) => status === "partial");
-  const shown = cases.map(inWords);
-  const sections = sectionsOf(records, shown, words);
+  const readableCases = cases.map(inWords);
+  const sections = sectionsOf(records, readableCases, words);
   return {
     ...ofRecords(records, sections),
     kind: records[0]?.kind ?? "validate",
     question: title ?? words.title,
     ...answerOf(cases, words.within),
     notes: quickNotes(records),
-    state: failed.length > 0 ? "wrong" : isPartial ? "partial" : "fine",
-    status:
-      failed.length > 0
-        ? `${plural(failed.length, "case")} failed: ${failed.map(({ source, label }) => `${source} (${label})`).join("; ")}.`
-        : `No case failed${isPartial ? ", but the run was interrupted" : ""}.`,
-    chart: deviationChart("all", shown, words),
-    terminal: () => terminalBlocks(records, shown, words),
-    tables: tablesOf(sections).map(([source, each]) => {
-      const citation = records
-        .flatMap((record) => Object.entries(record.sources))
-        .find(([id]) => sourceTitle(id) === source)?.[1];
-      return [citation === undefined ? source : `${source}: ${citation}`, each];
-    }),
+    ...stateOf(records, cases),
+    chart: deviationChart("all", readableCases, words),
+    terminal: () => terminalBlocks(records, readableCases, words),
+    tables: tablesOf(sections).map(([heading, each]) => [withCitation(heading, records), each]),
     csv: () => csvOf(records),
     cases: () => cases.map(junitOf),
     families: () => familiesOf(records),
   };
 }
 
+function stateOf(
+  records: readonly ValidateRecord[],
+  cases: readonly ValidatedCase[],
+): Pick<ReportContent, "state" | "status"> {
+  const failed = cases.filter(({ verdict }) => verdict === "fail");
+  if (failed.length > 0) {
+    const names = failed.map(({ source, label }) => `${source} (${label})`).join("; ");
+    return { state: "wrong", status: `${plural(failed.length, "case")} failed: ${names}.` };
+  }
+  if (records.some(({ status }) => status === "partial")) {
+    return { state: "partial", status: "No case failed, but the run was interrupted." };
+  }
+  return { state: "fine", status: "No case failed." };
+}
+
+/** Appends a source's citation to a heading that is the title of that source. Other headings stay as they are. */
+function withCitation(heading: string, records: readonly ValidateRecord[]): string {
+  for (const [id, citation] of records.flatMap(({ sources }) => Object.entries(sources))) {
+    if (sourceTitle(id) === heading) return `${heading}: ${citation}`;
+  }
+  return heading;
+}
+
+/**
+ * The headline, and the counts below it. A case's `acceptance` says how it is judged: a "hard" case must lie within its
+ * tolerance, a "soft" one may be "off", and a "reference-only" one is not judged.
+ */
 function answerOf(
   cases: readonly ValidatedCase[],
-  within: string,
+  toleranceText: string,
 ): Pick<ReportContent, "answer" | "facts"> {
   const judged = cases.filter(({ acceptance }) => acceptance !== "reference-only");
   const withVerdict = (...verdicts: string[]) =>
@@ -84,50 +105,57 @@ function answerOf(
     const name = `${capitalised(CASE_KINDS[acceptance])} cases that pass`;
     return ofKind.length === 0 ? [] : [{ name, unit: "count", value, total: ofKind.length }];
   });
-  // Counts of 0 are left out, except for the list `failed`, whose count is always shown.
-  const otherFacts = Object.entries({
-    Failed: failed,
-    Undecided: withVerdict("open"),
-    Skipped: withVerdict("skipped"),
-  })
-    .filter(([, list]) => list.length > 0 || list === failed)
-    .map(([name, { length }]): Fact => ({ name, unit: "count", value: length }));
-  const totalText = plural(measured.length, "case");
-  const answer =
-    measured.length === 0
-      ? "No case was measured."
-      : failed.length > 0
-        ? `${failed.length} of ${totalText} ${failed.length === 1 ? "fails" : "fail"}.`
-        : `${passed.length || "None"} of ${totalText} ${passed.length <= 1 ? "lies" : "lie"} within ${within}.`;
-  return { answer, facts: [...passFacts, ...otherFacts].slice(0, FACTS_MAX) };
+  const countFact = (name: string, value: number): Fact => ({ name, unit: "count", value });
+  const facts = [...passFacts, countFact("Failed", failed.length)];
+  const open = withVerdict("open");
+  if (open.length > 0) facts.push(countFact("Undecided", open.length));
+  const skipped = withVerdict("skipped");
+  if (skipped.length > 0) facts.push(countFact("Skipped", skipped.length));
+  const counts = { measured: measured.length, passed: passed.length, failed: failed.length };
+  return { answer: headlineOf(counts, toleranceText), facts: facts.slice(0, FACTS_MAX) };
+}
+
+function headlineOf(
+  { measured, passed, failed }: Readonly<Record<"measured" | "passed" | "failed", number>>,
+  toleranceText: string,
+): string {
+  if (measured === 0) return "No case was measured.";
+  const totalText = plural(measured, "case");
+  if (failed > 0) return `${failed} of ${totalText} ${failed === 1 ? "fails" : "fail"}.`;
+  return `${passed || "None"} of ${totalText} ${passed <= 1 ? "lies" : "lie"} within ${toleranceText}.`;
 }
 
 function isMissed({ verdict }: ValidatedCase): boolean {
   return verdict === "fail" || verdict === "off";
 }
 
-/** A source's citation, and the labels for its expected and measured values. */
+/**
+ * A source's citation, and the words for its table and charts. Some sources publish no figures: they check a reduced
+ * model against exact runs of the same model, so their two values get other labels.
+ */
 function sourceOf(
   records: readonly ValidateRecord[],
   id: string,
   cases: readonly ValidatedCase[],
   words: Words,
-): { readonly citation: string; readonly sides: Words } {
+): { readonly citation: string; readonly sourceWords: Words } {
   const isExact = areExactRuns(records[0]?.kind ?? "validate", cases);
   return {
     citation: records.map((record) => record.sources[id]).find((each) => each) ?? "",
-    sides: isExact ? { ...words, expected: "Exact run", measured: "Reduced" } : words,
+    sourceWords: isExact ? { ...words, expected: "Exact run", measured: "Reduced" } : words,
   };
 }
 
-/** Deduplicated remarks, and notes on cases that were not run with exactly their stated parameters. */
-function differences(cases: readonly ValidatedCase[]): Block[] {
-  const notes = cases.flatMap(({ note, measures }) => (measures.length === 0 ? [] : (note ?? [])));
-  const parts = [...new Set(notes.flatMap((note) => note.split("; ")))];
-  const unmeasured =
-    parts.length === 0 ? [] : [`These settings were not measured as stated. ${parts.join("; ")}.`];
-  const remarks = new Set(cases.flatMap((each) => each.remarks ?? []));
-  return [...unmeasured, ...remarks].map((sentence) => text(sentence, "note"));
+/** Says which settings differed from the published ones, followed by the remarks of the cases. Each appears once. */
+function noteBlocks(cases: readonly ValidatedCase[]): Block[] {
+  // The note of a measured case lists the settings that differed, separated by "; ".
+  const measured = cases.filter(({ measures }) => measures.length > 0);
+  const settings = [...new Set(measured.flatMap(({ note }) => note?.split("; ") ?? []))];
+  const sentences = [...new Set(cases.flatMap((each) => each.remarks ?? []))];
+  if (settings.length > 0) {
+    sentences.unshift(`These settings were not measured as stated. ${settings.join("; ")}.`);
+  }
+  return sentences.map((sentence) => text(sentence, "note"));
 }
 
 /** Lists every case if there are few sources. Otherwise prints counts, and only the cases outside their tolerance. */
@@ -137,15 +165,15 @@ function terminalBlocks(
   words: Words,
 ): Block[] {
   const sources = Map.groupBy(cases, ({ source }) => source);
-  const isMany = sources.size > SOURCES_OPEN;
+  const isMany = sources.size > EXPANDED_SOURCES_MAX;
   return [
     ...(isMany ? table(sourceTable([...sources.keys()], cases)) : []),
     ...[...sources].flatMap(([id, sourceCases]) => {
       const shown = isMany ? sourceCases.filter(isMissed) : sourceCases;
       if (shown.length === 0) return [];
-      const { citation, sides: sourceWords } = sourceOf(records, id, sourceCases, words);
+      const { citation, sourceWords } = sourceOf(records, id, sourceCases, words);
       const rows = table(caseTable(id, shown, sourceWords));
-      return [text(`${id}: ${citation}`, "lead"), ...rows, ...differences(shown)];
+      return [text(`${id}: ${citation}`, "lead"), ...rows, ...noteBlocks(shown)];
     }),
   ];
 }
@@ -157,22 +185,22 @@ function sectionsOf(
 ): Section[] {
   const sources = Map.groupBy(cases, ({ source }) => source);
   const ids = [...sources.keys()];
+  // For a single source, the overview and the source's deviation chart would repeat the top of the page.
+  const hasSeveral = ids.length > 1;
   return [
-    ...(ids.length < 2 ? [] : section("overview", "Sources", table(sourceTable(ids, cases)))),
+    ...(hasSeveral ? section("overview", "Sources", table(sourceTable(ids, cases))) : []),
     ...[...sources].flatMap(([id, sourceCases]) => {
       const title = sourceTitle(id);
-      const { citation, sides: sourceWords } = sourceOf(records, id, sourceCases, words);
+      const { citation, sourceWords } = sourceOf(records, id, sourceCases, words);
       return section(id, title, [
         text(citation),
-        ...differences(sourceCases),
+        ...noteBlocks(sourceCases),
         ...charts("narrow", publishedCharts(title, sourceCases)),
-        ...(ids.length < 2
-          ? []
-          : charts("wide", [deviationChart(title, sourceCases, sourceWords)])),
+        ...(hasSeveral ? charts("wide", [deviationChart(title, sourceCases, sourceWords)]) : []),
         {
           kind: "folded",
           title: plural(sourceCases.length, "case"),
-          isOpen: ids.length <= SOURCES_OPEN || sourceCases.some(isMissed),
+          isOpen: ids.length <= EXPANDED_SOURCES_MAX || sourceCases.some(isMissed),
           blocks: table(caseTable(title, sourceCases, sourceWords)),
         },
       ]);
@@ -198,7 +226,7 @@ const COLUMNS = [
   "note",
 ];
 
-/** One row per measure. */
+/** One row per measure. A case without measures gets one row, whose measure columns are empty. */
 function csvOf(records: readonly ValidateRecord[]): Csv {
   const rows = records.flatMap(({ id, createdAt, cases }) =>
     cases.flatMap(({ source, index, label, acceptance, measures, verdict, note }) => {
@@ -216,29 +244,30 @@ function csvOf(records: readonly ValidateRecord[]): Csv {
 }
 
 function junitOf({ source, label, elapsedMs, verdict, note, measures }: ValidatedCase): JunitCase {
-  const isSkipped = verdict === "skipped" || verdict === "open";
-  const missed = measures
-    .filter((measure) => measure.verdict === "fail")
-    .map(({ name, expected, measured, reach }) => {
-      const [want, got, within] = [expected, measured, reach].map((value) =>
-        formatValue(value, "number"),
-      );
-      return `${name} is ${got}, not ${want} within ${within}`;
-    });
-  const reasons = {
-    fail: measures.length === 0 ? (note ?? "failed") : missed.join("; "),
-    open: "open: more trials are needed",
-    skipped: note ?? "skipped",
-  };
-  return {
-    suite: source,
-    name: label,
-    seconds: elapsedMs / 1000,
-    outcome: verdict === "fail" ? "failure" : isSkipped ? "skipped" : "passed",
-    message: verdict === "fail" || isSkipped ? reasons[verdict] : "",
-  };
+  const test = { suite: source, name: label, seconds: elapsedMs / 1000 };
+  switch (verdict) {
+    case "fail": {
+      const failures = measures.filter((measure) => measure.verdict === "fail").map(failureText);
+      const message = measures.length === 0 ? (note ?? "failed") : failures.join("; ");
+      return { ...test, outcome: "failure", message };
+    }
+    case "open":
+      return { ...test, outcome: "skipped", message: "open: more trials are needed" };
+    case "skipped":
+      return { ...test, outcome: "skipped", message: note ?? "skipped" };
+    case "pass":
+    case "off":
+    case "shown":
+      return { ...test, outcome: "passed", message: "" };
+  }
 }
 
+function failureText({ name, expected, measured, reach }: ValidatedMeasure): string {
+  const figure = (value: number | null): string => formatValue(value, "number");
+  return `${name} is ${figure(measured)}, not ${figure(expected)} within ${figure(reach)}`;
+}
+
+/** The metric families for OpenMetrics. A sample whose value is null is not written. */
 function familiesOf(records: readonly ValidateRecord[]): Family[] {
   const cases = records.flatMap(({ id, cases: all }) =>
     all.map((each) => {

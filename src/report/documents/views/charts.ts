@@ -1,4 +1,8 @@
-/** Charts for peer sampling overlays: in-degree, clustering, path length, and recovery after a crash. */
+/**
+ * The charts of a peer sampling report, each with one line per overlay. An overlay is the graph of which nodes know
+ * which, as one protocol builds it. A trial measures this graph as the rounds pass (`points`), and may then crash many
+ * nodes and count the dead links to them (`healing`).
+ */
 import type { Overlay, ViewTrial } from "../../../records/views/record.js";
 import type { Axis, ChartWithTable, LineSeries } from "../../chart.js";
 import { formatValue, type Format } from "../../format.js";
@@ -7,26 +11,27 @@ import { listInWords } from "../../../shared/words.js";
 import { logAxis, zeroAxis } from "../../chart-axes.js";
 import { withTable } from "../../chart-table.js";
 
-/** An overlay with a unique label, and its style. */
 export interface LabelledOverlay {
+  /** Unique within a report. */
   readonly label: string;
+  /** A number that selects the colour and dash of the overlay's lines. */
   readonly style: number;
   readonly overlay: Overlay;
 }
 
 type Point = readonly [x: number, y: number];
 
-interface Curve {
+interface ChartDefinition {
   readonly id: string;
   readonly title: string;
-  /** The labels of the two axes. */
-  readonly x: string;
-  readonly y: string;
+  readonly xLabel: string;
+  readonly yLabel: string;
+  /** The format and the scale of the y axis. */
   readonly format: Format;
   readonly scale: Axis["scale"];
-  readonly points: (trial: ViewTrial) => readonly Point[];
-  /** The words before and after a line's last value in the chart's summary. */
-  readonly phrase: readonly [before: string, after: string];
+  readonly pointsOf: (trial: ViewTrial) => readonly Point[];
+  /** Makes the sentence that describes the chart. */
+  readonly summaryOf: (lines: readonly LineSeries[], format: Format) => string;
 }
 
 const byRound =
@@ -34,126 +39,130 @@ const byRound =
   ({ points }: ViewTrial): Point[] =>
     points.map((point) => [point.round, point[name]]);
 
-const CURVES: readonly Curve[] = [
+/** The chart of dead links is first, because the first chart is shown beside the headline. */
+const CHARTS: readonly ChartDefinition[] = [
+  {
+    id: "views-healing",
+    title: "Dead links after the crash",
+    xLabel: "rounds after the crash",
+    yLabel: "dead links per node",
+    format: "number",
+    scale: "linear",
+    pointsOf: ({ healing }) =>
+      healing.map(({ round, deadLinksPerNode }): Point => [round, deadLinksPerNode]),
+    summaryOf: finalValuesSummary((value) => `a live node has ${value} dead links`),
+  },
   {
     id: "views-degree",
     title: "In-degree",
-    x: "in-degree",
-    y: "share of nodes",
+    xLabel: "in-degree",
+    yLabel: "share of nodes",
     format: "percent",
     scale: "log",
-    points: inDegreeShares,
-    phrase: ["", ""], // unused: summaryOf gives this curve's peak instead
+    pointsOf: inDegreeShares,
+    summaryOf: commonestDegreeSummary,
   },
   {
     id: "views-sd",
     title: "Spread of the in-degree",
-    x: "round",
-    y: "standard deviation, nodes",
+    xLabel: "round",
+    yLabel: "standard deviation, nodes",
     format: "number",
     scale: "linear",
-    points: byRound("inDegreeSd"),
-    phrase: ["the standard deviation is", ""],
+    pointsOf: byRound("inDegreeSd"),
+    summaryOf: finalValuesSummary((value) => `the standard deviation is ${value}`),
   },
   {
     id: "views-clustering",
     title: "Clustering",
-    x: "round",
-    y: "clustering coefficient",
+    xLabel: "round",
+    yLabel: "clustering coefficient",
     format: "number",
     scale: "log",
-    points: byRound("clustering"),
-    phrase: ["the coefficient is", ""],
+    pointsOf: byRound("clustering"),
+    summaryOf: finalValuesSummary((value) => `the coefficient is ${value}`),
   },
   {
     id: "views-paths",
     title: "Path length",
-    x: "round",
-    y: "mean hops between two nodes",
+    xLabel: "round",
+    yLabel: "mean hops between two nodes",
     format: "number",
     scale: "linear",
-    points: byRound("pathLength"),
-    phrase: ["two nodes are", " links apart"],
-  },
-  {
-    id: "views-healing",
-    title: "Dead links after the crash",
-    x: "rounds after the crash",
-    y: "dead links per node",
-    format: "number",
-    scale: "linear",
-    points: ({ healing }) =>
-      healing.map(({ round, deadLinksPerNode }): Point => [round, deadLinksPerNode]),
-    phrase: ["a live node has", " dead links"],
+    pointsOf: byRound("pathLength"),
+    summaryOf: finalValuesSummary((value) => `two nodes are ${value} links apart`),
   },
 ];
 
-/** One chart per curve that has data. Crash recovery, the last of CURVES, goes first: it supports the headline. */
+/** The charts for which there is data. */
 export function viewCharts(overlays: readonly LabelledOverlay[]): ChartWithTable[] {
-  return [CURVES.at(-1)!, ...CURVES.slice(0, -1)].flatMap((curve) => {
-    const series = overlays.flatMap((each) => lineOf(curve, each) ?? []);
-    return series.length === 0 ? [] : [chartOf(curve, series)];
+  return CHARTS.flatMap((definition) => {
+    const lines = overlays.flatMap((each) => lineOf(definition, each) ?? []);
+    return lines.length === 0 ? [] : [chartOf(definition, lines)];
   });
 }
 
-function chartOf(curve: Curve, series: readonly LineSeries[]): ChartWithTable {
-  const { id, title, format, scale } = curve;
-  const values = series.flatMap(({ points }) => points.map(([, value]) => value));
-  const y = scale === "log" ? logAxis(curve.y, format, values) : zeroAxis(curve.y, format);
-  const x = zeroAxis(curve.x, "count");
-  return withTable({ id, title, kind: "lines", summary: summaryOf(curve, series), x, y, series });
+function chartOf(definition: ChartDefinition, lines: readonly LineSeries[]): ChartWithTable {
+  const { id, title, xLabel, yLabel, format, scale, summaryOf } = definition;
+  const values = lines.flatMap(({ points }) => points.map(([, value]) => value));
+  const y = scale === "log" ? logAxis(yLabel, format, values) : zeroAxis(yLabel, format);
+  const x = zeroAxis(xLabel, "count");
+  const summary = summaryOf(lines, format);
+  return withTable({ id, title, kind: "lines", summary, x, y, series: lines });
 }
 
 /** The mean over trials, with a min-to-max band if there is more than one trial. */
 function lineOf(
-  { points, scale }: Curve,
+  { pointsOf, scale }: ChartDefinition,
   { label, style, overlay }: LabelledOverlay,
 ): LineSeries | undefined {
-  const values = new Map<number, number[]>();
+  const ysByX = new Map<number, number[]>();
   for (const trial of overlay.trials) {
-    for (const [x, y] of points(trial)) values.set(x, [...(values.get(x) ?? []), y]);
+    for (const [x, y] of pointsOf(trial)) ysByX.set(x, [...(ysByX.get(x) ?? []), y]);
   }
   // A log scale cannot show zero.
-  const shown = [...values].filter(([, all]) => scale !== "log" || all.some((value) => value > 0));
+  const isDrawable = (y: number): boolean => scale !== "log" || y > 0;
+  const shown = [...ysByX].filter(([, ys]) => ys.some(isDrawable)).sort(([a], [b]) => a - b);
   if (shown.length === 0) return undefined;
-  const sorted = shown.sort(([a], [b]) => a - b);
+
+  // A trial that has no point at some x counts as 0 there. For example, it may have no node of that in-degree.
   const trialCount = overlay.trials.length;
-  const mean = (all: readonly number[]): number => Number((sum(all) / trialCount).toPrecision(6));
-  const line = sorted.map(([x, all]): Point => [x, mean(all)]);
-  if (trialCount < 2) return { label, style, points: line };
-  const band = sorted.map(([x, all]) => {
-    // A trial without a point at this x counts as 0, as in the mean, unless the scale is logarithmic.
-    const drawable = scale === "log" ? all.filter((value) => value > 0) : all;
-    const low = all.length < trialCount && scale !== "log" ? 0 : Math.min(...drawable);
+  const mean = (ys: readonly number[]): number => Number((sum(ys) / trialCount).toPrecision(6));
+  const points = shown.map(([x, ys]): Point => [x, mean(ys)]);
+  if (trialCount < 2) return { label, style, points };
+  const band = shown.map(([x, ys]) => {
+    const drawable = ys.filter(isDrawable);
+    const isTrialMissing = ys.length < trialCount;
+    const low = isTrialMissing && isDrawable(0) ? 0 : Math.min(...drawable);
     return [x, low, Math.max(...drawable)] as const;
   });
-  return { label, style, points: line, band };
+  return { label, style, points, band };
 }
 
+/** The share of the nodes that have each in-degree. `inDegree[d]` is the number of nodes with in-degree d. */
 function inDegreeShares({ inDegree }: ViewTrial): Point[] {
   const nodes = sum(inDegree);
   return inDegree.map((count, degree): Point => [degree, count / nodes]);
 }
 
-/** Gives the lowest and highest final value. The in-degree is a distribution with no final value, so it gets peaks. */
-function summaryOf(
-  { id, phrase: [before, after], format }: Curve,
-  series: readonly LineSeries[],
-): string {
-  if (id === "views-degree") {
-    const peaks = series.map(({ label, points }) => {
-      const [degree] = points.reduce((best, point) => (point[1] > best[1] ? point : best));
-      return `${degree} in ${label}`;
-    });
-    return `The most common in-degree is ${listInWords(peaks)}.`;
-  }
-  const ends = series
-    .map(({ label, points }) => ({ label, value: points.at(-1)![1] }))
-    .sort((a, b) => a.value - b.value);
-  const low = ends[0]!;
-  const high = ends.at(-1)!;
-  const text = (value: number): string => formatValue(value, format);
-  const lowest = `At the end ${before} ${text(low.value)}${after} in ${low.label}`;
-  if (low === high) return `${lowest}.`;
-  return `${lowest} and ${text(high.value)} in ${high.label}.`;
+function commonestDegreeSummary(lines: readonly LineSeries[]): string {
+  const peaks = lines.map(({ label, points }) => {
+    const [degree] = points.reduce((best, point) => (point[1] > best[1] ? point : best));
+    return `${degree} in ${label}`;
+  });
+  return `The most common in-degree is ${listInWords(peaks)}.`;
+}
+
+/** Summarises the lowest and highest final value: "At the end two nodes are 2.9 links apart in A and 3.4 in B." */
+function finalValuesSummary(phrase: (value: string) => string): ChartDefinition["summaryOf"] {
+  return (lines, format) => {
+    const ends = lines
+      .map(({ label, points }) => ({ label, value: points.at(-1)![1] }))
+      .sort((a, b) => a.value - b.value);
+    const low = ends[0]!;
+    const high = ends.at(-1)!;
+    const lowest = `At the end ${phrase(formatValue(low.value, format))} in ${low.label}`;
+    if (low === high) return `${lowest}.`;
+    return `${lowest} and ${formatValue(high.value, format)} in ${high.label}.`;
+  };
 }

@@ -1,4 +1,8 @@
-/** The report of peer sampling overlays: degrees, clustering, paths, healing, times. */
+/**
+ * The report of `hearsay views`, which compares peer sampling protocols. A node's view is its list of peers, and an
+ * overlay is the graph of all views under one protocol. A trial measures this graph as the rounds pass (`points`), and
+ * may then crash many nodes and count the dead links to them (`healing`).
+ */
 import {
   charts,
   ofRecords,
@@ -10,6 +14,8 @@ import {
   type Section,
 } from "../../content.js";
 import type { Csv } from "../../formats/csv.js";
+import type { JunitCase } from "../../formats/junit.js";
+import type { Family } from "../../formats/openmetrics.js";
 import { formatValue, plural } from "../../format.js";
 import type { ViewsRecord } from "../../../records/views/record.js";
 import { viewCharts, type LabelledOverlay } from "./charts.js";
@@ -25,14 +31,14 @@ export function viewsContent(
   { title }: { readonly title?: string } = {},
 ): ReportContent {
   const overlays = labelledOverlays(records);
-  const [first, ...others] = viewCharts(overlays);
+  const [headlineChart, ...otherCharts] = viewCharts(overlays);
   const sections = [
     ...section("views", "Views", [
       text(
         "Every node knows a few other nodes: its view. In each round it exchanges entries of its view with another node. A good overlay is like a random graph: similar in-degrees, little clustering, short paths. It soon forgets crashed nodes.",
         "lead",
       ),
-      ...charts("narrow", others),
+      ...charts("narrow", otherCharts),
       ...table(overlaysTable(overlays)),
     ]),
     ...section("backends", "WASM compared with TypeScript", [
@@ -46,35 +52,41 @@ export function viewsContent(
     question: title ?? "How good are the peer sampling views?",
     ...answerOf(overlays),
     ...stateOf(records, overlays),
-    chart: first,
+    chart: headlineChart,
     terminal: () => terminalBlocks(records, overlays),
     csv: () => csvOf(records),
-    cases: () =>
-      overlays.map(({ label, overlay: { protocol, trials, digestsEqual } }) => ({
-        suite: protocol,
-        name: label,
-        seconds:
-          sum(
-            trials.flatMap(({ arms: variants }) => variants),
-            ({ elapsedMs }) => elapsedMs,
-          ) / 1000,
-        outcome: digestsEqual === false ? "failure" : "passed",
-        message: digestsEqual === false ? "the digests of the backends differ" : "",
-      })),
-    families: () => [
-      {
-        name: "hearsay_views_in_degree_sd",
-        help: "Standard deviation of the in-degree before the crash, per trial.",
-        samples: records.flatMap(({ id, overlays: all }) =>
-          all.flatMap(({ name, trials }) =>
-            trials.map(({ seed, points }) => {
-              const labels = { record: id, overlay: name, seed: String(seed) };
-              return { labels, value: points.at(-1)!.inDegreeSd };
-            }),
-          ),
-        ),
-      },
-    ],
+    cases: () => overlays.map(junitOf),
+    families: () => [inDegreeFamily(records)],
+  };
+}
+
+/** An overlay as a JUnit test case. It fails if the backends, WASM and TypeScript, computed different views. */
+function junitOf({ label, overlay }: LabelledOverlay): JunitCase {
+  // `arms` holds a trial's result on each backend. A digest is a hash of all views.
+  const backendResults = overlay.trials.flatMap(({ arms }) => arms);
+  const backendsDiffer = overlay.digestsEqual === false;
+  return {
+    suite: overlay.protocol,
+    name: label,
+    seconds: sum(backendResults, ({ elapsedMs }) => elapsedMs) / 1000,
+    outcome: backendsDiffer ? "failure" : "passed",
+    message: backendsDiffer ? "the digests of the backends differ" : "",
+  };
+}
+
+/** The report's only metric family for OpenMetrics. */
+function inDegreeFamily(records: readonly ViewsRecord[]): Family {
+  return {
+    name: "hearsay_views_in_degree_sd",
+    help: "Standard deviation of the in-degree before the crash, per trial.",
+    samples: records.flatMap(({ id, overlays }) =>
+      overlays.flatMap(({ name, trials }) =>
+        trials.map(({ seed, points }) => {
+          const labels = { record: id, overlay: name, seed: String(seed) };
+          return { labels, value: points.at(-1)!.inDegreeSd };
+        }),
+      ),
+    ),
   };
 }
 
@@ -83,7 +95,7 @@ function terminalBlocks(
   overlays: readonly LabelledOverlay[],
 ): Block[] {
   if (overlays.length === 0) return [];
-  const isSampled = records.some(
+  const hasFewPathSources = records.some(
     ({ pathSources = PATH_SOURCES_DEFAULT }) => pathSources < PATH_SOURCES_DEFAULT,
   );
   return [
@@ -91,8 +103,12 @@ function terminalBlocks(
     text(
       "Means over trials. Degree sd, clustering and path: before the crash. Dead links: per node at the end. Healed after: rounds until no link is dead.",
     ),
-    ...(isSampled
-      ? [text(`Path lengths are measured from ${sourcesText(records)} random nodes to all others.`)]
+    ...(hasFewPathSources
+      ? [
+          text(
+            `Path lengths are measured from ${pathSourcesText(records)} random nodes to all others.`,
+          ),
+        ]
       : []),
     ...table(overlayTimesTable(overlays)),
     text("Times are per node per round."),
@@ -105,13 +121,8 @@ function stateOf(
   overlays: readonly LabelledOverlay[],
 ): Pick<ReportContent, "state" | "status"> {
   const isWrong = overlays.some(({ overlay: { digestsEqual } }) => digestsEqual === false);
-  const compared = overlays.filter(({ overlay: { digestsEqual } }) => digestsEqual !== null);
   const isPartial = records.some(({ status }) => status === "partial");
-  const agreement = isWrong
-    ? "The backends gave DIFFERENT final views"
-    : compared.length === 0
-      ? "Only one backend ran"
-      : `Both backends gave the same final views${compared.length < overlays.length ? " where both ran" : ""}`;
+  const agreement = isWrong ? "The backends gave DIFFERENT final views" : agreementText(overlays);
   return {
     state: isWrong ? "wrong" : isPartial ? "partial" : "fine",
     status: [
@@ -121,21 +132,34 @@ function stateOf(
   };
 }
 
+/** Says how far the backends were compared, given that they never differed. */
+function agreementText(overlays: readonly LabelledOverlay[]): string {
+  // `digestsEqual` is null if an overlay ran on only one backend.
+  const compared = overlays.filter(({ overlay: { digestsEqual } }) => digestsEqual !== null);
+  if (compared.length === 0) return "Only one backend ran";
+  return `Both backends gave the same final views${compared.length < overlays.length ? " where both ran" : ""}`;
+}
+
 function methodOf(records: readonly ViewsRecord[]): Block[] {
   return [
     { kind: "downloads" },
-    ...records.map(({ nodes, rounds, crash, healRounds, trials, seed }) =>
-      text(
-        `${formatValue(nodes, "count")} nodes, ${rounds} rounds, ${crash === 0 ? "no crash" : `then ${formatValue(crash, "percent")} crash at once and ${healRounds} rounds follow`}; ${plural(trials, "trial")} starting at seed ${seed}.`,
-      ),
-    ),
+    ...records.map((record) => text(setupText(record))),
     text(
-      `In-degree counts links from live nodes. Clustering, paths and components treat links as undirected. Clustering is averaged over 1,000 random nodes. Path lengths are measured from ${sourcesText(records)} random nodes to all others. Bands show the range of the trials. Times cover only the rounds, not the graph analysis.`,
+      `In-degree counts links from live nodes. Clustering, paths and components treat links as undirected. Clustering is averaged over 1,000 random nodes. Path lengths are measured from ${pathSourcesText(records)} random nodes to all others. Bands show the range of the trials. Times cover only the rounds, not the graph analysis.`,
     ),
   ];
 }
 
-function sourcesText(records: readonly ViewsRecord[]): string {
+function setupText({ nodes, rounds, crash, healRounds, trials, seed }: ViewsRecord): string {
+  const crashText =
+    crash === 0
+      ? "no crash"
+      : `then ${formatValue(crash, "percent")} crash at once and ${healRounds} rounds follow`;
+  return `${formatValue(nodes, "count")} nodes, ${rounds} rounds, ${crashText}; ${plural(trials, "trial")} starting at seed ${seed}.`;
+}
+
+/** From how many nodes path lengths were measured: "20", or "5 or 20" if the records differ. */
+function pathSourcesText(records: readonly ViewsRecord[]): string {
   const counts = records.map(({ pathSources = PATH_SOURCES_DEFAULT }) => pathSources);
   return [...new Set(counts)].sort((a, b) => a - b).join(" or ");
 }
@@ -156,7 +180,7 @@ const COLUMNS = [
   "largest_share",
 ];
 
-/** One row per trial and round. */
+/** One row per trial and measured round. The phase is "running" before the crash and "healing" after it. */
 function csvOf(records: readonly ViewsRecord[]): Csv {
   const rows = records.flatMap(({ id, createdAt, nodes, overlays }) =>
     overlays.flatMap(({ name, trials }) =>

@@ -1,4 +1,8 @@
-/** Charts that compare WASM with TypeScript: start-up time, speed-up by scope, and time by input size. */
+/**
+ * Charts that compare WASM with TypeScript: start-up time, speed-up by scope, and time by input size. The records call
+ * each of these two backends an `arm`, and hold times in nanoseconds. The speed-up, `tsOverWasm`, is the TypeScript
+ * time divided by the WASM time.
+ */
 import {
   WASM_SCOPES,
   type Boundary,
@@ -8,7 +12,14 @@ import {
   type WasmStart,
 } from "../../../records/wasm/record.js";
 import { formatBytes, formatCount } from "../../../shared/units.js";
-import type { BarsModel, ChartWithTable, GoalLine, ScatterModel } from "../../chart.js";
+import type {
+  BarsModel,
+  ChartWithTable,
+  GoalLine,
+  ScatterLine,
+  ScatterModel,
+  ScatterPoint,
+} from "../../chart.js";
 import { formatValue } from "../../format.js";
 import { DECIDED_BY, dotOf, ratioCells, ratioDots } from "../../ratio-words.js";
 import { figureColumns, tableOf, type Table, wholeText } from "../../table.js";
@@ -35,7 +46,7 @@ function firstResultMs(start: WasmStart): number {
   return sum(START_PARTS, ({ phases }) => medianMs(start, phases));
 }
 
-/** @param starts the start-up measurements of one kernel */
+/** @param starts the start-up measurements of one kernel, by backend and by set of V8 flags (`variant`) */
 export function firstResultText(starts: readonly WasmStart[]): string {
   const [wasm, ts] = (["wasm", "ts"] as const).map((backend) => {
     const found = starts.find(({ arm, variant }) => arm === backend && variant === "default");
@@ -65,6 +76,7 @@ export function startCharts(starts: readonly WasmStart[]): ChartWithTable[] {
   });
 }
 
+/** Each kernel's speed-up by scope. A scope is what a time includes: computing, also copying, or all ("end to end"). */
 export function scopesChart(scopes: readonly ScopeRow[]): ChartWithTable | undefined {
   if (scopes.length === 0) return undefined;
   const kernels = [...new Set(scopes.map(({ kernel }) => kernel))];
@@ -93,9 +105,13 @@ export function kernelsChart(boundary: readonly Boundary[]): ChartWithTable | un
 
 type RatioPoint = Pick<Boundary["points"][number], "bytes" | "tsOverWasm">;
 
+/** The factor by which an axis of sizes extends beyond the smallest and the largest size. */
+const SIZE_AXIS_MARGIN = 1.3;
+
 /**
- * WASM speed-up by size. A log axis cannot show size 0.
- * @param breakEven a size to mark
+ * WASM speed-up by size, with one series per entry of `given`. Size 0 is left out, because a log axis cannot show it.
+ * @param unit the unit of the sizes; a point's size is named `bytes` whatever the unit
+ * @param breakEven the size at which both backends are equally fast, to be marked by a vertical line
  */
 export function ratioChart(
   id: string,
@@ -103,18 +119,19 @@ export function ratioChart(
   unit: string,
   breakEven: number | null = null,
 ): ChartWithTable | undefined {
-  const lines = given.map(({ label, points }) => ({
+  const plotted = given.map(({ label, points }) => ({
     label,
     points: points.filter(({ bytes }) => bytes > 0),
   }));
-  const all = lines.flatMap(({ points }) => points);
+  const all = plotted.flatMap(({ points }) => points);
   const sizes = [...new Set(all.map(({ bytes }) => bytes))].sort((a, b) => a - b);
   if (sizes.length < 2) return undefined;
-  const x = spanAxis(`size in ${unit}`, "count", sizes, 1.3);
+  const x = spanAxis(`size in ${unit}`, "count", sizes, SIZE_AXIS_MARGIN);
   // 0.9 and 1.1 keep the "equally fast" line inside the chart.
   const y = logAxis(SPEEDUP_AXIS, "ratio", [0.9, 1.1, ...all.map((each) => each.tsOverWasm.ratio)]);
   const clampToAxis = (value: number): number => Math.min(y.max, Math.max(y.min, value));
-  const series = lines.map(({ label, points }, style) => ({
+  // `style` selects the colour and marker of a series, and `words` are the lines that describe a point.
+  const series = plotted.map(({ label, points }, style) => ({
     label,
     style,
     points: points.map(({ bytes, tsOverWasm: { ratio, ci95 } }) => ({
@@ -125,14 +142,10 @@ export function ratioChart(
       words: [`${label}, ${formatValue(bytes, "count")} ${unit}`, formatValue(ratio, "ratio")],
     })),
   }));
+  // A chart's `goals` are labelled straight lines across it.
   const goals: GoalLine[] = [{ axis: "y", at: 1, label: "equally fast" }];
   if (breakEven !== null && breakEven >= x.min)
     goals.push({ axis: "x", at: breakEven, label: `about ${formatCount(breakEven)} ${unit}` });
-  const curves = series.flatMap(({ style, points }) =>
-    points.length < 2
-      ? []
-      : [{ label: "", style, points: points.map(({ x, y }) => [x, y] as const) }],
-  );
   return {
     model: {
       id,
@@ -142,118 +155,143 @@ export function ratioChart(
       x,
       y,
       series,
-      lines: curves,
+      lines: series.filter(({ points }) => points.length >= 2).map(connectingLine),
       goals,
     },
-    table: {
-      caption: `WASM speed-up over TypeScript: ${lines.map(({ label }) => label).join(", ")}`,
-      columns: figureColumns(`Size in ${unit}`, ...lines.map(({ label }) => label)),
-      rows: sizes.map((size) => [
-        formatValue(size, "count"),
-        ...series.map(({ points }) => formatValue(points.find(({ x }) => x === size)?.y, "ratio")),
-      ]),
-    },
+    table: ratioTable(series, sizes, unit),
   };
+}
+
+type Series = ScatterModel["series"][number];
+
+/** An unlabelled line through the points of a series. */
+function connectingLine({ style, points }: Series): ScatterLine {
+  return { label: "", style, points: points.map(({ x, y }) => [x, y] as const) };
+}
+
+/** One row per size, and one column of speed-ups per series. */
+function ratioTable(series: readonly Series[], sizes: readonly number[], unit: string): Table {
+  const labels = series.map(({ label }) => label);
+  return {
+    caption: `WASM speed-up over TypeScript: ${labels.join(", ")}`,
+    columns: figureColumns(`Size in ${unit}`, ...labels),
+    rows: sizes.map((size) => [
+      formatValue(size, "count"),
+      ...series.map(({ points }) => formatValue(points.find(({ x }) => x === size)?.y, "ratio")),
+    ]),
+  };
+}
+
+const BACKENDS = [
+  { backend: "wasm", label: "WASM" },
+  { backend: "ts", label: "TypeScript" },
+] as const;
+
+/**
+ * One chart per kernel of the time of a call by batch size. A kernel's `Boundary` describes the cost of passing a batch
+ * across the boundary between JavaScript and WASM. It holds:
+ * - `points`: the measured times at each size;
+ * - `wasm` and `ts`: a line fitted to each backend's times, time = c0 + c1 × bytes, or null if there is no fit;
+ * - `breakEven`: where the two lines cross.
+ */
+export function boundaryCharts(boundary: readonly Boundary[]): ChartWithTable[] {
+  return boundary.flatMap((each) => boundaryChart(each) ?? []);
+}
+
+function boundaryChart(boundary: Boundary): ChartWithTable | undefined {
+  const { kernel, points } = boundary;
+  // A log axis cannot show 0 bytes; the table has it.
+  const plotted = points.filter(
+    ({ bytes, arms }) => bytes > 0 && arms.every(({ median }) => median > 0),
+  );
+  if (plotted.length === 0) return undefined;
+  const fromBytes = plotted[0]!.bytes;
+  const toBytes = plotted.at(-1)!.bytes;
+  const times = plotted.flatMap(({ arms }) => arms.map(({ median }) => median));
+  const x = spanAxis("bytes per batch", "count", [fromBytes, toBytes], SIZE_AXIS_MARGIN);
+  const y = logAxis("time per call", "nanoseconds", times);
+  const model: ScatterModel = {
+    id: `boundary-${kernel}`,
+    title: `Time by batch size: ${kernel}`,
+    summary: `${boundarySummary(boundary)}. Lines are c0 + c1 × bytes. See the table for empty batches.`,
+    kind: "scatter",
+    x,
+    y,
+    goals: breakEvenGoals(boundary, x),
+    series: BACKENDS.map((each, style) => ({
+      label: each.label,
+      style,
+      points: plotted.map((point) => medianPoint(point, each)),
+    })),
+    lines: BACKENDS.flatMap(({ backend, label }, style) => {
+      const fit = boundary[backend];
+      if (fit === null) return [];
+      const curve = curveOf(fit, fromBytes, toBytes);
+      const visible = curve.filter(([, ns]) => ns >= y.min && ns <= y.max);
+      return [{ label: `${label}, fitted`, style, points: visible }];
+    }),
+  };
+  return { model, table: pointsTable(boundary) };
+}
+
+/** A vertical line at the break-even size, if there is one within the x axis. */
+function breakEvenGoals({ breakEven }: Boundary, x: { min: number; max: number }): GoalLine[] {
+  const bytes = breakEven?.bytes ?? null;
+  if (bytes === null || bytes < x.min || bytes > x.max) return [];
+  return [{ axis: "x", at: bytes, label: `break-even, ${formatBytes(Math.ceil(bytes))}` }];
+}
+
+/** One backend's median time at one size, with an error bar if a log axis can show it. */
+function medianPoint(
+  { bytes, arms }: Boundary["points"][number],
+  { backend, label }: (typeof BACKENDS)[number],
+): ScatterPoint {
+  const { median, ci95 } = arms.find(({ name }) => name === backend)!;
+  const [low, high] = ci95;
+  const errorBar = low !== null && high !== null && low > 0 ? { low, high } : {};
+  const words = [`${label}, ${formatBytes(bytes)}`, timeText(median)];
+  return { x: bytes, y: median, ...errorBar, words };
 }
 
 /** The number of points at which a fitted line is plotted. On log axes it is a curve. */
 const CURVE_POINTS = 41;
 
-/** One chart per kernel of time by batch size (a `Boundary`): medians, both fitted lines, and where they cross. */
-export function boundaryCharts(boundary: readonly Boundary[]): ChartWithTable[] {
-  return boundary.flatMap((each) => boundaryChart(each) ?? []);
-}
-
-function boundaryChart(each: Boundary): ChartWithTable | undefined {
-  const { kernel, points, breakEven } = each;
-  // A log axis cannot show 0 bytes; the table has it.
-  const plotted = points.filter(
-    ({ bytes, arms: variants }) => bytes > 0 && variants.every(({ median }) => median > 0),
-  );
-  const first = plotted[0];
-  if (first === undefined) return undefined;
-  const from = first.bytes;
-  const to = plotted.at(-1)!.bytes;
-  const times = plotted.flatMap(({ arms: variants }) => variants.map(({ median }) => median));
-  const x = spanAxis("bytes per batch", "count", [from, to], 1.3);
-  const y = logAxis("time per call", "nanoseconds", times);
-  const breakEvenBytes = breakEven?.bytes ?? 0;
-  const label = `break-even, ${formatBytes(Math.ceil(breakEvenBytes))}`;
-  const model: ScatterModel = {
-    id: `boundary-${kernel}`,
-    title: `Time by batch size: ${kernel}`,
-    summary: `${boundarySummary(each)}. Lines are c0 + c1 × bytes. See the table for empty batches.`,
-    kind: "scatter",
-    x,
-    y,
-    goals:
-      breakEvenBytes >= x.min && breakEvenBytes <= x.max
-        ? [{ axis: "x", at: breakEvenBytes, label }]
-        : [],
-    series: BACKEND_VARIANTS.map(({ variant, label }, style) => ({
-      label,
-      style,
-      points: plotted.map(({ bytes, arms: variants }) => {
-        const { median, ci95 } = variants.find(({ name }) => name === variant)!;
-        const [low, high] = ci95;
-        return {
-          x: bytes,
-          y: median,
-          ...(low === null || high === null || !(low > 0) ? {} : { low, high }),
-          words: [`${label}, ${formatBytes(bytes)}`, timeText(median)],
-        };
-      }),
-    })),
-    lines: BACKEND_VARIANTS.flatMap(({ variant, label }, style) => {
-      const points = curveOf(each[variant], from, to).filter(
-        ([, ns]) => ns >= y.min && ns <= y.max,
-      );
-      return each[variant] === null ? [] : [{ label: `${label}, fitted`, style, points }];
-    }),
-  };
-  return { model, table: pointsTable(each) };
-}
-
-const BACKEND_VARIANTS = [
-  { variant: "wasm", label: "WASM" },
-  { variant: "ts", label: "TypeScript" },
-] as const;
-
-/** Points of the fitted line (c0 ns per call plus c1 ns per byte), evenly spaced on a log axis of bytes. */
-function curveOf(line: BoundaryLine | null, from: number, to: number): [number, number][] {
-  return Array.from({ length: line === null ? 0 : CURVE_POINTS }, (_, index) => {
+/** Points of a fitted line, evenly spaced on a log axis of bytes. */
+function curveOf(
+  { c0, c1 }: BoundaryLine,
+  from: number,
+  to: number,
+): [bytes: number, ns: number][] {
+  return Array.from({ length: CURVE_POINTS }, (_, index) => {
     const bytes = from * (to / from) ** (index / (CURVE_POINTS - 1));
-    return [bytes, line!.c0 + line!.c1 * bytes];
+    return [bytes, c0 + c1 * bytes];
   });
 }
 
-function boundarySummary(each: Boundary): string {
-  const { wasm, ts, breakEven } = each;
-  if (wasm === null || ts === null || breakEven === null) return boundaryFinding(each);
-  const line = ({ c0, c1 }: BoundaryLine): string =>
+function boundarySummary(boundary: Boundary): string {
+  const { wasm, ts, breakEven } = boundary;
+  if (wasm === null || ts === null || breakEven === null) return boundaryFinding(boundary);
+  const costText = ({ c0, c1 }: BoundaryLine): string =>
     `${timeText(Math.max(0, c0))} per call and ${formatValue(c1, "nanoseconds")} per byte`;
-  return `${boundaryFinding(each)}. WASM costs ${line(wasm)}, TypeScript ${line(ts)}`;
+  return `${boundaryFinding(boundary)}. WASM costs ${costText(wasm)}, TypeScript ${costText(ts)}`;
 }
 
 /** At which sizes WASM is faster. */
-export function boundaryFinding(each: Boundary): string {
-  const { breakEven, points } = each;
+export function boundaryFinding(boundary: Boundary): string {
+  const { breakEven, points, surelyFasterFrom } = boundary;
   if (breakEven === null) return "Too few sizes to fit a line";
-  const where = {
+  const finding = {
     always: "WASM is faster at every size",
     never: "TypeScript is faster at every size",
-    above: `WASM is faster ${breakEvenText(each)}`,
-    below: `WASM is faster only ${breakEvenText(each)}`,
+    above: `WASM is faster ${breakEvenText(boundary)}`,
+    below: `WASM is faster only ${breakEvenText(boundary)}`,
   }[breakEven.wasmFaster];
-  // The fitted lines may suggest a winner although no measured size shows a significant difference.
-  const isOpen =
-    breakEven.wasmFaster === "never"
-      ? !points.some(({ tsOverWasm: { ci95 } }) => ci95[1] !== null && ci95[1] < 1)
-      : each.surelyFasterFrom === null;
-  const open = isOpen
-    ? " according to the fitted lines, but the measured ratios are undecided"
-    : "";
-  return where + open;
+  // The finding comes from the fitted lines, so the measured ratios must confirm it. `surelyFasterFrom` is the size
+  // from which every ratio shows that WASM is significantly faster.
+  const hasSureTsWin = points.some(({ tsOverWasm: { ci95 } }) => ci95[1] !== null && ci95[1] < 1);
+  const isConfirmed = breakEven.wasmFaster === "never" ? hasSureTsWin : surelyFasterFrom !== null;
+  if (isConfirmed) return finding;
+  return `${finding} according to the fitted lines, but the measured ratios are undecided`;
 }
 
 function pointsTable({ kernel, points, wasm, ts }: Boundary): Table {
@@ -261,9 +299,9 @@ function pointsTable({ kernel, points, wasm, ts }: Boundary): Table {
     line === null ? "–" : timeText(line.c0 + line.c1 * bytes);
   return tableOf(`${kernel}: median over rounds and the fitted line`, points, [
     ["Bytes", ({ bytes }) => formatBytes(bytes)],
-    ["WASM", ({ arms: variants }) => timeText(variants[0].median)],
+    ["WASM", ({ arms: [wasmTime] }) => timeText(wasmTime.median)],
     ["WASM fitted", ({ bytes }) => fitted(wasm, bytes)],
-    ["TypeScript", ({ arms: variants }) => timeText(variants[1].median)],
+    ["TypeScript", ({ arms: [, tsTime] }) => timeText(tsTime.median)],
     ["TypeScript fitted", ({ bytes }) => fitted(ts, bytes)],
     ...ratioCells<RatioPoint>("Speed-up", (point) => point.tsOverWasm),
   ]);

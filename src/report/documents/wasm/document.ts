@@ -1,4 +1,11 @@
-/** The `hearsay wasm` report: speed-ups, start-up phases, V8 tiers, call overhead, memory and module size. */
+/**
+ * The `hearsay wasm` report, which compares WASM with TypeScript. Its data comes in parts, any of which may be empty:
+ * - `scopes`: each kernel's time by what is included, from computing alone to a user's whole call ("end-to-end");
+ * - `boundary`: each kernel's time by the number of bytes that pass between JavaScript and WASM;
+ * - `starts`: start-up times, under each set of V8 flags in `variants`;
+ * - `memory`: the memory that each kernel uses;
+ * - `size`: the size of the WASM module, and `against`, that of another module to compare it with.
+ */
 import {
   charts,
   ofRecords,
@@ -40,10 +47,7 @@ import {
 } from "./tables.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
-/**
- * @param records one or more records; the latest version of each part is shown, and sizes are
- * compared
- */
+/** @param records one or more records. Each part is taken from the latest record that has it. */
 export function wasmContent(
   records: readonly WasmRecord[],
   { title }: { readonly title?: string } = {},
@@ -58,7 +62,7 @@ export function wasmContent(
   return content;
 }
 
-/** Merges two reports. `first` supplies the answer, and its sections precede those of `rest`. */
+/** Merges two reports. The fields of `first`, such as its answer, replace those of `rest`. The sections are joined. */
 function withFirst(first: Pick<ReportContent, "sections">, rest: ReportContent): ReportContent {
   const sections = [...first.sections, ...rest.sections];
   return { ...rest, ...first, sections, tables: tablesOf(sections) };
@@ -89,21 +93,18 @@ function kernelsContent(records: readonly WasmRecord[], title: string | undefine
       boundaryCharts(parts.boundary)[0],
     terminal: () => terminalBlocks(parts),
     csv: () => csvOf(records),
-    // A record is written only where the results of both sides were equal.
-    cases: () =>
-      records
-        .flatMap(({ scopes }): JunitCase[] =>
-          scopes.map(({ kernel, scope, arms: variants }) => ({
-            suite: kernel,
-            name: scope,
-            seconds: sum(variants, ({ median }) => median) / 1e9,
-            outcome: "passed",
-            message: "",
-          })),
-        )
-        .concat(records.flatMap(engineCases)),
+    cases: () => [
+      ...records.flatMap(({ scopes }) => scopes.map(scopeCase)),
+      ...records.flatMap(engineCases),
+    ],
     families: () => familiesOf(records),
   };
+}
+
+/** A JUnit test case. It always passes, because a kernel is recorded only if WASM and TypeScript gave equal results. */
+function scopeCase({ kernel, scope, arms: backendTimes }: ScopeRow): JunitCase {
+  const seconds = sum(backendTimes, ({ median }) => median) / 1e9;
+  return { suite: kernel, name: scope, seconds, outcome: "passed", message: "" };
 }
 
 /** How many size rows (raw, gzip, brotli) and functions the terminal shows. */
@@ -123,8 +124,8 @@ function terminalBlocks(parts: WasmParts): Block[] {
     memoryTable(memory),
   ].flatMap(table);
   if (size === null) return measured;
-  // `against` is another module's size to compare with, if any.
   const sizes = sizeTable(size, against);
+  // Without a module to compare with, list the largest functions. With one, list those whose size changed.
   const functions = against === null ? functionsTable(size) : moversTable(against, size);
   return [
     ...measured,
@@ -137,38 +138,40 @@ function terminalBlocks(parts: WasmParts): Block[] {
   ];
 }
 
-/** The headline and facts, from the end-to-end figures if there are any. */
+/** The headline and facts. They come from the most telling part that was measured, so the parts are tried in turn. */
 function answerOf(parts: WasmParts): Pick<ReportContent, "answer" | "facts"> {
   const { scopes, size, starts, boundary } = parts;
-  const named = (rows: readonly Pick<ScopeRow, "kernel" | "tsOverWasm">[]) =>
+  const speedUpsOf = (rows: readonly Pick<ScopeRow, "kernel" | "tsOverWasm">[]) =>
     rows.map(({ kernel, tsOverWasm }) => ({ name: kernelName(kernel), ...tsOverWasm }));
   const endToEnd = headlineScopes(scopes);
-  if (endToEnd.length > 0) return kernelsAnswer(named(endToEnd), "end to end");
-  const largest = boundary.flatMap(({ kernel, points }) =>
-    kernel === NO_WORK ? [] : points.slice(-1).map((point) => ({ kernel, ...point })),
-  );
-  if (largest.length > 0) {
-    return kernelsAnswer(named(largest), `for ${formatValue(largest[0]!.bytes, "bytes")}`);
+  if (endToEnd.length > 0) return kernelsAnswer(speedUpsOf(endToEnd), "end to end");
+  // NO_WORK is a kernel that does nothing, and so measures only the overhead of a call.
+  const largestBatches = boundary
+    .filter(({ kernel, points }) => kernel !== NO_WORK && points.length > 0)
+    .map(({ kernel, points }) => ({ kernel, ...points.at(-1)! }));
+  if (largestBatches.length > 0) {
+    const batchSize = formatValue(largestBatches[0]!.bytes, "bytes");
+    return kernelsAnswer(speedUpsOf(largestBatches), `for ${batchSize}`);
   }
   if (size !== null) {
-    const [raw, brotli] = [size.rawBytes, size.brotliBytes].map((bytes) =>
-      formatValue(bytes, "bytes"),
-    );
+    const raw = formatValue(size.rawBytes, "bytes");
+    const brotli = formatValue(size.brotliBytes, "bytes");
     return { answer: `The module is ${raw} (${brotli} with brotli).` };
   }
   if (starts.length > 0) {
     const kernelStarts = starts.filter(({ kernel }) => kernel === starts[0]!.kernel);
     return { answer: `${firstResultText(kernelStarts)}.` };
   }
-  const [alone] = boundary;
-  return { answer: alone ? `${boundaryFinding(alone)}.` : "Nothing was timed." };
+  // At most the NO_WORK kernel was timed.
+  if (boundary.length > 0) return { answer: `${boundaryFinding(boundary[0]!)}.` };
+  return { answer: "Nothing was timed." };
 }
 
 function sectionsOf(parts: WasmParts): Section[] {
   return [
     ...batchSections(parts),
     ...startSections(parts),
-    ...spaceSections(parts),
+    ...memoryAndSizeSections(parts),
     ...section("method", "Data and method", methodOf(parts)),
   ];
 }
@@ -195,11 +198,11 @@ function batchSections({ scopes, boundary }: WasmParts): Section[] {
   ];
 }
 
-function startSections({ starts, variants, samples }: WasmParts): Section[] {
+function startSections({ starts, variants, samples: processCount }: WasmParts): Section[] {
   return [
     ...section("phases", "Start-up phases", [
       text(
-        `${samples} fresh ${samples === 1 ? "process" : "processes"} per configuration. Cold and warm times are shown side by side and are never averaged.`,
+        `${processCount} fresh ${processCount === 1 ? "process" : "processes"} per configuration. Cold and warm times are shown side by side and are never averaged.`,
         "lead",
       ),
       ...charts("", startCharts(starts)),
@@ -218,7 +221,7 @@ function startSections({ starts, variants, samples }: WasmParts): Section[] {
   ];
 }
 
-function spaceSections({ memory, size, against }: WasmParts): Section[] {
+function memoryAndSizeSections({ memory, size, against }: WasmParts): Section[] {
   return [
     ...section("memory", "Memory", [
       ...table(memoryTable(memory)),
@@ -230,22 +233,25 @@ function spaceSections({ memory, size, against }: WasmParts): Section[] {
   ];
 }
 
-function methodOf({ samples, rounds }: WasmParts): Block[] {
-  return [
-    { kind: "downloads" },
-    ...(samples === 0
-      ? []
-      : [
-          text(
-            `Start-up was timed in ${plural(samples, "round")}. Every round started each configuration once in a fresh process, in random order. Medians have 95 % BCa bootstrap intervals, and ratios are paired by round.`,
-          ),
-        ]),
-    ...(rounds === 0
-      ? []
-      : [
-          text(
-            `Scopes and sizes were timed in ${plural(rounds, "round")}. In every round, each side ran in a fresh process, with blocks interleaved ABBA or BAAB at random. A ratio is the mean over rounds of the median log ratio of a round's quads, with a Student's t confidence interval. Lines are least-squares fits weighted by 1 / variance; their intervals widen where points do not lie on a line.`,
-          ),
-        ]),
-  ];
+/**
+ * Describes the method of each part that was timed. In the text, A and B are the two sides, WASM and TypeScript, and a
+ * "quad" is four timed blocks of calls, in the order ABBA or BAAB.
+ */
+function methodOf({ samples: startRounds, rounds: batchRounds }: WasmParts): Block[] {
+  const blocks: Block[] = [{ kind: "downloads" }];
+  if (startRounds !== 0) {
+    blocks.push(
+      text(
+        `Start-up was timed in ${plural(startRounds, "round")}. Every round started each configuration once in a fresh process, in random order. Medians have 95 % BCa bootstrap intervals, and ratios are paired by round.`,
+      ),
+    );
+  }
+  if (batchRounds !== 0) {
+    blocks.push(
+      text(
+        `Scopes and sizes were timed in ${plural(batchRounds, "round")}. In every round, each side ran in a fresh process, with blocks interleaved ABBA or BAAB at random. A ratio is the mean over rounds of the median log ratio of a round's quads, with a Student's t confidence interval. Lines are least-squares fits weighted by 1 / variance; their intervals widen where points do not lie on a line.`,
+      ),
+    );
+  }
+  return blocks;
 }

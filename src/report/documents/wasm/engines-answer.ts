@@ -1,4 +1,8 @@
-/** The headline of `hearsay wasm --engine`: whether the engines agree on the faster side. */
+/**
+ * The headline of `hearsay wasm --engine`, which times functions in several JavaScript engines, such as Node and
+ * Firefox. It says whether the engines agree on the faster side, WASM or TypeScript. The functions are either one of a
+ * user's, or hearsay's kernels. Each has one row per engine, and a row has one point per input size.
+ */
 import type { EngineRow, FunctionInEngines } from "../../../records/wasm/record.js";
 import { listInWords } from "../../../shared/words.js";
 import { factorText } from "../../format.js";
@@ -8,50 +12,17 @@ import { fasterSide, sizeText } from "./function-answer.js";
 interface Verdict {
   /** The engine's name. */
   readonly label: string;
-  /** The faster side, WASM or TypeScript. Null if undecided. */
+  /** The faster side. It is null, or undecided, unless the confidence interval of the ratio excludes 1. */
   readonly side: ReturnType<typeof fasterSide>;
   /** TypeScript time divided by WASM time. */
   readonly ratio: number;
 }
 
-export function pointAt(
-  { points }: EngineRow,
-  size: number,
-): EngineRow["points"][number] | undefined {
-  return points.find((point) => point.size === size);
-}
-
-function verdictsAt({ rows }: FunctionInEngines, size: number): Verdict[] {
-  return rows
-    .filter(({ status }) => status === "timed")
-    .map((row) => {
-      const point = pointAt(row, size);
-      return {
-        label: row.label,
-        side: point ? fasterSide(point) : null,
-        ratio: point?.tsOverWasm.ratio ?? 1,
-      };
-    });
-}
-
-function labelsOf(rows: readonly { readonly label: string }[]): string {
-  return listInWords([...new Set(rows.map(({ label }) => label))]);
-}
-
-function enginesWith(verdicts: readonly Verdict[], wanted: Verdict["side"]): string {
-  return labelsOf(verdicts.filter(({ side }) => side === wanted));
-}
-
-function disagree(verdicts: readonly Verdict[]): boolean {
-  return new Set(verdicts.flatMap(({ side }) => side ?? [])).size > 1;
-}
-
-/** Only significant ratios, whose interval excludes 1, count towards agreement or disagreement. */
 export function enginesAnswer(functions: readonly FunctionInEngines[]): string {
   const rows = functions.flatMap((each) => each.rows);
   const differing = rows.filter(({ status }) => status === "differs");
   if (differing.length > 0)
-    return `WASM and TypeScript give different results in ${labelsOf(differing)}.`;
+    return `WASM and TypeScript give different results in ${engineNames(differing)}.`;
   const timed = rows.filter(({ status }) => status === "timed");
   if (timed.length === 0) return "Nothing was timed in any engine.";
   for (const each of functions) {
@@ -84,18 +55,55 @@ function answerWithoutDisagreement(
   const side = decided[0]!.side!;
   if (decided.length < verdicts.length) {
     const cases =
-      functions.length > 1 ? `${decided.length} of ${verdicts.length} cases` : labelsOf(decided);
+      functions.length > 1 ? `${decided.length} of ${verdicts.length} cases` : engineNames(decided);
     return `${side} is faster ${atLargestSize} in ${cases}; undecided in ${enginesWith(verdicts, null)}.`;
   }
+  // A caveat says that something besides WASM affects a row's ratios. The headline has no room for it, so it then
+  // quotes no number.
+  const hasCaveat = timed.some(({ caveat }) => caveat !== undefined);
+  const gain = hasCaveat ? "faster" : `${factorRangeText(verdicts)} times as fast`;
+  const isOneEngine = timed.every(({ label }) => label === timed[0]!.label);
+  if (isOneEngine) return `In ${engineNames(timed)}, ${side} is ${gain} ${atLargestSize}.`;
+  return `${isComplete ? "The engines" : engineNames(timed)} agree: ${side} is ${gain} ${atLargestSize}.`;
+}
+
+/** By what factors the faster side wins: "1.5 to 3", or one number if both ends round to the same. */
+function factorRangeText(verdicts: readonly Verdict[]): string {
   const factors = verdicts.map(({ ratio }) => Math.max(ratio, 1 / ratio));
-  const range = [
-    ...new Set([Math.min(...factors), Math.max(...factors)].map((factor) => factorText(factor))),
-  ];
-  // A ratio with a caveat must not be quoted without it.
-  const gain = timed.some(({ caveat }) => caveat !== undefined)
-    ? "faster"
-    : `${range.join(" to ")} times as fast`;
-  if (timed.every(({ label }) => label === timed[0]!.label))
-    return `In ${labelsOf(timed)}, ${side} is ${gain} ${atLargestSize}.`;
-  return `${isComplete ? "The engines" : labelsOf(timed)} agree: ${side} is ${gain} ${atLargestSize}.`;
+  const least = factorText(Math.min(...factors));
+  const most = factorText(Math.max(...factors));
+  return least === most ? least : `${least} to ${most}`;
+}
+
+/** One verdict per engine in which the function was timed. */
+function verdictsAt({ rows }: FunctionInEngines, size: number): Verdict[] {
+  return rows
+    .filter(({ status }) => status === "timed")
+    .map((row) => {
+      const point = pointAt(row, size);
+      if (point === undefined) return { label: row.label, side: null, ratio: 1 };
+      return { label: row.label, side: fasterSide(point), ratio: point.tsOverWasm.ratio };
+    });
+}
+
+/** A row's times at one size. Even a timed row lacks a size at which the times never settled. */
+export function pointAt(
+  { points }: EngineRow,
+  size: number,
+): EngineRow["points"][number] | undefined {
+  return points.find((point) => point.size === size);
+}
+
+/** Whether each side wins at least once. Undecided verdicts do not count. */
+function disagree(verdicts: readonly Verdict[]): boolean {
+  return new Set(verdicts.flatMap(({ side }) => side ?? [])).size > 1;
+}
+
+function enginesWith(verdicts: readonly Verdict[], wanted: Verdict["side"]): string {
+  return engineNames(verdicts.filter(({ side }) => side === wanted));
+}
+
+/** Lists each engine once: "Node 24.16 and Bun 1.3". */
+function engineNames(rows: readonly { readonly label: string }[]): string {
+  return listInWords([...new Set(rows.map(({ label }) => label))]);
 }
