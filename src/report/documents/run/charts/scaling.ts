@@ -14,12 +14,13 @@ import { timeOf } from "./backend-time.js";
 const BACKENDS = ["wasm", "ts"] as const;
 
 /** The summary reports a rise between two sizes only if the time grows by at least this factor. */
-const GROWTH_MIN = 1.1;
+const RISE_FACTOR_MIN = 1.1;
 
 type Backend = (typeof BACKENDS)[number];
 
 interface Point {
   readonly nodes: number;
+  /** The time per node per round in ns: the mean, and the ends of its 95 % interval. */
   readonly mean: number;
   readonly low: number;
   readonly high: number;
@@ -28,6 +29,7 @@ interface Point {
   readonly isRepeated: boolean;
 }
 
+/** One backend's times over the sizes of one sweep, in ascending order of size. */
 interface Curve {
   readonly label: string;
   readonly backend: Backend;
@@ -35,22 +37,19 @@ interface Curve {
 }
 
 /**
- * @param sweeps only those that vary the number of nodes are used
+ * @param sweeps series of runs that differ in one setting. Only those that vary the number of nodes are used
  * @returns undefined if no sweep has timings for two sizes
  */
 export function scalingChart(sweeps: readonly Sweep[]): ChartWithTable | undefined {
   const sizeSweeps = sweeps.filter(({ field }) => field === "nodes");
-  const curves = sizeSweeps.flatMap((sweep) =>
-    BACKENDS.flatMap((backend) => {
-      const name = BACKEND_LOOKS[backend].label;
-      const points = sweep.runs.flatMap((run) => pointOf(run, backend) ?? []);
-      const label = sizeSweeps.length === 1 ? name : `${sweep.label}, ${name}`;
-      return new Set(points.map(({ nodes }) => nodes)).size < 2 ? [] : [{ label, backend, points }];
-    }),
-  );
+  const isSingleSweep = sizeSweeps.length === 1;
+  const curves = sizeSweeps
+    .flatMap((sweep) => BACKENDS.map((backend) => curveOf(sweep, backend, isSingleSweep)))
+    .filter(hasSeveralSizes);
   if (curves.length === 0) return undefined;
+  // A style is the index of a line's look. With a single sweep, each backend keeps its usual one.
   const series = curves.map((curve, index) =>
-    lineOf(curve, sizeSweeps.length === 1 ? BACKEND_LOOKS[curve.backend].style : index),
+    lineOf(curve, isSingleSweep ? BACKEND_LOOKS[curve.backend].style : index),
   );
   const sizes = curves.flatMap(({ points }) => points.map(({ nodes }) => nodes));
   const times = curves.flatMap(({ points }) => points.flatMap(({ low, high }) => [low, high]));
@@ -63,6 +62,17 @@ export function scalingChart(sweeps: readonly Sweep[]): ChartWithTable | undefin
     y: logAxis("wall time per node per round", "nanoseconds", times),
     series,
   });
+}
+
+function curveOf(sweep: Sweep, backend: Backend, isSingleSweep: boolean): Curve {
+  const backendName = BACKEND_LOOKS[backend].label;
+  const points = sweep.runs.flatMap((run) => pointOf(run, backend) ?? []);
+  const label = isSingleSweep ? backendName : `${sweep.label}, ${backendName}`;
+  return { label, backend, points };
+}
+
+function hasSeveralSizes({ points }: Curve): boolean {
+  return new Set(points.map(({ nodes }) => nodes)).size >= 2;
 }
 
 function pointOf(run: Run, backend: Backend): Point | undefined {
@@ -91,19 +101,24 @@ function lineOf({ label, points }: Curve, style: number): LineSeries {
 
 /** Describes the steepest significant rise between consecutive sizes, which suggests that the state outgrew a cache. */
 function summaryOf(curves: readonly Curve[]): string {
-  const steps = curves.flatMap(({ label, points }) =>
-    points.slice(1).map((point, index) => {
+  const rises = curves.flatMap(({ label, points }) =>
+    points.slice(1).map((to, index) => {
       const from = points[index]!;
-      const isSure = from.isRepeated && point.isRepeated && point.low > from.high;
-      return { label, from, to: point, growth: isSure ? point.mean / from.mean : 1 };
+      return { label, from, to, factor: significantRise(from, to) };
     }),
   );
-  const steepest = steps.reduce((most, step) => (step.growth > most.growth ? step : most));
-  if (steepest.growth < GROWTH_MIN) {
+  const steepest = rises.reduce((most, rise) => (rise.factor > most.factor ? rise : most));
+  if (steepest.factor < RISE_FACTOR_MIN) {
     return "These trials do not show that the time per node per round rises with size.";
   }
-  const { label, from, to, growth } = steepest;
+  const { label, from, to, factor } = steepest;
   const size = (point: Point): string =>
     `${formatValue(point.nodes, "count")} (${formatValue(point.memoryBytes, "bytes")})`;
-  return `The steepest step is in ${label}, from ${size(from)} to ${size(to)}, where the time per node per round changes by ${formatValue(growth, "ratio")}.`;
+  return `The steepest step is in ${label}, from ${size(from)} to ${size(to)}, where the time per node per round changes by ${formatValue(factor, "ratio")}.`;
+}
+
+/** The factor by which the time rises between two sizes. It is 1, no rise, unless their intervals are apart. */
+function significantRise(from: Point, to: Point): number {
+  const isSignificant = from.isRepeated && to.isRepeated && to.low > from.high;
+  return isSignificant ? to.mean / from.mean : 1;
 }

@@ -7,19 +7,24 @@ import { detects, type Run } from "../runs.js";
 import { answerNames } from "../values.js";
 import { costChart, planeChart, POINTS_MIN } from "./plane.js";
 
-/** Additional groups usually differ only in cluster size, which the growth chart covers. */
+/** The most groups of runs that get a cost chart. Further ones usually differ only in size, which has its own chart. */
 const GROUPS_MAX = 2;
 
-/** Speed against cost, for the largest groups of comparable runs. */
+/** Speed against cost (traffic or energy): one chart for each of the largest groups of comparable runs. */
 export function costCharts(runs: readonly Run[]): ChartWithTable[] {
+  // Each group holds runs under the same conditions, such as size and loss. The largest group comes first.
   const groups = alternativesOf(runs.filter(({ trials }) => trials.length > 0));
-  const large = groups.filter(({ length }) => length >= POINTS_MIN).slice(0, GROUPS_MAX);
-  return large.flatMap((group, at) => {
+  const chartedGroups = groups.filter(({ length }) => length >= POINTS_MIN).slice(0, GROUPS_MAX);
+  return chartedGroups.flatMap((group, at) => {
     const { nodes, network } = group[0]!.record.scenario;
     const loss = network["lossRatio"]
       ? ` and ${formatValue(Number(network["lossRatio"]), "percent")} loss`
       : "";
-    const names = comparedNames(group, [...answerNames(group[0]!), "bytesPerNode", "residue"]);
+    // The chart plots the first of these measures against the first cost among the others. `answerNames` gives the
+    // measures that a run is judged by, the main one first.
+    const wantedNames = [...answerNames(group[0]!), "bytesPerNode", "residue"];
+    // Totals are not comparable between runs of different lengths, so they are then dropped or replaced by rates.
+    const names = comparedNames(group, wantedNames);
     const condition = `with ${formatCount(nodes)} nodes${loss}`;
     return costChart(group, { id: `trade-off-${at + 1}`, names, condition }) ?? [];
   });
@@ -27,13 +32,10 @@ export function costCharts(runs: readonly Run[]): ChartWithTable[] {
 
 /** Failure detectors: the time to detect a crash against the rate of false alarms. */
 export function detectorsChart(runs: readonly Run[]): ChartWithTable | undefined {
-  const names = [
-    "allKnow",
-    "falseAlarmsPerNodeHour",
-    "firstKnows",
-    "slowAlarmsPerNodeHour",
-    "flapsPerNodeHour",
-  ];
+  const xMeasure = "allKnow"; // The time from a crash until all nodes know of it.
+  const yMeasure = "falseAlarmsPerNodeHour";
+  const furtherMeasures = ["firstKnows", "slowAlarmsPerNodeHour", "flapsPerNodeHour"];
+  const names = [xMeasure, yMeasure, ...furtherMeasures];
   const detectors = runs.filter(
     (run) => detects(run) && run.record.scenario.clock.kind === "event",
   );

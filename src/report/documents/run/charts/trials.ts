@@ -10,27 +10,30 @@ import type { Run } from "../runs.js";
 /** A chart with more trials than this draws small marks. */
 const LARGE_MARKS_MAX = 60;
 
+/** @returns undefined if the run has no measure of this name, or its values do not vary */
 export function trialsChart({ record, trials }: Run, name: string): ChartWithTable | undefined {
   const measure = measureIn(record, name);
   if (measure === undefined) return undefined;
   const points = measureValues(record, measure).flatMap((value, index) => {
     if (value === null) return [];
+    // The words describe the point to the reader.
     const words = [`seed ${trials[index]!.seed}`, unitText(measure, value)];
     return [{ x: index + 1, y: value, words }];
   });
   if (new Set(points.map(({ y }) => y)).size < 2) return undefined;
-  const missing = trials.length - points.length;
   const title = `${headOf(measure)}, in each trial`;
-  const most = points.reduce((max, { y }) => Math.max(max, y), 0);
-  const least = points.reduce((min, { y }) => Math.min(min, y), 0);
+  // The y axis always includes 0. AXIS_MARGIN is a factor a little above 1, which keeps the marks off the edges.
+  const yMin = AXIS_MARGIN * points.reduce((min, { y }) => Math.min(min, y), 0);
+  const yMax = AXIS_MARGIN * points.reduce((max, { y }) => Math.max(max, y), 0);
   return {
     model: {
+      // This is the ID of the report's main chart.
       id: "answer",
       kind: "scatter",
       title,
-      summary: `The trials differ only in their seed.${missing === 0 ? "" : ` ${plural(missing, "trial")} without a value ${missing === 1 ? "has" : "have"} no mark.`}`,
+      summary: `The trials differ only in their seed.${missingNote(trials.length - points.length)}`,
       x: { label: "trial", format: "count", scale: "linear", min: 0.5, max: trials.length + 0.5 },
-      y: { ...axisOf(measure), scale: "linear", min: least * AXIS_MARGIN, max: most * AXIS_MARGIN },
+      y: { ...axisOf(measure), scale: "linear", min: yMin, max: yMax },
       series: [{ label: "", style: 0, points }],
       lines: [],
       ...(points.length > LARGE_MARKS_MAX ? { isFine: true } : {}),
@@ -42,4 +45,10 @@ export function trialsChart({ record, trials }: Run, name: string): ChartWithTab
       rows: points.map(({ words }) => words),
     },
   };
+}
+
+/** A sentence to append on the trials that have no value; "" if there are none. */
+function missingNote(count: number): string {
+  if (count === 0) return "";
+  return ` ${plural(count, "trial")} without a value ${count === 1 ? "has" : "have"} no mark.`;
 }

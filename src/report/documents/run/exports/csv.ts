@@ -24,18 +24,17 @@ const COLUMNS = [
 export function runCsv(records: readonly RunRecord[]): Csv {
   const rows = records.flatMap((record) => {
     const { id, createdAt, status, scenario, arms: variants } = record;
+    const { name, protocol, nodes } = scenario;
+    const runCells = [id, createdAt, status, name, protocol, nodes];
     return variants.flatMap(({ backend, workers, trials }) =>
       trials.flatMap((trial, index) => {
-        const { name, protocol, nodes } = scenario;
-        const run = [id, createdAt, status, name, protocol, nodes, backend, workers, index];
-        const { seed, digest, stopped } = trial;
-        return measures(trial).map((measure) => [
-          ...run,
-          seed,
-          digest,
-          stopped,
-          ...measure,
-          unitIn(record, measure[0]),
+        const trialCells = [backend, workers, index, trial.seed, trial.digest, trial.stopped];
+        return metricsOf(trial).map(([metric, value]) => [
+          ...runCells,
+          ...trialCells,
+          metric,
+          value,
+          unitIn(record, metric),
         ]);
       }),
     );
@@ -43,8 +42,8 @@ export function runCsv(records: readonly RunRecord[]): Csv {
   return { columns: COLUMNS, rows };
 }
 
-/** A trial's length and timings, followed by its metrics. */
-function measures({
+/** A trial's length and timings, followed by its other metrics. */
+function metricsOf({
   rounds,
   elapsedMs,
   nsPerNodeRound,

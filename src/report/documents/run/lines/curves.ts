@@ -3,6 +3,7 @@ import { COVERAGE, timeCurve } from "../../../../records/curves.js";
 import type { TrialRecord } from "../../../../records/run/record.js";
 import type { TimeCurve } from "../../../../records/sweep/record.js";
 
+/** A line as a chart draws it. */
 export interface Curve {
   readonly points: [x: number, y: number][];
   /** Only with two or more trials. */
@@ -12,10 +13,13 @@ export interface Curve {
 /** A chart as wide as a page cannot show more points, so no more are embedded. */
 export const POINTS_MAX = 240;
 
-/** @param line the curve's median or mean */
-export function curveLine(curve: TimeCurve, line: TimeCurve["median"], hasBand: boolean): Curve {
+/**
+ * @param curve statistics over the trials, in parallel arrays: `low[i]` and `high[i]` are the percentiles at `time[i]`
+ * @param values the array of `curve` to draw as the line: its median or its mean
+ */
+export function curveLine(curve: TimeCurve, values: TimeCurve["median"], hasBand: boolean): Curve {
   const { time, low, high } = curve;
-  const points = line.flatMap((y, at): Curve["points"] =>
+  const points = values.flatMap((y, at): Curve["points"] =>
     y === null ? [] : [[time[at]!, roundForPlot(y)]],
   );
   if (!hasBand) return { points };
@@ -33,11 +37,11 @@ export function seriesCurve(trials: Parameters<typeof timeCurve>[0], name = COVE
 
 /** Share of nodes not informed yet, over time. */
 export function remainingCurve(trials: readonly TrialRecord[]): Curve {
-  return seriesCurve(
-    trials.map(({ series, stopped }) => {
-      return { stopped, series: { ...series, coverage: series.coverage.map((y) => 1 - y) } };
-    }),
-  );
+  const invertedTrials = trials.map(({ series, stopped }) => {
+    const uninformed = series.coverage.map((share) => 1 - share);
+    return { stopped, series: { ...series, coverage: uninformed } };
+  });
+  return seriesCurve(invertedTrials);
 }
 
 /** Rumor messages sent per node, per round or per second. */
@@ -45,14 +49,17 @@ export function trafficCurve(
   trials: readonly TrialRecord[],
   { nodes, perSecond }: { nodes: number; perSecond: boolean },
 ): Curve {
-  const rates = trials.map(({ series, stopped }) => {
-    const rate = series.messages.slice(1).map((sent, at) => {
-      const span = (series.time[at + 1]! - series.time[at]!) / (perSecond ? 1000 : 1);
-      return span > 0 ? sent / nodes / span : 0;
+  // A series counts time in rounds or in ms, and the latter is converted to seconds.
+  const timeDivisor = perSecond ? 1000 : 1;
+  const trialsWithRate = trials.map(({ series, stopped }) => {
+    // `messages[i]` counts the messages sent between `time[i - 1]` and `time[i]`, so the first point has no rate.
+    const rate = series.messages.slice(1).map((sent, previous) => {
+      const elapsed = (series.time[previous + 1]! - series.time[previous]!) / timeDivisor;
+      return elapsed > 0 ? sent / nodes / elapsed : 0;
     });
     return { stopped, series: { ...series, time: series.time.slice(1), measures: { rate } } };
   });
-  return seriesCurve(rates, "rate");
+  return seriesCurve(trialsWithRate, "rate");
 }
 
 /** Rounds to six significant digits: finer than a pixel, and a third of the bytes. */

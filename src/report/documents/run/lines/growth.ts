@@ -3,9 +3,11 @@ import { studentTQuantile } from "../../../../shared/statistics/distributions.js
 import { leastSquares, type Line } from "../../../../shared/statistics/regression.js";
 import { knownRounds, type KnownRounds } from "./known-rounds.js";
 import { timeToName } from "../../../../simulator/metrics/coverage.js";
+import type { Run } from "../runs.js";
 import { meanOf } from "../values.js";
 import { SWEEP_VALUES_MIN, type Sweep } from "./sweeps.js";
 
+/** The mean time of the trials at one cluster size. */
 export interface GrowthPoint {
   readonly nodes: number;
   readonly mean: number;
@@ -18,6 +20,7 @@ export interface GrowthPoint {
   readonly trials: number;
 }
 
+/** How the time grows over one cluster-size sweep: a series of runs that differ only in their number of nodes. */
 export interface Growth {
   readonly label: string;
   /** The index that selects the line's look in a chart: its position among the cluster-size sweeps. */
@@ -51,47 +54,51 @@ function fitGrowth(
   sweep: Sweep,
   display: Pick<Growth, "style" | "clock" | "percent">,
 ): Growth | undefined {
-  const name = timeToName(display.clock, display.percent);
-  const means: { nodes: number; mean: number; trials: number }[] = [];
-  const xs: number[] = [];
-  const ys: number[] = [];
-  for (const run of sweep.runs) {
-    const { nodes } = run.record.scenario;
-    const mean = meanOf(run, name);
-    const values = run.trials.flatMap(({ metrics }) => metrics[name] ?? []);
-    // Skip sizes at which some trials never reached this level, since their mean would exclude the slowest trials.
-    if (mean === null || values.length < run.trials.length) continue;
-    means.push({ nodes, mean, trials: values.length });
-    xs.push(...values.map(() => Math.log2(nodes)));
-    ys.push(...values);
-  }
-  const line = leastSquares(xs, ys);
-  if (line === null || new Set(xs).size < SWEEP_VALUES_MIN) return undefined;
-  // Published formulas give the rounds until all nodes are informed. Fit the same kind of line to their values.
+  const measure = timeToName(display.clock, display.percent);
+  const sizes = sweep.runs.flatMap((run) => timesAtSize(run, measure) ?? []);
+  // The fit has one point for each trial.
+  const log2Nodes = sizes.flatMap(({ nodes, times }) => times.map(() => Math.log2(nodes)));
+  const trialTimes = sizes.flatMap(({ times }) => times);
+  const line = leastSquares(log2Nodes, trialTimes);
+  if (line === null || new Set(log2Nodes).size < SWEEP_VALUES_MIN) return undefined;
+  const points = sizes.map((size) => pointOf(size, line));
+  const growth = { label: sweep.label, ...display, points, line };
+
+  // Published formulas give only the rounds until all nodes are informed.
   const formula = display.percent === 100 ? knownRounds(sweep.runs[0]!.record.scenario) : undefined;
-  const publishedRounds = formula && xs.map((x) => formula.rounds(2 ** x));
+  if (formula === undefined) return growth;
+  const publishedRounds = log2Nodes.map((exponent) => formula.rounds(2 ** exponent));
   // This fit cannot fail, because the same x values were just fitted above.
-  const knownField = publishedRounds && {
-    known: { ...formula, line: leastSquares(xs, publishedRounds)! },
-  };
-  const points = means.map((each) => ({ ...each, ...intervalOf(each, line) }));
-  return { label: sweep.label, ...display, points, line, ...knownField };
+  return { ...growth, known: { ...formula, line: leastSquares(log2Nodes, publishedRounds)! } };
 }
 
-function intervalOf(
-  { mean, trials }: Pick<GrowthPoint, "mean" | "trials">,
-  { residualStddev, points }: Line,
-): Pick<GrowthPoint, "low" | "high"> {
-  // `points` is the number of trials in the fit, and the line uses up two degrees of freedom.
+/** One run's size, and the time that each of its trials took to reach the coverage level. */
+interface TimesAtSize {
+  readonly nodes: number;
+  readonly mean: number;
+  readonly times: readonly number[];
+}
+
+/** Undefined if some trial never reached the level, since the mean would then exclude the slowest trials. */
+function timesAtSize(run: Run, measure: string): TimesAtSize | undefined {
+  const mean = meanOf(run, measure);
+  const times = run.trials.flatMap(({ metrics }) => metrics[measure] ?? []);
+  if (mean === null || times.length < run.trials.length) return undefined;
+  return { nodes: run.record.scenario.nodes, mean, times };
+}
+
+/** Gives a size's mean its two-sided 95 % interval, by Student's t. */
+function pointOf({ nodes, mean, times }: TimesAtSize, line: Line): GrowthPoint {
+  const { residualStddev, points: trialsInFit } = line;
+  // The line's slope and intercept use up two degrees of freedom.
+  const degreesOfFreedom = Math.max(1, trialsInFit - 2);
   const spread = residualStddev ?? 0;
-  const halfWidth = (studentTQuantile(0.975, Math.max(1, points - 2)) * spread) / Math.sqrt(trials);
-  return { low: mean - halfWidth, high: mean + halfWidth };
+  const trials = times.length;
+  const halfWidth = (studentTQuantile(0.975, degreesOfFreedom) * spread) / Math.sqrt(trials);
+  return { nodes, mean, trials, low: mean - halfWidth, high: mean + halfWidth };
 }
 
-/**
- * "1.69 rounds per doubling (95 % interval 1.67 to 1.71)"; three decimals, because slopes are
- * close.
- */
+/** "1.690 rounds per doubling (95 % interval 1.670 to 1.710)". */
 export function slopeText({ line, clock }: Growth): string {
   const unit = clock === "round" ? "rounds" : "ms";
   const [low, high] = line.ci95;
@@ -102,6 +109,7 @@ export function slopeText({ line, clock }: Growth): string {
   return `${formatSlope(line.slope)} ${unit} per doubling${interval}`;
 }
 
+/** A slope below 100 gets three decimals, because the slopes that a report compares are close. */
 export function formatSlope(value: number): string {
   return Math.abs(value) >= 100 ? value.toFixed(0) : value.toFixed(3);
 }

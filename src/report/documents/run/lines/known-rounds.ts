@@ -42,8 +42,10 @@ const KNOWN: Readonly<Record<string, KnownRounds>> = {
 export function knownRounds(scenario: ScenarioRecord): KnownRounds | undefined {
   const { protocol, parameters, network, clock } = scenario;
   const { fanout, activeRounds = 0, fanoutMean = 0 } = parameters;
-  const isPlain = fanout === 1 && activeRounds === 0 && fanoutMean === 0;
+  // `activeRounds` limits how long an informed node sends, and `fanoutMean` makes the fanout random. 0 turns each off.
+  const makesOneCallPerRound = fanout === 1 && activeRounds === 0 && fanoutMean === 0;
   const { topology, lossRatio = 0 } = network;
   const isIdealNetwork = topology === "complete" && lossRatio === 0 && clock.kind === "round";
-  return isPlain && isIdealNetwork && Object.hasOwn(KNOWN, protocol) ? KNOWN[protocol] : undefined;
+  if (!makesOneCallPerRound || !isIdealNetwork) return undefined;
+  return Object.hasOwn(KNOWN, protocol) ? KNOWN[protocol] : undefined;
 }

@@ -1,22 +1,23 @@
 /**
- * Decodes a record's loss data into counts of down nodes, partitioned nodes and lost messages. `changes` holds a
- * zero-terminated list of bytes per node: the steps at which it alternately goes down and comes back.
+ * Decodes a record's loss data into counts of down nodes, partitioned nodes and lost messages. Time is measured in the
+ * steps of the record's picture (rounds, or equal spans of simulated time), which are numbered from 1.
  */
 import { InputError } from "../../../../shared/errors.js";
 import type { Losses, Picture } from "../../../../records/run/record.js";
 import { unpack } from "../../../unpack.js";
 
-/** The bytes for a node's stored changes, including their terminator. */
+/** A change is a node going down or coming back. A record stores at most 8 per node, a byte each, then END_OF_LIST. */
 const CHANGE_BYTES_MAX = 9;
+const END_OF_LIST = 0;
 
 export interface LossCounts {
-  /** The nodes that are down at each step. Step 0 is unused. */
+  /** The number of nodes that are down at each step. Step 0 is unused. */
   readonly down: readonly number[];
   /** The number of nodes that a partition cuts off at each step. */
   readonly cut: readonly number[];
-  /** Nodes that were down at any time. */
+  /** The number of nodes that were down at any time. */
   readonly everDown: number;
-  /** The number of nodes whose list of changes was cut short to fit its bytes. Unrelated to partitions and `cut`. */
+  /** The number of nodes whose list of changes is full, and so may be truncated. */
   readonly cutNodes: number;
   /** The number of nodes that lost at least one message. */
   readonly losing: number;
@@ -27,23 +28,12 @@ export interface LossCounts {
 /** @throws InputError if the data do not match the record */
 export function countLosses(label: string, losses: Losses, { nodes, steps }: Picture): LossCounts {
   const field = `observed.losses of ${label}`;
+  // One byte per node: the number of messages that it lost.
   const lost = unpack(`${field}.lost`, losses.lost, nodes);
   if (lost.length !== nodes) {
     throw new InputError(`${field}.lost must contain ${nodes} bytes, got ${lost.length}`);
   }
-  const cut = new Array<number>(steps + 1).fill(0);
-  // Partitions may overlap. To count each node once, track per step the end of the node range counted so far.
-  const countedEnd = new Array<number>(steps + 1).fill(0);
-  // A partition cuts off the nodes [first, end) during the steps [from, until).
-  for (const { first, end, from, until } of losses.cuts.toSorted((a, b) => a.first - b.first)) {
-    if (first > end || end > nodes || until > steps + 1) {
-      throw new InputError(`${field}.cuts must lie within ${nodes} nodes and ${steps} steps`);
-    }
-    for (let step = from; step < until; step++) {
-      cut[step]! += Math.max(0, end - Math.max(first, countedEnd[step]!));
-      countedEnd[step] = Math.max(end, countedEnd[step]!);
-    }
-  }
+  const cut = countCutOffNodes(`${field}.cuts`, losses.cuts, nodes, steps);
   return {
     ...countDownNodes(`${field}.changes`, losses.changes, nodes, steps),
     cut,
@@ -53,31 +43,60 @@ export function countLosses(label: string, losses: Losses, { nodes, steps }: Pic
   };
 }
 
+/** The number of nodes that are cut off at each step. A node in several partitions at once counts only once. */
+function countCutOffNodes(
+  field: string,
+  partitions: Losses["cuts"],
+  nodes: number,
+  steps: number,
+): number[] {
+  const cutOff = new Array<number>(steps + 1).fill(0);
+  // Partitions are taken in order of their first node, so a partition's nodes below countedEnd[step] are
+  // already counted.
+  const countedEnd = new Array<number>(steps + 1).fill(0);
+  // A partition cuts off the nodes [first, end) during the steps [from, until).
+  for (const { first, end, from, until } of partitions.toSorted((a, b) => a.first - b.first)) {
+    if (first > end || end > nodes || until > steps + 1) {
+      throw new InputError(`${field} must lie within ${nodes} nodes and ${steps} steps`);
+    }
+    for (let step = from; step < until; step++) {
+      const firstUncounted = Math.max(first, countedEnd[step]!);
+      cutOff[step]! += Math.max(0, end - firstUncounted);
+      countedEnd[step] = Math.max(end, countedEnd[step]!);
+    }
+  }
+  return cutOff;
+}
+
+/**
+ * @param packed compressed bytes with one list per node: the steps at which it alternately goes down and comes back.
+ * For example, in `3 5 0 0 2 0`, node 0 goes down at step 3 and comes back at step 5, node 1 stays up, and node 2 goes
+ * down for good at step 2. Undefined if no node could be down.
+ */
 function countDownNodes(
   field: string,
   packed: string | undefined,
   nodes: number,
   steps: number,
 ): { down: number[]; everDown: number } {
-  /** gained[step] = nodes that go down there minus those that come back. */
-  const gained = new Array<number>(steps + 1).fill(0);
+  // For each step, the nodes that go down minus those that come back.
+  const netDown = new Array<number>(steps + 1).fill(0);
   let everDown = 0;
   if (packed !== undefined) {
     const bytes = unpack(field, packed, CHANGE_BYTES_MAX * nodes);
     let node = 0;
     let changeIndex = 0;
-    // A 0 ends a node's list. Within a list, even entries take the node down, and odd ones bring it back.
     for (const step of bytes) {
       if (step > steps) {
         throw new InputError(`${field} must contain steps from 0 to ${steps}, got ${step}`);
       }
-      if (step === 0) {
+      if (step === END_OF_LIST) {
         node++;
         changeIndex = 0;
         continue;
       }
       const goesDown = changeIndex % 2 === 0;
-      gained[step]! += goesDown ? 1 : -1;
+      netDown[step]! += goesDown ? 1 : -1;
       if (changeIndex === 0) everDown++;
       changeIndex++;
     }
@@ -85,6 +104,6 @@ function countDownNodes(
       throw new InputError(`${field} must contain the changes of ${nodes} nodes, got ${node}`);
     }
   }
-  let sum = 0;
-  return { down: gained.map((gain) => (sum += gain)), everDown };
+  let runningTotal = 0;
+  return { down: netDown.map((net) => (runningTotal += net)), everDown };
 }
