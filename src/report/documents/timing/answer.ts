@@ -1,4 +1,9 @@
-/** The headline, findings and notes of a timing report. */
+/**
+ * The headline, findings and notes of a timing report, which compares a base commit with a head commit.
+ *
+ * A row is one metric of one benchmark. The "judged" rows are those that measure speed, either by time or by counting
+ * executed steps (`--count`). The other rows measure such things as memory, file sizes and simulated clusters.
+ */
 import type { Flaw } from "../../../records/timing/flaw-schema.js";
 import { causeOfFlaw, resultFlaw, voidingFlaw } from "../../../records/timing/flaws.js";
 import type { TimingHeader, TimingRecord, TimingRow } from "../../../records/timing/record.js";
@@ -30,53 +35,67 @@ export function wordsOf(
   title?: string,
 ): Pick<PageContent, "question" | "answer" | "notes"> & { readonly findings: readonly string[] } {
   const headers = records.map(({ header }) => header);
-  // The first sentence is the answer. A warning that the base has moved on comes before any finding.
   const baseAheadWarnings = new Set(
     headers.flatMap(({ baseAhead }) => baseAhead ?? []).map(baseAheadWords),
   );
+  // The first sentence is the answer. A warning that the base has moved on comes before any finding.
   const [answer, ...findings] = [...baseAheadWarnings, ...findingsOf(records, all)].map((each) =>
     asSentence(`${each}.`),
-  );
-
-  // The rest chooses the notes. `judged` has the rows with a verdict on speed, from times or from step counts.
-  const judged = judgedRows(all);
-  const isTimed = ({ row }: Measured): boolean => row.rounds.length > 0;
-  // The note on noise reports the canaries, which compare identical code. A run that counts steps may skip them, so if
-  // none ran, the note appears only if the run relied on times alone, or if noise matters to some row.
-  const canaries = headers.flatMap((header) => header.canaries);
-  const isStepCounted = ({ row }: Measured): boolean =>
-    row.kind === "count" || row.work !== undefined;
-  const isOfClusters = judged.length === 0 && all.some(({ row }) => row.kind === "cluster");
-  const isTimeOnly = !isOfClusters && !judged.some(isStepCounted);
-  // Noise matters to a timed row unless step counts decided it or it shows a clear change.
-  const hasNoiseSensitiveRow = timedRows(all).some(
-    (one) =>
-      isTimed(one) &&
-      one.row.verdict.reason !== "counts" &&
-      one.row.verdict.state !== "regressed" &&
-      one.row.verdict.state !== "improved",
-  );
-  const needsNoiseNote = canaries.length > 0 || isTimeOnly || hasNoiseSensitiveRow;
-
-  // The notes on `--count`: what counts can miss, and what to do if a brief timing ("clock") contradicted them.
-  const counted = judged.filter(({ row }) => row.kind === "count");
-  const countNote = counted.some(isTimed) ? CLOCK_CHECK : `Nothing was timed. ${COUNT_LIMITS}`;
-  const timeContradictsCounts = counted.some(
-    ({ row }) => row.verdict.reason === "clock" && stateOf(row) === "inconclusive",
   );
   return {
     question: title ?? questionOf(headers),
     answer: answer!,
     findings,
-    notes: [
-      ...decidingWords(timedRows(all)),
-      ...(needsNoiseNote ? [canaryWords(canaries)] : []),
-      ...(counted.length === 0 ? [] : [countNote]),
-      ...(timeContradictsCounts
-        ? ["Where time and counts disagree, run without --count to get a verdict."]
-        : []),
-    ],
+    notes: [...decidingWords(timedRows(all)), ...noiseNotes(headers, all), ...countNotes(all)],
   };
+}
+
+/**
+ * The note on the canaries, which are benchmarks that compare identical code to detect a noisy machine. If none ran,
+ * the note says that the noise is unknown, but only where noise could matter.
+ */
+function noiseNotes(headers: readonly TimingHeader[], all: readonly Measured[]): string[] {
+  const canaries = headers.flatMap((header) => header.canaries);
+  const isNeeded =
+    canaries.length > 0 || reliesOnTimesAlone(all) || timedRows(all).some(isSensitiveToNoise);
+  return isNeeded ? [canaryWords(canaries)] : [];
+}
+
+function reliesOnTimesAlone(all: readonly Measured[]): boolean {
+  // Clusters run in simulated time, which the machine's noise does not affect.
+  if (hasClustersButNoJudgedRows(all)) return false;
+  const hasStepCounts = ({ row }: Measured): boolean =>
+    row.kind === "count" || row.work !== undefined;
+  return !judgedRows(all).some(hasStepCounts);
+}
+
+function hasClustersButNoJudgedRows(all: readonly Measured[]): boolean {
+  return judgedRows(all).length === 0 && all.some(({ row }) => row.kind === "cluster");
+}
+
+function isSensitiveToNoise(measured: Measured): boolean {
+  const { reason, state } = measured.row.verdict;
+  const isDecidedByCounts = reason === "counts";
+  const isClearChange = state === "regressed" || state === "improved";
+  return wasTimed(measured) && !isDecidedByCounts && !isClearChange;
+}
+
+/** Timing is done in rounds, so a row without rounds was never timed. */
+function wasTimed({ row }: Measured): boolean {
+  return row.rounds.length > 0;
+}
+
+/** The notes on `--count`, which judges by steps and then checks each change with a brief timing (the clock check). */
+function countNotes(all: readonly Measured[]): string[] {
+  const counted = all.filter(({ row }) => row.kind === "count");
+  if (counted.length === 0) return [];
+  const notes = [counted.some(wasTimed) ? CLOCK_CHECK : `Nothing was timed. ${COUNT_LIMITS}`];
+  const timeContradictsCounts = counted.some(
+    ({ row }) => row.verdict.reason === "clock" && stateOf(row) === "inconclusive",
+  );
+  if (timeContradictsCounts)
+    notes.push("Where time and counts disagree, run without --count to get a verdict.");
+  return notes;
 }
 
 /**
@@ -108,109 +127,135 @@ function shortTitle(title: string): string {
     : title;
 }
 
-/** The findings, one sentence each, the most serious first. The first becomes the headline. */
+/**
+ * The findings, one sentence each, the most serious first. The first becomes the headline.
+ * @param all the largest slowdown first
+ */
 function findingsOf(records: readonly TimingRecord[], all: readonly Measured[]): string[] {
   if (all.length === 0) return ["nothing was measured"];
   const rows = all.map(({ row }) => row);
-  const codeRows = all.filter(({ row }) => row.kind !== "cluster");
   const judged = judgedRows(all);
   const inState = (state: RowState) => judged.filter(({ row }) => stateOf(row) === state);
   const slower = inState("regressed");
   const faster = inState("improved").toReversed();
-  // A list of one sentence, or empty if no cluster was simulated.
-  const clusterFindings = [clusterWords(rows) ?? []].flat();
+  // A user accepts an intended slowdown by listing it in a file. It is then less serious.
+  const areSlowdownsAccepted = slower.every((each) => each.isAccepted);
   const hasFailedCluster = failedClusters(rows).length > 0;
-  const wrong = codeRows.filter(({ row }) => stateOf(row) === "wrong");
-  const [worstUsageRise] = grownUsage(rows);
+  const nonClusterRows = all.filter(({ row }) => row.kind !== "cluster");
+  const wrong = nonClusterRows.filter(({ row }) => stateOf(row) === "wrong");
   const unstableCanary = records
     .flatMap(({ header }) => header.canaries)
     .find(({ stable }) => !stable);
   const foundNoChange = judged.length > 0 && slower.length + faster.length === 0;
-  const isUnsteady = unstableCanary !== undefined && foundNoChange;
-  const areAllAccepted = slower.every((each) => each.isAccepted);
-  // Each entry is a sentence, a list of sentences, or falsy if there is nothing to report.
-  const serious = [
-    hasFailedCluster && clusterFindings,
-    wrong.length > 0 &&
-      `base and head give different results in ${wrong[0]!.name}${wrong.length > 1 ? ` and ${plural(wrong.length - 1, "more benchmark")}` : ""}`,
-    // Slowdowns rank here, unless the accept file permits them all.
-    !areAllAccepted && changeWords(slower, "slower"),
-    growthWords(rows, "regressed"),
+  const isTooNoisy = unstableCanary !== undefined && foundNoChange;
+  // A suspect is an undecided benchmark that looks slower.
+  const hasBadResult = slower.length + wrong.length + suspectsOf(all).length > 0;
+
+  // An entry is null or undefined where there is nothing to report.
+  const findings: (string | null | undefined)[] = [];
+  if (hasFailedCluster) findings.push(clusterWords(rows));
+  findings.push(wrongResultWords(wrong));
+  if (!areSlowdownsAccepted) findings.push(changeWords(slower, "slower"));
+  findings.push(
+    ...growthWords(rows, "regressed"),
     suspectWords(all),
     flawWords(judged, "was not compared", voidingFlaw),
     flawWords(judged, "may be broken", resultFlaw),
-    // If it does, the same sentence ranks here, below the flaws.
-    areAllAccepted && changeWords(slower, "slower"),
-    worstUsageRise &&
-      `benchmark ${worstUsageRise.id} needs more ${formatOf(worstUsageRise) === "bytes" ? "memory" : "time"}: ${usageText(worstUsageRise)}`,
-    isUnsteady &&
-      `this run is too noisy for a verdict: ${unstableCanary.id}, which compares identical code, changed by ${changeText(unstableCanary.delta)}`,
-    behaviourWords(rows),
-  ].flatMap((each) => each || []);
-  const hasNoRegression =
-    codeRows.length > 0 &&
-    slower.length + wrong.length + suspectsOf(all).length === 0 &&
-    !isUnsteady;
-  return [
-    ...serious,
-    ...(hasNoRegression ? [noRegressionWords(judged)] : []),
-    ...growthWords(rows, "advisory"),
-    ...changeWords(faster, "faster"),
-    ...(hasFailedCluster ? [] : clusterFindings),
-  ];
+  );
+  if (areSlowdownsAccepted) findings.push(changeWords(slower, "slower"));
+  findings.push(usageRiseWords(rows));
+  if (isTooNoisy) findings.push(tooNoisyWords(unstableCanary));
+  findings.push(behaviourWords(rows));
+  if (nonClusterRows.length > 0 && !hasBadResult && !isTooNoisy)
+    findings.push(noRegressionWords(judged));
+  findings.push(...growthWords(rows, "advisory"), changeWords(faster, "faster"));
+  if (!hasFailedCluster) findings.push(clusterWords(rows));
+  return findings.filter((finding) => typeof finding === "string");
 }
 
-/** "benchmark a was not compared: its work is unfinished". */
+function wrongResultWords([first, ...others]: readonly Measured[]): string | null {
+  if (first === undefined) return null;
+  const more = others.length === 0 ? "" : ` and ${plural(others.length, "more benchmark")}`;
+  return `base and head give different results in ${first.name}${more}`;
+}
+
+/** Reports the worst rise in memory use or in load time. */
+function usageRiseWords(rows: readonly TimingRow[]): string | null {
+  const [worst] = grownUsage(rows);
+  if (worst === undefined) return null;
+  const resource = formatOf(worst) === "bytes" ? "memory" : "time";
+  return `benchmark ${worst.id} needs more ${resource}: ${usageText(worst)}`;
+}
+
+function tooNoisyWords(canary: TimingHeader["canaries"][number]): string {
+  return `this run is too noisy for a verdict: ${canary.id}, which compares identical code, changed by ${changeText(canary.delta)}`;
+}
+
+/**
+ * Reports a flaw, which is a defect of a benchmark itself: "benchmark a was not compared: its work is unfinished".
+ * A voiding flaw makes the times meaningless. A result flaw means that base and head return different values.
+ */
 function flawWords(
   rows: readonly Measured[],
-  state: string,
+  consequence: string,
   flawOf: (row: TimingRow) => Flaw | undefined,
 ): string | null {
   const [first, ...others] = rows.filter(({ row }) => flawOf(row) !== undefined);
   if (first === undefined) return null;
   const more =
     others.length === 0 ? "" : `; see the remarks for ${plural(others.length, "more benchmark")}`;
-  return `benchmark ${first.name} ${state}: ${causeOfFlaw(flawOf(first.row)!)}${more}`;
+  return `benchmark ${first.name} ${consequence}: ${causeOfFlaw(flawOf(first.row)!)}${more}`;
 }
 
-/** The finding when no benchmark is slower or suspected to be. */
+/** The finding when no benchmark is slower or suspected to be. A "floor" is the smallest change that matters. */
 function noRegressionWords(rows: readonly Measured[]): string {
   if (rows.length === 0) return "no benchmark was timed";
   if (rows.every(({ row }) => row.verdict.reason === "same-work"))
     return `${rows.length === 1 ? "the benchmark does" : `all ${rows.length} benchmarks do`} the same work (counts are identical)`;
-  const isCount = rows.every(({ row }) => isOfSteps(row));
+  const areAllOfSteps = rows.every(({ row }) => isOfSteps(row));
   const undecidedCount = rows.filter(
     ({ row }) => !["equivalent", "improved"].includes(stateOf(row)),
   ).length;
   if (undecidedCount > 0)
     return `${undecidedCount} of ${plural(rows.length, "benchmark")} stayed undecided`;
-  return `no benchmark ${isCount ? "does more work than its floor allows" : "became slower"} (${rows.length} compared)`;
+  return `no benchmark ${areAllOfSteps ? "does more work than its floor allows" : "became slower"} (${rows.length} compared)`;
 }
 
-/** @param rows the largest change first */
-function changeWords(rows: readonly Measured[], word: "slower" | "faster"): string[] {
+/** How a change is described, for one benchmark and for several. */
+const CHANGE_PHRASES = {
+  time: {
+    slower: { one: "is slower", many: "are slower" },
+    faster: { one: "is faster", many: "are faster" },
+  },
+  steps: {
+    slower: { one: "does more work", many: "do more work" },
+    faster: { one: "does less work", many: "do less work" },
+  },
+};
+
+/**
+ * "benchmark a is slower: +20 % time (1 µs → 1.2 µs)", or "3 benchmarks do less work; the best is b: −5 % steps".
+ * @param rows the largest change first
+ */
+function changeWords(rows: readonly Measured[], direction: "slower" | "faster"): string | null {
   const [largest] = rows;
-  if (largest === undefined) return [];
+  if (largest === undefined) return null;
   const { name, row } = largest;
-  const sides = sidesText(row);
-  const amount = `${changeText(row.verdict.delta)} ${isOfSteps(row) ? "steps" : "time"}${sides === null ? "" : ` (${sides})`}`;
-  const [one, many] = isOfSteps(row) ? ["does", "do"] : ["is", "are"];
-  const how = isOfSteps(row) ? `${word === "slower" ? "more" : "less"} work` : word;
-  const sentence =
-    rows.length === 1
-      ? `benchmark ${name} ${one} ${how}: ${amount}`
-      : `${rows.length} benchmarks ${many} ${how}; the ${word === "slower" ? "worst" : "best"} is ${name}: ${amount}`;
-  return [sentence];
+  const quantity = isOfSteps(row) ? "steps" : "time";
+  const times = sidesText(row);
+  const amount = `${changeText(row.verdict.delta)} ${quantity}${times === null ? "" : ` (${times})`}`;
+  const { one, many } = CHANGE_PHRASES[quantity][direction];
+  if (rows.length === 1) return `benchmark ${name} ${one}: ${amount}`;
+  const extreme = direction === "slower" ? "worst" : "best";
+  return `${rows.length} benchmarks ${many}; the ${extreme} is ${name}: ${amount}`;
 }
 
-function behaviourWords(rows: readonly TimingRow[]): string[] {
+function behaviourWords(rows: readonly TimingRow[]): string | null {
   const changed = rows.filter(({ verdict }) => verdict.state === "behaviour-changed");
   const [first, ...others] = new Set(changed.map(({ id }) => id));
-  return first === undefined
-    ? []
-    : [
-        `the behaviour of ${first}${others.length === 0 ? "" : ` and ${others.length} more`} changed`,
-      ];
+  if (first === undefined) return null;
+  const more = others.length === 0 ? "" : ` and ${others.length} more`;
+  return `the behaviour of ${first}${more} changed`;
 }
 
 const VERDICTS = ["regressed", "improved", "equivalent", "inconclusive", "advisory"] as const;
@@ -221,11 +266,11 @@ const VERDICTS = ["regressed", "improved", "equivalent", "inconclusive", "adviso
  */
 export function countsOf(rows: readonly Measured[], least = 1): readonly string[] {
   const byStatus = Map.groupBy(rows, ({ row }) => row.status);
-  const timed = byStatus.get("measured") ?? [];
+  const measured = byStatus.get("measured") ?? [];
   byStatus.delete("measured");
   return [
     ...VERDICTS.flatMap((state) => {
-      const { length } = timed.filter(({ row }) => row.verdict.state === state);
+      const { length } = measured.filter(({ row }) => row.verdict.state === state);
       return length < least ? [] : [`${length} ${state}`];
     }),
     ...[...byStatus].map(([status, { length }]) => `${length} ${status}`),
@@ -236,16 +281,17 @@ export function countsOf(rows: readonly Measured[], least = 1): readonly string[
 export function statusOf(all: readonly Measured[], isPartial: boolean): string[] {
   const rows = judgedRows(all);
   const counts = countsOf(rows);
-  const hasOnlyClusters = rows.length === 0 && all.some(({ row }) => row.kind === "cluster");
   const countsText = counts.length === 0 ? "" : `: ${counts.join(", ")}`;
   return [
-    ...(hasOnlyClusters ? [] : [`${plural(rows.length, "benchmark")}${countsText}.`]),
+    ...(hasClustersButNoJudgedRows(all)
+      ? []
+      : [`${plural(rows.length, "benchmark")}${countsText}.`]),
     ...listingsOf(all.map(({ row }) => row)).map(({ name, summary }) => `${name}: ${summary}.`),
     ...(isPartial ? ["Interrupted: the results are valid, but rounds are missing."] : []),
   ];
 }
 
-/** Reports whether the machine was steady, based on the canaries (benchmarks that compare identical code). */
+/** Reports whether the machine was steady, based on the canaries. */
 export function canaryWords(canaries: TimingHeader["canaries"]): string {
   if (canaries.length === 0)
     return "Noise check: too few rounds to show whether the machine was steady.";

@@ -15,9 +15,11 @@ import { usageText } from "./usage.js";
 import { causeWords } from "./work.js";
 import { sum } from "../../../shared/statistics/sum.js";
 
+/** One case per row (a metric of a benchmark), and one for each run as a whole. */
 export function casesOf(records: readonly TimingRecord[], options: TimingOptions): JunitCase[] {
   return records.flatMap((record) => {
     const prefix = records.length === 1 ? "" : `${record.header.id} `;
+    // Left out: canaries, which only check the machine's noise, and the sizes of a WASM file's sections and functions.
     const cases = record.rows
       .filter((row) => row.scope !== "canary" && !isPartOfFile(row))
       .map((row) => caseOf(row, options));
@@ -31,7 +33,7 @@ export function casesOf(records: readonly TimingRecord[], options: TimingOptions
 /** "random/raw-words/ts" is the case "ts" of the suite "random/raw-words". */
 function caseOf(row: TimingRow, options: TimingOptions): JunitCase {
   const slash = row.id.lastIndexOf("/");
-  const [outcome, message] = outcomeOf(row, options);
+  const [outcome, message] = resultOf(row, options);
   return {
     suite: slash > 0 ? row.id.slice(0, slash) : "rows",
     name: `${row.id.slice(slash + 1)} (${row.metric})`,
@@ -42,15 +44,12 @@ function caseOf(row: TimingRow, options: TimingOptions): JunitCase {
   };
 }
 
-function outcomeOf(
-  row: TimingRow,
-  { accepted = [], requireAll }: TimingOptions,
-): readonly [outcome: JunitCase["outcome"], message: string] {
-  const { status, note, verdict, exact, unit } = row;
-  const reason = verdict.note ?? note ?? "";
-  const values = `${exact?.base} → ${exact?.head} ${unit}`;
+type CaseResult = readonly [outcome: JunitCase["outcome"], message: string];
+
+function resultOf(row: TimingRow, { accepted = [], requireAll }: TimingOptions): CaseResult {
+  const { status, verdict } = row;
   if (status !== "measured") {
-    const statusMessage = `${status}: ${reason}`;
+    const statusMessage = `${status}: ${reasonOf(row)}`;
     if (status === "incorrect" || status === "failed") return ["error", statusMessage];
     if (status === "missing-head" && requireAll === true) return ["failure", statusMessage];
     return ["skipped", statusMessage];
@@ -61,40 +60,50 @@ function outcomeOf(
     case "same":
       return ["passed", ""];
     case "regressed": {
+      // `accepted` holds the entries of the accept file, in which a user lists intended slowdowns.
       const acceptance = accepted.find((one) => one.row === row && one.outcome === "accepted");
-      const change = changeText(verdict.delta);
-      const cause = causeWords({ row });
-      const describeRegression = (): string => {
-        if (row.kind === "usage") return usageText(row);
-        if (row.kind === "cluster") return clusterText(row);
-        if (row.kind === "size") return `${values}, ${change}, ${reason}`;
-        const quantity = isOfSteps(row)
-          ? "steps"
-          : `time, 95 % interval ${intervalText(verdict.ci95)}`;
-        return `${change} ${quantity}, floor ±${formatValue(verdict.floor, "percent")}${cause ? `, with ${cause}` : ""}`;
-      };
-      const message = describeRegression();
-      return acceptance === undefined
-        ? ["failure", message]
-        : ["skipped", `${message}; ${acceptedText(acceptance)}`];
+      if (acceptance === undefined) return ["failure", regressionText(row)];
+      return ["skipped", `${regressionText(row)}; ${acceptedText(acceptance)}`];
     }
     case "behaviour-changed":
-      return ["skipped", `behaviour changed: ${values}`];
+      return ["skipped", `behaviour changed: ${valuesText(row)}`];
     case "inconclusive":
-    case "advisory": {
-      const { detectable } = verdict;
-      const detectableText =
-        detectable === null ? "" : `can detect ${formatValue(detectable, "percent")}`;
-      return [
-        "skipped",
-        [verdict.state, reason, detectableText].filter((text) => text !== "").join(": "),
-      ];
-    }
+    case "advisory":
+      return ["skipped", undecidedText(row)];
   }
 }
 
-/** Outcomes of the run as a whole. */
-const RUN_OUTCOMES: Readonly<Partial<Record<Ending, readonly [JunitCase["outcome"], string]>>> = {
+function regressionText(row: TimingRow): string {
+  if (row.kind === "usage") return usageText(row);
+  if (row.kind === "cluster") return clusterText(row);
+  const { delta, ci95, floor } = row.verdict;
+  if (row.kind === "size") return `${valuesText(row)}, ${changeText(delta)}, ${reasonOf(row)}`;
+  // The row measures speed, as executed steps or as time. Its floor is the smallest change that counts.
+  const quantity = isOfSteps(row) ? "steps" : `time, 95 % interval ${intervalText(ci95)}`;
+  const text = `${changeText(delta)} ${quantity}, floor ±${formatValue(floor, "percent")}`;
+  const cause = causeWords({ row });
+  return cause ? `${text}, with ${cause}` : text;
+}
+
+/** The state, the reason for it, and the smallest change that this run could have detected. */
+function undecidedText(row: TimingRow): string {
+  const { state, detectable } = row.verdict;
+  const detectableText =
+    detectable === null ? "" : `can detect ${formatValue(detectable, "percent")}`;
+  return [state, reasonOf(row), detectableText].filter((text) => text !== "").join(": ");
+}
+
+/** "1200 → 1500 bytes", for a row that has one exact value per side instead of times. */
+function valuesText({ exact, unit }: TimingRow): string {
+  return `${exact?.base} → ${exact?.head} ${unit}`;
+}
+
+function reasonOf({ verdict, note }: TimingRow): string {
+  return verdict.note ?? note ?? "";
+}
+
+/** The ways in which a run can fail without a failed benchmark. An `Ending` is the word that sets the exit code. */
+const RUN_FAILURES: Readonly<Partial<Record<Ending, CaseResult>>> = {
   interrupted: ["error", "interrupted: benchmarks or rounds are missing"],
   wrong: ["error", "benchmarks are missing, or nothing could be timed"],
   undecided: ["failure", "a benchmark was inconclusive or the noise check failed (--strict)"],
@@ -109,7 +118,7 @@ function runCase(
 ): JunitCase {
   const hasFailedCase = cases.some(({ outcome }) => outcome === "failure" || outcome === "error");
   const ending = endingOf(record, options);
-  const unreportedFailure = hasFailedCase ? undefined : RUN_OUTCOMES[ending];
+  const unreportedFailure = hasFailedCase ? undefined : RUN_FAILURES[ending];
   const [outcome, message] = unreportedFailure ?? ["passed", ""];
   return { suite: "run", name: record.header.purpose, seconds: 0, outcome, message };
 }

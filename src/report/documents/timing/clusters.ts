@@ -1,4 +1,8 @@
-/** Reports the regression gate's results for simulated clusters of TypeScript nodes: each measure in base and head. */
+/**
+ * Reports the regression gate's results for simulated clusters of TypeScript nodes. A row compares one measure (its
+ * `metric`) of one cluster in the base and the head commit. `row.exact` holds each side's mean over several seeds.
+ * Lower values are better.
+ */
 import type { TimingRow } from "../../../records/timing/record.js";
 import { section, table, text, type Section } from "../../content.js";
 import { formatValue, plural, type Format } from "../../format.js";
@@ -13,8 +17,8 @@ import {
 } from "./rows.js";
 
 const NAME = "Clusters";
-/** The summary wording for each state, worst first. */
-const STATES: Readonly<Partial<Record<RowState, string>>> = {
+/** The summary wording for each state. The floor is the smallest change that counts. */
+const SUMMARY_WORDS: Readonly<Partial<Record<RowState, string>>> = {
   wrong: "failed",
   regressed: "rose",
   inconclusive: "stayed undecided",
@@ -22,11 +26,14 @@ const STATES: Readonly<Partial<Record<RowState, string>>> = {
   equivalent: "did not rise beyond the floor",
   same: "stayed the same",
 };
+/** The keys of SUMMARY_WORDS are written in this order. */
+const STATES_WORST_FIRST = Object.keys(SUMMARY_WORDS);
 const FORMATS: Readonly<Record<string, Format>> = { bytes: "bytes", ms: "duration" };
 
-function worstFirst(all: readonly TimingRow[]): TimingRow[] {
+/** Picks the rows of clusters from all rows of a run, and sorts them worst first. */
+function clusterRows(all: readonly TimingRow[]): TimingRow[] {
   const rows = all.filter(({ kind }) => kind === "cluster");
-  return Object.keys(STATES).flatMap((state) => rows.filter((row) => stateOf(row) === state));
+  return STATES_WORST_FIRST.flatMap((state) => rows.filter((row) => stateOf(row) === state));
 }
 
 function clusterValue({ exact, unit }: TimingRow, side: "base" | "head"): string {
@@ -37,40 +44,42 @@ function clusterValue({ exact, unit }: TimingRow, side: "base" | "head"): string
 export function clusterText(row: TimingRow): string {
   const { metric, exact, status, verdict } = row;
   if (status === "failed") return row.note ?? "";
+  const details: string[] = [];
+  if (verdict.delta !== null) details.push(changeText(verdict.delta));
+  if (verdict.note !== null) details.push(verdict.note);
+  if (exact === null) return `${metric}: ${details.join(", ")}`;
   const values = `${clusterValue(row, "base")} → ${clusterValue(row, "head")}`;
-  const parts = [
-    ...(exact === null ? [] : [values]),
-    ...(verdict.delta === null ? [] : [changeText(verdict.delta)]),
-    ...(verdict.note === null ? [] : [verdict.note]),
-  ];
-  return `${metric}${exact === null ? ":" : ""} ${parts.join(", ")}`;
+  return `${metric} ${[values, ...details].join(", ")}`;
 }
 
-/** The rows of clusters that fail a gate, the worst first. */
+/** The rows that fail the gate, worst first: those whose simulation went wrong, then those whose measure rose. */
 export function failedClusters(all: readonly TimingRow[]): TimingRow[] {
-  return worstFirst(all).filter((row) => ["wrong", "regressed"].includes(stateOf(row)));
+  return clusterRows(all).filter((row) => ["wrong", "regressed"].includes(stateOf(row)));
 }
 
 /** Summarises all cluster results in a clause. Undefined if there are none. */
 export function clusterWords(all: readonly TimingRow[]): string | undefined {
-  const rows = worstFirst(all);
+  const rows = clusterRows(all);
   if (rows.length === 0) return undefined;
   const [first, ...others] = failedClusters(all);
   if (first !== undefined) {
     const verb = first.status === "failed" ? "fails" : "regressed";
     const more = others.length === 0 ? "" : `${others.length + 1} cluster measures are worse, and `;
-    return `${more}the ${first.id.replace("/", " ")} ${verb}: ${clusterText(first)}`;
+    // The ID "cluster/x" reads as "cluster x".
+    const cluster = first.id.replace("/", " ");
+    return `${more}the ${cluster} ${verb}: ${clusterText(first)}`;
   }
   const undecided = rows.filter((row) => stateOf(row) === "inconclusive").length;
   if (undecided === 0) return `no cluster measure rose (${rows.length} compared)`;
   return `${undecided} of ${rows.length} cluster measures could not be decided`;
 }
 
+/** The short form for the terminal and comments: a count by state, and a line per changed measure. Empty if no rows. */
 export function clusterListing(all: readonly TimingRow[]): Listing[] {
-  const rows = worstFirst(all);
+  const rows = clusterRows(all);
   if (rows.length === 0) return [];
   const counts = [...Map.groupBy(rows, stateOf)].map(
-    ([state, { length }]) => `${plural(length, "measure")} ${STATES[state]!}`,
+    ([state, { length }]) => `${plural(length, "measure")} ${SUMMARY_WORDS[state]!}`,
   );
   const changes = rows
     .filter((row) => stateOf(row) !== "same")
@@ -79,13 +88,14 @@ export function clusterListing(all: readonly TimingRow[]): Listing[] {
   return [{ name: NAME, summary: counts.join(", "), changes }];
 }
 
+/** The long form for the HTML page: `summary`, followed by a table of all measures. */
 export function clusterSection(all: readonly TimingRow[], summary: string): Section[] {
   const verdictOf = (row: TimingRow): string => {
     const state = row.status === "measured" ? STATE_WORDS[stateOf(row)] : row.status;
     const { note } = row.verdict;
     return note === null ? state : `${state}: ${note}`;
   };
-  const measures = tableOf("Means over the seeds, worst change first", worstFirst(all), [
+  const measures = tableOf("Means over the seeds, worst change first", clusterRows(all), [
     ["Benchmark", ({ id }) => id],
     ["Measure", ({ metric }) => metric, "text"],
     ["Base", (row) => clusterValue(row, "base")],

@@ -1,15 +1,18 @@
 /**
  * Renders timing records as one Markdown comment for a pull request. It always fits: GitHub refuses a
  * comment of more than 65 536 characters, so each text has a limit, and the full table gets the remaining space.
+ *
+ * From top to bottom, a comment has the outcome, the findings, a short table of the largest changes, a collapsed full
+ * table of all benchmarks (rows), further details, and the commands that reproduce the run.
  */
 import { escapeMarkdown, printable } from "../../escape.js";
 import { plural } from "../../format.js";
 import { machineLine } from "../../heading.js";
 import { codeBlock, renderMarkdownTable } from "../../formats/markdown.js";
 import { tableOf, wholeText, type Table } from "../../table.js";
-import { acceptedText } from "../../../records/timing/accept.js";
+import { acceptedText, type Accepted } from "../../../records/timing/accept.js";
 import { endingOf, type Ending, type TimingOptions } from "../../../records/timing/ending.js";
-import type { TimingRecord } from "../../../records/timing/record.js";
+import type { TimingHeader, TimingRecord } from "../../../records/timing/record.js";
 import { countsOf, wordsOf } from "./answer.js";
 import { taskWarnings } from "../tasks/warnings.js";
 import { listingsOf } from "./listings.js";
@@ -24,7 +27,9 @@ export const COMMENT_MARKER = "<!-- hearsay: paired measuring -->";
 /** Below GitHub's 65 536, so that a bot may add a line. */
 export const COMMENT_CHARS_MAX = 60_000;
 
-/** The limit on rows of the table that is always visible, and on entries of each list. */
+const PART_SEPARATOR = "\n\n";
+
+/** The limit on rows of the short table, and on entries of each list. */
 const ROWS_MAX = 20;
 const ENTRIES_MAX = 10;
 const COMMANDS_MAX = 3;
@@ -37,7 +42,7 @@ const CELL_CHARS_MAX = 80;
 const LINE_CHARS_MAX = 220;
 const COMMAND_CHARS_MAX = 1500;
 
-/** The worst outcome comes first, in the order of the exit codes. */
+/** The heading for each outcome (ending) of a run, the worst first. */
 const ENDINGS: Readonly<Record<Ending, string>> = {
   wrong: "✗ Wrong results, or nothing measured",
   interrupted: "△ Cut short",
@@ -57,39 +62,54 @@ export function renderTimingComment(
   const { question, answer, findings, notes } = wordsOf(records, all, options.title);
   const rows = judgedRows(all);
   const headers = records.map(({ header }) => header);
-  const machines = new Set(
-    headers.flatMap((header) =>
-      [header, ...(header.parts ?? [])].map(({ environment }) => machineLine(environment)),
-    ),
-  );
-  const moved = mostMoved(rows.filter(isNotable));
+  const shortTableRows = mostChanged(rows.filter(isNotable));
   const aboveFullTable = [
     COMMENT_MARKER,
-    `### ${endingText(records, rows, options)} · ${line(question)}`,
-    [`**${line(answer)}**`, ...findings.map(line)].join("  \n"),
+    `### ${endingText(records, rows, options)} · ${safeLine(question)}`,
+    [`**${safeLine(answer)}**`, ...findings.map(safeLine)].join("  \n"),
     // With a minimum count of 0, every verdict is listed.
     countsOf(rows, 0).join(" · "),
-    ...(moved.length === 0 ? [] : [renderMarkdownTable(verdictTable(moved))]),
+    ...(shortTableRows.length === 0 ? [] : [renderMarkdownTable(verdictTable(shortTableRows))]),
   ];
-  const remarks = [...workRemarks(all), ...taskWarnings(all.map(({ row }) => row))];
   const belowFullTable = [
-    ...workFindings(all).map(({ heading, lines }) =>
-      [line(heading), ...lines.map((each) => `- ${line(each)}`)].join("\n"),
-    ),
-    ...(remarks.length === 0 ? [] : [list("Remarks", remarks)]),
-    ...listingsOf(all.map(({ row }) => row)).map(({ name, summary, changes }) =>
-      changes.length === 0 ? `${name}: ${summary}.` : list(`${name}: ${summary}`, changes),
-    ),
-    ...(accepted.length === 0 ? [] : [list("Accept file", accepted.map(acceptedText))]),
-    [...limitList([...machines], "machines", MACHINES_MAX), ...notes].map(line).join("  \n"),
+    ...detailParts(all, accepted),
+    [...limitList(machineLines(headers), "machines", MACHINES_MAX), ...notes]
+      .map(safeLine)
+      .join("  \n"),
     ...commandBlocks(headers.map(({ command }) => printable(command))),
   ];
-  // The characters left for the collapsed table of all rows. Each part is followed by two newlines.
-  const room =
-    COMMENT_CHARS_MAX -
-    [...aboveFullTable, ...belowFullTable].reduce((sum, part) => sum + part.length + 2, 0);
-  const fullTable = moved.length < rows.length ? foldedTable(rows, room) : [];
-  return `${[...aboveFullTable, ...fullTable, ...belowFullTable].join("\n\n")}\n`;
+  const charsUsed = [...aboveFullTable, ...belowFullTable].reduce(
+    (sum, part) => sum + part.length + PART_SEPARATOR.length,
+    0,
+  );
+  const needsFullTable = shortTableRows.length < rows.length;
+  const fullTable = needsFullTable ? [renderFullTable(rows, COMMENT_CHARS_MAX - charsUsed)] : [];
+  return `${[...aboveFullTable, ...fullTable, ...belowFullTable].join(PART_SEPARATOR)}\n`;
+}
+
+/**
+ * In order: the functions whose work (executed steps) changed, remarks, results other than speed such as file sizes,
+ * and the entries of the accept file, in which a user lists intended slowdowns.
+ */
+function detailParts(all: readonly Measured[], accepted: readonly Accepted[]): string[] {
+  const rows = all.map(({ row }) => row);
+  const parts = workFindings(all).map(({ heading, lines }) =>
+    [safeLine(heading), ...lines.map((each) => `- ${safeLine(each)}`)].join("\n"),
+  );
+  const remarks = [...workRemarks(all), ...taskWarnings(rows)];
+  if (remarks.length > 0) parts.push(list("Remarks", remarks));
+  for (const { name, summary, changes } of listingsOf(rows)) {
+    const heading = `${name}: ${summary}`;
+    parts.push(changes.length === 0 ? `${heading}.` : list(heading, changes));
+  }
+  if (accepted.length > 0) parts.push(list("Accept file", accepted.map(acceptedText)));
+  return parts;
+}
+
+/** Describes each machine once. A record merged from shards has the environment of each shard in `parts`. */
+function machineLines(headers: readonly TimingHeader[]): string[] {
+  const runs = headers.flatMap((header) => [header, ...(header.parts ?? [])]);
+  return [...new Set(runs.map(({ environment }) => machineLine(environment)))];
 }
 
 function endingText(
@@ -99,23 +119,25 @@ function endingText(
 ): string {
   const endings = records.map((record) => endingOf(record, options));
   const worst = (Object.keys(ENDINGS) as Ending[]).find((ending) => endings.includes(ending));
+  // A suspect is an undecided benchmark that looks slower. It does not fail the run, so the heading must name it.
   const [suspect] = suspectsOf(rows);
   if (suspect !== undefined && (worst === "passed" || worst === "undecided")) {
-    return `? ${line(truncate(suspect.name, CELL_CHARS_MAX))} may be slower`;
+    return `? ${safeLine(truncate(suspect.name, CELL_CHARS_MAX))} may be slower`;
   }
   // A run also passes when no row was decided.
   if (worst === "passed" && isUndecided(rows)) return "? Nothing decided";
   return ENDINGS[worst ?? "wrong"];
 }
 
-/** The rows that changed most, in the order of the table. */
-function mostMoved(rows: readonly Measured[]): readonly Measured[] {
-  const distance = ({ row }: Measured): number => {
-    const sortKey = rank(row);
-    // A row without an estimate has the rank -Infinity, and must come last.
-    return sortKey === -Infinity ? -1 : Math.abs(sortKey);
+/** The rows that changed most in either direction, in their original order. */
+function mostChanged(rows: readonly Measured[]): readonly Measured[] {
+  const size = ({ row }: Measured): number => {
+    // `rank` is the change in multiples of the row's floor, which is the smallest change that counts.
+    const changeInFloors = rank(row);
+    const hasNoEstimate = changeInFloors === -Infinity;
+    return hasNoEstimate ? -1 : Math.abs(changeInFloors);
   };
-  const chosen = new Set(rows.toSorted((a, b) => distance(b) - distance(a)).slice(0, ROWS_MAX));
+  const chosen = new Set(rows.toSorted((a, b) => size(b) - size(a)).slice(0, ROWS_MAX));
   return rows.filter((row) => chosen.has(row));
 }
 
@@ -142,8 +164,8 @@ function verdictTable(rows: readonly Measured[]): Table {
   return { ...table, rows: short };
 }
 
-/** A collapsed table with as many rows as fit. */
-function foldedTable(rows: readonly Measured[], room: number): string[] {
+/** A collapsed table with as many rows as fit in `charsLeft`. */
+function renderFullTable(rows: readonly Measured[], charsLeft: number): string {
   const table = verdictTable(rows);
   const render = (count: number): string => {
     const missing = rows.length - count;
@@ -159,14 +181,14 @@ function foldedTable(rows: readonly Measured[], room: number): string[] {
   let tooMany = rows.length + 1;
   while (tooMany - fits > 1) {
     const count = (fits + tooMany) >> 1;
-    if (render(count).length + 2 < room) fits = count;
+    if (render(count).length + PART_SEPARATOR.length < charsLeft) fits = count;
     else tooMany = count;
   }
-  return [render(fits)];
+  return render(fits);
 }
 
 function list(heading: string, entries: readonly string[]): string {
-  const items = limitList(entries).map((entry) => `- ${line(entry)}`);
+  const items = limitList(entries).map((entry) => `- ${safeLine(entry)}`);
   return `#### ${heading}\n\n${items.join("\n")}`;
 }
 
@@ -192,7 +214,7 @@ function limitList(texts: readonly string[], nouns = "", max = ENTRIES_MAX): rea
 }
 
 /** One line of text within its limit, escaped. */
-function line(text: string): string {
+function safeLine(text: string): string {
   return escapeMarkdown(truncate(text, LINE_CHARS_MAX));
 }
 

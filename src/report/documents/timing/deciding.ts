@@ -1,6 +1,8 @@
 /**
- * Suggests how to decide inconclusive benchmarks (rows): a larger budget, more rounds, or a quieter machine. A row's
- * "floor" is the smallest change that counts. A "look" is a round count at which the gate checks the verdicts.
+ * Suggests how to decide inconclusive benchmarks (rows): a larger time budget, more rounds, or a quieter machine.
+ *
+ * The gate times a row in rounds, each of which gives one sample of ln(head time / base time). It tests for a verdict
+ * only after planned numbers of rounds, called "looks". If it finds a slowdown, it runs further rounds to confirm it.
  */
 import { voidingFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
@@ -19,50 +21,49 @@ const SHORT_ROUNDS = 2;
 const ROUNDS_ADVISED_MAX = 60;
 /** Four rounds for each of the four canaries (noise checks). */
 const CANARY_ROUNDS = 16;
-/** A margin for the session's reserve, and for a machine that is busier next time. */
+/** Allows for the share of a budget that the gate holds back for confirmations, and for a busier machine next time. */
 const MARGIN = 1.3;
 /** The assumed duration of a round, if the record has none. */
 const USUAL_ROUND_MS = 1500;
-/** The advice for a row with fewer than ROUNDS_MIN rounds whose rough estimate asks for more than ROUNDS_MIN. */
+/** The advice for a row that looks hard to decide, but has too few rounds for a reliable estimate. */
 const ROUNDS_IF_UNCERTAIN = 20;
+/** A row is taken to be decidable once its change is this many standard errors above or below its threshold. */
+const DECISIVE_STANDARD_ERRORS = 2.5;
 
 /** Up to two sentences: the flags that would decide some rows, and advice for those that are too noisy to decide. */
 export function decidingWords(rows: readonly Measured[]): string[] {
   const undecided = rows.filter(({ row }) => needsMoreRounds(row));
-  if (undecided.length === 0) return [];
-  // If there were too few rounds for a first verdict (`look` is 0), blame the budget, even on a noisy machine.
-  const isTooNoisy = ({ row, record }: Measured): boolean =>
-    (isUnstable(row, record) && row.verdict.look > 0) || roundsFor(row) > ROUNDS_ADVISED_MAX;
   const noisy = undecided.filter(isTooNoisy);
   const decidable = undecided.filter((one) => !isTooNoisy(one));
-  // Suggest --count only if the step counts differ.
-  const countFlag = noisy.some(({ row: { work } }) => work?.isRepeatable === true && !work.isEqual)
-    ? ", --count"
-    : "";
-  // `remedy` is a function because flagsFor needs at least one row.
-  const sentence = ({ length }: readonly Measured[], remedy: () => string): string[] =>
-    length === 0 ? [] : [`To decide ${plural(length, "benchmark")}, use ${remedy()}.`];
-  return [
-    ...sentence(decidable, () =>
-      flagsFor(
-        decidable[0]!.record,
-        decidable.map(({ row }) => row),
-      ),
-    ),
-    ...sentence(
-      noisy,
-      () => `a quieter machine (hearsay doctor)${countFlag}, or longer benchmarks`,
-    ),
-  ];
+  const sentences: string[] = [];
+  if (decidable.length > 0) {
+    const decidableRows = decidable.map(({ row }) => row);
+    const flags = flagsFor(decidable[0]!.record, decidableRows);
+    sentences.push(`To decide ${plural(decidable.length, "benchmark")}, use ${flags}.`);
+  }
+  if (noisy.length > 0) {
+    // --count judges by executed steps instead of time, so it helps only if the step counts (`work`) differ.
+    const doStepsDiffer = noisy.some(
+      ({ row: { work } }) => work?.isRepeatable === true && !work.isEqual,
+    );
+    const remedy = `a quieter machine (hearsay doctor)${doStepsDiffer ? ", --count" : ""}, or longer benchmarks`;
+    sentences.push(`To decide ${plural(noisy.length, "benchmark")}, use ${remedy}.`);
+  }
+  return sentences;
 }
 
-/** Older records lack `obstacle`, so the canaries are checked too. */
-function isUnstable({ verdict }: TimingRow, { header }: TimingRecord): boolean {
-  return verdict.obstacle === "unstable" || header.canaries.some(({ stable }) => !stable);
+function isTooNoisy({ row, record }: Measured): boolean {
+  // Older records do not give the obstacle to a verdict, so the canaries are checked too.
+  const wasMachineUnstable =
+    row.verdict.obstacle === "unstable" || record.header.canaries.some(({ stable }) => !stable);
+  // A row that did not reach its first look lacked budget, however noisy the machine was.
+  const reachedFirstLook = row.verdict.look > 0;
+  return (wasMachineUnstable && reachedFirstLook) || roundsFor(row) > ROUNDS_ADVISED_MAX;
 }
 
-/** Whether more rounds could decide the row. They cannot reveal deferred work or fix a flawed benchmark. */
+/** Whether the row is inconclusive, and more rounds could decide it. */
 function needsMoreRounds(row: TimingRow): boolean {
+  // No number of rounds helps if the head defers work until after the timed call, or if the benchmark is defective.
   const isUndecidable = isDeferring(row.work) || voidingFlaw(row) !== undefined;
   // The note of a skipped row has its own advice.
   return (
@@ -78,63 +79,81 @@ function ratiosOf({ rounds }: TimingRow): number[] {
   return rounds.filter(({ confirms }) => !confirms).map(roundLogRatio);
 }
 
-/** Estimates the rounds needed to put the change 2.5 standard errors from the floor. The error shrinks as 1 / sqrt(rounds). */
+/** Estimates the total number of rounds that would decide the row. */
 function roundsFor(row: TimingRow): number {
-  const { delta, standardError, floor, rounds, obstacle } = row.verdict;
+  const { delta, standardError, floor, rounds: roundsDone, obstacle } = row.verdict;
   const ratios = ratiosOf(row);
   if (row.work?.isUnedited === true && ratios.length < SHORT_ROUNDS) return SHORT_ROUNDS;
-  // A row without a verdict's estimate uses one from its rounds so far.
+  // Before the first look, the verdict has no mean log ratio (`delta`), so the rounds so far supply one.
   const earlyEstimate = ratios.length < 2 ? null : trimmedEstimate(ratios);
   const mean = delta ?? earlyEstimate?.mean;
   const error = standardError ?? earlyEstimate?.standardError;
   if (mean === undefined || error === undefined) return ROUNDS_MIN;
-  // The distance is in log units, and is kept above 0 for the division.
-  const distanceFromFloor = Math.max(1e-4, Math.abs(Math.abs(mean) - Math.log1p(floor)));
-  const needed = rounds * ((2.5 * error) / distanceFromFloor) ** 2;
-  // A few rounds are not enough to call a row hopeless.
-  if (rounds < ROUNDS_MIN) return needed > ROUNDS_MIN ? ROUNDS_IF_UNCERTAIN : ROUNDS_MIN;
+  // The floor is the smallest relative change that counts. The threshold is the same change as a log ratio.
+  const threshold = Math.log1p(floor);
+  // The distance is kept above 0 for the division.
+  const distance = Math.max(1e-4, Math.abs(Math.abs(mean) - threshold));
+  // The error shrinks as 1 / sqrt(rounds), so halving it takes four times the rounds.
+  const needed = roundsDone * ((DECISIVE_STANDARD_ERRORS * error) / distance) ** 2;
+  if (roundsDone < ROUNDS_MIN) return needed > ROUNDS_MIN ? ROUNDS_IF_UNCERTAIN : ROUNDS_MIN;
   // An unconfirmed slowdown lacks only its confirmation.
-  if (obstacle === "unconfirmed") return rounds;
+  if (obstacle === "unconfirmed") return roundsDone;
   const neededEven = 2 * Math.ceil(needed / 2);
-  return Math.max(rounds + 2, neededEven);
+  return Math.max(roundsDone + 2, neededEven);
 }
 
-/** Estimates --rounds and --budget for a rerun, including the time to rebuild and to repeat the other benchmarks. */
-function flagsFor({ header, rows }: TimingRecord, undecided: readonly TimingRow[]): string {
-  // Step 1: decide whether to advise --rounds. It is advised if the run's round limit (its last look) is too low for
-  // the most demanding row, or if the command had no --budget to raise.
+/** A repeat of the whole run that should decide the `undecided` rows. */
+interface Rerun {
+  readonly undecided: readonly TimingRow[];
+  readonly looks: readonly number[];
+  /** The value to advise for --rounds, or null if a larger --budget is enough. */
+  readonly roundsFlag: number | null;
+}
+
+/** The flags for a rerun: "--rounds 20 --budget 5m", or only "--budget 5m". */
+function flagsFor(record: TimingRecord, undecided: readonly TimingRow[]): string {
+  const { command, looks } = record.header;
   const roundsNeeded = Math.max(ROUNDS_MIN, ...undecided.map(roundsFor));
-  const hadBudget = flagsOf(argumentsOf(header.command), ["--budget"]).length > 0;
-  const setsRoundsFlag = roundsNeeded > header.looks.at(-1)! || !hadBudget;
-  // Step 2: find the rows that the rerun will time, and the usual duration of a round.
-  const timed = rows.filter(
+  const roundsAllowed = looks.at(-1)!;
+  const hadBudget = flagsOf(argumentsOf(command), ["--budget"]).length > 0;
+  const roundsFlag = roundsNeeded > roundsAllowed || !hadBudget ? roundsNeeded : null;
+  const budget = `--budget ${budgetMinutes(record, { undecided, looks, roundsFlag })}m`;
+  return roundsFlag === null ? budget : `--rounds ${roundsFlag} ${budget}`;
+}
+
+/** The time that the rerun takes for its builds, its canaries and all rows, including those already decided. */
+function budgetMinutes({ header, rows }: TimingRecord, rerun: Rerun): number {
+  const rowsToTime = rows.filter(
     (row) =>
       row.metric === "wall" &&
       row.scope !== "canary" &&
       (row.rounds.length > 0 || needsMoreRounds(row)),
   );
-  const meanRoundMs = (measuredRows: readonly TimingRow[]): number | undefined => {
-    const rounds = measuredRows.flatMap((row) => row.rounds);
-    const ms = rounds.reduce((sum, { costMs }) => sum + costMs, 0);
-    return rounds.length === 0 ? undefined : ms / rounds.length;
-  };
-  const usualMs = meanRoundMs(rows) ?? USUAL_ROUND_MS;
-  // Step 3: estimate the rerun's time for one row. A decided row wants as many rounds as it took this time.
-  const rowMs = (row: TimingRow): number => {
-    const wanted = undecided.includes(row) ? roundsFor(row) : ratiosOf(row).length;
-    const roundMs = meanRoundMs([row]) ?? usualMs;
-    // With --rounds, assume that every row runs that many. Without it, a row runs until the next look, unless it passes
-    // within SHORT_ROUNDS, as unedited code usually does.
-    if (!setsRoundsFlag && wanted <= SHORT_ROUNDS) return wanted * roundMs;
-    const roundsAtNextLook = header.looks.find((look) => look >= wanted) ?? wanted;
-    const rounds = setsRoundsFlag ? roundsNeeded : roundsAtNextLook;
-    // The sum is positive if the mean log ratio exceeds the floor.
-    const isSlower = ratiosOf(row).reduce((sum, ratio) => sum + ratio - row.verdict.floor, 0) > 0;
-    // Allow for one extra round, and for the rounds that confirm a slowdown.
-    return (1 + rounds + (isSlower ? ROUNDS_MIN : 0)) * roundMs;
-  };
-  // Step 4: add up the rows, the canaries and the setup, and round up to minutes.
-  const ms = timed.reduce((sum, row) => sum + rowMs(row), CANARY_ROUNDS * usualMs);
-  const minutes = Math.max(1, Math.ceil((MARGIN * ((header.setupMs ?? 0) + ms)) / 60_000));
-  return `${setsRoundsFlag ? `--rounds ${roundsNeeded} ` : ""}--budget ${minutes}m`;
+  const usualRoundMs = meanRoundMs(rows) ?? USUAL_ROUND_MS;
+  let timingMs = CANARY_ROUNDS * usualRoundMs;
+  for (const row of rowsToTime) {
+    timingMs += roundsInRerun(row, rerun) * (meanRoundMs([row]) ?? usualRoundMs);
+  }
+  const totalMs = (header.setupMs ?? 0) + timingMs;
+  return Math.max(1, Math.ceil((MARGIN * totalMs) / 60_000));
+}
+
+function roundsInRerun(row: TimingRow, { undecided, looks, roundsFlag }: Rerun): number {
+  // A row that is already decided is expected to need as many rounds as it did this time.
+  const needed = undecided.includes(row) ? roundsFor(row) : ratiosOf(row).length;
+  if (roundsFlag === null && needed <= SHORT_ROUNDS) return needed;
+  // With --rounds, assume that every row runs that many. Without it, a row runs until the next look.
+  const nextLook = looks.find((look) => look >= needed) ?? needed;
+  const planned = roundsFlag ?? nextLook;
+  // The sum is positive if the mean log ratio exceeds the floor.
+  const isSlower = ratiosOf(row).reduce((sum, ratio) => sum + ratio - row.verdict.floor, 0) > 0;
+  const confirming = isSlower ? ROUNDS_MIN : 0;
+  const spare = 1;
+  return spare + planned + confirming;
+}
+
+function meanRoundMs(rows: readonly TimingRow[]): number | undefined {
+  const rounds = rows.flatMap((row) => row.rounds);
+  const ms = rounds.reduce((sum, { costMs }) => sum + costMs, 0);
+  return rounds.length === 0 ? undefined : ms / rounds.length;
 }

@@ -1,4 +1,9 @@
-/** The report for paired base/head timings: which benchmarks changed, and with what certainty. */
+/**
+ * The report for paired base/head timings: which benchmarks changed, and with what certainty.
+ *
+ * A row is one metric of one benchmark. Its speed is either timed, or counted in executed steps (`--count`). The raw
+ * times come in quads: four timed blocks of calls, two by the base (A) and two by the head (B).
+ */
 import type { TimingRecord, TimingRow } from "../../../records/timing/record.js";
 import type { TimingOptions } from "../../../records/timing/ending.js";
 import {
@@ -44,6 +49,7 @@ import { profileSection, profilesOf } from "./profiles.js";
 import { usageSection } from "./usage.js";
 import { COUNT_LIMITS, workRemarks, workSection } from "./work.js";
 
+/** Assembles the content from which the HTML page, the terminal output and the exports are rendered. */
 export function pairedContent(
   records: readonly TimingRecord[],
   options: TimingOptions = {},
@@ -57,7 +63,7 @@ export function pairedContent(
   const isCountOnly = timed.length === 0 && counted.length > 0;
   const isPartial = headers.some(({ status }) => status === "partial");
   const [mainChart, ...otherCharts] = forestCharts(timed.length > 0 ? timed : counted);
-  // Pack the raw timings lazily: this is slow, and only the HTML page needs them.
+  // The raw times are compressed on first use, because this is slow and only the HTML page embeds them.
   let packed: PackedRaw | undefined;
   const raw = (): PackedRaw => (packed ??= packRaw(records));
   return {
@@ -95,6 +101,7 @@ export function pairedContent(
     get data() {
       return { measured: raw().packed };
     },
+    // The script that the page runs in the browser.
     client: "measure",
     records,
     csv: () => csvOf(records),
@@ -103,8 +110,8 @@ export function pairedContent(
   };
 }
 
-function environmentSection(records: readonly TimingRecord[], isCount: boolean): Section[] {
-  const lead = isCount
+function environmentSection(records: readonly TimingRecord[], hasCountedRows: boolean): Section[] {
+  const lead = hasCountedRows
     ? "Base and head were counted with the same Node and flags."
     : "Base and head were interleaved on the same machine, with the same Node and flags.";
   return section(
@@ -115,12 +122,16 @@ function environmentSection(records: readonly TimingRecord[], isCount: boolean):
 }
 
 function stateOfRun(all: readonly Measured[], isPartial: boolean): ReportContent["state"] {
+  // A row is accepted if the user has listed its slowdown as intended.
   const hasUnaccepted = (state: "wrong" | "regressed"): boolean =>
     all.some(({ row, isAccepted }) => stateOf(row) === state && !isAccepted);
   if (hasUnaccepted("wrong")) return "wrong";
+  // "missed" is a report's word for slower than allowed.
   if (hasUnaccepted("regressed")) return "missed";
   if (isPartial) return "partial";
-  return isUndecided(judgedRows(all)) || suspectsOf(all).length > 0 ? "undecided" : "fine";
+  const isNothingDecided = isUndecided(judgedRows(all));
+  const mayBeSlower = suspectsOf(all).length > 0;
+  return isNothingDecided || mayBeSlower ? "undecided" : "fine";
 }
 
 /** This many rows get a table of their rounds, which works without scripts. */
@@ -133,17 +144,20 @@ function rowSection(
   { packed }: PackedRaw,
 ): readonly Section[] {
   const hasQuads = ({ rounds }: TimingRow): boolean => rounds.some(({ quads }) => quads.length > 0);
-  const options = packed.rows.flatMap(({ name, quads, record, place }, index) => {
-    const row = records[record]!.rows[place]!;
-    const isShown = quads !== null && row.scope !== "canary" && hasQuads(row);
-    return isShown ? [`<option value="${index}">${escape(name)}</option>`] : [];
+  const optionTags = packed.rows.flatMap((packedRow, index) => {
+    // A packed row refers to its original by two indices. Its `quads` are null if they did not fit in the page.
+    const row = records[packedRow.record]!.rows[packedRow.place]!;
+    const isNoiseCheck = row.scope === "canary";
+    if (packedRow.quads === null || isNoiseCheck || !hasQuads(row)) return [];
+    return [`<option value="${index}">${escape(packedRow.name)}</option>`];
   });
-  if (options.length === 0) return [];
-  const tables = byWeight(rows)
+  if (optionTags.length === 0) return [];
+  const mostImportantFirst = byWeight(rows);
+  const tables = mostImportantFirst
     .filter(({ row }) => hasQuads(row))
     .slice(0, ROUND_TABLES)
     .map(({ row, name }) => folded(`Rounds of ${name}`, table(roundsTable(row, name))));
-  const choice = `<p class="row-choice live-only"><label for="row-name">Benchmark</label> <select id="row-name">${options.join("")}</select> <button type="button" id="row-before">Previous</button> <button type="button" id="row-next">Next</button></p>
+  const choice = `<p class="row-choice live-only"><label for="row-name">Benchmark</label> <select id="row-name">${optionTags.join("")}</select> <button type="button" id="row-before">Previous</button> <button type="button" id="row-next">Next</button></p>
 <div class="charts live-only" id="row-charts"></div>
 <p class="note" id="row-note"></p>`;
   return section("row", "One benchmark in detail", [
@@ -156,43 +170,36 @@ function rowSection(
   ]);
 }
 
-/**
- * Sections for results other than speed: clusters, memory and loading, protocol behaviour and file sizes. In the last
- * two, changes come first and the rest is collapsed.
- */
+/** A section for each kind of result other than speed. `listingsOf` names and summarises the kinds that the run has. */
 function listingSections(all: readonly Measured[]): readonly Section[] {
   const allRows = all.map(({ row }) => row);
+  const ofKind = (kind: TimingRow["kind"]) => all.filter(({ row }) => row.kind === kind);
   return listingsOf(allRows).flatMap(({ name, summary }) => {
     if (name === "Clusters") return clusterSection(allRows, summary);
     if (name === "Memory and loading") return usageSection(allRows, summary);
-    const rows = all.filter(({ row }) => row.kind === (name === "Sizes" ? "size" : "exact"));
-    const same = rows.filter(({ row }) => row.verdict.state === "same");
-    const changed = rows.filter(({ row }) => row.verdict.state !== "same");
-    return section(name.toLowerCase(), name, [
-      text(`${summary}. This is exact, and independent of speed.`, "lead"),
-      ...table(exactTable(`${name}: what changed`, changed)),
-      folded(`${same.length} unchanged`, table(exactTable(`${name}: unchanged`, same))),
-    ]);
+    if (name === "Sizes") return exactSection(name, summary, ofKind("size"));
+    // What remains is "Behaviour": protocol metrics that are compared for equality.
+    return exactSection(name, summary, ofKind("exact"));
   });
 }
 
-/**
- * The download buttons, and a description of the method: counting steps, or timing.
- * @param isCount whether the verdicts are based on step counts
- */
+/** A section for values that have no noise. The changed ones come first, and the rest are collapsed. */
+function exactSection(name: string, summary: string, rows: readonly Measured[]): Section[] {
+  const same = rows.filter(({ row }) => row.verdict.state === "same");
+  const changed = rows.filter(({ row }) => row.verdict.state !== "same");
+  return section(name.toLowerCase(), name, [
+    text(`${summary}. This is exact, and independent of speed.`, "lead"),
+    ...table(exactTable(`${name}: what changed`, changed)),
+    folded(`${same.length} unchanged`, table(exactTable(`${name}: unchanged`, same))),
+  ]);
+}
+
+/** The download buttons, and a description of the method: counting steps, or timing. */
 function dataBlocks(
-  { packed, quads: rowsWithQuads, warmUps: rowsWithWarmUps }: PackedRaw,
+  raw: PackedRaw,
   records: readonly TimingRecord[],
-  isCount: boolean,
+  isCountOnly: boolean,
 ): readonly Block[] {
-  const count = packed.rows.length;
-  const includedText =
-    rowsWithWarmUps === count
-      ? `The raw quads and warm-ups of all ${count} benchmarks are in this page`
-      : `The record has all ${count} benchmarks. This page includes raw quads for the ${rowsWithQuads} most important and warm-ups for ${rowsWithWarmUps}`;
-  const precision = packed.isExact
-    ? "exactly as in the record"
-    : "with block times rounded to the nanosecond";
   const isTimed = records.some(({ rows }) =>
     rows.some(({ kind, rounds }) => kind !== "exact" && rounds.length > 0),
   );
@@ -203,20 +210,33 @@ function dataBlocks(
     kind: "html",
     html: `<p class="downloads"><button type="button" id="download-record">Download records (JSON Lines)</button>${quadsButton}</p>`,
   };
+  if (isCountOnly) return [downloads, ...countingMethod(isTimed)];
+  if (isTimed) return [downloads, ...timingMethod(raw)];
+  return [downloads, text("Nothing was timed.")];
+}
+
+function countingMethod(isAlsoTimed: boolean): Block[] {
   const countingText =
     "Both sides made the same calls, and every step of JavaScript and WebAssembly was counted. A benchmark regresses when its step count grows by more than its floor.";
   const crossCheckText =
     "Each benchmark that changed was also timed briefly. It stays undecided if the time contradicts the counts, and regresses if it takes twice as long.";
-  if (isCount)
-    return [
-      downloads,
-      text(countingText),
-      text(COUNT_LIMITS),
-      ...(isTimed ? [text(crossCheckText)] : []),
-    ];
-  if (!isTimed) return [downloads, text("Nothing was timed.")];
+  return [text(countingText), text(COUNT_LIMITS), ...(isAlsoTimed ? [text(crossCheckText)] : [])];
+}
+
+function timingMethod({
+  packed,
+  quads: rowsWithQuads,
+  warmUps: rowsWithWarmUps,
+}: PackedRaw): Block[] {
+  const count = packed.rows.length;
+  const includedText =
+    rowsWithWarmUps === count
+      ? `The raw quads and warm-ups of all ${count} benchmarks are in this page`
+      : `The record has all ${count} benchmarks. This page includes raw quads for the ${rowsWithQuads} most important and warm-ups for ${rowsWithWarmUps}`;
+  const precision = packed.isExact
+    ? "exactly as in the record"
+    : "with block times rounded to the nanosecond";
   return [
-    downloads,
     text(`${includedText}, ${precision}.`),
     text(
       "A round starts a fresh process for base and head, warms both up and times quads of four blocks, ABBA or BAAB. Each quad gives a log ratio of head time to base time, and the median over a round's quads is one sample. The reported change is the mean over rounds, with a Student's t confidence interval. A benchmark regresses when its slowdown exceeds its floor, at a false discovery rate of 5 % across all benchmarks, and new rounds confirm it. A large change that appears in every round needs fewer rounds. The head's time in the tables is the base's median times this ratio.",

@@ -1,4 +1,7 @@
-/** The key figures (tiles) of a timing report: the benchmarks that determine its outcome. */
+/**
+ * Chooses the facts of a timing report: the few key figures that are shown below its headline. A row is one metric of
+ * one benchmark, compared between a base and a head commit.
+ */
 import { resultFlaw } from "../../../records/timing/flaws.js";
 import type { TimingRow, VerdictState } from "../../../records/timing/record.js";
 import { USAGE_METRICS, type UsageName } from "../../../records/timing/usage.js";
@@ -15,7 +18,7 @@ import {
   stateOf,
   type Measured,
 } from "./rows.js";
-import { suspectsOf } from "./suspects.js";
+import { suspectsOf, type Suspect } from "./suspects.js";
 import { grownUsage } from "./usage.js";
 import { causeWords } from "./work.js";
 
@@ -29,45 +32,61 @@ const VERDICTS: Readonly<Partial<Record<VerdictState, Verdict>>> = {
  * of the benchmarks that are not slower.
  */
 export function factsOf(all: readonly Measured[]): readonly Fact[] {
-  const rows = judgedRows(all).filter(({ row }) => row.status === "measured");
-  if (rows.length === 0 || all.some(({ row }) => stateOf(row) === "wrong")) return [];
-  const inState = (state: VerdictState) => rows.filter(({ row }) => row.verdict.state === state);
-  const mostGrownUsage = grownUsage(all.map(({ row }) => row))[0];
-  const usageFacts = all.filter(({ row }) => row === mostGrownUsage).map(usageFact);
-  const changes = [
-    ...byWeight(inState("regressed")).map(changeFact),
-    ...suspectsOf(all).map(({ name, row, change, ci95, isTime }): Fact => ({
-      name: `${isTime ? figureName(row) : "Steps"} of ${name}`,
-      ...changeReading(change, ci95),
-      verdict: "undecided",
-      note: sidesText(row) ?? undefined,
-    })),
-    ...usageFacts,
-    ...byWeight(inState("improved")).map(changeFact),
-  ];
-  // If every benchmark is among the changes, there is nothing left to count.
-  const changedBenchmarks = changes.length - usageFacts.length;
-  if (changedBenchmarks === rows.length) return changes.slice(0, FACTS_MAX);
-  const notSlower = inState("equivalent").length + inState("improved").length;
-  const hasRegression = inState("regressed").length > 0;
-  // Next to a regression, "0 of 140" would read as if every row were slower.
-  if (notSlower === 0 && hasRegression) return changes.slice(0, FACTS_MAX);
-  // A regression has its own tile, which carries the verdict.
-  const verdictIfNotAll = hasRegression ? undefined : "undecided";
-  const count: Fact = {
+  const speedRows = judgedRows(all).filter(({ row }) => row.status === "measured");
+  if (speedRows.length === 0 || all.some(({ row }) => stateOf(row) === "wrong")) return [];
+  // `byWeight` puts the largest change first.
+  const regressions = byWeight(inState(speedRows, "regressed")).map(changeFact);
+  const suspects = suspectsOf(all).map(suspectFact);
+  const improvements = byWeight(inState(speedRows, "improved")).map(changeFact);
+  const facts = [...regressions, ...suspects, ...usageRiseFacts(all), ...improvements];
+
+  const hasEveryRowAFact =
+    regressions.length + suspects.length + improvements.length === speedRows.length;
+  const count = hasEveryRowAFact ? null : notSlowerFact(speedRows);
+  if (count === null) return facts.slice(0, FACTS_MAX);
+  return [...facts.slice(0, FACTS_MAX - 1), count];
+}
+
+function inState(rows: readonly Measured[], state: VerdictState): Measured[] {
+  return rows.filter(({ row }) => row.verdict.state === state);
+}
+
+/** "138 of 140" benchmarks are not slower. Null if the count would mislead. */
+function notSlowerFact(rows: readonly Measured[]): Fact | null {
+  const notSlower = inState(rows, "equivalent").length + inState(rows, "improved").length;
+  const hasRegression = inState(rows, "regressed").length > 0;
+  // Next to a regression, "0 of 140" would read as if every row were slower, though most may only be undecided.
+  if (notSlower === 0 && hasRegression) return null;
+  // Next to a regression the count has no verdict, because the regression's own fact carries it.
+  let verdict: Verdict | undefined;
+  if (notSlower === rows.length) verdict = "met";
+  else if (!hasRegression) verdict = "undecided";
+  return {
     name: "Benchmarks that are not slower",
     unit: "count",
     value: notSlower,
     total: rows.length,
-    verdict: notSlower === rows.length ? "met" : verdictIfNotAll,
+    verdict,
   };
-  return [...changes.slice(0, FACTS_MAX - 1), count];
 }
 
+/** A suspect is an undecided benchmark that looks slower, by its time or by its count of executed steps. */
+function suspectFact({ name, row, change, ci95, isTime }: Suspect): Fact {
+  return {
+    name: `${isTime ? figureName(row) : "Steps"} of ${name}`,
+    ...changeReading(change, ci95),
+    verdict: "undecided",
+    note: sidesText(row) ?? undefined,
+  };
+}
+
+/** A confirmed change. Its note reads like "1.2 µs → 3.1 µs; accepted; more work in mix (hash.js:12)". */
 function changeFact({ name, row, isAccepted }: Measured): Fact {
   const notes = [sidesText(row), isAccepted && "accepted", causeWords({ row })];
   const { delta, ci95 } = estimateOf(row);
-  const isFasterButFlawed = resultFlaw(row) && row.verdict.state === "improved";
+  // A speed-up is not called better if the head returns a different value than the base.
+  const returnsOtherValue = resultFlaw(row) !== undefined;
+  const isFasterButFlawed = returnsOtherValue && row.verdict.state === "improved";
   return {
     name: `${isOfSteps(row) ? "Steps" : figureName(row)} of ${name}`,
     ...changeReading(delta!, ci95),
@@ -76,10 +95,17 @@ function changeFact({ name, row, isAccepted }: Measured): Fact {
   };
 }
 
+/** The fact on the worst rise in usage, which is memory or load time. Empty if nothing rose. */
+function usageRiseFacts(all: readonly Measured[]): Fact[] {
+  const [worst] = grownUsage(all.map(({ row }) => row));
+  return all.filter(({ row }) => row === worst).map(usageFact);
+}
+
 function usageFact({ row, isAccepted }: Measured): Fact {
   const { base, head } = row.exact!;
   return {
     name: `${asSentence(USAGE_METRICS[row.metric as UsageName].title)}: ${row.id}`,
+    // The values are text that already includes their real unit.
     unit: "count",
     before: { value: formatValue(base, formatOf(row)) },
     value: formatValue(head, formatOf(row)),
@@ -88,7 +114,10 @@ function usageFact({ row, isAccepted }: Measured): Fact {
   };
 }
 
-/** Other metrics are simply called "Change", because the benchmark's name already includes the metric. */
+/**
+ * Names a change that is not in steps. A row of the kind "count" then shows the time from its brief cross-check. Any
+ * metric other than time is called "Change", because the row's name already includes that metric.
+ */
 function figureName(row: TimingRow): string {
   return row.kind === "count" || formatOf(row) === "nanoseconds" ? "Time" : "Change";
 }

@@ -1,4 +1,7 @@
-/** Exports timing records as CSV rows and OpenMetrics gauges. */
+/**
+ * Exports timing records as CSV and as OpenMetrics gauges. A record compares two sides, a base and a head commit, and
+ * has one row per benchmark and metric. A canary is a row that compares identical code, to detect a noisy machine.
+ */
 import {
   verdictStateSchema,
   type TimingHeader,
@@ -14,38 +17,46 @@ import { changeOf, sideTime } from "./rows.js";
 type Value = string | number | null;
 type Side = "base" | "head";
 
-/** The ratios exported per benchmark. Changes are fractions: 0.02 means 2 % slower. */
-const RATIOS: readonly (readonly [
-  column: string,
-  gauge: string,
-  help: string,
-  of: (verdict: Verdict) => number | null,
-])[] = [
-  [
-    "change",
-    "change",
-    "Time of the head divided by time of the base, minus 1: 0.02 is 2 % slower.",
-    ({ delta }) => relativeChange(delta),
-  ],
-  [
-    "ci95_low",
-    "change_low",
-    "Lower end of the change's 95 % interval.",
-    ({ ci95 }) => relativeChange(ci95?.[0]),
-  ],
-  [
-    "ci95_high",
-    "change_high",
-    "Upper end of the change's 95 % interval.",
-    ({ ci95 }) => relativeChange(ci95?.[1]),
-  ],
-  ["floor", "floor", "Smallest change that counts.", ({ floor }) => floor],
-  [
-    "detectable",
-    "detectable",
-    "Change that would have been found with 80 % power.",
-    ({ detectable }) => detectable,
-  ],
+/** A figure of a row's verdict that both formats export. It is a fraction: 0.02 means 2 %. */
+interface Ratio {
+  readonly csvColumn: string;
+  /** The gauge's name, without its prefix and unit. */
+  readonly gauge: string;
+  readonly help: string;
+  readonly read: (verdict: Verdict) => number | null;
+}
+
+const RATIOS: readonly Ratio[] = [
+  {
+    csvColumn: "change",
+    gauge: "change",
+    help: "Time of the head divided by time of the base, minus 1: 0.02 is 2 % slower.",
+    read: ({ delta }) => relativeChange(delta),
+  },
+  {
+    csvColumn: "ci95_low",
+    gauge: "change_low",
+    help: "Lower end of the change's 95 % interval.",
+    read: ({ ci95 }) => relativeChange(ci95?.[0]),
+  },
+  {
+    csvColumn: "ci95_high",
+    gauge: "change_high",
+    help: "Upper end of the change's 95 % interval.",
+    read: ({ ci95 }) => relativeChange(ci95?.[1]),
+  },
+  {
+    csvColumn: "floor",
+    gauge: "floor",
+    help: "Smallest change that counts.",
+    read: ({ floor }) => floor,
+  },
+  {
+    csvColumn: "detectable",
+    gauge: "detectable",
+    help: "Change that would have been found with 80 % power.",
+    read: ({ detectable }) => detectable,
+  },
 ];
 
 function relativeChange(logRatio: number | null | undefined): number | null {
@@ -69,43 +80,48 @@ const ROW_COLUMNS: Readonly<Record<string, (row: TimingRow) => Value>> = {
   status: ({ status }) => status,
   state: ({ verdict }) => verdict.state,
   note: ({ verdict, note }) => verdict.note ?? note,
-  base: (row) => valueOf(row, "base"),
-  head: (row) => valueOf(row, "head"),
+  base: (row) => sideValue(row, "base"),
+  head: (row) => sideValue(row, "head"),
   ...Object.fromEntries(
-    RATIOS.map(([column, , , of]) => [column, ({ verdict }: TimingRow) => of(verdict)]),
+    RATIOS.map(({ csvColumn, read }) => [csvColumn, ({ verdict }: TimingRow) => read(verdict)]),
   ),
   p_regressed: ({ verdict }) => verdict.pRegressed,
   p_improved: ({ verdict }) => verdict.pImproved,
   p_equivalent: ({ verdict }) => verdict.pEquivalent,
   rounds: ({ verdict }) => verdict.rounds,
+  // A verdict is tested at planned points during the rounds. `look` is the number of the test, counted from 1.
   look: ({ verdict }) => verdict.look,
 };
 
-function valueOf(row: TimingRow, side: Side): number | null {
+/** The side's single value (`exact`) if the row has one, such as a size or a step count. Otherwise its median time. */
+function sideValue(row: TimingRow, side: Side): number | null {
   if (row.exact !== null) return row.exact[side];
+  // A step count that is missing must not be replaced by a time.
   return row.kind === "count" ? null : sideTime(row, side);
 }
 
-/** One line per row and metric, canaries too; the raw quads are in the record. */
+/** One line per row, including canaries. The individual timings are not exported. */
 export function csvOf(records: readonly TimingRecord[]): Csv {
   return {
     columns: [...Object.keys(HEADER_COLUMNS), ...Object.keys(ROW_COLUMNS)],
     rows: records.flatMap(({ header, rows }) => {
-      const shared = Object.values(HEADER_COLUMNS).map((of) => of(header));
-      return rows.map((row) => [...shared, ...Object.values(ROW_COLUMNS).map((of) => of(row))]);
+      const shared = Object.values(HEADER_COLUMNS).map((read) => read(header));
+      return rows.map((row) => [...shared, ...Object.values(ROW_COLUMNS).map((read) => read(row))]);
     }),
   };
 }
 
-interface Labelled {
+/** A record's exported rows, and the labels that tell its samples from those of other records. */
+interface LabelledRecord {
   readonly header: TimingHeader;
   readonly labels: Readonly<Record<string, string>>;
   readonly rows: readonly TimingRow[];
 }
 
 /**
- * The samples of a single record have no id, so that successive runs form one series. With several
- * records, the id distinguishes them.
+ * The OpenMetrics families, each of which is one gauge with its samples. If there are several records, a label with
+ * the record's ID distinguishes their samples. A single record gets no such label, so that successive runs form one
+ * time series.
  */
 export function familiesOf(records: readonly TimingRecord[]): readonly Family[] {
   const labelled = records.map(({ header, rows }) => ({
@@ -117,7 +133,7 @@ export function familiesOf(records: readonly TimingRecord[]): readonly Family[] 
   return [...runFamilies(labelled), ...rowFamilies(labelled)];
 }
 
-function runFamilies(records: readonly Labelled[]): Family[] {
+function runFamilies(records: readonly LabelledRecord[]): Family[] {
   return [
     {
       name: "hearsay_measure_run",
@@ -158,22 +174,22 @@ function runFamilies(records: readonly Labelled[]): Family[] {
   ];
 }
 
-function rowFamilies(records: readonly Labelled[]): Family[] {
+function rowFamilies(records: readonly LabelledRecord[]): Family[] {
   const rows = records.flatMap((record) =>
     record.rows.map((row) => {
       const { id, metric, scope } = row;
       return { row, labels: { ...record.labels, row: id, metric, scope } };
     }),
   );
-  const ofSides = (value: (row: TimingRow, side: Side) => number | null): Sample[] =>
+  const samplesPerSide = (value: (row: TimingRow, side: Side) => number | null): Sample[] =>
     (["base", "head"] as const).flatMap((side) =>
       rows.map(({ row, labels }) => ({ labels: { ...labels, side }, value: value(row, side) })),
     );
   return [
-    ...RATIOS.map(([, gauge, help, of]) => ({
+    ...RATIOS.map(({ gauge, help, read }) => ({
       name: `hearsay_measure_${gauge}_ratio`,
       help,
-      samples: rows.map(({ row, labels }) => ({ labels, value: of(row.verdict) })),
+      samples: rows.map(({ row, labels }) => ({ labels, value: read(row.verdict) })),
     })),
     {
       name: "hearsay_measure_verdict",
@@ -186,15 +202,16 @@ function rowFamilies(records: readonly Labelled[]): Family[] {
     {
       name: "hearsay_measure_operation_seconds",
       help: "Time of one call, median over all blocks of a side.",
-      samples: ofSides((row, side) => {
-        const ns = row.kind === "wall" && row.unit.startsWith("ns") ? sideTime(row, side) : null;
+      samples: samplesPerSide((row, side) => {
+        const measuresTime = row.kind === "wall" && row.unit.startsWith("ns");
+        const ns = measuresTime ? sideTime(row, side) : null;
         return ns === null ? null : ns / 1e9;
       }),
     },
     {
       name: "hearsay_measure_exact",
       help: "Value of an exact metric, in that metric's unit.",
-      samples: ofSides((row, side) => row.exact?.[side] ?? null),
+      samples: samplesPerSide((row, side) => row.exact?.[side] ?? null),
     },
   ];
 }

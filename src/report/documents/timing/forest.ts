@@ -1,6 +1,9 @@
 /**
- * Forest plots of measured changes, with one row per benchmark. The first plot has the rows that
- * changed most.
+ * Forest plots of the changes from a base to a head commit. Each benchmark is a row, with a mark at its change, a line
+ * for its 95 % interval, and a band that covers changes below its "floor", the smallest change that counts.
+ *
+ * A verdict stores its change (`delta`) and interval (`ci95`) as ln(head / base). `changeOf` converts these to the
+ * fractions that are plotted: 0.03 is 3 % slower.
  */
 import type { ChartWithTable, ForestRow } from "../../chart.js";
 import { formatValue, plural } from "../../format.js";
@@ -30,25 +33,34 @@ const AXIS_LIMIT_MAX = 9;
 /** The axis spans at least ±1 %. */
 const AXIS_LIMIT_MIN = 0.01;
 
-/** Omits rows that have no estimated change or gave wrong results. Each chart lists the largest slowdown first. */
+/**
+ * The first chart has the rows that changed most. Within a chart, the largest slowdown comes first. Rows that have no
+ * estimated change or gave wrong results are omitted.
+ */
 export function forestCharts(all: readonly Measured[]): readonly ChartWithTable[] {
-  const rows = byWeight(all).filter(
+  const mostChangedFirst = byWeight(all);
+  const rows = mostChangedFirst.filter(
     ({ row }) => row.verdict.delta !== null && stateOf(row) !== "wrong",
   );
   const axisLimit = axisLimitFor(rows);
   const charts: ChartWithTable[] = [];
-  for (let from = 0; from < rows.length;) {
-    const to = Math.min(rows.length, from + (from === 0 ? FIRST_ROWS : NEXT_ROWS));
-    const firstTitle =
-      to === rows.length
-        ? "Change by benchmark"
-        : `The ${to} of ${rows.length} benchmarks that changed most`;
-    const title = from === 0 ? firstTitle : `Benchmarks ${from + 1} to ${to} of ${rows.length}`;
+  let from = 0;
+  while (from < rows.length) {
+    const capacity = from === 0 ? FIRST_ROWS : NEXT_ROWS;
+    const to = Math.min(rows.length, from + capacity);
+    const title = chartTitle(from, to, rows.length);
+    // `rank` is a row's change in multiples of its floor.
     const shown = rows.slice(from, to).toSorted((a, b) => rank(b.row) - rank(a.row));
     charts.push(forestChart(`forest-${charts.length + 1}`, title, shown, axisLimit));
     from = to;
   }
   return charts;
+}
+
+function chartTitle(from: number, to: number, total: number): string {
+  if (from > 0) return `Benchmarks ${from + 1} to ${to} of ${total}`;
+  if (to < total) return `The ${to} of ${total} benchmarks that changed most`;
+  return "Change by benchmark";
 }
 
 function forestChart(
@@ -90,6 +102,7 @@ function forestChart(
   };
 }
 
+/** A row's change is either in time or in work, which is the count of executed steps. */
 function axisLabel(rows: readonly Measured[]): string {
   const counted = rows.filter(({ row }) => isOfSteps(row)).length;
   if (counted === 0) return "change in time from base to head (right is slower)";
@@ -100,30 +113,39 @@ function axisLabel(rows: readonly Measured[]): string {
 
 function forestRow(measured: Measured): ForestRow {
   const { delta, ci95, floor, state } = measured.row.verdict;
-  const [value, low, high] = [delta!, ...(ci95 ?? [delta!, delta!])].map(changeOf);
-  const [verdict = ""] = cellsOf("Verdict").map(([, text]) => text(measured, 0));
+  const value = changeOf(delta!);
+  const changeSuffix = isOfSteps(measured.row) ? " steps" : `, 95 % interval ${intervalText(ci95)}`;
   return {
     name: measured.name,
     state,
-    value: value!,
-    low: low!,
-    high: high!,
-    // Within a factor of 1 + floor either way.
+    value,
+    low: ci95 === null ? value : changeOf(ci95[0]),
+    high: ci95 === null ? value : changeOf(ci95[1]),
+    // The band spans a factor of 1 + floor either way: a floor of 25 % gives −20 % to +25 %.
     band: [1 / (1 + floor) - 1, floor],
     words: [
       measured.name,
-      wholeText(verdict),
-      `${formatValue(value, "change")}${isOfSteps(measured.row) ? " steps" : `, 95 % interval ${intervalText(ci95)}`}`,
+      verdictText(measured),
+      `${formatValue(value, "change")}${changeSuffix}`,
       `floor ±${formatValue(floor, "percent")}`,
     ],
   };
 }
 
-/** The symmetric axis limit. It covers most interval bounds and every benchmark's threshold (floor). */
+/** The text that the tables show for this row in their "Verdict" column. */
+function verdictText(measured: Measured): string {
+  const [, formatCell] = cellsOf("Verdict")[0]!;
+  const rowIndex = 0;
+  return wholeText(formatCell(measured, rowIndex));
+}
+
+/** How far the axis extends on each side of 0. It covers most interval ends, and twice every row's floor. */
 function axisLimitFor(rows: readonly Measured[]): number {
-  // A step count has no interval, so its change stands in for the ends.
-  const endsOf = ({ row: { kind, verdict } }: Measured): readonly number[] =>
-    verdict.ci95 ?? (kind === "count" && verdict.delta !== 0 ? [verdict.delta!] : []);
+  const endsOf = ({ row: { kind, verdict } }: Measured): readonly number[] => {
+    if (verdict.ci95 !== null) return verdict.ci95;
+    // A step count has no interval, so its change stands in for the ends.
+    return kind === "count" && verdict.delta !== 0 ? [verdict.delta!] : [];
+  };
   const ends = rows.flatMap(endsOf).map(changeOf).map(Math.abs);
   const quantileEnd =
     ends.length === 0

@@ -1,6 +1,16 @@
 /**
- * Summarises a timing record's results other than speed, one listing per kind. The listings of protocol behaviour and
- * built file sizes are made here, and those of clusters and memory use are imported.
+ * Summarises a timing record's results other than speed. Each kind of result gets a listing: a name, a one-line
+ * summary, and a line for each change. The listings of protocol behaviour and built file sizes are made here, and those
+ * of clusters and memory use are imported.
+ *
+ * A row is one metric of one protocol or file, and `row.exact` holds its value in the base and in the head. A built
+ * file has several rows with the same ID:
+ *
+ *     id                 metric
+ *     size/dist/x.wasm   raw              the whole file, uncompressed
+ *     size/dist/x.wasm   gzip, brotli     the whole file, compressed
+ *     size/dist/x.wasm   section code     one section of a WASM module
+ *     size/dist/x.wasm   function run     one function of a WASM module
  */
 import type { TimingRow } from "../../../records/timing/record.js";
 import { formatCount } from "../../../shared/units.js";
@@ -21,27 +31,32 @@ export function isPartOfFile({ metric }: Pick<TimingRow, "metric">): boolean {
 }
 
 export function listingsOf(rows: readonly TimingRow[]): readonly Listing[] {
-  return [...clusterListing(rows), ...usageListing(rows), ...behaviourOf(rows), ...sizesOf(rows)];
+  return [
+    ...clusterListing(rows),
+    ...usageListing(rows),
+    ...behaviourListing(rows),
+    ...sizeListing(rows),
+  ];
 }
 
-function behaviourOf(all: readonly TimingRow[]): Listing[] {
+/** The behaviour of a protocol is a set of deterministic metrics, which are compared for equality (kind "exact"). */
+function behaviourListing(all: readonly TimingRow[]): Listing[] {
   const rows = all.filter(({ kind }) => kind === "exact");
   if (rows.length === 0) return [];
-  const byState = Map.groupBy(rows, ({ status, verdict }) =>
-    status === "measured" ? verdict.state : "missing",
-  );
-  const changed = byState.get("behaviour-changed") ?? [];
-  const missing = byState.get("missing") ?? [];
+  const measured = rows.filter(({ status }) => status === "measured");
+  const missing = rows.filter(({ status }) => status !== "measured");
+  const unchanged = measured.filter(({ verdict }) => verdict.state === "same");
+  const changed = measured.filter(({ verdict }) => verdict.state === "behaviour-changed");
   const missingClause = missing.length === 0 ? "" : `, ${missing.length} on one side only`;
   const changes = [...Map.groupBy(changed, ({ id }) => id)].map(([id, metrics]) => {
-    // A changed digest shows only that something differs.
+    // The metric "digest" is a hash, so its values would tell a reader nothing.
     const values = metrics.filter(({ metric }) => metric !== "digest").map(metricText);
     return `${id}: ${values.length === 0 ? "only its digest" : values.join(", ")}`;
   });
   return [
     {
       name: "Behaviour",
-      summary: `${plural(byState.get("same")?.length ?? 0, "protocol metric")} unchanged, ${changed.length} changed${missingClause}`,
+      summary: `${plural(unchanged.length, "protocol metric")} unchanged, ${changed.length} changed${missingClause}`,
       changes: [...changes, ...new Set(missing.flatMap(({ note }) => note ?? []))],
     },
   ];
@@ -60,7 +75,7 @@ function valuesText(exact: TimingRow["exact"]): string {
   return exact === null ? "–" : `${formatCount(exact.base)} → ${formatCount(exact.head)}`;
 }
 
-function sizesOf(all: readonly TimingRow[]): Listing[] {
+function sizeListing(all: readonly TimingRow[]): Listing[] {
   const files = wholeFiles(all);
   if (files.length === 0) return [];
   const changed = files.filter(({ verdict }) => verdict.state !== "same");
@@ -71,16 +86,16 @@ function sizesOf(all: readonly TimingRow[]): Listing[] {
 /** "▲ dist/x.wasm: 192,648 → 231,100 bytes, +20 %, over the limit of 5 %; gzip +18 %; function run: 10 → 90 bytes". */
 function fileText(file: TimingRow, all: readonly TimingRow[]): string {
   // The words for a state begin with its symbol, such as "▲".
-  const sign = STATE_WORDS[stateOf(file)].slice(0, 1);
+  const symbol = STATE_WORDS[stateOf(file)].slice(0, 1);
   if (file.status !== "measured") {
     const side = file.status === "missing-head" ? "base" : "head";
-    return `${sign} ${fileName(file)}: only in the ${side}`;
+    return `${symbol} ${fileName(file)}: only in the ${side}`;
   }
-  const parts = all.filter(({ kind, id }) => kind === "size" && id === file.id);
-  const compressed = parts.filter(({ metric }) => metric === "gzip" || metric === "brotli");
-  const functions = parts.filter(({ metric }) => metric.startsWith("function "));
+  const rowsOfFile = all.filter(({ kind, id }) => kind === "size" && id === file.id);
+  const compressed = rowsOfFile.filter(({ metric }) => metric === "gzip" || metric === "brotli");
+  const functions = rowsOfFile.filter(({ metric }) => metric.startsWith("function "));
   return [
-    `${sign} ${fileName(file)}: ${valuesText(file.exact)} bytes, ${changeText(file.verdict.delta)}${noteText(file)}`,
+    `${symbol} ${fileName(file)}: ${valuesText(file.exact)} bytes, ${changeText(file.verdict.delta)}${noteText(file)}`,
     ...compressed.map(({ metric, verdict }) => `${metric} ${changeText(verdict.delta)}`),
     ...functions
       .slice(0, FUNCTIONS_PER_FILE)

@@ -21,9 +21,9 @@ type FunctionLocation = Pick<FunctionWork, "name" | "file" | "line">;
 
 export interface ShownProfile {
   readonly name: string;
-  /** "Base" and "Head", or one name. */
+  /** The labels of the profiled versions: "Base" and "Head", or a single label if nothing is compared. */
   readonly sides: readonly string[];
-  /** Slowest first. `ns` is the self time per benchmark call on each side. */
+  /** Slowest first. `ns[i]` is the function's self time per benchmark call on `sides[i]`. */
   readonly functions: readonly (FunctionLocation & { readonly ns: readonly number[] })[];
   /** Paths of the .cpuprofile files. */
   readonly files: readonly string[];
@@ -34,22 +34,22 @@ const CHART_FUNCTIONS = 8;
 const TERMINAL_FUNCTIONS = 4;
 const TERMINAL_PROFILES = 8;
 
-/** Base and head are profiled separately, so their profiles are rescaled to the paired timings where available. */
+/** The profiles of those benchmarks (rows) that have one. */
 export function profilesOf(all: readonly Measured[]): readonly ShownProfile[] {
   return all.flatMap(({ row, name }): ShownProfile[] => {
     if (row.profile === undefined) return [];
     const { functions, files } = row.profile;
-    const [baseScale, headScale] = (["base", "head"] as const).map((side) => {
-      const sampled = sum(functions, (one) => one[side]);
-      return sampled === 0 ? 0 : (sideTime(row, side) ?? sampled) / sampled;
-    });
+    const sampledBaseNs = sum(functions, (one) => one.base);
+    const sampledHeadNs = sum(functions, (one) => one.head);
+    const baseScale = scaleToMeasured(sampledBaseNs, sideTime(row, "base"));
+    const headScale = scaleToMeasured(sampledHeadNs, sideTime(row, "head"));
     return [
       {
         name,
         sides: ["Base", "Head"],
         functions: functions.map((one) => ({
           ...one,
-          ns: [baseScale! * one.base, headScale! * one.head],
+          ns: [baseScale * one.base, headScale * one.head],
         })),
         files: [files.base, files.head],
       },
@@ -57,6 +57,16 @@ export function profilesOf(all: readonly Measured[]): readonly ShownProfile[] {
   });
 }
 
+/**
+ * The factor that makes a side's sampled times add up to its measured time per call. Base and head are profiled
+ * separately, so their sampled totals are less comparable than the measured times, which were taken in alternation.
+ */
+function scaleToMeasured(sampledNs: number, measuredNs: number | null): number {
+  if (sampledNs === 0) return 0;
+  return measuredNs === null ? 1 : measuredNs / sampledNs;
+}
+
+/** A line for each of the slowest `count` functions, with two columns per side: its time and its share of the total. */
 function profileTable({ name, sides, functions }: ShownProfile, count = Infinity): Table {
   type ProfiledFunction = ShownProfile["functions"][number];
   const cells = sides.flatMap((side, sideIndex): Cell<ProfiledFunction>[] => {
@@ -135,6 +145,7 @@ export function profileSection(
   );
 }
 
+/** The terminal's form of the profiles: a short table for each, and the folder of the .cpuprofile files. */
 export function profileBlocks(profiles: readonly ShownProfile[]): Block[] {
   const folder = profiles[0]?.files[0]?.replace(/[^/\\]*$/, "");
   return [
@@ -166,7 +177,7 @@ export function profileContent(profiles: readonly ShownProfile[]): PageContent {
     chart,
     sections: profileSection(profiles, 1),
     terminal: () => profileBlocks(profiles),
-    // The page's script expects this element, even if it is empty.
+    // `client` names the page's script. It expects embedded data, even if there are no records.
     data: { records: [] },
     client: "client",
   };
