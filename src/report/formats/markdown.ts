@@ -7,34 +7,30 @@ import { wholeText, type Table } from "../table.js";
 
 export function renderMarkdown(content: PageContent & Pick<ReportContent, "tables">): string {
   const { question, answer, facts = [], notes, goals, status, tables, origins } = content;
+  const paragraphs = [`# ${escapeMarkdown(question)}`, `**${escapeMarkdown(answer)}**`];
+  if (facts.length > 0) paragraphs.push(facts.map(factItem).join("\n"));
+  paragraphs.push(...notes.map(escapeMarkdown));
+  if (goals.length > 0) {
+    const items = goals.map(({ text, state }) => `- ${escapeMarkdown(text)}: ${state}`);
+    paragraphs.push(items.join("\n"));
+  }
+  const statusLines = typeof status === "string" ? [status] : status;
+  paragraphs.push(...statusLines.map(escapeMarkdown));
+  for (const [heading, table] of tables) {
+    paragraphs.push(`## ${escapeMarkdown(heading)}\n\n${renderMarkdownTable(table)}`);
+  }
+  // An origin is the command and the machine that produced one of the report's records.
   const commands = [...new Set(origins.map(({ command }) => printable(command)))];
-  const parts = [
-    `# ${escapeMarkdown(question)}`,
-    `**${escapeMarkdown(answer)}**`,
-    ...(facts.length === 0 ? [] : [markdownFacts(facts)]),
-    ...notes.map(escapeMarkdown),
-    ...(goals.length === 0
-      ? []
-      : [goals.map(({ text, state }) => `- ${escapeMarkdown(text)}: ${state}`).join("\n")]),
-    ...[status].flat().map(escapeMarkdown),
-    ...tables.map(
-      ([heading, table]) => `## ${escapeMarkdown(heading)}\n\n${renderMarkdownTable(table)}`,
-    ),
-    ...(commands.length === 0 ? [] : ["## How to reproduce"]),
-    ...commands.map((command) => codeBlock(command)),
-    ...machineLines(origins).map(escapeMarkdown),
-  ];
-  return `${parts.join("\n\n")}\n`;
+  if (commands.length > 0) paragraphs.push("## How to reproduce", ...commands.map(codeBlock));
+  paragraphs.push(...machineLines(origins).map(escapeMarkdown));
+  return `${paragraphs.join("\n\n")}\n`;
 }
 
-/** A list with one item for each fact. */
-function markdownFacts(facts: readonly Fact[]): string {
-  return facts
-    .map((fact) => {
-      const owners = ownersText(fact);
-      return `- ${escapeMarkdown(`${fact.name}${owners && ` (${owners})`}: ${factText(fact)}`)}`;
-    })
-    .join("\n");
+/** A list item for a fact, which is a key figure of the report: "- Time (fanout 1 → fanout 3): 12.4 s → 7.9 s". */
+function factItem(fact: Fact): string {
+  const runLabels = ownersText(fact);
+  const title = runLabels === "" ? fact.name : `${fact.name} (${runLabels})`;
+  return `- ${escapeMarkdown(`${title}: ${factText(fact)}`)}`;
 }
 
 export function renderMarkdownTable({ caption, columns, rows }: Table): string {
@@ -48,9 +44,11 @@ export function renderMarkdownTable({ caption, columns, rows }: Table): string {
   ].join("\n");
 }
 
-/** A fence longer than any run of backticks inside it. */
+const FENCE_LENGTH_MIN = 3;
+
+/** A shell command as a code block. The fence is longer than any sequence of backticks in the command. */
 export function codeBlock(command: string): string {
-  const longest = Math.max(2, ...[...command.matchAll(/`+/g)].map(([run]) => run.length));
-  const fence = "`".repeat(longest + 1);
+  const innerLengths = [...command.matchAll(/`+/g)].map(([backticks]) => backticks.length);
+  const fence = "`".repeat(Math.max(FENCE_LENGTH_MIN, Math.max(0, ...innerLengths) + 1));
   return `${fence}sh\n${command}\n${fence}`;
 }

@@ -1,4 +1,11 @@
-/** A report as one offline HTML page: question, answer, goals and first chart, then everything else. */
+/**
+ * A report as one offline HTML page. From top to bottom, it has:
+ *
+ *     header     the question, the answer, a tile for each fact (key figure), and the first note
+ *     overview   the goals and the main chart, with the command and the other notes beside them
+ *     sections   a menu, then the details
+ *     origin     "How this page was made"
+ */
 import { renderChart } from "../chart-markup.js";
 import { isWorthDrawing } from "../chart-worth.js";
 import type { Block, PageContent, Section, TextLook } from "../content.js";
@@ -18,11 +25,12 @@ const NOTES_ABOVE = 1;
 const LONG_ANSWER = 110;
 
 export function renderPage(content: PageContent, generatedAt: string): string {
-  const { kind, question, answer, sections, data, client } = content;
+  const { question, sections, data, client } = content;
   const links = sections.map(
     ({ id, name }) => `<li><a href="#${escape(id)}">${escape(name)}</a></li>`,
   );
-  const scripts = Object.entries(data).map(
+  // The page's script finds its data in these elements.
+  const dataElements = Object.entries(data).map(
     ([id, value]) => `<script type="application/json" id="${id}">${escapeJson(value)}</script>`,
   );
   // A page with its own `opening` markup shows that first, and moves the overview below the sections.
@@ -33,34 +41,42 @@ ${links.length === 0 ? "" : `<nav aria-label="Sections"><ul>${links.join("")}</u
 ${sections.map((each) => renderSection(each, content.chart?.model.id)).join("\n")}
 ${content.opening === undefined ? "" : renderOverview(content)}${renderOrigin(content)}
 </main>
-${scripts.join("\n")}`;
-  const values = content.facts?.map(({ value }) =>
-    typeof value === "number" ? Number(value.toPrecision(3)) : value,
-  );
+${dataElements.join("\n")}`;
+  // `client` names the script to embed. The "panel" script adds a small playground, which runs trials in the page.
+  const hasPlayground = client === "panel";
   return renderDocument({
     title: `${question} · hearsay`,
     body,
     script: clientScript(client),
-    look: client === "panel" ? "playground" : undefined,
-    runsWasm: client === "panel",
-    about: { kind, question, answer, values, createdAt: generatedAt, state: stateOf(content) },
+    look: hasPlayground ? "playground" : undefined,
+    runsWasm: hasPlayground,
+    about: indexEntry(content, generatedAt),
   });
 }
 
-/** An error takes priority over goals, and a missed goal over an undecided one. */
-function stateOf({ state, goals }: PageContent): PageAbout["state"] {
-  if (state !== "fine" || goals.length === 0) return state;
-  const worst = (["missed", "undecided"] as const).find((each) =>
-    goals.some((goal) => goal.state === each),
+/** What the index of all reports shows for this page. */
+function indexEntry(content: PageContent, generatedAt: string): PageAbout {
+  const { kind, question, answer, facts } = content;
+  const values = facts?.map(({ value }) =>
+    typeof value === "number" ? Number(value.toPrecision(3)) : value,
   );
-  return worst ?? "met";
+  return { kind, question, answer, values, createdAt: generatedAt, state: stateOf(content) };
 }
 
-/** Whether the chart uses large ratio bars. These already show the key figures, so the tiles are omitted. */
+/** The report's own state if something is amiss, such as missing trials. Otherwise, the state of its worst goal. */
+function stateOf({ state, goals }: PageContent): PageAbout["state"] {
+  if (state !== "fine" || goals.length === 0) return state;
+  if (goals.some((goal) => goal.state === "missed")) return "missed";
+  if (goals.some((goal) => goal.state === "undecided")) return "undecided";
+  return "met";
+}
+
+/** Whether the page draws the chart as a "race": a large bar for each ratio, next to a bar for the baseline. */
 function isRace(chart: PageContent["chart"]): boolean {
   return isWorthDrawing(chart) && chart.model.kind === "dots" && chart.model.look === "race";
 }
 
+/** The status is one or more lines on how complete the run is, and how it was measured. */
 function statusMarkup(status: PageContent["status"]): string {
   return [status].flat().map(escape).join("<br>\n");
 }
@@ -68,8 +84,11 @@ function statusMarkup(status: PageContent["status"]): string {
 /** The summary for a reader in a hurry, without the chart. */
 function renderHeader(content: PageContent, generatedAt: string): string {
   const { question, answer, notes, state, status } = content;
+  // The bars of a race already show the key figures, so tiles would repeat them.
   const facts = isRace(content.chart) ? [] : (content.facts ?? []);
-  const above = notes.slice(0, NOTES_ABOVE).map((note) => `<p class="but">${escape(note)}</p>`);
+  const notesAbove = notes
+    .slice(0, NOTES_ABOVE)
+    .map((note) => `<p class="but">${escape(note)}</p>`);
   const warning =
     state === "fine"
       ? ""
@@ -79,22 +98,31 @@ function renderHeader(content: PageContent, generatedAt: string): string {
 <p class="ask">${escape(question)}</p>
 <h1 class="answer${answer.length > LONG_ANSWER ? " long" : ""}">${escape(answer)}</h1>
 ${factTiles(facts)}${warning}
-${above.join("\n")}
+${notesAbove.join("\n")}
 </header>`;
 }
 
-/** The overview: the goals that have no tile, and the answer's chart, with the command and further notes beside it. */
+/** The CSS classes of the overview, and of the box in it that holds the visuals: the chart and the animation. */
+const LAYOUTS = {
+  noVisuals: { overview: "first alone", visuals: "" },
+  ordinary: { overview: "first", visuals: "charts why" },
+  /** The visuals take the full width, and the command and the notes move below them. */
+  wide: { overview: "first staged", visuals: "stages why" },
+};
+
 function renderOverview(content: PageContent): string {
-  const { notes, aside = [], picture = "", facts = [], origins } = content;
+  const { notes, aside = [], picture: animation = "", facts = [], origins } = content;
+  // A goal that belongs to a fact is part of that fact's tile, so only the other goals are listed.
   const goals = content.goals.filter((goal) => factOfGoal(goal, facts) === undefined);
-  const chart = isWorthDrawing(content.chart) ? content.chart : undefined;
-  // The node picture and the race chart use the "stage" layout instead of the ordinary chart layout.
-  const isStage = picture !== "" || isRace(chart);
-  const visuals = `${chart === undefined ? "" : renderChart(chart, "h2")}${picture}`;
+  const chartMarkup = isWorthDrawing(content.chart) ? renderChart(content.chart, "h2") : "";
+  const visuals = chartMarkup + animation;
+  let layout = LAYOUTS.ordinary;
+  if (visuals === "") layout = LAYOUTS.noVisuals;
+  else if (animation !== "" || isRace(content.chart)) layout = LAYOUTS.wide;
   const beside = [...notes.slice(NOTES_ABOVE), ...aside].map((note) => `<li>${escape(note)}</li>`);
-  return `<div class="first${visuals === "" ? " alone" : isStage ? " staged" : ""}">
+  return `<div class="${layout.overview}">
 ${goals.length === 0 ? "" : `<ul class="goals">${goalItems(goals)}</ul>`}
-${visuals === "" ? "" : `<div class="${isStage ? "stages" : "charts"} why">${visuals}</div>`}
+${visuals === "" ? "" : `<div class="${layout.visuals}">${visuals}</div>`}
 <div class="side">
 ${renderCommands(origins)}
 ${beside.length === 0 ? "" : `<ul class="also">${beside.join("")}</ul>`}
@@ -146,7 +174,7 @@ function renderText(words: string, look: TextLook | undefined): string {
   return `<p class="status wrong"><span aria-hidden="true">${MARKS.wrong}</span> ${escape(words)}</p>`;
 }
 
-/** The section on how the page was made. It comes last. */
+/** The last section: the status, and the machines that produced the records. */
 function renderOrigin({ origins, status }: PageContent): string {
   return `<section id="made">
 <details><summary>How this page was made</summary>

@@ -1,7 +1,6 @@
 /**
- * A report as text for a terminal or a log: goals, short tables, then headline, facts, notes and status. It computes no
- * figure, so it cannot differ from the page. No-break spaces (\u00a0) keep a number and its unit together while lines
- * are wrapped, and are then printed as plain spaces.
+ * A report as text for a terminal or a log. It prints the goals and the tables, then the answer, the facts (key
+ * figures), the notes and the status. It computes no figure, so it cannot differ from the HTML page.
  */
 import { styleText } from "node:util";
 import { tablesOf, type Block, type PageContent } from "../content.js";
@@ -25,17 +24,19 @@ export type TerminalContent = Pick<
   "answer" | "facts" | "notes" | "goals" | "status" | "sections" | "terminal"
 >;
 
-/** The text has no line break at its end. */
+const INDENT = "  ";
+
+/** Renders the whole report, without a line break at its end. */
 export function renderTerminal(content: TerminalContent, screen: Screen): string {
   const { answer, facts = [], notes, goals, status } = content;
-  const blocks = content.terminal?.() ?? shortTables(content);
-  // A document may print its status or a note before the answer.
-  const isNew = (line: string): boolean =>
+  // A report may choose its own blocks for the terminal. These may already contain the status or a note.
+  const blocks = content.terminal?.() ?? tablesForTerminal(content);
+  const needsPrinting = (line: string): boolean =>
     line !== "" && !blocks.some((block) => block.kind === "text" && block.text === line);
   const ending = [
     styleText("bold", wrapped(answer), { stream: screen }),
     ...factLines(facts),
-    ...notes.concat(status).filter(isNew).map(wrapped),
+    ...notes.concat(status).filter(needsPrinting).map(wrapped),
   ];
   return [
     goals.map((goal) => wrapped(goalText(goal, factOfGoal(goal, facts)))).join("\n"),
@@ -46,54 +47,85 @@ export function renderTerminal(content: TerminalContent, screen: Screen): string
     .join("\n\n");
 }
 
-/** Longer names push their value to the next line, unless all values are short. */
-const FACT_NAME_MAX = 38;
-
-/** One line for each fact, with the values in a column. A line above them names the runs that they belong to. */
-export function factLines(given: readonly Fact[]): string[] {
-  const facts = withOwnNames(given);
-  const names = facts.map(({ name }) => printable(name));
-  const owners = facts.map(ownersText);
-  const shared = sharedOwners(facts);
-  const values = facts.map((fact, at) =>
-    [...factParts(fact), ...(owners[at] === shared ? [] : [`(${owners[at]})`])].map(printable),
+function tablesForTerminal({ sections }: TerminalContent): Block[] {
+  return tablesOf(sections).flatMap(([, table]): Block[] =>
+    hasTerminalColumns(table) ? [{ kind: "table", table }] : [],
   );
-  // A line is INDENT, name, GAP, value. `room` is the space that the name and the value share.
-  const room = TERMINAL_COLUMNS - INDENT.length - GAP.length;
-  const longestValue = widest(values.map((parts) => parts.join(GAP)));
-  // The name column is as wide as the longest name that may share a line with its value.
-  const nameWidth = widest(
-    names.filter(({ length }) => length <= Math.max(FACT_NAME_MAX, room - longestValue)),
-  );
-  const margin = " ".repeat(INDENT.length + nameWidth + GAP.length);
-  const lines = names.flatMap((name, at) => {
-    const whole = values[at]!.join(GAP);
-    const parts = whole.length <= room - nameWidth ? [whole] : values[at]!;
-    const [first = "", ...rest] = parts.flatMap((part) =>
-      wrapLines(unbroken(part), TERMINAL_COLUMNS, margin),
-    );
-    // Every value line begins with the blank margin. A name that fits overwrites the margin of the first line.
-    const start = INDENT + name;
-    return name.length > nameWidth
-      ? [indented(name), first, ...rest]
-      : [start + first.slice(start.length), ...rest];
-  });
-  const head = shared === "" ? [] : [indented(`${shared}:`)];
-  return [...head, ...lines].map((line) => line.replaceAll("\u00a0", " "));
 }
 
-/** The tables that have "short" columns, which are those marked for the terminal. */
-function shortTables({ sections }: TerminalContent): Block[] {
-  return tablesOf(sections).flatMap(([, table]): Block[] =>
-    table.columns.some(({ short }) => short !== undefined) ? [{ kind: "table", table }] : [],
+/** A column is marked for the terminal by its `short` field, which holds the title to print there. */
+function hasTerminalColumns({ columns }: Table): boolean {
+  return columns.some(({ short }) => short !== undefined);
+}
+
+/** Longer names push their value to the next line, unless all values are short. */
+const FACT_NAME_MAX = 38;
+/** The width that a fact's name and value share. The line is INDENT, name, GAP, value. */
+const FACT_WIDTH = TERMINAL_COLUMNS - INDENT.length - GAP.length;
+
+interface FactRow {
+  readonly name: string;
+  /** The value, in pieces between which the line may break. */
+  readonly pieces: readonly string[];
+}
+
+/**
+ * Lists facts with their values in a column. If all facts are about the same runs, the first line names those runs.
+ * Otherwise each value is followed by its runs, in brackets.
+ *
+ *     fanout 1 → fanout 3:
+ *     Time until 99 % know  12.4 s → 7.9 s  ✓ 36 % less
+ *     Messages              100 → 300  ✕ 3 times as much
+ */
+export function factLines(given: readonly Fact[]): string[] {
+  // Facts that all have the same name are named after their runs instead.
+  const facts = withOwnNames(given);
+  const sharedRuns = sharedOwners(facts);
+  const rows = facts.map((fact): FactRow => {
+    const runs = ownersText(fact);
+    const pieces = runs === sharedRuns ? factParts(fact) : [...factParts(fact), `(${runs})`];
+    return { name: printable(fact.name), pieces: pieces.map(printable) };
+  });
+  const nameWidth = nameColumnWidth(rows);
+  const lines = rows.flatMap((row) => factRowLines(row, nameWidth));
+  if (sharedRuns !== "") lines.unshift(indented(`${sharedRuns}:`));
+  return lines.map(withPlainSpaces);
+}
+
+/** The length of the longest name that may share a line with its value. */
+function nameColumnWidth(rows: readonly FactRow[]): number {
+  const longestValue = widest(rows.map(({ pieces }) => pieces.join(GAP)));
+  const lengthMax = Math.max(FACT_NAME_MAX, FACT_WIDTH - longestValue);
+  return widest(rows.map(({ name }) => name).filter((name) => name.length <= lengthMax));
+}
+
+/** The lines of one fact. A value that is too long for its column gets a line for each piece. */
+function factRowLines({ name, pieces }: FactRow, nameWidth: number): string[] {
+  const wholeValue = pieces.join(GAP);
+  const texts = wholeValue.length <= FACT_WIDTH - nameWidth ? [wholeValue] : pieces;
+  const margin = " ".repeat(INDENT.length + nameWidth + GAP.length);
+  const [first = "", ...rest] = texts.flatMap((text) =>
+    wrapLines(unbroken(text), TERMINAL_COLUMNS, margin),
   );
+  if (name.length > nameWidth) return [indented(name), first, ...rest];
+  // The name overwrites the start of the first line's blank margin.
+  const label = INDENT + name;
+  return [label + first.slice(label.length), ...rest];
 }
 
 function indented(text: string): string {
-  return wrapLines(printable(text), TERMINAL_COLUMNS, INDENT).join("\n").replaceAll("\u00a0", " ");
+  return withPlainSpaces(wrapLines(printable(text), TERMINAL_COLUMNS, INDENT).join("\n"));
 }
 
-/** Renders tables and text. A blank line precedes each table, or the lead text that introduces it. */
+/** No-break spaces keep a number and its unit together while lines are wrapped. They are printed as plain spaces. */
+function withPlainSpaces(text: string): string {
+  return text.replaceAll("\u00a0", " ");
+}
+
+/**
+ * Renders tables, facts, text and diffs, and skips other blocks. A lead is a text that introduces the next block. A
+ * blank line precedes each lead, and each table that has no lead.
+ */
 export function renderBlocks(blocks: readonly Block[], screen: Screen): string {
   const lines: string[] = [];
   let isAfterLead = false;
@@ -102,7 +134,7 @@ export function renderBlocks(blocks: readonly Block[], screen: Screen): string {
     if (lines.length > 0 && !isAfterLead && (isLead || block.kind === "table")) lines.push("");
     if (block.kind === "table") lines.push(terminalTable(block.table, screen));
     if (block.kind === "facts") lines.push(...factLines(block.facts));
-    if (block.kind === "text") lines.push(lineOf(block.text, block.look));
+    if (block.kind === "text") lines.push(renderText(block.text, block.look));
     if (block.kind === "diff") lines.push(...block.lines.map((line) => diffLine(line, screen)));
     isAfterLead = isLead;
   }
@@ -110,150 +142,163 @@ export function renderBlocks(blocks: readonly Block[], screen: Screen): string {
 }
 
 function diffLine({ kind, text }: DiffLine, stream: Screen): string {
-  const line = lineOf(text, "command");
+  const line = renderText(text, "command");
   if (kind !== "added" && kind !== "removed") return line;
   return styleText(kind === "added" ? "green" : "red", line, { stream });
 }
 
-/** A command stays on one line, so that it can be copied. */
-function lineOf(text: string, look: string | undefined): string {
-  // Patch lines must match the file exactly, including tabs, byte-order mark and line ending.
+/** Renders a text in its style (`look`). Patches and commands are not wrapped, so that they can be copied. */
+function renderText(text: string, look: string | undefined): string {
+  // A patch line must match its file, so tabs, a byte-order mark and a final CR are not passed through `printable`.
   if (look === "patch") return text.replace(/[^\t\ufeff\r]+|\r(?!$)/g, printable);
   if (look === "command") return INDENT + printable(text);
   return look === "note" ? indented(text) : wrapped(text);
 }
 
-type Rows = readonly (readonly string[])[];
+/** Texts by line, then by column. */
+type Grid = readonly (readonly string[])[];
 
-/** The short columns of a table, with their short titles and cells. */
-interface ShortTable {
-  readonly columns: readonly Column[];
-  readonly rows: Rows;
-  /** The cell of each row that has a colour. */
-  readonly coloured: readonly (MarkedText | undefined)[];
-  /** The heading of each row; "" if the table has no heading column. */
-  readonly headings: readonly string[];
+interface TerminalRow {
+  readonly cells: readonly string[];
+  /** The heading of the group of rows that this one belongs to; "" if the table has no groups. */
+  readonly heading: string;
+  /** The first cell with a verdict ("better" or "worse"). It is printed in colour. */
+  readonly verdictCell: MarkedText | undefined;
 }
 
-function toShortTable(table: Table): ShortTable {
-  const hasShortColumns = table.columns.some(({ short }) => short !== undefined);
-  const { columns, rows } = withoutEmpty(table);
-  const cellOf = (row: Table["rows"][number], index: number): string =>
-    printable(asMarkedText(row[index] ?? "").text).replaceAll("\u00a0", " ");
-  const heading = columns.findIndex(({ short }) => short?.isHeading === true);
-  const kept = [...columns.keys()].filter(
-    (index) => index !== heading && (!hasShortColumns || columns[index]!.short !== undefined),
-  );
-  return {
-    columns: kept.map((index) => {
-      const column = columns[index]!;
-      return { ...column, title: printable(column.short?.title ?? column.title) };
-    }),
-    rows: rows.map((row) => kept.map((index) => cellOf(row, index))),
-    coloured: rows.map((row) => row.map(asMarkedText).find(({ verdict }) => verdict !== undefined)),
-    headings: rows.map((row) => cellOf(row, heading)),
-  };
-}
+/** The text of a cell that has no value. */
+const NO_VALUE = "–";
 
-/** Names may be shortened to this length before columns move to a second table. */
-const NAME_MIN = 16;
-const INDENT = "  ";
+/**
+ * Fits a table into 80 columns or the terminal's width, moving excess columns to further tables below it. Long names
+ * are truncated on a terminal but kept whole in a pipe, so that grep finds them.
+ *
+ *       Size   Time     column titles
+ *     parse             heading of a group of rows
+ *       small  1 ms     data row
+ *       not measured    remark: a row of a group that has only text in its first cell, and takes the whole line
+ */
+function terminalTable(table: Table, screen: Screen): string {
+  const { columns, rows } = selectColumns(table);
+  const hasGroups = rows.some(({ heading }) => heading !== "");
+  const indent = hasGroups ? INDENT : "";
+  const isTerminal = screen.isTTY === true;
+  const width = Math.max(TERMINAL_COLUMNS, isTerminal ? (screen.columns ?? 0) : 0) - indent.length;
+  const isRemark = ({ cells }: TerminalRow): boolean =>
+    hasGroups && cells.slice(1).every((cell) => cell === NO_VALUE);
+  const dataRows = rows.filter((row) => !isRemark(row));
+  const dataCells = dataRows.map(({ cells }) => cells);
+  // Titles that were written for the terminal are short, so only the others are wrapped.
+  const titleCells = hasTerminalColumns(table)
+    ? [columns.map(({ title }) => title)]
+    : wrapTitles(columns, dataCells, width);
 
-function inColour(line: string, cell: MarkedText | undefined, stream: Screen): string {
-  const at = cell === undefined ? -1 : line.lastIndexOf(cell.text);
-  if (at < 0) return line;
-  const painted = styleText(cell!.verdict === "better" ? "green" : "red", cell!.text, { stream });
-  return line.slice(0, at) + painted + line.slice(at + cell!.text.length);
+  const subtables = splitColumns(columns, [...titleCells, ...dataCells], width).map((indexes) => {
+    const pick = <T>(row: readonly T[]): T[] => indexes.map((index) => row[index]!);
+    const titles = titleCells.map(pick).filter((line) => line.some((title) => title !== ""));
+    const cells = [...titles, ...dataCells.map(pick)];
+    const aligned = alignedLines(pick(columns), cells, isTerminal ? width : Infinity);
+    const titleLines = dataRows.length === 0 ? [] : aligned.slice(0, titles.length);
+    const dataLines = new Map(dataRows.map((row, at) => [row, aligned[titles.length + at]!]));
+
+    const lines = titleLines.map((line) => styleText("bold", indent + line, { stream: screen }));
+    let currentHeading = "";
+    for (const row of rows) {
+      if (row.heading !== currentHeading) lines.push(wrapped(row.heading));
+      currentHeading = row.heading;
+      if (isRemark(row)) lines.push(indented(row.cells[0]!));
+      else lines.push(indent + inColour(dataLines.get(row)!, row.verdictCell, screen));
+    }
+    return lines.join("\n");
+  });
+  return subtables.join("\n\n");
 }
 
 /**
- * Fits a table into 80 columns or the terminal's width, moving excess columns to a second table. Long names are
- * truncated on a terminal but kept whole in a pipe, so that grep finds them.
+ * Reduces a table to the columns that are marked for the terminal, or keeps all if none is marked. A column marked
+ * `isHeading` is not printed as a column: its cells become the headings of the rows.
  */
-function terminalTable(table: Table, screen: Screen): string {
-  const { columns, rows, coloured, headings } = toShortTable(table);
-  const indent = headings.some((heading) => heading !== "") ? INDENT : "";
-  const isTerminal = screen.isTTY === true;
-  const width = Math.max(TERMINAL_COLUMNS, isTerminal ? (screen.columns ?? 0) : 0) - indent.length;
-  // Below a heading, a row with text and no figure is a remark: it takes the whole line.
-  const isRemark = (row: readonly string[]): boolean =>
-    indent !== "" && row.slice(1).every((cell) => cell === "–");
-  const dataRows = rows.filter((row) => !isRemark(row));
-  const wrapsTitles = table.columns.every(({ short }) => short === undefined);
-  // Column titles may take several lines. (`headings` are different: each stands above a group of rows.)
-  const titleLines = wrapsTitles
-    ? wrapTitles(columns, dataRows, width)
-    : [columns.map(({ title }) => title)];
-  // Each part is one printed table, with the columns in `indexes`.
-  const parts = splitColumns(columns, [...titleLines, ...dataRows], width).map((indexes) => {
-    const partTitleLines = titleLines.filter((line) => indexes.some((index) => line[index] !== ""));
-    const cells = [...partTitleLines, ...dataRows].map((row) =>
-      indexes.map((index) => row[index]!),
-    );
-    const aligned = alignedLines(
-      indexes.map((index) => columns[index]!),
-      cells,
-      isTerminal ? width : Infinity,
-    );
-    // `aligned` has no lines for headings or remarks, so it needs its own cursor.
-    let alignedIndex = partTitleLines.length;
-    const body = rows.flatMap((row, at) => [
-      ...(headings[at] === (headings[at - 1] ?? "") ? [] : [wrapped(headings[at]!)]),
-      ...(isRemark(row)
-        ? [indented(row[0]!)]
-        : [indent + inColour(aligned[alignedIndex++]!, coloured[at], screen)]),
-    ]);
-    const boldTitles =
-      dataRows.length === 0
-        ? []
-        : aligned
-            .slice(0, partTitleLines.length)
-            .map((titles) => styleText("bold", indent + titles, { stream: screen }));
-    return [...boldTitles, ...body].join("\n");
-  });
-  return parts.join("\n\n");
+function selectColumns(table: Table): { columns: Column[]; rows: TerminalRow[] } {
+  const keepsAll = !hasTerminalColumns(table);
+  const { columns, rows } = withoutEmpty(table);
+  const textAt = (row: Table["rows"][number], index: number): string =>
+    withPlainSpaces(printable(asMarkedText(row[index] ?? "").text));
+  const headingIndex = columns.findIndex(({ short }) => short?.isHeading === true);
+  const keptIndexes = [...columns.keys()].filter(
+    (index) => index !== headingIndex && (keepsAll || columns[index]!.short !== undefined),
+  );
+  return {
+    columns: keptIndexes.map((index) => {
+      const column = columns[index]!;
+      return { ...column, title: printable(column.short?.title ?? column.title) };
+    }),
+    rows: rows.map((row) => ({
+      cells: keptIndexes.map((index) => textAt(row, index)),
+      heading: headingIndex < 0 ? "" : textAt(row, headingIndex),
+      verdictCell: row.map(asMarkedText).find(({ verdict }) => verdict !== undefined),
+    })),
+  };
+}
+
+/** Colours the cell's text within the line, if the line contains it. */
+function inColour(line: string, cell: MarkedText | undefined, stream: Screen): string {
+  if (cell === undefined) return line;
+  const at = line.lastIndexOf(cell.text);
+  if (at < 0) return line;
+  const coloured = styleText(cell.verdict === "better" ? "green" : "red", cell.text, { stream });
+  return line.slice(0, at) + coloured + line.slice(at + cell.text.length);
 }
 
 /** Column titles wrap to the width of their values, but no narrower than this. */
 const TITLE_MIN = 13;
 
 /** The titles as one line where the table fits, or else wrapped into several. */
-function wrapTitles(columns: readonly Column[], rows: Rows, width: number): string[][] {
+function wrapTitles(columns: readonly Column[], rows: Grid, width: number): Grid {
   const titles = columns.map(({ title }) => title);
-  const widths = columns.map((_, index) => widest(rows.map((row) => row[index]!)));
-  const needed = sum(
-    [...titles.keys()],
-    (index) => GAP.length + Math.max(widths[index]!, titles[index]!.length),
-  );
-  if (needed - GAP.length <= width) return [titles];
-  // No break before a unit.
-  const folded = titles.map((title, index) =>
-    wrapLines(title.replaceAll(" %", "\u00a0%"), Math.max(TITLE_MIN, widths[index]!)),
-  );
-  const height = Math.max(...folded.map(({ length }) => length));
-  // Titles with fewer lines are aligned at the bottom.
-  return Array.from({ length: height }, (_, line) =>
-    folded.map((lines) => (lines[line - height + lines.length] ?? "").replaceAll("\u00a0", " ")),
-  );
+  const valueWidths = columns.map((_, index) => widest(rows.map((row) => row[index]!)));
+  const fullWidths = titles.map((title, index) => Math.max(valueWidths[index]!, title.length));
+  if (widthWithGaps(fullWidths) <= width) return [titles];
+  const wrappedTitles = titles.map((title, index) => {
+    const withUnitAttached = title.replaceAll(" %", "\u00a0%");
+    return wrapLines(withUnitAttached, Math.max(TITLE_MIN, valueWidths[index]!));
+  });
+  const height = Math.max(...wrappedTitles.map(({ length }) => length));
+  const bottomAligned = wrappedTitles.map((lines) => {
+    const blankLines = Array.from({ length: height - lines.length }, () => "");
+    return [...blankLines, ...lines.map(withPlainSpaces)];
+  });
+  return Array.from({ length: height }, (_, line) => bottomAligned.map((lines) => lines[line]!));
 }
 
-/** Splits columns across tables that fit the width. Each table repeats the leading columns that identify a row. */
-function splitColumns(columns: readonly Column[], rows: Rows, width: number): number[][] {
+/** Names may be shortened to this length before columns move to a further table. */
+const NAME_MIN = 16;
+
+/**
+ * Splits columns across tables that fit the width. Each table repeats the key columns, which identify a row: all those
+ * before the first column of figures. Figures are right-aligned, and names are left-aligned.
+ * @returns the column indexes of each table
+ */
+function splitColumns(columns: readonly Column[], rows: Grid, width: number): number[][] {
   const minWidths = columns.map(({ align }, index) => {
     const full = widest(rows.map((row) => row[index]!));
-    return GAP.length + (align === "left" ? Math.min(full, NAME_MIN) : full);
+    return align === "left" ? Math.min(full, NAME_MIN) : full;
   });
   const firstFigure = columns.findIndex(
     ({ align, isKey }, index) => index > 0 && align === "right" && isKey !== true,
   );
   const all = [...columns.keys()];
   const keyColumns = firstFigure < 0 ? all : all.slice(0, firstFigure);
-  const parts = [[...keyColumns]];
+  const subtables = [[...keyColumns]];
   for (const index of all.slice(keyColumns.length)) {
-    const part = parts.at(-1)!;
-    const needed = sum([...part, index], (each) => minWidths[each]!) - GAP.length;
-    if (needed <= width || part.length === keyColumns.length) part.push(index);
-    else parts.push([...keyColumns, index]);
+    const current = subtables.at(-1)!;
+    const fits = widthWithGaps([...current, index].map((each) => minWidths[each]!)) <= width;
+    const hasOnlyKeys = current.length === keyColumns.length;
+    if (fits || hasOnlyKeys) current.push(index);
+    else subtables.push([...keyColumns, index]);
   }
-  return parts;
+  return subtables;
+}
+
+function widthWithGaps(columnWidths: readonly number[]): number {
+  return sum(columnWidths, (width) => width + GAP.length) - GAP.length;
 }

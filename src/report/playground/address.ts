@@ -1,7 +1,9 @@
 /**
- * Parses and builds playground addresses: URL fragments such as `consul-lan&nodes=500&crash=17@10s` that encode
- * the arguments of `hearsay run`. Values are validated by the command's own parsers, not here.
- * Four keys are not flags: `vs` (the pinned run, see changesTo), `at`, `v` (version) and `digest`.
+ * Parses and builds playground addresses. An address is a URL fragment that encodes the arguments of `hearsay run`:
+ *
+ *     consul-lan&nodes=500&crash=17@10s   is   hearsay run consul-lan --nodes 500 --crash 17@10s
+ *
+ * Values are validated by the command's own parsers, not here.
  */
 import { shellWord } from "../../shared/shell.js";
 import { formatCount } from "../../shared/units.js";
@@ -17,14 +19,17 @@ export interface Command {
 }
 
 export interface Address extends Command {
-  /** The run that this one is compared with. */
+  /** The run that this one is compared with. The address lists only its differences, each as a `vs=` field. */
   readonly pinned?: Command | undefined;
-  /** The moment at which the picture opens: "12s", or a number of rounds. */
+  /** The moment at which the animation of the run opens: "12s", or a number of rounds. */
   readonly at?: string | undefined;
   /** Version of hearsay that made the link, and the digest of its first trial. */
   readonly version?: string | undefined;
   readonly digest?: string | undefined;
 }
+
+/** The fields of an address that are not flags. They hold `pinned`, `at`, `version` and `digest`. */
+const NON_FLAG_FIELDS = ["vs", "at", "v", "digest"];
 
 /** The flag that selects one run of a built-in scenario that has several. The command line runs all of them. */
 export const PART = "scenario";
@@ -42,7 +47,7 @@ const TERMINAL_ONLY_FLAGS: Readonly<Record<string, boolean>> = {
   "no-observe": false,
 };
 
-/** Parsing is quadratic in the number of parts, so the length is capped. This allows about 400 crashes. */
+/** Parsing is quadratic in the number of fields, so the length is capped. This allows about 400 crashes. */
 const ADDRESS_MAX = 8000;
 
 /** The message for an address that is too long to be read; undefined for any other. */
@@ -51,70 +56,82 @@ export function lengthError({ length }: string): string | undefined {
   return `the URL can have at most ${formatCount(ADDRESS_MAX)} characters after the #, got ${formatCount(length)}`;
 }
 
-/** @param text what follows the #; see lengthError */
+/** @param text what follows the #. The caller checks its length first, with `lengthError`. */
 export function parseAddress(text: string): Address {
-  const [name = "", ...parts] = text.split("&").map(decodePart);
-  const pairs = parts.filter((part) => part !== "").map(splitFlag);
-  const lastValue = (key: string): string | undefined =>
-    pairs.findLast(([each]) => each === key)?.[1];
-  const flags = pairs.filter(([key]) => !["vs", "at", "v", "digest"].includes(key));
-  const changes = pairs.filter(([key]) => key === "vs").map(([, change]) => change);
+  const [name = "", ...fieldTexts] = text.split("&").map(decodeField);
+  const fields = fieldTexts.filter((field) => field !== "").map(splitFlag);
+  const valuesOfField = (wanted: string): string[] =>
+    fields.filter(([field]) => field === wanted).map(([, value]) => value);
+  const flags = fields.filter(([field]) => !NON_FLAG_FIELDS.includes(field));
+  const changes = valuesOfField("vs");
   const pinned = changes.length === 0 ? undefined : applyChanges({ name, flags }, changes);
   return {
     name,
     flags,
     pinned,
-    at: lastValue("at"),
-    version: lastValue("v"),
-    digest: lastValue("digest"),
+    at: valuesOfField("at").at(-1),
+    version: valuesOfField("v").at(-1),
+    digest: valuesOfField("digest").at(-1),
   };
 }
 
 export function addressText(address: Address): string {
   const { name, flags, pinned, at, version, digest } = address;
-  const linkFields = Object.entries({ at, v: version, digest }).filter(
-    ([, value]) => value !== undefined,
-  );
-  const changes = pinned === undefined ? [] : changesTo(address, pinned);
-  return [name, ...flags.map(joinFlag), ...changes.map((change) => `vs=${change}`)]
-    .concat(linkFields.map(([key, value]) => `${key}=${value}`))
-    .map(encodePart)
-    .join("&");
+  const fields = flags.map(joinFlag);
+  if (pinned !== undefined) {
+    for (const change of changesTo(address, pinned)) fields.push(`vs=${change}`);
+  }
+  if (at !== undefined) fields.push(`at=${at}`);
+  if (version !== undefined) fields.push(`v=${version}`);
+  if (digest !== undefined) fields.push(`digest=${digest}`);
+  return [name, ...fields].map(encodeField).join("&");
 }
 
-/** @param args the arguments after `hearsay run` */
+/**
+ * Parses a command line. The first word that is neither a flag nor a flag's value is the command's name.
+ * @param args the arguments after `hearsay run`
+ */
 export function commandOf(args: readonly string[]): Command {
   const flags: Flag[] = [];
   let name = "";
   for (let at = 0; at < args.length; at++) {
     // Expand the short flag -o to --out.
     const word = args[at]!.replace(/^-o(.*)/, (_, rest) => (rest ? `--out=${rest}` : "--out"));
-    if (!word.startsWith("--")) name ||= word;
-    if (!word.startsWith("--") || word === "--") continue;
-    const [key, value] = splitFlag(word.slice(2));
-    // A flag that is not in the table takes the next word as its value, unless that word is a flag.
-    const takesNext =
-      !word.includes("=") && (TERMINAL_ONLY_FLAGS[key] ?? !args[at + 1]?.startsWith("--"));
-    const flag = [key, takesNext ? (args[++at] ?? "") : value] as const;
-    if (!Object.hasOwn(TERMINAL_ONLY_FLAGS, key)) flags.push(flag);
+    if (word === "--") continue;
+    if (!word.startsWith("--")) {
+      name ||= word;
+      continue;
+    }
+    const [flagName, inlineValue] = splitFlag(word.slice("--".length));
+    const isNextWordValue = !word.includes("=") && takesValue(flagName, args[at + 1]);
+    const value = isNextWordValue ? (args[++at] ?? "") : inlineValue;
+    if (!Object.hasOwn(TERMINAL_ONLY_FLAGS, flagName)) flags.push([flagName, value]);
   }
   return { name, flags };
+}
+
+/** A flag that is not in TERMINAL_ONLY_FLAGS is assumed to take a value, unless another flag follows it. */
+function takesValue(flagName: string, nextWord: string | undefined): boolean {
+  return TERMINAL_ONLY_FLAGS[flagName] ?? !nextWord?.startsWith("--");
 }
 
 /** The command line that gives the same digest. */
 export function commandLine({ name, flags }: Command): string {
   const words = flags
-    .filter(([key]) => key !== PART)
-    .flatMap(([key, value]) => (value === "" ? [`--${key}`] : [`--${key}`, value]));
+    .filter(([flagName]) => flagName !== PART)
+    .flatMap(([flagName, value]) => (value === "" ? [`--${flagName}`] : [`--${flagName}`, value]));
   return ["hearsay", "run", name, ...words].map((word) => shellWord(word, "linux")).join(" ");
 }
 
-/** What a flag sets: "nodes", or "set=fanout" for a parameter. */
+/**
+ * A flag's key identifies what it sets. The key of `--nodes 500` is "nodes". All protocol parameters share the flag
+ * `--set`, so the key of `--set fanout=3` is "set=fanout".
+ */
 function keyOf([name, value]: Flag): string {
   return name === "set" ? `set=${splitFlag(value)[0]}` : name;
 }
 
-/** @param key "nodes", "set=fanout" */
+/** The values that the command gives to a key, such as ["3"] for "set=fanout". A flag may occur several times. */
 export function valuesOf({ flags }: Command, key: string): string[] {
   return flags
     .filter((flag) => keyOf(flag) === key)
@@ -131,31 +148,38 @@ export function withValues(command: Command, key: string, values: readonly strin
 }
 
 /**
- * Encodes how the pinned (comparison) run differs from the command, one entry per `vs=` in the address: its name,
- * a changed flag such as "loss=0.1", or "crash=" for a flag that it does not have.
+ * Lists the changes that turn the command into the pinned run. Each becomes one `vs=` field, in one of three forms:
+ *
+ *     loss=0.1     the pinned run has this value instead
+ *     crash=       the pinned run does not have this flag
+ *     consul-wan   the pinned run has this name
  */
 function changesTo(command: Command, pinned: Command): string[] {
   const keys = new Set([...command.flags, ...pinned.flags].map(keyOf));
-  const changes = [...keys].flatMap((key) => {
+  const flagChanges = [...keys].flatMap((key) => {
     const values = valuesOf(pinned, key);
     if (values.join("&") === valuesOf(command, key).join("&")) return [];
-    return (values.length === 0 ? [""] : values).map((value) => `${key}=${value}`);
+    if (values.length === 0) return [`${key}=`];
+    return values.map((value) => `${key}=${value}`);
   });
-  return pinned.name === command.name && changes.length > 0 ? changes : [pinned.name, ...changes];
+  // An identical run is listed by its name, because an address without a `vs=` field has no pinned run.
+  if (flagChanges.length === 0) return [pinned.name];
+  return pinned.name === command.name ? flagChanges : [pinned.name, ...flagChanges];
 }
 
 /** The inverse of `changesTo`: rebuilds the pinned run. */
 function applyChanges(command: Command, changes: readonly string[]): Command {
-  const name = changes.findLast((change) => /^[^=]+$/.test(change)) ?? command.name;
-  const given = { name, flags: changes.filter((change) => change.includes("=")).map(splitFlag) };
-  let result: Command = { name, flags: command.flags };
-  for (const key of new Set(given.flags.map(keyOf))) {
-    const values = valuesOf(given, key).filter((value) => value !== "");
-    result = withValues(result, key, values);
+  const name = changes.findLast((change) => change !== "" && !change.includes("=")) ?? command.name;
+  const changedFlags = changes.filter((change) => change.includes("=")).map(splitFlag);
+  let pinned: Command = { name, flags: command.flags };
+  for (const key of new Set(changedFlags.map(keyOf))) {
+    const values = valuesOf({ name, flags: changedFlags }, key).filter((value) => value !== "");
+    pinned = withValues(pinned, key, values);
   }
-  return result;
+  return pinned;
 }
 
+/** Splits at the first "=": "set=fanout=3" gives ["set", "fanout=3"]. */
 function splitFlag(text: string): Flag {
   const at = text.indexOf("=");
   return at < 0 ? [text, ""] : [text.slice(0, at), text.slice(at + 1)];
@@ -165,13 +189,13 @@ function joinFlag([name, value]: Flag): string {
   return value === "" ? name : `${name}=${value}`;
 }
 
-/** Characters that are allowed in a URL fragment are not escaped. */
-function encodePart(text: string): string {
+/** Percent-encodes a field, except for the characters `@ : = , /`, which a URL fragment allows. */
+function encodeField(text: string): string {
   return encodeURIComponent(text).replace(/%(40|3A|3D|2C|2F)/g, decodeURIComponent);
 }
 
-/** People type `crash=10%@5s`, so a % that begins no escape stands for itself. */
-function decodePart(text: string): string {
+/** Decodes percent escapes. People type `crash=10%@5s`, so a % that begins no valid escape stands for itself. */
+function decodeField(text: string): string {
   return text.replace(/(%[\da-f]{2})+/gi, (escapes) => {
     try {
       return decodeURIComponent(escapes);

@@ -4,10 +4,10 @@ import { deflateRawSync } from "node:zlib";
 import { artifact } from "../../shared/artifacts.js";
 import { escape } from "../escape.js";
 
-/** A user's protocol. */
+/** A protocol that a user wrote, in its built form. */
 export interface OwnModule {
   readonly id: string;
-  /** Script that puts the declaration where a worker finds it. */
+  /** A script that makes the protocol's declaration (its parameters and measures) available to a worker. */
   readonly declaration: string;
   readonly wasm: Uint8Array;
 }
@@ -15,6 +15,10 @@ export interface OwnModule {
 /**
  * An inert script element that holds `content`, deflated and in base64. src/browser/playground/runner.ts reads these
  * elements, and a worker runs the scripts in document order.
+ * @param attribute says what the content is:
+ * - `data-worker`: a script for the worker.
+ * - `data-module="ID"`: the WASM module of the user's protocol with this id.
+ * - `data-module=""`: the WASM module of all built-in protocols.
  */
 function packedElement(attribute: string, content: Uint8Array | string): string {
   const text = deflateRawSync(content).toString("base64");
@@ -28,20 +32,23 @@ function packedScript(name: string): string {
 /** Cached, because compressing the engine takes longer than rendering the rest of a page. */
 let engine: string | undefined;
 
-/** The simulator with all built-in WASM models, plus the given user-defined protocols. */
+/** Elements for the user's protocols, then for the engine: the simulator's script and the built-in WASM module. */
 export function packedEngine(userModules: readonly OwnModule[] = []): string {
   engine ??= [
     packedScript("worker"),
     packedElement('data-module=""', readFileSync(artifact("hearsay.browser.wasm"))),
   ].join("\n");
-  const added = userModules.flatMap(({ id, declaration, wasm }) => [
+  const userElements = userModules.flatMap(({ id, declaration, wasm }) => [
     packedElement("data-worker", declaration),
     packedElement(`data-module="${escape(id)}"`, wasm),
   ]);
-  return [...added, engine].join("\n");
+  return [...userElements, engine].join("\n");
 }
 
-/** Two builds of the TypeScript backend: one for timing, one that records every message. They must precede the engine. */
+/**
+ * Elements for two builds of the TypeScript backend: "worker-ts" is for timing, and "worker-watched" records every
+ * message. In the page, they must precede the engine.
+ */
 export function packedBackends(): string {
   return ["worker-ts", "worker-watched"].map(packedScript).join("\n");
 }
