@@ -1,9 +1,8 @@
 /**
- * Compares the behaviour of protocols, apart from their speed: rounds, messages, bytes and the digest of one small
- * trial of each, with a fixed seed. These values are exact, so any difference between base and head is a change of
- * behaviour. Changed protocols are then run with many seeds, to estimate the size of the change.
- * A hearsay checkout is run through its own command line, so base and head need not share code. A user's protocols are
- * run by this package.
+ * Compares the behaviour of protocols, apart from their speed, between two sides: the base and the head. Each protocol
+ * runs one small trial with a fixed seed, which gives its rounds, messages, bytes and digest (a hash of the trial).
+ * These values are exact, so any difference is a change of behaviour. Changed protocols are then run with many seeds,
+ * to estimate the size of the change.
  */
 import { execFile } from "node:child_process";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
@@ -18,7 +17,7 @@ import { valueRound } from "../figures/figures.js";
 import { isProgram } from "../processes/messages.js";
 import { plainVerdict } from "../verdicts/verdicts.js";
 
-const run = promisify(execFile);
+const execFileAsync = promisify(execFile);
 
 /**
  * With these sizes all protocols together take seconds, and each protocol still sends messages in all of its phases.
@@ -38,7 +37,10 @@ const FAULTS = {
     partitions: [{ from: 3, until: 9, share: 0.3 }],
   },
 } as const;
-/** The faults for node programs (WASM modules). They add a later crash that a failure detector has to notice. */
+/**
+ * The faults for a program: a protocol that a user has compiled to a WASM module. In addition, node 17 crashes after
+ * 30 seconds, which a failure detector has to notice.
+ */
 const PROGRAM_FAULTS = { ...FAULTS, crash: ["17@30s"], stop: { maxRounds: 90 } } as const;
 /**
  * One seed shows whether a protocol changed. Estimating the mean change takes SEEDS seeds and about two CPU seconds per
@@ -49,17 +51,16 @@ const AVERAGED_MAX = 8;
 
 export const BEHAVIOUR_PREFIX = "protocol/";
 
+/** The outcome of one trial. */
 interface Behaviour {
   readonly digest: string;
   /** What the digest covers. Undefined in older commits, whose digests cover only the final state. */
   readonly digestKind: string | undefined;
-  /** The values by metric. A value is null if its event never happened. */
+  /** The values by metric. A time is null if its event, such as reaching 99 % of the nodes, never happened. */
   readonly values: Readonly<Record<string, number | null>>;
 }
 
-/**
- * The metrics; each is a row. A digest is represented by its first 32 bits, which fit into a number; see digestUnit.
- */
+/** The unit of each metric of a protocol. The value of `digest` is its first 32 bits, which fit into a number. */
 const UNITS = {
   rounds: "rounds",
   messages: "messages",
@@ -79,9 +80,9 @@ const PROGRAM_UNITS = {
 const ALL_UNITS: Readonly<Record<string, string>> = { ...UNITS, ...PROGRAM_UNITS };
 export const BEHAVIOUR_METRICS: readonly string[] = Object.keys(ALL_UNITS);
 
-interface Side {
+interface SideResults {
   /** Each protocol's results: one for each seed, in order. */
-  readonly found: ReadonlyMap<string, readonly Behaviour[]>;
+  readonly byProtocol: ReadonlyMap<string, readonly Behaviour[]>;
   /** Why some of its protocols are missing, or null if none is. */
   readonly failure: string | null;
 }
@@ -93,6 +94,7 @@ interface ListOutput {
 interface RunOutput {
   readonly scenario: { readonly name: string };
   readonly digestKind?: string;
+  /** One entry per variant of the scenario. The scenarios of this file have a single variant. */
   readonly arms: readonly {
     readonly trials: readonly {
       readonly digest: string;
@@ -102,16 +104,27 @@ interface RunOutput {
   }[];
 }
 
-/** Whose protocols are compared. "ours" are built into a hearsay checkout. In this file, "own" means a user's. */
+/**
+ * Whose protocols are compared:
+ * - "ours": those built into a hearsay checkout. Each side's own command line runs them, so the sides share no code.
+ * - "a user's": those in a user's repository. The command line of this package runs them.
+ */
 type Owner = "ours" | "a user's";
 
 /**
- * Runs a command line of hearsay.
+ * Runs hearsay's command line, whose entry file is at `cliPath`.
  * @returns its output
  */
-export type Ask = (main: string, args: readonly string[]) => Promise<string>;
+export type Ask = (cliPath: string, args: readonly string[]) => Promise<string>;
 
-/** Finds a user's protocols and programs below `root`. */
+/** The base or the head, and how to run its protocols. */
+interface Side {
+  readonly root: string;
+  readonly owner: Owner;
+  readonly runCli: Ask;
+}
+
+/** The paths, relative to `root`, of a user's protocols: folders with protocol.ts and steps.ts, and programs. */
 export function ownProtocols(root: string): readonly string[] {
   const found = (pattern: string): string[] =>
     // Cargo keeps second copies of what it builds in "deps".
@@ -124,7 +137,7 @@ export function ownProtocols(root: string): readonly string[] {
   return [...folders, ...found("**/*.wasm").filter((file) => isNodeProgram(join(root, file)))];
 }
 
-/** Whether a WASM module is a node program, which is the case if it imports hearsay's host functions. */
+/** Whether a WASM module is a program, which is the case if it imports hearsay's host functions. */
 function isNodeProgram(file: string): boolean {
   try {
     const module = new WebAssembly.Module(readFileSync(file));
@@ -137,88 +150,108 @@ function isNodeProgram(file: string): boolean {
 
 /**
  * One row for each protocol and metric of either side.
- * @param base root of a built folder, or of a user's repository, whose protocols this package runs
- * @param part only rows with this in their id
+ * @param base the root of a built hearsay checkout, or of a user's repository
+ * @param idFilter selects the rows whose id contains this text
  */
 export async function behaviourRows(
   base: string,
   head: string,
-  part: string,
+  idFilter: string,
   owner: Owner = "ours",
   runCli: Ask = runCommand,
 ): Promise<readonly TimingRow[]> {
-  const isSelected = (name: string): boolean => `${BEHAVIOUR_PREFIX}${name}`.includes(part);
-  const runOneSeed = (root: string): Promise<Side> =>
-    runBehaviours({ root, owner, runCli }, 1, async (main) =>
-      (owner === "ours" ? await listProtocols(main, runCli) : ownProtocols(root)).filter(
-        isSelected,
-      ),
-    );
-  const [baseSide, headSide] = await Promise.all([runOneSeed(base), runOneSeed(head)]);
-  const names = new Set([...baseSide.found.keys(), ...headSide.found.keys()]);
+  const baseSide: Side = { root: base, owner, runCli };
+  const headSide: Side = { root: head, owner, runCli };
+  const [baseOneSeed, headOneSeed] = await Promise.all([
+    runWithOneSeed(baseSide, idFilter),
+    runWithOneSeed(headSide, idFilter),
+  ]);
+  const names = new Set([...baseOneSeed.byProtocol.keys(), ...headOneSeed.byProtocol.keys()]);
   const changed = [...names].filter((name) => {
-    const [before, after] = [baseSide, headSide].map(({ found }) => found.get(name)?.[0]);
+    const before = firstTrialOf(baseOneSeed, name);
+    const after = firstTrialOf(headOneSeed, name);
     return before && after && hasChanged(before, after);
   });
-  const runAllSeeds = (root: string): Promise<Side> =>
-    runBehaviours({ root, owner, runCli }, SEEDS, () =>
-      Promise.resolve(changed.slice(0, AVERAGED_MAX)),
-    );
-  const [baseSeeds, headSeeds] = await Promise.all([runAllSeeds(base), runAllSeeds(head)]);
+  const averaged = changed.slice(0, AVERAGED_MAX);
+  const [baseAllSeeds, headAllSeeds] = await Promise.all([
+    runWithAllSeeds(baseSide, averaged),
+    runWithAllSeeds(headSide, averaged),
+  ]);
   // A head whose command line fails must not look like an unchanged head.
   // The placeholder name gives its failure a row.
-  if (headSide.failure !== null && names.size === 0) names.add("none");
+  if (headOneSeed.failure !== null && names.size === 0) names.add("none");
   return [...names].flatMap((name) => {
-    const baseTrials = baseSeeds.found.get(name) ?? [];
-    const headTrials = headSeeds.found.get(name) ?? [];
-    return rowsOf(name, baseSide, headSide, baseTrials, headTrials);
+    const baseTrials = baseAllSeeds.byProtocol.get(name) ?? [];
+    const headTrials = headAllSeeds.byProtocol.get(name) ?? [];
+    return rowsOf(name, baseOneSeed, headOneSeed, baseTrials, headTrials);
   });
 }
 
+function firstTrialOf({ byProtocol }: SideResults, protocol: string): Behaviour | undefined {
+  return byProtocol.get(protocol)?.[0];
+}
+
+function runWithOneSeed(side: Side, idFilter: string): Promise<SideResults> {
+  const { root, owner, runCli } = side;
+  return runProtocols(side, 1, async (cliPath) => {
+    const names = owner === "ours" ? await listProtocols(cliPath, runCli) : ownProtocols(root);
+    return names.filter((name) => `${BEHAVIOUR_PREFIX}${name}`.includes(idFilter));
+  });
+}
+
+function runWithAllSeeds(side: Side, protocols: readonly string[]): Promise<SideResults> {
+  return runProtocols(side, SEEDS, () => Promise.resolve(protocols));
+}
+
 /**
- * Runs protocols of one side, with one seed per trial.
- * @param choose returns the protocols to run, given the path of the command line's entry
+ * Writes a suite file with one scenario per protocol, and passes it to `hearsay run`. Each trial has its own seed.
+ * @param chooseProtocols returns the protocols to run. If it throws, that is reported as the side's `failure`.
  */
-async function runBehaviours(
-  { root, owner, runCli }: { readonly root: string; readonly owner: Owner; readonly runCli: Ask },
+async function runProtocols(
+  { root, owner, runCli }: Side,
   trials: number,
-  choose: (main: string) => Promise<readonly string[]>,
-): Promise<Side> {
-  const main = join(owner === "ours" ? root : packageRoot, "dist", "cli", "main.js");
-  if (!existsSync(main)) return { found: new Map(), failure: null };
+  chooseProtocols: (cliPath: string) => Promise<readonly string[]>,
+): Promise<SideResults> {
+  const cliPath = join(owner === "ours" ? root : packageRoot, "dist", "cli", "main.js");
+  if (!existsSync(cliPath)) return { byProtocol: new Map(), failure: null };
   const folder = await mkdtemp(join(tmpdir(), "hearsay-behaviour-"));
   try {
-    const names = await choose(main);
-    if (names.length === 0) return { found: new Map(), failure: null };
+    const names = await chooseProtocols(cliPath);
+    if (names.length === 0) return { byProtocol: new Map(), failure: null };
     const suite = join(folder, "behaviour.json");
-    // A path cannot be the name of a scenario.
-    const idOf = (index: number): string => (owner === "ours" ? names[index]! : `own-${index}`);
+    // The name of a user's protocol is a path, which cannot be the name of a scenario.
+    const scenarioNames = owner === "ours" ? names : names.map((_, index) => `own-${index}`);
     const scenarios = names.map((name, index) =>
-      scenarioOf(idOf(index), owner === "ours" ? name : join(root, name), trials),
+      scenarioOf(scenarioNames[index]!, owner === "ours" ? name : join(root, name), trials),
     );
     await writeFile(suite, JSON.stringify({ title: "Behaviour", scenarios }));
     const flags = ["--json", "--quiet", "--no-report", "--out", folder];
-    const output = await runCli(main, ["run", suite, ...flags]);
-    const records = JSON.parse(output) as RunOutput | readonly RunOutput[];
-    const all = Array.isArray(records) ? (records as readonly RunOutput[]) : [records as RunOutput];
-    const found = names.flatMap((name, index) => {
-      const record = all.find(({ scenario }) => scenario.name === idOf(index));
+    const records = parseRecords(await runCli(cliPath, ["run", suite, ...flags]));
+    const byProtocol = new Map<string, readonly Behaviour[]>();
+    for (const [index, name] of names.entries()) {
+      const record = records.find(({ scenario }) => scenario.name === scenarioNames[index]);
       const behaviours = record === undefined ? [] : behavioursIn(record, isProgram(name));
-      return behaviours.length === 0 ? [] : [[name, behaviours] as const];
-    });
-    return { found: new Map(found), failure: null };
+      if (behaviours.length > 0) byProtocol.set(name, behaviours);
+    }
+    return { byProtocol, failure: null };
   } catch (error) {
     const { stderr = "", message } = error as Error & { stderr?: string };
-    const line = (stderr.trim() === "" ? message : stderr.trim()).split("\n").at(-1) ?? "";
-    return { found: new Map(), failure: `its command line failed: ${line}` };
+    const lastLine = (stderr.trim() === "" ? message : stderr.trim()).split("\n").at(-1) ?? "";
+    return { byProtocol: new Map(), failure: `its command line failed: ${lastLine}` };
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
 }
 
-async function listProtocols(main: string, runCli: Ask): Promise<readonly string[]> {
+/** Parses the output of `hearsay run --json`, which is one record or an array of records. */
+function parseRecords(output: string): readonly RunOutput[] {
+  const parsed = JSON.parse(output) as RunOutput | RunOutput[];
+  return Array.isArray(parsed) ? parsed : [parsed];
+}
+
+async function listProtocols(cliPath: string, runCli: Ask): Promise<readonly string[]> {
   const { protocols = [] } = JSON.parse(
-    await runCli(main, ["list", "protocols", "--json"]),
+    await runCli(cliPath, ["list", "protocols", "--json"]),
   ) as ListOutput;
   return protocols.map(({ name }) => name);
 }
@@ -238,8 +271,8 @@ function scenarioOf(name: string, protocol: string, trials: number): object {
   };
 }
 
-async function runCommand(main: string, args: readonly string[]): Promise<string> {
-  const { stdout } = await run(process.execPath, [main, ...args], {
+async function runCommand(cliPath: string, args: readonly string[]): Promise<string> {
+  const { stdout } = await execFileAsync(process.execPath, [cliPath, ...args], {
     env: isolatedEnv(),
     maxBuffer: OUTPUT_BYTES_MAX,
   });
@@ -280,22 +313,26 @@ function hasChanged(before: Behaviour, after: Behaviour): boolean {
   return !isDeepStrictEqual(baseValues, headValues);
 }
 
+/**
+ * One row for each metric of a protocol. A row's `exact` has the values with one seed, and its `rounds` have those with
+ * all seeds. `baseTrials` and `headTrials` are empty unless the protocol was run with all seeds.
+ */
 function rowsOf(
   name: string,
-  baseSide: Side,
-  headSide: Side,
-  baseSeeds: readonly Behaviour[],
-  headSeeds: readonly Behaviour[],
+  baseOneSeed: SideResults,
+  headOneSeed: SideResults,
+  baseTrials: readonly Behaviour[],
+  headTrials: readonly Behaviour[],
 ): readonly TimingRow[] {
-  const base = baseSide.found.get(name)?.[0];
-  const head = headSide.found.get(name)?.[0];
+  const base = firstTrialOf(baseOneSeed, name);
+  const head = firstTrialOf(headOneSeed, name);
   const hasSameDigestKind = !base || !head || base.digestKind === head.digestKind;
   const metrics = Object.keys(base?.values ?? head?.values ?? UNITS);
   return metrics.map((metric): TimingRow => {
     const isDigest = metric === "digest";
     // When the digests of base and head cover different data, they are not compared.
     const comparableBase = isDigest && !hasSameDigestKind ? undefined : base;
-    const status = statusOf(comparableBase, head, headSide.failure);
+    const status = statusOf(comparableBase, head, headOneSeed.failure);
     const baseValue = comparableBase?.values[metric] ?? null;
     const headValue = head?.values[metric] ?? null;
     const valuesNote = status === "measured" ? unreachedNote(baseValue, headValue) : null;
@@ -306,7 +343,7 @@ function rowsOf(
       size: NODES,
       status,
       unit: isDigest ? digestUnit(head ?? comparableBase) : ALL_UNITS[metric]!,
-      note: status === "failed" ? headSide.failure : valuesNote,
+      note: status === "failed" ? headOneSeed.failure : valuesNote,
       scope: "end-to-end" as const,
       kind: "exact" as const,
       digests: { base: baseDigest || null, head: head?.digest ?? null },
@@ -314,12 +351,13 @@ function rowsOf(
       blockCalls: 0,
       overhead: null,
       halving: null,
-      rounds: isDigest ? [] : measuredRoundsOf(baseSeeds, headSeeds, metric),
+      rounds: isDigest ? [] : measuredRoundsOf(baseTrials, headTrials, metric),
       exact: baseValue === null || headValue === null ? null : { base: baseValue, head: headValue },
     };
-    // A placeholder for `plainVerdict`. The floor is 0, because any change of an exact value counts.
-    const verdict = { floor: 0 } as TimingRow["verdict"];
-    return { ...rowWithoutVerdict, verdict: plainVerdict({ ...rowWithoutVerdict, verdict }) };
+    // `plainVerdict` builds the verdict, and needs only the floor from this stub. The floor is the smallest change that
+    // counts, and any change of an exact value counts.
+    const stub = { floor: 0 } as TimingRow["verdict"];
+    return { ...rowWithoutVerdict, verdict: plainVerdict({ ...rowWithoutVerdict, verdict: stub }) };
   });
 }
 
@@ -348,17 +386,17 @@ function digestUnit(behaviour: Behaviour | undefined): string {
 }
 
 /**
- * One round of measurement (not of the protocol) per seed. Empty if either side lacks a trial or has a value that is
- * not positive.
+ * Stores the two values of each seed as one of a row's `rounds`, which are repeated measurements and not the rounds of
+ * a protocol. The verdict averages their ratios, so the result is empty if any value is missing or not positive.
  */
 function measuredRoundsOf(
-  baseSeeds: readonly Behaviour[],
-  headSeeds: readonly Behaviour[],
+  baseTrials: readonly Behaviour[],
+  headTrials: readonly Behaviour[],
   metric: string,
 ): MeasuredRound[] {
-  const pairs = baseSeeds.flatMap(({ values }, trial) => {
+  const pairs = baseTrials.flatMap(({ values }, trial) => {
     const base = values[metric] ?? 0;
-    const head = headSeeds[trial]?.values[metric] ?? 0;
+    const head = headTrials[trial]?.values[metric] ?? 0;
     return base > 0 && head > 0 ? [{ base, head }] : [];
   });
   return pairs.length < SEEDS

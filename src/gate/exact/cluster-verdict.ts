@@ -1,13 +1,17 @@
 /**
- * Judges one cluster measure from trials with the same seeds on both sides. Lower is better. Any edit may change a
- * trial's random choices, so a verdict requires a confidence interval over the seeds.
+ * Judges whether one measure of a simulated cluster, such as bytes per node or the time until all nodes agree, differs
+ * between base and head. Lower is better. Both sides run the same seeds, but any edit may change a trial's random
+ * choices, so a verdict requires a confidence interval over the seeds.
  */
 import type { TimingRow, Verdict } from "../../records/timing/record.js";
 import { studentTQuantile } from "../../shared/statistics/distributions.js";
 import { mean, sum } from "../../shared/statistics/sum.js";
 
-/** The values for one seed. A value is null if the event that the measure times did not happen. */
+/** The values for one seed. Null is a miss: the measure is the time until an event, and the event never happened. */
 export type Pair = readonly [base: number | null, head: number | null];
+/** A pair without a miss. */
+type CompletePair = readonly [base: number, head: number];
+type Interval = [low: number, high: number];
 
 /** The one-sided significance level. It is low because a cluster has about six measures, each tested up to twice. */
 const LEVEL = 0.005;
@@ -15,63 +19,78 @@ const LEVEL = 0.005;
 const CI95_LEVEL = 0.025;
 
 export interface Compared {
+  /** The mean of each side over the complete pairs. Null if there are none. */
   readonly exact: TimingRow["exact"];
+  /** `delta` and its 95 % interval `ci95` are given as ln(head / base). `rounds` is the number of seeds. */
   readonly verdict: Pick<Verdict, "state" | "note" | "delta" | "ci95" | "rounds">;
 }
 
 /** @param floor the smallest change that counts: 0.05 is 5 % */
 export function compareSeeds(pairs: readonly Pair[], floor: number): Compared {
-  const complete = pairs.filter((pair): pair is [number, number] => !pair.includes(null));
-  const countMisses = (side: 0 | 1): number => pairs.filter((pair) => pair[side] === null).length;
-  const baseMisses = countMisses(0);
-  const headMisses = countMisses(1);
+  const complete = pairs.filter((pair): pair is CompletePair => !pair.includes(null));
+  const baseMean = mean(complete, ([base]) => base);
+  const headMean = mean(complete, ([, head]) => head);
+  const exact = complete.length === 0 ? null : { base: baseMean, head: headMean };
+
+  const baseMisses = pairs.filter(([base]) => base === null).length;
+  const headMisses = pairs.filter(([, head]) => head === null).length;
   const note =
     baseMisses + headMisses === 0
       ? null
       : `never reached with ${headMisses} of ${pairs.length} seeds in the head, and ${baseMisses} in the base`;
-  const base = mean(complete, (pair) => pair[0]);
-  const head = mean(complete, (pair) => pair[1]);
-  const exact = complete.length === 0 ? null : { base, head };
-  const verdictDefaults = { note, delta: null, ci95: null, rounds: pairs.length };
-  const signTestState = stateOfEvents(pairs);
-  if (signTestState !== undefined)
-    return { exact, verdict: { ...verdictDefaults, state: signTestState } };
-  if (complete.length < 2) return { exact, verdict: { ...verdictDefaults, state: "inconclusive" } };
-  if (pairs.every(([before, after]) => before === after))
-    return { exact, verdict: { ...verdictDefaults, delta: 0, state: "same" } };
-  // A paired t interval for the mean change.
-  const change = head - base;
-  const squaredDeviations = sum(complete, ([before, after]) => (after - before - change) ** 2);
-  const variance = squaredDeviations / (complete.length - 1);
-  const intervalAt = (level: number): [number, number] => {
-    const margin =
-      studentTQuantile(1 - level, complete.length - 1) * Math.sqrt(variance / complete.length);
-    return [change - margin, change + margin];
-  };
-  const state = stateOfChange(intervalAt(LEVEL), floor * base);
-  // A verdict reports the change and its 95 % interval as ln(head / base), which needs positive values.
-  const logRatioOf = (difference: number): number | null =>
-    base > 0 && difference > -base ? Math.log1p(difference / base) : null;
-  const delta = logRatioOf(change);
-  const [low = null, high = null] = intervalAt(CI95_LEVEL).map(logRatioOf);
-  // The means exclude seeds that never reach the event, so a head with more such seeds cannot pass.
-  const cannotPass = headMisses > baseMisses && state !== "regressed";
-  const ci95: [number, number] | null = low === null || high === null ? null : [low, high];
-  return {
-    exact,
-    verdict: { ...verdictDefaults, delta, ci95, state: cannotPass ? "inconclusive" : state },
-  };
+  const defaults = { note, delta: null, ci95: null, rounds: pairs.length };
+
+  const missesState = judgeMisses(pairs);
+  if (missesState !== undefined) return { exact, verdict: { ...defaults, state: missesState } };
+  if (complete.length < 2) return { exact, verdict: { ...defaults, state: "inconclusive" } };
+  if (pairs.every(([base, head]) => base === head))
+    return { exact, verdict: { ...defaults, delta: 0, state: "same" } };
+
+  const meanChange = headMean - baseMean;
+  const changeState = judgeChange(pairedInterval(complete, meanChange, LEVEL), floor * baseMean);
+  // The means exclude the misses, so they cannot show that a head with more misses is as good as the base.
+  const state =
+    headMisses > baseMisses && changeState !== "regressed" ? "inconclusive" : changeState;
+
+  const delta = asLogRatio(meanChange, baseMean);
+  const [lowChange, highChange] = pairedInterval(complete, meanChange, CI95_LEVEL);
+  const low = asLogRatio(lowChange, baseMean);
+  const high = asLogRatio(highChange, baseMean);
+  const ci95: Interval | null = low === null || high === null ? null : [low, high];
+  return { exact, verdict: { ...defaults, delta, ci95, state } };
 }
 
-/** Both the interval and the floor are absolute here: in the measure's unit. */
-function stateOfChange([low, high]: readonly [number, number], floor: number): Verdict["state"] {
-  if (low > floor) return "regressed";
-  if (high < -floor) return "improved";
-  return high <= floor ? "equivalent" : "inconclusive";
+/** The paired t interval for the mean of head - base. `level` is one-sided. */
+function pairedInterval(
+  pairs: readonly CompletePair[],
+  meanChange: number,
+  level: number,
+): Interval {
+  const degreesOfFreedom = pairs.length - 1;
+  const squaredDeviations = sum(pairs, ([base, head]) => (head - base - meanChange) ** 2);
+  const variance = squaredDeviations / degreesOfFreedom;
+  const standardError = Math.sqrt(variance / pairs.length);
+  const margin = studentTQuantile(1 - level, degreesOfFreedom) * standardError;
+  return [meanChange - margin, meanChange + margin];
 }
 
-/** The sign test on the seeds in which only one side reaches the event. Undefined if it is not significant. */
-function stateOfEvents(pairs: readonly Pair[]): "regressed" | "improved" | undefined {
+/** ln((base + change) / base). Null unless both of these values are positive. */
+function asLogRatio(change: number, base: number): number | null {
+  return base > 0 && change > -base ? Math.log1p(change / base) : null;
+}
+
+/** Judges the interval of the mean change. Both arguments are in the measure's unit. */
+function judgeChange([low, high]: Interval, tolerance: number): Verdict["state"] {
+  if (low > tolerance) return "regressed";
+  if (high < -tolerance) return "improved";
+  return high <= tolerance ? "equivalent" : "inconclusive";
+}
+
+/**
+ * A sign test on the seeds that only one side misses. If the sides were equally good, a fair coin would decide which
+ * side that is. Undefined if the imbalance is not significant.
+ */
+function judgeMisses(pairs: readonly Pair[]): "regressed" | "improved" | undefined {
   const worse = pairs.filter(([base, head]) => base !== null && head === null).length;
   const better = pairs.filter(([base, head]) => base === null && head !== null).length;
   if (fairCoinTail(Math.min(worse, better), worse + better) > LEVEL) return undefined;

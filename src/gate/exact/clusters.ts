@@ -1,7 +1,8 @@
 /**
- * Compares a cluster of TypeScript nodes between two folders: its messages, bytes, simulated times and counted work.
- * Each side runs its own file with its own packages, through the command line of this hearsay. No value depends on the
- * speed of the machine.
+ * Compares a simulated cluster of a user's nodes between two folders, the base and the head: its messages, bytes,
+ * simulated times and executed code. Each side runs its own node file with its own packages, through the command line
+ * of this hearsay. No value depends on the speed of the machine.
+ * A cluster may run under a workload, which adds clients and checks the history of their operations.
  */
 import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
@@ -19,8 +20,11 @@ import { compareSeeds, type Pair } from "./cluster-verdict.js";
 
 export const CLUSTER_PREFIX = "cluster/";
 
-/** Total seeds at each interim analysis ("look"). The second runs only if a measure is undecided and none has regressed. */
-const LOOKS = [8, 24] as const;
+/**
+ * Seeds run in stages, and each stage is judged together with the earlier one. The second stage runs only if a measure
+ * is inconclusive and none has regressed.
+ */
+const SEEDS_PER_STAGE = [8, 16] as const;
 /** A smaller change of a cluster's cost is seldom intended, or worth a failed job. */
 const FLOOR_MIN = 0.05;
 const OUTPUT_BYTES_MAX = 2 ** 28;
@@ -31,7 +35,7 @@ const OUTPUT_BYTES_MAX = 2 ** 28;
 const CRASH = { withDetector: "1@20s", withoutDetector: "1@10s..15s" } as const;
 const LOSS = ["--loss", "0.01"];
 const LATENCY = ["--latency", "uniform:5:50"];
-/** The cost measures to compare. `measuresIn` adds the time measures. */
+/** The cost measures to compare. `workPerNode` counts the blocks of code that a node executes. */
 const COSTS = [
   "messagesPerNode",
   "bytesPerNode",
@@ -40,9 +44,10 @@ const COSTS = [
   "workPerNode",
 ];
 const WORKLOAD_COSTS = ["messagesPerOperation", "bytesPerOperation"];
-/** The exit code of a run whose workload has no verdict. It prints its record, unless hearsay reached a limit. */
-const UNDECIDED = 3;
+/** The exit code of a run whose workload check can neither pass nor fail the history. */
+const EXIT_UNDECIDED = 3;
 const WITHOUT_PROBES = "only a lower bound on the spread time: probe reads were not possible";
+/** The units of the costs. All other measures are times, in ms. */
 const UNITS: Readonly<Record<string, string>> = {
   messagesPerOperation: "messages",
   bytesPerOperation: "bytes",
@@ -87,7 +92,7 @@ export interface ClusterPlan {
   readonly seed: number;
   /** The smallest change that counts: 0.02 is 2 %. */
   readonly floor: number;
-  /** Aborts at an interrupt, and when the budget ends. */
+  /** Aborts at an interrupt, and when the time budget ends. */
   readonly signal: AbortSignal;
 }
 
@@ -106,43 +111,37 @@ export async function clusterRows(roots: Roots, plan: ClusterPlan): Promise<read
     return [emptyClusterRow(plan, "missing-head", "only the base has it")];
   const out = await mkdtemp(join(tmpdir(), `hearsay-cluster-${process.pid}-`));
   const run: Run = (side, flags) => runFile(roots[side], plan, [...flags, "--out", out]);
-  // An abort makes `compareSides` throw, so its callback saves the rows of each finished look here, as the fallback.
-  let rows = [outOfBudgetRow(plan)];
   // If only the base lacks the file, the head still runs, so that its failures are reported.
   const hasBase = sideWithoutFile !== "base";
+  let rowsIfAborted = [outOfBudgetRow(plan)];
   try {
-    return await compareSides(run, plan, hasBase, (soFar) => (rows = soFar));
+    return await compareSides(run, plan, hasBase, (rows) => {
+      rowsIfAborted = rows;
+    });
   } catch (error) {
-    if (plan.signal.aborted) return rows;
+    if (plan.signal.aborted) return rowsIfAborted;
     return [emptyClusterRow(plan, "failed", (error as Error).message)];
   } finally {
     await rm(out, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 
-/** @param onLook gets the rows after each look */
+/** @param onStage gets the rows after each stage of seeds */
 async function compareSides(
   run: Run,
   plan: ClusterPlan,
   hasBase: boolean,
-  onLook: (rows: TimingRow[]) => void,
+  onStage: (rows: TimingRow[]) => void,
 ): Promise<TimingRow[]> {
-  // A run of one round, only to learn which measures the cluster has.
-  const { measures = {} } = await run("head", ["--trials", "1", "--max-rounds", "1"]);
-  const hasFailureDetector = "falseAlarmsPerNodeHour" in measures;
-  const crash = hasFailureDetector ? CRASH.withDetector : CRASH.withoutDetector;
-  // Few workload programs survive a crash, and many cannot handle packet loss. Faults are left to `hearsay hunt`.
-  const faults = runsWorkload(measures) ? [] : [...LOSS, "--crash", crash];
+  const faults = await chooseFaultFlags(run);
   const runs: Record<keyof Roots, RunRecord[]> = { base: [], head: [] };
   let rows: TimingRow[] = [];
-  for (const [look, totalSeeds] of LOOKS.entries()) {
-    const seedsDone = LOOKS[look - 1] ?? 0;
-    const trials = [
-      "--seed",
-      String((plan.seed + seedsDone) >>> 0),
-      "--trials",
-      String(totalSeeds - seedsDone),
-    ];
+  let seedsDone = 0;
+  for (const seeds of SEEDS_PER_STAGE) {
+    const firstSeed = (plan.seed + seedsDone) >>> 0;
+    seedsDone += seeds;
+    const trials = ["--seed", String(firstSeed), "--trials", String(seeds)];
+    // `--count` makes the run measure `workPerNode`.
     const flags = [...LATENCY, ...faults, "--count", ...trials];
     const head = await run("head", flags);
     assertComparable(head, plan, flags);
@@ -157,7 +156,7 @@ async function compareSides(
     runs.head.push(head);
     runs.base.push(base);
     rows = rowsOf(runs, plan);
-    onLook(rows);
+    onStage(rows);
     const hasVerdict = (state: string): boolean =>
       rows.some(({ status, verdict }) => status === "measured" && verdict.state === state);
     if (hasVerdict("regressed") || !hasVerdict("inconclusive")) break;
@@ -165,19 +164,30 @@ async function compareSides(
   return rows;
 }
 
-/** @throws Error if a node's own code failed in a trial, or a workload's check reached no verdict */
+/** The flags of `hearsay run` for the faults that suit the cluster. */
+async function chooseFaultFlags(run: Run): Promise<readonly string[]> {
+  // A run of one round, only to learn which measures the cluster has.
+  const { measures = {} } = await run("head", ["--trials", "1", "--max-rounds", "1"]);
+  // Few workload programs survive a crash, and many cannot handle packet loss. Faults are left to `hearsay hunt`.
+  if (runsWorkload(measures)) return [];
+  const hasFailureDetector = "falseAlarmsPerNodeHour" in measures;
+  const crash = hasFailureDetector ? CRASH.withDetector : CRASH.withoutDetector;
+  return [...LOSS, "--crash", crash];
+}
+
+/** @throws Error if a node's own code failed in a trial, or a workload's check was undecided */
 function assertComparable(head: RunRecord, plan: ClusterPlan, flags: readonly string[]): void {
   const seedsWithDeaths = valuesOf([head], "diedNodes").filter((count) => count !== 0).length;
   if (seedsWithDeaths > 0)
     throw new Error(
       `nodes crash from errors in their own code with ${seedsWithDeaths} seeds: ${repeatCommand(plan, flags)}`,
     );
-  // `undecided` holds the reason why there is no verdict.
+  // A trial's `verdict` is the result of the workload's check. Its `undecided` is a text that gives the reason.
   const reason = head.arms[0]!.trials.map(({ verdict }) => verdict?.undecided).find(Boolean);
   if (reason) throw new Error(`${reason}: ${repeatCommand(plan, flags)}`);
 }
 
-/** The command that repeats a run, without the counting. */
+/** The command with which a user can repeat a run. It leaves out `--count`. */
 function repeatCommand(
   { file, flags: planFlags = [] }: ClusterPlan,
   flags: readonly string[],
@@ -212,7 +222,8 @@ async function runFile(
     return JSON.parse(stdout) as RunRecord;
   } catch (error) {
     const { stderr = "", stdout, message, code } = error as Error & Record<string, string>;
-    if (Number(code) === UNDECIDED && stdout?.startsWith("{"))
+    // An undecided run still prints its record, unless hearsay reached a limit.
+    if (Number(code) === EXIT_UNDECIDED && stdout?.startsWith("{"))
       return JSON.parse(stdout) as RunRecord;
     const lines = (stderr.trim() || message).split("\n");
     const line = lines.findLast((each) => each.startsWith("hearsay: ")) ?? lines.at(-1)!;
@@ -220,7 +231,10 @@ async function runFile(
   }
 }
 
-/** One value per trial: null if the timed event never happened, undefined if the trial lacks this measure. */
+/**
+ * One value per trial: null if the timed event never happened, undefined if the trial lacks this measure. A record has
+ * one entry in `arms` per variant of its scenario, and these runs have a single variant.
+ */
 function valuesOf(records: readonly RunRecord[], name: string): (number | null | undefined)[] {
   return records.flatMap(({ arms }) => arms[0]!.trials.map(({ metrics }) => metrics[name]));
 }
@@ -229,32 +243,40 @@ function runsWorkload(measures: object): boolean {
   return "messagesPerOperation" in measures;
 }
 
-/** The names of the costs and times of a run. The times come from `answer`, the scenario's headline measures. */
-function measuresIn({ scenario: { answer = [] }, measures = {} }: RunRecord): string[] {
-  const isTime = (name: string): boolean =>
-    name.startsWith("timeTo") || measures[name]?.unit === "time";
-  if (!runsWorkload(measures)) return [...COSTS, ...answer.filter(isTime)];
-  const times = answer.filter((name) => isTime(name) || measures[name]?.unit === "ms");
-  return [...WORKLOAD_COSTS, "workPerNode", ...times];
+/** The names of the costs and times to compare. The times are chosen from the scenario's headline measures. */
+function measuresIn({ scenario, measures = {} }: RunRecord): string[] {
+  const { answer: headlineMeasures = [] } = scenario;
+  const hasWorkload = runsWorkload(measures);
+  const costs = hasWorkload ? [...WORKLOAD_COSTS, "workPerNode"] : COSTS;
+  const times = headlineMeasures.filter((name) => {
+    const unit = measures[name]?.unit;
+    return name.startsWith("timeTo") || unit === "time" || (hasWorkload && unit === "ms");
+  });
+  return [...costs, ...times];
 }
 
+/**
+ * One row for each measure of either side.
+ *
+ * A workload measures the time that a write needs to reach all nodes (`spreadMs…`) with probe reads, which poll the
+ * nodes. A trial that cannot make them sets `withoutProbes` to 1. Both sides are then compared by `stableMs…` instead:
+ * the time until the last client read that misses the write, which is only a lower bound.
+ */
 function rowsOf({ base, head }: Record<keyof Roots, RunRecord[]>, plan: ClusterPlan): TimingRow[] {
-  // The metric `withoutProbes` is 1 for a trial that could not make probe reads, which time the spread of a write.
-  // Without them, spreadMs is only a lower bound. Compare stableMs instead, which means the same on both sides.
   const lacksProbes = valuesOf([...base, ...head], "withoutProbes").includes(1);
   const namesIn = (record: RunRecord): string[] =>
     measuresIn(record).map((name) => (lacksProbes ? name.replace(/^spreadMs/, "stableMs") : name));
   const baseMeasures = namesIn(base[0]!);
   const headMeasures = namesIn(head[0]!);
   return [...new Set([...headMeasures, ...baseMeasures])].map((metric) => {
-    const before = valuesOf(base, metric);
-    const after = valuesOf(head, metric);
+    const baseValues = valuesOf(base, metric);
+    const headValues = valuesOf(head, metric);
     const fields = { metric, unit: UNITS[metric] ?? "ms", size: head[0]!.scenario.nodes };
-    if (after.includes(undefined))
+    if (headValues.includes(undefined))
       return { ...emptyClusterRow(plan, "missing-head", "only the base has it"), ...fields };
-    if (before.includes(undefined))
+    if (baseValues.includes(undefined))
       return { ...emptyClusterRow(plan, "missing-base", "only the head has it"), ...fields };
-    const pairs = before.map((value, seed): Pair => [value ?? null, after[seed] ?? null]);
+    const pairs = baseValues.map((value, seed): Pair => [value ?? null, headValues[seed] ?? null]);
     const isLowerBound = lacksProbes && metric.startsWith("stableMs");
     const row = emptyClusterRow(plan, "measured", isLowerBound ? WITHOUT_PROBES : null);
     const { exact, verdict } = compareSeeds(pairs, row.verdict.floor);

@@ -19,15 +19,12 @@ import { emptyRow } from "../timing/row.js";
 
 export const SIZE_PREFIX = "size/";
 
-/**
- * Files of every build of this package: the module, the TypeScript backend, and the files that `import "hearsay"`
- * loads.
- */
+/** The files of hearsay's own build that are compared by default. */
 export const OWN_FILES = ["dist/hearsay.wasm", "dist/backend-ts.js", "dist/index.js"] as const;
 
 /** Changes up to this ratio count as equivalent. */
 const FLOOR = 0.005;
-/** Number of functions that are listed, the largest change first. */
+/** At most this many changed functions of a module get a row. */
 const FUNCTIONS_MAX = 20;
 
 export interface SizePlan {
@@ -35,23 +32,23 @@ export interface SizePlan {
   readonly files: readonly string[];
   /** Growth above this ratio (0.05 is 5 %) is a regression. If null, growth is only reported. */
   readonly limit: number | null;
-  /** Only rows with this in their id. */
+  /** A filter: only the rows whose id contains this text are made. */
   readonly part: string;
 }
 
 type Sizes = Pick<ModuleSize, "rawBytes" | "gzipBytes" | "brotliBytes"> & {
-  /** Set only when the pattern matches a single module. */
+  /** The sizes of sections and functions. Set only when the pattern matches a single WebAssembly module. */
   readonly module?: ModuleSize;
 };
 
 /**
- * @throws InputError where neither side has a file of a pattern, or the pattern leads outside the
- * folder
+ * The rows for each pattern of the plan. `base` and `head` are the root folders of the two builds.
+ * @throws InputError if a pattern is absolute, or matches no file on either side
  */
 export async function sizeRows(
   base: string,
   head: string,
-  { files, limit, part }: SizePlan,
+  { files, limit, part: idFilter }: SizePlan,
 ): Promise<readonly TimingRow[]> {
   const rows: TimingRow[] = [];
   const cache: CompressedSizeCache = new Map();
@@ -60,7 +57,7 @@ export async function sizeRows(
       throw new InputError(`--size must be a relative path, got ${shown(pattern)}`);
     }
     const id = `${SIZE_PREFIX}${pattern}`;
-    if (!id.includes(part)) continue;
+    if (!id.includes(idFilter)) continue;
     const sides = [base, head].map((root) => readSizes(root, pattern, cache));
     const [before = null, after = null] = await Promise.all(sides);
     if (before === null && after === null) {
@@ -83,43 +80,54 @@ const METRICS = [
 /** The metrics of a whole file. Sections and functions of a module get rows only if their size changed. */
 export const SIZE_METRICS: readonly string[] = METRICS.map(([metric]) => metric);
 
-/** Compressed sizes (gzip, brotli) by content, because most files are the same on both sides. */
-type CompressedSizeCache = Map<string, Promise<readonly [gzip: number, brotli: number]>>;
+type CompressedSizes = Pick<Sizes, "gzipBytes" | "brotliBytes">;
+/** The key is the hash of a file's content, because most files are the same on both sides. */
+type CompressedSizeCache = Map<string, Promise<CompressedSizes>>;
 
-async function compress(bytes: Buffer): Promise<readonly [number, number]> {
-  const packed = [promisify(gzip)(bytes, { level: 9 }), promisify(brotliCompress)(bytes)] as const;
-  const [gzipped, brotlied] = await Promise.all(packed);
-  return [gzipped.length, brotlied.length];
-}
-
-/** Returns null if there is no such file. */
+/** The total sizes of the files that match the pattern and of the files that they import. Null if none matches. */
 async function readSizes(
   root: string,
   pattern: string,
   cache: CompressedSizeCache,
 ): Promise<Sizes | null> {
-  const found = globSync(pattern, { cwd: root, exclude: ["**/node_modules/**"] })
+  const files = globSync(pattern, { cwd: root, exclude: ["**/node_modules/**"] })
     .map((name) => join(root, name))
     .filter(isFile);
-  const [first, ...others] = found;
+  const [first, ...others] = files;
   if (first === undefined) return null;
   const isSingleWasmFile = others.length === 0 && first.endsWith(".wasm");
   const module = isSingleWasmFile ? moduleOf(pattern, first) : null;
-  // A `ModuleSize` holds the file's three sizes too.
-  if (module !== null) return { ...module, module };
-  const contents = [...withImports(found)].map((file) => readFileSync(file));
-  const sizes = contents.map((bytes) => {
-    const key = sha256(bytes);
-    const known = cache.get(key) ?? compress(bytes);
-    cache.set(key, known);
-    return known;
-  });
-  const packed = await Promise.all(sizes);
+  if (module !== null) {
+    const { rawBytes, gzipBytes, brotliBytes } = module;
+    return { rawBytes, gzipBytes, brotliBytes, module };
+  }
+  const contents = [...withImports(files)].map((file) => readFileSync(file));
+  const compressed = await Promise.all(
+    contents.map((bytes) => cachedCompressedSizes(bytes, cache)),
+  );
   return {
     rawBytes: sum(contents.map(({ length }) => length)),
-    gzipBytes: sum(packed.map(([bytes]) => bytes)),
-    brotliBytes: sum(packed.map(([, bytes]) => bytes)),
+    gzipBytes: sum(compressed.map(({ gzipBytes }) => gzipBytes)),
+    brotliBytes: sum(compressed.map(({ brotliBytes }) => brotliBytes)),
   };
+}
+
+function cachedCompressedSizes(
+  bytes: Buffer,
+  cache: CompressedSizeCache,
+): Promise<CompressedSizes> {
+  const key = sha256(bytes);
+  const sizes = cache.get(key) ?? compressedSizes(bytes);
+  cache.set(key, sizes);
+  return sizes;
+}
+
+async function compressedSizes(bytes: Buffer): Promise<CompressedSizes> {
+  const [gzipped, brotlied] = await Promise.all([
+    promisify(gzip)(bytes, { level: 9 }),
+    promisify(brotliCompress)(bytes),
+  ]);
+  return { gzipBytes: gzipped.length, brotliBytes: brotlied.length };
 }
 
 /**
@@ -168,6 +176,7 @@ function changedPartRows(id: string, before: ModuleSize, after: ModuleSize): rea
       after: headSections.get(name) ?? 0,
     }))
     .filter((section) => section.before !== section.after);
+  // `moversOf` lists the functions whose size changed, the largest change first.
   const changedFunctions = moversOf(before, after).slice(0, FUNCTIONS_MAX);
   const noLimit = null;
   return [
@@ -200,6 +209,7 @@ function sizeRow(
     verdict: {
       ...(isOnBoth ? judgeSizeChange(base, head, limit) : { state: "inconclusive", note: null }),
       delta: isOnBoth && base > 0 && head > 0 ? Math.log(head / base) : null,
+      // The statistics of a timed row do not apply to an exact size.
       standardError: null,
       ci95: null,
       floor: FLOOR,
@@ -213,6 +223,7 @@ function sizeRow(
   };
 }
 
+/** Growth that is above FLOOR but not over a limit is "advisory": it is shown, but fails nothing. */
 function judgeSizeChange(
   base: number,
   head: number,

@@ -1,24 +1,32 @@
-/** Runs in the child process, and measures CPU and heap usage, latency under load, and growth of time with size. */
+/**
+ * Runs in a child process that holds one variant: one side's version of a benchmarked function. It measures the
+ * variant's CPU and heap usage, its latency under load, and how its time grows with the input size.
+ */
 import { LatencyHistogram } from "../../shared/statistics/latency-histogram.js";
 import { median } from "../../shared/statistics/quantile.js";
 import { PROCESS_CLOCK, type Clock } from "../timing/block-timer.js";
 import type { FigureReply, FigureRequest, SizedTime } from "./figure-messages.js";
-import { serveStream } from "./open-loop.js";
+import { serveStream, type Stream } from "./open-loop.js";
 import { sum } from "../../shared/statistics/sum.js";
 
+/** One call of the variant. */
 type Run = () => unknown;
+/** Runs one block: a batch of `calls` calls. The result is not used here. */
 type Loop = (run: Run, calls: number) => number;
 
+/** The variant, prepared for one input size. */
 interface SizedVariant {
   readonly run: Run;
+  /** A hash of the variant's result, if it has one. */
   readonly digest: string | null;
 }
 
-/** The variant of this process, as child.ts has prepared it. */
+/** The variant of this process. */
 export interface HeldVariant {
   readonly run: Run;
-  /** A new loop, whose call site has not seen any function. */
+  /** Compiles a new loop. Each function needs its own, because V8 optimises a loop for the functions it has called. */
   readonly newLoop: () => Loop;
+  /** The input sizes that the benchmark declares, smallest first. */
   readonly sizes: readonly number[];
   /** The size at which the benchmark is normally timed. */
   readonly headlineSize: number;
@@ -26,12 +34,12 @@ export interface HeldVariant {
   readonly at: (size: number) => Promise<SizedVariant>;
 }
 
-/** The number of blocks (batches of calls) over which CPU and heap usage are averaged. */
+/** The number of blocks over which CPU and heap usage are averaged. */
 const USAGE_BLOCKS = 24;
 /** The number of sizes at which growth is timed. */
-const SIZES = 5;
-/** Each size is timed in BLOCKS blocks of at least BLOCK_MS, after a warm-up of WARM_UP_MS. */
-const BLOCKS = 5;
+const GROWTH_SIZE_COUNT = 5;
+/** Each size is timed in BLOCKS_PER_SIZE blocks of at least BLOCK_MS, after a warm-up of WARM_UP_MS. */
+const BLOCKS_PER_SIZE = 5;
 const BLOCK_MS = 2;
 const WARM_UP_MS = 30;
 
@@ -52,10 +60,19 @@ export class FigureSide {
   async answer(request: FigureRequest): Promise<FigureReply> {
     if (request.figure === "usage") return { usage: this.#usage(request.calls) };
     if (request.figure === "growth") return { growth: await this.#growth() };
-    serveStream(this.#variant.run, request.stream, this.#latencies, this.#clock.now);
-    const [p50, p90, p99] = [0.5, 0.9, 0.99].map((share) => this.#latencies.percentile(share));
-    const messages = this.#latencies.count;
-    return { latencies: { messages, p50: p50!, p90: p90!, p99: p99! } };
+    return { latencies: this.#latenciesUnderLoad(request.stream) };
+  }
+
+  /** Serves messages that are due at a fixed rate, one call each. Returns the percentiles of all streams so far. */
+  #latenciesUnderLoad(stream: Stream): NonNullable<FigureReply["latencies"]> {
+    const latencies = this.#latencies;
+    serveStream(this.#variant.run, stream, latencies, this.#clock.now);
+    return {
+      messages: latencies.count,
+      p50: latencies.percentile(0.5),
+      p90: latencies.percentile(0.9),
+      p99: latencies.percentile(0.99),
+    };
   }
 
   /**
@@ -76,6 +93,7 @@ export class FigureSide {
     return { cpuNs: sum(cpuNs) / USAGE_BLOCKS, heapBytes };
   }
 
+  /** The median time of a call at each size. Null if the sizes of the benchmark are too close together. */
   async #growth(): Promise<readonly SizedTime[] | null> {
     if (this.#sizeTimers === undefined) {
       const timers: SizeTimer[] = [];
@@ -88,27 +106,29 @@ export class FigureSide {
     }
     if (this.#sizeTimers.length === 0) return null;
     return this.#sizeTimers.map(({ size, digest, timeBlock }) => {
-      return { size, digest, ns: median(Array.from({ length: BLOCKS }, timeBlock)) };
+      return { size, digest, ns: median(Array.from({ length: BLOCKS_PER_SIZE }, timeBlock)) };
     });
   }
 }
 
 /**
- * Five sizes in geometric progression, with a power of two as the ratio. They range from the smallest size up to the
- * headline size, or to a larger one if needed to span a factor of 16. Empty if no size is large enough.
+ * The five sizes at which growth is timed. The first is the smallest declared size, and each later one is larger by
+ * the same power of two. For example, declared sizes of 10, 100 and 5000 give 10, 40, 160, 640 and 2560.
+ * Empty if the declared sizes span less than a factor of 16.
  */
 export function growthSizes({
   sizes,
   headlineSize,
 }: Pick<HeldVariant, "sizes" | "headlineSize">): number[] {
   const first = sizes[0]!;
-  const intervals = SIZES - 1;
-  // Each size must be at least twice the one before.
-  const lastMin = 2 ** intervals * first;
-  const last = sizes.find((size) => size >= headlineSize && size >= lastMin);
-  if (last === undefined) return [];
-  const factor = 2 ** Math.floor(Math.log2(last / first) / intervals);
-  return Array.from({ length: SIZES }, (_, index) => first * factor ** index);
+  const intervals = GROWTH_SIZE_COUNT - 1;
+  // The series must fit below a declared size. That size has to allow at least a doubling in each interval.
+  const limitMin = 2 ** intervals * first;
+  const limit = sizes.find((size) => size >= headlineSize && size >= limitMin);
+  if (limit === undefined) return [];
+  const doublingsPerInterval = Math.floor(Math.log2(limit / first) / intervals);
+  const factor = 2 ** doublingsPerInterval;
+  return Array.from({ length: GROWTH_SIZE_COUNT }, (_, index) => first * factor ** index);
 }
 
 interface SizeTimer {

@@ -1,7 +1,11 @@
 /**
- * Figures other than the time of a call: CPU time and heap, latency under load, growth with size.
- * Each round gives one value for each side. Each figure has its own row, which is judged by the
- * same rule as times.
+ * A figure is a property of a benchmark other than the time of a call. There are three:
+ * - "usage": CPU time and heap allocation per call
+ * - "tails": latency percentiles, when messages arrive at a fixed rate and one call serves each
+ * - "growth": the factor by which the time grows when the input size doubles
+ *
+ * A figure has one or more metrics, and each metric gets a row of results beside the benchmark's timing row. Each round
+ * of timing adds one value for the base and one for the head, and the rows are judged by the same rule as times.
  */
 import type { MeasuredRound, TimingRow } from "../../records/timing/record.js";
 import { leastSquares } from "../../shared/statistics/regression.js";
@@ -13,15 +17,15 @@ import { mean, sum } from "../../shared/statistics/sum.js";
 interface Metric {
   readonly metric: string;
   readonly unit: string;
-  /** Changes up to this ratio are ignored. If null, the floor for times applies. */
+  /** The smallest change that counts: 0.01 is 1 %. If null, the floor of the timing row applies. */
   readonly floor: number | null;
-  /** Reason why there is no value. */
+  /** The row's note when a round gives no value. Empty for a metric that always has one. */
   readonly missingNote: string;
 }
 
 /** Data of a round that figures need. */
 export interface FigureContext {
-  /** The number of calls in a block. */
+  /** The number of calls in a block, which is a timed batch of calls. */
   readonly calls: number;
   /** The nanoseconds of one call on the slower side. */
   readonly callNs: number;
@@ -30,7 +34,7 @@ export interface FigureContext {
 interface FigureKind {
   readonly metrics: readonly Metric[];
   request(context: FigureContext): FigureRequest;
-  /** Computes a value per metric from the replies of one side. A value is null if there is too little data. */
+  /** Computes one side's values, in the order of `metrics`. A value is null if there is too little data. */
   values(replies: readonly FigureReply[], context: FigureContext): readonly (number | null)[];
 }
 
@@ -43,11 +47,11 @@ const LOAD = 0.5;
 const STREAM_MS = { min: 100, max: 1000 };
 const STREAM_MESSAGES = { min: 1000, max: 1_000_000 };
 /** A percentile is reported when at least this number of messages is above it. */
-const ABOVE_MIN = 20;
-/** A fitted exponent counts as changed when it grew by 0.05 (a factor of 2^0.05 for each doubling of the size). */
-const EXPONENT_MAX = 0.05;
-/** V8 cannot measure less than this number of bytes in a block (a timed batch of calls). */
-const HEAP_SEEN_BYTES = 2 ** 15;
+const MESSAGES_ABOVE_MIN = 20;
+/** Growth is fitted as time = c * size^exponent. This is the smallest change of the exponent that counts. */
+const EXPONENT_FLOOR = 0.05;
+/** V8 cannot measure an allocation of fewer bytes than this in a block. */
+const MEASURABLE_BYTES_MIN = 2 ** 15;
 
 const TOO_FEW_MESSAGES = "too few messages in a round to estimate it";
 
@@ -65,7 +69,7 @@ export const FIGURES: Readonly<Record<FigureName, FigureKind>> = {
         mean(replies, ({ usage }) => usage![name]);
       // A CPU time of 0 means that none was recorded.
       const cpuNs = meanUsage("cpuNs") || null;
-      const smallestMeasurableBytes = HEAP_SEEN_BYTES / calls;
+      const smallestMeasurableBytes = MEASURABLE_BYTES_MIN / calls;
       return [cpuNs, Math.max(meanUsage("heapBytes"), smallestMeasurableBytes)];
     },
   },
@@ -81,7 +85,7 @@ export const FIGURES: Readonly<Record<FigureName, FigureKind>> = {
       // Latencies accumulate in the child process, so the last reply covers all requests.
       const { messages, p50, p90, p99 } = replies.at(-1)!.latencies!;
       const ifEnoughMessages = (value: number, shareAbove: number): number | null =>
-        messages * shareAbove >= ABOVE_MIN && value > 0 ? value : null;
+        messages * shareAbove >= MESSAGES_ABOVE_MIN && value > 0 ? value : null;
       return [ifEnoughMessages(p50, 0.5), ifEnoughMessages(p90, 0.1), ifEnoughMessages(p99, 0.01)];
     },
   },
@@ -90,7 +94,8 @@ export const FIGURES: Readonly<Record<FigureName, FigureKind>> = {
       {
         metric: "growth",
         unit: "x per doubling",
-        floor: 2 ** EXPONENT_MAX - 1,
+        // The metric is 2^exponent, so adding EXPONENT_FLOOR to the exponent raises it by this share (3.5 %).
+        floor: 2 ** EXPONENT_FLOOR - 1,
         missingNote: "the benchmark's sizes span less than a factor of 16",
       },
     ],
@@ -102,6 +107,7 @@ export const FIGURES: Readonly<Record<FigureName, FigureKind>> = {
   },
 };
 
+/** The length and rate of the stream for a benchmark whose call takes `callNs`. */
 export function streamOf(callNs: number): Stream {
   const gapNs = callNs / LOAD;
   const messagesIn = (ms: number): number => Math.floor((ms * 1e6) / gapNs);
@@ -110,7 +116,7 @@ export function streamOf(callNs: number): Stream {
   return { messages, gapNs };
 }
 
-/** The exponent b in the least-squares fit ln t = a + b ln n. */
+/** The exponent in time = c * size^exponent: the slope of the least-squares line through the logarithms. */
 export function exponentOf(times: readonly Pick<SizedTime, "size" | "ns">[]): number {
   const line = leastSquares(
     times.map(({ size }) => Math.log(size)),
@@ -124,10 +130,11 @@ export type FigureValues = Readonly<
   Record<string, { readonly base: number; readonly head: number }>
 >;
 
+/** Sends a request to the child process of one side. */
 type Ask = (request: FigureRequest) => Promise<FigureReply>;
 
 /**
- * Measures the figures for one round. Base (A) and head (B) take turns, as in timing: ABBA or BAAB.
+ * Measures the figures for one round. Base (A) and head (B) take turns as ABBA or BAAB, which cancels drift.
  * @returns values by metric, without those that either side could not measure
  */
 export async function measureFigures(
@@ -146,13 +153,13 @@ export async function measureFigures(
       replies[side].push(await ask[side](kind.request(context)));
     }
     checkDigests(replies);
-    const found = {
+    const sideValues = {
       base: kind.values(replies.base, context),
       head: kind.values(replies.head, context),
     };
     for (const [index, { metric }] of kind.metrics.entries()) {
-      const base = found.base[index]!;
-      const head = found.head[index]!;
+      const base = sideValues.base[index]!;
+      const head = sideValues.head[index]!;
       if (base !== null && head !== null) values[metric] = { base, head };
     }
   }
@@ -171,14 +178,14 @@ function checkDigests(replies: Readonly<Record<"base" | "head", readonly FigureR
   }
 }
 
-/** The number of additional rows for each target. */
+/** The number of rows that these figures add for each benchmark. */
 export function figureCount(names: readonly FigureName[]): number {
   return sum(names, (name) => FIGURES[name].metrics.length);
 }
 
 /**
- * Splits a name such as "random/raw-words/ts cpu" into the benchmark id and the figure to measure (`also`). Null for
- * a plain timing.
+ * Splits a row's name into the benchmark's id and the figure that its metric belongs to. For example,
+ * "random/raw-words/ts cpu" gives `{ id: "random/raw-words/ts", also: "usage" }`. Null for a plain timing.
  */
 export function figureOfRow(
   name: string,
@@ -192,28 +199,35 @@ export function figureOfRow(
   return figure === undefined ? null : { id: name.slice(0, lastSpace), also: figure };
 }
 
-/** Rows of the figures of a target (a compared benchmark), before its first round. `row` is the target's timing row. */
+/**
+ * The rows of a benchmark's figures before its first round, one per metric.
+ * @param floorOf returns the floor to use for a metric, given the lowest floor that the metric allows
+ */
 export function figureRows(
-  row: TimingRow,
+  timingRow: TimingRow,
   names: readonly FigureName[],
-  floorOf: (name: string, floorMin: number) => number,
+  floorOf: (metric: string, floorMin: number) => number,
 ): readonly TimingRow[] {
   return names.flatMap((name) =>
     FIGURES[name].metrics.map(({ metric, unit, floor: floorMin }) => {
-      const floor = floorOf(metric, floorMin ?? row.verdict.floor);
-      const unjudged = { ...row, metric, unit, verdict: { ...row.verdict, floor } };
+      const floor = floorOf(metric, floorMin ?? timingRow.verdict.floor);
+      const unjudged = { ...timingRow, metric, unit, verdict: { ...timingRow.verdict, floor } };
       return { ...unjudged, verdict: plainVerdict(unjudged) };
     }),
   );
 }
 
-/** Adds one round to the figures' rows. The second parameter is the target's timing row, which already has it. */
+/**
+ * Adds the values of one round to the rows of a benchmark's figures.
+ * @param timingRow the benchmark's timing row, which already ends with that round
+ */
 export function withFigures(
   rows: readonly TimingRow[],
-  { status, size, note, blockCalls, digests, rounds }: TimingRow,
+  timingRow: TimingRow,
   values: FigureValues,
 ): readonly TimingRow[] {
-  const round = rounds.at(-1);
+  const { status, size, note, blockCalls, digests } = timingRow;
+  const round = timingRow.rounds.at(-1);
   return rows.map((row) => {
     const value = values[row.metric];
     const updated = { ...row, status, size, blockCalls, digests, note };
@@ -228,7 +242,11 @@ function missingValueNote(metric: string): string {
   return metrics.find((one) => one.metric === metric)!.missingNote;
 }
 
-/** Wraps one value per side as a round. Rounds consist of quads (four blocks, ABBA), so each value appears twice. */
+/**
+ * Stores one value per side in the format of a timed round, so that the code that judges times can judge it too.
+ * That format has quads of four times, in the order base, head, head, base, so each value appears twice.
+ * `confirms` marks a round that was run to confirm a verdict.
+ */
 export function valueRound(
   { seed, confirms }: Pick<MeasuredRound, "seed" | "confirms">,
   { base, head }: FigureValues[string],

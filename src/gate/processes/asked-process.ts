@@ -11,8 +11,9 @@ import { withOriginalPaths } from "../copies/origins.js";
  */
 const REPLY_MS_MAX = 180_000;
 
+/** How to start a child process. */
 export interface ChildSource {
-  /** The path of the entry, below dist/. */
+  /** The segments of the entry file's path, below dist/. */
   readonly file: readonly string[];
   /** Flags for V8 and Node. */
   readonly flags: readonly string[];
@@ -38,12 +39,13 @@ export function forkChild(
   });
 }
 
+/** A child process that answers each request with one reply. A reply with `failure` carries an error message. */
 export class AskedProcess<Request extends object, Reply extends { readonly failure?: string }> {
   readonly #child: ChildProcess;
   /** The reply to the request that is under way. */
   #waiting: PromiseWithResolvers<Reply> | undefined;
   /** Why the process ended. Every later request rejects with it. */
-  #failure: Error | undefined;
+  #endReason: Error | undefined;
 
   constructor(child: ChildProcess) {
     this.#child = child;
@@ -51,11 +53,14 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
       const waiting = this.#waiting;
       this.#waiting = undefined;
       if (reply.failure === undefined) waiting?.resolve(reply);
+      // The child runs working copies of the user's files, but the message should name the originals.
       else waiting?.reject(new Error(withOriginalPaths(reply.failure)));
     });
     child.on("error", (error) => this.#end(error));
     child.on("exit", (code, signal) => {
       const reason = `its process ended (${signal ?? `exit ${code}`})`;
+      // A signal means that the child was killed, perhaps for lack of memory. `TrialFailure` lets callers tell that
+      // from an error in the user's code.
       this.#end(signal === null ? new Error(reason) : new TrialFailure(reason));
     });
   }
@@ -66,7 +71,7 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
 
   /** Rejects when the child fails, ends or hangs. One request at a time. */
   async ask(request: Request): Promise<Reply> {
-    if (this.#failure !== undefined) throw this.#failure;
+    if (this.#endReason !== undefined) throw this.#endReason;
     const waiting = (this.#waiting = Promise.withResolvers<Reply>());
     const timer = setTimeout(() => this.#end(new Error("it did not respond")), REPLY_MS_MAX);
     try {
@@ -83,8 +88,8 @@ export class AskedProcess<Request extends object, Reply extends { readonly failu
   }
 
   #end(error: Error): void {
-    this.#failure ??= error;
-    this.#waiting?.reject(this.#failure);
+    this.#endReason ??= error;
+    this.#waiting?.reject(this.#endReason);
     this.#waiting = undefined;
     this.stop();
   }
