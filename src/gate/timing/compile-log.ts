@@ -1,12 +1,14 @@
 /**
  * V8's optimisation and deoptimisation log, used to detect when compilation has settled. Unlike V8's intrinsics, which
- * inspect a single function, it also covers that function's callees. Only the log's size is read.
+ * inspect a single function, it also covers that function's callees. The parent opens the log for a "probe", a child
+ * process that runs a benchmark only to watch V8 compile it. The probe reads the log's size: while that grows, V8 is
+ * still compiling.
  */
 import { closeSync, fstatSync, mkdtempSync, openSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** File descriptor of the log in a probe. Number 3 is the channel to the parent. */
+/** File descriptor of the log in a probe. It follows stdin, stdout, stderr and the channel to the parent (0 to 3). */
 const DESCRIPTOR = 4;
 /** V8 needs a path for the log. Only Linux has a path for an open file. */
 const isSupported = process.platform === "linux";
@@ -20,7 +22,10 @@ export const compileLogFlags = isSupported
     ]
   : [];
 
-/** Calls `fork` with the log's descriptor for the child's stdio. The file is unlinked, so it disappears once closed. */
+/**
+ * Opens a log for a new probe. The file is unlinked, so it disappears once closed.
+ * @param fork starts the probe. It must append the given descriptors to the first four entries of the probe's `stdio`.
+ */
 export function withCompileLog<T>(fork: (stdio: readonly number[]) => T): T {
   if (!isSupported) return fork([]);
   const folder = mkdtempSync(join(tmpdir(), "hearsay-log-"));

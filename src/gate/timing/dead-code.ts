@@ -1,4 +1,7 @@
-/** Detects benchmarks whose work the compiler has removed. */
+/**
+ * Detects benchmarks whose work the compiler has removed. To "inspect" a benchmark is to compare the time of a full
+ * block (a batch of calls) with that of half a block and of a block of empty calls, and to count its allocations.
+ */
 import type { TimingRow } from "../../records/timing/record.js";
 import type { RowEvidence } from "../../records/timing/round-evidence.js";
 import { onBoth, type Children } from "../processes/pair.js";
@@ -11,7 +14,10 @@ const HALVING_MAX = 0.8;
 const OVERHEAD_MAX = 0.5;
 const ATTEMPTS = 3;
 
-/** `halving` is the time of half a block, and `overhead` that of a block of empty calls, relative to a full block. */
+/**
+ * The combined result for base and head. `halving` is the time of half a block, and `overhead` that of a block of empty
+ * calls, relative to a full block. `allocated` has each side's bytes per call. All are null without an inspection.
+ */
 type Inspection = Pick<TimingRow, "halving" | "overhead"> & Pick<RowEvidence, "allocated">;
 
 /** Describes signs that the compiler has removed the work. Returns null if there are none, or they were not checked. */
@@ -23,13 +29,17 @@ export function deadReason({
   return (overhead ?? 0) > OVERHEAD_MAX ? "a call takes barely longer than an empty call" : null;
 }
 
+/** Asks the child processes of both sides to inspect their benchmark. The result is [base, head]. */
 export function inspectBoth(sides: Children, calls: SideCalls): Promise<Inspected[]> {
   return onBoth(sides, (child, side) =>
     inspectSurely(() => child.ask({ ask: "inspect", calls: calls[side] }) as Promise<Inspected>),
   );
 }
 
-/** Combines both inspections. The worse value counts, because dead code on either side invalidates the comparison. */
+/**
+ * Combines the results of base and head. The worse value counts, because dead code on either side invalidates the
+ * comparison. A call without arguments means that nothing was inspected.
+ */
 export function inspectionOf(...[base, head]: readonly Inspected[]): Inspection {
   if (base === undefined || head === undefined) {
     return { halving: null, overhead: null, allocated: null };
@@ -41,10 +51,12 @@ export function inspectionOf(...[base, head]: readonly Inspected[]): Inspection 
   };
 }
 
-/** Repeats a suspicious inspection, because machine load can distort one attempt, while dead code shows in all of them. */
+/**
+ * Inspects again while `halving` suggests dead code. Machine load can distort one attempt, but dead code shows in all.
+ */
 export async function inspectSurely(inspect: () => Promise<Inspected>): Promise<Inspected> {
-  let found = { halving: Infinity, overhead: Infinity, allocated: 0 };
-  for (let attempt = 0; attempt < ATTEMPTS && found.halving > HALVING_MAX; attempt++) {
+  let found = await inspect();
+  for (let attempt = 1; attempt < ATTEMPTS && found.halving > HALVING_MAX; attempt++) {
     found = await inspect();
   }
   return found;

@@ -1,6 +1,6 @@
 /**
- * Times several implementations ("sides") in one thread, with the block size, warm-up rule and mirrored order of the
- * gate. A block is a timed batch of calls. A round consists of passes, and a pass runs two blocks of each side.
+ * Times several implementations ("sides") in one thread, by the same method as hearsay's regression gate. A block is a
+ * timed batch of calls. A round consists of passes, and a pass runs two blocks of each side, as in ABBA.
  * It imports no Node module and takes its clock as an argument, so it also runs in browsers.
  */
 import { median } from "../../shared/statistics/quantile.js";
@@ -24,7 +24,7 @@ export interface PairedPlan {
   /** The minimum length of a block; by default the gate's. A coarse clock needs longer blocks. */
   readonly blockMs?: number;
   readonly seed: number;
-  /** The clock, in milliseconds. In Node it is `runningMs`. */
+  /** The clock, in milliseconds. In Node, pass one that leaves out waits for a CPU. */
   readonly now: () => number;
   /** CPU time of all threads, where it is known. It shows whether the compiler is still at work. */
   readonly processCpuMs?: () => number;
@@ -35,7 +35,7 @@ export interface PairedPlan {
 }
 
 export interface PairedTimes {
-  /** Nanoseconds per call in each round: its median block. `pairedRatio` compares two sides. */
+  /** For each round, the median nanoseconds per call of the side's blocks. */
   readonly ns: readonly number[];
   /** False if the side was still getting faster, in which case its times prove nothing. */
   readonly isSettled: boolean;
@@ -68,70 +68,74 @@ export function loopTimer(run: () => unknown, now: () => number): TimeBlock {
 /**
  * Warms up each side, then times all of them in rounds. A slow compiler thread can leave a side on a plateau that
  * looks steady. So while a side is still getting faster, a new round replaces the oldest one.
+ * @param blocks one function for each side
  * @returns the last rounds of each side
  */
 export async function timePaired(
   blocks: readonly TimeBlock[],
   plan: PairedPlan,
 ): Promise<PairedTimes[]> {
-  const sides = blocks.map((block) => ({ block, calls: 1, ns: [] as number[] }));
+  const sides = blocks.map((block) => ({ block, calls: 1, roundNs: [] as number[] }));
   for (const [index, side] of sides.entries()) {
     if (plan.rounds === 0) break;
-    side.calls = await warmCalls(side.block, plan.coldSides?.includes(index) ? HOLD_MS : 0, plan);
+    const isCold = plan.coldSides?.includes(index) ?? false;
+    side.calls = await warmUpSide(side.block, isCold, plan);
     await plan.pause?.("warm-up");
   }
   const random = uniform(plan.seed);
   for (let round = 0; round < ROUNDS_FACTOR_MAX * plan.rounds; round++) {
-    const isDone = round >= plan.rounds && !sides.some(({ ns }) => isSpeedingUp(ns));
+    const isDone = round >= plan.rounds && !sides.some(({ roundNs }) => isSpeedingUp(roundNs));
     if (isDone) break;
-    const times = new Map(sides.map((side) => [side, [] as number[]]));
+    const timesBySide = new Map(sides.map((side) => [side, [] as number[]]));
     const endMs = plan.now() + ROUND_MS_MAX;
     for (let pass = 0; pass < plan.passes && plan.now() < endMs; pass++) {
       for (const side of mirrored(sides, random)) {
-        times.get(side)!.push(await side.block(side.calls));
+        timesBySide.get(side)!.push(await side.block(side.calls));
       }
     }
-    for (const [side, ns] of times) side.ns = [...side.ns, median(ns)].slice(-plan.rounds);
+    for (const [side, times] of timesBySide) {
+      side.roundNs = [...side.roundNs, median(times)].slice(-plan.rounds);
+    }
     await plan.pause?.("round");
   }
-  return sides.map(({ ns }) => ({ ns, isSettled: !isSpeedingUp(ns) }));
+  return sides.map(({ roundNs }) => ({ ns: roundNs, isSettled: !isSpeedingUp(roundNs) }));
 }
 
-function isSpeedingUp(ns: readonly number[]): boolean {
-  return ns.length > 1 && ns[0]! > SPEED_UP_MAX * ns.at(-1)!;
+/** Whether the oldest round was so much slower than the newest that V8 has probably optimised the code in between. */
+function isSpeedingUp(roundNs: readonly number[]): boolean {
+  return roundNs.length > 1 && roundNs[0]! > SPEED_UP_MAX * roundNs.at(-1)!;
 }
 
 /**
- * Warms up until the speed is steady and the compiler is idle, since large code speeds up in increments too small to
- * detect.
+ * Warms up until the speed is steady and the compiler is idle. A steady speed alone is not enough, because large code
+ * speeds up in increments too small to detect.
  * @returns the calls per block at the final speed
  */
-async function warmCalls(block: TimeBlock, holdMs: number, plan: PairedPlan): Promise<number> {
+async function warmUpSide(block: TimeBlock, isCold: boolean, plan: PairedPlan): Promise<number> {
   const { blockMs, now, processCpuMs = now } = plan;
   const blockNs = blockMs === undefined ? USUAL_LENGTH.blockNs : blockMs * 1e6;
   const timed = (calls: number): Promise<number> => Promise.resolve(block(calls));
   const hasHooks = false;
-  let calls = await callsOfBlock(timed, hasHooks, { ...USUAL_LENGTH, blockNs }, now);
+  // `callsOfBlock` doubles the calls until a block lasts `blockNs`, and until all calls have taken `settledNs`.
+  const calibrate = (settledNs: number): Promise<number> =>
+    callsOfBlock(timed, hasHooks, { blockNs, settledNs }, now);
+  let calls = await calibrate(USUAL_LENGTH.settledNs);
   const warmUpStartMs = now();
-  // A cold side first has to keep a steady speed for `holdMs`.
-  if (holdMs > 0)
-    await warmUp(
-      () => timed(calls),
-      { ...USUAL_WARM_UP, holdMs, holdBlocks: HOLD_CALLS / calls },
-      now,
-    );
+  if (isCold) {
+    // V8 optimises new code late. So its speed must first hold steady for HOLD_MS, or for HOLD_CALLS calls.
+    const coldWarmUp = { ...USUAL_WARM_UP, holdMs: HOLD_MS, holdBlocks: HOLD_CALLS / calls };
+    await warmUp(() => timed(calls), coldWarmUp, now);
+  }
   for (;;) {
     const start = now();
     const cpuStart = processCpuMs();
     const { ns: warmUpNs } = await warmUp(() => timed(calls), USUAL_WARM_UP, now);
-    const ns = median(warmUpNs.slice(-3));
+    const latestCallNs = median(warmUpNs.slice(-3));
     const end = now();
     const isCompiling = processCpuMs() - cpuStart > (1 + COMPILING_SHARE) * (end - start);
-    const isLongEnoughForClock = ns * calls >= blockNs / 2;
-    // Resize the block for the new speed. If it has become too short to trust the clock, search for the size again.
-    calls = isLongEnoughForClock
-      ? Math.ceil(blockNs / ns)
-      : await callsOfBlock(timed, hasHooks, { blockNs, settledNs: 0 }, now);
+    const isLongEnoughForClock = latestCallNs * calls >= blockNs / 2;
+    // Resize the block for the new speed. If it has become too short to trust the clock, calibrate it again.
+    calls = isLongEnoughForClock ? Math.ceil(blockNs / latestCallNs) : await calibrate(0);
     if (!isCompiling || end - warmUpStartMs >= COMPILING_MS_MAX) return calls;
   }
 }

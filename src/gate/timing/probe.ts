@@ -16,30 +16,31 @@ export async function probePair(
   calls: SideCalls,
   machine = THIS_MACHINE,
 ): Promise<RowEvidence["tiers"]> {
-  const [first, second] = await Promise.all([
+  const [baseTiers, headTiers] = await Promise.all([
     probe(base, calls.base, machine),
     probe(head, calls.head, machine),
   ]);
-  return { base: first, head: second };
+  return { base: baseTiers, head: headTiers };
 }
 
+/** @param source tells the child process where to find the variant, which is the function to run */
 async function probe(
   source: VariantSource,
   calls: number,
   machine: Machine,
 ): Promise<VariantTiers | null> {
-  // The code of a trial runs in other threads.
+  // A benchmark whose call is a whole simulation trial runs in worker threads, which a probe cannot observe.
   if (source.isTrial === true) return null;
-  let side: Child | undefined;
+  let child: Child | undefined;
   try {
-    side = machine.start({ isProbe: true, nodeFlags: source.nodeFlags });
-    const { missing } = await side.ask({ ask: "prepare", source });
+    child = machine.start({ isProbe: true, nodeFlags: source.nodeFlags });
+    const { missing } = await child.ask({ ask: "prepare", source });
     if (missing) return null;
-    return (await side.ask({ ask: "tiers", calls })).tiers ?? null;
+    return (await child.ask({ ask: "tiers", calls })).tiers ?? null;
   } catch {
-    // This is only additional evidence. An error of the variant also shows in its rounds.
+    // The tiers are optional. If the variant itself fails, the processes that time it report the error.
     return null;
   } finally {
-    await side?.close();
+    await child?.close();
   }
 }

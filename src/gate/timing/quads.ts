@@ -1,6 +1,6 @@
 /**
  * Times quads until their median ratio is precise enough. A block is a timed batch of calls. A quad is four blocks in
- * ABBA or BAAB order, where A is the base and B the head.
+ * ABBA or BAAB order, where A is the base and B the head. The quads of one call of `runQuads` make up a round.
  */
 import type { Quad } from "../../records/timing/record.js";
 import { quadLogRatio } from "../../shared/statistics/quads.js";
@@ -12,30 +12,36 @@ import type { SideCalls } from "./block-size.js";
 import { mirrored } from "./paired.js";
 
 /**
- * A round ends early once the standard error of its median is a quarter of the default floor (2 %, the smallest change
- * that counts). More quads barely help: over 276 rounds of identical code, the median error was 0.41 % with about 12
- * quads, and 0.38 % with 18.
+ * A round ends early once the standard error of its median is below this: a quarter of 2 %, the smallest change that
+ * counts by default. More quads barely help: over 276 rounds of identical code, the median error was 0.41 % with about
+ * 12 quads, and 0.38 % with 18.
  */
 export const ERROR_MAX = 0.005;
+/** A round normally runs at least this many quads, even if they exceed its time limit. */
 export const QUADS_MIN = 8;
-/** For long calls, this many quads are enough if each shows a large change. */
+/** Past the time limit, this many quads are enough if each shows a large change. */
 const LARGE_QUADS_MIN = 3;
 /**
- * For slow calls, optional quads are limited to this time, or to the round's setup time if that is longer. When processes
- * start slowly, as on a busy machine, extra quads are cheaper than extra rounds.
+ * The usual time limit of a round's quads. The caller raises it to the round's setup time if that is longer: when
+ * processes start slowly, as on a busy machine, extra quads are cheaper than extra rounds.
  */
 export const QUADS_MS_MAX = 1000;
 
 interface QuadsPlan {
   /** The maximum number of quads. */
   readonly quads: number;
+  /** The time limit. */
   readonly msMax: number;
   /** Whether garbage is collected before each quad. */
   readonly collects: boolean;
   onBlock?(side: "A" | "B", block: Block): void;
 }
 
-/** @param log receives each block */
+/**
+ * @param sides the child processes of base and head
+ * @param calls the calls per block of each side
+ * @param log each block is appended to this array
+ */
 export async function runQuads(
   sides: Children,
   calls: SideCalls,
@@ -44,12 +50,13 @@ export async function runQuads(
   log: Block[],
 ): Promise<Quad[]> {
   const quads: Quad[] = [];
-  const ratios: number[] = [];
+  const logRatios: number[] = [];
   const start = sides.machine.now();
   const isOver = (): boolean => {
     const isLate = sides.machine.now() - start > plan.msMax;
-    if (ratios.length >= QUADS_MIN) return isLate || medianError(ratios) < ERROR_MAX;
-    return isLate && ratios.length >= LARGE_QUADS_MIN && mayBecomeClear(ratios);
+    if (logRatios.length >= QUADS_MIN) return isLate || medianError(logRatios) < ERROR_MAX;
+    // `mayBecomeClear` tests whether all quads so far are much slower, or all much faster.
+    return isLate && logRatios.length >= LARGE_QUADS_MIN && mayBecomeClear(logRatios);
   };
   // Except for large changes, stopping depends only on variance and time, so it does not bias the result.
   while (quads.length < plan.quads && !isOver()) {
@@ -57,8 +64,8 @@ export async function runQuads(
     const ns: number[] = [];
     for (const [place, letter] of [...order].entries()) {
       const side = letter === "A" ? "base" : "head";
-      // Each process collects garbage before its first block of the quad, never inside a block.
-      const collects = plan.collects && place < 2;
+      const isSidesFirstBlock = place < 2;
+      const collects = plan.collects && isSidesFirstBlock;
       const { block } = await sides[side].ask({ ask: "block", calls: calls[side], collects });
       plan.onBlock?.(letter as "A" | "B", block!);
       log.push(block!);
@@ -66,7 +73,7 @@ export async function runQuads(
     }
     const quad: Quad = { order, ns: ns as Quad["ns"] };
     quads.push(quad);
-    ratios.push(quadLogRatio(quad));
+    logRatios.push(quadLogRatio(quad));
   }
   return quads;
 }

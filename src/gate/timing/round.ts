@@ -1,7 +1,10 @@
 /**
- * Runs one round of a benchmark in two new processes: compares results, sizes the blocks, warms up, and times quads.
- * A block is a timed batch of calls, and a quad is four blocks in ABBA or BAAB order, run one at a time.
- * A row's first round also inspects the benchmark: it checks for dead-code elimination and counts allocations.
+ * Runs one round of a benchmark in two new processes, one for each side (base and head). A round compares their
+ * results, warms them up, and times quads. A block is a timed batch of calls, and a quad is four blocks in ABBA or BAAB
+ * order, run one at a time.
+ *
+ * The first round also calibrates (finds the calls per block) and inspects (checks for dead-code elimination and counts
+ * allocations). A benchmark is either built in, or a "task" from a user's suite.
  * Benchmarks whose call is a whole simulation trial take a simpler path, `runTrialRound`.
  */
 import type { MeasuredRound, TimingRow, Quad } from "../../records/timing/record.js";
@@ -53,15 +56,16 @@ export interface RoundPlan {
    */
   readonly calls: SideCalls | null;
   /**
-   * Number of blocks after which V8 had compiled everything in a probe. The warm-up lasts 1.5 times
-   * as long.
+   * The number of blocks that V8 needed to compile the benchmark in a separate "probe" process, or 0 without a probe.
+   * It sets the minimum length of the warm-up.
    */
   readonly probedBlocks: number;
-  /** Other figures to measure besides times. */
+  /** The quantities to measure besides the time per call. */
   readonly figures?: readonly FigureName[];
   /** Aborting ends the round immediately, and its measurements are lost. */
   readonly signal?: AbortSignal;
   readonly effort?: Effort;
+  /** Starts the processes and reads the clock. Tests replace it. */
   readonly machine?: Machine;
   /** Called with every block as it ends, to log the order. */
   onBlock?(side: "A" | "B", block: Block): void;
@@ -69,7 +73,10 @@ export interface RoundPlan {
 
 /** How long a round prepares its sides. */
 export interface Effort {
-  /** The length of a block. By default it is the gate's, and blocks are enlarged to include rare long calls. */
+  /**
+   * The length of a block. By default it is USUAL_LENGTH, and a task's blocks are enlarged to include any rare long
+   * calls, such as a periodic flush.
+   */
   readonly length?: BlockLength;
   readonly warmUpMs: number;
   /**
@@ -84,7 +91,9 @@ export interface Effort {
 export interface RoundResult {
   readonly status: "measured" | "incorrect" | "dead-code" | "missing-base" | "missing-head";
   readonly note: string | null;
+  /** A fingerprint of each side's results. */
   readonly digests: Sides<string | null>;
+  /** The benchmark's problem size, such as its number of nodes. */
   readonly size: number;
   /** The calls per block for later rounds. `blockCallsHead` is set if the head needs a different number. */
   readonly blockCalls: number;
@@ -113,6 +122,8 @@ const BACKENDS_EFFORT: Effort = {
 };
 /** V8 compiles on other threads, so a process may need a few more blocks than the probe. */
 const PROBE_MARGIN = 1.5;
+/** The fields `halving`, `overhead` and `allocated`, all null. */
+const NOT_INSPECTED = inspectionOf();
 
 /** Rejects when a process fails, ends or hangs. */
 export function measureRound(pair: Pair, plan: RoundPlan): Promise<RoundResult> {
@@ -121,13 +132,14 @@ export function measureRound(pair: Pair, plan: RoundPlan): Promise<RoundResult> 
   );
 }
 
-/** Two processes, which may be used for several rounds when their variants can be prepared again. */
+/** Two processes. They may serve several rounds, if their benchmark can be loaded again. */
 export interface Processes {
   round(pair: Pair, plan: RoundPlan): Promise<RoundResult>;
   /** Compares the results of many calls, and times nothing. */
   compare(pair: Pair): Promise<Compared>;
 }
 
+/** Starts the two processes, lends them to `work`, and closes them afterwards. */
 export async function withProcesses<T>(
   {
     seed,
@@ -170,66 +182,81 @@ async function runRound(
   random: () => number,
 ): Promise<RoundResult> {
   const { base, head, machine } = sides;
-  const isBuiltIn = pair.head.suite === undefined;
-  const comparesBackends = isBuiltIn && pair.base.variant !== pair.head.variant;
-  const { start, effort = comparesBackends ? BACKENDS_EFFORT : FULL_EFFORT } = plan;
+  const { start, effort = defaultEffort(pair) } = plan;
+  // Counters of the CPU time that other virtual machines or a CPU quota have taken away.
   const disturbanceAtStart = machine.readDisturbance();
   const isFirst = plan.calls === null;
+
+  // Load the benchmark. There is a mismatch if a side lacks it, or if the results differ.
   const { mismatch, tasks, digests, size } = await prepareBoth(sides, pair, isFirst);
   if (mismatch !== null) {
-    // A side is missing, or the results differ. Without arguments, `inspectionOf` gives nulls: "not inspected".
-    const untimed = { blockCalls: 0, ...inspectionOf(), round: null };
-    return { ...mismatch, digests, size, ...untimed, ...withFindings(tasks) };
+    const untimed = { blockCalls: 0, ...NOT_INSPECTED, round: null };
+    return { ...mismatch, digests, size, ...untimed, ...annotatedTasks(tasks) };
   }
+
+  // Size the blocks, warm up and inspect, in both processes at once.
   const calibrations = isFirst ? await calibrateBoth(sides, effort) : undefined;
   const calls = plan.calls ?? chooseCalls(calibrations!, pair.base.variant === pair.head.variant);
   const warmUp = await warmBoth(sides, calls, plan.probedBlocks, effort);
   const sideInspections = isFirst && effort.inspects ? await inspectBoth(sides, calls) : [];
   const pairInspection = inspectionOf(...sideInspections);
-  // From here on times are compared, so only one side runs at a time.
+
+  // From here on times are compared, so the sides take turns on one core.
   const isPinned = await machine.shareCore([base.pid, head.pid], random());
-  const log: Block[] = [];
-  // A forced collection deoptimises code that refers to short-lived objects. That would unfairly slow the JavaScript of a
-  // user's task. hearsay's own kernels have no such objects.
+  // Garbage is not collected between the blocks of a user's task, because a forced collection deoptimises code that
+  // refers to short-lived objects. hearsay's own kernels have no such objects.
   const isUsersTask = tasks !== undefined;
   const collects = !isUsersTask;
   // The quads may take at least as long as the round's preparation did.
   const msMax = Math.max(QUADS_MS_MAX, machine.now() - start);
-  const quads = await runQuads(sides, calls, { ...plan, msMax, collects }, random, log);
+  const blockLog: Block[] = []; // Filled by `runQuads`.
+  const quads = await runQuads(sides, calls, { ...plan, msMax, collects }, random, blockLog);
   const baseGc = await base.ask({ ask: "collections" });
   const headGc = await head.ask({ ask: "collections" });
   const figures = await figuresOf(sides, calls, plan, quads, random);
   const costMs = machine.now() - start;
+
   const deadCodeNote = deadReason(pairInspection);
-  // Only a first round has calibrations. Its times may show that both sides can use the same calls per block from now
-  // on. Blocks that were sized for rare long calls stay as they are, so that each contains equally many of them.
-  const isFirstWithoutRareCalls = calibrations?.every(({ rare }) => rare === undefined) === true;
+  const laterCalls = callsForLaterRounds(calls, calibrations, quads);
+  const evidence = {
+    order: { blocks: blockLog.length, overlaps: overlapsOf(blockLog) },
+    collections: { base: baseGc.collections!, head: headGc.collections! },
+    isPinned,
+    waited: mean(blockLog, ({ waited }) => waited),
+    ...disturbedShares(disturbanceAtStart, machine.readDisturbance(), costMs),
+  };
   return {
     status: deadCodeNote === null ? "measured" : "dead-code",
     note: deadCodeNote,
     digests,
     size,
-    ...storedCalls(
-      isFirstWithoutRareCalls ? callsAfterRound(calls, median(quads.map(quadLogRatio))) : calls,
-    ),
+    ...storedCalls(laterCalls),
     ...pairInspection,
-    ...withFindings(tasks, calibrations, sideInspections),
+    ...annotatedTasks(tasks, calibrations, sideInspections),
     figures,
-    round: {
-      seed: plan.seed,
-      confirms: plan.confirms,
-      quads,
-      warmUp,
-      costMs,
-      evidence: {
-        order: { blocks: log.length, overlaps: overlapsOf(log) },
-        collections: { base: baseGc.collections!, head: headGc.collections! },
-        isPinned,
-        waited: mean(log, ({ waited }) => waited),
-        ...disturbedShares(disturbanceAtStart, machine.readDisturbance(), costMs),
-      },
-    },
+    round: { seed: plan.seed, confirms: plan.confirms, quads, warmUp, costMs, evidence },
   };
+}
+
+/** Two different variants of a built-in benchmark are its WASM and TypeScript backends. */
+function defaultEffort({ base, head }: Pair): Effort {
+  const isBuiltIn = head.suite === undefined;
+  return isBuiltIn && base.variant !== head.variant ? BACKENDS_EFFORT : FULL_EFFORT;
+}
+
+/**
+ * The times of the first round may show that both sides can use the same calls per block from now on.
+ * @param calibrations undefined after the first round
+ */
+function callsForLaterRounds(
+  calls: SideCalls,
+  calibrations: readonly Reply[] | undefined,
+  quads: readonly Quad[],
+): SideCalls {
+  if (calibrations === undefined) return calls;
+  // Blocks that were sized for rare long calls stay as they are, so that each contains equally many of them.
+  if (calibrations.some(({ rare }) => rare !== undefined)) return calls;
+  return callsAfterRound(calls, median(quads.map(quadLogRatio)));
 }
 
 /** Trials need no block size and no inspection, and their threads must not be pinned to one core. */
@@ -240,7 +267,7 @@ const runTrialRound: typeof runRound = async (sides, pair, plan, random) => {
     random,
     now,
   });
-  const fields = { digests, size: pair.head.scenario!.nodes, blockCalls: 1, ...inspectionOf() };
+  const fields = { digests, size: pair.head.scenario!.nodes, blockCalls: 1, ...NOT_INSPECTED };
   if (digests.base !== digests.head) {
     const note = `results differ: ${digests.base} and ${digests.head}`;
     return { ...fields, status: "incorrect", note, round: null };
@@ -250,14 +277,14 @@ const runTrialRound: typeof runRound = async (sides, pair, plan, random) => {
 };
 
 /** Adds the results of calibration and inspection to the facts of a user's tasks. Both lists are [base, head]. */
-function withFindings(
+function annotatedTasks(
   tasks: RoundResult["tasks"],
   calibrations: readonly Reply[] = [],
   sideInspections: readonly Inspected[] = [],
 ): Pick<RoundResult, "tasks"> {
   if (tasks === undefined) return {};
   const annotated = (task: TaskFacts, at: number): TaskFacts => {
-    const isEmpty = deadReason(sideInspections[at] ?? inspectionOf()) !== null;
+    const isEmpty = deadReason(sideInspections[at] ?? NOT_INSPECTED) !== null;
     return { ...task, isEmpty, rare: calibrations[at]?.rare ?? null };
   };
   return { tasks: { base: annotated(tasks.base, 0), head: annotated(tasks.head, 1) } };
@@ -268,7 +295,8 @@ function calibrateBoth(sides: Children, { length }: Effort): Promise<[Reply, Rep
 }
 
 /**
- * Chooses each side's calls per block from the calibrations.
+ * Chooses each side's calls per block. A calibration gives the `calls` that its side needs, and has `rare` if it found
+ * rare long calls. `callsOfSides` gives both sides the larger number, unless their speeds differ widely.
  * @param isSameVariant both sides have the same task
  */
 function chooseCalls([base, head]: readonly [Reply, Reply], isSameVariant: boolean): SideCalls {

@@ -1,4 +1,7 @@
-/** Builds a benchmark's row of paired timings, one round at a time. */
+/**
+ * Builds a benchmark's row, which is its entry in the results of comparing base with head. The row grows one round at a
+ * time. A round times both sides in alternating blocks (batches of calls).
+ */
 import type { TimingRow } from "../../records/timing/record.js";
 import type { VariantTiers } from "../../records/timing/round-evidence.js";
 import { slowingFlaws } from "../checks/slowing.js";
@@ -24,7 +27,12 @@ export interface Target extends Pair {
   >;
 }
 
-/** Two variants of one benchmark, at its headline size. For a user's file, `headRoot` is the head's own working copy. */
+/**
+ * Describes where to find two variants (implementations) of one benchmark, at its normal problem size rather than its
+ * smallest. Both come from the folder `root`, unless the head has its own working copy in `headRoot`.
+ * @param base the name of the base's variant
+ * @param head the name of the head's variant
+ */
 export function pairOf(
   {
     headRoot,
@@ -41,9 +49,11 @@ export function pairOf(
 export interface NextRound extends Omit<RoundPlan, "confirms" | "calls" | "probedBlocks"> {
   /** The seed of the whole run. */
   readonly seed: number;
+  /** Whether this is an extra round to confirm an apparent slowdown. */
   readonly confirms?: boolean;
 }
 
+/** The row before its first round. "wall" stands for wall-clock time. */
 export function emptyRow({
   id,
   scope,
@@ -67,9 +77,9 @@ export function emptyRow({
     exact: null,
     ...known,
   };
-  // A stub that only passes the floor to `plainVerdict`, which builds the real verdict.
-  const verdict = { floor } as TimingRow["verdict"];
-  return { ...row, verdict: plainVerdict({ ...row, verdict }) };
+  // `plainVerdict` builds the initial verdict, "inconclusive". From the row's old verdict it reads only the floor.
+  const floorOnly = { floor } as TimingRow["verdict"];
+  return { ...row, verdict: plainVerdict({ ...row, verdict: floorOnly }) };
 }
 
 /**
@@ -86,37 +96,45 @@ export async function addRound(
     seed: childSeed(next.seed, `${row.id} ${confirms ? "confirm" : "round"} ${row.rounds.length}`),
     confirms,
     calls: row.rounds.length === 0 ? null : callsOfRow(row),
-    probedBlocks: Math.max(0, ...tiersOf(row).map(({ blocks }) => blocks)),
+    probedBlocks: blocksUntilCompiled(row),
   });
-  return { row: withSlowing(withRound(row, found)), found };
+  return { row: withSlowingFlaw(withRound(row, found)), found };
 }
 
-/** Re-evaluates after each round whether the calls of a user's task keep getting slower. */
-function withSlowing({ flaws: earlier = [], ...row }: TimingRow): TimingRow {
+/** Updates the row's "slowing" flaw: the warning that the calls of a user's task keep getting slower. */
+function withSlowingFlaw({ flaws: earlier = [], ...row }: TimingRow): TimingRow {
   const others = earlier.filter(({ kind }) => kind !== "slowing");
   const isUsersTask = row.tasks !== undefined;
   const flaws = [...others, ...(isUsersTask ? slowingFlaws(row.rounds) : [])];
   return flaws.length === 0 ? row : { ...row, flaws };
 }
 
-/** The results of the probes of V8's compiler tiers, for the sides that have been probed. */
-function tiersOf({ evidence }: TimingRow): readonly VariantTiers[] {
-  return Object.values(evidence?.tiers ?? {}).filter((side) => side !== null);
+/**
+ * The number of blocks after which V8 had compiled both sides, or 0 if that is unknown. A separate "probe" process
+ * measures it for each side, and its result is kept in `evidence.tiers`.
+ */
+function blocksUntilCompiled({ evidence }: TimingRow): number {
+  const probes: VariantTiers[] = Object.values(evidence?.tiers ?? {}).filter((one) => one !== null);
+  return Math.max(0, ...probes.map(({ blocks }) => blocks));
 }
 
-/** Appends a round. Calibration and inspection results come from the first round, but any round can set an error. */
+/**
+ * Adds a round's result to the row. Fields such as the block sizes and the checks for dead code come from the first
+ * round. A later round adds only its times, and its status if it found a problem. The `figures` (measurements other
+ * than time) are not stored in this row.
+ */
 export function withRound(
   row: TimingRow,
-  { round, allocated, figures: _, ...found }: RoundResult,
+  { round, allocated, figures: _, ...rowFields }: RoundResult,
 ): TimingRow {
-  if (round === null) return { ...row, ...found };
+  // Nothing was timed, because a side is missing or the results differ.
+  if (round === null) return { ...row, ...rowFields };
   const rounds = [...row.rounds, round];
-  const isLaterRound = row.rounds.length > 0;
-  if (isLaterRound) {
-    return found.status === "measured"
-      ? { ...row, rounds }
-      : { ...row, rounds, status: found.status, note: found.note };
+  const isFirstRound = row.rounds.length === 0;
+  if (isFirstRound) {
+    const evidence = { allocated, tiers: { base: null, head: null } };
+    return { ...row, ...rowFields, rounds, evidence };
   }
-  const evidence = { allocated, tiers: { base: null, head: null } };
-  return { ...row, ...found, rounds, evidence };
+  const { status, note } = rowFields;
+  return status === "measured" ? { ...row, rounds } : { ...row, rounds, status, note };
 }

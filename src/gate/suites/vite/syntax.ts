@@ -2,6 +2,8 @@
  * Patches a module written for Vitest so that Node accepts it, without shifting source positions. Vitest is more lenient
  * in two ways: a missing import is undefined (as when a type is re-exported without `type`), and ES modules can use
  * `require`, `__filename` and `__dirname`.
+ *
+ * The functions take the module's text as `source`, and its parsed top-level statements as `body`.
  */
 import { COMMON_NAMES } from "./messages.js";
 
@@ -30,19 +32,23 @@ function nameOf(node: SyntaxNode): string {
   return node.name ?? String(node.value);
 }
 
-/** Names that a declaration or a pattern binds. */
+/** Names that a declaration or a pattern binds. `const { a, b: [c = 1], ...d } = x` binds a, c and d. */
 function boundNames(node: SyntaxNode | null | undefined): string[] {
   if (node === null || node === undefined) return [];
   if (node.type === "Identifier") return [node.name!];
   if (node.type === "Property") return boundNames(node.value as SyntaxNode);
   if (node.type === "ImportDeclaration") return node.specifiers!.map(({ local }) => local!.name!);
   if (!/Declarat|Pattern|RestElement/.test(node.type)) return [];
-  const { declarations, properties, elements, declaration, id, left, argument } = node;
-  const parts = declarations ?? properties ?? elements ?? [declaration ?? id ?? left ?? argument];
-  return parts.flatMap(boundNames);
+  if (node.declarations) return node.declarations.flatMap(boundNames); // const a = 1, b = 2
+  if (node.properties) return node.properties.flatMap(boundNames); // { a, b }
+  if (node.elements) return node.elements.flatMap(boundNames); // [a, b]
+  if (node.declaration) return boundNames(node.declaration); // export const a = 1
+  if (node.id) return boundNames(node.id); // function a() {}, class A {}, or the `a = 1` of a const
+  if (node.left) return boundNames(node.left); // a = 1, as a default in a pattern
+  return boundNames(node.argument); // ...a
 }
 
-/** @returns the names that a module exports itself, and the specifiers of its `export *` */
+/** @returns the names that a module exports itself, and as `stars` the "./m" of each `export * from "./m"` */
 export function exportsOf(body: readonly SyntaxNode[]): { names: string[]; stars: string[] } {
   const found = { names: [] as string[], stars: [] as string[] };
   for (const node of body) {
@@ -67,6 +73,11 @@ export function isCommonJs(source: string, body: readonly SyntaxNode[]): boolean
 
 /**
  * Blanks out each import or re-export of a name that its module lacks, and declares the name as undefined at the end.
+ * If "./m" lacks `a`:
+ *
+ *     import { a, b } from "./m";  ->  import {    b } from "./m"; ... var a;
+ *     export { a, b } from "./m";  ->  export {    b } from "./m"; ... var __absent9; export { __absent9 as "a" };
+ *
  * @param namesOf gives the exports of an imported module, or null if they are unknown
  */
 export async function withoutMissingImports(
@@ -76,18 +87,14 @@ export async function withoutMissingImports(
 ): Promise<string> {
   let text = source;
   for (const { type, source: from, specifiers = [] } of body) {
-    const namedSpecifiers = specifiers.filter((one) => /^(Import|Export)Specifier$/.test(one.type));
-    const names = from && namedSpecifiers.length > 0 ? await namesOf(nameOf(from)) : null;
-    for (const { start, end, local, imported, exported } of namedSpecifiers) {
-      // ESTree calls the name in the source module `imported` in an import, and `local` in a re-export.
-      const isMissing = names !== null && !names.has(nameOf(imported ?? local!));
-      if (!isMissing) continue;
-      // Blank the specifier together with its trailing comma.
-      const endWithComma = end + (/^\s*,/.exec(text.slice(end))?.[0].length ?? 0);
-      text =
-        text.slice(0, start) +
-        text.slice(start, endWithComma).replace(/\S/g, " ") +
-        text.slice(endWithComma);
+    const namesInBraces = specifiers.filter((one) => /^(Import|Export)Specifier$/.test(one.type));
+    if (!from || namesInBraces.length === 0) continue;
+    const available = await namesOf(nameOf(from));
+    if (available === null) continue;
+    for (const { start, end, local, imported, exported } of namesInBraces) {
+      // ESTree calls the name in the other module `imported` in an import, and `local` in a re-export.
+      if (available.has(nameOf(imported ?? local!))) continue;
+      text = blankedWithComma(text, start, end);
       text +=
         type === "ImportDeclaration"
           ? `\nvar ${local!.name};`
@@ -97,7 +104,17 @@ export async function withoutMissingImports(
   return text;
 }
 
-/** An import of the CommonJS globals that the module uses. It can be appended, because imports are hoisted. */
+/** Overwrites a range of the text with spaces, and also the comma after it, if there is one. */
+function blankedWithComma(text: string, start: number, end: number): string {
+  const endWithComma = end + (/^\s*,/.exec(text.slice(end))?.[0].length ?? 0);
+  const blanks = text.slice(start, endWithComma).replace(/\S/g, " ");
+  return text.slice(0, start) + blanks + text.slice(endWithComma);
+}
+
+/**
+ * An import of the CommonJS globals that the module uses. It can be appended, because imports are hoisted. The globals
+ * come from a module that hearsay generates for each file. Its URL is the prefix COMMON_NAMES plus the file's `url`.
+ */
 export function commonNamesImport(
   source: string,
   body: readonly SyntaxNode[],

@@ -1,4 +1,7 @@
-/** Finds the benchmark files that a vitest configuration runs, and the entry of `test.projects` that runs each. */
+/**
+ * Finds the benchmark files that a vitest configuration runs, and the project that runs each. The root configuration,
+ * called `parent` here, may list projects in `test.projects`. Each entry is a path, a glob, or inline options.
+ */
 import { existsSync, globSync, statSync } from "node:fs";
 import { dirname, matchesGlob, relative, resolve } from "node:path";
 import { below } from "../../count/folder.js";
@@ -22,6 +25,8 @@ interface Options {
   };
 }
 
+type TestOptions = NonNullable<Options["test"]>;
+
 /** Options for vite's createServer. `configFile` is false if the project has none. */
 export type TestProject = Options & { readonly root: string; readonly configFile: string | false };
 
@@ -41,17 +46,19 @@ export async function projectsOf(
   const projects = await listProjects(entries, parent);
   const found = [];
   for (const [index, project] of projects.entries()) {
-    const isInProject = below(project.root, file) !== null;
-    if (!isInProject) continue;
+    if (!isInside(project.root, file)) continue;
     const { configFile } = project;
     const fileOptions = configFile === false ? undefined : await load(configFile);
-    if (runsInNode(file, project.root, mergedSettings(fileOptions, project)))
+    if (runsInNode(file, project.root, mergedTestOptions(fileOptions, project)))
       found.push({ index, project });
   }
   return found;
 }
 
-/** The files among `scripts` that the configuration, or one of its projects, runs in Node. */
+/**
+ * @returns the `files` among `scripts` that the configuration, or one of its projects, runs in Node. `ignored` names
+ * the vitest features in use that may add further benchmarks, but that hearsay does not support.
+ */
 export async function benchFilesOf(
   scripts: readonly string[],
   parent: ViteProject,
@@ -72,11 +79,12 @@ export async function benchFilesOf(
     let fileOptions: Options | undefined;
     if (configFile === parent.config) fileOptions = rootOptions;
     else if (configFile !== false) fileOptions = await load(configFile);
-    const settings = mergedSettings(fileOptions, project);
-    const { include, includeSource = [] } = settings.benchmark ?? {};
+    const testOptions = mergedTestOptions(fileOptions, project);
+    const { include, includeSource = [] } = testOptions.benchmark ?? {};
     if (includeSource.length > 0) ignored.add("benchmark.includeSource");
+    // Without `include`, vitest runs only files with a name such as "x.bench.ts".
     const candidates = scripts.filter((file) => include !== undefined || BENCH_FILE.test(file));
-    files.push(...candidates.filter((file) => runsInNode(file, project.root, settings)));
+    files.push(...candidates.filter((file) => runsInNode(file, project.root, testOptions)));
   }
   return { files, ignored: [...ignored] };
 }
@@ -86,13 +94,20 @@ function isNegated(pattern: string): boolean {
   return pattern[0] === "!";
 }
 
+/** What the negated patterns among the entries exclude: ["a", "!b"] gives ["b"]. */
+function negatedPatterns(entries: readonly unknown[]): string[] {
+  return entries.flatMap((one) => (typeof one === "string" && isNegated(one) ? one.slice(1) : []));
+}
+
+function isInside(folder: string, file: string): boolean {
+  return below(folder, file) !== null;
+}
+
 async function listProjects(
   entries: readonly unknown[],
   parent: ViteProject,
 ): Promise<TestProject[]> {
-  const exclude = entries.flatMap((one) =>
-    typeof one === "string" && isNegated(one) ? one.slice(1) : [],
-  );
+  const exclude = negatedPatterns(entries);
   const projects: TestProject[] = [];
   for (const entry of entries) {
     if (typeof entry !== "string") projects.push(await inlineProject(entry, parent));
@@ -101,11 +116,11 @@ async function listProjects(
   return projects;
 }
 
-/** As in vite, the lists of a project are appended to those of the file that it extends. */
-function mergedSettings(
-  fileOptions: Options | undefined,
-  { test }: Options,
-): NonNullable<Options["test"]> {
+/**
+ * Merges a project's `test` options over those of its configuration file. As in vite, the lists `include` and `exclude`
+ * are joined, not replaced.
+ */
+function mergedTestOptions(fileOptions: Options | undefined, { test }: Options): TestOptions {
   const inherited = fileOptions?.test?.benchmark;
   const benchmark = { ...inherited, ...test?.benchmark };
   for (const name of ["include", "exclude"] as const) {
@@ -118,22 +133,20 @@ function mergedSettings(
 function runsInNode(
   file: string,
   root: string,
-  { dir = "", benchmark = {}, browser }: NonNullable<Options["test"]>,
+  { dir = "", benchmark = {}, browser }: TestOptions,
 ): boolean {
   const folder = resolve(root, dir);
   const matches = (pattern: string): boolean =>
     matchesGlob(relative(folder, file), relative(folder, resolve(folder, pattern)));
   const { include, exclude = [] } = benchmark;
-  const isIncluded = include?.some(matches) ?? below(folder, file) !== null;
-  const negated = (include ?? []).flatMap((pattern) =>
-    isNegated(pattern) ? pattern.slice(1) : [],
-  );
-  const isExcluded = [...exclude, ...negated].some(
+  const isIncluded = include?.some(matches) ?? isInside(folder, file);
+  const isExcluded = [...exclude, ...negatedPatterns(include ?? [])].some(
     (pattern) => matches(pattern) || matches(`${pattern}/**`),
   );
   return isIncluded && !isExcluded && browser?.enabled !== true;
 }
 
+/** @param entry the project's options, a promise of them, or a function that returns either */
 async function inlineProject(
   entry: unknown,
   { root, config, mode }: ViteProject,
@@ -144,10 +157,11 @@ async function inlineProject(
   // Since Vitest 5 (recognised by the mode "test"), a project extends the root configuration by default.
   const { extends: extendsOption = mode === "test" } = options;
   // A path names the file to extend. True means the root configuration's file, if there is one. False means no file.
+  const rootConfigFile = config ?? false;
   const configFile =
     typeof extendsOption === "string"
       ? resolve(root, extendsOption)
-      : extendsOption && (config ?? false);
+      : extendsOption && rootConfigFile;
   return { ...options, root: resolve(root, options.root ?? options.test?.root ?? ""), configFile };
 }
 
