@@ -1,4 +1,7 @@
-/** Maps the temporary folder in which base or head runs back to the user's original folders. */
+/**
+ * Maps the temporary folder in which a side (base or head) runs back to the user's original folders. That folder is
+ * either a checked-out commit or a working copy, which is a copy of the user's files as they are on disk.
+ */
 import { pathToFileURL } from "node:url";
 import { topOf } from "../count/folder.js";
 
@@ -8,7 +11,7 @@ export interface CopiedTree {
   readonly copy: string;
 }
 
-/** The open working copies, by the folder in which their processes run. */
+/** The working copies that exist now, by the folder in which their processes run. working-copies.ts maintains it. */
 export const openCopies = new Map<string, readonly CopiedTree[]>();
 
 /**
@@ -16,10 +19,11 @@ export const openCopies = new Map<string, readonly CopiedTree[]>();
  * taken to be a checked-out commit of the current repository.
  */
 export function copiedTrees(root: string): readonly CopiedTree[] {
+  // `topOf` gives the top folder of the enclosing git repository, or null if there is none.
   const original = topOf(process.cwd());
   const copy = topOf(root);
-  const isCommit = original !== null && copy !== null && original !== copy;
-  return openCopies.get(root) ?? (isCommit ? [{ original, copy }] : []);
+  const isSeparateCheckout = original !== null && copy !== null && original !== copy;
+  return openCopies.get(root) ?? (isSeparateCheckout ? [{ original, copy }] : []);
 }
 
 /** Makes a message name the user's files instead of their working copies. */

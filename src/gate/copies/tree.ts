@@ -11,15 +11,20 @@ import { topOf } from "../count/folder.js";
 
 /** Size limit per copy, so as not to fill the disk. Excess files are symlinked, which requires a privilege on Windows. */
 const COPIED_BYTES_MAX = process.platform === "win32" ? Infinity : 4 * 2 ** 30;
+/** The name of the temporary folder that holds hearsay's copies. The number is a process id. */
+const FOLDER_OF_COPIES = /^hearsay-tree-\d+-/;
 /** Tools write to these folders of node_modules, so each copy starts without them. */
 const PACKAGE_CACHE = /^\.(cache|vite|tmp)/;
 
 export interface TreeEntry {
   readonly path: string;
   /**
-   * How the entry gets into the copy. A "folder" is created and a "file" copied. An "installed" file (of a package)
-   * becomes a hard link, and a "shared" entry a symbolic link to the original. A "link" is a symbolic link already, and
-   * is recreated to point to its target's copy, if there is one.
+   * How the entry gets into the copy:
+   * - "folder": it is created empty, and its content has entries of its own.
+   * - "file": it is copied.
+   * - "installed": a file of an installed package. It is hard-linked, or copied if that fails.
+   * - "link": a symbolic link. It is recreated, and points to the copy of its target if there is one.
+   * - "shared": it is not copied. The copy gets a symbolic link to the original.
    */
   readonly kind: "folder" | "file" | "installed" | "link" | "shared";
 }
@@ -39,17 +44,20 @@ export function projectTop(folder: string): string {
 
 /** @returns the entries to copy, each folder before its content */
 export function listTree(top: string): TreeEntry[] {
-  // Link to installed packages, except in a workspace: there a linked package would import the original sources.
+  // Each installed package is normally "shared" as a whole. In a workspace, a shared package would import the
+  // original sources of the other workspace packages, so there its folders are recreated.
   const sharesPackages =
     manifestIn(top).workspaces === undefined && !existsSync(join(top, "pnpm-workspace.yaml"));
   const entries: TreeEntry[] = [{ path: top, kind: "folder" }];
   // The loop also visits the entries that it appends.
   for (const { path, kind } of entries) {
     if (kind !== "folder") continue;
-    const isInstalled = path.slice(top.length).split(sep).includes(PACKAGES);
-    for (const entry of readableEntries(path)) {
-      const found = isInstalled ? installedKind(entry, sharesPackages) : ownKind(entry);
-      if (found !== null) entries.push({ path: join(path, entry.name), kind: found });
+    const isInNodeModules = path.slice(top.length).split(sep).includes(PACKAGES);
+    for (const child of readableEntries(path)) {
+      const childKind = isInNodeModules
+        ? kindInNodeModules(child, sharesPackages)
+        : kindInProject(child);
+      if (childKind !== null) entries.push({ path: join(path, child.name), kind: childKind });
     }
   }
   return entries;
@@ -74,22 +82,25 @@ export function oversizedFiles(
 }
 
 /** The kind of an entry outside node_modules; null if it is left out. */
-function ownKind(entry: Dirent): TreeEntry["kind"] | null {
-  // The folder for temporary files may be inside the project.
-  if (entry.name === ".git" || /^hearsay-tree-\d+-/.test(entry.name)) return null;
-  const path = join(entry.parentPath, entry.name);
+function kindInProject(entry: Dirent): TreeEntry["kind"] | null {
+  // The copies themselves are inside the project if the system's temporary folder is.
+  if (entry.name === ".git" || FOLDER_OF_COPIES.test(entry.name)) return null;
+  // A node_modules that is a symbolic link is treated like a real one, so that the copy gets its own.
   if (entry.isSymbolicLink()) return entry.name === PACKAGES ? "folder" : "link";
   if (entry.isFile()) return "file";
+  if (!entry.isDirectory()) return "shared";
   // Cargo and others mark their build caches: https://bford.info/cachedir/
-  return entry.isDirectory() && !existsSync(join(path, "CACHEDIR.TAG")) ? "folder" : "shared";
+  const isBuildCache = existsSync(join(entry.parentPath, entry.name, "CACHEDIR.TAG"));
+  return isBuildCache ? "shared" : "folder";
 }
 
 /** The kind of an entry inside node_modules; null if it is left out. */
-function installedKind(entry: Dirent, sharesPackages: boolean): TreeEntry["kind"] | null {
+function kindInNodeModules(entry: Dirent, sharesPackages: boolean): TreeEntry["kind"] | null {
   const isDirectlyInNodeModules = basename(entry.parentPath) === PACKAGES;
   if (isDirectlyInNodeModules && PACKAGE_CACHE.test(entry.name)) return null;
   if (entry.isSymbolicLink()) return "link";
   if (entry.isFile()) return isDirectlyInNodeModules ? "file" : "installed";
+  // A scope folder, such as @types, is not a package itself but contains packages.
   const isScope = entry.name.startsWith("@");
   return entry.isDirectory() && (isScope || !sharesPackages) ? "folder" : "shared";
 }
@@ -110,8 +121,9 @@ export function copyEntry({ path, kind }: TreeEntry, relocate: (path: string) =>
     if (kind === "folder") fs.mkdirSync(copy, { recursive: true });
     else if (kind === "link") link(relocate(linkedPath(path)), copy);
     else if (kind === "shared") link(path, copy);
-    else if (kind === "file" || !hardLink(path, copy)) {
-      fs.copyFileSync(path, copy, fs.constants.COPYFILE_FICLONE);
+    else {
+      const isHardLinked = kind === "installed" && hardLink(path, copy);
+      if (!isHardLinked) fs.copyFileSync(path, copy, fs.constants.COPYFILE_FICLONE);
     }
   } catch (error) {
     const { code = "an error" } = error as NodeJS.ErrnoException;
@@ -121,6 +133,7 @@ export function copyEntry({ path, kind }: TreeEntry, relocate: (path: string) =>
   }
 }
 
+/** Creates a symbolic link at `path` that points to `target`. */
 export function link(target: string, path: string): void {
   // Windows requires a privilege for symbolic links to files.
   if (process.platform === "win32" && isFile(target)) hardLink(target, path);

@@ -1,7 +1,11 @@
 /**
  * Gives each side of a comparison a temporary copy of the user's project, because a benchmark may write fixtures or
- * results. The copy's parent folders mirror the original's with symbolic links, so paths and package lookups outside the
- * project still work.
+ * results. Each side has a "mirror" folder that stands for the root of the file system, so that paths and package
+ * lookups outside the project still work. For a project in /home/me/app:
+ *
+ *     MIRROR/home/me/app      the copy
+ *     MIRROR/home/me/other    a symbolic link to /home/me/other
+ *     MIRROR/usr              a symbolic link to /usr
  */
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -27,6 +31,7 @@ export async function withWorkingCopies<T>(
   suites: readonly string[],
   work: (copies: readonly string[]) => Promise<T>,
 ): Promise<T> {
+  // Remove the temporary folders that killed hearsay processes have left behind.
   await sweepKilled();
   const folder = realpathSync(mkdtempSync(join(tmpdir(), `hearsay-tree-${process.pid}-`)));
   const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
@@ -34,7 +39,8 @@ export async function withWorkingCopies<T>(
   const copies: string[] = [];
   try {
     for (const [index, root] of roots.entries()) {
-      copies.push(await copySide(realpathSync(root), suites, join(folder, String(index))));
+      const mirror = join(folder, String(index));
+      copies.push(await copySide(realpathSync(root), suites, mirror));
     }
     return await work(copies);
   } catch (error) {
@@ -51,31 +57,41 @@ export async function withWorkingCopies<T>(
 }
 
 /**
- * @param mirror a new folder that stands for the root of the file system
+ * Copies the projects of one side into the new folder `mirror`, and registers them in `openCopies`.
  * @returns the copy of `root`
  */
 async function copySide(root: string, suites: readonly string[], mirror: string): Promise<string> {
-  const folders = suiteFiles(root, suites).map((file) => realpathSync(join(root, file, "..")));
-  const projects = [...new Set([root, ...folders].map(projectTop))];
-  const projectsContaining = (path: string) => projects.filter((top) => below(top, path) !== null);
-  // Only the outermost projects are copied: those that no other project contains.
-  const tops = projects.filter((top) => projectsContaining(top).length === 1);
   const mirrored = (path: string): string => join(mirror, path.slice(parse(path).root.length));
-  const relocate = (path: string): string =>
-    projectsContaining(path).length > 0 ? mirrored(path) : path;
-  const entries = tops.flatMap(listTree);
-  const oversized = oversizedFiles(entries);
-  for (const { path, kind } of entries) {
-    copyEntry({ path, kind: oversized.has(path) ? "shared" : kind }, relocate);
+  const projects = projectsToCopy(root, suites);
+  copyFiles(projects, mirrored);
+  for (const project of projects) {
+    linkSurroundings(project, mirrored);
+    const isRepositoryRoot = topOf(project) === project;
+    if (isRepositoryRoot) await addGitFolder(project, mirrored(project));
   }
-  for (const top of tops) {
-    linkSurroundings(top, mirrored);
-    const isRepositoryRoot = topOf(top) === top;
-    if (isRepositoryRoot) await copyRepository(top, mirrored(top));
-  }
-  const trees = tops.map((top) => ({ original: top, copy: mirrored(top) }));
+  const trees = projects.map((project) => ({ original: project, copy: mirrored(project) }));
   openCopies.set(mirrored(root), trees);
   return mirrored(root);
+}
+
+/** The top folders of the projects that contain `root` and the benchmark files, except those inside another one. */
+function projectsToCopy(root: string, suites: readonly string[]): string[] {
+  const suiteFolders = suiteFiles(root, suites).map((file) => realpathSync(join(root, file, "..")));
+  const projects = [...new Set([root, ...suiteFolders].map(projectTop))];
+  const isNested = (project: string): boolean =>
+    projects.some((other) => other !== project && below(other, project) !== null);
+  return projects.filter((project) => !isNested(project));
+}
+
+function copyFiles(projects: readonly string[], mirrored: (path: string) => string): void {
+  const mirroredIfInProject = (path: string): string =>
+    projects.some((project) => below(project, path) !== null) ? mirrored(path) : path;
+  const entries = projects.flatMap(listTree);
+  const oversized = oversizedFiles(entries);
+  for (const { path, kind } of entries) {
+    // A "shared" entry is not copied, but becomes a symbolic link to the original.
+    copyEntry({ path, kind: oversized.has(path) ? "shared" : kind }, mirroredIfInProject);
+  }
 }
 
 /** Fills each parent folder of the copy with symbolic links to the other entries of the original parent. */
@@ -90,11 +106,13 @@ function linkSurroundings(folder: string, mirrored: (path: string) => string): v
 }
 
 /** Gives the copy a `.git`, because benchmarks often label their results with the output of `git rev-parse`. */
-async function copyRepository(original: string, copy: string): Promise<void> {
+async function addGitFolder(original: string, copy: string): Promise<void> {
   try {
-    await git(copy, ["read-tree", await borrowRepository(original, copy, "HEAD")]);
+    // This creates only `.git`, with the original's HEAD. `read-tree` then fills the index.
+    const commit = await borrowRepository(original, copy, "HEAD");
+    await git(copy, ["read-tree", commit]);
   } catch {
-    // There is no commit yet, or no git. The folder still marks the top of the side.
+    // There is no commit yet, or no git. An empty `.git` still lets `topOf` find the top folder of the copy.
     mkdirSync(join(copy, ".git"), { recursive: true });
   }
 }

@@ -29,14 +29,14 @@ const WRITERS = {
   unlink: [0],
 };
 /** These act on a symbolic link itself, not on its target. */
-const ON_LINKS = ["rename", "rm", "rmdir", "unlink"];
-/** These variables name the system's folders, even if they are inside the project. */
+const WRITERS_OF_LINKS = ["rename", "rm", "rmdir", "unlink"];
+/** Environment variables that name the system's folders. They are never redirected, even from inside the project. */
 const SYSTEM_VARIABLE = /^(PATH|HOME|TMPDIR|TE?MP|XDG_\w+)$/i;
 /** The limit on recorded paths, because a task may write a new file in every call. */
 const RECORDED_MAX = 1000;
 
 export const writes = {
-  /** true while a task is timed, because resolving a path takes microseconds. */
+  /** Turns the checks off. It is set while a benchmark is timed, because resolving a path takes microseconds. */
   isPaused: false,
   /** The paths outside the project that were written. */
   outside: new Set<string>(),
@@ -49,6 +49,7 @@ export function enterSide(root: string, trees: readonly CopiedTree[] = []): void
   process.chdir(root);
   if (isGuarding || trees.length === 0) return;
   isGuarding = true;
+  // `unnoted` keeps the guard's own file accesses out of the log of files that the benchmark has read.
   inspection.unnoted(() => redirectVariables(trees));
   process.env["PWD"] = root;
   const check = writeChecker(trees);
@@ -77,7 +78,8 @@ function redirectVariables(trees: readonly CopiedTree[]): void {
 
 /** Returns a function that checks the target of one node:fs call: it throws, records the path, or lets it pass. */
 function writeChecker(trees: readonly CopiedTree[]): (call: string, target: unknown) => void {
-  const writable = [...trees.map(({ copy }) => copy), cacheFolder("wasm", "")].map(realPath);
+  const hearsayWasmCache = cacheFolder("wasm", "");
+  const writable = [...trees.map(({ copy }) => copy), hearsayWasmCache].map(realPath);
   const temporary = realPath(tmpdir());
   return (call, target) => {
     // A descriptor was checked when it was opened.
@@ -85,15 +87,15 @@ function writeChecker(trees: readonly CopiedTree[]): (call: string, target: unkn
     const given = target instanceof URL ? fileURLToPath(target) : resolve(String(target));
     const isDevice = /^\/dev\/(?!shm\/)/.test(given);
     if (isDevice || (call === "mkdir" && fs.existsSync(given))) return;
-    const followsLinks = !ON_LINKS.includes(call);
-    const path = followsLinks ? realPath(given) : inRealFolder(given);
-    if (followsLinks && isSharedPackageFile(path)) throw blockedWrite(path);
+    const followsLinks = !WRITERS_OF_LINKS.includes(call);
+    const path = followsLinks ? realPath(given) : realPathExceptLastPart(given);
+    if (followsLinks && isHardLinkedPackageFile(path)) throw blockedWrite(path);
     if (writable.some((folder) => isIn(folder, path))) return;
     const tree = trees.find(({ original }) => isIn(original, path));
     if (tree !== undefined) {
-      // The path is in the original project. That is allowed only in a subfolder for temporary files.
-      const isInTemporarySubfolder = below(tree.original, temporary) && isIn(temporary, path);
-      if (!isInTemporarySubfolder) throw blockedWrite(path);
+      // The original project is read-only, except for the system's temporary folder if that is one of its subfolders.
+      const isTemporaryFile = isSubfolder(tree.original, temporary) && isIn(temporary, path);
+      if (!isTemporaryFile) throw blockedWrite(path);
     }
     if (call !== "mkdir" && writes.outside.size < RECORDED_MAX) writes.outside.add(path);
   };
@@ -106,7 +108,7 @@ function blockedWrite(path: string): Error {
 }
 
 /** A copy's packages may be hard links, so changing such a file would change the user's too. */
-function isSharedPackageFile(path: string): boolean {
+function isHardLinkedPackageFile(path: string): boolean {
   if (!/[\\/]node_modules[\\/]/.test(path)) return false;
   const stats = fs.statSync(path, { throwIfNoEntry: false });
   return stats !== undefined && stats.isFile() && stats.nlink > 1;
@@ -114,6 +116,12 @@ function isSharedPackageFile(path: string): boolean {
 
 function isIn(folder: string, path: string): boolean {
   return below(folder, path) !== null;
+}
+
+/** Like `isIn`, but false for the folder itself. */
+function isSubfolder(folder: string, path: string): boolean {
+  const relativePath = below(folder, path);
+  return relativePath !== null && relativePath !== "";
 }
 
 function isWriteMode(flags: unknown): boolean {
@@ -127,12 +135,12 @@ function realPath(path: string): string {
   try {
     return fs.realpathSync.native(path);
   } catch {
-    return dirname(path) === path ? path : inRealFolder(path);
+    return dirname(path) === path ? path : realPathExceptLastPart(path);
   }
 }
 
 /** Resolves the symbolic links in a path, except in its last part. */
-function inRealFolder(path: string): string {
+function realPathExceptLastPart(path: string): string {
   return join(realPath(dirname(path)), basename(path));
 }
 

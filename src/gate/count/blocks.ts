@@ -12,10 +12,24 @@ export interface Span {
 }
 
 interface Token {
+  /** The offset in the source. */
   readonly at: number;
-  /** The token's text; "" for the name of a variable. */
+  /** The token as `normalizeToken` returns it. */
   readonly text: string;
 }
+
+/**
+ * The part of a loop's head that runs in every pass, as token indexes. That is `(i < n)` in `while (i < n)`, and
+ * `; i < n; i++)` in `for (let i = 0; i < n; i++)`.
+ */
+interface LoopHead {
+  readonly start: number;
+  /** The first token of the loop's body, which is where the head ends. */
+  readonly bodyStart: number;
+}
+
+/** Stands for every identifier that is not a property, so that renaming a variable does not change the digest. */
+const ANY_NAME = "";
 
 /** Formatters add and remove these, and they run no code. */
 const WEIGHTLESS = new Set(["(", ")", "{", "}", "]", ";", ","]);
@@ -25,7 +39,7 @@ const IN_INNER_FUNCTION = -1;
 /** The tokens of one function. */
 export class FunctionText {
   readonly #tokens: readonly Token[];
-  readonly #loopHeads: readonly (readonly [from: number, body: number])[];
+  readonly #loopHeads: readonly LoopHead[];
 
   constructor(source: string, span: Span) {
     this.#tokens = tokensOf(source, span);
@@ -33,7 +47,9 @@ export class FunctionText {
   }
 
   /**
-   * @param ranges as V8 reports them: the function first, and each block before the blocks inside it
+   * Adds up how often the function's tokens ran.
+   * @param ranges the blocks with their execution counts, as V8 reports them: the whole function first, and each block
+   * before the blocks inside it
    * @param inner functions inside this one, which have counts of their own
    * @returns the steps, the number of tokens that never ran (`skipped`), and a digest of the tokens (`code`)
    */
@@ -41,12 +57,15 @@ export class FunctionText {
     ranges: readonly (Span & { readonly count: number })[],
     inner: readonly Span[],
   ): { readonly steps: number; readonly skipped: number; readonly code: string } {
+    // How often each token ran. The count of an inner block overwrites that of the block around it.
     const counts = new Float64Array(this.#tokens.length);
     const fill = (count: number, { startOffset, endOffset }: Span): unknown =>
       counts.fill(count, this.#indexAt(startOffset), this.#indexAt(endOffset));
     for (const range of ranges) fill(range.count, range);
     // V8 counts a loop's condition with the enclosing code, so give it the count of the loop body.
-    for (const [from, body] of this.#loopHeads) counts.fill(counts[body] ?? 0, from, body);
+    for (const { start, bodyStart } of this.#loopHeads) {
+      counts.fill(counts[bodyStart] ?? 0, start, bodyStart);
+    }
     for (const span of inner) fill(IN_INNER_FUNCTION, span);
     let steps = 0;
     let skipped = 0;
@@ -90,31 +109,40 @@ function tokensOf(source: string, { startOffset, endOffset }: Span): Token[] {
   return tokens;
 }
 
-/** Drops variable names and the style of quotes. Strings and properties get a prefix, so that they never look like keywords. */
+/**
+ * Drops variable names and the style of quotes. Strings and properties get a prefix, so that they never look like
+ * keywords: `'for'` becomes `"for`, and the property in `Symbol.for` becomes `.for`.
+ * @param label acorn's name for the type of the token
+ */
 function normalizeToken(label: string, word: string, previous: Token | undefined): string {
   if (label === "string") return `"${word.slice(1, -1)}`;
   if (label === "template") return `"${word}`;
-  // The tokenizer treats `let` as a name. This makes all three declarations equal.
-  if (word === "const" || word === "var") return "";
+  // The tokenizer treats `let` as a name. Treating `const` and `var` so too makes the three declarations equal.
+  if (word === "const" || word === "var") return ANY_NAME;
   const isProperty = previous?.text === "." || previous?.text === "?.";
   if (isProperty) return `.${word}`;
-  return label === "name" ? "" : word;
+  return label === "name" ? ANY_NAME : word;
 }
 
-/** For each `while` and `for (;;)`: the first token that runs in every pass, and the first token of the body. */
-function loopHeads(tokens: readonly Token[]): [from: number, body: number][] {
-  const heads: [number, number][] = [];
-  // A stack of the open parentheses, each with the word before it. A `for` repeats from its first semicolon.
-  const open: { readonly word: string | undefined; from: number | null }[] = [];
+interface OpenParenthesis {
+  readonly tokenBefore: string | undefined;
+  /** The `start` of its LoopHead. Null if it belongs to no loop, or to a `for` whose first semicolon is still ahead. */
+  headStart: number | null;
+}
+
+/** Finds the head of each `while` and `for (;;)`. */
+function loopHeads(tokens: readonly Token[]): LoopHead[] {
+  const heads: LoopHead[] = [];
+  const open: OpenParenthesis[] = [];
   for (const [index, { text }] of tokens.entries()) {
     if (text === "(") {
-      const word = tokens[index - 1]?.text;
-      open.push({ word, from: word === "while" ? index : null });
-    } else if (text === ";" && open.at(-1)?.word === "for") {
-      open.at(-1)!.from ??= index;
+      const tokenBefore = tokens[index - 1]?.text;
+      open.push({ tokenBefore, headStart: tokenBefore === "while" ? index : null });
+    } else if (text === ";" && open.at(-1)?.tokenBefore === "for") {
+      open.at(-1)!.headStart ??= index;
     } else if (text === ")") {
-      const from = open.pop()?.from ?? null;
-      if (from !== null) heads.push([from, index + 1]);
+      const start = open.pop()?.headStart ?? null;
+      if (start !== null) heads.push({ start, bodyStart: index + 1 });
     }
   }
   return heads;

@@ -17,13 +17,14 @@ import { changedOutside } from "./outside.js";
 const FUNCTIONS_MAX = 5;
 const FILES_MAX = 10;
 
+/** One function on both sides. It is undefined on a side where it did not run. */
 type Match = Sides<FunctionCount | undefined>;
 
 /**
  * Line numbers shift between commits, so functions are matched by each of these keys in turn. Functions with the same
  * key are paired in source order.
  */
-const KEYS: readonly ((one: FunctionCount) => string)[] = [
+const MATCHING_KEYS: readonly ((one: FunctionCount) => string)[] = [
   ({ file, name, code }) => `${file} ${name} ${code}`,
   ({ file, name }) => `${file} ${name}`,
   // Matches a function that was renamed, or moved to another file.
@@ -31,7 +32,10 @@ const KEYS: readonly ((one: FunctionCount) => string)[] = [
 ];
 
 /**
- * @param again the counts from a second process of each side, or null if the first counts were equal
+ * Summarises the counts of one row (a benchmark on both sides) for the stored record.
+ * @param first the counts from the first process of each side
+ * @param again the counts from a second process of each side, which show whether the counts are repeatable. It is null
+ * if base and head were equal, so that no second count was made. One side is null if its second count failed.
  * @param changedFiles the changed files that may affect the row
  */
 export function workOf(
@@ -40,16 +44,20 @@ export function workOf(
   changedFiles: readonly string[],
 ): RowWork {
   const { base, head } = first;
-  const unrepeatedKeys = new Set(
-    again === null ? [] : [...unrepeated(base, again.base), ...unrepeated(head, again.head)],
-  );
-  const isRepeated = (one: FunctionCount | undefined): boolean =>
-    one === undefined || !unrepeatedKeys.has(functionKey(one));
-  const matched = matches(first);
+  const hasFailedAgain = again !== null && (again.base === null || again.head === null);
+  const unrepeatableKeys = new Set([
+    ...(again?.base ? keysWithDifferentSteps(base, again.base) : []),
+    ...(again?.head ? keysWithDifferentSteps(head, again.head) : []),
+  ]);
+  const isUnrepeatable = (one: FunctionCount | undefined): boolean =>
+    one !== undefined && unrepeatableKeys.has(functionKey(one));
+  const matched = matchFunctions(first);
   const functions = matched
-    .filter((match) => isRepeated(match.base) && isRepeated(match.head))
+    .filter((match) => !isUnrepeatable(match.base) && !isUnrepeatable(match.head))
     .map((match) => functionWork(match, head.calls));
+  // New or edited functions that run outside the timed calls: only at the start, or after a call has returned.
   const outside = changedOutside(base, head);
+  // A description of work that the counts miss, such as that of another process, or null.
   const uncounted = head.uncounted ?? base.uncounted;
   // Edits in another process or in a native add-on cannot be seen.
   const mayHideEdits = uncounted !== null || changedFiles.some((file) => file.endsWith(".node"));
@@ -63,7 +71,7 @@ export function workOf(
     head: stepsOf(head) / head.calls,
     isEqual: haveEqualCounts(first),
     ...(isUnedited && { isUnedited }),
-    isRepeatable: unrepeatedKeys.size === 0,
+    isRepeatable: !hasFailedAgain && unrepeatableKeys.size === 0,
     changedFileCount: changedFiles.length,
     changedFiles: changedFiles.slice(0, FILES_MAX),
     unseen: head.unseen ?? base.unseen,
@@ -74,16 +82,16 @@ export function workOf(
 }
 
 export function haveEqualCounts(sides: Sides<Counts>): boolean {
-  return matches(sides).every(({ base, head }) => base?.steps === head?.steps);
+  return matchFunctions(sides).every(({ base, head }) => base?.steps === head?.steps);
 }
 
-function matches(sides: Sides<Counts>): Match[] {
+function matchFunctions(sides: Sides<Counts>): Match[] {
   const inOrder = ({ functions }: Counts): FunctionCount[] =>
     functions.toSorted((a, b) => (a.line ?? 0) - (b.line ?? 0) || a.offset - b.offset);
   const found: Match[] = [];
   let unmatchedBase = inOrder(sides.base);
   let unmatchedHead = inOrder(sides.head);
-  for (const keyOf of KEYS) {
+  for (const keyOf of MATCHING_KEYS) {
     const baseByKey = Map.groupBy(unmatchedBase, keyOf);
     const pairs = unmatchedHead.map((head) => ({
       base: baseByKey.get(keyOf(head))?.shift(),
@@ -100,14 +108,14 @@ function matches(sides: Sides<Counts>): Match[] {
   ];
 }
 
-/** Keys of the functions whose counts differ between two processes of one side. */
-function unrepeated(first: Counts, second: Counts | null): string[] {
-  // This placeholder matches no function, but makes the list non-empty, so the row counts as not repeatable.
-  if (second === null) return ["the second count failed"];
-  const [one, other] = [first, second].map(
-    ({ functions }) => new Map(functions.map((each) => [functionKey(each), each.steps])),
-  );
-  return [...one!.keys(), ...other!.keys()].filter((key) => one!.get(key) !== other!.get(key));
+/** The `functionKey` of each function whose steps differ between two processes of one side. */
+function keysWithDifferentSteps(first: Counts, second: Counts): string[] {
+  const stepsByKey = ({ functions }: Counts): Map<string, number> =>
+    new Map(functions.map((each) => [functionKey(each), each.steps]));
+  const firstSteps = stepsByKey(first);
+  const secondSteps = stepsByKey(second);
+  const keys = [...firstSteps.keys(), ...secondSteps.keys()];
+  return keys.filter((key) => firstSteps.get(key) !== secondSteps.get(key));
 }
 
 function functionWork({ base, head }: Match, calls: number): FunctionWork {
@@ -120,7 +128,7 @@ function functionWork({ base, head }: Match, calls: number): FunctionWork {
     base: (base?.steps ?? 0) / calls,
     head: (head?.steps ?? 0) / calls,
     isEdited,
-    // The head's new or edited version has more code that never ran than the base's.
+    // The function is new or edited, and has more code that never ran (`skipped`) than it had in the base.
     hasIdleCode:
       head !== undefined && head.code !== base?.code && head.skipped > (base?.skipped ?? 0),
   };

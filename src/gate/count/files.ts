@@ -28,15 +28,17 @@ const NATIVE_READERS = ["node:sqlite", "node:wasi", "node:ffi"];
 
 /** A file that runs as a script when it is imported. */
 export const MODULE = /\.[cm]?[jt]sx?$/;
-/** Digest prefix for a script that ran untransformed. Its tokens are compared only if the bytes differ. */
+/** Digest prefix for a script that ran exactly as it is on disk. suspects.ts compares such scripts token by token. */
 export const AS_ON_DISK = "script ";
 /** Digest prefix for a file whose existence or size was checked, but whose content was not read. */
 export const PRESENT = "present";
-const VARIABLES = "(environment variables)";
+/** The environment is recorded like a file, under this name. */
+const ENVIRONMENT_NAME = "(environment variables)";
 
 /**
- * The files that this thread has read. The log also keeps two kinds of gap: `hide` reports that some reads may be
- * unseen, and `miss` that some work is uncounted, such as that of another process.
+ * The files that this thread has read, each as a name and a digest. Both must be comparable between base and head,
+ * which run in different folders. So a name is relative to the repository, and a text is made "neutral" before it is
+ * hashed: the path of the side's folder is removed from it.
  */
 export class FileLog {
   readonly #folder: SideFolder;
@@ -46,13 +48,13 @@ export class FileLog {
   readonly #pathByDigest = new Map<string, string>();
   /** Reads that are already recorded, as "KIND PATH". */
   readonly #recordedReads = new Set<string>();
-  /** The repository's scripts, whose comments do not count. */
+  /** The scripts of the repository that have run, without those of packages. */
   readonly #scripts: { readonly name: string; readonly source: string }[] = [];
-  /** Results of Function.prototype.toString, which expose comments to the code, and whether each has been recorded. */
+  /** Each text that Function.prototype.toString has returned -> whether `#recordFunctionTexts` has handled it. */
   readonly #functionTexts = new Map<string, boolean>();
-  /** Why the list of files may be incomplete. Set by `hide`. */
+  /** Why the list of files may be incomplete, or null if it is complete. */
   #unseen: string | null = null;
-  /** Why the step counts miss some work. Set by `miss`. */
+  /** Why the counts miss some work, such as that of another process, or null if they miss none. */
   #uncounted: string | null = null;
   #isPaused = false;
 
@@ -60,8 +62,15 @@ export class FileLog {
     this.#folder = folder;
   }
 
-  /** Replaces the functions of Node that read files or start processes. */
+  /** Starts recording, by intercepting the functions of Node that read files, start processes or load modules. */
   watch(): void {
+    this.#watchFileReads();
+    this.#watchFunctionTexts();
+    this.#watchProcessStarts();
+    this.#watchModuleLoads();
+  }
+
+  #watchFileReads(): void {
     const interceptFs = (name: string, note: (path: unknown) => void): void => {
       for (const owner of [fs, fs.promises]) {
         for (const form of [name, `${name}Sync`]) interceptCalls(owner, form, note);
@@ -71,8 +80,20 @@ export class FileLog {
       for (const name of names) interceptFs(name, (path) => this.note(path, readKind as ReadKind));
     }
     interceptCalls(process, "loadEnvFile", (path = ".env") => this.note(path));
-    this.#watchFunctionTexts();
     for (const name of BULK_READERS) interceptFs(name, () => this.hide(`calls fs.${name}`));
+  }
+
+  #watchFunctionTexts(): void {
+    const apply = (method: () => string, self: unknown): string => {
+      const text = method.call(self);
+      if (!this.#isPaused && !this.#functionTexts.has(text)) this.#functionTexts.set(text, false);
+      return text;
+    };
+    const real: () => string = Reflect.get(Function.prototype, "toString");
+    Object.assign(Function.prototype, { toString: new Proxy(real, { apply }) });
+  }
+
+  #watchProcessStarts(): void {
     const noteProcessStart = (): void => {
       if (!this.#isPaused) this.miss("starts another process");
     };
@@ -80,11 +101,15 @@ export class FileLog {
     for (const name of ["spawnSync", "execSync", "execFileSync"]) {
       interceptCalls(childProcess, name, noteProcessStart);
     }
+  }
+
+  #watchModuleLoads(): void {
     interceptCalls(process, "dlopen", (_, file) => {
       this.note(file);
       this.hide("loads a native add-on");
     });
     interceptCalls(process, "getBuiltinModule", (name) => this.#noteModule(String(name)));
+    // Named imports from Node's modules must also get all the functions that have been replaced so far.
     syncBuiltinESMExports();
     registerHooks({
       resolve: (specifier, context, next) => {
@@ -92,7 +117,7 @@ export class FileLog {
         this.#noteModule(found.url);
         return found;
       },
-      // The loader's read is not recorded, or an edited comment would count as changed data.
+      // `noteScript` records scripts. Recording the loader's read too would make an edited comment count as a change.
       load: (url, context, next) =>
         MODULE.test(fileOf(url) ?? "")
           ? this.unnoted(() => next(url, context))
@@ -113,6 +138,7 @@ export class FileLog {
     if (this.#recordedReads.has(`${readKind} ${file}`)) return;
     this.#recordedReads.add(`${readKind} ${file}`);
     const name = this.#folder.nameOf(file);
+    // A file outside the repository and its packages has no name. Base and head share it, so it cannot differ.
     if (name === null) return;
     const digest = this.unnoted(() => digestOf(file, readKind));
     if (digest === null) return this.hide(`reads ${name}, which cannot be compared`);
@@ -124,14 +150,18 @@ export class FileLog {
   noteScript(script: Script): void {
     const file = fileOf(script.url);
     const name = file === null ? null : this.#folder.nameOf(file);
-    if (name === null || name.includes("node_modules/")) {
+    const isRepositoryScript = name !== null && !name.includes("node_modules/");
+    if (!isRepositoryScript) {
       this.note(file);
       return this.add(script.file, shortDigest(script.neutralSource));
     }
     const { source } = script;
     this.#scripts.push({ name, source });
-    const isOnDisk = this.unnoted(() => digestOf(file!, "content")) === shortDigest(source);
-    this.add(name, isOnDisk ? AS_ON_DISK + shortDigest(source) : tokenDigest(script.neutralSource));
+    const isAsOnDisk = this.unnoted(() => digestOf(file!, "content")) === shortDigest(source);
+    // In the repository's scripts, comments and layout must not count. A transformed script cannot be read from disk
+    // for a later comparison, so its tokens are hashed now.
+    if (isAsOnDisk) this.add(name, AS_ON_DISK + shortDigest(source));
+    else this.add(name, tokenDigest(script.neutralSource));
   }
 
   add(name: string, digest: string): void {
@@ -143,13 +173,18 @@ export class FileLog {
     return this.#pathByDigest.get(shortDigest(bytes));
   }
 
-  /** Records work that cannot be counted. Such work may also read files. */
+  /** Records why the list of files may be incomplete. Only the first reason is kept. */
+  hide(reason: string): void {
+    this.#unseen ??= reason;
+  }
+
+  /** Records why some work cannot be counted. Such work may also read files that this log does not see. */
   miss(reason: string): void {
     this.hide(reason);
     this.#uncounted ??= reason;
   }
 
-  /** Runs `work` without recording its files. The counter uses it for its own reads. */
+  /** Runs `work` without recording its files. hearsay uses it for its own reads. */
   unnoted<T>(work: () => T): T {
     const wasPaused = this.#isPaused;
     this.#isPaused = true;
@@ -165,18 +200,23 @@ export class FileLog {
     const uncounted = this.#uncounted;
     this.#uncounted = null;
     // Settings and .env files take effect through environment variables.
-    this.add(
-      VARIABLES,
-      shortDigest(this.#folder.neutral(Object.entries(process.env).sort().join("\0"))),
-    );
-    // A function's text that the program has read counts as data of its script, comments included.
+    const environment = Object.entries(process.env).sort().join("\0");
+    this.add(ENVIRONMENT_NAME, shortDigest(this.#folder.neutral(environment)));
+    this.#recordFunctionTexts();
+    return { files: [...this.#files.values()], unseen: this.#unseen, uncounted };
+  }
+
+  /**
+   * A program that calls `toString` on a function can see its comments, so there they do count. Each such text
+   * becomes a further digest of the script that contains it.
+   */
+  #recordFunctionTexts(): void {
     for (const [text, isRecorded] of this.#functionTexts) {
       if (isRecorded) continue;
       const script = this.#scripts.find(({ source }) => source.includes(text));
       if (script !== undefined) this.add(script.name, shortDigest(this.#folder.neutral(text)));
       this.#functionTexts.set(text, true);
     }
-    return { files: [...this.#files.values()], unseen: this.#unseen, uncounted };
   }
 
   #noteModule(url: string): void {
@@ -184,24 +224,12 @@ export class FileLog {
     if (NATIVE_READERS.includes(url)) this.hide(`uses ${url}`);
     else this.note(file, MODULE.test(file ?? "") ? "presence" : "content");
   }
-
-  #watchFunctionTexts(): void {
-    const apply = (method: () => string, self: unknown): string => {
-      const text = method.call(self);
-      if (!this.#isPaused && !this.#functionTexts.has(text)) this.#functionTexts.set(text, false);
-      return text;
-    };
-    const real: () => string = Reflect.get(Function.prototype, "toString");
-    Object.assign(Function.prototype, { toString: new Proxy(real, { apply }) });
-  }
-
-  /** Records why the list of files may be incomplete. */
-  hide(reason: string): void {
-    this.#unseen ??= reason;
-  }
 }
 
-/** @returns null if the file cannot be read, or can be read only once */
+/**
+ * A text that changes whenever this kind of read would give another result.
+ * @returns null if the file cannot be read, or can be read only once, like a pipe
+ */
 function digestOf(file: string, readKind: ReadKind): string | null {
   try {
     const stats = fs.statSync(file);
@@ -220,8 +248,9 @@ function namesIn(folder: string): string[] {
   return fs
     .readdirSync(folder, { withFileTypes: true })
     .flatMap((entry) => {
-      const isInner = entry.isDirectory() && !["node_modules", ".git"].includes(entry.name);
-      const inner = isInner ? namesIn(join(folder, entry.name)) : [];
+      const isSearchedFolder =
+        entry.isDirectory() && !["node_modules", ".git"].includes(entry.name);
+      const inner = isSearchedFolder ? namesIn(join(folder, entry.name)) : [];
       return [entry.name, ...inner.map((name) => `${entry.name}/${name}`)];
     })
     .sort();

@@ -1,4 +1,7 @@
-/** The requests to a counting process, and its replies. */
+/**
+ * The requests to a counting process (child.ts), and its replies. Each request concerns one variant, which is the
+ * version of a benchmark on one side (base or head). The process calls the variant repeatedly and counts its work.
+ */
 import type { VariantSource, SuiteLoader } from "../processes/messages.js";
 import type { UsageRequest } from "../usage/messages.js";
 import { sum } from "../../shared/statistics/sum.js";
@@ -9,9 +12,7 @@ export const COUNT_FLAGS: readonly string[] = ["--no-opt", "--no-maglev", "--no-
 export interface SourceLocation {
   /** The function's name; "" if it has none. */
   readonly name: string;
-  /**
-   * The path relative to the repository's root. It is the source file if a source map names one.
-   */
+  /** The path relative to the repository's root. It is the source file if a source map names one. */
   readonly file: string;
   /** The line number, starting at 1, or null if unknown. */
   readonly line: number | null;
@@ -24,7 +25,7 @@ export interface FunctionCount extends SourceLocation {
   /** Digest of its code, without comments, layout and names of variables. */
   readonly code: string;
   readonly steps: number;
-  /** The size of the function's blocks that did not run. */
+  /** How many of the function's tokens never ran. Always 0 for WebAssembly. */
   readonly skipped: number;
 }
 
@@ -41,15 +42,21 @@ export interface Counts {
 export interface CountRequest {
   readonly ask: "count";
   readonly source: VariantSource;
-  /** A number of calls, or a total step count to aim for. `ms` limits the CPU time. */
+  /** How long to count: for a number of calls, or for about a total number of steps. `ms` limits the CPU time. */
   readonly extent: ({ readonly calls: number } | { readonly steps: number }) & {
     readonly ms?: number;
   };
 }
 
 /**
- * "try" runs the variant once, to learn whether the side has it and whether it works there. For "check" and "results",
- * see ../checks.
+ * `ask` says what to do with the variant that `source` names:
+ * - "count": count its steps.
+ * - "usage": measure its memory use and load time.
+ * - "built-ins": count its calls of built-in functions.
+ * - "results": collect the results of its calls, so that the two sides can be compared.
+ * - "check": look for signs that its calls do not measure what they seem to.
+ * - "try": run it once, to learn whether the side has it and whether it works there.
+ * - "profile": record a CPU profile.
  */
 export type VariantRequest =
   | CountRequest
@@ -68,12 +75,13 @@ export type OpenRequest = VariantRequest & {
 export type ChildRequest = OpenRequest | { readonly ask: "close" };
 
 export interface VariantReply {
+  /** The error message, if the request failed. */
   readonly failure?: string;
-  /** Null if the side does not declare the variant. */
+  /** The result otherwise. Null if the side does not declare the variant. */
   readonly value?: unknown;
 }
 
-/** Functions that run outside the steady-state calls. */
+/** Functions that a timing would miss, because it covers only warmed-up calls, and only until they return. */
 export interface Outside {
   /** Functions that ran only during loading or in the first half of the calls. */
   readonly first: readonly FunctionCount[];
@@ -81,10 +89,13 @@ export interface Outside {
   readonly after: readonly FunctionCount[];
 }
 
+/** The result of a "count" request: one side of a row in the report. Its steps are the total of all calls. */
 export interface RowCounts extends Counts {
   readonly outside?: Outside;
   readonly calls: number;
+  /** The input size at which the benchmark ran. */
   readonly size: number;
+  /** A digest of the variant's result, to compare with the other side's. Null if the variant provides none. */
   readonly digest: string | null;
 }
 
