@@ -1,9 +1,16 @@
-/** Limits for timing a user's benchmark tasks, and the rules that pair the tasks and give them ids. */
+/**
+ * Limits for timing a user's benchmarks, and the rules that pair their tasks and give them ids. A suite is a user's
+ * benchmark file. Each benchmark in it has one or more tasks: named functions that are timed and compared.
+ */
 import { posix } from "node:path";
 
 /** Number of rounds with new processes. It is enough for an estimate; a gate needs 8 or more. */
 export const ROUNDS = 5;
-/** Maximum number of quads (four timed blocks, ABBA or BAAB) per round, or of passes over the tasks of one process. */
+/**
+ * Maximum number of quads per round. A quad is four timed blocks of calls to two tasks, in the order ABBA or BAAB.
+ * When all tasks share one process, they are timed in passes such as ABCCBA. A pass gives one quad per pair of tasks,
+ * so this also limits the passes.
+ */
 export const QUADS = 20;
 /** Time limit of the passes in one process. */
 export const PASSES_MS_MAX = 1000;
@@ -12,11 +19,11 @@ export interface OneProcessPlan {
   readonly seed: number;
   /** The maximum number of passes over all tasks. */
   readonly quads: number;
-  /** Time limit of the passes. The minimum number always runs. */
+  /** Time limit of the passes. A minimum number of passes runs even if it takes longer. */
   readonly msMax: number;
 }
 
-/** @param head the task that is compared with `base`, or `base` itself */
+/** The id of a comparison of two tasks, such as "sort/radix-over-quick", or "sort/quick" for a task against itself. */
 export function pairId(bench: string, base: string, head: string): string {
   return base === head ? `${bench}/${base}` : `${bench}/${head}-over-${base}`;
 }
@@ -30,7 +37,7 @@ export function pairsOfTasks(
   return (others.length === 0 ? [first] : others).map((other) => [first, other]);
 }
 
-/** The names of a file that compares WASM with TypeScript; see wasm/inputs.ts. */
+/** The file names of a special suite, which gives one function in TypeScript and in WASM, and inputs for both. */
 export const WASM_INPUTS = ["ts", "mts", "js", "mjs"].map((end) => `wasm-inputs.${end}`);
 
 export function isWasmInputs(suite: string): boolean {
@@ -38,10 +45,13 @@ export function isWasmInputs(suite: string): boolean {
 }
 
 /**
- * The id of a benchmark, such as "bench/parse/long lines" for bench/parse.bench.js.
- * @param path names of tests or of the Bench, outermost first
+ * The id of a benchmark, such as "bench/parse/long lines" for "long lines" in bench/parse.bench.js.
+ * @param path the names of the benchmark and the groups around it, outermost first
  */
 export function benchId(suite: string, path: readonly string[]): string {
-  const stem = isWasmInputs(suite) && suite.includes("/") ? posix.dirname(suite) : suite;
-  return [stem.replace(/(\.(bench|benchmark))?\.[cm]?[jt]sx?$/, ""), ...path].join("/");
+  // All wasm-inputs files have the same name, so the folder identifies them: "hash" for hash/wasm-inputs.ts.
+  const isNamedByFolder = isWasmInputs(suite) && suite.includes("/");
+  const location = isNamedByFolder ? posix.dirname(suite) : suite;
+  const withoutEnding = location.replace(/(\.(bench|benchmark))?\.[cm]?[jt]sx?$/, "");
+  return [withoutEnding, ...path].join("/");
 }

@@ -1,7 +1,9 @@
 /**
- * A `benchmark.provider` that runs Vitest's benchmarks with hearsay's sampler. Compared tasks run in fresh processes if
- * the file can be loaded outside Vitest, and otherwise in Vitest's process, with a warning. Single tasks always run in
- * Vitest's process.
+ * A `benchmark.provider` that runs Vitest's benchmarks with hearsay's sampler. Vitest hands over a group of tasks
+ * (named functions). Each task is compared with the first, and each such pair gives one row of a timing record.
+ *
+ * Pairs are timed in rounds, each with fresh processes. If the file cannot be loaded outside Vitest, they are timed in
+ * Vitest's process instead, with a warning. A group with a single task always runs in Vitest's process.
  */
 import { randomUUID } from "node:crypto";
 import { join, relative } from "node:path";
@@ -14,13 +16,14 @@ import { PROCESS_CLOCK, type Clock } from "../timing/block-timer.js";
 import { THIS_MACHINE, type Machine } from "../processes/pair.js";
 import { measureRound } from "../timing/round.js";
 import { addRound, pairOf } from "../timing/row.js";
-import { findDifference } from "./difference.js";
+import { findDifference, type SideResults } from "./difference.js";
 import type { SuiteFile } from "./file.js";
 import { benchId, pairId, PASSES_MS_MAX, QUADS, ROUNDS } from "./plan.js";
 import { emptyTaskRow, rowOfPair } from "./quick.js";
 import { recordOfRows } from "./record.js";
 import { resultOf, type BenchResult } from "./results.js";
 import { withSetup, type SetupOptions, type TaskOptions } from "./task.js";
+import type { TimedTask } from "./timed.js";
 import { timeInOneProcess } from "./one-process.js";
 
 export interface ProviderOptions {
@@ -28,7 +31,7 @@ export interface ProviderOptions {
    * Folder for a record of each file, which `hearsay report` and `explain` can read. By default none is written.
    */
   readonly out?: string;
-  /** The number of rounds with new processes for each pair. With 0, everything runs in vitest's own process. */
+  /** The number of rounds with fresh processes for each pair. With 0, everything runs in vitest's own process. */
   readonly rounds?: number;
   /** Seed of all random orders. */
   readonly seed?: number;
@@ -43,7 +46,7 @@ export interface PairedResult extends BenchResult {
     /** This task's time divided by the first task's. */
     readonly ratio: number;
     readonly ci95: readonly [number, number] | null;
-    /** Number of rounds with new processes; also 1 when everything ran in vitest's own process. */
+    /** Number of rounds with fresh processes; also 1 when everything ran in vitest's own process. */
     readonly rounds: number;
   } | null;
 }
@@ -53,6 +56,8 @@ interface Named {
   readonly name: string;
   readonly suite?: Named | undefined;
 }
+
+/** One Vitest test and the tasks that it registers. */
 export interface Group {
   readonly test: Named & { readonly file: Named & { readonly filepath: string } };
   readonly registrations: readonly {
@@ -86,6 +91,7 @@ export function benchmarkProvider(options: ProviderOptions = {}): {
   );
 }
 
+/** The provider, with system services that a test can replace. */
 export function providerOn(
   host: ProviderHost,
   { out, rounds = ROUNDS, seed = 1 }: ProviderOptions,
@@ -96,27 +102,21 @@ export function providerOn(
     if (out === undefined || rows.length === 0) return;
     savedRows.push(...rows);
     const command = "vitest bench";
-    // The rounds needed for a verdict. A single round never gives one.
-    const look = Math.max(2, rounds);
-    const options = { id, command, name: command, seed, quads: QUADS, look };
+    // A single round never gives a verdict.
+    const roundsForVerdict = Math.max(2, rounds);
+    const options = { id, command, name: command, seed, quads: QUADS, look: roundsForVerdict };
     const record = recordOfRows(savedRows, options);
     replaceWhole(join(out, `vitest-${id}.jsonl`), renderTimingRecord(record));
   };
   return {
     async run(group) {
       const { registrations } = group;
-      const wantsIsolation = registrations.length > 1 && rounds > 0;
-      const isolatedRows = wantsIsolation
-        ? await timeInWorkingCopies(group, rounds, seed, host)
-        : null;
-      const rows = isolatedRows ?? [];
-      if (rows.length === 0) {
-        // Fresh processes were not wanted, or did not work.
-        const { alone, pairs } = await timeInVitestProcess(group, seed, host.clock);
-        if (alone !== null) return [alone];
-        rows.push(...pairs);
-      }
+      if (registrations.length <= 1) return [await timeSingleTask(group, seed, host.clock)];
+      let rows: TimingRow[] | null = null;
+      if (rounds > 0) rows = await timeInWorkingCopies(group, rounds, seed, host);
+      rows ??= await compareInVitestProcess(group, seed, host.clock);
       saveRows(rows);
+      // A row is "incorrect" if its two tasks return different results.
       const incorrectRow = rows.find(({ status }) => status === "incorrect");
       if (incorrectRow !== undefined) throw new Error(`${incorrectRow.id}: ${incorrectRow.note}`);
       return resultsOf(
@@ -127,7 +127,10 @@ export function providerOn(
   };
 }
 
-/** Times the group in fresh processes, in two copies of the project. If that fails, it warns and returns null. */
+/**
+ * Times the group in fresh processes. If that fails, it warns and returns null. A task may write files, so the first
+ * task runs in one temporary copy of the project (`root`), and the other tasks in a second (`headRoot`).
+ */
 function timeInWorkingCopies(
   group: Group,
   rounds: number,
@@ -140,7 +143,7 @@ function timeInWorkingCopies(
     .withWorkingCopies([cwd, cwd], [suite], ([root, headRoot]) =>
       timeInFreshProcesses(group, { root: root!, headRoot, suite }, rounds, seed, host),
     )
-    .catch((error: Error) => warnNotIsolated(suite, error.message));
+    .catch((error: Error) => warnOfFallback(suite, error.message));
 }
 
 /**
@@ -164,31 +167,34 @@ async function timeInFreshProcesses(
     for (const entry of pairs) {
       // After the deadline, keep the finished rounds. Without a complete first round there is no result.
       if (signal.aborted && round > 0) break;
-      if (signal.aborted) return warnNotIsolated(suite, TOO_LONG);
+      if (signal.aborted) return warnOfFallback(suite, TOO_LONG);
       const roundOptions = { seed, quads: QUADS, signal, machine: host.machine };
       try {
-        entry.row = (
-          await addRound(entry.row, roundOptions, (plan) => measureRound(entry.pair, plan))
-        ).row;
+        const added = await addRound(entry.row, roundOptions, (plan) =>
+          measureRound(entry.pair, plan),
+        );
+        entry.row = added.row;
       } catch (error) {
         // Rounds that finished earlier count.
         if (signal.aborted && round > 0) break;
-        return warnNotIsolated(suite, signal.aborted ? TOO_LONG : (error as Error).message);
+        return warnOfFallback(suite, signal.aborted ? TOO_LONG : (error as Error).message);
       }
       if (entry.row.status.startsWith("missing"))
-        return warnNotIsolated(suite, "the task was not found");
-      // More rounds would not make its results equal.
+        return warnOfFallback(suite, "the task was not found");
+      // The two tasks return different results, and more rounds would not change that.
       if (entry.row.status === "incorrect") return [entry.row];
     }
   }
   return pairs.map(({ row }) => row);
 }
 
-function warnNotIsolated(suite: string, reason: string): null {
+/** Warns that the tasks will be timed in Vitest's process instead. */
+function warnOfFallback(suite: string, reason: string): null {
   console.warn(`hearsay: ${suite} is not timed in separate processes: ${reason.split("\n")[0]}`);
   return null;
 }
 
+/** The names of the `describe` blocks around a test, outermost first, and then its own name. */
 function pathOf(test: Group["test"]): string[] {
   const path: string[] = [];
   for (let at: Named | undefined = test; at !== undefined && at !== test.file; at = at.suite) {
@@ -197,42 +203,56 @@ function pathOf(test: Group["test"]): string[] {
   return path;
 }
 
-/** @returns `alone`, the result of a group's only task; or else `pairs`, a row for each task against the first */
-async function timeInVitestProcess(
-  { test, registrations, options = {} }: Group,
+async function timeSingleTask(group: Group, seed: number, clock: Clock): Promise<PairedResult> {
+  const { first } = await timeInVitestProcess(group, seed, clock);
+  const ms = first.blocks.flatMap((blocks) => blocks.map(({ ns }) => ns / 1e6));
+  return { ...resultOf(first.name, ms, median(ms)), paired: null };
+}
+
+/** Returns a row for each task against the first. Each row has a single round. */
+async function compareInVitestProcess(
+  group: Group,
   seed: number,
   clock: Clock,
-): Promise<{ readonly alone: PairedResult | null; readonly pairs: readonly TimingRow[] }> {
-  const start = clock.now();
+): Promise<TimingRow[]> {
+  const { startMs, first, others } = await timeInVitestProcess(group, seed, clock);
+  const id = benchId(relative(process.cwd(), group.test.file.filepath), pathOf(group.test));
+  // The rows share the elapsed time equally.
+  const costMs = (clock.now() - startMs) / others.length;
+  const rows: TimingRow[] = [];
+  for (const other of others) {
+    const row = rowOfPair(pairId(id, first.name, other.name), first, other, { seed, costMs });
+    const difference = await findDifference(first.results, other.results);
+    if (difference === null) rows.push(row);
+    else rows.push({ ...row, ...difference, status: "incorrect", rounds: [] });
+  }
+  return rows;
+}
+
+/** A task's timed blocks (batches of calls), and what its first calls returned. */
+type FinishedTask = TimedTask & { readonly results: SideResults };
+
+/** @throws the error of the first task that failed, which Vitest reports like any error of a test */
+async function timeInVitestProcess(
+  { registrations, options = {} }: Group,
+  seed: number,
+  clock: Clock,
+): Promise<{ startMs: number; first: FinishedTask; others: FinishedTask[] }> {
+  const startMs = clock.now();
   const tasks = registrations.map(({ name, fn, fnOpts = {} }) => {
     return withSetup({ name, run: fn, options: fnOpts }, options);
   });
   const plan = { seed, quads: QUADS, msMax: PASSES_MS_MAX * tasks.length };
   const [first, ...others] = (await timeInOneProcess(tasks, plan, clock)).map((entry) => {
-    // vitest reports it like any error of a test.
     if (entry instanceof Error) throw entry;
     return entry;
   });
-  if (others.length === 0) {
-    const ms = first!.blocks.flatMap((pass) => pass.map(({ ns }) => ns / 1e6));
-    return { alone: { ...resultOf(first!.name, ms, median(ms)), paired: null }, pairs: [] };
-  }
-  const id = benchId(relative(process.cwd(), test.file.filepath), pathOf(test));
-  const costMs = (clock.now() - start) / others.length;
-  const pairs: TimingRow[] = [];
-  for (const other of others) {
-    const row = rowOfPair(pairId(id, first!.name, other.name), first!, other, { seed, costMs });
-    const difference = await findDifference(first!.results, other.results);
-    pairs.push(
-      difference === null ? row : { ...row, ...difference, status: "incorrect", rounds: [] },
-    );
-  }
-  return { alone: null, pairs };
+  return { startMs, first: first!, others };
 }
 
 /**
- * The first task's time is the median of its blocks. Each other task's time is that median multiplied by its paired
- * ratio.
+ * Converts the rows to Vitest's results, and prints each ratio. The first task's time is the median of its blocks. Each
+ * other task's time is that median multiplied by the task's ratio to the first.
  */
 function resultsOf(names: readonly string[], rows: readonly TimingRow[]): PairedResult[] {
   const [first, ...others] = names;

@@ -1,4 +1,7 @@
-/** Wraps rows measured outside a timing session in a record that `report` and `explain` can read. */
+/**
+ * Wraps the timings of a user's benchmark tasks in a record that `hearsay report` and `explain` can read. Each row
+ * compares one task with the first task of its benchmark.
+ */
 import { randomUUID } from "node:crypto";
 import { readEnvironment } from "../../records/environment.js";
 import { TIMING_SCHEMA, type TimingRecord, type TimingRow } from "../../records/timing/record.js";
@@ -14,8 +17,9 @@ export interface RecordOptions {
   /** The name of the suite that the tasks belong to. */
   readonly name: string;
   readonly seed: number;
+  /** The most quads per round. A quad is four timed blocks of calls to two tasks, in the order ABBA or BAAB. */
   readonly quads: number;
-  /** Rounds that a verdict would need. */
+  /** The number of rounds after which a row is tested for a verdict. Sequential statistics calls that test a "look". */
   readonly look: number;
 }
 
@@ -35,6 +39,7 @@ export function recordOfRows(rows: readonly TimingRow[], options: RecordOptions)
       status,
       command,
       configHash: sha256(config, 16),
+      // Tasks are compared here, not commits, so the two sides get labels in place of commit hashes.
       commits: { base: FIRST_TASK, head: name },
       seed,
       environment: readEnvironment(),

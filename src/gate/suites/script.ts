@@ -1,20 +1,24 @@
-/** Detects the end of a benchmark script: an idle event loop, an uncaught error, or `process.exit`. */
+/**
+ * Detects the end of a user's benchmark script, which runs inside this process and declares its benchmarks as it goes.
+ * The script ends with an idle event loop, an uncaught error, or a call to `process.exit`.
+ */
 import { format } from "node:util";
 
-/** Thrown into the user's benchmark file to stop it. It is not a failure. */
+/** Thrown into the user's script to stop it. It is not a failure. */
 export class Stop extends Error {}
 
-/** The real process.exit. A suite gets a replacement. */
+/** The real `process.exit`, saved before `Script` replaces it. */
 export const exit = process.exit.bind(process);
 
-/** A file that keeps Node running counts as finished when it has declared nothing for this time. */
+/** A script that keeps Node running counts as finished when it has declared nothing for this time. */
 export const QUIET_MS = 5000;
 
 export class Script {
   /** Rejects for an error that nobody catches, or for an exit code other than 0. */
   readonly failed: Promise<never>;
-  /** Number of declarations so far. */
+  /** How often the script has declared a benchmark or a task so far. */
   touches = 0;
+  /** Resolves when the script calls `process.exit`. */
   readonly #exited: Promise<void>;
   /** Ends `idle` after QUIET_MS without a declaration. */
   #quietTimer: NodeJS.Timeout | undefined;
@@ -22,38 +26,40 @@ export class Script {
   /** Replaces `process.exit` and `console.error`, and handles all uncaught errors, for the rest of the process. */
   constructor() {
     const failure = Promise.withResolvers<never>();
-    const ending = Promise.withResolvers<void>();
+    const exited = Promise.withResolvers<void>();
     this.failed = failure.promise;
-    this.#exited = ending.promise;
-    // Set once the file was stopped or has exited. A later exit code is then no failure.
+    this.#exited = exited.promise;
+    // Set once the script was stopped or has exited. A later exit code is then no failure.
     let hasEnded = false;
     const caught = (error: unknown): void => {
       if (error instanceof Stop) hasEnded = true;
       else failure.reject(error);
     };
     process.on("uncaughtException", caught).on("unhandledRejection", caught);
-    // Capture the error from the common pattern `console.error(error); process.exit(1)`.
-    let printed = "";
+    // Scripts often end with `catch (error) { console.error(error); process.exit(1); }`. The last printed error then
+    // explains the failure. If that error is our own `Stop`, nothing has failed.
+    let lastErrorSuffix = "";
     console.error = (...parts: unknown[]): void => {
       hasEnded ||= parts.some((part) => part instanceof Stop);
-      printed = `: ${format(...parts.map((part) => (part instanceof Error ? part.message : part)))}`;
+      const messages = parts.map((part) => (part instanceof Error ? part.message : part));
+      lastErrorSuffix = `: ${format(...messages)}`;
     };
     process.exit = (code = process.exitCode ?? 0): never => {
       const reason = `it called process.exit(${code})`;
-      if (Number(code) !== 0 && !hasEnded) failure.reject(new Error(reason + printed));
+      if (Number(code) !== 0 && !hasEnded) failure.reject(new Error(reason + lastErrorSuffix));
       hasEnded = true;
-      ending.resolve();
+      exited.resolve();
       throw new Stop(reason);
     };
   }
 
-  /** Records that the file has declared something. */
+  /** Records that the script has declared a benchmark or a task. */
   touch(): void {
     this.touches++;
     this.#quietTimer?.refresh();
   }
 
-  /** Waits for the last line of the file. */
+  /** Waits until `loading`, the import of the script, has finished, or until the script exits or is stopped. */
   async load(loading: Promise<unknown>): Promise<void> {
     try {
       await Promise.race([this.failed, loading, this.#exited]);
@@ -64,7 +70,7 @@ export class Script {
 
   /**
    * Waits until Node would end.
-   * @returns false when the file keeps it running, as an open server does
+   * @returns false when the script keeps it running, as an open server does
    */
   async idle(): Promise<boolean> {
     const { promise, resolve } = Promise.withResolvers<boolean>();
@@ -72,7 +78,8 @@ export class Script {
       process.channel?.ref();
       resolve(isIdle);
     };
-    // Go through setImmediate: Node emits "beforeExit" again only after another turn of its event loop.
+    // Node emits "beforeExit" when its event loop is empty. It emits the event again only after another turn of the
+    // loop, so `setImmediate` forces that turn for the sake of the next call to `idle`.
     const onIdle = (): void => void setImmediate(end, true);
     process.once("beforeExit", onIdle);
     this.#quietTimer = setTimeout(end, QUIET_MS, false).unref();

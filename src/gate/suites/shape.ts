@@ -1,22 +1,32 @@
 /**
- * The structure of a result, which can be compared between processes. These count as equal: NaN and
- * NaN, 0 and -0, 1 and 1n, arrays and typed arrays with the same numbers, and maps, sets or objects
- * with the same entries in any order.
+ * A shape is a plain copy of the data in a benchmark's result. It can be hashed, shown, sent to another process and
+ * compared there. These have equal shapes: NaN and NaN, 0 and -0, 1 and 1n, arrays and typed arrays with the same
+ * numbers, and maps, sets or objects with the same entries in any order.
  */
 import { createHash, type Hash } from "node:crypto";
 import { types } from "node:util";
 
-/** A number, the text of another primitive, or a container. */
+/** A number, a container, or any other value as text: `true` becomes "true", and a string gains quotation marks. */
 export type Shape = number | string | Container;
 
 interface Container {
   readonly kind: "list" | "object" | "Map" | "Set";
   /** The sorted keys, one for each item. A list has none. */
   readonly keys: readonly string[];
+  /** A list of nothing but numbers uses a Float64Array. */
   readonly items: readonly Shape[] | Float64Array;
 }
 
-/** @throws Error for a value whose content is hidden, such as a function or an object with only private fields */
+/** A set's members are stored as keys, and each gets this placeholder as its item. */
+const SET_ITEM = "it";
+
+type ShapeOfPart = (part: unknown) => Shape;
+
+/**
+ * @param ancestors the objects that contain `value`, outermost first. A reference to one of them becomes a text such as
+ * "(cycle 2)", which means two levels up.
+ * @throws Error for a value whose content is hidden, such as a function or an object with only private fields
+ */
 export function shapeOf(value: unknown, ancestors: readonly unknown[] = []): Shape {
   if (typeof value === "number") return canonicalNumber(value);
   if (typeof value === "bigint") {
@@ -30,7 +40,7 @@ export function shapeOf(value: unknown, ancestors: readonly unknown[] = []): Sha
   return shapeOfObject(value, (part) => shapeOf(part, path));
 }
 
-function shapeOfObject(value: object, shapeOfPart: (value: unknown) => Shape): Shape {
+function shapeOfObject(value: object, shapeOfPart: ShapeOfPart): Shape {
   if (types.isAnyArrayBuffer(value)) return shapeOfPart(new Uint8Array(value));
   if (types.isDataView(value)) {
     return shapeOfPart(new Uint8Array(value.buffer, value.byteOffset, value.byteLength));
@@ -40,21 +50,18 @@ function shapeOfObject(value: object, shapeOfPart: (value: unknown) => Shape): S
     for (let at = 0; at < items.length; at++) items[at] = canonicalNumber(items[at]!);
     return { kind: "list", keys: [], items };
   }
-  const keyOf = (key: unknown): string => {
-    const shape = shapeOfPart(key);
-    return typeof shape === "object" ? `${preview(shape)} #${digestOf(shape)}` : String(shape);
-  };
-  if (types.isMap(value))
+  if (types.isMap(value)) {
     return sortedContainer(
       "Map",
-      [...value].map(([k, v]) => [keyOf(k), shapeOfPart(v)]),
+      [...value].map(([key, item]) => [keyText(shapeOfPart(key)), shapeOfPart(item)]),
     );
-  // A set has only keys, so each item is a placeholder.
-  if (types.isSet(value))
+  }
+  if (types.isSet(value)) {
     return sortedContainer(
       "Set",
-      [...value].map((key) => [keyOf(key), "it"]),
+      [...value].map((member) => [keyText(shapeOfPart(member)), SET_ITEM]),
     );
+  }
   if (types.isRegExp(value) || value instanceof Error) return String(value);
   if (types.isBoxedPrimitive(value)) return shapeOfPart(value.valueOf());
   const { toJSON } = value as { toJSON?: unknown };
@@ -65,10 +72,16 @@ function shapeOfObject(value: object, shapeOfPart: (value: unknown) => Shape): S
     const isNumeric = items.every((item) => typeof item === "number");
     return { kind: "list", keys: [], items: isNumeric ? Float64Array.from(items) : items };
   }
+  return shapeOfProperties(value, shapeOfPart);
+}
+
+/** The shape of an ordinary object. Methods and undefined properties are left out. */
+function shapeOfProperties(value: object, shapeOfPart: ShapeOfPart): Container {
   const entries = Object.entries(value).filter(([, item]) => typeof item !== "function");
   const name = (value.constructor as { name?: string } | undefined)?.name ?? "Object";
   // Without data, only a plain `{}` is comparable. An instance or an object of methods may hide its state.
-  if (entries.length === 0 && (name !== "Object" || Object.keys(value).length > 0)) {
+  const hasNoData = entries.length === 0;
+  if (hasNoData && (name !== "Object" || Object.keys(value).length > 0)) {
     throw notComparableError(`a ${name} without visible data`);
   }
   const defined = entries.filter(([, item]) => item !== undefined);
@@ -78,11 +91,17 @@ function shapeOfObject(value: object, shapeOfPart: (value: unknown) => Shape): S
   );
 }
 
+/** A map's key or a set's member as text. A preview alone may be ambiguous, so a container also gets its digest. */
+function keyText(key: Shape): string {
+  return typeof key === "object" ? `${preview(key)} #${digestOf(key)}` : String(key);
+}
+
 /** Gives every NaN the same bits, and turns -0 into 0. */
 function canonicalNumber(value: number): number {
   return Number.isNaN(value) ? NaN : value + 0;
 }
 
+/** The message refers to a task's `digest` option: the user's function that picks the part of a result to compare. */
 function notComparableError(what: string): Error {
   return new Error(`${what} cannot be compared: digest must return data`);
 }
@@ -92,7 +111,7 @@ function sortedContainer(kind: Container["kind"], entries: [string, Shape][]): C
   return { kind, keys: entries.map(([key]) => key), items: entries.map(([, item]) => item) };
 }
 
-/** 16 hex digits. */
+/** A hash of the shape, as 16 hex digits. */
 export function digestOf(shape: Shape): string {
   const hash = createHash("sha256");
   hashShape(hash, shape);
@@ -145,10 +164,11 @@ function truncate(text: string): string {
 export interface Difference {
   /** The path to the difference, such as `.rows[3]`; empty for the whole value. */
   readonly path: string;
+  /** What each side has at that path, as a short text. */
   readonly values: readonly [string, string];
 }
 
-/** @returns null for equal shapes */
+/** Returns null for equal shapes. An undefined argument is an item that one side lacks. */
 export function firstDifference(a: Shape | undefined, b: Shape | undefined): Difference | null {
   if (Object.is(a, b)) return null;
   if (typeof a === "string" && typeof b === "string") return textDifference(a, b);
@@ -157,29 +177,37 @@ export function firstDifference(a: Shape | undefined, b: Shape | undefined): Dif
       shape === undefined ? "nothing" : preview(shape);
     return { path: "", values: [shown(a), shown(b)] };
   }
+  return containerDifference(a, b);
+}
+
+/** Finds the first difference between two containers of the same kind. */
+function containerDifference(a: Container, b: Container): Difference | null {
   for (let at = 0; at < Math.max(a.items.length, b.items.length); at++) {
-    // Keys are sorted, so if they differ, the other side lacks the smaller one. `sort` puts undefined last.
+    // Keys are sorted, so if they differ here, one side lacks the smaller one. `sort` puts undefined last.
     const [smallerKey] = [a.keys[at], b.keys[at]].sort();
     // A list has no keys, and uses the index.
     const key = smallerKey ?? String(at);
-    const itemOf = (container: Container): Shape | undefined =>
-      container.kind === "list" || container.keys[at] === key ? container.items[at] : undefined;
-    const found = firstDifference(itemOf(a), itemOf(b));
+    const aHasKey = a.kind === "list" || a.keys[at] === key;
+    const bHasKey = b.kind === "list" || b.keys[at] === key;
+    const found = firstDifference(
+      aHasKey ? a.items[at] : undefined,
+      bHasKey ? b.items[at] : undefined,
+    );
     if (found === null) continue;
-    const accessors = {
-      list: `[${key}]`,
-      object: `.${truncate(key)}`,
-      Map: `.get(${truncate(key)})`,
-      Set: `.has(${truncate(key)})`,
-    };
-    if (a.kind !== "Set") return { ...found, path: accessors[a.kind] + found.path };
-    // For sets, the values say whether each side has the key.
-    return {
-      path: accessors.Set,
-      values: [String(a.keys[at] === key), String(b.keys[at] === key)],
-    };
+    const accessor = accessorText(a.kind, key);
+    // The values of `.has(key)` are "true" and "false".
+    if (a.kind === "Set") return { path: accessor, values: [String(aHasKey), String(bHasKey)] };
+    return { ...found, path: accessor + found.path };
   }
   return null;
+}
+
+/** The JavaScript that looks up `key` in a container of this kind. */
+function accessorText(kind: Container["kind"], key: string): string {
+  if (kind === "list") return `[${key}]`;
+  if (kind === "object") return `.${truncate(key)}`;
+  if (kind === "Map") return `.get(${truncate(key)})`;
+  return `.has(${truncate(key)})`;
 }
 
 /** Long texts are shown from where they differ. */

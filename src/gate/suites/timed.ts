@@ -1,7 +1,11 @@
-/** The result of timing a task in one process. The child sends it to its parent. */
+/**
+ * The result of timing a task (a user's benchmark function) together with others in one process. A block is a batch of
+ * calls that is timed as a whole. A pass times one block per task, and then one more in reverse order: ABCCBA.
+ */
 import type { WarmUp } from "../../records/timing/record.js";
 import type { RareCalls, TaskFacts } from "../../records/timing/task-facts.js";
 
+/** Probes that show whether a task's time is real work. */
 export interface Inspected {
   /** The time of half as many calls, relative to a whole block. Near 1 if V8 has removed the work. */
   readonly halving: number;
@@ -13,17 +17,19 @@ export interface Inspected {
 
 /** The times of one task, in nanoseconds per call. */
 export interface TimedTask extends Pick<TaskFacts, "name" | "returnsNothing"> {
-  /** The digests of the first results. Empty if results are not compared. */
+  /** The hashes of what the first calls returned. Empty if results are not compared. */
   readonly digests: readonly string[];
+  /** The number of calls per block. */
   readonly calls: number;
+  /** Set if a few slow calls, such as a flush or a rehash, take much of the time. */
   readonly rare: RareCalls | null;
   readonly inspected: Inspected;
   readonly warmUp: WarmUp;
-  /** Two blocks per pass, with their positions in it. */
+  /** The task's two blocks of each pass. */
   readonly blocks: readonly (readonly [Placed, Placed])[];
 }
 
-/** One timed block (a batch of calls): its position in the pass, and its nanoseconds per call. */
+/** One timed block: its position in the pass, and its nanoseconds per call. */
 export interface Placed {
   readonly place: number;
   readonly ns: number;

@@ -1,7 +1,10 @@
 /**
- * Keeps untimed tasks from affecting how V8 optimises the timed one. A file calls its earlier tasks once, and their
- * type feedback could make a shared function up to 30 times slower. So those calls are interpreted, and V8 then
- * flushes its bytecode and feedback. Compiled functions, async functions and generators are not flushed.
+ * Keeps untimed tasks from affecting how V8 optimises the timed one.
+ *
+ * To time one task, a process runs the user's benchmark file until it reaches that task. On the way, the file calls
+ * each earlier task once. V8's type feedback from those untimed calls could make a shared function up to 30 times
+ * slower. So V8's compilers are off during those calls, and V8 then flushes its bytecode and feedback. The flush skips
+ * functions that are already compiled, async functions and generators.
  */
 import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
@@ -30,11 +33,12 @@ let interpreting: { readonly watchdog: Worker; readonly since: number } | undefi
 
 /** Called when this process begins to look for a task that it will time. */
 export function expectTimedTask(): void {
-  // Counts do not depend on compiled code, and their processes have flags of their own.
-  isTaskAhead = !inspection.isOn;
+  // A process that counts or profiles the task, instead of timing it, has V8 flags of its own, which must stay.
+  const isCountingOrProfiling = inspection.isOn;
+  isTaskAhead = !isCountingOrProfiling;
 }
 
-/** Called before the file calls tasks that are not timed. */
+/** Turns the compilers off. Called before the file calls tasks that are not timed. */
 export function beforeUntimedCalls(): void {
   if (!isTaskAhead || interpreting !== undefined) return;
   const watchdog = new Worker(WATCHDOG, { eval: true, execArgv: [] });
@@ -44,33 +48,7 @@ export function beforeUntimedCalls(): void {
 }
 
 /**
- * Slow earlier tasks are reported once they take `ms` in total, which is about the duration of a round. The slowest is
- * always named. Others need `shareMin` of the total, up to `namesMax` names in all.
- */
-const COSTLY = { ms: 1000, namesMax: 3, shareMin: 0.1 };
-const untimed: { readonly name: string; readonly ms: number }[] = [];
-
-export function afterUntimedCall(name: string, ms: number): void {
-  untimed.push({ name, ms });
-}
-
-/** Warnings about slow tasks seen so far, which delay the start of every later task's process. */
-export function costlyTaskNotes(): string[] {
-  const total = sum(untimed, ({ ms }) => ms);
-  if (total < COSTLY.ms) return [];
-  return untimed
-    .toSorted((a, b) => b.ms - a.ms)
-    .filter(
-      ({ ms }, rank) => rank === 0 || (rank < COSTLY.namesMax && ms >= COSTLY.shareMin * total),
-    )
-    .map(
-      ({ name }) =>
-        `the slow task "${name}" runs again before each round of every later task, which uses up time and budget. Move it to the end of the file, or to a file of its own.`,
-    );
-}
-
-/**
- * Called when the file has reached the timed task.
+ * Flushes the feedback of the untimed calls and turns the compilers on. Called when the file reaches the timed task.
  * @returns notes for the user
  */
 export function forgetUntimedCalls(): string[] {
@@ -80,8 +58,36 @@ export function forgetUntimedCalls(): string[] {
   interpreting = undefined;
   void watchdog.terminate();
   const hasWatchdogFired = performance.now() - since > INTERPRETED_MS_MAX;
+  // With this flag, the next garbage collection flushes bytecode regardless of its age.
   setFlagsFromString("--stress-flush-code");
   globalThis.gc?.();
   setFlagsFromString(`--no-stress-flush-code ${COMPILERS.on}`);
   return hasWatchdogFired ? [ALREADY_OPTIMISED_NOTE] : [];
+}
+
+/** Untimed calls cause a warning once they take this long in total, which is about the duration of a round. */
+const COSTLY_TOTAL_MS = 1000;
+/** The warnings name at most this many tasks. */
+const NAMED_TASKS_MAX = 3;
+/** The slowest task is always named. Any other must take this share of the total. */
+const NAMED_SHARE_MIN = 0.1;
+const untimed: { readonly name: string; readonly ms: number }[] = [];
+
+export function afterUntimedCall(name: string, ms: number): void {
+  untimed.push({ name, ms });
+}
+
+/** Warnings about slow tasks seen so far, which delay the start of every later task's process. */
+export function costlyTaskNotes(): string[] {
+  const total = sum(untimed, ({ ms }) => ms);
+  if (total < COSTLY_TOTAL_MS) return [];
+  return untimed
+    .toSorted((a, b) => b.ms - a.ms)
+    .filter(
+      ({ ms }, rank) => rank === 0 || (rank < NAMED_TASKS_MAX && ms >= NAMED_SHARE_MIN * total),
+    )
+    .map(
+      ({ name }) =>
+        `the slow task "${name}" runs again before each round of every later task, which uses up time and budget. Move it to the end of the file, or to a file of its own.`,
+    );
 }

@@ -1,8 +1,76 @@
-/** Diagnoses common porting mistakes from two differing results. A diagnosis must explain every differing number. */
+/**
+ * Diagnoses common porting mistakes from two differing results. A diagnosis must explain every differing number.
+ *
+ * Results arrive as shapes. A `Shape` is a number, another value as text, or a container with `items` and their `keys`.
+ * A list has no keys, and the items of a list of numbers are a Float64Array.
+ */
 import type { Shape } from "./shape.js";
 
-type Pair = readonly [number | bigint, number | bigint];
+/** Two different numbers at the same position of the two results. */
+interface Mismatch {
+  readonly a: number | bigint;
+  readonly b: number | bigint;
+  /** Whether they belong to two lists of bytes that differ only in byte order. */
+  readonly isInReversedList: boolean;
+}
 
+/** The comparison stops after this many mismatches. */
+const MISMATCHES_MAX = 256;
+
+/** @returns one sentence without its full stop, or null if the results are equal or differ in another way */
+export function usualDifference(a: Shape, b: Shape): string | null {
+  const mismatches: Mismatch[] = [];
+  const onlyNumbersDiffer = addMismatches(mismatches, a, b);
+  if (!onlyNumbersDiffer || mismatches.length === 0) return null;
+  if (mismatches.every(({ isInReversedList }) => isInReversedList)) return BYTE_ORDER;
+  const diagnosis = DIAGNOSES.find((candidate) =>
+    mismatches.every((mismatch) => candidate.fits(mismatch.a, mismatch.b)),
+  );
+  return diagnosis?.text ?? null;
+}
+
+/** Adds the numbers that differ between `a` and `b` to `mismatches`. Returns false if anything else differs. */
+function addMismatches(
+  mismatches: Mismatch[],
+  a: Shape,
+  b: Shape,
+  isInReversedList = false,
+): boolean {
+  if (Object.is(a, b) || mismatches.length >= MISMATCHES_MAX) return true;
+  if (typeof a !== "object" || typeof b !== "object") {
+    const aNumber = numberOf(a);
+    const bNumber = numberOf(b);
+    if (aNumber === null || bNumber === null) return false;
+    mismatches.push({ a: aNumber, b: bNumber, isInReversedList });
+    return true;
+  }
+  if (a.items.length !== b.items.length || String(a.keys) !== String(b.keys)) return false;
+  const isReversed = areReversedBytes(a.items, b.items);
+  for (let at = 0; at < a.items.length; at++) {
+    if (!addMismatches(mismatches, a.items[at]!, b.items[at]!, isReversed)) return false;
+  }
+  return true;
+}
+
+/** The number that a shape holds, or null. A large bigint is held as text: its digits and "n". */
+function numberOf(shape: Shape): number | bigint | null {
+  if (typeof shape === "number") return shape;
+  return typeof shape === "string" && /^-?\d+n$/.test(shape) ? BigInt(shape.slice(0, -1)) : null;
+}
+
+/** true for two lists of bytes in which each word of 2, 4 or 8 bytes is reversed. */
+function areReversedBytes(a: ArrayLike<Shape>, b: ArrayLike<Shape>): boolean {
+  if (!(a instanceof Float64Array) || a.length < 4) return false;
+  const isByte = (value: number): boolean => (value & 255) === value;
+  // `at ^ (width - 1)` is the mirrored position within the same word.
+  return [4, 8, 2].some(
+    (width) =>
+      a.length % width === 0 &&
+      a.every((value, at) => isByte(value) && value === b[at ^ (width - 1)]),
+  );
+}
+
+/** A usual mistake: the text for the user, and a test of whether it explains two differing numbers. */
 interface Diagnosis {
   readonly text: string;
   fits(a: number | bigint, b: number | bigint): boolean;
@@ -40,17 +108,21 @@ const SIGN_ADVICE: Readonly<Record<number, string>> = {
 const BYTE_ORDER =
   "The byte order differs: WebAssembly is little-endian, and a DataView is big-endian by default";
 
-/** The first matching diagnosis is reported. */
+/** Whether two integers have the same lowest `bits` bits. */
+const haveEqualLowBits = (bits: number, a: bigint, b: bigint): boolean =>
+  BigInt.asUintN(bits, a - b) === 0n;
+
+/** The first matching diagnosis is reported. In the texts, `digest()` is the user's function that prepares a result. */
 const DIAGNOSES: readonly Diagnosis[] = [
   ...[32, 64, 8, 16].map((bits) =>
     integerDiagnosis(
       `The ${bits} bits are equal, but one side treats them as signed${SIGN_ADVICE[bits] ?? ""}`,
-      (a, b) => fitsInBits(bits, a) && fitsInBits(bits, b) && BigInt.asUintN(bits, a - b) === 0n,
+      (a, b) => fitsInBits(bits, a) && fitsInBits(bits, b) && haveEqualLowBits(bits, a, b),
     ),
   ),
   integerDiagnosis(
     "The low 32 bits are equal: one side overflows at 32 bits, and the other does not",
-    (a, b) => fitsInBits(32, a) !== fitsInBits(32, b) && BigInt.asUintN(32, a - b) === 0n,
+    (a, b) => fitsInBits(32, a) !== fitsInBits(32, b) && haveEqualLowBits(32, a, b),
   ),
   ...[32, 64, 16].map((bits) =>
     integerDiagnosis(
@@ -80,56 +152,3 @@ const DIAGNOSES: readonly Diagnosis[] = [
     (a, b) => Math.trunc(a) === b || Math.trunc(b) === a,
   ),
 ];
-
-/** More differing numbers than this are not looked at. */
-const PAIRS_MAX = 256;
-
-/** @returns one sentence without its full stop, or null if the results are equal or differ in another way */
-export function usualDifference(a: Shape, b: Shape): string | null {
-  const pairs: Pair[] = [];
-  // Stays true only if every differing number is in a list of bytes whose words are reversed.
-  let hasReversedBytes = true;
-  /** Adds the differing numbers to `pairs`. Returns false if anything else differs. */
-  const collect = (one: Shape, other: Shape, isInReversedList: boolean): boolean => {
-    if (Object.is(one, other) || pairs.length >= PAIRS_MAX) return true;
-    if (typeof one !== "object" || typeof other !== "object") {
-      const oneNumber = numberOf(one);
-      const otherNumber = numberOf(other);
-      if (oneNumber === null || otherNumber === null) return false;
-      hasReversedBytes &&= isInReversedList;
-      pairs.push([oneNumber, otherNumber]);
-      return true;
-    }
-    if (one.items.length !== other.items.length || String(one.keys) !== String(other.keys)) {
-      return false;
-    }
-    const isReversed = areReversedBytes(one.items, other.items);
-    for (let at = 0; at < one.items.length; at++) {
-      if (!collect(one.items[at]!, other.items[at]!, isReversed)) return false;
-    }
-    return true;
-  };
-  if (!collect(a, b, false) || pairs.length === 0) return null;
-  if (hasReversedBytes) return BYTE_ORDER;
-  return (
-    DIAGNOSES.find((diagnosis) => pairs.every((pair) => diagnosis.fits(...pair)))?.text ?? null
-  );
-}
-
-/** A shape holds a large bigint as its digits and "n". */
-function numberOf(shape: Shape): number | bigint | null {
-  if (typeof shape === "number") return shape;
-  return typeof shape === "string" && /^-?\d+n$/.test(shape) ? BigInt(shape.slice(0, -1)) : null;
-}
-
-/** true for two lists of bytes in which each word of 2, 4 or 8 bytes is reversed. */
-function areReversedBytes(a: ArrayLike<Shape>, b: ArrayLike<Shape>): boolean {
-  if (!(a instanceof Float64Array) || a.length < 4) return false;
-  const isByte = (value: number): boolean => (value & 255) === value;
-  // `at ^ (width - 1)` is the mirrored position within the same word.
-  return [4, 8, 2].some(
-    (width) =>
-      a.length % width === 0 &&
-      a.every((value, at) => isByte(value) && value === b[at ^ (width - 1)]),
-  );
-}
