@@ -1,8 +1,11 @@
 /**
- * Explains the computation of one verdict: times, evidence, noise and tests. All values come from the record. A is the
- * base, B the head, and a quad is four timed blocks of calls in ABBA or BAAB order.
+ * Explains how the verdict of one row (a benchmark and metric) was computed from the record.
+ *
+ * A is the base and B the head. A block is a timed batch of calls, a quad is four blocks in ABBA or BAAB order, and a
+ * round is a series of quads in fresh processes. Changes are log ratios, ln(B / A). The text calls the change of a quad
+ * d, that of a round D, and the estimate from all K rounds Delta. The floor is the smallest change that matters.
  */
-import { rowName, type TimingRow } from "../../records/timing/record.js";
+import { rowName, type MeasuredRound, type TimingRow } from "../../records/timing/record.js";
 import type { VariantTiers } from "../../records/timing/round-evidence.js";
 import { CLOCK_TOLERANCE } from "../../records/timing/work.js";
 import { intervalOf, trimmedEstimate } from "../../shared/statistics/margin.js";
@@ -23,7 +26,7 @@ import { sum } from "../../shared/statistics/sum.js";
 import { variantTime, varianceSplit } from "./variance.js";
 import { judgeRows, percent, ratiosOf } from "./verdicts.js";
 
-/** The arithmetic of one verdict, line by line. */
+/** The arithmetic of the verdict of `row`, line by line. It depends on all `rows`, because they are tested together. */
 export function explainLines(
   rows: readonly TimingRow[],
   row: TimingRow,
@@ -31,38 +34,69 @@ export function explainLines(
 ): string[] {
   const judged = judgeRows(rows, rule);
   const judgedRow = judged.find((other) => other.row === row);
-  if (judgedRow === undefined) return [plainLine(row), ...workLines(row), ...clockLines(row)];
-  const { judgement } = judgedRow;
-  const floor = row.verdict.floor;
-  const isTime = row.metric === "wall";
-  const lines = [
+  if (judgedRow === undefined) {
+    return [untestedRowLine(row), ...stepCountLines(row), ...shortTimingLines(row)];
+  }
+  const { floor } = row.verdict;
+  return [
     `${rowName(row)}: ${row.verdict.state}${row.verdict.note === null ? "" : ` (${row.verdict.note})`}`,
-    isTime
-      ? `blocks of ${blockText(row)} calls; a quad's d = (ln B + ln B - ln A - ln A) / 2; a round's D = median d`
-      : `${row.unit}, one value per side and round; D = ln B - ln A`,
+    ...(row.metric === "wall" ? wallTimeLines(row, rule.seed) : otherMetricLines(row)),
+    `floor ${percent(Math.log1p(floor))}: ln(1 + floor) = ${fourDigits(Math.log1p(floor))}`,
+    ...decisionLines(row, judgedRow.judgement, rule, judged.length),
+  ];
+}
+
+/** The measurements of a row that compares times. */
+function wallTimeLines(row: TimingRow, seed: number): string[] {
+  return [
+    `blocks of ${blockText(row)} calls; a quad's d = (ln B + ln B - ln A - ln A) / 2; a round's D = median d`,
     ...row.rounds.map(
       (round, index) =>
-        `round ${index + 1}${round.confirms ? " (confirms)" : ""}: ` +
-        (isTime
-          ? `${round.quads.length} quads, `
-          : `${valuesOf(round).map(fourDigits).join(" and ")}, `) +
-        `D = ${fourDigits(roundLogRatio(round))} = ${percent(roundLogRatio(round))}` +
-        (isTime ? `; warm-up ${round.warmUp.base.state}, ${round.warmUp.head.state}` : ""),
+        roundLine(round, index, `${round.quads.length} quads`) +
+        `; warm-up ${round.warmUp.base.state}, ${round.warmUp.head.state}`,
     ),
-    ...(isTime ? [...workLines(row), ...evidenceLines(row), ...noiseLines(row, rule.seed)] : []),
-    ...(row.metric === "growth" ? growthLines(row) : []),
-    `floor ${percent(Math.log1p(floor))}: ln(1 + floor) = ${fourDigits(Math.log1p(floor))}`,
+    ...stepCountLines(row),
+    ...evidenceLines(row),
+    ...noiseLines(row, seed),
   ];
-  if (judgement.isShort) {
-    const tolerance = percent(Math.log1p(floor) + CLOCK_TOLERANCE);
-    return [...lines, `a short timing can miss a change of up to about ${tolerance}`];
-  }
+}
+
+/** The measurements of a row that compares another figure, such as how fast the time grows with the input size. */
+function otherMetricLines(row: TimingRow): string[] {
   return [
-    ...lines,
-    ...(judgement.isClear
-      ? clearLines(judgement, rule)
-      : lookLines(row, judgement, rule, judged.length)),
+    `${row.unit}, one value per side and round; D = ln B - ln A`,
+    ...row.rounds.map((round, index) =>
+      roundLine(round, index, valuesOf(round).map(fourDigits).join(" and ")),
+    ),
+    ...(row.metric === "growth" ? growthLines(row) : []),
   ];
+}
+
+/** For example "round 2: 20 quads, D = 0.04879 = +5.00 %". A round that `confirms` rechecks a regression. */
+function roundLine(round: MeasuredRound, index: number, measured: string): string {
+  return (
+    `round ${index + 1}${round.confirms ? " (confirms)" : ""}: ${measured}, ` +
+    `D = ${fourDigits(roundLogRatio(round))} = ${percent(roundLogRatio(round))}`
+  );
+}
+
+/**
+ * The test that decided the row.
+ * @param testedRowCount the number of rows that are tested together
+ */
+function decisionLines(
+  row: TimingRow,
+  judgement: Judgement,
+  rule: JudgeRule,
+  testedRowCount: number,
+): string[] {
+  // A benchmark that ran no edited code may pass on a "short timing": a few rounds, judged with a wider tolerance.
+  if (judgement.isShort) {
+    const tolerance = percent(Math.log1p(row.verdict.floor) + CLOCK_TOLERANCE);
+    return [`a short timing can miss a change of up to about ${tolerance}`];
+  }
+  if (judgement.isClear) return clearLines(judgement, rule);
+  return lookLines(row, judgement, rule, testedRowCount);
 }
 
 /** The test of a change so large ("clear") that its first rounds decided it. */
@@ -71,7 +105,8 @@ function clearLines(
   rule: JudgeRule,
 ): string[] {
   const { mean, standardError, count } = estimate!;
-  const [word, p] = state === "regressed" ? ["slow", pRegressed] : ["fast", pImproved];
+  const word = state === "regressed" ? "slow" : "fast";
+  const p = state === "regressed" ? pRegressed : pImproved;
   return [
     `clear after ${count} rounds: in each, the head is at least ${CLEAR_FACTORS.get(count)} times as ${word}`,
     `Delta = ${fourDigits(mean)}, their mean; SE = ${fourDigits(standardError)}, df = ${count - 1}`,
@@ -80,39 +115,40 @@ function clearLines(
   ];
 }
 
-/**
- * The tests at the row's latest look, which is an interim analysis after a fixed number of rounds.
- * @param family the number of rows that are judged together
- */
+/** The tests at the row's latest look. A look is an interim analysis after a planned number of rounds. */
 function lookLines(
   row: TimingRow,
   judgement: Judgement,
   rule: JudgeRule,
-  family: number,
+  testedRowCount: number,
 ): string[] {
   const { rounds, confirmRounds } = ratiosOf(row);
   const { floor } = row.verdict;
-  const decidingLooks = judgingLooks(rule);
-  if (judgement.estimate === null) return [`${rounds.length} rounds, ${decidingLooks[0]} needed`];
+  // The round counts of the looks that may declare a change. Earlier looks may only declare equivalence.
+  const fullLooks = judgingLooks(rule);
+  if (judgement.estimate === null) return [`${rounds.length} rounds, ${fullLooks[0]} needed`];
   // Looks are numbered from 1, and `rule.looks` holds the number of rounds at each.
   const judgedRounds = rounds.slice(0, rule.looks[judgement.look - 1]);
   const estimate = trimmedEstimate(judgedRounds);
-  const { mean, standardError: error, count } = estimate;
-  const isDecidingLook = decidingLooks.includes(judgedRounds.length);
-  const [low, high] = isDecidingLook ? intervalOf(estimate) : intervalOf(estimate, SETTLED_P / 2);
+  const { mean, standardError: error, count: keptRounds } = estimate;
+  const isFullLook = fullLooks.includes(judgedRounds.length);
+  // An early look tests at the stricter significance level SETTLED_P, and its interval is widened to match.
+  const [low, high] = isFullLook ? intervalOf(estimate) : intervalOf(estimate, SETTLED_P / 2);
+  const detectablePercent = 100 * (detectable(judgement.estimate, floor) ?? NaN);
   const lines = [
     `look ${judgement.look} of ${rule.looks.length}: K = ${judgedRounds.length}, Delta = ${fourDigits(mean)}, the mean of ` +
-      `the middle ${count}; SE = ${fourDigits(error)}, df = ${count - 1}`,
+      `the middle ${keptRounds}; SE = ${fourDigits(error)}, df = ${keptRounds - 1}`,
     `95 % interval ${percent(low)} to ${percent(high)}; ` +
-      `detects a change of ${(100 * (detectable(judgement.estimate, floor) ?? NaN)).toFixed(2)} % with 80 % power`,
+      `detects a change of ${detectablePercent.toFixed(2)} % with 80 % power`,
     `p regressed = P(T >= (Delta - ln(1 + floor)) / SE) = ${fourDigits(judgement.pRegressed!)}; ` +
       `p improved = ${fourDigits(judgement.pImproved!)}; p equivalent = ${fourDigits(judgement.pEquivalent!)}`,
-    isDecidingLook
-      ? `Benjamini-Hochberg over ${family} rows at ${Number(rateOfLooks(rule).toFixed(4))} / ${decidingLooks.length} looks`
+    isFullLook
+      ? `Benjamini-Hochberg over ${testedRowCount} rows at ${Number(rateOfLooks(rule).toFixed(4))} / ${fullLooks.length} looks`
       : `an early look can only declare a benchmark equivalent, at p <= ${SETTLED_P}`,
     `Hodges-Lehmann ${percent(judgement.hodgesLehmann ?? 0)}, ` +
       `signed ranks p = ${judgement.signFlip === null ? "not computed" : fourDigits(judgement.signFlip)}`,
   ];
+  // A regression must recur in fresh rounds, with at least half the size of the floor.
   if (confirmRounds.length > 1) {
     const confirmation = trimmedEstimate(confirmRounds);
     lines.push(
@@ -123,30 +159,33 @@ function lookLines(
   return lines;
 }
 
-/** Text for a row that is not judged by rounds. */
-function plainLine(row: TimingRow): string {
+/** The verdict of a row whose rounds, if it has any, do not go through the tests above. */
+function untestedRowLine(row: TimingRow): string {
+  // `exact` holds one value per side, such as a file size or a step count. It is null for a row that compares times.
   const { status, note, exact, unit, verdict } = row;
-  if (verdict.reason === "clock") return `${rowName(row)}: ${verdict.state} (${verdict.note})`;
-  if (exact === null && verdict.reason !== undefined) {
-    return `${rowName(row)}: ${verdict.state} (${verdict.note}), not timed`;
-  }
-  if (exact === null)
+  const timeContradictsCounts = verdict.reason === "clock";
+  if (timeContradictsCounts) return `${rowName(row)}: ${verdict.state} (${verdict.note})`;
+  if (exact === null) {
+    const isDecidedByCounts = verdict.reason !== undefined;
+    if (isDecidedByCounts) return `${rowName(row)}: ${verdict.state} (${verdict.note}), not timed`;
     return `${rowName(row)}: ${status}: ${note ?? verdict.note ?? "not judged by time"}`;
+  }
   const why = verdict.note === null ? "" : ` (${verdict.note})`;
   const change = verdict.delta === null ? "" : `, ${percent(verdict.delta)}`;
   return `${rowName(row)}: ${verdict.state}${why}: ${exact.base} and ${exact.head} ${unit}${change}`;
 }
 
-/** The short timing of a counted row. */
-function clockLines({ kind, rounds }: TimingRow): string[] {
+/** The few timed rounds that cross-check a row that is judged by its step counts (`--count`). */
+function shortTimingLines({ kind, rounds }: TimingRow): string[] {
   if (kind !== "count" || rounds.length === 0) return [];
   return [`time in each round: ${rounds.map(roundLogRatio).map(percent).join(", ")}`];
 }
 
+/** When a changed function ran, if it did not run within a warmed-up call. */
 const OUTSIDE_WORDS = { first: "only in the first calls", after: "after the calls" } as const;
 
-/** The step counts of both sides, in total and per function. */
-function workLines({ work }: TimingRow): string[] {
+/** The steps (units of executed code) that base and head take, in total and per function. */
+function stepCountLines({ work }: TimingRow): string[] {
   if (work === undefined) return [];
   const { calls, size, base, head, changedFileCount, changedFiles, functions } = work;
   return [
@@ -191,6 +230,7 @@ function evidenceLines(row: TimingRow): string[] {
     const found = tiers?.[side];
     if (found !== undefined && found !== null) lines.push(`tiers, ${side}: ${tierText(found)}`);
   }
+  // Two checks that a block times the calls themselves: `halving` should be near 0.5, and `overhead` near 0.
   if (row.halving !== null && row.overhead !== null) {
     lines.push(
       `half a block takes ${fourDigits(row.halving)} times as long as a full one; ` +
@@ -200,9 +240,12 @@ function evidenceLines(row: TimingRow): string[] {
   return lines;
 }
 
+/** Whether V8's top compiler tier was reached by the timed function (`run`), its calling loop and its WASM exports. */
 function tierText({ run, loop, exports, deopts, blocks }: VariantTiers): string {
-  const tierName = (value: boolean | "unknown"): string =>
-    value === "unknown" ? "unknown" : value ? "top" : "below";
+  const tierName = (isTop: boolean | "unknown"): string => {
+    if (isTop === "unknown") return "unknown";
+    return isTop ? "top" : "below";
+  };
   return [
     `function ${tierName(run)}, loop ${tierName(loop)}`,
     ...(exports === null || exports.all === 0
@@ -212,7 +255,7 @@ function tierText({ run, loop, exports, deopts, blocks }: VariantTiers): string 
   ].join(", ");
 }
 
-/** Times of both variants, the sources of the noise, and how to reduce it. */
+/** Times of both sides, the sources of the noise, and how to reduce it. */
 function noiseLines(row: TimingRow, seed: number): string[] {
   const rounds = row.rounds.filter(({ confirms }) => !confirms);
   if (rounds.length < 2) return [];
@@ -232,6 +275,7 @@ function noiseLines(row: TimingRow, seed: number): string[] {
   ];
 }
 
+/** The calls per block. The head has its own number if it is much faster or slower. */
 function blockText(row: TimingRow): string {
   const { base, head } = callsOfRow(row);
   return base === head ? String(base) : `${base} and ${head}`;

@@ -16,6 +16,7 @@ export interface ForeignRow {
   readonly state: "advisory";
   /** Where the confidence interval lies relative to the floor, the smallest change that matters. */
   readonly reading: "slower" | "faster" | "within" | "undecided" | "only base" | "only head";
+  /** The files do not say in which order the samples of the two sides were taken, so drift cannot be cancelled out. */
   readonly note: "low quality: order lost";
 }
 

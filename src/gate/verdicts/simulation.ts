@@ -1,5 +1,6 @@
 /**
- * Estimates the gate's false alarm and detection rates in two ways:
+ * Estimates the gate's false alarm and detection rates by judging many made-up runs. A run has several rows
+ * (benchmarks). Each row has several rounds of measurement, and each round gives one log ratio, ln(head / base).
  * - `simulate` draws rounds from a noise model. For comparison, a naive gate applies a t-test to the first ten rounds.
  * - `simulateRuns` resamples real rounds, which `recordRounds` measures.
  */
@@ -9,15 +10,18 @@ import { meanEstimate, pAbove, type MeanEstimate } from "../../shared/statistics
 import { roundLogRatio } from "../../shared/statistics/quads.js";
 import { callsOfRow } from "../timing/block-size.js";
 import { clearLevelOf } from "./clear.js";
-import { CONFIRM_ROUNDS, judge, type JudgeRule } from "./judge.js";
+import { CONFIRM_ROUNDS, judge, type Evidence, type Judgement, type JudgeRule } from "./judge.js";
 import { childSeed, uniform } from "../timing/random.js";
 import { measureRound } from "../timing/round.js";
 
+/** The smallest change that counts: 2 %. */
 const FLOOR = 0.02;
+/** The numbers of rounds after which the gate tests a row. */
 const LOOKS = [4, 8, 14, 20];
+const ROUNDS_MAX = LOOKS.at(-1)!;
 const NAIVE_ROUNDS = 10;
 
-/** The rule of `gate`. */
+/** The rule of the `gate` command. `clearLevel` is the significance level for stopping at a large change. */
 function ruleOf(rows: number, seed: number): JudgeRule {
   return { looks: LOOKS, seed, clearLevel: clearLevelOf(rows) };
 }
@@ -48,17 +52,8 @@ export function simulate(
   for (let run = 0; run < runs; run++) {
     const random = uniform(childSeed(seed, `run ${run}`));
     const evidence = Array.from({ length: rows }, (_, row) => {
-      const centre = (row === 0 ? Math.log1p(change) : 0) + noise.biasSd * normal(random);
-      const sample = (): number => {
-        const isNoisy = random() < noise.noisyShare;
-        return centre + noise.sd * (isNoisy ? 5 : 1) * normal(random);
-      };
-      return {
-        id: `row ${row}`,
-        rounds: Array.from({ length: LOOKS.at(-1)! }, sample),
-        confirmRounds: Array.from({ length: CONFIRM_ROUNDS }, sample),
-        floor: FLOOR,
-      };
+      const trueLogRatio = row === 0 ? Math.log1p(change) : 0;
+      return modelledRow(row, trueLogRatio, noise, random);
     });
     const isRedByRow = judge(evidence, ruleOf(rows, seed)).map(
       ({ state }) => state === "regressed",
@@ -77,6 +72,27 @@ export function simulate(
   };
 }
 
+/** Draws all rounds that the gate may ask for, including the extra rounds that confirm a regression. */
+function modelledRow(
+  row: number,
+  trueLogRatio: number,
+  noise: Noise,
+  random: () => number,
+): Evidence {
+  const centre = trueLogRatio + noise.biasSd * normal(random);
+  const drawRound = (): number => {
+    const isNoisy = random() < noise.noisyShare;
+    return centre + noise.sd * (isNoisy ? 5 : 1) * normal(random);
+  };
+  return {
+    id: `row ${row}`,
+    rounds: Array.from({ length: ROUNDS_MAX }, drawRound),
+    confirmRounds: Array.from({ length: CONFIRM_ROUNDS }, drawRound),
+    floor: FLOOR,
+  };
+}
+
+/** Whether a two-sided t-test finds a change, and the mean is slower than the floor. */
 function isRedNaively(rounds: readonly number[]): boolean {
   const estimate = meanEstimate(rounds.slice(0, NAIVE_ROUNDS));
   const p = 2 * Math.min(pAbove(estimate, 0), 1 - pAbove(estimate, 0));
@@ -88,9 +104,10 @@ function normal(random: () => number): number {
   return normalQuantile(Math.max(random(), 2 ** -33));
 }
 
-/** Measured rounds of a task, and the true change of the head's work in them. */
+/** Measured rounds of a task, which is one timed function of a benchmark file. */
 export interface RecordedRounds {
   readonly task: string;
+  /** How much more work the head really does: 0.05 is 5 %, and 0 means equal code. */
   readonly change: number;
   readonly rounds: readonly MeasuredRound[];
 }
@@ -111,14 +128,16 @@ export async function recordRounds(
     return { root, suite, bench, variant: task, smallest: false };
   });
   const rounds: MeasuredRound[] = [];
+  // The first round finds out how many calls to time as one block. Later rounds reuse that number.
   let calls = null;
   for (let index = 0; index < count; index++) {
+    // A quad is four blocks, two of each side. No probe has measured how many blocks V8 needs to warm up.
     const plan = { confirms: false, quads: 20, calls, probedBlocks: 0 };
     const roundSeed = childSeed(seed, `${task} ${suites.join()} ${index}`);
-    const found = await measureRound({ base: base!, head: head! }, { ...plan, seed: roundSeed });
-    if (found.round === null) throw new Error(found.note ?? found.status);
-    calls = callsOfRow(found);
-    rounds.push(found.round);
+    const measured = await measureRound({ base: base!, head: head! }, { ...plan, seed: roundSeed });
+    if (measured.round === null) throw new Error(measured.note ?? measured.status);
+    calls = callsOfRow(measured);
+    rounds.push(measured.round);
   }
   return rounds;
 }
@@ -134,59 +153,85 @@ export interface SimulatedShares {
   readonly off: MeanEstimate;
 }
 
-/**
- * Judges runs resampled from recorded rounds. The first benchmark does more work, and the rest compare identical code.
- * Their base and head are swapped at random, or the recording's sampling error would bias every run.
- */
+/** All recorded rounds of one task, from which a simulated row draws. */
+interface Pool {
+  readonly logRatios: readonly number[];
+  /** 0 for equal code. */
+  readonly trueLogRatio: number;
+}
+
+interface ResampledRow extends Evidence {
+  readonly trueLogRatio: number;
+}
+
+/** How many rows got a confidence interval, and how many of those intervals contain the true change. */
+interface Coverage {
+  intervals: number;
+  hits: number;
+}
+
+/** Judges runs resampled from recorded rounds. The first row does more work, and the rest compare equal code. */
 export function simulateRuns(
   recorded: readonly RecordedRounds[],
   { runs, rows, seed }: Record<"runs" | "rows" | "seed", number>,
 ): SimulatedShares {
-  const poolOf = (matching: readonly RecordedRounds[]) => {
-    return [...Map.groupBy(matching, ({ task }) => task).values()].map((parts) => {
-      const rounds = parts.flatMap((part) => part.rounds.map(roundLogRatio));
-      return { rounds, truth: Math.log1p(parts[0]!.change) };
-    });
-  };
-  const pools = {
-    equal: poolOf(recorded.filter(({ change }) => change <= 0)),
-    slower: poolOf(recorded.filter(({ change }) => change > 0)),
-  };
-  const kindOf = (row: number): keyof typeof pools => (row === 0 ? "slower" : "equal");
-  const counts = {
-    falseRed: 0,
-    found: 0,
-    covered: { equal: 0, slower: 0 },
-    estimated: { equal: 0, slower: 0 },
-  };
+  const equalPools = poolsByTask(recorded.filter(({ change }) => change <= 0));
+  const slowerPools = poolsByTask(recorded.filter(({ change }) => change > 0));
+  const counts = { falseRed: 0, found: 0 };
+  const equal: Coverage = { intervals: 0, hits: 0 };
+  const slower: Coverage = { intervals: 0, hits: 0 };
   for (let run = 0; run < runs; run++) {
     const random = uniform(childSeed(seed, `drawn ${run}`));
-    const pick = <T>(values: readonly T[]): T => values[Math.floor(random() * values.length)]!;
-    const simulated = Array.from({ length: rows }, (_, row) => {
-      // `truth` is the true log ratio, which is 0 for identical code.
-      const { rounds, truth } = pick(pools[kindOf(row)]);
-      const sign = (): number => (truth === 0 && random() < 0.5 ? -1 : 1);
-      const sample = (length: number) => Array.from({ length }, () => sign() * pick(rounds));
-      const evidence = { rounds: sample(LOOKS.at(-1)!), confirmRounds: sample(CONFIRM_ROUNDS) };
-      return { id: `row ${row}`, ...evidence, floor: FLOOR, truth };
-    });
+    const simulated = Array.from({ length: rows }, (_, row) =>
+      resampledRow(row, row === 0 ? slowerPools : equalPools, random),
+    );
     const judged = judge(simulated, ruleOf(rows, seed));
     if (judged[0]!.state === "regressed") counts.found++;
     if (judged.slice(1).some(({ state }) => state === "regressed")) counts.falseRed++;
-    for (const [row, { interval }] of judged.entries()) {
-      if (interval === null) continue;
-      const [low, high] = interval;
-      const kind = kindOf(row);
-      counts.estimated[kind]++;
-      if (low <= simulated[row]!.truth && simulated[row]!.truth <= high) counts.covered[kind]++;
+    for (const [row, judgement] of judged.entries()) {
+      addToCoverage(row === 0 ? slower : equal, judgement, simulated[row]!.trueLogRatio);
     }
   }
-  const covered = (kind: keyof typeof pools): number =>
-    counts.covered[kind] / counts.estimated[kind];
   return {
     falseRed: counts.falseRed / runs,
     found: counts.found / runs,
-    covered: [covered("equal"), covered("slower")],
-    off: meanEstimate(pools.equal.flatMap(({ rounds }) => rounds)),
+    covered: [equal.hits / equal.intervals, slower.hits / slower.intervals],
+    off: meanEstimate(equalPools.flatMap(({ logRatios }) => logRatios)),
   };
+}
+
+function poolsByTask(recorded: readonly RecordedRounds[]): Pool[] {
+  const byTask = Map.groupBy(recorded, ({ task }) => task);
+  return [...byTask.values()].map((recordings) => ({
+    logRatios: recordings.flatMap(({ rounds }) => rounds.map(roundLogRatio)),
+    trueLogRatio: Math.log1p(recordings[0]!.change),
+  }));
+}
+
+/** Picks a task, and draws the row's rounds from it with replacement. */
+function resampledRow(row: number, pools: readonly Pool[], random: () => number): ResampledRow {
+  const { logRatios, trueLogRatio } = pick(pools, random);
+  const drawRound = (): number => {
+    // For equal code, base and head are swapped at random. Otherwise the recording's own error would bias every run.
+    const isSwapped = trueLogRatio === 0 && random() < 0.5;
+    return (isSwapped ? -1 : 1) * pick(logRatios, random);
+  };
+  return {
+    id: `row ${row}`,
+    rounds: Array.from({ length: ROUNDS_MAX }, drawRound),
+    confirmRounds: Array.from({ length: CONFIRM_ROUNDS }, drawRound),
+    floor: FLOOR,
+    trueLogRatio,
+  };
+}
+
+function pick<T>(values: readonly T[], random: () => number): T {
+  return values[Math.floor(random() * values.length)]!;
+}
+
+function addToCoverage(coverage: Coverage, { interval }: Judgement, trueLogRatio: number): void {
+  if (interval === null) return;
+  const [low, high] = interval;
+  coverage.intervals++;
+  if (low <= trueLogRatio && trueLogRatio <= high) coverage.hits++;
 }

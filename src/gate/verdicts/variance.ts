@@ -1,6 +1,8 @@
 /**
- * Splits a benchmark's noise into within-round and between-round variance, and derives the best number of quads (ABBA
- * groups of timed blocks) per round. Also estimates each variant's time.
+ * Finds where a benchmark's noise comes from, and estimates the time of each side: A is the base, and B the head.
+ *
+ * A block is a timed batch of calls. A quad is four blocks in ABBA or BAAB order, and gives one log ratio, ln(B / A).
+ * A round is a series of quads in fresh processes, and its log ratio is the median of theirs.
  */
 import type { TimingRow, MeasuredRound, Quad } from "../../records/timing/record.js";
 import { median } from "../../shared/statistics/quantile.js";
@@ -11,34 +13,55 @@ import { quadLogRatio, roundLogRatio } from "../../shared/statistics/quads.js";
 import { mean, sum } from "../../shared/statistics/sum.js";
 
 export interface VarianceSplit {
-  /** The variance of a round's median that is due to its N quads: 1.57 var / N, averaged over rounds. */
+  /** The part of the variance of a round's log ratio that the scatter of its quads explains, averaged over rounds. */
   readonly within: number;
   /** Additional variance between rounds; 0 when quads explain all of it. */
   readonly between: number;
-  /** Best number of quads in a round; null when it is unknown. */
+  /** The number of quads per round that gives the most precision for the time spent; null when it is unknown. */
   readonly bestQuads: number | null;
 }
 
 /** Variance of a median divided by that of a mean, for a normal distribution: pi / 2. */
-const MEDIAN_COST = 1.57;
+const MEDIAN_VARIANCE_FACTOR = 1.57;
+/** The limits of `bestQuads`. */
 const QUADS = { min: 8, max: 400 };
 const RESAMPLES = 2000;
 
-/** Computed from the judged rounds, at least two. */
+/**
+ * @param rounds at least two
+ * @param calls the number of calls in a block of each side
+ */
 export function varianceSplit(rounds: readonly MeasuredRound[], calls: SideCalls): VarianceSplit {
   const quadVariances = rounds.map(({ quads }) => varianceOf(quads.map(quadLogRatio)));
-  const quadsMean = mean(rounds, ({ quads }) => quads.length);
+  // The median of N values has the variance MEDIAN_VARIANCE_FACTOR x (their variance) / N.
   const within = mean(
-    rounds.map(({ quads }, index) => (MEDIAN_COST * quadVariances[index]!) / quads.length),
+    rounds.map(
+      ({ quads }, index) => (MEDIAN_VARIANCE_FACTOR * quadVariances[index]!) / quads.length,
+    ),
   );
   const between = Math.max(0, varianceOf(rounds.map(roundLogRatio)) - within);
-  // Kalibera and Jones 2013: best quads = sqrt((start-up time / time of a quad) x (variance of a quad / between)).
-  const quadMs = mean(rounds.flatMap(({ quads }) => quads.map((quad) => msOf(quad, calls))));
-  const startMs = mean(rounds, ({ costMs }) => costMs) - quadMs * quadsMean;
-  const best = Math.sqrt((startMs / quadMs) * ((MEDIAN_COST * mean(quadVariances)) / between));
-  const isKnown = between > 0 && Number.isFinite(best);
-  const bestQuads = isKnown ? Math.round(Math.min(QUADS.max, Math.max(QUADS.min, best))) : null;
+  const quadVariance = MEDIAN_VARIANCE_FACTOR * mean(quadVariances);
+  const bestQuads = between > 0 ? bestQuadCount(rounds, calls, quadVariance / between) : null;
   return { within, between, bestQuads };
+}
+
+/**
+ * More quads per round pay off when starting a round is expensive, or when most noise comes from the quads. The formula
+ * is from Kalibera and Jones 2013.
+ * @param varianceRatio the variance of a quad divided by the variance between rounds
+ */
+function bestQuadCount(
+  rounds: readonly MeasuredRound[],
+  calls: SideCalls,
+  varianceRatio: number,
+): number | null {
+  const quadsPerRound = mean(rounds, ({ quads }) => quads.length);
+  const quadMs = mean(rounds.flatMap(({ quads }) => quads.map((quad) => durationMs(quad, calls))));
+  const roundMs = mean(rounds, ({ costMs }) => costMs);
+  const startUpMs = roundMs - quadMs * quadsPerRound;
+  const best = Math.sqrt((startUpMs / quadMs) * varianceRatio);
+  if (!Number.isFinite(best)) return null;
+  return Math.round(Math.min(QUADS.max, Math.max(QUADS.min, best)));
 }
 
 export interface VariantTime {
@@ -52,40 +75,45 @@ export interface VariantTime {
  * for display only, never for a verdict.
  */
 export function variantTime(row: TimingRow, side: "A" | "B", seed: number): VariantTime {
+  // Leave out the extra rounds that were measured to confirm a regression.
   const rounds = row.rounds.filter(({ confirms }) => !confirms);
-  const times = rounds.map(({ quads }) => quads.map((quad) => sideNs(quad, side)));
-  const roundMedians = times.map(median);
+  const timesByRound = rounds.map(({ quads }) => quads.map((quad) => sideNs(quad, side)));
+  const roundMedians = timesByRound.map(median);
   const ns = median(roundMedians);
   if (rounds.length < 2) return { ns, ci95: null };
   const random = uniform(childSeed(seed, `${row.id} ${side}`));
-  const indexes = times.map((_, index) => index);
+  const roundIndexes = timesByRound.map((_, index) => index);
   const resampledMedian = (index: number): number => {
-    const values = times[index]!;
+    const values = timesByRound[index]!;
     return median(values.map(() => values[Math.floor(random() * values.length)]!));
   };
-  // `bcaInterval` also calls this with the original sample and with jackknife samples, which omit one round. Their
-  // quads must not be resampled. They are recognised by having no round twice.
+  // `bcaInterval` resamples the round indexes, and this statistic resamples the quads of each drawn round. It is also
+  // called with the original sample and with jackknife samples, which omit one round. Their quads must not be
+  // resampled. They are recognised by having no round twice.
   const statistic = (sample: readonly number[]): number => {
     const isOriginalOrJackknife =
-      new Set(sample).size === sample.length && sample.length >= indexes.length - 1;
+      new Set(sample).size === sample.length && sample.length >= roundIndexes.length - 1;
     return median(
       sample.map((index) =>
         isOriginalOrJackknife ? roundMedians[index]! : resampledMedian(index),
       ),
     );
   };
-  const ci95 = bcaInterval(indexes, statistic, { level: 0.95, resamples: RESAMPLES, random });
+  const ci95 = bcaInterval(roundIndexes, statistic, { level: 0.95, resamples: RESAMPLES, random });
   return { ns, ci95 };
 }
 
-/** Mean of the two blocks that a side has in a quad. */
+/** A side's nanoseconds per call in a quad: the mean of its two blocks. `ns` has the four blocks in time order. */
 function sideNs({ order, ns }: Quad, side: "A" | "B"): number {
-  const isOuter = order.startsWith(side);
-  return isOuter ? (ns[0] + ns[3]) / 2 : (ns[1] + ns[2]) / 2;
+  const runsFirstAndLast = order.startsWith(side);
+  return runsFirstAndLast ? (ns[0] + ns[3]) / 2 : (ns[1] + ns[2]) / 2;
 }
 
-function msOf(quad: Quad, { base, head }: SideCalls): number {
-  return (2 * (sideNs(quad, "A") * base + sideNs(quad, "B") * head)) / 1e6;
+/** How long the four blocks of a quad take together. */
+function durationMs(quad: Quad, calls: SideCalls): number {
+  const baseBlockNs = sideNs(quad, "A") * calls.base;
+  const headBlockNs = sideNs(quad, "B") * calls.head;
+  return (2 * (baseBlockNs + headBlockNs)) / 1e6;
 }
 
 function varianceOf(values: readonly number[]): number {

@@ -1,4 +1,7 @@
-/** Compiles a user's AssemblyScript file with its bindings. The result is cached by the content of its sources. */
+/**
+ * Compiles a user's AssemblyScript file to a WASM module and its bindings: the generated JavaScript that copies arrays
+ * and strings into and out of the module. The result is cached by the content of its sources.
+ */
 import { spawnSync } from "node:child_process";
 import {
   existsSync,
@@ -20,10 +23,10 @@ import { folderOf } from "../suites/vite/project.js";
 import type { WasmInputs } from "./declaration.js";
 
 export interface Compiled {
-  /** Paths of the module, and of the JavaScript that copies arrays and strings. */
+  /** Paths of the module and of its bindings. */
   readonly module: string;
   readonly bindings: string;
-  /** Text of the bindings' declarations. */
+  /** Text of the bindings' .d.ts file. */
   readonly types: string;
 }
 
@@ -43,7 +46,7 @@ export function findCompiler(file: string): string | null {
   );
 }
 
-/** One way to compile a file. */
+/** One way to compile a file: extra compiler flags, and extra source text that is compiled with it as a second file. */
 export type Build = Pick<WasmInputs, "ascFlags" | "addedSource">;
 
 /** @throws Error, one line, with the compiler's first error and its place */
@@ -53,15 +56,19 @@ export function compileAssemblyScript(file: string, build: Build): Compiled {
   return found!;
 }
 
-/** One process compiles all builds, because loading the compiler takes longer than a small file. */
+/**
+ * Compiles a file in several ways. One process does them all, because loading the compiler takes longer than compiling
+ * a small file.
+ * @returns for each build, its output or the reason why it does not compile
+ */
 export function compileBuilds(file: string, builds: readonly Build[]): (Compiled | Error)[] {
   const compiler = findCompiler(file);
   if (compiler === null)
     throw new Error(`${basename(file)} needs its compiler: ${installAssemblyScript()}`);
   // The compiler's package.json is part of the cache key, because it contains the version.
-  const sourceTexts = [...sourcesOf(file, new Set([join(compiler, "package.json")]))].map((path) =>
-    readFileSync(path, "utf8"),
-  );
+  const sourcePaths = new Set([join(compiler, "package.json")]);
+  addSources(file, sourcePaths);
+  const sourceTexts = [...sourcePaths].map((path) => readFileSync(path, "utf8"));
   const jobs = builds.map(({ ascFlags = [], addedSource = "" }): Job => {
     // With -O3, --debug adds the names of functions and changes no code.
     const flags = [...FLAGS, "--debug", ...ascFlags];
@@ -70,32 +77,36 @@ export function compileBuilds(file: string, builds: readonly Build[]): (Compiled
     return { flags, addedSource, folder: cacheFolder("wasm", hash) };
   });
   const missing = jobs.filter(({ folder }) => !existsSync(folder));
-  // `compile` fills each job's cache folder, or sets its `failure`.
-  if (missing.length > 0) inspection.unnoted(() => compile(compiler, file, missing));
+  // `inspection` is shared with the step counter and the profiler. The counter records the files that a benchmark
+  // reads, and `unnoted` keeps the compiler's files out of that record.
+  const failures =
+    missing.length > 0 ? inspection.unnoted(() => compileIntoCache(compiler, file, missing)) : null;
+  // Compiled function names begin with a source path, which the counter resolves from this folder.
   inspection.sourceFolder = dirname(file);
-  return jobs.map(({ folder, failure }) => {
-    if (!existsSync(folder)) return new Error(failure);
-    // `inspection` is on in a process that counts steps, which needs the names of functions.
+  return jobs.map((job) => {
+    const { folder } = job;
+    if (!existsSync(folder)) return new Error(failures?.get(job));
+    // Only a process that counts or profiles needs the names of functions.
     const module = join(folder, inspection.isOn ? "module.named.wasm" : "module.wasm");
     const types = readFileSync(join(folder, "module.d.ts"), "utf8");
     return { module, bindings: join(folder, "module.mjs"), types };
   });
 }
 
+/** A build with its complete flags. */
 interface Job {
   readonly flags: readonly string[];
+  /** Empty if the build adds no source. */
   readonly addedSource: string;
   /** The place of its files in the cache. */
   readonly folder: string;
-  /** Why it does not compile. */
-  failure?: string;
 }
 
-/** The file and its transitive imports. A package is represented by its package.json, which contains its version. */
-function sourcesOf(file: string, found: Set<string>): Set<string> {
+/** Adds the file and its transitive imports to `found`. A package is represented by its package.json. */
+function addSources(file: string, found: Set<string>): void {
   const importPattern = /(?:from|import)\s*["']([^"']+)["']/g;
   const packageNamePattern = /^(@[^/]+\/)?[^/]+/;
-  if (found.has(file)) return found;
+  if (found.has(file)) return;
   found.add(file);
   for (const [, path = ""] of readFileSync(file, "utf8").matchAll(importPattern)) {
     const stem = resolve(dirname(file), path.replace(/\.[jt]s$/, ""));
@@ -103,10 +114,9 @@ function sourcesOf(file: string, found: Set<string>): Set<string> {
     const packageFolder = path.startsWith(".")
       ? null
       : folderOf(packageNamePattern.exec(path)![0], file);
-    if (sourceFile !== undefined) sourcesOf(sourceFile, found);
+    if (sourceFile !== undefined) addSources(sourceFile, found);
     else if (packageFolder !== null) found.add(join(packageFolder, "package.json"));
   }
-  return found;
 }
 
 /** Runs the compiler once per argument list. Each run writes its errors to a log file, which is empty on success. */
@@ -122,8 +132,9 @@ for (const { args, log } of runs) {
 /**
  * Compiles each job in a temporary folder, which is renamed into the cache when it is complete. Several processes may
  * compile the same file at once.
+ * @returns the error message of each job that failed
  */
-function compile(compiler: string, file: string, jobs: readonly Job[]): void {
+function compileIntoCache(compiler: string, file: string, jobs: readonly Job[]): Map<Job, string> {
   mkdirSync(dirname(jobs[0]!.folder), { recursive: true });
   const workFolders = jobs.map(({ folder }) => mkdtempSync(`${folder}-`));
   try {
@@ -133,21 +144,24 @@ function compile(compiler: string, file: string, jobs: readonly Job[]): void {
       encoding: "utf8",
       input: JSON.stringify({ compiler: pathToFileURL(join(compiler, "dist/asc.js")).href, runs }),
     });
+    const failures = new Map<Job, string>();
     for (const [at, job] of jobs.entries()) {
       const { log } = runs[at]!;
       const errors = existsSync(log)
         ? readFileSync(log, "utf8")
         : stderr || "the compiler exited early";
       if (errors === "") moveIntoCache(workFolders[at]!, job.folder);
-      else job.failure = firstError(file, errors);
+      else failures.set(job, firstError(file, errors));
     }
+    return failures;
   } finally {
     for (const workFolder of workFolders) rmSync(workFolder, { recursive: true, force: true });
   }
 }
 
+/** Writes the input files of a job, and returns its entry of `runs` for COMPILER_SCRIPT. */
 function prepareRun(file: string, { flags, addedSource }: Job, workFolder: string) {
-  // A user's asconfig.json may name output files, which must not be overwritten.
+  // An empty config replaces the user's asconfig.json, which may name output files that must not be overwritten.
   writeFileSync(join(workFolder, "asconfig.json"), "{}");
   const added = addedSource === "" ? [] : [join(workFolder, "added.ts")];
   for (const path of added) writeFileSync(path, addedSource);
@@ -161,8 +175,12 @@ function prepareRun(file: string, { flags, addedSource }: Job, workFolder: strin
   return { args, log: join(workFolder, "errors.txt") };
 }
 
+/**
+ * Shortens the compiler's output to one line. From "ERROR TS2304: Cannot find name 'b'." and a later "in sum.ts(3,9)",
+ * it makes "sum.ts(3,9) does not compile: TS2304: Cannot find name 'b'."
+ */
 function firstError(file: string, errors: string): string {
-  const [, error = errors.trim().split("\n")[0]] = /^ERROR:? (.*)/m.exec(errors) ?? [];
+  const error = /^ERROR:? (.*)/m.exec(errors)?.[1] ?? errors.trim().split("\n")[0];
   const place = /in (\S+\(\d+,\d+\))/.exec(errors.slice(errors.indexOf("ERROR")))?.[1];
   return `${place ?? basename(file)} does not compile: ${error}`;
 }
@@ -171,7 +189,7 @@ function moveIntoCache(workFolder: string, folder: string): void {
   renameSync(join(workFolder, "module.js"), join(workFolder, "module.mjs"));
   const named = readFileSync(join(workFolder, "module.wasm"));
   writeFileSync(join(workFolder, "module.named.wasm"), named);
-  // Names would add to the size and to the time to load.
+  // The module for timing has no function names, which would add to its size and to its time to load.
   writeFileSync(join(workFolder, "module.wasm"), new WasmModule(named).withoutNames());
   try {
     renameSync(workFolder, folder);
