@@ -1,8 +1,8 @@
 /** Renders a table as LaTeX. The output requires only the booktabs package. */
 import { printable } from "../escape.js";
-import { wholeText, type Table } from "../table.js";
+import { wholeText, type Column, type Table } from "../table.js";
 
-/** A header that spans the columns from `first` onwards. */
+/** An extra header that spans the columns from index `first` to the last. */
 interface Group {
   readonly title: string;
   readonly first: number;
@@ -49,33 +49,19 @@ function escapeLatex(text: string): string {
   );
 }
 
-/** Longer headers are wrapped, so that the table fits the page. */
-const HEAD_MAX = 16;
-
-/** Without a title the result is a `tabular`, for the user's own `table` environment. */
+/**
+ * The table's own caption becomes a LaTeX comment.
+ * @param title the printed caption. Without it the result is a bare `tabular`, for the user's own `table` environment.
+ */
 export function renderLatex(table: GroupedTable, title?: string): string {
   const { caption, columns, rows, group } = table;
-  const line = (cells: readonly string[]): string => `${cells.join(" & ")} \\\\`;
-  // A wrapped header is a nested tabular. `align[0]` is LaTeX's column type, "l" or "r".
-  const heads = columns.map(({ title: head, align }) => {
-    const lines = head.match(new RegExp(`\\S.{0,${HEAD_MAX - 1}}(?=\\s|$)|\\S+`, "gu")) ?? [""];
-    if (lines.length === 1) return escapeLatex(head);
-    return `\\begin{tabular}[b]{@{}${align[0]}@{}}${lines.map(escapeLatex).join(" \\\\ ")}\\end{tabular}`;
-  });
-  const groupHeaderLines = ({ title: words, first }: Group) => [
-    line([
-      ...Array<string>(first).fill(""),
-      `\\multicolumn{${columns.length - first}}{c}{${escapeLatex(words)}}`,
-    ]),
-    `\\cmidrule(l){${first + 1}-${columns.length}}`,
-  ];
   const tabular = [
-    `\\begin{tabular}{${columns.map(({ align }) => align[0]).join("")}}`,
+    `\\begin{tabular}{${columns.map(({ align }) => COLUMN_TYPES[align]).join("")}}`,
     "\\toprule",
-    ...(group === undefined ? [] : groupHeaderLines(group)),
-    line(heads),
+    ...(group === undefined ? [] : groupHeaderLines(group, columns.length)),
+    rowLine(columns.map(headerCell)),
     "\\midrule",
-    ...rows.map((row) => line(row.map(wholeText).map(escapeLatex))),
+    ...rows.map((row) => rowLine(row.map(wholeText).map(escapeLatex))),
     "\\bottomrule",
     "\\end{tabular}",
   ];
@@ -90,4 +76,30 @@ export function renderLatex(table: GroupedTable, title?: string): string {
           "\\end{table}",
         ];
   return [`% ${escapeLatex(caption)}`, "% Needs \\usepackage{booktabs}", ...body, ""].join("\n");
+}
+
+const COLUMN_TYPES = { left: "l", right: "r" } as const;
+
+function rowLine(cells: readonly string[]): string {
+  return `${cells.join(" & ")} \\\\`;
+}
+
+/** A row with the group's title centred over its columns, and a rule below these columns. */
+function groupHeaderLines({ title, first }: Group, columnCount: number): string[] {
+  const emptyCells = Array<string>(first).fill("");
+  const titleCell = `\\multicolumn{${columnCount - first}}{c}{${escapeLatex(title)}}`;
+  return [rowLine([...emptyCells, titleCell]), `\\cmidrule(l){${first + 1}-${columnCount}}`];
+}
+
+/** Headers with more characters are wrapped, so that the table fits the page. */
+const HEADER_WIDTH = 16;
+/** One line of a wrapped header: as many whole words as fit or, failing that, a single longer word. */
+const HEADER_LINE = new RegExp(`\\S.{0,${HEADER_WIDTH - 1}}(?=\\s|$)|\\S+`, "gu");
+
+function headerCell({ title, align }: Column): string {
+  const lines = title.match(HEADER_LINE) ?? [];
+  if (lines.length <= 1) return escapeLatex(title);
+  // A cell cannot break lines, so it holds a nested tabular that is bottom-aligned ([b]) and unpadded (@{}).
+  const stackedLines = lines.map(escapeLatex).join(" \\\\ ");
+  return `\\begin{tabular}[b]{@{}${COLUMN_TYPES[align]}@{}}${stackedLines}\\end{tabular}`;
 }

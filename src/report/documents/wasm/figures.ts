@@ -2,10 +2,16 @@
 import type { Csv } from "../../formats/csv.js";
 import type { JunitCase } from "../../formats/junit.js";
 import type { Family } from "../../formats/openmetrics.js";
-import type { WasmRecord } from "../../../records/wasm/record.js";
+import type {
+  MemoryRow,
+  ModuleSize,
+  Sampled,
+  WasmRecord,
+  WasmStart,
+} from "../../../records/wasm/record.js";
 
-/** One measured quantity with all its samples. */
-interface Value {
+/** One measured quantity with all its samples. The fields are named after the CSV columns that they fill. */
+interface Quantity {
   /** The part of the comparison: "phases", "scopes", "boundary", "engines", "memory" or "size". */
   readonly part: string;
   readonly kernel: string;
@@ -15,35 +21,52 @@ interface Value {
   readonly of: string;
   readonly measure: string;
   /** The size of the input batch, or null if the quantity has none. */
-  readonly bytes: number | null;
+  readonly batchBytes: number | null;
   readonly unit: "ns" | "bytes";
   readonly samples: readonly number[];
 }
 
-/**
- * Flattens three kinds of timing into one entry per batch and backend: by scope (compute, call or end to end), by
- * batch size (`boundary`), and by engine. An entry's `name` is its backend. For an engine, `scope` holds its label.
- */
-function batchesOf({ scopes, boundary, engines = [] }: WasmRecord) {
-  const bySize = boundary.flatMap(({ kernel, points }) =>
-    points.map((point) => ({ part: "boundary", kernel, scope: "", ...point })),
-  );
-  const inEngines = engines.flatMap(({ name: kernel, rows }) =>
-    rows.flatMap(({ label: scope, points }) =>
-      points.flatMap((point) =>
-        (["wasm", "ts"] as const).map((name) => {
-          return { part: "engines", kernel, scope, bytes: point.size, name, ...point[name] };
-        }),
-      ),
-    ),
-  );
-  // Timings by scope and by size are taken in Node. Their `arms` hold one timing per backend.
-  const inNode = [...scopes.map((row) => ({ part: "scopes", ...row })), ...bySize].flatMap(
-    ({ arms, ...batch }) => arms.map((arm) => ({ ...batch, ...arm })),
-  );
-  return [...inNode, ...inEngines];
+/** A batch of input that was timed on both backends. */
+interface TimedBatch {
+  readonly part: "scopes" | "boundary" | "engines";
+  readonly kernel: string;
+  /** How it was timed: the scope in the part "scopes", and the engine in "engines". It is empty in "boundary". */
+  readonly condition: string;
+  readonly batchBytes: number;
+  /** The samples (`ns`) and the median of each backend. */
+  readonly wasm: Sampled;
+  readonly ts: Sampled;
 }
 
+const BACKENDS = ["wasm", "ts"] as const;
+
+/**
+ * The batches of three parts of a record. `scopes` varies what a time includes (compute, call or end to end),
+ * `boundary` varies the size of the batch, and `engines` varies the JavaScript engine.
+ */
+function batchesOf({ scopes, boundary, engines = [] }: WasmRecord): TimedBatch[] {
+  const batches: TimedBatch[] = [];
+  for (const { kernel, scope, bytes, arms } of scopes) {
+    const [wasm, ts] = arms;
+    batches.push({ part: "scopes", kernel, condition: scope, batchBytes: bytes, wasm, ts });
+  }
+  for (const { kernel, points } of boundary) {
+    for (const { bytes, arms } of points) {
+      const [wasm, ts] = arms;
+      batches.push({ part: "boundary", kernel, condition: "", batchBytes: bytes, wasm, ts });
+    }
+  }
+  for (const { name: kernel, rows } of engines) {
+    for (const { label: engine, points } of rows) {
+      for (const { size, wasm, ts } of points) {
+        batches.push({ part: "engines", kernel, condition: engine, batchBytes: size, wasm, ts });
+      }
+    }
+  }
+  return batches;
+}
+
+/** The JUnit outcome for each status of a function in an engine. "differs" means that the backends' results differ. */
 const OUTCOMES = {
   timed: "passed",
   skipped: "skipped",
@@ -51,6 +74,7 @@ const OUTCOMES = {
   differs: "failure",
 } as const;
 
+/** One JUnit case per function and engine. */
 export function engineCases({ engines = [] }: WasmRecord): JunitCase[] {
   return engines.flatMap(({ name: suite, rows }) =>
     rows.map(({ label, status, reason = "" }) => {
@@ -59,67 +83,79 @@ export function engineCases({ engines = [] }: WasmRecord): JunitCase[] {
   );
 }
 
-/** Everything that was measured, one value per quantity. */
-function valuesOf(record: WasmRecord): Value[] {
+/** Everything that a record measured. */
+function quantitiesOf(record: WasmRecord): Quantity[] {
   const { starts, memory, size } = record;
   return [
-    ...starts.flatMap(({ kernel, arm: backend, variant, phases }) =>
-      phases.map(({ phase, ns }): Value => ({
-        part: "phases",
-        kernel,
-        arm: backend,
-        of: variant,
-        bytes: null,
-        measure: phase,
-        unit: "ns",
-        samples: ns,
-      })),
-    ),
-    ...batchesOf(record).map(({ part, kernel, name, scope, bytes, ns }): Value => ({
-      part,
-      kernel,
-      arm: name,
-      of: scope,
-      bytes,
-      measure: "time",
-      unit: "ns",
-      samples: ns,
-    })),
-    ...memory.flatMap(({ kernel, backend, grow, ...counts }) => {
-      const shared = { part: "memory", kernel, arm: backend, of: "", bytes: counts.workBytes };
-      const bytes = ["liveBytes", "liveBytesEnd", "externalBefore", "externalAfter"] as const;
-      return [
-        { ...shared, measure: "grow", unit: "ns" as const, samples: grow.ns },
-        ...bytes.map((name): Value => ({
-          ...shared,
-          measure: name,
-          unit: "bytes",
-          samples: [counts[name]],
-        })),
-      ];
-    }),
-    ...(size === null ? [] : sizeValues(size.module)),
+    ...starts.flatMap(startUpQuantities),
+    ...batchesOf(record).flatMap(batchQuantities),
+    ...memory.flatMap(memoryQuantities),
+    ...(size === null ? [] : sizeQuantities(size.module)),
   ];
 }
 
-function sizeValues(module: NonNullable<WasmRecord["size"]>["module"]): Value[] {
+/** The time of each phase of a start-up, such as compiling or the first call. */
+function startUpQuantities({ kernel, arm, variant, phases }: WasmStart): Quantity[] {
+  return phases.map(({ phase, ns }) => ({
+    part: "phases",
+    kernel,
+    arm,
+    of: variant,
+    batchBytes: null,
+    measure: phase,
+    unit: "ns",
+    samples: ns,
+  }));
+}
+
+function batchQuantities(batch: TimedBatch): Quantity[] {
+  return BACKENDS.map((backend) => ({
+    part: batch.part,
+    kernel: batch.kernel,
+    arm: backend,
+    of: batch.condition,
+    batchBytes: batch.batchBytes,
+    measure: "time",
+    unit: "ns",
+    samples: batch[backend].ns,
+  }));
+}
+
+const MEMORY_MEASURES = ["liveBytes", "liveBytesEnd", "externalBefore", "externalAfter"] as const;
+
+/** The time spent growing the memory, and the bytes in use. */
+function memoryQuantities(row: MemoryRow): Quantity[] {
+  const { kernel, backend, workBytes, grow } = row;
+  const shared = { part: "memory", kernel, arm: backend, of: "", batchBytes: workBytes };
+  return [
+    { ...shared, measure: "grow", unit: "ns", samples: grow.ns },
+    ...MEMORY_MEASURES.map((measure): Quantity => ({
+      ...shared,
+      measure,
+      unit: "bytes",
+      samples: [row[measure]],
+    })),
+  ];
+}
+
+function sizeQuantities(module: ModuleSize): Quantity[] {
   const { rawBytes, gzipBytes, brotliBytes, sections, functions } = module;
-  const sizeValue = (what: string, measure: string, bytes: number): Value => ({
+  const sizeQuantity = (what: string, measure: string, bytes: number): Quantity => ({
     part: "size",
     kernel: "",
     arm: "wasm",
     of: what,
     measure,
-    bytes: null,
+    batchBytes: null,
     unit: "bytes",
     samples: [bytes],
   });
   return [
-    sizeValue("module", "raw", rawBytes),
-    sizeValue("module", "gzip", gzipBytes),
-    sizeValue("module", "brotli", brotliBytes),
-    ...sections.map(({ name, bytes }) => sizeValue("section", name, bytes)),
-    ...functions.map(({ name, bytes }) => sizeValue("function", name ?? "", bytes)),
+    sizeQuantity("module", "raw", rawBytes),
+    sizeQuantity("module", "gzip", gzipBytes),
+    sizeQuantity("module", "brotli", brotliBytes),
+    ...sections.map(({ name, bytes }) => sizeQuantity("section", name, bytes)),
+    ...functions.map(({ name, bytes }) => sizeQuantity("function", name ?? "", bytes)),
   ];
 }
 
@@ -139,10 +175,12 @@ const COLUMNS = [
 
 export function csvOf(records: readonly WasmRecord[]): Csv {
   const rows = records.flatMap((record) =>
-    valuesOf(record).flatMap(({ part, kernel, arm, of, measure, bytes, unit, samples }) => {
-      const keyCells = [record.id, record.createdAt, part, kernel, arm, of, measure, bytes];
-      return samples.map((value, index) => [...keyCells, index + 1, value, unit]);
-    }),
+    quantitiesOf(record).flatMap(
+      ({ part, kernel, arm, of, measure, batchBytes, unit, samples }) => {
+        const keyCells = [record.id, record.createdAt, part, kernel, arm, of, measure, batchBytes];
+        return samples.map((value, index) => [...keyCells, index + 1, value, unit]);
+      },
+    ),
   );
   return { columns: COLUMNS, rows };
 }
@@ -156,10 +194,14 @@ export function familiesOf(records: readonly WasmRecord[]): Family[] {
         ns: median,
       })),
     ),
-    ...batchesOf(record).map(({ part, kernel, name, scope, bytes, median }) => ({
-      labels: { record: record.id, part, kernel, arm: name, scope, bytes: String(bytes) },
-      ns: median,
-    })),
+    ...batchesOf(record).flatMap((batch) => {
+      const { part, kernel, condition } = batch;
+      const bytes = String(batch.batchBytes);
+      return BACKENDS.map((backend) => ({
+        labels: { record: record.id, part, kernel, arm: backend, scope: condition, bytes },
+        ns: batch[backend].median,
+      }));
+    }),
   ]);
   return [
     {
@@ -181,7 +223,7 @@ export function familiesOf(records: readonly WasmRecord[]): Family[] {
       name: "hearsay_wasm_module_bytes",
       help: "Size of the module and of each of its sections.",
       samples: records.flatMap(({ id, size }) =>
-        (size === null ? [] : sizeValues(size.module))
+        (size === null ? [] : sizeQuantities(size.module))
           .filter(({ of }) => of !== "function")
           .map(({ of, measure, samples }) => ({
             labels: { record: id, of, measure },

@@ -1,6 +1,6 @@
 /**
- * The headline and key figures for a user's function: whether WASM or TypeScript is faster, by how much, and at
- * which sizes.
+ * The headline and the key figures (facts) for a user's function: which side, WASM or TypeScript, is faster, by how
+ * much, and at which sizes. The speed-up, `tsOverWasm`, is the TypeScript time divided by the WASM time.
  */
 import type { Boundary, Ratio, WasmFunction } from "../../../records/wasm/record.js";
 import { formatCount } from "../../../shared/units.js";
@@ -9,10 +9,10 @@ import type { Fact } from "../../facts.js";
 import { factorText } from "../../format.js";
 import { isSure } from "../../ratio-words.js";
 
-/** One measured size. For a user's function, `bytes` is the input size in the function's own unit. */
+/** One measured size. `bytes` is the input size in the function's own unit. Lists of points ascend by size. */
 type Point = Pick<Boundary["points"][number], "bytes" | "tsOverWasm">;
 
-/** `tsOverWasm` is TypeScript time divided by WASM time. Returns null if the difference is not significant. */
+/** The faster side, or null if the point is undecided: the confidence interval of its speed-up includes 1. */
 export function fasterSide({
   tsOverWasm,
 }: Pick<Point, "tsOverWasm">): "WASM" | "TypeScript" | null {
@@ -28,7 +28,7 @@ export function winnerText({ ratio }: Pick<Ratio, "ratio">): string {
   return `${side} is ${factorText(Math.max(ratio, 1 / ratio))} times as fast as ${other}`;
 }
 
-/** The headline. It uses measured ratios rather than a fitted line, because the time of a function need not be linear in its size. */
+/** The headline. It uses measured ratios, not a fitted line, because a function's time need not be linear in size. */
 export function functionAnswer(points: readonly Point[], unit: string): string {
   const decided = points.findLast((point) => fasterSide(point) !== null);
   if (decided === undefined) return "Neither side is clearly faster; more rounds may decide.";
@@ -36,35 +36,61 @@ export function functionAnswer(points: readonly Point[], unit: string): string {
   return `${winnerText(decided.tsOverWasm)} at ${sizeText(decided.bytes, unit)}${rest}.`;
 }
 
-/** The size at which the faster side last changes, or null unless the sizes on both sides of it have a clear winner. */
+/** The size at which the faster side last changes. Null if it never does, or if a size next to it is undecided. */
 export function breakEvenOf(points: readonly Point[]): number | null {
-  const side = points.length === 0 ? null : fasterSide(points.at(-1)!);
-  const lastNonWin = points.findLastIndex((point) => fasterSide(point) !== side);
-  if (side === null || lastNonWin < 0 || fasterSide(points[lastNonWin]!) === null) return null;
-  return interpolateBreakEven(points[lastNonWin]!, points[lastNonWin + 1]!);
+  if (points.length === 0 || fasterSide(points.at(-1)!) === null) return null;
+  const start = finalStreakStart(points);
+  if (start === 0) return null;
+  const before = points[start - 1]!;
+  return fasterSide(before) === null ? null : interpolateBreakEven(before, points[start]!);
 }
 
-/** A tile that gives the size from which `side`, the winner at the largest size, is always faster. */
+/** The index from which every point has the same faster side as the last point. */
+function finalStreakStart(points: readonly Point[]): number {
+  const finalSide = fasterSide(points.at(-1)!);
+  return points.findLastIndex((point) => fasterSide(point) !== finalSide) + 1;
+}
+
+/** Where the speed-up passes 1 between two sizes, to two significant digits. */
+function interpolateBreakEven(below: Point, above: Point): number {
+  // On logarithmic axes the speed-up is nearly a straight line. Its logarithm is 0 at `fraction` of the way up.
+  const logRatioBelow = Math.log(below.tsOverWasm.ratio);
+  const logRatioAbove = Math.log(above.tsOverWasm.ratio);
+  const fraction = logRatioBelow / (logRatioBelow - logRatioAbove);
+  const from = Math.max(1, below.bytes); // A logarithmic axis has no size 0.
+  const size = from * (above.bytes / from) ** fraction;
+  const rounded = Math.ceil(Number(size.toPrecision(2)));
+  // Rounding must not move the result out of the range between the two sizes.
+  return Math.min(above.bytes, Math.max(below.bytes + 1, rounded));
+}
+
+/** A fact that gives the size from which the winner at the largest size is always faster. */
 export function rangeFacts(points: readonly Point[], unit: string): Fact[] {
-  const side = points.length < 2 ? null : fasterSide(points.at(-1)!);
-  if (side === null) return [];
-  // `lastNonWin` is the index of the last size that `side` loses or that is undecided, or -1 if it wins them all.
-  // `lastDefeat` is the last point that it clearly loses.
-  const lastNonWin = points.findLastIndex((point) => fasterSide(point) !== side);
-  const lastDefeat = points.findLast((point) => ![side, null].includes(fasterSide(point)));
-  const breakEvenSize = breakEvenOf(points);
-  const from = `from ${breakEvenSize === null ? "" : "about "}${sizeText(breakEvenSize ?? points[lastNonWin + 1]!.bytes, unit)}`;
-  const note =
-    lastDefeat && `${fasterSide(lastDefeat)} is faster at ${sizeText(lastDefeat.bytes, unit)}`;
-  const value = lastNonWin < 0 ? "at every size" : from;
-  return [{ name: `${side} is faster`, unit: "count", value, note }];
+  const winner = points.length < 2 ? null : fasterSide(points.at(-1)!);
+  if (winner === null) return [];
+  const loser = winner === "WASM" ? "TypeScript" : "WASM";
+  const lastWinOfLoser = points.findLast((point) => fasterSide(point) === loser);
+  const note = lastWinOfLoser && `${loser} is faster at ${sizeText(lastWinOfLoser.bytes, unit)}`;
+  return [{ name: `${winner} is faster`, unit: "count", value: rangeText(points, unit), note }];
 }
 
-/** The best possible speed-up, assuming that the WASM computation itself takes no time. Null if unknown. */
+function rangeText(points: readonly Point[], unit: string): string {
+  const start = finalStreakStart(points);
+  if (start === 0) return "at every size";
+  const breakEven = breakEvenOf(points);
+  if (breakEven !== null) return `from about ${sizeText(breakEven, unit)}`;
+  return `from ${sizeText(points[start]!.bytes, unit)}`;
+}
+
+/**
+ * An upper bound on the speed-up, or null if it is unknown. `shares` splits the time of a WASM call into computing,
+ * copying and calling. If computing took no time, only the other two would remain: the cost of crossing from JavaScript
+ * to WASM and back. For example, a speed-up of 0.4 with half of the time spent crossing can rise to at most 0.8.
+ */
 export function boundOf(ratio: number | null | undefined, { shares }: SizeResult): number | null {
-  // The share of the WASM time that is spent crossing the JavaScript-WASM boundary.
-  const crossing = shares === null ? 0 : shares.copying + shares.calling;
-  return crossing > 0 && typeof ratio === "number" ? ratio / crossing : null;
+  if (shares === null || typeof ratio !== "number") return null;
+  const crossingShare = shares.copying + shares.calling;
+  return crossingShare > 0 ? ratio / crossingShare : null;
 }
 
 type SizeResult = WasmFunction["sizes"][number];
@@ -72,18 +98,14 @@ type SizeResult = WasmFunction["sizes"][number];
 /** Time shares are estimates, so "WASM cannot win" requires the best possible speed-up to be below this. */
 const BOUND_MAX = 0.85;
 
-/** A tile for the sizes at which crossing the JavaScript-WASM boundary alone takes longer than the TypeScript call. */
+/** A fact for the sizes at which crossing the JavaScript-WASM boundary alone takes longer than the TypeScript call. */
 export function boundFacts(points: readonly Point[], { sizes, unit, why }: WasmFunction): Fact[] {
-  // The best build that --why recommends, among those that still copy their data.
-  const bestBuild = why?.steps.findLast((step) => step.tsOverWasm !== null && !step.isResident);
-  const hopeless = points.flatMap(({ bytes, tsOverWasm: { ratio, ci95 } }, at) => {
-    // The best possible speed-up, from the measured ratio and from the upper end of its interval.
-    const [bound, optimisticBound] = [ratio, ci95[1]].map(
-      (each) => boundOf(each, sizes[at]!) ?? Infinity,
-    );
-    // The bound does not hold if a build tried by --why beat it: a different runtime can make the crossing cheaper too.
-    const isBeaten = bytes === why?.size && (bestBuild?.tsOverWasm?.ratio ?? 0) > bound!;
-    return optimisticBound! < BOUND_MAX && !isBeaten ? [{ bytes, bound: bound! }] : [];
+  const hopeless = points.flatMap(({ bytes, tsOverWasm: { ratio, ci95 } }, index) => {
+    const bound = boundOf(ratio, sizes[index]!) ?? Infinity;
+    // The decision uses the upper end of the speed-up's confidence interval.
+    const optimisticBound = boundOf(ci95[1], sizes[index]!) ?? Infinity;
+    const isHopeless = optimisticBound < BOUND_MAX && !isBeatenByRebuild(bound, bytes, why);
+    return isHopeless ? [{ bytes, bound }] : [];
   });
   const last = hopeless.at(-1);
   if (last === undefined) return [];
@@ -99,13 +121,14 @@ export function boundFacts(points: readonly Point[], { sizes, unit, why }: WasmF
   ];
 }
 
-/** Where the ratio passes 1 between two sizes, to two digits. */
-function interpolateBreakEven(below: Point, above: Point): number {
-  // The ratio is interpolated on logarithmic axes, where it is nearly straight.
-  const [logRatioBelow, logRatioAbove] = [below, above].map(({ tsOverWasm }) =>
-    Math.log(tsOverWasm.ratio),
-  ) as [number, number];
-  const from = Math.max(1, below.bytes);
-  const size = from * (above.bytes / from) ** (logRatioBelow / (logRatioBelow - logRatioAbove));
-  return Math.min(above.bytes, Math.max(below.bytes + 1, Math.ceil(Number(size.toPrecision(2)))));
+/**
+ * Whether another build of the module exceeded the bound at this size, by making the crossing cheaper too.
+ * @param why the results of `--why`, which times a series of ever faster builds (`steps`) at a single size
+ */
+function isBeatenByRebuild(bound: number, size: number, why: WasmFunction["why"]): boolean {
+  if (why === undefined || why.size !== size) return false;
+  // Only recommended builds have a speed-up. One whose data stays in the module (`isResident`) copies nothing, so the
+  // bound does not apply to it.
+  const bestBuild = why.steps.findLast((step) => step.tsOverWasm !== null && !step.isResident);
+  return (bestBuild?.tsOverWasm?.ratio ?? 0) > bound;
 }

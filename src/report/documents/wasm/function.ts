@@ -1,7 +1,9 @@
 /**
  * The WASM report for a user's function: headline, time by size, time breakdown, start-up, memory and module size.
- * Besides its own WASM version, a function may have a line-by-line port of the TypeScript, whose speed-up is `plain`.
- * `why` holds the results of `--why`, which tries other builds of the module.
+ * The two sides are WASM and TypeScript. The speed-up, `tsOverWasm`, is the TypeScript time divided by the WASM time.
+ *
+ * Two results of a function are optional. `why` holds the results of `--why`, which tries other builds of the module.
+ * `plain` is the speed-up of a second WASM version, which ports the TypeScript line by line.
  */
 import type { Boundary, Ratio, WasmFunction, WasmRecord } from "../../../records/wasm/record.js";
 import { formatBytes, formatCount } from "../../../shared/units.js";
@@ -43,6 +45,12 @@ type FunctionContent = Pick<
   "question" | "answer" | "facts" | "status" | "chart" | "sections" | "terminal" | "notes"
 >;
 
+/** The timings at one input size. The size is named `bytes`, but is counted in the function's own unit. */
+type Point = Boundary["points"][number];
+
+/** The position of each side's timing in a point's `arms`. */
+const ARM = { wasm: 0, ts: 1 } as const;
+
 /** @param records must all have `function`. Each gets its own sections, and the last supplies the headline. */
 export function functionsContent(
   records: readonly WasmRecord[],
@@ -50,61 +58,77 @@ export function functionsContent(
 ): FunctionContent {
   const record = records.at(-1)!;
   const fn = record.function!;
-  const { name, unit, notes, sizes, loader, why } = fn;
-  // The timings of a user's function, one point per size, are stored as the record's first `boundary` entry.
-  const points = record.boundary[0]?.points ?? [];
-
-  // The key figures (tiles) and the status lines. A status entry that is not a string does not apply, and is dropped.
-  const inputs = Math.min(...sizes.map((size) => size.inputs));
-  const compared =
-    sizes.length === 0
-      ? "No results were compared."
-      : `Results were equal for ${inputs} inputs at each size.`;
-  const rounds = Math.min(...points.map(({ arms }) => arms[0].ns.length));
-  const facts = points.length === 0 ? [] : factsOf(fn, points);
-  const status = [
-    record.status === "partial" && "Interrupted: parts are missing.",
-    compared,
-    ...(points.length === 0
-      ? []
-      : [
-          `${rounds} ${rounds === 1 ? "round" : "rounds"} in fresh processes, loaded by ${loader}.`,
-          ...conditionTexts([fn.nodeEnv], fn.isPinned),
-        ]),
-    // The port's speed-up goes here if there was no room for its tile, whose name is PLAIN_FACT.
-    fn.plain &&
-      facts.every(({ name: fact }) => fact !== PLAIN_FACT) &&
-      `The line-by-line port runs at ${ratioText(fn.plain.ratio)} the speed of TypeScript.`,
-    fn.isResident && "The data stayed in the module, so copying was not timed.",
-  ];
-  // One more status line suggests --why, if it has not run and WASM does not clearly win at the largest size.
-  const last = points.at(-1);
-  const hint = last && why === undefined && !wasmWins(last.tsOverWasm) && whyHint(fn);
-  // Each build that --why recommends is one more point in the chart.
-  const advisedPoints = advisedSteps(fn).map(({ label, tsOverWasm }) => {
-    return { label, points: [{ bytes: why!.size, tsOverWasm }] };
-  });
+  const { name, unit, notes } = fn;
+  const points = pointsOf(record);
+  const isTimed = points.length > 0;
+  const facts = isTimed ? factsOf(fn, points) : [];
   return {
     question: title ?? `Is ${name} faster in WASM or in TypeScript?`,
-    answer: last
+    answer: isTimed
       ? (whyAnswer(fn) ?? functionAnswer(points, unit))
       : `${name} was not timed by size.`,
     facts,
     notes: notes.map((line) => `Warning: ${line}`),
-    status: [...status, hint].filter((line) => typeof line === "string"),
-    chart: ratioChart(
-      "ratio-by-size",
-      [{ label: name, points }, ...advisedPoints],
-      unit,
-      breakEvenOf(points),
+    status: statusLines(record, facts),
+    chart: speedUpChart(fn, points),
+    sections: records.flatMap((each, index) =>
+      sectionsOf(each, records.length === 1 ? null : index + 1),
     ),
-    sections: records.flatMap((each, at) => sectionsOf(each, records.length === 1 ? 0 : at + 1)),
     terminal: () => [
-      ...[sizesTable, ratesTable, startsTable, spaceTable].flatMap((of) => table(of(record))),
+      ...table(sizesTable(record)),
+      ...table(ratesTable(record)),
+      ...table(startsTable(record)),
+      ...table(spaceTable(record)),
       ...profileBlocks(fn, null), // null selects the terminal form
       ...adviceBlocks(fn),
     ],
   };
+}
+
+/** One point per entry of the function's `sizes`, if it was timed. A record stores them as its only `boundary`. */
+function pointsOf({ boundary }: WasmRecord): Point[] {
+  return boundary[0]?.points ?? [];
+}
+
+/** @param facts the key figures below the headline, which the status does not repeat */
+function statusLines(record: WasmRecord, facts: readonly Fact[]): string[] {
+  const fn = record.function!;
+  const points = pointsOf(record);
+  const lines: string[] = [];
+  if (record.status === "partial") lines.push("Interrupted: parts are missing.");
+  if (fn.sizes.length === 0) {
+    lines.push("No results were compared.");
+  } else {
+    const inputs = Math.min(...fn.sizes.map((size) => size.inputs));
+    lines.push(`Results were equal for ${inputs} inputs at each size.`);
+  }
+  if (points.length > 0) {
+    // `ns` holds one time per round.
+    const rounds = Math.min(...points.map(({ arms }) => arms[ARM.wasm].ns.length));
+    lines.push(
+      `${rounds} ${rounds === 1 ? "round" : "rounds"} in fresh processes, loaded by ${fn.loader}.`,
+      ...conditionTexts([fn.nodeEnv], fn.isPinned),
+    );
+  }
+  const hasPortFact = facts.some(({ name }) => name === PORT_FACT_NAME);
+  if (fn.plain && !hasPortFact) {
+    lines.push(
+      `The line-by-line port runs at ${ratioText(fn.plain.ratio)} the speed of TypeScript.`,
+    );
+  }
+  if (fn.isResident) lines.push("The data stayed in the module, so copying was not timed.");
+  const largest = points.at(-1);
+  if (largest && fn.why === undefined && !wasmWins(largest.tsOverWasm)) lines.push(whyHint(fn));
+  return lines;
+}
+
+/** The speed-up by size. Each build that --why recommends adds a point, at the one size at which it was timed. */
+function speedUpChart(fn: WasmFunction, points: readonly Point[]): ChartWithTable | undefined {
+  const builds = advisedSteps(fn).map(({ label, tsOverWasm }) => {
+    return { label, points: [{ bytes: fn.why!.size, tsOverWasm }] };
+  });
+  const series = [{ label: fn.name, points }, ...builds];
+  return ratioChart("ratio-by-size", series, fn.unit, breakEvenOf(points));
 }
 
 function wasmWins({ ratio, ci95 }: Ratio): boolean {
@@ -117,52 +141,51 @@ function whyHint({ path, folder }: WasmFunction): string {
   return `To find the cause: ${command.replaceAll(" ", "\u00a0")}`;
 }
 
-/** The name of the tile for `fn.plain`. */
-const PLAIN_FACT = "Speed-up of line-by-line port";
+const PORT_FACT_NAME = "Speed-up of line-by-line port";
 
-function factsOf(fn: WasmFunction, points: Boundary["points"]): Fact[] {
+/** The key figures below the headline. The first is the speed-up at the largest size. */
+function factsOf(fn: WasmFunction, points: readonly Point[]): Fact[] {
   const { bytes, tsOverWasm } = points.at(-1)!;
-  const at = `at ${sizeText(bytes, fn.unit)}`;
-  const whyTiles = whyFacts(fn);
-  const plain = fn.plain;
-  const boundTiles = boundFacts(points, fn);
-  // One tile is always taken by the main speed-up.
-  const hasRoom = whyTiles.length + boundTiles.length < FACTS_MAX - 1;
-  return [
-    ratioFact(fn.why ? "WASM speed-up as written" : "WASM speed-up", tsOverWasm, at),
-    ...whyTiles,
-    ...(plain && hasRoom ? [ratioFact(PLAIN_FACT, plain)] : []),
-    ...(whyTiles.length === 0 ? rangeFacts(points, fn.unit) : []),
-    ...boundTiles,
-  ];
+  const name = fn.why ? "WASM speed-up as written" : "WASM speed-up";
+  const whyFindings = whyFacts(fn);
+  const facts = [ratioFact(name, tsOverWasm, `at ${sizeText(bytes, fn.unit)}`), ...whyFindings];
+  // The fact on the sizes at which WASM cannot win comes last, but the port's fact must leave room for it.
+  const cannotWin = boundFacts(points, fn);
+  const hasRoom = facts.length + cannotWin.length < FACTS_MAX;
+  if (fn.plain && hasRoom) facts.push(ratioFact(PORT_FACT_NAME, fn.plain));
+  // Without findings from --why, say from which size the faster side wins.
+  if (whyFindings.length === 0) facts.push(...rangeFacts(points, fn.unit));
+  return [...facts, ...cannotWin];
 }
 
-/** @param number numbers the sections' ids and titles by record, from 1. It is 0 for a page's only record. */
-function sectionsOf(record: WasmRecord, number: number): Section[] {
+/** @param recordNumber goes into the sections' ids and titles. It is null if the page has only one record. */
+function sectionsOf(record: WasmRecord, recordNumber: number | null): Section[] {
   const fn = record.function!;
-  const { size } = record;
-  const suffix = number === 0 ? "" : `-${number}`;
-  const part = (id: string, name: string, blocks: readonly Block[]): Section[] => {
-    const title = number === 0 ? name : `${number}. ${fn.folder}: ${name}`;
-    return section(`function-${id}${suffix}`, title, blocks);
+  const { size: moduleSizes } = record;
+  const isOnlyRecord = recordNumber === null;
+  const idSuffix = isOnlyRecord ? "" : `-${recordNumber}`;
+  const numberedSection = (id: string, name: string, blocks: readonly Block[]): Section[] => {
+    const title = isOnlyRecord ? name : `${recordNumber}. ${fn.folder}: ${name}`;
+    return section(`function-${id}${idSuffix}`, title, blocks);
   };
-  const points = record.boundary[0]?.points ?? [];
+  const points = pointsOf(record);
   return [
-    ...part("advice", "What to try", adviceBlocks(fn)),
-    ...part("profile", "Where the time goes", profileBlocks(fn, suffix)),
-    ...part("sizes", "Time by size", [
-      ...(number === 0 || points.length === 0
+    ...numberedSection("advice", "What to try", adviceBlocks(fn)),
+    ...numberedSection("profile", "Where the time goes", profileBlocks(fn, idSuffix)),
+    ...numberedSection("sizes", "Time by size", [
+      ...(isOnlyRecord || points.length === 0
         ? []
         : [text(functionAnswer(points, fn.unit), "lead")]),
-      ...charts("", [timesChart(points, fn.unit, suffix), sharesChart(fn, suffix)]),
+      ...charts("", [timesChart(points, fn.unit, idSuffix), sharesChart(fn, idSuffix)]),
       ...table(sizesTable(record)),
       ...table(ratesTable(record)),
       text(SHARES_NOTE),
     ]),
-    ...part("start", "Start-up", [...table(startsTable(record)), text(START_NOTE)]),
-    ...part("space", "Memory and module", [
+    ...numberedSection("start", "Start-up", [...table(startsTable(record)), text(START_NOTE)]),
+    ...numberedSection("space", "Memory and module", [
       ...table(spaceTable(record)),
-      ...(size === null ? [] : moduleBlocks(size.module, size.against)),
+      // `against` is another module to compare with, if the user named one.
+      ...(moduleSizes === null ? [] : moduleBlocks(moduleSizes.module, moduleSizes.against)),
     ]),
   ];
 }
@@ -171,16 +194,16 @@ const SHARES_NOTE =
   "Computing is the time within the module. Calling is the cost of entering it. Copying is everything the glue code does: it converts and copies arguments and results, and allocates memory for them. The shares are measured in a separate process, and are estimates below 100 ns. The best possible ratio assumes that computing takes no time.";
 const START_NOTE =
   "Each sample is a new process. Loading imports the side, and reads, compiles and instantiates its module. For a TypeScript file it includes type stripping.";
-const PARTS = ["computing", "copying", "calling"] as const;
+const SHARE_NAMES = ["computing", "copying", "calling"] as const;
 
 const ratioText = (value: number | null): string => formatValue(value, "ratio");
 
-/** Positions in a point's `arms`. */
-const ARM = { wasm: 0, ts: 1 } as const;
+// In the tables below, a column is [title, cell text of a row, "text" or "figure", title in the terminal].
 
-function sizesTable({ boundary, function: fn }: WasmRecord): Table {
-  const { sizes, unit } = fn!;
-  const all = sizes.map((size, at) => ({ ...size, point: boundary[0]?.points[at] }));
+function sizesTable(record: WasmRecord): Table {
+  const { sizes, unit } = record.function!;
+  const points = pointsOf(record);
+  const all = sizes.map((size, index) => ({ ...size, point: points.at(index) }));
   // The table stays empty unless some size has a timing (`point`) or a breakdown of the WASM time (`shares`).
   const rows = all.some(({ point, shares }) => point ?? shares) ? all : [];
   type Row = (typeof rows)[number];
@@ -196,20 +219,20 @@ function sizesTable({ boundary, function: fn }: WasmRecord): Table {
   ]);
 }
 
-/** Only a function that declares items or bytes has this table. */
-function ratesTable({ boundary, function: fn }: WasmRecord): Table | undefined {
-  const points = boundary[0]?.points ?? [];
-  const rows = fn!.sizes
+/** Items or bytes per second. Only a function that declares how many a call processes has this table. */
+function ratesTable(record: WasmRecord): Table | undefined {
+  const { sizes, unit } = record.function!;
+  const points = pointsOf(record);
+  const rows = sizes
     .slice(0, points.length)
-    .map((size, at) => ({ ...size, arms: points[at]!.arms }));
-  const sides = [
-    rateCells(rows, ({ arms }) => arms[ARM.ts].median, ["TypeScript", "ts"]),
-    rateCells(rows, ({ arms }) => arms[ARM.wasm].median, ["WASM", "wasm"]),
-  ];
-  if (sides[0]!.length === 0) return undefined;
-  return tableOf(`Throughput by size in ${fn!.unit}`, rows, [
+    .map((size, index) => ({ ...size, arms: points[index]!.arms }));
+  const tsColumns = rateCells(rows, ({ arms }) => arms[ARM.ts].median, ["TypeScript", "ts"]);
+  const wasmColumns = rateCells(rows, ({ arms }) => arms[ARM.wasm].median, ["WASM", "wasm"]);
+  if (tsColumns.length === 0) return undefined;
+  return tableOf(`Throughput by size in ${unit}`, rows, [
     ["Size", ({ size }) => formatCount(size), "text", "size"],
-    ...sides.flat(),
+    ...tsColumns,
+    ...wasmColumns,
   ]);
 }
 
@@ -227,14 +250,14 @@ function startsTable({ function: fn }: WasmRecord): Table {
   ]);
 }
 
-function spaceTable({ function: fn, size }: WasmRecord): Table {
+function spaceTable({ function: fn, size: moduleSizes }: WasmRecord): Table {
   const { memory, sizes } = fn!;
   const largest = sizes.at(-1);
   const at = `at size ${formatCount(largest?.size ?? 0)}`;
   const rows = [
-    ["module", size?.module.rawBytes],
-    ["module with brotli", size?.module.brotliBytes],
-    [`module ${size?.against?.file}`, size?.against?.rawBytes],
+    ["module", moduleSizes?.module.rawBytes],
+    ["module with brotli", moduleSizes?.module.brotliBytes],
+    [`module ${moduleSizes?.against?.file}`, moduleSizes?.against?.rawBytes],
     ["linear memory at the start", memory?.startBytes],
     ["linear memory after all sizes", memory?.endBytes],
     [`JavaScript heap per TypeScript call ${at}`, largest?.allocated?.ts],
@@ -248,41 +271,42 @@ function spaceTable({ function: fn, size }: WasmRecord): Table {
 }
 
 function timesChart(
-  all: Boundary["points"],
+  all: readonly Point[],
   unit: string,
-  suffix: string,
+  idSuffix: string,
 ): ChartWithTable | undefined {
+  // A log axis cannot show size 0.
   const points = all.filter(({ bytes }) => bytes > 0);
   if (points.length < 2) return undefined;
   const times = points.flatMap(({ arms }) => arms.map(({ median }) => median));
   return withTable({
-    id: `times-by-size${suffix}`,
+    id: `times-by-size${idSuffix}`,
     kind: "lines",
     title: "Time per call, by size",
     summary: "The lower line is faster. WASM times include the glue code.",
     x: spanAxis(`size in ${unit}`, "count", [points[0]!.bytes, points.at(-1)!.bytes]),
     y: logAxis("time per call", "nanoseconds", times),
-    series: Object.values(BACKEND_LOOKS).map((look, at) => ({
-      ...look,
-      points: points.map((point) => [point.bytes, point.arms[at]!.median] as const),
+    series: (["wasm", "ts"] as const).map((side) => ({
+      ...BACKEND_LOOKS[side],
+      points: points.map(({ bytes, arms }) => [bytes, arms[ARM[side]].median] as const),
     })),
   });
 }
 
-function sharesChart({ sizes, unit }: WasmFunction, suffix: string): ChartWithTable | undefined {
+function sharesChart({ sizes, unit }: WasmFunction, idSuffix: string): ChartWithTable | undefined {
   const known = sizes.flatMap(({ size, shares }) =>
     shares ? { ...shares, label: sizeText(size, unit) } : [],
   );
   const last = known.at(-1);
   if (last === undefined) return undefined;
   const model: BarsModel = {
-    id: `shares${suffix}`,
+    id: `shares${idSuffix}`,
     kind: "bars",
     title: "Where WASM spends its time",
     summary: `At ${last.label}, WASM spends ${percent(last.computing)} of its time computing.`,
     x: shareAxis("share of a call"),
     rows: known.map(({ label }) => label),
-    parts: PARTS.map((label) => ({ label, values: known.map((shares) => shares[label]) })),
+    parts: SHARE_NAMES.map((label) => ({ label, values: known.map((shares) => shares[label]) })),
   };
   return withTable(model, "Size");
 }

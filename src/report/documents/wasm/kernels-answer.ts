@@ -3,7 +3,11 @@ import { FACTS_MAX, type Fact } from "../../facts.js";
 import { factorText, plural } from "../../format.js";
 import { isSure, ratioFact, type NamedRatio } from "../../ratio-words.js";
 
-/** @param scope what was timed, such as "end to end"; "" if the page says it */
+/**
+ * @param ratios for each kernel, the TypeScript time divided by the WASM time. A ratio is "sure" if its confidence
+ * interval excludes 1.
+ * @param scope what was timed, such as "end to end", or "" to leave that out of the headline
+ */
 export function kernelsAnswer(
   ratios: readonly NamedRatio[],
   scope: string,
@@ -11,19 +15,20 @@ export function kernelsAnswer(
   const facts = ratios
     .slice(0, FACTS_MAX)
     .map((each) => ratioFact(`WASM speed-up in ${each.name}`, each));
+  const finding = findingOf(ratios);
+  return { answer: scope === "" ? `${finding}.` : `${finding}, ${scope}.`, facts };
+}
+
+function findingOf(ratios: readonly NamedRatio[]): string {
   const kernels = ratios.length === 1 ? ratios[0]!.name : plural(ratios.length, "kernel");
-  const end = `${kernels}${scope === "" ? "" : `, ${scope}`}.`;
-  if (!ratios.some(isSure)) {
-    return { answer: `Too few rounds to decide whether WASM is faster in ${end}`, facts };
+  if (!ratios.some(isSure)) return `Too few rounds to decide whether WASM is faster in ${kernels}`;
+  const wins = ratios.filter((each) => isSure(each) && each.ratio > 1).map(({ ratio }) => ratio);
+  if (wins.length === ratios.length) {
+    const least = factorText(Math.min(...wins));
+    const most = factorText(Math.max(...wins));
+    const range = least === most ? least : `${least} to ${most}`;
+    return `WASM is ${range} times as fast as TypeScript in ${kernels}`;
   }
-  const won = ratios.filter((each) => isSure(each) && each.ratio > 1).map(({ ratio }) => ratio);
-  if (won.length < ratios.length) {
-    const count =
-      ratios.length === 1
-        ? "slower than TypeScript in"
-        : `faster than TypeScript in ${won.length} of`;
-    return { answer: `WASM is clearly ${count} ${end}`, facts };
-  }
-  const range = [...new Set([Math.min(...won), Math.max(...won)].map(factorText))].join(" to ");
-  return { answer: `WASM is ${range} times as fast as TypeScript in ${end}`, facts };
+  if (ratios.length === 1) return `WASM is clearly slower than TypeScript in ${kernels}`;
+  return `WASM is clearly faster than TypeScript in ${wins.length} of ${kernels}`;
 }

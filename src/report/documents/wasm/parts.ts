@@ -2,13 +2,21 @@
 import type { ModuleSize, ScopeRow, WasmRecord } from "../../../records/wasm/record.js";
 import { KERNEL_NAMES } from "../../speedups.js";
 
-/** The ID of the no-op kernel, which measures only the overhead of a call. */
+/** The ID of the no-op kernel, which measures only the overhead of a call. It is not the part named `boundary`. */
 export const NO_WORK = "boundary";
 
+/**
+ * The results that a report shows. These fields are as in a record:
+ * - `starts`: start-up times, under each set of V8 flags in `variants`;
+ * - `scopes`: each kernel's time by what is included, from computing alone to a user's whole call ("end-to-end");
+ * - `boundary`: each kernel's time by the number of bytes that pass between JavaScript and WASM;
+ * - `memory`: the memory that each kernel uses.
+ */
 export type WasmParts = Pick<
   WasmRecord,
   "variants" | "starts" | "scopes" | "boundary" | "memory"
 > & {
+  /** The size of the WASM module. */
   readonly size: ModuleSize | null;
   /** The module that `size` is compared with. */
   readonly against: ModuleSize | null;
@@ -18,28 +26,32 @@ export type WasmParts = Pick<
   readonly rounds: number;
 };
 
-/** Parts may come from several records (--only); two records with sizes are compared with each other. */
+/** A run with --only measures only some parts, so each part is taken from the latest record that has it. */
 export function partsOf(records: readonly WasmRecord[]): WasmParts {
   const latestPart = <K extends "starts" | "scopes" | "boundary" | "memory">(
     part: K,
   ): WasmRecord[K] => records.findLast((record) => record[part].length > 0)?.[part] ?? [];
   const sizeResults = records.flatMap(({ size }) => size ?? []);
   const latestSize = sizeResults.at(-1);
-  const baseline = latestSize?.against ?? (sizeResults.length > 1 ? sizeResults[0]!.module : null);
+  const earlierModule = sizeResults.length > 1 ? sizeResults[0]!.module : null;
+  const startsRecord = records.findLast(({ starts }) => starts.length > 0);
+  const roundsRecord = records.findLast(
+    ({ scopes, boundary }) => scopes.length + boundary.length > 0,
+  );
   return {
-    variants: records.findLast(({ starts }) => starts.length > 0)?.variants ?? [],
+    variants: startsRecord?.variants ?? [],
     starts: latestPart("starts"),
     scopes: latestPart("scopes"),
-    // Sort the no-op, which measures only call overhead, last.
+    // The no-op kernel goes last.
     boundary: latestPart("boundary").toSorted(
       (a, b) => Number(a.kernel === NO_WORK) - Number(b.kernel === NO_WORK),
     ),
     memory: latestPart("memory"),
     size: latestSize?.module ?? null,
-    against: baseline,
-    samples: records.findLast(({ starts }) => starts.length > 0)?.samples ?? 0,
-    rounds:
-      records.findLast(({ scopes, boundary }) => scopes.length + boundary.length > 0)?.rounds ?? 0,
+    // Compare with the module that --against named, or else with that of the first record that has a size.
+    against: latestSize?.against ?? earlierModule,
+    samples: startsRecord?.samples ?? 0,
+    rounds: roundsRecord?.rounds ?? 0,
   };
 }
 

@@ -1,6 +1,9 @@
 /**
- * The tables that compare WASM with TypeScript. A column is [page title, cell text, kind, terminal title], and the
- * terminal shows only columns that have a terminal title. A row's `arms` are its timings: [WASM, TypeScript].
+ * The tables that compare the two backends, WASM and TypeScript. The records call a backend an `arm`.
+ *
+ * A column is written as [title, cell text of a row, "text" or "figure", title in the terminal]. The terminal leaves
+ * out a column that has no title for it, and the `detail` that follows the `text` of some cells. `ratioCells` makes two
+ * columns, a ratio and its interval; its last arguments are their titles in the terminal.
  */
 import { moversOf } from "../../../records/wasm/movers.js";
 import {
@@ -27,6 +30,7 @@ import { BACKEND_LOOKS } from "../../speedups.js";
 /** The most functions that a table lists. */
 const FUNCTIONS_MAX = 20;
 
+/** A scope says what a time includes. The widest is a call of the kernel's class, as a user would make it. */
 export const SCOPE_LABELS: Readonly<Record<WasmScope, MarkedText>> = {
   compute: { text: "compute", detail: ": data in memory" },
   call: { text: "call", detail: ": copied in and out" },
@@ -48,9 +52,14 @@ export const timeText = (ns: number): string => formatValue(ns, "nanoseconds");
 
 const timeRange = (ends: Sampled["ci95"] | undefined): string => formatRange(ends, "nanoseconds");
 
-const KERNEL: Cell<{ readonly kernel: string }> = ["Kernel", (row) => row.kernel, "text", "kernel"];
+const KERNEL_COLUMN: Cell<{ readonly kernel: string }> = [
+  "Kernel",
+  (row) => row.kernel,
+  "text",
+  "kernel",
+];
 
-/** "WASM, lazy-off", "TypeScript". */
+/** Names a start-up by its backend and its `variant`, which is a set of V8 flags: "WASM, lazy-off", "TypeScript". */
 export function startLabel({ arm: backend, variant }: Pick<WasmStart, "arm" | "variant">): string {
   if (backend === "ts") return "TypeScript";
   return variant === "default" ? "WASM" : `WASM, ${variant}`;
@@ -59,7 +68,7 @@ export function startLabel({ arm: backend, variant }: Pick<WasmStart, "arm" | "v
 export function phasesTable(starts: readonly WasmStart[]): Table {
   const caption =
     "Start-up phases: median over processes, 95 % interval (BCa). The same 16 KiB batch is timed cold (First call) and warm (Steady)";
-  const cell = (name: WasmPhase): Cell<WasmStart> => {
+  const phaseColumn = (name: WasmPhase): Cell<WasmStart> => {
     const text = ({ phases }: WasmStart): MarkedText => {
       const { median, ci95 } = phases.find(({ phase }) => phase === name)!;
       return { text: timeText(median), detail: ci95.includes(null) ? "" : ` (${timeRange(ci95)})` };
@@ -68,12 +77,16 @@ export function phasesTable(starts: readonly WasmStart[]): Table {
     return [PHASE_LABELS[name], text, "figure", isInTerminal ? name.replace("-", " ") : undefined];
   };
   return tableOf(caption, starts, [
-    KERNEL,
+    KERNEL_COLUMN,
     ["Start", startLabel, "text", "start"],
-    ...WASM_PHASES.map(cell),
+    ...WASM_PHASES.map(phaseColumn),
   ]);
 }
 
+/**
+ * The time of warm WASM code under each set of V8 flags. A start's `overDefault` is this time divided by the time with
+ * default flags. Its `tsOver` is the TypeScript time divided by this time, or null if the flags are not for production.
+ */
 export function tiersTable(starts: readonly WasmStart[], variants: readonly WasmVariant[]): Table {
   const caption =
     "V8 tiers: steady-state time relative to the default, paired by round. Only production flags are compared with TypeScript";
@@ -83,7 +96,7 @@ export function tiersTable(starts: readonly WasmStart[], variants: readonly Wasm
   const overDefault = (start: WasmStart): Ratio | null =>
     start.variant === "default" ? { ratio: 1, ci95: [null, null] } : start.overDefault;
   return tableOf(caption, wasmStarts, [
-    KERNEL,
+    KERNEL_COLUMN,
     ["Start", ({ variant }) => variant, "text", "start"],
     ["Flags", flags, "text"],
     ["Tier when warm", ({ tier }) => tier ?? "–", "text", "tier when warm"],
@@ -97,19 +110,20 @@ export function tiersTable(starts: readonly WasmStart[], variants: readonly Wasm
 export function scopesTable(scopes: readonly ScopeRow[]): Table {
   const caption =
     "Median time per batch in three scopes. Speed-ups are paired block by block, and the headline uses the end-to-end scope";
-  return tableOf(caption, scopes, [
-    KERNEL,
+  const rows = scopes.map((row) => ({ ...row, wasm: row.arms[0], ts: row.arms[1] }));
+  return tableOf(caption, rows, [
+    KERNEL_COLUMN,
     ["Scope", ({ scope }) => SCOPE_LABELS[scope], "text", "scope"],
     ["Batch", ({ bytes }) => formatBytes(bytes)],
-    ["WASM", (row) => timeText(row.arms[0].median), "figure", "wasm"],
-    ["WASM, 95 % interval", (row) => timeRange(row.arms[0].ci95)],
-    ["TypeScript", (row) => timeText(row.arms[1].median), "figure", "ts"],
-    ["TypeScript, 95 % interval", (row) => timeRange(row.arms[1].ci95)],
+    ["WASM", ({ wasm }) => timeText(wasm.median), "figure", "wasm"],
+    ["WASM, 95 % interval", ({ wasm }) => timeRange(wasm.ci95)],
+    ["TypeScript", ({ ts }) => timeText(ts.median), "figure", "ts"],
+    ["TypeScript, 95 % interval", ({ ts }) => timeRange(ts.ci95)],
     ...ratioCells<ScopeRow>("Speed-up", (row) => row.tsOverWasm, "ts/wasm", "95 % interval"),
   ]);
 }
 
-/** "from 312 B", "always", "below 4 KiB". */
+/** The batch sizes at which WASM is faster: "always", "never", "above 312 B" or "below 4 KiB". */
 export function breakEvenText({ breakEven }: Pick<Boundary, "breakEven">): string {
   if (breakEven === null) return "no fit";
   const { wasmFaster, bytes } = breakEven;
@@ -117,36 +131,45 @@ export function breakEvenText({ breakEven }: Pick<Boundary, "breakEven">): strin
   return `${wasmFaster} ${formatBytes(Math.ceil(bytes))}`;
 }
 
+/**
+ * One row per kernel and backend, with the line that was fitted to the time of a call by batch size. A kernel's
+ * `Boundary` holds these lines as `wasm` and `ts`. It is named after the boundary between JavaScript and WASM.
+ */
 export function boundaryTable(boundary: readonly Boundary[]): Table {
   const caption =
     "Time per call, fitted as t = c0 + c1 × bytes. The exponent is b in t ~ bytes^b, for 1 KiB and above";
   const rows = boundary.flatMap((each) =>
-    (["wasm", "ts"] as const).map((side) => ({ ...each, side, line: each[side] })),
+    (["wasm", "ts"] as const).map((backend) => ({ ...each, backend, line: each[backend] })),
   );
   type Row = (typeof rows)[number];
-  // A fitted intercept can be negative, so clamp the cost at zero.
-  const cost = (ns: number | null): number | null => ns && Math.max(0, ns);
-  const exponent = ({ exponents, side }: Row): string => {
-    const found = exponents?.[side];
+  // A fitted c0 can be negative, which makes no sense as a cost.
+  const atLeastZero = (ns: number | null): number | null => (ns !== null && ns < 0 ? 0 : ns);
+  const exponent = ({ exponents, backend }: Row): string => {
+    const found = exponents?.[backend];
     return found ? `${trimmed(found.b)} (${formatRange(found.ci95, "number")})` : "–";
   };
-  const clearlyFasterText = ({ side, surelyFasterFrom: bytes }: Row): string =>
-    side === "ts" ? "" : bytes === null ? "nowhere" : formatBytes(bytes);
+  // These two columns compare the backends, so only the WASM row fills them. The first follows from the fitted lines,
+  // and the second from the confidence intervals at the measured sizes.
+  const fasterText = (row: Row): string => (row.backend === "ts" ? "" : breakEvenText(row));
+  const clearlyFasterText = ({ backend, surelyFasterFrom }: Row): string => {
+    if (backend === "ts") return "";
+    return surelyFasterFrom === null ? "nowhere" : formatBytes(surelyFasterFrom);
+  };
   return tableOf(caption, rows, [
-    KERNEL,
-    ["Backend", ({ side }) => BACKEND_LOOKS[side].label, "text", "backend"],
-    ["c0, per call", ({ line }) => (line ? timeText(cost(line.c0)!) : "–"), "figure", "per call"],
-    ["c0, 95 % interval", ({ line }) => formatRange(line?.c0Ci95.map(cost), "nanoseconds")],
+    KERNEL_COLUMN,
+    ["Backend", ({ backend }) => BACKEND_LOOKS[backend].label, "text", "backend"],
+    [
+      "c0, per call",
+      ({ line }) => (line ? timeText(atLeastZero(line.c0)!) : "–"),
+      "figure",
+      "per call",
+    ],
+    ["c0, 95 % interval", ({ line }) => formatRange(line?.c0Ci95.map(atLeastZero), "nanoseconds")],
     ["c1, per byte", ({ line }) => formatValue(line?.c1, "nanoseconds"), "figure", "per byte"],
     ["c1, 95 % interval", ({ line }) => timeRange(line?.c1Ci95)],
     ["Misfit", ({ line }) => formatValue(line?.chiSquare, "number")],
     ["Exponent", exponent],
-    [
-      "WASM is faster",
-      (row) => (row.side === "ts" ? "" : breakEvenText(row)),
-      "figure",
-      "wasm is faster",
-    ],
+    ["WASM is faster", fasterText, "figure", "wasm is faster"],
     ["Clearly faster from", clearlyFasterText, "figure", "clear from"],
   ]);
 }
@@ -155,7 +178,7 @@ export function memoryTable(memory: readonly MemoryRow[]): Table {
   const caption =
     "Memory use for one 8 MiB batch, end to end. Pages are 64 KiB. External means buffers outside the JavaScript heap, excluding linear memory";
   return tableOf(caption, memory, [
-    KERNEL,
+    KERNEL_COLUMN,
     ["Backend", ({ backend }) => BACKEND_LOOKS[backend].label, "text", "backend"],
     ["Pages before", (row) => formatCount(row.pagesBefore), "figure", "pages"],
     ["Pages after", (row) => formatCount(row.pagesAfter), "figure", "after"],
@@ -194,8 +217,8 @@ function signed(bytes: number): string {
 }
 
 /**
- * Raw and compressed size, then every section. It adds the earlier size and the change, if they are
- * known.
+ * A module's raw and compressed size, then that of every section.
+ * @param against an earlier module to compare with, if any
  */
 export function sizeTable(size: ModuleSize, against: ModuleSize | null): Table {
   const now = bytesByPart(size);

@@ -1,11 +1,16 @@
 /**
- * Reports the findings of `hearsay wasm --why`: recommended builds, all changes tried, and profiles. Each change (a
- * "variant" in the output) is first timed alone (`why.tried`). A "step" (`why.steps`) then tests a change on top of
- * those already kept. A change's `price` is its trade-off. `isResident` means that the data stays in the module.
+ * Reports the findings of `hearsay wasm --why`, which looks for changes that make the WASM version of a user's function
+ * faster. The output calls a change a "variant". The search has two stages:
+ *
+ * 1. Screening (`why.tried`) times each change alone.
+ * 2. Each step (`why.steps`) times one promising change on top of those already kept, and keeps it if it helps.
+ *
+ * `--why` also profiles the two sides, WASM and TypeScript, as the user wrote them.
  */
 import {
   TIME_PARTS,
   type Ratio,
+  type SideProfile,
   type TimePart,
   type TriedChange,
   type WasmFunction,
@@ -14,6 +19,7 @@ import {
 } from "../../../records/wasm/record.js";
 import { listInWords } from "../../../shared/words.js";
 import { shareAxis } from "../../chart-axes.js";
+import type { BarsModel } from "../../chart.js";
 import { charts, table, text, type Block } from "../../content.js";
 import type { Fact } from "../../facts.js";
 import { formatRange, formatValue, plural } from "../../format.js";
@@ -21,11 +27,13 @@ import { isSure, ratioCells, ratioFact } from "../../ratio-words.js";
 import { tableOf, type Table } from "../../table.js";
 import { sizeText, winnerText } from "./function-answer.js";
 
-/** A recommended build: a set of changes whose speed-up over TypeScript was measured. */
+/** A step whose build is recommended to the user. */
 interface Advised extends WhyStep {
+  /** The speed-up: the TypeScript time divided by the time of this build. */
   readonly tsOverWasm: Ratio;
   /** Its name in a chart. */
   readonly label: string;
+  /** All changes in this build. The inherited `changes` holds only their ids. */
   readonly tried: readonly TriedChange[];
 }
 
@@ -33,7 +41,10 @@ const ratioText = (value: number | null | undefined): string => formatValue(valu
 
 const titlesOf = ({ tried }: Advised): string => listInWords(tried.map(({ title }) => title));
 
-/** At most two recommendations: the best build with unchanged calling code, and the best that avoids copying. */
+/**
+ * The recommended steps, which are those that were timed against TypeScript. There are at most two: the best build with
+ * unchanged calling code, then the best that avoids copying by leaving its data in the module (`isResident`).
+ */
 export function advisedSteps({ why }: WasmFunction): Advised[] {
   return (why?.steps ?? []).flatMap(({ tsOverWasm, ...step }) => {
     if (tsOverWasm === null) return [];
@@ -49,7 +60,8 @@ export function advisedSteps({ why }: WasmFunction): Advised[] {
  */
 export function whyAnswer(fn: WasmFunction): string | null {
   const steps = advisedSteps(fn);
-  const step = steps.find(({ tsOverWasm }) => (tsOverWasm.ci95[0] ?? 0) > 1) ?? steps.at(-1);
+  const clearlyWins = ({ tsOverWasm: { ci95 } }: Advised): boolean => (ci95[0] ?? 0) > 1;
+  const step = steps.find(clearlyWins) ?? steps.at(-1);
   if (step === undefined) return null;
   const { tsOverWasm, tried } = step;
   const changes = tried.length > 2 ? plural(tried.length, "change") : titlesOf(step);
@@ -58,36 +70,39 @@ export function whyAnswer(fn: WasmFunction): string | null {
   return `${start} ${changes}, ${result} at ${sizeText(fn.why!.size, fn.unit)}.`;
 }
 
+/** The key figures: the speed-up of each recommended build or, without one, the work that takes WASM the most time. */
 export function whyFacts(fn: WasmFunction): Fact[] {
   const { why } = fn;
   if (why === undefined) return [];
-  const steps = advisedSteps(fn).map((step) =>
+  const speedUps = advisedSteps(fn).map((step) =>
     ratioFact(
       step.isResident ? "Speed-up without copying" : "Speed-up of the best build",
       step.tsOverWasm,
       titlesOf(step),
     ),
   );
-  const parts = why.profiles.wasm?.parts;
-  if (steps.length > 0 || parts === undefined) return steps;
-  const largestPart = TIME_PARTS.toSorted((a, b) => parts[b] - parts[a])[0]!;
+  // A profile's `parts` gives the share of the time for each kind of work in TIME_PARTS, such as "copying".
+  const shares = why.profiles.wasm?.parts;
+  if (speedUps.length > 0 || shares === undefined) return speedUps;
+  const largestPart = TIME_PARTS.toSorted((a, b) => shares[b] - shares[a])[0]!;
   return [
     {
       name: "Largest share of WASM time",
       unit: "share",
-      value: parts[largestPart],
+      value: shares[largestPart],
       note: PART_NAMES[largestPart],
     },
   ];
 }
 
+/** The table of all changes, why some failed, and how to apply the recommended builds. */
 export function adviceBlocks(fn: WasmFunction): Block[] {
   const { why, unit, kind } = fn;
   if (why === undefined) return [];
   const steps = advisedSteps(fn);
   const failures = why.tried.flatMap((change) => {
     const failure = change.failure ?? stepOf(why, change)?.failure;
-    // A variant's trade-off often explains why it failed.
+    // A change's `price` is its trade-off, which often explains why it failed.
     const price = change.price === null ? "" : `. Trade-off: ${change.price}`;
     return failure ? [text(`${change.title}: ${failure}${price}`, "note")] : [];
   });
@@ -142,12 +157,14 @@ function outcomeOf(why: Why, change: TriedChange): string {
 }
 
 function variantsTable(why: Why, unit: string): Table {
+  // The changes are listed in the order of their steps. Those that reached no step come last.
   const order = (change: TriedChange): number => {
     const step = stepOf(why, change);
     return step === undefined ? why.steps.length : why.steps.indexOf(step);
   };
   const tried = why.tried.toSorted((a, b) => order(a) - order(b));
   const gain = (change: TriedChange) => stepOf(why, change)?.gain;
+  // A column is [title, cell text of a row, "text" or "figure", title in the terminal].
   return tableOf(`Gain of each variant at ${sizeText(why.size, unit)}`, tried, [
     ["Variant", ({ title }) => title, "text", "variant"],
     ["Screening", ({ firstGain }) => ratioText(firstGain), "figure", "screening"],
@@ -170,6 +187,8 @@ const SIDES = [
 ] as const;
 /** Smaller shares rest on too few samples to show. */
 const SHARE_MIN = 0.005;
+const FUNCTION_SHARE_MIN = 2 * SHARE_MIN;
+/** How many functions the terminal lists for each side. */
 const TERMINAL_FUNCTIONS = 3;
 
 const TERMINAL_NAME_CHARS = 44;
@@ -177,8 +196,12 @@ const TERMINAL_NAME_CHARS = 44;
 /** Truncates from the start, because the end of a name is its most specific part. */
 const truncateStart = (name: string): string =>
   name.length > TERMINAL_NAME_CHARS ? `…${name.slice(1 - TERMINAL_NAME_CHARS)}` : name;
+
 export const percent = (share: number | undefined): string =>
   share === undefined ? "–" : `${Math.round(100 * share)} %`;
+
+/** The profile of one side, with the side's name. */
+type LabelledProfile = SideProfile & { readonly label: string };
 
 /**
  * Shows where each side spends its time, by kind of work and by function.
@@ -191,47 +214,66 @@ export function profileBlocks({ why, unit }: WasmFunction, suffix: string | null
   const sides = SIDES.flatMap(([side, label]) =>
     profiles[side] ? [{ label, ...profiles[side] }] : [],
   );
-  // The table by kind of work.
-  const parts = TIME_PARTS.filter((part) => sides.some((side) => side.parts[part] >= SHARE_MIN));
-  const caption = `Time breakdown for each side as written, at ${sizeText(size, unit)}`;
-  const shares = tableOf(caption, parts, [
+  const sizeLabel = sizeText(size, unit);
+  const shares = workTable(profiles, sizeLabel);
+  // A chart carries its own table, so the page needs no separate one.
+  const workBlocks =
+    isPage && sides.length > 0
+      ? charts("wide", [{ model: workChart(sides, sizeLabel, suffix), table: shares }])
+      : table(shares);
+  const unprofiled = SIDES.filter(([side]) => !profiles[side]);
+  return [
+    ...workBlocks,
+    ...table(hottestFunctionsTable(sides, isPage)),
+    ...unprofiled.map(([, label]) => text(`${label} has no profile.`, "note")),
+  ];
+}
+
+/** Each side's share of time by kind of work. */
+function workTable(profiles: Why["profiles"], sizeLabel: string): Table {
+  const parts = TIME_PARTS.filter((part) =>
+    SIDES.some(([side]) => (profiles[side]?.parts[part] ?? 0) >= SHARE_MIN),
+  );
+  return tableOf(`Time breakdown for each side as written, at ${sizeLabel}`, parts, [
     ["Work", (part) => PART_NAMES[part], "text", "where the time goes"],
     ["TypeScript", (part) => percent(profiles.ts?.parts[part]), "figure", "ts"],
     ["WASM", (part) => percent(profiles.wasm?.parts[part]), "figure", "wasm"],
   ]);
-  // The table by function.
+}
+
+function hottestFunctionsTable(sides: readonly LabelledProfile[], isPage: boolean): Table {
   const hottest = sides.flatMap(({ label, functions }) =>
     functions
       .slice(0, isPage ? undefined : TERMINAL_FUNCTIONS)
-      .filter(({ share }) => share >= 2 * SHARE_MIN)
+      .filter(({ share }) => share >= FUNCTION_SHARE_MIN)
       .map((profiled) => ({ label, ...profiled })),
   );
   const title = "The hottest functions. An inlined function may count as its caller";
-  const functions = tableOf(title, hottest, [
+  return tableOf(title, hottest, [
     ["Side", ({ label }) => label, "text", { title: "", isHeading: true }],
     ["Function", ({ name }) => (isPage ? name : truncateStart(name)), "text", "hottest functions"],
     ["Share", ({ share }) => percent(share), "figure", "share"],
     ["Work", ({ part }) => PART_NAMES[part], "text"],
     ["Location", ({ place }) => (isPage ? place : place.split("/").at(-1)!), "text", ""],
   ]);
-  // The page shows the kinds of work as a chart, which carries their table.
-  const model = {
+}
+
+/** One stacked bar per side, with a segment for each kind of work. */
+function workChart(
+  sides: readonly LabelledProfile[],
+  sizeLabel: string,
+  suffix: string,
+): BarsModel {
+  return {
     id: `time-parts${suffix}`,
     kind: "bars",
     title: "Where each side spends its time",
-    summary: `From stack samples at ${sizeText(size, unit)}.`,
+    summary: `From stack samples at ${sizeLabel}.`,
     x: shareAxis("share of a call"),
     rows: sides.map(({ label }) => label),
     parts: TIME_PARTS.filter((part) => sides.some((side) => side.parts[part] > 0)).map((part) => ({
       label: PART_NAMES[part],
       values: sides.map((side) => side.parts[part]),
     })),
-  } as const;
-  return [
-    ...(isPage && sides.length > 0 ? charts("wide", [{ model, table: shares }]) : table(shares)),
-    ...table(functions),
-    ...SIDES.flatMap(([side, label]) =>
-      profiles[side] ? [] : [text(`${label} has no profile.`, "note")],
-    ),
-  ];
+  };
 }
